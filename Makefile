@@ -54,8 +54,8 @@ MODULES := $(MODULE_NAMES:%=--bin ringside-%)
 SITE := target/site-generator
 HOST = $(shell rustc -vV | sed -n 's/^host: //p')
 # What the published page is built from. Folders are included, because deleting a file changes their time.
-SOURCES := Cargo.toml Cargo.lock Trunk.toml rust-toolchain.toml .cargo/config.toml engine/Cargo.toml \
-	$(shell find content docs engine/src examples index.html public src style -not -path 'docs/dev*' -not -path 'src/bin/cli*' 2>/dev/null)
+SOURCES := Cargo.toml Cargo.lock Trunk.toml rust-toolchain.toml .cargo/config.toml crates/engine/Cargo.toml \
+	$(shell find content docs crates/engine/src examples index.html public src style -not -path 'docs/dev*' -not -path 'src/bin/cli*' 2>/dev/null)
 # Every build has stretches that use only one core, so two of them run side by side.
 PARALLEL = $(MAKE) --no-print-directory --jobs=2
 

@@ -11,9 +11,10 @@ use ringside::base::time::Instant;
 use ringside::draw::geometry::Size;
 use ringside::draw::scene::Scene;
 use ringside::figure::{Figure, FigureOptions};
-use ringside::internal::{Focus, SpaceTime, Subject, Trace};
 use ringside::sim::{GoDuration, Options, PodGroup, Scenario, Simulation, Timeline};
 use ringside::simulator::share::Permalink;
+use ringside_draw::space_time::{Focus, SpaceTime, Subject};
+use ringside_engine::internal::Trace;
 
 fn bench_simulated_second(c: &mut Criterion) {
     let mut group = c.benchmark_group("simulated second");

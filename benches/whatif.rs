@@ -5,9 +5,9 @@
 #![allow(clippy::unwrap_used, reason = "a measurement whose question makes no sense has failed")]
 
 use criterion::{Criterion, criterion_group, criterion_main};
-use ringside::internal::EXAMPLES;
 use ringside::plan::PlanRequest;
 use ringside::whatif::{WhatIfQuery, respond};
+use ringside_whatif::cluster::examples::EXAMPLES;
 use serde_json::{Value, json};
 
 fn build_query(name: &str, settings: &[(&str, &str)]) -> WhatIfQuery {

@@ -1,4 +1,4 @@
-// Connects a page of What if to its state (src/whatif/cluster/page.rs). It sends the reader's edits, and copies the result
+// Connects a page of What if to its state (crates/whatif/src/cluster/page.rs). It sends the reader's edits, and copies the result
 // to the form, the address and the tab's storage.
 
 import { isEmbedded, preload, revealSettings } from "./answer-page.js";
@@ -22,7 +22,7 @@ import { ask, lazyWorker } from "./workers.js";
  */
 /** @typedef {{open: string} | {name: string, value: string} | {undo: true} | {files: {name?: string, text: string}[], side: string}} Edit */
 
-// Simulate has the same entry (src/web/handover.rs). Without storage, and in an iframe, each page has its own numbers.
+// Simulate has the same entry (crates/browser/src/handover.rs). Without storage, and in an iframe, each page has its own numbers.
 const CLUSTER_KEY = "ringside-cluster";
 /** @param {(storage: Storage) => string | null | void} use */
 const withStorage = (use) => {

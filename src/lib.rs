@@ -16,33 +16,32 @@
 //! | [`base`] | time, seeded random numbers, Go's formats, text |
 //! | `web` | the web UI, and the only module that uses the browser (feature `web`) |
 //!
-//! These modules keep working from release to release, and gain no items. The hidden `internal` modules, here
-//! and in `ringside_engine`, are for Ringside’s own programs, and may change at any time.
+//! These modules keep working from release to release, and gain no items. Most are crates in `crates/`. Those crates'
+//! own names, and items that are hidden from this documentation, are for Ringside itself and may change at any time.
 //!
-//! ARCHITECTURE.md says which module may use which, and where to start reading.
+//! ARCHITECTURE.md says which crate uses which, and where to start reading.
 
-#![cfg_attr(test, allow(clippy::disallowed_methods, reason = "tests also cover the released methods"))]
-
-mod change;
-pub mod cluster;
 mod compat;
-pub mod doctor;
-pub mod draw;
-pub mod drill;
-pub mod figure;
-#[doc(hidden)]
-pub mod internal;
-pub mod plan;
-pub mod simulator;
-#[cfg(test)]
-mod snapshots;
-#[cfg(test)]
-mod sweep;
 #[cfg(feature = "web")]
 pub mod web;
-pub mod whatif;
 
 #[doc(hidden)]
 pub use compat::{diagnose, lab};
 #[doc(inline)]
+pub use ringside_cluster as cluster;
+#[doc(inline)]
+pub use ringside_doctor as doctor;
+#[doc(inline)]
+pub use ringside_draw as draw;
+#[doc(inline)]
+pub use ringside_drill as drill;
+#[doc(inline)]
 pub use ringside_engine::{base, dskit, loki, sim};
+#[doc(inline)]
+pub use ringside_figure as figure;
+#[doc(inline)]
+pub use ringside_plan as plan;
+#[doc(inline)]
+pub use ringside_simulator as simulator;
+#[doc(inline)]
+pub use ringside_whatif as whatif;

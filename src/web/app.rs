@@ -3,14 +3,15 @@
 
 use leptos::ev::{self, Custom};
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_cluster_page as doctor;
+use ringside_cluster_page::{ClusterPage, ClusterSession};
+use ringside_components::page::{PageContext, listen_on_window};
+use ringside_simulate_page::drill::DrillPage;
+use ringside_simulate_page::simulator::SimulatorPage;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlTextAreaElement;
 
-use super::doctor::{ClusterPage, ClusterSession};
-use super::drill::DrillPage;
-use super::page::{PageContext, listen_on_window};
-use super::simulator::SimulatorPage;
-use super::{browser, doctor};
 use crate::cluster::access::address;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

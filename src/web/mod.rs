@@ -1,32 +1,17 @@
-//! The web UI, and the only module that uses Leptos and the browser.
-//!
-//! Rings, runs and diagrams are large, so the sessions of the simulator and of My cluster keep them outside
-//! Leptos' signals. Components read small signals and get their data from the session.
+//! The entry points of the web UI's WASM modules. Their pages are in `crates/simulate-page` and `crates/cluster-page`.
 
 // `#[component]` generates public items for every component.
 #![allow(unreachable_pub)]
 
 mod app;
-mod browser;
-mod canvas2d;
-mod doctor;
-mod drill;
-mod executor;
-mod fetch;
-pub mod figure;
-mod handover;
-mod label_editor;
-mod observe;
-mod page;
-mod pointer;
-mod runner;
-mod simulator;
-pub mod stopped;
-mod surface;
-mod text;
-pub(crate) mod worker;
+#[doc(hidden)]
+pub mod worker;
 
 use leptos::IntoView;
+use ringside_browser::browser;
+#[doc(inline)]
+pub use ringside_browser::{figure, stopped};
+use ringside_components::executor;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 

@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use js_sys::Array;
+use ringside_cluster_page::logs::worker;
+use ringside_cluster_page::runner::RunnerRequest;
 use wasm_bindgen::prelude::*;
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
-use super::doctor::logs::worker;
-use super::runner::RunnerRequest;
 use crate::{plan, whatif};
 
 /// Reads logs.

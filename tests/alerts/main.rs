@@ -7,5 +7,3 @@ mod promtool;
 mod recorded;
 mod scrape;
 mod simulated;
-#[path = "../../src/sweep.rs"]
-mod sweep;

@@ -6,10 +6,11 @@ use std::sync::LazyLock;
 use expect_test::expect_file;
 use ringside::sim::Scenario;
 use ringside::sim::experiment::catalog;
+use ringside_testing::sweep;
 use serde::{Deserialize, Serialize};
 
 use crate::promtool::{self, Firing, LOKI_ALERT, Series};
-use crate::{scrape, sweep};
+use crate::scrape;
 
 /// The outages and their results, which the site shows as a table. `UPDATE_EXPECT=1` rewrites the results.
 const OUTAGES_FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/content/alerts/outages.json");

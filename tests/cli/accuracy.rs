@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use ringside::internal::comparison_route;
 use ringside::sim::GoDuration;
 use ringside::whatif::WhatIfQuery;
+use ringside_whatif::compare::comparison_route;
 
 const ACCURACY_PAGE: &str = include_str!("../../docs/accuracy.md");
 

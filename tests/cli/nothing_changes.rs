@@ -97,7 +97,7 @@ fn change() -> impl Strategy<Value = [Ingesters; 2]> {
 
 proptest! {
     #![proptest_config(ProptestConfig {
-        cases: crate::sweep::size(30, 200),
+        cases: ringside_testing::sweep::size(30, 200),
         rng_seed: RngSeed::Fixed(7),
         failure_persistence: None,
         max_shrink_iters: 64,

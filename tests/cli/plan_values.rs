@@ -81,7 +81,7 @@ fn run_form(arguments: &str) -> (i32, String) {
 fn no_change_of_values_is_wrongly_safe_or_wrongly_blocked() {
     let cases: Vec<Vec<_>> = CHANGES.trim().lines().map(|line| line.split(' ').collect()).collect();
     assert_eq!(cases.len(), fs::read_dir(fixtures("changes")).unwrap().count());
-    for case in crate::sweep::one_in(6, cases) {
+    for case in ringside_testing::sweep::one_in(6, cases) {
         let folder = fixtures("changes").join(case[0]);
         let ending = ["yaml", "gotmpl", "tf"]
             .into_iter()
@@ -128,7 +128,7 @@ fn a_change_to_1_ingester_gets_the_same_answer_in_every_form() {
         "three.yaml plain.diff",
         "loki/values.yaml two-files.diff",
     ];
-    for files in crate::sweep::one_in(5, forms) {
+    for files in ringside_testing::sweep::one_in(5, forms) {
         assert_eq!(headline(files), control, "{files}");
     }
 }

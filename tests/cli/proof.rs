@@ -75,7 +75,7 @@ fn the_cluster_is_healthy_by_itself() {
 
 proptest! {
     #![proptest_config(ProptestConfig {
-        cases: crate::sweep::size(8, 32),
+        cases: ringside_testing::sweep::size(8, 32),
         rng_seed: RngSeed::Fixed(7),
         failure_persistence: None,
         max_shrink_iters: 64,

@@ -19,7 +19,5 @@ mod server;
 mod simulator;
 mod site;
 mod survives;
-#[path = "../../src/sweep.rs"]
-mod sweep;
 mod webdriver;
 mod whatif;

@@ -15,8 +15,6 @@ mod pods;
 mod referee;
 mod routes;
 mod storage;
-#[path = "../../src/sweep.rs"]
-mod sweep;
 
 use std::ffi::{OsStr, OsString};
 use std::process::Command;

@@ -80,7 +80,7 @@ fn a_lesson_that_advises_a_restart_warns_of_an_empty_dir() {
 
 #[test]
 fn no_lesson_advises_a_key_that_some_charts_of_version_6_ignore() {
-    let releases = &text_files()["src/doctor/config/helm/releases.json"];
+    let releases = &text_files()["crates/config/src/helm/releases.json"];
     let rows = releases.lines().filter_map(|line| serde_json::from_str(line.trim_end_matches(',')).ok());
     let is_late = |row: &Value| row["from"].as_str().is_some_and(|it| it.starts_with("6.") && it != "6.0.0");
     let keys: Vec<_> =

@@ -1,4 +1,5 @@
-//! Checks that `make serve` and the engine's tests don't wait for large dependencies that they don't need.
+//! Checks that `make serve` and the engine's tests don't wait for large dependencies that they don't need, and
+//! that the tests of one crate reuse what those of all have compiled.
 
 use std::collections::BTreeSet;
 use std::process::Command;
@@ -31,17 +32,45 @@ fn the_engines_tests_need_neither_leptos_nor_the_kubernetes_client() {
     assert!(["ringside", "leptos", "kube"].iter().all(|name| !crates.contains(*name)), "{crates:?}");
 }
 
+#[test]
+fn a_figure_needs_no_leptos_and_what_if_no_doctor() {
+    let uses = |package: &str, dependency| crates_in(&[package, "--edges=no-dev"]).contains(dependency);
+    assert!(uses("--package=ringside-browser", "ringside-figure"));
+    assert!(!uses("--package=ringside-browser", "leptos"));
+    assert!(!uses("--package=ringside-whatif", "ringside-doctor"));
+    assert!(!uses("--package=ringside-simulate-page", "ringside-doctor"));
+}
+
+#[test]
+fn the_tests_of_one_crate_turn_on_the_same_features_as_those_of_all() {
+    let with_features = |build: &[&str]| tree(&[&["--format={p} {f}"], build].concat());
+    let of_all = with_features(&[]);
+    for package in ["config", "doctor", "draw", "engine", "figure", "simulator", "whatif"] {
+        let of_one = with_features(&[&format!("--package=ringside-{package}")]);
+        let differing: Vec<_> = of_one.difference(&of_all).collect();
+        assert!(
+            differing.is_empty(),
+            "crates/testing/Cargo.toml must add features for {package}: {differing:#?}"
+        );
+    }
+}
+
 fn cli_crates_in(build: &[&str]) -> Vec<&'static str> {
     let crates = crates_in(&[&["--package=ringside", "--edges=no-dev"], build].concat());
     CLI_ONLY.into_iter().filter(|name| crates.contains(*name)).collect()
 }
 
 fn crates_in(build: &[&str]) -> BTreeSet<String> {
+    let lines = tree(&[&["--no-default-features"], build].concat());
+    lines.iter().filter_map(|line| line.split(' ').next()).map(str::to_owned).collect()
+}
+
+/// The lines of `cargo tree`.
+fn tree(arguments: &[&str]) -> BTreeSet<String> {
     let mut cargo = Command::new(env!("CARGO"));
-    cargo.current_dir(repository_root());
-    cargo.args(["tree", "--locked", "--no-default-features", "--prefix=none"]);
-    let output = cargo.args(build).output().unwrap();
+    cargo.current_dir(repository_root()).args(["tree", "--locked", "--prefix=none"]);
+    let output = cargo.args(arguments).output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let tree = String::from_utf8(output.stdout).unwrap();
-    tree.lines().filter_map(|line| line.split(' ').next()).map(str::to_owned).collect()
+    tree.lines().map(|line| line.trim_end_matches(" (*)").to_owned()).collect()
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::lexer::{Token, tokenize};
 use crate::{Files, source_path};
 
-/// The segments of a path from the crate's root, such as `["dskit", "ring", "desc"]`.
+/// The segments of a path that starts with the crate, such as `["engine", "dskit", "ring"]`.
 pub(crate) type ModulePath<'a> = Vec<&'a str>;
 
 /// The modules that each module depends on.
@@ -16,29 +16,31 @@ pub(crate) type DependencyGraph<'a> = BTreeMap<ModulePath<'a>, BTreeSet<ModulePa
 const MAX_REEXPORT_DEPTH: usize = 4;
 
 pub(crate) fn module_of(file: &str) -> ModulePath<'_> {
-    let path = source_path(file).unwrap_or(file).trim_end_matches(".rs");
-    path.trim_end_matches("/mod").trim_end_matches("/main").split('/').collect()
+    let (package, path) = source_path(file).unwrap_or(("", file));
+    let segments = path.trim_end_matches(".rs").split('/');
+    let segments = segments.filter(|segment| !matches!(*segment, "mod" | "lib" | "main"));
+    [package].into_iter().chain(segments).collect()
 }
 
 /// Unit tests may use any module.
-pub(crate) fn without_unit_tests(source: &str) -> &str {
+fn without_unit_tests(source: &str) -> &str {
     source.split("\nmod tests {").next().unwrap()
 }
 
 /// Every path that starts with `crate`, `super` or `self`, resolved from the crate's root, with its line
 /// number.
-pub(crate) fn crate_paths<'a>(tokens: &[Token<'a>], module: &[&'a str]) -> Vec<(usize, ModulePath<'a>)> {
+fn crate_paths<'a>(tokens: &[Token<'a>], module: &[&'a str]) -> Vec<(usize, ModulePath<'a>)> {
     find_paths(tokens, module, |[_, previous, first]| {
         previous != "::" && matches!(first, "crate" | "super" | "self")
     })
 }
 
-/// The dependencies between the files of both crates, without those of unit tests. A use of a re-exported item
+/// The dependencies between the files of each crate, without those of unit tests. A use of a re-exported item
 /// counts as a dependency on the file that defines the item.
 pub(crate) fn file_graph(files: &Files) -> DependencyGraph<'_> {
     let modules: BTreeMap<_, _> = files
         .iter()
-        .filter(|(path, _)| source_path(path).is_some_and(|path| !path.starts_with("compat/")))
+        .filter(|(path, _)| source_path(path).is_some_and(|(_, path)| !path.starts_with("compat")))
         .map(|(path, text)| (module_of(path), tokenize(without_unit_tests(text))))
         .collect();
     let mut reexports = BTreeMap::new();
@@ -90,8 +92,8 @@ fn find_paths<'a>(
     for (_, path) in &mut paths {
         let super_count = path.iter().take_while(|segment| **segment == "super").count();
         let (base, prefix_len) = match path[0] {
-            "crate" if module[0] == "bin" => (&module[..2], 1),
-            "crate" => (&module[..0], 1),
+            "crate" if module.get(1) == Some(&"bin") => (&module[..3], 1),
+            "crate" => (&module[..1], 1),
             "self" => (module, 1),
             _ => (&module[..module.len().saturating_sub(super_count)], super_count),
         };

@@ -3,9 +3,9 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot read its input has failed")]
 
 mod advice;
+mod cycles;
 mod dependencies;
 mod imports;
-mod layers;
 mod lexer;
 mod public_items;
 mod rules;
@@ -21,14 +21,17 @@ type Files = BTreeMap<String, String>;
 fn rust_files() -> Files {
     let is_source = |path: &str| {
         path.ends_with(".rs")
-            && ["src/", "engine/", "tests/", "benches/"].iter().any(|folder| path.starts_with(folder))
+            && ["src/", "crates/", "tests/", "benches/"].iter().any(|folder| path.starts_with(folder))
     };
     text_files().into_iter().filter(|(path, _)| is_source(path)).collect()
 }
 
-/// The path of a file below `src/` of either crate, or `None` for tests and benchmarks.
-fn source_path(path: &str) -> Option<&str> {
-    path.trim_start_matches("engine/").strip_prefix("src/")
+/// The crate of a file and its path below that crate's `src/`, or `None` for tests and benchmarks.
+fn source_path(path: &str) -> Option<(&str, &str)> {
+    match path.strip_prefix("crates/") {
+        Some(path) => path.split_once("/src/"),
+        None => Some(("ringside", path.strip_prefix("src/")?)),
+    }
 }
 
 /// Every text file that git doesn't ignore.

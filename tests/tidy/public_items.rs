@@ -1,9 +1,9 @@
-//! Checks that the library has exactly the public items that were released. It reads the source, so it also
-//! covers `web`, which only compiles for the browser.
+//! Checks that the library offers exactly the items that were released. It reads the source, so it also covers `web`,
+//! which only compiles for the browser.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use syn::{Fields, ImplItem, Item, TraitItem, Type, UseTree, Visibility};
+use syn::{Attribute, Fields, ImplItem, Item, TraitItem, Type, UseTree, Visibility};
 
 use crate::lexer::tokenize;
 use crate::{Files, assert_no_violations, fake_files, rust_files, source_path};
@@ -13,77 +13,122 @@ const RELEASED: &str = include_str!("../released/public-items.txt");
 
 /// The names in each module, by its path, and the members of each type, by its name.
 type PublicItems = BTreeSet<(String, String)>;
+/// A crate, and the name of a type in it.
+type TypeName = (String, String);
+
+#[derive(Clone, Copy, PartialEq, Eq, Default)]
+enum Scope {
+    /// What the documentation shows.
+    #[default]
+    Offered,
+    /// Also what is `#[doc(hidden)]`, as old names are.
+    Reachable,
+}
+
+impl Scope {
+    fn includes(self, visibility: &Visibility, attributes: &[Attribute]) -> bool {
+        matches!(visibility, Visibility::Public(_)) && (self == Self::Reachable || !is_hidden(attributes))
+    }
+}
 
 #[test]
 fn the_library_has_exactly_the_released_public_items() {
-    let released: PublicItems = RELEASED
-        .lines()
-        .map(|line| line.split_once(": ").unwrap())
-        .flat_map(|(owner, names)| names.split(' ').map(|name| (owner.to_owned(), name.to_owned())))
-        .collect();
-    let current = public_items(&rust_files());
-    let added = current.difference(&released).map(|(owner, name)| {
-        format!("{owner}::{name} is new: make it pub(crate), or export it through the `internal` module")
+    let (files, released) = (rust_files(), released_items());
+    let offered = public_items(&files, Scope::Offered);
+    let reachable = public_items(&files, Scope::Reachable);
+    let added = offered.difference(&released).map(|(owner, name)| {
+        format!("{owner}::{name} is new: make it pub(crate), or #[doc(hidden)] if another crate needs it")
     });
     let removed = released
-        .difference(&current)
+        .difference(&reachable)
         .map(|(owner, name)| format!("{owner}::{name} was released: keep it in `compat`"));
     assert_no_violations(added.chain(removed));
 }
 
 #[test]
-fn items_count_if_they_can_be_reached_other_than_through_internal() {
-    let items = public_items(&fake_files(&[
-        ("src/lib.rs", "pub mod a; mod b; pub mod internal;"),
+fn items_are_offered_unless_they_are_hidden_or_in_an_inner_crate() {
+    let files = fake_files(&[
+        ("src/lib.rs", "pub use ringside_draw as draw;"),
         (
-            "src/a.rs",
-            "pub use crate::b::{B as C}; pub fn f() {} pub(crate) fn g() {} pub enum E { V { x: u8 } }",
+            "crates/draw/src/lib.rs",
+            "mod b; #[doc(hidden)] pub mod c; pub use b::{B as C}; pub fn f() {} pub(crate) fn g() {}
+             #[doc(hidden)] pub fn h() {} pub enum E { #[doc(hidden)] V { x: u8 } }",
         ),
-        ("src/b.rs", "pub struct B { pub x: u8, y: u8 } pub struct New(pub u8); impl New { pub fn n() {} }"),
-        ("src/internal.rs", "pub use crate::b::New; pub fn h() {}"),
-        ("src/compat/mod.rs", "renamed_methods! { impl B { const fn old(&self) = new; } }"),
-    ]));
+        ("crates/draw/src/b.rs", "pub struct B { pub x: u8, y: u8, #[doc(hidden)] pub z: u8 }"),
+        ("crates/draw/src/c.rs", "pub struct New(pub u8); impl New { pub fn n() {} }"),
+        ("crates/draw/src/compat.rs", "renamed_methods! { impl B { const fn old(&self) = new; } }"),
+        ("crates/change/src/lib.rs", "pub struct Inner(pub u8);"),
+    ]);
+    let items = public_items(&files, Scope::Offered);
     let items: Vec<_> = items.iter().map(|(owner, name)| format!("{owner}::{name}")).collect();
-    let expected =
-        ["B::old", "B::x", "E::V", "E::V.x", "crate::a", "crate::a::C", "crate::a::E", "crate::a::f"];
-    assert_eq!(items, expected);
+    let members = ["B::old", "B::x", "E::V", "E::V.x"];
+    let names = ["crate::draw", "crate::draw::C", "crate::draw::E", "crate::draw::f"];
+    assert_eq!(items, [members, names].concat());
 }
 
-fn public_items(files: &Files) -> PublicItems {
-    let mut collector = Collector::default();
+fn released_items() -> PublicItems {
+    RELEASED
+        .lines()
+        .map(|line| line.split_once(": ").unwrap())
+        .flat_map(|(owner, names)| names.split(' ').map(|name| (owner.to_owned(), name.to_owned())))
+        .collect()
+}
+
+fn public_items(files: &Files, scope: Scope) -> PublicItems {
+    let mut collector = Collector { scope, ..Collector::default() };
     for (path, text) in files {
-        let Some(path) = source_path(path) else { continue };
-        if !path.starts_with("bin/") && path != "main.rs" {
-            let module =
-                format!("crate/{path}").replace("/mod.rs", "").replace("/lib.rs", "").replace(".rs", "");
-            collector.add_module(&module.replace('/', "::"), &syn::parse_file(text).unwrap().items);
-        }
+        let Some((package, path)) = source_path(path) else { continue };
+        let Some(module) = released_module(package, path) else { continue };
+        package.clone_into(&mut collector.package);
+        collector.add_module(&module, &syn::parse_file(text).unwrap().items);
     }
     collector.finish()
+}
+
+/// The path that a file has in the crate `ringside`, if that re-exports it.
+fn released_module(package: &str, path: &str) -> Option<String> {
+    let folder = match package {
+        "ringside" if path.starts_with("bin/") || path == "main.rs" => return None,
+        "ringside" | "engine" => "crate".to_owned(),
+        _ if path.starts_with("compat") => "crate".to_owned(),
+        "config" | "finding" => format!("crate/doctor/{package}"),
+        "cluster" | "doctor" | "draw" | "drill" | "figure" | "plan" | "simulator" | "whatif" => {
+            format!("crate/{package}")
+        }
+        "browser" if path.starts_with("figure/") || path == "stopped.rs" => "crate/web".to_owned(),
+        _ => return None,
+    };
+    let module = format!("{folder}/{path}").replace("/mod.rs", "").replace("/lib.rs", "").replace(".rs", "");
+    Some(module.replace('/', "::"))
 }
 
 /// Everything that is declared `pub`, whether it can be reached or not.
 #[derive(Default)]
 struct Collector {
+    scope: Scope,
+    /// The crate that is being read.
+    package: String,
     names_by_module: BTreeMap<String, BTreeSet<String>>,
     /// The original names of what each module declares or re-exports.
-    originals_by_module: BTreeMap<String, BTreeSet<String>>,
-    members: PublicItems,
+    originals_by_module: BTreeMap<String, BTreeSet<TypeName>>,
+    hidden_modules: Vec<String>,
+    hidden_types: BTreeSet<TypeName>,
+    members: BTreeMap<TypeName, BTreeSet<String>>,
 }
 
 impl Collector {
     fn add_module(&mut self, module: &str, items: &[Item]) {
         for item in items {
-            let (visibility, name) = match item {
-                Item::Const(item) => (&item.vis, &item.ident),
-                Item::Enum(item) => (&item.vis, &item.ident),
-                Item::Fn(item) => (&item.vis, &item.sig.ident),
-                Item::Mod(item) => (&item.vis, &item.ident),
-                Item::Static(item) => (&item.vis, &item.ident),
-                Item::Struct(item) => (&item.vis, &item.ident),
-                Item::Trait(item) => (&item.vis, &item.ident),
-                Item::Type(item) => (&item.vis, &item.ident),
-                Item::Use(item) if is_public(&item.vis) => {
+            let (visibility, attributes, name) = match item {
+                Item::Const(item) => (&item.vis, &item.attrs, &item.ident),
+                Item::Enum(item) => (&item.vis, &item.attrs, &item.ident),
+                Item::Fn(item) => (&item.vis, &item.attrs, &item.sig.ident),
+                Item::Mod(item) => (&item.vis, &item.attrs, &item.ident),
+                Item::Static(item) => (&item.vis, &item.attrs, &item.ident),
+                Item::Struct(item) => (&item.vis, &item.attrs, &item.ident),
+                Item::Trait(item) => (&item.vis, &item.attrs, &item.ident),
+                Item::Type(item) => (&item.vis, &item.attrs, &item.ident),
+                Item::Use(item) if self.scope.includes(&item.vis, &item.attrs) => {
                     self.add_reexports(module, "", &item.tree);
                     continue;
                 }
@@ -98,9 +143,12 @@ impl Collector {
                 _ => continue,
             };
             let name = name.to_string();
-            if is_public(visibility) {
+            if self.scope.includes(visibility, attributes) {
                 self.add_name(module, &name, &name);
-                self.members.extend(members_of(item).into_iter().map(|member| (name.clone(), member)));
+                self.add_members(&name, members_of(item, self.scope));
+            } else if self.scope == Scope::Offered && is_hidden(attributes) {
+                self.hidden_modules.push(format!("{module}::{name}::"));
+                self.hidden_types.insert((self.package.clone(), name.clone()));
             }
             if let Item::Mod(syn::ItemMod { content: Some((_, items)), .. }) = item {
                 self.add_module(&format!("{module}::{name}"), items);
@@ -109,8 +157,13 @@ impl Collector {
     }
 
     fn add_name(&mut self, module: &str, name: &str, original: &str) {
+        let original = (self.package.clone(), original.to_owned());
         self.names_by_module.entry(module.to_owned()).or_default().insert(name.to_owned());
-        self.originals_by_module.entry(module.to_owned()).or_default().insert(original.to_owned());
+        self.originals_by_module.entry(module.to_owned()).or_default().insert(original);
+    }
+
+    fn add_members(&mut self, owner: &str, names: impl IntoIterator<Item = String>) {
+        self.members.entry((self.package.clone(), owner.to_owned())).or_default().extend(names);
     }
 
     fn add_reexports(&mut self, module: &str, parent: &str, tree: &UseTree) {
@@ -130,11 +183,11 @@ impl Collector {
         let owner = path.path.segments.last().unwrap().ident.to_string();
         for item in &block.items {
             let name = match item {
-                ImplItem::Fn(item) if is_public(&item.vis) => &item.sig.ident,
-                ImplItem::Const(item) if is_public(&item.vis) => &item.ident,
+                ImplItem::Fn(item) if self.scope.includes(&item.vis, &item.attrs) => &item.sig.ident,
+                ImplItem::Const(item) if self.scope.includes(&item.vis, &item.attrs) => &item.ident,
                 _ => continue,
             };
-            self.members.insert((owner.clone(), name.to_string()));
+            self.add_members(&owner, [name.to_string()]);
         }
     }
 
@@ -148,15 +201,14 @@ impl Collector {
         } else if item.mac.path.is_ident("renamed_methods") {
             for block in source.split('}').map(tokenize) {
                 for [_, name] in block.array_windows().filter(|[keyword, _]| keyword.text == "fn") {
-                    self.members.insert((block[1].text.to_owned(), name.text.to_owned()));
+                    self.add_members(block[1].text, [name.text.to_owned()]);
                 }
             }
         }
     }
 
-    /// Keeps the names in modules that can be reached, and the members of all types but the internal ones.
+    /// Keeps the names in modules that can be reached, and the members of all types but the hidden ones.
     fn finish(mut self) -> PublicItems {
-        let is_internal = |module: &str| module.split("::").nth(1) == Some("internal");
         // Each module with the path by which users reach it, which differs for those in `compat`.
         let roots = [("", ""), ("::compat::diagnose", "::diagnose"), ("::compat::lab", "::lab")];
         let mut reachable =
@@ -164,31 +216,46 @@ impl Collector {
         let (mut items, mut exported) = (PublicItems::new(), BTreeSet::new());
         while let Some((module, path)) = reachable.pop() {
             for name in self.names_by_module.get(&module).into_iter().flatten() {
-                let child = format!("{module}::{name}");
                 if let Some(source) = name.strip_suffix("::*").filter(|source| source.starts_with("in_")) {
                     reachable.push((format!("crate::compat::{source}"), path.clone()));
-                } else if !is_internal(&child) {
+                } else {
                     items.insert((path.clone(), name.clone()));
-                    reachable.push((child, format!("{path}::{name}")));
+                    // A function may have the name of a hidden module.
+                    if !self.hidden_modules.contains(&format!("{module}::{name}::")) {
+                        reachable.push((format!("{module}::{name}"), format!("{path}::{name}")));
+                    }
                 }
             }
             exported.extend(self.originals_by_module.get(&module).into_iter().flatten());
         }
-        let internal = self.originals_by_module.iter().filter(|(module, _)| is_internal(module));
-        let internal: BTreeSet<_> = internal.flat_map(|(_, names)| names).collect();
-        // A released type that a method returns has no path of its own, until `internal` gives it one.
-        let was_released = |owner: &str| RELEASED.contains(&format!("\n{owner}: "));
-        self.members.retain(|(owner, _)| {
-            exported.contains(owner) || !internal.contains(owner) || was_released(owner)
-        });
-        items.into_iter().chain(self.members).collect()
+
+        for (module, originals) in &self.originals_by_module {
+            let module = format!("{module}::");
+            if self.hidden_modules.iter().any(|hidden| module.starts_with(hidden)) {
+                self.hidden_types.extend(originals.iter().cloned());
+            }
+        }
+        let released = released_items();
+        for (owner, members) in &self.members {
+            let members: PublicItems = members.iter().map(|name| (owner.1.clone(), name.clone())).collect();
+            // A released type that a method returns has no path of its own, so its module may be hidden.
+            let mut released_members = released.iter().filter(|(name, _)| *name == owner.1).peekable();
+            let was_released =
+                released_members.peek().is_some() && released_members.all(|member| members.contains(member));
+            if exported.contains(owner) || !self.hidden_types.contains(owner) || was_released {
+                items.extend(members);
+            }
+        }
+        items
     }
 }
 
-/// The public fields of a struct, the variants of an enum with their fields, or the methods of a trait.
-fn members_of(item: &Item) -> Vec<String> {
+/// The public fields of a struct, the variants of an enum with their fields, or the methods of a trait. Hiding
+/// a variant wouldn't keep it from breaking a `match`, so all of those count.
+fn members_of(item: &Item, scope: Scope) -> Vec<String> {
     let field_names = |fields: &Fields, all: bool| -> Vec<String> {
-        let fields = fields.iter().enumerate().filter(|(_, field)| all || is_public(&field.vis));
+        let fields =
+            fields.iter().enumerate().filter(|(_, field)| all || scope.includes(&field.vis, &field.attrs));
         fields
             .map(|(index, field)| field.ident.as_ref().map_or(index.to_string(), ToString::to_string))
             .collect()
@@ -217,6 +284,7 @@ fn members_of(item: &Item) -> Vec<String> {
     }
 }
 
-fn is_public(visibility: &Visibility) -> bool {
-    matches!(visibility, Visibility::Public(_))
+fn is_hidden(attributes: &[Attribute]) -> bool {
+    let mut lists = attributes.iter().filter_map(|attribute| attribute.meta.require_list().ok());
+    lists.any(|list| list.path.is_ident("doc") && list.tokens.to_string() == "hidden")
 }

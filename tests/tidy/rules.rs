@@ -1,12 +1,10 @@
-//! Rules for single files: no browser crates or inexact float functions in the engine, no markers of
-//! unfinished work, no machine-specific paths, and no files that are never compiled.
+//! Rules for single files: no inexact float functions outside drawing code, no markers of unfinished work, no
+//! machine-specific paths, and no files that are never compiled.
 
-use crate::imports::module_of;
 use crate::lexer::{is_identifier_char, tokenize};
 use crate::{Files, assert_no_violations, fake_files, rust_files, source_path, text_files};
 
-/// Prefixes of the names of crates that need a browser.
-const BROWSER_CRATES: [&str; 5] = ["gloo", "js_sys", "leptos", "wasm_bindgen", "web_sys"];
+const DRAWING_CRATES: [&str; 5] = ["browser", "cluster-page", "components", "draw", "simulate-page"];
 
 /// Float functions whose last bits differ between processors and WebAssembly; `sqrt` is exact everywhere.
 const INEXACT_FUNCTIONS: [&str; 26] = [
@@ -14,11 +12,6 @@ const INEXACT_FUNCTIONS: [&str; 26] = [
     "exp_m1", "hypot", "ln", "ln_1p", "log", "log10", "log2", "powf", "powi", "sin", "sin_cos", "sinh",
     "tan", "tanh",
 ];
-
-#[test]
-fn only_the_web_ui_uses_browser_crates() {
-    assert_no_violations(rust_files().iter().flat_map(|(path, text)| find_browser_crates(path, text)));
-}
 
 #[test]
 fn only_drawing_code_uses_inexact_float_functions() {
@@ -41,19 +34,10 @@ fn no_file_contains_a_machine_specific_path() {
 }
 
 #[test]
-fn a_browser_crate_is_caught_outside_the_web_ui() {
-    assert_eq!(
-        find_browser_crates("src/draw/band.rs", "use leptos::prelude::*;\nuse web_sys::Element;").len(),
-        2
-    );
-    assert_no_violations(find_browser_crates("src/main.rs", "use wasm_bindgen::prelude::*;"));
-}
-
-#[test]
 fn inexact_float_is_caught_outside_drawing_code_and_an_integer_is_not() {
     let text = "let a = x.ln();\nlet b = f64::powf(x, 2.0);\nlet c = n.ilog2() + x.sqrt() as u32;";
-    assert_eq!(find_inexact_floats("engine/src/dskit/ring/desc.rs", text).len(), 2);
-    assert_no_violations(find_inexact_floats("src/draw/band.rs", text));
+    assert_eq!(find_inexact_floats("crates/engine/src/dskit/ring/desc.rs", text).len(), 2);
+    assert_no_violations(find_inexact_floats("crates/draw/src/band.rs", text));
 }
 
 #[test]
@@ -86,24 +70,8 @@ fn the_files_of_a_containers_first_process_are_not_a_path_of_one_machine() {
     assert_eq!(find_machine_paths("README.md", &with_both).len(), 1);
 }
 
-fn find_browser_crates(path: &str, text: &str) -> Vec<String> {
-    if source_path(path).is_none()
-        || matches!(
-            module_of(path)[..],
-            ["web" | "main", ..] | ["bin", "figure" | "views" | "explainer" | "gossip", ..]
-        )
-    {
-        return Vec::new();
-    }
-    tokenize(text)
-        .iter()
-        .filter(|token| BROWSER_CRATES.iter().any(|prefix| token.text.starts_with(prefix)))
-        .map(|token| format!("{path}:{}: `{}` belongs in src/web/", token.line, token.text))
-        .collect()
-}
-
 fn find_inexact_floats(path: &str, text: &str) -> Vec<String> {
-    if source_path(path).is_none() || matches!(module_of(path)[0], "draw" | "web") {
+    if source_path(path).is_none_or(|(package, _)| DRAWING_CRATES.contains(&package)) {
         return Vec::new();
     }
     tokenize(text)

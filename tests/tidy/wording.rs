@@ -25,9 +25,8 @@ const BANNED_PHRASES: [(&[&str], &str); 7] = [
 #[test]
 fn no_text_contains_a_banned_phrase() {
     let is_checked = |path: &str| {
-        let is_in_checked_folder = ["src/", "engine/src/", "docs/", "content/", "public/"]
-            .iter()
-            .any(|folder| path.starts_with(folder));
+        let is_in_checked_folder =
+            ["src/", "crates/", "docs/", "content/", "public/"].iter().any(|folder| path.starts_with(folder));
         let is_test = path.contains("/tests") || path.ends_with("_tests.rs") || path.contains("/samples/");
         !is_test
             && (is_in_checked_folder || path == "index.html" || path.ends_with(".md") && !path.contains('/'))

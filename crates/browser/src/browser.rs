@@ -2,23 +2,22 @@
 //! web UI works without it.
 
 use js_sys::Reflect;
+use ringside_draw::geometry::Point;
+use ringside_engine::base::time::WallTime;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
-pub(super) use web_sys::window;
+pub use web_sys::window;
 use web_sys::{
     Blob, BlobPropertyBag, CustomEvent, CustomEventInit, Element, Event, EventTarget, HtmlCanvasElement,
     HtmlElement, Location, Url,
 };
 
-use crate::base::time::WallTime;
-use crate::draw::geometry::Point;
-
-pub(super) fn element(id: &str) -> Option<Element> {
+pub fn element(id: &str) -> Option<Element> {
     window()?.document()?.get_element_by_id(id)
 }
 
 /// Listens for as long as the target exists. `handler` must not own the target, or neither is ever freed.
-pub(super) fn listen(target: &EventTarget, event_names: &[&str], handler: impl Fn(&Event) + 'static) {
+pub fn listen(target: &EventTarget, event_names: &[&str], handler: impl Fn(&Event) + 'static) {
     let listener = Closure::<dyn Fn(Event)>::new(move |event: Event| handler(&event)).into_js_value();
     for name in event_names {
         let _ = target.add_event_listener_with_callback(name, listener.unchecked_ref());
@@ -51,17 +50,17 @@ pub(super) fn dispatch_custom_event(target: &EventTarget, name: &str, detail: &J
     }
 }
 
-pub(super) fn focus(id: &str) {
+pub fn focus(id: &str) {
     if let Some(element) = element(id).and_then(|element| element.dyn_into::<HtmlElement>().ok()) {
         let _ = element.focus();
     }
 }
 
-pub(super) fn focused_element() -> Option<Element> {
+pub fn focused_element() -> Option<Element> {
     window()?.document()?.active_element()
 }
 
-pub(super) fn has_focus(id: &str) -> bool {
+pub fn has_focus(id: &str) -> bool {
     focused_element().is_some_and(|focused| focused.id() == id)
 }
 
@@ -71,13 +70,13 @@ fn call_method(object: &JsValue, name: &str, argument: &JsValue) -> Option<JsVal
 }
 
 /// Calls a method of one of the navigator's APIs, and waits for its promise; `None` if it is missing or fails.
-pub(super) async fn call_navigator(api: &str, method: &str, argument: Option<JsValue>) -> Option<JsValue> {
+pub async fn call_navigator(api: &str, method: &str, argument: Option<JsValue>) -> Option<JsValue> {
     let api = Reflect::get(&window()?.navigator(), &api.into()).ok()?;
     JsFuture::from(call_method(&api, method, &argument?)?.dyn_into::<js_sys::Promise>().ok()?).await.ok()
 }
 
 /// Scrolls just far enough to show the focused element with its `scroll-margin`.
-pub(super) fn reveal_focused_element() {
+pub fn reveal_focused_element() {
     if let (Some(element), Ok(options)) = (focused_element(), js_sys::JSON::parse(r#"{"block": "nearest"}"#))
     {
         call_method(&element, "scrollIntoView", &options);
@@ -85,7 +84,7 @@ pub(super) fn reveal_focused_element() {
 }
 
 /// Scrolls an element into view if it begins above the viewport.
-pub(super) fn scroll_up_to(id: &str) {
+pub fn scroll_up_to(id: &str) {
     let is_above = |element: &Element| element.get_bounding_client_rect().top() < 0.0;
     if let Some(element) = element(id).filter(is_above) {
         element.scroll_into_view();
@@ -93,12 +92,12 @@ pub(super) fn scroll_up_to(id: &str) {
 }
 
 /// Copies text to the clipboard. Returns whether that worked.
-pub(super) async fn copy_to_clipboard(text: String) -> bool {
+pub async fn copy_to_clipboard(text: String) -> bool {
     call_navigator("clipboard", "writeText", Some(text.into())).await.is_some()
 }
 
 /// Copies a canvas to the clipboard as PNG. Returns whether that worked.
-pub(super) async fn copy_canvas(canvas: &HtmlCanvasElement) -> bool {
+pub async fn copy_canvas(canvas: &HtmlCanvasElement) -> bool {
     let items = || {
         // Safari only allows copying during the click, so the item gets a promise of the image.
         let png = js_sys::Promise::new(&mut |resolve, _| drop(canvas.to_blob(resolve.unchecked_ref())));
@@ -117,29 +116,29 @@ fn location(part: fn(&Location) -> Result<String, JsValue>) -> String {
 }
 
 /// The page's URL without its query and hash.
-pub(super) fn base_url() -> String {
+pub fn base_url() -> String {
     origin() + &location(Location::pathname)
 }
 
 /// The URL of the page's directory, with a trailing slash.
-pub(super) fn site_url() -> String {
+pub fn site_url() -> String {
     let url = base_url();
     let end = url.rfind('/').map_or(url.len(), |slash| slash + 1);
     url[..end].to_owned()
 }
 
 /// The page's own origin, such as `https://docs.example`.
-pub(super) fn origin() -> String {
+pub fn origin() -> String {
     location(Location::origin)
 }
 
 /// The part of the URL after `#`.
-pub(super) fn hash() -> String {
+pub fn hash() -> String {
     location(Location::hash).trim_start_matches('#').to_owned()
 }
 
 /// Navigates to the top of another hash route.
-pub(super) fn navigate(hash: &str) {
+pub fn navigate(hash: &str) {
     if let Some(window) = window() {
         let _ = window.location().set_hash(hash);
         window.scroll_to_with_x_and_y(0.0, 0.0);
@@ -147,26 +146,26 @@ pub(super) fn navigate(hash: &str) {
 }
 
 /// Changes the URL's hash without adding a history entry.
-pub(super) fn replace_hash(hash: &str) {
+pub fn replace_hash(hash: &str) {
     if let Some(history) = window().and_then(|window| window.history().ok()) {
         let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&format!("#{hash}")));
     }
 }
 
 /// Stores text in the current history entry, for when the user navigates back to it.
-pub(super) fn set_history_state(text: &str) {
+pub fn set_history_state(text: &str) {
     if let Some(history) = window().and_then(|window| window.history().ok()) {
         let _ = history.replace_state(&text.into(), "");
     }
 }
 
-pub(super) fn history_state() -> Option<String> {
+pub fn history_state() -> Option<String> {
     window()?.history().ok()?.state().ok()?.as_string()
 }
 
 /// With `bench=1` in the URL, creates a global array called `name` for frame times in milliseconds. Its
 /// `memory` property is the WASM module's memory.
-pub(super) fn frame_time_recorder(name: &str) -> Option<js_sys::Array> {
+pub fn frame_time_recorder(name: &str) -> Option<js_sys::Array> {
     if !has_url_param("bench=1") {
         return None;
     }
@@ -177,7 +176,7 @@ pub(super) fn frame_time_recorder(name: &str) -> Option<js_sys::Array> {
 }
 
 /// Whether the page is embedded: `?embed=1`, before or after the `#`.
-pub(super) fn is_embedded() -> bool {
+pub fn is_embedded() -> bool {
     has_url_param("embed=1")
 }
 
@@ -192,7 +191,7 @@ fn has_url_param(param: &str) -> bool {
 }
 
 /// The URL of the same page without `embed=1`.
-pub(super) fn standalone_url() -> String {
+pub fn standalone_url() -> String {
     let hash = hash();
     let (route, query) = hash.split_once('?').unwrap_or((&hash, ""));
     let params =
@@ -203,37 +202,37 @@ pub(super) fn standalone_url() -> String {
 }
 
 /// Whether the browser tab is hidden.
-pub(super) fn is_tab_hidden() -> bool {
+pub fn is_tab_hidden() -> bool {
     let document = window().and_then(|window| window.document());
     document.is_some_and(|document| document.visibility_state() == web_sys::VisibilityState::Hidden)
 }
 
-pub(super) fn matches_media(query: &str) -> bool {
+pub fn matches_media(query: &str) -> bool {
     let list = window().and_then(|window| window.match_media(query).ok()).flatten();
     list.is_some_and(|list| list.matches())
 }
 
-pub(super) fn prefers_reduced_motion() -> bool {
+pub fn prefers_reduced_motion() -> bool {
     matches_media("(prefers-reduced-motion: reduce)")
 }
 
-pub(super) fn is_dark_theme() -> bool {
+pub fn is_dark_theme() -> bool {
     let root = window().and_then(|window| window.document()?.document_element());
     root.is_some_and(|root| root.get_attribute("data-theme").as_deref() == Some("dark"))
 }
 
 /// Milliseconds since the page was opened.
-pub(super) fn performance_now() -> f64 {
+pub fn performance_now() -> f64 {
     window().and_then(|window| window.performance()).map_or(0.0, |performance| performance.now())
 }
 
 /// Screen pixels per CSS pixel.
-pub(super) fn pixel_ratio() -> f64 {
+pub fn pixel_ratio() -> f64 {
     window().map_or(1.0, |window| window.device_pixel_ratio()).clamp(0.5, 4.0)
 }
 
 /// Saves text as a file.
-pub(super) fn download(file_name: &str, text: &str, mime_type: &str) {
+pub fn download(file_name: &str, text: &str, mime_type: &str) {
     let options = BlobPropertyBag::new();
     options.set_type(mime_type);
     let parts = js_sys::Array::of1(&text.into());
@@ -243,7 +242,7 @@ pub(super) fn download(file_name: &str, text: &str, mime_type: &str) {
 }
 
 /// A canvas that isn't attached to the document, with `pixel_ratio` pixels per CSS pixel.
-pub(super) fn new_canvas(width: f64, height: f64, pixel_ratio: f64) -> Option<HtmlCanvasElement> {
+pub fn new_canvas(width: f64, height: f64, pixel_ratio: f64) -> Option<HtmlCanvasElement> {
     let canvas: HtmlCanvasElement = window()?.document()?.create_element("canvas").ok()?.dyn_into().ok()?;
     canvas.set_width((width * pixel_ratio) as u32);
     canvas.set_height((height * pixel_ratio) as u32);
@@ -251,11 +250,7 @@ pub(super) fn new_canvas(width: f64, height: f64, pixel_ratio: f64) -> Option<Ht
 }
 
 /// Saves a canvas as PNG.
-pub(super) fn save_canvas(
-    canvas: &HtmlCanvasElement,
-    file_name: String,
-    on_saved: impl FnOnce(&str) + 'static,
-) {
+pub fn save_canvas(canvas: &HtmlCanvasElement, file_name: String, on_saved: impl FnOnce(&str) + 'static) {
     let save = Closure::once_into_js(move |blob: JsValue| {
         if let Ok(blob) = blob.dyn_into::<Blob>() {
             download_blob(&file_name, &blob);
@@ -278,32 +273,32 @@ pub(super) fn download_blob(file_name: &str, blob: &Blob) {
     let _: Option<()> = save();
 }
 
-pub(super) fn wall_clock() -> WallTime {
+pub fn wall_clock() -> WallTime {
     WallTime::from_unix_nanos(js_sys::Date::now() as i128 * 1_000_000)
 }
 
 /// Formats a time in the browser's time zone, such as `10:58:02`.
-pub(super) fn format_time_of_day(at: WallTime) -> String {
+pub fn format_time_of_day(at: WallTime) -> String {
     let date = js_sys::Date::new(&JsValue::from_f64(at.unix_nanos() as f64 / 1e6));
     format!("{:02}:{:02}:{:02}", date.get_hours(), date.get_minutes(), date.get_seconds())
 }
 
-pub(super) fn local_storage_get(key: &str) -> Option<String> {
+pub fn local_storage_get(key: &str) -> Option<String> {
     window()?.local_storage().ok()??.get_item(key).ok()?
 }
 
-pub(super) fn local_storage_set(key: &str, value: &str) {
+pub fn local_storage_set(key: &str, value: &str) {
     if let Some(storage) = window().and_then(|window| window.local_storage().ok()).flatten() {
         let _ = storage.set_item(key, value);
     }
 }
 
-pub(super) fn session_storage_get(key: &str) -> Option<String> {
+pub fn session_storage_get(key: &str) -> Option<String> {
     window()?.session_storage().ok()??.get_item(key).ok()?
 }
 
 /// Replaces or removes an entry. If the storage is full, the entry is removed rather than left outdated.
-pub(super) fn session_storage_set(key: &str, value: Option<&str>) {
+pub fn session_storage_set(key: &str, value: Option<&str>) {
     if let Some(storage) = window().and_then(|window| window.session_storage().ok()).flatten()
         && value.is_none_or(|value| storage.set_item(key, value).is_err())
     {

@@ -1,19 +1,18 @@
 //! Draws a scene on a canvas, with one path and one call per layer.
 
+use ringside_draw::geometry::Size;
+use ringside_draw::palette::{Role, tints_to_rgba};
+use ringside_draw::scene::{Anchor, Image, Label, Layer, Scene, Style};
 use wasm_bindgen::Clamped;
 use web_sys::{CanvasRenderingContext2d as Context, ImageData};
 
-use crate::draw::geometry::Size;
-use crate::draw::palette::{Role, tints_to_rgba};
-use crate::draw::scene::{Anchor, Image, Label, Layer, Scene, Style};
-
-pub(super) const FONT_FAMILY: &str =
+pub const FONT_FAMILY: &str =
     "system-ui, -apple-system, 'Segoe UI', Roboto, 'Helvetica Neue', Arial, sans-serif";
 
 const MONO_FONT_FAMILY: &str = "ui-monospace, SFMono-Regular, Menlo, 'DejaVu Sans Mono', monospace";
 
 /// Draws `scene` over the previous content. `buffer` is scratch memory for pixels, reused between calls.
-pub(super) fn draw(context: &Context, scene: &Scene, colours: &[String], buffer: &mut Vec<u8>, size: Size) {
+pub fn draw(context: &Context, scene: &Scene, colours: &[String], buffer: &mut Vec<u8>, size: Size) {
     let pixel_ratio = scene.pixel_ratio;
     let colour = |role: Role| colours.get(role.index()).map_or("#808080", String::as_str);
     let _ = context.set_transform(pixel_ratio, 0.0, 0.0, pixel_ratio, 0.0, 0.0);

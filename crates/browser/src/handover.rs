@@ -2,14 +2,14 @@
 //! other.
 
 use js_sys::Reflect;
+use ringside_engine::base::query;
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::Scenario;
+use ringside_simulator::setup::from_ring::ScenarioAt;
+use ringside_simulator::setup::shape::ClusterShape;
 use serde_json::Value;
 
 use super::browser;
-use crate::base::query;
-use crate::base::time::Instant;
-use crate::sim::Scenario;
-use crate::simulator::setup::from_ring::ScenarioAt;
-use crate::simulator::setup::shape::ClusterShape;
 
 /// The entry in the session storage, which `public/page-state.js` also reads and writes.
 const CLUSTER_KEY: &str = "ringside-cluster";
@@ -22,11 +22,11 @@ const READ_SETTINGS: [&str; 6] = ["unedited", "unready_pods", "chart", "storage"
 /// cluster and the simulator are separate WASM modules, so they share no memory.
 const PENDING_PROPERTY: &str = "ringsidePendingScenario";
 
-pub(super) fn open_in_simulator(scenario: &ScenarioAt) {
+pub fn open_in_simulator(scenario: &ScenarioAt) {
     hand_over(scenario, false);
 }
 
-pub(super) fn play_in_simulator(scenario: &ScenarioAt) {
+pub fn play_in_simulator(scenario: &ScenarioAt) {
     hand_over(scenario, true);
 }
 
@@ -37,7 +37,7 @@ fn hand_over(ScenarioAt { scenario, at }: &ScenarioAt, autoplay: bool) {
 }
 
 /// The scenario that another page has asked the simulator to open, if any, and whether to play it.
-pub(super) fn take_pending_scenario() -> Option<(ScenarioAt, bool)> {
+pub fn take_pending_scenario() -> Option<(ScenarioAt, bool)> {
     let json = Reflect::get(&js_sys::global(), &PENDING_PROPERTY.into()).ok()?.as_string()?;
     let _ = Reflect::delete_property(&js_sys::global(), &PENDING_PROPERTY.into());
     let (scenario, nanos, autoplay): (Value, _, _) = serde_json::from_str(&json).ok()?;
@@ -47,7 +47,7 @@ pub(super) fn take_pending_scenario() -> Option<(ScenarioAt, bool)> {
 
 /// Where the numbers were last entered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Origin {
+pub enum Origin {
     Simulate,
     /// `is_new` holds until Simulate has started or offered the cluster.
     WhatIf {
@@ -57,13 +57,13 @@ pub(crate) enum Origin {
 
 /// The cluster that Simulate and What if hand to each other within a browser tab.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct CarriedCluster {
-    pub(crate) shape: ClusterShape,
-    pub(crate) origin: Origin,
+pub struct CarriedCluster {
+    pub shape: ClusterShape,
+    pub origin: Origin,
 }
 
 impl CarriedCluster {
-    pub(crate) fn load() -> Option<Self> {
+    pub fn load() -> Option<Self> {
         let text = browser::session_storage_get(CLUSTER_KEY)?;
         let has = |name: &str, expected: &str| {
             query::decode(&text).any(|(key, value)| key == name && value.as_deref() == Some(expected))
@@ -76,7 +76,7 @@ impl CarriedCluster {
         Some(Self { shape: ClusterShape::from_query_string(&text)?, origin })
     }
 
-    pub(crate) fn store(self) {
+    pub fn store(self) {
         let origin = match self.origin {
             Origin::Simulate => "from=simulate",
             Origin::WhatIf { is_new: false } => "from=what-if",
@@ -96,7 +96,7 @@ impl CarriedCluster {
     }
 
     /// The numbers from What if, unless Simulate has seen them before.
-    pub(crate) fn take_new() -> Option<ClusterShape> {
+    pub fn take_new() -> Option<ClusterShape> {
         let carried = Self::load().filter(|carried| carried.origin == Origin::WhatIf { is_new: true })?;
         Self { origin: Origin::WhatIf { is_new: false }, ..carried }.store();
         Some(carried.shape)

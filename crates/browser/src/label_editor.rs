@@ -2,18 +2,18 @@
 
 use std::cell::RefCell;
 
+use ringside_draw::ring::Rect;
+use ringside_simulator::view::traced_stream::parse_typed_labels;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, HtmlElement, HtmlInputElement, KeyboardEvent};
 
 use super::browser;
-use crate::draw::ring::Rect;
-use crate::simulator::view::traced_stream::parse_typed_labels;
 
 /// The events of the field that [`LabelEditor::dispatch`] needs.
-pub(super) const EVENTS: [&str; 5] = ["mousedown", "focus", "blur", "input", "keydown"];
+pub const EVENTS: [&str; 5] = ["mousedown", "focus", "blur", "input", "keydown"];
 
 /// The stream whose labels are edited.
-pub(super) trait EditedStream {
+pub trait EditedStream {
     /// Where its labels were last painted.
     fn label_box(&self) -> Option<Rect>;
     /// Its last labels, and the bare position that it has been moved to since.
@@ -23,9 +23,9 @@ pub(super) trait EditedStream {
     fn step(&mut self, step: isize);
 }
 
-pub(super) struct LabelEditor {
+pub struct LabelEditor {
     container: HtmlElement,
-    pub(super) input: HtmlInputElement,
+    pub input: HtmlInputElement,
     message: Element,
     /// What `message` says while there is no error.
     hint: String,
@@ -36,7 +36,7 @@ pub(super) struct LabelEditor {
 
 impl LabelEditor {
     /// `container` lies beside the canvas, and holds an input and then a paragraph with an ID.
-    pub(super) fn new(container: HtmlElement) -> Option<Self> {
+    pub fn new(container: HtmlElement) -> Option<Self> {
         let input: HtmlInputElement = container.first_element_child()?.unchecked_into();
         let message = container.last_element_child()?;
         let message_id = message.id();
@@ -58,7 +58,7 @@ impl LabelEditor {
     }
 
     /// Follows the painted labels. While the user edits, the field stays put although they move.
-    pub(super) fn update(&self, stream: &impl EditedStream) {
+    pub fn update(&self, stream: &impl EditedStream) {
         if self.original.borrow().is_some() {
             return;
         }
@@ -72,7 +72,7 @@ impl LabelEditor {
         }
     }
 
-    pub(super) fn dispatch(&self, event: &Event, stream: &mut impl EditedStream) {
+    pub fn dispatch(&self, event: &Event, stream: &mut impl EditedStream) {
         match event.type_().as_str() {
             "mousedown" | "focus" if self.original.borrow().is_none() => {
                 // The browser would put the caret where the press is, and so undo the selection.

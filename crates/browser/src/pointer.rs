@@ -1,22 +1,18 @@
-//! Passes the browser's pointer events on a canvas to the gestures of [`crate::draw::pointer`].
+//! Passes the browser's pointer events on a canvas to the gestures of [`ringside_draw::pointer`].
 
+use ringside_draw::pointer::{GestureHandler, Pointer, PointerState, Wheel};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, PointerEvent, WheelEvent};
 
 use super::browser;
 use super::surface::{capture_pointer, pointer_position};
-use crate::draw::pointer::{GestureHandler, Pointer, PointerState, Wheel};
 
 /// The events that [`dispatch`] needs.
-pub(super) const EVENTS: [&str; 7] =
+pub const EVENTS: [&str; 7] =
     ["pointerdown", "pointermove", "pointerup", "pointercancel", "pointerleave", "touchstart", "click"];
 
 /// Returns the state after the event.
-pub(super) fn dispatch(
-    event: &Event,
-    mut state: PointerState,
-    handler: &mut impl GestureHandler,
-) -> PointerState {
+pub fn dispatch(event: &Event, mut state: PointerState, handler: &mut impl GestureHandler) -> PointerState {
     let pointer = |event: &PointerEvent| Pointer {
         id: event.pointer_id(),
         at: pointer_position(event),
@@ -40,7 +36,7 @@ pub(super) fn dispatch(
     state
 }
 
-pub(super) fn on_wheel(event: &WheelEvent, mut handler: impl GestureHandler) {
+pub fn on_wheel(event: &WheelEvent, mut handler: impl GestureHandler) {
     let pixels_per_unit = match event.delta_mode() {
         WheelEvent::DOM_DELTA_LINE => 16.0,
         WheelEvent::DOM_DELTA_PAGE => 400.0,

@@ -4,11 +4,11 @@
 use std::cell::RefCell;
 use std::rc::{Rc, Weak};
 
+use ringside_simulator::Branch;
+use ringside_simulator::share::RunLink;
 use web_sys::EventTarget;
 
 use super::browser;
-use crate::simulator::Branch;
-use crate::simulator::share::RunLink;
 
 thread_local! {
     static SLOTS: RefCell<Vec<Weak<RecoverySlot>>> = const { RefCell::new(Vec::new()) };
@@ -21,10 +21,11 @@ struct RecoverySlot {
 }
 
 /// Keeps the permalink of one element's last frame, until it is dropped.
-pub(super) struct RecoveryPoint(Rc<RecoverySlot>);
+#[doc(hidden)]
+pub struct RecoveryPoint(Rc<RecoverySlot>);
 
 impl RecoveryPoint {
-    pub(super) fn register(target: EventTarget) -> Self {
+    pub fn register(target: EventTarget) -> Self {
         let slot = Rc::new(RecoverySlot { target, last_drawn: RefCell::default() });
         SLOTS.with_borrow_mut(|slots| slots.push(Rc::downgrade(&slot)));
         Self(slot)
@@ -33,7 +34,7 @@ impl RecoveryPoint {
     /// Stores a permalink to the current time of `branch`. Call this only after that frame has been drawn, or
     /// a run restored from the link might hit the same panic. `version` must change whenever anything but the
     /// time has changed.
-    pub(super) fn update(&self, version: u64, branch: &Branch) {
+    pub fn update(&self, version: u64, branch: &Branch) {
         match &mut *self.0.last_drawn.borrow_mut() {
             Some((stored_version, permalink)) if *stored_version == version => permalink.at = branch.now(),
             last_drawn => {

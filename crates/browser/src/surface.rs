@@ -1,17 +1,17 @@
 //! A 2D canvas with its context, colours and pixel ratio, and a scene that is reused between frames.
 
+use ringside_draw::geometry::{Point, Size};
+use ringside_draw::palette;
+use ringside_draw::scene::Scene;
 use wasm_bindgen::prelude::*;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, MouseEvent, PointerEvent};
 
 use super::{browser, canvas2d};
-use crate::draw::geometry::{Point, Size};
-use crate::draw::palette;
-use crate::draw::scene::Scene;
 
 /// The attribute that marks a canvas on which nothing has been drawn yet.
 const BLANK_ATTRIBUTE: &str = "data-blank";
 
-pub(super) struct Surface {
+pub struct Surface {
     canvas: HtmlCanvasElement,
     is_blank: bool,
     context: CanvasRenderingContext2d,
@@ -26,7 +26,7 @@ pub(super) struct Surface {
 }
 
 impl Surface {
-    pub(super) fn new(canvas: HtmlCanvasElement) -> Option<Self> {
+    pub fn new(canvas: HtmlCanvasElement) -> Option<Self> {
         let options = js_sys::Object::new();
         js_sys::Reflect::set(&options, &"alpha".into(), &JsValue::FALSE).ok()?;
         let context = canvas.get_context_with_context_options("2d", &options).ok()??.dyn_into().ok()?;
@@ -44,13 +44,13 @@ impl Surface {
         })
     }
 
-    pub(super) fn load_theme_colours(&mut self) {
+    pub fn load_theme_colours(&mut self) {
         self.colours = theme_colours();
     }
 
     /// Resizes the canvas to match its element. Returns `None` if the element is hidden or too small to draw
     /// on.
-    pub(super) fn fit_to_element(&mut self) -> Option<Size> {
+    pub fn fit_to_element(&mut self) -> Option<Size> {
         let rect = self.canvas.get_bounding_client_rect();
         let size = Size { width: rect.width(), height: rect.height() };
         let pixel_ratio = browser::pixel_ratio();
@@ -66,7 +66,7 @@ impl Surface {
     }
 
     /// Calls `build_scene` to populate the scene, then draws the scene on the canvas.
-    pub(super) fn paint(&mut self, build_scene: impl FnOnce(&mut Scene)) {
+    pub fn paint(&mut self, build_scene: impl FnOnce(&mut Scene)) {
         let started_at = self.frame_times.as_ref().map(|_| browser::performance_now());
         build_scene(&mut self.scene);
         canvas2d::draw(&self.context, &self.scene, &self.colours, &mut self.pixel_buffer, self.size);
@@ -80,7 +80,7 @@ impl Surface {
 }
 
 /// The pointer's position relative to the canvas.
-pub(super) fn pointer_position(event: &MouseEvent) -> Point {
+pub fn pointer_position(event: &MouseEvent) -> Point {
     Point::new(f64::from(event.offset_x()), f64::from(event.offset_y()))
 }
 
@@ -93,6 +93,6 @@ pub(super) fn capture_pointer(event: &PointerEvent) {
 }
 
 /// The CSS colour of every `Role` in the current theme.
-pub(super) fn theme_colours() -> Vec<String> {
+pub fn theme_colours() -> Vec<String> {
     palette::theme_colours(browser::is_dark_theme())
 }

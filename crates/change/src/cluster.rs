@@ -3,46 +3,45 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use ringside_cluster::facts::ASSUMED_FLUSH_SECS;
 use ringside_engine::internal::{
     Change, ChunkStorage, DEFAULT_TRIES, PodSettings, RunAction, RunSettings, RunSpec, pod_name,
 };
-
-use crate::cluster::facts::ASSUMED_FLUSH_SECS;
-use crate::sim::{Command, GoDuration, Options, PodGroup, Scenario, TimedCommand};
-use crate::simulator::setup::shape::Strategy;
+use ringside_engine::sim::{Command, GoDuration, Options, PodGroup, Scenario, TimedCommand};
+use ringside_simulator::setup::shape::Strategy;
 
 /// How long a WAL replay or a last flush is assumed to take.
-pub(crate) const DISK_WORK: GoDuration = GoDuration::secs(ASSUMED_FLUSH_SECS);
+pub const DISK_WORK: GoDuration = GoDuration::secs(ASSUMED_FLUSH_SECS);
 /// The time from a pod's exit until its successor runs. It is deleted, recreated and scheduled, and may have to pull
 /// an image.
-pub(crate) const POD_REPLACEMENT: GoDuration = GoDuration::secs(5);
+pub const POD_REPLACEMENT: GoDuration = GoDuration::secs(5);
 /// How long a cluster runs before its change, so that a timeline shows the difference.
 const LEAD_TIME: Duration = Duration::from_secs(5);
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Cluster {
-    pub(crate) sets: Vec<PodSet>,
+pub struct Cluster {
+    pub sets: Vec<PodSet>,
     /// What all pods have in common. Its groups are empty.
-    pub(crate) options: Options,
-    pub(crate) settings: RunSettings,
+    pub options: Options,
+    pub settings: RunSettings,
     /// How ingesters get a new template. `None` if they have to be deleted by hand.
-    pub(crate) strategy: Option<Strategy>,
+    pub strategy: Option<Strategy>,
     /// The pods that are down, and whose entries are UNHEALTHY.
-    pub(crate) lost: BTreeSet<String>,
+    pub lost: BTreeSet<String>,
 }
 
 /// A StatefulSet or a Deployment.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct PodSet {
-    pub(crate) group: PodGroup,
+pub struct PodSet {
+    pub group: PodGroup,
     /// What its new pods start with.
     pub(crate) template: PodSettings,
     /// Stands for the rest of the template, such as the image. Pods restart when it changes.
-    pub(crate) revision: usize,
+    pub revision: usize,
 }
 
 /// Adds the times that no configuration has, and some clients.
-pub(crate) fn with_assumed_times(mut options: Options) -> Options {
+pub fn with_assumed_times(mut options: Options) -> Options {
     options.ingester.wal_replay = if options.ingester.wal { DISK_WORK } else { GoDuration::ZERO };
     options.ingester.flush_duration = DISK_WORK;
     options.deployment.replacement = POD_REPLACEMENT;
@@ -52,7 +51,7 @@ pub(crate) fn with_assumed_times(mut options: Options) -> Options {
 }
 
 impl PodSet {
-    pub(crate) fn pod_names(&self) -> Vec<String> {
+    pub fn pod_names(&self) -> Vec<String> {
         (0..self.group.count).map(|ordinal| pod_name(&self.group, ordinal)).collect()
     }
 
@@ -62,7 +61,7 @@ impl PodSet {
 }
 
 impl Cluster {
-    pub(crate) fn new(mut options: Options, strategy: Strategy) -> Self {
+    pub fn new(mut options: Options, strategy: Strategy) -> Self {
         let to_set = |group| PodSet { group, template: PodSettings::default(), revision: 0 };
         Self {
             sets: options.groups.drain(..).map(to_set).collect(),
@@ -73,11 +72,11 @@ impl Cluster {
         }
     }
 
-    pub(crate) fn ingester_sets(&self) -> impl Iterator<Item = &PodSet> {
+    pub fn ingester_sets(&self) -> impl Iterator<Item = &PodSet> {
         self.sets.iter().filter(|set| set.group.target.has_ingester())
     }
 
-    pub(crate) fn ingester_names(&self) -> Vec<String> {
+    pub fn ingester_names(&self) -> Vec<String> {
         self.ingester_sets().flat_map(PodSet::pod_names).collect()
     }
 
@@ -86,7 +85,7 @@ impl Cluster {
     }
 
     /// Does nothing if there are separate queriers, because the simulator refuses disks that those can't read.
-    pub(crate) fn keep_chunks_on_disks(&mut self) {
+    pub fn keep_chunks_on_disks(&mut self) {
         let mut targets = self.sets.iter().map(|set| set.group.target);
         if targets.all(|target| target.has_ingester() || !target.has_querier()) {
             self.settings.chunks = ChunkStorage::Filesystem;
@@ -111,13 +110,13 @@ impl Cluster {
         }
     }
 
-    pub(crate) fn batch_size(&self) -> usize {
+    pub fn batch_size(&self) -> usize {
         let largest = self.ingester_sets().map(|set| set.group.count).max().unwrap_or(0);
         self.strategy.map_or(1, |strategy| strategy.batch_size(largest))
     }
 
     /// The ingesters that restart together, in their order.
-    pub(crate) fn batches(&self) -> Vec<Vec<String>> {
+    pub fn batches(&self) -> Vec<Vec<String>> {
         let sets: Vec<_> = self.ingester_sets().map(PodSet::pod_names).collect();
         if self.strategy != Some(Strategy::Rolling) {
             return sets.iter().flat_map(|pods| pods.chunks(self.batch_size()).map(<[_]>::to_vec)).collect();
@@ -148,7 +147,7 @@ impl Cluster {
         actions
     }
 
-    pub(crate) fn rollouts_to(&self, next: &Self) -> Vec<Command> {
+    pub fn rollouts_to(&self, next: &Self) -> Vec<Command> {
         let is_outdated = |set: &&PodSet| {
             self.set(&set.group.name)
                 .is_some_and(|old| old.template != set.template || old.revision != set.revision)
@@ -169,7 +168,7 @@ impl Cluster {
     }
 
     /// The running cluster. Its run ends when a change can begin.
-    pub(crate) fn to_spec(&self) -> RunSpec {
+    pub fn to_spec(&self) -> RunSpec {
         const MAX_TIMEOUT: Duration = Duration::from_secs(300);
 
         let kill = |pod: &String| TimedCommand {

@@ -2,15 +2,15 @@
 
 use std::time::Duration;
 
+use ringside_draw::rollout::RolloutLanes;
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{Change, RequestMeter, RunAction, RunSpec, RunStep, schedule_step};
+use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RequestKind, RolloutOutcome};
+use ringside_engine::sim::{GoDuration, Pod, Process, ServiceState, Simulation, SimulationError};
 
 use super::harm::Harm;
 use super::recorder::Recorder;
 use super::stage::{Stage, StageEnd};
-use crate::base::time::Instant;
-use crate::draw::rollout::RolloutLanes;
-use crate::sim::experiment::rolling_update::{FailurePeriod, RequestKind, RolloutOutcome};
-use crate::sim::{GoDuration, Pod, Process, ServiceState, Simulation, SimulationError};
 
 const SECOND: Duration = Duration::from_secs(1);
 /// The start of each wait is simulated, so that the latest news reach every pod.
@@ -23,52 +23,49 @@ pub struct ChangeScript {
     pub cluster: RunSpec,
     pub stages: Vec<Stage>,
     /// A stage that takes longer is stuck, and ends the change.
-    pub(crate) patience: Duration,
+    pub patience: Duration,
 }
 
 /// All times count from the first stage, and include the waits that were skipped.
 #[derive(Debug, Clone)]
-pub(crate) struct ChangeRun {
+pub struct ChangeRun {
     /// What clients meet.
-    pub(crate) outcome: RolloutOutcome,
+    pub outcome: RolloutOutcome,
     /// What clients would meet if the query frontend didn't retry.
-    pub(crate) first_tries: RolloutOutcome,
-    pub(crate) stage_starts: Vec<Duration>,
+    pub first_tries: RolloutOutcome,
+    pub stage_starts: Vec<Duration>,
     /// The same run for the simulator.
-    pub(crate) spec: RunSpec,
+    pub spec: RunSpec,
 }
 
 /// A run with what became of each pod, and of the log lines.
 #[derive(Debug, Clone)]
-pub(crate) struct RecordedRun {
-    pub(crate) run: ChangeRun,
-    pub(crate) lanes: RolloutLanes,
-    pub(crate) harm: Harm,
+pub struct RecordedRun {
+    pub run: ChangeRun,
+    pub lanes: RolloutLanes,
+    pub harm: Harm,
 }
 
 impl ChangeRun {
     /// For how long queries only succeed after a retry.
-    pub(crate) fn slow_queries(&self) -> Duration {
+    pub fn slow_queries(&self) -> Duration {
         let failing = self.outcome.failure_duration(RequestKind::Queries);
         self.first_tries.failure_duration(RequestKind::Queries).saturating_sub(failing)
     }
 }
 
 impl ChangeScript {
-    pub(crate) const fn new(cluster: RunSpec, stages: Vec<Stage>) -> Self {
+    pub const fn new(cluster: RunSpec, stages: Vec<Stage>) -> Self {
         Self { cluster, stages, patience: Duration::from_secs(3_600) }
     }
 
     /// Only measures the requests, which is faster.
-    pub(crate) fn run(&self) -> Result<ChangeRun, SimulationError> {
+    pub fn run(&self) -> Result<ChangeRun, SimulationError> {
         Driver::new(self, None, &mut |_| {})?.run()
     }
 
     /// `report_progress` gets the time that has been simulated so far.
-    pub(crate) fn record(
-        &self,
-        report_progress: &mut dyn FnMut(Duration),
-    ) -> Result<RecordedRun, SimulationError> {
+    pub fn record(&self, report_progress: &mut dyn FnMut(Duration)) -> Result<RecordedRun, SimulationError> {
         let mut recorder = Recorder::new(&self.cluster);
         let run = Driver::new(self, Some(&mut recorder), report_progress)?.run()?;
         let (lanes, harm) = recorder.finish(&run.outcome);
@@ -76,7 +73,7 @@ impl ChangeScript {
     }
 
     /// The run with the stages whose times are known without a simulation.
-    pub(crate) fn opening(&self) -> RunSpec {
+    pub fn opening(&self) -> RunSpec {
         let mut spec = self.cluster.clone();
         for stage in &self.stages {
             spec.steps.extend(stage.actions.iter().map(|action| RunStep::new(spec.until, action.clone())));

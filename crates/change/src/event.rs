@@ -3,18 +3,18 @@
 use std::time::Duration;
 
 use ringside_engine::internal::{Change, ObjectStoreFault, RunAction};
+use ringside_engine::sim::{Command, GoDuration};
 
 use super::cluster::Cluster;
 use super::driver::ChangeScript;
 use super::stage::{Stage, StageEnd};
 use super::upgrade::Upgrade;
-use crate::sim::{Command, GoDuration};
 
 /// Long enough for timeouts and probes to show what a fault, or its repair, does.
 const SETTLING_TIME: Duration = Duration::from_secs(20);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Event {
+pub enum Event {
     Upgrade,
     /// The kubelet restarts the containers, so even an emptyDir survives.
     Crash {
@@ -42,7 +42,7 @@ pub(crate) enum Event {
 
 impl Event {
     /// The time from the fault to its repair.
-    pub(crate) fn duration(self) -> Option<Duration> {
+    pub fn duration(self) -> Option<Duration> {
         let secs = match self {
             Self::Upgrade | Self::Death { .. } => return None,
             Self::Crash { .. } => 10,
@@ -54,7 +54,7 @@ impl Event {
         Some(Duration::from_secs(secs))
     }
 
-    pub(crate) fn script(self, cluster: Cluster) -> ChangeScript {
+    pub fn script(self, cluster: Cluster) -> ChangeScript {
         let kill = |pod, dark| RunAction::from(Command::Kill { pod, dark });
         let start = |pod| RunAction::from(Command::Start { pod, rename: None, address: None });
         let mut faults = Vec::new();

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use crate::cluster::facts::LineHarm;
-use crate::sim::experiment::rolling_update::{RequestKind, RolloutOutcome};
+use ringside_cluster::facts::LineHarm;
+use ringside_engine::sim::experiment::rolling_update::{RequestKind, RolloutOutcome};
 
 /// Shares are those of all streams at the worst moment, from 0 to 1.
 #[derive(Debug, Clone, Copy, PartialEq)]

@@ -1,6 +1,10 @@
 //! Judges a restart or a fault by a run. The log lines of a restart also follow the rule that `config` uses.
 
+use ringside_cluster::facts::{ChunkStore, LineHarm, Mode, flush_ends_in_time};
+use ringside_draw::rollout::{RequestMark, RolloutLanes};
 use ringside_engine::internal::IngesterPhase;
+use ringside_engine::sim::{GoDuration, LifecyclerOptions, SimulationError, StoreKind};
+use ringside_simulator::setup::shape::{ClusterShape, Storage};
 
 use super::cluster::{Cluster, DISK_WORK};
 use super::driver::{ChangeRun, RecordedRun};
@@ -9,25 +13,21 @@ use super::harm::Harm;
 use super::outcome::Outcome;
 use super::release::Release;
 use super::upgrade::Upgrade;
-use crate::cluster::facts::{ChunkStore, LineHarm, Mode, flush_ends_in_time};
-use crate::draw::rollout::{RequestMark, RolloutLanes};
-use crate::sim::{GoDuration, LifecyclerOptions, SimulationError, StoreKind};
-use crate::simulator::setup::shape::{ClusterShape, Storage, Strategy};
 
 /// With more, an event has the same kind of outcome, and only takes longer to simulate.
 const MAX_JUDGED_INGESTERS: usize = 12;
 
 /// What can be said of a cluster without a run. The worse of two is the greater.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Prognosis {
-    pub(crate) lines: LineHarm,
-    pub(crate) restart_fails_requests: bool,
-    pub(crate) lacks_spare: bool,
+pub struct Prognosis {
+    pub lines: LineHarm,
+    pub restart_fails_requests: bool,
+    pub lacks_spare: bool,
 }
 
 impl Prognosis {
     /// `None` if requests fail without any fault.
-    pub(crate) fn of(shape: ClusterShape) -> Option<Self> {
+    pub fn of(shape: ClusterShape) -> Option<Self> {
         Some(Self {
             lines: shape.restart_lines(),
             restart_fails_requests: shape.restart_breaks_quorum(),
@@ -38,7 +38,7 @@ impl Prognosis {
 
 impl Upgrade {
     /// Only runs a sample of the pods, which can't show what becomes of all lines. `lines` says that.
-    pub(crate) fn judge(&self, lines: LineHarm) -> Result<(Harm, ChangeRun), SimulationError> {
+    pub fn judge(&self, lines: LineHarm) -> Result<(Harm, ChangeRun), SimulationError> {
         let run = self.estimate(1)?;
         Ok((Harm::new(&run.outcome, lines), run))
     }
@@ -46,28 +46,28 @@ impl Upgrade {
 
 /// A cluster, with what is assumed about it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct ClusterModel {
-    pub(crate) shape: ClusterShape,
-    pub(crate) mode: Mode,
-    pub(crate) has_wal: bool,
-    pub(crate) ring_store: StoreKind,
-    pub(crate) heartbeat_period: GoDuration,
-    pub(crate) grace_secs: u64,
-    pub(crate) flush_time: GoDuration,
-    pub(crate) replay_time: GoDuration,
+pub struct ClusterModel {
+    pub shape: ClusterShape,
+    pub mode: Mode,
+    pub has_wal: bool,
+    pub ring_store: StoreKind,
+    pub heartbeat_period: GoDuration,
+    pub grace_secs: u64,
+    pub flush_time: GoDuration,
+    pub replay_time: GoDuration,
 }
 
 /// An event's outcome, and the run that shows it.
 #[derive(Debug, Clone)]
-pub(crate) struct JudgedEvent {
-    pub(crate) event: Event,
-    pub(crate) model: ClusterModel,
-    pub(crate) outcome: Outcome,
-    pub(crate) recorded: RecordedRun,
+pub struct JudgedEvent {
+    pub event: Event,
+    pub model: ClusterModel,
+    pub outcome: Outcome,
+    pub recorded: RecordedRun,
 }
 
 impl ClusterModel {
-    pub(crate) fn new(shape: ClusterShape, mode: Mode) -> Self {
+    pub fn new(shape: ClusterShape, mode: Mode) -> Self {
         // Only Distributed mode has zones.
         let mode = if shape.zones > 1 { Mode::Distributed } else { mode };
         Self {
@@ -83,7 +83,7 @@ impl ClusterModel {
     }
 
     /// `None` keeps the chart's default.
-    pub(crate) fn with_grace(self, secs: Option<u64>) -> Self {
+    pub fn with_grace(self, secs: Option<u64>) -> Self {
         Self { grace_secs: secs.unwrap_or(self.grace_secs), ..self }
     }
 
@@ -92,17 +92,17 @@ impl ClusterModel {
     }
 
     /// What it does to earlier lines that every pod is replaced.
-    pub(crate) fn restart_lines(self) -> LineHarm {
+    pub fn restart_lines(self) -> LineHarm {
         self.shape.restart_lines().with_last_flush(self.does_last_flush_end())
     }
 
     /// Whether a restart only loses lines because pods are killed before they have flushed.
-    pub(crate) fn cuts_flush_short(self) -> bool {
+    pub fn cuts_flush_short(self) -> bool {
         self.restart_lines() != self.shape.restart_lines()
     }
 
     /// Whether recent lines only outlast the event because every ingester with a copy replays its WAL.
-    pub(crate) fn replays_every_copy(self, event: Event) -> bool {
+    pub fn replays_every_copy(self, event: Event) -> bool {
         let is_flushed = self.shape.flushes_on_shutdown && self.does_last_flush_end();
         match event {
             _ if !self.has_wal => false,
@@ -112,7 +112,7 @@ impl ClusterModel {
         }
     }
 
-    pub(crate) fn cluster(self) -> Cluster {
+    pub fn cluster(self) -> Cluster {
         let mut cluster = Release::new(self.shape, self.mode).cluster(1);
         let options = &mut cluster.options;
         options.store = self.ring_store;
@@ -127,23 +127,23 @@ impl ClusterModel {
     }
 
     /// The pods that are simulated, and stand for all.
-    pub(crate) fn sample(self) -> Self {
+    pub fn sample(self) -> Self {
         let ingesters = self.shape.ingesters.min(MAX_JUDGED_INGESTERS.next_multiple_of(self.shape.zones));
         Self { shape: ClusterShape { ingesters, ..self.shape }, ..self }
     }
 
     /// Whether some querier only finds flushed lines if the pods share one folder, which no setting says.
-    pub(crate) fn needs_shared_disk(self) -> bool {
+    pub fn needs_shared_disk(self) -> bool {
         self.shape.storage != Storage::ObjectStore
             && (self.shape.ingesters > 1 || self.mode != Mode::SingleBinary)
     }
 
     /// Whether the clients' Service chooses among several pods with ingesters.
-    pub(crate) fn has_ingesters_behind_service(self) -> bool {
+    pub fn has_ingesters_behind_service(self) -> bool {
         self.mode != Mode::Distributed && self.shape.ingesters > 1
     }
 
-    pub(crate) fn judge(self, event: Event) -> Result<JudgedEvent, SimulationError> {
+    pub fn judge(self, event: Event) -> Result<JudgedEvent, SimulationError> {
         let mut cluster = self.sample().cluster();
         cluster.settings.index.worst_case = true;
         if self.has_wal && matches!(event, Event::Crash { .. }) {

@@ -3,15 +3,17 @@
 //! A `Cluster` is what gets simulated, whether it comes from a few numbers, a real ring or Helm values. A change is
 //! a list of `Stage`s, which `driver` runs. `upgrade` has those of one `helm upgrade`, and `route` those of a
 //! careful way.
+//!
+//! Start at `driver.rs`.
 
-pub(crate) mod cluster;
-pub(crate) mod driver;
-pub(crate) mod event;
-pub(crate) mod harm;
-pub(crate) mod judge;
-pub(crate) mod outcome;
+pub mod cluster;
+pub mod driver;
+pub mod event;
+pub mod harm;
+pub mod judge;
+pub mod outcome;
 mod recorder;
-pub(crate) mod release;
-pub(crate) mod route;
-pub(crate) mod stage;
-pub(crate) mod upgrade;
+pub mod release;
+pub mod route;
+pub mod stage;
+pub mod upgrade;

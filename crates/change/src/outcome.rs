@@ -1,32 +1,32 @@
 //! What an event does to pushes, queries and log lines: the cells of a table, read from the lanes of its run.
 
+use ringside_cluster::facts::LineHarm;
+use ringside_draw::rollout::{MIN_OUTAGE_SHARE, RequestMark, RolloutLanes};
+use ringside_draw::timeline::LineLevel;
+use ringside_engine::sim::experiment::rolling_update::RequestKind;
 use serde::{Deserialize, Serialize};
 
 use super::driver::RecordedRun;
 use super::event::Event;
-use crate::cluster::facts::LineHarm;
-use crate::draw::rollout::{MIN_OUTAGE_SHARE, RequestMark, RolloutLanes};
-use crate::draw::timeline::LineLevel;
-use crate::sim::experiment::rolling_update::RequestKind;
 
 /// The worse of two is the greater.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub(crate) struct Outcome {
-    pub(crate) lines: LineOutcome,
-    pub(crate) pushes: RequestOutcome,
-    pub(crate) queries: RequestOutcome,
+pub struct Outcome {
+    pub lines: LineOutcome,
+    pub pushes: RequestOutcome,
+    pub queries: RequestOutcome,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub(crate) struct RequestOutcome {
-    pub(crate) level: RequestLevel,
+pub struct RequestOutcome {
+    pub level: RequestLevel,
     /// For how long any of them fail.
-    pub(crate) failing_seconds: u64,
+    pub failing_seconds: u64,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub(crate) enum RequestLevel {
+pub enum RequestLevel {
     Work,
     NoSpare,
     Retried,
@@ -38,7 +38,7 @@ pub(crate) enum RequestLevel {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub(crate) enum LineOutcome {
+pub enum LineOutcome {
     Safe,
     NewHidden,
     Hidden,
@@ -74,12 +74,12 @@ impl RequestOutcome {
     }
 
     /// Probes and heartbeats make two runs differ by some seconds, and a spare changes no request.
-    pub(crate) fn is_worse_than(self, other: Self) -> bool {
+    pub fn is_worse_than(self, other: Self) -> bool {
         self.level > RequestLevel::NoSpare
             && self > Self { failing_seconds: other.failing_seconds + 5, ..other }
     }
 
-    pub(crate) fn has_failures(self) -> bool {
+    pub fn has_failures(self) -> bool {
         self.level >= RequestLevel::SomeFail
     }
 }
@@ -103,17 +103,17 @@ impl Outcome {
         Self { lines, pushes: RequestOutcome::of(lanes, RequestKind::Pushes), queries }
     }
 
-    pub(crate) fn has_failures(self) -> bool {
+    pub fn has_failures(self) -> bool {
         self.pushes.has_failures() || self.queries.has_failures()
     }
 
-    pub(crate) fn is_worse_anywhere_than(self, other: Self) -> bool {
+    pub fn is_worse_anywhere_than(self, other: Self) -> bool {
         self.lines > other.lines
             || self.pushes.is_worse_than(other.pushes)
             || self.queries.is_worse_than(other.queries)
     }
 
-    pub(crate) fn loses_lines(self) -> bool {
+    pub fn loses_lines(self) -> bool {
         self.lines >= LineOutcome::UnflushedLost
     }
 }

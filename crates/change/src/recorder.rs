@@ -2,18 +2,18 @@
 
 use std::time::Duration;
 
+use ringside_cluster::facts::LineHarm;
+use ringside_draw::rollout::{LineMark, PodLane, RequestMark, RolloutLanes, Track};
+use ringside_draw::timeline::LineLevel;
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{
     ChunkStorage, IngesterPhase, LineAccount, LineWatcher, RunSpec, age_lines, sort,
 };
+use ringside_engine::sim::Simulation;
+use ringside_engine::sim::experiment::rolling_update::{RequestKind, RolloutOutcome};
+use ringside_simulator::health::lines::{level_of, share_at};
 
 use super::harm::{Harm, HiddenLines};
-use crate::base::time::Instant;
-use crate::cluster::facts::LineHarm;
-use crate::draw::rollout::{LineMark, PodLane, RequestMark, RolloutLanes, Track};
-use crate::draw::timeline::LineLevel;
-use crate::sim::Simulation;
-use crate::sim::experiment::rolling_update::{RequestKind, RolloutOutcome};
-use crate::simulator::health::lines::{level_of, share_at};
 
 /// The lines of a larger ring are counted with fewer tokens for each ingester.
 const MAX_COUNTED_TOKENS: usize = 2_048;

@@ -1,16 +1,16 @@
 //! `Release`: what Loki's Helm chart has installed, also halfway through a route.
 
+use ringside_cluster::facts::ChunkStore;
+pub use ringside_cluster::facts::Mode;
 use ringside_engine::internal::PodSettings;
+use ringside_engine::sim::{GoDuration, Options, PodGroup, Target};
+use ringside_simulator::setup::shape::{ClusterShape, Storage, Strategy};
 
 use super::cluster::{Cluster, PodSet, with_assumed_times};
-use crate::cluster::facts::ChunkStore;
-pub(crate) use crate::cluster::facts::Mode;
-use crate::sim::{GoDuration, Options, PodGroup, Target};
-use crate::simulator::setup::shape::{ClusterShape, Storage, Strategy};
 
 /// The two Helm charts named `loki`, and their predecessors.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Chart {
+pub enum Chart {
     Grafana,
     Community,
     /// Its Loki may lack the endpoints that drain an ingester.
@@ -18,29 +18,29 @@ pub(crate) enum Chart {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Release {
-    pub(crate) shape: ClusterShape,
-    pub(crate) mode: Mode,
+pub struct Release {
+    pub shape: ClusterShape,
+    pub mode: Mode,
     /// The replication factors of distributors and of queriers. A flag can override the common one.
-    pub(crate) write_factor: usize,
-    pub(crate) read_factor: usize,
+    pub write_factor: usize,
+    pub read_factor: usize,
     /// Whether ingesters only restart when they are deleted by hand.
-    pub(crate) is_manual: bool,
-    pub(crate) migration: Option<Migration>,
+    pub is_manual: bool,
+    pub migration: Option<Migration>,
     /// Whether the last schema period is in a bucket, while earlier ones are still on the disk.
-    pub(crate) has_bucket_period: bool,
+    pub has_bucket_period: bool,
 }
 
 /// Ingesters without zones run beside those in zones, and form one more zone.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Migration {
-    pub(crate) unzoned: usize,
-    pub(crate) awareness: Awareness,
+pub struct Migration {
+    pub unzoned: usize,
+    pub awareness: Awareness,
 }
 
 /// Who has zone awareness.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Awareness {
+pub enum Awareness {
     Off,
     Writers,
     All,
@@ -48,12 +48,12 @@ pub(crate) enum Awareness {
 
 impl Chart {
     /// The default for the Services that take pushes. Only the chart that has it on has a key for it.
-    pub(crate) fn lists_unready_pods(self) -> bool {
+    pub fn lists_unready_pods(self) -> bool {
         self == Self::Community
     }
 
     /// The key, in the ingesters' section, for their StatefulSet's update strategy. `None` if the chart has none.
-    pub(crate) const fn strategy_key(self, mode: Mode) -> Option<&'static str> {
+    pub const fn strategy_key(self, mode: Mode) -> Option<&'static str> {
         match (self, mode) {
             (Self::Community, _) => Some("strategy"),
             (_, Mode::Distributed) => Some("updateStrategy"),
@@ -63,12 +63,12 @@ impl Chart {
 }
 
 /// As the chart lays it out in Distributed mode.
-pub(crate) fn distributed_cluster(shape: ClusterShape) -> Cluster {
+pub fn distributed_cluster(shape: ClusterShape) -> Cluster {
     Release::new(shape, Mode::Distributed).cluster(1)
 }
 
 impl Release {
-    pub(crate) const fn new(shape: ClusterShape, mode: Mode) -> Self {
+    pub const fn new(shape: ClusterShape, mode: Mode) -> Self {
         let factor = shape.replication_factor;
         Self {
             shape,
@@ -81,11 +81,11 @@ impl Release {
         }
     }
 
-    pub(crate) fn has_operator(self) -> bool {
+    pub fn has_operator(self) -> bool {
         !self.is_manual && self.shape.strategy != Strategy::Rolling
     }
 
-    pub(crate) fn awareness(self) -> Awareness {
+    pub fn awareness(self) -> Awareness {
         match self.migration {
             Some(migration) => migration.awareness,
             None if self.shape.is_zone_aware => Awareness::All,
@@ -94,7 +94,7 @@ impl Release {
     }
 
     /// The ring as distributors see it.
-    pub(crate) fn write_ring(self) -> ClusterShape {
+    pub fn write_ring(self) -> ClusterShape {
         let shape = ClusterShape { replication_factor: self.write_factor, ..self.shape };
         let Some(Migration { unzoned, awareness }) = self.migration else { return shape };
         shape
@@ -102,7 +102,7 @@ impl Release {
     }
 
     /// `client_count` is the number of distributors, and that of queriers.
-    pub(crate) fn cluster(self, client_count: usize) -> Cluster {
+    pub fn cluster(self, client_count: usize) -> Cluster {
         let shape = self.shape;
         let mut options = with_assumed_times(Options::default());
         options.replication_factor = shape.replication_factor;
@@ -149,7 +149,7 @@ impl Release {
         }
     }
 
-    pub(crate) fn ingester_sets(self) -> Vec<PodSet> {
+    pub fn ingester_sets(self) -> Vec<PodSet> {
         let ClusterShape { ingesters, zones, .. } = self.shape;
         let (name, target) = match self.mode {
             Mode::Distributed => ("loki-ingester", Target::Ingester),

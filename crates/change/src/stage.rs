@@ -4,8 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use ringside_engine::internal::RunAction;
-
-use crate::sim::Command;
+use ringside_engine::sim::Command;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Stage {
@@ -25,12 +24,12 @@ pub enum StageEnd {
 }
 
 impl Stage {
-    pub(crate) fn new(actions: impl IntoIterator<Item = impl Into<RunAction>>, until: StageEnd) -> Self {
+    pub fn new(actions: impl IntoIterator<Item = impl Into<RunAction>>, until: StageEnd) -> Self {
         Self { actions: actions.into_iter().map(Into::into).collect(), until }
     }
 
     /// A script that deletes a batch of pods every `interval_secs`. Their successors start `gap_secs` later.
-    pub(crate) fn timed_restarts(batches: Vec<Vec<String>>, interval_secs: u64, gap_secs: u64) -> Vec<Self> {
+    pub fn timed_restarts(batches: Vec<Vec<String>>, interval_secs: u64, gap_secs: u64) -> Vec<Self> {
         let mut commands = BTreeMap::<u64, Vec<Command>>::new();
         for (at, pods) in (0..).map(|index| index * interval_secs).zip(batches) {
             for pod in pods {

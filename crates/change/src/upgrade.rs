@@ -4,27 +4,27 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use ringside_engine::internal::sort;
+use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RolloutOutcome};
+use ringside_engine::sim::{Options, SimulationError};
 
 use super::cluster::{Cluster, PodSet};
 use super::driver::{ChangeRun, ChangeScript};
 use super::stage::{Stage, StageEnd};
-use crate::sim::experiment::rolling_update::{FailurePeriod, RolloutOutcome};
-use crate::sim::{Options, SimulationError};
 
 /// A larger StatefulSet is too slow to watch.
-pub(crate) const MAX_PODS_PER_SET: usize = 30;
+pub const MAX_PODS_PER_SET: usize = 30;
 /// A sample has pods of at most this many zones of a set, unless the replication factor needs more.
 const MAX_SAMPLED_ZONES: usize = 9;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Upgrade {
-    pub(crate) from: Cluster,
-    pub(crate) to: Cluster,
+pub struct Upgrade {
+    pub from: Cluster,
+    pub to: Cluster,
 }
 
 /// The samples that have been simulated. Clusters that differ only in size often have the same one.
 #[derive(Default)]
-pub(crate) struct SampleCache(Vec<(ChangeScript, ChangeRun)>);
+pub struct SampleCache(Vec<(ChangeScript, ChangeRun)>);
 
 impl SampleCache {
     fn run(&mut self, script: ChangeScript) -> Result<ChangeRun, SimulationError> {
@@ -38,7 +38,7 @@ impl SampleCache {
 }
 
 impl Upgrade {
-    pub(crate) fn restart(cluster: Cluster) -> Self {
+    pub fn restart(cluster: Cluster) -> Self {
         Self { to: cluster.restarted(), from: cluster }
     }
 
@@ -47,7 +47,7 @@ impl Upgrade {
         self.from.ingester_names().into_iter().filter(|name| !staying.contains(name)).collect()
     }
 
-    pub(crate) fn script(&self) -> ChangeScript {
+    pub fn script(&self) -> ChangeScript {
         let mut cluster = self.from.clone();
         cluster.make_room_for(&self.to);
         let mut stages = vec![Stage::new(self.from.actions_to(&self.to), StageEnd::Ready)];
@@ -81,15 +81,11 @@ impl Upgrade {
     }
 
     /// All batches of a rollout behave alike, so this simulates a sample, and repeats what happens there.
-    pub(crate) fn estimate(&self, seed: u64) -> Result<ChangeRun, SimulationError> {
+    pub fn estimate(&self, seed: u64) -> Result<ChangeRun, SimulationError> {
         self.estimate_with(seed, &mut SampleCache::default())
     }
 
-    pub(crate) fn estimate_with(
-        &self,
-        seed: u64,
-        cache: &mut SampleCache,
-    ) -> Result<ChangeRun, SimulationError> {
+    pub fn estimate_with(&self, seed: u64, cache: &mut SampleCache) -> Result<ChangeRun, SimulationError> {
         let sample = self.sample();
         let mut script = sample.script();
         script.cluster.seed = seed;
@@ -112,7 +108,7 @@ impl Upgrade {
         self.to.options.replication_factor.max(3) + 1
     }
 
-    pub(crate) fn sample(&self) -> Self {
+    pub fn sample(&self) -> Self {
         if !self.restarts_pods() {
             return self.scaled_down(MAX_PODS_PER_SET);
         }
@@ -121,7 +117,7 @@ impl Upgrade {
     }
 
     /// The same change with at most `max_pods` running ingesters in each zone of each set.
-    pub(crate) fn scaled_down(&self, max_pods: usize) -> Self {
+    pub fn scaled_down(&self, max_pods: usize) -> Self {
         let zones = self.from.ingester_sets().chain(self.to.ingester_sets()).flat_map(ordinals_by_zone);
         let largest = zones.map(|ordinals| ordinals.len()).fold(max_pods, usize::max);
         let mut scaled = self.clone();
@@ -188,8 +184,9 @@ fn extrapolate(outcome: &mut RolloutOutcome, total_batches: u32, simulated_batch
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::sim::experiment::rolling_update::RequestKind;
+
     use super::*;
-    use crate::sim::experiment::rolling_update::RequestKind;
 
     #[test]
     fn extrapolation_repeats_failure_periods() {

@@ -7,16 +7,15 @@ use std::time::Duration;
 use gloo_net::http::{Request, RequestBuilder, Response};
 use js_sys::{Reflect, Uint8Array};
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_cluster::access::failure::{
+    BrowserPermission, FailedRequest, FetchFailure, ProbeResults, is_loopback,
+};
+use ringside_cluster::endpoints::ring::MAX_PAGE_BYTES;
+use ringside_cluster::follow::answer;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{AbortController, ReadableStreamDefaultReader, RequestCache, RequestCredentials, RequestMode};
-
-use super::browser;
-use crate::cluster::access::failure::{
-    BrowserPermission, FailedRequest, FetchFailure, ProbeResults, is_loopback,
-};
-use crate::cluster::endpoints::ring::MAX_PAGE_BYTES;
-use crate::cluster::follow::answer;
 
 /// The timeout for the complete response, including its body.
 pub(super) const RESPONSE_TIMEOUT: Duration = Duration::from_secs(15);
@@ -24,7 +23,7 @@ const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Headers entered by the user. They are only kept in memory and never stored.
 #[derive(Clone, PartialEq, Eq, Default)]
-pub(super) struct UserHeaders {
+pub struct UserHeaders {
     /// `X-Scope-OrgID`; empty for none.
     pub(super) tenant: String,
     /// `Authorization`; empty for none.

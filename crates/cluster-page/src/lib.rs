@@ -1,13 +1,20 @@
 //! The My cluster page. The inputs are chips at the top. Below them is the answer: the verdict, the first
 //! step and the reason. Beside it is the ring, and everything else is folded. Without a ring, what the logs and
 //! configurations say takes its place.
+//!
+//! Rings and logs are large, so the session keeps them outside Leptos' signals. Start at `session.rs`.
+
+// `#[component]` generates public items for every component.
+#![allow(unreachable_pub)]
 
 mod breaking_points;
+mod fetch;
 mod input;
 mod live;
-pub(super) mod logs;
+pub mod logs;
 mod losses;
 mod ring;
+pub mod runner;
 mod session;
 mod verdict;
 mod widgets;
@@ -20,7 +27,7 @@ use breaking_points::ranges::SortedRanges;
 use input::chips::InputList;
 use input::field::InputForm;
 use input::link::UrlState;
-pub(super) use input::link::is_cluster_route;
+pub use input::link::is_cluster_route;
 use leptos::ev;
 use leptos::prelude::*;
 use live::changes::Changes;
@@ -36,7 +43,11 @@ use ring::partitions::Partitions;
 use ring::settings_form::SettingsForm;
 use ring::token_table::TokenTable;
 use ring::trace_panel::TracePanel;
-pub(super) use session::ClusterSession;
+use ringside_browser::browser;
+use ringside_cluster::access::address;
+use ringside_cluster::settings::RingSettings;
+use ringside_components::page::listen_on_window;
+pub use session::ClusterSession;
 use session::TrackedSource;
 use verdict::configurations::ConfigReports;
 use verdict::diagnosis::{DiagnosisMemo, describe_settings};
@@ -45,14 +56,9 @@ use verdict::status::RestartAdvice;
 use verdict::{DiagnosisSummary, ReportButtons};
 use widgets::fold::Fold;
 
-use super::browser;
-use super::page::listen_on_window;
-use crate::cluster::access::address;
-use crate::cluster::settings::RingSettings;
-
 /// The page at `#/cluster`.
 #[component]
-pub(super) fn ClusterPage() -> impl IntoView {
+pub fn ClusterPage() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let diagnosis = DiagnosisMemo::new(session);
     provide_context(diagnosis);

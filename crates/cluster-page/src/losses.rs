@@ -3,18 +3,20 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use ringside_doctor::rings::Verdict;
+use ringside_draw::RealRingDiagram;
+use ringside_draw::palette::Role;
+use ringside_draw::ring::Outlook;
+use ringside_draw::table::natural_cmp;
+use ringside_engine::base::text::{common_prefix, ellipsize};
+use ringside_finding::FindingKind;
+use ringside_simulator::setup::from_ring::{FromRingError, RealIngester};
+use ringside_whatif::breaking_points::{
+    KnownSettings, LossModel, Outcome, RealCluster, RealSettings, Victim,
+};
 
 use super::session::ClusterSession;
 use super::verdict::diagnosis::DiagnosisMemo;
-use crate::base::text::{common_prefix, ellipsize};
-use crate::doctor::finding::FindingKind;
-use crate::doctor::rings::Verdict;
-use crate::draw::RealRingDiagram;
-use crate::draw::palette::Role;
-use crate::draw::ring::Outlook;
-use crate::draw::table::natural_cmp;
-use crate::simulator::setup::from_ring::{FromRingError, RealIngester};
-use crate::whatif::breaking_points::{KnownSettings, LossModel, Outcome, RealCluster, RealSettings, Victim};
 
 /// `None` unless the displayed ring decides whether pushes and queries work.
 type Observed = Option<Result<Arc<RealCluster>, FromRingError>>;

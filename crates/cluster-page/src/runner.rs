@@ -1,13 +1,12 @@
 //! What My cluster simulates. That has a WASM module of its own, so that no verdict waits for the simulator.
 
+use ringside_browser::browser;
+use ringside_simulator::setup::demo::DemoCluster;
+use ringside_whatif::breaking_points::{RealCluster, build_card};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::*;
-
-use super::browser;
-use crate::simulator::setup::demo::DemoCluster;
-use crate::whatif::breaking_points::{RealCluster, build_card};
 
 pub(super) const LOAD_ERROR: &str = "The simulator didn’t start. Check your connection, and try again.";
 
@@ -19,7 +18,7 @@ extern "C" {
 }
 
 #[derive(Serialize, Deserialize)]
-pub(super) enum RunnerRequest {
+pub enum RunnerRequest {
     /// The response is a `Card`.
     Card(Box<RealCluster>),
     /// The response is `true`.
@@ -36,7 +35,7 @@ impl RunnerRequest {
     }
 
     /// Runs in the worker.
-    pub(super) fn respond(self, demo: &mut Option<DemoCluster>) -> Value {
+    pub fn respond(self, demo: &mut Option<DemoCluster>) -> Value {
         match self {
             Self::Card(cluster) => json!(build_card(&cluster)),
             Self::StartDemo => {

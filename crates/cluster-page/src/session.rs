@@ -10,40 +10,40 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use leptos::prelude::*;
+use ringside_cluster::access::address::is_relayed;
+use ringside_cluster::access::failure::{Circumstances, FailedRequest, FetchFailure};
+use ringside_cluster::access::served_configs::ServedConfigs;
+use ringside_cluster::facts::ClusterFacts;
+use ringside_cluster::follow::{FollowedCluster, contemporaries};
+use ringside_cluster::history::RingFrame;
+use ringside_cluster::poller::Poller;
+use ringside_cluster::ring_kind;
+use ringside_cluster::settings::RingSettings;
+use ringside_cluster::watch::{Source, max_heartbeat_gap_for, time_range};
+use ringside_components::page::PageContext;
+use ringside_config::setup::{Setup, SetupFile, read_setup};
+use ringside_doctor::case::config_causes::render_with_configs;
+use ringside_doctor::case::report::NamedConfigReport;
+use ringside_doctor::input::excerpt::Excerpt;
+use ringside_doctor::input::file::{UnusableInput, is_named_like_dump, is_named_like_log};
+use ringside_doctor::input::kind::InputKind;
+use ringside_doctor::input::unsupported::UnsupportedInput;
+use ringside_doctor::logs::LogReport;
+use ringside_doctor::logs::report::commands::DraftReport;
+use ringside_doctor::rings::detect_environment;
+use ringside_draw::RealRingFocus;
+use ringside_engine::base::text::capitalize;
+use ringside_engine::base::time::{Instant, WallTime};
+use ringside_engine::dskit::lifecycle::RingKind;
+use ringside_engine::loki::trace::StreamTrace;
 use web_sys::{AbortController, Blob};
 
 use super::input::saved_pages::SavedPages;
 use super::logs::reader::ReadProgress;
 use super::logs::worker::LogJob;
 use super::ring::model::DisplayedRing;
-use crate::base::text::capitalize;
-use crate::base::time::{Instant, WallTime};
-use crate::cluster::access::address::is_relayed;
-use crate::cluster::access::failure::{Circumstances, FailedRequest, FetchFailure};
-use crate::cluster::access::served_configs::ServedConfigs;
-use crate::cluster::facts::ClusterFacts;
-use crate::cluster::follow::{FollowedCluster, contemporaries};
-use crate::cluster::history::RingFrame;
-use crate::cluster::poller::Poller;
-use crate::cluster::ring_kind;
-use crate::cluster::settings::RingSettings;
-use crate::cluster::watch::{Source, max_heartbeat_gap_for, time_range};
-use crate::doctor::case::config_causes::render_with_configs;
-use crate::doctor::case::report::NamedConfigReport;
-use crate::doctor::config::setup::{Setup, SetupFile, read_setup};
-use crate::doctor::input::excerpt::Excerpt;
-use crate::doctor::input::file::{UnusableInput, is_named_like_dump, is_named_like_log};
-use crate::doctor::input::kind::InputKind;
-use crate::doctor::input::unsupported::UnsupportedInput;
-use crate::doctor::logs::LogReport;
-use crate::doctor::logs::report::commands::DraftReport;
-use crate::doctor::rings::detect_environment;
-use crate::draw::RealRingFocus;
-use crate::dskit::lifecycle::RingKind;
-use crate::loki::trace::StreamTrace;
-use crate::web::doctor::live::extra_pages::ExtraPages;
-use crate::web::fetch::{UserHeaders, is_safari};
-use crate::web::page::PageContext;
+use crate::fetch::{UserHeaders, is_safari};
+use crate::live::extra_pages::ExtraPages;
 
 /// The name of the followed cluster's configuration: that of the file in Loki's Helm chart.
 const FOLLOWED_CONFIG_NAME: &str = "config.yaml";
@@ -151,7 +151,7 @@ pub(super) struct ConfirmedSettings {
 
 /// A `Copy` handle to the session's signals.
 #[derive(Clone, Copy)]
-pub(crate) struct ClusterSession {
+pub struct ClusterSession {
     pub(super) page: PageContext,
     /// The last ID that was assigned. Sources and files share one sequence.
     last_id: StoredValue<u32>,
@@ -220,7 +220,7 @@ pub(crate) struct ClusterSession {
 }
 
 impl ClusterSession {
-    pub(in crate::web) fn new(page: PageContext) -> Self {
+    pub fn new(page: PageContext) -> Self {
         let files = RwSignal::new_local(Vec::<InputFile>::new());
         let followed = RwSignal::new(None::<FollowedCluster>);
         let followed_config = followed_config(followed);

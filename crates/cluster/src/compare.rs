@@ -9,10 +9,11 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_engine::base::go::duration;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::{DisplayedState, InstanceState};
+
 use super::history::RingFrame;
-use crate::base::go::duration;
-use crate::base::time::WallTime;
-use crate::dskit::ring::{DisplayedState, InstanceState};
 
 /// Heartbeats that differ by no more than this are explained by gossip delay.
 pub const HEARTBEAT_TOLERANCE: Duration = Duration::from_secs(20);
@@ -123,7 +124,7 @@ pub fn disagreements(frames: &[Option<&RingFrame>]) -> Vec<Disagreement> {
 fn entry_differences(
     frame: &RingFrame,
     newest: &NewestEntry,
-    newest_tokens: Option<&crate::dskit::ring::Tokens>,
+    newest_tokens: Option<&ringside_engine::dskit::ring::Tokens>,
 ) -> Vec<CopyDifference> {
     let Some(index) = frame.roster.index_of(&newest.id) else { return vec![CopyDifference::Unknown] };
     let mut differences = Vec::new();
@@ -162,7 +163,7 @@ pub use crate::compat::in_cluster_compare::*;
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::endpoints::ring;
+    use crate::endpoints::ring;
 
     fn frame(entries: &[(&str, &str, i64)]) -> RingFrame {
         let shard_json = |(id, state, heartbeat): &(&str, &str, i64)| {

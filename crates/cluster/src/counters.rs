@@ -4,8 +4,9 @@
 use std::collections::VecDeque;
 use std::time::Duration;
 
+use ringside_engine::base::time::WallTime;
+
 use super::traffic::{FlushState, RequestCounts, TrafficSample, metric_value};
-use crate::base::time::WallTime;
 
 /// Requests are counted back to the oldest reading of at most this age, or else to the previous one.
 const WINDOW: Duration = Duration::from_secs(12);

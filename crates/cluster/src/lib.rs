@@ -1,27 +1,40 @@
 //! Access to a real cluster: finds its status endpoints, parses their responses, keeps their history, and
 //! explains why a request failed and what to do about it.
+//!
+//! Start at `endpoints/ring/mod.rs`, which parses a ring. `facts/` has what is known of a cluster.
+
+// For a file that the tests of another crate also compile.
+#[cfg(test)]
+extern crate self as ringside_cluster;
 
 pub mod access;
-pub(crate) mod command;
+#[doc(hidden)]
+pub mod command;
 pub mod compare;
-pub(crate) mod counters;
+mod compat;
+#[doc(hidden)]
+pub mod counters;
 pub mod endpoints;
-pub(crate) mod facts;
-#[cfg_attr(not(feature = "web"), allow(dead_code))]
-pub(crate) mod follow;
+#[doc(hidden)]
+pub mod facts;
+#[doc(hidden)]
+pub mod follow;
 pub mod history;
 pub mod pasted;
 pub mod platform;
 pub mod pod_list;
 pub mod poller;
 pub mod recording;
-#[cfg_attr(not(feature = "web"), allow(dead_code))]
-pub(crate) mod rhythm;
+#[doc(hidden)]
+pub mod rhythm;
 pub mod ring_kind;
-pub(crate) mod services;
+#[doc(hidden)]
+pub mod services;
 pub mod settings;
-pub(crate) mod traffic;
-pub(crate) mod version;
+#[doc(hidden)]
+pub mod traffic;
+#[doc(hidden)]
+pub mod version;
 pub mod watch;
 
 #[doc(hidden)]

@@ -6,6 +6,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_engine::base::redact::redact;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::lifecycle::RingKind;
 use serde::{Deserialize, Serialize};
 
 use super::endpoints::memberlist::MemberlistPage;
@@ -17,9 +20,6 @@ use super::endpoints::{memberlist, metrics, partition_ring, ring};
 use super::pod_list::ListedPod;
 use super::ring_kind;
 use super::ring_kind::OtherRing;
-use crate::base::redact::redact;
-use crate::base::time::WallTime;
-use crate::dskit::lifecycle::RingKind;
 
 /// The parsed responses of one process's status endpoints.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]

@@ -140,7 +140,8 @@ pub fn is_valid_namespace(name: &str) -> bool {
 }
 
 /// Whether a name ends in the two random parts that Kubernetes gives to the pods of a Deployment.
-pub(crate) fn is_deployment_pod(name: &str) -> bool {
+#[doc(hidden)]
+pub fn is_deployment_pod(name: &str) -> bool {
     const GENERATED: &str = "bcdfghjklmnpqrstvwxz2456789";
 
     let mut parts = name.rsplit('-').take_while(|part| part.chars().all(|c| GENERATED.contains(c)));
@@ -159,7 +160,8 @@ pub(crate) const PLACEHOLDER_PREFIX: &str = "run:";
 
 /// The prefixes that identify a shell command: the name of an executable followed by a space, or the start of
 /// a placeholder.
-pub(crate) const COMMAND_PREFIXES: [&str; 11] = [
+#[doc(hidden)]
+pub const COMMAND_PREFIXES: [&str; 11] = [
     "kubectl ",
     "oc ",
     "docker ",
@@ -175,7 +177,8 @@ pub(crate) const COMMAND_PREFIXES: [&str; 11] = [
 
 /// Keeps untrusted input from suggesting shell commands, by replacing the backtick before each command with
 /// an apostrophe. Findings quote the input, and the web UI offers to copy every command in backticks.
-pub(crate) fn neutralize_commands(text: &str) -> Cow<'_, str> {
+#[doc(hidden)]
+pub fn neutralize_commands(text: &str) -> Cow<'_, str> {
     if memchr::memchr(b'`', text.as_bytes()).is_none() {
         return Cow::Borrowed(text);
     }
@@ -185,7 +188,8 @@ pub(crate) fn neutralize_commands(text: &str) -> Cow<'_, str> {
 }
 
 /// Returns `name` if it is safe to use in a shell command, and `placeholder` otherwise.
-pub(crate) fn safe_name_or<'a>(name: &'a str, placeholder: &'a str) -> &'a str {
+#[doc(hidden)]
+pub fn safe_name_or<'a>(name: &'a str, placeholder: &'a str) -> &'a str {
     if is_valid_pod_name(name) { name } else { placeholder }
 }
 

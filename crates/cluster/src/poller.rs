@@ -5,9 +5,9 @@
 
 use std::time::Duration;
 
-use crate::base::prng::Prng;
-use crate::base::time::Instant;
-use crate::dskit::backoff::Backoff;
+use ringside_engine::base::prng::Prng;
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::backoff::Backoff;
 
 /// The shortest polling interval that a user may choose.
 pub const MIN_INTERVAL: Duration = Duration::from_secs(1);
@@ -113,8 +113,8 @@ impl Poller {
     }
 
     /// Brings the next request forward, unless it is due before `at` anyway.
-    #[cfg(feature = "web")]
-    pub(crate) fn poll_by(&mut self, at: Instant) {
+    #[doc(hidden)]
+    pub fn poll_by(&mut self, at: Instant) {
         self.next_due = self.next_due.min(at);
     }
 

@@ -8,14 +8,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_engine::base::json;
+use ringside_engine::base::redact::redact;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::{DisplayedState, Tokens};
 use serde::{Deserialize, Serialize};
 
 use super::endpoints::partition_ring::Partition;
 use super::history::{FailedPoll, RingFrame, Roster, RosterEntry, SourceHistory};
-use crate::base::json;
-use crate::base::redact::redact;
-use crate::base::time::WallTime;
-use crate::dskit::ring::{DisplayedState, Tokens};
 
 pub const MAX_RECORDING_BYTES: usize = 128 << 20;
 const VERSION: u64 = 1;
@@ -321,7 +321,7 @@ pub use crate::compat::in_cluster_recording::*;
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::endpoints::{partition_ring, ring};
+    use crate::endpoints::{partition_ring, ring};
 
     const MAX_HEARTBEAT_GAP: Duration = Duration::from_secs(30);
 

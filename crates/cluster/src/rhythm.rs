@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use ringside_engine::base::time::WallTime;
+
 use super::history::{RingFrame, SourceHistory};
 use super::watch::Source;
-use crate::base::time::WallTime;
 
 const MAX_FRAMES: usize = 40;
 /// One source may be cut off, but more than a few only cost time.
@@ -16,10 +17,7 @@ const MAX_POLL_GAP: Duration = Duration::from_secs(16);
 const MIN_PERIOD_SECS: i64 = 5;
 
 /// The heartbeat period of the ingesters, as seen until `at`.
-pub(crate) fn cluster_period<'a>(
-    sources: impl IntoIterator<Item = &'a Source>,
-    at: WallTime,
-) -> Option<Duration> {
+pub fn cluster_period<'a>(sources: impl IntoIterator<Item = &'a Source>, at: WallTime) -> Option<Duration> {
     let ingester_rings = sources.into_iter().filter(|source| !source.has_other_ring());
     ingester_rings.filter_map(|source| period(&source.history, at)).take(MAX_SOURCES).max()
 }
@@ -68,12 +66,12 @@ fn heartbeat_age(frame: &RingFrame, index: usize) -> i64 {
 }
 
 /// Gossip loses a heartbeat now and then. An older one than this means that two in a row are missing.
-pub(crate) fn max_age_after_one_loss(period: Duration) -> Duration {
+pub fn max_age_after_one_loss(period: Duration) -> Duration {
     2 * period + Duration::from_secs(1)
 }
 
 /// How long after the latest response another one could show a second missing heartbeat, if one is missing already.
-pub(crate) fn time_until_overdue(history: &SourceHistory) -> Option<Duration> {
+pub fn time_until_overdue(history: &SourceHistory) -> Option<Duration> {
     let frame = history.latest_frame()?;
     let period = period(history, frame.at)?;
     let max_age = max_age_after_one_loss(period).as_secs() as i64;
@@ -85,9 +83,10 @@ pub(crate) fn time_until_overdue(history: &SourceHistory) -> Option<Duration> {
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::dskit::ring::InstanceDesc;
+
     use super::*;
-    use crate::cluster::endpoints::ring::RingPage;
-    use crate::dskit::ring::InstanceDesc;
+    use crate::endpoints::ring::RingPage;
 
     const END: i64 = 1_000_120;
 

@@ -1,10 +1,11 @@
 //! Detects which of Loki's rings a response shows: from its URL path or, if it was pasted without one, from
 //! its instances.
 
+use ringside_engine::base::query;
+use ringside_engine::dskit::lifecycle::RingKind;
+
 use super::access::address;
 use super::endpoints::ring::RingPage;
-use crate::base::query;
-use crate::dskit::lifecycle::RingKind;
 
 /// A ring other than the ingester ring; it stores no streams.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -65,7 +66,7 @@ fn from_instances(page: &RingPage) -> Option<RingKind> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::endpoints::ring;
+    use crate::endpoints::ring;
 
     #[test]
     fn the_ring_is_detected_from_the_address() {

@@ -22,7 +22,7 @@ impl PodSelection {
     /// The kind of the list's item that holds it. Earlier releases skip kinds that they don't know.
     pub const KIND: &str = "RingsideSelection";
 
-    pub(crate) fn parse(pod_list: &str) -> Option<Self> {
+    pub fn parse(pod_list: &str) -> Option<Self> {
         #[derive(Deserialize)]
         struct List {
             items: Vec<Item>,
@@ -37,7 +37,7 @@ impl PodSelection {
     }
 
     /// Headless Services are mostly for discovery between pods, so they only count if the pod has no other.
-    pub(crate) fn publishes_unready(&self, pod: &str) -> Option<bool> {
+    pub fn publishes_unready(&self, pod: &str) -> Option<bool> {
         let services = self.services.iter().flatten().filter(|it| it.pods.iter().any(|name| name == pod));
         services.max_by_key(|it| (!it.is_headless, it.publishes_unready)).map(|it| it.publishes_unready)
     }

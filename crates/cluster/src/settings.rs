@@ -4,11 +4,11 @@
 use std::fmt::Display;
 use std::time::Duration;
 
-use crate::base::go::duration;
-use crate::base::time::WallTime;
-use crate::base::{query, text};
-use crate::dskit::ring::RingConfig;
-use crate::dskit::settings::get;
+use ringside_engine::base::go::duration;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::base::{query, text};
+use ringside_engine::dskit::ring::RingConfig;
+use ringside_engine::dskit::settings::get;
 
 /// The form fields as the user typed them. The defaults are Loki's.
 #[derive(Debug, Clone, PartialEq, Eq)]

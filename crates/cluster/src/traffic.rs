@@ -2,10 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ringside_engine::base::redact::redact;
+use ringside_engine::base::text::format_count;
 use serde::{Deserialize, Serialize};
-
-use crate::base::redact::redact;
-use crate::base::text::format_count;
 
 /// What a live check saw. It has no labels of the metrics, and so no names of tenants.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -14,21 +13,21 @@ pub struct TrafficSample {
     #[serde(rename = "ringside_traffic_seconds")]
     pub(crate) seconds: u64,
     /// Pushes and queries, by process.
-    pub(crate) processes: BTreeMap<String, [RequestCounts; 2]>,
+    pub processes: BTreeMap<String, [RequestCounts; 2]>,
     /// The ingesters whose flushes are in doubt.
     #[serde(default)]
-    pub(crate) flushes: BTreeMap<String, FlushState>,
+    pub flushes: BTreeMap<String, FlushState>,
     /// The processes whose counters haven't been read twice yet.
     #[serde(default)]
-    pub(crate) uncounted: BTreeSet<String>,
+    pub uncounted: BTreeSet<String>,
     #[serde(default)]
-    pub(crate) unread: Vec<UnreadEndpoint>,
+    pub unread: Vec<UnreadEndpoint>,
 }
 
 /// The worst first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum FlushState {
+pub enum FlushState {
     Failing,
     /// The queue doesn't move. A flush to a store that hangs takes ten minutes to fail.
     Stuck,
@@ -40,18 +39,18 @@ pub(crate) enum FlushState {
 
 /// An endpoint that timed out or failed, as opposed to one that isn't offered.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct UnreadEndpoint {
-    pub(crate) process: String,
-    pub(crate) path: String,
-    pub(crate) reason: String,
+pub struct UnreadEndpoint {
+    pub process: String,
+    pub path: String,
+    pub reason: String,
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct RequestCounts {
-    pub(crate) succeeded: u64,
-    pub(crate) failed: u64,
+pub struct RequestCounts {
+    pub succeeded: u64,
+    pub failed: u64,
     /// Answered with 4xx, as for a limit or a bad query.
-    pub(crate) rejected: u64,
+    pub rejected: u64,
     /// Given up by their client.
     pub(crate) cancelled: u64,
     pub(crate) in_flight: u64,
@@ -111,12 +110,12 @@ impl RequestCounts {
     }
 
     /// A busy cluster always has a few failures, which clients retry.
-    pub(crate) const fn works(self) -> bool {
+    pub const fn works(self) -> bool {
         self.failed <= self.succeeded / 100 && self.succeeded > self.rejected && !self.hangs()
     }
 
     /// Clients give up, and most requests get no answer. One that gives up may only have changed its mind.
-    pub(crate) const fn hangs(self) -> bool {
+    pub const fn hangs(self) -> bool {
         self.has_hung_process
             || self.cancelled > 1
                 && self.in_flight > 0
@@ -124,12 +123,12 @@ impl RequestCounts {
     }
 
     /// One failure among successes is too little to go by.
-    pub(crate) const fn fails(self) -> bool {
+    pub const fn fails(self) -> bool {
         self.failed > self.succeeded / 100 && (self.failed > 1 || self.succeeded == 0)
     }
 
     /// Whether there were requests, and they are neither known to work nor to fail.
-    pub(crate) fn is_stalled(self) -> bool {
+    pub fn is_stalled(self) -> bool {
         !self.fails() && !self.works() && self != Self::default()
     }
 }
@@ -166,11 +165,11 @@ impl TrafficSample {
         (*self != Self::default()).then(|| ("traffic.json".to_owned(), text))
     }
 
-    pub(crate) fn parse(text: &str) -> Option<Self> {
+    pub fn parse(text: &str) -> Option<Self> {
         text.get(..64)?.contains("\"ringside_traffic_seconds\"").then(|| serde_json::from_str(text).ok())?
     }
 
-    pub(crate) fn totals(&self) -> [RequestCounts; 2] {
+    pub fn totals(&self) -> [RequestCounts; 2] {
         [0, 1].map(|kind| {
             let each = self.processes.values().map(|counts| counts[kind]);
             RequestCounts {
@@ -181,7 +180,7 @@ impl TrafficSample {
     }
 
     /// For example, `In 3 s: 42 pushes, none failed; no queries`.
-    pub(crate) fn describe(&self) -> String {
+    pub fn describe(&self) -> String {
         let describe = |counts: RequestCounts, one: &str, many: &str| {
             let others = [
                 (counts.failed, "failed"),

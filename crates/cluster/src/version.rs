@@ -7,30 +7,30 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 /// A `major.minor.patch` version. Versions compare numerically, so 3.10 comes after 3.9.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Version {
+pub struct Version {
     major: u32,
     minor: u32,
     patch: u32,
 }
 
 impl Version {
-    pub(crate) const fn new(major: u32, minor: u32, patch: u32) -> Self {
+    pub const fn new(major: u32, minor: u32, patch: u32) -> Self {
         Self { major, minor, patch }
     }
 
     /// Parses an exact version, such as `6.34.0` or `v6.34.0`. `None` for a range such as `6.x`.
-    pub(crate) fn parse(text: &str) -> Option<Self> {
+    pub fn parse(text: &str) -> Option<Self> {
         let mut numbers = text.trim_start_matches('v').splitn(3, '.').map(|part| part.parse().ok());
         Some(Self::new(numbers.next()??, numbers.next()??, numbers.next()??))
     }
 
     /// Parses the start of an image tag, such as `3.4` or `3.4.2-amd64`. A missing patch number is 0.
-    pub(crate) fn from_image_tag(tag: &str) -> Option<Self> {
+    pub fn from_image_tag(tag: &str) -> Option<Self> {
         let mut numbers = tag.trim_start_matches('v').split(['.', '-']).map(|part| part.parse().ok());
         Some(Self::new(numbers.next()??, numbers.next()??, numbers.next().flatten().unwrap_or(0)))
     }
 
-    pub(crate) const fn major_minor(self) -> (u32, u32) {
+    pub const fn major_minor(self) -> (u32, u32) {
         (self.major, self.minor)
     }
 }

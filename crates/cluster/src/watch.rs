@@ -3,6 +3,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::lifecycle::RingKind;
+
 use super::access::address::process_host;
 use super::access::failure::host_of;
 use super::access::request_error::RequestError;
@@ -14,8 +17,6 @@ use super::history::{RingFrame, SourceHistory};
 use super::pod_list::{ListedPod, describe_status};
 use super::recording::RecordedSource;
 use super::ring_kind;
-use crate::base::time::WallTime;
-use crate::dskit::lifecycle::RingKind;
 
 /// Where a source's responses come from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -174,7 +175,7 @@ pub use crate::compat::in_cluster_watch::*;
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cluster::endpoints::ring;
+    use crate::endpoints::ring;
 
     fn frame(entries: &[(&str, &str)]) -> RingFrame {
         let shard_json = |(id, address): &(&str, &str)| {

@@ -20,10 +20,9 @@ use std::task::Poll;
 
 use any_spawner::{CustomExecutor, Executor, PinnedFuture, PinnedLocalFuture};
 use leptos::prelude::on_cleanup;
+use ringside_browser::browser;
 use wasm_bindgen::prelude::*;
 use web_sys::{Event, Node};
-
-use super::browser;
 
 const DEFERRED_EVENTS: [&str; 3] = ["blur", "change", "focusout"];
 
@@ -33,7 +32,7 @@ thread_local! {
 }
 
 /// Installs the executor. Call this before mounting, which would otherwise install Leptos' default executor.
-pub(super) fn install() {
+pub fn install() {
     let _ = Executor::init_custom_executor(ScopedExecutor);
     let Some(window) = browser::window() else { return };
     let listener = Closure::<dyn Fn(Event)>::new(defer_if_in_task).into_js_value();

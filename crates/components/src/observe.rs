@@ -4,14 +4,13 @@ use std::cell::Cell;
 
 use leptos::html::Canvas;
 use leptos::prelude::*;
+use ringside_browser::{browser, pointer};
+use ringside_draw::pointer::{GestureHandler, PointerState, Zooming};
 use wasm_bindgen::prelude::*;
 use web_sys::ResizeObserver;
 
-use super::{browser, pointer};
-use crate::draw::pointer::{GestureHandler, PointerState, Zooming};
-
 /// Sends all gestures on a view's canvas to `handler`.
-pub(super) fn attach_pointer(canvas: NodeRef<Canvas>, handler: impl GestureHandler + Copy + 'static) {
+pub fn attach_pointer(canvas: NodeRef<Canvas>, handler: impl GestureHandler + Copy + 'static) {
     canvas.on_load(move |canvas| {
         let state = Cell::new(PointerState::default());
         browser::listen(&canvas, &pointer::EVENTS, move |event| {
@@ -29,7 +28,7 @@ pub(super) fn attach_pointer(canvas: NodeRef<Canvas>, handler: impl GestureHandl
 
 /// Calls `on_resize` once at first and then whenever the element is resized, until the reactive owner is
 /// cleaned up.
-pub(super) fn watch_size(element: &web_sys::Element, on_resize: impl FnMut() + 'static) {
+pub fn watch_size(element: &web_sys::Element, on_resize: impl FnMut() + 'static) {
     let on_resize = Closure::<dyn FnMut()>::new(on_resize);
     if let Ok(observer) = ResizeObserver::new(on_resize.as_ref().unchecked_ref()) {
         observer.observe(element);

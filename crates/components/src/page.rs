@@ -2,22 +2,22 @@
 
 use leptos::ev::{DragEvent, EventDescriptor};
 use leptos::prelude::*;
+use ringside_browser::browser;
 use wasm_bindgen::JsCast;
 
-use super::browser;
-
 #[derive(Clone, Copy)]
-pub(super) struct PageContext {
+pub struct PageContext {
     /// Whether the application is embedded in another page.
-    pub(super) is_embedded: bool,
+    pub is_embedded: bool,
     /// The latest status message, which screen readers announce.
-    pub(super) announcement: RwSignal<String>,
+    pub announcement: RwSignal<String>,
     /// Whether the dark theme is on.
-    pub(super) is_dark: RwSignal<bool>,
+    pub is_dark: RwSignal<bool>,
 }
 
 impl PageContext {
-    pub(super) fn new() -> Self {
+    #[allow(clippy::new_without_default, reason = "it reads the state of the browser")]
+    pub fn new() -> Self {
         Self {
             is_embedded: browser::is_embedded(),
             announcement: RwSignal::default(),
@@ -27,7 +27,7 @@ impl PageContext {
 
     /// Copies text to the clipboard, and announces the result. `fallback_hint` tells the user what to do if
     /// the browser blocks copying.
-    pub(super) fn copy_to_clipboard(self, text: String, fallback_hint: &'static str) {
+    pub fn copy_to_clipboard(self, text: String, fallback_hint: &'static str) {
         wasm_bindgen_futures::spawn_local(async move {
             let message = if browser::copy_to_clipboard(text).await {
                 "Copied".to_owned()
@@ -42,7 +42,7 @@ impl PageContext {
 }
 
 /// Listens to a window event for the lifetime of the reactive owner.
-pub(super) fn listen_on_window<E>(event: E, handler: impl Fn(E::EventType) + 'static)
+pub fn listen_on_window<E>(event: E, handler: impl Fn(E::EventType) + 'static)
 where
     E: EventDescriptor + 'static,
     E::EventType: JsCast,
@@ -51,6 +51,6 @@ where
     on_cleanup(move || listener.remove());
 }
 
-pub(super) fn drag_has_files(event: &DragEvent) -> bool {
+pub fn drag_has_files(event: &DragEvent) -> bool {
     event.data_transfer().is_some_and(|data| data.types().includes(&"Files".into(), 0))
 }

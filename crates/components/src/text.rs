@@ -1,12 +1,11 @@
 //! Text formatting that is shared across the web UI.
 
 use leptos::prelude::*;
-
-use crate::base::markdown::{TextSpan, parse_spans};
+use ringside_engine::base::markdown::{TextSpan, parse_spans};
 
 /// Renders prose: text between backticks becomes `<code>`, and short hyphenated names such as `ingester-0`
 /// don't wrap.
-pub(super) fn render_prose(text: &str) -> impl IntoView + use<> {
+pub fn render_prose(text: &str) -> impl IntoView + use<> {
     // Longer names must be allowed to wrap, because they may be wider than a phone's screen.
     const MAX_NOWRAP_BYTES: usize = 24;
     let render_word = |word: &str| {

@@ -7,22 +7,21 @@
 
 use std::sync::LazyLock;
 
+use ringside_cluster::version::Version;
 use serde::Deserialize;
-
-use crate::cluster::version::Version;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct KeyChangeTable {
-    pub(super) removed: Vec<KeyChange>,
+pub struct KeyChangeTable {
+    pub removed: Vec<KeyChange>,
     /// The keys that were added in some version.
-    pub(super) brought: Vec<KeyChange>,
+    pub brought: Vec<KeyChange>,
 }
 
 /// A config key that a Loki version added or removed.
 #[derive(Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct KeyChange {
+pub struct KeyChange {
     key: String,
     /// The sections that contain the key. Empty for a top-level key.
     #[serde(default, rename = "in")]
@@ -32,14 +31,14 @@ pub(super) struct KeyChange {
     #[serde(default, rename = "type")]
     of: String,
     /// The Loki version that added or removed the key, such as `3.0`.
-    pub(super) release: String,
+    pub release: String,
     /// The replacement for the key, as advice to the user.
     #[serde(default)]
-    pub(super) instead: String,
+    pub instead: String,
 }
 
 impl KeyChange {
-    pub(super) fn version(&self) -> Option<Version> {
+    pub fn version(&self) -> Option<Version> {
         Version::from_image_tag(&self.release)
     }
 
@@ -50,12 +49,12 @@ impl KeyChange {
     }
 }
 
-pub(super) static KEY_CHANGES: LazyLock<KeyChangeTable> = LazyLock::new(|| {
+pub static KEY_CHANGES: LazyLock<KeyChangeTable> = LazyLock::new(|| {
     serde_json::from_str(include_str!("changed_keys.json")).expect("changed_keys.json is valid")
 });
 
 /// The entry for `key` of the Go type `type_name`.
-pub(super) fn find_change<'c>(table: &'c [KeyChange], key: &str, type_name: &str) -> Option<&'c KeyChange> {
+pub fn find_change<'c>(table: &'c [KeyChange], key: &str, type_name: &str) -> Option<&'c KeyChange> {
     table.iter().find(|change| change.key == key && type_name.starts_with(&change.of))
 }
 

@@ -3,9 +3,10 @@
 
 use std::collections::BTreeMap;
 
+use ringside_finding::templates::TemplateArgs;
+
 use super::rules::{ConfigRule, JOIN_MEMBERS_KEY, MemberAddress, RULES, build_finding};
 use super::{ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue};
-use crate::doctor::finding::templates::TemplateArgs;
 
 const STORE_KEY: &str = "ingester.lifecycler.ring.kvstore.store";
 const LABEL_KEY: &str = "memberlist.cluster_label";
@@ -170,7 +171,7 @@ fn find_slow_heartbeat(files: &[NamedReport<'_>]) -> Option<ConfigFinding> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::doctor::config::examine;
+    use crate::examine;
 
     fn triggered_rules(texts: &[&str]) -> Vec<&'static str> {
         let reports: Vec<_> = texts.iter().map(|text| examine(text).unwrap()).collect();

@@ -3,13 +3,14 @@
 //!
 //! Models Loki's pkg/loki/config_wrapper.go:71-212, 305-313, 391-512, 567-579, 783-789 and dskit's defaults.
 
+use ringside_engine::dskit::settings::{
+    COMMON, MEMBERLIST, OTHER_SETTINGS, RING, RINGS, RingSection, Setting, ValueKind,
+};
+
 use super::helm::versions;
 use super::source::file::ConfigFile;
 use super::value::ConfigValue;
 use super::{ConfigFlavour, EffectiveValue, ValueOrigin, helm, keys};
-use crate::dskit::settings::{
-    COMMON, MEMBERLIST, OTHER_SETTINGS, RING, RINGS, RingSection, Setting, ValueKind,
-};
 
 /// A value that Loki would reject.
 #[derive(Debug, Clone)]

@@ -1,12 +1,16 @@
 //! Checks a pasted configuration in any form: plain YAML, YAML with broken indentation, a document that
 //! embeds one, or command-line flags.
 
-use std::time::Duration;
-
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
+use std::time::Duration;
 
+use ringside_cluster::facts::ClusterFacts;
+use ringside_cluster::version::Version;
+use ringside_engine::base::redact::redact;
+use ringside_engine::base::text::plural_without_separators;
 use ringside_engine::internal::sort;
+use ringside_finding::templates::TemplateArgs;
 
 use super::edit::YamlEditor;
 use super::facts::read_facts;
@@ -24,11 +28,6 @@ use super::{
     ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, FACTOR_KEY, Fix, Severity,
     ValueOrigin, assumed_version, effective, rules,
 };
-use crate::base::redact::redact;
-use crate::base::text::plural_without_separators;
-use crate::cluster::facts::ClusterFacts;
-use crate::cluster::version::Version;
-use crate::doctor::finding::templates::TemplateArgs;
 
 /// The maximum number of fixes that are verified. Any further fix is dropped, but real configurations have
 /// fewer findings than this. The limit keeps the time linear in the size of the text.
@@ -45,10 +44,10 @@ pub(super) enum Certainty {
 
 /// A report, with the facts that its released fields can't hold.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Examined {
-    pub(crate) report: ConfigReport,
+pub struct Examined {
+    pub report: ConfigReport,
     /// `None` if the text is for another product or chart.
-    pub(crate) facts: Option<ClusterFacts>,
+    pub facts: Option<ClusterFacts>,
 }
 
 /// Checks a pasted text, and returns its findings and effective values. The text may be a configuration, a
@@ -58,15 +57,12 @@ pub fn examine(text: &str) -> Result<ConfigReport, ConfigError> {
 }
 
 /// Like [`examine`], for this version of the chart unless the text names another.
-pub(crate) fn examine_for_chart(text: &str, chart_version: Option<Version>) -> Result<Examined, ConfigError> {
+pub fn examine_for_chart(text: &str, chart_version: Option<Version>) -> Result<Examined, ConfigError> {
     examine_alone(text, &Startup { chart_version, ..Startup::default() })
 }
 
 /// Like [`examine_for_chart`], but faster.
-pub(crate) fn examine_without_fixes(
-    text: &str,
-    chart_version: Option<Version>,
-) -> Result<Examined, ConfigError> {
+pub fn examine_without_fixes(text: &str, chart_version: Option<Version>) -> Result<Examined, ConfigError> {
     examine_alone(text, &Startup { chart_version, omits_fixes: true, ..Startup::default() })
 }
 

@@ -4,15 +4,16 @@ use super::{ConfigReport, ConfigValue};
 
 /// Which requests use Kafka, and which use the ring of the ingesters. During a migration, pushes use both.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct KafkaUse {
-    pub(crate) do_pushes_use_kafka: bool,
-    pub(crate) do_pushes_use_ring: bool,
-    pub(crate) do_queries_use_partitions: bool,
+#[doc(hidden)]
+pub struct KafkaUse {
+    pub do_pushes_use_kafka: bool,
+    pub do_pushes_use_ring: bool,
+    pub do_queries_use_partitions: bool,
 }
 
 impl KafkaUse {
     /// `None` if no config sets any of the keys, because it may be a fragment, or that of another component.
-    pub(crate) fn from_configs(configs: &[&ConfigReport]) -> Option<Self> {
+    pub fn from_configs(configs: &[&ConfigReport]) -> Option<Self> {
         let explicit_value = |key: &str| {
             configs.iter().find_map(|config| config.get(key).filter(|it| it.is_explicit())?.value.as_bool())
         };

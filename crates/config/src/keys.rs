@@ -82,10 +82,10 @@ pub(super) fn flag_name(key: &str) -> String {
 mod tests {
     use std::collections::BTreeSet;
 
+    use ringside_engine::dskit::settings::{KVSTORE_KEYS, SECTIONS};
     use serde_json::Value;
 
     use super::*;
-    use crate::dskit::settings::{KVSTORE_KEYS, SECTIONS};
 
     #[test]
     fn flag_names_match_those_in_loki() {

@@ -6,66 +6,93 @@
 //!
 //! If a value is unknown (it is a template, a flag on only some pods, or a key of another Loki version), the
 //! rules that need it are skipped. Unlike Loki, this module parses as much of an invalid file as it can.
+//!
+//! Start at `setup.rs`, which reads a set of files, or at `examine.rs` for a single one.
 
 mod assumed_version;
+#[doc(hidden)]
+pub mod changed_keys;
 pub(crate) mod compare;
-pub(crate) mod edit;
+mod compat;
+#[doc(hidden)]
+pub mod edit;
 mod effective;
-pub(crate) mod examine;
+#[doc(hidden)]
+pub mod examine;
 mod facts;
 mod helm;
 mod kafka;
 mod keys;
-pub(crate) mod release;
+#[doc(hidden)]
+pub mod release;
 mod request_path;
 mod rules;
 mod scenario;
-pub(crate) mod setup;
+#[doc(hidden)]
+pub mod setup;
 mod source;
 mod syntax;
-pub(crate) mod target;
+#[doc(hidden)]
+pub mod target;
 mod value;
 
 #[cfg(test)]
 mod tests;
 
 pub use compare::compare;
-pub(crate) use edit::changes::CHART_KEY;
+#[doc(hidden)]
+pub use edit::changes::CHART_KEY;
 pub use edit::changes::{ConfigChange, diff_configs};
 pub use edit::diff::Fix;
 pub use edit::mask::{find_scalar, mask_config};
-pub(crate) use edit::redact::redact_changed_config;
-pub(crate) use examine::examine_without_fixes;
+#[doc(hidden)]
+pub use edit::redact::redact_changed_config;
+#[doc(hidden)]
+pub use examine::examine_without_fixes;
 pub use examine::{build_setting_fix, examine, syntax_error_report};
-pub(crate) use facts::storage::AUTO_DELETE_KEY;
-pub(crate) use helm::retired::{RETIRED_CHARTS, RetiredChart};
+#[doc(hidden)]
+pub use facts::storage::AUTO_DELETE_KEY;
+#[doc(hidden)]
+pub use helm::retired::{RETIRED_CHARTS, RetiredChart};
 pub use helm::updates::{RolloutSettings, ZoneMigration};
-pub(crate) use helm::versions::{find_component, known_component};
+#[doc(hidden)]
+pub use helm::versions::{find_component, known_component};
 pub use helm::{ComponentReplicas, DeploymentMode, Topology};
-pub(crate) use kafka::KafkaUse;
-pub(crate) use request_path::{RequestPath, ServingComponent, UNREADY_KEY_SINCE};
-pub(super) use rules::build_finding;
-pub(crate) use rules::misplaced::intended_path;
-pub(crate) use rules::stopping::find_rule;
+#[doc(hidden)]
+pub use kafka::KafkaUse;
+#[doc(hidden)]
+pub use request_path::{RequestPath, ServingComponent, UNREADY_KEY_SINCE};
+use ringside_engine::dskit::settings;
+pub use ringside_finding::Severity;
+use ringside_finding::{Diagnostic, FindingKind, Step};
+#[doc(hidden)]
+pub use rules::build_finding;
+#[doc(hidden)]
+pub use rules::misplaced::intended_path;
+#[doc(hidden)]
+pub use rules::stopping::find_rule;
 pub use scenario::{ConfigScenario, build_scenario};
-pub(crate) use source::blind_spots::{BlindSpot, ChartValues};
+#[doc(hidden)]
+pub use source::blind_spots::{BlindSpot, ChartValues};
 pub use source::flags::FLAGS_COMMENT;
 pub use source::product::Product;
-pub(super) use source::recognise::has_known_section;
-pub(crate) use source::recognise::is_loki_value;
-pub(super) use source::service::find_services;
-pub(crate) use source::unread::find_unexplained_change;
+#[doc(hidden)]
+pub use source::recognise::{has_known_section, is_loki_value};
+#[doc(hidden)]
+pub use source::service::find_services;
+#[doc(hidden)]
+pub use source::unread::find_unexplained_change;
 pub use syntax::error::{ConfigError, MAX_BYTES, MAX_DEPTH, MAX_NODES, MAX_SCALAR_BYTES};
-pub(crate) use syntax::frames::strip_frames;
-pub(crate) use syntax::json::yaml_to_json;
-pub(crate) use syntax::paste::is_prompt;
+#[doc(hidden)]
+pub use syntax::frames::strip_frames;
+#[doc(hidden)]
+pub use syntax::json::yaml_to_json;
+#[doc(hidden)]
+pub use syntax::paste::is_prompt;
 pub use value::{ConfigValue, without_password};
 
-pub use super::finding::Severity;
-use super::finding::{Diagnostic, FindingKind, Step};
-use crate::dskit::settings;
-
-pub(crate) const FACTOR_KEY: &str = "ingester.lifecycler.ring.replication_factor";
+#[doc(hidden)]
+pub const FACTOR_KEY: &str = "ingester.lifecycler.ring.replication_factor";
 
 /// The kind of configuration that a text holds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -110,11 +137,13 @@ pub enum ValueOrigin {
 
 impl ValueOrigin {
     /// The origin of a value that the Helm chart writes into Loki's configuration.
-    pub(crate) fn chart() -> Self {
+    #[doc(hidden)]
+    pub fn chart() -> Self {
         Self::derived("the chart", None)
     }
 
-    pub(crate) fn derived(from: impl Into<String>, line: Option<usize>) -> Self {
+    #[doc(hidden)]
+    pub fn derived(from: impl Into<String>, line: Option<usize>) -> Self {
         Self::Derived { from: from.into(), line }
     }
 }
@@ -180,14 +209,16 @@ impl ConfigFinding {
     }
 
     /// Whether Loki may refuse to start because of it.
-    pub(super) fn may_be_fatal(&self) -> bool {
+    #[doc(hidden)]
+    pub fn may_be_fatal(&self) -> bool {
         self.severity == Severity::Act
             || self.severity == Severity::Look
                 && matches!(self.rule, "KEY-REMOVED" | "HEARTBEAT-ZERO" | "VALUE-FORM")
     }
 
     /// Converts this for the cluster's diagnosis.
-    pub(super) fn to_diagnostic(&self, kind: FindingKind) -> Diagnostic<'_> {
+    #[doc(hidden)]
+    pub fn to_diagnostic(&self, kind: FindingKind) -> Diagnostic<'_> {
         Diagnostic::new(kind, self.severity.into(), Step::in_words(&self.advice)).describe(|text| {
             text.state(&self.what);
             text.explain(&self.why);
@@ -223,17 +254,20 @@ impl ConfigReport {
     }
 
     /// Whether this is about the output of `/config`, which spells out nearly every key.
-    pub(crate) fn is_of_dump(&self) -> bool {
+    #[doc(hidden)]
+    pub fn is_of_dump(&self) -> bool {
         let explicit = self.effective.iter().filter(|value| value.is_explicit());
         self.flavour == ConfigFlavour::Loki && 2 * explicit.count() > self.effective.len()
     }
 
-    pub(crate) fn value(&self, key: &str) -> Option<&ConfigValue> {
+    #[doc(hidden)]
+    pub fn value(&self, key: &str) -> Option<&ConfigValue> {
         self.get(key).map(|effective| &effective.value)
     }
 
     /// Converts one of the findings for the cluster's diagnosis, and says how sure it is.
-    pub(crate) fn weigh<'a>(&self, finding: &'a ConfigFinding) -> Diagnostic<'a> {
+    #[doc(hidden)]
+    pub fn weigh<'a>(&self, finding: &'a ConfigFinding) -> Diagnostic<'a> {
         let mut diagnostic = finding.to_diagnostic(FindingKind::Config);
         diagnostic.basis = rules::basis(finding, self.flavour);
         diagnostic

@@ -1,13 +1,13 @@
 //! Reads the settings of what stands between a client and the ingesters: the Services, the pods behind them,
 //! and the query frontend's retries.
 
+use ringside_cluster::version::Version;
 use ringside_engine::internal::DEFAULT_TRIES;
+use ringside_engine::sim::Target;
 
 use super::source::file::ConfigFile;
 use super::value::parse_bool;
 use super::{ComponentReplicas, ConfigReport, Topology};
-use crate::cluster::version::Version;
-use crate::sim::Target;
 
 /// From this chart version on, the default image is Loki 3.
 const LOKI_3_SINCE: Version = Version::new(6, 0, 0);
@@ -15,37 +15,40 @@ const LOKI_3_SINCE: Version = Version::new(6, 0, 0);
 /// only the query frontend's had it before.
 const UNREADY_PUBLISHED_SINCE: Version = Version::new(8, 1, 1);
 /// From this chart version on, the values can turn that off.
-pub(crate) const UNREADY_KEY_SINCE: Version = Version::new(18, 10, 0);
+#[doc(hidden)]
+pub const UNREADY_KEY_SINCE: Version = Version::new(18, 10, 0);
 /// From this chart version on, the values have the strategy of every Deployment. It is `maxUnavailable: 1` by
 /// default, as in the templates before.
 const DEPLOYMENT_STRATEGY_SINCE: Version = Version::new(17, 1, 0);
 
 /// What a request passes before it reaches the ring.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct RequestPath {
+#[doc(hidden)]
+pub struct RequestPath {
     /// How often a query is tried with a wait in between; 1 if it isn't retried, or if that is unknown.
-    pub(crate) query_tries: u8,
+    pub query_tries: u8,
     /// Empty for a plain configuration, which doesn't say how it is deployed.
-    pub(crate) components: Vec<ServingComponent>,
+    pub components: Vec<ServingComponent>,
 }
 
 /// Pods that pushes or queries need on their way to the ingesters.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct ServingComponent {
+#[doc(hidden)]
+pub struct ServingComponent {
     /// The chart's name for the component, such as `queryFrontend`.
-    pub(crate) name: &'static str,
-    pub(crate) target: Target,
+    pub name: &'static str,
+    pub target: Target,
     /// `None` if it depends on autoscaling or a template.
-    pub(crate) pod_count: Option<usize>,
+    pub pod_count: Option<usize>,
     /// Whether clients reach it through a Service with `publishNotReadyAddresses: true`.
-    pub(crate) gets_requests_while_unready: bool,
+    pub gets_requests_while_unready: bool,
     /// Whether a single pod keeps running until its successor is ready.
-    pub(crate) waits_for_successor: bool,
+    pub waits_for_successor: bool,
 }
 
 impl RequestPath {
     /// Reads the path from Helm values or a Loki configuration, and the report about that text.
-    pub(crate) fn read(text: &str, report: &ConfigReport) -> Self {
+    pub fn read(text: &str, report: &ConfigReport) -> Self {
         let file = ConfigFile::parse(text).ok();
         let topology = report.topology.as_ref();
         let components =
@@ -109,7 +112,7 @@ fn serving_components(file: Option<&ConfigFile<'_>>, topology: &Topology) -> Vec
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::doctor::config::examine;
+    use crate::examine;
 
     fn read(chart: &str, loki_values: &str, distributor_values: &str) -> RequestPath {
         let text = format!(

@@ -5,16 +5,16 @@
 
 use std::net::Ipv4Addr;
 
+use ringside_engine::base::text::format_list;
+use ringside_engine::dskit::settings::{MEMBERLIST, RingSection};
+use ringside_engine::sim::{
+    GoDuration, LifecyclerOptions, Options, OptionsError, PodGroup, Scenario, StoreKind, Target,
+};
 use serde_json::Value as Json;
 
 use super::effective::rings_in_use;
 use super::value::{ConfigValue, display_value};
 use super::{ConfigReport, Topology};
-use crate::base::text::format_list;
-use crate::dskit::settings::{MEMBERLIST, RingSection};
-use crate::sim::{
-    GoDuration, LifecyclerOptions, Options, OptionsError, PodGroup, Scenario, StoreKind, Target,
-};
 
 /// A scenario built from a configuration, with notes on where it may differ from the real cluster.
 #[derive(Debug, Clone, PartialEq)]

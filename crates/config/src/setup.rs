@@ -3,7 +3,9 @@
 
 use std::mem::discriminant;
 
+use ringside_cluster::facts::ClusterFacts;
 use ringside_engine::internal::sort;
+use ringside_finding::Verdict;
 
 use super::examine::{
     Certainty, Examined, examine_service_flags, examine_with, syntax_error_report, unknown_config_report,
@@ -23,8 +25,6 @@ use super::value::display_value;
 use super::{
     ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, NamedConfigReport, Severity,
 };
-use crate::cluster::facts::ClusterFacts;
-use crate::doctor::finding::Verdict;
 
 /// Each service is compared with each file, so further ones are left without a configuration.
 const MAX_LINKS: usize = 256;
@@ -107,7 +107,7 @@ impl SetupFile {
     }
 
     /// Like `read`, but a syntax error becomes a finding, because Loki would also refuse the file.
-    pub(crate) fn read_leniently(name: &str, text: &str) -> Result<Self, ConfigError> {
+    pub fn read_leniently(name: &str, text: &str) -> Result<Self, ConfigError> {
         Self::read(name, text).or_else(|error| {
             let mut report = syntax_error_report(name, &error).ok_or(error)?;
             if is_template(text) {
@@ -150,7 +150,7 @@ impl SetupFile {
         self.role == Role::ReleaseFile
     }
 
-    pub(crate) const fn report(&self) -> &ConfigReport {
+    pub const fn report(&self) -> &ConfigReport {
         &self.alone.report
     }
 
@@ -179,10 +179,10 @@ pub fn examine_setup(files: &[SetupFile]) -> Vec<NamedConfigReport> {
 }
 
 #[derive(Debug, Clone, Default, PartialEq)]
-pub(crate) struct Setup {
-    pub(crate) reports: Vec<NamedConfigReport>,
+pub struct Setup {
+    pub reports: Vec<NamedConfigReport>,
     /// Those of the first Helm release, or else of an ingester's configuration.
-    pub(crate) facts: Option<ClusterFacts>,
+    pub facts: Option<ClusterFacts>,
 }
 
 /// What each file shows together with the others of its release.
@@ -219,7 +219,7 @@ fn examine_releases(files: &[SetupFile]) -> Vec<Examined> {
     results
 }
 
-pub(crate) fn read_setup(files: &[SetupFile]) -> Setup {
+pub fn read_setup(files: &[SetupFile]) -> Setup {
     apply_launchers(files, examine_releases(files))
 }
 

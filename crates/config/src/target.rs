@@ -4,7 +4,7 @@ use super::{ConfigReport, ConfigValue};
 
 /// A part of Loki that reads the settings of the ingesters' ring.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum RingUser {
+pub enum RingUser {
     Distributor,
     Querier,
     Ingester,
@@ -30,7 +30,8 @@ pub fn uses_ingester_ring(target: &str) -> bool {
 }
 
 impl ConfigReport {
-    pub(crate) fn may_run(&self, user: RingUser) -> bool {
+    #[doc(hidden)]
+    pub fn may_run(&self, user: RingUser) -> bool {
         self.value("target").and_then(ConfigValue::as_text).is_none_or(|target| user.is_in(target))
     }
 
@@ -50,7 +51,7 @@ impl ConfigReport {
 }
 
 /// The value of the configuration that matters most for it, whatever their order is.
-pub(crate) fn deciding_value<'a>(
+pub fn deciding_value<'a>(
     configs: impl Iterator<Item = &'a ConfigReport>,
     key: &str,
 ) -> Option<&'a ConfigValue> {
@@ -66,7 +67,7 @@ pub(crate) fn deciding_value<'a>(
 
 /// Whether processes that take requests differ in a setting, as they do halfway through a migration. Rulers don't
 /// count, because the chart never gives them zone awareness.
-pub(crate) fn is_disputed<'a>(configs: impl Iterator<Item = &'a ConfigReport>, key: &str) -> bool {
+pub fn is_disputed<'a>(configs: impl Iterator<Item = &'a ConfigReport>, key: &str) -> bool {
     let takes_requests = |config: &&ConfigReport| {
         // A file without a target may be shared, and flags may override it.
         let setting = config.get("target").filter(|setting| setting.is_explicit());
@@ -83,7 +84,7 @@ pub(crate) fn is_disputed<'a>(configs: impl Iterator<Item = &'a ConfigReport>, k
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::doctor::config::examine;
+    use crate::examine;
 
     #[test]
     fn zone_awareness_is_disputed_while_only_the_queriers_lack_it() {

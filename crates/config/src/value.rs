@@ -3,12 +3,13 @@
 use std::fmt;
 use std::time::Duration;
 
+use ringside_engine::base::go::duration;
+use ringside_engine::base::redact::redact;
+use ringside_engine::base::text::ellipsize;
+use ringside_engine::dskit::settings::{Setting, ValueKind};
+
 use super::syntax::paste;
 use super::syntax::yaml::{Node, YamlTree};
-use crate::base::go::duration;
-use crate::base::redact::redact;
-use crate::base::text::ellipsize;
-use crate::dskit::settings::{Setting, ValueKind};
 
 /// Values in messages are truncated to this many characters.
 const MAX_DISPLAY_CHARS: usize = 80;
@@ -27,28 +28,32 @@ pub enum ConfigValue {
 }
 
 impl ConfigValue {
-    pub(crate) fn as_bool(&self) -> Option<bool> {
+    #[doc(hidden)]
+    pub fn as_bool(&self) -> Option<bool> {
         match self {
             Self::Bool(value) => Some(*value),
             _ => None,
         }
     }
 
-    pub(crate) fn as_int(&self) -> Option<i64> {
+    #[doc(hidden)]
+    pub fn as_int(&self) -> Option<i64> {
         match self {
             Self::Int(value) => Some(*value),
             _ => None,
         }
     }
 
-    pub(crate) fn as_duration(&self) -> Option<Duration> {
+    #[doc(hidden)]
+    pub fn as_duration(&self) -> Option<Duration> {
         match self {
             Self::Span(value) => Some(*value),
             _ => None,
         }
     }
 
-    pub(crate) fn as_text(&self) -> Option<&str> {
+    #[doc(hidden)]
+    pub fn as_text(&self) -> Option<&str> {
         match self {
             Self::Text(value) => Some(value),
             _ => None,

@@ -1,10 +1,15 @@
 //! The doctor, which powers the "My cluster" view and `ringside check`: it diagnoses what is wrong with a
 //! ring, a log or a configuration, why, and what to do.
+//!
+//! Start at `case/mod.rs`, where the page and the CLI enter.
 
 pub mod case;
-mod changed_keys;
-pub mod config;
-pub mod finding;
+mod compat;
 pub mod input;
 pub mod logs;
 pub mod rings;
+
+#[doc(inline)]
+pub use ringside_config as config;
+#[doc(inline)]
+pub use ringside_finding as finding;

@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
-use crate::base::text::{ellipsize, format_count, plural, short_names};
-use crate::draw::snapshot::{Node, ProcessState, Snapshot};
-use crate::dskit::ring::DisplayedState;
+use ringside_engine::base::text::{ellipsize, format_count, plural, short_names};
+use ringside_engine::dskit::ring::DisplayedState;
+
+use crate::snapshot::{Node, ProcessState, Snapshot};
 
 /// Longer names are truncated.
 const MAX_NAME_CHARS: usize = 18;

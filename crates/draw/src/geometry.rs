@@ -25,12 +25,14 @@ impl Point {
         (dx * dx + dy * dy).sqrt()
     }
 
-    pub(crate) const fn offset(self, dx: f64, dy: f64) -> Self {
+    #[doc(hidden)]
+    pub const fn offset(self, dx: f64, dy: f64) -> Self {
         Self::new(self.x + dx, self.y + dy)
     }
 
     /// The point at this fraction of the way to `other`.
-    pub(crate) fn lerp(self, other: Self, fraction: f64) -> Self {
+    #[doc(hidden)]
+    pub fn lerp(self, other: Self, fraction: f64) -> Self {
         Self::new(self.x + (other.x - self.x) * fraction, self.y + (other.y - self.y) * fraction)
     }
 }

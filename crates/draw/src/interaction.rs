@@ -1,7 +1,8 @@
 //! Selection, hover and drag state, shared by the cluster diagrams.
 
+use ringside_engine::base::time::Instant;
+
 use super::geometry::Point;
-use crate::base::time::Instant;
 
 /// The user's selection, hover and drag state, and whether to animate.
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -82,7 +83,8 @@ impl From<BeliefCell> for Hover {
 
 /// The index `step` places from `current` among `count` items in a circle. Without a current one, a step forward
 /// leads to the first item, and a step back to the last.
-pub(crate) fn step_around(current: Option<usize>, step: isize, count: usize) -> Option<usize> {
+#[doc(hidden)]
+pub fn step_around(current: Option<usize>, step: isize, count: usize) -> Option<usize> {
     let start = current.map_or(if step > 0 { -1 } else { 0 }, |index| index as isize);
     Some((start + step).checked_rem_euclid(count as isize)? as usize)
 }

@@ -1,34 +1,45 @@
 //! Diagrams as plain shapes: a snapshot of a cluster becomes a scene that any canvas can draw. This module
 //! doesn't depend on browser APIs.
+//!
+//! Start at `scene.rs`, and then at a painter such as `beliefs/mod.rs`.
 
-pub(crate) mod adaptive_svg;
+#[doc(hidden)]
+pub mod adaptive_svg;
 pub mod beliefs;
 pub mod camera;
 mod cluster;
-pub(crate) mod copies;
+mod compat;
+#[doc(hidden)]
+pub mod copies;
 pub mod geometry;
 mod interaction;
 pub mod palette;
-pub(crate) mod pods;
-#[cfg_attr(not(feature = "web"), allow(dead_code))]
-pub(crate) mod pointer;
+#[doc(hidden)]
+pub mod pods;
+#[doc(hidden)]
+pub mod pointer;
 pub mod real;
 pub mod ring;
-pub(crate) mod rollout;
+#[doc(hidden)]
+pub mod rollout;
 pub mod scene;
 pub mod snapshot;
-pub(crate) mod space_time;
+#[doc(hidden)]
+pub mod space_time;
 pub mod state_style;
 pub mod svg;
 pub mod table;
 #[cfg(test)]
 mod tests;
-pub(crate) mod text_width;
+#[doc(hidden)]
+pub mod text_width;
 pub mod timeline;
-pub(crate) mod wave;
+#[doc(hidden)]
+pub mod wave;
 
 pub use cluster::summarize_nodes;
-pub(crate) use interaction::step_around;
+#[doc(hidden)]
+pub use interaction::step_around;
 pub use interaction::{BeliefCell, Hover, Interaction};
 pub use real::ring::{RealRingDiagram, RealRingFocus, RealRingTarget, TokenArc};
 

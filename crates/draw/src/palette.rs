@@ -1,7 +1,7 @@
 //! The diagrams' colours, by semantic role. `style/tokens.css` defines the colours as CSS custom properties,
 //! and this module maps each role to its property.
 
-use crate::sim::MessageKind;
+use ringside_engine::sim::MessageKind;
 
 /// The number of colours for token owners. With more owners the colours repeat, which is acceptable because
 /// owners are always also identified by name.
@@ -150,7 +150,7 @@ pub fn colour_table(property_value: impl Fn(&str) -> String) -> Vec<String> {
 
 /// The colour table of a theme, taken from the bundled style sheet, for rendering outside a browser.
 pub fn theme_colours(is_dark: bool) -> Vec<String> {
-    let css = include_str!("../../style/tokens.css");
+    let css = include_str!("../../../style/tokens.css");
     let (light_css, dark_css) = css.split_once("[data-theme=\"dark\"]").unwrap_or((css, css));
     let theme_css = if is_dark { dark_css } else { light_css };
     colour_table(|name| {
@@ -228,7 +228,7 @@ mod tests {
 
     /// Returns a function that looks up a theme's CSS properties in the web UI's style sheet.
     fn theme_colour_lookup(is_dark: bool) -> impl Fn(&str) -> Rgb {
-        let css = include_str!("../../style/tokens.css");
+        let css = include_str!("../../../style/tokens.css");
         let (light_css, dark_css) = css.split_once("[data-theme=\"dark\"]").unwrap();
         let theme_css = if is_dark { dark_css } else { light_css }.to_owned();
         move |name| {

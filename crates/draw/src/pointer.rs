@@ -3,16 +3,16 @@
 use super::geometry::Point;
 
 /// How far from its target a finger may land, in pixels.
-pub(crate) const TOUCH_TOLERANCE: f64 = 14.0;
+pub const TOUCH_TOLERANCE: f64 = 14.0;
 
 /// One report of a pointing device.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct Pointer {
-    pub(crate) id: i32,
-    pub(crate) at: Point,
+pub struct Pointer {
+    pub id: i32,
+    pub at: Point,
     /// Whether it is a finger or a pen, which is less exact than a mouse.
-    pub(crate) is_coarse: bool,
-    pub(crate) has_shift: bool,
+    pub is_coarse: bool,
+    pub has_shift: bool,
 }
 
 impl Pointer {
@@ -28,7 +28,7 @@ impl Pointer {
 
 /// What a press has taken hold of. Only a finger on the background may scroll the page.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Grip {
+pub enum Grip {
     Background,
     Node(u32),
     Stream,
@@ -36,18 +36,18 @@ pub(crate) enum Grip {
 
 /// One step of a drag.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Drag {
-    pub(crate) grip: Grip,
-    pub(crate) start: Point,
-    pub(crate) at: Point,
+pub struct Drag {
+    pub grip: Grip,
+    pub start: Point,
+    pub at: Point,
     /// The movement since the previous step.
-    pub(crate) delta: Point,
-    pub(crate) has_shift: bool,
+    pub delta: Point,
+    pub has_shift: bool,
 }
 
 /// Whether a pinch and the wheel zoom a diagram.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Zooming {
+pub enum Zooming {
     Never,
     /// The wheel scrolls the page, unless the diagram has the focus or Ctrl or ⌘ is held.
     OnRequest,
@@ -56,17 +56,17 @@ pub(crate) enum Zooming {
 
 /// A turn of the wheel, or a pinch on a touchpad.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct Wheel {
-    pub(crate) at: Point,
+pub struct Wheel {
+    pub at: Point,
     /// Positive towards the user, which zooms out.
-    pub(crate) pixels: f64,
-    pub(crate) has_ctrl: bool,
+    pub pixels: f64,
+    pub has_ctrl: bool,
     /// See [`Zooming::OnRequest`].
-    pub(crate) is_request: bool,
+    pub is_request: bool,
 }
 
 /// What a diagram does with gestures. A `tolerance` is how many pixels the pointer may be off its target.
-pub(crate) trait GestureHandler {
+pub trait GestureHandler {
     /// `None` means that the pointer has left.
     fn hover(&mut self, at: Option<Point>);
 
@@ -95,7 +95,7 @@ pub(crate) trait GestureHandler {
 
 /// What the pointers on one diagram are doing.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) enum PointerState {
+pub enum PointerState {
     #[default]
     Idle,
     Pressed {
@@ -113,11 +113,11 @@ pub(crate) enum PointerState {
 
 impl PointerState {
     /// Whether a finger that is down has to be kept from scrolling the page.
-    pub(crate) fn holds_touch(&self) -> bool {
+    pub fn holds_touch(&self) -> bool {
         matches!(self, Self::Pressed { grip, .. } if *grip != Grip::Background)
     }
 
-    pub(crate) fn on_down(&mut self, new: Pointer, handler: &mut impl GestureHandler) {
+    pub fn on_down(&mut self, new: Pointer, handler: &mut impl GestureHandler) {
         // If this pointer seems to be down already, its release was lost.
         self.on_cancel(new, handler);
         match *self {
@@ -134,7 +134,7 @@ impl PointerState {
         }
     }
 
-    pub(crate) fn on_move(&mut self, moved: Pointer, handler: &mut impl GestureHandler) {
+    pub fn on_move(&mut self, moved: Pointer, handler: &mut impl GestureHandler) {
         match *self {
             Self::Idle | Self::Tapped(_) => handler.hover(Some(moved.at)),
             Self::Pressed { pointer, start, grip, is_drag } if pointer.id == moved.id => {
@@ -159,7 +159,7 @@ impl PointerState {
         }
     }
 
-    pub(crate) fn on_up(&mut self, lifted: Pointer, handler: &mut impl GestureHandler) {
+    pub fn on_up(&mut self, lifted: Pointer, handler: &mut impl GestureHandler) {
         match *self {
             Self::Pressed { pointer, start, grip, is_drag } if pointer.id == lifted.id => {
                 *self = Self::Idle;
@@ -176,7 +176,7 @@ impl PointerState {
     }
 
     /// The browser has taken the pointer over, usually to scroll.
-    pub(crate) fn on_cancel(&mut self, lost: Pointer, handler: &mut impl GestureHandler) {
+    pub fn on_cancel(&mut self, lost: Pointer, handler: &mut impl GestureHandler) {
         match *self {
             Self::Pressed { pointer, grip, .. } if pointer.id == lost.id => {
                 *self = Self::Idle;
@@ -191,7 +191,7 @@ impl PointerState {
     }
 
     /// The browser's click, which it also sends after a drag.
-    pub(crate) fn on_click(&mut self, handler: &mut impl GestureHandler) {
+    pub fn on_click(&mut self, handler: &mut impl GestureHandler) {
         if let Self::Tapped(pointer) = *self {
             *self = Self::Idle;
             handler.click(Grip::Background, pointer.at, pointer.tolerance());
@@ -201,7 +201,7 @@ impl PointerState {
 
 impl Wheel {
     /// Returns whether the diagram has used the wheel, so that the page must not scroll.
-    pub(crate) fn apply(self, handler: &mut impl GestureHandler) -> bool {
+    pub fn apply(self, handler: &mut impl GestureHandler) -> bool {
         let zooms = match handler.zooming() {
             Zooming::Never => false,
             Zooming::OnRequest => self.is_request,

@@ -193,12 +193,14 @@ impl Scene {
     }
 
     /// Like [`Self::add_label`], for a text that needs no formatting.
-    pub(crate) fn add_text(&mut self, at: Point, role: Role, anchor: Anchor, text: &str) -> &mut Label {
+    #[doc(hidden)]
+    pub fn add_text(&mut self, at: Point, role: Role, anchor: Anchor, text: &str) -> &mut Label {
         self.add_label(at, role, anchor, format_args!("{text}"))
     }
 
     /// Adds the background, layers and labels of another scene of this size, moved to `corner`.
-    pub(crate) fn insert(&mut self, other: &Self, corner: Point, size: Size) {
+    #[doc(hidden)]
+    pub fn insert(&mut self, other: &Self, corner: Point, size: Size) {
         let moved = |point: Point| Point::new(point.x + corner.x, point.y + corner.y);
         self.add_layer(other.ground, Style::Fill).rect(corner, size.width, size.height);
         for layer in other.layers() {
@@ -214,7 +216,8 @@ impl Scene {
     }
 
     /// Scales the layers and labels about the origin. Lines keep their width.
-    pub(crate) fn scale(&mut self, factor: f64) {
+    #[doc(hidden)]
+    pub fn scale(&mut self, factor: f64) {
         let scale = |point: &mut Point| *point = Point::new(point.x * factor, point.y * factor);
         for layer in &mut self.layers[..self.used_layer_count] {
             layer.points.iter_mut().for_each(scale);
@@ -315,7 +318,8 @@ impl Layer {
         self.rect_with_radius(top_left, width, height, 4.0);
     }
 
-    pub(crate) fn rect_with_radius(&mut self, top_left: Point, width: f64, height: f64, radius: f64) {
+    #[doc(hidden)]
+    pub fn rect_with_radius(&mut self, top_left: Point, width: f64, height: f64, radius: f64) {
         let radius = (width.min(height) / 2.0).min(radius);
         let first = top_left.offset(radius, radius);
         let last = Point::new(top_left.x + width - radius, top_left.y + height - radius);

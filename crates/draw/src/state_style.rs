@@ -1,6 +1,6 @@
 //! How the state of an instance is shown: each has its own shape and colour.
 
-use crate::dskit::ring::DisplayedState;
+use ringside_engine::dskit::ring::DisplayedState;
 
 /// A sort key that puts the worst state first: UNHEALTHY, then the transitional states, then ACTIVE.
 pub const fn severity_rank(state: DisplayedState) -> u8 {

@@ -43,7 +43,8 @@ pub fn render_svg(scene: &Scene, size: Size, title: &str, colours: SvgColours<'_
 }
 
 /// The elements of `scene`, for use inside an SVG document.
-pub(crate) fn render_shapes(scene: &Scene, colours: SvgColours<'_>) -> String {
+#[doc(hidden)]
+pub fn render_shapes(scene: &Scene, colours: SvgColours<'_>) -> String {
     let mut svg = scene.current_image().map(|image| render_image(image, colours)).unwrap_or_default();
     for layer in scene.layers() {
         let colour = colours.css(layer.role);
@@ -188,7 +189,8 @@ pub fn escape_xml(text: &str) -> String {
 }
 
 /// Replaces the characters that XML forbids even when they are escaped.
-pub(crate) fn replace_forbidden_chars(text: &str) -> String {
+#[doc(hidden)]
+pub fn replace_forbidden_chars(text: &str) -> String {
     let is_forbidden = |c: char| match c {
         '\t' | '\n' | '\r' => false,
         _ => c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}'),

@@ -3,8 +3,9 @@
 use std::cmp::Ordering;
 use std::time::Duration;
 
+use ringside_engine::dskit::ring::DisplayedState;
+
 use super::state_style::severity_rank;
-use crate::dskit::ring::DisplayedState;
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct InstanceRow {

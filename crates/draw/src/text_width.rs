@@ -9,7 +9,7 @@ pub(super) const CHAR_WIDTH: f64 = 7.0;
 pub(super) const MIN_FONT_SIZE: f64 = 8.0;
 
 /// The width of `text` at `font_size`, in the same unit as `font_size`.
-pub(crate) fn text_width(text: &str, font_size: f64, is_bold: bool) -> f64 {
+pub fn text_width(text: &str, font_size: f64, is_bold: bool) -> f64 {
     let ems: f64 = text.chars().map(char_width_em).sum();
     ems * font_size * if is_bold { 1.15 } else { 1.0 }
 }

@@ -3,13 +3,13 @@
 use std::f64::consts::TAU;
 use std::time::Duration;
 
+use ringside_engine::base::text::format_count;
+use ringside_engine::dskit::memberlist::Config;
 use ringside_engine::internal::{Arrival, sort};
 
 use super::geometry::{Point, Size};
 use super::palette::Role;
 use super::scene::{Anchor, Layer, Scene, Style};
-use crate::base::text::format_count;
-use crate::dskit::memberlist::Config;
 
 /// The colour of the pods that have heard the update. It turns into `FAR` with every hop.
 const NEAR: Role = Role::owner(0);
@@ -20,25 +20,25 @@ const ROUND_ROW_HEIGHT: f64 = 22.0;
 
 /// The spread of an update through a cluster.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Wave<'w> {
-    pub(crate) name: &'w str,
+pub struct Wave<'w> {
+    pub name: &'w str,
     /// Earliest first, beginning with the origin.
-    pub(crate) arrivals: &'w [Arrival],
+    pub arrivals: &'w [Arrival],
     /// Includes the pods that the update never reaches.
-    pub(crate) pod_count: usize,
+    pub pod_count: usize,
 }
 
 impl Wave<'_> {
     /// The time from the first message until all pods have heard it.
-    pub(crate) fn duration(self) -> Duration {
+    pub fn duration(self) -> Duration {
         self.arrivals.last().map_or(Duration::ZERO, |arrival| arrival.after)
     }
 
-    pub(crate) fn heard_by(self, time: Duration) -> usize {
+    pub fn heard_by(self, time: Duration) -> usize {
         self.arrivals.partition_point(|arrival| arrival.after <= time)
     }
 
-    pub(crate) fn mean_hops(self) -> f64 {
+    pub fn mean_hops(self) -> f64 {
         self.arrivals.iter().map(|arrival| arrival.hops as f64).sum::<f64>() / self.arrivals.len() as f64
     }
 
@@ -49,14 +49,7 @@ impl Wave<'_> {
 
 /// Paints `wave` at the time `now`, with the curve of `other` for comparison. `origin` is the number of the
 /// ingester in the middle. Returns the picture's size.
-pub(crate) fn paint(
-    wave: Wave,
-    other: Wave,
-    origin: u32,
-    now: Duration,
-    width: f64,
-    scene: &mut Scene,
-) -> Size {
+pub fn paint(wave: Wave, other: Wave, origin: u32, now: Duration, width: f64, scene: &mut Scene) -> Size {
     scene.ground = Role::Ground;
     let heard_count = wave.heard_by(now);
     let is_wide = width >= 700.0;
@@ -109,7 +102,7 @@ fn paint_rounds(waves: [Wave; 2], now: Duration, top_left: Point, right: f64, sc
 }
 
 /// Fills a canvas with `wave`, which is named after its origin, once its first `heard_count` pods have heard it.
-pub(crate) fn paint_alone(wave: Wave, heard_count: usize, Size { width, height }: Size, scene: &mut Scene) {
+pub fn paint_alone(wave: Wave, heard_count: usize, Size { width, height }: Size, scene: &mut Scene) {
     const MIN_HEIGHT_FOR_CHART: f64 = 300.0;
 
     scene.ground = Role::Ground;

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use ringside_engine::sim::{Command, CommandError, Pod, Simulation};
+
 use super::Drill;
-use crate::sim::{Command, CommandError, Pod, Simulation};
 
 /// A first response to an incident.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -29,7 +30,8 @@ pub enum Action {
 
 /// An action without its target.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum ActionKind {
+#[doc(hidden)]
+pub enum ActionKind {
     Leave,
     Restart,
     Forget,
@@ -39,7 +41,8 @@ pub(crate) enum ActionKind {
 }
 
 impl Action {
-    pub(crate) const fn kind(&self) -> ActionKind {
+    #[doc(hidden)]
+    pub const fn kind(&self) -> ActionKind {
         match self {
             Self::Leave => ActionKind::Leave,
             Self::Restart(_) => ActionKind::Restart,
@@ -51,7 +54,8 @@ impl Action {
     }
 
     /// The pod or the ring entry that the action is about.
-    pub(crate) fn target(&self) -> Option<String> {
+    #[doc(hidden)]
+    pub fn target(&self) -> Option<String> {
         match self {
             Self::Restart(name) | Self::Forget { id: name, .. } => Some(name.clone()),
             _ => None,

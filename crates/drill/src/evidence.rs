@@ -4,16 +4,17 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use ringside_cluster::endpoints::ring;
+use ringside_engine::base::go::duration;
+use ringside_engine::base::logfmt::{Level, LogLine};
+use ringside_engine::base::text::format_short_percent;
+use ringside_engine::base::time::{Instant, WallTime, format_age};
+use ringside_engine::dskit::ring::DisplayedState;
 use ringside_engine::internal::capitalize_ascii;
+use ringside_engine::sim;
+use ringside_engine::sim::{DialResult, ExitReason, JournalEvent, Pod};
 
 use super::Drill;
-use crate::base::go::duration;
-use crate::base::logfmt::{Level, LogLine};
-use crate::base::text::format_short_percent;
-use crate::base::time::{Instant, WallTime, format_age};
-use crate::cluster::endpoints::ring;
-use crate::dskit::ring::DisplayedState;
-use crate::sim::{self, DialResult, ExitReason, JournalEvent, Pod};
 
 /// The alert that paged the user.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -255,22 +256,25 @@ impl Drill {
         }
         let ring_response = ring::parse(&response.body).map_err(|error| error.to_string())?;
         let now = ring_response.now.unwrap_or_else(|| self.wall_time());
-        let to_row = |(id, entry): (&std::sync::Arc<str>, &crate::dskit::ring::InstanceDesc)| RingRow {
-            id: id.to_string(),
-            state: ring_response.shown_state(id).name(),
-            heard: now.since(WallTime::from_unix_secs(entry.timestamp)).unwrap_or_default(),
-        };
+        let to_row =
+            |(id, entry): (&std::sync::Arc<str>, &ringside_engine::dskit::ring::InstanceDesc)| RingRow {
+                id: id.to_string(),
+                state: ring_response.shown_state(id).name(),
+                heard: now.since(WallTime::from_unix_secs(entry.timestamp)).unwrap_or_default(),
+            };
         Ok(ring_response.desc.ingesters.iter().map(to_row).collect())
     }
 }
 
 /// Formats a fraction of failed requests in whole percent. Even a few failures never read as none.
-pub(crate) fn format_fraction(fraction: f64) -> String {
+#[doc(hidden)]
+pub fn format_fraction(fraction: f64) -> String {
     format_short_percent((fraction * 100.0).round().max(fraction.ceil()))
 }
 
 /// Lists pods with their common prefix once: `loki-0, 2 or 3`.
-pub(crate) fn format_pods(names: &[String], conjunction: &str) -> String {
+#[doc(hidden)]
+pub fn format_pods(names: &[String], conjunction: &str) -> String {
     let numbers: Vec<_> = names.iter().map(|name| name.trim_start_matches("loki-")).collect();
     match numbers.split_last() {
         Some((last, rest @ [_, ..])) => format!("loki-{} {conjunction} {last}", rest.join(", ")),
@@ -279,7 +283,8 @@ pub(crate) fn format_pods(names: &[String], conjunction: &str) -> String {
 }
 
 impl RingRow {
-    pub(crate) fn is_unhealthy(&self) -> bool {
+    #[doc(hidden)]
+    pub fn is_unhealthy(&self) -> bool {
         self.state == DisplayedState::Unhealthy.name()
     }
 

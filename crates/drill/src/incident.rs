@@ -2,13 +2,14 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::prng::Prng;
+use ringside_engine::sim::{GoDuration, Scenario};
+
 use super::incident_builder::IncidentBuilder;
 use super::incident_kinds;
 use super::lesson::LessonLink;
 use super::link::Difficulty;
 use super::moral::Claim;
-use crate::base::prng::Prng;
-use crate::sim::{GoDuration, Scenario};
 
 #[derive(Debug, Clone)]
 pub(super) struct DrillIncident {

@@ -1,10 +1,11 @@
 //! A builder for the scenario of an incident.
 
+use ringside_engine::base::prng::Prng;
+use ringside_engine::sim::{Command, GoDuration, Options, PodGroup, TimedCommand};
+
 use super::lesson::LessonLink;
 use super::link::Difficulty;
 use super::moral::Claim;
-use crate::base::prng::Prng;
-use crate::sim::{Command, GoDuration, Options, PodGroup, TimedCommand};
 
 /// The parts of an incident's scenario, and the time of its alert.
 pub(super) struct IncidentBuilder {

@@ -1,13 +1,14 @@
 //! The kinds of incident. Each defines a cluster and the faults that affect it. The correct response isn't
 //! stored here; it is determined by simulating every action.
 
+use ringside_engine::base::text::format_list;
+use ringside_engine::sim::{Command, GoDuration};
+
 use super::action::ActionKind::{Configure, Forget, Heal, Restart};
 use super::incident_builder::IncidentBuilder;
 use super::lesson::LessonLink;
 use super::link::Difficulty;
 use super::moral::Claim::{self, ChangesLittle, DoesNotHelp, Harms, Helps, NothingFails};
-use crate::base::text::format_list;
-use crate::sim::{Command, GoDuration};
 
 /// When an incident begins, in seconds from the start of the run.
 const START_SECS: u64 = 60;

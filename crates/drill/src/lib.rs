@@ -3,18 +3,20 @@
 //! The user sees what an on-call engineer would see (`evidence`) and takes one action (`action`). The
 //! simulation continues with that action (`trial`), and copies of the simulation show the outcome of every
 //! other action (`review`). The correct answer isn't stored anywhere; it follows from those outcomes.
+//!
+//! Start at [`Drill`].
 
 pub mod action;
 mod bookmark;
+mod compat;
 pub mod evidence;
 mod incident;
 mod incident_builder;
 mod incident_kinds;
 mod lesson;
 pub mod link;
-#[cfg_attr(not(feature = "web"), allow(dead_code))]
-pub(crate) mod metrics;
-#[cfg_attr(not(feature = "web"), allow(dead_code))]
+#[doc(hidden)]
+pub mod metrics;
 mod moral;
 mod offer;
 pub mod result;
@@ -30,12 +32,11 @@ use incident::DrillIncident;
 pub use lesson::LessonLink;
 pub use link::{Difficulty, DrillLinkError, DrillSet};
 pub use review::{Assessment, DrillReview};
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::{Scenario, Simulation, SimulationError};
+use ringside_simulator::run::health_history::HealthProbe;
+use ringside_simulator::share::Permalink;
 pub use trial::{Trial, TrialOutcome};
-
-use crate::base::time::Instant;
-use crate::sim::{Scenario, Simulation, SimulationError};
-use crate::simulator::run::health_history::HealthProbe;
-use crate::simulator::share::Permalink;
 
 #[cfg(test)]
 mod tests;
@@ -50,7 +51,8 @@ pub struct Drill {
     /// The simulation, paused at the alert. Requests to its HTTP endpoints don't change it.
     pub simulation: Simulation,
     pub lesson: LessonLink,
-    pub(crate) samples: Vec<metrics::Sample>,
+    #[doc(hidden)]
+    pub samples: Vec<metrics::Sample>,
     claims: &'static [(moral::Claim, &'static str)],
     /// The age of the pods at the start of the run.
     pod_age: Duration,
@@ -91,7 +93,7 @@ impl Drill {
     /// Whether requests currently work, and every ingester is ready and ACTIVE.
     pub fn is_healthy(&self) -> bool {
         let health = HealthProbe::default().measure(&self.simulation);
-        let is_ready = |pod: &crate::sim::Pod| self.simulation.is_scaled_down(pod) || pod.ready;
+        let is_ready = |pod: &ringside_engine::sim::Pod| self.simulation.is_scaled_down(pod) || pod.ready;
         health.all_requests_work()
             && health.missing == 0
             && health.unhealthy == 0

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::base::query;
+use ringside_engine::base::query;
 
 /// The version of incident generation. If generation changes, old links must keep the old behaviour, and new
 /// links get the next number.

@@ -2,23 +2,24 @@
 
 use std::time::Duration;
 
-use super::Drill;
-use crate::base::logfmt::Level;
-use crate::base::time::Instant;
-use crate::sim::{JournalEvent, RequestTotals};
+use ringside_engine::base::logfmt::Level;
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::{JournalEvent, RequestTotals};
 
-pub(crate) const SAMPLE_INTERVAL: Duration = Duration::from_secs(5);
+use super::Drill;
+
+pub const SAMPLE_INTERVAL: Duration = Duration::from_secs(5);
 /// An alert is based on the requests and log lines of this many intervals.
 const WINDOW_INTERVALS: u32 = 6;
 
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
-pub(crate) struct Sample {
+pub struct Sample {
     totals: RequestTotals,
     /// The fractions of pushes and of queries that failed within the window.
-    pub(crate) failed_fractions: [f64; 2],
-    pub(crate) unready_pods: usize,
+    pub failed_fractions: [f64; 2],
+    pub unready_pods: usize,
     /// The number of warnings and errors logged within the window.
-    pub(crate) logged_errors: usize,
+    pub logged_errors: usize,
 }
 
 impl Drill {

@@ -2,8 +2,9 @@
 //!
 //! The rules only use the evidence on screen, so a choice gives away nothing that looking wouldn’t.
 
+use ringside_engine::dskit::ring::DisplayedState;
+
 use super::{Action, Assessment, Drill};
-use crate::dskit::ring::DisplayedState;
 
 impl Drill {
     /// Failing requests or a missing pod aren’t harmless, and in a healthy cluster there is nothing to wait for.

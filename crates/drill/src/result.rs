@@ -1,16 +1,17 @@
 //! The result of a drill in words: whether the answer was right, and how all alternatives compare.
 
+use ringside_draw::Interaction;
+use ringside_draw::geometry::Size;
+use ringside_draw::scene::Scene;
+use ringside_draw::svg::{SvgColours, render_svg};
+use ringside_engine::base::text::plural;
+use ringside_engine::loki::Labels;
+use ringside_simulator::view::cluster_picture::ClusterDiagram;
+use ringside_simulator::view::ring_view::StreamSelection;
+
 use super::evidence::format_pods;
 use super::review::describe_outcome;
 use super::{Action, Assessment, Drill, DrillReview, TrialOutcome};
-use crate::base::text::plural;
-use crate::draw::Interaction;
-use crate::draw::geometry::Size;
-use crate::draw::scene::Scene;
-use crate::draw::svg::{SvgColours, render_svg};
-use crate::loki::Labels;
-use crate::simulator::view::cluster_picture::ClusterDiagram;
-use crate::simulator::view::ring_view::StreamSelection;
 
 /// A user’s answer, compared with the others.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -1,8 +1,9 @@
 //! Compares the user's action with every other possible action.
 
+use ringside_draw::timeline::LineLevel;
+use ringside_engine::base::text::plural;
+
 use super::{Action, TrialOutcome};
-use crate::base::text::plural;
-use crate::draw::timeline::LineLevel;
 
 /// Differences in failure time up to this many seconds are ignored, because requests may already be in flight
 /// when an action takes effect.
@@ -46,21 +47,20 @@ impl DrillReview {
         Self { outcomes, was_healthy_at_alert, line_levels: Vec::new() }
     }
 
-    #[cfg_attr(not(feature = "web"), allow(dead_code))]
-    pub(crate) fn with_lines(
-        trials: Vec<(TrialOutcome, Vec<LineLevel>)>,
-        was_healthy_at_alert: bool,
-    ) -> Self {
+    #[doc(hidden)]
+    pub fn with_lines(trials: Vec<(TrialOutcome, Vec<LineLevel>)>, was_healthy_at_alert: bool) -> Self {
         let (outcomes, line_levels) = trials.into_iter().unzip();
         Self { outcomes, was_healthy_at_alert, line_levels }
     }
 
-    pub(crate) fn line_levels(&self, action: &Action) -> &[LineLevel] {
+    #[doc(hidden)]
+    pub fn line_levels(&self, action: &Action) -> &[LineLevel] {
         let mut trials = self.outcomes.iter().zip(&self.line_levels);
         trials.find(|(outcome, _)| outcome.deed == *action).map_or(&[], |(_, levels)| levels)
     }
 
-    pub(crate) fn worst_line_level(&self, action: &Action) -> LineLevel {
+    #[doc(hidden)]
+    pub fn worst_line_level(&self, action: &Action) -> LineLevel {
         self.line_levels(action).iter().copied().max().unwrap_or(LineLevel::Unknown)
     }
 

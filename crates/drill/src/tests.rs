@@ -3,14 +3,14 @@
 
 use std::ops::Range;
 
+use ringside_engine::base::time::DurationStyle;
+use ringside_testing::sweep;
 use xxhash_rust::xxh64::xxh64;
 
 use super::evidence::{LogGroup, PodRow, RingRow};
 use super::moral::Claim;
 use super::result::DrillResult;
 use super::*;
-use crate::base::time::DurationStyle;
-use crate::sweep;
 
 /// A drill on a three-pod cluster that runs `steps` and alerts after `alert_secs` seconds.
 fn drill_with(alert_secs: u64, steps: &str) -> Drill {

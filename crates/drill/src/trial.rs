@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
+use ringside_draw::timeline::LineLevel;
+use ringside_engine::sim::{Command, CommandError, Simulation, TimedCommand};
+use ringside_simulator::health::lines::LineProbe;
+
 use super::{Action, Drill};
-use crate::draw::timeline::LineLevel;
-use crate::sim::{Command, CommandError, Simulation, TimedCommand};
-use crate::simulator::health::lines::LineProbe;
 
 /// How long the simulation continues after the action.
 pub const TRIAL_SECS: usize = 300;
@@ -103,8 +104,8 @@ impl Trial {
     }
 
     /// Like [`Self::step`], and also gives the level of the log lines in each second.
-    #[cfg_attr(not(feature = "web"), allow(dead_code))]
-    pub(crate) fn step_with_lines(&mut self) -> Option<(TrialOutcome, Vec<LineLevel>)> {
+    #[doc(hidden)]
+    pub fn step_with_lines(&mut self) -> Option<(TrialOutcome, Vec<LineLevel>)> {
         let outcome = self.step().cloned();
         let previous = self.line_levels.last().copied().unwrap_or(LineLevel::Unknown);
         self.line_levels

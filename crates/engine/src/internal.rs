@@ -1,4 +1,4 @@
-//! What the crate `ringside` needs of the engine besides its released items. Nothing here is released, so it
+//! What the other crates need of the engine besides its released items. Nothing here is released, so it
 //! may change at any time.
 
 use std::time::Duration;

@@ -1,7 +1,7 @@
 //! The engine of Ringside: Loki’s hash ring, memberlist, and a whole cluster in virtual time.
 //!
-//! It is a crate of its own so that it can be optimised for speed while the rest is optimised for size. Depend
-//! on `ringside`, which re-exports these modules.
+//! Start at `sim/simulation.rs`, or at `dskit/ring/lookup.rs` for the ring alone. Programs outside this repository
+//! depend on `ringside`, which re-exports these modules.
 
 pub mod base;
 mod compat;

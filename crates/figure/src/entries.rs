@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
+use ringside_engine::dskit::ring::DisplayedState;
+
 use super::Figure;
-use crate::dskit::ring::DisplayedState;
 
 /// The ring as one side of the cluster sees it.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -3,14 +3,14 @@
 
 use std::str::FromStr;
 
+use ringside_engine::base::text::{format_list, plural_without_separators};
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::parse_number;
+use ringside_engine::loki::service::Availability;
+use ringside_engine::sim::Command;
 
 use super::Figure;
 use super::probe::{FigureProbe, FigureProbeError, ProbeValue};
-use crate::base::text::{format_list, plural_without_separators};
-use crate::base::time::Instant;
-use crate::loki::service::Availability;
-use crate::sim::Command;
 
 /// A condition on the simulation: `queries fail`, `state loki-1 UNHEALTHY`, or `queries work in 2 steps`.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -229,7 +229,7 @@ mod tests {
     use std::time::Duration;
 
     use super::*;
-    use crate::figure::FigureOptions;
+    use crate::FigureOptions;
 
     fn figure_with_goal(scenario: &str, goal: &str) -> Figure {
         let attribute = |name: &str| match name {

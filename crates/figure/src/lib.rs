@@ -2,22 +2,29 @@
 //!
 //! This module doesn't depend on a browser. The caller reports how much time has passed, and gets a scene to
 //! draw.
+//!
+//! Start at [`Figure`]. `block/` reads fenced blocks, and `explainer/` draws the essays' diagrams.
 
-pub(crate) mod block;
+#[doc(hidden)]
+pub mod block;
+mod compat;
 mod entries;
 pub mod explainer;
 mod goal;
 mod options;
 mod probe;
-#[cfg(any(test, feature = "web"))]
-pub(crate) mod rest;
-pub(crate) mod spec;
+#[doc(hidden)]
+pub mod rest;
+#[doc(hidden)]
+pub mod spec;
 mod status;
-pub(crate) mod still;
+#[doc(hidden)]
+pub mod still;
 mod stream;
 #[cfg(test)]
 mod tests;
-pub(crate) mod views;
+#[doc(hidden)]
+pub mod views;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -26,30 +33,28 @@ pub use entries::{ListedEntry, RingListing};
 pub use goal::{Goal, GoalError, GoalProgress, GoalReached};
 pub use options::{Autoplay, FigureControls, FigureOptions, FigureOptionsError};
 pub use probe::{FigureProbe, FigureProbeError};
+use ringside_draw::geometry::{Point, Size};
+use ringside_draw::ring::RingView;
+use ringside_draw::scene::Scene;
+use ringside_draw::snapshot::{Milestone, ProcessState};
+use ringside_draw::{Hover, Interaction};
+use ringside_engine::base::text::join_sentences;
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::RunStep;
+use ringside_engine::loki::Labels;
+use ringside_engine::loki::service::Availability;
+use ringside_engine::sim::{Command, GoDuration, Pod, Simulation};
+use ringside_simulator::narration::{describe_activity, narrate};
+use ringside_simulator::playback::run_until::StopCondition;
+use ringside_simulator::playback::{FrameResult, Simulator, SimulatorError};
+use ringside_simulator::run::branch::Branch;
+use ringside_simulator::run::ownership::CloudMode;
+use ringside_simulator::share::RunLink;
+use ringside_simulator::story::{prelude, stream_to_trace};
+use ringside_simulator::view::cluster_picture::ClusterDiagram;
+use ringside_simulator::view::ring_view::{RequestStatus, StreamSelection};
 use spec::FigureSpec;
 pub use status::StatusBadge;
-
-use crate::base::text::join_sentences;
-use crate::base::time::Instant;
-use crate::draw::geometry::{Point, Size};
-use crate::draw::ring::RingView;
-use crate::draw::scene::Scene;
-use crate::draw::snapshot::{Milestone, ProcessState};
-use crate::draw::{Hover, Interaction};
-use crate::loki::Labels;
-use crate::loki::service::Availability;
-use crate::sim::{Command, GoDuration, Pod, Simulation};
-use crate::simulator::narration::{describe_activity, narrate};
-use crate::simulator::playback::run_until::StopCondition;
-use crate::simulator::playback::{FrameResult, Simulator, SimulatorError};
-use crate::simulator::run::branch::Branch;
-use crate::simulator::run::ownership::CloudMode;
-use crate::simulator::share::RunLink;
-use crate::simulator::story::prelude;
-use crate::simulator::story::stream_to_trace;
-use crate::simulator::view::cluster_picture::ClusterDiagram;
-use crate::simulator::view::ring_view::{RequestStatus, StreamSelection};
 
 /// A simulated cluster and the diagram that shows it.
 #[derive(Debug)]
@@ -72,7 +77,8 @@ impl Figure {
         Self::from_spec(options.into())
     }
 
-    pub(crate) fn from_spec(options: FigureSpec) -> Result<Self, SimulatorError> {
+    #[doc(hidden)]
+    pub fn from_spec(options: FigureSpec) -> Result<Self, SimulatorError> {
         let traced_stream = StreamSelection { tenant: "fake".into(), labels: options.stream.clone() };
         let mut figure = Self {
             simulator: Simulator::from_spec(options.shared.scenario.clone())?,
@@ -109,7 +115,8 @@ impl Figure {
         self.simulator.current()
     }
 
-    pub(crate) fn caption_with_assumptions(&self, caption: &str) -> String {
+    #[doc(hidden)]
+    pub fn caption_with_assumptions(&self, caption: &str) -> String {
         join_sentences([caption, &prelude::describe_assumptions(self.simulation())])
     }
 
@@ -213,7 +220,8 @@ impl Figure {
         self.apply_all(vec![command])
     }
 
-    pub(crate) fn apply_all(&mut self, commands: Vec<Command>) -> Result<(), SimulatorError> {
+    #[doc(hidden)]
+    pub fn apply_all(&mut self, commands: Vec<Command>) -> Result<(), SimulatorError> {
         let at = self.now() + Duration::from_nanos(1);
         let added =
             commands.into_iter().map(|command| RunStep::new(GoDuration(at.since(Instant::START)), command));

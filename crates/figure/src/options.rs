@@ -1,8 +1,8 @@
 //! The options of a figure.
 
-use crate::loki::{Labels, LabelsError};
-use crate::simulator::clock::Speed;
-use crate::simulator::share::{LinkError, Permalink};
+use ringside_engine::loki::{Labels, LabelsError};
+use ringside_simulator::clock::Speed;
+use ringside_simulator::share::{LinkError, Permalink};
 
 /// A figure's initial state and settings, parsed from the attributes of its element.
 #[derive(Debug, Clone, PartialEq)]

@@ -5,14 +5,15 @@ use std::fmt;
 use std::str::FromStr;
 use std::time::Duration;
 
+use ringside_draw::ring::RingEntry;
+use ringside_engine::base::text::format_list;
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::ring::DisplayedState;
+use ringside_engine::loki::service::Availability;
+use ringside_engine::sim::JournalEvent;
+use ringside_simulator::health::status::{Cause, ClientRequest};
+
 use super::Figure;
-use crate::base::text::format_list;
-use crate::base::time::Instant;
-use crate::draw::ring::RingEntry;
-use crate::dskit::ring::DisplayedState;
-use crate::loki::service::Availability;
-use crate::sim::JournalEvent;
-use crate::simulator::health::status::{Cause, ClientRequest};
 
 /// A value that can be read from a simulation.
 #[derive(Debug, Clone, PartialEq, Eq)]

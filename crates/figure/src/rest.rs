@@ -2,19 +2,19 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::ring_config;
+use ringside_engine::sim::Pod;
+use ringside_simulator::playback::pace::has_pending_changes;
+use ringside_simulator::story::main_step_times;
 
 use super::Figure;
-use crate::base::time::Instant;
-use crate::sim::Pod;
-use crate::simulator::playback::pace::has_pending_changes;
-use crate::simulator::story::main_step_times;
 
 /// For how much real time a figure plays on after its story.
 const EPILOGUE: Duration = Duration::from_secs(10);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Rest {
+pub enum Rest {
     /// The story has been over for this long.
     Counting(Duration),
     Resting,
@@ -29,7 +29,7 @@ impl Default for Rest {
 }
 
 impl Rest {
-    pub(crate) fn after_frame(&mut self, figure: &mut Figure, elapsed: Duration) {
+    pub fn after_frame(&mut self, figure: &mut Figure, elapsed: Duration) {
         let Self::Counting(quiet_for) = self else { return };
         *quiet_for =
             if figure.is_playing() && is_story_over(figure) { *quiet_for + elapsed } else { Duration::ZERO };
@@ -40,7 +40,7 @@ impl Rest {
     }
 
     /// Plays on if only the rest has paused the figure.
-    pub(crate) fn wake(&mut self, figure: &mut Figure) {
+    pub fn wake(&mut self, figure: &mut Figure) {
         if *self == Self::Resting {
             figure.set_playing(true);
         }
@@ -72,7 +72,7 @@ fn is_story_over(figure: &Figure) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::figure::block::{FigureBlock, schedule_actions};
+    use crate::block::{FigureBlock, schedule_actions};
 
     /// Plays until the figure rests, and returns for how many seconds.
     fn play(figure: &mut Figure, rest: &mut Rest) -> Option<u64> {

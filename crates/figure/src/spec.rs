@@ -1,14 +1,14 @@
 //! `FigureSpec`: what a figure starts from, parsed from the attributes of its HTML element.
 
+use ringside_engine::base::query;
 use ringside_engine::internal::parse_number;
+use ringside_engine::loki::Labels;
+use ringside_simulator::clock::Speed;
+use ringside_simulator::run::ownership::CloudMode;
+use ringside_simulator::share::{Permalink, RunLink};
+use ringside_simulator::story::stream_to_trace;
 
 use super::options::{Autoplay, FigureControls, FigureOptions, FigureOptionsError};
-use crate::base::query;
-use crate::loki::Labels;
-use crate::simulator::clock::Speed;
-use crate::simulator::run::ownership::CloudMode;
-use crate::simulator::share::{Permalink, RunLink};
-use crate::simulator::story::stream_to_trace;
 
 /// Like [`FigureOptions`], for a run of any version.
 #[derive(Debug, Clone, PartialEq)]

@@ -1,13 +1,14 @@
 //! A figure's legend and status badges, computed from the simulation.
 
+use ringside_draw::ring::TracedStream;
+use ringside_engine::loki::service::{Availability, RequestPrediction};
+use ringside_simulator::health::lines::LineStatus;
+use ringside_simulator::health::reasons::cause_sentences;
+use ringside_simulator::health::status::ClientRequest;
+use ringside_simulator::health::verdicts::push_label;
+use ringside_simulator::narration;
+
 use super::Figure;
-use crate::draw::ring::TracedStream;
-use crate::loki::service::{Availability, RequestPrediction};
-use crate::simulator::health::lines::LineStatus;
-use crate::simulator::health::reasons::cause_sentences;
-use crate::simulator::health::status::ClientRequest;
-use crate::simulator::health::verdicts::push_label;
-use crate::simulator::narration;
 
 /// A badge that shows the status of pushes or of queries.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -76,12 +77,14 @@ pub(super) fn badges(figure: &Figure) -> Vec<StatusBadge> {
 
 impl Figure {
     /// What has become of the log lines; `None` until clients begin.
-    pub(crate) fn line_status(&self) -> Option<&LineStatus> {
+    #[doc(hidden)]
+    pub fn line_status(&self) -> Option<&LineStatus> {
         self.branch().line_status()
     }
 
     /// The third badge. It isn't among [`Self::badges`], whose two entries are released.
-    pub(crate) fn line_badge(&self) -> Option<StatusBadge> {
+    #[doc(hidden)]
+    pub fn line_badge(&self) -> Option<StatusBadge> {
         let lines = self.line_status()?;
         Some(StatusBadge {
             service: lines.severity(),

@@ -1,14 +1,15 @@
 //! A figure as an image, which has no page around it for its words.
 
+use ringside_draw::geometry::{Point, Size};
+use ringside_draw::palette::Role;
+use ringside_draw::scene::{Anchor, Scene};
+use ringside_draw::text_width::text_width;
+use ringside_engine::loki::service::Availability;
+use ringside_simulator::share::outage_picture::{OutagePainter, Picture};
+
 use super::Figure;
 use super::block::BlockError;
 use super::views::find_view;
-use crate::draw::geometry::{Point, Size};
-use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Scene};
-use crate::draw::text_width::text_width;
-use crate::loki::service::Availability;
-use crate::simulator::share::outage_picture::{OutagePainter, Picture};
 
 const FONT_SIZE: f64 = 15.0;
 const LINE_HEIGHT: f64 = 22.0;
@@ -30,7 +31,7 @@ pub fn paint_still(name: &str, figure: &mut Figure, size: Size) -> Result<Pictur
     let mut picture = Picture { size: view.paint(figure, size, &mut scene), scene, title: caption.clone() };
     if let Some(description) = view.describe() {
         picture.title = description;
-        add_paragraph(picture, &caption, Role::InkSoft, false);
+        add_paragraph(&mut picture, &caption, Role::InkSoft, false);
     }
     Ok(picture)
 }

@@ -2,12 +2,13 @@
 
 use std::time::Duration;
 
+use ringside_draw::geometry::Point;
+use ringside_draw::ring::Rect;
+use ringside_engine::loki::Labels;
+use ringside_simulator::view::cluster_picture::DiagramPart;
+use ringside_simulator::view::traced_stream::key_in_adjacent_slice;
+
 use super::Figure;
-use crate::draw::geometry::Point;
-use crate::draw::ring::Rect;
-use crate::loki::Labels;
-use crate::simulator::view::cluster_picture::DiagramPart;
-use crate::simulator::view::traced_stream::key_in_adjacent_slice;
 
 impl Figure {
     /// The labels that were traced last. They outlast a drag, for the link to the simulator.

@@ -3,29 +3,29 @@
 
 use std::time::Duration;
 
+use ringside_draw::beliefs::{BeliefMatrix, describe_matrix};
+use ringside_draw::copies::streams::Stream;
+use ringside_draw::copies::view::{CopiesPicture, StreamChoice};
+use ringside_draw::geometry::{Point, Size};
+use ringside_draw::pods::paint::PaintedPods;
+use ringside_draw::pods::picture::PodsPicture;
+use ringside_draw::pods::wire::paint_wires;
+use ringside_draw::scene::Scene;
+use ringside_draw::snapshot::Snapshot;
+use ringside_draw::wave::Wave;
+use ringside_draw::{Interaction, wave};
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{Arrival, LineAccount, LineWatcher};
+use ringside_engine::loki::Labels;
+use ringside_simulator::messages::{MessageReplay, MessageStory};
+use ringside_simulator::pods::PodsWatcher;
+use ringside_simulator::share::outage_picture::paint_lanes;
+use ringside_simulator::view::heartbeat_spread::{arrivals, is_spread_over};
+use ringside_simulator::view::ring_view::next_heartbeat;
+use ringside_simulator::view::snapshot::{SnapshotBuilder, SnapshotRequest};
 
 use super::Figure;
 use super::block::BlockError;
-use crate::base::time::Instant;
-use crate::draw::Interaction;
-use crate::draw::beliefs::{BeliefMatrix, describe_matrix};
-use crate::draw::copies::streams::Stream;
-use crate::draw::copies::view::{CopiesPicture, StreamChoice};
-use crate::draw::geometry::{Point, Size};
-use crate::draw::pods::paint::PaintedPods;
-use crate::draw::pods::picture::PodsPicture;
-use crate::draw::pods::wire::paint_wires;
-use crate::draw::scene::Scene;
-use crate::draw::snapshot::Snapshot;
-use crate::draw::wave::{self, Wave};
-use crate::loki::Labels;
-use crate::simulator::messages::{MessageReplay, MessageStory};
-use crate::simulator::pods::PodsWatcher;
-use crate::simulator::share::outage_picture::paint_lanes;
-use crate::simulator::view::heartbeat_spread::{arrivals, is_spread_over};
-use crate::simulator::view::ring_view::next_heartbeat;
-use crate::simulator::view::snapshot::{SnapshotBuilder, SnapshotRequest};
 
 pub trait View {
     /// Catches up with the figure, and returns a caption. `None` if the budget ends first.

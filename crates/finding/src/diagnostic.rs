@@ -2,13 +2,15 @@
 
 use std::collections::BTreeSet;
 
+use ringside_cluster::command::{Action, Command, Environment};
+use ringside_engine::base::time::WallTime;
+
 use super::{Finding, FindingKind, NextStep, Stage, Verdict, scenarios};
-use crate::base::time::WallTime;
-use crate::cluster::command::{Action, Command, Environment};
 
 /// How something is known, surest first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Basis {
+#[doc(hidden)]
+pub enum Basis {
     /// Responses or pod lists show it.
     Observed,
     /// It follows from a log or a configuration.
@@ -20,20 +22,21 @@ pub(crate) enum Basis {
 /// Holds a check's facts, and words them when it is called.
 type Writer<'a> = Box<dyn FnOnce(&mut Finding) + 'a>;
 
-pub(crate) struct Diagnostic<'a> {
-    pub(crate) kind: FindingKind,
-    pub(crate) verdict: Verdict,
-    pub(crate) stage: Stage,
-    pub(crate) basis: Basis,
+#[doc(hidden)]
+pub struct Diagnostic<'a> {
+    pub kind: FindingKind,
+    pub verdict: Verdict,
+    pub stage: Stage,
+    pub basis: Basis,
     /// The instances or pods that it is about.
-    pub(crate) subjects: Vec<String>,
+    pub subjects: Vec<String>,
     pub(crate) since: Option<WallTime>,
-    pub(crate) step: Step,
+    pub step: Step,
     writers: Vec<Writer<'a>>,
 }
 
 impl<'a> Diagnostic<'a> {
-    pub(crate) const fn new(kind: FindingKind, verdict: Verdict, step: Step) -> Self {
+    pub const fn new(kind: FindingKind, verdict: Verdict, step: Step) -> Self {
         Self {
             kind,
             verdict,
@@ -46,28 +49,28 @@ impl<'a> Diagnostic<'a> {
         }
     }
 
-    pub(crate) fn about(mut self, names: impl IntoIterator<Item = impl AsRef<str>>) -> Self {
+    pub fn about(mut self, names: impl IntoIterator<Item = impl AsRef<str>>) -> Self {
         self.subjects.extend(names.into_iter().map(|name| name.as_ref().to_owned()));
         self
     }
 
-    pub(crate) fn since(self, unix_secs: Option<i64>) -> Self {
+    pub fn since(self, unix_secs: Option<i64>) -> Self {
         Self { since: unix_secs.map(WallTime::from_unix_secs), ..self }
     }
 
     /// Says how to word it, in case it is shown.
-    pub(crate) fn describe(mut self, writer: impl FnOnce(&mut Finding) + 'a) -> Self {
+    pub fn describe(mut self, writer: impl FnOnce(&mut Finding) + 'a) -> Self {
         self.add_detail(writer);
         self
     }
 
     /// Adds what another check knows about the same trouble.
-    pub(crate) fn add_detail(&mut self, writer: impl FnOnce(&mut Finding) + 'a) {
+    pub fn add_detail(&mut self, writer: impl FnOnce(&mut Finding) + 'a) {
         self.writers.push(Box::new(writer));
     }
 
     /// Writes the sentences, and the commands for the platform on which the cluster runs.
-    pub(crate) fn into_finding(self, environment: &Environment) -> Finding {
+    pub fn into_finding(self, environment: &Environment) -> Finding {
         let mut finding = Finding {
             scenario: scenarios::for_finding((self.kind, self.verdict), self.subjects.len()),
             key: self.kind.key(),
@@ -93,7 +96,8 @@ impl<'a> Diagnostic<'a> {
 
 /// Drops what another diagnostic explains, and puts the most urgent first. At equal urgency, what is sure
 /// comes before what is assumed, and a cause before its effects.
-pub(crate) fn rank(diagnostics: &mut Vec<Diagnostic<'_>>) {
+#[doc(hidden)]
+pub fn rank(diagnostics: &mut Vec<Diagnostic<'_>>) {
     let kinds: BTreeSet<_> = diagnostics.iter().map(|diagnostic| diagnostic.kind).collect();
     diagnostics.retain(|diagnostic| !kinds.iter().any(|kind| kind.explains(diagnostic.kind)));
     diagnostics.sort_by_key(|it| (it.verdict, it.basis == Basis::Assumed, it.stage));
@@ -101,31 +105,32 @@ pub(crate) fn rank(diagnostics: &mut Vec<Diagnostic<'_>>) {
 
 /// What to find out first. In its description, `{pods}` is the platform's word for processes.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Step {
+#[doc(hidden)]
+pub struct Step {
     description: String,
-    pub(crate) commands: Vec<Command>,
+    pub commands: Vec<Command>,
 }
 
 impl Step {
-    pub(crate) fn new(description: impl Into<String>, command: impl Into<Command>) -> Self {
+    pub fn new(description: impl Into<String>, command: impl Into<Command>) -> Self {
         Self::in_words(description).then(command)
     }
 
-    pub(crate) fn in_words(description: impl Into<String>) -> Self {
+    pub fn in_words(description: impl Into<String>) -> Self {
         Self { description: description.into(), commands: Vec::new() }
     }
 
-    pub(crate) fn then(mut self, command: impl Into<Command>) -> Self {
+    pub fn then(mut self, command: impl Into<Command>) -> Self {
         self.commands.push(command.into());
         self
     }
 
-    pub(crate) fn is(&self, action: Action) -> bool {
+    pub fn is(&self, action: Action) -> bool {
         self.commands == [action.into()]
     }
 
     /// Says in words what the platform has no command for.
-    pub(crate) fn render(&self, environment: &Environment) -> NextStep {
+    pub fn render(&self, environment: &Environment) -> NextStep {
         let mut what = self.description.replace("{pods}", environment.process_noun());
         let mut lines: Vec<_> =
             self.commands.iter().filter_map(|command| command.render(environment)).collect();

@@ -1,10 +1,11 @@
 //! The kinds of findings: their keys in JSON, their order, and which explains which.
 
-use crate::dskit::lifecycle::RingKind;
+use ringside_engine::dskit::lifecycle::RingKind;
 
 /// The place of a finding among those that are as urgent, from cause to effect.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Stage {
+#[doc(hidden)]
+pub enum Stage {
     /// A log shows why the rings look as they do.
     RootCause,
     Entries,
@@ -26,7 +27,8 @@ macro_rules! finding_kinds {
     ($($stage:ident { $($(#[$doc:meta])* $kind:ident = $key:literal,)* })*) => {
         /// What a finding is about.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-        pub(crate) enum FindingKind {
+        #[doc(hidden)]
+pub enum FindingKind {
             $($($(#[$doc])* $kind,)*)*
             /// The state of a ring that holds no streams.
             AuxiliaryRing(RingKind),
@@ -36,7 +38,7 @@ macro_rules! finding_kinds {
 
         impl FindingKind {
             /// The identifier in JSON and in `Finding::key`.
-            pub(crate) fn key(self) -> &'static str {
+            pub fn key(self) -> &'static str {
                 match self {
                     $($(Self::$kind => $key,)*)*
                     Self::AuxiliaryRing(ring) => ring.name(),
@@ -44,7 +46,7 @@ macro_rules! finding_kinds {
                 }
             }
 
-            pub(crate) const fn stage(self) -> Stage {
+            pub const fn stage(self) -> Stage {
                 match self {
                     $($(Self::$kind)|* => Stage::$stage,)*
                     Self::AuxiliaryRing(_) => Stage::OtherRing,

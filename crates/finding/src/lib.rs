@@ -1,25 +1,32 @@
 //! What a finding is, and how urgent. Checks make a `Diagnostic`, and those that are left after
 //! ranking become a [`Finding`].
+//!
+//! Start at `kind.rs`, which lists all findings.
 
+mod compat;
 mod diagnostic;
 mod kind;
 pub mod prose;
-pub(super) mod scenarios;
+#[doc(hidden)]
+pub mod scenarios;
 mod serialised;
-pub(super) mod templates;
+#[doc(hidden)]
+pub mod templates;
 mod verdict;
 
-pub(crate) use diagnostic::{Basis, Diagnostic, Step, rank};
-pub(crate) use kind::{FindingKind, Stage};
+#[doc(hidden)]
+pub use diagnostic::{Basis, Diagnostic, Step, rank};
+#[doc(hidden)]
+pub use kind::{FindingKind, Stage};
+use ringside_engine::base::text::join_sentences;
+use ringside_engine::base::time::WallTime;
 pub use serialised::{Severity, Urgency};
 pub use verdict::Verdict;
 
-use crate::base::text::join_sentences;
-use crate::base::time::WallTime;
-
 /// A query does without one ingester of the ring, and a forgotten one doesn't count as that one. So after
 /// two are forgotten, it may skip the last copy of a line.
-pub(super) const FORGET_COST: &str = "If you forget 2 or more ingesters, queries can succeed but lack recent \
+#[doc(hidden)]
+pub const FORGET_COST: &str = "If you forget 2 or more ingesters, queries can succeed but lack recent \
     lines until those pods return with their disks. Keep their volumes.";
 
 /// The first thing to do about a finding. It only inspects the cluster and changes nothing.
@@ -32,7 +39,8 @@ pub struct NextStep {
 }
 
 /// Formats a fix as the follow-up to a `NextStep`: "Then: …". Returns an empty string if there is no fix.
-pub(super) fn format_follow_up(fix: &str) -> String {
+#[doc(hidden)]
+pub fn format_follow_up(fix: &str) -> String {
     if fix.is_empty() { String::new() } else { format!("Then: {fix}") }
 }
 
@@ -81,23 +89,27 @@ pub struct Finding {
 
 impl Finding {
     /// Adds to the headline. The first call says what is wrong, and later ones what follows from it.
-    pub(crate) fn state(&mut self, sentence: impl AsRef<str>) {
+    #[doc(hidden)]
+    pub fn state(&mut self, sentence: impl AsRef<str>) {
         if self.what.is_empty() {
             self.gist = sentence.as_ref().len();
         }
         self.what = join_sentences([&*self.what, sentence.as_ref()]);
     }
 
-    pub(crate) fn explain(&mut self, sentence: impl AsRef<str>) {
+    #[doc(hidden)]
+    pub fn explain(&mut self, sentence: impl AsRef<str>) {
         self.why = join_sentences([&*self.why, sentence.as_ref()]);
     }
 
     /// Adds a sentence about what not to do in the meantime.
-    pub(crate) fn warn(&mut self, sentence: &str) {
+    #[doc(hidden)]
+    pub fn warn(&mut self, sentence: &str) {
         self.avoid.push(sentence.to_owned());
     }
 
-    pub(crate) fn kind(&self) -> FindingKind {
+    #[doc(hidden)]
+    pub fn kind(&self) -> FindingKind {
         FindingKind::from_key(self.key)
     }
 
@@ -119,7 +131,8 @@ impl Finding {
     }
 
     /// The explanation and the warnings, except `shown_warning`, which the user has already seen.
-    pub(super) fn explanation_without_warning(&self, shown_warning: Option<&String>) -> String {
+    #[doc(hidden)]
+    pub fn explanation_without_warning(&self, shown_warning: Option<&String>) -> String {
         let warnings = self.avoid.iter().filter(|warning| Some(*warning) != shown_warning);
         join_sentences(std::iter::once(&self.why).chain(warnings).map(String::as_str))
     }
@@ -152,7 +165,7 @@ mod tests {
             .describe(|text| text.state(summary))
             .describe(|text| text.state("Pushes fail. Queries work."));
         assert_eq!(
-            diagnostic.into_finding(&crate::cluster::command::Environment::default()).headline_parts(),
+            diagnostic.into_finding(&ringside_cluster::command::Environment::default()).headline_parts(),
             (summary, "Pushes fail. Queries work.")
         );
     }

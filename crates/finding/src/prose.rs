@@ -1,9 +1,9 @@
 //! Parses the markup in findings and in the catalogue of log messages: text between backticks is code, and
 //! some of that code is a shell command.
 
-use crate::base::markdown::{TextSpan, parse_spans};
-use crate::cluster::command::{Environment, fill_commands};
-use crate::cluster::platform::COMMAND_PREFIXES;
+use ringside_cluster::command::{Environment, fill_commands};
+use ringside_cluster::platform::COMMAND_PREFIXES;
+use ringside_engine::base::markdown::{TextSpan, parse_spans};
 
 /// Replaces the placeholders for commands in a text of the catalogue with examples for kubectl.
 pub fn with_example_commands(text: &str) -> String {
@@ -11,7 +11,8 @@ pub fn with_example_commands(text: &str) -> String {
 }
 
 /// Whether code is a command that can be run as it is. One with an ellipsis is incomplete.
-pub(crate) fn is_runnable(code: &str) -> bool {
+#[doc(hidden)]
+pub fn is_runnable(code: &str) -> bool {
     !code.contains('…') && COMMAND_PREFIXES.iter().any(|prefix| code.starts_with(prefix))
 }
 

@@ -10,7 +10,7 @@ const TWO_OR_MORE: RangeInclusive<usize> = 2..=usize::MAX;
 
 /// Rows of (kind, verdict, how many instances the finding names, scenario name). The first match wins.
 /// Findings that no scenario can demonstrate aren't listed.
-pub(crate) const FINDING_SCENARIOS: &[(FindingKind, Verdict, RangeInclusive<usize>, &str)] = &[
+pub const FINDING_SCENARIOS: &[(FindingKind, Verdict, RangeInclusive<usize>, &str)] = &[
     (FindingKind::Requests, Verdict::Act, TWO_OR_MORE, "second-ghost"),
     (FindingKind::Requests, Verdict::NoSpare, 1..=1, "sigkill-one-of-three"),
     (FindingKind::Requests, Verdict::Wait, 1..=1, "final-sleep"),

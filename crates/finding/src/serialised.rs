@@ -49,7 +49,8 @@ pub enum Urgency {
 
 impl Urgency {
     /// The urgency of a whole log, from the most urgent verdict on its lines.
-    pub(crate) fn of_log(worst: Option<Verdict>) -> Self {
+    #[doc(hidden)]
+    pub fn of_log(worst: Option<Verdict>) -> Self {
         match worst {
             None => Self::Unknown,
             Some(verdict) if verdict.needs_attention() => verdict.into(),

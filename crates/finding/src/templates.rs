@@ -10,10 +10,10 @@ use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
 /// Values for the placeholders in a template, such as `{name}`, by placeholder name.
-pub(crate) type TemplateArgs<'w> = [(&'w str, &'w dyn Display)];
+pub type TemplateArgs<'w> = [(&'w str, &'w dyn Display)];
 
 /// Parses a table. Each case inherits the fields that it omits from the entry before it.
-pub(crate) fn parse_table<T: DeserializeOwned>(table: &str) -> serde_json::Result<Vec<T>> {
+pub fn parse_table<T: DeserializeOwned>(table: &str) -> serde_json::Result<Vec<T>> {
     let mut parent = Map::new();
     let entries: Vec<Map<String, Value>> = serde_json::from_str(table)?;
     let merged_entries = entries.into_iter().map(|entry| {
@@ -29,34 +29,10 @@ pub(crate) fn parse_table<T: DeserializeOwned>(table: &str) -> serde_json::Resul
 }
 
 /// Returns the part of a name that an entry shares with its cases: `clock` for `clock/removes`.
-pub(crate) fn entry_id(name: &str) -> &str {
+pub fn entry_id(name: &str) -> &str {
     name.split('/').next().unwrap_or_default()
 }
 
-pub(crate) fn lookup_arg(args: &TemplateArgs<'_>, placeholder: &str) -> Option<String> {
+pub fn lookup_arg(args: &TemplateArgs<'_>, placeholder: &str) -> Option<String> {
     args.iter().find(|(name, _)| *name == placeholder).map(|(_, value)| value.to_string())
-}
-
-#[cfg(test)]
-pub(crate) mod tests {
-    use super::entry_id;
-
-    /// Reports duplicate names, misplaced cases and empty texts in a table.
-    pub(crate) fn validate_table<'t>(
-        entries: impl Iterator<Item = (&'t str, Vec<(&'t str, &'t str)>)>,
-    ) -> Vec<String> {
-        let (mut errors, mut names) = (Vec::new(), Vec::new());
-        for (name, texts) in entries {
-            if names.contains(&name) {
-                errors.push(format!("{name}: is there twice"));
-            }
-            if name.contains('/') && names.last().is_none_or(|last| entry_id(last) != entry_id(name)) {
-                errors.push(format!("{name}: a case must follow its entry"));
-            }
-            let empty_texts = texts.iter().filter(|(_, text)| text.trim().is_empty());
-            errors.extend(empty_texts.map(|(field, _)| format!("{name}: {field} is empty")));
-            names.push(name);
-        }
-        errors
-    }
 }

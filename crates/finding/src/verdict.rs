@@ -1,6 +1,6 @@
 //! The scale on which all findings are ranked and labelled, whether they come from rings, logs or configs.
 
-use crate::loki::service::Availability;
+use ringside_engine::loki::service::Availability;
 
 /// What the user should do, most urgent first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -48,12 +48,14 @@ impl Verdict {
         !matches!(self, Self::Harmless | Self::Healthy)
     }
 
-    pub(crate) fn is_more_urgent_than(self, other: Self) -> bool {
+    #[doc(hidden)]
+    pub fn is_more_urgent_than(self, other: Self) -> bool {
         self < other
     }
 
     /// Lowers the urgency to `limit`, if it is above it.
-    pub(crate) fn at_most(self, limit: Self) -> Self {
+    #[doc(hidden)]
+    pub fn at_most(self, limit: Self) -> Self {
         if self.is_more_urgent_than(limit) { limit } else { self }
     }
 }

@@ -1,6 +1,16 @@
 //! Compares the cluster before and after a change, including how many losses each ring tolerates.
 
+use ringside_change::upgrade::Upgrade;
+use ringside_cluster::endpoints::ring::RingPage;
+use ringside_cluster::facts::{ASSUMED_FLUSH_SECS, Fact, Judgement, LineHarm, Wal};
+use ringside_config::{
+    CHART_KEY, ConfigChange, ConfigValue, EffectiveValue, diff_configs, find_unexplained_change,
+    is_loki_value,
+};
+use ringside_engine::dskit::ring::DisplayedState;
 use ringside_engine::internal::LoadChange;
+use ringside_engine::sim::PodGroup;
+use ringside_engine::sim::experiment::rolling_update::RolloutOutcome;
 
 use super::PlanError;
 use super::concerns::doubt::Doubt;
@@ -13,16 +23,6 @@ use super::kubernetes::transition::Transition;
 use super::settings::PlanSettings;
 use super::tolerance::{LossImpact, RingMember, Rings};
 use super::values::ValueEffects;
-use crate::change::upgrade::Upgrade;
-use crate::cluster::endpoints::ring::RingPage;
-use crate::cluster::facts::{ASSUMED_FLUSH_SECS, Fact, Judgement, LineHarm, Wal};
-use crate::doctor::config::{
-    CHART_KEY, ConfigChange, ConfigValue, EffectiveValue, diff_configs, find_unexplained_change,
-    is_loki_value,
-};
-use crate::dskit::ring::DisplayedState;
-use crate::sim::PodGroup;
-use crate::sim::experiment::rolling_update::RolloutOutcome;
 
 /// The result of simulating an upgrade.
 #[derive(Debug, Clone)]

@@ -1,7 +1,8 @@
 //! What the command line knows beyond the two texts: where they came from, and what the real Loki said.
 
+use ringside_engine::base::redact::redact;
+
 use super::concerns::{Concern, open_question, regression};
-use crate::base::redact::redact;
 
 const MAX_MESSAGE_CHARS: usize = 600;
 
@@ -67,7 +68,7 @@ impl PlanContext {
     }
 }
 /// A message as one line, without credentials.
-pub(in crate::plan) fn quote(message: &str) -> String {
+pub(crate) fn quote(message: &str) -> String {
     let line = redact(message).split_whitespace().collect::<Vec<_>>().join(" ");
     let chars: Vec<_> = line.chars().filter(|c| !c.is_control()).collect();
     // The cause of an error in a template comes after the chain of its callers.

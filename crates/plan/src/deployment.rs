@@ -2,24 +2,27 @@
 
 use std::sync::Arc;
 
+use ringside_change::release::Release;
+use ringside_cluster::facts::{
+    ClusterFacts, Durability, Fact, Judgement, MAX_GRACE_SECS, Reason, Update, Wal,
+};
+use ringside_cluster::version::Version;
+use ringside_config as config;
+use ringside_config::examine::{Examined, examine_without_fixes};
+use ringside_config::setup::read_layers;
+use ringside_config::{
+    ChartValues, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, EffectiveValue, RequestPath,
+    RolloutSettings, Severity, Topology, ValueOrigin, ZoneMigration,
+};
+use ringside_engine::base::text::plural_without_separators;
+use ringside_engine::dskit::ring::{RingConfig, push_quorum};
 use ringside_engine::internal::sort;
+use ringside_engine::sim::{GoDuration, Options, PodGroup, Target};
+use ringside_simulator::setup::shape::{ClusterShape, Strategy};
 
 use super::PlanError;
 use super::kubernetes::installation::Installation;
 use super::tolerance::{RingMember, Rings};
-use crate::base::text::plural_without_separators;
-use crate::change::release::Release;
-use crate::cluster::facts::{ClusterFacts, Durability, Fact, Judgement, MAX_GRACE_SECS, Reason, Update, Wal};
-use crate::cluster::version::Version;
-use crate::doctor::config::examine::{Examined, examine_without_fixes};
-use crate::doctor::config::setup::read_layers;
-use crate::doctor::config::{
-    self, ChartValues, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, EffectiveValue, RequestPath,
-    RolloutSettings, Severity, Topology, ValueOrigin, ZoneMigration,
-};
-use crate::dskit::ring::{RingConfig, push_quorum};
-use crate::sim::{GoDuration, Options, PodGroup, Target};
-use crate::simulator::setup::shape::{ClusterShape, Strategy};
 
 pub(super) const REPLICATION_FACTOR_KEY: &str = "ingester.lifecycler.ring.replication_factor";
 pub(super) const ZONE_AWARENESS_KEY: &str = "ingester.lifecycler.ring.zone_awareness_enabled";

@@ -3,14 +3,14 @@
 
 use std::time::Duration;
 
+use ringside_change::cluster::Cluster;
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{RunSpec, RunStep};
+use ringside_engine::sim::{Command, GoDuration};
+use ringside_simulator::setup::shape::Strategy;
+use ringside_simulator::share::RunLink;
 
 use super::deployment::{DeployedCluster, simulation_options};
-use crate::base::time::Instant;
-use crate::change::cluster::Cluster;
-use crate::sim::{Command, GoDuration};
-use crate::simulator::setup::shape::Strategy;
-use crate::simulator::share::RunLink;
 
 /// Larger clusters get no link, because they simulate too slowly to watch.
 const MAX_INGESTERS: usize = 60;

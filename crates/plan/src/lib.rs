@@ -3,14 +3,19 @@
 //!
 //! Manifests are compared by Kubernetes' rules, and values are analyzed as configurations. Then the cluster's
 //! fault tolerance is computed from its ring, the rollout is simulated, and a fix is tested before it is offered.
+//!
+//! Start at [`PlanRequest`].
 
 mod comparison;
+mod compat;
 mod concerns;
-pub(crate) mod context;
+#[doc(hidden)]
+pub mod context;
 mod deployment;
 mod example_runs;
 mod gate;
-pub(crate) mod kubernetes;
+#[doc(hidden)]
+pub mod kubernetes;
 mod patch;
 mod remedy;
 mod report;
@@ -20,7 +25,8 @@ mod settings;
 mod step;
 #[cfg(test)]
 mod tests;
-pub(crate) mod tolerance;
+#[doc(hidden)]
+pub mod tolerance;
 mod values;
 
 use std::collections::BTreeMap;
@@ -45,17 +51,16 @@ pub use report::output::{Assumption, Plan, PlanFailurePeriod, PlanFile, RolloutS
 pub use report::review::PlanReview;
 pub use report::table::PlanRow;
 pub use request::respond;
+use ringside_cluster::endpoints::ring;
+use ringside_cluster::endpoints::ring::PageError;
+use ringside_cluster::version::Version;
+use ringside_config::examine::{Examined, examine_for_chart};
+use ringside_config::{BlindSpot, ConfigError, ConfigFlavour};
+use ringside_engine::sim::OptionsError;
+use ringside_simulator::share::LinkError;
 use serde::{Deserialize, Serialize};
 use settings::PlanSettings;
-#[cfg(feature = "cli")]
 pub use values::derive::{ChartRelease, derive_chart_facts};
-
-use crate::cluster::endpoints::ring::{self, PageError};
-use crate::cluster::version::Version;
-use crate::doctor::config::examine::{Examined, examine_for_chart};
-use crate::doctor::config::{BlindSpot, ConfigError, ConfigFlavour};
-use crate::sim::OptionsError;
-use crate::simulator::share::LinkError;
 
 const DEFAULT_STREAMS_PER_PUSH: usize = 20;
 
@@ -358,7 +363,7 @@ fn align_chart_versions(files: [(&str, &mut Examined); 2]) {
 
 impl ClusterComparison {
     /// Simulates the upgrade, unless a concern makes the simulation pointless or misleading.
-    pub(super) fn simulate(&mut self) {
+    pub(crate) fn simulate(&mut self) {
         if concerns::find_concerns(self).iter().all(|concern| concern.can_simulate) {
             self.simulation = self.run_rollout();
         }

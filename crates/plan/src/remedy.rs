@@ -1,6 +1,10 @@
 //! Finds a small change to the new file that removes all concerns. Each candidate fix is evaluated as a plan
 //! of its own before it is offered.
 
+use ringside_cluster::version::Version;
+use ringside_config as config;
+use ringside_config::{ConfigFinding, Fix, Severity, ValueOrigin, diff_configs};
+use ringside_engine::base::time::DurationStyle;
 use serde::Serialize;
 
 use super::comparison::ClusterComparison;
@@ -9,9 +13,6 @@ use super::deployment::{HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, RolloutStra
 use super::gate::Scope;
 use super::report::side_effects::describe_availability;
 use super::report::table;
-use crate::base::time::DurationStyle;
-use crate::cluster::version::Version;
-use crate::doctor::config::{self, ConfigFinding, Fix, Severity, ValueOrigin, diff_configs};
 
 /// The maximum number of candidate fixes to try. It is low because each one may need a simulation.
 const MAX_CANDIDATES: usize = 3;
@@ -78,7 +79,7 @@ fn candidate_fixes(comparison: &ClusterComparison) -> Vec<Fix> {
         && let Some(config::ConfigValue::Span(period)) = comparison.new.report.value(HEARTBEAT_PERIOD_KEY)
     {
         // Four periods allow a few heartbeats to be late.
-        let timeout_value = crate::base::go::duration::format(*period * 4);
+        let timeout_value = ringside_engine::base::go::duration::format(*period * 4);
         let key = match comparison.new.report.get(HEARTBEAT_TIMEOUT_KEY).map(|timeout| &timeout.origin) {
             Some(ValueOrigin::Derived { from, .. }) if from.starts_with("common.ring.") => from.as_str(),
             _ => HEARTBEAT_TIMEOUT_KEY,

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use ringside_cluster::version::Version;
+use ringside_engine::base::text::format_list;
+
 use super::PlanError;
-use crate::base::text::format_list;
-use crate::cluster::version::Version;
 
 /// The numeric settings, each with its maximum.
 const NUMERIC_SETTINGS: [(&str, u32); 5] = [

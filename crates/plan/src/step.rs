@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::fmt;
 
-use crate::cluster::command::{Action, Command, Runtime};
+use ringside_cluster::command::{Action, Command, Runtime};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Step {

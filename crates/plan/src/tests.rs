@@ -2,12 +2,13 @@
 
 use std::fmt::Write as _;
 
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::Simulation;
+use ringside_simulator::share::Permalink;
+use ringside_testing::snapshots::assert_snapshots;
+use ringside_testing::sweep;
+
 use super::*;
-use crate::base::time::Instant;
-use crate::sim::Simulation;
-use crate::simulator::share::Permalink;
-use crate::snapshots::assert_snapshots;
-use crate::sweep;
 
 const SCALABLE_VALUES: &str = "deploymentMode: SimpleScalable
 loki:

@@ -3,27 +3,26 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ringside_engine::internal::{LoadChange, key_shares, push_replicas, sample_keys};
-
-use crate::base::prng::Prng;
-use crate::base::time::WallTime;
-use crate::dskit::ring::{
+use ringside_engine::base::prng::Prng;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::{
     Desc, InstanceDesc, InstanceState, LookupBuffer, Operation, Ring, RingConfig, Tokens,
 };
-use crate::loki::tally::{KEY_SPACE_SIZE, estimate_write_stats};
+use ringside_engine::internal::{LoadChange, key_shares, push_replicas, sample_keys};
+use ringside_engine::loki::tally::{KEY_SPACE_SIZE, estimate_write_stats};
 
 /// The maximum number of ring lookups per calculation. In a ring with more tokens, each lookup represents all
 /// keys up to the next sampled key.
 const MAX_LOOKUPS: usize = 16_000;
 /// On how many random rings the load is measured, and how many ingesters they have together at most.
-pub(crate) const TYPICAL_RING_COUNT: u32 = 20;
+pub const TYPICAL_RING_COUNT: u32 = 20;
 const MAX_MEASURED_INGESTERS: usize = 2_500;
 /// The timestamp of all healthy heartbeats.
 const NOW: WallTime = WallTime::from_unix_secs(1_000_000);
 
 /// The description of one ingester, as input for `Rings::new`.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct RingMember {
+pub struct RingMember {
     pub(super) name: String,
     pub(super) zone: String,
     /// If empty, tokens are generated at random.
@@ -35,12 +34,12 @@ pub(crate) struct RingMember {
 }
 
 impl RingMember {
-    pub(crate) fn new(name: String, zone: String) -> Self {
+    pub fn new(name: String, zone: String) -> Self {
         Self { name, zone, tokens: Tokens::default(), token_seed: 1, is_healthy: true }
     }
 
     /// An ingester from a real ring, with its own tokens.
-    pub(crate) fn with_tokens(name: String, zone: String, tokens: Tokens, is_healthy: bool) -> Self {
+    pub fn with_tokens(name: String, zone: String, tokens: Tokens, is_healthy: bool) -> Self {
         Self { name, zone, tokens, token_seed: 1, is_healthy }
     }
 
@@ -51,7 +50,7 @@ impl RingMember {
 }
 
 #[derive(Debug)]
-pub(crate) struct Rings {
+pub struct Rings {
     /// The ingesters' ring as distributors see it.
     ring: Ring,
     /// The same as queriers see it, if that differs.
@@ -86,15 +85,15 @@ impl<'a> TokenDraw<'a> {
 
 /// What fails while some ingesters are down.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(crate) struct LossImpact {
+pub struct LossImpact {
     /// The share of streams that can't be written.
-    pub(crate) unwritable_share: f64,
+    pub unwritable_share: f64,
     /// Whether queries for recent logs fail.
-    pub(crate) queries_fail: bool,
+    pub queries_fail: bool,
 }
 
 impl Rings {
-    pub(crate) fn new(members: &[RingMember], config: RingConfig, token_count: usize) -> Self {
+    pub fn new(members: &[RingMember], config: RingConfig, token_count: usize) -> Self {
         let mut rings = Self {
             ring: Ring::new(&Desc::default(), config),
             querier_ring: None,
@@ -150,12 +149,12 @@ impl Rings {
     }
 
     /// The impact on requests while the ingesters that match `is_lost(name, zone)` don't respond.
-    pub(crate) fn impact_of_losing(&self, is_lost: impl Fn(&str, &str) -> bool) -> LossImpact {
+    pub fn impact_of_losing(&self, is_lost: impl Fn(&str, &str) -> bool) -> LossImpact {
         self.impact_with_lookups(MAX_LOOKUPS, is_lost)
     }
 
     /// Like `impact_of_losing`, but looks up every token, so that it misses no stream of a large ring.
-    pub(crate) fn exact_impact_of_losing(&self, is_lost: impl Fn(&str, &str) -> bool) -> LossImpact {
+    pub fn exact_impact_of_losing(&self, is_lost: impl Fn(&str, &str) -> bool) -> LossImpact {
         self.impact_with_lookups(usize::MAX, is_lost)
     }
 
@@ -168,7 +167,7 @@ impl Rings {
     }
 
     /// How many more ingesters (or zones) queries can do without. `None` if they fail.
-    pub(crate) fn query_spare(&self, is_down: impl Fn(u32) -> bool) -> Option<usize> {
+    pub fn query_spare(&self, is_down: impl Fn(u32) -> bool) -> Option<usize> {
         let mut buffer = LookupBuffer::default();
         let health = self.ring.health_at(NOW);
         let set =
@@ -182,12 +181,12 @@ impl Rings {
         }
     }
 
-    pub(crate) const fn ring(&self) -> &Ring {
+    pub const fn ring(&self) -> &Ring {
         &self.ring
     }
 
     /// Calls `visit` with the replicas of every range between two tokens, and with its share of all streams.
-    pub(crate) fn for_each_range(&self, mut visit: impl FnMut(&[u32], f64)) {
+    pub fn for_each_range(&self, mut visit: impl FnMut(&[u32], f64)) {
         let mut buffer = LookupBuffer::default();
         for (key, share) in key_shares(self.ring.topology().tokens()) {
             visit(push_replicas(&self.ring, key, &mut buffer), share);
@@ -195,7 +194,7 @@ impl Rings {
     }
 
     /// The ingesters of a stream that has the most replicas on those that match `is_lost`.
-    pub(crate) fn weakest_replica_set(&self, is_lost: impl Fn(&str) -> bool) -> Vec<&str> {
+    pub fn weakest_replica_set(&self, is_lost: impl Fn(&str) -> bool) -> Vec<&str> {
         let mut buffer = LookupBuffer::default();
         let replica_sets = boundary_keys(&self.ring).into_iter().map(|key| {
             let replicas = self.ring.trace(key, Operation::WRITE_NO_EXTEND, &mut buffer).taken;
@@ -205,7 +204,7 @@ impl Rings {
     }
 
     /// The share of streams whose replicas are all on ingesters that match `is_selected`.
-    pub(crate) fn share_stored_only_on(&self, is_selected: impl Fn(&str) -> bool) -> f64 {
+    pub fn share_stored_only_on(&self, is_selected: impl Fn(&str) -> bool) -> f64 {
         let (sample_keys, mut buffer) = (boundary_keys(&self.ring), LookupBuffer::default());
         let ranges_only_on_selected = key_shares(&sample_keys).filter(|(key, _)| {
             push_replicas(&self.ring, *key, &mut buffer).iter().all(|index| is_selected(self.ring.id(*index)))
@@ -214,13 +213,13 @@ impl Rings {
     }
 
     /// Which of `count` evenly spaced keys each ingester gets, by their index.
-    pub(crate) fn sample_keys(&self, count: usize) -> BTreeMap<String, Vec<usize>> {
+    pub fn sample_keys(&self, count: usize) -> BTreeMap<String, Vec<usize>> {
         let names = self.ring.instances().iter().map(|(id, _)| id.to_string());
         names.zip(sample_keys(&self.ring, count)).collect()
     }
 
     /// The median over rings with random tokens, because a single one can be off by a tenth.
-    pub(crate) fn typical_load_change(&self, before: &Self) -> LoadChange {
+    pub fn typical_load_change(&self, before: &Self) -> LoadChange {
         let size = self.members.len().max(before.members.len()).max(1);
         let draws = (MAX_MEASURED_INGESTERS / size).clamp(1, TYPICAL_RING_COUNT as usize) as u64;
         let changes: Vec<_> = (0..draws).map(|draw| self.load_change(before, draw)).collect();
@@ -236,7 +235,7 @@ impl Rings {
     }
 
     /// The change on one pair of rings. An ingester that stays keeps its tokens.
-    pub(crate) fn load_change(&self, before: &Self, draw: u64) -> LoadChange {
+    pub fn load_change(&self, before: &Self, draw: u64) -> LoadChange {
         let mut draw = TokenDraw::new(draw);
         let old = before.draw_ring(&mut draw);
         let new = self.draw_ring(&mut draw);

@@ -1,19 +1,28 @@
 //! The model behind the Simulate page, without its UI: runs that a user can play, inject faults into, branch
 //! and share.
 //!
-//! This module uses neither the browser nor a real clock. The web UI passes in the elapsed time and the work
+//! This crate uses neither the browser nor a real clock. The web UI passes in the elapsed time and the work
 //! budget.
+//!
+//! Start at `playback/mod.rs`.
 
-// Much of this only serves the web UI, whose build reports what is really unused.
-#![cfg_attr(not(feature = "web"), allow(dead_code))]
+#![cfg_attr(test, allow(clippy::disallowed_methods, reason = "tests also cover the released methods"))]
+
+// For a file that the tests of another crate also compile.
+#[cfg(test)]
+extern crate self as ringside_simulator;
 
 pub mod actions;
-pub(crate) mod clock;
+#[doc(hidden)]
+pub mod clock;
+mod compat;
 pub mod health;
-pub(crate) mod messages;
+#[doc(hidden)]
+pub mod messages;
 pub mod narration;
 pub mod playback;
-pub(crate) mod pods;
+#[doc(hidden)]
+pub mod pods;
 pub mod run;
 pub mod setup;
 pub mod share;

@@ -5,7 +5,7 @@ use std::panic::catch_unwind;
 use std::path::{Path, PathBuf};
 
 /// Compares one case with its snapshot.
-pub(crate) fn assert_snapshot(area: &str, case: &str, text: &str) {
+pub fn assert_snapshot(area: &str, case: &str, text: &str) {
     let mut settings = insta::Settings::new();
     settings.set_snapshot_path(snapshot_dir(area));
     settings.set_prepend_module_to_snapshot(false);
@@ -16,7 +16,7 @@ pub(crate) fn assert_snapshot(area: &str, case: &str, text: &str) {
 /// Compares all cases of an area, given as `(name, text)` pairs, with their snapshots. Reports every case
 /// that differs, and every snapshot that has no case.
 #[track_caller]
-pub(crate) fn assert_snapshots(area: &str, cases: impl IntoIterator<Item = (impl AsRef<str>, String)>) {
+pub fn assert_snapshots(area: &str, cases: impl IntoIterator<Item = (impl AsRef<str>, String)>) {
     let (mut expected_files, mut differing_cases) = (BTreeSet::new(), Vec::new());
     for (case, text) in cases {
         let case = case.as_ref();
@@ -46,10 +46,7 @@ pub(crate) fn assert_snapshots(area: &str, cases: impl IntoIterator<Item = (impl
 
 /// Like [`assert_snapshots`], for a sweep whose sample leaves out some cases.
 #[track_caller]
-pub(crate) fn assert_sampled_snapshots(
-    area: &str,
-    cases: impl IntoIterator<Item = (impl AsRef<str>, String)>,
-) {
+pub fn assert_sampled_snapshots(area: &str, cases: impl IntoIterator<Item = (impl AsRef<str>, String)>) {
     if crate::sweep::is_full() {
         return assert_snapshots(area, cases);
     }
@@ -57,7 +54,7 @@ pub(crate) fn assert_sampled_snapshots(
 }
 
 fn snapshot_dir(area: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/snapshots").join(area)
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/snapshots").join(area)
 }
 
 fn file_stem(case: &str) -> String {

@@ -1,31 +1,27 @@
 //! The sizes of long test sweeps. `make test` takes a sample, and `make test-all` sets `RINGSIDE_SWEEPS=full`.
 //!
 //! The sample is always the same, so that a commit passes or fails by its code alone.
-//!
-//! The test programs in `tests/` and `engine/` also compile this file.
-
-#![allow(dead_code, reason = "no test program needs all of it")]
 
 use std::env;
 use std::ops::Range;
 
 /// Snapshots are only rewritten by a full sweep, so that none is left behind.
-pub(crate) fn is_full() -> bool {
+pub fn is_full() -> bool {
     let is_set = |name, expected| env::var(name).is_ok_and(|value| value == expected);
     is_set("RINGSIDE_SWEEPS", "full") || is_set("INSTA_UPDATE", "always")
 }
 
-pub(crate) fn size<T>(sample: T, full: T) -> T {
+pub fn size<T>(sample: T, full: T) -> T {
     if is_full() { full } else { sample }
 }
 
 /// The numbers below `sample`, or below `full`.
-pub(crate) fn numbers(sample: u64, full: u64) -> Range<u64> {
+pub fn numbers(sample: u64, full: u64) -> Range<u64> {
     0..size(sample, full)
 }
 
 /// `RINGSIDE_SEEDS` overrides both counts with another, or with a range such as `95..96`.
-pub(crate) fn seeds(sample: u64, full: u64) -> Range<u64> {
+pub fn seeds(sample: u64, full: u64) -> Range<u64> {
     let Ok(setting) = env::var("RINGSIDE_SEEDS") else { return numbers(sample, full) };
     let (from, to) = setting.split_once("..").unwrap_or(("0", &setting));
     let parse = |number: &str| number.parse::<u64>().expect("RINGSIDE_SEEDS is a count or a range");
@@ -33,6 +29,6 @@ pub(crate) fn seeds(sample: u64, full: u64) -> Range<u64> {
 }
 
 /// Every `n`th case in a sample.
-pub(crate) fn one_in<T>(n: usize, cases: impl IntoIterator<Item = T>) -> impl Iterator<Item = T> {
+pub fn one_in<T>(n: usize, cases: impl IntoIterator<Item = T>) -> impl Iterator<Item = T> {
     cases.into_iter().step_by(size(n, 1))
 }

@@ -3,14 +3,14 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::RunSpec;
+use ringside_engine::sim::Scenario;
+use ringside_simulator::share::RunLink;
 use serde_json::{Value, json};
 
 use super::failure_sample::FailureSample;
 use super::{Samples, WhatIfQuery};
-use crate::base::time::Instant;
-use crate::sim::Scenario;
-use crate::simulator::share::RunLink;
 
 pub(super) const FIRST_STEP_AT: Duration = Duration::from_secs(60);
 /// Some chat and mail clients truncate longer links.

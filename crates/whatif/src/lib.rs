@@ -4,12 +4,17 @@
 //! A question has parameters, one of which varies along the chart's axis. Work that involves randomness is
 //! split into jobs. Each run of a job depends only on the seed and the run's index, so the result doesn't
 //! depend on how the runs are distributed over processes and cores.
+//!
+//! Start at [`WhatIfQuery`], or at `survives/` for the survival table.
 
-#[cfg_attr(not(feature = "web"), allow(dead_code, unused_imports))]
-pub(crate) mod breaking_points;
+#[doc(hidden)]
+pub mod breaking_points;
 mod chart;
-pub(crate) mod cluster;
-pub(crate) mod compare;
+#[doc(hidden)]
+pub mod cluster;
+#[doc(hidden)]
+pub mod compare;
+mod compat;
 mod counting;
 mod example_runs;
 mod failure_sample;
@@ -22,8 +27,10 @@ mod questions;
 mod request;
 mod run_view;
 mod share;
-pub(crate) mod supplement;
-pub(crate) mod survives;
+#[doc(hidden)]
+pub mod supplement;
+#[doc(hidden)]
+pub mod survives;
 #[cfg(test)]
 mod tests;
 mod unit;
@@ -36,17 +43,16 @@ pub use chart::BarChart;
 use cluster::sources::{Caveat, FACTS, Sources};
 pub use counting::estimate::Estimate;
 pub use parameter::{AllowedValues, Parameter, SuggestedValue};
-#[cfg(feature = "web")]
-pub(crate) use request::respond_with_progress;
+#[doc(hidden)]
+pub use request::respond_with_progress;
 pub use request::{AnswerRow, respond};
+use ringside_change::judge::ClusterModel;
+use ringside_cluster::endpoints::ring::{PageError, RingPage};
+use ringside_cluster::facts::Mode;
+use ringside_engine::sim::{GoDuration, SimulationError};
+use ringside_simulator::setup::shape::ClusterShape;
 pub use share::{AnswerSnippets, SITE_PLACEHOLDER};
 pub use unit::ChartUnit;
-
-use crate::change::judge::ClusterModel;
-use crate::cluster::endpoints::ring::{PageError, RingPage};
-use crate::cluster::facts::Mode;
-use crate::sim::{GoDuration, SimulationError};
-use crate::simulator::setup::shape::ClusterShape;
 
 /// A question together with the values of its parameters.
 #[derive(Debug, Clone)]
@@ -198,7 +204,7 @@ pub enum WhatifError {
     #[error("this can't be simulated: {0}")]
     Simulation(#[from] SimulationError),
     #[error(transparent)]
-    Link(#[from] crate::simulator::share::LinkError),
+    Link(#[from] ringside_simulator::share::LinkError),
     /// The `/ring` response can't be parsed.
     #[error("the ring: {0}")]
     Page(#[from] PageError),
@@ -212,9 +218,9 @@ pub enum WhatifError {
     )]
     NoTokens,
     #[error(transparent)]
-    Tokens(#[from] crate::dskit::ring::SpreadMinimizingError),
+    Tokens(#[from] ringside_engine::dskit::ring::SpreadMinimizingError),
     #[error("{0}")]
-    Scenario(#[from] crate::sim::ScenarioError),
+    Scenario(#[from] ringside_engine::sim::ScenarioError),
 }
 
 /// All questions, in display order.
@@ -237,13 +243,15 @@ fn all_questions() -> impl Iterator<Item = &'static Question> {
 }
 
 fn question_names() -> String {
-    crate::base::text::format_list(&all_questions().map(|question| question.name).collect::<Vec<_>>())
+    ringside_engine::base::text::format_list(
+        &all_questions().map(|question| question.name).collect::<Vec<_>>(),
+    )
 }
 
 fn describe_parameters(question_name: &str) -> String {
     let question = all_questions().find(|candidate| candidate.name == question_name);
     let names = question.into_iter().flat_map(|question| question.knobs).map(|parameter| parameter.name);
-    format!("are {}", crate::base::text::format_list(&names.into_iter().collect::<Vec<_>>()))
+    format!("are {}", ringside_engine::base::text::format_list(&names.into_iter().collect::<Vec<_>>()))
 }
 
 impl WhatIfQuery {

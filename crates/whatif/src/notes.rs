@@ -1,13 +1,13 @@
 //! Short answers beside the main one, such as what becomes of log lines.
 
 use maud::{Markup, html};
+use ringside_change::judge::ClusterModel;
+use ringside_draw::timeline::format_share;
+use ringside_engine::base::markdown::{TextSpan, parse_spans};
+use ringside_simulator::setup::shape::Storage;
 use serde::Serialize;
 
 use super::counting::replica_sets::ReplicaMap;
-use crate::base::markdown::{TextSpan, parse_spans};
-use crate::change::judge::ClusterModel;
-use crate::draw::timeline::format_share;
-use crate::simulator::setup::shape::Storage;
 
 pub(super) const DISKS_KEPT: &str = "Log lines, if the disks are kept";
 pub(super) const DISKS_LOST: &str = "Log lines, if the disks are lost";
@@ -24,6 +24,7 @@ pub(super) const REPLAY_PAGE: &str = "manual/accuracy.html#what-a-wal-replay-can
 pub(super) const REPLAY_FILE: &str = "docs/accuracy.md#what-a-wal-replay-can-miss";
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[doc(hidden)]
 pub struct AnswerNote {
     pub title: &'static str,
     /// Text between backticks is code.

@@ -4,6 +4,10 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::sync::Arc;
 
+use ringside_cluster::endpoints::ring;
+use ringside_cluster::endpoints::ring::RingPage;
+use ringside_engine::base::query;
+use ringside_engine::dskit::ring::InstanceDesc;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
@@ -11,10 +15,6 @@ use super::cluster::examples::EXAMPLES;
 use super::cluster::sources::FACTS;
 use super::survives::SURVIVES;
 use super::{Estimate, WhatIfAnswer, WhatIfQuery, WhatifError};
-use crate::base::query;
-use crate::cluster::endpoints::ring;
-use crate::cluster::endpoints::ring::RingPage;
-use crate::dskit::ring::InstanceDesc;
 
 /// The maximum number of runs per data point. More runs would take longer without improving the estimate.
 const MAX_RUNS: u32 = 100_000;

@@ -1,9 +1,10 @@
 //! The input parameters of what-if questions: their allowed values, suggestions and validation.
 
+use ringside_cluster::facts::Mode;
+use ringside_simulator::setup::shape::{Storage, Strategy};
+use ringside_simulator::share::MAX_LINK_BYTES;
+
 use super::WhatifError;
-use crate::cluster::facts::Mode;
-use crate::simulator::setup::shape::{Storage, Strategy};
-use crate::simulator::share::MAX_LINK_BYTES;
 
 /// An input parameter of a question.
 #[derive(Debug)]
@@ -148,7 +149,7 @@ impl Parameter {
                 format!("a whole number from {min} to {max}")
             }
             AllowedValues::OneOf(values) if values.contains(&text) => return Ok(text.to_owned()),
-            AllowedValues::OneOf(values) => crate::base::text::format_list(values),
+            AllowedValues::OneOf(values) => ringside_engine::base::text::format_list(values),
             AllowedValues::Text { .. } if self.name == PER_DAY.name && parse_daily_volume(text).is_none() => {
                 "a number with GB or TB, from 0.1 GB to 10000 TB".into()
             }

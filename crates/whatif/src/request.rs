@@ -15,6 +15,14 @@
 
 use std::time::Duration;
 
+use ringside_change::outcome::Outcome;
+use ringside_cluster::facts::FindingWords;
+use ringside_draw::geometry::Size;
+use ringside_draw::scene::Scene;
+use ringside_draw::svg;
+use ringside_draw::svg::SvgColours;
+use ringside_plan as plan;
+use ringside_simulator::share::Permalink;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -27,13 +35,6 @@ use super::run_view::cards::render_linked_cards;
 use super::supplement::{AnswerTable, Supplement};
 use super::survives::page::take_step;
 use super::{Estimate, Samples, WhatIfAnswer, WhatIfQuery, WhatifError};
-use crate::change::outcome::Outcome;
-use crate::cluster::facts::FindingWords;
-use crate::draw::geometry::Size;
-use crate::draw::scene::Scene;
-use crate::draw::svg::{self, SvgColours};
-use crate::plan;
-use crate::simulator::share::Permalink;
 
 /// Charts come in two fixed sizes, which the web UI scales, so that a new chart is never larger than the
 /// previous one.
@@ -79,7 +80,8 @@ pub fn respond(request: &str) -> String {
 }
 
 /// `report_progress` gets how much time of a route has been simulated.
-pub(crate) fn respond_with_progress(request: &str, report_progress: &mut dyn FnMut(Duration)) -> String {
+#[doc(hidden)]
+pub fn respond_with_progress(request: &str, report_progress: &mut dyn FnMut(Duration)) -> String {
     let mut handle = |json: Value| match json["read"].as_str() {
         Some(text) => reading::read_cluster(text).map_err(|error| error.to_string()),
         None if let Some(edits) = json["edits"].as_array() => {

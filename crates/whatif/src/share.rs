@@ -1,12 +1,12 @@
 //! Builds the shareable link to a what-if answer, and snippets that embed the answer in other web pages.
 
+use ringside_draw::svg::escape_xml;
+use ringside_engine::base::markdown::escape;
+use ringside_engine::base::query;
 use serde::Serialize;
 
 use super::cluster::sources::FACTS;
 use super::{WhatIfAnswer, WhatIfQuery};
-use crate::base::markdown::escape;
-use crate::base::query;
-use crate::draw::svg::escape_xml;
 
 /// A placeholder for the site's URL in the snippets. Only the web UI knows the real URL.
 pub const SITE_PLACEHOLDER: &str = "https://ringside.invalid/";

@@ -1,12 +1,12 @@
 //! What pages and the terminal show besides a `WhatIfAnswer`.
 
 use maud::{Markup, html};
+use ringside_engine::base::text::capitalize;
 use ringside_engine::internal::format_short_number;
 
 use super::metrics::describe_metric;
 use super::notes::{AnswerNote, REPLAY_FILE, describe_replay_exception, render_replay_exception, text};
 use super::{DataPoint, WhatIfAnswer, WhatIfQuery};
-use crate::base::text::capitalize;
 
 #[derive(Debug, Clone, Default)]
 pub struct Supplement {

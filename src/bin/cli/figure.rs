@@ -1,6 +1,5 @@
 //! The `figure` command: renders a simulated cluster at a given time as SVG.
 
-use ringside::internal::add_footer;
 use std::path::Path;
 use std::time::Duration;
 
@@ -11,11 +10,14 @@ use ringside::draw::geometry::Size;
 use ringside::draw::palette;
 use ringside::draw::svg::{self, SvgColours};
 use ringside::figure::Figure;
-use ringside::internal::{
-    FigureBlock, FigureSpec, RunLink, RunSpec, paint_still, render_adaptive_svg, scenario_from_ring_page,
-};
 use ringside::loki::Labels;
 use ringside::simulator::share::MAX_FILE_BYTES;
+use ringside_draw::adaptive_svg::render_adaptive_svg;
+use ringside_engine::internal::RunSpec;
+use ringside_figure::block::{FigureBlock, scenario_from_ring_page};
+use ringside_figure::spec::FigureSpec;
+use ringside_figure::still::{add_footer, paint_still};
+use ringside_simulator::share::run_link::RunLink;
 
 use crate::CommandOutcome;
 use crate::input::{self, InputError};
@@ -95,7 +97,7 @@ impl FigureCommand {
             options.is_stream_chosen = true;
         }
         let _progress = Progress::showing("Simulating the cluster");
-        let mut figure = options.start().map_err(InputError::scenario)?;
+        let mut figure = Figure::from_spec(options).map_err(InputError::scenario)?;
         figure.finish_pending_work();
         if let Some(target_count) = self.heard {
             figure.set_playing(true);

@@ -9,11 +9,12 @@ use ringside::base::text::join_sentences;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use ringside::doctor::config::MAX_BYTES;
 use ringside::doctor::input::unsupported::UnsupportedInput;
-use ringside::internal::{
-    AnswerTable, ClusterReading, OpenQuestion, Supplement, SurvivalReport, comparison_as_markdown,
-    describe_sources, state_setting,
-};
 use ringside::whatif::{QUESTIONS, Question, Samples, WhatIfQuery, WhatifError};
+use ringside_whatif::cluster::open::OpenQuestion;
+use ringside_whatif::cluster::reading::{ClusterReading, describe_sources, state_setting};
+use ringside_whatif::compare::comparison_as_markdown;
+use ringside_whatif::supplement::{AnswerTable, Supplement};
+use ringside_whatif::survives::report::SurvivalReport;
 
 use crate::input::{self, InputError};
 use crate::simulator::run::parse_setting;

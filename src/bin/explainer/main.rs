@@ -12,5 +12,5 @@ fn main() {
 /// Draws the explainer that `query` describes, and returns it as JSON.
 #[wasm_bindgen]
 pub fn explain(query: &str, width: f64) -> Result<String, JsError> {
-    Ok(ringside::internal::draw_static(query, width)?.to_json())
+    Ok(ringside_figure::explainer::ideas::draw_static(query, width)?.to_json())
 }

@@ -2,19 +2,20 @@
 
 #![allow(unreachable_pub, reason = "what the script calls must be public")]
 
-use ringside::internal::{
-    BlockError, FigureBlock, LogBlock, Quiz, apply_actions, draw_for_print, find_view, read_figure,
-    start_figure,
-};
-use ringside::loki::Labels;
-use ringside::web::figure;
+use ringside_browser::figure;
+use ringside_browser::figure::setup::{apply_actions, draw_for_print, read_figure, start_figure};
+use ringside_engine::loki::Labels;
+use ringside_figure::block::log::LogBlock;
+use ringside_figure::block::quiz::Quiz;
+use ringside_figure::block::{BlockError, FigureBlock};
+use ringside_figure::views::find_view;
 use serde_json::json;
 use wasm_bindgen::prelude::*;
 use web_sys::{HtmlElement, Node};
 
 pub(crate) fn main() {
     // After a panic, this event makes ringside.js tell the user that the figures have stopped.
-    ringside::web::stopped::install_panic_hook("ringside-figures-stopped");
+    ringside_browser::stopped::install_panic_hook("ringside-figures-stopped");
 }
 
 /// The style sheet for the shadow roots of all figures.

@@ -2,5 +2,5 @@
 
 fn main() {
     console_error_panic_hook::set_once();
-    ringside::internal::serve_plan();
+    ringside::web::worker::serve_plan();
 }

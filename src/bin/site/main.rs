@@ -9,7 +9,6 @@ mod compare;
 mod fields;
 mod hashed;
 mod learn;
-mod order;
 mod pack;
 mod package;
 mod pictures;
@@ -95,7 +94,7 @@ fn run(command: Command) -> Result<(), Box<dyn Error>> {
         }
         Command::Pack { dist, keep } => {
             stills::prerender_all(&dist)?;
-            order::reorder_modules(&dist)?;
+            pack::reorder_modules(&dist)?;
             cache_busting::hash_file_names(&dist)?;
             pack::precompress(&dist)?;
             keep.map_or(Ok(()), |previous_dist| {

@@ -1,14 +1,10 @@
 //! Precompresses the site's files, so that a server does not have to. Also has the file system helpers that
 //! the rest of `ringside-site` uses.
 
-use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
-use std::{fs, thread};
+use std::{fs, io, thread};
 
-use brotli::enc::BrotliEncoderParams;
-use brotli::enc::backward_references::BrotliEncoderMode;
-use flate2::Compression;
-use flate2::write::GzEncoder;
+use ringside_pack::{ReorderError, brotli, gzip, reorder_functions};
 
 /// File types worth compressing: text and WebAssembly.
 const COMPRESSIBLE_EXTENSIONS: [&str; 8] = ["css", "html", "js", "json", "svg", "txt", "wasm", "webmanifest"];
@@ -21,7 +17,7 @@ pub(crate) enum SiteError {
     #[error("cannot write {}: {source}", path.display())]
     Write { path: PathBuf, source: io::Error },
     #[error("cannot reorder {}: {source}; a newer Rust may need a newer wasmparser", path.display())]
-    Reorder { path: PathBuf, source: wasm_encoder::reencode::Error },
+    Reorder { path: PathBuf, source: ReorderError },
     #[error("{}: {message}", path.display())]
     InvalidContent { path: PathBuf, message: String },
     #[error("{0} doesn't say where its site is; build the page again with `make page`")]
@@ -36,6 +32,18 @@ pub(crate) enum SiteError {
     Simulator(#[from] ringside::simulator::SimulatorError),
     #[error(transparent)]
     Whatif(#[from] ringside::whatif::WhatifError),
+}
+
+/// Rewrites the WASM modules in `dist` that haven't been compressed yet.
+pub(crate) fn reorder_modules(dist: &Path) -> Result<(), SiteError> {
+    for path in files_with_extension(dist, "wasm")? {
+        if !path.with_added_extension("br").exists() {
+            let reordered = reorder_functions(&read_bytes(&path)?)
+                .map_err(|source| SiteError::Reorder { path: path.clone(), source })?;
+            write(&path, reordered)?;
+        }
+    }
+    Ok(())
 }
 
 /// Writes a gzip and a Brotli copy of every compressible file in `dist`. `index.html` is compressed last, so
@@ -108,40 +116,9 @@ fn compress(file: &Path) -> Result<(), SiteError> {
     Ok(())
 }
 
-fn gzip(content: &[u8]) -> io::Result<Vec<u8>> {
-    let mut encoder = GzEncoder::new(Vec::new(), Compression::best());
-    encoder.write_all(content)?;
-    encoder.finish()
-}
-
-fn brotli(content: &[u8]) -> io::Result<Vec<u8>> {
-    let mut compressed = Vec::new();
-    let mut params = BrotliEncoderParams { quality: 11, size_hint: content.len(), ..Default::default() };
-    if content.starts_with(b"\0asm") {
-        // Brotli's default context model is tuned for text, not for WASM.
-        params.mode = BrotliEncoderMode::BROTLI_FORCE_MSB_PRIOR;
-    }
-    brotli::BrotliCompress(&mut &content[..], &mut compressed, &params)?;
-    Ok(compressed)
-}
-
 #[cfg(test)]
 mod tests {
-    use std::io::Read as _;
-
     use super::*;
-
-    #[test]
-    fn both_formats_round_trip_and_are_smaller() {
-        let content = b"the walk goes clockwise from the key's token ".repeat(50);
-        let (gz, br) = (gzip(&content).unwrap(), brotli(&content).unwrap());
-        let mut from_gz = Vec::new();
-        flate2::read::GzDecoder::new(&gz[..]).read_to_end(&mut from_gz).unwrap();
-        let mut from_br = Vec::new();
-        brotli::BrotliDecompress(&mut &br[..], &mut from_br).unwrap();
-        assert_eq!((&from_gz, &from_br), (&content, &content));
-        assert!(gz.len() < content.len() && br.len() < content.len());
-    }
 
     #[test]
     fn the_error_for_a_missing_folder_says_how_to_build_it() {

@@ -11,9 +11,10 @@ use ringside::draw::palette;
 use ringside::draw::scene::Scene;
 use ringside::draw::svg::{self, SvgColours};
 use ringside::figure::Figure;
-use ringside::internal::{FigureSpec, paint_lanes};
 use ringside::sim::JournalEvent;
 use ringside::simulator::run::log_store::LogFilter;
+use ringside_figure::spec::FigureSpec;
+use ringside_simulator::share::outage_picture::paint_lanes;
 
 use crate::pack::{self, SiteError};
 
@@ -66,15 +67,15 @@ pub(crate) struct ScenarioPreview {
 /// Writes the ring to `figures/NAME.svg` and the lanes to `figures/small/NAME.svg`, each with a dark version.
 pub(crate) fn write(dist: &Path, previews: &[ScenarioPreview]) -> Result<(), SiteError> {
     for ScenarioPreview { scenario, time, observer } in previews {
-        let mut figure = FigureSpec::from_attributes(|attribute| match attribute {
+        let spec = FigureSpec::from_attributes(|attribute| match attribute {
             "scenario" => Some(scenario.clone()),
             "t" => Some(time.clone()),
             "observer" => observer.clone(),
             // With the usual 128 tokens, the diagram can't show their owners.
             "tokens" => Some("8".into()),
             _ => None,
-        })?
-        .start()?;
+        })?;
+        let mut figure = Figure::from_spec(spec)?;
         figure.finish_pending_work();
         let (mut ring, title) = (Scene::default(), figure.narration());
         figure.paint(IMAGE_SIZE, &mut ring);

@@ -2,9 +2,9 @@
 //! right. The page opens with an example, whose answer is computed here.
 
 use maud::{Markup, Render, html};
-use ringside::internal::PlanContext;
 use ringside::plan::{Gate, PlanError, PlanHtml, PlanRequest};
 use ringside::whatif::SITE_PLACEHOLDER;
+use ringside_plan::context::PlanContext;
 
 use crate::learn::page_layout::{PageHead, PageLayout};
 use crate::questions::{self, PLAN};

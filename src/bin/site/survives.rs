@@ -1,8 +1,9 @@
 //! Renders "What your cluster survives", once for each example, by asking what the page would ask its workers.
 
 use maud::{Markup, PreEscaped, html};
-use ringside::internal::{Example, STRIP_FACTS, StripFact};
 use ringside::whatif::{AllowedValues, SITE_PLACEHOLDER, WhatIfQuery, WhatifError};
+use ringside_whatif::cluster::examples::Example;
+use ringside_whatif::cluster::strip::{STRIP_FACTS, StripFact};
 use serde_json::{Map, Value, json};
 
 use crate::answer_page::{ask, share_dialog};
@@ -122,7 +123,7 @@ fn paste_field() -> Markup {
 
 #[cfg(test)]
 mod tests {
-    use ringside::internal::EXAMPLES;
+    use ringside_whatif::cluster::examples::EXAMPLES;
 
     use super::*;
     use crate::learn::page_layout::{Section, SiteAddresses};

@@ -5,17 +5,18 @@ use std::path::Path;
 use std::thread;
 
 use maud::{Markup, PreEscaped, html};
-use ringside::internal::{AnswerTable, EXAMPLES, Supplement, comparison_query};
 use ringside::whatif::{
     Parameter, QUESTIONS, Question, SITE_PLACEHOLDER, WhatIfAnswer, WhatIfQuery, WhatifError,
 };
+use ringside_whatif::cluster::examples::EXAMPLES;
+use ringside_whatif::cluster::page::comparison_query;
+use ringside_whatif::supplement::{AnswerTable, Supplement};
 use serde_json::json;
 
 use crate::answer_page::{ask, share_dialog};
 use crate::fields::{CLUSTER_SETTINGS, fact, field, more_button};
 use crate::learn::page_layout::{PageHead, PageLayout, Section, SiteAddresses};
 use crate::pack::{self, SiteError};
-
 use crate::{compare, plan, questions, survives};
 
 /// Each chart is rendered at two widths, in CSS pixels. The style sheet shows the one that fits the viewport.

@@ -11,5 +11,6 @@ const HAS_VIEWS: bool = true;
 /// Turns a ring page into a scenario file.
 #[wasm_bindgen(js_name = readRing)]
 pub fn read_ring(text: &str) -> Result<String, JsError> {
-    ringside::internal::scenario_from_ring_page(text).map_err(|error| JsError::new(&format!("ring: {error}")))
+    ringside_figure::block::scenario_from_ring_page(text)
+        .map_err(|error| JsError::new(&format!("ring: {error}")))
 }

@@ -14,12 +14,11 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{env, fs};
 
-use ringside::internal::read_layers;
-use serde::Deserialize;
-
-use crate::sweep;
 use generator::ValueSet;
 use manifests::Facts;
+use ringside_config::setup::read_layers;
+use ringside_testing::sweep;
+use serde::Deserialize;
 
 const SET_COUNT: u64 = 200;
 const MAX_ATTEMPTS: u64 = 30;

@@ -1,7 +1,7 @@
 //! Opens every scenario and applies typical user actions to it, all in one page that is never reloaded.
 
-use crate::sweep;
-use ringside::internal::RunSpec;
+use ringside_engine::internal::RunSpec;
+use ringside_testing::sweep;
 
 use super::controls::SimulatorPage;
 use crate::server::Site;

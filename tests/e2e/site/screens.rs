@@ -7,12 +7,12 @@ use std::time::Duration;
 use ringside::base::time::Instant;
 use ringside::sim::Scenario;
 use ringside::simulator::share::Permalink;
+use ringside_testing::sweep;
 use serde_json::json;
 
 use crate::doctor::reader::WAIT_FOR_PAINT_SCRIPT;
 use crate::page::{Page, Screen, artefact_dir};
 use crate::server::Site;
-use crate::sweep;
 
 /// The site's routes, each with the name of its screenshots.
 pub(crate) const ROUTES: [(&str, &str); 25] = [

@@ -6,10 +6,11 @@ mod workloads;
 use std::time::Duration;
 
 use numbered_lines::NumberedLines;
-use ringside::internal::{StageEnd, comparison_route};
 use ringside::sim::{Command, GoDuration};
 use ringside::whatif::WhatIfQuery;
+use ringside_change::stage::StageEnd;
 use ringside_engine::internal::RunAction;
+use ringside_whatif::compare::comparison_route;
 use workloads::Workloads;
 
 /// Where the model predicts no hidden line, the worst that was seen is one line in two answers, which took 8 s. A

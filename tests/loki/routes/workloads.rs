@@ -9,9 +9,9 @@ use std::sync::atomic::{AtomicU8, Ordering};
 use std::thread;
 use std::time::Duration;
 
-use ringside::internal::{RunSpec, Stage, StageEnd};
 use ringside::sim::{Command, PodGroup, Target};
-use ringside_engine::internal::{Change, PodSettings, RunAction, pod_name};
+use ringside_change::stage::{Stage, StageEnd};
+use ringside_engine::internal::{Change, PodSettings, RunAction, RunSpec, pod_name};
 
 use super::numbered_lines::{Endpoints, push_lines};
 use crate::client::agent;

@@ -5,8 +5,8 @@ mod release;
 mod values;
 
 use release::Release;
-use ringside::internal::comparison_steps;
 use ringside::whatif::WhatIfQuery;
+use ringside_whatif::compare::comparison_steps;
 use values::Values;
 
 const ONE_POD: &str = "mode=single-binary&ingesters=1&replication_factor=1&storage=filesystem";

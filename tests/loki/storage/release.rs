@@ -7,16 +7,18 @@ use std::fs;
 use std::path::PathBuf;
 use std::time::{Duration, Instant, UNIX_EPOCH};
 
-use ringside::internal::{StageEnd, StepData};
 use ringside::sim::{Command, GoDuration};
+use ringside_change::stage::StageEnd;
 use ringside_engine::internal::{Change, IndexIntervals, RunAction};
+use ringside_testing::sweep;
+use ringside_whatif::compare::StepData;
 
 use super::bucket::Bucket;
 use super::values::{Rendered, Values, fill_placeholders};
 use crate::client::agent;
 use crate::plain::processes::Processes;
 use crate::routes::numbered_lines::{STREAM_COUNT, numbers_in, push_body};
-use crate::{harness, sweep, wait, wait_until};
+use crate::{harness, wait, wait_until};
 
 const DAY: Duration = Duration::from_secs(24 * 3_600);
 const RESYNC: GoDuration = GoDuration::secs(50);

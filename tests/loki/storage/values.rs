@@ -3,7 +3,7 @@
 use std::path::{self, Path};
 use std::{env, fs};
 
-use ringside::internal::ValueEdit;
+use ringside_whatif::compare::ValueEdit;
 use serde_json::Value;
 
 use super::bucket;

@@ -3,18 +3,19 @@
 
 use std::sync::Arc;
 
+use ringside_draw::snapshot::ProcessState;
+use ringside_engine::loki::service::Availability;
+use ringside_engine::sim::{Command, Pod};
+use ringside_figure::FigureControls::{Few, Full, Time};
+use ringside_figure::{Figure as FigureModel, FigureControls, GoalProgress, StatusBadge};
 use wasm_bindgen::prelude::*;
 use web_sys::{Element, HtmlCanvasElement, HtmlElement, HtmlInputElement, Node};
 
 use super::dom::{append_element, set_text_or_hide};
 use super::zone_menu::ZoneMenu;
-use crate::draw::snapshot::ProcessState;
-use crate::figure::FigureControls::{Few, Full, Time};
-use crate::figure::{Figure as FigureModel, FigureControls, GoalProgress, StatusBadge};
-use crate::loki::service::Availability;
-use crate::sim::{Command, Pod};
-use crate::web::browser::{self, set_attributes};
-use crate::web::label_editor::LabelEditor;
+use crate::browser;
+use crate::browser::set_attributes;
+use crate::label_editor::LabelEditor;
 
 pub(super) struct FigureElements {
     /// Contains all other elements.
@@ -62,7 +63,7 @@ pub(super) struct Buttons {
 
 /// The site's CSS colour variables, and the figure's own style sheet.
 const STYLE_SHEETS: [&str; 2] =
-    [include_str!("../../../style/tokens.css"), include_str!("../../../style/figure.css")];
+    [include_str!("../../../../style/tokens.css"), include_str!("../../../../style/figure.css")];
 
 /// The style sheet for every figure's shadow root.
 pub fn stylesheet() -> String {

@@ -5,25 +5,25 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_draw::geometry::Point;
+use ringside_draw::pointer::{Drag, GestureHandler, Grip, TOUCH_TOLERANCE};
+use ringside_draw::ring::Rect;
+use ringside_draw::{Hover, step_around};
+use ringside_engine::base::time::Instant;
+use ringside_engine::loki::Labels;
+use ringside_engine::sim::Pod;
+use ringside_figure::Figure as FigureModel;
+use ringside_figure::rest::Rest;
+use ringside_simulator::StopCondition;
+use ringside_simulator::actions::menu::zone::zone_commands;
 use wasm_bindgen::prelude::*;
 use web_sys::{Element, Event, HtmlElement, KeyboardEvent};
 
 use super::FigureState;
 use super::elements::{button_target, second_victim};
 use super::zone_menu::ZoneMenu;
-use crate::base::time::Instant;
-use crate::draw::geometry::Point;
-use crate::draw::pointer::{Drag, GestureHandler, Grip, TOUCH_TOLERANCE};
-use crate::draw::ring::Rect;
-use crate::draw::{Hover, step_around};
-use crate::figure::Figure as FigureModel;
-use crate::figure::rest::Rest;
-use crate::loki::Labels;
-use crate::sim::Pod;
-use crate::simulator::StopCondition;
-use crate::simulator::actions::menu::zone::zone_commands;
-use crate::web::label_editor::{self, EditedStream};
-use crate::web::{browser, pointer};
+use crate::label_editor::EditedStream;
+use crate::{browser, label_editor, pointer};
 
 /// How far from its target a mouse may hover, in pixels.
 const HOVER_TOLERANCE: f64 = 6.0;

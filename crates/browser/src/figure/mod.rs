@@ -6,7 +6,8 @@
 mod dom;
 mod elements;
 mod input;
-pub(crate) mod setup;
+#[doc(hidden)]
+pub mod setup;
 mod zone_menu;
 
 use std::cell::RefCell;
@@ -16,6 +17,20 @@ use std::time::Duration;
 use dom::set_text_or_hide;
 use elements::FigureElements;
 pub use elements::stylesheet;
+use ringside_draw::palette;
+use ringside_draw::pointer::PointerState;
+use ringside_engine::base::time::Instant;
+use ringside_engine::loki::Labels;
+use ringside_engine::sim::Command;
+use ringside_figure::rest::Rest;
+use ringside_figure::spec::FigureSpec;
+use ringside_figure::views::View;
+use ringside_figure::{
+    Autoplay, Figure as FigureModel, FigureOptionsError, FigureProbe, GoalReached, ListedEntry, RingListing,
+    StatusBadge,
+};
+use ringside_simulator::share::{LinkError, RunLink};
+use ringside_simulator::{SearchHit, SimulatorError, StopCondition};
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::*;
 use web_sys::{HtmlElement, IntersectionObserver, IntersectionObserverEntry};
@@ -23,20 +38,6 @@ use web_sys::{HtmlElement, IntersectionObserver, IntersectionObserverEntry};
 use super::browser;
 use super::stopped::RecoveryPoint;
 use super::surface::Surface;
-use crate::base::time::Instant;
-use crate::draw::palette;
-use crate::draw::pointer::PointerState;
-use crate::figure::rest::Rest;
-use crate::figure::spec::FigureSpec;
-use crate::figure::views::View;
-use crate::figure::{
-    Autoplay, Figure as FigureModel, FigureOptionsError, FigureProbe, GoalReached, ListedEntry, RingListing,
-    StatusBadge,
-};
-use crate::loki::Labels;
-use crate::sim::Command;
-use crate::simulator::share::{LinkError, RunLink};
-use crate::simulator::{SearchHit, SimulatorError, StopCondition};
 
 /// How long the simulation may run in each animation frame. The rest of the frame's 16 ms is left to the
 /// browser.

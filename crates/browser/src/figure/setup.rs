@@ -1,14 +1,14 @@
 //! What the element's script needs besides the released methods of a figure.
 
+use ringside_figure::block::{BlockError, FigureBlock, resolve_options, schedule_actions};
+use ringside_figure::spec::FigureSpec;
+use ringside_figure::views::View;
+use ringside_simulator::share::RunLink;
 use wasm_bindgen::JsError;
 use web_sys::{HtmlElement, Node};
 
 use super::{Figure, FigureModel, draw_and_dispatch, seconds_since_start};
-use crate::figure::block::{BlockError, FigureBlock, resolve_options, schedule_actions};
-use crate::figure::spec::FigureSpec;
-use crate::figure::views::View;
-use crate::simulator::share::RunLink;
-use crate::web::browser;
+use crate::browser;
 
 /// `file` is what the attributes lead to, and `loaded` a scenario that a script has put in their place. `block`
 /// is where the attributes come from, for the lines of errors.

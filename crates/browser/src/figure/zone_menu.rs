@@ -1,13 +1,13 @@
 //! The menu that a click on a zone opens.
 
+use ringside_draw::geometry::Point;
+use ringside_figure::Figure as FigureModel;
+use ringside_simulator::actions::menu::zone::{ZoneAction, zone_commands};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 
 use super::dom::append_element;
-use crate::draw::geometry::Point;
-use crate::figure::Figure as FigureModel;
-use crate::simulator::actions::menu::zone::{ZoneAction, zone_commands};
-use crate::web::browser::place_over;
+use crate::browser::place_over;
 
 const ACTIONS: [ZoneAction; 4] =
     [ZoneAction::Lose, ZoneAction::CutOff, ZoneAction::Restart, ZoneAction::Start];

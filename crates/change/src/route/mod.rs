@@ -3,7 +3,7 @@
 
 mod planner;
 pub(crate) mod rounds;
-pub(crate) mod step;
+pub mod step;
 #[cfg(test)]
 mod tests;
 
@@ -11,14 +11,14 @@ use std::time::Duration;
 
 use planner::Planner;
 use ringside_engine::internal::{ChunkStorage, IndexIntervals};
+use ringside_engine::sim::{GoDuration, SimulationError};
+use ringside_simulator::setup::shape::ClusterShape;
 use step::{Action, Purpose, RouteTimers, Step, Wait};
 
 use super::driver::{ChangeScript, RecordedRun};
 use super::harm::Harm;
 use super::release::{Chart, Mode, Release};
 use super::upgrade::Upgrade;
-use crate::sim::{GoDuration, SimulationError};
-use crate::simulator::setup::shape::ClusterShape;
 
 /// Loki's `max_chunk_age`: the longest that a line stays unflushed.
 const MAX_CHUNK_AGE: GoDuration = GoDuration::secs(2 * 3_600);
@@ -26,16 +26,16 @@ const MAX_CHUNK_AGE: GoDuration = GoDuration::secs(2 * 3_600);
 #[derive(Debug, Clone)]
 pub struct ChangeRoute {
     pub timers: RouteTimers,
-    pub(crate) start: Release,
-    pub(crate) steps: Vec<Step>,
+    pub start: Release,
+    pub steps: Vec<Step>,
     /// `None` for the chart's default.
-    pub(crate) grace_secs: Option<u64>,
+    pub grace_secs: Option<u64>,
     lacks_spare: bool,
 }
 
 impl ChangeRoute {
     /// It has no steps if requests would fail afterwards.
-    pub(crate) fn between(now: ClusterShape, after: ClusterShape, mode: Mode, chart: Chart) -> Self {
+    pub fn between(now: ClusterShape, after: ClusterShape, mode: Mode, chart: Chart) -> Self {
         // Only Distributed mode has zones.
         let mode = if now.is_zone_aware || after.is_zone_aware { Mode::Distributed } else { mode };
         let start = Release::new(now, mode);
@@ -50,17 +50,17 @@ impl ChangeRoute {
         }
     }
 
-    pub(crate) fn end(&self) -> Release {
+    pub fn end(&self) -> Release {
         self.steps.last().map_or(self.start, |step| step.after)
     }
 
-    pub(crate) fn releases(&self) -> Vec<Release> {
+    pub fn releases(&self) -> Vec<Release> {
         [self.start].into_iter().chain(self.steps.iter().map(|step| step.after)).collect()
     }
 
     /// The same change in one upgrade. `None` if Kubernetes refuses that, as it does for volumes, or if it
     /// leaves the stored logs behind.
-    pub(crate) fn at_once(&self) -> Option<Self> {
+    pub fn at_once(&self) -> Option<Self> {
         let before = self.start;
         let after = self.end();
         let keeps_sets = before.shape.is_zone_aware == after.shape.is_zone_aware;
@@ -83,20 +83,20 @@ impl ChangeRoute {
         Some(Self { steps, lacks_spare, ..*self })
     }
 
-    pub(crate) fn has(&self, action: &Action) -> bool {
+    pub fn has(&self, action: &Action) -> bool {
         self.steps.iter().any(|step| step.action == *action)
     }
 
-    pub(crate) fn copies_chunks(&self) -> bool {
+    pub fn copies_chunks(&self) -> bool {
         self.steps.iter().any(|step| matches!(step.action, Action::Copy(_)))
     }
 
-    pub(crate) fn adds_operator(&self) -> bool {
+    pub fn adds_operator(&self) -> bool {
         !self.start.has_operator() && self.steps.iter().any(|step| step.after.has_operator())
     }
 
     /// Whether distributors, queriers or single binaries restart.
-    pub(crate) fn restarts_clients(&self) -> bool {
+    pub fn restarts_clients(&self) -> bool {
         let clients = |release: Release| {
             let sets = release.cluster(1).sets.into_iter();
             let serving =
@@ -137,10 +137,7 @@ impl ChangeRoute {
         ChangeScript { cluster: cluster.to_spec(), stages, patience }
     }
 
-    pub(crate) fn record(
-        &self,
-        report_progress: &mut dyn FnMut(Duration),
-    ) -> Result<RecordedRun, SimulationError> {
+    pub fn record(&self, report_progress: &mut dyn FnMut(Duration)) -> Result<RecordedRun, SimulationError> {
         let mut recorded = self.script().record(report_progress)?;
         recorded.harm.lacks_spare = self.lacks_spare;
         recorded.harm.has_short_timeout =

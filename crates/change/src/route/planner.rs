@@ -1,11 +1,12 @@
 //! Chooses the steps from one cluster to another. Only their simulation says whether they are safe.
 
+use ringside_cluster::facts::ChunkStore;
+use ringside_engine::dskit::ring::push_quorum;
+use ringside_simulator::setup::shape::{ClusterShape, Storage, Strategy};
+
 use super::step::{Action, Farewell, Purpose, Step, Transfer, Wait};
-use crate::change::cluster::PodSet;
-use crate::change::release::{Awareness, Chart, Migration, Mode, Release};
-use crate::cluster::facts::ChunkStore;
-use crate::dskit::ring::push_quorum;
-use crate::simulator::setup::shape::{ClusterShape, Storage, Strategy};
+use crate::cluster::PodSet;
+use crate::release::{Awareness, Chart, Migration, Mode, Release};
 
 /// The lowest replication factor with which pushes and queries can do without an ingester.
 const MIN_FACTOR_WITH_SPARE: usize = 3;

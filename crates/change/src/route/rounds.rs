@@ -3,23 +3,23 @@
 use std::time::Duration;
 
 use ringside_engine::internal::{Change, RunAction};
+use ringside_engine::sim::{Command, GoDuration};
 
 use super::step::{Action, Farewell, RouteTimers, Step, Wait};
-use crate::change::cluster::{DISK_WORK, POD_REPLACEMENT};
-use crate::change::release::Release;
-use crate::change::stage::{Stage, StageEnd};
-use crate::sim::{Command, GoDuration};
+use crate::cluster::{DISK_WORK, POD_REPLACEMENT};
+use crate::release::Release;
+use crate::stage::{Stage, StageEnd};
 
 /// One repetition of a step.
 #[derive(Debug, Clone)]
-pub(crate) struct Round {
+pub struct Round {
     /// Empty if it is about the whole cluster.
-    pub(crate) pods: Vec<String>,
-    pub(crate) stages: Vec<Stage>,
+    pub pods: Vec<String>,
+    pub stages: Vec<Stage>,
 }
 
 impl Step {
-    pub(crate) fn rounds(&self, timers: RouteTimers) -> Vec<Round> {
+    pub fn rounds(&self, timers: RouteTimers) -> Vec<Round> {
         let mut rounds = self.rounds_without_waits();
         // The next step stops drained pods, which makes them upload their index at once.
         let waiting = rounds.len() - usize::from(matches!(self.action, Action::Drain(_)));

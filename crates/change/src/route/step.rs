@@ -2,22 +2,22 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::time::DurationStyle;
 use ringside_engine::internal::IndexIntervals;
 
-use crate::base::time::DurationStyle;
-use crate::change::release::Release;
+use crate::release::Release;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Step {
-    pub(crate) action: Action,
-    pub(crate) before: Release,
-    pub(crate) after: Release,
+pub struct Step {
+    pub action: Action,
+    pub before: Release,
+    pub after: Release,
     /// Follows each round of the action.
-    pub(crate) wait: Option<Wait>,
+    pub wait: Option<Wait>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Action {
+pub enum Action {
     /// One `helm upgrade`.
     Upgrade(Purpose),
     Flush,
@@ -39,7 +39,7 @@ pub(crate) enum Action {
 
 /// Where the chunks and the index of filesystem storage are copied.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Transfer {
+pub enum Transfer {
     ToBucket,
     /// Into an archive outside the pod.
     Save,
@@ -47,7 +47,7 @@ pub(crate) enum Transfer {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Purpose {
+pub enum Purpose {
     Grow,
     RemoveDrained,
     SwitchWriters,
@@ -68,7 +68,7 @@ pub(crate) enum Purpose {
 
 /// What a pod is told before it is deleted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Farewell {
+pub enum Farewell {
     /// Its lines stay on its volume.
     Nothing,
     /// Unlike a flush on shutdown, this can be seen to have worked while the pod still has its disk.
@@ -76,7 +76,7 @@ pub(crate) enum Farewell {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Wait {
+pub enum Wait {
     /// An ingester uploads its index as it exits, and readers have to download it.
     IndexAfterExit,
     /// A running ingester also has to cut and upload its index first.
@@ -103,18 +103,18 @@ impl Default for RouteTimers {
 }
 
 impl Action {
-    pub(crate) const fn leaves_pods_alone(&self) -> bool {
+    pub const fn leaves_pods_alone(&self) -> bool {
         matches!(self, Self::Upgrade(Purpose::SetStrategy | Purpose::SetServices))
     }
 }
 
 impl Wait {
     /// With Loki's default intervals, such as `6 minutes`.
-    pub(crate) fn describe_default(self) -> String {
+    pub fn describe_default(self) -> String {
         DurationStyle::Words.format(self.duration(RouteTimers::default()))
     }
 
-    pub(crate) fn duration(self, timers: RouteTimers) -> Duration {
+    pub fn duration(self, timers: RouteTimers) -> Duration {
         let round_up =
             |time: Duration, minutes: u64| Duration::from_secs(time.as_secs().next_multiple_of(60 * minutes));
         let download = timers.index.max_download_delay();

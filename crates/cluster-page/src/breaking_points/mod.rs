@@ -7,17 +7,17 @@ mod share;
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use ringside_browser::handover::open_in_simulator;
+use ringside_engine::base::text::capitalize;
+use ringside_simulator::setup::from_ring::FromRingError;
+use ringside_whatif::breaking_points::{Card, Doubt, Fault, LABELS, Outlook, RealCluster, Victim};
 use share::{DocsForm, ShareForm};
 
 use super::losses::Losses;
 use super::session::ClusterSession;
 use super::verdict::diagnosis::DiagnosisMemo;
 use super::widgets::fold::Fold;
-use crate::base::text::capitalize;
-use crate::simulator::setup::from_ring::FromRingError;
-use crate::web::handover::open_in_simulator;
-use crate::web::runner::{LOAD_ERROR, RunnerRequest};
-use crate::whatif::breaking_points::{Card, Doubt, Fault, LABELS, Outlook, RealCluster, Victim};
+use crate::runner::{LOAD_ERROR, RunnerRequest};
 
 /// A card with the cluster that it is about. It stays on screen while the next one is worked out.
 type Answered = Arc<(Arc<RealCluster>, Card)>;

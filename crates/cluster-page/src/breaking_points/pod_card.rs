@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 
 use leptos::prelude::*;
+use ringside_browser::handover::play_in_simulator;
+use ringside_simulator::setup::from_ring::Condition;
+use ringside_whatif::breaking_points::{LossModel, Victim};
 
-use crate::simulator::setup::from_ring::Condition;
-use crate::web::doctor::losses::Losses;
-use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::effects::effect_row;
-use crate::web::handover::play_in_simulator;
-use crate::whatif::breaking_points::{LossModel, Victim};
+use crate::losses::Losses;
+use crate::session::ClusterSession;
+use crate::widgets::effects::effect_row;
 
 #[component]
 pub(crate) fn PodCard() -> impl IntoView {

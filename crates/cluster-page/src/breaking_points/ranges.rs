@@ -1,9 +1,9 @@
 //! The legend of the ring's band: its ranges as one bar, sorted by what becomes of their pushes.
 
 use leptos::prelude::*;
+use ringside_draw::timeline::format_share;
 
-use crate::draw::timeline::format_share;
-use crate::web::doctor::losses::Losses;
+use crate::losses::Losses;
 
 #[component]
 pub(crate) fn SortedRanges() -> impl IntoView {

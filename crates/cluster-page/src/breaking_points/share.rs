@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_components::page::PageContext;
+use ringside_engine::base::text::format_count;
+use ringside_simulator::share::{MAX_LINK_BYTES, Permalink};
+use ringside_whatif::breaking_points::{Fault, LABELS};
 
 use super::Answered;
-use crate::base::text::format_count;
-use crate::simulator::share::{MAX_LINK_BYTES, Permalink};
-use crate::web::browser;
-use crate::web::page::PageContext;
-use crate::whatif::breaking_points::{Fault, LABELS};
 
 #[component]
 pub(super) fn ShareForm(answered: RwSignal<Option<Answered>>) -> impl IntoView {

@@ -5,21 +5,21 @@ use std::collections::BTreeSet;
 
 use leptos::ev;
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_cluster::access::address;
+use ringside_cluster::poller::Poller;
+use ringside_cluster::watch::SourceKind;
+use ringside_components::page::listen_on_window;
+use ringside_doctor::input::kind::InputKind;
+use ringside_engine::base::text;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 
 use super::consent::ConsentButton;
-use crate::base::text;
-use crate::cluster::access::address;
-use crate::cluster::poller::Poller;
-use crate::cluster::watch::SourceKind;
-use crate::doctor::input::kind::InputKind;
-use crate::web::browser;
-use crate::web::doctor::live::pods::ClusterChip;
-use crate::web::doctor::live::polling::format_coarse_age;
-use crate::web::doctor::session::{ClusterSession, InputFile, TrackedSource};
-use crate::web::doctor::verdict::diagnosis::DiagnosisMemo;
-use crate::web::page::listen_on_window;
+use crate::live::pods::ClusterChip;
+use crate::live::polling::format_coarse_age;
+use crate::session::{ClusterSession, InputFile, TrackedSource};
+use crate::verdict::diagnosis::DiagnosisMemo;
 
 /// How many chips the collapsed list shows besides those with problems, so that the verdict stays in view.
 /// Must match the stylesheet.

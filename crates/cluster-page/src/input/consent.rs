@@ -1,9 +1,9 @@
 //! The consent button: addresses that come from a link are only requested after the user agrees.
 
 use leptos::prelude::*;
+use ringside_cluster::poller::Poller;
 
-use crate::cluster::poller::Poller;
-use crate::web::doctor::session::ClusterSession;
+use crate::session::ClusterSession;
 
 /// A button that starts polling the sources that are awaiting consent. Renders nothing if there are none.
 #[component]

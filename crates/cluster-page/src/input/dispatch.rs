@@ -1,19 +1,19 @@
 //! Adds pasted text and files to the session, detects their kind, and removes them again.
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_cluster::recording::MAX_RECORDING_BYTES;
+use ringside_cluster::settings::RingSettings;
+use ringside_cluster::watch::SourceKind;
+use ringside_config::setup::SetupFile;
+use ringside_doctor::input::kind::{DETECTION_BYTES, InputKind};
+use ringside_doctor::input::{archive, kind};
+use ringside_engine::base::text;
 use web_sys::{Blob, FileList};
 
 use super::saved_pages::SavedPages;
-use crate::base::text;
-use crate::cluster::recording::MAX_RECORDING_BYTES;
-use crate::cluster::settings::RingSettings;
-use crate::cluster::watch::SourceKind;
-use crate::doctor::config::setup::SetupFile;
-use crate::doctor::input::kind::{DETECTION_BYTES, InputKind};
-use crate::doctor::input::{archive, kind};
-use crate::web::browser;
-use crate::web::doctor::logs::reader;
-use crate::web::doctor::session::{ClusterSession, FileContent, InputFile, ReadFailure, TrackedSource};
+use crate::logs::reader;
+use crate::session::{ClusterSession, FileContent, InputFile, ReadFailure, TrackedSource};
 
 /// The maximum number of logs and configurations, counted together.
 const MAX_INPUT_FILES: usize = 200;
@@ -22,7 +22,7 @@ const MAX_INPUT_FILES: usize = 200;
 const PASTE_NAME: &str = "your paste";
 
 impl ClusterSession {
-    pub(in crate::web) fn add_text(self, text: &str) {
+    pub fn add_text(self, text: &str) {
         if text.trim().is_empty() {
             self.input_error
                 .set(Some("The field is empty. Paste a log, a configuration or a ring page first.".into()));

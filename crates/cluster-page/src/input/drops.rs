@@ -2,13 +2,13 @@
 
 use leptos::ev;
 use leptos::prelude::*;
+use ringside_cluster::access::address;
+use ringside_components::page::{drag_has_files, listen_on_window};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 
 use super::field::{self, FIELD_ID};
-use crate::cluster::access::address;
-use crate::web::doctor::session::ClusterSession;
-use crate::web::page::{drag_has_files, listen_on_window};
+use crate::session::ClusterSession;
 
 /// Accepts dropped files for the lifetime of the reactive owner. `is_dragging` is true while files are
 /// dragged over the page.

@@ -1,10 +1,10 @@
 //! Examples to try without a cluster: rings, logs, a configuration.
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_cluster::settings::RingSettings;
 
-use crate::cluster::settings::RingSettings;
-use crate::web::browser;
-use crate::web::doctor::session::ClusterSession;
+use crate::session::ClusterSession;
 
 #[derive(Clone, Copy)]
 struct Example {

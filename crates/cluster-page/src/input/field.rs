@@ -7,18 +7,18 @@ use base64::prelude::BASE64_STANDARD;
 use leptos::ev::{KeyboardEvent, SubmitEvent};
 use leptos::html::{Input, Textarea};
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_cluster::access::address;
+use ringside_cluster::pasted::BOOKMARKLET;
+use ringside_cluster::settings::RingSettings;
+use ringside_engine::base::go::duration;
 use wasm_bindgen::JsCast;
 use web_sys::{Event, HtmlInputElement, HtmlTextAreaElement};
 
 use super::examples::ExampleButtons;
-use crate::base::go::duration;
-use crate::cluster::access::address;
-use crate::cluster::pasted::BOOKMARKLET;
-use crate::cluster::settings::RingSettings;
-use crate::web::browser;
-use crate::web::doctor::live::connect::{FromKubernetes, HowToConnect};
-use crate::web::doctor::session::ClusterSession;
-use crate::web::fetch::UserHeaders;
+use crate::fetch::UserHeaders;
+use crate::live::connect::{FromKubernetes, HowToConnect};
+use crate::session::ClusterSession;
 
 const POLL_INTERVALS_SECS: [u64; 8] = [1, 2, 5, 10, 15, 30, 60, 300];
 

@@ -4,13 +4,13 @@
 use std::time::Duration;
 
 use leptos::prelude::*;
+use ringside_cluster::access::address;
+use ringside_cluster::settings::RingSettings;
+use ringside_engine::base::go::duration;
+use ringside_engine::base::query;
 
 use super::examples;
-use crate::base::go::duration;
-use crate::base::query;
-use crate::cluster::access::address;
-use crate::cluster::settings::RingSettings;
-use crate::web::doctor::session::ClusterSession;
+use crate::session::ClusterSession;
 
 #[derive(Default)]
 pub(crate) struct UrlState {
@@ -47,7 +47,7 @@ impl UrlState {
 
 /// Whether a URL hash, without its `#`, routes to My cluster. `doctor`, `live` and `ring` are aliases that
 /// keep old links working.
-pub(in crate::web) fn is_cluster_route(hash: &str) -> bool {
+pub fn is_cluster_route(hash: &str) -> bool {
     matches!(
         hash.split('?').next().unwrap_or_default().trim_matches('/'),
         "cluster" | "doctor" | "live" | "ring"

@@ -3,21 +3,21 @@
 use std::collections::BTreeMap;
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_cluster::access::address;
+use ringside_cluster::access::failure::host_of;
+use ringside_cluster::endpoints::response::KUBECTL_ERROR_PREFIX;
+use ringside_cluster::endpoints::ring::RingPage;
+use ringside_cluster::pasted::ProcessPages;
+use ringside_cluster::pod_list::ListedPod;
+use ringside_cluster::watch::{Source, SourceKind};
+use ringside_cluster::{pasted, pod_list, recording};
+use ringside_doctor::rings::facts::gather;
+use ringside_doctor::rings::{ProcessEvidence, Readiness};
+use ringside_engine::base::time::WallTime;
 
-use crate::base::time::WallTime;
-use crate::cluster::access::address;
-use crate::cluster::access::failure::host_of;
-use crate::cluster::endpoints::response::KUBECTL_ERROR_PREFIX;
-use crate::cluster::endpoints::ring::RingPage;
-use crate::cluster::pasted::{self, ProcessPages};
-use crate::cluster::pod_list::{self, ListedPod};
-use crate::cluster::recording;
-use crate::cluster::watch::{Source, SourceKind};
-use crate::doctor::rings::facts::gather;
-use crate::doctor::rings::{ProcessEvidence, Readiness};
-use crate::web::browser;
-use crate::web::doctor::session::{ClusterSession, ReadFailure, TrackedSource};
-use crate::web::fetch::UserHeaders;
+use crate::fetch::UserHeaders;
+use crate::session::{ClusterSession, ReadFailure, TrackedSource};
 
 /// The IDs of sources. A pod list may have thousands of pods, which would take too long to search for.
 #[derive(Default)]

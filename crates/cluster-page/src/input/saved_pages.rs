@@ -1,10 +1,11 @@
 //! The pasted and dropped endpoint responses, merged as `ringside check` merges its files. Unlike those, they
 //! arrive over time, so a later paste may outdate an earlier one.
 
-use crate::cluster::watch::may_be_down;
-use crate::doctor::rings::ProcessEvidence;
-use crate::doctor::rings::facts::background::PodCensus;
-use crate::doctor::rings::facts::gather::{self, MAX_PASTE_AGE};
+use ringside_cluster::watch::may_be_down;
+use ringside_doctor::rings::ProcessEvidence;
+use ringside_doctor::rings::facts::background::PodCensus;
+use ringside_doctor::rings::facts::gather;
+use ringside_doctor::rings::facts::gather::MAX_PASTE_AGE;
 
 #[derive(Default)]
 pub(crate) struct SavedPages {

@@ -1,15 +1,15 @@
 //! The belief matrix: every pod's copy of the ring at one time, side by side.
 
 use leptos::prelude::*;
+use ringside_browser::surface::pointer_position;
+use ringside_draw::beliefs::BeliefMatrix;
+use ringside_draw::geometry::Point;
+use ringside_draw::real::observed;
+use ringside_draw::snapshot::Snapshot;
+use ringside_draw::{BeliefCell, Hover, Interaction, beliefs};
 
-use crate::draw::beliefs::{self, BeliefMatrix};
-use crate::draw::geometry::Point;
-use crate::draw::real::observed;
-use crate::draw::snapshot::Snapshot;
-use crate::draw::{BeliefCell, Hover, Interaction};
-use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::drawing::{Readout, canvas_for};
-use crate::web::surface::pointer_position;
+use crate::session::ClusterSession;
+use crate::widgets::drawing::{Readout, canvas_for};
 
 const HINT: &str = "Each row is one pod’s copy of the ring, the newest on top; each column is an instance. Upper left: ring. \
                     Lower right: memberlist, if it was fetched. Outlined: differs from the newest copy. Darker: older heartbeat.";

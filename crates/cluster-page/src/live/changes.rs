@@ -3,13 +3,13 @@
 use std::cmp::Reverse;
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_cluster::follow::pod::{PodChange, PodEvent};
+use ringside_cluster::history::{InstanceChange, changes_between};
+use ringside_engine::base::text;
+use ringside_engine::base::time::WallTime;
 
-use crate::base::text;
-use crate::base::time::WallTime;
-use crate::cluster::follow::pod::{PodChange, PodEvent};
-use crate::cluster::history::{InstanceChange, changes_between};
-use crate::web::browser;
-use crate::web::doctor::session::ClusterSession;
+use crate::session::ClusterSession;
 
 const MAX_ROWS: usize = 200;
 

@@ -2,14 +2,14 @@
 //! endpoints, with this site's origin filled into each command and configuration.
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_cluster::access::address;
+use ringside_cluster::access::cors::{ProxySnippet, snippets};
+use ringside_cluster::access::origin::Origin;
+use ringside_doctor::rings::fetch_all_rings_step;
 
-use crate::cluster::access::address;
-use crate::cluster::access::cors::{ProxySnippet, snippets};
-use crate::cluster::access::origin::Origin;
-use crate::doctor::rings::fetch_all_rings_step;
-use crate::web::browser;
-use crate::web::doctor::widgets::fold::Fold;
-use crate::web::doctor::widgets::prose::CommandBlock;
+use crate::widgets::fold::Fold;
+use crate::widgets::prose::CommandBlock;
 
 pub(super) const SERVE_COMMAND: &str = "ringside serve -n loki";
 const SAVE_COMMAND: &str = "ringside check -n loki --save loki.tar.gz";

@@ -1,14 +1,14 @@
 //! Shows which copies of the ring differ from the newest, and how.
 
 use leptos::prelude::*;
+use ringside_cluster::compare::{Disagreement, disagreements};
+use ringside_cluster::watch::{Source, frames_at};
+use ringside_engine::base::text;
 
 use super::beliefs::Beliefs;
-use crate::base::text;
-use crate::cluster::compare::{Disagreement, disagreements};
-use crate::cluster::watch::{Source, frames_at};
-use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::verdict::diagnosis::DiagnosisMemo;
-use crate::web::doctor::widgets::fold::Fold;
+use crate::session::ClusterSession;
+use crate::verdict::diagnosis::DiagnosisMemo;
+use crate::widgets::fold::Fold;
 
 const MAX_ROWS: usize = 50;
 

@@ -3,11 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use crate::cluster::access::failure::FetchFailure;
-use crate::cluster::counters::CounterWatch;
-use crate::cluster::traffic::TrafficSample;
-use crate::web::browser;
-use crate::web::fetch::{FetchError, FetchedResponse};
+use ringside_browser::browser;
+use ringside_cluster::access::failure::FetchFailure;
+use ringside_cluster::counters::CounterWatch;
+use ringside_cluster::traffic::TrafficSample;
+
+use crate::fetch::{FetchError, FetchedResponse};
 
 const METRICS_PATH: &str = "/metrics";
 

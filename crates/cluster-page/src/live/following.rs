@@ -3,17 +3,17 @@
 use std::collections::BTreeSet;
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_cluster::access::address::sibling_endpoint;
+use ringside_cluster::access::discovery::DISCOVERY_PATH;
+use ringside_cluster::endpoints::ring;
+use ringside_cluster::follow::answer::{Answers, Reply, parse_discovery};
+use ringside_cluster::follow::round::Visit;
+use ringside_cluster::follow::{Coverage, FollowedCluster};
+use ringside_cluster::watch::{Source, SourceKind};
 
-use crate::cluster::access::address::sibling_endpoint;
-use crate::cluster::access::discovery::DISCOVERY_PATH;
-use crate::cluster::endpoints::ring;
-use crate::cluster::follow::answer::{Answers, Reply, parse_discovery};
-use crate::cluster::follow::round::Visit;
-use crate::cluster::follow::{Coverage, FollowedCluster};
-use crate::cluster::watch::{Source, SourceKind};
-use crate::web::browser;
-use crate::web::doctor::session::ClusterSession;
-use crate::web::fetch::fetch_from_server;
+use crate::fetch::fetch_from_server;
+use crate::session::ClusterSession;
 
 impl ClusterSession {
     /// Starts following the cluster that this site's server was started for, which replaces any examples.

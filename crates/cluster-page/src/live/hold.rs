@@ -1,13 +1,13 @@
 //! Holds back a better verdict while a cluster is watched.
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_cluster::follow::FollowedCluster;
+use ringside_cluster::traffic::RequestCounts;
+use ringside_doctor::case::steady::SteadyVerdict;
+use ringside_doctor::rings::ClusterDiagnosis;
 
-use crate::cluster::follow::FollowedCluster;
-use crate::cluster::traffic::RequestCounts;
-use crate::doctor::case::steady::SteadyVerdict;
-use crate::doctor::rings::ClusterDiagnosis;
-use crate::web::browser;
-use crate::web::doctor::session::ClusterSession;
+use crate::session::ClusterSession;
 
 #[derive(Clone, Copy)]
 pub(crate) struct VerdictHold {

@@ -2,17 +2,17 @@
 //! read.
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_cluster::follow::answer::ListingFailure;
+use ringside_cluster::follow::pod::PodState;
+use ringside_cluster::follow::{Contact, Coverage, FollowedCluster};
+use ringside_draw::table::natural_cmp;
+use ringside_engine::base::text::{format_short_list, join_sentences, plural_without_separators as count};
 
 use super::connect::SERVE_COMMAND;
 use super::polling::format_coarse_age;
-use crate::base::text::{format_short_list, join_sentences, plural_without_separators as count};
-use crate::cluster::follow::answer::ListingFailure;
-use crate::cluster::follow::pod::PodState;
-use crate::cluster::follow::{Contact, Coverage, FollowedCluster};
-use crate::draw::table::natural_cmp;
-use crate::web::browser;
-use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::prose::{CommandBlock, render_text};
+use crate::session::ClusterSession;
+use crate::widgets::prose::{CommandBlock, render_text};
 
 /// The list shows this many pods; the filter finds the others.
 const MAX_ROWS: usize = 40;

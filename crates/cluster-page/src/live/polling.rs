@@ -5,23 +5,24 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_cluster::access::address;
+use ringside_cluster::access::failure::{FailedRequest, FetchFailure};
+use ringside_cluster::access::served_configs::{CONFIGS_PATH, UnreadConfig, keep_last_good, unread_configs};
+use ringside_cluster::endpoints::{memberlist, metrics, partition_ring, ring};
+use ringside_cluster::follow::FollowedCluster;
+use ringside_cluster::poller::{PollAction, Poller, is_stale};
+use ringside_cluster::watch::{Source, SourceKind};
+use ringside_cluster::{recording, rhythm};
+use ringside_engine::base::time::{DurationStyle, Instant, format_age};
+use ringside_simulator::setup::demo;
 use web_sys::AbortController;
 
 use super::extra_pages::ExtraPages;
-use crate::base::time::{DurationStyle, Instant, format_age};
-use crate::cluster::access::address;
-use crate::cluster::access::failure::{FailedRequest, FetchFailure};
-use crate::cluster::access::served_configs::{CONFIGS_PATH, UnreadConfig, keep_last_good, unread_configs};
-use crate::cluster::endpoints::{memberlist, metrics, partition_ring, ring};
-use crate::cluster::follow::FollowedCluster;
-use crate::cluster::poller::{PollAction, Poller, is_stale};
-use crate::cluster::watch::{Source, SourceKind};
-use crate::cluster::{recording, rhythm};
-use crate::simulator::setup::demo;
-use crate::web::doctor::session::{ClusterSession, TrackedSource};
-use crate::web::fetch::{FetchError, FetchedResponse, UserHeaders};
-use crate::web::runner::{LOAD_ERROR, RunnerRequest};
-use crate::web::{browser, fetch};
+use crate::fetch;
+use crate::fetch::{FetchError, FetchedResponse, UserHeaders};
+use crate::runner::{LOAD_ERROR, RunnerRequest};
+use crate::session::{ClusterSession, TrackedSource};
 
 /// The path of the partition ring's endpoint, which only exists if Loki ingests through Kafka.
 const PARTITIONS_PATH: &str = "/partition-ring";
@@ -31,13 +32,7 @@ const CONFIGS_RETRY_INTERVAL: Duration = Duration::from_secs(10);
 
 impl ClusterSession {
     /// Starts polling one of the user's own processes, which replaces any examples.
-    pub(in crate::web) fn watch_user_source(
-        self,
-        name: &str,
-        address: &str,
-        headers: UserHeaders,
-        with_extra_pages: bool,
-    ) {
+    pub fn watch_user_source(self, name: &str, address: &str, headers: UserHeaders, with_extra_pages: bool) {
         self.drop_examples();
         self.watch(name, address, headers, with_extra_pages, false);
     }

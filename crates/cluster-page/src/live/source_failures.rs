@@ -1,15 +1,15 @@
 //! Explains why a source returns no ring, with commands to copy.
 
 use leptos::prelude::*;
+use ringside_cluster::access::address;
+use ringside_cluster::access::failure::{Circumstances, FailedRequest, FetchFailure};
+use ringside_cluster::endpoints::paths::RING_PATHS;
+use ringside_engine::base::text::format_short_list;
 
 use super::connect::{SERVE_COMMAND, SnippetList, access_snippets};
-use crate::base::text::format_short_list;
-use crate::cluster::access::address;
-use crate::cluster::access::failure::{Circumstances, FailedRequest, FetchFailure};
-use crate::cluster::endpoints::paths::RING_PATHS;
-use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::fold::Fold;
-use crate::web::doctor::widgets::prose::CommandBlock;
+use crate::session::ClusterSession;
+use crate::widgets::fold::Fold;
+use crate::widgets::prose::CommandBlock;
 
 /// A failing source: its ID, its name, the request that failed, and the reason.
 type FailingSource = (u32, String, FailedRequest, FetchFailure, Circumstances);

@@ -1,11 +1,11 @@
 //! Controls for moving through the recorded responses, and for saving them.
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_cluster::watch::Source;
 
 use super::timeline::Timeline;
-use crate::cluster::watch::Source;
-use crate::web::browser;
-use crate::web::doctor::session::ClusterSession;
+use crate::session::ClusterSession;
 
 /// The timeline with its slider. Renders nothing until a source has responded twice.
 #[component]

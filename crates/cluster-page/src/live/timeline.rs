@@ -1,17 +1,17 @@
 //! The timeline of every instance's state since the first response. Dragging in it goes back in time.
 
 use leptos::prelude::*;
+use ringside_components::observe;
+use ringside_draw::geometry::Point;
+use ringside_draw::pointer::{Drag, GestureHandler, Grip, Zooming};
+use ringside_draw::real::observed;
+use ringside_draw::snapshot::{History, Phase, Snapshot};
+use ringside_draw::timeline::{TimeWindow, TimelineDiagram};
+use ringside_draw::{Hover, Interaction};
+use ringside_engine::base::time::{Instant, WallTime};
 
-use crate::base::time::{Instant, WallTime};
-use crate::draw::geometry::Point;
-use crate::draw::pointer::{Drag, GestureHandler, Grip, Zooming};
-use crate::draw::real::observed;
-use crate::draw::snapshot::{History, Phase, Snapshot};
-use crate::draw::timeline::{TimeWindow, TimelineDiagram};
-use crate::draw::{Hover, Interaction};
-use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::drawing::{Readout, canvas_for};
-use crate::web::observe;
+use crate::session::ClusterSession;
+use crate::widgets::drawing::{Readout, canvas_for};
 
 /// The maximum distance in pixels at which the pointer hits a milestone.
 const HIT_TOLERANCE: f64 = 3.0;

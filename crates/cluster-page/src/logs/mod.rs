@@ -3,9 +3,13 @@
 pub(super) mod progress;
 pub(super) mod reader;
 mod timeline;
-pub(crate) mod worker;
+pub mod worker;
 
 use leptos::prelude::*;
+use ringside_doctor::logs::{EvidenceLine, Incident, LogReport, LogTime, RelatedLines, UnknownLine};
+use ringside_doctor::rings::IncidentSection;
+use ringside_engine::base::text;
+use ringside_finding::{FindingKind, Verdict};
 use timeline::LogTimeline;
 
 use super::session::ClusterSession;
@@ -13,10 +17,6 @@ use super::verdict::diagnosis::{DiagnosisMemo, PageDiagnosis};
 use super::widgets::findings::{FindingItem, error_page_link, error_page_of, scenario_link};
 use super::widgets::fold::Fold;
 use super::widgets::prose::{expandable_list, external_link, labelled_text, render_text};
-use crate::base::text;
-use crate::doctor::finding::{FindingKind, Verdict};
-use crate::doctor::logs::{EvidenceLine, Incident, LogReport, LogTime, RelatedLines, UnknownLine};
-use crate::doctor::rings::IncidentSection;
 
 // How many items of each list are shown before the user expands it.
 const INITIAL_INCIDENTS: usize = 5;

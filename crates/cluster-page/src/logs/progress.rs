@@ -1,11 +1,11 @@
 //! Starts and cancels reading the logs in the background, and shows the progress.
 
 use leptos::prelude::*;
+use ringside_engine::base::text;
 
 use super::reader::{LogFile, ReadProgress};
 use super::worker::{JobEvent, LogJob};
-use crate::base::text;
-use crate::web::doctor::session::{ClusterSession, FileContent, LogReadState};
+use crate::session::{ClusterSession, FileContent, LogReadState};
 
 impl ClusterSession {
     /// Starts reading the logs, unless they are the same ones as last time.

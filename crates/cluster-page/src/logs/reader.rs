@@ -1,15 +1,13 @@
 //! Feeds logs to the analyzer in chunks, in a worker or on the main thread.
 
 use js_sys::Uint8Array;
+use ringside_doctor::input::file::{OpenedFile, UnusableInput};
+use ringside_doctor::input::kind::DETECTION_BYTES;
+use ringside_doctor::input::{archive, file, sections};
+use ringside_doctor::logs::LogAnalyzer;
+use ringside_doctor::logs::report::commands::DraftReport;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::Blob;
-
-use crate::doctor::input::archive;
-use crate::doctor::input::file::{self, OpenedFile, UnusableInput};
-use crate::doctor::input::kind::DETECTION_BYTES;
-use crate::doctor::input::sections;
-use crate::doctor::logs::LogAnalyzer;
-use crate::doctor::logs::report::commands::DraftReport;
 
 const COMPARE_CHUNK_BYTES: f64 = (1 << 20) as f64;
 

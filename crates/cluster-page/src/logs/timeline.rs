@@ -1,15 +1,15 @@
 //! The logs in chronological order: a diagram of when each pod ran, and the list of events.
 
 use leptos::prelude::*;
+use ringside_doctor::logs::report::lanes::build_lanes;
+use ringside_doctor::logs::{LogEvent, LogEventKind};
+use ringside_draw::Interaction;
+use ringside_draw::timeline::{TimeWindow, TimelineDiagram};
+use ringside_engine::base::time::Instant;
 
-use crate::base::time::Instant;
-use crate::doctor::logs::report::lanes::build_lanes;
-use crate::doctor::logs::{LogEvent, LogEventKind};
-use crate::draw::Interaction;
-use crate::draw::timeline::{TimeWindow, TimelineDiagram};
-use crate::web::doctor::widgets::drawing::canvas_for;
-use crate::web::doctor::widgets::fold::Fold;
-use crate::web::doctor::widgets::prose::expandable_list;
+use crate::widgets::drawing::canvas_for;
+use crate::widgets::fold::Fold;
+use crate::widgets::prose::expandable_list;
 
 /// How many events are shown before the user expands the list.
 const INITIAL_EVENT_ROWS: usize = 30;

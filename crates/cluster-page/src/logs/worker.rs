@@ -12,14 +12,14 @@ use std::time::Duration;
 
 use js_sys::{Array, Promise};
 use leptos::prelude::set_timeout;
+use ringside_browser::browser;
+use ringside_doctor::logs::report::commands::DraftReport;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{DedicatedWorkerGlobalScope, Event, MessageEvent, Url, Worker, WorkerOptions, WorkerType};
 
 use super::reader;
 use super::reader::{LogFile, ReadProgress};
-use crate::doctor::logs::report::commands::DraftReport;
-use crate::web::browser;
 
 /// The worker's entry point, relative to the web UI's URL.
 const WORKER_SCRIPT: &str = "./worker.js";
@@ -178,7 +178,7 @@ fn error_message(error: &JsValue) -> String {
 }
 
 /// Runs in the worker: reads the logs and posts the result to the main thread.
-pub(in crate::web) fn handle_logs_message(scope: &DedicatedWorkerGlobalScope, logs: &Array) {
+pub fn handle_logs_message(scope: &DedicatedWorkerGlobalScope, logs: &Array) {
     let logs = logs.iter().filter_map(|pair| {
         let pair = Array::from(&pair);
         Some(LogFile { name: pair.get(0).as_string()?, blob: pair.get(1).dyn_into().ok()? })

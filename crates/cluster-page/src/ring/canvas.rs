@@ -4,16 +4,17 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_components::observe;
+use ringside_draw::camera::Camera;
+use ringside_draw::geometry::{Point, Size};
+use ringside_draw::ring::{PaintedRing, StreamInteraction};
+use ringside_draw::scene::Scene;
 
 use super::readout::describe_focus;
-use crate::draw::camera::Camera;
-use crate::draw::geometry::{Point, Size};
-use crate::draw::ring::{PaintedRing, StreamInteraction};
-use crate::draw::scene::Scene;
-use crate::web::doctor::losses::Losses;
-use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::drawing::{Readout, canvas_for};
-use crate::web::{browser, observe};
+use crate::losses::Losses;
+use crate::session::ClusterSession;
+use crate::widgets::drawing::{Readout, canvas_for};
 
 const ANIMATION_MILLIS: f64 = 220.0;
 

@@ -3,15 +3,15 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_draw::palette::Role;
+use ringside_draw::state_style;
+use ringside_draw::table::{InstanceColumn, InstanceRow, SortOrder, filter_and_sort};
+use ringside_engine::base::text;
+use ringside_engine::base::time::{WallTime, format_age};
 
-use crate::base::text;
-use crate::base::time::{WallTime, format_age};
-use crate::draw::palette::Role;
-use crate::draw::state_style;
-use crate::draw::table::{InstanceColumn, InstanceRow, SortOrder, filter_and_sort};
-use crate::web::browser;
-use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::virtual_table::virtual_table;
+use crate::session::ClusterSession;
+use crate::widgets::virtual_table::virtual_table;
 
 #[component]
 pub(crate) fn InstanceTable() -> impl IntoView {

@@ -16,15 +16,15 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use model::DisplayedRing;
+use ringside_cluster::ring_kind;
+use ringside_draw::snapshot::ProcessState;
+use ringside_draw::{RealRingFocus, TokenArc};
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::lifecycle::RingKind;
+use ringside_engine::dskit::ring::{ReplicationStrategy, RingConfig};
 
 use super::session::ClusterSession;
 use super::verdict::diagnosis::DiagnosisMemo;
-use crate::base::time::WallTime;
-use crate::cluster::ring_kind;
-use crate::draw::snapshot::ProcessState;
-use crate::draw::{RealRingFocus, TokenArc};
-use crate::dskit::lifecycle::RingKind;
-use crate::dskit::ring::{ReplicationStrategy, RingConfig};
 
 impl ClusterSession {
     /// Installs the effects that update the displayed ring, for the lifetime of the reactive owner.

@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
-use crate::base::time::WallTime;
-use crate::cluster::endpoints::ring::RingPage;
-use crate::draw::table::InstanceRow;
-use crate::draw::{RealRingDiagram, RealRingFocus};
-use crate::dskit::ring::{Ring, RingConfig};
-use crate::loki::tally::{self, InstanceStats};
+use ringside_cluster::endpoints::ring::RingPage;
+use ringside_draw::table::InstanceRow;
+use ringside_draw::{RealRingDiagram, RealRingFocus};
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::{Ring, RingConfig};
+use ringside_engine::loki::tally;
+use ringside_engine::loki::tally::InstanceStats;
 
 pub(crate) struct DisplayedRing {
     /// The ID of the source that the ring is from.

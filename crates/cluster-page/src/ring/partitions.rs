@@ -2,18 +2,19 @@
 //! goes.
 
 use leptos::prelude::*;
+use ringside_cluster::settings::RingSettings;
+use ringside_cluster::watch::Source;
+use ringside_draw::geometry::Size;
+use ringside_draw::real::partitions::PartitionsView;
+use ringside_draw::scene::Scene;
+use ringside_draw::svg;
+use ringside_draw::svg::SvgColours;
+use ringside_engine::dskit::ring::{PartitionRing, Ring, RingConfig};
+use ringside_engine::loki::partitions::trace_partition;
+use ringside_engine::loki::{Labels, with_service_name};
 
-use crate::cluster::settings::RingSettings;
-use crate::cluster::watch::Source;
-use crate::draw::geometry::Size;
-use crate::draw::real::partitions::PartitionsView;
-use crate::draw::scene::Scene;
-use crate::draw::svg::{self, SvgColours};
-use crate::dskit::ring::{PartitionRing, Ring, RingConfig};
-use crate::loki::partitions::trace_partition;
-use crate::loki::{Labels, with_service_name};
-use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::fold::Fold;
+use crate::session::ClusterSession;
+use crate::widgets::fold::Fold;
 
 const DIAGRAM_SIZE: Size = Size { width: 560.0, height: 520.0 };
 

@@ -1,16 +1,16 @@
 //! Pointer, wheel and keyboard handling for the ring diagram.
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_draw::geometry::Point;
+use ringside_draw::pointer::{Drag, GestureHandler, Grip, Zooming};
+use ringside_draw::ring::RingTarget;
+use ringside_draw::{RealRingTarget, step_around};
+use ringside_engine::base::text::format_fixed_percent;
 use web_sys::KeyboardEvent;
 
 use super::canvas::{RingCanvas, StreamPart};
 use super::stream::LABELS_FIELD_ID;
-use crate::base::text::format_fixed_percent;
-use crate::draw::geometry::Point;
-use crate::draw::pointer::{Drag, GestureHandler, Grip, Zooming};
-use crate::draw::ring::RingTarget;
-use crate::draw::{RealRingTarget, step_around};
-use crate::web::browser;
 
 impl GestureHandler for RingCanvas {
     fn hover(&mut self, at: Option<Point>) {

@@ -1,10 +1,11 @@
 //! The line below the ring diagram that describes the hovered element, or else the selection.
 
+use ringside_draw::{RealRingFocus, RealRingTarget, state_style};
+use ringside_engine::base::text;
+
 use super::instance_table::heartbeat_age;
 use super::model::DisplayedRing;
 use super::token_table::{format_key_range, format_key_share};
-use crate::base::text;
-use crate::draw::{RealRingFocus, RealRingTarget, state_style};
 
 pub(super) fn describe_focus(displayed: &DisplayedRing, focus: RealRingFocus) -> Option<Vec<String>> {
     let selected = focus.token.map(RealRingTarget::Token).or(focus.instance.map(RealRingTarget::Instance));

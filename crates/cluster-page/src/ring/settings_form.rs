@@ -1,12 +1,12 @@
 //! The form for the ring settings that a `/ring` response doesn't contain.
 
 use leptos::prelude::*;
+use ringside_cluster::settings::RingSettings;
+use ringside_engine::base::time::WallTime;
 
-use crate::base::time::WallTime;
-use crate::cluster::settings::RingSettings;
-use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::verdict::diagnosis::{DiagnosisMemo, describe_settings};
-use crate::web::doctor::widgets::fold::Fold;
+use crate::session::ClusterSession;
+use crate::verdict::diagnosis::{DiagnosisMemo, describe_settings};
+use crate::widgets::fold::Fold;
 
 /// The form for the ring settings. An invalid value falls back to the default, and its field shows an error.
 #[component]

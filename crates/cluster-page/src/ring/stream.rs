@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use ringside_engine::internal::trace_position;
+use ringside_engine::loki::trace::trace_stream;
+use ringside_engine::loki::{Labels, with_service_name};
+use ringside_simulator::view::traced_stream::key_in_adjacent_slice;
 
-use crate::loki::trace::trace_stream;
-use crate::loki::{Labels, with_service_name};
-use crate::simulator::view::traced_stream::key_in_adjacent_slice;
-use crate::web::doctor::session::ClusterSession;
+use crate::session::ClusterSession;
 
 pub(super) const LABELS_FIELD_ID: &str = "trace-labels";
 

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use ringside_draw::{RealRingTarget, TokenArc};
+use ringside_engine::base::text;
 
 use super::model::DisplayedRing;
-use crate::base::text;
-use crate::draw::{RealRingTarget, TokenArc};
-use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::virtual_table::virtual_table;
+use crate::session::ClusterSession;
+use crate::widgets::virtual_table::virtual_table;
 
 /// The table of the selected instance's tokens. It is initially collapsed, and empty until an instance is
 /// selected.
@@ -79,5 +79,5 @@ pub(crate) fn format_key_range(arc: TokenArc) -> String {
 
 /// The arc's share of all keys.
 pub(crate) fn format_key_share(arc: TokenArc) -> String {
-    text::format_percent(arc.keys as f64 / crate::draw::geometry::KEY_COUNT * 100.0)
+    text::format_percent(arc.keys as f64 / ringside_draw::geometry::KEY_COUNT * 100.0)
 }

@@ -2,16 +2,16 @@
 //! query work.
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_engine::base::text;
+use ringside_engine::dskit::ring::{InstanceState, ReplicationStrategy, RingError, SkipReason, WalkStep};
+use ringside_engine::loki::trace::{Candidate, Replicas, StreamTrace, UnhealthyReason};
 
 use super::model::DisplayedRing;
 use super::settings_form::{SettingCheckbox, SettingTextInput};
 use super::stream::LABELS_FIELD_ID;
-use crate::base::text;
-use crate::dskit::ring::{InstanceState, ReplicationStrategy, RingError, SkipReason, WalkStep};
-use crate::loki::trace::{Candidate, Replicas, StreamTrace, UnhealthyReason};
-use crate::web::browser;
-use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::fold::Fold;
+use crate::session::ClusterSession;
+use crate::widgets::fold::Fold;
 
 /// The number of walk steps that are visible before the list is expanded.
 const INITIAL_STEP_ROWS: usize = 20;

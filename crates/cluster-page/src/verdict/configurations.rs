@@ -4,22 +4,22 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use ringside_browser::handover::open_in_simulator;
+use ringside_config as config;
+use ringside_config::{ConfigFinding, ConfigScenario, EffectiveValue, Severity, ValueOrigin};
+use ringside_doctor::case::report::{NamedConfigReport, describe_origin};
+use ringside_engine::base::query;
+use ringside_engine::base::text::plural;
+use ringside_engine::base::time::Instant;
+use ringside_finding::FindingKind;
+use ringside_simulator::setup::from_ring::ScenarioAt;
+use ringside_whatif::cluster::settings::ClusterSettings;
 
 use super::diagnosis::DiagnosisMemo;
-use crate::base::query;
-use crate::base::text::plural;
-use crate::base::time::Instant;
-use crate::doctor::case::report::{NamedConfigReport, describe_origin};
-use crate::doctor::config;
-use crate::doctor::config::{ConfigFinding, ConfigScenario, EffectiveValue, Severity, ValueOrigin};
-use crate::doctor::finding::FindingKind;
-use crate::simulator::setup::from_ring::ScenarioAt;
-use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::findings::{FindingItem, config_verdict, rule_link, scenario_link};
-use crate::web::doctor::widgets::fold::Fold;
-use crate::web::doctor::widgets::prose::{CopyButton, labelled_text, render_text, source_list};
-use crate::web::handover::open_in_simulator;
-use crate::whatif::cluster::settings::ClusterSettings;
+use crate::session::ClusterSession;
+use crate::widgets::findings::{FindingItem, config_verdict, rule_link, scenario_link};
+use crate::widgets::fold::Fold;
+use crate::widgets::prose::{CopyButton, labelled_text, render_text, source_list};
 
 #[component]
 pub(crate) fn ConfigReports() -> impl IntoView {

@@ -4,25 +4,26 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_cluster::access::served_configs::unread_configs;
+use ringside_cluster::follow::{Coverage, contemporaries};
+use ringside_cluster::pasted::ProcessPages;
+use ringside_cluster::rhythm;
+use ringside_cluster::settings::RingSettings;
+use ringside_cluster::watch::{Source, SourceKind};
+use ringside_config as config;
+use ringside_doctor::case::{ClusterInputs, followed};
+use ringside_doctor::rings;
+use ringside_doctor::rings::facts::background::PodCensus;
+use ringside_doctor::rings::facts::gather;
+use ringside_doctor::rings::{ClusterDiagnosis, NextStep, ProcessEvidence, RingAssumptions, Verdict};
+use ringside_draw::snapshot::ProcessState;
+use ringside_engine::base::go::duration;
+use ringside_engine::dskit::ring::DisplayedState;
+use ringside_finding::FindingKind;
 
-use crate::base::go::duration;
-use crate::cluster::access::served_configs::unread_configs;
-use crate::cluster::follow::{Coverage, contemporaries};
-use crate::cluster::pasted::ProcessPages;
-use crate::cluster::rhythm;
-use crate::cluster::settings::RingSettings;
-use crate::cluster::watch::{Source, SourceKind};
-use crate::doctor::case::{ClusterInputs, followed};
-use crate::doctor::finding::FindingKind;
-use crate::doctor::rings::facts::background::PodCensus;
-use crate::doctor::rings::facts::gather;
-use crate::doctor::rings::{ClusterDiagnosis, NextStep, ProcessEvidence, RingAssumptions, Verdict};
-use crate::doctor::{config, rings};
-use crate::draw::snapshot::ProcessState;
-use crate::dskit::ring::DisplayedState;
-use crate::web::browser;
-use crate::web::doctor::live::hold::VerdictHold;
-use crate::web::doctor::session::{
+use crate::live::hold::VerdictHold;
+use crate::session::{
     ClusterSession, FileContent, InputFile, LogReadState, may_be_unrelated, split_followed,
 };
 

@@ -12,6 +12,15 @@ use std::sync::Arc;
 use diagnosis::{DiagnosisMemo, PageDiagnosis};
 use leptos::prelude::*;
 use pending::NoVerdict;
+use ringside_browser::browser;
+use ringside_components::text::render_prose;
+use ringside_doctor::case::live::healthy_lead;
+use ringside_doctor::case::report::{InputsReport, render_markdown};
+use ringside_doctor::case::steady::HOLD;
+use ringside_doctor::rings::{Finding, NextStep, Verdict};
+use ringside_engine::base::text::format_short_list;
+use ringside_engine::base::time::WallTime;
+use ringside_finding::FindingKind;
 use status::StatusRows;
 
 use super::live::pods::ClusterGaps;
@@ -19,15 +28,6 @@ use super::session::ClusterSession;
 use super::widgets::findings::badge_class;
 use super::widgets::fold::Fold;
 use super::widgets::prose::{CommandBlock, labelled_text, render_text};
-use crate::base::text::format_short_list;
-use crate::base::time::WallTime;
-use crate::doctor::case::live::healthy_lead;
-use crate::doctor::case::report::{InputsReport, render_markdown};
-use crate::doctor::case::steady::HOLD;
-use crate::doctor::finding::FindingKind;
-use crate::doctor::rings::{Finding, NextStep, Verdict};
-use crate::web::browser;
-use crate::web::text::render_prose;
 
 #[component]
 pub(super) fn DiagnosisSummary() -> impl IntoView {

@@ -1,14 +1,14 @@
 //! The top of the page while there is no verdict: what the page is waiting for, or what went wrong.
 
 use leptos::prelude::*;
+use ringside_cluster::follow::Contact;
+use ringside_cluster::poller::Poller;
+use ringside_engine::base::text::format_short_list;
 
-use crate::base::text::format_short_list;
-use crate::cluster::follow::Contact;
-use crate::cluster::poller::Poller;
-use crate::web::doctor::input::consent::ConsentButton;
-use crate::web::doctor::live::connect::FromKubernetes;
-use crate::web::doctor::live::pods::{ContactHelp, contact_headline};
-use crate::web::doctor::session::{ClusterSession, LogReadState};
+use crate::input::consent::ConsentButton;
+use crate::live::connect::FromKubernetes;
+use crate::live::pods::{ContactHelp, contact_headline};
+use crate::session::{ClusterSession, LogReadState};
 
 /// The maximum number of names that fit in a headline.
 const MAX_HEADLINE_NAMES: usize = 3;

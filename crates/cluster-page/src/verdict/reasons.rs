@@ -2,19 +2,19 @@
 //! they are based on.
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_components::text::render_prose;
+use ringside_config::{ConfigFinding, Severity};
+use ringside_doctor::rings::{Finding, NextStep, Verdict};
+use ringside_finding::FindingKind;
 
 use super::diagnosis::{DiagnosisMemo, PageDiagnosis};
-use crate::doctor::config::{ConfigFinding, Severity};
-use crate::doctor::finding::FindingKind;
-use crate::doctor::rings::{Finding, NextStep, Verdict};
-use crate::web::browser;
-use crate::web::doctor::live::pods::describe_coverage;
-use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::findings::{
+use crate::live::pods::describe_coverage;
+use crate::session::ClusterSession;
+use crate::widgets::findings::{
     config_verdict, error_page_link, error_page_of, finding_badge, rule_link, scenario_link,
 };
-use crate::web::doctor::widgets::prose::{CommandBlock, labelled_text, render_text};
-use crate::web::text::render_prose;
+use crate::widgets::prose::{CommandBlock, labelled_text, render_text};
 
 #[component]
 pub(crate) fn Reason() -> impl IntoView {

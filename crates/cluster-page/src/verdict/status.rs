@@ -3,15 +3,15 @@
 use std::collections::BTreeSet;
 
 use leptos::prelude::*;
+use ringside_change::route::step::{RouteTimers, Wait};
+use ringside_cluster::history::ChangeKind;
+use ringside_engine::base::text::{format_short_list, plural};
+use ringside_engine::loki::service::Availability;
+use ringside_whatif::breaking_points::Effect;
 
-use crate::base::text::{format_short_list, plural};
-use crate::change::route::step::{RouteTimers, Wait};
-use crate::cluster::history::ChangeKind;
-use crate::loki::service::Availability;
-use crate::web::doctor::losses::{Losses, Restarts};
-use crate::web::doctor::session::ClusterSession;
-use crate::web::doctor::widgets::effects::effect_row;
-use crate::whatif::breaking_points::Effect;
+use crate::losses::{Losses, Restarts};
+use crate::session::ClusterSession;
+use crate::widgets::effects::effect_row;
 
 #[component]
 pub(super) fn StatusRows() -> impl IntoView {

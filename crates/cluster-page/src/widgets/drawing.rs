@@ -3,12 +3,11 @@
 
 use leptos::html::Canvas;
 use leptos::prelude::*;
-
-use crate::draw::geometry::Size;
-use crate::draw::scene::Scene;
-use crate::web::observe;
-use crate::web::page::PageContext;
-use crate::web::surface::Surface;
+use ringside_browser::surface::Surface;
+use ringside_components::observe;
+use ringside_components::page::PageContext;
+use ringside_draw::geometry::Size;
+use ringside_draw::scene::Scene;
 
 /// Returns the `node_ref` for a `<canvas>` that shows `content`. `paint` returns whether the content is animating
 /// and needs another frame.

@@ -1,9 +1,8 @@
 //! A row that says whether pushes, queries or log lines are fine.
 
 use leptos::prelude::*;
-
-use crate::loki::service::Availability;
-use crate::whatif::breaking_points::Effect;
+use ringside_engine::loki::service::Availability;
+use ringside_whatif::breaking_points::Effect;
 
 pub(crate) fn effect_row(Effect { level, title, detail }: Effect) -> impl IntoView {
     let level = match level {

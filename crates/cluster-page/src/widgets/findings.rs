@@ -2,14 +2,14 @@
 //! [`Verdict`].
 
 use leptos::prelude::*;
+use ringside_config::Severity;
+use ringside_doctor::logs::Incident;
+use ringside_doctor::logs::catalogue::Catalogue;
+use ringside_engine::base::query;
+use ringside_engine::sim::experiment::catalog;
+use ringside_finding::Verdict;
 
 use super::prose::render_text;
-use crate::base::query;
-use crate::doctor::config::Severity;
-use crate::doctor::finding::Verdict;
-use crate::doctor::logs::Incident;
-use crate::doctor::logs::catalogue::Catalogue;
-use crate::sim::experiment::catalog;
 
 /// The CSS classes of a verdict's badge.
 pub(crate) const fn badge_class(verdict: Verdict) -> &'static str {

@@ -1,10 +1,9 @@
 //! Renders sentences with inline code, commands to copy, and lists with a "Show more" button.
 
 use leptos::prelude::*;
-
-use crate::base::markdown::{TextSpan, parse_spans};
-use crate::doctor::finding::prose::{Passage, parse_sources, split_into_passages};
-use crate::web::page::PageContext;
+use ringside_components::page::PageContext;
+use ringside_engine::base::markdown::{TextSpan, parse_spans};
+use ringside_finding::prose::{Passage, parse_sources, split_into_passages};
 
 /// Renders a sentence, with text between backticks as code.
 pub(crate) fn render_text(text: &str) -> impl IntoView + use<> {

@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use leptos::html::Div;
 use leptos::prelude::*;
+use ringside_draw::table::RowWindow;
 
-use crate::draw::table::RowWindow;
-use crate::web::doctor::session::ClusterSession;
+use crate::session::ClusterSession;
 
 /// The height of a row in pixels. Must match the stylesheet.
 const ROW_HEIGHT: f64 = 41.0;

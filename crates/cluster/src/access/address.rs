@@ -1,6 +1,6 @@
 //! Completes and splits the ring endpoint URLs that users type, and builds a curl command that fetches one.
 
-use crate::cluster::endpoints::paths::RING_PATHS;
+use crate::endpoints::paths::RING_PATHS;
 
 /// Why a text is not a usable address.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -120,7 +120,8 @@ pub fn display_name(address: &str) -> &str {
 }
 
 /// The host and port that a request ends at, also through `ringside serve`. Empty if the address doesn't show them.
-pub(crate) fn process_host(address: &str) -> &str {
+#[doc(hidden)]
+pub fn process_host(address: &str) -> &str {
     match address.strip_prefix(RELAY_PREFIX) {
         // Such a request goes to Kubernetes.
         Some(path) if path.contains("/pods/") => "",

@@ -14,7 +14,7 @@
 use std::collections::BTreeSet;
 
 use super::origin::Origin;
-use crate::cluster::endpoints::paths::{EndpointPath, rings_and_memberlist};
+use crate::endpoints::paths::{EndpointPath, rings_and_memberlist};
 
 /// The request headers of the web UI that need a preflight.
 pub const ALLOWED_HEADERS: &str = "Authorization, X-Scope-OrgID";

@@ -7,9 +7,10 @@
 use std::net::Ipv4Addr;
 use std::time::Duration;
 
+use ringside_engine::base::text::capitalize;
+
 use super::address::without_scheme;
-use crate::base::text::capitalize;
-use crate::cluster::endpoints::ring::{MAX_PAGE_BYTES, PageError};
+use crate::endpoints::ring::{MAX_PAGE_BYTES, PageError};
 
 /// The results of the probe requests.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -263,18 +264,17 @@ impl FetchFailure {
 }
 
 /// What a page knows about a request besides its probes.
-#[cfg(any(test, feature = "web"))]
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub(crate) struct Circumstances {
-    pub(crate) has_worked: bool,
-    pub(crate) sends_cookies: bool,
+#[doc(hidden)]
+pub struct Circumstances {
+    pub has_worked: bool,
+    pub sends_cookies: bool,
     /// Safari also blocks plain HTTP to this machine.
-    pub(crate) is_safari: bool,
+    pub is_safari: bool,
 }
 
-#[cfg(any(test, feature = "web"))]
 impl Circumstances {
-    pub(crate) fn refine(self, request: &FailedRequest, failure: FetchFailure) -> FetchFailure {
+    pub fn refine(self, request: &FailedRequest, failure: FetchFailure) -> FetchFailure {
         match failure {
             FetchFailure::MixedContent if self.has_worked => FetchFailure::Unreachable,
             FetchFailure::LocalNetwork if self.has_worked && !is_local_address(&request.address) => {
@@ -288,11 +288,11 @@ impl Circumstances {
     }
 
     /// Whether CORS headers or another way to the address would help.
-    pub(crate) const fn needs_cors_help(self, failure: &FetchFailure) -> bool {
+    pub const fn needs_cors_help(self, failure: &FetchFailure) -> bool {
         failure.needs_cors_help() && !self.has_worked && !self.sends_cookies
     }
 
-    pub(crate) fn explain(self, request: &FailedRequest, failure: &FetchFailure) -> String {
+    pub fn explain(self, request: &FailedRequest, failure: &FetchFailure) -> String {
         match failure {
             FetchFailure::CorsMissing if self.has_worked => {
                 "This address worked before. A proxy usually sends its errors without CORS headers, so Loki may be \
@@ -318,7 +318,8 @@ fn is_mixed_content(request: &FailedRequest) -> bool {
     is_downgrade(request) && !is_loopback(&request.address)
 }
 
-pub(crate) fn is_loopback(address: &str) -> bool {
+#[doc(hidden)]
+pub fn is_loopback(address: &str) -> bool {
     let host = host_of(address);
     matches!(host, "localhost" | "[::1]") || host.parse::<Ipv4Addr>().is_ok_and(|ip| ip.is_loopback())
 }

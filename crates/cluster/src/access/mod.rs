@@ -5,5 +5,7 @@ pub mod cors;
 pub mod discovery;
 pub mod failure;
 pub mod origin;
-pub(crate) mod request_error;
-pub(crate) mod served_configs;
+#[doc(hidden)]
+pub mod request_error;
+#[doc(hidden)]
+pub mod served_configs;

@@ -1,15 +1,15 @@
 //! Classifies the message with which a client, a proxy or Kubernetes reports a failed request.
 
 /// What kubectl prints in place of a pod's own 404. Any other 404 may come from a proxy, or be for another path.
-pub(crate) const KUBECTL_NO_SUCH_PATH: &str = "the server could not find the requested resource";
+pub const KUBECTL_NO_SUCH_PATH: &str = "the server could not find the requested resource";
 
 /// The start of kubectl's error for a timeout. kubectl had just listed the pod, so the timeout is attributed
 /// to the pod and not to the API server.
-pub(crate) const KUBECTL_TIMEOUT_PREFIX: &str = "Unable to connect to the server: ";
+pub const KUBECTL_TIMEOUT_PREFIX: &str = "Unable to connect to the server: ";
 
 /// How a request to a process failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum RequestError {
+pub enum RequestError {
     /// The machine is up, but nothing listens on the port.
     Refused,
     /// Nothing came back: the process is hung, or its machine or the network is down.
@@ -24,7 +24,7 @@ pub(crate) enum RequestError {
 
 impl RequestError {
     /// `message` starts with the HTTP status, if there was one.
-    pub(crate) fn classify(message: &str) -> Self {
+    pub fn classify(message: &str) -> Self {
         let status = message.split(' ').next().and_then(|word| word.parse::<u16>().ok());
         let lowercase = message.to_lowercase();
         let mentions = |words: &[&str]| words.iter().any(|word| lowercase.contains(word));
@@ -38,7 +38,7 @@ impl RequestError {
         }
     }
 
-    pub(crate) const fn may_be_down(self) -> bool {
+    pub const fn may_be_down(self) -> bool {
         !matches!(self, Self::NoSuchPath | Self::Rejected)
     }
 }

@@ -1,6 +1,6 @@
 //! What `check` and `serve` pass on of the processes' `/config`, which isn't relayed.
 
-use crate::cluster::endpoints::response::NO_RESPONSE_PREFIX;
+use crate::endpoints::response::NO_RESPONSE_PREFIX;
 
 pub const CONFIGS_PATH: &str = "/relay/configs";
 
@@ -24,21 +24,19 @@ impl UnreadConfig {
         (format!("{process}/config.http"), format!("{REQUEST}{process}\n{NO_RESPONSE_PREFIX}{reason}\n"))
     }
 
-    pub(crate) fn parse(text: &str) -> Option<Self> {
+    pub fn parse(text: &str) -> Option<Self> {
         let (process, rest) = text.strip_prefix(REQUEST)?.split_once('\n')?;
         let reason = rest.strip_prefix(NO_RESPONSE_PREFIX)?.lines().next()?;
         Some(Self { process: process.to_owned(), reason: reason.to_owned() })
     }
 }
 
-#[cfg_attr(not(feature = "web"), allow(dead_code))]
-pub(crate) fn unread_configs(files: &[(String, String)]) -> impl Iterator<Item = UnreadConfig> {
+pub fn unread_configs(files: &[(String, String)]) -> impl Iterator<Item = UnreadConfig> {
     files.iter().filter_map(|(_, text)| UnreadConfig::parse(text))
 }
 
 /// Adds the earlier configurations that `latest` couldn't renew. A failed request must not make a finding disappear.
-#[cfg_attr(not(feature = "web"), allow(dead_code))]
-pub(crate) fn keep_last_good(earlier: &ServedConfigs, mut latest: ServedConfigs) -> ServedConfigs {
+pub fn keep_last_good(earlier: &ServedConfigs, mut latest: ServedConfigs) -> ServedConfigs {
     let missing: Vec<_> =
         unread_configs(&latest).map(|unread| format!("{}/config", unread.process)).collect();
     let has_no_config = missing.len() == latest.len();

@@ -2,12 +2,12 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::cluster::platform::{is_valid_address, is_valid_namespace, is_valid_pod_name, safe_name_or};
+use crate::platform::{is_valid_address, is_valid_namespace, is_valid_pod_name, safe_name_or};
 
 /// What a command finds out. Only `Forget` and `OrphanPods` change anything.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub(crate) enum Action {
+pub enum Action {
     ListPods,
     /// Lists the pods of all namespaces.
     ListAllPods,
@@ -90,7 +90,7 @@ pub(crate) enum Action {
 impl Action {
     /// Where to look, for a platform that has no command for this. Completes a step such as "See why loki-0
     /// isn’t coming back: …". `None` if such a step is clear without it.
-    pub(crate) const fn in_words(self) -> Option<&'static str> {
+    pub const fn in_words(self) -> Option<&'static str> {
         match self {
             Self::Describe => Some("look at its state, and at how it last ended"),
             Self::Usage => Some("look at its CPU and memory"),
@@ -109,8 +109,8 @@ impl Action {
 /// An action and what it applies to. The names come from the user's input, so the setters ignore anything
 /// that isn't a valid name. The command then shows a word such as `POD`, for the user to replace.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Command {
-    pub(crate) action: Action,
+pub struct Command {
+    pub action: Action,
     pub(super) pod: Option<String>,
     pub(super) container: Option<String>,
     pub(super) namespace: Option<String>,
@@ -137,12 +137,12 @@ impl From<Action> for Command {
 
 impl Action {
     /// This action, for one pod or container.
-    pub(crate) fn on(self, pod: &str) -> Command {
+    pub fn on(self, pod: &str) -> Command {
         Command::from(self).with_pod(pod)
     }
 
     /// This action, for a host with or without a port.
-    pub(crate) fn at(self, address: &str) -> Command {
+    pub fn at(self, address: &str) -> Command {
         Command::from(self).with_address(address)
     }
 }
@@ -152,30 +152,30 @@ impl Command {
         Self { pod: valid(pod, is_valid_pod_name), ..self }
     }
 
-    pub(crate) fn with_container(self, container: &str) -> Self {
+    pub fn with_container(self, container: &str) -> Self {
         Self { container: valid(container, is_valid_pod_name), ..self }
     }
 
     /// Overrides the environment's namespace.
-    pub(crate) fn with_namespace(self, namespace: &str) -> Self {
+    pub fn with_namespace(self, namespace: &str) -> Self {
         Self { namespace: valid(namespace, is_valid_namespace), ..self }
     }
 
-    pub(crate) fn with_address(self, address: &str) -> Self {
+    pub fn with_address(self, address: &str) -> Self {
         Self { address: valid(address, is_valid_address), ..self }
     }
 
-    pub(crate) fn with_port(self, port: Option<u16>) -> Self {
+    pub fn with_port(self, port: Option<u16>) -> Self {
         Self { port, ..self }
     }
 
     /// Sets the ID of a ring entry.
-    pub(crate) fn with_instance(self, id: &str) -> Self {
+    pub fn with_instance(self, id: &str) -> Self {
         Self { instance: valid(id, is_valid_pod_name), ..self }
     }
 
     /// Sets the names of StatefulSets.
-    pub(crate) fn with_workloads<'n>(self, names: impl Iterator<Item = &'n str>) -> Self {
+    pub fn with_workloads<'n>(self, names: impl Iterator<Item = &'n str>) -> Self {
         Self { workloads: names.map(|name| safe_name_or(name, "NAME").to_owned()).collect(), ..self }
     }
 }

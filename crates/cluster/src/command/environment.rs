@@ -2,13 +2,13 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::cluster::access::discovery::LiveAccess;
-use crate::cluster::platform::{Platform, PlatformCli, is_deployment_pod, is_valid_pod_name};
-use crate::cluster::pod_list::ListedPod;
+use crate::access::discovery::LiveAccess;
+use crate::platform::{Platform, PlatformCli, is_deployment_pod, is_valid_pod_name};
+use crate::pod_list::ListedPod;
 
 /// What runs the processes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum Runtime {
+pub enum Runtime {
     Kubernetes,
     OpenShift,
     Docker,
@@ -21,22 +21,22 @@ pub(crate) enum Runtime {
 /// What is needed to write a command. A field is `None` if it is unknown. [`Platform`] is the part of this
 /// that the public API shows.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Environment {
-    pub(crate) runtime: Option<Runtime>,
-    pub(crate) namespace: Option<String>,
+pub struct Environment {
+    pub runtime: Option<Runtime>,
+    pub namespace: Option<String>,
     /// The systemd unit.
-    pub(crate) unit: Option<String>,
+    pub unit: Option<String>,
     /// The pod for commands that don't name one.
-    pub(crate) pod: Option<String>,
+    pub pod: Option<String>,
     /// The hosts of the ingesters, for a platform that can't list them.
-    pub(crate) hosts: Option<Vec<String>>,
+    pub hosts: Option<Vec<String>>,
     /// The HTTP port, if it isn't Loki's default.
-    pub(crate) port: Option<u16>,
+    pub port: Option<u16>,
     /// `server.http_path_prefix`.
-    pub(crate) path_prefix: Option<String>,
+    pub path_prefix: Option<String>,
     /// The context and the kubeconfig, if the user chose others than kubectl would.
-    pub(crate) context: Option<String>,
-    pub(crate) kubeconfig: Option<String>,
+    pub context: Option<String>,
+    pub kubeconfig: Option<String>,
 }
 
 impl From<Runtime> for Environment {
@@ -79,12 +79,12 @@ impl From<&Environment> for Platform {
 
 impl Environment {
     /// The environment of the examples that are shown without any input.
-    pub(crate) fn example() -> Self {
+    pub fn example() -> Self {
         Self { namespace: Some("loki".to_owned()), ..Runtime::Kubernetes.into() }
     }
 
     /// Fills the unknown fields from `other`.
-    pub(crate) fn or(self, other: &Self) -> Self {
+    pub fn or(self, other: &Self) -> Self {
         Self {
             runtime: match (self.runtime, other.runtime) {
                 // These are special cases of the other.
@@ -105,14 +105,14 @@ impl Environment {
 
     /// Records the unit or program to which the journal attributes a line. The journal also has the lines of
     /// containers and of systemd itself, so only a unit that is named after Loki counts.
-    pub(crate) fn set_unit(&mut self, unit: &str) {
+    pub fn set_unit(&mut self, unit: &str) {
         if unit.contains("loki") {
             (self.runtime, self.unit) = (Some(Runtime::Systemd), Some(unit.to_owned()));
         }
     }
 
     /// What the processes are called on this platform, in the plural.
-    pub(crate) const fn process_noun(&self) -> &'static str {
+    pub const fn process_noun(&self) -> &'static str {
         match self.runtime {
             Some(Runtime::Docker | Runtime::Compose | Runtime::Podman) => "containers",
             Some(Runtime::Systemd) => "processes",
@@ -121,7 +121,7 @@ impl Environment {
     }
 
     /// Reads a command line that was copied together with a log.
-    pub(crate) fn from_prompt(line: &str) -> Option<Self> {
+    pub fn from_prompt(line: &str) -> Option<Self> {
         let words: Vec<_> =
             line.split_whitespace().take_while(|word| !word.starts_with(['|', ';'])).collect();
         let after = |names: &[&str]| {
@@ -148,14 +148,14 @@ impl Environment {
 
     /// The platform of listed pods. A list of all namespaces also has other pods, so Loki's usual namespace is
     /// preferred.
-    pub(crate) fn from_pods<'p>(pods: impl Iterator<Item = &'p ListedPod>) -> Self {
+    pub fn from_pods<'p>(pods: impl Iterator<Item = &'p ListedPod>) -> Self {
         let pod = pods.min_by_key(|pod| pod.place.namespace.as_deref() != Some("loki"));
         pod.map(ListedPod::platform).unwrap_or_default().into()
     }
 
     /// Kubernetes, if only Kubernetes would give one of these names to a process: the first pod of a
     /// StatefulSet, or a pod of a Deployment. Compose counts its containers from 1.
-    pub(crate) fn from_names<'n>(names: impl IntoIterator<Item = &'n str>) -> Self {
+    pub fn from_names<'n>(names: impl IntoIterator<Item = &'n str>) -> Self {
         let is_pod_name = |name: &str| {
             let set = name.strip_suffix("-0").and_then(|set| set.rsplit('-').next());
             set.is_some_and(|set| set.contains(char::is_alphabetic)) || is_deployment_pod(name)

@@ -10,6 +10,6 @@ mod render;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use action::{Action, Command};
-pub(crate) use environment::{Environment, Runtime};
-pub(crate) use placeholder::{CommandTarget, fill_commands, fill_commands_about};
+pub use action::{Action, Command};
+pub use environment::{Environment, Runtime};
+pub use placeholder::{CommandTarget, fill_commands, fill_commands_about};

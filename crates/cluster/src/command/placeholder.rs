@@ -5,7 +5,7 @@ use serde_json::Value;
 
 use super::action::{Action, Command};
 use super::environment::Environment;
-use crate::cluster::platform::PLACEHOLDER_PREFIX;
+use crate::platform::PLACEHOLDER_PREFIX;
 
 impl Command {
     pub(crate) fn from_placeholder(placeholder: &str) -> Option<Self> {
@@ -26,19 +26,19 @@ impl Command {
 
 /// Replaces the placeholders in `text` with commands. If the environment has no such command, the placeholder
 /// is dropped, along with any parentheses around it, so a text must be complete without its commands.
-pub(crate) fn fill_commands(text: &str, environment: &Environment) -> String {
+pub fn fill_commands(text: &str, environment: &Environment) -> String {
     fill_commands_about(text, &CommandTarget::default(), environment)
 }
 
 /// What the commands of a text are about, unless a placeholder names something else.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct CommandTarget {
-    pub(crate) pod: Option<String>,
-    pub(crate) address: Option<String>,
-    pub(crate) port: Option<u16>,
+pub struct CommandTarget {
+    pub pod: Option<String>,
+    pub address: Option<String>,
+    pub port: Option<u16>,
 }
 
-pub(crate) fn fill_commands_about(text: &str, target: &CommandTarget, environment: &Environment) -> String {
+pub fn fill_commands_about(text: &str, target: &CommandTarget, environment: &Environment) -> String {
     let render = |mut command: Command| {
         if let (None, Some(pod)) = (&command.pod, &target.pod) {
             command = command.with_pod(pod);

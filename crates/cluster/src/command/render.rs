@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use super::action::{Action, Command};
 use super::environment::{Environment, Runtime};
-use crate::cluster::platform::{is_valid_namespace, is_valid_pod_name};
+use crate::platform::{is_valid_namespace, is_valid_pod_name};
 
 const DEFAULT_HTTP_PORT: u16 = 3100;
 
@@ -40,7 +40,7 @@ struct Renderer<'c> {
 
 impl Command {
     /// The command line. `None` if the platform is unknown or has no such command.
-    pub(crate) fn render(&self, environment: &Environment) -> Option<String> {
+    pub fn render(&self, environment: &Environment) -> Option<String> {
         let (kubectl, oc) =
             (with_cluster_flags("kubectl", environment), with_cluster_flags("oc", environment));
         let cli = match environment.runtime {

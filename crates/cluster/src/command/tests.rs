@@ -2,8 +2,9 @@ use std::collections::BTreeSet;
 use std::io::Write;
 use std::process::Stdio;
 
+use ringside_testing::snapshots::assert_snapshots;
+
 use super::{Action, Command, Environment, Runtime, fill_commands};
-use crate::snapshots::assert_snapshots;
 
 const RUNTIMES: [(&str, Option<Runtime>); 7] = [
     ("kubernetes", Some(Runtime::Kubernetes)),
@@ -17,10 +18,10 @@ const RUNTIMES: [(&str, Option<Runtime>); 7] = [
 
 /// The files whose texts may hold commands.
 const CATALOGUES: [&str; 4] = [
-    include_str!("../../doctor/logs/catalogue/catalogue.json"),
-    include_str!("../../doctor/logs/cause/causes.json"),
-    include_str!("../../doctor/logs/cause/meanings.json"),
-    include_str!("../../doctor/config/rules/rules.json"),
+    include_str!("../../../doctor/src/logs/catalogue/catalogue.json"),
+    include_str!("../../../doctor/src/logs/cause/causes.json"),
+    include_str!("../../../doctor/src/logs/cause/meanings.json"),
+    include_str!("../../../config/src/rules/rules.json"),
 ];
 
 /// Every action with its name. Serde lists the names in its error, so a new action can't be left out.

@@ -1,6 +1,6 @@
 //! `Platform::fit`, which rewrites text with kubectl commands for another platform.
 
-use crate::cluster::platform::{Platform, PlatformCli, is_valid_namespace};
+use crate::platform::{Platform, PlatformCli, is_valid_namespace};
 
 /// Fragments of kubectl commands, and their Docker equivalents. The replacements are applied in order.
 const KUBECTL_TO_DOCKER: [(&str, &str); 21] = [

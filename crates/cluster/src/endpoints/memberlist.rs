@@ -6,10 +6,10 @@
 
 use std::collections::BTreeMap;
 
+use ringside_engine::base::time::WallTime;
 use serde::Deserialize;
 
 use super::page_text;
-use crate::base::time::WallTime;
 
 /// What a process knows about its gossip cluster.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]

@@ -4,9 +4,8 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use ringside_engine::base::time::WallTime;
 use ringside_engine::internal::parse_go_time;
-
-use crate::base::time::WallTime;
 
 /// A table row, keyed by column header.
 pub(crate) type TableRow<'t> = BTreeMap<&'t str, &'t str>;

@@ -6,6 +6,10 @@
 
 use std::collections::BTreeMap;
 
+use ringside_engine::base::json;
+use ringside_engine::base::time::WallTime;
+pub use ringside_engine::dskit::ring::Partition;
+use ringside_engine::dskit::ring::{PartitionState, add_missing_tokens};
 use ringside_engine::internal::{
     OrNull, PartitionStateJson, UnixSeconds, parse_go_time, parse_partition_state,
 };
@@ -14,10 +18,6 @@ use serde::de::{Deserializer, Error as _};
 
 use super::page_text::{self, TableRow};
 use super::ring::{PageError, to_page_error};
-use crate::base::json;
-use crate::base::time::WallTime;
-pub use crate::dskit::ring::Partition;
-use crate::dskit::ring::{PartitionState, add_missing_tokens};
 
 /// Parses a `/partition-ring` response. `None` if the text is something else, or if the response is invalid.
 pub fn parse(text: &str) -> Option<Vec<Partition>> {

@@ -2,11 +2,11 @@
 //! the request, or be copied from a terminal along with the shell prompt.
 
 use memchr::{memchr, memchr_iter};
+use ringside_engine::base::time::WallTime;
 use serde::de::IgnoredAny;
 use serde_json::Deserializer;
 
-use crate::base::time::WallTime;
-use crate::cluster::platform::is_valid_pod_name;
+use crate::platform::is_valid_pod_name;
 
 /// Splits a text into the responses that were saved or pasted one after the other: `curl -i` output, JSON
 /// documents, metrics, and sections under a heading such as `==> loki-1 <==`.
@@ -134,7 +134,8 @@ fn split_heading(text: &str) -> Option<(&str, &str)> {
 }
 
 /// The pod in `kubectl get --raw …/pods/POD:3100/proxy/…`, if that command was copied above its output.
-pub(crate) fn pod_in_command(text: &str) -> Option<&str> {
+#[doc(hidden)]
+pub fn pod_in_command(text: &str) -> Option<&str> {
     const MAX_COMMAND_LINES: usize = 3;
 
     let line = text.trim_start().lines().take(MAX_COMMAND_LINES).find(|line| line.contains("/proxy/"))?;

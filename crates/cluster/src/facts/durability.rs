@@ -5,17 +5,17 @@ use serde::{Deserialize, Serialize};
 use super::fact::{Fact, Reason};
 
 /// How long a last flush is assumed to take, unless the user knows better.
-pub(crate) const ASSUMED_FLUSH_SECS: u64 = 30;
+pub const ASSUMED_FLUSH_SECS: u64 = 30;
 /// A longer grace period changes no run.
-pub(crate) const MAX_GRACE_SECS: u64 = 86_400;
+pub const MAX_GRACE_SECS: u64 = 86_400;
 
 /// Whether the flush of a stopping ingester ends before Kubernetes kills it. A test holds this to the simulator.
-pub(crate) const fn flush_ends_in_time(flush_secs: u64, grace_secs: u64) -> bool {
+pub const fn flush_ends_in_time(flush_secs: u64, grace_secs: u64) -> bool {
     flush_secs < grace_secs
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Wal {
+pub enum Wal {
     /// Loki then always flushes on shutdown.
     Off,
     /// It is deleted with its pod.
@@ -24,7 +24,7 @@ pub(crate) enum Wal {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum ChunkStore {
+pub enum ChunkStore {
     ObjectStore,
     OnVolume,
     /// It is deleted with its pod.
@@ -33,7 +33,7 @@ pub(crate) enum ChunkStore {
 
 /// The MinIO that the chart can install as its object store, from the least risk.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Minio {
+pub enum Minio {
     Off,
     OnClaims,
     /// Its data is deleted with its pod.
@@ -56,7 +56,7 @@ pub enum LineHarm {
 
 impl LineHarm {
     /// What it does to earlier lines that every pod is replaced, if each flush ends. A test holds this to the simulator.
-    pub(crate) const fn of_restart(wal: Wal, chunks: ChunkStore, flushes_on_shutdown: bool) -> Self {
+    pub const fn of_restart(wal: Wal, chunks: ChunkStore, flushes_on_shutdown: bool) -> Self {
         match (chunks, wal) {
             (ChunkStore::Ephemeral, _) => Self::AllLost,
             (_, Wal::Persistent) => Self::None,
@@ -66,7 +66,7 @@ impl LineHarm {
     }
 
     /// The harm of a restart, given whether its last flush ends. Lines are only hidden if that flush saves them.
-    pub(crate) const fn with_last_flush(self, ends_in_time: bool) -> Self {
+    pub const fn with_last_flush(self, ends_in_time: bool) -> Self {
         match self {
             Self::EarlierHidden if !ends_in_time => Self::UnflushedLost,
             harm => harm,
@@ -78,7 +78,7 @@ impl LineHarm {
     }
 
     /// What follows "a restart".
-    pub(crate) const fn predicate(self) -> &'static str {
+    pub const fn predicate(self) -> &'static str {
         match self {
             Self::None => "loses no logs",
             Self::NewHidden => "can hide new logs for a while",
@@ -91,16 +91,16 @@ impl LineHarm {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Durability {
-    pub(crate) wal: Fact<Wal>,
-    pub(crate) chunks: Fact<ChunkStore>,
-    pub(crate) flush_on_shutdown: Fact<bool>,
-    pub(crate) grace_secs: Fact<usize>,
+pub struct Durability {
+    pub wal: Fact<Wal>,
+    pub chunks: Fact<ChunkStore>,
+    pub flush_on_shutdown: Fact<bool>,
+    pub grace_secs: Fact<usize>,
 }
 
 /// The harm for all candidates of the facts.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum Judgement {
+pub enum Judgement {
     Known(LineHarm),
     /// It only holds if the values that weren't read change nothing.
     AsRead(LineHarm),
@@ -112,7 +112,7 @@ pub(crate) enum Judgement {
 }
 
 impl Judgement {
-    pub(crate) const fn worst(&self) -> LineHarm {
+    pub const fn worst(&self) -> LineHarm {
         match self {
             Self::Known(worst) | Self::AsRead(worst) | Self::Depends { worst, .. } => *worst,
         }
@@ -120,7 +120,7 @@ impl Judgement {
 }
 
 impl Durability {
-    pub(crate) fn unknown() -> Self {
+    pub fn unknown() -> Self {
         Self {
             wal: Fact::Unknown(Reason::NotInFiles, vec![Wal::Persistent, Wal::Ephemeral]),
             chunks: Fact::Unknown(
@@ -134,12 +134,12 @@ impl Durability {
 
     /// Whether the values set a grace period that can't be evaluated. Several candidates are the defaults of several
     /// modes instead.
-    pub(crate) fn has_unreadable_grace(&self) -> bool {
+    pub fn has_unreadable_grace(&self) -> bool {
         matches!(&self.grace_secs, Fact::Unknown(Reason::Key(_), candidates) if candidates.len() < 2)
     }
 
     /// Whether a restart can depend on a flush for which the grace period may be too short.
-    pub(crate) fn may_cut_flush_short(&self) -> bool {
+    pub fn may_cut_flush_short(&self) -> bool {
         self.harms_if_flush_ends().contains(&LineHarm::EarlierHidden)
             && self.last_flush_ends(ASSUMED_FLUSH_SECS).candidates().contains(&false)
     }
@@ -167,11 +167,11 @@ impl Durability {
         harms
     }
 
-    pub(crate) fn judge_restart(&self) -> Judgement {
+    pub fn judge_restart(&self) -> Judgement {
         self.judge_restart_with(ASSUMED_FLUSH_SECS)
     }
 
-    pub(crate) fn judge_restart_with(&self, flush_secs: u64) -> Judgement {
+    pub fn judge_restart_with(&self, flush_secs: u64) -> Judgement {
         let harms = self.harms_if_flush_ends();
         let flush_ends = self.last_flush_ends(flush_secs);
 

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 /// It has no `unwrap_or`, so that an unknown can't quietly become the hopeful value.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Fact<T> {
+pub enum Fact<T> {
     /// With its line, if it is in a file.
     Stated(T, Option<usize>),
     /// Loki's default, or that of every chart that fits.
@@ -17,7 +17,7 @@ pub(crate) enum Fact<T> {
 
 /// Why a fact is unknown.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum Reason {
+pub enum Reason {
     NotInFiles,
     Chart,
     Autoscaler,
@@ -42,7 +42,7 @@ impl fmt::Display for Reason {
 }
 
 impl<T: Clone + PartialEq> Fact<T> {
-    pub(crate) fn known(&self) -> Option<T> {
+    pub fn known(&self) -> Option<T> {
         match self {
             Self::Stated(value, _) | Self::Default(value) => Some(value.clone()),
             Self::Unknown(..) => None,
@@ -50,35 +50,35 @@ impl<T: Clone + PartialEq> Fact<T> {
     }
 
     /// The value if the layers that weren't read leave it alone. The caller has to name those.
-    pub(crate) fn as_read(&self) -> Option<T> {
+    pub fn as_read(&self) -> Option<T> {
         match self {
             Self::Unknown(Reason::UnreadValues, candidates) => candidates.first().cloned(),
             _ => self.known(),
         }
     }
 
-    pub(crate) fn candidates(&self) -> &[T] {
+    pub fn candidates(&self) -> &[T] {
         match self {
             Self::Stated(value, _) | Self::Default(value) => std::slice::from_ref(value),
             Self::Unknown(_, candidates) => candidates,
         }
     }
 
-    pub(crate) const fn reason(&self) -> Option<&Reason> {
+    pub const fn reason(&self) -> Option<&Reason> {
         match self {
             Self::Unknown(reason, _) => Some(reason),
             _ => None,
         }
     }
 
-    pub(crate) const fn line(&self) -> Option<usize> {
+    pub const fn line(&self) -> Option<usize> {
         match self {
             Self::Stated(_, line) => *line,
             _ => None,
         }
     }
 
-    pub(crate) fn map<U: PartialEq>(&self, convert: &dyn Fn(T) -> U) -> Fact<U> {
+    pub fn map<U: PartialEq>(&self, convert: &dyn Fn(T) -> U) -> Fact<U> {
         match self.clone() {
             Self::Stated(value, line) => Fact::Stated(convert(value), line),
             Self::Default(value) => Fact::Default(convert(value)),

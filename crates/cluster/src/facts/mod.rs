@@ -6,11 +6,11 @@ mod fact;
 
 use std::fmt;
 
-pub use durability::LineHarm;
-pub(crate) use durability::{
-    ASSUMED_FLUSH_SECS, ChunkStore, Durability, Judgement, MAX_GRACE_SECS, Minio, Wal, flush_ends_in_time,
+pub use durability::{
+    ASSUMED_FLUSH_SECS, ChunkStore, Durability, Judgement, LineHarm, MAX_GRACE_SECS, Minio, Wal,
+    flush_ends_in_time,
 };
-pub(crate) use fact::{Fact, Reason};
+pub use fact::{Fact, Reason};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -19,53 +19,53 @@ use super::version::Version;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ClusterFacts {
     /// The charts that fit the files. Empty if those aren't Helm values.
-    pub(crate) charts: Vec<ChartId>,
-    pub(crate) mode: Fact<Mode>,
-    pub(crate) ingesters: Fact<usize>,
+    pub charts: Vec<ChartId>,
+    pub mode: Fact<Mode>,
+    pub ingesters: Fact<usize>,
     /// The number of zones over which copies are spread, or 0.
-    pub(crate) zones: Fact<usize>,
-    pub(crate) replication_factor: Fact<usize>,
-    pub(crate) durability: Durability,
+    pub zones: Fact<usize>,
+    pub replication_factor: Fact<usize>,
+    pub durability: Durability,
     /// Whether an earlier schema period has left chunks on the pods' disks.
-    pub(crate) has_old_chunks_on_disk: bool,
-    pub(crate) minio: Fact<Minio>,
-    pub(crate) claim_deletion: Fact<ClaimDeletion>,
-    pub(crate) update: Fact<Update>,
-    pub(crate) heartbeat_timeout_secs: Fact<usize>,
-    pub(crate) stream_limit: Fact<usize>,
+    pub has_old_chunks_on_disk: bool,
+    pub minio: Fact<Minio>,
+    pub claim_deletion: Fact<ClaimDeletion>,
+    pub update: Fact<Update>,
+    pub heartbeat_timeout_secs: Fact<usize>,
+    pub stream_limit: Fact<usize>,
     /// Whether the Service that takes pushes has `publishNotReadyAddresses`.
-    pub(crate) lists_unready_pods: Fact<bool>,
+    pub lists_unready_pods: Fact<bool>,
     /// The names of the values files, in the order in which they were merged.
-    pub(crate) layers: Vec<String>,
+    pub layers: Vec<String>,
     /// The names of the files, Secrets and patches that also decide, but weren't read.
-    pub(crate) unread: Vec<String>,
-    pub(crate) stopped_by: Option<StoppingFinding>,
+    pub unread: Vec<String>,
+    pub stopped_by: Option<StoppingFinding>,
 }
 
 /// A finding that stops Loki or its requests. No other fact matters until it is fixed.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct StoppingFinding {
-    pub(crate) rule: &'static str,
-    pub(crate) words: FindingWords,
+pub struct StoppingFinding {
+    pub rule: &'static str,
+    pub words: FindingWords,
 }
 
 /// They can quote the user's files, so they stay out of links.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct FindingWords {
-    pub(crate) what: String,
+pub struct FindingWords {
+    pub what: String,
     /// Why it matters, and what to do.
-    pub(crate) explanation: String,
+    pub explanation: String,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct ChartId {
-    pub(crate) name: &'static str,
-    pub(crate) version: Version,
-    pub(crate) is_retired: bool,
+pub struct ChartId {
+    pub name: &'static str,
+    pub version: Version,
+    pub is_retired: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Mode {
+pub enum Mode {
     Distributed,
     SimpleScalable,
     SingleBinary,
@@ -73,7 +73,7 @@ pub(crate) enum Mode {
 
 /// How ingesters get a new pod template.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Update {
+pub enum Update {
     /// One pod of each StatefulSet at a time.
     Rolling,
     /// Zone after zone, with this percentage of a zone at a time.
@@ -84,29 +84,29 @@ pub(crate) enum Update {
 
 /// When Kubernetes deletes the claims of a StatefulSet's pods: its `persistentVolumeClaimRetentionPolicy`.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) struct ClaimDeletion {
-    pub(crate) when_deleted: bool,
-    pub(crate) when_scaled: bool,
+pub struct ClaimDeletion {
+    pub when_deleted: bool,
+    pub when_scaled: bool,
 }
 
 impl ChartId {
     /// Whether its Loki may lack `/ingester/shutdown` or `/ingester/prepare_shutdown`, as those before 2.9 do.
-    pub(crate) fn is_outdated(self) -> bool {
+    pub fn is_outdated(self) -> bool {
         self.is_retired || self.version < Version::new(5, 17, 0)
     }
 }
 
 impl Mode {
     /// In the order of `ALL`.
-    pub(crate) const NAMES: &[&str] = &["distributed", "simple-scalable", "single-binary"];
-    pub(crate) const ALL: [Self; 3] = [Self::Distributed, Self::SimpleScalable, Self::SingleBinary];
+    pub const NAMES: &[&str] = &["distributed", "simple-scalable", "single-binary"];
+    pub const ALL: [Self; 3] = [Self::Distributed, Self::SimpleScalable, Self::SingleBinary];
 
-    pub(crate) const fn name(self) -> &'static str {
+    pub const fn name(self) -> &'static str {
         Self::NAMES[self as usize]
     }
 
     /// The chart's `terminationGracePeriodSeconds` for the pods with ingesters.
-    pub(crate) const fn default_grace_secs(self) -> u64 {
+    pub const fn default_grace_secs(self) -> u64 {
         match self {
             Self::Distributed | Self::SimpleScalable => 300,
             Self::SingleBinary => 30,
@@ -114,7 +114,7 @@ impl Mode {
     }
 
     /// The section of the chart's values for the pods with ingesters.
-    pub(crate) const fn component(self) -> &'static str {
+    pub const fn component(self) -> &'static str {
         match self {
             Self::Distributed => "ingester",
             Self::SimpleScalable => "write",
@@ -125,7 +125,7 @@ impl Mode {
 
 impl ClusterFacts {
     /// Allows for `other` as well. Where the two differ, `reason` is why the fact is unknown.
-    pub(crate) fn widen(&mut self, other: &Self, reason: &Reason) {
+    pub fn widen(&mut self, other: &Self, reason: &Reason) {
         self.charts.extend(&other.charts);
         self.charts.dedup();
         self.has_old_chunks_on_disk |= other.has_old_chunks_on_disk;
@@ -146,7 +146,7 @@ impl ClusterFacts {
     }
 
     /// Records a layer that wasn't read. If it `is_on_top` of others, it may also replace what those state.
-    pub(crate) fn add_unread(&mut self, name: String, is_on_top: bool) {
+    pub fn add_unread(&mut self, name: String, is_on_top: bool) {
         self.unread.push(name);
         self.mode.doubt(is_on_top);
         self.ingesters.doubt(is_on_top);

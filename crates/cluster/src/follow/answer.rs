@@ -2,15 +2,16 @@
 
 use std::time::Duration;
 
-use crate::base::redact::redact;
-use crate::base::text::ellipsize;
-use crate::base::time::WallTime;
-use crate::cluster::access::discovery::Discovery;
-use crate::cluster::endpoints::ready::{self, Readiness};
-use crate::cluster::endpoints::ring::RingPage;
-use crate::cluster::endpoints::{memberlist, partition_ring};
-use crate::cluster::platform::neutralize_commands;
-use crate::cluster::watch::Source;
+use ringside_engine::base::redact::redact;
+use ringside_engine::base::text::ellipsize;
+use ringside_engine::base::time::WallTime;
+
+use crate::access::discovery::Discovery;
+use crate::endpoints::ready::Readiness;
+use crate::endpoints::ring::RingPage;
+use crate::endpoints::{memberlist, partition_ring, ready};
+use crate::platform::neutralize_commands;
+use crate::watch::Source;
 
 const MAX_REASON_CHARS: usize = 400;
 
@@ -19,9 +20,9 @@ const POD_UNREACHABLE: &str = "error trying to reach service";
 
 /// A response of any status.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Response {
-    pub(crate) status: u16,
-    pub(crate) body: String,
+pub struct Response {
+    pub status: u16,
+    pub body: String,
 }
 
 impl Response {
@@ -34,7 +35,7 @@ impl Response {
 
 /// Why there is no list of pods.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum ListingFailure {
+pub enum ListingFailure {
     /// The site isn't served by `ringside serve -n NAMESPACE`.
     NotServed,
     /// The server didn't respond.
@@ -55,7 +56,7 @@ pub struct ServedCluster {
 }
 
 /// `response` is `None` if nothing came back.
-pub(crate) fn parse_discovery(response: Option<Response>) -> Result<ServedCluster, ListingFailure> {
+pub fn parse_discovery(response: Option<Response>) -> Result<ServedCluster, ListingFailure> {
     let response = response.ok_or(ListingFailure::ServerSilent)?;
     match response.status {
         200 => serde_json::from_str(&response.body).map_err(|_| ListingFailure::NotServed),
@@ -70,7 +71,7 @@ pub(crate) fn parse_discovery(response: Option<Response>) -> Result<ServedCluste
 
 /// What a request for `/ready` shows about a pod.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Reply {
+pub enum Reply {
     Answered(Readiness),
     /// The pod refused the connection or hung. The reason begins with the HTTP status.
     Silent(String),
@@ -81,7 +82,7 @@ pub(crate) enum Reply {
 impl Reply {
     /// `response` is `None` if nothing came back. The server reports a hung pod itself, so that isn't the
     /// pod's fault.
-    pub(crate) fn from_ready(response: Option<&Response>) -> Self {
+    pub fn from_ready(response: Option<&Response>) -> Self {
         let Some(response) = response else {
             return Self::Unknown("The server didn’t respond.".to_owned());
         };
@@ -94,29 +95,29 @@ impl Reply {
         }
     }
 
-    pub(crate) const fn is_answer(&self) -> bool {
+    pub const fn is_answer(&self) -> bool {
         matches!(self, Self::Answered(_))
     }
 }
 
 /// What one pod returned in one round.
 #[derive(Debug, Clone)]
-pub(crate) struct Answers {
-    pub(crate) reply: Reply,
+pub struct Answers {
+    pub reply: Reply,
     /// The pod's ring, and when it arrived.
-    pub(crate) ring: Option<(WallTime, RingPage)>,
-    pub(crate) memberlist: Option<Response>,
-    pub(crate) partitions: Option<Response>,
+    pub ring: Option<(WallTime, RingPage)>,
+    pub memberlist: Option<Response>,
+    pub partitions: Option<Response>,
 }
 
 impl Answers {
-    pub(crate) const fn new(reply: Reply) -> Self {
+    pub const fn new(reply: Reply) -> Self {
         Self { reply, ring: None, memberlist: None, partitions: None }
     }
 
     /// Adds the answers to the pod's history. Pages that weren't returned are dropped, so that an old member
     /// list is never read together with a new ring.
-    pub(crate) fn record(&self, source: &mut Source, now: WallTime, max_heartbeat_gap: Duration) {
+    pub fn record(&self, source: &mut Source, now: WallTime, max_heartbeat_gap: Duration) {
         if let Reply::Silent(reason) = &self.reply {
             source.history.record_failure(now, reason);
         }

@@ -4,9 +4,9 @@
 //! A round lists the pods and visits some of them. Its results are published together, so that the cluster is
 //! diagnosed once per round, from answers of the same age.
 
-pub(crate) mod answer;
-pub(crate) mod pod;
-pub(crate) mod round;
+pub mod answer;
+pub mod pod;
+pub mod round;
 #[cfg(test)]
 mod tests;
 
@@ -15,6 +15,7 @@ use std::time::Duration;
 
 use answer::{Answers, ListingFailure, ServedCluster};
 use pod::{FollowedPod, PodChange, PodEvent, RingOutline, elapsed};
+use ringside_engine::base::time::WallTime;
 use round::Visit;
 
 use super::access::address;
@@ -23,7 +24,6 @@ use super::platform::is_valid_pod_name;
 use super::pod_list::{self, ListedPod};
 use super::poller::is_stale;
 use super::watch::Source;
-use crate::base::time::WallTime;
 
 /// Browsers open 6 connections to a server, and one stays free for the list of pods.
 const MAX_VISITS_IN_FLIGHT: usize = 5;
@@ -39,7 +39,7 @@ const MAX_EVENTS: usize = 2_000;
 
 /// Whether the published results describe the present.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) enum Contact {
+pub enum Contact {
     /// The list of pods is on its way, for the first time or after a break.
     #[default]
     Waiting,
@@ -48,14 +48,14 @@ pub(crate) enum Contact {
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct FollowedCluster {
+pub struct FollowedCluster {
     /// The pods with ring pages in the server's order, then the others.
     pods: Vec<FollowedPod>,
     /// The list of pods as `kubectl get pods -o json` prints it.
-    pub(crate) pod_list: String,
+    pub pod_list: String,
     config: Option<String>,
-    pub(crate) access: Option<LiveAccess>,
-    pub(crate) observed: Vec<(String, String)>,
+    pub access: Option<LiveAccess>,
+    pub observed: Vec<(String, String)>,
     omitted: usize,
     events: VecDeque<PodEvent>,
 
@@ -80,7 +80,7 @@ pub(crate) struct FollowedCluster {
 
 impl FollowedCluster {
     /// Whether to list the pods now. If so, call `on_listing` with the result.
-    pub(crate) fn start_round(&mut self, now: WallTime, interval: Duration) -> bool {
+    pub fn start_round(&mut self, now: WallTime, interval: Duration) -> bool {
         // A slow server gets more time, or the pods at the end of each round would never be asked.
         let round_time = if self.has_prompt_visits_left() { interval * 2 } else { interval };
         let is_due =
@@ -97,7 +97,7 @@ impl FollowedCluster {
     }
 
     /// Takes the list of pods, and plans the visits of this round in place of any that are left of the last.
-    pub(crate) fn on_listing(
+    pub fn on_listing(
         &mut self,
         listing: Result<ServedCluster, ListingFailure>,
         now: WallTime,
@@ -180,7 +180,7 @@ impl FollowedCluster {
     }
 
     /// The next pod to ask, if there is room for another request. Call `on_answers` with the result.
-    pub(crate) fn next_visit(&mut self, now: WallTime) -> Option<Visit> {
+    pub fn next_visit(&mut self, now: WallTime) -> Option<Visit> {
         if self.in_flight.len() >= MAX_VISITS_IN_FLIGHT {
             return None;
         }
@@ -196,7 +196,7 @@ impl FollowedCluster {
         Some(visit)
     }
 
-    pub(crate) fn on_answers(&mut self, visit: &Visit, answers: &Answers, now: WallTime) {
+    pub fn on_answers(&mut self, visit: &Visit, answers: &Answers, now: WallTime) {
         self.in_flight.remove(&visit.pod);
         self.unpublished_since.get_or_insert(now);
         self.has_no_partitions |= answers.partitions.as_ref().is_some_and(|page| page.status == 404);
@@ -207,7 +207,7 @@ impl FollowedCluster {
     }
 
     /// Whether there is something new to show: the round is over or takes long, or its results have grown old.
-    pub(crate) fn publish(&mut self, now: WallTime, interval: Duration) -> bool {
+    pub fn publish(&mut self, now: WallTime, interval: Duration) -> bool {
         let is_round_over = self.queue.is_empty() && self.in_flight.is_empty();
         let delay = if self.has_prompt_visits_left() { interval.max(PUBLISH_DELAY) } else { PUBLISH_DELAY };
         let has_results = self.unpublished_since.is_some_and(|at| is_round_over || elapsed(now, at) >= delay);
@@ -238,7 +238,7 @@ impl FollowedCluster {
     }
 
     /// Shows this pod's ring, and starts the next round at once if that ring has to be fetched.
-    pub(crate) fn show(&mut self, name: &str) {
+    pub fn show(&mut self, name: &str) {
         (self.shown, self.is_shown_by_choice) = (Some(name.to_owned()), true);
         if !self.pods.iter().any(|pod| pod.name == name && pod.is_compared) {
             self.round_started_at = None;
@@ -247,7 +247,7 @@ impl FollowedCluster {
 
     /// The pods whose history is worth keeping, out of those that have one: the compared ones, and some that
     /// will be compared again when they are back.
-    pub(crate) fn histories_to_keep(&self, has_history: impl Fn(&str) -> bool) -> BTreeSet<&str> {
+    pub fn histories_to_keep(&self, has_history: impl Fn(&str) -> bool) -> BTreeSet<&str> {
         let is_needed = |pod: &&FollowedPod| pod.is_compared || Some(&pod.name) == self.shown.as_ref();
         let (needed, others) = self.pods.iter().partition::<Vec<_>, _>(is_needed);
         let absent = others.into_iter().filter(|pod| !pod.may_show_ring());
@@ -255,43 +255,43 @@ impl FollowedCluster {
         names.filter(|name| has_history(name)).take(MAX_SOURCES).collect()
     }
 
-    pub(crate) fn pods(&self) -> &[FollowedPod] {
+    pub fn pods(&self) -> &[FollowedPod] {
         &self.pods
     }
 
-    pub(crate) fn config(&self) -> Option<&str> {
+    pub fn config(&self) -> Option<&str> {
         self.config.as_deref()
     }
 
     /// The changes in the list of pods, oldest first.
-    pub(crate) const fn events(&self) -> &VecDeque<PodEvent> {
+    pub const fn events(&self) -> &VecDeque<PodEvent> {
         &self.events
     }
 
-    pub(crate) fn shown(&self) -> Option<&str> {
+    pub fn shown(&self) -> Option<&str> {
         self.shown.as_deref()
     }
 
-    pub(crate) const fn contact(&self) -> &Contact {
+    pub const fn contact(&self) -> &Contact {
         &self.contact
     }
 
     /// When the results were last published.
-    pub(crate) const fn published_at(&self) -> Option<WallTime> {
+    pub const fn published_at(&self) -> Option<WallTime> {
         self.published_at
     }
 
     /// Like `published_at`, but `None` if the results no longer describe the present.
-    pub(crate) fn live_at(&self) -> Option<WallTime> {
+    pub fn live_at(&self) -> Option<WallTime> {
         self.published_at.filter(|_| self.contact == Contact::Live)
     }
 
-    pub(crate) fn namespaces(&self) -> BTreeSet<&str> {
+    pub fn namespaces(&self) -> BTreeSet<&str> {
         self.pods.iter().filter_map(|pod| pod.listed.place.namespace.as_deref()).collect()
     }
 
     /// How much of the cluster the published results cover.
-    pub(crate) fn coverage(&self) -> Option<Coverage> {
+    pub fn coverage(&self) -> Option<Coverage> {
         let now = self.live_at()?;
         let askable = || self.pods.iter().filter(|pod| pod.ring_path.is_some());
         Some(Coverage {
@@ -306,22 +306,22 @@ impl FollowedCluster {
 
 /// Numbers of pods.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Coverage {
+pub struct Coverage {
     /// Those that have a ring page.
-    pub(crate) askable: usize,
+    pub askable: usize,
     /// Those that were asked in the last round.
-    pub(crate) asked: usize,
+    pub asked: usize,
     /// Those whose rings are compared.
-    pub(crate) rings: usize,
+    pub rings: usize,
     /// Those that wait for their turn, and have no reply that counts.
-    pub(crate) unasked: usize,
+    pub unasked: usize,
     /// Those that are never asked, because there are too many, or another has the same name.
-    pub(crate) omitted: usize,
+    pub omitted: usize,
 }
 
 /// The sources whose rings at `at` are from about the same moment as the newest, or that had failed by then.
 /// An older ring differs from the newest because of its age alone.
-pub(crate) fn contemporaries<'s>(sources: &[&'s Source], at: WallTime) -> Vec<&'s Source> {
+pub fn contemporaries<'s>(sources: &[&'s Source], at: WallTime) -> Vec<&'s Source> {
     let ring_time =
         |source: &Source| source.history.frame_at(at).map(|frame| frame.at).filter(|time| *time <= at);
     let newest = sources.iter().filter_map(|source| ring_time(source)).max();

@@ -5,12 +5,13 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::DisplayedState;
+
 use super::answer::Reply;
-use crate::base::time::WallTime;
-use crate::cluster::endpoints::ready::Readiness;
-use crate::cluster::endpoints::ring::RingPage;
-use crate::cluster::pod_list::{ListedPod, describe_status};
-use crate::dskit::ring::DisplayedState;
+use crate::endpoints::ready::Readiness;
+use crate::endpoints::ring::RingPage;
+use crate::pod_list::{ListedPod, describe_status};
 
 /// How long an answer counts while Kubernetes and the heartbeats show no change. It is longer than one
 /// rotation through the largest cluster.
@@ -57,10 +58,10 @@ fn set_of(name: &str) -> &str {
 }
 
 #[derive(Debug, Clone, Default)]
-pub(crate) struct FollowedPod {
-    pub(crate) name: String,
+pub struct FollowedPod {
+    pub name: String,
     /// The path of its ring page; `None` if it isn't running, or serves none.
-    pub(crate) ring_path: Option<String>,
+    pub ring_path: Option<String>,
     /// Its status in Kubernetes.
     pub(super) listed: ListedPod,
     /// Whether it is one of the pods whose rings are compared in this round.
@@ -78,7 +79,7 @@ pub(crate) struct FollowedPod {
 
 /// A pod's state, the worst first.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum PodState {
+pub enum PodState {
     /// Kubernetes reports that it isn't running, for this reason.
     Down(String),
     Silent,
@@ -94,12 +95,12 @@ pub(crate) enum PodState {
 
 impl FollowedPod {
     /// The pod's reply, unless it is an answer that is too old to count at `now`.
-    pub(crate) fn reply(&self, now: WallTime) -> Option<&Reply> {
+    pub fn reply(&self, now: WallTime) -> Option<&Reply> {
         let (at, reply) = self.last_reply.as_ref()?;
         (!reply.is_answer() || elapsed(now, *at) <= MAX_ANSWER_AGE).then_some(reply)
     }
 
-    pub(crate) fn state(&self, now: WallTime) -> PodState {
+    pub fn state(&self, now: WallTime) -> PodState {
         match (&self.listed.is_down, self.reply(now)) {
             (Some(reason), _) => PodState::Down(describe_status(reason)),
             (None, Some(Reply::Silent(_))) => PodState::Silent,
@@ -160,15 +161,15 @@ impl FollowedPod {
 
 /// A change in Kubernetes' list of pods.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct PodEvent {
+pub struct PodEvent {
     /// When the change was seen.
-    pub(crate) at: WallTime,
-    pub(crate) pod: String,
-    pub(crate) change: PodChange,
+    pub at: WallTime,
+    pub pod: String,
+    pub change: PodChange,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum PodChange {
+pub enum PodChange {
     Created,
     Deleted,
     /// Another pod with the same name took its place between two rounds.

@@ -5,8 +5,9 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::time::WallTime;
+
 use super::pod::{FollowedPod, elapsed};
-use crate::base::time::WallTime;
 
 /// How many ring entries one round may fetch, which is enough for all rings of 32 pods.
 const MAX_ENTRIES: usize = 1_024;
@@ -23,12 +24,12 @@ const MIN_TURN_GAP: Duration = Duration::from_secs(30);
 
 /// The requests to one pod: `/ready`, and if it answers, the pages named here.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Visit {
-    pub(crate) pod: String,
-    pub(crate) ring_path: String,
-    pub(crate) wants_ring: bool,
-    pub(crate) wants_members: bool,
-    pub(crate) wants_partitions: bool,
+pub struct Visit {
+    pub pod: String,
+    pub ring_path: String,
+    pub wants_ring: bool,
+    pub wants_members: bool,
+    pub wants_partitions: bool,
     /// Whether there is a reason to expect that the pod hangs.
     pub(super) may_hang: bool,
 }

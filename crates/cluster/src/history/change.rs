@@ -4,10 +4,11 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_engine::base::go::duration;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::DisplayedState;
+
 use super::frame::{RingFrame, RosterEntry};
-use crate::base::go::duration;
-use crate::base::time::WallTime;
-use crate::dskit::ring::DisplayedState;
 
 /// A change to one instance between two frames.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::base::time::WallTime;
-use crate::cluster::endpoints::ring::RingPage;
-use crate::dskit::ring::{Desc, DisplayedState, InstanceDesc, Tokens};
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::{Desc, DisplayedState, InstanceDesc, Tokens};
+
+use crate::endpoints::ring::RingPage;
 
 /// The part of a ring entry that rarely changes: everything but state and heartbeat.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -27,7 +28,7 @@ pub struct Roster(Vec<RosterEntry>);
 
 impl Roster {
     /// Creates a roster from entries sorted by ID.
-    pub(in crate::cluster) fn new(entries: Vec<RosterEntry>) -> Self {
+    pub(crate) fn new(entries: Vec<RosterEntry>) -> Self {
         Self(entries)
     }
 

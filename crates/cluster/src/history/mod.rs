@@ -14,10 +14,10 @@ use std::time::Duration;
 
 pub use change::{ChangeKind, InstanceChange, changes_between};
 pub use frame::{RingFrame, Roster, RosterEntry};
+use ringside_engine::base::time::WallTime;
 
 use super::endpoints::ring::RingPage;
 use super::poller::is_stale;
-use crate::base::time::WallTime;
 
 /// Memory limit for one source's frames and rosters.
 const MAX_HISTORY_BYTES: usize = 48 << 20;
@@ -128,7 +128,8 @@ impl SourceHistory {
     }
 
     /// The times without responses, such as those of a hidden tab. Each begins when a response was due.
-    pub(crate) fn gaps(&self) -> Vec<Range<WallTime>> {
+    #[doc(hidden)]
+    pub fn gaps(&self) -> Vec<Range<WallTime>> {
         /// The interval can change, so each is compared with this many on either side.
         const NEIGHBOURS: usize = 4;
 

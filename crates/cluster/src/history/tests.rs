@@ -1,9 +1,10 @@
 //! Tests for recording a source's frames, changes and failures.
 
+use ringside_engine::dskit::ring::DisplayedState;
+use ringside_testing::sweep;
+
 use super::*;
-use crate::cluster::endpoints::ring;
-use crate::dskit::ring::DisplayedState;
-use crate::sweep;
+use crate::endpoints::ring;
 
 const MAX_HEARTBEAT_GAP: Duration = Duration::from_secs(30);
 

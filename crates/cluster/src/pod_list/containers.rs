@@ -3,7 +3,7 @@
 use super::pod::ListedPod;
 use super::status::with_detail;
 use super::{MAX_HEADER_LEN, MAX_PREAMBLE_LINES};
-use crate::cluster::platform::{Platform, PlatformCli};
+use crate::platform::{Platform, PlatformCli};
 
 /// The first word of the STATUS cell of a running container.
 const RUNNING_STATE: &str = "Up";

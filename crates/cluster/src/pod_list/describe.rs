@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use super::pod::ListedPod;
 use super::termination::ContainerInfo;
 use super::{MAX_PREAMBLE_LINES, termination};
-use crate::cluster::platform::is_valid_namespace;
+use crate::platform::is_valid_namespace;
 
 /// The state of the line-by-line parser.
 #[derive(Default)]

@@ -11,8 +11,10 @@ mod table;
 mod termination;
 
 pub use pod::ListedPod;
-pub(crate) use pod_json::stateful_sets;
-pub(crate) use status::describe_status;
+#[doc(hidden)]
+pub use pod_json::stateful_sets;
+#[doc(hidden)]
+pub use status::describe_status;
 
 /// A list or a description must begin within this many lines. The lines before it may hold the command that
 /// printed it.

@@ -1,6 +1,6 @@
 //! `ListedPod`: the status of a pod or container, as reported by Kubernetes or Docker.
 
-use crate::cluster::platform::{Platform, PlatformCli};
+use crate::platform::{Platform, PlatformCli};
 
 /// The status of a Kubernetes pod or a Docker container.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -8,8 +8,8 @@ use serde::Deserialize;
 use super::pod::ListedPod;
 use super::termination;
 use super::termination::ContainerInfo;
-use crate::cluster::endpoints::response::SavedResponse;
-use crate::cluster::platform::{Platform, is_valid_namespace};
+use crate::endpoints::response::SavedResponse;
+use crate::platform::{Platform, is_valid_namespace};
 
 /// The first object must declare its kind within this many bytes.
 const SNIFF_BYTES: usize = 2_000;
@@ -132,7 +132,8 @@ pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
 }
 
 /// The name and the replicas of each StatefulSet that is listed with the pods.
-pub(crate) fn stateful_sets(text: &str) -> Vec<(String, u32)> {
+#[doc(hidden)]
+pub fn stateful_sets(text: &str) -> Vec<(String, u32)> {
     let list = looks_like_pod_json(text).then(|| serde_json::from_str::<KubeObject>(text).ok()).flatten();
     let sets = list.into_iter().flat_map(|list| list.items).filter(|object| object.kind == "StatefulSet");
     sets.map(|set| (set.metadata.name, set.spec.replicas)).collect()

@@ -8,7 +8,8 @@ pub(super) fn with_detail(status: &str, detail: Option<&str>) -> String {
 }
 
 /// The status as a short phrase, such as `Error with exit code 1`.
-pub(crate) fn describe_status(status: &str) -> String {
+#[doc(hidden)]
+pub fn describe_status(status: &str) -> String {
     match status.strip_suffix(')').and_then(|status| status.split_once(" (")) {
         Some(("Exited", code)) => format!("exited with code {code}"),
         Some((status, code)) if code.parse::<i32>().is_ok() => format!("{status} with exit code {code}"),

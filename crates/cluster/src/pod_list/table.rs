@@ -5,7 +5,7 @@ use std::net::IpAddr;
 
 use super::pod::ListedPod;
 use super::{MAX_HEADER_LEN, MAX_PREAMBLE_LINES};
-use crate::cluster::platform::{Platform, is_valid_namespace};
+use crate::platform::{Platform, is_valid_namespace};
 
 /// The positions of the NAMESPACE, NAME and READY columns. STATUS and RESTARTS always follow READY.
 #[derive(Clone, Copy)]

@@ -3,13 +3,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::base::go::duration;
-use crate::base::redact::redact;
-use crate::base::text::plural_without_separators;
-use crate::doctor::config::source::file::ConfigFile;
-use crate::doctor::config::syntax::yaml::{MapEntry, Node, NodeId, NodeKind};
-use crate::doctor::config::value::{display_value, parse_bool};
-use crate::doctor::config::{ConfigReport, EffectiveValue};
+use ringside_engine::base::go::duration;
+use ringside_engine::base::redact::redact;
+use ringside_engine::base::text::plural_without_separators;
+
+use crate::source::file::ConfigFile;
+use crate::syntax::yaml::{MapEntry, Node, NodeId, NodeKind};
+use crate::value::{display_value, parse_bool};
+use crate::{ConfigReport, EffectiveValue};
 
 /// The maximum number of node pairs to compare. Only deliberately pathological input needs more.
 const MAX_COMPARISONS: usize = 400_000;
@@ -20,7 +21,7 @@ const MAX_KEY_DEPTH: usize = 100;
 const MAX_VALUE_LEN: usize = 60;
 
 /// The key of the change that stands for another version of the chart.
-pub(crate) const CHART_KEY: &str = "chart";
+pub const CHART_KEY: &str = "chart";
 
 /// A value that differs between two configurations.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -247,7 +248,7 @@ pub(crate) fn may_be_secret(path: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::doctor::config::examine;
+    use crate::examine;
 
     fn change_lines(old: &str, new: &str) -> Vec<String> {
         let reports = [old, new].map(|text| examine(text).unwrap());

@@ -9,12 +9,12 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::LazyLock;
 
+use ringside_engine::base::redact::redact;
+use ringside_engine::dskit::settings::SECTIONS;
 use ringside_engine::internal::sort;
 
 use super::Edit;
-use crate::base::redact::redact;
-use crate::doctor::config::keys::KEY_LISTS;
-use crate::dskit::settings::SECTIONS;
+use crate::keys::KEY_LISTS;
 
 const MAX_CONTEXT_LINES: usize = 2;
 

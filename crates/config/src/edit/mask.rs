@@ -1,9 +1,10 @@
 //! Masks the secrets in the configuration of a running Loki, and keeps all that the rules read.
 
+use ringside_engine::dskit::settings;
+
 use super::changes::{is_safe_to_show, may_be_secret};
 use super::redact::replace_scalars;
-use crate::doctor::config::syntax::yaml::YamlTree;
-use crate::dskit::settings;
+use crate::syntax::yaml::YamlTree;
 
 /// The endings of keys whose values name a place on disk, a peer or a choice.
 const PLAIN_ENDINGS: [&str; 21] = [

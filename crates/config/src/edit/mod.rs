@@ -3,7 +3,7 @@
 pub(crate) mod changes;
 pub(super) mod diff;
 pub(super) mod mask;
-pub(crate) mod redact;
+pub mod redact;
 
 use std::ops::Range;
 

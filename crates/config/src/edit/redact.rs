@@ -3,29 +3,29 @@
 
 use std::ops::Range;
 
+use ringside_engine::base::redact::redact;
 use ringside_engine::internal::sort;
 
 use super::Edit;
 use super::changes::{ConfigChange, has_secret_keys, is_safe_to_show, may_be_secret};
 use super::diff::apply_edits;
-use crate::base::redact::redact;
-use crate::doctor::config::helm::OBJECT_STORES;
-use crate::doctor::config::source::wrapper;
-use crate::doctor::config::syntax::yaml::{NodeId, NodeKind, YamlTree};
+use crate::helm::OBJECT_STORES;
+use crate::source::wrapper;
+use crate::syntax::yaml::{NodeId, NodeKind, YamlTree};
 
 /// Replaces every value that may be a secret with `x`. For the keys of `changes` it uses `y` instead, so that a
 /// comparison with another redacted text still finds the change. `None` unless every YAML document in the
 /// text is a mapping.
-pub(crate) fn redact_changed_config(text: &str, changes: &[ConfigChange]) -> Option<String> {
+pub fn redact_changed_config(text: &str, changes: &[ConfigChange]) -> Option<String> {
     redact_values(text, &|path, line| {
         changes.iter().any(|change| change.line == Some(line) && path.contains(&change.key))
     })
 }
 
 /// Whether the value at a dotted path and a line has changed.
-pub(crate) type IsChanged<'a> = &'a dyn Fn(&str, usize) -> bool;
+pub type IsChanged<'a> = &'a dyn Fn(&str, usize) -> bool;
 
-pub(crate) fn redact_values(text: &str, is_changed: IsChanged<'_>) -> Option<String> {
+pub fn redact_values(text: &str, is_changed: IsChanged<'_>) -> Option<String> {
     replace_scalars(text, is_changed, &mut |scalar| match scalar {
         Scalar { is_template: true, .. } => Some("${x}"),
         Scalar { path, text, .. } if is_safe_to_show(path, text) || is_usual_storage(path, text) => None,

@@ -1,14 +1,15 @@
 //! Looks up a chart's values and Loki's settings for one chart, and remembers where each came from.
 
-use crate::cluster::facts::{Fact, Mode, Reason};
-use crate::cluster::version::Version;
-use crate::doctor::config::helm::retired::RetiredChart;
-use crate::doctor::config::helm::{self, versions};
-use crate::doctor::config::keys;
-use crate::doctor::config::source::file::ConfigFile;
-use crate::doctor::config::source::flags::scan_command;
-use crate::doctor::config::syntax::yaml::{Node, NodeId};
-use crate::doctor::config::value::{is_unknown, parse_bool};
+use ringside_cluster::facts::{Fact, Mode, Reason};
+use ringside_cluster::version::Version;
+
+use crate::helm::retired::RetiredChart;
+use crate::helm::versions;
+use crate::source::file::ConfigFile;
+use crate::source::flags::scan_command;
+use crate::syntax::yaml::{Node, NodeId};
+use crate::value::{is_unknown, parse_bool};
+use crate::{helm, keys};
 
 /// From this chart version on, write pods and ingesters also get the lists in `global`.
 const GLOBAL_LISTS_SINCE: Version = Version::new(6, 27, 0);

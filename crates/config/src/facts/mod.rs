@@ -6,16 +6,16 @@ mod pods;
 pub(super) mod storage;
 
 use lookup::{Deployer, Read, Reader, parse_count, to_fact};
+use ringside_cluster::facts::{ChartId, ClaimDeletion, ClusterFacts, Fact, Mode, Reason, Update};
+use ringside_cluster::version::Version;
+use ringside_engine::base::go::duration;
+use ringside_engine::dskit::ring::push_quorum;
+use ringside_engine::sim::Target;
 
 use super::helm::{self, retired, versions};
 use super::source::file::ConfigFile;
 use super::syntax::yaml::Subtree;
 use super::{ConfigFlavour, FACTOR_KEY, Topology, keys};
-use crate::base::go::duration;
-use crate::cluster::facts::{ChartId, ClaimDeletion, ClusterFacts, Fact, Mode, Reason, Update};
-use crate::cluster::version::Version;
-use crate::dskit::ring::push_quorum;
-use crate::sim::Target;
 
 /// `None` if the file is for another product, or for a chart whose keys aren't known.
 pub(super) fn read_facts(file: &ConfigFile<'_>) -> Option<ClusterFacts> {

@@ -1,13 +1,14 @@
 //! Reads how many ingesters run, and how an upgrade restarts them.
 
+use ringside_cluster::facts::{Fact, Mode, Reason, Update};
+use ringside_cluster::version::Version;
+use ringside_engine::sim::Target;
+
 use super::lookup::{Deployer, Entry, Located, Read, Reader, to_fact, unreadable};
-use crate::cluster::facts::{Fact, Mode, Reason, Update};
-use crate::cluster::version::Version;
-use crate::doctor::config::Topology;
-use crate::doctor::config::helm::versions;
-use crate::doctor::config::request_path::{UNREADY_KEY_SINCE, publishes_unready_pods};
-use crate::doctor::config::value::parse_bool;
-use crate::sim::Target;
+use crate::Topology;
+use crate::helm::versions;
+use crate::request_path::{UNREADY_KEY_SINCE, publishes_unready_pods};
+use crate::value::parse_bool;
 
 const CHART_ZONES: usize = 3;
 

@@ -1,14 +1,16 @@
 //! Reads where the WAL and the chunks really are: in which folder, and on which volume.
 
-use super::lookup::{Deployer, Entry, Located, Read, Reader, to_fact, unreadable};
-use crate::cluster::facts::{ChunkStore, ClaimDeletion, Durability, Fact, Minio, Mode, Reason, Wal};
-use crate::cluster::version::Version;
-use crate::doctor::config::helm::OBJECT_STORES;
-use crate::doctor::config::release::paths::segments;
-use crate::doctor::config::syntax::yaml::NodeId;
-use crate::doctor::config::value::parse_bool;
+use ringside_cluster::facts::{ChunkStore, ClaimDeletion, Durability, Fact, Minio, Mode, Reason, Wal};
+use ringside_cluster::version::Version;
 
-pub(crate) const AUTO_DELETE_KEY: &str = "singleBinary.persistence.enableStatefulSetAutoDeletePVC";
+use super::lookup::{Deployer, Entry, Located, Read, Reader, to_fact, unreadable};
+use crate::helm::OBJECT_STORES;
+use crate::release::paths::segments;
+use crate::syntax::yaml::NodeId;
+use crate::value::parse_bool;
+
+#[doc(hidden)]
+pub const AUTO_DELETE_KEY: &str = "singleBinary.persistence.enableStatefulSetAutoDeletePVC";
 const FILESYSTEM: &str = "filesystem";
 const CHUNK_FOLDER_KEYS: [&str; 2] =
     ["storage_config.filesystem.directory", "common.storage.filesystem.chunks_directory"];

@@ -1,7 +1,7 @@
 //! The versions of a chart that a constraint such as `6.x` or `>=6.1 <7` allows. The crate semver has Cargo's
 //! rules, by which a plain version is a range.
 
-use crate::cluster::version::Version;
+use ringside_cluster::version::Version;
 
 /// Both ends are included.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -11,13 +11,13 @@ pub(super) mod versions;
 
 use std::collections::BTreeSet;
 
+use ringside_cluster::version::Version;
+use ringside_engine::sim::Target;
 use updates::RolloutSettings;
 use versions::ComponentSpec;
 
 use super::syntax::yaml::{Node, Subtree};
 use super::value::parse_bool;
-use crate::cluster::version::Version;
-use crate::sim::Target;
 
 /// The chart's `deploymentMode`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

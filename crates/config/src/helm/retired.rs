@@ -1,23 +1,24 @@
 //! The charts that deployed Loki before the current one, as rows of defaults.
 
-use crate::cluster::facts::Mode;
-use crate::cluster::version::Version;
+use ringside_cluster::facts::Mode;
+use ringside_cluster::version::Version;
 
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct RetiredChart {
-    pub(crate) name: &'static str,
+#[doc(hidden)]
+pub struct RetiredChart {
+    pub name: &'static str,
     /// Earlier versions have other defaults, and may have no WAL.
     pub(crate) described_since: Version,
     pub(crate) last_version: Version,
-    pub(crate) mode: Mode,
+    pub mode: Mode,
     /// What the keys for the ingesters' pods begin with.
-    pub(crate) pods: &'static str,
+    pub pods: &'static str,
     pub(crate) replicas: usize,
     pub(crate) grace_secs: usize,
     /// Where the chart mounts its volume.
     pub(crate) data_path: &'static str,
     /// The value that takes any of Loki's settings.
-    pub(crate) settings: &'static str,
+    pub settings: &'static str,
     /// Sections of Loki's configuration, each with the value that fills it.
     pub(crate) sections: &'static [(&'static str, &'static str)],
     /// What the chart writes into Loki's configuration.
@@ -87,7 +88,8 @@ const SIMPLE_SCALABLE: RetiredChart = RetiredChart {
 };
 
 /// Those with names of their own.
-pub(crate) const RETIRED_CHARTS: [&RetiredChart; 3] = [&DISTRIBUTED, &STACK, &SIMPLE_SCALABLE];
+#[doc(hidden)]
+pub const RETIRED_CHARTS: [&RetiredChart; 3] = [&DISTRIBUTED, &STACK, &SIMPLE_SCALABLE];
 
 pub(crate) fn find(name: &str, version: Option<Version>) -> Option<&'static RetiredChart> {
     if name == "loki" && version.is_some_and(|version| version < Version::new(3, 0, 0)) {

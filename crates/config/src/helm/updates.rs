@@ -1,10 +1,11 @@
 //! The Helm values that decide how an upgrade restarts ingesters, and whether their data survives it.
 
+use ringside_cluster::version::Version;
+
 use super::{get_bool, versions};
-use crate::cluster::version::Version;
-use crate::doctor::config::syntax::yaml::Subtree;
-use crate::doctor::config::value::parse_bool;
-use crate::doctor::config::{ConfigValue, EffectiveValue, ValueOrigin};
+use crate::syntax::yaml::Subtree;
+use crate::value::parse_bool;
+use crate::{ConfigValue, EffectiveValue, ValueOrigin};
 
 /// The Helm values that determine how the ingesters are rolled out, each with the line that sets it.
 #[derive(Debug, Clone, PartialEq, Eq)]

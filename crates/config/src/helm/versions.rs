@@ -5,12 +5,12 @@
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
+use ringside_cluster::version::Version;
 use ringside_engine::internal::sort;
+use ringside_engine::sim::Target;
 use serde::Deserialize;
 
 use super::constraint::VersionRange;
-use crate::cluster::version::Version;
-use crate::sim::Target;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -78,7 +78,8 @@ pub(crate) struct ModeSpec {
 /// One kind of pod that the chart can deploy.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct ComponentSpec {
+#[doc(hidden)]
+pub struct ComponentSpec {
     pub(crate) name: String,
     pub(crate) target: Target,
     /// The default replica count.
@@ -193,7 +194,8 @@ pub(crate) fn mode_names(chart_version: Version) -> Vec<&'static str> {
 }
 
 /// Looks up a component by the chart's name for it.
-pub(crate) fn find_component(name: &str) -> Option<&'static ComponentSpec> {
+#[doc(hidden)]
+pub fn find_component(name: &str) -> Option<&'static ComponentSpec> {
     TABLES.pods.iter().find(|component| component.name == name)
 }
 
@@ -203,7 +205,8 @@ pub(crate) fn component_names() -> impl Iterator<Item = &'static str> {
 }
 
 /// Returns `name` as a static string if it is a chart component that runs Loki.
-pub(crate) fn known_component(name: &str) -> Option<&'static str> {
+#[doc(hidden)]
+pub fn known_component(name: &str) -> Option<&'static str> {
     component_names().chain(TABLES.other_pods.iter().map(String::as_str)).find(|component| *component == name)
 }
 

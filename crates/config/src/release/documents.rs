@@ -3,12 +3,12 @@
 use std::ops::Range;
 
 use super::installer::{Installer, Layer, Tool, Yaml, read_oci_repository};
-use crate::doctor::config::ConfigError;
-use crate::doctor::config::source::recognise::is_chart_values;
-use crate::doctor::config::source::wrapper;
-use crate::doctor::config::syntax::merge::Nulls;
-use crate::doctor::config::syntax::terraform;
-use crate::doctor::config::syntax::yaml::{NodeId, YamlTree};
+use crate::ConfigError;
+use crate::source::recognise::is_chart_values;
+use crate::source::wrapper;
+use crate::syntax::merge::Nulls;
+use crate::syntax::terraform;
+use crate::syntax::yaml::{NodeId, YamlTree};
 
 /// A file within the text that joins all files of a release.
 #[derive(Debug, Clone, PartialEq, Eq)]

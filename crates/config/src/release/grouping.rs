@@ -5,16 +5,16 @@ use ringside_engine::internal::sort;
 use super::documents::{Cursor, Documents, SourceFile};
 use super::installer::{Layer, Tool, Yaml, read_oci_repository};
 use super::paths::{likeness, segments};
-use crate::doctor::config::source::recognise::is_chart_values;
-use crate::doctor::config::syntax::error::MAX_BYTES;
-use crate::doctor::config::syntax::terraform;
+use crate::source::recognise::is_chart_values;
+use crate::syntax::error::MAX_BYTES;
+use crate::syntax::terraform;
 
 /// Installers are compared with every file, so a larger heap of files isn't grouped.
 const MAX_FILES: usize = 64;
 
 /// What a file adds to a release.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Part {
+pub struct Part {
     pub(crate) kind: PartKind,
     extent: Extent,
     /// The values files that it names.
@@ -41,7 +41,7 @@ enum Extent {
 }
 
 impl Part {
-    pub(crate) fn read(text: &str) -> Option<Self> {
+    pub fn read(text: &str) -> Option<Self> {
         if text.len() > MAX_BYTES {
             return None;
         }
@@ -138,7 +138,7 @@ impl Extent {
 }
 
 /// Folders and file dialogs sort by name, which puts `values-prod.yaml` before `values.yaml`.
-pub(crate) fn layer_rank(name: &str) -> usize {
+pub fn layer_rank(name: &str) -> usize {
     let is_base = |word: &str| matches!(word, "base" | "common" | "default" | "defaults");
     if name.split(['/', '\\', '.', '-', '_']).any(is_base) {
         0

@@ -1,7 +1,7 @@
 //! Knows the files with which Flux, Argo CD, Kustomize, K3s, helmfile, Terraform and wrapper charts install a
 //! chart: which version they name, and in which order they pass values to Helm.
 
-use crate::doctor::config::syntax::merge::Nulls;
+use crate::syntax::merge::Nulls;
 
 /// The fields of a kustomization that change what Helm renders.
 pub(super) const PATCH_FIELDS: [&str; 7] = [
@@ -16,7 +16,7 @@ pub(super) const PATCH_FIELDS: [&str; 7] = [
 
 /// A YAML value, which is null if it is missing. The doctor's tree masks templates and has positions, while that
 /// of `plan` can be handed on to Helm.
-pub(crate) trait Yaml<'a>: Copy {
+pub trait Yaml<'a>: Copy {
     /// Refers to a value without borrowing its tree.
     type Handle: Copy;
 
@@ -35,7 +35,7 @@ pub(crate) trait Yaml<'a>: Copy {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Tool {
+pub enum Tool {
     Flux,
     Argo,
     Kustomize,
@@ -46,25 +46,25 @@ pub(crate) enum Tool {
 }
 
 #[derive(Debug, Clone)]
-pub(crate) struct Installer<H> {
-    pub(crate) tool: Tool,
+pub struct Installer<H> {
+    pub tool: Tool,
     /// `None` in a patch, and if another file names the chart.
-    pub(crate) chart: Option<String>,
-    pub(crate) repository: Option<String>,
+    pub chart: Option<String>,
+    pub repository: Option<String>,
     /// It may be a range.
-    pub(crate) version: Option<String>,
-    pub(crate) release_name: Option<String>,
-    pub(crate) namespace: Option<String>,
+    pub version: Option<String>,
+    pub release_name: Option<String>,
+    pub namespace: Option<String>,
     /// The key under which a wrapper chart has the values of Loki's.
     pub(crate) subchart: Option<String>,
     /// Later ones win.
-    pub(crate) layers: Vec<Layer<H>>,
+    pub layers: Vec<Layer<H>>,
     /// The fields that patch what Helm renders.
-    pub(crate) patches: Vec<&'static str>,
+    pub patches: Vec<&'static str>,
 }
 
 #[derive(Debug, Clone)]
-pub(crate) enum Layer<H> {
+pub enum Layer<H> {
     /// A mapping, or a text with YAML. `place` is its path in the installer.
     Inline {
         values: H,
@@ -88,14 +88,14 @@ pub(crate) enum Layer<H> {
 
 /// An item of Flux's `valuesFrom`.
 #[derive(Debug, Clone)]
-pub(crate) struct ObjectSource {
-    pub(crate) kind: String,
-    pub(crate) name: String,
-    pub(crate) key: String,
-    pub(crate) target_path: Option<String>,
+pub struct ObjectSource {
+    pub kind: String,
+    pub name: String,
+    pub key: String,
+    pub target_path: Option<String>,
 }
 
-pub(crate) fn is_loki(name: &str) -> bool {
+pub fn is_loki(name: &str) -> bool {
     let name = name.trim_end_matches('/').rsplit('/').next().unwrap_or(name);
     name.starts_with("loki") && !matches!(name, "loki-canary" | "loki-operator")
 }
@@ -107,7 +107,7 @@ fn names_loki<'a>(node: impl Yaml<'a>, fields: &[&str]) -> bool {
 }
 
 /// The address and the version in a Flux `OCIRepository` for Loki's chart.
-pub(crate) fn read_oci_repository<'a>(document: impl Yaml<'a>) -> Option<(String, Option<String>)> {
+pub fn read_oci_repository<'a>(document: impl Yaml<'a>) -> Option<(String, Option<String>)> {
     if document.at("kind").text() != Some("OCIRepository") {
         return None;
     }
@@ -118,7 +118,7 @@ pub(crate) fn read_oci_repository<'a>(document: impl Yaml<'a>) -> Option<(String
 
 impl<H> Installer<H> {
     /// `None` unless the document installs Loki.
-    pub(crate) fn read<'a, Y: Yaml<'a, Handle = H>>(document: Y) -> Option<Self> {
+    pub fn read<'a, Y: Yaml<'a, Handle = H>>(document: Y) -> Option<Self> {
         let find = |field, read: fn(Y) -> Option<Self>| document.at(field).list().into_iter().find_map(read);
         match document.at("kind").text() {
             Some("HelmRelease") => Self::read_flux(document),

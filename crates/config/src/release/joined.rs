@@ -1,9 +1,9 @@
 //! Examines the files of a release as one text, and hands each finding back to the file that it is about.
 
 use super::documents::SourceFile;
-use crate::doctor::config::examine::{Certainty, Examined, examine_with};
-use crate::doctor::config::source::startup::Startup;
-use crate::doctor::config::{ConfigError, ConfigFinding, ConfigReport, ValueOrigin};
+use crate::examine::{Certainty, Examined, examine_with};
+use crate::source::startup::Startup;
+use crate::{ConfigError, ConfigFinding, ConfigReport, ValueOrigin};
 
 pub(crate) struct JoinedFiles {
     text: String,

@@ -3,10 +3,11 @@
 use super::documents::{Cursor, Documents, TreeInstaller, ValuesFile};
 use super::installer::{Layer, ObjectSource, PATCH_FIELDS, Tool, Yaml};
 use super::paths::likeness;
-use crate::doctor::config::source::wrapper::{self, ChartRef};
-use crate::doctor::config::syntax::merge::Nulls;
-use crate::doctor::config::syntax::yaml::{Node, NodeId, NodeKind, YamlTree};
-use crate::doctor::config::value::display_value;
+use crate::source::wrapper;
+use crate::source::wrapper::ChartRef;
+use crate::syntax::merge::Nulls;
+use crate::syntax::yaml::{Node, NodeId, NodeKind, YamlTree};
+use crate::value::display_value;
 
 /// Further layers count as unread, so that the time stays linear.
 const MAX_MERGES: usize = 32;

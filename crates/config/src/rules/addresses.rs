@@ -2,12 +2,13 @@
 
 use std::net::IpAddr;
 
+use ringside_engine::base::text::{format_list, plural_without_separators};
+use ringside_engine::dskit::settings::{RINGS, RingSection};
+
 use super::{MemberAddress, RuleContext};
-use crate::base::text::{format_list, plural_without_separators};
-use crate::doctor::config::effective::{COMMON_IPV6_SINCE, IPV6_FIELD};
-use crate::doctor::config::value::display_value;
-use crate::doctor::config::{ConfigFinding, ValueOrigin};
-use crate::dskit::settings::{RINGS, RingSection};
+use crate::effective::{COMMON_IPV6_SINCE, IPV6_FIELD};
+use crate::value::display_value;
+use crate::{ConfigFinding, ValueOrigin};
 
 const BIND_KEY: &str = "memberlist.bind_addr";
 const ADVERTISE_KEY: &str = "memberlist.advertise_addr";

@@ -1,10 +1,11 @@
 //! Rules for Helm values that the grafana/loki chart interprets differently than the user may expect.
 
+use ringside_engine::base::text::plural_without_separators;
+
 use super::{JOIN_MEMBERS_KEY, RuleContext, text};
-use crate::base::text::plural_without_separators;
-use crate::doctor::config::ConfigFinding;
-use crate::doctor::config::helm::versions;
-use crate::doctor::config::helm::versions::{VersionedValue, first_ignored_value};
+use crate::ConfigFinding;
+use crate::helm::versions;
+use crate::helm::versions::{VersionedValue, first_ignored_value};
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     if !context.is_helm() {

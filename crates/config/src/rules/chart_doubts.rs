@@ -2,7 +2,7 @@
 
 use super::RuleContext;
 use super::validate::VALIDATE_YAML_URL;
-use crate::doctor::config::{ConfigFinding, Severity};
+use crate::{ConfigFinding, Severity};
 
 /// Ignored values whose loss stops Helm or affects the rings.
 const VITAL_VALUES: [&str; 4] =

@@ -1,12 +1,13 @@
 //! Words the facts of a Helm release: what a restart does to its logs, and which values weren't read.
 
+use ringside_cluster::facts::{ASSUMED_FLUSH_SECS, ClusterFacts, Judgement, LineHarm, Minio};
+use ringside_engine::base::text::{format_list, is_or_are, plural_without_separators};
+use ringside_engine::dskit::ring::push_quorum;
+use ringside_finding::templates::TemplateArgs;
+
 use super::build_finding;
-use crate::base::text::{format_list, is_or_are, plural_without_separators};
-use crate::cluster::facts::{ASSUMED_FLUSH_SECS, ClusterFacts, Judgement, LineHarm, Minio};
-use crate::doctor::config::source::file::ConfigFile;
-use crate::doctor::config::{ConfigFinding, Severity};
-use crate::doctor::finding::templates::TemplateArgs;
-use crate::dskit::ring::push_quorum;
+use crate::source::file::ConfigFile;
+use crate::{ConfigFinding, Severity};
 
 pub(crate) fn check(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Vec<ConfigFinding> {
     let mut findings = Vec::from_iter(check_restart(file, facts));

@@ -1,9 +1,9 @@
 //! Finds health checks in a Docker Compose file that keep Loki from starting.
 
 use super::build_finding;
-use crate::doctor::config::ConfigFinding;
-use crate::doctor::config::source::service::{ImageVersion, LokiService};
-use crate::doctor::config::value::display_value;
+use crate::ConfigFinding;
+use crate::source::service::{ImageVersion, LokiService};
+use crate::value::display_value;
 
 /// The first Loki version whose image has no shell and no tools for a health check.
 const FIRST_DISTROLESS_VERSION: (u32, u32) = (3, 6);

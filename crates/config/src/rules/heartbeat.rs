@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::go::duration;
+use ringside_engine::dskit::settings::RingSection;
+
 use super::{RuleContext, TemplateArgs};
-use crate::base::go::duration;
-use crate::doctor::config::{ConfigFinding, ValueOrigin};
-use crate::dskit::settings::RingSection;
+use crate::{ConfigFinding, ValueOrigin};
 
 const INGESTER_PERIOD_KEY: &str = "ingester.lifecycler.heartbeat_period";
 /// The first Loki version in which a heartbeat timeout of 0 doesn't disable the timeout.

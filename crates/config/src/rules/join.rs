@@ -1,13 +1,14 @@
 //! Checks `memberlist.join_members`, the addresses that a starting node contacts to join the cluster.
 
+use ringside_engine::base::text::capitalize;
+use ringside_finding::templates::TemplateArgs;
+
 use super::{JOIN_MEMBERS_KEY, MemberAddress, RuleContext, yaml_scalar};
-use crate::base::text::capitalize;
-use crate::doctor::config::Severity::{Act, Look};
-use crate::doctor::config::edit::Edit;
-use crate::doctor::config::syntax::yaml::Node;
-use crate::doctor::config::value::display_value;
-use crate::doctor::config::{ConfigFinding, ConfigFlavour};
-use crate::doctor::finding::templates::TemplateArgs;
+use crate::Severity::{Act, Look};
+use crate::edit::Edit;
+use crate::syntax::yaml::Node;
+use crate::value::display_value;
+use crate::{ConfigFinding, ConfigFlavour};
 
 const PLACEHOLDER_MARKERS: [&str; 8] =
     ["example.com", "example.org", "changeme", "change-me", "todo", "<", "your-", "xxx"];

@@ -2,17 +2,18 @@
 
 use std::collections::BTreeSet;
 
+use ringside_engine::base::go::duration;
+use ringside_engine::dskit::settings::{KVSTORE_KEYS, MEMBERLIST, SECTIONS, STORES, ValueKind};
+
 use super::{MAX_KEYS_PER_SECTION, RuleContext, TemplateArgs, build_finding, misplaced, yaml_scalar};
-use crate::base::go::duration;
-use crate::doctor::config::Severity::Look;
-use crate::doctor::config::effective::{FIXED_RING_VALUES, InvalidValue};
-use crate::doctor::config::helm::LAST_WITHOUT_MODES;
-use crate::doctor::config::keys::KEY_LISTS;
-use crate::doctor::config::syntax::paste;
-use crate::doctor::config::syntax::yaml::{MapEntry, Node};
-use crate::doctor::config::value::{display_value, is_unknown};
-use crate::doctor::config::{ConfigFinding, ConfigFlavour};
-use crate::dskit::settings::{KVSTORE_KEYS, MEMBERLIST, SECTIONS, STORES, ValueKind};
+use crate::Severity::Look;
+use crate::effective::{FIXED_RING_VALUES, InvalidValue};
+use crate::helm::LAST_WITHOUT_MODES;
+use crate::keys::KEY_LISTS;
+use crate::syntax::paste;
+use crate::syntax::yaml::{MapEntry, Node};
+use crate::value::{display_value, is_unknown};
+use crate::{ConfigFinding, ConfigFlavour};
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     for section in &SECTIONS {

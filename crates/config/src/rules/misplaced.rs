@@ -1,12 +1,13 @@
 //! Finds ring settings in the wrong section, which make Loki reject the whole configuration.
 
+use ringside_engine::base::text::format_list;
+use ringside_engine::dskit::settings::{KVSTORE_KEYS, LIFECYCLER, RING, RINGS};
+
 use super::{MAX_KEYS_PER_SECTION, RuleContext, TemplateArgs, build_finding, yaml_scalar};
-use crate::base::text::format_list;
-use crate::doctor::config::ConfigFinding;
-use crate::doctor::config::edit::diff::Fix;
-use crate::doctor::config::syntax::yaml::{MapEntry, Node};
-use crate::doctor::config::value::display_value;
-use crate::dskit::settings::{KVSTORE_KEYS, LIFECYCLER, RING, RINGS};
+use crate::ConfigFinding;
+use crate::edit::diff::Fix;
+use crate::syntax::yaml::{MapEntry, Node};
+use crate::value::display_value;
 
 /// The component sections that are searched for misplaced ring settings. Their other keys aren't checked.
 const COMPONENT_SECTIONS: [&str; 10] = [
@@ -99,7 +100,8 @@ pub(super) fn check_entry(
 }
 
 /// The full path that was meant by a ring setting that doesn't exist in the section at `path`.
-pub(crate) fn intended_path(path: &str, key: &str) -> Option<String> {
+#[doc(hidden)]
+pub fn intended_path(path: &str, key: &str) -> Option<String> {
     match correct_location(path, key)? {
         CorrectLocation::Below(keys) => Some(format!("{path}.{}.{key}", keys.join("."))),
         CorrectLocation::Renamed(name) => Some(format!("{path}.{name}")),

@@ -29,10 +29,14 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::time::Duration;
 
-pub(crate) use table::build_finding;
-pub(super) use table::{ConfigRule, RULES, basis};
-
+use ringside_engine::dskit::settings;
+use ringside_engine::dskit::settings::{RINGS, RingSection};
 use ringside_engine::internal::sort;
+use ringside_finding::Verdict;
+use ringside_finding::templates::TemplateArgs;
+#[doc(hidden)]
+pub use table::build_finding;
+pub(super) use table::{ConfigRule, RULES, basis};
 
 use super::edit::diff::Fix;
 use super::edit::{Edit, YamlEditor};
@@ -40,9 +44,6 @@ use super::effective::{InvalidValue, rings_in_use};
 use super::source::file::ConfigFile;
 use super::value::ConfigValue;
 use super::{ConfigFinding, ConfigFlavour, EffectiveValue, FACTOR_KEY, Topology};
-use crate::doctor::finding::Verdict;
-use crate::doctor::finding::templates::TemplateArgs;
-use crate::dskit::settings::{self, RINGS, RingSection};
 
 /// The maximum number of keys that are checked per section. Real sections have fewer than a hundred.
 const MAX_KEYS_PER_SECTION: usize = 500;

@@ -2,10 +2,10 @@
 //! partly be checked: a templated config, or several documents.
 
 use super::{RuleContext, TemplateArgs, build_finding, validate};
-use crate::doctor::config::Severity::{Act, Look, Note};
-use crate::doctor::config::helm::versions;
-use crate::doctor::config::value::display_value;
-use crate::doctor::config::{ConfigFinding, DeploymentMode, helm};
+use crate::Severity::{Act, Look, Note};
+use crate::helm::versions;
+use crate::value::display_value;
+use crate::{ConfigFinding, DeploymentMode, helm};
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     findings.extend(check_simple_scalable(context));

@@ -1,9 +1,10 @@
 //! Limits the rules for clusters to setups that have more than one process.
 
+use ringside_engine::dskit::ring::push_quorum;
+use ringside_engine::dskit::settings::RINGS;
+
 use super::{JOIN_MEMBERS_KEY, MemberAddress, RULES, RuleContext};
-use crate::doctor::config::{ConfigFinding, Severity};
-use crate::dskit::ring::push_quorum;
-use crate::dskit::settings::RINGS;
+use crate::{ConfigFinding, Severity};
 
 const ABORT_KEYS: [&str; 2] =
     ["memberlist.abort_if_cluster_join_fails", "memberlist.abort_if_cluster_fast_join_fails"];

@@ -1,10 +1,11 @@
 //! Checks the number of ingesters against the replication factor.
 
+use ringside_engine::base::text::is_or_are;
+use ringside_engine::dskit::ring::{push_quorum, query_quorum};
+
 use super::{RuleContext, TemplateArgs};
-use crate::base::text::is_or_are;
-use crate::doctor::config::helm::versions;
-use crate::doctor::config::{ConfigFinding, DeploymentMode, helm};
-use crate::dskit::ring::{push_quorum, query_quorum};
+use crate::helm::versions;
+use crate::{ConfigFinding, DeploymentMode, helm};
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     findings.extend(check_no_ingesters(context));

@@ -1,21 +1,24 @@
 //! Tells the urgent findings that stop Loki or its requests from those that leave it running.
 
+use ringside_cluster::facts::{FindingWords, StoppingFinding};
+use ringside_engine::base::text::join_sentences;
+use ringside_engine::dskit::lifecycle::RingKind;
+use ringside_engine::dskit::settings::RingSection;
+
 use super::RULES;
-use crate::base::text::join_sentences;
-use crate::cluster::facts::{FindingWords, StoppingFinding};
-use crate::doctor::config::source::file::ConfigFile;
-use crate::doctor::config::{ConfigFinding, ConfigFlavour, ConfigReport, Severity};
-use crate::dskit::lifecycle::RingKind;
-use crate::dskit::settings::RingSection;
+use crate::source::file::ConfigFile;
+use crate::{ConfigFinding, ConfigFlavour, ConfigReport, Severity};
 
 /// The rule with this ID, which a link may name.
-pub(crate) fn find_rule(id: &str) -> Option<&'static str> {
+#[doc(hidden)]
+pub fn find_rule(id: &str) -> Option<&'static str> {
     RULES.iter().map(|rule| rule.name.as_str()).find(|name| *name == id)
 }
 
 impl ConfigReport {
     /// The first finding that stops Loki or its requests.
-    pub(crate) fn stopping_finding(&self) -> Option<StoppingFinding> {
+    #[doc(hidden)]
+    pub fn stopping_finding(&self) -> Option<StoppingFinding> {
         self.findings.iter().find(|finding| self.is_stopped_by(finding)).map(summarize)
     }
 

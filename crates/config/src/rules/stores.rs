@@ -1,11 +1,10 @@
 //! Checks the key-value stores that hold the rings.
 
+use ringside_engine::dskit::settings::{RINGS, RingSection};
+
 use super::{JOIN_MEMBERS_KEY, RuleContext, build_finding};
-
-use crate::doctor::config::Severity::Look;
-use crate::doctor::config::{ConfigFinding, ValueOrigin};
-
-use crate::dskit::settings::{RINGS, RingSection};
+use crate::Severity::Look;
+use crate::{ConfigFinding, ValueOrigin};
 
 const COMMON_STORE_KEY: &str = "common.ring.kvstore.store";
 const STORE_KEY: &str = "ingester.lifecycler.ring.kvstore.store";

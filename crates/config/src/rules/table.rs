@@ -5,19 +5,19 @@ use std::cmp::Ordering;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
+use ringside_cluster::platform::neutralize_commands;
+use ringside_engine::base::go::duration;
+use ringside_engine::base::redact::redact;
+use ringside_engine::base::text::{fill_template, plural_without_separators};
+use ringside_engine::dskit::ring::push_quorum;
+use ringside_finding::Basis;
+use ringside_finding::templates::{TemplateArgs, entry_id, lookup_arg, parse_table};
 use serde::Deserialize;
 
 use super::RuleContext;
-use crate::base::go::duration;
-use crate::base::redact::redact;
-use crate::base::text::{fill_template, plural_without_separators};
-use crate::cluster::platform::neutralize_commands;
-use crate::doctor::config::target::RingUser;
-use crate::doctor::config::value::{ConfigValue, parse_bool};
-use crate::doctor::config::{ConfigFinding, ConfigFlavour, Severity, ValueOrigin, helm};
-use crate::doctor::finding::Basis;
-use crate::doctor::finding::templates::{TemplateArgs, entry_id, lookup_arg, parse_table};
-use crate::dskit::ring::push_quorum;
+use crate::target::RingUser;
+use crate::value::{ConfigValue, parse_bool};
+use crate::{ConfigFinding, ConfigFlavour, Severity, ValueOrigin, helm};
 
 /// A rule, or one case of a rule. Cases have names such as `TOKENS/many`.
 #[derive(Default, Deserialize)]
@@ -55,7 +55,8 @@ pub(crate) static RULES: LazyLock<Vec<ConfigRule>> =
     LazyLock::new(|| parse_table(include_str!("rules.json")).expect("rules.json is valid"));
 
 /// Builds the finding of the named rule, with `args` filled into its placeholders.
-pub(crate) fn build_finding(name: &str, line: Option<usize>, args: &TemplateArgs<'_>) -> ConfigFinding {
+#[doc(hidden)]
+pub fn build_finding(name: &str, line: Option<usize>, args: &TemplateArgs<'_>) -> ConfigFinding {
     ConfigRule::by_name(name).to_finding(line, &|placeholder| lookup_arg(args, placeholder))
 }
 
@@ -212,9 +213,9 @@ fn compare_to_literal(value: &ConfigValue, literal: &str) -> Option<Ordering> {
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::dskit::settings;
+
     use super::*;
-    use crate::doctor::finding::templates;
-    use crate::dskit::settings;
 
     /// Returns a message for each problem in a table of rules.
     fn table_problems(rules: &[ConfigRule]) -> Vec<String> {
@@ -223,7 +224,7 @@ mod tests {
             let texts = [("what", what), ("why", why), ("advice", advice), ("source", source)];
             (name.as_str(), texts.map(|(field, text)| (field, text.as_str())).to_vec())
         });
-        let mut problems = templates::tests::validate_table(texts);
+        let mut problems = ringside_testing::templates::validate_table(texts);
         let fact_names = [
             "it",
             "chart",

@@ -2,9 +2,9 @@
 //! products and legacy charts.
 
 use super::{RuleContext, build_finding};
-use crate::doctor::config::syntax::paste;
-use crate::doctor::config::syntax::repair::Repair;
-use crate::doctor::config::{ConfigFinding, ConfigFlavour};
+use crate::syntax::paste;
+use crate::syntax::repair::Repair;
+use crate::{ConfigFinding, ConfigFlavour};
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     let file = context.file;

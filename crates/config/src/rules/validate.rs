@@ -1,10 +1,11 @@
 //! Checks for values that the chart's validation rejects. Helm reports one error at a time; these checks find
 //! all of them.
 
+use ringside_engine::base::text::{format_list, plural_without_separators};
+
 use super::{RuleContext, TemplateArgs, build_finding};
-use crate::base::text::{format_list, plural_without_separators};
-use crate::doctor::config::helm::versions;
-use crate::doctor::config::{ConfigFinding, DeploymentMode, helm};
+use crate::helm::versions;
+use crate::{ConfigFinding, DeploymentMode, helm};
 
 pub(super) const VALIDATE_YAML_URL: &str =
     "https://github.com/grafana-community/helm-charts/blob/main/charts/loki/templates/validate.yaml";
@@ -226,8 +227,9 @@ fn check_max_unavailable(context: &RuleContext<'_>) -> Option<ConfigFinding> {
 
 #[cfg(test)]
 mod tests {
+    use ringside_cluster::version::Version;
+
     use super::*;
-    use crate::cluster::version::Version;
 
     #[test]
     fn every_built_in_validation_has_a_check() {

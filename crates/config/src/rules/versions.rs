@@ -1,9 +1,10 @@
 //! Finds keys that were removed before the Loki version in use, or only added after it.
 
+use ringside_engine::dskit::settings::MEMBERLIST;
+
 use super::{RuleContext, TemplateArgs, build_finding};
-use crate::doctor::changed_keys::{KEY_CHANGES, KeyChange};
-use crate::doctor::config::ConfigFinding;
-use crate::dskit::settings::MEMBERLIST;
+use crate::ConfigFinding;
+use crate::changed_keys::{KEY_CHANGES, KeyChange};
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     let file = context.file;

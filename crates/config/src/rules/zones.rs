@@ -1,8 +1,7 @@
 //! Checks memberlist's zone-aware routing, and how an upgrade restarts zoned ingesters.
 
 use super::{RuleContext, TemplateArgs};
-
-use crate::doctor::config::ConfigFinding;
+use crate::ConfigFinding;
 
 /// The number of zones that the Helm chart deploys.
 const CHART_ZONE_COUNT: usize = 3;

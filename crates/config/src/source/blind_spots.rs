@@ -1,16 +1,18 @@
 //! Finds out when a text is not all that Helm gets, so that the cluster can't be derived from it.
 
+use ringside_cluster::version::Version;
+
 use super::file::ConfigFile;
-use crate::cluster::version::Version;
-use crate::doctor::config::helm::retired::RETIRED_CHARTS;
-use crate::doctor::config::helm::{self, versions};
-use crate::doctor::config::syntax::yaml::Node;
-use crate::doctor::config::value::parse_bool;
-use crate::doctor::config::{ConfigError, ConfigFlavour};
+use crate::helm::retired::RETIRED_CHARTS;
+use crate::helm::versions;
+use crate::syntax::yaml::Node;
+use crate::value::parse_bool;
+use crate::{ConfigError, ConfigFlavour, helm};
 
 /// Why a text doesn't describe the whole cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum BlindSpot {
+#[doc(hidden)]
+pub enum BlindSpot {
     /// The text is for another chart, or for the Loki Operator.
     OtherChart,
     /// The text names a chart or a version, but has no values.
@@ -28,7 +30,7 @@ const SCHEMA_REQUIRED_SINCE: Version = Version::new(6, 0, 0);
 
 impl BlindSpot {
     /// The reason why `text` couldn't be examined, if it is a valid way to deploy Loki and not a mistake.
-    pub(crate) fn of_unreadable(text: &str, error: &ConfigError) -> Option<Self> {
+    pub fn of_unreadable(text: &str, error: &ConfigError) -> Option<Self> {
         let has_line = |starts: &[&str]| {
             text.lines()
                 .any(|line| starts.iter().any(|start| line.trim_start_matches([' ', '-']).starts_with(start)))
@@ -57,11 +59,12 @@ impl BlindSpot {
 }
 
 /// The values in a text, for questions that a `ConfigReport` doesn't answer.
-pub(crate) struct ChartValues<'a>(pub(super) ConfigFile<'a>);
+#[doc(hidden)]
+pub struct ChartValues<'a>(pub(super) ConfigFile<'a>);
 
 impl<'a> ChartValues<'a> {
     /// The `name` of each item in the list at `path`.
-    pub(crate) fn names_at(&self, path: &str) -> std::collections::BTreeSet<&str> {
+    pub fn names_at(&self, path: &str) -> std::collections::BTreeSet<&str> {
         self.0
             .tree
             .items_at(self.0.root, path)
@@ -69,40 +72,40 @@ impl<'a> ChartValues<'a> {
             .collect()
     }
 
-    pub(crate) fn parse(text: &'a str) -> Option<Self> {
+    pub fn parse(text: &'a str) -> Option<Self> {
         ConfigFile::parse(text).ok().map(Self)
     }
 
     /// The scalar at a dotted path, unless it is missing or null.
-    pub(crate) fn text_at(&self, path: &str) -> Option<&str> {
+    pub fn text_at(&self, path: &str) -> Option<&str> {
         helm::get_scalar(self.0.values(), path)?.text()
     }
 
     /// Whether `path` is set to null, which makes Helm drop the chart's default.
-    pub(crate) fn is_null(&self, path: &str) -> bool {
+    pub fn is_null(&self, path: &str) -> bool {
         self.0.values().node_at(path).is_some_and(Node::is_null)
     }
 
     /// Whether there is a value at `path` that Helm's `if` takes for true.
-    pub(crate) fn is_truthy(&self, path: &str) -> bool {
+    pub fn is_truthy(&self, path: &str) -> bool {
         helm::get_scalar(self.0.values(), path).is_some_and(Node::is_filled)
             && helm::get_bool(self.0.values(), path, false) != Some(false)
             && self.text_at(path) != Some("0")
     }
 
     /// Whether a key of Loki's configuration is set to anything but `false`, wherever the text has it.
-    pub(crate) fn is_switched_on(&self, key: &str) -> bool {
+    pub fn is_switched_on(&self, key: &str) -> bool {
         self.0.explicit_node(key).and_then(Node::text).is_some_and(|text| parse_bool(text) != Some(false))
     }
 
     /// One chart version for each way in which the chart may treat these values, newest first.
-    pub(crate) fn possible_chart_versions(&self) -> Vec<Version> {
+    pub fn possible_chart_versions(&self) -> Vec<Version> {
         let mode = self.text_at("deploymentMode").unwrap_or_default();
         versions::possible_versions(|key| self.0.entry_at(key).is_some(), mode)
     }
 
     /// What keeps the text from describing the cluster, whether it is deployed yet or not.
-    pub(crate) fn blind_spot(&self) -> Option<BlindSpot> {
+    pub fn blind_spot(&self) -> Option<BlindSpot> {
         if self.is_for_other_chart() {
             Some(BlindSpot::OtherChart)
         } else if self.0.flavour != ConfigFlavour::Helm {
@@ -115,7 +118,7 @@ impl<'a> ChartValues<'a> {
     }
 
     /// Whether these values can't be all that a running cluster has, given its chart version.
-    pub(crate) fn is_overlay(&self, chart_version: Version) -> bool {
+    pub fn is_overlay(&self, chart_version: Version) -> bool {
         let any_set = |paths: &[&str]| paths.iter().any(|path| self.is_truthy(path));
         let has_schema = any_set(&[
             "loki.schemaConfig",

@@ -4,21 +4,22 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+use ringside_cluster::version::Version;
+use ringside_engine::base::redact::redact;
+use ringside_engine::base::text::format_list;
+
 use super::startup::Startup;
 use super::wrapper::{ChartRef, ConfigLocation};
 use super::{product, recognise, wrapper};
-use crate::base::redact::redact;
-use crate::base::text::format_list;
-use crate::cluster::version::Version;
-use crate::doctor::config::helm::retired::{self, RETIRED_CHARTS, RetiredChart};
-use crate::doctor::config::helm::{Topology, versions};
-use crate::doctor::config::release::documents::{Documents, SourceFile};
-use crate::doctor::config::release::layers::{Layering, Unread};
-use crate::doctor::config::syntax::error::MAX_BYTES;
-use crate::doctor::config::syntax::repair::{self, Repair};
-use crate::doctor::config::syntax::yaml::{MapEntry, Node, NodeId, Subtree, YamlTree};
-use crate::doctor::config::syntax::{paste, terraform};
-use crate::doctor::config::{ConfigError, ConfigFlavour, helm};
+use crate::helm::retired::{RETIRED_CHARTS, RetiredChart};
+use crate::helm::{Topology, retired, versions};
+use crate::release::documents::{Documents, SourceFile};
+use crate::release::layers::{Layering, Unread};
+use crate::syntax::error::MAX_BYTES;
+use crate::syntax::repair::Repair;
+use crate::syntax::yaml::{MapEntry, Node, NodeId, Subtree, YamlTree};
+use crate::syntax::{paste, repair, terraform};
+use crate::{ConfigError, ConfigFlavour, helm};
 
 #[derive(Debug)]
 pub(crate) struct ConfigFile<'a> {

@@ -3,9 +3,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::doctor::config::edit::format_block;
-use crate::doctor::config::keys;
-use crate::dskit::settings::{COMMON, MEMBERLIST, OTHER_SETTINGS, RING, RINGS, ValueKind};
+use ringside_engine::dskit::settings::{COMMON, MEMBERLIST, OTHER_SETTINGS, RING, RINGS, ValueKind};
+
+use crate::edit::format_block;
+use crate::keys;
 
 const MAX_FLAGS: usize = 1000;
 

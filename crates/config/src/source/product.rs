@@ -1,10 +1,10 @@
 //! Recognises configurations that resemble Loki's but have different keys: those of Grafana's other
 //! databases, and of Loki's retired charts.
 
-use crate::doctor::config::helm::has_current_keys;
-use crate::doctor::config::helm::retired::{self, RetiredChart};
-use crate::doctor::config::keys::KEY_LISTS;
-use crate::doctor::config::syntax::yaml::{NodeId, Subtree, YamlTree};
+use crate::helm::retired::RetiredChart;
+use crate::helm::{has_current_keys, retired};
+use crate::keys::KEY_LISTS;
+use crate::syntax::yaml::{NodeId, Subtree, YamlTree};
 
 /// Another database that uses dskit's rings, as Loki does.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -1,15 +1,16 @@
 //! Classifies a mapping by its keys: Loki's configuration, its chart's values, an excerpt of either, or
 //! something else.
 
+use ringside_engine::dskit::settings::{KVSTORE_KEYS, SECTIONS};
+
 use super::product::{self};
 use super::service::compose_root;
-use crate::doctor::config::ConfigFlavour;
-use crate::doctor::config::helm::retired::RETIRED_CHARTS;
-use crate::doctor::config::keys::KEY_LISTS;
-use crate::doctor::config::syntax::indent::content_lines;
-use crate::doctor::config::syntax::paste;
-use crate::doctor::config::syntax::yaml::{MapEntry, NodeId, YamlTree};
-use crate::dskit::settings::{KVSTORE_KEYS, SECTIONS};
+use crate::ConfigFlavour;
+use crate::helm::retired::RETIRED_CHARTS;
+use crate::keys::KEY_LISTS;
+use crate::syntax::indent::content_lines;
+use crate::syntax::paste;
+use crate::syntax::yaml::{MapEntry, NodeId, YamlTree};
 
 /// Classifies a mapping. Also returns a score: the number of keys that support the result.
 pub(crate) fn detect_flavour(tree: &YamlTree, root: NodeId) -> Option<(ConfigFlavour, usize)> {
@@ -118,7 +119,8 @@ pub(crate) fn detect_excerpt_section(tree: &YamlTree, root: NodeId) -> Option<&'
 
 /// Whether the text has a known section with keys below it. If so, a text that fails to parse was probably
 /// meant as a configuration.
-pub(crate) fn has_known_section(text: &str) -> bool {
+#[doc(hidden)]
+pub fn has_known_section(text: &str) -> bool {
     let clean_text = paste::strip_markup(text);
     content_lines(&clean_text).zip(content_lines(&clean_text).skip(1)).any(|(line, next)| {
         let key = next.text.split_once(':').map_or("", |(key, _)| key);
@@ -136,7 +138,8 @@ pub(crate) fn opens_section(line: &str) -> bool {
 }
 
 /// Whether the chart writes the value `loki.KEY` into Loki's configuration.
-pub(crate) fn is_loki_value(key: &str) -> bool {
+#[doc(hidden)]
+pub fn is_loki_value(key: &str) -> bool {
     let lists = [&KEY_LISTS.only_loki, &KEY_LISTS.loki_and_chart, &KEY_LISTS.below_loki];
     key.ends_with("Config")
         || matches!(key, "frontend" | "tracing")

@@ -2,9 +2,9 @@
 //! of a unit or a script.
 
 use super::flags::{self, Flag};
-use crate::doctor::config::helm::versions::parse_loki_version;
-use crate::doctor::config::syntax::error::MAX_BYTES;
-use crate::doctor::config::syntax::yaml::{NodeId, YamlTree};
+use crate::helm::versions::parse_loki_version;
+use crate::syntax::error::MAX_BYTES;
+use crate::syntax::yaml::{NodeId, YamlTree};
 
 /// With aliases, a small text can repeat a large service many times.
 const MAX_SERVICES: usize = 64;
@@ -23,7 +23,8 @@ pub(crate) enum ImageVersion {
 
 /// Processes of Loki that are started in the same way.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct LokiService {
+#[doc(hidden)]
+pub struct LokiService {
     /// The names under which the other containers of a Compose file reach it.
     pub(crate) hosts: Vec<String>,
     pub(crate) version: ImageVersion,
@@ -92,7 +93,8 @@ impl LokiService {
     }
 }
 
-pub(crate) fn find_services(text: &str) -> Vec<LokiService> {
+#[doc(hidden)]
+pub fn find_services(text: &str) -> Vec<LokiService> {
     if text.len() > MAX_BYTES || !text.contains("loki") {
         return Vec::new();
     }

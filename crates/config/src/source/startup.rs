@@ -2,11 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ringside_cluster::version::Version;
+
 use super::service::{ImageVersion, LokiService};
 use super::wrapper::ChartRef;
-use crate::cluster::version::Version;
-use crate::doctor::config::release::documents::SourceFile;
-use crate::doctor::config::target::RingUser;
+use crate::release::documents::SourceFile;
+use crate::target::RingUser;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Startup {

@@ -3,16 +3,18 @@
 
 use std::collections::BTreeSet;
 
+use ringside_cluster::version::Version;
+
 use super::file::ConfigFile;
 use super::wrapper::ChartRef;
-use crate::cluster::version::Version;
-use crate::doctor::config::ConfigFlavour;
-use crate::doctor::config::edit::changes::{CHART_KEY, ConfigChange, YamlDiffer, may_be_secret};
-use crate::doctor::config::syntax::yaml::NodeId;
+use crate::ConfigFlavour;
+use crate::edit::changes::{CHART_KEY, ConfigChange, YamlDiffer, may_be_secret};
+use crate::syntax::yaml::NodeId;
 
 /// Returns the location of the first difference that `changes` doesn't account for, such as
 /// `spec.replicas in document 2` or `line 7`.
-pub(crate) fn find_unexplained_change(old: &str, new: &str, changes: &[ConfigChange]) -> Option<String> {
+#[doc(hidden)]
+pub fn find_unexplained_change(old: &str, new: &str, changes: &[ConfigChange]) -> Option<String> {
     let (Ok(before), Ok(after)) = (ConfigFile::parse(old), ConfigFile::parse(new)) else {
         let chart_versions = ChartRef::from_text(old).version.zip(ChartRef::from_text(new).version);
         let chart_versions = chart_versions.filter(|_| changes.iter().any(|change| change.key == CHART_KEY));

@@ -4,14 +4,16 @@
 //! Wrappers aren't recognised by their schema. Instead, YAML embedded in a string is parsed into the tree,
 //! and the mapping with the most Loki keys is chosen, wherever it is.
 
+use ringside_cluster::version::Version;
+
 use super::{product, recognise, service};
-use crate::cluster::version::Version;
-use crate::doctor::config::helm::constraint::VersionRange;
-use crate::doctor::config::helm::retired::{self, RETIRED_CHARTS};
-use crate::doctor::config::helm::versions::{self, parse_loki_version};
-use crate::doctor::config::syntax::terraform;
-use crate::doctor::config::syntax::yaml::{Node, NodeId, YamlTree};
-use crate::doctor::config::{ConfigError, ConfigFlavour};
+use crate::helm::constraint::VersionRange;
+use crate::helm::retired::RETIRED_CHARTS;
+use crate::helm::versions::parse_loki_version;
+use crate::helm::{retired, versions};
+use crate::syntax::terraform;
+use crate::syntax::yaml::{Node, NodeId, YamlTree};
+use crate::{ConfigError, ConfigFlavour};
 
 /// The maximum number of block scalars that are parsed as YAML.
 const MAX_EMBEDDED_TEXTS: usize = 100;

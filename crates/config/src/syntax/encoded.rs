@@ -5,7 +5,7 @@ use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 
 use super::yaml::YamlTree;
-use crate::doctor::config::source::recognise;
+use crate::source::recognise;
 
 /// Returns the embedded text with the most recognised configuration sections, after the key that holds it.
 pub(crate) fn find(text: &str) -> Option<(String, String)> {

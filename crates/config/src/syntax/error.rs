@@ -1,6 +1,6 @@
 //! The errors for input that can't be examined as a configuration, and the size limits of the YAML parser.
 
-use crate::base::text::plural_without_separators;
+use ringside_engine::base::text::plural_without_separators;
 
 /// Maximum size of the input, in bytes.
 pub const MAX_BYTES: usize = 2 << 20;

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use crate::base::time::WallTime;
+use ringside_engine::base::time::WallTime;
 
 const FENCE: &str = "```";
 
@@ -10,7 +10,8 @@ const FENCE: &str = "```";
 const FENCE_TAGS: [&str; 6] = ["{code", "{noformat}", "<pre", "</pre>", "<code", "</code>"];
 
 /// Turns other kinds of code blocks into Markdown's fences, and blanks out what is neither content nor a fence.
-pub(crate) fn strip_frames(text: &str) -> Cow<'_, str> {
+#[doc(hidden)]
+pub fn strip_frames(text: &str) -> Cow<'_, str> {
     let lines = || text.split_inclusive('\n');
     let has_times = lines().all(|line| line.trim().is_empty() || time_len(line) > 0);
     let mut stripped = String::with_capacity(text.len());

@@ -4,7 +4,8 @@ use serde_json::Value;
 
 use super::yaml::{NodeKind, NodeRef, YamlTree};
 
-pub(crate) fn yaml_to_json(text: &str) -> Option<String> {
+#[doc(hidden)]
+pub fn yaml_to_json(text: &str) -> Option<String> {
     let text = super::paste::strip_markup(text);
     let tree = YamlTree::parse(&text, 0..text.len()).ok()?;
     let documents = tree

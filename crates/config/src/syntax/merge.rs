@@ -14,7 +14,8 @@ const MAX_COPIED_ENTRIES: usize = MAX_NODES;
 
 /// What a `null` in a later layer does.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Nulls {
+#[doc(hidden)]
+pub enum Nulls {
     /// It reaches Helm, and removes the chart's default.
     Stay,
     /// It removes the key from the earlier layers, so that the default returns.

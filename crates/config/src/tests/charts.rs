@@ -1,8 +1,9 @@
 //! Checks random values in every deployment mode against what three chart versions would deploy.
 
-use crate::base::prng::Prng;
-use crate::doctor::config::{Severity, examine};
-use crate::sweep;
+use ringside_engine::base::prng::Prng;
+use ringside_testing::sweep;
+
+use crate::{Severity, examine};
 
 /// A values file, with an independent model of the chart's templates: which pods run, and what Helm rejects.
 struct ValuesCase {

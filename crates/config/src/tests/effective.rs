@@ -2,7 +2,7 @@
 
 use super::effective_text;
 use super::examples::VALID_CONFIG;
-use crate::doctor::config::{ValueOrigin, examine};
+use crate::{ValueOrigin, examine};
 
 fn origin_of(text: &str, key: &str) -> ValueOrigin {
     examine(text).unwrap().get(key).unwrap().origin.clone()

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use super::examples::VALID_CONFIG;
 use super::triggered_rules;
-use crate::doctor::config::Severity;
+use crate::Severity;
 
 const PAGES: &str = include_str!("../../../../content/errors.md");
 const HELM_VALUES: &str = include_str!("../../../../content/values.yaml");

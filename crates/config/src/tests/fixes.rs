@@ -1,8 +1,8 @@
 //! A fix is applied and checked again before it is offered.
 
-use crate::doctor::config::edit::Edit;
-use crate::doctor::config::examine::resolves;
-use crate::doctor::config::{Fix, build_setting_fix, examine};
+use crate::edit::Edit;
+use crate::examine::resolves;
+use crate::{Fix, build_setting_fix, examine};
 
 /// Whether replacing an interval that is too short with this text would be offered.
 fn is_offered(replacement: &str) -> bool {
@@ -53,8 +53,10 @@ fn many_findings_cost_a_limited_number_of_rechecks() {
 
 #[test]
 fn the_output_of_config_gets_findings_but_no_edit() {
-    let dump =
-        include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/doctor/config/running-loki.yaml"));
+    let dump = include_str!(concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../../tests/fixtures/doctor/config/running-loki.yaml"
+    ));
     let report = examine(&dump.replace("pull_push_interval: 30s", "pull_push_interval: 1s")).unwrap();
     assert!(report.is_of_dump() && report.findings.iter().any(|it| it.rule == "PULL-PUSH"));
     assert!(report.findings.iter().all(|it| it.fix.is_none()));

@@ -1,8 +1,9 @@
 //! Tests with inputs that aren't configurations, are malformed or oversized, or contain secrets.
 
-use crate::doctor::config::{ConfigError, MAX_BYTES, MAX_DEPTH, MAX_NODES, MAX_SCALAR_BYTES, examine};
-use crate::snapshots::assert_snapshot;
-use crate::sweep;
+use ringside_testing::snapshots::assert_snapshot;
+use ringside_testing::sweep;
+
+use crate::{ConfigError, MAX_BYTES, MAX_DEPTH, MAX_NODES, MAX_SCALAR_BYTES, examine};
 
 fn error_message(text: &str) -> String {
     examine(text).unwrap_err().to_string()
@@ -190,7 +191,7 @@ fn mutated_examples_never_panic() {
         for offset in (index % 7..text.len()).step_by(29).filter(|offset| text.is_char_boundary(*offset)) {
             for inserted in ["", "{", "\"", "\t", "&a ", "*a", "- ", "é", "\n"] {
                 if let Ok(report) = examine(&format!("{}{inserted}{}", &text[..offset], &text[offset..])) {
-                    let _ = crate::doctor::config::build_scenario(&report);
+                    let _ = crate::build_scenario(&report);
                 }
             }
             let _ = examine(&text[..offset]);

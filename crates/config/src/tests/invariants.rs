@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use ringside_testing::sweep;
+
 use super::examples::{EXAMPLES, VALID_CONFIG};
 use super::snapshots::EXAMPLE_REPORTS;
 use super::triggered_rules;
-use crate::doctor::config::rules::RULES;
-use crate::doctor::config::{Severity, examine, redact_changed_config};
-use crate::sweep;
+use crate::rules::RULES;
+use crate::{Severity, examine, redact_changed_config};
 
 /// Rules without a fix, because none exists or because it would be a guess.
 pub(super) const RULES_WITHOUT_FIX: [&str; 25] = [
@@ -104,7 +105,7 @@ fn every_rule_has_an_example_that_triggers_it() {
 
 #[test]
 fn every_rule_name_in_the_code_is_in_rules_json() {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/src/doctor/config");
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/src");
     let directory_listings = ["", "edit", "helm", "rules", "source", "syntax"]
         .map(|name| std::fs::read_dir(format!("{folder}/{name}")).unwrap());
     let paths = directory_listings.into_iter().flatten().map(|file| file.unwrap().path());
@@ -115,7 +116,7 @@ fn every_rule_name_in_the_code_is_in_rules_json() {
             && id.contains('-')
             && id.bytes().all(|b| b.is_ascii_uppercase() || b == b'-')
     };
-    let paths = paths.chain([format!("{folder}/../case/cross_check.rs").into()]);
+    let paths = paths.chain([format!("{folder}/../../doctor/src/case/cross_check.rs").into()]);
     for path in paths.filter(|path| path.extension().is_some_and(|extension| extension == "rs")) {
         let source = std::fs::read_to_string(&path).unwrap();
         let code = source.split("#[cfg(test)]").next().unwrap_or_default();

@@ -3,7 +3,7 @@
 use super::examples::EXAMPLES;
 use super::invariants::RULES_WITHOUT_FIX;
 use super::triggered_rules;
-use crate::doctor::config::Severity;
+use crate::Severity;
 
 /// For each rule without a fix, a replacement that corrects its first example.
 const CORRECTIONS: [(&str, &str, &str); RULES_WITHOUT_FIX.len()] = [

@@ -1,8 +1,8 @@
 //! Files that are given together are one setup, and only what they prove is urgent.
 
-use crate::doctor::config::Severity::{self, Act, Look, Note};
-use crate::doctor::config::setup::{SetupFile, examine_setup};
-use crate::doctor::config::{compare, examine};
+use crate::Severity::{Act, Look, Note};
+use crate::setup::{SetupFile, examine_setup};
+use crate::{Severity, compare, examine};
 
 const SINGLE: &str = "common:\n  replication_factor: 1\n  instance_addr: 127.0.0.1\n  ring:\n    kvstore:\n      store: inmemory\n";
 const OLD_KEY: &str = "compactor:\n  shared_store: filesystem\n";

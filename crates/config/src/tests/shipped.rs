@@ -2,14 +2,15 @@
 
 use std::path::PathBuf;
 
+use ringside_testing::sweep;
+
 use super::triggered_rules;
-use crate::doctor::config::{ConfigFlavour, ConfigValue, FLAGS_COMMENT, Severity, examine, mask_config};
-use crate::sweep;
+use crate::{ConfigFlavour, ConfigValue, FLAGS_COMMENT, Severity, examine, mask_config};
 
 /// Returns the name and the contents of each file in a fixture directory, sorted by name.
 fn read_fixtures(directory: &str) -> Vec<(String, String)> {
     let folder =
-        PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/doctor/config").join(directory);
+        PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../tests/fixtures/doctor/config").join(directory);
     let mut files: Vec<_> = std::fs::read_dir(folder)
         .unwrap()
         .map(|file| {
@@ -130,10 +131,7 @@ fn an_explicit_default_is_never_a_finding() {
         };
         let dump: String = dump_effective_config(&text).split_inclusive('\n').map(unquote).collect();
         let dump_report = examine(&dump).unwrap();
-        assert!(
-            dump_report.effective.iter().all(crate::doctor::config::EffectiveValue::is_explicit),
-            "{name}"
-        );
+        assert!(dump_report.effective.iter().all(crate::EffectiveValue::is_explicit), "{name}");
         assert_eq!(sorted_triggered_rules(&dump), original_rules, "{name}\n{dump}");
     }
 }

@@ -1,10 +1,11 @@
 //! Tests the scenarios that are built from configurations, by running them in the simulator.
 
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::experiment::catalog;
+use ringside_engine::sim::{GoDuration, Simulation, StoreKind, Target};
+
 use super::examples::{EXAMPLES, VALID_CONFIG};
-use crate::base::time::Instant;
-use crate::doctor::config::{Severity, build_scenario, examine, rules};
-use crate::sim::experiment::catalog;
-use crate::sim::{GoDuration, Simulation, StoreKind, Target};
+use crate::{Severity, build_scenario, examine, rules};
 
 /// Returns the number of ready pods after `seconds` of simulated time, and the total number of pods.
 fn ready_pods_after(text: &str, seconds: u64) -> (usize, usize) {

@@ -3,9 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
+use ringside_testing::snapshots::assert_snapshots;
+
 use super::examples::{EXAMPLES, VALID_CONFIG};
-use crate::doctor::config::{ConfigFinding, ConfigReport, build_scenario, compare, examine};
-use crate::snapshots::assert_snapshots;
+use crate::{ConfigFinding, ConfigReport, build_scenario, compare, examine};
 
 /// Inputs that `examine` rejects, each for a different reason.
 const REJECTED_INPUTS: &[&str] = &[

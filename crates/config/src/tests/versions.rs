@@ -1,7 +1,7 @@
 //! Advice and defaults follow Loki's version.
 
 use super::{effective_text, triggered_rules};
-use crate::doctor::config::{Severity, examine};
+use crate::{Severity, examine};
 
 const IPV6_GOSSIP: &str = "memberlist:\n  bind_addr: [\"::\"]\n  join_members: [\"dns+loki:7946\"]\n";
 const RING_KEYS: [&str; 4] = [

@@ -1,8 +1,9 @@
 //! Tests configurations that are pasted inside manifests, emails, Markdown or command lines.
 
+use ringside_testing::snapshots::assert_snapshot;
+
 use super::effective_text;
-use crate::doctor::config::{ConfigFlavour, ConfigReport, Product, Severity, examine};
-use crate::snapshots::assert_snapshot;
+use crate::{ConfigFlavour, ConfigReport, Product, Severity, examine};
 
 const REPLICATION_FACTOR_KEY: &str = "common.replication_factor";
 

@@ -1,12 +1,13 @@
 //! Links the cause of a log incident to the config setting that is responsible for it.
 
-use crate::cluster::command::Environment;
-use crate::doctor::config::{ConfigFinding, ConfigReport, NamedConfigReport};
-use crate::doctor::finding::Verdict;
-use crate::doctor::input::file::is_named_like_dump;
-use crate::doctor::logs::catalogue::Catalogue;
-use crate::doctor::logs::report::commands::DraftReport;
-use crate::doctor::logs::{CauseKind, ConfigClue, Incident, LogReport};
+use ringside_cluster::command::Environment;
+use ringside_config::{ConfigFinding, ConfigReport, NamedConfigReport};
+use ringside_finding::Verdict;
+
+use crate::input::file::is_named_like_dump;
+use crate::logs::catalogue::Catalogue;
+use crate::logs::report::commands::DraftReport;
+use crate::logs::{CauseKind, ConfigClue, Incident, LogReport};
 
 /// The texts that explain an incident by a config setting: the cause, a check and a fix.
 struct ConfigExplanation {
@@ -24,7 +25,8 @@ pub fn link_to_configs(report: LogReport, configs: &[(&str, &ConfigReport)]) -> 
 }
 
 /// Renders and links a draft. Its ranked causes cover rings in memory.
-pub(crate) fn render_with_configs(
+#[doc(hidden)]
+pub fn render_with_configs(
     draft: DraftReport,
     known: &Environment,
     configs: &[NamedConfigReport],
@@ -133,9 +135,10 @@ fn explain_shared_limit(incident: &Incident, configs: &[(&str, &ConfigReport)]) 
 
 #[cfg(test)]
 mod tests {
+    use ringside_config::examine;
+
     use super::*;
-    use crate::doctor::config::examine;
-    use crate::doctor::logs::LogAnalyzer;
+    use crate::logs::LogAnalyzer;
 
     fn first_incident(log: &str, config: &str) -> Incident {
         link_to_configs(analyze_log(log), &[("loki.yaml", &examine(config).unwrap())]).incidents.remove(0)

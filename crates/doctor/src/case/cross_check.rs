@@ -5,18 +5,19 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use crate::base::go::duration;
-use crate::base::text::plural_without_separators;
-use crate::base::time::{WallTime, format_age};
-use crate::cluster::endpoints::ring::RingPage;
-use crate::doctor::config::{
+use ringside_cluster::endpoints::ring::RingPage;
+use ringside_config::{
     ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, FACTOR_KEY, NamedConfigReport, Severity,
     build_finding,
 };
-use crate::doctor::finding::templates::TemplateArgs;
-use crate::doctor::logs::{LogEventKind, LogReport, cluster_label, strip_random_suffix};
-use crate::doctor::rings::facts::role;
-use crate::dskit::ring::{DisplayedState, InstanceState, push_quorum, query_quorum};
+use ringside_engine::base::go::duration;
+use ringside_engine::base::text::plural_without_separators;
+use ringside_engine::base::time::{WallTime, format_age};
+use ringside_engine::dskit::ring::{DisplayedState, InstanceState, push_quorum, query_quorum};
+use ringside_finding::templates::TemplateArgs;
+
+use crate::logs::{LogEventKind, LogReport, cluster_label, strip_random_suffix};
+use crate::rings::facts::role;
 
 /// The facts from a log that the cross-checks need.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -226,16 +227,18 @@ pub use crate::compat::in_doctor_case_cross_check::*;
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::cluster::endpoints::ring;
-    use crate::doctor::config::examine;
-    use crate::snapshots::assert_snapshots;
+    use ringside_cluster::endpoints::ring;
+    use ringside_config::examine;
+    use ringside_testing::snapshots::assert_snapshots;
 
-    const HEALTHY_PAGE: &str = include_str!("../../../tests/fixtures/pages/02_healthy/loki-1.ring.json.http");
+    use super::*;
+
+    const HEALTHY_PAGE: &str =
+        include_str!("../../../../tests/fixtures/pages/02_healthy/loki-1.ring.json.http");
     const RESTARTED_PAGE: &str =
-        include_str!("../../../tests/fixtures/pages/06_restarted_same_id/loki-1.ring.json.http");
+        include_str!("../../../../tests/fixtures/pages/06_restarted_same_id/loki-1.ring.json.http");
     const SINGLE_INGESTER_PAGE: &str =
-        include_str!("../../../tests/fixtures/pages/05_single_rf3/loki-1.ring.json.http");
+        include_str!("../../../../tests/fixtures/pages/05_single_rf3/loki-1.ring.json.http");
 
     const MEMBERLIST_CONFIG: &str = "memberlist: {join_members: [a], cluster_label: prod}\n";
 
@@ -427,7 +430,7 @@ mod tests {
 
     #[test]
     fn log_facts_have_joined_pods_and_labels() {
-        let mut analyzer = crate::doctor::logs::LogAnalyzer::new();
+        let mut analyzer = crate::logs::LogAnalyzer::new();
         analyzer.begin_file("loki-9");
         analyzer.feed(
             b"level=info ts=2026-11-22T10:15:37Z msg=\"Starting Loki\" version=\"3.7.3\"\n\

@@ -2,21 +2,23 @@
 
 use std::collections::BTreeSet;
 
+use ringside_cluster::access::served_configs::UnreadConfig;
+use ringside_cluster::platform::neutralize_commands;
+use ringside_config as config;
+use ringside_config::{ConfigFinding, ConfigReport};
+use ringside_engine::base::text::format_short_list;
+use ringside_engine::base::time::WallTime;
+use ringside_finding::{Basis, Diagnostic, FindingKind, Step, Verdict};
+
 use super::cross_check::{LogFacts, RingObservation};
 use super::live::healthy_lead;
 use super::{ClusterInputs, config_causes, cross_check, unknown_lines};
-use crate::base::text::format_short_list;
-use crate::base::time::WallTime;
-use crate::cluster::access::served_configs::UnreadConfig;
-use crate::cluster::platform::neutralize_commands;
-use crate::doctor::config::{self, ConfigFinding, ConfigReport};
-use crate::doctor::finding::{Basis, Diagnostic, FindingKind, Step, Verdict};
-use crate::doctor::input::file::is_named_like_dump;
-use crate::doctor::logs::{LogReport, strip_random_suffix};
-use crate::doctor::rings::conclusion::conclude;
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::facts::recent_logs::wrong_join_address;
-use crate::doctor::rings::{ClusterDiagnosis, Finding, ProcessEvidence, RingAssumptions};
+use crate::input::file::is_named_like_dump;
+use crate::logs::{LogReport, strip_random_suffix};
+use crate::rings::conclusion::conclude;
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::facts::recent_logs::wrong_join_address;
+use crate::rings::{ClusterDiagnosis, Finding, ProcessEvidence, RingAssumptions};
 
 /// The diagnosis of a cluster, and the contradictions between its inputs.
 #[derive(Debug, Clone, PartialEq)]

@@ -1,16 +1,17 @@
 //! Turns the results of following a cluster into evidence, as if its answers and its pod list had been pasted.
 
-use crate::cluster::follow::answer::Reply;
-use crate::cluster::follow::{FollowedCluster, contemporaries};
-use crate::cluster::pasted::ProcessPages;
-use crate::cluster::watch::Source;
-use crate::doctor::rings::ProcessEvidence;
-use crate::doctor::rings::facts::background::PodCensus;
-use crate::doctor::rings::facts::gather;
+use ringside_cluster::follow::answer::Reply;
+use ringside_cluster::follow::{FollowedCluster, contemporaries};
+use ringside_cluster::pasted::ProcessPages;
+use ringside_cluster::watch::Source;
+
+use crate::rings::ProcessEvidence;
+use crate::rings::facts::background::PodCensus;
+use crate::rings::facts::gather;
 
 /// Adds the cluster's pods to the evidence from other inputs. `sources` are the pods' histories. Results that
 /// aren't live add nothing, so that they can't pass for a healthy cluster.
-pub(crate) fn add_followed(
+pub fn add_followed(
     processes: &mut Vec<ProcessEvidence>,
     census: &mut PodCensus,
     cluster: &FollowedCluster,
@@ -59,15 +60,15 @@ pub(crate) fn add_followed(
 
 #[cfg(test)]
 #[allow(dead_code, reason = "these tests need only a part of it")]
-#[path = "../../cluster/follow/tests/rig.rs"]
+#[path = "../../../cluster/src/follow/tests/rig.rs"]
 mod rig;
 
 #[cfg(test)]
 mod tests {
     use super::rig::{Fault, Rig};
     use super::*;
-    use crate::doctor::case::ClusterInputs;
-    use crate::doctor::rings::{ClusterDiagnosis, Verdict};
+    use crate::case::ClusterInputs;
+    use crate::rings::{ClusterDiagnosis, Verdict};
 
     fn diagnose(rig: &Rig) -> ClusterDiagnosis {
         let (mut processes, mut census) = (Vec::new(), PodCensus::default());

@@ -2,11 +2,12 @@
 
 use std::io::Read;
 
+use ringside_cluster::access::discovery::LiveAccess;
+use ringside_cluster::command::Environment;
+use ringside_finding::{Diagnostic, FindingKind, Stage, Step};
+
 use super::{ClusterInputs, DetectedInput, UnusableInput};
-use crate::cluster::access::discovery::LiveAccess;
-use crate::cluster::command::Environment;
-use crate::doctor::finding::{Diagnostic, FindingKind, Stage, Step};
-use crate::doctor::rings::{ClusterDiagnosis, Finding, Verdict};
+use crate::rings::{ClusterDiagnosis, Finding, Verdict};
 
 impl ClusterInputs<'_> {
     /// Says that the inputs were read from Kubernetes, so that the advice doesn't ask the user to paste them.

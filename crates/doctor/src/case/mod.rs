@@ -4,12 +4,13 @@
 pub mod config_causes;
 pub mod cross_check;
 pub(crate) mod diagnosis;
-#[cfg_attr(not(feature = "web"), allow(dead_code))]
-pub(crate) mod followed;
-pub(crate) mod live;
+#[doc(hidden)]
+pub mod followed;
+#[doc(hidden)]
+pub mod live;
 pub mod report;
-#[cfg(any(feature = "web", test))]
-pub(crate) mod steady;
+#[doc(hidden)]
+pub mod steady;
 mod unknown_lines;
 
 use std::borrow::Cow;
@@ -17,9 +18,11 @@ use std::collections::BTreeSet;
 use std::io::Read;
 
 pub use diagnosis::CheckResult;
+use ringside_cluster::{pasted, recording};
+use ringside_config::setup::{SetupFile, examine_setup};
+use ringside_config::{ConfigReport, NamedConfigReport};
+use ringside_engine::base::time::WallTime;
 
-use super::config::setup::{SetupFile, examine_setup};
-use super::config::{ConfigReport, NamedConfigReport};
 use super::input::excerpt::Excerpt;
 use super::input::file::OpenedFile;
 pub use super::input::file::UnusableInput;
@@ -30,8 +33,6 @@ use super::logs::{LineVerdicts, LogAnalyzer, LogReport, ObservedLine};
 use super::rings::facts::background::PodCensus;
 use super::rings::facts::gather;
 use super::rings::{ProcessEvidence, RingAssumptions, detect_environment};
-use crate::base::time::WallTime;
-use crate::cluster::{pasted, recording};
 
 /// The endpoint responses, logs and configs of one cluster.
 #[derive(Default)]
@@ -48,11 +49,13 @@ pub struct ClusterInputs<'a> {
     log_report: Option<&'a LogReport>,
     census: PodCensus,
     /// The names of the inputs that may matter, but couldn't be read.
-    pub(crate) unread: Vec<String>,
+    #[doc(hidden)]
+    pub unread: Vec<String>,
     /// Files in folders and archives that are only tried as logs because they look like nothing else.
     possibly_unrelated: BTreeSet<String>,
     /// Whether all logs are such files, and none has a line of a log.
-    pub(crate) are_logs_unrelated: bool,
+    #[doc(hidden)]
+    pub are_logs_unrelated: bool,
 }
 
 /// What an input was recognised as.
@@ -175,12 +178,13 @@ impl<'a> ClusterInputs<'a> {
     }
 
     /// Sets the pods of lists whose processes the caller has already parsed.
-    #[cfg(feature = "web")]
-    pub(crate) fn with_census(self, census: PodCensus) -> Self {
+    #[doc(hidden)]
+    pub fn with_census(self, census: PodCensus) -> Self {
         Self { census, ..self }
     }
 
-    pub(crate) fn add_excerpt(&mut self, excerpt: Excerpt) {
+    #[doc(hidden)]
+    pub fn add_excerpt(&mut self, excerpt: Excerpt) {
         if !self.census.excerpts.contains(&excerpt) {
             self.census.excerpts.push(excerpt);
         }
@@ -258,7 +262,8 @@ impl<'a> ClusterInputs<'a> {
     }
 
     /// A project's folder gets the same answer as its configurations alone.
-    pub(crate) fn skips_logs(&self) -> bool {
+    #[doc(hidden)]
+    pub fn skips_logs(&self) -> bool {
         self.are_logs_unrelated && self.witnesses.is_empty() && !self.configs.is_empty()
     }
 
@@ -276,13 +281,14 @@ impl<'a> ClusterInputs<'a> {
 
 #[cfg(test)]
 mod tests {
+    use ringside_config as config;
+
     use super::*;
-    use crate::doctor::config;
-    use crate::doctor::rings::Verdict;
+    use crate::rings::Verdict;
 
     const SINGLE_INGESTER_PAGE: &str =
-        include_str!("../../../tests/fixtures/pages/05_single_rf3/loki-1.ring.json.http");
-    const DEAD_JOIN_LIST_LOG: &str = include_str!("../../../public/samples/doctor/dead-join-list.log");
+        include_str!("../../../../tests/fixtures/pages/05_single_rf3/loki-1.ring.json.http");
+    const DEAD_JOIN_LIST_LOG: &str = include_str!("../../../../public/samples/doctor/dead-join-list.log");
     const RF3_CONFIG: &str = "common: {replication_factor: 3}\nmemberlist: {join_members: [a]}\n";
 
     fn now() -> WallTime {
@@ -386,7 +392,7 @@ mod tests {
 
     /// The command of the first step for a ring in which one of three ingesters was killed.
     fn first_command(prompt: &str, log: &str) -> Option<String> {
-        let page = include_str!("../../../public/samples/one-unhealthy.json");
+        let page = include_str!("../../../../public/samples/one-unhealthy.json");
         let mut inputs = ClusterInputs::default();
         inputs.add_input("loki-1", [prompt, page].concat().as_bytes()).unwrap();
         if !log.is_empty() {

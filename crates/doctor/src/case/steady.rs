@@ -4,13 +4,14 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use crate::base::time::WallTime;
-use crate::cluster::traffic::RequestCounts;
-use crate::doctor::finding::{Finding, FindingKind};
-use crate::doctor::rings::{ClusterDiagnosis, Verdict};
+use ringside_cluster::traffic::RequestCounts;
+use ringside_engine::base::time::WallTime;
+use ringside_finding::{Finding, FindingKind};
+
+use crate::rings::{ClusterDiagnosis, Verdict};
 
 /// Bridges the time between two heartbeats, and usually that between two pods of a rollout.
-pub(crate) const HOLD: Duration = Duration::from_secs(30);
+pub const HOLD: Duration = Duration::from_secs(30);
 /// The first responses arrive one by one, and a verdict on some of them isn't worth keeping.
 const WARM_UP: Duration = Duration::from_secs(10);
 /// So do those of each later round, and each of them can change the headline.
@@ -32,14 +33,14 @@ struct Sighting {
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct SteadyVerdict {
+pub struct SteadyVerdict {
     started_at: Option<WallTime>,
     recent: BTreeMap<Gravity, Sighting>,
 }
 
 impl SteadyVerdict {
     /// Returns the diagnosis to show.
-    pub(crate) fn update(
+    pub fn update(
         &mut self,
         latest: ClusterDiagnosis,
         requests: [RequestCounts; 2],

@@ -1,11 +1,12 @@
 //! Names the warnings and errors that weren't understood, beside rings that show nothing wrong.
 
-use crate::base::text::plural_without_separators;
-use crate::cluster::command::Environment;
-use crate::doctor::finding::{Diagnostic, FindingKind, Step, Verdict};
-use crate::doctor::logs::{LogReport, LogTime, UnknownLine};
-use crate::doctor::rings::ClusterDiagnosis;
-use crate::doctor::rings::facts::recent_logs::{MAX_LOG_AGE_SECS, unix_secs};
+use ringside_cluster::command::Environment;
+use ringside_engine::base::text::plural_without_separators;
+use ringside_finding::{Diagnostic, FindingKind, Step, Verdict};
+
+use crate::logs::{LogReport, LogTime, UnknownLine};
+use crate::rings::ClusterDiagnosis;
+use crate::rings::facts::recent_logs::{MAX_LOG_AGE_SECS, unix_secs};
 
 /// A healthy Loki logs these, with `context canceled`, whenever the caller of a query gives up.
 const CANCELLED_QUERY_MESSAGES: [&str; 6] = [

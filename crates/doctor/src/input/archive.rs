@@ -6,9 +6,9 @@ use std::io::{self, Cursor, Read};
 
 use flate2::read::{DeflateDecoder, MultiGzDecoder};
 use rawzip::{CompressionMethod, ZipArchive};
+use ringside_engine::base::encoding;
 
-use crate::base::encoding;
-use crate::doctor::logs::GZIP_MAGIC;
+use crate::logs::GZIP_MAGIC;
 
 /// A file from an archive.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -233,9 +233,9 @@ mod tests {
 
     use flate2::Compression;
     use flate2::write::{DeflateEncoder, GzEncoder};
+    use ringside_engine::base::prng::Prng;
 
     use super::*;
-    use crate::base::prng::Prng;
 
     fn archived_file(name: &str, text: &str) -> ArchivedFile {
         ArchivedFile { name: name.into(), bytes: text.into() }

@@ -4,14 +4,15 @@
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
-use crate::base::time::WallTime;
-use crate::cluster::endpoints::response::pod_in_command;
-use crate::cluster::platform::is_valid_pod_name;
-use crate::doctor::config;
-use crate::doctor::logs::catalogue::Catalogue;
+use ringside_cluster::endpoints::response::pod_in_command;
+use ringside_cluster::platform::is_valid_pod_name;
+use ringside_config as config;
+use ringside_engine::base::time::WallTime;
+
+use crate::logs::catalogue::Catalogue;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Excerpt {
+pub enum Excerpt {
     RingStates(RingStates),
     /// Lines from several sections of `/config`, which would be misread as one broken section.
     Settings,
@@ -26,7 +27,7 @@ pub(crate) enum Excerpt {
 
 /// The entries of one pod's ring, each on a line that begins with its ID and its state.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct RingStates {
+pub struct RingStates {
     /// The pod that was asked, if the command was copied too.
     pub(crate) pod: Option<String>,
     pub(crate) active: Vec<String>,

@@ -3,14 +3,15 @@
 
 use std::io::{self, Read, empty};
 
+use ringside_cluster::endpoints::ring::PageError;
+use ringside_cluster::recording::{MAX_RECORDING_BYTES, RecordingError};
+use ringside_config::ConfigError;
+
 use super::archive;
 use super::archive::{ArchivedFile, UnpackError};
 use super::kind::{self, DETECTION_BYTES, InputKind};
 use super::unsupported::UnsupportedInput;
-use crate::cluster::endpoints::ring::PageError;
-use crate::cluster::recording::{MAX_RECORDING_BYTES, RecordingError};
-use crate::doctor::config::ConfigError;
-use crate::doctor::logs::LogAnalyzer;
+use crate::logs::LogAnalyzer;
 
 /// Why an input can't be used.
 #[derive(Debug, thiserror::Error)]
@@ -33,7 +34,8 @@ pub enum UnusableInput {
 
 impl UnusableInput {
     /// Whether the file seems to be about something other than Loki, rather than broken.
-    pub(crate) const fn is_unrelated(&self) -> bool {
+    #[doc(hidden)]
+    pub const fn is_unrelated(&self) -> bool {
         match self {
             Self::Page(error) => {
                 matches!(error, PageError::OtherJson { .. } | PageError::Html | PageError::Unused(_))
@@ -45,7 +47,8 @@ impl UnusableInput {
     }
 }
 
-pub(crate) fn is_named_like_log(name: &str) -> bool {
+#[doc(hidden)]
+pub fn is_named_like_log(name: &str) -> bool {
     name.rsplit('/').next().unwrap_or(name).split(['.', '-', '_']).any(|word| matches!(word, "log" | "logs"))
 }
 
@@ -57,7 +60,8 @@ pub(crate) fn is_named_like_page(name: &str) -> bool {
 }
 
 /// Whether a name is that of a running process's response to `/config`.
-pub(crate) fn is_named_like_dump(name: &str) -> bool {
+#[doc(hidden)]
+pub fn is_named_like_dump(name: &str) -> bool {
     name.ends_with("/config")
 }
 
@@ -67,7 +71,8 @@ pub struct OpenedFile<'r> {
     /// Whether the file came from an archive, which may also hold unrelated files.
     pub is_packed: bool,
     /// The bytes that have been read so far.
-    pub(crate) buffer: Vec<u8>,
+    #[doc(hidden)]
+    pub buffer: Vec<u8>,
     reader: Box<dyn Read + 'r>,
 }
 

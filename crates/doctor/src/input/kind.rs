@@ -1,15 +1,16 @@
 //! Detects the kind of a pasted or dropped input: a log, a config or a "page", which is the response of one
 //! of Loki's HTTP endpoints. The user can correct the result.
 
+use ringside_cluster::endpoints::response::SavedResponse;
+use ringside_cluster::endpoints::{memberlist, metrics, ready, response};
+use ringside_cluster::{pasted, pod_list, recording};
+use ringside_config as config;
+use ringside_config::release::grouping::Part;
+use ringside_config::{ConfigError, MAX_BYTES};
+
 use super::excerpt::Excerpt;
 use super::unsupported::{MAX_SNIFF_BYTES, UnsupportedInput};
 use super::{archive, unsupported};
-use crate::cluster::endpoints::response::SavedResponse;
-use crate::cluster::endpoints::{memberlist, metrics, ready, response};
-use crate::cluster::{pasted, pod_list, recording};
-use crate::doctor::config;
-use crate::doctor::config::release::grouping::Part;
-use crate::doctor::config::{ConfigError, MAX_BYTES};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum InputKind {
@@ -137,7 +138,8 @@ pub fn identify(prefix: &[u8], is_whole: bool) -> Result<InputKind, UnsupportedI
 }
 
 /// What a whole text is an excerpt of, unless it can be read as a response or a log.
-pub(crate) fn as_excerpt(text: &str) -> Option<Excerpt> {
+#[doc(hidden)]
+pub fn as_excerpt(text: &str) -> Option<Excerpt> {
     if text.len() > MAX_SNIFF_BYTES || is_endpoint_response(text.trim_start()) || has_log_line(text) {
         return None;
     }

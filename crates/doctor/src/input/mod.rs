@@ -1,10 +1,12 @@
 //! Detects what a file or a pasted text is, and opens it.
 
 pub mod archive;
-pub(crate) mod excerpt;
+#[doc(hidden)]
+pub mod excerpt;
 pub mod file;
 pub mod kind;
 #[cfg(test)]
 mod release_tests;
-pub(crate) mod sections;
+#[doc(hidden)]
+pub mod sections;
 pub mod unsupported;

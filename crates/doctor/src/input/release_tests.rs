@@ -1,8 +1,9 @@
 //! Tests of how the files of one Helm release become facts.
 
-use crate::cluster::facts::{ClusterFacts, Fact, Reason};
-use crate::doctor::config::setup::{Setup, SetupFile, read_layers, read_setup};
-use crate::doctor::input::kind::{InputKind, detect};
+use ringside_cluster::facts::{ClusterFacts, Fact, Reason};
+use ringside_config::setup::{Setup, SetupFile, read_layers, read_setup};
+
+use crate::input::kind::{InputKind, detect};
 
 const BASE: &str = "deploymentMode: SimpleScalable\nloki: {useTestSchema: true}\nwrite: {replicas: 4}\n";
 const FIVE: &str = "write: {replicas: 5}\n";

@@ -1,12 +1,13 @@
 //! Takes rings, pod lists and configurations out of the text around them: a ticket with code fences, a quoted
 //! mail, or a log that was pasted with them. Each parser then gets only its own kind.
 
+use ringside_cluster::endpoints::response::KUBECTL_ERROR_PREFIX;
+use ringside_cluster::pod_list;
+use ringside_config as config;
+
 use super::archive;
 use super::kind::{DETECTION_BYTES, has_config_section, is_log_line};
-use crate::cluster::endpoints::response::KUBECTL_ERROR_PREFIX;
-use crate::cluster::pod_list;
-use crate::doctor::config;
-use crate::doctor::logs::catalogue::Catalogue;
+use crate::logs::catalogue::Catalogue;
 
 /// A text with more sections is a log with stack traces, and not something that a person put together.
 const MAX_SECTIONS: usize = 200;
@@ -37,7 +38,7 @@ impl LineKind {
 
 /// The parts of a whole file, each of one kind. `None` if the file can be read as it is. Configurations and logs
 /// keep their line numbers.
-pub(crate) fn split(bytes: &[u8]) -> Option<Vec<String>> {
+pub fn split(bytes: &[u8]) -> Option<Vec<String>> {
     let text = archive::decode_text(bytes, DETECTION_BYTES);
     let text = str::from_utf8(&text).ok().filter(|text| text.len().max(bytes.len()) < DETECTION_BYTES)?;
     // The times before the lines of a log are part of it.

@@ -1,10 +1,11 @@
 //! Identifies input that isn't a log, a config or an endpoint response, and tells the user where to open it
 //! instead: files that other parts of Ringside save, images, and the output of other tools.
 
+use ringside_engine::base::json;
+use ringside_finding::Urgency;
+
 use super::archive;
-use crate::base::json;
-use crate::doctor::case::report::Urgency;
-use crate::doctor::rings::Verdict;
+use crate::rings::Verdict;
 
 /// An input from which a real cluster can't be diagnosed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]

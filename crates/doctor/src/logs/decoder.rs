@@ -1,13 +1,14 @@
 //! `LogAnalyzer`, the entry point of log analysis: takes the bytes of log files in chunks of any size, and
 //! returns a `LogReport`.
 
+use ringside_cluster::command::Environment;
+
 use super::analysis::rating::LineVerdicts;
 use super::analysis::{LogAnalysis, ObservedLine};
 use super::model::LogReport;
 use super::parse::stream::FileStream;
 use super::report::commands::DraftReport;
 use super::report::incidents;
-use crate::cluster::command::Environment;
 
 /// Analyzes logs as a stream. Memory use does not grow with the input.
 #[derive(Default)]
@@ -79,7 +80,8 @@ impl<'o> LogAnalyzer<'o> {
     }
 
     /// Like `finish_with_verdicts`, for a caller that may know the platform from other inputs.
-    pub(crate) fn finish_draft(mut self) -> (DraftReport, LineVerdicts) {
+    #[doc(hidden)]
+    pub fn finish_draft(mut self) -> (DraftReport, LineVerdicts) {
         self.end_file();
         incidents::summarize(self.analysis)
     }

@@ -1,12 +1,12 @@
 //! The result of log analysis, as plain data that is used in web worker messages, in JSON output and in
 //! tests.
 
+use ringside_cluster::platform::Platform;
+use ringside_engine::base::text;
+use ringside_finding::{Urgency, Verdict, format_follow_up};
 use serde::{Deserialize, Serialize};
 
 use super::timestamp::LogTime;
-use crate::base::text;
-use crate::cluster::platform::Platform;
-use crate::doctor::finding::{Urgency, Verdict, format_follow_up};
 
 /// The result for one or more logs.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -161,7 +161,8 @@ pub struct Incident {
 
 impl Incident {
     /// The verdict on the scale that all findings share. The field holds it under its name in JSON.
-    pub(crate) fn verdict(&self) -> Verdict {
+    #[doc(hidden)]
+    pub fn verdict(&self) -> Verdict {
         self.verdict.into()
     }
 

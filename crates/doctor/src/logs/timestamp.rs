@@ -1,9 +1,8 @@
 //! `LogTime`, the timestamp of a log line, and its parsing from the formats that logs use.
 
+use ringside_engine::base::time::WallTime;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
-
-use crate::base::time::WallTime;
 
 /// Nanoseconds since 1970-01-01T00:00:00Z; RFC 3339 in JSON.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,13 +1,14 @@
 //! Runs the checks on endpoint responses and pod lists.
 
+use ringside_engine::dskit::lifecycle::RingKind;
+use ringside_finding::{Diagnostic, FindingKind as Kind, Stage, Verdict, rank};
+
 use super::heartbeats::{history, skew, stale};
 use super::membership::{absent, counts, duplicates, split, structure, transient};
 use super::requests::{counters, forget, service};
 use super::{excerpts, installation, other_rings, pods};
-use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Stage, Verdict, rank};
-use crate::doctor::rings::Check;
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::dskit::lifecycle::RingKind;
+use crate::rings::Check;
+use crate::rings::facts::overview::ClusterEvidence;
 
 const RING_CHECKS: [&[Check]; 6] =
     [absent::CHECKS, duplicates::CHECKS, forget::CHECKS, split::CHECKS, stale::CHECKS, transient::CHECKS];

@@ -1,14 +1,15 @@
 //! Ranks the diagnostics from all inputs, and then words those that are left.
 
+use ringside_cluster::platform::Platform;
+use ringside_engine::base::text::{format_list, format_short_list, plural_without_separators};
+use ringside_finding::{Basis, Diagnostic, FindingKind as Kind, Verdict, rank};
+
 use super::membership::transient;
 use super::{ClusterDiagnosis, are_all_benign, checks, from_logs, installation};
-use crate::base::text::{format_list, format_short_list, plural_without_separators};
-use crate::cluster::platform::Platform;
-use crate::doctor::finding::{Basis, Diagnostic, FindingKind as Kind, Verdict, rank};
-use crate::doctor::rings::ProcessEvidence;
-use crate::doctor::rings::facts::names::PodNames;
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::wording::{agree, fetch_all_rings_step};
+use crate::rings::ProcessEvidence;
+use crate::rings::facts::names::PodNames;
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::wording::{agree, fetch_all_rings_step};
 
 /// `from_files` are the diagnostics about configurations and unread files. Also returns whether the responses
 /// alone show nothing wrong, while no recent log shows failing requests.

@@ -1,11 +1,12 @@
 //! Says what the output of a suggested command shows if that isn't enough for a verdict, and what to paste next.
 
-use crate::base::text::{format_short_list, is_or_are, plural_without_separators};
-use crate::cluster::command::Action;
-use crate::doctor::finding::{Diagnostic, Finding, FindingKind as Kind, Step, Verdict};
-use crate::doctor::input::excerpt::{Excerpt, RingStates};
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::wording::fetch_all_rings_step;
+use ringside_cluster::command::Action;
+use ringside_engine::base::text::{format_short_list, is_or_are, plural_without_separators};
+use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, Step, Verdict};
+
+use crate::input::excerpt::{Excerpt, RingStates};
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::wording::fetch_all_rings_step;
 
 pub(super) fn check<'a>(evidence: &'a ClusterEvidence<'a>) -> impl Iterator<Item = Diagnostic<'a>> {
     evidence.census.excerpts.iter().map(|excerpt| diagnose(evidence, excerpt))

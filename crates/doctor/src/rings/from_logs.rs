@@ -5,23 +5,24 @@ use std::borrow::Cow;
 use std::cmp::Reverse;
 use std::time::Duration;
 
-use super::installation;
-use super::membership::join;
-use crate::base::time::format_age;
-use crate::cluster::command::Action;
-use crate::doctor::finding::{
+use ringside_cluster::command::Action;
+use ringside_engine::base::time::format_age;
+use ringside_finding::{
     Basis, Diagnostic, Finding, FindingKind as Kind, IncidentSection, Stage, Step, Verdict,
 };
-use crate::doctor::logs::catalogue::placeholders::Tense;
-use crate::doctor::logs::catalogue::{Catalogue, EntryRole, LifecycleMark};
-use crate::doctor::logs::{CauseKind, Incident, LogEventKind, LogHeadline, LogReport, PeerCount};
-use crate::doctor::rings::facts::instances::InstanceEvidence;
-use crate::doctor::rings::facts::names::PodNames;
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::facts::recent_logs::{
+
+use super::installation;
+use super::membership::join;
+use crate::logs::catalogue::placeholders::Tense;
+use crate::logs::catalogue::{Catalogue, EntryRole, LifecycleMark};
+use crate::logs::{CauseKind, Incident, LogEventKind, LogHeadline, LogReport, PeerCount};
+use crate::rings::facts::instances::InstanceEvidence;
+use crate::rings::facts::names::PodNames;
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::facts::recent_logs::{
     MAX_LIVE_FAILURE_AGE_SECS, MAX_LOG_AGE_SECS, MAX_REQUEST_FAILURE_AGE_SECS, unix_secs,
 };
-use crate::doctor::rings::wording::fetch_all_rings_step;
+use crate::rings::wording::fetch_all_rings_step;
 
 const MAX_EARLIER_OUTAGES: usize = 3;
 

@@ -1,15 +1,16 @@
 //! What no ring shows about an installation: whether requests have a way through it, and whether they get there.
 
-use crate::cluster::access::request_error::RequestError;
-use crate::cluster::command::Action;
-use crate::doctor::finding::{Diagnostic, FORGET_COST, FindingKind as Kind, Step, Verdict};
-use crate::doctor::logs::{CauseKind, Incident};
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::facts::recent_logs::unix_secs;
-use crate::doctor::rings::facts::role;
-use crate::doctor::rings::wording::{fetch_all_rings_step, format_names, not_responding_text};
-use crate::doctor::rings::{Check, Readiness};
-use crate::dskit::ring::InstanceState;
+use ringside_cluster::access::request_error::RequestError;
+use ringside_cluster::command::Action;
+use ringside_engine::dskit::ring::InstanceState;
+use ringside_finding::{Diagnostic, FORGET_COST, FindingKind as Kind, Step, Verdict};
+
+use crate::logs::{CauseKind, Incident};
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::facts::recent_logs::unix_secs;
+use crate::rings::facts::role;
+use crate::rings::wording::{fetch_all_rings_step, format_names, not_responding_text};
+use crate::rings::{Check, Readiness};
 
 pub(super) const CHECKS: &[Check] =
     &[missing_component, missing_service, hung_component, stalled, listed_as_down];

@@ -31,15 +31,15 @@ use std::time::Duration;
 use facts::background::PodCensus;
 use facts::overview::ClusterEvidence;
 pub use facts::overview::process_states;
+use ringside_cluster::command::Environment;
+pub use ringside_cluster::endpoints::ready::Readiness;
+use ringside_cluster::pasted::ProcessPages;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::RingConfig;
+use ringside_finding::{Diagnostic, FindingKind};
+pub use ringside_finding::{Finding, IncidentSection, NextStep, Verdict};
 
-use super::finding::{Diagnostic, FindingKind};
-pub use super::finding::{Finding, IncidentSection, NextStep, Verdict};
 use super::logs::LogReport;
-use crate::base::time::WallTime;
-use crate::cluster::command::Environment;
-pub use crate::cluster::endpoints::ready::Readiness;
-use crate::cluster::pasted::ProcessPages;
-use crate::dskit::ring::RingConfig;
 
 pub(crate) type Check = for<'a> fn(&'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>>;
 
@@ -138,7 +138,8 @@ pub fn has_wrong_clock(processes: &[ProcessEvidence]) -> bool {
 }
 
 /// Where the cluster runs, according to its pod lists, pasted commands, its logs, or else the names of its processes.
-pub(crate) fn detect_environment(
+#[doc(hidden)]
+pub fn detect_environment(
     processes: &[ProcessEvidence],
     census: &PodCensus,
     log_report: Option<&LogReport>,

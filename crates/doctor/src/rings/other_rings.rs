@@ -4,22 +4,22 @@
 use std::collections::BTreeSet;
 use std::sync::{Arc, LazyLock};
 
+use ringside_cluster::command::Action;
+use ringside_cluster::ring_kind::OtherRing;
+use ringside_engine::base::text::{format_short_percent, is_or_are, plural_without_separators};
+use ringside_engine::base::time::{DurationStyle, WallTime, format_age};
+use ringside_engine::dskit::lifecycle::{LifecyclerKind, RingKind};
+use ringside_engine::dskit::ring::{DisplayedState, LookupBuffer, Operation, Ring, RingConfig, query_quorum};
+use ringside_engine::loki::tally::RingStats;
+use ringside_finding::{Diagnostic, FindingKind as Kind, Stage, Step, Verdict};
 use serde::Deserialize;
 
 use super::membership::structure::check_read_only;
 use super::requests::partitions;
-use crate::base::text::{format_short_percent, is_or_are, plural_without_separators};
-use crate::base::time::{DurationStyle, WallTime, format_age};
-use crate::cluster::command::Action;
-use crate::cluster::ring_kind::OtherRing;
-use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Stage, Step, Verdict};
-use crate::doctor::rings::RingAssumptions;
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::facts::view::instance_id_of;
-use crate::doctor::rings::wording::{agree, all_instances_subject, format_names, staleness_caveat};
-use crate::dskit::lifecycle::{LifecyclerKind, RingKind};
-use crate::dskit::ring::{DisplayedState, LookupBuffer, Operation, Ring, RingConfig, query_quorum};
-use crate::loki::tally::RingStats;
+use crate::rings::RingAssumptions;
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::facts::view::instance_id_of;
+use crate::rings::wording::{agree, all_instances_subject, format_names, staleness_caveat};
 
 /// Describes what a ring is for. The texts are in `rings.json`, so that they can be edited without touching
 /// Rust.
@@ -289,8 +289,8 @@ fn describe(impairment: &Impairment, down_count: usize) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::doctor::rings::facts::gather;
-    use crate::doctor::rings::{Finding, diagnose};
+    use crate::rings::facts::gather;
+    use crate::rings::{Finding, diagnose};
 
     const NOW: i64 = 1_000_000;
 

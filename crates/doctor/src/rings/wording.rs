@@ -2,17 +2,18 @@
 
 use std::time::Duration;
 
-use crate::base::go::duration;
-use crate::base::text::{format_short_list, format_short_percent, is_or_are};
-use crate::cluster::access::failure::host_of;
-use crate::cluster::command::{Action, Command};
-use crate::doctor::finding::{FORGET_COST, Step};
-use crate::doctor::rings::ProcessEvidence;
-use crate::doctor::rings::facts::instances::InstanceEvidence;
-use crate::doctor::rings::facts::process_outcome::RequestOutcome;
-use crate::doctor::rings::facts::role;
-use crate::doctor::rings::facts::view::is_machine_address;
-use crate::loki::service::Availability;
+use ringside_cluster::access::failure::host_of;
+use ringside_cluster::command::{Action, Command};
+use ringside_engine::base::go::duration;
+use ringside_engine::base::text::{format_short_list, format_short_percent, is_or_are};
+use ringside_engine::loki::service::Availability;
+use ringside_finding::{FORGET_COST, Step};
+
+use crate::rings::ProcessEvidence;
+use crate::rings::facts::instances::InstanceEvidence;
+use crate::rings::facts::process_outcome::RequestOutcome;
+use crate::rings::facts::role;
+use crate::rings::facts::view::is_machine_address;
 
 /// The maximum number of names in one sentence.
 pub(super) const MAX_NAMES: usize = 4;

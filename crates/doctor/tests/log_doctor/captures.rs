@@ -3,9 +3,9 @@
 
 use std::fs;
 
-use ringside::doctor::finding::Urgency;
-use ringside::doctor::logs::catalogue::Catalogue;
-use ringside::doctor::logs::{LogEventKind, LogReport};
+use ringside_doctor::logs::catalogue::Catalogue;
+use ringside_doctor::logs::{LogEventKind, LogReport};
+use ringside_finding::Urgency;
 
 use crate::{analyze_in_chunks, count_matched_lines, fixture_path, only_incident};
 

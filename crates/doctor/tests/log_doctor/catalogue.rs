@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs;
 
-use ringside::doctor::logs::catalogue::{CATALOGUE_JSON, Catalogue};
+use ringside_doctor::logs::catalogue::{CATALOGUE_JSON, Catalogue};
 use serde::Deserialize;
 
 use crate::{analyze_log, entry_id_of, fixture_path};
@@ -24,7 +24,7 @@ fn load_sample_lines() -> BTreeMap<String, SampleLines> {
 /// All entry IDs that a line matches, including those of nested reasons.
 fn matched_entry_ids(line: &str) -> Vec<String> {
     let report = analyze_log(line);
-    let reason_ids = |incident: &ringside::doctor::logs::Incident| {
+    let reason_ids = |incident: &ringside_doctor::logs::Incident| {
         incident.reasons.iter().map(|reason| reason.id.clone()).collect::<Vec<_>>()
     };
     report
@@ -113,7 +113,7 @@ fn texts_are_plain_english() {
     const BANNED_PHRASES: [&str; 8] =
         [", too", "for dead", "is no valid", "do not ", "does not ", "did not ", "is not ", "are not "];
 
-    let meanings_json = include_str!("../../src/doctor/logs/cause/meanings.json");
+    let meanings_json = include_str!("../../src/logs/cause/meanings.json");
     for json in [CATALOGUE_JSON, meanings_json] {
         let texts = user_texts(&serde_json::from_str(json).unwrap());
         assert!(texts.len() > 100);
@@ -180,7 +180,7 @@ fn an_invalid_catalogue_reports_where_the_error_is() {
 #[test]
 fn every_config_explanation_names_a_documented_rule() {
     let catalogue_json = serde_json::from_str::<serde_json::Value>(CATALOGUE_JSON).unwrap();
-    let documentation = include_str!("../../docs/reference/rules.md");
+    let documentation = include_str!("../../../../docs/reference/rules.md");
     for rule in catalogue_json["configs"].as_object().unwrap().keys() {
         assert!(
             documentation.contains(&format!("## {rule}")),

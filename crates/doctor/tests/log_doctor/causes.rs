@@ -1,8 +1,8 @@
 //! Tests with short logs, such as users paste. The doctor must find the cause, and must give a different
 //! diagnosis for a similar log with another cause.
 
-use ringside::doctor::finding::Urgency;
-use ringside::doctor::logs::LogReport;
+use ringside_doctor::logs::LogReport;
+use ringside_finding::Urgency;
 
 use crate::{analyze_log, assert_report, assert_wording, summary_text as text};
 

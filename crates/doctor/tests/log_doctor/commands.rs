@@ -1,7 +1,7 @@
 //! The first step fits the platform, the namespace and the pod that the input shows.
 
-use ringside::base::time::WallTime;
-use ringside::doctor::case::ClusterInputs;
+use ringside_doctor::case::ClusterInputs;
+use ringside_engine::base::time::WallTime;
 
 const DNS_TIMEOUT: &str = "level=warn ts=2026-12-26T05:00:00Z msg=\"failed to resolve members\" addrs=loki-memberlist \
     err=\"lookup loki-memberlist on 10.96.0.10:53: read udp 10.0.0.1:41234->10.96.0.10:53: i/o timeout\"";

@@ -1,6 +1,6 @@
 //! Tests that any CSV cell or JSON string with a level and a message is a log line, whichever tool exported it.
 
-use ringside::doctor::logs::LogReport;
+use ringside_doctor::logs::LogReport;
 use serde_json::{Value, json};
 
 use crate::pasted::pasted;

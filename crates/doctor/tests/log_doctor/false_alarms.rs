@@ -1,6 +1,6 @@
 //! Logs that look worse, or better, than they are.
 
-use ringside::doctor::finding::Urgency;
+use ringside_finding::Urgency;
 
 use crate::{analyze_log, assert_report, assert_wording, entry_id_of, incidents_with_id, only_incident};
 

@@ -3,9 +3,9 @@
 
 use std::fs;
 
-use ringside::doctor::finding::Urgency;
-use ringside::doctor::logs::LogReport;
-use ringside::doctor::logs::report::markdown;
+use ringside_doctor::logs::LogReport;
+use ringside_doctor::logs::report::markdown;
+use ringside_finding::Urgency;
 use serde_json::json;
 
 use crate::{analyze_in_chunks, analyze_log, fixture_path, only_incident};

@@ -3,8 +3,8 @@
 
 use std::io::Read;
 
-use ringside::doctor::finding::{Urgency, prose};
-use ringside::doctor::logs::{LogAnalyzer, LogReport};
+use ringside_doctor::logs::{LogAnalyzer, LogReport};
+use ringside_finding::{Urgency, prose};
 
 use crate::{analyze_in_chunks, analyze_log, count_matched_lines};
 
@@ -38,7 +38,7 @@ fn the_tail_of_a_huge_line_is_skipped() {
 fn many_distinct_lines_peers_and_pods_give_a_bounded_report() {
     let mut analyzer = LogAnalyzer::new();
     let mut text = String::new();
-    let line_count: u64 = crate::sweep::size(20_000, 300_000);
+    let line_count: u64 = ringside_testing::sweep::size(20_000, 300_000);
     for n in 0..line_count {
         let unique_word: String =
             n.to_string().bytes().map(|digit| char::from(digit - b'0' + b'a')).collect();

@@ -1,8 +1,8 @@
 //! Tests with long logs of many pods. The doctor must still know from a pod's last line how long it lived,
 //! and must keep the latest events.
 
-use ringside::doctor::finding::Urgency;
-use ringside::doctor::logs::{LogEventKind, LogReport};
+use ringside_doctor::logs::{LogEventKind, LogReport};
+use ringside_finding::Urgency;
 
 use crate::{analyze_log, count_matched_lines};
 

@@ -20,20 +20,19 @@ mod pasted;
 mod pieces;
 mod scenarios;
 mod starts;
-#[path = "../../src/sweep.rs"]
-mod sweep;
 mod truth;
 mod verdicts;
 
 use std::cell::RefCell;
 use std::path::PathBuf;
 
-use ringside::doctor::finding::Urgency;
-use ringside::doctor::logs::catalogue::Catalogue;
-use ringside::doctor::logs::{Incident, LogAnalyzer, LogReport, ObservedLine};
+use ringside_doctor::logs::catalogue::Catalogue;
+use ringside_doctor::logs::{Incident, LogAnalyzer, LogReport, ObservedLine};
+use ringside_finding::Urgency;
+use ringside_testing::sweep;
 
 fn fixture_path(name: &str) -> PathBuf {
-    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/doctor").join(name)
+    PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../tests/fixtures/doctor").join(name)
 }
 
 fn seeds(full_count: u64) -> std::ops::Range<u64> {
@@ -86,7 +85,7 @@ fn assert_report(report: &LogReport, verdict: Urgency, id: &str, facts: &[&str])
 /// Compares a summary with its snapshot, for a case in which only the words show the difference.
 fn assert_wording(case: &str, report: &LogReport) {
     let mut settings = insta::Settings::new();
-    settings.set_snapshot_path("../snapshots/doctor/summaries");
+    settings.set_snapshot_path("../../../../tests/snapshots/doctor/summaries");
     settings.set_prepend_module_to_snapshot(false);
     settings.set_omit_expression(true);
     settings.bind(|| insta::assert_snapshot!(case, summary_text(report)));

@@ -1,7 +1,7 @@
 //! Tests mistakes that don't go away by waiting, and lines that are easily misread. Each case is a log of one
 //! or two lines, and is contrasted with a similar log that gets a different verdict.
 
-use ringside::doctor::finding::Urgency;
+use ringside_finding::Urgency;
 
 use crate::{analyze_log, assert_report, summary_text};
 

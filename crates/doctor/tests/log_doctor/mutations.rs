@@ -5,15 +5,15 @@ use std::fs;
 use std::panic::{RefUnwindSafe, catch_unwind};
 use std::path::Path;
 
-use ringside::base::prng::Prng;
-use ringside::base::time::WallTime;
-use ringside::cluster::endpoints::ring;
-use ringside::cluster::{pasted, pod_list};
-use ringside::doctor::case::ClusterInputs;
-use ringside::doctor::config;
-use ringside::doctor::logs::mask_line;
-use ringside::loki::Labels;
-use ringside::plan::PlanRequest;
+use ringside_cluster::endpoints::ring;
+use ringside_cluster::{pasted, pod_list};
+use ringside_config as config;
+use ringside_doctor::case::ClusterInputs;
+use ringside_doctor::logs::mask_line;
+use ringside_engine::base::prng::Prng;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::loki::Labels;
+use ringside_plan::PlanRequest;
 
 use crate::{analyze_log, seeds};
 
@@ -65,7 +65,7 @@ fn read_samples(path: &Path) -> Vec<String> {
 
 /// The samples at these paths below `tests/fixtures`.
 fn samples(paths: &[&str]) -> Vec<String> {
-    let fixtures = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures");
+    let fixtures = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/fixtures");
     paths.iter().flat_map(|path| read_samples(&fixtures.join(path))).collect()
 }
 

@@ -5,12 +5,12 @@
 use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
 
-use ringside::doctor::finding::Urgency;
-use ringside::doctor::logs::catalogue::{Catalogue, LifecycleMark};
-use ringside::doctor::logs::{Incident, LogReport};
-use ringside::dskit::lifecycle::RingKind;
-use ringside::sim::experiment::{ScenarioReport, catalog, swarm};
-use ringside::sim::{Command, JournalEvent, MemberlistOptions, Scenario, Simulation, StoreKind};
+use ringside_doctor::logs::catalogue::{Catalogue, LifecycleMark};
+use ringside_doctor::logs::{Incident, LogReport};
+use ringside_engine::dskit::lifecycle::RingKind;
+use ringside_engine::sim::experiment::{ScenarioReport, catalog, swarm};
+use ringside_engine::sim::{Command, JournalEvent, MemberlistOptions, Scenario, Simulation, StoreKind};
+use ringside_finding::Urgency;
 
 use crate::{analyze_log, seeds};
 
@@ -244,7 +244,7 @@ fn run_and_score(mut scenario: Scenario, ends_with_repair: bool) -> Option<(Scor
 #[test]
 fn the_cause_of_user_visible_failures_is_named() {
     let built_in = catalog::all().map(|scenario| (scenario, false));
-    let random = crate::sweep::seeds(DEFAULT_SEED_COUNT / 4, DEFAULT_SEED_COUNT)
+    let random = ringside_testing::sweep::seeds(DEFAULT_SEED_COUNT / 4, DEFAULT_SEED_COUNT)
         .map(|seed| (swarm::generate_scenario(seed), true));
     let results: Vec<_> = built_in
         .chain(random)

@@ -3,11 +3,11 @@
 
 use std::fs;
 
-use ringside::base::time::WallTime;
-use ringside::doctor::case::ClusterInputs;
-use ringside::doctor::finding::{NextStep, Urgency};
-use ringside::doctor::logs::report::markdown::render_markdown;
-use ringside::doctor::logs::{LogReport, LoggedFailure};
+use ringside_doctor::case::ClusterInputs;
+use ringside_doctor::logs::report::markdown::render_markdown;
+use ringside_doctor::logs::{LogReport, LoggedFailure};
+use ringside_engine::base::time::WallTime;
+use ringside_finding::{NextStep, Urgency};
 
 use crate::{analyze_in_chunks, analyze_log, assert_report, assert_wording, fixture_path, summary_text};
 

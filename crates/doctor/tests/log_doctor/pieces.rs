@@ -1,8 +1,8 @@
 //! Tests that logs that were saved twice, exported in pieces, or added in another order give the same result
 //! as the whole log.
 
-use ringside::doctor::finding::Urgency;
-use ringside::doctor::logs::LogReport;
+use ringside_doctor::logs::LogReport;
+use ringside_finding::Urgency;
 
 use crate::captures::{capture_files, gunzip};
 use crate::{analyze_in_chunks, analyze_log};

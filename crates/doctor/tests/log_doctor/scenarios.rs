@@ -3,11 +3,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ringside::doctor::finding::Urgency;
-use ringside::doctor::logs::LogReport;
-use ringside::doctor::logs::catalogue::Catalogue;
-use ringside::sim::JournalEvent;
-use ringside::sim::experiment::{ScenarioReport, catalog};
+use ringside_doctor::logs::LogReport;
+use ringside_doctor::logs::catalogue::Catalogue;
+use ringside_engine::sim::JournalEvent;
+use ringside_engine::sim::experiment::{ScenarioReport, catalog};
+use ringside_finding::Urgency;
 
 use crate::analyze_log;
 

@@ -2,7 +2,7 @@
 //! headline must name the reason, the first step must be actionable, and a similar line must get a different
 //! verdict.
 
-use ringside::doctor::finding::Urgency;
+use ringside_finding::Urgency;
 
 use crate::{analyze_log, assert_report, assert_wording, summary_text};
 

@@ -3,10 +3,10 @@
 
 use std::time::Duration;
 
-use ringside::doctor::finding::Urgency;
-use ringside::dskit::lifecycle::RingKind;
-use ringside::sim::experiment::{ScenarioReport, catalog};
-use ringside::sim::{JournalEvent, Simulation};
+use ringside_engine::dskit::lifecycle::RingKind;
+use ringside_engine::sim::experiment::{ScenarioReport, catalog};
+use ringside_engine::sim::{JournalEvent, Simulation};
+use ringside_finding::Urgency;
 
 use crate::analyze_log;
 

@@ -1,8 +1,8 @@
 //! Tests that verdicts depend on context: the same line can be rated harmless, wait or act, depending on the
 //! lines around it.
 
-use ringside::doctor::finding::Urgency;
-use ringside::doctor::logs::LogReport;
+use ringside_doctor::logs::LogReport;
+use ringside_finding::Urgency;
 
 use crate::{analyze_in_chunks, analyze_log, count_matched_lines, only_incident};
 

@@ -1,17 +1,18 @@
 //! Draws the cells of the belief matrix when they are large enough for shapes and text.
 
+use ringside_engine::dskit::memberlist::MemberState;
+use ringside_engine::dskit::ring::DisplayedState;
+
 use super::BeliefMatrix;
 use super::tints::{TINT_COUNT, cell_tints, dominant_tint, is_highlighted, shown_member, tint_for_index};
 use super::words::{Spellings, member_spellings, ring_spellings};
-use crate::draw::cluster::node_status;
-use crate::draw::geometry::{Point, Size};
-use crate::draw::interaction::BeliefCell;
-use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Scene, Style};
-use crate::draw::snapshot::{Belief, Snapshot};
-use crate::draw::text_width::{CHAR_WIDTH, text_width};
-use crate::dskit::memberlist::MemberState;
-use crate::dskit::ring::DisplayedState;
+use crate::cluster::node_status;
+use crate::geometry::{Point, Size};
+use crate::interaction::BeliefCell;
+use crate::palette::Role;
+use crate::scene::{Anchor, Scene, Style};
+use crate::snapshot::{Belief, Snapshot};
+use crate::text_width::{CHAR_WIDTH, text_width};
 
 /// The font sizes for the words in a cell, in the order in which they are tried.
 const FONT_SIZES: [f64; 3] = [12.0, 11.0, 10.0];
@@ -196,8 +197,8 @@ fn fit_line(line: CellLine, width: f64) -> Option<(&'static str, f64)> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::draw::interaction::Interaction;
-    use crate::draw::tests::fixtures::{healthy_cluster, kill};
+    use crate::interaction::Interaction;
+    use crate::tests::fixtures::{healthy_cluster, kill};
 
     fn texts(node_count: u32) -> Vec<String> {
         let mut snapshot = healthy_cluster(node_count, 1);

@@ -8,6 +8,8 @@ mod sentences;
 mod tints;
 mod words;
 
+use ringside_engine::base::text::{format_count, plural};
+use ringside_engine::dskit::memberlist::MemberState;
 pub use sentences::{describe_cell, describe_wrong_beliefs};
 
 use super::cluster::{NodeLabels, summarize_nodes};
@@ -16,9 +18,7 @@ use super::interaction::{BeliefCell, Hover, Interaction};
 use super::palette::Role;
 use super::scene::{Anchor, Scene, Style};
 use super::text_width::{CHAR_WIDTH, text_width};
-use crate::base::text::{format_count, plural};
-use crate::draw::snapshot::Snapshot;
-use crate::dskit::memberlist::MemberState;
+use crate::snapshot::Snapshot;
 
 /// Rows and columns of at least this size are labelled with node names.
 const MIN_LABELLED_SIZE: f64 = 14.0;

@@ -5,9 +5,9 @@ use super::BeliefMatrix;
 use super::tints::{
     BACKGROUND, HATCH, TINT_COUNT, cell_tints, dominant_tint, is_highlighted, tint_for_index,
 };
-use crate::draw::geometry::Point;
-use crate::draw::scene::Scene;
-use crate::draw::snapshot::{Belief, Snapshot};
+use crate::geometry::Point;
+use crate::scene::Scene;
+use crate::snapshot::{Belief, Snapshot};
 
 /// Cells of at least this many screen pixels are separated by a gap.
 const MIN_SIZE_FOR_GAP: f64 = 5.0;
@@ -131,13 +131,14 @@ impl BeliefMatrix {
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::dskit::memberlist::MemberState;
+    use ringside_testing::sweep;
+
     use super::*;
-    use crate::draw::geometry::Size;
-    use crate::draw::interaction::Interaction;
-    use crate::draw::palette::Role;
-    use crate::draw::tests::fixtures::healthy_cluster;
-    use crate::dskit::memberlist::MemberState;
-    use crate::sweep;
+    use crate::geometry::Size;
+    use crate::interaction::Interaction;
+    use crate::palette::Role;
+    use crate::tests::fixtures::healthy_cluster;
 
     /// Paints a cluster with one wrong belief. Returns the number of highlighted texels and the number of
     /// markers.

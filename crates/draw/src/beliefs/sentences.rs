@@ -1,11 +1,12 @@
 //! Describes wrong beliefs in sentences.
 
-use crate::base::text::format_list;
-use crate::draw::interaction::BeliefCell;
-use crate::draw::snapshot::{Belief, ProcessState, Snapshot};
-use crate::dskit::memberlist::MemberState;
-use crate::dskit::ring::DisplayedState;
-use crate::sim::member_state_label;
+use ringside_engine::base::text::format_list;
+use ringside_engine::dskit::memberlist::MemberState;
+use ringside_engine::dskit::ring::DisplayedState;
+use ringside_engine::sim::member_state_label;
+
+use crate::interaction::BeliefCell;
+use crate::snapshot::{Belief, ProcessState, Snapshot};
 
 /// The maximum number of observers that a sentence names. For a larger group it gives only the count.
 const MAX_NAMED_OBSERVERS: usize = 3;

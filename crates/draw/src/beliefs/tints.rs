@@ -1,10 +1,11 @@
 //! The colour table for the cells, used both when cells are drawn as shapes and when they are
 //! painted pixel by pixel. Correct beliefs are muted, and wrong ones are highlighted.
 
-use crate::draw::palette::{Role, Tint};
-use crate::draw::snapshot::Belief;
-use crate::dskit::memberlist::MemberState;
-use crate::dskit::ring::DisplayedState;
+use ringside_engine::dskit::memberlist::MemberState;
+use ringside_engine::dskit::ring::DisplayedState;
+
+use crate::palette::{Role, Tint};
+use crate::snapshot::Belief;
 
 /// The number of ring states that have a tint: one for each state, plus one for an instance that isn't in the
 /// ring.

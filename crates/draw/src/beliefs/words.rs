@@ -1,7 +1,7 @@
 //! The words in the cells of the belief matrix.
 
-use crate::dskit::memberlist::MemberState;
-use crate::dskit::ring::DisplayedState;
+use ringside_engine::dskit::memberlist::MemberState;
+use ringside_engine::dskit::ring::DisplayedState;
 
 /// A word, its abbreviation and a single character. The ring's states are in upper case and memberlist's in
 /// lower case, as in Loki.

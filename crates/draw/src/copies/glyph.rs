@@ -3,11 +3,11 @@
 use ringside_engine::internal::LineState;
 
 use super::grid::{Cell, Place, Row};
-use crate::draw::geometry::{Point, Size};
-use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Layer, Scene, Style};
-use crate::draw::space_time::band::paint_pod_disc;
-use crate::draw::text_width::text_width;
+use crate::geometry::{Point, Size};
+use crate::palette::Role;
+use crate::scene::{Anchor, Layer, Scene, Style};
+use crate::space_time::band::paint_pod_disc;
+use crate::text_width::text_width;
 
 /// The warning colour is dark enough for text, and turns grey when it is thinned. This yellow keeps it amber.
 const YELLOW: Role = Role::owner(4);

@@ -2,40 +2,40 @@
 
 use std::sync::Arc;
 
+use ringside_engine::base::text::plural;
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::lifecycle::RingKind;
 use ringside_engine::internal::{
     Cause, CopyPlace, Fate, LineAccount, LineCopy, LineSpan, LineState, Outcome, Refusal,
 };
+use ringside_engine::sim::{Pod, Process, Simulation};
 
-use crate::base::text::plural;
-use crate::base::time::Instant;
-use crate::draw::palette::Role;
-use crate::dskit::lifecycle::RingKind;
-use crate::sim::{Pod, Process, Simulation};
+use crate::palette::Role;
 
-pub(crate) const COLUMN_COUNT: usize = 24;
+pub const COLUMN_COUNT: usize = 24;
 /// Further holders share the row of the other ingesters.
 const MAX_POD_ROWS: usize = 8;
 
 #[derive(Debug, Clone)]
-pub(crate) struct Copies {
+pub struct Copies {
     /// Oldest first. There are fewer than columns while lines are still to come.
-    pub(crate) lines: Vec<Line>,
-    pub(crate) rows: Vec<Row>,
-    pub(crate) answers: Vec<Answer>,
-    pub(crate) marks: Vec<Mark>,
+    pub lines: Vec<Line>,
+    pub rows: Vec<Row>,
+    pub answers: Vec<Answer>,
+    pub marks: Vec<Mark>,
 }
 
 /// An event between two lines.
 #[derive(Debug, Clone)]
-pub(crate) struct Mark {
-    pub(crate) at: Instant,
+pub struct Mark {
+    pub at: Instant,
     /// A narrow picture has no room for more.
-    pub(crate) name: &'static str,
-    pub(crate) full_text: String,
+    pub name: &'static str,
+    pub full_text: String,
 }
 
 #[derive(Debug, Clone)]
-pub(crate) struct Line {
+pub struct Line {
     pub(super) second: i64,
     pub(super) refusal: Option<Refusal>,
     /// `None` until Loki accepts it.
@@ -43,16 +43,16 @@ pub(crate) struct Line {
 }
 
 #[derive(Debug, Clone)]
-pub(crate) struct Row {
-    pub(crate) place: Place,
+pub struct Row {
+    pub place: Place,
     pub(crate) name: Arc<str>,
     pub(crate) role: Role,
-    pub(crate) cells: Vec<Cell>,
-    pub(crate) note: String,
+    pub cells: Vec<Cell>,
+    pub note: String,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Place {
+pub enum Place {
     Client,
     Pod {
         index: u32,
@@ -66,7 +66,7 @@ pub(crate) enum Place {
 
 /// What one place has of one line. Of several pods in a row, the first variant counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Cell {
+pub enum Cell {
     Accepted,
     Waiting,
     Resent,
@@ -91,11 +91,11 @@ pub(crate) enum Cell {
 
 /// What a query for the stream returns.
 #[derive(Debug, Clone)]
-pub(crate) struct Answer {
+pub struct Answer {
     /// Tells two answers apart.
-    pub(crate) when: &'static str,
+    pub when: &'static str,
     /// The state of each accepted line, or the error.
-    pub(crate) result: Result<Vec<Option<LineState>>, String>,
+    pub result: Result<Vec<Option<LineState>>, String>,
 }
 
 impl Line {
@@ -111,11 +111,11 @@ impl Line {
         Some(Self { second, refusal, fate })
     }
 
-    pub(crate) fn state(&self) -> Option<LineState> {
+    pub fn state(&self) -> Option<LineState> {
         self.fate.as_ref().map(|fate| fate.state)
     }
 
-    pub(crate) fn safe_at(&self) -> Option<Instant> {
+    pub fn safe_at(&self) -> Option<Instant> {
         self.fate.as_ref()?.safe_at
     }
 
@@ -174,14 +174,14 @@ impl Row {
         Self { place, name: name.into(), role: Role::LineStrong, cells: cells.collect(), note: String::new() }
     }
 
-    pub(crate) fn count(&self, cell: Cell) -> usize {
+    pub fn count(&self, cell: Cell) -> usize {
         self.cells.iter().filter(|other| **other == cell).count()
     }
 }
 
 impl Copies {
     /// The lines of these seconds, as far as they have been sent.
-    pub(crate) fn new(
+    pub fn new(
         simulation: &Simulation,
         account: &LineAccount<'_>,
         spans: &[LineSpan],
@@ -215,16 +215,16 @@ impl Copies {
         Self { lines, rows, answers: vec![Answer { when: "", result }], marks: Vec::new() }
     }
 
-    pub(crate) fn add_totals(&mut self) {
+    pub fn add_totals(&mut self) {
         self.rows.push(Row::new(Place::Total, "Copies", self.lines.iter().map(Line::total_cell)));
     }
 
-    pub(crate) fn count(&self, state: LineState) -> usize {
+    pub fn count(&self, state: LineState) -> usize {
         self.lines.iter().filter(|line| line.state() == Some(state)).count()
     }
 
     /// The most that any row has of this cell.
-    pub(crate) fn count_cells(&self, cell: Cell) -> usize {
+    pub fn count_cells(&self, cell: Cell) -> usize {
         self.rows.iter().map(|row| row.count(cell)).max().unwrap_or(0)
     }
 }

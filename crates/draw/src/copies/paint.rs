@@ -2,15 +2,15 @@
 
 use std::ops::Range;
 
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::LineState;
 
 use super::glyph::{paint_bar, paint_cells, paint_icon, state_role, tint};
 use super::grid::{Answer, COLUMN_COUNT, Cell, Copies, Mark, Place, Row};
-use crate::base::time::Instant;
-use crate::draw::geometry::{Point, Size};
-use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Scene, Style};
-use crate::draw::space_time::band::label_width;
+use crate::geometry::{Point, Size};
+use crate::palette::Role;
+use crate::scene::{Anchor, Scene, Style};
+use crate::space_time::band::label_width;
 
 const MAX_WIDTH: f64 = 1_040.0;
 const MIN_WIDTH_FOR_NOTES: f64 = 620.0;
@@ -19,16 +19,16 @@ const MIN_ROW_HEIGHT: f64 = 15.0;
 const LEGEND_LINE_HEIGHT: f64 = 20.0;
 
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Layout {
-    pub(crate) width: f64,
+pub struct Layout {
+    pub width: f64,
     /// The edges of the columns.
-    pub(crate) left: f64,
-    pub(crate) right: f64,
+    pub left: f64,
+    pub right: f64,
     row_height: f64,
 }
 
 impl Layout {
-    pub(crate) fn new(width: f64) -> Self {
+    pub fn new(width: f64) -> Self {
         let width = width.clamp(240.0, MAX_WIDTH);
         let margin = (width * 0.16).clamp(136.0, 150.0);
         let (left, right) =
@@ -44,12 +44,12 @@ impl Layout {
         }
     }
 
-    pub(crate) fn is_wide(self) -> bool {
+    pub fn is_wide(self) -> bool {
         self.width >= MIN_WIDTH_FOR_NOTES
     }
 
     /// Includes the room between two answers. In a narrow picture, that has the status.
-    pub(crate) fn answer_height(self) -> f64 {
+    pub fn answer_height(self) -> f64 {
         if self.is_wide() { 58.0 } else { 62.0 }
     }
 
@@ -84,7 +84,7 @@ fn runs<T: PartialEq + Copy>(values: &[T]) -> impl Iterator<Item = (Range<usize>
 
 impl Copies {
     /// Returns the height that it took.
-    pub(crate) fn paint(&self, layout: Layout, scene: &mut Scene) -> f64 {
+    pub fn paint(&self, layout: Layout, scene: &mut Scene) -> f64 {
         scene.ground = Role::Ground;
         let rows_bottom = ROWS_TOP + layout.row_height * self.rows.len() as f64;
         let answer_top = |index: usize| rows_bottom + 12.0 + layout.answer_height() * index as f64;

@@ -2,11 +2,11 @@
 
 use std::ops::Range;
 
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{Change, LineSpan, LineState, Outcome, RunAction, RunStep, run_steps};
+use ringside_engine::sim::{Command, Simulation};
 
 use super::grid::{COLUMN_COUNT, Mark};
-use crate::base::time::Instant;
-use crate::sim::{Command, Simulation};
 
 /// A settled cluster's past is cut to this, or to half of the run, because it would take nearly all columns.
 const MIN_PAST_SECS: i64 = COLUMN_COUNT as i64;

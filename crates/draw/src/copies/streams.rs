@@ -1,15 +1,15 @@
 //! All streams as a hundred dots, each of which stands for a stream that the reader can look at.
 
+use ringside_engine::base::text::format_hex;
 use ringside_engine::internal::{LineAccount, LineShares, LineState};
+use ringside_engine::loki::Labels;
 
 use super::glyph::{paint_dot, state_role};
 use super::paint::Layout;
-use crate::base::text::format_hex;
-use crate::draw::geometry::Point;
-use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Scene, Style};
-use crate::draw::timeline::format_share;
-use crate::loki::Labels;
+use crate::geometry::Point;
+use crate::palette::Role;
+use crate::scene::{Anchor, Scene, Style};
+use crate::timeline::format_share;
 
 const DOT_COUNT: usize = 100;
 const DOTS_PER_COLUMN: usize = 5;
@@ -17,13 +17,13 @@ const DOTS_PER_COLUMN: usize = 5;
 const NAMED_STREAM_COUNT: usize = 300;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Stream {
-    pub(crate) name: String,
-    pub(crate) key: u32,
+pub struct Stream {
+    pub name: String,
+    pub key: u32,
 }
 
 impl Stream {
-    pub(crate) fn new(account: &LineAccount<'_>, labels: &Labels) -> Self {
+    pub fn new(account: &LineAccount<'_>, labels: &Labels) -> Self {
         Self { name: labels.to_string(), key: account.key_of(labels) }
     }
 
@@ -36,11 +36,11 @@ impl Stream {
 
 /// The streams whose worst line is in one state.
 #[derive(Debug, Clone)]
-pub(crate) struct StreamGroup {
-    pub(crate) state: LineState,
+pub struct StreamGroup {
+    pub state: LineState,
     pub(crate) label: String,
     /// One for each dot.
-    pub(crate) streams: Vec<Stream>,
+    pub streams: Vec<Stream>,
 }
 
 impl StreamGroup {

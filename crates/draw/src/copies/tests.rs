@@ -1,16 +1,16 @@
 use std::time::Duration;
 
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{LineAccount, LineState, LineWatcher, RunSpec};
+use ringside_engine::loki::Labels;
 use serde_json::json;
 
 use super::grid::{COLUMN_COUNT, Cell};
 use super::streams::Stream;
 use super::view::{CopiesPicture, StreamChoice};
-use crate::base::time::Instant;
-use crate::draw::geometry::Size;
-use crate::draw::ring::RingView;
-use crate::draw::scene::Scene;
-use crate::loki::Labels;
+use crate::geometry::Size;
+use crate::ring::RingView;
+use crate::scene::Scene;
 
 /// Three ingesters are killed at 10 s, and forgotten at 20 s.
 fn picture_at(ingester_count: usize, seconds: u64) -> CopiesPicture {

@@ -1,39 +1,39 @@
 //! Copies for any run: one stream above all streams.
 
+use ringside_engine::base::text::format_list;
 use ringside_engine::internal::{LineAccount, LineWatcher};
+use ringside_engine::sim::Simulation;
 
 use super::grid::{Copies, Place};
 use super::paint::Layout;
 use super::sample::{marks, sample_seconds};
 use super::streams::{self, Stream, StreamGroup};
 use super::words::describe_stream;
-use crate::base::text::format_list;
-use crate::draw::geometry::{Point, Size};
-use crate::draw::ring::RingView;
-use crate::draw::scene::Scene;
-use crate::sim::Simulation;
+use crate::geometry::{Point, Size};
+use crate::ring::RingView;
+use crate::scene::Scene;
 
 /// Which stream to show.
 #[derive(Debug, Clone)]
-pub(crate) enum StreamChoice {
+pub enum StreamChoice {
     /// This one, unless another is worse off.
     Worst(Stream),
     Fixed(Stream),
 }
 
 #[derive(Debug, Clone)]
-pub(crate) struct CopiesPicture {
-    pub(crate) stream: Stream,
-    pub(crate) copies: Copies,
+pub struct CopiesPicture {
+    pub stream: Stream,
+    pub copies: Copies,
     /// Empty if no line was accepted, or if there are too many ranges to count.
-    pub(crate) groups: Vec<StreamGroup>,
+    pub groups: Vec<StreamGroup>,
     /// What became of the stream, in a sentence.
-    pub(crate) caption: String,
+    pub caption: String,
 }
 
 impl CopiesPicture {
     /// `ring` gives the pods the colours that they have there.
-    pub(crate) fn new(
+    pub fn new(
         simulation: &Simulation,
         watcher: &mut LineWatcher,
         choice: StreamChoice,
@@ -64,7 +64,7 @@ impl CopiesPicture {
     }
 
     /// Fits the picture into `room` as far as it stays legible. Returns its size, and the centres of its dots.
-    pub(crate) fn paint(&self, room: Size, scene: &mut Scene) -> (Size, Vec<Point>) {
+    pub fn paint(&self, room: Size, scene: &mut Scene) -> (Size, Vec<Point>) {
         let layout = Layout::new(room.width);
         let excess = self.copies.paint(layout, &mut Scene::default()) + streams::HEIGHT - room.height;
         let layout = layout.squeezed(excess, self.copies.rows.len());
@@ -77,7 +77,7 @@ impl CopiesPicture {
     }
 
     /// The text alternative.
-    pub(crate) fn describe(&self) -> String {
+    pub fn describe(&self) -> String {
         let groups: Vec<_> = self.groups.iter().map(|group| &group.label).collect();
         let all = if groups.is_empty() {
             String::new()

@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::text::format_list;
+use ringside_engine::base::time::DurationStyle;
 use ringside_engine::internal::{LineAccount, LineSpan, LineState, Outcome, Refusal};
 
 use super::grid::{Answer, Cell, Copies, Place};
-use crate::base::text::format_list;
-use crate::base::time::DurationStyle;
 
 impl Cell {
     pub(super) const fn label(self) -> &'static str {
@@ -44,7 +44,7 @@ impl Answer {
 
 impl Copies {
     /// Everything that the picture shows, row by row and oldest line first.
-    pub(crate) fn describe(&self) -> String {
+    pub fn describe(&self) -> String {
         let mut text = String::new();
         for row in self.rows.iter().filter(|row| row.place != Place::Total && !row.cells.is_empty()) {
             let runs: Vec<_> = row

@@ -1,13 +1,13 @@
 //! Pod cards outside the Pods view, as small pictures that a page lays out.
 
 use super::picture::PodCard;
-use crate::draw::geometry::{Point, Size};
-use crate::draw::ring::Rect;
-use crate::draw::scene::Scene;
-use crate::draw::svg::{SvgColours, render_svg};
+use crate::geometry::{Point, Size};
+use crate::ring::Rect;
+use crate::scene::Scene;
+use crate::svg::{SvgColours, render_svg};
 
 impl PodCard {
-    pub(crate) fn to_svg(&self) -> String {
+    pub fn to_svg(&self) -> String {
         const SIZE: Size = Size { width: 160.0, height: 124.0 };
 
         let mut scene = Scene::default();
@@ -17,7 +17,7 @@ impl PodCard {
         render_svg(&scene, SIZE, &title, SvgColours::OfPage)
     }
 
-    pub(crate) fn emblem_svg(&self) -> String {
+    pub fn emblem_svg(&self) -> String {
         let mut scene = Scene::default();
         self.paint_emblem(Point::new(24.0, 24.0), 23.0, &mut scene);
         render_svg(&scene, Size { width: 48.0, height: 48.0 }, &self.name, SvgColours::OfPage)

@@ -2,13 +2,14 @@
 
 use std::f64::consts::TAU;
 
+use ringside_engine::dskit::ring::DisplayedState;
+
 use super::picture::{Mark, PodCard, PodStatus, RingArc, RingUse};
 use super::shapes::{Font, HAIRLINE, NAME, NOTE, add_line, arc, paint_box, paint_disk};
-use crate::draw::geometry::Point;
-use crate::draw::palette::Role;
-use crate::draw::ring::Rect;
-use crate::draw::scene::{Scene, Style};
-use crate::dskit::ring::DisplayedState;
+use crate::geometry::Point;
+use crate::palette::Role;
+use crate::ring::Rect;
+use crate::scene::{Scene, Style};
 
 /// A card that is at least this high has its text below its ring.
 pub(crate) const UPRIGHT_HEIGHT: f64 = 84.0;
@@ -57,7 +58,7 @@ impl PodCard {
     }
 
     /// Paints the ring and the disc alone.
-    pub(crate) fn paint_emblem(&self, center: Point, radius: f64, scene: &mut Scene) {
+    pub fn paint_emblem(&self, center: Point, radius: f64, scene: &mut Scene) {
         if let Some(arcs) = &self.ring {
             let thickness = if self.ring_use == RingUse::Bystander { 2.0 } else { (radius * 0.27).max(4.5) };
             paint_ring(arcs, center, radius, thickness, scene);

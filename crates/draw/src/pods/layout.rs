@@ -1,12 +1,13 @@
 //! Where the tiles of an area go, and how wires reach them. Columns are jobs, and a tile spans the jobs of its
 //! pods. In a narrow picture, the columns become rows.
 
+use ringside_engine::sim::Target;
+
 use super::picture::RequestKind::{self, Push, Query};
 use super::picture::{Area, Mark, PodsPicture, Request, RequestOutcome, Tile, Workload};
 use super::wire::Wire;
-use crate::draw::geometry::Point;
-use crate::draw::ring::Rect;
-use crate::sim::Target;
+use crate::geometry::Point;
+use crate::ring::Rect;
 
 const GAP: f64 = 8.0;
 const GUTTER: f64 = 62.0;

@@ -2,21 +2,21 @@
 
 use super::picture::{PodCard, RingUse};
 use super::shapes::{NAME, NOTE, paint_tint};
-use crate::draw::geometry::{Point, Size};
-use crate::draw::ring::Rect;
-use crate::draw::scene::Scene;
+use crate::geometry::{Point, Size};
+use crate::ring::Rect;
+use crate::scene::Scene;
 
 const MAX_WIDTH: f64 = 680.0;
 const HEADING_HEIGHT: f64 = 58.0;
 const GAP: f64 = 8.0;
 
-pub(crate) struct Column {
-    pub(crate) name: String,
+pub struct Column {
+    pub name: String,
     /// Each pod with a word on what it does.
-    pub(crate) pods: Vec<(PodCard, &'static str)>,
+    pub pods: Vec<(PodCard, &'static str)>,
 }
 
-pub(crate) fn paint(columns: &[Column], width: f64, scene: &mut Scene) -> Size {
+pub fn paint(columns: &[Column], width: f64, scene: &mut Scene) -> Size {
     let width = width.min(MAX_WIDTH);
     let is_narrow = width < 560.0;
     let margin = if is_narrow { GAP } else { 20.0 };

@@ -3,10 +3,10 @@
 mod alone;
 pub(crate) mod card;
 mod layout;
-pub(crate) mod members;
-pub(crate) mod paint;
-pub(crate) mod picture;
+pub mod members;
+pub mod paint;
+pub mod picture;
 mod shapes;
 mod tile;
-pub(crate) mod wire;
+pub mod wire;
 mod words;

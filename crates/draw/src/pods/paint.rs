@@ -7,23 +7,23 @@ use super::layout::{AreaLayout, Arrangement, Grid, PILL_HEIGHT, PILL_WIDTH, has_
 use super::picture::{Area, Mark, PodCard, PodsPicture, Request, RequestKind, RingArc, RingUse, Workload};
 use super::shapes::{Font, HAIRLINE, NAME, NOTE, paint_box, paint_disk, paint_strokes, paint_tint};
 use super::wire::Wire;
-use crate::draw::geometry::{Point, Size};
-use crate::draw::palette::Role;
-use crate::draw::ring::Rect;
-use crate::draw::scene::{Anchor, Scene, Style};
+use crate::geometry::{Point, Size};
+use crate::palette::Role;
+use crate::ring::Rect;
+use crate::scene::{Anchor, Scene, Style};
 
 const MIN_WIDTH: f64 = 300.0;
 /// The room for the client or Grafana above or below an area.
 const SENDER_HEIGHT: f64 = 72.0;
 
 #[derive(Debug, Clone, Default, PartialEq)]
-pub(crate) struct PaintedPods {
-    pub(crate) size: Size,
+pub struct PaintedPods {
+    pub size: Size,
     /// The unfolded cards, in reading order.
-    pub(crate) cards: Vec<(PodCard, Rect)>,
+    pub cards: Vec<(PodCard, Rect)>,
     /// By [`RequestKind`]. The caller paints them, so that a page can animate them without repainting the cards.
-    pub(crate) wires: [Vec<Wire>; 2],
-    pub(crate) has_rows: bool,
+    pub wires: [Vec<Wire>; 2],
+    pub has_rows: bool,
 }
 
 struct Painter<'p> {
@@ -36,7 +36,7 @@ struct Painter<'p> {
 }
 
 impl PodsPicture {
-    pub(crate) fn paint(&self, width: f64, scene: &mut Scene) -> PaintedPods {
+    pub fn paint(&self, width: f64, scene: &mut Scene) -> PaintedPods {
         let width = width.max(MIN_WIDTH);
         scene.ground = Role::Ground;
         let mut painter = Painter {

@@ -3,49 +3,49 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_engine::dskit::ring::DisplayedState;
 use ringside_engine::internal::ObjectStoreFault;
+use ringside_engine::sim::{StoreKind, Target};
 
-use crate::draw::palette::Role;
-use crate::dskit::ring::DisplayedState;
-use crate::sim::{StoreKind, Target};
+use crate::palette::Role;
 
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct PodsPicture {
-    pub(crate) areas: Vec<Area>,
+pub struct PodsPicture {
+    pub areas: Vec<Area>,
     /// The pods of the areas for which there is no room.
-    pub(crate) omitted_pod_count: usize,
-    pub(crate) replication_factor: usize,
-    pub(crate) ring_store: StoreKind,
-    pub(crate) is_ring_store_down: bool,
+    pub omitted_pod_count: usize,
+    pub replication_factor: usize,
+    pub ring_store: StoreKind,
+    pub is_ring_store_down: bool,
     /// `None` with filesystem storage.
-    pub(crate) object_store: Option<ObjectStoreFault>,
+    pub object_store: Option<ObjectStoreFault>,
 }
 
 /// Pods that share a ring.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Area {
-    pub(crate) workloads: Vec<Workload>,
-    pub(crate) member_count: usize,
+pub struct Area {
+    pub workloads: Vec<Workload>,
+    pub member_count: usize,
     /// `None` if too many copies of the ring would have to be compared.
-    pub(crate) copies_agree: Option<bool>,
+    pub copies_agree: Option<bool>,
     /// Whether the network is cut between this area and the previous one.
-    pub(crate) is_cut_off: bool,
-    pub(crate) requests: Vec<Request>,
+    pub is_cut_off: bool,
+    pub requests: Vec<Request>,
 }
 
 /// The pods of an area that do the same jobs.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Workload {
-    pub(crate) name: String,
-    pub(crate) target: Target,
-    pub(crate) ring_use: RingUse,
-    pub(crate) ready_count: usize,
-    pub(crate) pod_count: usize,
-    pub(crate) tiles: Vec<Tile>,
+pub struct Workload {
+    pub name: String,
+    pub target: Target,
+    pub ring_use: RingUse,
+    pub ready_count: usize,
+    pub pod_count: usize,
+    pub tiles: Vec<Tile>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum RingUse {
+pub enum RingUse {
     Member,
     Reader,
     Bystander,
@@ -54,32 +54,32 @@ pub(crate) enum RingUse {
 }
 
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) enum Tile {
+pub enum Tile {
     Pod(PodCard),
     Zone { name: Arc<str>, shown: Vec<PodCard>, folded: Vec<PodCard> },
     Folded(Vec<PodCard>),
 }
 
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct PodCard {
+pub struct PodCard {
     /// The pod's index. `None` for an entry without a pod in this area.
-    pub(crate) pod: Option<u32>,
-    pub(crate) name: Arc<str>,
-    pub(crate) status: PodStatus,
-    pub(crate) ring_use: RingUse,
-    pub(crate) colour: Role,
+    pub pod: Option<u32>,
+    pub name: Arc<str>,
+    pub status: PodStatus,
+    pub ring_use: RingUse,
+    pub colour: Role,
     /// The pod's own copy of the ring. `None` if it has none, or if its card is folded.
-    pub(crate) ring: Option<Vec<RingArc>>,
+    pub ring: Option<Vec<RingArc>>,
     /// Its ingester's state, in the ring of the pod that gets the push.
-    pub(crate) entry: Option<DisplayedState>,
-    pub(crate) has_own_storage: bool,
-    pub(crate) is_selected: bool,
+    pub entry: Option<DisplayedState>,
+    pub has_own_storage: bool,
+    pub is_selected: bool,
     /// By [`RequestKind`]. `None` if the request doesn't concern this pod's ingester.
-    pub(crate) marks: [Option<Mark>; 2],
+    pub marks: [Option<Mark>; 2],
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum PodStatus {
+pub enum PodStatus {
     Ready,
     NotReady,
     Terminating,
@@ -95,13 +95,13 @@ pub(crate) enum PodStatus {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(crate) struct RingArc {
-    pub(crate) colour: Role,
-    pub(crate) is_unhealthy: bool,
+pub struct RingArc {
+    pub colour: Role,
+    pub is_unhealthy: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(crate) enum Mark {
+pub enum Mark {
     NotAsked,
     Answered,
     /// It answered a query after the client had its response.
@@ -110,23 +110,23 @@ pub(crate) enum Mark {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum RequestKind {
+pub enum RequestKind {
     Push,
     Query,
 }
 
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Request {
-    pub(crate) kind: RequestKind,
+pub struct Request {
+    pub kind: RequestKind,
     /// The pod that gets it.
-    pub(crate) via: Option<u32>,
-    pub(crate) outcome: RequestOutcome,
+    pub via: Option<u32>,
+    pub outcome: RequestOutcome,
     /// How long the client waited.
-    pub(crate) took: Duration,
+    pub took: Duration,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum RequestOutcome {
+pub enum RequestOutcome {
     Succeeded(Quorum),
     Failed(Quorum),
     /// The ring has too few healthy ingesters, so none is asked.
@@ -137,18 +137,18 @@ pub(crate) enum RequestOutcome {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Quorum {
+pub struct Quorum {
     /// How many answered or, if none was asked, are healthy.
-    pub(crate) available: usize,
-    pub(crate) needed: usize,
-    pub(crate) total: usize,
-    pub(crate) counts_zones: bool,
+    pub available: usize,
+    pub needed: usize,
+    pub total: usize,
+    pub counts_zones: bool,
 }
 
 impl RequestKind {
-    pub(crate) const ALL: [Self; 2] = [Self::Push, Self::Query];
+    pub const ALL: [Self; 2] = [Self::Push, Self::Query];
 
-    pub(crate) fn is_taken_by(self, target: Target) -> bool {
+    pub fn is_taken_by(self, target: Target) -> bool {
         match self {
             Self::Push => target.has_distributor(),
             Self::Query => target.has_querier(),
@@ -163,11 +163,11 @@ impl Request {
 }
 
 impl PodStatus {
-    pub(crate) fn is_crash(self) -> bool {
+    pub fn is_crash(self) -> bool {
         matches!(self, Self::Killed { .. } | Self::Crashed { .. })
     }
 
-    pub(crate) fn is_running(self) -> bool {
+    pub fn is_running(self) -> bool {
         !self.is_crash() && !matches!(self, Self::NotStarted | Self::Stopped | Self::Elsewhere | Self::Gone)
     }
 }
@@ -177,7 +177,7 @@ impl PodCard {
         matches!(self.ring_use, RingUse::Member | RingUse::EntryOnly)
     }
 
-    pub(crate) fn is_troubled(&self) -> bool {
+    pub fn is_troubled(&self) -> bool {
         self.status != PodStatus::Ready
             || self.marks.contains(&Some(Mark::Failed))
             || self.has_ingester() && self.entry != Some(DisplayedState::ACTIVE)
@@ -185,7 +185,7 @@ impl PodCard {
 }
 
 impl Tile {
-    pub(crate) fn cards(&self) -> impl Iterator<Item = &PodCard> + Clone {
+    pub fn cards(&self) -> impl Iterator<Item = &PodCard> + Clone {
         let parts: [&[PodCard]; 2] = match self {
             Self::Pod(card) => [std::slice::from_ref(card), &[]],
             Self::Zone { shown, folded, .. } => [shown, folded],
@@ -207,7 +207,7 @@ impl Tile {
 }
 
 impl Area {
-    pub(crate) fn cards(&self) -> impl Iterator<Item = &PodCard> {
+    pub fn cards(&self) -> impl Iterator<Item = &PodCard> {
         self.workloads.iter().flat_map(|workload| &workload.tiles).flat_map(Tile::cards)
     }
 }

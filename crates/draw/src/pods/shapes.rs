@@ -3,11 +3,11 @@
 use std::f64::consts::TAU;
 
 use super::picture::Mark;
-use crate::draw::geometry::Point;
-use crate::draw::palette::Role;
-use crate::draw::ring::Rect;
-use crate::draw::scene::{Anchor, Layer, Scene, Style};
-use crate::draw::text_width::text_width;
+use crate::geometry::Point;
+use crate::palette::Role;
+use crate::ring::Rect;
+use crate::scene::{Anchor, Layer, Scene, Style};
+use crate::text_width::text_width;
 
 #[derive(Clone, Copy)]
 pub(super) struct Font {
@@ -95,7 +95,7 @@ pub(super) fn paint_disk(center: Point, role: Role, scene: &mut Scene) {
 }
 
 impl Mark {
-    pub(crate) fn paint(self, center: Point, scene: &mut Scene) {
+    pub fn paint(self, center: Point, scene: &mut Scene) {
         let (fill, strokes): (_, &[&[_]]) = match self {
             Self::Answered => (Role::Ink, &[&[(-4.0, 0.0), (-1.0, 3.0), (4.0, -3.0)]]),
             Self::Failed => (Role::Bad, &[&[(-3.0, -3.0), (3.0, 3.0)], &[(3.0, -3.0), (-3.0, 3.0)]]),

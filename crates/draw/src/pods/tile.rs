@@ -4,9 +4,9 @@ use super::card::UPRIGHT_HEIGHT;
 use super::picture::{PodCard, PodStatus, RequestKind, Tile};
 use super::shapes::{Font, NAME, NOTE};
 use super::words::summarize_statuses;
-use crate::draw::palette::Role;
-use crate::draw::ring::Rect;
-use crate::draw::scene::{Anchor, Scene, Style};
+use crate::palette::Role;
+use crate::ring::Rect;
+use crate::scene::{Anchor, Scene, Style};
 
 const PADDING: f64 = 10.0;
 /// The room for one pod of a zone.

@@ -2,20 +2,20 @@
 
 use super::picture::Mark;
 use super::shapes::add_line;
-use crate::draw::geometry::Point;
-use crate::draw::palette::Role;
-use crate::draw::scene::{Scene, Style};
+use crate::geometry::Point;
+use crate::palette::Role;
+use crate::scene::{Scene, Style};
 
 /// How far a mark is from the last bend of its wire.
 const MARK_DISTANCE: f64 = 20.0;
 
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Wire {
+pub struct Wire {
     pub(crate) points: Vec<Point>,
-    pub(crate) mark: Option<Mark>,
+    pub mark: Option<Mark>,
 }
 
-pub(crate) fn paint_wires(wires: &[Wire], scene: &mut Scene) {
+pub fn paint_wires(wires: &[Wire], scene: &mut Scene) {
     let (unused, used): (Vec<_>, Vec<_>) = wires.iter().partition(|wire| wire.mark == Some(Mark::NotAsked));
     unused.iter().for_each(|wire| wire.paint(Role::LineStrong, Style::Dashed(1.2), scene));
     used.iter().for_each(|wire| wire.paint(Role::Ink, Style::Stroke(1.5), scene));

@@ -1,20 +1,20 @@
 //! The labels of the Pods view, and its text alternative.
 
+use ringside_engine::base::text::{is_or_are, plural};
+use ringside_engine::base::time::DurationStyle;
+use ringside_engine::dskit::ring::DisplayedState;
 use ringside_engine::internal::ObjectStoreFault;
+use ringside_engine::sim::{StoreKind, Target};
 
 use super::picture::{
     Area, Mark, PodCard, PodStatus, PodsPicture, Quorum, Request, RequestKind, RequestOutcome, RingUse, Tile,
     Workload,
 };
-use crate::base::text::{is_or_are, plural};
-use crate::base::time::DurationStyle;
-use crate::draw::palette::Role;
-use crate::dskit::ring::DisplayedState;
-use crate::sim::{StoreKind, Target};
+use crate::palette::Role;
 
 impl PodsPicture {
     /// What becomes of the requests, and what would fail next.
-    pub(crate) fn caption(&self) -> String {
+    pub fn caption(&self) -> String {
         let area = match &self.areas[..] {
             [] => return "There are no pods.".into(),
             [area] => area,
@@ -34,7 +34,7 @@ impl PodsPicture {
     }
 
     /// Everything but the single cards.
-    pub(crate) fn describe(&self) -> String {
+    pub fn describe(&self) -> String {
         let mut sentences = Vec::from_iter(self.ring_store_labels().map(|labels| labels.join(". ")));
         for (index, area) in self.areas.iter().enumerate() {
             if index > 0 {
@@ -173,7 +173,7 @@ pub(super) fn summarize_statuses(tile: &Tile) -> String {
 
 impl PodCard {
     /// Its name for screen readers. It has no age, which would be announced again every second.
-    pub(crate) fn describe(&self) -> String {
+    pub fn describe(&self) -> String {
         let mut parts = vec![self.name.to_string(), self.status.label().into()];
         match self.ring_use {
             RingUse::Member | RingUse::EntryOnly => parts.push(self.entry_label()),
@@ -199,7 +199,7 @@ impl PodCard {
 }
 
 impl PodStatus {
-    pub(crate) fn label(self) -> &'static str {
+    pub fn label(self) -> &'static str {
         match self {
             Self::Ready => "Ready",
             Self::NotReady => "Not Ready",
@@ -238,7 +238,7 @@ impl Mark {
 }
 
 impl RequestKind {
-    pub(crate) fn name(self) -> &'static str {
+    pub fn name(self) -> &'static str {
         if self == Self::Push { "push" } else { "query" }
     }
 

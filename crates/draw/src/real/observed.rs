@@ -4,14 +4,15 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::base::time::{DurationStyle, Instant, WallTime};
-use crate::cluster::compare;
-use crate::cluster::history::{ChangeKind, RingFrame};
-use crate::cluster::watch::{Source, frames_at, time_range};
-use crate::draw::snapshot::{Belief, History, Lane, Milestone, Node, Phase, Snapshot};
-use crate::draw::table::natural_cmp;
-use crate::dskit::memberlist::MemberState;
-use crate::dskit::ring::DisplayedState;
+use ringside_cluster::compare;
+use ringside_cluster::history::{ChangeKind, RingFrame};
+use ringside_cluster::watch::{Source, frames_at, time_range};
+use ringside_engine::base::time::{DurationStyle, Instant, WallTime};
+use ringside_engine::dskit::memberlist::MemberState;
+use ringside_engine::dskit::ring::DisplayedState;
+
+use crate::snapshot::{Belief, History, Lane, Milestone, Node, Phase, Snapshot};
+use crate::table::natural_cmp;
 
 /// The maximum number of ring changes that the timeline shows. Older ones appear only in the list of changes.
 const MAX_MILESTONES: usize = 2_000;
@@ -257,9 +258,10 @@ fn milestone_text(id: &str, kind: &ChangeKind) -> String {
 
 #[cfg(test)]
 mod tests {
+    use ringside_cluster::endpoints::ring;
+    use ringside_cluster::watch::SourceKind;
+
     use super::*;
-    use crate::cluster::endpoints::ring;
-    use crate::cluster::watch::SourceKind;
 
     const TIMEOUT: Duration = Duration::from_secs(60);
 

@@ -6,14 +6,15 @@
 
 use std::f64::consts::TAU;
 
-use crate::base::text::{format_list, format_short_list, plural, short_names};
-use crate::draw::geometry::{Point, Size};
-use crate::draw::palette::Role;
-use crate::draw::ring::{MAX_COLOURED, draw_arc, polar};
-use crate::draw::scene::{Anchor, Scene, Style};
-use crate::draw::text_width::{MIN_FONT_SIZE, font_size_in_disc, text_width};
-use crate::dskit::ring::{Partition, PartitionState};
-use crate::loki::partitions::{IngesterRingAt, PartitionReader, is_queried, partition_readers};
+use ringside_engine::base::text::{format_list, format_short_list, plural, short_names};
+use ringside_engine::dskit::ring::{Partition, PartitionState};
+use ringside_engine::loki::partitions::{IngesterRingAt, PartitionReader, is_queried, partition_readers};
+
+use crate::geometry::{Point, Size};
+use crate::palette::Role;
+use crate::ring::{MAX_COLOURED, draw_arc, polar};
+use crate::scene::{Anchor, Scene, Style};
+use crate::text_width::{MIN_FONT_SIZE, font_size_in_disc, text_width};
 
 /// Pixels between two segments of the band.
 const SEGMENT_GAP: f64 = 3.0;
@@ -273,10 +274,11 @@ impl Layout {
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::base::time::WallTime;
+    use ringside_engine::dskit::ring::{InstanceDesc, Ring, RingConfig};
+
     use super::*;
-    use crate::base::time::WallTime;
-    use crate::draw::tests::scene_text::assert_scene_snapshot;
-    use crate::dskit::ring::{InstanceDesc, Ring, RingConfig};
+    use crate::tests::scene_text::assert_scene_snapshot;
 
     const SIZE: Size = Size { width: 560.0, height: 520.0 };
 

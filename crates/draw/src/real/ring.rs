@@ -3,21 +3,21 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::base::time::WallTime;
-use crate::draw::camera::Camera;
-use crate::draw::geometry::{Point, Size};
-use crate::draw::palette::Role;
-use crate::draw::ring;
-use crate::draw::ring::{
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::{ReplicationStrategy, Ring, token_distance};
+use ringside_engine::loki::trace::KeyTrace;
+
+use crate::camera::Camera;
+use crate::geometry::{Point, Size};
+use crate::palette::Role;
+use crate::ring::{
     IngesterView, Outlook, Overlays, PaintedRing, Rect, RingEntry, RingInteraction, RingPainter, RingView,
     StreamInteraction, TracedStream, Tracks, Walk,
 };
-use crate::draw::scene::Scene;
-use crate::draw::snapshot::ProcessState;
-use crate::draw::step_around;
-use crate::draw::table::natural_cmp;
-use crate::dskit::ring::{ReplicationStrategy, Ring, token_distance};
-use crate::loki::trace::KeyTrace;
+use crate::scene::Scene;
+use crate::snapshot::ProcessState;
+use crate::table::natural_cmp;
+use crate::{ring, step_around};
 
 /// The keys that a token owns: from the previous token up to, but excluding, the token itself.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -155,7 +155,8 @@ impl RealRingDiagram {
     }
 
     /// Marks what a loss would do. `ring` has the same instances as this one, and the settings of that answer.
-    pub(crate) fn set_outlook(&mut self, answer: Option<(Arc<Ring>, Outlook)>) {
+    #[doc(hidden)]
+    pub fn set_outlook(&mut self, answer: Option<(Arc<Ring>, Outlook)>) {
         let (ring, outlook) = answer.unzip();
         // The answer may still be about the previous ring.
         let is_current = |ring: &Arc<Ring>| {
@@ -196,7 +197,8 @@ impl RealRingDiagram {
         (self.view.stream, self.overlays.walk) = (None, None);
     }
 
-    pub(crate) fn painter(&self) -> RingPainter<'_> {
+    #[doc(hidden)]
+    pub fn painter(&self) -> RingPainter<'_> {
         RingPainter::new(&self.view, &self.overlays)
     }
 
@@ -292,7 +294,8 @@ impl RealRingDiagram {
     }
 
     /// Like `paint`, while the user handles the stream.
-    pub(crate) fn paint_with_stream(
+    #[doc(hidden)]
+    pub fn paint_with_stream(
         &self,
         camera: &Camera,
         focus: RealRingFocus,
@@ -330,8 +333,9 @@ const fn canvas_rect(size: Size) -> Rect {
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::dskit::ring::{Desc, InstanceDesc, InstanceState, RingConfig};
+
     use super::*;
-    use crate::dskit::ring::{Desc, InstanceDesc, InstanceState, RingConfig};
 
     const SIZE: Size = Size { width: 800.0, height: 700.0 };
 

@@ -4,17 +4,18 @@
 
 use std::f64::consts::FRAC_PI_4;
 
+use ringside_engine::base::text::format_count;
+
 use super::area::Rect;
 use super::band;
 use super::colours::Shade;
 use super::layout::{RingLayout, polar};
 use super::occupancy::Occupancy;
 use super::view::{FollowedHeartbeat, OtherProcess, RingView};
-use crate::base::text::format_count;
-use crate::draw::geometry::{Point, Size, angle_of};
-use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Scene, Style};
-use crate::draw::text_width::text_width;
+use crate::geometry::{Point, Size, angle_of};
+use crate::palette::Role;
+use crate::scene::{Anchor, Scene, Style};
+use crate::text_width::text_width;
 
 /// Line height, as a multiple of the font size.
 const LINE_HEIGHT: f64 = 1.3;

@@ -2,9 +2,9 @@
 
 use std::f64::consts::FRAC_PI_2;
 
-use crate::draw::geometry::{Point, Size};
-use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Layer, Scene, Style};
+use crate::geometry::{Point, Size};
+use crate::palette::Role;
+use crate::scene::{Anchor, Layer, Scene, Style};
 
 /// An axis-aligned rectangle.
 #[derive(Debug, Clone, Copy, PartialEq)]

@@ -8,9 +8,9 @@ use super::colours::{LayerCache, Shade};
 use super::layout::{DetailLevel, RingLayout, polar};
 use super::network::traffic::FlightTiming;
 use super::view::RingView;
-use crate::draw::geometry::{KEY_COUNT, Point, angle_of};
-use crate::draw::palette::Role;
-use crate::draw::scene::{Layer, Scene, Style};
+use crate::geometry::{KEY_COUNT, Point, angle_of};
+use crate::palette::Role;
+use crate::scene::{Layer, Scene, Style};
 
 /// How far the polyline that approximates an arc may deviate from the circle, in pixels.
 const ARC_TOLERANCE: f64 = 0.12;
@@ -290,7 +290,7 @@ pub(super) fn draw_key_range(layer: &mut Layer, layout: &RingLayout, radius: f64
 }
 
 /// Draws a part of a circle between two angles.
-pub(in crate::draw) fn draw_arc(layer: &mut Layer, center: Point, radius: f64, from: f64, to: f64) {
+pub(crate) fn draw_arc(layer: &mut Layer, center: Point, radius: f64, from: f64, to: f64) {
     let max_step_angle = 2.0 * (2.0 * ARC_TOLERANCE / radius).sqrt();
     let step_count = ((to - from).min(TAU) / max_step_angle).ceil().max(1.0) as usize;
     layer.move_to(polar(center, from, radius));

@@ -5,10 +5,10 @@ use std::f64::consts::{PI, TAU};
 use super::area::Rect;
 use super::layout::{RingLayout, angle_at, polar};
 use super::occupancy::{Occupancy, sample_line};
-use crate::draw::geometry::{Point, Size};
-use crate::draw::palette::Role;
-use crate::draw::scene::{Scene, Style};
-use crate::draw::text_width::text_width;
+use crate::geometry::{Point, Size};
+use crate::palette::Role;
+use crate::scene::{Scene, Style};
+use crate::text_width::text_width;
 
 /// Finds positions that avoid discs, bands and text. A button may cover thin lines, unless they show
 /// a failure.
@@ -36,11 +36,8 @@ impl ButtonPlacer {
     }
 
     /// Like `new`, for a part of the canvas.
-    pub(crate) fn within<'l>(
-        layouts: impl Iterator<Item = &'l RingLayout>,
-        canvas: Rect,
-        scene: &Scene,
-    ) -> Self {
+    #[doc(hidden)]
+    pub fn within<'l>(layouts: impl Iterator<Item = &'l RingLayout>, canvas: Rect, scene: &Scene) -> Self {
         let text_rects = scene.labels().map(|(label, text)| {
             Rect::from_text(label.at, label.anchor, text_width(text, label.size, label.strong), label.size)
         });
@@ -94,7 +91,8 @@ impl ButtonPlacer {
     }
 
     /// The centre for a button with this text in a free corner of the canvas.
-    pub(crate) fn place_in_corner(&self, text: &str) -> Option<Point> {
+    #[doc(hidden)]
+    pub fn place_in_corner(&self, text: &str) -> Option<Point> {
         let (dx, dy) = (
             button_bounds(Point::default(), text).width() / 2.0 + 3.0,
             BUTTON_HEIGHT / 2.0 + BUTTON_MARGIN + 3.0,

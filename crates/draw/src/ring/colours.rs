@@ -2,8 +2,8 @@
 
 use super::layout::MAX_COLOURED;
 use super::view::RingView;
-use crate::draw::palette::{OWNER_HUE_COUNT, Role};
-use crate::draw::scene::{Layer, Scene, Style};
+use crate::palette::{OWNER_HUE_COUNT, Role};
+use crate::scene::{Layer, Scene, Style};
 
 /// The opacities that tell the slices of one hue’s ingesters apart, from the first ingesters to the last.
 const SHADES: [f64; 4] = [1.0, 0.86, 0.72, 0.58];
@@ -47,7 +47,8 @@ impl LayerCache {
 
 impl RingView {
     /// Whether the ingesters are in more than one zone.
-    pub(crate) fn has_zones(&self) -> bool {
+    #[doc(hidden)]
+    pub fn has_zones(&self) -> bool {
         self.ingesters.first().map(|first| first.zone) != self.ingesters.last().map(|last| last.zone)
     }
 

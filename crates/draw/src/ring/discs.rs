@@ -3,18 +3,19 @@
 
 use std::f64::consts::TAU;
 
+use ringside_engine::base::text::common_prefix;
+use ringside_engine::dskit::ring::InstanceState;
+
 use super::Overlays;
 use super::band::draw_arc;
 use super::colours::{LayerCache, Shade};
 use super::layout::{DetailLevel, RingLayout};
 use super::view::{IngesterView, RingEntry, RingView, Unready};
-use crate::base::text::common_prefix;
-use crate::draw::geometry::Point;
-use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Scene, Style};
-use crate::draw::snapshot::ProcessState;
-use crate::draw::text_width::font_size_in_disc;
-use crate::dskit::ring::InstanceState;
+use crate::geometry::Point;
+use crate::palette::Role;
+use crate::scene::{Anchor, Scene, Style};
+use crate::snapshot::ProcessState;
+use crate::text_width::font_size_in_disc;
 
 /// The dial turns to the warning colour when less than this fraction of the heartbeat timeout remains.
 const DIAL_WARN_FRACTION: f64 = 0.6;

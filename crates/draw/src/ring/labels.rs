@@ -12,11 +12,11 @@ use super::layout::{DetailLevel, RingLayout, angle_at};
 use super::occupancy::{Occupancy, sample_line};
 use super::view::{IngesterView, RingView, Unready};
 use super::zones;
-use crate::draw::geometry::{Point, Size};
-use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Scene, Style};
-use crate::draw::snapshot::ProcessState;
-use crate::draw::text_width::font_size_in_disc;
+use crate::geometry::{Point, Size};
+use crate::palette::Role;
+use crate::scene::{Anchor, Scene, Style};
+use crate::snapshot::ProcessState;
+use crate::text_width::font_size_in_disc;
 
 /// Pixels between the rim of a disc and its label.
 const LABEL_GAP: f64 = 5.0;

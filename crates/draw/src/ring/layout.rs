@@ -5,9 +5,9 @@ use std::ops::Range;
 
 use super::area::Rect;
 use super::view::RingView;
-use crate::draw::camera::Camera;
-use crate::draw::geometry::{KEY_COUNT, KeySpan, Point, angle_of, key_at_angle};
-use crate::draw::palette;
+use crate::camera::Camera;
+use crate::geometry::{KEY_COUNT, KeySpan, Point, angle_of, key_at_angle};
+use crate::palette;
 
 /// How much detail is shown for each ingester, which depends on the number of ingesters.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -83,7 +83,8 @@ const DOT_SPACING: f64 = 7.5;
 const MIN_SINGLE_ROW_SPACING: f64 = 6.0;
 
 /// Converts polar coordinates around `center` to a point. `angle` is in radians, clockwise from 12 o'clock.
-pub(crate) fn polar(center: Point, angle: f64, distance: f64) -> Point {
+#[doc(hidden)]
+pub fn polar(center: Point, angle: f64, distance: f64) -> Point {
     let (sine, cosine) = angle.sin_cos();
     center.offset(sine * distance, -cosine * distance)
 }
@@ -279,7 +280,8 @@ impl RingLayout {
     }
 
     /// The key in the direction of `point`.
-    pub(crate) fn key_at(&self, point: Point) -> u32 {
+    #[doc(hidden)]
+    pub fn key_at(&self, point: Point) -> u32 {
         key_at_angle(angle_at(self.center, point)) as u32
     }
 

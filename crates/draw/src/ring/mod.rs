@@ -29,26 +29,32 @@ pub use area::Rect;
 pub(super) use band::draw_arc;
 pub use button_placement::ButtonPlacer;
 use colours::Shade;
-pub(crate) use layout::polar;
+#[doc(hidden)]
+pub use layout::polar;
 pub use layout::{DetailLevel, MAX_COLOURED, RingLayout};
 pub use network::cut::RingCut;
-pub(crate) use network::hubs::{Push, Store};
+#[doc(hidden)]
+pub use network::hubs::{Push, Store};
 pub use network::traffic::FlightTiming;
-pub(crate) use network::traffic::MAX_INGESTERS_FOR_GOSSIP;
+#[doc(hidden)]
+pub use network::traffic::MAX_INGESTERS_FOR_GOSSIP;
 use network::traffic::TrafficPainter;
 use network::{hubs, links};
 pub use newcomers::Newcomer;
 use occupancy::Occupancy;
-pub(crate) use outlook::Outlook;
+#[doc(hidden)]
+pub use outlook::Outlook;
 use ringside_engine::internal::IngesterPhase;
-pub(crate) use stream::StreamInteraction;
+#[doc(hidden)]
+pub use stream::StreamInteraction;
 use stream::StreamPainter;
-pub(crate) use stream::cloud::{Assignment, StreamCloud};
+#[doc(hidden)]
+pub use stream::cloud::{Assignment, StreamCloud};
 use stream::regions::Regions;
-#[cfg(feature = "web")]
-pub(crate) use stream::walk::Stop;
-pub(crate) use stream::walk::Walk;
-pub(crate) use tracks::Tracks;
+#[doc(hidden)]
+pub use stream::walk::{Stop, Walk};
+#[doc(hidden)]
+pub use tracks::Tracks;
 use tracks::{Part, TrackPainter};
 use view::Unready;
 pub use view::{
@@ -108,7 +114,8 @@ const MIN_RADIUS_FOR_CENTER_BUTTON: f64 = 240.0;
 
 /// What a diagram shows in addition to its [`RingView`].
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Overlays {
+#[doc(hidden)]
+pub struct Overlays {
     /// The walk of the view’s stream.
     pub walk: Option<Walk>,
     pub store: Option<Store>,
@@ -137,7 +144,8 @@ pub(crate) struct Overlays {
 
 /// Everything that one frame of the diagram is drawn from.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct RingPainter<'a> {
+#[doc(hidden)]
+pub struct RingPainter<'a> {
     pub view: &'a RingView,
     pub overlays: &'a Overlays,
     pub messages: &'a [Message],
@@ -148,7 +156,8 @@ pub(crate) struct RingPainter<'a> {
 
 /// Where the parts of a diagram were drawn, for hit testing.
 #[derive(Debug, Clone)]
-pub(crate) struct PaintedRing {
+#[doc(hidden)]
+pub struct PaintedRing {
     pub layout: RingLayout,
     /// The box with the stream’s labels.
     pub stream_label: Option<Rect>,
@@ -174,7 +183,7 @@ pub fn paint(
 
 impl<'a> RingPainter<'a> {
     /// A painter without messages and without any selection.
-    pub(crate) fn new(view: &'a RingView, overlays: &'a Overlays) -> Self {
+    pub fn new(view: &'a RingView, overlays: &'a Overlays) -> Self {
         let (timing, interaction, stream) = Default::default();
         Self { view, overlays, messages: &[], timing, interaction, stream }
     }
@@ -301,7 +310,7 @@ impl<'a> RingPainter<'a> {
     }
 
     /// Draws the diagram into `viewport`. If a `camera` is given, `viewport` must be the whole canvas.
-    pub(crate) fn paint(&self, viewport: Rect, camera: Option<&Camera>, scene: &mut Scene) -> PaintedRing {
+    pub fn paint(&self, viewport: Rect, camera: Option<&Camera>, scene: &mut Scene) -> PaintedRing {
         scene.ground = Role::Ground;
         let (mut layout, regions) = match camera.filter(|camera| !camera.is_home()) {
             // A magnified ring covers the whole canvas.
@@ -397,7 +406,8 @@ impl<'a> RingPainter<'a> {
 
 impl RingLayout {
     /// The centre of the handle of a stream with this key.
-    pub(crate) fn stream_handle(&self, key: u32) -> Point {
+    #[doc(hidden)]
+    pub fn stream_handle(&self, key: u32) -> Point {
         self.point_at_key(key, self.lane_radius())
     }
 

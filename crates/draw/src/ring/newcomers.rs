@@ -3,8 +3,8 @@
 
 use std::time::Duration;
 
-use crate::base::time::WallTime;
-use crate::dskit::ring::Ring;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::Ring;
 
 /// How long an instance counts as new after it registers.
 const HIGHLIGHT_DURATION: Duration = Duration::from_secs(20);
@@ -50,8 +50,9 @@ impl Newcomer {
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::dskit::ring::{Desc, InstanceDesc, RingConfig};
+
     use super::*;
-    use crate::dskit::ring::{Desc, InstanceDesc, RingConfig};
 
     /// The newcomers at `now`, given each instance's registration time. All times are in seconds.
     fn newcomer_indices(registration_times: &[i64], now: i64) -> Vec<u32> {

@@ -2,7 +2,7 @@
 
 use super::area::Rect;
 use super::layout::RingLayout;
-use crate::draw::geometry::Point;
+use crate::geometry::Point;
 
 /// The shapes that are already on the canvas.
 #[derive(Debug, Clone)]

@@ -4,16 +4,16 @@ use super::annotations::{TextLine, draw_caption, draw_lines};
 use super::area::Rect;
 use super::layout::RingLayout;
 use super::occupancy::Occupancy;
-use crate::draw::geometry::Size;
-use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Scene, Style};
+use crate::geometry::Size;
+use crate::palette::Role;
+use crate::scene::{Anchor, Scene, Style};
 
 const PILL: Size = Size { width: 82.0, height: 19.0 };
 
 /// Ingesters are given by their index in the view.
 #[derive(Debug, Clone)]
-#[cfg_attr(not(feature = "web"), allow(dead_code))]
-pub(crate) struct Outlook {
+#[doc(hidden)]
+pub struct Outlook {
     /// The ingesters whose loss is supposed, and their zone if it is all of one.
     pub lost: Vec<u32>,
     pub zone: Option<u16>,

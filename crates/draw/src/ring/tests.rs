@@ -3,15 +3,16 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_engine::base::prng::Prng;
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::ring::InstanceState;
+use ringside_engine::sim::MessageKind;
+
 use super::stream::walk::{Stop, StopOutcome};
 use super::*;
-use crate::base::prng::Prng;
-use crate::base::time::Instant;
-use crate::draw::scene::Layer;
-use crate::draw::snapshot::ProcessState;
-use crate::draw::text_width::text_width;
-use crate::dskit::ring::InstanceState;
-use crate::sim::MessageKind;
+use crate::scene::Layer;
+use crate::snapshot::ProcessState;
+use crate::text_width::text_width;
 
 const TIMING: FlightTiming = FlightTiming { now: Instant::START, least: Duration::from_millis(320) };
 

@@ -5,14 +5,14 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_engine::base::text::{common_prefix, format_count, format_list};
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::{DisplayedState, InstanceState, Ring, Topology};
 use ringside_engine::internal::IngesterPhase;
 
 use super::newcomers::Newcomer;
-use crate::base::text::{common_prefix, format_count, format_list};
-use crate::base::time::WallTime;
-use crate::draw::snapshot::ProcessState;
-use crate::draw::table::natural_cmp;
-use crate::dskit::ring::{DisplayedState, InstanceState, Ring, Topology};
+use crate::snapshot::ProcessState;
+use crate::table::natural_cmp;
 
 /// The data shown in the ring diagram: one observer's view, or the true state. Ingesters are identified by
 /// their index in `ingesters`.
@@ -185,13 +185,14 @@ impl RingEntry {
     }
 
     /// The state as `/ring` shows it.
-    pub(crate) fn displayed_state(self) -> DisplayedState {
+    #[doc(hidden)]
+    pub fn displayed_state(self) -> DisplayedState {
         if self.is_unhealthy() { DisplayedState::Unhealthy } else { DisplayedState::Stated(self.state) }
     }
 }
 
 /// What each running ingester that isn't ready waits for, by its index.
-pub(crate) type Unready = BTreeMap<u32, IngesterPhase>;
+pub(super) type Unready = BTreeMap<u32, IngesterPhase>;
 
 impl IngesterView {
     /// Whether the ingester has a problem, and so gets a label.

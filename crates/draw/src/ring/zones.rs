@@ -7,10 +7,10 @@ use super::area::Rect;
 use super::layout::{DetailLevel, RingLayout, Sector, angle_at, polar};
 use super::occupancy::Occupancy;
 use super::view::{IngesterView, RingView};
-use crate::draw::geometry::Point;
-use crate::draw::palette::Role;
-use crate::draw::scene::{Layer, Scene, Style};
-use crate::draw::snapshot::ProcessState;
+use crate::geometry::Point;
+use crate::palette::Role;
+use crate::scene::{Layer, Scene, Style};
+use crate::snapshot::ProcessState;
 
 /// A part of an annulus with rounded ends. Angles are radians from 12 o’clock.
 struct ZoneArea {

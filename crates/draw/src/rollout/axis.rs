@@ -3,12 +3,13 @@
 use std::ops::Range;
 use std::time::Duration;
 
+use ringside_engine::base::time::DurationStyle;
+
 use super::lanes::{RolloutLanes, StepMark};
-use crate::base::time::DurationStyle;
-use crate::draw::geometry::Point;
-use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Scene, Style};
-use crate::draw::text_width::text_width;
+use crate::geometry::Point;
+use crate::palette::Role;
+use crate::scene::{Anchor, Scene, Style};
+use crate::text_width::text_width;
 
 /// A skipped wait is at most as wide as this many seconds.
 const SKIP_SECS: f64 = 120.0;

@@ -3,14 +3,14 @@
 use std::ops::Range;
 
 use ringside_engine::internal::sort;
+use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RequestKind};
 
 use super::lanes::{LineMark, RequestMark, RolloutLanes, Track};
-use crate::draw::timeline::requests::{BarLook, FAILING, PARTLY_FAILING, QUIET, WARNING};
-use crate::draw::timeline::{LineLevel, format_share};
-use crate::sim::experiment::rolling_update::{FailurePeriod, RequestKind};
+use crate::timeline::requests::{BarLook, FAILING, PARTLY_FAILING, QUIET, WARNING};
+use crate::timeline::{LineLevel, format_share};
 
 /// A period in which all requests fail has at least this share, because it begins and ends within a second.
-pub(crate) const MIN_OUTAGE_SHARE: f64 = 0.9;
+pub const MIN_OUTAGE_SHARE: f64 = 0.9;
 
 pub(super) struct Bar {
     pub(super) seconds: Range<u64>,
@@ -21,7 +21,7 @@ pub(super) struct Bar {
 
 impl RolloutLanes {
     /// Makes one period of each kind's failures. Clients only sample a fault that fails some requests, which leaves gaps.
-    pub(crate) fn join_failures(&mut self) {
+    pub fn join_failures(&mut self) {
         sort::by_key(&mut self.failures, |period| (period.what, period.from));
         self.failures.dedup_by(|next, joined| {
             if next.what == joined.what {
@@ -33,7 +33,7 @@ impl RolloutLanes {
         });
     }
 
-    pub(crate) fn request_marks(&self, kind: RequestKind) -> Track<RequestMark> {
+    pub fn request_marks(&self, kind: RequestKind) -> Track<RequestMark> {
         let track = if kind == RequestKind::Pushes { &self.pushes } else { &self.queries };
         // A track has the state at the end of each second.
         let periods = self.failures.iter().filter(|period| period.what == kind);

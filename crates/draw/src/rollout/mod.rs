@@ -8,6 +8,6 @@ mod pods;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use bars::MIN_OUTAGE_SHARE;
-pub(crate) use lanes::{LineMark, PodLane, RequestMark, RolloutLanes, StepMark, Track};
-pub(crate) use pods::short_name;
+pub use bars::MIN_OUTAGE_SHARE;
+pub use lanes::{LineMark, PodLane, RequestMark, RolloutLanes, StepMark, Track};
+pub use pods::short_name;

@@ -1,16 +1,16 @@
 //! Lays out the legend, the lanes and the axis.
 
 use ringside_engine::internal::IngesterPhase;
+use ringside_engine::sim::experiment::rolling_update::RequestKind;
 
 use super::axis::{Axis, label_width};
 use super::bars::Bar;
 use super::lanes::RolloutLanes;
 use super::pods::{LEGEND, fold, paint_phase};
-use crate::draw::geometry::{Point, Size};
-use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Scene, Style};
-use crate::draw::svg::{SvgColours, render_svg};
-use crate::sim::experiment::rolling_update::RequestKind;
+use crate::geometry::{Point, Size};
+use crate::palette::Role;
+use crate::scene::{Anchor, Scene, Style};
+use crate::svg::{SvgColours, render_svg};
 
 const POD_HEIGHT: f64 = 22.0;
 const BAR_HEIGHT: f64 = 22.0;
@@ -20,7 +20,7 @@ const MIN_WIDE_WIDTH: f64 = 800.0;
 
 impl RolloutLanes {
     /// One picture for each range of widths. The class `lanes` shows the one that fits.
-    pub(crate) fn to_html(&self, title: &str) -> String {
+    pub fn to_html(&self, title: &str) -> String {
         let pictures = [1_060.0, 640.0, 330.0].map(|width| {
             let mut scene = Scene::default();
             let size = self.paint(width, &mut scene);
@@ -29,7 +29,7 @@ impl RolloutLanes {
         format!(r#"<div class="lanes">{}</div>"#, pictures.concat())
     }
 
-    pub(crate) fn paint(&self, width: f64, scene: &mut Scene) -> Size {
+    pub fn paint(&self, width: f64, scene: &mut Scene) -> Size {
         if width >= MIN_WIDE_WIDTH {
             let top = self.paint_legend(Point::new(110.0, 0.0), width, scene) + 12.0;
             return self.paint_lanes(width, top, scene);
@@ -45,11 +45,11 @@ impl RolloutLanes {
     }
 
     /// Where a second is in a picture of this width, from 0 to 1.
-    pub(crate) fn share_of_width(&self, second: u64, width: f64) -> f64 {
+    pub fn share_of_width(&self, second: u64, width: f64) -> f64 {
         self.axis(width).x_of(second) / width
     }
 
-    pub(crate) fn paint_lanes(&self, width: f64, top: f64, scene: &mut Scene) -> Size {
+    pub fn paint_lanes(&self, width: f64, top: f64, scene: &mut Scene) -> Size {
         let pods = fold(&self.pods);
         let is_wide = width >= MIN_WIDE_WIDTH;
         let indent = if is_wide { 16.0 } else { 0.0 };
@@ -90,7 +90,7 @@ impl RolloutLanes {
     }
 
     /// Explains what the picture has, and returns the legend's lower edge.
-    pub(crate) fn paint_legend(&self, corner: Point, width: f64, scene: &mut Scene) -> f64 {
+    pub fn paint_legend(&self, corner: Point, width: f64, scene: &mut Scene) -> f64 {
         const SAMPLE_WIDTH: f64 = 24.0;
 
         let look_of = |phase| if phase < IngesterPhase::Active { IngesterPhase::Down } else { phase };

@@ -7,9 +7,9 @@ use ringside_engine::internal::IngesterPhase;
 
 use super::axis::label_width;
 use super::lanes::{PodLane, Track};
-use crate::draw::geometry::Point;
-use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Scene, Style};
+use crate::geometry::Point;
+use crate::palette::Role;
+use crate::scene::{Anchor, Scene, Style};
 
 /// With more pods, those that do the same share a lane.
 const MAX_LANES: usize = 12;
@@ -17,7 +17,7 @@ const BAR_HEIGHT: f64 = 5.0;
 const BOX_HEIGHT: f64 = 15.0;
 
 /// `zone-a-1` for `loki-ingester-zone-a-1`, and `write-0` for `loki-write-0`.
-pub(crate) fn short_name(pod: &str) -> &str {
+pub fn short_name(pod: &str) -> &str {
     let last_two_parts = pod.rmatch_indices('-').nth(1).map_or(0, |(index, _)| index + 1);
     &pod[pod.rfind("zone-").unwrap_or(last_two_parts)..]
 }

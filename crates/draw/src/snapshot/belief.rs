@@ -1,7 +1,7 @@
 //! Each node's view of every other node, in the ring and in memberlist.
 
-use crate::dskit::memberlist::MemberState;
-use crate::dskit::ring::DisplayedState;
+use ringside_engine::dskit::memberlist::MemberState;
+use ringside_engine::dskit::ring::DisplayedState;
 
 /// One node's (the observer's) view of another node (the subject).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::base::time::Instant;
+use ringside_engine::base::time::Instant;
 
 /// The history of a run as far as it has been simulated or observed: the phases of each node, and the
 /// milestones.
@@ -21,7 +21,8 @@ pub struct History {
 pub struct Lane {
     phases: Vec<(Instant, Phase)>,
     /// Whether the pod is ready, from each of these times on. It is ready before the first.
-    pub(crate) readiness: Vec<(Instant, bool)>,
+    #[doc(hidden)]
+    pub readiness: Vec<(Instant, bool)>,
 }
 
 /// The phase of a node, as its lane shows it.

@@ -7,11 +7,10 @@ use std::sync::Arc;
 
 pub use belief::{Belief, Beliefs};
 pub use history::{History, Lane, Milestone, MilestoneCause, MilestoneTopic, Phase};
-
-use crate::base::time::Instant;
-use crate::dskit::memberlist::MemberState;
-use crate::dskit::ring::DisplayedState;
-use crate::sim::MessageKind;
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::memberlist::MemberState;
+use ringside_engine::dskit::ring::DisplayedState;
+use ringside_engine::sim::MessageKind;
 
 /// A cluster at one instant. It is refilled for every animation frame and reuses its allocations.
 #[derive(Debug, Clone, Default)]

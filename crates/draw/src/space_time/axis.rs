@@ -2,14 +2,15 @@
 
 use std::time::Duration;
 
-use crate::base::time::Instant;
-use crate::draw::geometry::Point;
-use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Scene, Style};
+use ringside_engine::base::time::Instant;
+
+use crate::geometry::Point;
+use crate::palette::Role;
+use crate::scene::{Anchor, Scene, Style};
 
 /// Time is linear between neighbouring knots.
 #[derive(Debug, Clone)]
-pub(crate) struct Axis {
+pub struct Axis {
     knots: Vec<(Instant, f64)>,
     /// Whether labels show the run's clock, and not the seconds since the origin.
     pub(super) shows_clock: bool,
@@ -17,7 +18,7 @@ pub(crate) struct Axis {
 
 impl Axis {
     /// An axis from `left` to `right` for at least one moment. With only two, it is linear.
-    pub(crate) fn new(moments: impl Iterator<Item = Instant>, left: f64, right: f64) -> Self {
+    pub fn new(moments: impl Iterator<Item = Instant>, left: f64, right: f64) -> Self {
         let mut moments: Vec<_> = moments.collect();
         moments.sort_unstable();
         moments.dedup_by(|later, earlier| later.since(*earlier) < Duration::from_micros(10));
@@ -32,7 +33,7 @@ impl Axis {
         Self { knots, shows_clock: false }
     }
 
-    pub(crate) fn x(&self, at: Instant) -> f64 {
+    pub fn x(&self, at: Instant) -> f64 {
         let next = self.knots.partition_point(|(knot, _)| *knot <= at);
         let (from, from_x) = self.knots[next.saturating_sub(1)];
         match self.knots.get(next) {
@@ -44,7 +45,7 @@ impl Axis {
     }
 
     /// Paints the axis at `y`, with a tick for each second since `origin`, and grid lines that reach up to `top`.
-    pub(crate) fn paint(&self, origin: Instant, (top, y): (f64, f64), scene: &mut Scene) {
+    pub fn paint(&self, origin: Instant, (top, y): (f64, f64), scene: &mut Scene) {
         const MIN_LABEL_DISTANCE: f64 = 48.0;
         const MIN_TICK_DISTANCE: f64 = 2.0;
 

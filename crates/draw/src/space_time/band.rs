@@ -1,26 +1,27 @@
 //! A band of states along a time axis, and the shapes that diagrams with such an axis share.
 
-use super::axis::Axis;
-use crate::base::time::Instant;
-use crate::draw::geometry::Point;
-use crate::draw::palette::Role;
-use crate::draw::ring::Rect;
-use crate::draw::scene::{Anchor, Scene, Style};
-use crate::draw::text_width::text_width;
-use crate::dskit::memberlist::MemberState;
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::memberlist::MemberState;
 
-pub(crate) const BAND_HEIGHT: f64 = 28.0;
+use super::axis::Axis;
+use crate::geometry::Point;
+use crate::palette::Role;
+use crate::ring::Rect;
+use crate::scene::{Anchor, Scene, Style};
+use crate::text_width::text_width;
+
+pub const BAND_HEIGHT: f64 = 28.0;
 
 /// A state that lasts until the next one begins.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Segment {
-    pub(crate) from: Instant,
-    pub(crate) role: Role,
+pub struct Segment {
+    pub from: Instant,
+    pub role: Role,
     /// The first text that fits is shown, or else the last one in a smaller size.
-    pub(crate) texts: Vec<String>,
+    pub texts: Vec<String>,
 }
 
-pub(crate) const fn member_role(state: MemberState) -> Role {
+pub const fn member_role(state: MemberState) -> Role {
     match state {
         MemberState::Alive => Role::Good,
         MemberState::Suspect => Role::Warn,
@@ -30,7 +31,7 @@ pub(crate) const fn member_role(state: MemberState) -> Role {
 }
 
 /// Paints the segments up to `end`, with their upper edge at `top`.
-pub(crate) fn paint_band(segments: &[Segment], end: Instant, axis: &Axis, top: f64, scene: &mut Scene) {
+pub fn paint_band(segments: &[Segment], end: Instant, axis: &Axis, top: f64, scene: &mut Scene) {
     let ends = segments.iter().skip(1).map(|next| next.from.min(end)).chain([end]);
     for (segment, to) in segments.iter().zip(ends).filter(|(segment, to)| segment.from < *to) {
         let (left, right) = (axis.x(segment.from) + 1.0, axis.x(to) - 1.0);
@@ -48,7 +49,7 @@ pub(crate) fn paint_band(segments: &[Segment], end: Instant, axis: &Axis, top: f
     }
 }
 
-pub(crate) fn paint_tinted_box(area: &Rect, role: Role, scene: &mut Scene) {
+pub fn paint_tinted_box(area: &Rect, role: Role, scene: &mut Scene) {
     let layers = [
         (Role::Ground, Style::Fill, 1.0),
         (role, Style::Fill, if role == Role::Ink { 0.03 } else { 0.1 }),
@@ -60,7 +61,7 @@ pub(crate) fn paint_tinted_box(area: &Rect, role: Role, scene: &mut Scene) {
 }
 
 /// Paints a pod's disc, with the number that its name ends with if that fits.
-pub(crate) fn paint_pod_disc(center: Point, radius: f64, pod: u32, name: &str, scene: &mut Scene) {
+pub fn paint_pod_disc(center: Point, radius: f64, pod: u32, name: &str, scene: &mut Scene) {
     let role = Role::owner(pod);
     scene.add_layer(role, Style::Fill).disc(center, radius);
     let number = &name[name.trim_end_matches(|c: char| c.is_ascii_digit()).len()..];
@@ -71,12 +72,12 @@ pub(crate) fn paint_pod_disc(center: Point, radius: f64, pod: u32, name: &str, s
 }
 
 /// Paints the mark of a process that was killed.
-pub(crate) fn paint_death(center: Point, scene: &mut Scene) {
+pub fn paint_death(center: Point, scene: &mut Scene) {
     scene.add_layer(Role::Bad, Style::Fill).disc(center, 8.0);
     scene.add_layer(Role::Ground, Style::Stroke(1.8)).cross(center, 3.0);
 }
 
 /// The width of a label in the default size.
-pub(crate) fn label_width(text: &str) -> f64 {
+pub fn label_width(text: &str) -> f64 {
     text_width(text, 11.0, false)
 }

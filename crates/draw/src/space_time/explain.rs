@@ -1,12 +1,11 @@
 //! Says in one sentence what led to a log line.
 
+use ringside_engine::base::text::{format_short_list, plural};
+use ringside_engine::base::time::DurationStyle;
+use ringside_engine::dskit::memberlist::MemberState;
 use ringside_engine::internal::{DnsAnswer, LogTopic, MessageContent, Peer, Trace, TraceKind};
 
-use crate::base::text::{format_short_list, plural};
-use crate::base::time::DurationStyle;
-use crate::dskit::memberlist::MemberState;
-
-pub(crate) fn explain_line(trace: &Trace, line: usize) -> String {
+pub fn explain_line(trace: &Trace, line: usize) -> String {
     let event = &trace.events[line];
     let name = |pod: u32| &trace.pod_names[pod as usize];
     let pod = name(event.pod);

@@ -4,19 +4,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::time::Duration;
 
+use ringside_engine::base::logfmt::{Level, LogLine};
+use ringside_engine::base::text::{format_count, plural};
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::memberlist::{MemberState, MemberUpdate};
+use ringside_engine::dskit::ring::InstanceState;
 use ringside_engine::internal::{
     DnsAnswer, LogTopic, MessageContent, Peer, ProcessChange, Trace, TraceEvent, TraceKind, TracedMessage,
 };
+use ringside_engine::sim::member_state_label;
 
 use super::band::{Segment, member_role};
 use super::{Arrow, Band, Fate, Lane, Pin, SpaceTime, Timer};
-use crate::base::logfmt::{Level, LogLine};
-use crate::base::text::{format_count, plural};
-use crate::base::time::Instant;
-use crate::draw::palette::Role;
-use crate::dskit::memberlist::{MemberState, MemberUpdate};
-use crate::dskit::ring::InstanceState;
-use crate::sim::member_state_label;
+use crate::palette::Role;
 
 const MAX_LANES: usize = 7;
 /// More routine messages would only be a grey area.
@@ -347,7 +347,7 @@ fn describe_message(message: &TracedMessage, event: &TraceEvent, focus: &Focus) 
 
 impl Focus {
     /// These events, without a chosen line and without routine messages.
-    pub(crate) fn new(observer: u32, subject: Subject, events: Vec<usize>, time: Range<Instant>) -> Self {
+    pub fn new(observer: u32, subject: Subject, events: Vec<usize>, time: Range<Instant>) -> Self {
         let Range { start, end } = time;
         Self { observer, subject, events, chosen: None, start, end, shows_routine: false }
     }

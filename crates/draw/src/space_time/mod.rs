@@ -1,8 +1,8 @@
 //! The space-time diagram: a lane for each pod, messages as arrows between the lanes, a band for what one pod
 //! believes, and log lines pinned to their moment. Time runs to the right, and quiet time is compressed.
 
-pub(crate) mod axis;
-pub(crate) mod band;
+pub mod axis;
+pub mod band;
 mod explain;
 mod from_trace;
 mod paint;
@@ -10,13 +10,13 @@ mod paint;
 mod tests;
 
 use band::Segment;
-pub(crate) use explain::explain_line;
+pub use explain::explain_line;
 pub use from_trace::{Focus, Subject};
+use ringside_engine::base::logfmt::Level;
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{Peer, ProcessChange};
 
 use super::palette::Role;
-use crate::base::logfmt::Level;
-use crate::base::time::Instant;
 
 /// What a space-time diagram shows. Arrows, timers and pins refer to their lane by its index.
 #[derive(Debug, Clone)]
@@ -30,11 +30,11 @@ pub struct SpaceTime {
     /// Messages that led to nothing in the diagram.
     routine: Vec<Arrow>,
     timers: Vec<Timer>,
-    pub(crate) pins: Vec<Pin>,
+    pub pins: Vec<Pin>,
     /// What had to be left out, in words.
     omissions: Vec<String>,
     /// On the simulator's stage, the lanes spread over this height, and the axis shows the run's clock.
-    pub(crate) stage_height: Option<f64>,
+    pub stage_height: Option<f64>,
 }
 
 #[derive(Debug, Clone)]
@@ -88,11 +88,11 @@ struct Timer {
 
 /// A log line.
 #[derive(Debug, Clone)]
-pub(crate) struct Pin {
+pub struct Pin {
     /// The index in the trace.
-    pub(crate) event: usize,
+    pub event: usize,
     lane: usize,
-    pub(crate) at: Instant,
+    pub at: Instant,
     level: Level,
     text: String,
     /// Whether the text is shown in the diagram, if there is room.
@@ -100,9 +100,8 @@ pub(crate) struct Pin {
     is_faded: bool,
 }
 
-#[cfg(feature = "web")]
 impl SpaceTime {
-    pub(crate) fn use_colours_of(&mut self, view: &super::ring::RingView) {
+    pub fn use_colours_of(&mut self, view: &super::ring::RingView) {
         for lane in &mut self.lanes {
             if let Peer::Pod(pod) = lane.peer
                 && let Some(Role::Owner { hue }) = view.ingester_index(pod).map(|index| view.colour(index))

@@ -1,18 +1,18 @@
 //! Lays a space-time diagram out, and paints it.
 
+use ringside_engine::base::logfmt::Level;
+use ringside_engine::base::text::ellipsize;
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{Peer, ProcessChange};
+use ringside_engine::sim::ExitReason;
 
 use super::axis::Axis;
 use super::band::{BAND_HEIGHT, label_width, paint_band, paint_death, paint_pod_disc, paint_tinted_box};
 use super::{Arrow, Band, Fate, Pin, SpaceTime};
-use crate::base::logfmt::Level;
-use crate::base::text::ellipsize;
-use crate::base::time::Instant;
-use crate::draw::geometry::{Point, Size};
-use crate::draw::palette::Role;
-use crate::draw::ring::Rect;
-use crate::draw::scene::{Anchor, Scene, Style};
-use crate::sim::ExitReason;
+use crate::geometry::{Point, Size};
+use crate::palette::Role;
+use crate::ring::Rect;
+use crate::scene::{Anchor, Scene, Style};
 
 /// Below this width, discs stand for the pods' names, and log lines are left to the list below the diagram.
 const MIN_WIDE_WIDTH: f64 = 640.0;

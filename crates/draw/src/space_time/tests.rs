@@ -1,11 +1,11 @@
 use std::collections::BTreeSet;
 
 use ringside_engine::internal::{LogTopic, Trace};
+use ringside_engine::sim::experiment::{catalog, swarm};
+use ringside_engine::sim::{Scenario, Simulation};
 
 use super::*;
-use crate::draw::scene::Scene;
-use crate::sim::experiment::{catalog, swarm};
-use crate::sim::{Scenario, Simulation};
+use crate::scene::Scene;
 
 fn record(scenario: &Scenario) -> Trace {
     let mut simulation = Simulation::from_scenario(scenario).unwrap();

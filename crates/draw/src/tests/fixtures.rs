@@ -3,11 +3,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::base::time::Instant;
-use crate::draw::snapshot::{Belief, History, Lane, Message, Milestone, Node, Phase, ProcessState, Snapshot};
-use crate::dskit::memberlist::MemberState;
-use crate::dskit::ring::DisplayedState;
-use crate::sim::MessageKind;
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::memberlist::MemberState;
+use ringside_engine::dskit::ring::DisplayedState;
+use ringside_engine::sim::MessageKind;
+
+use crate::snapshot::{Belief, History, Lane, Message, Milestone, Node, Phase, ProcessState, Snapshot};
 
 const ACTIVE_BELIEF: Belief =
     Belief { ring: Some(DisplayedState::ACTIVE), age: 1, member: Some(MemberState::Alive) };

@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use crate::draw::scene::{Image, Scene};
-use crate::snapshots::assert_snapshot;
+use ringside_testing::snapshots::assert_snapshot;
+
+use crate::scene::{Image, Scene};
 
 /// Lists every layer with its role, style, opacity and shapes, then every label. Coordinates are rounded to
 /// whole pixels.

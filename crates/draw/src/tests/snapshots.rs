@@ -4,12 +4,12 @@ use std::time::Duration;
 
 use super::fixtures::{add_faults, add_messages, at_millis, healthy_cluster, kill, startup_history};
 use super::scene_text::assert_scene_snapshot;
-use crate::draw::beliefs::BeliefMatrix;
-use crate::draw::geometry::{Point, Size};
-use crate::draw::interaction::{BeliefCell, Hover, Interaction};
-use crate::draw::scene::Scene;
-use crate::draw::snapshot::{History, Snapshot};
-use crate::draw::timeline::{TimeWindow, TimelineDiagram};
+use crate::beliefs::BeliefMatrix;
+use crate::geometry::{Point, Size};
+use crate::interaction::{BeliefCell, Hover, Interaction};
+use crate::scene::Scene;
+use crate::snapshot::{History, Snapshot};
+use crate::timeline::{TimeWindow, TimelineDiagram};
 
 const SIZE: Size = Size { width: 480.0, height: 400.0 };
 

@@ -1,13 +1,14 @@
 //! Draws the timeline's time axis and the milestone flags above it.
 
+use ringside_engine::base::text::ellipsize;
+
 use super::{AXIS_HEIGHT, FLAGS_HEIGHT, FONT_SIZE, TimelineDiagram};
-use crate::base::text::ellipsize;
-use crate::draw::geometry::{Point, Size};
-use crate::draw::interaction::{Hover, Interaction};
-use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Scene, Style};
-use crate::draw::snapshot::{History, Milestone, MilestoneTopic};
-use crate::draw::text_width::CHAR_WIDTH;
+use crate::geometry::{Point, Size};
+use crate::interaction::{Hover, Interaction};
+use crate::palette::Role;
+use crate::scene::{Anchor, Scene, Style};
+use crate::snapshot::{History, Milestone, MilestoneTopic};
+use crate::text_width::CHAR_WIDTH;
 
 /// Flags closer together than this many pixels are merged.
 const MIN_FLAG_SPACING: f64 = 3.0;

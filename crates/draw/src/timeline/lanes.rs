@@ -1,13 +1,14 @@
 //! Draws the state of each node over time, and the messages between them.
 
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::MessageKind;
+
 use super::{Row, TimelineDiagram};
-use crate::base::time::Instant;
-use crate::draw::geometry::Point;
-use crate::draw::interaction::Interaction;
-use crate::draw::palette::{Role, message_role};
-use crate::draw::scene::{Scene, Style};
-use crate::draw::snapshot::{History, Phase, Snapshot};
-use crate::sim::MessageKind;
+use crate::geometry::Point;
+use crate::interaction::Interaction;
+use crate::palette::{Role, message_role};
+use crate::scene::{Scene, Style};
+use crate::snapshot::{History, Phase, Snapshot};
 
 /// Lanes of at least this height show a phase's pattern, thinner ones only its colour.
 const MIN_PATTERN_HEIGHT: f64 = 6.0;

@@ -1,14 +1,16 @@
 //! The lane of log lines.
 
+use ringside_engine::base::time::Instant;
+
 use super::TimelineDiagram;
 use super::requests::{BarLook, FAILING, QUIET, WARNING};
-use crate::base::time::Instant;
-use crate::draw::palette::Role;
-use crate::draw::scene::Scene;
+use crate::palette::Role;
+use crate::scene::Scene;
 
 /// The worst that has become of a cluster's log lines, from best to worst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum LineLevel {
+#[doc(hidden)]
+pub enum LineLevel {
     Safe,
     NoneAccepted,
     /// A large ring has changed too often for its lines to be counted.
@@ -24,15 +26,16 @@ pub(crate) enum LineLevel {
 
 /// A stretch of the lane. It lasts until the next one begins.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(crate) struct LineBar {
-    pub(crate) from: Instant,
-    pub(crate) level: LineLevel,
+#[doc(hidden)]
+pub struct LineBar {
+    pub from: Instant,
+    pub level: LineLevel,
     /// The largest share of streams at this level, from 0 to 1.
-    pub(crate) peak_share: f64,
+    pub peak_share: f64,
 }
 
 impl LineLevel {
-    pub(crate) const fn word(self) -> &'static str {
+    pub const fn word(self) -> &'static str {
         match self {
             Self::Safe => "safe",
             Self::NoneAccepted => "none accepted",
@@ -45,7 +48,7 @@ impl LineLevel {
     }
 
     /// Whether queries can succeed without lines that Loki accepted.
-    pub(crate) const fn has_gaps(self) -> bool {
+    pub const fn has_gaps(self) -> bool {
         matches!(self, Self::Hidden | Self::Lost)
     }
 
@@ -60,7 +63,8 @@ impl LineLevel {
 }
 
 /// A share from 0 to 1, which is never rounded to none or to all.
-pub(crate) fn format_share(share: f64) -> String {
+#[doc(hidden)]
+pub fn format_share(share: f64) -> String {
     match share {
         ..0.0095 => "under 1\u{202f}%".to_owned(),
         0.99..1.0 => "99\u{202f}%".to_owned(),

@@ -1,11 +1,12 @@
 //! Draws the events of a simulated run above its lanes: filled dots for the past, hollow ones for the future.
 
+use ringside_engine::base::time::Instant;
+
 use super::{RunOverview, TimelineDiagram, label_width};
-use crate::base::time::Instant;
-use crate::draw::geometry::Point;
-use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Scene, Style};
-use crate::draw::snapshot::{History, MilestoneTopic};
+use crate::geometry::Point;
+use crate::palette::Role;
+use crate::scene::{Anchor, Scene, Style};
+use crate::snapshot::{History, MilestoneTopic};
 
 /// The distance from the markers to the lanes.
 pub(super) const MARKER_OFFSET: f64 = 13.0;
@@ -14,10 +15,11 @@ const RADIUS: f64 = 4.0;
 const SPACING: f64 = 9.0;
 
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Marker<'a> {
-    pub(crate) at: Instant,
-    pub(crate) label: &'a str,
-    pub(crate) role: Role,
+#[doc(hidden)]
+pub struct Marker<'a> {
+    pub at: Instant,
+    pub label: &'a str,
+    pub role: Role,
 }
 
 impl TimelineDiagram {

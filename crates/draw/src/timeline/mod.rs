@@ -12,12 +12,18 @@ pub(super) mod requests;
 mod tests;
 mod window;
 
-pub(crate) use log_lines::{LineBar, LineLevel, format_share};
+#[doc(hidden)]
+pub use log_lines::{LineBar, LineLevel, format_share};
 use markers::MARKER_OFFSET;
-pub(crate) use markers::Marker;
+#[doc(hidden)]
+pub use markers::Marker;
 use overview::{FOOTER_HEIGHT, MARKERS_HEIGHT, ROW_HEIGHT};
 pub use overview::{FaultSpan, INGESTER, RunOverview};
-pub(crate) use requests::format_length;
+#[doc(hidden)]
+pub use requests::format_length;
+use ringside_engine::base::text;
+use ringside_engine::base::text::plural;
+use ringside_engine::base::time::Instant;
 pub use window::TimeWindow;
 
 use super::cluster::NodeLabels;
@@ -27,10 +33,7 @@ use super::palette::Role;
 use super::ring;
 use super::scene::{Anchor, Scene, Style};
 use super::text_width::{CHAR_WIDTH, text_width};
-use crate::base::text;
-use crate::base::text::plural;
-use crate::base::time::Instant;
-use crate::draw::snapshot::{History, Lane, Phase, Snapshot};
+use crate::snapshot::{History, Lane, Phase, Snapshot};
 
 /// The height of the flag area.
 const FLAGS_HEIGHT: f64 = 36.0;
@@ -66,11 +69,14 @@ pub struct TimelineDiagram {
     /// Each node's colour index in the ring diagram. If empty, ingesters are numbered in lane order.
     pub owners: Vec<Option<u32>>,
     /// The events of an overview, oldest first. Without them, it marks the commands.
-    pub(crate) markers: Option<Vec<Marker<'static>>>,
+    #[doc(hidden)]
+    pub markers: Option<Vec<Marker<'static>>>,
     /// Gives an overview a lane for log lines.
-    pub(crate) log_lines: Option<Vec<LineBar>>,
+    #[doc(hidden)]
+    pub log_lines: Option<Vec<LineBar>>,
     /// Whether an overview also has lanes for pods.
-    pub(crate) shows_pods: bool,
+    #[doc(hidden)]
+    pub shows_pods: bool,
     node_labels: NodeLabels,
     overview: Option<RunOverview>,
     /// The rows, from the top.

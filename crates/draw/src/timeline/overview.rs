@@ -1,10 +1,11 @@
 //! The rows of a simulated run's timeline: what users meet and, once they are unfolded, the pods.
 
+use ringside_engine::base::time::Instant;
+use ringside_engine::loki::service::ServiceLevel;
+
 use super::{MIN_LABELLED_HEIGHT, Row, TimelineDiagram};
-use crate::base::time::Instant;
-use crate::draw::geometry::Point;
-use crate::draw::snapshot::History;
-use crate::loki::service::ServiceLevel;
+use crate::geometry::Point;
+use crate::snapshot::History;
 
 /// The heights of the markers above the lanes, of a lane, and of the axis below the lanes.
 pub(super) const MARKERS_HEIGHT: f64 = 31.0;

@@ -3,12 +3,13 @@
 use std::ops::Range;
 use std::time::Duration;
 
+use ringside_engine::base::time::{DurationStyle, Instant};
+use ringside_engine::loki::service::ServiceLevel;
+
 use super::{TimelineDiagram, label_width};
-use crate::base::time::{DurationStyle, Instant};
-use crate::draw::geometry::Point;
-use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Scene, Style};
-use crate::loki::service::ServiceLevel;
+use crate::geometry::Point;
+use crate::palette::Role;
+use crate::scene::{Anchor, Scene, Style};
 
 /// Even the shortest failure can be seen.
 const MIN_BAR_WIDTH: f64 = 2.0;
@@ -83,7 +84,8 @@ impl TimelineDiagram {
     }
 }
 
-pub(crate) fn format_length(length: Duration) -> String {
+#[doc(hidden)]
+pub fn format_length(length: Duration) -> String {
     match length.as_secs() {
         // Rounded minutes would disagree with the axis below the bar.
         seconds @ 120..600 if seconds % 60 > 0 => format!("{} min {} s", seconds / 60, seconds % 60),

@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
+use ringside_engine::loki::service::ServiceLevel;
+
 use super::*;
-use crate::draw::snapshot::Node;
-use crate::loki::service::ServiceLevel;
+use crate::snapshot::Node;
 
 const STRIP: Size = Size { width: 1150.0, height: 100.0 };
 const PHONE: Size = Size { width: 366.0, height: 100.0 };

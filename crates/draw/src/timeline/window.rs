@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::base::time::Instant;
+use ringside_engine::base::time::Instant;
 
 /// The minimum length of a window: one microsecond.
 const MIN_LENGTH_NANOS: u64 = 1_000;

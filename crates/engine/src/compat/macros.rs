@@ -1,10 +1,12 @@
-//! Macros that write deprecated names. Both crates compile this file, so that neither has to export them.
+//! Macros that write deprecated names. Each crate compiles this file, so that none has to export them.
 
-/// `Old = module::New;` makes `Old` a deprecated alias of `crate::module::New`.
+#![allow(unused_macros, reason = "not every crate has both kinds of old names")]
+
+/// `Old = module::New;` makes `Old` a deprecated alias of `module::New`. `compat` has to import `module`.
 macro_rules! renamed_types {
     ($($old:ident $(<$generic:tt>)? = $first:ident $(:: $rest:ident)+;)+) => {$(
         #[deprecated = concat!("use `", stringify!($first), $("::", stringify!($rest),)+ "`")]
-        pub type $old$(<$generic>)? = crate::$first$(::$rest)+$(<$generic>)?;
+        pub type $old$(<$generic>)? = crate::compat::$first$(::$rest)+$(<$generic>)?;
     )+};
 }
 

@@ -8,6 +8,9 @@ mod macros;
 mod methods;
 mod removed;
 
+// `renamed_types!` looks for modules here.
+use crate::{base, dskit, loki, sim};
+
 pub(crate) mod in_base_encoding {
     pub use crate::base::encoding::to_plain_utf8 as text;
 

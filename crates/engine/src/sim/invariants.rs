@@ -318,7 +318,7 @@ mod tests {
     #[test]
     fn checked_run_advances_to_the_given_time() {
         let scenario: Scenario =
-            serde_json::from_str(include_str!("../../../public/scenarios/healthy-3.json")).unwrap();
+            serde_json::from_str(include_str!("../../../../public/scenarios/healthy-3.json")).unwrap();
         let mut simulation = Simulation::from_scenario(&scenario).unwrap();
         let until = Instant::START + Duration::from_millis(10_123);
         InvariantChecker::default().run(&mut simulation, until).unwrap();

@@ -4,7 +4,7 @@
 use ringside_engine::dskit::memberlist::Config;
 use ringside_engine::sim::experiment::convergence::{self, ConvergenceMetric, KsComparison, ReferenceData};
 
-const REFERENCE_JSON: &str = include_str!("../../../tests/fixtures/vectors/convergence_virtual.json");
+const REFERENCE_JSON: &str = include_str!("../../../../tests/fixtures/vectors/convergence_virtual.json");
 
 /// Compares simulated with reference samples, for every metric and every cluster size up to 20 nodes.
 fn compare_with_reference(

@@ -15,6 +15,4 @@ mod models;
 mod restarts;
 mod settled;
 mod swarm;
-#[path = "../../../src/sweep.rs"]
-mod sweep;
 mod timelines;

@@ -27,7 +27,7 @@ struct RecordedRestart {
 #[test]
 fn requests_fail_for_as_many_seconds_as_when_real_processes_restarted() {
     let recorded: Vec<RecordedRestart> =
-        serde_json::from_str(include_str!("../../../tests/fixtures/restarts.json")).unwrap();
+        serde_json::from_str(include_str!("../../../../tests/fixtures/restarts.json")).unwrap();
     for RecordedRestart { about: description, scenario, pushes, queries } in recorded {
         let scenario = Scenario::from_value(&scenario).unwrap();
         let rollout = RolloutRun { limit: Duration::from_secs(180), ..RolloutRun::new(scenario) };

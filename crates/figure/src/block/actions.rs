@@ -5,19 +5,19 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::go::duration;
+use ringside_engine::base::text::plural;
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{Change, ObjectStoreFault, RunAction, RunStep, run_steps, schedule_step};
+use ringside_engine::sim::{Command, GoDuration, Pod, Simulation};
+use ringside_simulator::SimulatorError;
+use ringside_simulator::actions::menu::SLOW_DELAY;
+use ringside_simulator::setup::shape::ClusterShape;
+use ringside_simulator::share::RunLink;
 
 use super::error::BlockError;
 use super::syntax::{numbered_lines, top_level};
-use crate::base::go::duration;
-use crate::base::text::plural;
-use crate::base::time::Instant;
-use crate::figure::Figure;
-use crate::sim::{Command, GoDuration, Pod, Simulation};
-use crate::simulator::SimulatorError;
-use crate::simulator::actions::menu::SLOW_DELAY;
-use crate::simulator::setup::shape::ClusterShape;
-use crate::simulator::share::RunLink;
+use crate::Figure;
 
 const CHOICES: &str = "expected kill POD, stop POD, start POD, pause POD, resume POD, forget POD, lose zone ZONE, \
 lose the disk of POD, fill the disk of POD, free the disk of POD, slow down POD, speed up POD, cut POD, cut POD from POD, \

@@ -2,15 +2,15 @@
 
 use std::time::Duration;
 
+use ringside_cluster::endpoints::ring;
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::ring::{Ring, RingConfig};
 use ringside_engine::internal::RunSpec;
+use ringside_simulator::setup::from_ring::{guess_zone_awareness, list_ingesters, scenario_from_ingesters};
+use ringside_simulator::setup::shape::ClusterShape;
+use ringside_simulator::share::{LinkError, RunLink};
 
 use super::{Attributes, BlockError};
-use crate::base::time::Instant;
-use crate::cluster::endpoints::ring;
-use crate::dskit::ring::{Ring, RingConfig};
-use crate::simulator::setup::from_ring::{guess_zone_awareness, list_ingesters, scenario_from_ingesters};
-use crate::simulator::setup::shape::ClusterShape;
-use crate::simulator::share::{LinkError, RunLink};
 
 /// By then, clients have pushed and queried.
 const START: Duration = Duration::from_secs(10);

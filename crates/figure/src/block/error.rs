@@ -1,9 +1,10 @@
 //! Why a block or an element's attributes give no figure.
 
-use crate::base::text::ellipsize;
-use crate::figure::FigureOptionsError;
-use crate::simulator::SimulatorError;
-use crate::simulator::share::LinkError;
+use ringside_engine::base::text::ellipsize;
+use ringside_simulator::SimulatorError;
+use ringside_simulator::share::LinkError;
+
+use crate::FigureOptionsError;
 
 #[derive(Debug, thiserror::Error)]
 pub enum BlockError {

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::syntax::{self, Entry};
 use super::{BlockError, FigureBlock, KEYS};
-use crate::figure::Figure;
+use crate::Figure;
 
 /// A block that lists what one pod logs.
 #[derive(Debug, Clone)]

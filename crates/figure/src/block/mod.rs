@@ -5,9 +5,9 @@
 pub(super) mod actions;
 mod cluster;
 mod error;
-pub(crate) mod log;
+pub mod log;
 mod markdown;
-pub(crate) mod quiz;
+pub mod quiz;
 mod syntax;
 #[cfg(test)]
 mod tests;
@@ -15,13 +15,13 @@ mod tests;
 pub use actions::schedule_actions;
 pub use cluster::scenario_from_ring_page;
 pub use error::BlockError;
+use ringside_engine::base::go::duration;
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::Command;
+use ringside_simulator::share::RunLink;
 use syntax::{Entry, Line};
 
 use super::spec::FigureSpec;
-use crate::base::go::duration;
-use crate::base::time::Instant;
-use crate::sim::Command;
-use crate::simulator::share::RunLink;
 
 const KEYS: &str = "ingesters, zones, zone-awareness, replication-factor, volumes, flush-on-shutdown, \
 names, ring, view, do, wait, scenario, state, seed, t, tokens, stream, observer, follow, speed, \

@@ -1,12 +1,12 @@
 //! The block `ringside-predict`: a question that readers answer before the run does.
 
 use ringside_engine::internal::parse_number;
+use ringside_simulator::share::RunLink;
 use serde_json::{Value, json};
 
 use super::syntax::{self, Line};
 use super::{BlockError, FigureBlock, actions};
-use crate::figure::{Figure, FigureProbe};
-use crate::simulator::share::RunLink;
+use crate::{Figure, FigureProbe};
 
 #[derive(Debug, Clone)]
 pub struct Quiz {

@@ -1,8 +1,9 @@
+use ringside_draw::adaptive_svg::render_adaptive_svg;
+use ringside_draw::geometry::Size;
+
 use super::*;
-use crate::draw::adaptive_svg::render_adaptive_svg;
-use crate::draw::geometry::Size;
-use crate::figure::Figure;
-use crate::figure::still::paint_still;
+use crate::Figure;
+use crate::still::paint_still;
 
 const OURS: &str = "ingesters: 9\nzones: eu-1a, eu-1b, eu-1c\nnames: logs-{zone}-{n}\n";
 

@@ -2,15 +2,16 @@
 
 use std::f64::consts::TAU;
 
+use ringside_draw::geometry::{KEY_COUNT, Point, Size};
+use ringside_draw::palette::Role;
+use ringside_draw::ring::polar;
+use ringside_draw::scene::{Anchor, Scene, Style};
+use ringside_draw::svg::{SvgColours, render_svg};
+use ringside_engine::base::text::{ellipsize, format_count};
+use ringside_simulator::run::ownership::{STREAM_COUNT, stream_keys};
+
 use super::Explanation;
 use super::settings::Settings;
-use crate::base::text::{ellipsize, format_count};
-use crate::draw::geometry::{KEY_COUNT, Point, Size};
-use crate::draw::palette::Role;
-use crate::draw::ring::polar;
-use crate::draw::scene::{Anchor, Scene, Style};
-use crate::draw::svg::{SvgColours, render_svg};
-use crate::simulator::run::ownership::{STREAM_COUNT, stream_keys};
 
 const BAND_WIDTH: f64 = 16.0;
 /// The room around the line, for the pin.

@@ -2,23 +2,25 @@
 
 use std::time::Duration;
 
+use ringside_draw::geometry::{Point, Size};
+use ringside_draw::palette::Role;
+use ringside_draw::pods::members;
+use ringside_draw::pods::members::Column;
+use ringside_draw::pods::picture::{PodCard, PodsPicture, RingArc, RingUse, Tile, Workload};
+use ringside_draw::pods::wire::paint_wires;
+use ringside_draw::scene::Scene;
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::lifecycle::RingKind;
+use ringside_engine::loki::Labels;
+use ringside_engine::sim::experiment::catalog;
+use ringside_engine::sim::{Pod, Scenario, Simulation};
+use ringside_simulator::RunRecord;
+use ringside_simulator::pods::PodsWatcher;
+
 use super::SettingsError;
 use super::drawing::Drawing;
 use super::memo::memoized;
 use super::query::Query;
-use crate::base::time::Instant;
-use crate::draw::geometry::{Point, Size};
-use crate::draw::palette::Role;
-use crate::draw::pods::members::{self, Column};
-use crate::draw::pods::picture::{PodCard, PodsPicture, RingArc, RingUse, Tile, Workload};
-use crate::draw::pods::wire::paint_wires;
-use crate::draw::scene::Scene;
-use crate::dskit::lifecycle::RingKind;
-use crate::loki::Labels;
-use crate::sim::experiment::catalog;
-use crate::sim::{Pod, Scenario, Simulation};
-use crate::simulator::RunRecord;
-use crate::simulator::pods::PodsWatcher;
 
 const RINGS: [RingKind; 4] =
     [RingKind::Ingester, RingKind::Distributor, RingKind::Scheduler, RingKind::Compactor];

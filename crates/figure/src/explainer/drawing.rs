@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
+use ringside_draw::geometry::{Point, Size};
+use ringside_draw::scene::Scene;
+use ringside_draw::svg::{SvgColours, render_svg};
 use serde_json::json;
 
 use super::{Explanation, RingTargets};
-use crate::draw::geometry::{Point, Size};
-use crate::draw::scene::Scene;
-use crate::draw::svg::{SvgColours, render_svg};
 
 /// An explainer, with what the page needs to run it.
 #[derive(Debug, Clone, PartialEq, Default)]

@@ -1,23 +1,24 @@
 //! A scale-down and the rollout of zones, each with a lane for every pod.
 
-use crate::change::release::distributed_cluster;
 use std::time::Duration;
+
+use ringside_change::cluster::Cluster;
+use ringside_change::driver::{ChangeScript, RecordedRun};
+use ringside_change::release::distributed_cluster;
+use ringside_change::stage::{Stage, StageEnd};
+use ringside_change::upgrade::Upgrade;
+use ringside_draw::geometry::{Point, Size};
+use ringside_draw::palette::Role;
+use ringside_draw::rollout::StepMark;
+use ringside_draw::scene::{Anchor, Scene};
+use ringside_draw::timeline::format_share;
+use ringside_engine::base::time::DurationStyle;
+use ringside_engine::sim::{Command, GoDuration};
+use ringside_simulator::setup::shape::{ClusterShape, Strategy};
 
 use super::SettingsError;
 use super::drawing::Drawing;
 use super::query::Query;
-use crate::base::time::DurationStyle;
-use crate::change::cluster::Cluster;
-use crate::change::driver::{ChangeScript, RecordedRun};
-use crate::change::stage::{Stage, StageEnd};
-use crate::change::upgrade::Upgrade;
-use crate::draw::geometry::{Point, Size};
-use crate::draw::palette::Role;
-use crate::draw::rollout::StepMark;
-use crate::draw::scene::{Anchor, Scene};
-use crate::draw::timeline::format_share;
-use crate::sim::{Command, GoDuration};
-use crate::simulator::setup::shape::{ClusterShape, Strategy};
 
 const INGESTERS: &str = "loki-ingester";
 const A_WHILE: StageEnd = StageEnd::Elapsed(Duration::from_secs(100));

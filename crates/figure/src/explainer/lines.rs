@@ -1,15 +1,15 @@
 //! The explainer that shows which ingesters have each line of a stream, and so why a query can't do without two.
 
 use maud::{Markup, html};
+use ringside_draw::geometry::Point;
+use ringside_draw::palette::Role;
+use ringside_engine::base::text::format_list;
+use ringside_engine::loki::service::{Availability, predict_push, predict_query};
 
 use super::piles::{DISC_RADIUS, Row, colour};
 use super::rings::{build_ring, now};
 use super::settings::Settings;
 use super::{Explanation, RingTargets, ingester_name};
-use crate::base::text::format_list;
-use crate::draw::geometry::Point;
-use crate::draw::palette::Role;
-use crate::loki::service::{Availability, predict_push, predict_query};
 
 const LINE_HEIGHT: f64 = 38.0;
 

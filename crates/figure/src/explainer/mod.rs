@@ -5,9 +5,11 @@
 
 mod bend;
 mod deployment;
-pub(crate) mod drawing;
+#[doc(hidden)]
+pub mod drawing;
 mod gossip;
-pub(crate) mod ideas;
+#[doc(hidden)]
+pub mod ideas;
 mod lanes;
 mod lines;
 mod loss;
@@ -21,8 +23,7 @@ mod story;
 mod tests;
 
 pub use query::SettingsError;
-
-use crate::draw::geometry::Point;
+use ringside_draw::geometry::Point;
 
 /// An explainer, drawn.
 #[derive(Debug, Clone, PartialEq, Default)]

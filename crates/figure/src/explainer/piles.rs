@@ -4,12 +4,12 @@
 //! the next, and the browser can move it to its new pile.
 
 use maud::{Markup, html};
+use ringside_draw::palette::Role;
+use ringside_engine::base::text::{ellipsize, format_count};
+use ringside_simulator::run::ownership::stream_keys;
 
 use super::settings::Settings;
 use super::{Explanation, describe_moves, ingester_name};
-use crate::base::text::{ellipsize, format_count};
-use crate::draw::palette::Role;
-use crate::simulator::run::ownership::stream_keys;
 
 /// How many streams fit into the one ingester. It only illustrates a limit.
 const CAPACITY: usize = 30;

@@ -3,8 +3,8 @@
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
-use crate::base::query;
-use crate::loki::LabelsError;
+use ringside_engine::base::query;
+use ringside_engine::loki::LabelsError;
 
 /// Why an explainer’s settings are invalid.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -3,27 +3,27 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use ringside_draw::geometry::{Point, Size};
+use ringside_draw::palette::Role;
+use ringside_draw::ring::{
+    Assignment, IngesterView, Overlays, Rect, RingEntry, RingLayout, RingPainter, RingView, StreamCloud,
+    StreamInteraction, TracedStream, Walk,
+};
+use ringside_draw::scene::{Anchor, Scene, Style};
+use ringside_draw::snapshot::ProcessState;
+use ringside_draw::svg::{SvgColours, render_svg};
+use ringside_engine::base::text::{format_count, format_list, plural};
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::{
+    Desc, InstanceDesc, InstanceState, Operation, RandomTokenGenerator, Ring, RingConfig,
+};
+use ringside_engine::loki::service::{Availability, RequestPrediction, predict_push, predict_query};
+use ringside_engine::loki::trace::trace_key;
+use ringside_simulator::run::ownership::{STREAM_COUNT, stream_keys};
 use xxhash_rust::xxh64::xxh64;
 
 use super::settings::Settings;
 use super::{Explanation, RingTargets, describe_moves, ingester_name};
-use crate::base::text::{format_count, format_list, plural};
-use crate::base::time::WallTime;
-use crate::draw::geometry::{Point, Size};
-use crate::draw::palette::Role;
-use crate::draw::ring::{
-    Assignment, IngesterView, Overlays, Rect, RingEntry, RingLayout, RingPainter, RingView, StreamCloud,
-    StreamInteraction, TracedStream, Walk,
-};
-use crate::draw::scene::{Anchor, Scene, Style};
-use crate::draw::snapshot::ProcessState;
-use crate::draw::svg::{SvgColours, render_svg};
-use crate::dskit::ring::{
-    Desc, InstanceDesc, InstanceState, Operation, RandomTokenGenerator, Ring, RingConfig,
-};
-use crate::loki::service::{Availability, RequestPrediction, predict_push, predict_query};
-use crate::loki::trace::trace_key;
-use crate::simulator::run::ownership::{STREAM_COUNT, stream_keys};
 
 const NOW_SECS: i64 = 3_600;
 /// The first is the empty name, as in every [`RingView`].

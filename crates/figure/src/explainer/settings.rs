@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
+use ringside_draw::ring::MAX_COLOURED;
+use ringside_engine::loki::{Labels, token_for, with_service_name};
+use ringside_simulator::run::ownership::STREAM_COUNT;
+
 use super::query::{Query, SettingsError};
-use crate::draw::ring::MAX_COLOURED;
-use crate::loki::{Labels, token_for, with_service_name};
-use crate::simulator::run::ownership::STREAM_COUNT;
 
 const NAMES: [&str; 13] = [
     "idea",

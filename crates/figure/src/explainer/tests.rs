@@ -53,7 +53,7 @@ fn the_line_stays_in_the_picture_while_it_bends() {
 #[test]
 fn labels_stay_text() {
     for idea in ["hash", "bend", "walk"] {
-        let labels = crate::base::query::encode([("labels", "{a=\"<b>\"}")]);
+        let labels = ringside_engine::base::query::encode([("labels", "{a=\"<b>\"}")]);
         let svg = draw(&format!("idea={idea}&{labels}")).svg;
         assert!(svg.contains("&lt;b&gt;") && !svg.contains("<b>"), "{svg}");
     }

@@ -3,9 +3,10 @@
 mod random_walk;
 mod snippets;
 
+use ringside_simulator::share::Permalink;
+use ringside_simulator::story::FAILING_STREAMS;
+
 use super::*;
-use crate::simulator::share::Permalink;
-use crate::simulator::story::FAILING_STREAMS;
 
 fn open_figure(attributes: &str) -> Figure {
     let attribute = |key: &str| {

@@ -1,16 +1,16 @@
 //! Uses a figure's controls at random.
 
-#[path = "../../simulator/tests/walks.rs"]
+#[path = "../../../simulator/src/tests/walks.rs"]
 mod walks;
 
 use std::time::Duration;
 
+use ringside_draw::scene::Scene;
+use ringside_engine::base::time::Instant;
+use ringside_simulator::share::Permalink;
 use walks::{MAX_SEEK_SECS, SIZE, run_walks};
 
-use crate::base::time::Instant;
-use crate::draw::scene::Scene;
-use crate::figure::{Figure, FigureOptions, FigureProbe};
-use crate::simulator::share::Permalink;
+use crate::{Figure, FigureOptions, FigureProbe};
 
 #[test]
 fn a_figure_always_renders_and_has_a_caption() {

@@ -1,18 +1,19 @@
 //! Tests that the snippets of Share open the figure that they promise.
 
-use crate::base::query;
-use crate::figure::FigureOptions;
-use crate::sim::experiment::catalog;
-use crate::simulator::share::{
+use ringside_engine::base::query;
+use ringside_engine::sim::experiment::catalog;
+use ringside_simulator::share::{
     EmbedFormat, EmbedOptions, EmbedSnippets, EmbedTheme, Permalink, figure_attributes,
 };
+
+use crate::FigureOptions;
 
 const SITE: &str = "https://x/";
 
 /// A built-in scenario with a custom view, and a modified scenario that has to be embedded in the link.
 fn sample_permalinks() -> [Permalink; 2] {
     let built_in = Permalink {
-        at: crate::base::time::Instant::from_nanos(75_500_000_000),
+        at: ringside_engine::base::time::Instant::from_nanos(75_500_000_000),
         observer: Some("loki-1".into()),
         stream: Some("{app=\"a & b\"}".into()),
         fingerprint: Some(7),
@@ -64,7 +65,7 @@ fn every_snippet_has_the_same_options_as_its_preview() {
                         _ => param?.1,
                     }
                 }
-                EmbedFormat::Block => crate::figure::block::FigureBlock::find_in(&snippet).unwrap().get(name),
+                EmbedFormat::Block => crate::block::FigureBlock::find_in(&snippet).unwrap().get(name),
                 EmbedFormat::File => preview_attribute(name),
                 _ => html_attribute(snippet.split_once("<ringside-figure")?.1, name),
             };

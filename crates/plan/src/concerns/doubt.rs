@@ -1,11 +1,12 @@
 //! The reasons why values alone don't settle a plan.
 
-use crate::cluster::version::Version;
-use crate::doctor::config::BlindSpot;
-use crate::plan::gate::Scope;
+use ringside_cluster::version::Version;
+use ringside_config::BlindSpot;
+
+use crate::gate::Scope;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(in crate::plan) enum Doubt {
+pub(crate) enum Doubt {
     Blind(BlindSpot),
     /// The input is a diff of rendered manifests, which leaves out most of the cluster.
     ManifestDiff,
@@ -34,12 +35,12 @@ pub(in crate::plan) enum Doubt {
 }
 
 impl Doubt {
-    pub(in crate::plan) const fn hides_cluster(&self) -> bool {
+    pub(crate) const fn hides_cluster(&self) -> bool {
         matches!(self, Self::Blind(_) | Self::Kafka | Self::MixedModes | Self::CountChanges)
     }
 
     /// Whether a finding of this scope may be wrong because of the doubt.
-    pub(in crate::plan) fn undermines(&self, scope: Scope) -> bool {
+    pub(crate) fn undermines(&self, scope: Scope) -> bool {
         match self {
             Self::OtherFiles(_) | Self::ChartUpgrade | Self::UnknownKeys(_) | Self::MayNotRestart => false,
             Self::UnreadSetting(_) | Self::GuessedVersion(_, Scope::Restart) => scope == Scope::Restart,

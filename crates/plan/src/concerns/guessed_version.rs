@@ -1,17 +1,18 @@
 //! Checks whether the answer depends on a chart version that the plan had to guess.
 
+use ringside_config::ChartValues;
+
 use super::find_concerns;
 use super::questions::to_question;
 use super::values_alone::touches_loki;
-use crate::doctor::config::ChartValues;
-use crate::plan::comparison::ClusterComparison;
-use crate::plan::concerns::doubt::Doubt;
-use crate::plan::deployment::{DeployedCluster, is_excerpt};
-use crate::plan::gate::Scope;
-use crate::plan::values::ValueEffects;
+use crate::comparison::ClusterComparison;
+use crate::concerns::doubt::Doubt;
+use crate::deployment::{DeployedCluster, is_excerpt};
+use crate::gate::Scope;
+use crate::values::ValueEffects;
 
 /// Repeats the comparison, without a simulation, for each chart version that the cluster may run.
-pub(in crate::plan) fn find_version_doubt(comparison: &ClusterComparison) -> Option<Doubt> {
+pub(crate) fn find_version_doubt(comparison: &ClusterComparison) -> Option<Doubt> {
     let (old, new) = (comparison.old_values()?, &comparison.new);
     let is_guessed = !old.chart()?.is_named && !new.chart()?.is_named;
     let is_open = |doubt: &Doubt| to_question(doubt).is_none_or(|it| !comparison.gate.accepts(it.key));

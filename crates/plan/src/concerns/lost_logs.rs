@@ -2,20 +2,21 @@
 
 use std::time::Duration;
 
+use ringside_change::route::step::Wait;
+use ringside_cluster::facts::{Judgement, Reason, flush_ends_in_time};
+use ringside_engine::base::text::{capitalize, format_short_list, join_sentences};
+use ringside_engine::base::time::DurationStyle;
+use ringside_engine::dskit::ring::push_quorum;
+
 use super::concern::{Concern, open_question, regression};
 use super::questions::{UNREAD_SETTING_KEY, WITH_MANIFESTS, WITH_VERSION};
-use crate::base::text::{capitalize, format_short_list, join_sentences};
-use crate::base::time::DurationStyle;
-use crate::change::route::step::Wait;
-use crate::cluster::facts::{Judgement, Reason, flush_ends_in_time};
-use crate::dskit::ring::push_quorum;
-use crate::plan::comparison::ClusterComparison;
-use crate::plan::deployment::RolloutStrategy;
-use crate::plan::report::format::describe_share;
+use crate::comparison::ClusterComparison;
+use crate::deployment::RolloutStrategy;
+use crate::report::format::describe_share;
 
 /// The manual step that makes ingesters flush their logs on shutdown, when they wouldn't otherwise. That flush can't be
 /// checked before the disk is gone, so another one goes first.
-pub(in crate::plan) const FLUSH_STEP: &str = "POST /flush to every ingester, and wait until loki_ingester_flush_queue_length \
+pub(crate) const FLUSH_STEP: &str = "POST /flush to every ingester, and wait until loki_ingester_flush_queue_length \
     is 0. If loki_ingester_chunks_flush_failures_total rises, stop, and repair the object store. Otherwise, POST \
     /ingester/prepare_shutdown to each, so that it flushes the rest when it stops.";
 
@@ -28,7 +29,7 @@ fn old_flush_step() -> String {
     )
 }
 
-pub(in crate::plan) fn flush_step(comparison: &ClusterComparison) -> String {
+pub(crate) fn flush_step(comparison: &ClusterComparison) -> String {
     if comparison.current().is_outdated() { old_flush_step() } else { FLUSH_STEP.to_owned() }
 }
 
@@ -38,7 +39,7 @@ pub(super) const DRAIN_PROOF: &str = "Keep each pod running until it answers 204
     Terminated. If it logs “failed to flush”, repair the object store.";
 
 /// What to do for each ingester that is removed.
-pub(in crate::plan) fn describe_removal() -> String {
+pub(crate) fn describe_removal() -> String {
     format!(
         "First {DRAIN_REQUEST} any ingester that goes. {DRAIN_PROOF} Wait {} after one exits before you remove another, or \
          queries lack recent logs.",
@@ -47,7 +48,7 @@ pub(in crate::plan) fn describe_removal() -> String {
 }
 
 /// Like `describe_removal`, but only with endpoints that the cluster's Loki has.
-pub(in crate::plan) fn describe_removal_from(comparison: &ClusterComparison) -> String {
+pub(crate) fn describe_removal_from(comparison: &ClusterComparison) -> String {
     if comparison.current().is_outdated() {
         format!("Flush first. {}", old_flush_step())
     } else {

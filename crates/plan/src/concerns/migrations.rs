@@ -1,13 +1,14 @@
 //! Concerns about moving the ingesters to another deployment mode, or into zones.
 
+use ringside_change::route::step::Wait;
+use ringside_config::ZoneMigration;
+use ringside_engine::base::text::format_short_list;
+use ringside_engine::sim::Target;
+
 use super::concern::{Concern, open_question, regression};
 use super::lost_logs::{DRAIN_PROOF, DRAIN_REQUEST, FLUSH_STEP, describe_removal};
-use crate::base::text::format_short_list;
-use crate::change::route::step::Wait;
-use crate::doctor::config::ZoneMigration;
-use crate::plan::comparison::ClusterComparison;
-use crate::plan::deployment::{DeployedCluster, RolloutStrategy};
-use crate::sim::Target;
+use crate::comparison::ClusterComparison;
+use crate::deployment::{DeployedCluster, RolloutStrategy};
 
 /// New StatefulSets replace the existing ones.
 pub(super) fn stateful_sets_replaced(comparison: &ClusterComparison) -> Option<Concern> {

@@ -16,6 +16,11 @@ pub(super) use lost_logs::{describe_removal, describe_removal_from, flush_step};
 use migrations::{stateful_sets_replaced, unsafe_migration_step, zones_mixed};
 pub(super) use outages::pods_unreachable;
 use outages::{mixed_settings_fail, requests_interrupted};
+use ringside_change::route::step::Wait;
+use ringside_cluster::facts::Judgement;
+use ringside_config::{ConfigFinding, compare};
+use ringside_engine::base::text::{format_short_list, is_or_are, join_sentences, plural_without_separators};
+use ringside_engine::base::time::DurationStyle;
 
 use super::comparison::ClusterComparison;
 use super::deployment::{
@@ -23,11 +28,6 @@ use super::deployment::{
 };
 use super::report::format::describe_failing_requests;
 use super::report::table::{self, LOAD_WARNING_FACTOR, describe_loss};
-use crate::base::text::{format_short_list, is_or_are, join_sentences, plural_without_separators};
-use crate::base::time::DurationStyle;
-use crate::change::route::step::Wait;
-use crate::cluster::facts::Judgement;
-use crate::doctor::config::{ConfigFinding, compare};
 
 pub(super) const OPERATOR_CRDS_KEY: &str = "operator-crds";
 

@@ -2,20 +2,21 @@
 
 use std::time::Duration;
 
+use ringside_cluster::platform::safe_name_or;
+use ringside_engine::base::text::{capitalize, join_sentences};
+use ringside_engine::base::time::DurationStyle;
+use ringside_engine::sim::experiment::rolling_update::RequestKind;
+
 use super::concern::{Concern, regression};
 use super::lost_logs::describe_removal_from;
-use crate::base::text::{capitalize, join_sentences};
-use crate::base::time::DurationStyle;
-use crate::cluster::platform::safe_name_or;
-use crate::plan::DEFAULT_STREAMS_PER_PUSH;
-use crate::plan::comparison::ClusterComparison;
-use crate::plan::deployment::RolloutStrategy;
-use crate::plan::report::format::{describe_failing_requests, describe_share};
-use crate::plan::report::{side_effects, table};
-use crate::plan::rollout::service_gaps;
-use crate::plan::step::Step;
-use crate::plan::tolerance::LossImpact;
-use crate::sim::experiment::rolling_update::RequestKind;
+use crate::DEFAULT_STREAMS_PER_PUSH;
+use crate::comparison::ClusterComparison;
+use crate::deployment::RolloutStrategy;
+use crate::report::format::{describe_failing_requests, describe_share};
+use crate::report::{side_effects, table};
+use crate::rollout::service_gaps;
+use crate::step::Step;
+use crate::tolerance::LossImpact;
 
 /// Requests that fail while pods restart.
 pub(super) fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
@@ -118,7 +119,7 @@ fn describe_interruption(
 }
 
 /// Requests that fail before they reach the ring, because the pod that they need is restarting.
-pub(in crate::plan) fn pods_unreachable(comparison: &ClusterComparison) -> Option<Concern> {
+pub(crate) fn pods_unreachable(comparison: &ClusterComparison) -> Option<Concern> {
     let gaps = service_gaps::find_gaps(comparison);
     let upgrade_phrase = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
     let summary =

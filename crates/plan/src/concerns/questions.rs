@@ -2,16 +2,17 @@
 
 use std::borrow::Cow;
 
-use super::concern::{Concern, open_question};
-use crate::base::text::format_short_list;
-use crate::doctor::config::BlindSpot;
-use crate::plan::PlanVerdict;
-use crate::plan::concerns::doubt::Doubt;
-use crate::plan::gate::{Gate, Scope};
-use crate::plan::step::Step;
+use ringside_config::BlindSpot;
+use ringside_engine::base::text::format_short_list;
 
-pub(in crate::plan) const OTHER_FILES_KEY: &str = "other-files";
-pub(in crate::plan) const UNREAD_SETTING_KEY: &str = "unread-setting";
+use super::concern::{Concern, open_question};
+use crate::PlanVerdict;
+use crate::concerns::doubt::Doubt;
+use crate::gate::{Gate, Scope};
+use crate::step::Step;
+
+pub(crate) const OTHER_FILES_KEY: &str = "other-files";
+pub(crate) const UNREAD_SETTING_KEY: &str = "unread-setting";
 
 const WITH_HELM: Step = Step::run(
     "ringside plan OLD NEW --chart CHART --old-version OLD_VERSION --version NEW_VERSION",
@@ -56,7 +57,7 @@ pub(super) fn apply_doubts(concerns: &mut Vec<Concern>, doubts: &[Doubt], gate: 
 }
 
 /// `None` for a doubt that only weakens other concerns.
-pub(in crate::plan) fn to_question(doubt: &Doubt) -> Option<Concern> {
+pub(crate) fn to_question(doubt: &Doubt) -> Option<Concern> {
     let (key, summary, explanation, command): (_, String, _, _) = match doubt {
         Doubt::MayNotRestart => return None,
         Doubt::Blind(spot) => describe_blind_spot(*spot),

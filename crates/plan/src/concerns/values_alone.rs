@@ -1,16 +1,17 @@
 //! Finds what a comparison of values can't know. Without these doubts, the plan would take what it doesn't
 //! understand for harmless.
 
-use crate::cluster::facts::Reason;
-use crate::doctor::config::{
+use ringside_cluster::facts::Reason;
+use ringside_config::{
     BlindSpot, CHART_KEY, ChartValues, ConfigChange, ConfigFlavour, DeploymentMode, known_component,
 };
-use crate::plan::comparison::ClusterComparison;
-use crate::plan::concerns::doubt::Doubt;
-use crate::plan::deployment::{DeployedCluster, RolloutStrategy, is_excerpt};
-use crate::plan::values::facts::Effect;
 
-pub(in crate::plan) fn find_doubts(comparison: &ClusterComparison) -> Vec<Doubt> {
+use crate::comparison::ClusterComparison;
+use crate::concerns::doubt::Doubt;
+use crate::deployment::{DeployedCluster, RolloutStrategy, is_excerpt};
+use crate::values::facts::Effect;
+
+pub(crate) fn find_doubts(comparison: &ClusterComparison) -> Vec<Doubt> {
     if comparison.old.is_none() {
         let unread = comparison.new.facts.as_ref().and_then(|facts| facts.unread.first().cloned());
         return Vec::from_iter(unread_strategy(comparison).or(unread.map(Doubt::UnreadSetting)));
@@ -45,7 +46,7 @@ pub(in crate::plan) fn find_doubts(comparison: &ClusterComparison) -> Vec<Doubt>
     doubts.into_iter().flatten().collect()
 }
 
-pub(in crate::plan) fn touches_loki(comparison: &ClusterComparison) -> bool {
+pub(crate) fn touches_loki(comparison: &ClusterComparison) -> bool {
     comparison.effects.iter().any(|(key, effect)| {
         let section = key.split('.').next().unwrap_or(key);
         *effect > Effect::OtherPods || key == CHART_KEY || known_component(section).is_some()

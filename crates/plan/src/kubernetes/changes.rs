@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
+use ringside_config::{ConfigChange, diff_configs};
+use ringside_engine::base::redact::redact;
 use ringside_engine::internal::sort;
+use ringside_engine::sim::Target;
 
 use super::installation::Installation;
 use super::object::{ObjectId, is_workload_kind};
 use super::yaml::Node;
-use crate::base::redact::redact;
-use crate::doctor::config::{ConfigChange, diff_configs};
-use crate::sim::Target;
 
 const MAX_CHANGES: usize = 1_000;
 /// The only fields whose values are shown. Arguments, variables and annotations may hold credentials.

@@ -3,12 +3,13 @@
 
 use std::collections::BTreeSet;
 
-use super::object::{ObjectId, file_content};
-use super::yaml::{Node, parse_documents};
-use crate::doctor::config::ConfigError;
-use crate::doctor::config::release::installer::{
+use ringside_config::ConfigError;
+use ringside_config::release::installer::{
     Installer, Layer, ObjectSource, Tool, Yaml, is_loki, read_oci_repository,
 };
+
+use super::object::{ObjectId, file_content};
+use super::yaml::{Node, parse_documents};
 
 /// One side of a change, as arguments for Helm.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -1,15 +1,16 @@
 //! Translates an installation into the terms of the simulation.
 
-use super::installation::Installation;
-use super::workload::{DEFAULT_ZONE, UpdateStrategy, Workload, has_frontend};
-use crate::cluster::facts::{ChunkStore, Durability, Fact, Wal};
-use crate::cluster::platform::safe_name_or;
-use crate::doctor::config::{
+use ringside_cluster::facts::{ChunkStore, Durability, Fact, Wal};
+use ringside_cluster::platform::safe_name_or;
+use ringside_config::{
     ConfigReport, ConfigValue, EffectiveValue, RequestPath, ServingComponent, ValueOrigin, ZoneMigration,
 };
-use crate::plan::PlanError;
-use crate::plan::deployment::{DeployedCluster, RolloutStrategy, ZONE_AWARENESS_KEY};
-use crate::sim::{GoDuration, Options, PodGroup, Target};
+use ringside_engine::sim::{GoDuration, Options, PodGroup, Target};
+
+use super::installation::Installation;
+use super::workload::{DEFAULT_ZONE, UpdateStrategy, Workload, has_frontend};
+use crate::PlanError;
+use crate::deployment::{DeployedCluster, RolloutStrategy, ZONE_AWARENESS_KEY};
 
 /// The targets that requests pass, each with the chart's name for it.
 const SERVING_TARGETS: [(Target, &str); 6] = [
@@ -24,10 +25,7 @@ const SERVING_TARGETS: [(Target, &str); 6] = [
 impl Installation {
     /// Where the ingesters' workloads differ, the one that is worst for a rollout counts. `ingesters` is their
     /// number if an autoscaler decides.
-    pub(in crate::plan) fn into_cluster(
-        self,
-        ingesters: Option<usize>,
-    ) -> Result<DeployedCluster, PlanError> {
+    pub(crate) fn into_cluster(self, ingesters: Option<usize>) -> Result<DeployedCluster, PlanError> {
         let is_all = |target| self.ingesters().all(|set| set.main_target() == Some(target));
         let batch_percent =
             |set: &Workload| set.operator_batch.unwrap_or(1).saturating_mul(100) / set.pod_count();

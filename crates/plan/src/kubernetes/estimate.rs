@@ -1,24 +1,25 @@
 //! Estimates from values what Kubernetes will do. From here on, values take the same way as manifests.
 
+use ringside_cluster::version::Version;
+use ringside_config::{CHART_KEY, ChartValues, ConfigChange, find_component};
+use ringside_engine::sim::Target;
+
 use super::hazard::{Hazard, Question, Refusal, UnknownRing};
 use super::installation::Installation;
 use super::object::ObjectId;
 use super::storage::{estimate_chunks_in_pod, estimate_deleted_claim};
 use super::transition::Transition;
 use super::validation::{check_object, check_values};
-use crate::cluster::version::Version;
-use crate::doctor::config::{CHART_KEY, ChartValues, ConfigChange, find_component};
-use crate::plan::deployment::DeployedCluster;
-use crate::plan::values::ValueEffects;
-use crate::plan::values::facts::Effect;
-use crate::sim::Target;
+use crate::deployment::DeployedCluster;
+use crate::values::ValueEffects;
+use crate::values::facts::Effect;
 
 /// From this chart version on, the rollout operator has CRDs.
 const OPERATOR_CRDS_SINCE: Version = Version::new(6, 41, 0);
 
 impl Transition {
     /// All pods restart, and nothing else changes.
-    pub(in crate::plan) fn restart(cluster: &DeployedCluster) -> Self {
+    pub(crate) fn restart(cluster: &DeployedCluster) -> Self {
         let mut hazards: Vec<_> = estimate_chunks_in_pod(cluster, cluster).into_iter().collect();
         if let Some(Installation { repeated, objects, .. }) = cluster.installation.as_deref() {
             hazards.extend(repeated.clone().map(UnknownRing::Repeated).map(Hazard::UnknownRing));
@@ -33,7 +34,7 @@ impl Transition {
         }
     }
 
-    pub(in crate::plan) fn estimate(
+    pub(crate) fn estimate(
         old: &DeployedCluster,
         new: &DeployedCluster,
         changes: Vec<ConfigChange>,

@@ -1,7 +1,8 @@
 //! What can go wrong between two installations, as data.
 
+use ringside_engine::sim::Target;
+
 use super::object::ObjectId;
-use crate::sim::Target;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Hazard {

@@ -2,17 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ringside_config::{ConfigError, ConfigReport, ConfigValue};
+use ringside_engine::base::text::plural_without_separators;
 use ringside_engine::internal::sort;
+use ringside_engine::sim::Target;
 
 use super::hazard::UnknownRing;
 use super::object::{self, ObjectId, Objects};
 use super::settings::{ConfigFile, FileId, apply_flags, locate_config, unknown_report};
 use super::workload::{Autoscaler, Labels, Workload, read_labels};
 use super::yaml::Node;
-use crate::base::text::plural_without_separators;
-use crate::doctor::config::{ConfigError, ConfigReport, ConfigValue};
-use crate::plan::PlanError;
-use crate::sim::Target;
+use crate::PlanError;
 
 /// The maximum size of one side's manifests, in bytes.
 pub const MAX_MANIFEST_BYTES: usize = 32 << 20;
@@ -180,7 +180,7 @@ impl Installation {
     }
 
     /// Whether there are workloads for this role, but none of them has a pod.
-    pub(in crate::plan) fn is_scaled_to_zero(&self, has_role: fn(Target) -> bool) -> bool {
+    pub(crate) fn is_scaled_to_zero(&self, has_role: fn(Target) -> bool) -> bool {
         !self.has(has_role) && self.workloads.values().filter_map(Workload::main_target).any(has_role)
     }
 
@@ -254,7 +254,7 @@ impl Installation {
     }
 
     /// Such as `loki-18.11.0 · 41 objects`.
-    pub(in crate::plan) fn summary(&self) -> String {
+    pub(crate) fn summary(&self) -> String {
         let labels = self.ingesters().map(|set| self.object(&set.id).at("metadata.labels"));
         let is_plain = |text: &&str| {
             text.len() < 64 && text.chars().all(|c| c.is_ascii_alphanumeric() || "-._".contains(c))

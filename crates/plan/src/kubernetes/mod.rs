@@ -11,9 +11,8 @@ pub(super) mod cluster;
 mod estimate;
 mod hazard;
 pub(super) mod installation;
-pub(crate) mod launch;
+pub mod launch;
 pub(super) mod object;
-#[cfg(feature = "cli")]
 pub(super) mod observation;
 mod refusals;
 pub(super) mod settings;

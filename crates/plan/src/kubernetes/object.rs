@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use base64::Engine as _;
+use ringside_cluster::platform::safe_name_or;
+use ringside_config::ConfigError;
 
 use super::yaml::{Node, parse_until};
-use crate::cluster::platform::safe_name_or;
-use crate::doctor::config::ConfigError;
 
 /// What makes two manifests describe the same object.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]

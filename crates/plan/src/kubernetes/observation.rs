@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use ringside_config::ConfigError;
 use serde_json::Value;
 
 use super::hazard::{Hazard, Refusal};
@@ -9,12 +10,11 @@ use super::installation::{Installation, read_installations};
 use super::transition::Transition;
 use super::workload::Workload;
 use super::yaml::{Node, parse_documents};
-use crate::doctor::config::ConfigError;
-use crate::plan::values::facts::Effect;
+use crate::values::facts::Effect;
 
 /// What differs between the two renderings.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(in crate::plan) enum Variation {
+pub(crate) enum Variation {
     /// A number of pods.
     Replicas,
     /// Any other value. Users may change it in either direction.
@@ -23,7 +23,7 @@ pub(in crate::plan) enum Variation {
 }
 
 /// The effect of going from the manifests `old` to `new`; `None` if they are the same.
-pub(in crate::plan) fn observe(old: &str, new: &str, variation: Variation) -> Option<Effect> {
+pub(crate) fn observe(old: &str, new: &str, variation: Variation) -> Option<Effect> {
     let Ok(Some((Some(old), new))) = read_installations(old, new) else { return Some(Effect::Unclear) };
     if old.objects == new.objects {
         return None;
@@ -76,7 +76,7 @@ fn summarize(old: &Installation, new: &Installation, variation: Variation) -> Ef
 }
 
 /// Reads a YAML file of the chart.
-pub(in crate::plan) fn parse_values(text: &str) -> Result<Value, ConfigError> {
+pub(crate) fn parse_values(text: &str) -> Result<Value, ConfigError> {
     Ok(parse_documents(text)?.first().map_or(Value::Null, to_json))
 }
 

@@ -1,11 +1,12 @@
 //! The settings with which a workload runs Loki: its configuration file, and the flags that override it.
 
+use ringside_config::{
+    ConfigChange, ConfigError, ConfigFlavour, ConfigReport, ConfigValue, MAX_BYTES, ValueOrigin, examine,
+};
+
 use super::object::{ObjectId, Objects, file_content};
 use super::workload::Workload;
 use super::yaml::{Node, parse_documents};
-use crate::doctor::config::{
-    ConfigChange, ConfigError, ConfigFlavour, ConfigReport, ConfigValue, MAX_BYTES, ValueOrigin, examine,
-};
 
 /// Loki's configuration file, as found in a ConfigMap or Secret.
 #[derive(Debug, Clone)]
@@ -106,7 +107,7 @@ pub(super) fn apply_flags(mut report: ConfigReport, workload: &Workload) -> Conf
 }
 
 /// Whether `change`, of the setting `key` of Loki's configuration, decides where logs are or how Loki is reached.
-pub(in crate::plan) fn is_risky_setting(key: &str, change: &ConfigChange) -> bool {
+pub(crate) fn is_risky_setting(key: &str, change: &ConfigChange) -> bool {
     const LOCATIONS: [&str; 11] = [
         "account_name",
         "bucket_name",

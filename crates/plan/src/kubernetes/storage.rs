@@ -1,12 +1,13 @@
 //! Finds the changes that delete a volume claim, or the only copy of the chunks.
 
+use ringside_cluster::facts::{ChunkStore, ClaimDeletion, Judgement, LineHarm};
+use ringside_engine::sim::{PodGroup, Target};
+
 use super::hazard::Hazard;
 use super::installation::Installation;
 use super::object::ObjectId;
 use super::workload::Workload;
-use crate::cluster::facts::{ChunkStore, ClaimDeletion, Judgement, LineHarm};
-use crate::plan::deployment::DeployedCluster;
-use crate::sim::{PodGroup, Target};
+use crate::deployment::DeployedCluster;
 
 /// The single binaries' claims, by the manifests.
 pub(super) fn deleted_claim(old: &Installation, new: &Installation) -> Option<Hazard> {

@@ -1,6 +1,6 @@
 //! Plans for small made-up manifests, one for each kind of change.
 
-use crate::plan::{
+use crate::{
     HelmInput, MAX_MANIFEST_BYTES, MissingInput, Plan, PlanError, PlanRequest, PlanVerdict, ValuesLayer,
 };
 
@@ -386,8 +386,7 @@ fn planted_secrets_reach_no_output_and_no_link() {
         [(with_secrets("plantedA"), with_secrets("plantedB")), (base(), with_secrets("plantedB"))]
     {
         let request = request(&old, &new);
-        let response =
-            crate::plan::respond(&serde_json::json!({ "plan": request, "first": true }).to_string());
+        let response = crate::respond(&serde_json::json!({ "plan": request, "first": true }).to_string());
         assert!(response.contains("Secret keys") && !response.contains("planted"), "{response}");
         assert_eq!(request.to_link(), None);
     }
@@ -612,7 +611,7 @@ fn an_ingress_may_get_other_annotations_but_not_another_class() {
 
 #[test]
 fn pods_that_already_restart_together_are_a_cost_of_every_restart() {
-    let gate = crate::plan::Gate::new(crate::plan::FailOn::Worse, Vec::new());
+    let gate = crate::Gate::new(crate::FailOn::Worse, Vec::new());
     let together =
         edit(&base(), &[("replicas: 2", "replicas: 2\n  strategy: {rollingUpdate: {maxUnavailable: 2}}")]);
     let new = edit(&together, &[("loki:3.5.0", "loki:3.5.2")]);

@@ -2,6 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use ringside_config::{ConfigChange, ConfigValue};
+use ringside_engine::sim::Target;
+
 use super::changes::{config_changes, have_same_content, object_changes};
 use super::hazard::{Hazard, Question, UnknownRing};
 use super::installation::Installation;
@@ -12,9 +15,7 @@ use super::storage::deleted_claim;
 use super::validation::check_object;
 use super::workload::{Replicas, UpdateStrategy, Workload, has_frontend};
 use super::yaml::Node;
-use crate::doctor::config::{ConfigChange, ConfigValue};
-use crate::plan::deployment::{RING_KEYS, RolloutStrategy};
-use crate::sim::Target;
+use crate::deployment::{RING_KEYS, RolloutStrategy};
 
 /// The kinds that neither restart a pod nor carry a push or a query, and those that are read elsewhere.
 const HARMLESS_KINDS: [&str; 21] = [
@@ -131,7 +132,7 @@ impl Transition {
     }
 
     /// Whether stored logs are deleted with a pod.
-    pub(in crate::plan) fn loses_chunks(&self) -> bool {
+    pub(crate) fn loses_chunks(&self) -> bool {
         self.hazards.iter().any(|hazard| {
             matches!(hazard, Hazard::ChunksInPod { .. } | Hazard::ClaimDeleted { has_chunks: true, .. })
         })

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use ringside_config::{ChartValues, ConfigChange};
+
 use super::hazard::{Flaw, Hazard};
 use super::object::ObjectId;
 use super::workload::read_volumes;
 use super::yaml::Node;
-use crate::doctor::config::{ChartValues, ConfigChange};
 
 const RESOURCES: [&str; 3] = ["memory", "cpu", "ephemeral-storage"];
 

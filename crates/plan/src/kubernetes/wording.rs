@@ -1,16 +1,17 @@
 //! Words the hazards of a transition.
 
+use ringside_config::AUTO_DELETE_KEY;
+use ringside_engine::base::text::format_short_list;
+use ringside_engine::sim::Target;
+
 use super::hazard::{Flaw, Hazard, Question, Refusal, UnknownRing};
 use super::object::ObjectId;
 use super::transition::Transition;
-use crate::base::text::format_short_list;
-use crate::doctor::config::AUTO_DELETE_KEY;
-use crate::plan::concerns::{Concern, OPERATOR_CRDS_KEY, describe_removal, open_question, regression};
-use crate::plan::step::Step;
-use crate::sim::Target;
+use crate::concerns::{Concern, OPERATOR_CRDS_KEY, describe_removal, open_question, regression};
+use crate::step::Step;
 
 impl Transition {
-    pub(in crate::plan) fn describe_hazards(&self) -> impl Iterator<Item = Concern> {
+    pub(crate) fn describe_hazards(&self) -> impl Iterator<Item = Concern> {
         self.hazards.iter().map(describe)
     }
 

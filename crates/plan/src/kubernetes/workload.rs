@@ -3,9 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use ringside_engine::sim::Target;
+
 use super::object::ObjectId;
 use super::yaml::Node;
-use crate::sim::Target;
 
 /// The zone that the chart gives to ingesters that aren't spread over zones.
 pub(super) const DEFAULT_ZONE: &str = "zone-default";

@@ -6,8 +6,7 @@
 use std::collections::BTreeMap;
 
 use granit_parser::{Event, Options, Parser, ScalarStyle};
-
-use crate::doctor::config::{ConfigError, MAX_DEPTH};
+use ringside_config::{ConfigError, MAX_DEPTH};
 
 /// The maximum weight of all documents with their aliases expanded. A node weighs 1, plus 1 for every 16
 /// bytes of its text. 32 MiB of real manifests weigh about half of this.

@@ -5,11 +5,10 @@ mod syntax;
 
 use std::fmt::Write as _;
 
+use ringside_engine::base::redact::redact;
 pub use syntax::PatchError;
 use syntax::{FileDiff, Hunk};
 pub(super) use syntax::{is_diff, is_manifest_diff};
-
-use crate::base::redact::redact;
 
 /// A diff applied to the file that the plan is for.
 #[derive(Debug, Default, PartialEq, Eq)]

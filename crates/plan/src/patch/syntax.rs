@@ -63,7 +63,7 @@ enum Format {
     Normal,
 }
 
-pub(in crate::plan) fn is_diff(text: &str) -> bool {
+pub(crate) fn is_diff(text: &str) -> bool {
     if !contains_any(text, &["@@", "\n<", "\n>", "\u{1b}["]) {
         return false;
     }
@@ -73,7 +73,7 @@ pub(in crate::plan) fn is_diff(text: &str) -> bool {
 }
 
 /// Whether the text is the output of `helm diff`, `kubectl diff` or `argocd app diff`.
-pub(in crate::plan) fn is_manifest_diff(text: &str) -> bool {
+pub(crate) fn is_manifest_diff(text: &str) -> bool {
     if !contains_any(text, &[" has changed:", " has been ", "===== ", "/LIVE-"]) {
         return false;
     }

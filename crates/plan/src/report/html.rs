@@ -4,17 +4,17 @@
 use std::time::Duration;
 
 use maud::{Markup, PreEscaped, html};
+use ringside_change::upgrade::Upgrade;
+use ringside_draw::rollout::RolloutLanes;
+use ringside_draw::svg::replace_forbidden_chars;
+use ringside_engine::base::text::capitalize;
+use ringside_engine::base::time::DurationStyle;
+use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RequestKind};
 use serde_json::{Value, json};
 
 use super::output::{Assumption, Plan, PlanFailurePeriod, PlanFile, RolloutSummary, ValueChange};
 use super::table::PlanRow;
-use crate::base::text::capitalize;
-use crate::base::time::DurationStyle;
-use crate::change::upgrade::Upgrade;
-use crate::draw::rollout::RolloutLanes;
-use crate::draw::svg::replace_forbidden_chars;
-use crate::plan::Remedy;
-use crate::sim::experiment::rolling_update::{FailurePeriod, RequestKind};
+use crate::Remedy;
 
 /// The parts of the page "Before you merge" that depend on the plan.
 #[derive(Debug, Clone)]
@@ -52,7 +52,7 @@ impl Plan {
         self.render(site_url, None)
     }
 
-    pub(in crate::plan) fn render(&self, site_url: &str, upgrade: Option<&Upgrade>) -> PlanHtml {
+    pub(crate) fn render(&self, site_url: &str, upgrade: Option<&Upgrade>) -> PlanHtml {
         // maud lets control characters through, and an input file may contain them.
         let sanitize = |markup: Markup| PreEscaped(replace_forbidden_chars(&markup.0));
         PlanHtml {
@@ -318,7 +318,7 @@ fn render_action_buttons(plan: &Plan, site_url: &str) -> Markup {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::plan::PlanVerdict;
+    use crate::PlanVerdict;
 
     const SITE: &str = "https://x.example/";
 

@@ -2,10 +2,10 @@
 
 use super::output::Plan;
 use super::review::PlanReview;
-use crate::plan::concerns::{Concern, open_question, regression};
-use crate::plan::context::quote;
-use crate::plan::gate::Gate;
-use crate::plan::kubernetes::chart::MissingInput;
+use crate::concerns::{Concern, open_question, regression};
+use crate::context::quote;
+use crate::gate::Gate;
+use crate::kubernetes::chart::MissingInput;
 
 /// Why a change can't be rendered.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -2,25 +2,25 @@
 
 use std::fmt::Write as _;
 
+use ringside_config::{ConfigChange, ConfigFlavour};
+use ringside_engine::base::document::{Span, Style};
+use ringside_engine::base::markdown;
+use ringside_engine::base::text::{format_short_list, join_sentences};
+use ringside_engine::sim::experiment::rolling_update::RequestKind;
 use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::side_effects::describe_side_effects;
 use super::table::{PlanRow, build_rows};
 use super::verdict::{evaluate_plan, judge_concerns, main_concern};
-use crate::base::document::{Span, Style};
-use crate::base::markdown;
-use crate::base::text::{format_short_list, join_sentences};
-use crate::doctor::config::{ConfigChange, ConfigFlavour};
-use crate::plan::comparison::ClusterComparison;
-use crate::plan::concerns::Concern;
-use crate::plan::deployment::{DeployedCluster, RolloutStrategy};
-use crate::plan::gate::Gate;
-use crate::plan::remedy::Remedy;
-use crate::plan::rollout::service_gaps;
-use crate::plan::step::Step;
-use crate::plan::{DEFAULT_STREAMS_PER_PUSH, PlanVerdict, concerns};
-use crate::sim::experiment::rolling_update::RequestKind;
+use crate::comparison::ClusterComparison;
+use crate::concerns::Concern;
+use crate::deployment::{DeployedCluster, RolloutStrategy};
+use crate::gate::Gate;
+use crate::remedy::Remedy;
+use crate::rollout::service_gaps;
+use crate::step::Step;
+use crate::{DEFAULT_STREAMS_PER_PUSH, PlanVerdict, concerns};
 
 /// The result of comparing two values files.
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -144,7 +144,7 @@ impl Plan {
     }
 
     /// The plan for an input from which no cluster can be derived.
-    pub(in crate::plan) fn unanswered(question: &Concern, gate: &Gate) -> Self {
+    pub(crate) fn unanswered(question: &Concern, gate: &Gate) -> Self {
         let (verdict, headline, reason) = judge_concerns(question, std::slice::from_ref(question), gate);
         Self {
             verdict,
@@ -302,7 +302,7 @@ impl ValueChange {
 }
 
 /// What the user has to do by hand, in order.
-pub(in crate::plan) fn manual_steps(
+pub(crate) fn manual_steps(
     comparison: &ClusterComparison,
     concerns: &[Concern],
     fix: Option<&Remedy>,
@@ -366,12 +366,13 @@ fn key_settings(cluster: &DeployedCluster) -> Vec<ValueChange> {
 
 fn rollout_summary(comparison: &ClusterComparison) -> Option<RolloutSummary> {
     let run = comparison.simulation.as_ref()?;
-    let to_period = |period: &crate::sim::experiment::rolling_update::FailurePeriod| PlanFailurePeriod {
-        what: if period.what == RequestKind::Queries { "queries" } else { "pushes" },
-        from: period.from.as_secs(),
-        to: period.to.as_secs(),
-        share: period.share,
-    };
+    let to_period =
+        |period: &ringside_engine::sim::experiment::rolling_update::FailurePeriod| PlanFailurePeriod {
+            what: if period.what == RequestKind::Queries { "queries" } else { "pushes" },
+            from: period.from.as_secs(),
+            to: period.to.as_secs(),
+            share: period.share,
+        };
     Some(RolloutSummary {
         seconds: run.outcome.lasts.as_secs(),
         failing: service_gaps::all_failure_periods(comparison).iter().map(to_period).collect(),
@@ -409,7 +410,7 @@ fn collect_assumptions(comparison: &ClusterComparison) -> Vec<Assumption> {
             Some(version),
         );
     }
-    let is_completed = settings.completes_excerpts && crate::plan::deployment::is_excerpt(current);
+    let is_completed = settings.completes_excerpts && crate::deployment::is_excerpt(current);
     for (applies, label) in [
         (comparison.ring_page.is_none(), "The cluster is healthy now."),
         (is_completed, "What this excerpt leaves out has the chart’s defaults."),

@@ -2,18 +2,18 @@
 
 use std::fmt::Write as _;
 
+use ringside_change::upgrade::Upgrade;
+use ringside_engine::base::document::{Document, Style};
+use ringside_engine::base::markdown;
 use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::output::Plan;
 use super::text::verdict_style;
-use crate::base::document::{Document, Style};
-use crate::base::markdown;
-use crate::change::upgrade::Upgrade;
-use crate::plan::PlanVerdict;
-use crate::plan::concerns::Concern;
-use crate::plan::gate::{Gate, Scope, worst_verdict};
-use crate::plan::step::Step;
+use crate::PlanVerdict;
+use crate::concerns::Concern;
+use crate::gate::{Gate, Scope, worst_verdict};
+use crate::step::Step;
 
 /// A plan, and what a gate makes of its findings.
 #[derive(Debug, Clone, PartialEq)]
@@ -23,7 +23,7 @@ pub struct PlanReview {
     steps: Vec<Step>,
     findings: Vec<GatedFinding>,
     /// What was simulated, for the picture.
-    pub(in crate::plan) upgrade: Option<Upgrade>,
+    pub(crate) upgrade: Option<Upgrade>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -47,7 +47,7 @@ impl GatedFinding {
 }
 
 impl PlanReview {
-    pub(in crate::plan) fn new(plan: Plan, steps: Vec<Step>, concerns: &[Concern], gate: &Gate) -> Self {
+    pub(crate) fn new(plan: Plan, steps: Vec<Step>, concerns: &[Concern], gate: &Gate) -> Self {
         let to_finding = |concern: &Concern| GatedFinding {
             key: concern.key,
             scope: concern.scope,

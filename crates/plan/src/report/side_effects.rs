@@ -1,13 +1,15 @@
 //! Words what users notice of a rollout besides the requests that fail in the ring: pods that don't accept
 //! requests, slow queries, and queries that lack recent logs.
 
+use ringside_cluster::facts::LineHarm;
+use ringside_engine::base::text::{format_list, join_sentences};
+use ringside_engine::base::time::DurationStyle;
+use ringside_engine::sim::experiment::rolling_update::RequestKind;
+
 use super::format::describe_share;
-use crate::base::text::{format_list, join_sentences};
-use crate::base::time::DurationStyle;
-use crate::cluster::facts::LineHarm;
-use crate::plan::comparison::ClusterComparison;
-use crate::plan::rollout::service_gaps::{self, ServiceGap};
-use crate::sim::experiment::rolling_update::RequestKind;
+use crate::comparison::ClusterComparison;
+use crate::rollout::service_gaps;
+use crate::rollout::service_gaps::ServiceGap;
 
 /// The requests that fail in `gaps` and for how long, such as `all pushes and queries for 7 seconds`. Gaps of
 /// several components happen at the same time, so the longest one counts.

@@ -3,22 +3,23 @@
 
 use std::time::Duration;
 
+use ringside_config::EffectiveValue;
+use ringside_engine::base::time::DurationStyle;
 use ringside_engine::internal::{LoadChange, format_whole_percent};
+use ringside_engine::sim::experiment::rolling_update::RequestKind;
+use ringside_engine::sim::experiment::rolling_update::RequestKind::{Pushes, Queries};
 use serde::Serialize;
 
 use super::format::describe_share;
 use super::side_effects::describe_gaps;
-use crate::base::time::DurationStyle;
-use crate::doctor::config::EffectiveValue;
-use crate::plan::comparison::ClusterComparison;
-use crate::plan::deployment::{
+use crate::comparison::ClusterComparison;
+use crate::deployment::{
     DeployedCluster, HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, REPLICATION_FACTOR_KEY, RolloutStrategy,
     ZONE_AWARENESS_KEY, describe_origin,
 };
-use crate::plan::example_runs;
-use crate::plan::rollout::service_gaps;
-use crate::plan::tolerance::LossImpact;
-use crate::sim::experiment::rolling_update::RequestKind::{self, Pushes, Queries};
+use crate::example_runs;
+use crate::rollout::service_gaps;
+use crate::tolerance::LossImpact;
 
 /// A row of the plan's table.
 #[derive(Debug, Clone, PartialEq, Serialize)]

@@ -2,11 +2,12 @@
 
 use std::fmt::Write as _;
 
+use ringside_engine::base::document::{Document, Style};
+
 use super::output::{MAX_LISTED_CHANGES, Plan, PlanFile};
 use super::table::PlanRow;
-use crate::base::document::{Document, Style};
-use crate::plan::PlanVerdict;
-use crate::plan::step::Step;
+use crate::PlanVerdict;
+use crate::step::Step;
 
 impl Plan {
     /// Renders the plan as plain text.

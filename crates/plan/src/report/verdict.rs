@@ -1,20 +1,20 @@
 //! Decides a plan's verdict, and writes its headline and reason.
 
+use ringside_cluster::facts::Minio;
+use ringside_engine::base::text::{capitalize, join_sentences, plural_without_separators};
+use ringside_engine::base::time::DurationStyle;
 use ringside_engine::internal::format_whole_percent;
 
 use super::side_effects::describe_client_retries;
 use super::table;
-use crate::base::text::{capitalize, join_sentences, plural_without_separators};
-use crate::base::time::DurationStyle;
-use crate::cluster::facts::Minio;
-use crate::plan::PlanVerdict;
-use crate::plan::comparison::ClusterComparison;
-use crate::plan::concerns::doubt::Doubt;
-use crate::plan::concerns::questions::UNREAD_SETTING_KEY;
-use crate::plan::concerns::{Concern, describe_removal_from};
-use crate::plan::context::MissingOld;
-use crate::plan::deployment::{DeployedCluster, RolloutStrategy, STORE_KEY};
-use crate::plan::gate::{Gate, Scope, worst_verdict};
+use crate::PlanVerdict;
+use crate::comparison::ClusterComparison;
+use crate::concerns::doubt::Doubt;
+use crate::concerns::questions::UNREAD_SETTING_KEY;
+use crate::concerns::{Concern, describe_removal_from};
+use crate::context::MissingOld;
+use crate::deployment::{DeployedCluster, RolloutStrategy, STORE_KEY};
+use crate::gate::{Gate, Scope, worst_verdict};
 
 const NO_WORSE: &str = "No worse than today";
 const STOPPED: &str = "Loki doesn’t work with these settings";
@@ -61,7 +61,7 @@ pub(crate) fn evaluate_plan(
 }
 
 /// The concern for the headline: the first of those that matter most to the gate.
-pub(in crate::plan) fn main_concern<'c>(concerns: &'c [Concern], gate: &Gate) -> Option<&'c Concern> {
+pub(crate) fn main_concern<'c>(concerns: &'c [Concern], gate: &Gate) -> Option<&'c Concern> {
     concerns.iter().min_by_key(|concern| {
         (
             gate.lets_pass(concern.key, concern.scope),
@@ -72,7 +72,7 @@ pub(in crate::plan) fn main_concern<'c>(concerns: &'c [Concern], gate: &Gate) ->
 }
 
 /// Returns the verdict, the headline and the reason for a change with at least one concern.
-pub(in crate::plan) fn judge_concerns(
+pub(crate) fn judge_concerns(
     main_concern: &Concern,
     concerns: &[Concern],
     gate: &Gate,

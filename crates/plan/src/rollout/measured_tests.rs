@@ -2,21 +2,20 @@
 
 use std::time::Duration;
 
+use ringside_change::cluster::Cluster;
+use ringside_change::driver::ChangeScript;
+use ringside_change::stage::{Stage, StageEnd};
+use ringside_engine::sim::experiment::rolling_update::{RequestKind, RolloutOutcome};
+use ringside_engine::sim::{Command, Scenario};
+use ringside_simulator::setup::shape::Strategy;
 use serde::Deserialize;
 
 use super::service_gaps;
-use crate::change::cluster::Cluster;
-use crate::change::driver::ChangeScript;
-use crate::change::stage::{Stage, StageEnd};
-use crate::plan::{Plan, PlanRequest, PlanVerdict};
-use crate::sim::Command;
-use crate::sim::Scenario;
-use crate::sim::experiment::rolling_update::{RequestKind, RolloutOutcome};
-use crate::simulator::setup::shape::Strategy;
+use crate::{Plan, PlanRequest, PlanVerdict};
 
-const ACCURACY_PAGE: &str = include_str!("../../../docs/accuracy.md");
-const METHODS_PAGE: &str = include_str!("../../../docs/dev/measuring.md");
-const README: &str = include_str!("../../../README.md");
+const ACCURACY_PAGE: &str = include_str!("../../../../docs/accuracy.md");
+const METHODS_PAGE: &str = include_str!("../../../../docs/dev/measuring.md");
+const README: &str = include_str!("../../../../README.md");
 /// The streams in each push of the real runs.
 const STREAMS_PER_PUSH: usize = 20;
 
@@ -41,12 +40,13 @@ struct Counts {
 }
 
 fn real_runs() -> Vec<RealRun> {
-    serde_json::from_str(include_str!("../../../tests/fixtures/rollouts/runs.json")).unwrap()
+    serde_json::from_str(include_str!("../../../../tests/fixtures/rollouts/runs.json")).unwrap()
 }
 
 impl RealRun {
     fn request(&self) -> PlanRequest {
-        let path = format!("{}/tests/fixtures/rollouts/{}.yaml", env!("CARGO_MANIFEST_DIR"), self.values);
+        let path =
+            format!("{}/../../tests/fixtures/rollouts/{}.yaml", env!("CARGO_MANIFEST_DIR"), self.values);
         let old = std::fs::read_to_string(path).unwrap();
         let new = old.replacen(&self.edit.0, &self.edit.1, 1);
         let settings = [("flush", self.flush), ("wal_replay", self.wal_replay)];

@@ -6,15 +6,16 @@ pub(super) mod service_gaps;
 
 use std::time::Duration;
 
+use ringside_change::cluster::{Cluster, POD_REPLACEMENT};
+use ringside_change::upgrade::{MAX_PODS_PER_SET, Upgrade};
+use ringside_cluster::facts::{Judgement, LineHarm};
+use ringside_engine::sim::experiment::rolling_update::RequestKind;
+use ringside_engine::sim::{GoDuration, PodGroup};
+use ringside_simulator::setup::shape::Strategy;
+
 use super::comparison::{ClusterComparison, SimulatedUpgrade};
 use super::deployment::{RolloutStrategy, simulation_options};
 use super::example_runs::link_with_clients;
-use crate::change::cluster::{Cluster, POD_REPLACEMENT};
-use crate::change::upgrade::{MAX_PODS_PER_SET, Upgrade};
-use crate::cluster::facts::{Judgement, LineHarm};
-use crate::sim::experiment::rolling_update::RequestKind;
-use crate::sim::{GoDuration, PodGroup};
-use crate::simulator::setup::shape::Strategy;
 
 const POD_REPLACEMENT_SECS: u64 = POD_REPLACEMENT.0.as_secs();
 /// The maximum length of a simulator link. Some chat and mail clients truncate longer links.

@@ -5,14 +5,14 @@
 
 use std::time::Duration;
 
+use ringside_config::ServingComponent;
 use ringside_engine::internal::sort;
+use ringside_engine::sim::Target;
+use ringside_engine::sim::experiment::rolling_update::RequestKind::{Pushes, Queries};
+use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RequestKind};
 
 use super::{POD_REPLACEMENT_SECS, RolloutStrategy};
-use crate::doctor::config::ServingComponent;
-use crate::plan::comparison::ClusterComparison;
-use crate::sim::Target;
-use crate::sim::experiment::rolling_update::FailurePeriod;
-use crate::sim::experiment::rolling_update::RequestKind::{self, Pushes, Queries};
+use crate::comparison::ClusterComparison;
 
 /// The time from SIGTERM until a process exits if it has nothing to flush.
 const STOP_SECS: u64 = 2;

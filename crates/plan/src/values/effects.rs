@@ -2,14 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use ringside_cluster::version::Version;
+use ringside_config::{CHART_KEY, ChartValues, ConfigChange, ConfigFlavour, DeploymentMode, known_component};
+use ringside_engine::sim::Target;
+
 use super::facts::{AUTOSCALERS, Effect, FACTS, IMAGE_TAG_KEY, Layout, SWITCHES, key_and_sections};
-use crate::cluster::version::Version;
-use crate::doctor::config::{
-    CHART_KEY, ChartValues, ConfigChange, ConfigFlavour, DeploymentMode, known_component,
-};
-use crate::plan::deployment::DeployedCluster;
-use crate::plan::kubernetes::settings::is_risky_setting;
-use crate::sim::Target;
+use crate::deployment::DeployedCluster;
+use crate::kubernetes::settings::is_risky_setting;
 
 /// The keys that the chart either copies into a pod template or ignores.
 const POD_FIELDS: [&str; 8] = [
@@ -25,14 +24,10 @@ const POD_FIELDS: [&str; 8] = [
 
 /// Each changed key with its effect. `Effect::Unclear` also stands for a key that the table doesn't have.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(in crate::plan) struct ValueEffects(Vec<(String, Effect)>);
+pub(crate) struct ValueEffects(Vec<(String, Effect)>);
 
 impl ValueEffects {
-    pub(in crate::plan) fn between(
-        old: &DeployedCluster,
-        new: &DeployedCluster,
-        changes: &[ConfigChange],
-    ) -> Self {
+    pub(crate) fn between(old: &DeployedCluster, new: &DeployedCluster, changes: &[ConfigChange]) -> Self {
         let sides = Side::read(old).zip(Side::read(new));
         let effect = |change: &ConfigChange| match &sides {
             _ if new.report.flavour != ConfigFlavour::Helm => Effect::RestartsAll,
@@ -45,12 +40,12 @@ impl ValueEffects {
         Self(changes.iter().map(|change| (change.key.clone(), effect(change))).collect())
     }
 
-    pub(in crate::plan) fn iter(&self) -> impl Iterator<Item = (&str, &Effect)> {
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (&str, &Effect)> {
         self.0.iter().map(|(key, effect)| (key.as_str(), effect))
     }
 
     /// The keys that are known to restart the ingesters.
-    pub(in crate::plan) fn restarting_keys(&self) -> Vec<&str> {
+    pub(crate) fn restarting_keys(&self) -> Vec<&str> {
         let restarts =
             |it: &Effect| Target::ALL.iter().any(|target| target.has_ingester() && it.may_restart(*target));
         let certain = self.iter().filter(|(_, effect)| !matches!(effect, Effect::MayRestart(_)));
@@ -58,7 +53,7 @@ impl ValueEffects {
     }
 
     /// The first key that Kubernetes refuses, with the StatefulSets that it would alter.
-    pub(in crate::plan) fn refusal(&self) -> Option<(&str, &BTreeSet<String>)> {
+    pub(crate) fn refusal(&self) -> Option<(&str, &BTreeSet<String>)> {
         self.iter().find_map(|(key, effect)| match effect {
             Effect::Refused(sets) => Some((key, sets)),
             _ => None,
@@ -67,7 +62,7 @@ impl ValueEffects {
 
     /// Adds to `versions` those from which a changed key may have another effect, and leaves out those that
     /// don't have a changed key: a key that the chart ignores isn't likely to be edited.
-    pub(in crate::plan) fn versions_to_compare(
+    pub(crate) fn versions_to_compare(
         &self,
         cluster: &DeployedCluster,
         versions: &[Version],

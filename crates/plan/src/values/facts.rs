@@ -4,17 +4,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
+use ringside_cluster::version::Version;
+use ringside_engine::sim::Target;
 use serde::{Deserialize, Serialize};
-
-use crate::cluster::version::Version;
-use crate::sim::Target;
 
 /// Stands for the keys of a section that the chart's values.yaml doesn't list.
 pub(super) const OTHER_KEYS: &str = "*";
 /// The keys that turn the section that holds them on or off.
 pub(super) const SWITCHES: [&str; 2] = ["enabled", "volumeClaimsEnabled"];
 /// The sections that let an autoscaler decide the number of pods. The table leaves them out.
-pub(in crate::plan) const AUTOSCALERS: [&str; 2] = ["autoscaling", "kedaAutoscaling"];
+pub(crate) const AUTOSCALERS: [&str; 2] = ["autoscaling", "kedaAutoscaling"];
 /// The key whose default is the version of Loki that a release deploys.
 pub(super) const IMAGE_TAG_KEY: &str = "loki.image.tag";
 
@@ -33,7 +32,7 @@ const SHARED_SECTIONS: [&str; 8] = [
 /// The ways to deploy Loki that have facts of their own.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub(in crate::plan) enum Layout {
+pub(crate) enum Layout {
     Monolithic,
     SimpleScalable,
     /// With the ingesters in zones, as by default.
@@ -56,7 +55,7 @@ impl Layout {
 /// What a change does to a running cluster, from the weakest effect to the strongest.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub(in crate::plan) enum Effect {
+pub(crate) enum Effect {
     /// No pod restarts.
     Nothing,
     /// Only pods that don't run Loki restart, such as caches.
@@ -73,7 +72,7 @@ pub(in crate::plan) enum Effect {
 }
 
 impl Effect {
-    pub(in crate::plan) fn may_restart(&self, target: Target) -> bool {
+    pub(crate) fn may_restart(&self, target: Target) -> bool {
         matches!(self, Self::MayRestart(targets) | Self::Restarts(targets) if targets.contains(&target))
             || *self == Self::RestartsAll
     }

@@ -3,11 +3,9 @@
 //! The knowledge comes from `facts`, a table that `derive` makes by rendering the real chart. The only keys
 //! that are judged here are those that the simulation reads: the mode, replicas, zones and their rollout.
 
-#[cfg(feature = "cli")]
 pub(super) mod derive;
 mod effects;
 pub(super) mod facts;
-#[cfg(feature = "cli")]
 mod probe;
 #[cfg(test)]
 mod tests;

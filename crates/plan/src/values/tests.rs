@@ -1,7 +1,8 @@
+use ringside_cluster::version::Version;
+use ringside_engine::sim::Target;
+
 use super::facts::{ChartFacts, Effect, FACTS, Layout};
-use crate::cluster::version::Version;
-use crate::plan::{PlanRequest, PlanVerdict};
-use crate::sim::Target;
+use crate::{PlanRequest, PlanVerdict};
 
 const SIMPLE_SCALABLE: &str = "
 deploymentMode: SimpleScalable
@@ -104,10 +105,9 @@ fn an_upgrade_is_unclear_if_the_values_rely_on_a_default_that_goes_away() {
     );
 }
 
-#[cfg(feature = "cli")]
 #[test]
 fn rendering_finds_the_effect_of_each_key_and_the_release_in_which_it_changes() {
-    use crate::plan::{ChartRelease, derive_chart_facts};
+    use crate::{ChartRelease, derive_chart_facts};
 
     // From 6.13.0 on, this chart copies `write.class` into the volume claim.
     let render = |release: &ChartRelease, values: &str| {
@@ -191,7 +191,7 @@ fn a_major_upgrade_is_only_unclear_for_values_that_it_is_about() {
 fn a_repair_that_deploys_no_ingester_fails_every_gate() {
     let new = format!("# helm.sh/chart: loki-6.55.0{SIMPLE_SCALABLE}write: {{replicas: 0}}\n");
     let old = new.replace(", bucketNames: {chunks: a, ruler: b, admin: c}", "");
-    let gate = crate::plan::Gate::new(crate::plan::FailOn::Worse, Vec::new());
+    let gate = crate::Gate::new(crate::FailOn::Worse, Vec::new());
     let review = PlanRequest { old, new, ..PlanRequest::default() }.review(&gate).unwrap();
     assert_eq!(review.gated_verdict(), PlanVerdict::Worse);
 }

@@ -1,10 +1,10 @@
 //! The user's decision in a drill: harmless, wait or act, and, if they act, which action to take first.
 
 use leptos::prelude::*;
+use ringside_drill::action::ActionKind;
+use ringside_drill::{Action, Assessment};
 
 use super::session::{DrillSession, DrillStage, Offer};
-use crate::drill::action::ActionKind;
-use crate::drill::{Action, Assessment};
 
 #[component]
 pub(super) fn DecisionPanel(offer: Offer) -> impl IntoView {

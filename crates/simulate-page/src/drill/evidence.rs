@@ -2,11 +2,11 @@
 //! port check and log appear when the user selects the pod.
 
 use leptos::prelude::*;
+use ringside_drill::Drill;
+use ringside_drill::evidence::{LogGroup, PodRow, PortCheck, RingRow, format_pods};
+use ringside_engine::base::time::DurationStyle;
 
 use super::session::DrillSession;
-use crate::base::time::DurationStyle;
-use crate::drill::Drill;
-use crate::drill::evidence::{LogGroup, PodRow, PortCheck, RingRow, format_pods};
 
 pub(super) fn render_evidence(session: DrillSession, drill: &Drill) -> AnyView {
     let inspected_pod = RwSignal::new(None::<u32>);

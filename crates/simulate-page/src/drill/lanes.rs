@@ -1,10 +1,9 @@
 //! Values over time: the graph of a drill’s alert, and the bars of its result.
 
 use leptos::prelude::*;
-
-use crate::drill::Drill;
-use crate::drill::evidence::format_fraction;
-use crate::drill::metrics::{SAMPLE_INTERVAL, Sample};
+use ringside_drill::Drill;
+use ringside_drill::evidence::format_fraction;
+use ringside_drill::metrics::{SAMPLE_INTERVAL, Sample};
 
 /// A lane with one step for each value from 0 to 1.
 pub(super) fn render_lane(values: &[f64]) -> impl IntoView + use<> {

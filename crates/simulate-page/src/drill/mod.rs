@@ -11,15 +11,14 @@ use evidence::render_evidence;
 use leptos::ev;
 use leptos::prelude::*;
 use outcome::render_outcome;
+use ringside_browser::browser;
+use ringside_components::page::{PageContext, listen_on_window};
+use ringside_drill::{Difficulty, Drill, DrillSet};
 use session::{DrillSession, DrillStage};
-
-use super::browser;
-use super::page::{PageContext, listen_on_window};
-use crate::drill::{Difficulty, Drill, DrillSet};
 
 /// The page at `#/drill`.
 #[component]
-pub(super) fn DrillPage() -> impl IntoView {
+pub fn DrillPage() -> impl IntoView {
     let session = DrillSession::new(expect_context::<PageContext>());
     provide_context(session);
     session.open_from_url();

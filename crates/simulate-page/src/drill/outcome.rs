@@ -4,17 +4,17 @@
 use std::time::Duration;
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_components::text::render_prose;
+use ringside_draw::geometry::Size;
+use ringside_draw::timeline::LineLevel;
+use ringside_drill::result::{Alternative, DrillResult};
+use ringside_drill::{Action, Assessment, Difficulty, Drill, DrillReview, DrillSet};
+use ringside_engine::base::text::plural;
 
 use super::lanes::render_lane;
 use super::session::DrillSession;
 use super::share_url;
-use crate::base::text::plural;
-use crate::draw::geometry::Size;
-use crate::draw::timeline::LineLevel;
-use crate::drill::result::{Alternative, DrillResult};
-use crate::drill::{Action, Assessment, Difficulty, Drill, DrillReview, DrillSet};
-use crate::web::browser;
-use crate::web::text::render_prose;
 
 pub(super) fn render_outcome(
     session: DrillSession,

@@ -6,12 +6,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use leptos::prelude::*;
-
-use crate::draw::timeline::LineLevel;
-use crate::drill::score::DrillProgress;
-use crate::drill::{Action, Assessment, Bookmark, Drill, DrillReview, DrillSet, Trial, TrialOutcome};
-use crate::web::browser;
-use crate::web::page::PageContext;
+use ringside_browser::browser;
+use ringside_components::page::PageContext;
+use ringside_draw::timeline::LineLevel;
+use ringside_drill::score::DrillProgress;
+use ringside_drill::{Action, Assessment, Bookmark, Drill, DrillReview, DrillSet, Trial, TrialOutcome};
 
 /// The local storage key of the user's progress.
 const PROGRESS_KEY: &str = "ringside-drills";

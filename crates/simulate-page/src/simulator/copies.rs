@@ -3,17 +3,18 @@
 use leptos::ev::{Event, MouseEvent};
 use leptos::html::Div;
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_components::observe;
+use ringside_draw::copies::streams::Stream;
+use ringside_draw::copies::view::{CopiesPicture, StreamChoice};
+use ringside_draw::geometry::{Point, Size};
+use ringside_draw::scene::Scene;
+use ringside_draw::svg::{SvgColours, render_svg};
 use ringside_engine::internal::{LineAccount, LineWatcher};
+use ringside_simulator::story::DEFAULT_STREAM;
+use ringside_simulator::view::traced_stream::parse_typed_labels;
 
 use super::session::SimulatorSession;
-use crate::draw::copies::streams::Stream;
-use crate::draw::copies::view::{CopiesPicture, StreamChoice};
-use crate::draw::geometry::{Point, Size};
-use crate::draw::scene::Scene;
-use crate::draw::svg::{SvgColours, render_svg};
-use crate::simulator::story::DEFAULT_STREAM;
-use crate::simulator::view::traced_stream::parse_typed_labels;
-use crate::web::{browser, observe};
 
 /// During playback, the picture changes at most this often, unless the status of the log lines does.
 const REFRESH_MILLIS: f64 = 1_000.0;

@@ -3,16 +3,17 @@
 
 use leptos::html::Div;
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_components::observe;
+use ringside_draw::scene::Scene;
+use ringside_draw::svg::{SvgColours, render_svg};
+use ringside_engine::base::time::Instant;
+use ringside_simulator::messages::{MessageReplay, MessageStory};
+use ringside_simulator::run::log_store::StoredLogLine;
 
 use super::drawer::log::{LINES_ID, LogPanelState};
 use super::session::SimulatorSession;
 use super::session::open_panels::StageTab;
-use crate::base::time::Instant;
-use crate::draw::scene::Scene;
-use crate::draw::svg::{SvgColours, render_svg};
-use crate::simulator::messages::{MessageReplay, MessageStory};
-use crate::simulator::run::log_store::StoredLogLine;
-use crate::web::{browser, observe};
 
 /// The time that the replay may take of an animation frame.
 const FRAME_BUDGET_MILLIS: f64 = 6.0;

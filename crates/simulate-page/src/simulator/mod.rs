@@ -22,6 +22,8 @@ use inspector::Inspector;
 use leptos::ev;
 use leptos::prelude::*;
 use playback::transport::PlaybackBar;
+use ringside_browser::browser;
+use ringside_components::page::{PageContext, listen_on_window};
 use session::SimulatorSession;
 use session::open_panels::{SideTab, StageTab};
 use session::pane::PaneKind;
@@ -29,8 +31,7 @@ use session::settings_state::SettingsPanelContext;
 use share::{MismatchWarning, ShareButton, SharePanel};
 use shortcuts::palette::{CommandPalette, HelpSheet};
 use stage::Stage;
-use stage::notices::ErrorNotice;
-use stage::notices::{ReplayProgress, Toast};
+use stage::notices::{ErrorNotice, ReplayProgress, Toast};
 use stage::text_alternative::HoverDescription;
 use story::Story;
 use story::remedy::RemedyButton;
@@ -38,12 +39,9 @@ use story::verdicts::Verdicts;
 use toolbar::{SidePanel, Toolbar, ViewBar};
 use wasm_bindgen::JsCast;
 
-use super::browser;
-use super::page::{PageContext, listen_on_window};
-
 /// The page at `#/simulate`.
 #[component]
-pub(super) fn SimulatorPage() -> impl IntoView {
+pub fn SimulatorPage() -> impl IntoView {
     let page = expect_context::<PageContext>();
     let session = SimulatorSession::new(page.is_dark);
     provide_context(session);

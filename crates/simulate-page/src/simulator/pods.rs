@@ -2,18 +2,19 @@
 
 use leptos::html::Div;
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_components::observe;
+use ringside_draw::pods::paint::PaintedPods;
+use ringside_draw::pods::picture::{PodsPicture, RequestKind};
+use ringside_draw::pods::wire::paint_wires;
+use ringside_draw::scene::Scene;
+use ringside_draw::svg::{SvgColours, render_svg};
+use ringside_engine::loki::Labels;
+use ringside_simulator::actions::menu::MenuTarget;
+use ringside_simulator::pods::PodsWatcher;
+use ringside_simulator::view::traced_stream::parse_typed_labels;
 
 use super::session::SimulatorSession;
-use crate::draw::pods::paint::PaintedPods;
-use crate::draw::pods::picture::{PodsPicture, RequestKind};
-use crate::draw::pods::wire::paint_wires;
-use crate::draw::scene::Scene;
-use crate::draw::svg::{SvgColours, render_svg};
-use crate::loki::Labels;
-use crate::simulator::actions::menu::MenuTarget;
-use crate::simulator::pods::PodsWatcher;
-use crate::simulator::view::traced_stream::parse_typed_labels;
-use crate::web::{browser, observe};
 
 /// During playback, the picture rests this many times as long as it took to make, within `REST_MILLIS`.
 const REST_RATIO: f64 = 100.0;

@@ -1,16 +1,16 @@
 //! The faults that take one click, and the one click that ends them. Each chooses its own target, unless the
 //! user has selected a pod.
 
+use ringside_draw::ring::RingView;
 use ringside_engine::internal::{Change, ObjectStoreFault, RunAction, object_store_fault, response_delay};
+use ringside_engine::sim::{Command, GoDuration, Pod, Simulation, TimedCommand};
 
 use super::menu::zone::{ZoneAction, zone_commands};
 use super::partition::partition_command;
-use crate::draw::ring::RingView;
-use crate::sim::{Command, GoDuration, Pod, Simulation, TimedCommand};
-use crate::simulator::story::main_events;
+use crate::story::main_events;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum QuickAction {
+pub enum QuickAction {
     Kill,
     Cut,
     LoseZone,
@@ -19,7 +19,7 @@ pub(crate) enum QuickAction {
 
 /// What a click does.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Effect {
+pub enum Effect {
     Commands(Vec<RunAction>),
     /// The cluster has no zones.
     NeedsZones,
@@ -29,17 +29,17 @@ pub(crate) enum Effect {
 
 /// What the user is looking at.
 #[derive(Clone, Copy)]
-pub(crate) struct Situation<'a> {
-    pub(crate) simulation: &'a Simulation,
-    pub(crate) steps: &'a [TimedCommand],
-    pub(crate) view: &'a RingView,
-    pub(crate) selected_pod: Option<u32>,
+pub struct Situation<'a> {
+    pub simulation: &'a Simulation,
+    pub steps: &'a [TimedCommand],
+    pub view: &'a RingView,
+    pub selected_pod: Option<u32>,
 }
 
 impl QuickAction {
-    pub(crate) const ALL: [Self; 4] = [Self::Kill, Self::Cut, Self::LoseZone, Self::Heal];
+    pub const ALL: [Self; 4] = [Self::Kill, Self::Cut, Self::LoseZone, Self::Heal];
 
-    pub(crate) fn effect(self, situation: Situation<'_>) -> Effect {
+    pub fn effect(self, situation: Situation<'_>) -> Effect {
         let simulation = situation.simulation;
         let commands = match self {
             Self::Kill => situation.kill().into_iter().collect(),
@@ -182,16 +182,17 @@ fn has_zones(simulation: &Simulation) -> bool {
 mod tests {
     use std::time::Duration;
 
+    use ringside_engine::base::time::Instant;
+    use ringside_engine::loki::Labels;
+    use ringside_engine::sim::Scenario;
+    use ringside_engine::sim::experiment::catalog;
+
     use super::*;
-    use crate::base::time::Instant;
-    use crate::loki::Labels;
-    use crate::sim::Scenario;
-    use crate::sim::experiment::catalog;
-    use crate::simulator::Simulator;
-    use crate::simulator::setup::shape::ClusterShape;
-    use crate::simulator::story::DEFAULT_STREAM;
-    use crate::simulator::view::cluster_picture::ClusterDiagram;
-    use crate::simulator::view::ring_view::StreamSelection;
+    use crate::Simulator;
+    use crate::setup::shape::ClusterShape;
+    use crate::story::DEFAULT_STREAM;
+    use crate::view::cluster_picture::ClusterDiagram;
+    use crate::view::ring_view::StreamSelection;
 
     fn run_to(simulator: &mut Simulator, at: Instant) {
         simulator.seek(at);

@@ -1,6 +1,6 @@
 //! Builds the command that partitions the network.
 
-use crate::sim::{Command, Pod, Simulation};
+use ringside_engine::sim::{Command, Pod, Simulation};
 
 /// Up to this cluster size, the command lists the pods of every partition, which is easier to read.
 const MAX_PODS_FULLY_LISTED: usize = 12;
@@ -36,8 +36,9 @@ pub fn partition_command(simulation: &Simulation, pods: &[u32]) -> Command {
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::sim::experiment::catalog;
+
     use super::*;
-    use crate::sim::experiment::catalog;
 
     fn new_simulation(scenario: &str) -> Simulation {
         Simulation::from_scenario(&catalog::find(scenario).unwrap()).unwrap()
@@ -56,7 +57,7 @@ mod tests {
         let first_cut = partition_command(&simulation, &[2]);
         assert_eq!(partitions_of(first_cut.clone()), [vec!["loki-0", "loki-1"], vec!["loki-2"]]);
         simulation.apply(first_cut).unwrap();
-        simulation.run_until(crate::base::time::Instant::from_nanos(1_000));
+        simulation.run_until(ringside_engine::base::time::Instant::from_nanos(1_000));
         assert_eq!(partitions_of(partition_command(&simulation, &[0])), [["loki-0"], ["loki-1"], ["loki-2"]]);
     }
 

@@ -1,12 +1,12 @@
 //! A run's commands as an editable list: parsing, JSON fields, and a template for each kind of command.
 
+use ringside_engine::base::go::duration;
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{Change, ObjectStoreFault, PodSettings, RunAction, RunStep};
+use ringside_engine::sim::{Command, GoDuration, ScenarioError, Simulation, TimedCommand, WorkloadChange};
 use serde_json::Value;
 
 use super::menu::SLOW_DELAY;
-use crate::base::go::duration;
-use crate::base::time::Instant;
-use crate::sim::{Command, GoDuration, ScenarioError, Simulation, TimedCommand, WorkloadChange};
 
 /// Why the input fields don't form a valid command.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -40,7 +40,8 @@ pub fn parse(time_text: &str, command_json: &str, note: &str) -> Result<TimedCom
 }
 
 /// Like [`parse`], for a command of either version.
-pub(crate) fn parse_step(time_text: &str, command_json: &str, note: &str) -> Result<RunStep, ScriptError> {
+#[doc(hidden)]
+pub fn parse_step(time_text: &str, command_json: &str, note: &str) -> Result<RunStep, ScriptError> {
     Ok(RunStep {
         at: parse_time(time_text)?,
         action: RunAction::parse(command_json)?,
@@ -86,7 +87,8 @@ pub fn with_field(json: &str, name: &str, text: &str) -> String {
 }
 
 /// [`templates`], and those for the commands of version 2.
-pub(crate) fn action_templates(simulation: &Simulation) -> Vec<(&'static str, RunAction)> {
+#[doc(hidden)]
+pub fn action_templates(simulation: &Simulation) -> Vec<(&'static str, RunAction)> {
     let ingester = simulation.pods.iter().rfind(|pod| pod.is_ingester());
     let pod = || ingester.map(|pod| pod.name.to_string()).unwrap_or_default();
     let set = PodSettings { flush_on_shutdown: Some(true), ..PodSettings::default() };
@@ -186,8 +188,9 @@ pub fn templates(simulation: &Simulation) -> Vec<(&'static str, Command)> {
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::sim::experiment::catalog;
+
     use super::*;
-    use crate::sim::experiment::catalog;
 
     #[test]
     fn every_template_is_valid_and_round_trips_through_json() {

@@ -1,14 +1,13 @@
 //! Finds the faults that leave the ring healthy: full disks, slow ingesters, hung pods and the object store.
 
+use ringside_engine::dskit::ring::Ring;
 use ringside_engine::internal::{
     ObjectStoreFault, QUERY_TIMEOUT, gets_requests, is_throttled, object_store_fault, response_delay,
 };
-
-use crate::dskit::ring::Ring;
-use crate::sim::{Pod, Process, Simulation};
+use ringside_engine::sim::{Pod, Process, Simulation};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum ClientRequest {
+pub enum ClientRequest {
     Push,
     Query,
 }
@@ -16,7 +15,7 @@ pub(crate) enum ClientRequest {
 impl ClientRequest {
     pub(crate) const ALL: [Self; 2] = [Self::Push, Self::Query];
 
-    pub(crate) const fn plural(self) -> &'static str {
+    pub const fn plural(self) -> &'static str {
         match self {
             Self::Push => "pushes",
             Self::Query => "queries",
@@ -42,7 +41,7 @@ pub(crate) fn refuses_for_full_disk(pod: &Pod) -> bool {
 }
 
 /// Whether such requests succeed without the logs that are only in the object store.
-pub(crate) fn lacks_flushed_logs(simulation: &Simulation, request: ClientRequest) -> bool {
+pub fn lacks_flushed_logs(simulation: &Simulation, request: ClientRequest) -> bool {
     request == ClientRequest::Query && object_store_fault(simulation) == Some(ObjectStoreFault::Everything)
 }
 

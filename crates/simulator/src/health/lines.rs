@@ -1,14 +1,14 @@
 //! `LineStatus`: what has become of the log lines. The status, the lane, the events and the story all read it.
 
+use ringside_draw::timeline::LineLevel;
 use ringside_engine::internal::{LineAccount, LineGap, LineShares, LineState, LineWatcher};
+use ringside_engine::sim::Simulation;
 
 use super::usual_tokens::{USUAL_TOKENS, has_few_tokens};
-use crate::draw::timeline::LineLevel;
-use crate::sim::Simulation;
 
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct LineStatus {
-    pub(crate) level: LineLevel,
+pub struct LineStatus {
+    pub level: LineLevel,
     /// The streams that have lines at this level, from 0 to 1.
     pub(crate) share: f64,
     /// The same with Loki's number of tokens, if queries have gaps and the ring has far fewer.
@@ -16,11 +16,11 @@ pub(crate) struct LineStatus {
     /// Worst first.
     pub(crate) gaps: Vec<LineGap>,
     /// Whether clients are still trying to send lines.
-    pub(crate) has_refused: bool,
+    pub has_refused: bool,
 }
 
 #[derive(Debug, Clone)]
-pub(crate) struct LineProbe {
+pub struct LineProbe {
     watcher: LineWatcher,
     usual_watcher: LineWatcher,
 }
@@ -33,7 +33,7 @@ impl Default for LineProbe {
 
 impl LineProbe {
     /// `None` until clients begin, and if the last status still holds.
-    pub(crate) fn measure(&mut self, simulation: &Simulation) -> Option<LineStatus> {
+    pub fn measure(&mut self, simulation: &Simulation) -> Option<LineStatus> {
         let account = LineAccount::new(simulation);
         if account.seconds().is_empty() || !self.watcher.has_changed(&account) {
             return None;
@@ -63,7 +63,7 @@ impl LineProbe {
     }
 }
 
-pub(crate) fn level_of(shares: &LineShares, account: &LineAccount<'_>) -> LineLevel {
+pub fn level_of(shares: &LineShares, account: &LineAccount<'_>) -> LineLevel {
     match shares.gaps.first().map(|gap| gap.state) {
         Some(LineState::Lost) => LineLevel::Lost,
         Some(_) if !account.query_plans().is_empty() => LineLevel::Hidden,
@@ -74,7 +74,7 @@ pub(crate) fn level_of(shares: &LineShares, account: &LineAccount<'_>) -> LineLe
     }
 }
 
-pub(crate) fn share_at(level: LineLevel, shares: &LineShares) -> f64 {
+pub fn share_at(level: LineLevel, shares: &LineShares) -> f64 {
     match level {
         LineLevel::Lost => shares.of(LineState::Lost),
         LineLevel::Hidden | LineLevel::Offline => {

@@ -2,14 +2,15 @@
 //! some ingesters. The ring only tracks ingesters' heartbeats.
 
 use litemap::LiteMap;
+use ringside_engine::base::text::format_short_list;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::Ring;
+use ringside_engine::loki::service;
+use ringside_engine::loki::service::Availability;
+use ringside_engine::sim::{Pod, Simulation, Target};
 
 use super::verdicts::{AffectedStreams, PushOutcomeCache};
-use crate::base::text::format_short_list;
-use crate::base::time::WallTime;
-use crate::dskit::ring::Ring;
-use crate::loki::service::{self, Availability};
-use crate::sim::{Pod, Simulation, Target};
-use crate::simulator::story::ingester_names::MAX_NAMES;
+use crate::story::ingester_names::MAX_NAMES;
 
 /// A process whose requests fail because its links to some ingesters are cut.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -2,20 +2,20 @@
 
 use std::sync::Arc;
 
+use ringside_draw::snapshot::Phase;
+use ringside_engine::base::text::{common_prefix, format_list, is_or_are, plural};
 use ringside_engine::internal::{
     ObjectStoreFault, capitalize_ascii, is_in_final_flush, object_store_fault, response_delay, ring_config,
 };
+use ringside_engine::sim::{Pod, Simulation};
 
 use super::faults::refuses_for_full_disk;
 use super::reachability::pod_name;
 use super::status::{Cause, ClientRequest, ObservedReason, ServiceStatus, Unheard};
 use super::verdicts::AffectedStreams;
-use crate::base::text::{common_prefix, format_list, is_or_are, plural};
-use crate::draw::snapshot::Phase;
-use crate::sim::{Pod, Simulation};
-use crate::simulator::story::ingester_names::{MAX_NAMES, format_ingester_count, list_ingesters};
-use crate::simulator::story::phrases::{format_duration, store_name};
-use crate::simulator::story::sentences::Sentences;
+use crate::story::ingester_names::{MAX_NAMES, format_ingester_count, list_ingesters};
+use crate::story::phrases::{format_duration, store_name};
+use crate::story::sentences::Sentences;
 
 pub(crate) const ZONE_AWARENESS_NOTE: &str = "Zone awareness is off, so each counts as a separate loss.";
 
@@ -37,7 +37,7 @@ pub(crate) const fn name_requests(affected: [AffectedStreams; 2]) -> Option<&'st
 }
 
 /// One or two sentences that say why these requests fail, may soon fail, or just did.
-pub(crate) fn cause_sentences(
+pub fn cause_sentences(
     status: &ServiceStatus,
     request: ClientRequest,
     simulation: &Simulation,

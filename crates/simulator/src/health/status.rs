@@ -3,20 +3,22 @@
 
 use std::sync::Arc;
 
-pub(crate) use super::faults::ClientRequest;
+use ringside_draw::snapshot::Phase;
+use ringside_engine::base::time::{Instant, WallTime};
+use ringside_engine::dskit::ring::Ring;
+use ringside_engine::loki::service;
+use ringside_engine::loki::service::{Availability, RequestPrediction, ServiceLevel};
+use ringside_engine::loki::tally::WriteStats;
+use ringside_engine::sim::Simulation;
+
+pub use super::faults::ClientRequest;
 use super::faults::serving_instances;
 use super::reachability::{CutOffFinder, CutOffProcess};
 use super::verdicts::{AffectedStreams, PushOutcomeCache, push_level};
-use crate::base::time::{Instant, WallTime};
-use crate::draw::snapshot::Phase;
-use crate::dskit::ring::Ring;
-use crate::loki::service::{self, Availability, RequestPrediction, ServiceLevel};
-use crate::loki::tally::WriteStats;
-use crate::sim::Simulation;
 
 /// What the clients of a cluster meet at one instant.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub(crate) struct ServiceStatus {
+pub struct ServiceStatus {
     /// Indexed by `ClientRequest`.
     pub(crate) requests: [RequestHealth; 2],
     pub(crate) unheard: Option<Unheard>,
@@ -24,15 +26,15 @@ pub(crate) struct ServiceStatus {
 
 /// How well one kind of request works.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct RequestHealth {
-    pub(crate) level: ServiceLevel,
+pub struct RequestHealth {
+    pub level: ServiceLevel,
     /// Always set if requests fail. While they work, it says why they may soon fail, or why some just did.
-    pub(crate) cause: Option<Cause>,
+    pub cause: Option<Cause>,
 }
 
 /// Why requests fail. Pods are given by index.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Cause {
+pub enum Cause {
     /// No distributor or querier is left.
     NoEntryPoint,
     /// The ring is missing or empty: in the copy of `pod`, or else everywhere.
@@ -83,7 +85,7 @@ pub(crate) enum Cause {
 
 /// Why requests failed that no copy of the ring accounts for any more.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum ObservedReason {
+pub enum ObservedReason {
     /// They were sent during an outage that has ended.
     SentDuringOutage,
     /// This pod's heartbeat timeout is so short that its requests fail until each next heartbeat arrives.
@@ -116,11 +118,11 @@ impl Default for RequestHealth {
 }
 
 impl ServiceStatus {
-    pub(crate) fn of(&self, request: ClientRequest) -> &RequestHealth {
+    pub fn of(&self, request: ClientRequest) -> &RequestHealth {
         &self.requests[request as usize]
     }
 
-    pub(crate) fn has_failures(&self) -> bool {
+    pub fn has_failures(&self) -> bool {
         self.requests.iter().any(|health| health.level.has_failures())
     }
 
@@ -156,7 +158,7 @@ impl RequestHealth {
     }
 
     /// Whether the ring's quorum rules say everything, so that the outcome may depend on the stream.
-    pub(crate) fn follows_from_ring(&self) -> bool {
+    pub fn follows_from_ring(&self) -> bool {
         match self.cause {
             None | Some(Cause::IngestersUnavailable { .. }) => true,
             Some(Cause::Observed { .. }) => self.stray_failure_at().is_none(),
@@ -165,7 +167,7 @@ impl RequestHealth {
     }
 
     /// The text of a chip, such as `some queries fail`.
-    pub(crate) fn label(&self, request: ClientRequest) -> String {
+    pub fn label(&self, request: ClientRequest) -> String {
         let requests = request.plural();
         match self.level {
             ServiceLevel::Fails => format!("{requests} fail"),

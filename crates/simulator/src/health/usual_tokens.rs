@@ -1,11 +1,11 @@
 //! What a share of streams would be with Loki's number of tokens. Small clusters have fewer so that their ranges
 //! can be seen, and that makes shares uneven.
 
-use crate::base::time::WallTime;
-use crate::draw::timeline::format_share;
-use crate::dskit::ring::{Operation, Ring, push_quorum};
-use crate::loki::odds::failed_push_fraction;
-use crate::sim::Simulation;
+use ringside_draw::timeline::format_share;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::{Operation, Ring, push_quorum};
+use ringside_engine::loki::odds::failed_push_fraction;
+use ringside_engine::sim::Simulation;
 
 pub(super) const USUAL_TOKENS: usize = 128;
 

@@ -1,20 +1,23 @@
 //! Explains one copy of the ring in words: whether pushes work, whether queries work, and whether a starting
 //! ingester would become ready. What clients meet in the whole cluster is the `ServiceStatus`.
 //!
-//! The first two follow [`loki::service`](crate::loki::service), which counts the processes that actually
+//! The first two follow [`loki::service`](ringside_engine::loki::service), which counts the processes that actually
 //! respond; the last follows [`Desc::is_ready`]. Error texts are Loki's own.
 
 use std::sync::Arc;
 
+use ringside_engine::base::go::duration;
+use ringside_engine::base::text;
+use ringside_engine::base::text::plural_without_separators;
+use ringside_engine::base::time::{WallTime, format_age};
+use ringside_engine::dskit::ring::{Desc, DisplayedState, Operation, Ring, Topology};
 use ringside_engine::internal::capitalize_ascii;
-
-use crate::base::go::duration;
-use crate::base::text::{self, plural_without_separators};
-use crate::base::time::{WallTime, format_age};
-use crate::dskit::ring::{Desc, DisplayedState, Operation, Ring, Topology};
-use crate::loki::service::{self, Availability, RequestPrediction, ServiceLevel};
-use crate::loki::tally::{self, KEY_SPACE_SIZE, WriteStats};
-use crate::loki::trace::{Candidate, Replicas, StreamTrace, UnhealthyReason, trace_key, trace_read};
+use ringside_engine::loki::service::{Availability, RequestPrediction, ServiceLevel};
+use ringside_engine::loki::tally::{KEY_SPACE_SIZE, WriteStats};
+use ringside_engine::loki::trace::{
+    Candidate, Replicas, StreamTrace, UnhealthyReason, trace_key, trace_read,
+};
+use ringside_engine::loki::{service, tally};
 
 /// What an observer's copy of the ring means for clients and starting ingesters.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -374,10 +377,11 @@ pub use crate::compat::in_simulator_health_verdicts::*;
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::dskit::ring::{InstanceDesc, InstanceState, RingConfig};
+    use ringside_engine::loki::Labels;
+    use ringside_testing::snapshots::assert_snapshots;
+
     use super::*;
-    use crate::dskit::ring::{InstanceDesc, InstanceState, RingConfig};
-    use crate::loki::Labels;
-    use crate::snapshots::assert_snapshots;
 
     const NOW: i64 = 1_000_000;
 

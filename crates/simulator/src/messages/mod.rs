@@ -8,16 +8,16 @@ mod tests;
 use std::ops::Range;
 use std::time::Duration;
 
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{Change, RunAction, RunSpec, Trace, checkpoint_before};
-pub(crate) use story::MessageStory;
+use ringside_engine::sim::{AdvanceResult, Command, Simulation, StoreKind};
+pub use story::MessageStory;
 use story::{LOOKAHEAD, SPREAD_TIME, whole_second};
 
-use crate::base::time::Instant;
-use crate::sim::{AdvanceResult, Command, Simulation, StoreKind};
-use crate::simulator::run::branch::{Branch, WORK_SLICE};
-use crate::simulator::run::log_store::{LogStore, StoredLogLine};
-use crate::simulator::story::phrases::affected_pods;
-use crate::simulator::view::ring_view::next_heartbeat;
+use crate::run::branch::{Branch, WORK_SLICE};
+use crate::run::log_store::{LogStore, StoredLogLine};
+use crate::story::phrases::affected_pods;
+use crate::view::ring_view::next_heartbeat;
 
 /// The longest story: ten attempts to join take five minutes.
 const MAX_WINDOW: Duration = Duration::from_secs(330);
@@ -28,7 +28,7 @@ const MAX_DETAILED_PODS: usize = 30;
 /// A trace starts over at this size, which is about 30 MB.
 const MAX_EVENTS: usize = 250_000;
 
-pub(crate) struct MessageReplay {
+pub struct MessageReplay {
     scenario: RunSpec,
     simulation: Simulation,
     trace: Trace,
@@ -40,7 +40,7 @@ pub(crate) struct MessageReplay {
 impl MessageReplay {
     /// The story of `line`, or else what matters at `at`. `None` if the budget ends first; the next call then
     /// continues `replay`.
-    pub(crate) fn story(
+    pub fn story(
         replay: &mut Option<Self>,
         branch: &mut Branch,
         (at, line): (Instant, Option<&StoredLogLine>),
@@ -51,7 +51,7 @@ impl MessageReplay {
     }
 
     /// Like [`Self::story`] at the cursor, but it stays on the pods that the latest fault named.
-    pub(crate) fn story_of_latest_fault(
+    pub fn story_of_latest_fault(
         replay: &mut Option<Self>,
         branch: &mut Branch,
         has_budget: impl FnMut() -> bool,

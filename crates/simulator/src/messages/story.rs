@@ -3,16 +3,16 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use ringside_draw::space_time::{Focus, SpaceTime, Subject, explain_line};
+use ringside_engine::base::text::plural;
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::memberlist::MemberState;
 use ringside_engine::internal::{
     LogTopic, MessageContent, Peer, ProcessChange, Trace, TraceEvent, TraceKind,
 };
+use ringside_engine::sim::StoreKind;
 
-use crate::base::text::plural;
-use crate::base::time::Instant;
-use crate::draw::space_time::{Focus, SpaceTime, Subject, explain_line};
-use crate::dskit::memberlist::MemberState;
-use crate::sim::StoreKind;
-use crate::simulator::run::log_store::StoredLogLine;
+use crate::run::log_store::StoredLogLine;
 
 /// How far a trace has to reach beyond the instant: the length of a probe, so that one can be watched failing.
 pub(super) const LOOKAHEAD: Duration = Duration::from_secs(5);
@@ -23,10 +23,10 @@ const MAX_AGE: Duration = Duration::from_secs(60);
 const MAX_JOIN_AGE: Duration = Duration::from_secs(20);
 
 #[derive(Debug, Clone)]
-pub(crate) struct MessageStory {
-    pub(crate) caption: String,
+pub struct MessageStory {
+    pub caption: String,
     /// The diagram, and the instant up to which it is painted.
-    pub(crate) diagram: Option<(SpaceTime, Instant)>,
+    pub diagram: Option<(SpaceTime, Instant)>,
 }
 
 impl MessageStory {

@@ -1,6 +1,7 @@
+use ringside_engine::sim::Scenario;
+use ringside_engine::sim::experiment::catalog;
+
 use super::*;
-use crate::sim::Scenario;
-use crate::sim::experiment::catalog;
 
 fn second(number: u64) -> Instant {
     Instant::START + Duration::from_secs(number)

@@ -2,17 +2,18 @@
 
 use std::sync::Arc;
 
-use crate::loki::service::{Availability, ServiceLevel};
-use crate::simulator::health::faults::lacks_flushed_logs;
-use crate::simulator::health::reasons::{ZONE_AWARENESS_NOTE, cause_sentences, object_store_note};
-use crate::simulator::health::status::{Cause, ClientRequest};
-use crate::simulator::health::usual_tokens::{describe_usual_share, has_few_tokens, mean_failing_share};
-use crate::simulator::health::verdicts::{
+use ringside_engine::loki::service::{Availability, ServiceLevel};
+
+use crate::health::faults::lacks_flushed_logs;
+use crate::health::reasons::{ZONE_AWARENESS_NOTE, cause_sentences, object_store_note};
+use crate::health::status::{Cause, ClientRequest};
+use crate::health::usual_tokens::{describe_usual_share, has_few_tokens, mean_failing_share};
+use crate::health::verdicts::{
     RequestVerdict, push_verdict, query_verdict, ready_verdict, verdicts_without_ring,
 };
-use crate::simulator::run::branch::Branch;
-use crate::simulator::view::cluster_picture::ClusterDiagram;
-use crate::simulator::view::snapshot::observer_time;
+use crate::run::branch::Branch;
+use crate::view::cluster_picture::ClusterDiagram;
+use crate::view::snapshot::observer_time;
 
 /// A verdict with its explanation.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -71,7 +72,8 @@ pub fn request_chips(run: &Branch, diagram: &ClusterDiagram) -> [Chip; 2] {
 }
 
 /// If pushes fail for a share of streams in a ring with few tokens, what that share usually is.
-pub(crate) fn usual_push_share(run: &Branch, diagram: &ClusterDiagram) -> Option<String> {
+#[doc(hidden)]
+pub fn usual_push_share(run: &Branch, diagram: &ClusterDiagram) -> Option<String> {
     let simulation = run.simulation();
     let pushes = diagram.service_status().of(ClientRequest::Push);
     if !has_few_tokens(simulation) || pushes.level != ServiceLevel::SomeFail || !pushes.follows_from_ring() {

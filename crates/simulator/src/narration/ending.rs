@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 use ringside_engine::internal::RunSpec;
 use serde::Deserialize;
 
-use crate::simulator::run::branch::Branch;
+use crate::run::branch::Branch;
 
 /// A scenario's conclusion and the related lesson.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -52,18 +52,19 @@ pub fn description(branch: &Branch) -> String {
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::base::time::Instant;
+    use ringside_engine::sim::Command;
+    use ringside_engine::sim::experiment::catalog;
+
     use super::*;
-    use crate::base::time::Instant;
-    use crate::sim::Command;
-    use crate::sim::experiment::catalog;
-    use crate::simulator::Simulator;
-    use crate::simulator::tests::go_to;
+    use crate::Simulator;
+    use crate::tests::go_to;
 
     #[test]
     fn every_scenario_has_an_ending_and_every_lesson_exists() {
         let names: Vec<_> = ENDINGS.iter().map(|row| row.scenario.as_str()).collect();
         assert_eq!(names, RunSpec::built_in_names().collect::<Vec<_>>());
-        let lessons_dir = concat!(env!("CARGO_MANIFEST_DIR"), "/content/lessons");
+        let lessons_dir = concat!(env!("CARGO_MANIFEST_DIR"), "/../../content/lessons");
         let files = std::fs::read_dir(lessons_dir).unwrap().map(|file| file.unwrap().file_name());
         let files: Vec<_> = files.map(|file| file.into_string().unwrap()).collect();
         for EndingRow { scenario: name, conclusion, lesson } in ENDINGS.iter() {

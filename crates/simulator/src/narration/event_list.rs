@@ -3,13 +3,14 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::base::time::Instant;
-use crate::draw::snapshot::{Milestone, MilestoneCause, MilestoneTopic};
-use crate::sim::{Simulation, TimedCommand};
-use crate::simulator::actions::script::{executed_count, execution_order};
-use crate::simulator::run::branch::Branch;
-use crate::simulator::story::is_main_event;
-use crate::simulator::story::phrases::{affected_pods, describe_command, store_name};
+use ringside_draw::snapshot::{Milestone, MilestoneCause, MilestoneTopic};
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::{Simulation, TimedCommand};
+
+use crate::actions::script::{executed_count, execution_order};
+use crate::run::branch::Branch;
+use crate::story::is_main_event;
+use crate::story::phrases::{affected_pods, describe_command, store_name};
 
 const MAX_PAST_EVENTS: usize = 8;
 const MAX_UPCOMING_EVENTS: usize = 2;
@@ -116,10 +117,11 @@ fn cause_from_log(run: &Branch, milestone: &Milestone) -> Option<MilestoneCause>
 mod tests {
     use std::time::Duration;
 
+    use ringside_engine::sim::experiment::catalog;
+
     use super::*;
-    use crate::sim::experiment::catalog;
-    use crate::simulator::Simulator;
-    use crate::simulator::tests::go_to;
+    use crate::Simulator;
+    use crate::tests::go_to;
 
     fn event_lines_at(simulator: &mut Simulator, second: u64, pod: Option<u32>) -> Vec<String> {
         go_to(simulator, Instant::START + Duration::from_secs(second));

@@ -2,26 +2,26 @@
 
 use std::sync::Arc;
 
+use ringside_draw::palette::Role;
+use ringside_draw::table::natural_cmp;
+use ringside_draw::timeline::{LineLevel, Marker};
+use ringside_engine::base::text::{format_list, plural};
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{Change, capitalize_ascii, sort};
+use ringside_engine::loki::service::ServiceLevel;
+use ringside_engine::sim::{Command, Pod, Simulation, TimedCommand};
 
 use super::events::{Event, EventKind, pod_verb};
-use crate::base::text::{format_list, plural};
-use crate::base::time::Instant;
-use crate::draw::palette::Role;
-use crate::draw::table::natural_cmp;
-use crate::draw::timeline::{LineLevel, Marker};
-use crate::loki::service::ServiceLevel;
-use crate::sim::{Command, Pod, Simulation, TimedCommand};
-use crate::simulator::run::pod_events::PodChange;
-use crate::simulator::story::ingester_names::{MAX_NAMES, list_ingesters};
-use crate::simulator::story::is_by_user;
-use crate::simulator::story::phrases::{Tense, clause_in_tense, store_name};
-use crate::simulator::story::sentences::Phrase;
+use crate::run::pod_events::PodChange;
+use crate::story::ingester_names::{MAX_NAMES, list_ingesters};
+use crate::story::is_by_user;
+use crate::story::phrases::{Tense, clause_in_tense, store_name};
+use crate::story::sentences::Phrase;
 
 impl Event {
     /// The event as a sentence, in the future tense if `simulation` hasn't reached it. `previous` is the event
     /// that the reader has just read.
-    pub(crate) fn describe(&self, previous: Option<&Self>, simulation: &Simulation) -> String {
+    pub fn describe(&self, previous: Option<&Self>, simulation: &Simulation) -> String {
         let tense = if self.at > simulation.now() { Tense::Future } else { Tense::Present };
         match &self.kind {
             EventKind::Command(step) => {
@@ -75,7 +75,7 @@ impl Event {
     }
 
     /// The colour of the event's dot.
-    pub(crate) fn role(&self) -> Role {
+    pub fn role(&self) -> Role {
         match &self.kind {
             EventKind::Command(step) if step.command.is_harmful() && !is_routine(&step.command) => Role::Bad,
             EventKind::Change(Change::Shutdown { flush: true, .. }) => Role::LineStrong,
@@ -90,7 +90,7 @@ impl Event {
     }
 
     /// The event on the timeline, unless that shows it in its lanes or it is routine.
-    pub(crate) fn marker(&self) -> Option<Marker<'static>> {
+    pub fn marker(&self) -> Option<Marker<'static>> {
         let label = match &self.kind {
             EventKind::Command(step) => match step.command {
                 Command::Partition { .. } | Command::Cut { .. } => "cut",
@@ -128,7 +128,7 @@ impl Event {
 }
 
 /// The events up to `now` and the next few, as a range of `events`.
-pub(crate) fn events_around(events: &[Event], now: Instant) -> std::ops::Range<usize> {
+pub fn events_around(events: &[Event], now: Instant) -> std::ops::Range<usize> {
     /// The list scrolls, so this only keeps a run of many hours from slowing the page down.
     const MAX_PAST: usize = 200;
     const MAX_FUTURE: usize = 3;

@@ -5,26 +5,25 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_draw::timeline::LineLevel;
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{Change, RunAction, run_steps, sort};
+use ringside_engine::loki::service::ServiceLevel;
+use ringside_engine::sim::{Command, Simulation, TimedCommand};
 
-use crate::base::time::Instant;
-use crate::draw::timeline::LineLevel;
-use crate::loki::service::ServiceLevel;
-use crate::sim::{Command, Simulation, TimedCommand};
-use crate::simulator::run::pod_events::PodChange;
-use crate::simulator::run::record::RunRecord;
-use crate::simulator::story::is_main_step;
-use crate::simulator::story::phrases::affected_pods;
-use crate::simulator::story::prelude;
+use crate::run::pod_events::PodChange;
+use crate::run::record::RunRecord;
+use crate::story::phrases::affected_pods;
+use crate::story::{is_main_step, prelude};
 
 /// The same change in several pods is one event if they are at most this far apart. Requests must work for
 /// longer than this to count as recovered.
 const MAX_GAP: Duration = Duration::from_secs(10);
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Event {
+pub struct Event {
     /// If several pods are affected, when it has happened to the first one, and to the last.
-    pub(crate) at: Instant,
+    pub at: Instant,
     pub(super) last_at: Instant,
     pub(super) kind: EventKind,
     pub(super) pods: Vec<Arc<str>>,

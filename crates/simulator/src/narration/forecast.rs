@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::RunSpec;
+use ringside_engine::sim::Simulation;
 
 use super::events::{Event, list_events};
-use crate::base::time::Instant;
-use crate::sim::Simulation;
-use crate::simulator::run::branch::{Branch, WORK_SLICE};
-use crate::simulator::run::record::RunRecord;
+use crate::run::branch::{Branch, WORK_SLICE};
+use crate::run::record::RunRecord;
 
 /// How far the copy runs ahead of the cursor, and for how long a cluster may still react to an event.
 const HORIZON: Duration = Duration::from_secs(120);
@@ -19,7 +19,7 @@ const MAX_COPY_BYTES: u64 = 2 << 20;
 
 /// The events of a run, past and future.
 #[derive(Debug, Default)]
-pub(crate) struct Forecast {
+pub struct Forecast {
     /// A scenario determines its run, so the forecast holds for as long as this is the same.
     scenario: Option<RunSpec>,
     ahead: Option<(Simulation, RunRecord)>,
@@ -30,12 +30,12 @@ pub(crate) struct Forecast {
 
 impl Forecast {
     /// Oldest first, as of the last `update_events`.
-    pub(crate) fn events(&self) -> &[Event] {
+    pub fn events(&self) -> &[Event] {
         &self.events
     }
 
     /// Starts over if `run` has other commands or settings than before.
-    pub(crate) fn follow(&mut self, run: &Branch) {
+    pub fn follow(&mut self, run: &Branch) {
         let scenario = Some(run.spec());
         if self.scenario != scenario {
             *self = Self { scenario, ..Self::default() };
@@ -44,7 +44,7 @@ impl Forecast {
     }
 
     /// Lists the events again if more are known or past, and returns whether it did.
-    pub(crate) fn update_events(&mut self, run: &Branch) -> bool {
+    pub fn update_events(&mut self, run: &Branch) -> bool {
         let record = self.furthest_record(run);
         let level_count: usize = record.service_levels().iter().map(Vec::len).sum();
         let past_count = record.pod_events.iter().filter(|event| event.began_at() <= run.now()).count();
@@ -59,7 +59,7 @@ impl Forecast {
 
     /// Runs the copy while `has_budget` returns true. Returns whether there was anything to do. `run` doesn't
     /// change.
-    pub(crate) fn look_ahead(&mut self, run: &mut Branch, mut has_budget: impl FnMut() -> bool) -> bool {
+    pub fn look_ahead(&mut self, run: &mut Branch, mut has_budget: impl FnMut() -> bool) -> bool {
         self.ahead.take_if(|(simulation, _)| simulation.now() < run.now());
         let horizon = run.now() + HORIZON;
         let last_event = self.events.iter().rfind(|event| event.at <= horizon);
@@ -104,14 +104,15 @@ fn copy_without_log(run: &mut Branch) -> (Simulation, RunRecord) {
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::sim::Command;
+    use ringside_engine::sim::experiment::catalog;
+    use ringside_testing::sweep;
+
     use super::*;
-    use crate::sim::Command;
-    use crate::sim::experiment::catalog;
-    use crate::simulator::Simulator;
-    use crate::simulator::narration::event_text::events_around;
-    use crate::simulator::story::opening_time;
-    use crate::simulator::tests::{finish_pending_work, go_to};
-    use crate::sweep;
+    use crate::Simulator;
+    use crate::narration::event_text::events_around;
+    use crate::story::opening_time;
+    use crate::tests::{finish_pending_work, go_to};
 
     fn open_at(name: &str, second: u64) -> Simulator {
         let mut simulator = Simulator::new(catalog::find(name).unwrap()).unwrap();

@@ -1,19 +1,19 @@
 //! Puts the status of the log lines into words: what has become of them, why, and what brings them back.
 
+use ringside_draw::timeline::{LineLevel, format_share};
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{Cause, LineGap};
+use ringside_engine::loki::service::Availability;
+use ringside_engine::sim::Simulation;
 
-use crate::base::time::Instant;
-use crate::draw::timeline::{LineLevel, format_share};
-use crate::loki::service::Availability;
-use crate::sim::Simulation;
-use crate::simulator::health::lines::LineStatus;
-use crate::simulator::health::usual_tokens::describe_usual_share;
-use crate::simulator::story::ingester_names::{format_ingester_count, list_ingesters};
-use crate::simulator::story::sentences::Sentences;
+use crate::health::lines::LineStatus;
+use crate::health::usual_tokens::describe_usual_share;
+use crate::story::ingester_names::{format_ingester_count, list_ingesters};
+use crate::story::sentences::Sentences;
 
 impl LineStatus {
     /// The text of a chip.
-    pub(crate) const fn label(&self) -> &'static str {
+    pub const fn label(&self) -> &'static str {
         match self.level {
             LineLevel::Safe if self.has_refused => "accepted log lines are safe",
             LineLevel::Safe => "log lines are safe",
@@ -28,7 +28,7 @@ impl LineStatus {
     }
 
     /// The kind of chip, among those of requests, that has the right colour.
-    pub(crate) const fn severity(&self) -> Availability {
+    pub const fn severity(&self) -> Availability {
         match self.level {
             LineLevel::Safe => Availability::Works,
             LineLevel::Lost => Availability::Fails,
@@ -37,7 +37,7 @@ impl LineStatus {
     }
 
     /// How many streams are affected, such as `in 73 % of streams; about 50 % with Loki’s 128 tokens`.
-    pub(crate) fn extent(&self) -> Option<String> {
+    pub fn extent(&self) -> Option<String> {
         // It comes from one random ring, so a large share is off by a few points.
         let rounded = self
             .usual_share
@@ -56,7 +56,7 @@ impl LineStatus {
     }
 
     /// Every reason for a gap, and what becomes of refused lines.
-    pub(crate) fn explanation(&self, simulation: &Simulation) -> String {
+    pub fn explanation(&self, simulation: &Simulation) -> String {
         let mut text = Sentences::new(match self.level {
             LineLevel::Safe => "Every query that succeeds returns all lines that Loki accepted.",
             LineLevel::Unknown => {

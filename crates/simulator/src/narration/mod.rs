@@ -5,9 +5,12 @@
 pub mod chips;
 pub mod ending;
 pub mod event_list;
-pub(crate) mod event_text;
-pub(crate) mod events;
-pub(crate) mod forecast;
+#[doc(hidden)]
+pub mod event_text;
+#[doc(hidden)]
+pub mod events;
+#[doc(hidden)]
+pub mod forecast;
 mod line_text;
 mod outlook;
 pub mod overview;
@@ -15,7 +18,17 @@ pub mod overview;
 use std::time::Duration;
 
 use outlook::{failure_clause, has_observed_failures, is_all_well, next_loss_warning, observed_note};
+use ringside_draw::ring::{
+    FaultyLink, IngesterView, LinkFaultKind, MAX_COLOURED, MAX_INGESTERS_FOR_GOSSIP, RingEntry, RingView,
+    StreamCloud,
+};
+use ringside_draw::snapshot::{Phase, ProcessState};
+use ringside_draw::timeline::LineLevel;
+use ringside_engine::base::text::{is_or_are, join_sentences};
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::ring::InstanceState;
 use ringside_engine::internal::{capitalize_ascii, ring_config};
+use ringside_engine::sim::{Command, ExitReason, Pod, ServiceState, Simulation};
 
 use super::health::reasons::{
     ZONE_AWARENESS_NOTE, cause_sentences, describe_impaired_ingesters, describe_object_store,
@@ -28,16 +41,6 @@ use super::story::phrases::{command_clause, describe_command, format_duration, s
 use super::story::sentences::{Phrase, Sentences};
 use super::story::{ingester_names, main_events, prelude};
 use super::view::cluster_picture::ClusterDiagram;
-use crate::base::text::{is_or_are, join_sentences};
-use crate::base::time::Instant;
-use crate::draw::ring::{
-    FaultyLink, IngesterView, LinkFaultKind, MAX_COLOURED, MAX_INGESTERS_FOR_GOSSIP, RingEntry, RingView,
-    StreamCloud,
-};
-use crate::draw::snapshot::{Phase, ProcessState};
-use crate::draw::timeline::LineLevel;
-use crate::dskit::ring::InstanceState;
-use crate::sim::{Command, ExitReason, Pod, ServiceState, Simulation};
 
 /// How long the narration reports a recovery, or a command that has no visible effect.
 const RECENT_WINDOW: Duration = Duration::from_secs(15);
@@ -48,7 +51,8 @@ const FIX_WINDOW: Duration = Duration::from_secs(120);
 /// Processes that end within this time of each other are reported together.
 const SIMULTANEOUS_WINDOW: Duration = Duration::from_secs(2);
 /// From this size up, ingesters are drawn as dots, and watching gossip teaches more than killing an ingester.
-pub(crate) const MIN_LARGE_CLUSTER_SIZE: usize = 31;
+#[doc(hidden)]
+pub const MIN_LARGE_CLUSTER_SIZE: usize = 31;
 /// In a headline, a longer list of names is replaced by a count.
 const MAX_HEADLINE_NAMES_LEN: usize = 26;
 
@@ -98,7 +102,8 @@ pub fn caption(run: &Branch, diagram: &ClusterDiagram, hint: &str) -> Sentences 
 }
 
 /// Describes what is happening; `None` while the cluster is healthy and nothing is about to happen.
-pub(crate) fn describe_activity(run: &Branch, diagram: &ClusterDiagram) -> Option<Sentences> {
+#[doc(hidden)]
+pub fn describe_activity(run: &Branch, diagram: &ClusterDiagram) -> Option<Sentences> {
     Narrator::new(run, diagram).describe_activity()
 }
 

@@ -1,9 +1,10 @@
 //! Describes the impact on users at an instant: which requests fail, and what another loss would break.
 
-use crate::loki::service::ServiceLevel;
-use crate::sim::Simulation;
-use crate::simulator::health::reasons::{describe_observed, name_requests};
-use crate::simulator::health::status::{Cause, ClientRequest, ServiceStatus};
+use ringside_engine::loki::service::ServiceLevel;
+use ringside_engine::sim::Simulation;
+
+use crate::health::reasons::{describe_observed, name_requests};
+use crate::health::status::{Cause, ClientRequest, ServiceStatus};
 
 /// Says what another loss would break; `None` if it would break nothing, or if requests already fail.
 pub(super) fn next_loss_warning(status: &ServiceStatus) -> Option<&'static str> {

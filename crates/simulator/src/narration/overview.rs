@@ -1,11 +1,12 @@
 //! What the timeline shows first of a run: how requests fared, the faults that lasted, and the kinds of pod.
 
-use crate::base::time::Instant;
-use crate::draw::timeline::{FaultSpan, INGESTER, RunOverview};
-use crate::sim::{Command, Pod, Simulation, Target, TimedCommand};
-use crate::simulator::actions::script::execution_order;
-use crate::simulator::run::record::RunRecord;
-use crate::simulator::story::phrases::store_name;
+use ringside_draw::timeline::{FaultSpan, INGESTER, RunOverview};
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::{Command, Pod, Simulation, Target, TimedCommand};
+
+use crate::actions::script::execution_order;
+use crate::run::record::RunRecord;
+use crate::story::phrases::store_name;
 
 /// A fault that lasts until a command ends it.
 #[derive(Clone, Copy, PartialEq)]

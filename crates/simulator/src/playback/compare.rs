@@ -2,15 +2,15 @@
 
 use std::sync::Arc;
 
+use ringside_engine::base::text::{capitalize, format_short_list};
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{RunSettings, RunSpec, RunStep};
+use ringside_engine::sim::Scenario;
 
 use super::{Simulator, SimulatorError};
-use crate::base::text::{capitalize, format_short_list};
-use crate::base::time::Instant;
-use crate::sim::Scenario;
-use crate::simulator::run::branch::Branch;
-use crate::simulator::setup::settings::{SettingChange, SettingKind, SettingValues, group_index};
-use crate::simulator::story::phrases::action_label;
+use crate::run::branch::Branch;
+use crate::setup::settings::{SettingChange, SettingKind, SettingValues, group_index};
+use crate::story::phrases::action_label;
 
 /// The maximum number of differences that a title lists. Any others are summarized as "and N more".
 const MAX_NAMED_DIFFERENCES: usize = 2;
@@ -54,7 +54,8 @@ pub fn titles(a: &Branch, b: &Branch) -> [String; 2] {
 }
 
 /// A distinct label for each run, which says how it differs from the oldest one.
-pub(crate) fn run_labels(runs: &[Branch]) -> Vec<String> {
+#[doc(hidden)]
+pub fn run_labels(runs: &[Branch]) -> Vec<String> {
     let scenarios: Vec<_> = runs.iter().map(Branch::spec).collect();
     let Some(oldest) = scenarios.first() else { return Vec::new() };
     let mut oldest_settings = Vec::new();
@@ -162,11 +163,12 @@ fn summarize(differences: &[String]) -> String {
 mod tests {
     use std::time::Duration;
 
+    use ringside_engine::sim::Command;
+    use ringside_engine::sim::experiment::catalog;
+
     use super::*;
-    use crate::sim::Command;
-    use crate::sim::experiment::catalog;
-    use crate::simulator::setup::settings;
-    use crate::simulator::tests::{finish_pending_work, go_to};
+    use crate::setup::settings;
+    use crate::tests::{finish_pending_work, go_to};
 
     fn at_thirty_seconds(scenario: &str) -> Simulator {
         let mut simulator = Simulator::new(catalog::find(scenario).unwrap()).unwrap();

@@ -8,16 +8,16 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::Arrival;
+use ringside_engine::sim::{Pod, Simulation};
 
 use super::{PendingJob, Simulator};
-use crate::base::time::Instant;
-use crate::sim::{Pod, Simulation};
-use crate::simulator::clock::{PlaybackClock, Speed};
-use crate::simulator::run::branch::Branch;
-use crate::simulator::view::cluster_picture::min_flight_time;
-use crate::simulator::view::heartbeat_spread;
-use crate::simulator::view::ring_view::next_heartbeat;
+use crate::clock::{PlaybackClock, Speed};
+use crate::run::branch::Branch;
+use crate::view::cluster_picture::min_flight_time;
+use crate::view::heartbeat_spread;
+use crate::view::ring_view::next_heartbeat;
 
 /// The real time over which a heartbeat's spread is shown.
 const DISPLAY_TIME: Duration = Duration::from_secs(4);
@@ -226,7 +226,8 @@ impl Simulator {
     }
 
     /// How the followed heartbeat will spread, if nothing interferes.
-    pub(crate) fn expected_arrivals(&self) -> Option<Arc<[Arrival]>> {
+    #[doc(hidden)]
+    pub fn expected_arrivals(&self) -> Option<Arc<[Arrival]>> {
         self.following.slow_motion.as_ref().map(|slow_motion| Arc::clone(&slow_motion.arrivals))
     }
 

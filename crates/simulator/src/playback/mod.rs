@@ -3,7 +3,8 @@
 
 pub mod compare;
 mod following;
-pub(crate) mod pace;
+#[doc(hidden)]
+pub mod pace;
 pub mod run_until;
 mod undo;
 
@@ -12,17 +13,17 @@ use std::time::Duration;
 
 use following::FollowState;
 use pace::AutoSpeed;
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{RunAction, RunSpec, RunStep};
+use ringside_engine::sim::{
+    Command, CommandError, GoDuration, MAX_MEGABYTES, Scenario, ScenarioError, Simulation, SimulationError,
+    TimedCommand,
+};
 use run_until::{ConditionSearch, SearchHit, SearchProgress, StopCondition};
 use undo::{DeletedBranch, UndoEntry};
 
 use super::clock::PlaybackClock;
 use super::run::branch::{Branch, WORK_SLICE};
-use crate::base::time::Instant;
-use crate::sim::{
-    Command, CommandError, GoDuration, MAX_MEGABYTES, Scenario, ScenarioError, Simulation, SimulationError,
-    TimedCommand,
-};
 
 /// The state behind the Simulate view.
 #[derive(Debug)]
@@ -90,7 +91,8 @@ impl Simulator {
         Self::from_spec(scenario.into())
     }
 
-    pub(crate) fn from_spec(scenario: RunSpec) -> Result<Self, SimulatorError> {
+    #[doc(hidden)]
+    pub fn from_spec(scenario: RunSpec) -> Result<Self, SimulatorError> {
         let branch = Branch::from_spec("run 1", scenario)?;
         Ok(Self {
             branches: vec![branch],
@@ -150,7 +152,8 @@ impl Simulator {
     }
 
     /// Whether the compared run, if there is one, is at the cursor.
-    pub(crate) fn are_runs_aligned(&self) -> bool {
+    #[doc(hidden)]
+    pub fn are_runs_aligned(&self) -> bool {
         self.compared().is_none_or(|compared| compared.now() == self.now())
     }
 
@@ -360,7 +363,8 @@ impl Simulator {
         self.apply_actions(commands.into_iter().map(RunAction::from).collect())
     }
 
-    pub(crate) fn apply_actions(&mut self, actions: Vec<RunAction>) -> Result<(), SimulatorError> {
+    #[doc(hidden)]
+    pub fn apply_actions(&mut self, actions: Vec<RunAction>) -> Result<(), SimulatorError> {
         let at = GoDuration(Duration::from_nanos(self.now().nanos().saturating_add(1)));
         let new_steps = actions.into_iter().map(|action| RunStep::new(at, action));
         let steps: Vec<_> = self.current().run_steps().iter().cloned().chain(new_steps).collect();
@@ -378,7 +382,8 @@ impl Simulator {
         self.replace_run_steps(steps.into_iter().map(RunStep::from).collect())
     }
 
-    pub(crate) fn replace_run_steps(&mut self, steps: Vec<RunStep>) -> Result<(), SimulatorError> {
+    #[doc(hidden)]
+    pub fn replace_run_steps(&mut self, steps: Vec<RunStep>) -> Result<(), SimulatorError> {
         let at = self.now();
         let old_branch = self.current();
         let differs_at = RunStep::first_difference(old_branch.run_steps(), &steps);
@@ -414,7 +419,8 @@ impl Simulator {
         self.open_spec(scenario.into())
     }
 
-    pub(crate) fn open_spec(&mut self, scenario: RunSpec) -> Result<(), SimulatorError> {
+    #[doc(hidden)]
+    pub fn open_spec(&mut self, scenario: RunSpec) -> Result<(), SimulatorError> {
         let branch = Branch::from_spec("run 1", scenario)?;
         let at = self.now();
         let runs = std::mem::replace(&mut self.branches, vec![branch]);
@@ -438,7 +444,8 @@ impl Simulator {
         self.restart_with_spec(scenario.into())
     }
 
-    pub(crate) fn restart_with_spec(&mut self, scenario: RunSpec) -> Result<(), SimulatorError> {
+    #[doc(hidden)]
+    pub fn restart_with_spec(&mut self, scenario: RunSpec) -> Result<(), SimulatorError> {
         let branch = Branch::from_spec(&self.next_branch_name(), scenario)?;
         self.add_branch(branch);
         self.compared = None;

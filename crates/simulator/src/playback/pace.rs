@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use ringside_engine::internal::Cause;
 
-use crate::simulator::clock::Speed;
-use crate::simulator::run::branch::Branch;
-use crate::simulator::story::{is_by_user, main_step_times};
+use crate::clock::Speed;
+use crate::run::branch::Branch;
+use crate::story::{is_by_user, main_step_times};
 
 /// How long playback stays at real time after something has happened, measured in real time. Reading the story
 /// takes about this long.
@@ -50,7 +50,7 @@ impl AutoSpeed {
 
 /// Whether the run has scheduled commands left, or its health is still going to change. If not, there is no
 /// reason to speed up.
-pub(crate) fn has_pending_changes(run: &Branch) -> bool {
+pub fn has_pending_changes(run: &Branch) -> bool {
     let now = run.now();
     let has_scheduled_event = main_step_times(run.run_steps()).any(|at| at > now);
     let is_health_changing = run.record().course.transitions(now).last().is_none_or(|(_, health)| {
@@ -65,12 +65,13 @@ pub(crate) fn has_pending_changes(run: &Branch) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::sim::Command;
+    use ringside_engine::sim::experiment::catalog;
+
     use super::*;
-    use crate::sim::Command;
-    use crate::sim::experiment::catalog;
-    use crate::simulator::Simulator;
-    use crate::simulator::story::opening_time;
-    use crate::simulator::tests::go_to;
+    use crate::Simulator;
+    use crate::story::opening_time;
+    use crate::tests::go_to;
 
     const FRAME: Duration = Duration::from_millis(50);
 

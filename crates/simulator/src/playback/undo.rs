@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{RunSpec, RunStep};
 
-use crate::base::time::Instant;
-use crate::simulator::run::branch::Branch;
+use crate::run::branch::Branch;
 
 /// A user action, with the state needed to undo it. In every variant, `at` is the cursor position to return
 /// to.

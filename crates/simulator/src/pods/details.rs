@@ -2,24 +2,25 @@
 
 use std::sync::Arc;
 
+use ringside_draw::palette::Role;
+use ringside_draw::pods::picture::{PodCard, RingArc};
+use ringside_engine::dskit::ring::DisplayedState;
+use ringside_engine::sim::{Pod, Simulation};
+
 use super::entries::Entries;
 use super::groups::find_groups;
 use super::workloads::{CardMaker, pod_colours};
-use crate::draw::palette::Role;
-use crate::draw::pods::picture::{PodCard, RingArc};
-use crate::dskit::ring::DisplayedState;
-use crate::sim::{Pod, Simulation};
-use crate::simulator::run::record::RunRecord;
+use crate::run::record::RunRecord;
 
-pub(crate) struct PodDetails<'s> {
-    pub(crate) pod: &'s Pod,
-    pub(crate) card: PodCard,
-    pub(crate) entries: Vec<(Arc<str>, DisplayedState)>,
+pub struct PodDetails<'s> {
+    pub pod: &'s Pod,
+    pub card: PodCard,
+    pub entries: Vec<(Arc<str>, DisplayedState)>,
     /// The same for pods that share a ring. `None` if the pod isn't running.
-    pub(crate) area: Option<usize>,
+    pub area: Option<usize>,
 }
 
-pub(crate) fn pod_details<'s>(simulation: &'s Simulation, record: Option<&RunRecord>) -> Vec<PodDetails<'s>> {
+pub fn pod_details<'s>(simulation: &'s Simulation, record: Option<&RunRecord>) -> Vec<PodDetails<'s>> {
     let groups = find_groups(simulation);
     let colours = &pod_colours(simulation);
     let describe = |pod: &'s Pod| {

@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
-use crate::dskit::kv::Key;
-use crate::dskit::lifecycle::RingKind;
-use crate::dskit::ring::{DisplayedState, InstanceState};
-use crate::sim::{Pod, Simulation};
-use crate::simulator::view::snapshot::RingCopy;
+use ringside_engine::dskit::kv::Key;
+use ringside_engine::dskit::lifecycle::RingKind;
+use ringside_engine::dskit::ring::{DisplayedState, InstanceState};
+use ringside_engine::sim::{Pod, Simulation};
+
+use crate::view::snapshot::RingCopy;
 
 /// In the order of the IDs.
 #[derive(Debug, Clone, Default, PartialEq)]

@@ -1,6 +1,6 @@
 //! A run at one instant, as data for the Pods view.
 
-pub(crate) mod details;
+pub mod details;
 mod entries;
 mod groups;
 mod requests;
@@ -11,26 +11,26 @@ mod workloads;
 use entries::Entries;
 use groups::find_groups;
 use requests::RequestTracer;
+use ringside_draw::pods::picture::{Area, PodCard, PodsPicture, RequestKind};
 use ringside_engine::internal::{object_store_fault, ring_config};
+use ringside_engine::loki::Labels;
+use ringside_engine::sim::{Pod, Simulation};
 use workloads::{CardMaker, pod_colours};
 
 use super::view::snapshot::sample_copies;
-use crate::draw::pods::picture::{Area, PodCard, PodsPicture, RequestKind};
-use crate::loki::Labels;
-use crate::sim::{Pod, Simulation};
-use crate::simulator::run::record::RunRecord;
+use crate::run::record::RunRecord;
 
 const MAX_AREAS: usize = 3;
 
 /// Makes the pictures of one run. A new watcher sends the requests again.
 #[derive(Debug, Default)]
-pub(crate) struct PodsWatcher {
+pub struct PodsWatcher {
     tracer: RequestTracer,
 }
 
 impl PodsWatcher {
     /// Without a `record`, a pod that is down shows as stopped, however it ended.
-    pub(crate) fn picture(
+    pub fn picture(
         &mut self,
         simulation: &Simulation,
         record: Option<&RunRecord>,
@@ -75,7 +75,7 @@ impl PodsWatcher {
 }
 
 /// A card for each ingester, without any request. Their states are those in the ring of the last pod that responds.
-pub(crate) fn ingester_cards(simulation: &Simulation, record: Option<&RunRecord>) -> Vec<PodCard> {
+pub fn ingester_cards(simulation: &Simulation, record: Option<&RunRecord>) -> Vec<PodCard> {
     let responding = simulation.pods.iter().rev().filter(|pod| !pod.paused);
     let entries =
         &responding.chain(&simulation.pods).find_map(|pod| Entries::of(pod, simulation)).unwrap_or_default();

@@ -4,21 +4,21 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use ringside_draw::pods::picture::{Mark, Quorum, Request, RequestKind, RequestOutcome};
+use ringside_engine::base::prng::Ratio;
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::ring::{
+    DisplayedState, InstanceDesc, Operation, push_quorum, query_quorum, query_spare_zones,
+};
 use ringside_engine::internal::{
     IngesterOutcome, RunStep, TracedRequest, gets_requests, is_throttled, lacks_scheduler, response_delay,
     ring_config, run_steps, serves_http,
 };
+use ringside_engine::loki::Labels;
+use ringside_engine::sim::{Pod, Process, ServiceState, Simulation};
 
 use super::entries::Entries;
-use crate::base::prng::Ratio;
-use crate::base::time::Instant;
-use crate::draw::pods::picture::{Mark, Quorum, Request, RequestKind, RequestOutcome};
-use crate::dskit::ring::{
-    DisplayedState, InstanceDesc, Operation, push_quorum, query_quorum, query_spare_zones,
-};
-use crate::loki::Labels;
-use crate::sim::{Pod, Process, ServiceState, Simulation};
-use crate::simulator::view::snapshot::RingCopy;
+use crate::view::snapshot::RingCopy;
 
 const SAMPLE_SECS: u64 = 5;
 

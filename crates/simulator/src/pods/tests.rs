@@ -2,16 +2,16 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_draw::pods::picture::{Mark, Request, RequestOutcome};
+use ringside_draw::scene::Scene;
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{
     IngesterOutcome, RunSpec, RunStep, TracedRequest, generate_run, schedule_step,
 };
+use ringside_engine::sim::{Command, GoDuration, PodGroup, Target};
+use ringside_testing::sweep;
 
 use super::*;
-use crate::base::time::Instant;
-use crate::draw::pods::picture::{Mark, Request, RequestOutcome};
-use crate::draw::scene::Scene;
-use crate::sim::{Command, GoDuration, PodGroup, Target};
-use crate::sweep;
 
 fn stream() -> Labels {
     Labels::parse(r#"{app="blog"}"#).unwrap()

@@ -3,16 +3,16 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_draw::palette::{OWNER_HUE_COUNT, Role};
+use ringside_draw::pods::picture::{Mark, PodCard, PodStatus, RequestKind, RingArc, RingUse, Tile, Workload};
+use ringside_engine::base::text::common_prefix;
+use ringside_engine::dskit::ring::DisplayedState;
 use ringside_engine::internal::{object_store_fault, response_delay, sort};
+use ringside_engine::sim::{ExitReason, Pod, Simulation, Target};
 
 use super::entries::Entries;
 use super::requests::MarkedRequest;
-use crate::base::text::common_prefix;
-use crate::draw::palette::{OWNER_HUE_COUNT, Role};
-use crate::draw::pods::picture::{Mark, PodCard, PodStatus, RequestKind, RingArc, RingUse, Tile, Workload};
-use crate::dskit::ring::DisplayedState;
-use crate::sim::{ExitReason, Pod, Simulation, Target};
-use crate::simulator::run::record::RunRecord;
+use crate::run::record::RunRecord;
 
 /// More pods than this in a column or zone are folded, and so are troubled pods beyond this many.
 const MAX_UNFOLDED: usize = 3;

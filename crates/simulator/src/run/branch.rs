@@ -3,12 +3,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{RunSpec, RunStep, with_run_steps};
+use ringside_engine::sim::{
+    AdvanceResult, GoDuration, Scenario, Simulation, SimulationError, TimedCommand, Timeline,
+};
 
 use super::record::RunRecord;
-use crate::base::time::Instant;
-use crate::sim::{AdvanceResult, GoDuration, Scenario, Simulation, SimulationError, TimedCommand, Timeline};
-use crate::simulator::health::lines::LineStatus;
+use crate::health::lines::LineStatus;
 
 /// One run of a simulation. The user can move back and forth in it, and it keeps a record of everything
 /// simulated so far.
@@ -79,7 +81,8 @@ impl Branch {
     }
 
     /// What has become of the log lines at the cursor; `None` until clients begin.
-    pub(crate) fn line_status(&self) -> Option<&LineStatus> {
+    #[doc(hidden)]
+    pub fn line_status(&self) -> Option<&LineStatus> {
         self.record.lines.at(self.now())
     }
 
@@ -98,14 +101,16 @@ impl Branch {
     }
 
     /// All that defines the run.
-    pub(crate) fn spec(&self) -> RunSpec {
+    #[doc(hidden)]
+    pub fn spec(&self) -> RunSpec {
         let mut spec = RunSpec::of(&self.timeline).clone();
         spec.options.journal = self.requested_journal_size;
         spec
     }
 
     /// Like [`Self::steps`], with the commands of version 2.
-    pub(crate) fn run_steps(&self) -> &[RunStep] {
+    #[doc(hidden)]
+    pub fn run_steps(&self) -> &[RunStep] {
         &RunSpec::of(&self.timeline).steps
     }
 

@@ -4,16 +4,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use litemap::LiteMap;
+use ringside_engine::base::time::Instant;
+use ringside_engine::loki::service::ServiceLevel;
+use ringside_engine::sim::{Pod, Simulation};
 
-use crate::base::time::Instant;
-use crate::loki::service::ServiceLevel;
-use crate::sim::{Pod, Simulation};
-use crate::simulator::health::reasons::name_requests;
-use crate::simulator::health::status::{ClientRequest, ServiceStatus};
-use crate::simulator::health::verdicts::AffectedStreams;
-use crate::simulator::view::islands::find_islands;
-use crate::simulator::view::service_status::{ObservedRing, StatusProbe};
-use crate::simulator::view::snapshot::observer_time;
+use crate::health::reasons::name_requests;
+use crate::health::status::{ClientRequest, ServiceStatus};
+use crate::health::verdicts::AffectedStreams;
+use crate::view::islands::find_islands;
+use crate::view::service_status::{ObservedRing, StatusProbe};
+use crate::view::snapshot::observer_time;
 
 /// Of the requests that fail, at most one of each kind is kept in this time.
 pub(super) const FAILURE_SPACING: Duration = Duration::from_secs(1);
@@ -264,9 +264,10 @@ fn describe_change(before: [AffectedStreams; 2], now: [AffectedStreams; 2]) -> S
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::sim::experiment::catalog;
+    use ringside_engine::sim::{Command, GoDuration};
+
     use super::*;
-    use crate::sim::experiment::catalog;
-    use crate::sim::{Command, GoDuration};
 
     /// A history with one transition per nanosecond. Each pair is `(pushes fail, queries fail)`.
     fn history_from(failures: &[(bool, bool)]) -> HealthHistory {

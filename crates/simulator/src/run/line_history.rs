@@ -1,12 +1,14 @@
 //! Keeps the changes of a run's `LineStatus`.
 
-use crate::base::time::Instant;
-use crate::draw::timeline::LineBar;
-use crate::sim::Simulation;
-use crate::simulator::health::lines::{LineProbe, LineStatus};
+use ringside_draw::timeline::LineBar;
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::Simulation;
+
+use crate::health::lines::{LineProbe, LineStatus};
 
 #[derive(Debug, Clone, Default)]
-pub(crate) struct LineHistory {
+#[doc(hidden)]
+pub struct LineHistory {
     probe: LineProbe,
     changes: Vec<(Instant, LineStatus)>,
 }
@@ -32,7 +34,7 @@ impl LineHistory {
     }
 
     /// One bar for each change of the level, oldest first.
-    pub(crate) fn bars(&self) -> Vec<LineBar> {
+    pub fn bars(&self) -> Vec<LineBar> {
         let to_bar = |changes: &[(Instant, LineStatus)]| LineBar {
             from: changes[0].0,
             level: changes[0].1.level,

@@ -3,8 +3,8 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use crate::base::logfmt::{Level, LogLine};
-use crate::base::time::{Instant, WallTime};
+use ringside_engine::base::logfmt::{Level, LogLine};
+use ringside_engine::base::time::{Instant, WallTime};
 
 /// The latest log lines of a run, oldest first. Rewinding removes nothing. Lines are only removed by
 /// [`Self::truncate`], when the run diverges, or evicted beyond `MAX_LINES`.
@@ -178,7 +178,8 @@ impl StoredLogLine {
     }
 
     /// Whether the line comes from code that reacts to a message, or to a missing one.
-    pub(crate) fn is_caused_by_messages(&self) -> bool {
+    #[doc(hidden)]
+    pub fn is_caused_by_messages(&self) -> bool {
         match self.line.caller.split_once(':') {
             Some(("memberlist_logger.go" | "tcp_transport.go" | "resolver.go", _)) => true,
             // How the attempts to join end.
@@ -262,9 +263,10 @@ fn write_search_text(line: &LogLine, buffer: &mut String) {
 mod tests {
     use std::time::Duration;
 
+    use ringside_engine::sim::{Command, GoDuration, Scenario, TimedCommand};
+
     use super::*;
-    use crate::sim::{Command, GoDuration, Scenario, TimedCommand};
-    use crate::simulator::Branch;
+    use crate::Branch;
 
     fn at_secs(secs: u64) -> Instant {
         Instant::START + Duration::from_secs(secs)

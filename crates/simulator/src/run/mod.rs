@@ -1,10 +1,13 @@
 //! One run, and what is recorded while it advances: logs, samples and failures.
 
-pub(crate) mod branch;
+#[doc(hidden)]
+pub mod branch;
 pub mod health_history;
 pub(crate) mod line_history;
 pub mod log_store;
 mod observed_failures;
-pub(crate) mod ownership;
+#[doc(hidden)]
+pub mod ownership;
 pub(super) mod pod_events;
-pub(crate) mod record;
+#[doc(hidden)]
+pub mod record;

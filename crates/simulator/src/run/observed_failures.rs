@@ -3,15 +3,15 @@
 
 use std::time::Duration;
 
+use ringside_draw::snapshot::{History, Phase};
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{QUERY_TIMEOUT, run_steps};
+use ringside_engine::loki::service::ServiceLevel;
+use ringside_engine::sim::Simulation;
 
 use super::health_history::{FAILURE_SPACING, HealthHistory};
-use crate::base::time::Instant;
-use crate::draw::snapshot::{History, Phase};
-use crate::loki::service::ServiceLevel;
-use crate::sim::Simulation;
-use crate::simulator::health::status::{Cause, ClientRequest, ObservedReason, ServiceStatus};
-use crate::simulator::story::main_step_times;
+use crate::health::status::{Cause, ClientRequest, ObservedReason, ServiceStatus};
+use crate::story::main_step_times;
 
 /// How long a stray failure is reported. Successes between two failures would otherwise make the status
 /// flicker.

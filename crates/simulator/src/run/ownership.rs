@@ -3,21 +3,21 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_draw::ring::{Assignment, RingView, StreamCloud};
+use ringside_draw::table::natural_cmp;
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::ring::Desc;
 use ringside_engine::internal::{RunStep, run_steps, sort};
+use ringside_engine::loki::{Labels, token_for, with_service_name};
+use ringside_engine::sim::{Simulation, StoreKind};
 
-use crate::base::time::Instant;
-use crate::draw::ring::{Assignment, RingView, StreamCloud};
-use crate::draw::table::natural_cmp;
-use crate::dskit::ring::Desc;
-use crate::loki::{Labels, token_for, with_service_name};
-use crate::sim::{Simulation, StoreKind};
-use crate::simulator::view::snapshot::ring_seen_by;
+use crate::view::snapshot::ring_seen_by;
 
 const APPS: [&str; 12] =
     ["api", "auth", "billing", "blog", "cart", "checkout", "db", "mail", "nginx", "queue", "search", "web"];
 const ENVIRONMENTS: [&str; 5] = ["dev", "test", "staging", "canary", "prod"];
 
-pub(crate) const STREAM_COUNT: usize = APPS.len() * ENVIRONMENTS.len();
+pub const STREAM_COUNT: usize = APPS.len() * ENVIRONMENTS.len();
 
 /// Joins or leaves this close together are one scaling step.
 const STEP_GAP: Duration = Duration::from_secs(5);
@@ -26,7 +26,7 @@ const UNPROMPTED_STEP_GAP: Duration = Duration::from_secs(25);
 
 /// Which assignments the cloud of streams shows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum CloudMode {
+pub enum CloudMode {
     Ring,
     /// `hash mod N` beside the ring.
     Modulo,
@@ -34,11 +34,11 @@ pub(crate) enum CloudMode {
 
 impl CloudMode {
     /// The mode that a link’s `view` parameter names.
-    pub(crate) fn from_view_name(name: &str) -> Option<Self> {
+    pub fn from_view_name(name: &str) -> Option<Self> {
         [Self::Ring, Self::Modulo].into_iter().find(|mode| mode.view_name() == name)
     }
 
-    pub(crate) fn view_name(self) -> &'static str {
+    pub fn view_name(self) -> &'static str {
         match self {
             Self::Ring => "streams",
             Self::Modulo => "modulo",
@@ -149,7 +149,7 @@ impl OwnershipHistory {
 }
 
 /// The ring keys of the streams, as a distributor computes them.
-pub(crate) fn stream_keys() -> impl Iterator<Item = u32> {
+pub fn stream_keys() -> impl Iterator<Item = u32> {
     (0..STREAM_COUNT).map(|index| {
         let pairs = [("app", APPS[index % APPS.len()]), ("env", ENVIRONMENTS[index / APPS.len()])];
         token_for("fake", with_service_name(&Labels::from_pairs(pairs)).to_string())
@@ -178,10 +178,11 @@ fn is_subsequence(part: &[Arc<str>], whole: &[Arc<str>]) -> bool {
 mod tests {
     use std::collections::BTreeSet;
 
+    use ringside_draw::ring::IngesterView;
+    use ringside_draw::snapshot::ProcessState;
+    use ringside_engine::dskit::ring::{InstanceDesc, RandomTokenGenerator, Ring, RingConfig};
+
     use super::*;
-    use crate::draw::ring::IngesterView;
-    use crate::draw::snapshot::ProcessState;
-    use crate::dskit::ring::{InstanceDesc, RandomTokenGenerator, Ring, RingConfig};
 
     fn at(seconds: u64) -> Instant {
         Instant::START + Duration::from_secs(seconds)

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use crate::base::time::Instant;
-use crate::sim::{Pod, Simulation};
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::{Pod, Simulation};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum PodChange {

@@ -5,8 +5,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use litemap::LiteMap;
-
+use ringside_draw::ring::{RingView, StreamCloud};
+use ringside_draw::snapshot::{History, Lane, Milestone, MilestoneCause, MilestoneTopic, Phase};
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::lifecycle::RingKind;
+use ringside_engine::dskit::memberlist::MemberState;
+use ringside_engine::dskit::ring::InstanceState;
 use ringside_engine::internal::{RunAction, RunStep, run_steps};
+use ringside_engine::loki::service::ServiceLevel;
+use ringside_engine::sim::{ExitReason, JournalEntry, JournalEvent, Pod, Simulation, StoreKind};
 
 use super::health_history::HealthHistory;
 use super::line_history::LineHistory;
@@ -14,22 +21,13 @@ use super::log_store::{LogStore, StoredLogLine};
 use super::observed_failures::add_observed_failures;
 use super::ownership::{CloudMode, OwnershipHistory};
 use super::pod_events::{PodChange, PodEvent};
-use crate::base::time::Instant;
-use crate::draw::ring::{RingView, StreamCloud};
-use crate::draw::snapshot::{History, Lane, Milestone, MilestoneCause, MilestoneTopic, Phase};
-use crate::dskit::lifecycle::RingKind;
-use crate::dskit::memberlist::MemberState;
-use crate::dskit::ring::InstanceState;
-use crate::loki::service::ServiceLevel;
-use crate::sim::{ExitReason, JournalEntry, JournalEvent, Pod, Simulation, StoreKind};
-use crate::simulator::health::reasons::cause_sentences;
-use crate::simulator::health::status::{ClientRequest, ServiceStatus};
-use crate::simulator::story::ingester_names::list_ingesters;
-use crate::simulator::story::phrases::{affected_pods, describe_command, store_name};
-use crate::simulator::story::prelude;
-use crate::simulator::story::{is_by_user, is_main_step, main_step_times};
-use crate::simulator::view::series::Series;
-use crate::simulator::view::snapshot;
+use crate::health::reasons::cause_sentences;
+use crate::health::status::{ClientRequest, ServiceStatus};
+use crate::story::ingester_names::list_ingesters;
+use crate::story::phrases::{affected_pods, describe_command, store_name};
+use crate::story::{is_by_user, is_main_step, main_step_times, prelude};
+use crate::view::series::Series;
+use crate::view::snapshot;
 
 /// Everything recorded about a run so far. Rewinding the simulation keeps the record.
 #[derive(Debug, Clone, Default)]
@@ -59,7 +57,8 @@ pub struct RunRecord {
     ownership_spread: Option<(f64, f64)>,
     ownership: OwnershipHistory,
     pub(crate) pod_events: Vec<PodEvent>,
-    pub(crate) lines: LineHistory,
+    #[doc(hidden)]
+    pub lines: LineHistory,
 }
 
 /// The maximum delay between a command and its effect on a process.
@@ -148,7 +147,8 @@ impl RunRecord {
     }
 
     /// Who owns a fixed set of streams at `now`, and which of them the last scaling step moved.
-    pub(crate) fn stream_cloud(&self, now: Instant, view: &RingView, mode: CloudMode) -> Option<StreamCloud> {
+    #[doc(hidden)]
+    pub fn stream_cloud(&self, now: Instant, view: &RingView, mode: CloudMode) -> Option<StreamCloud> {
         self.ownership.cloud(now, view, mode)
     }
 
@@ -178,11 +178,8 @@ impl RunRecord {
     }
 
     /// Completes `status`, measured in `simulation`, with the requests that have failed in spite of it.
-    pub(crate) fn with_observed_failures(
-        &self,
-        status: &ServiceStatus,
-        simulation: &Simulation,
-    ) -> ServiceStatus {
+    #[doc(hidden)]
+    pub fn with_observed_failures(&self, status: &ServiceStatus, simulation: &Simulation) -> ServiceStatus {
         add_observed_failures(status.clone(), simulation, &self.course, &self.history)
     }
 

@@ -3,8 +3,8 @@
 
 use std::time::Duration;
 
-use crate::base::time::{Instant, WallTime};
-use crate::sim::{Response, Scenario, Simulation, http_get};
+use ringside_engine::base::time::{Instant, WallTime};
+use ringside_engine::sim::{Response, Scenario, Simulation, http_get};
 
 pub const PODS: [&str; 3] = ["loki-0", "loki-1", "loki-2"];
 
@@ -60,8 +60,9 @@ impl DemoCluster {
 
 #[cfg(test)]
 mod tests {
+    use ringside_cluster::endpoints::ring;
+
     use super::*;
-    use crate::cluster::endpoints::ring;
 
     #[test]
     fn two_pods_stop_responding_in_turn_and_come_back() {

@@ -6,12 +6,13 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::ring::{DisplayedState, InstanceDesc, ReplicationStrategy, Ring};
+use ringside_engine::sim::{Command, GoDuration, Options, PodGroup, Scenario, Target, TimedCommand};
 use serde::{Deserialize, Serialize};
 
-use crate::base::time::Instant;
-use crate::dskit::ring::{DisplayedState, InstanceDesc, ReplicationStrategy, Ring};
-use crate::sim::{Command, GoDuration, Options, PodGroup, Scenario, Target, TimedCommand};
-use crate::simulator::story::prelude::{self, KILLED_AT, LEAVES_AT};
+use crate::story::prelude;
+use crate::story::prelude::{KILLED_AT, LEAVES_AT};
 
 /// Longer than any run.
 const LEAVES_FOR: GoDuration = GoDuration::secs(2 * 3_600);
@@ -43,17 +44,19 @@ pub struct ScenarioAt {
 
 /// An instance of a real ring.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct RealIngester {
-    pub(crate) name: String,
+#[doc(hidden)]
+pub struct RealIngester {
+    pub name: String,
     /// The StatefulSet that the name suggests.
     pub(crate) group: String,
-    pub(crate) zone: String,
-    pub(crate) tokens: Vec<u32>,
-    pub(crate) condition: Condition,
+    pub zone: String,
+    pub tokens: Vec<u32>,
+    pub condition: Condition,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum Condition {
+#[doc(hidden)]
+pub enum Condition {
     Active,
     /// It takes no pushes, but still answers queries.
     Leaving,
@@ -72,7 +75,7 @@ impl From<DisplayedState> for Condition {
 }
 
 impl RealIngester {
-    pub(crate) fn is_lost(&self) -> bool {
+    pub fn is_lost(&self) -> bool {
         self.condition != Condition::Active
     }
 
@@ -96,13 +99,15 @@ impl RealIngester {
 }
 
 /// A ring page doesn't show zone awareness. Ingesters are rarely given zones for any other reason.
-pub(crate) fn guess_zone_awareness(ingesters: &[RealIngester]) -> bool {
+#[doc(hidden)]
+pub fn guess_zone_awareness(ingesters: &[RealIngester]) -> bool {
     let mut zones = ingesters.iter().map(|ingester| &ingester.zone).filter(|zone| !zone.is_empty());
     zones.next().is_some_and(|first| zones.any(|zone| zone != first))
 }
 
 /// The instances of `ring`, by StatefulSet and ordinal.
-pub(crate) fn list_ingesters(
+#[doc(hidden)]
+pub fn list_ingesters(
     ring: &Ring,
     condition: impl Fn(&str, &InstanceDesc) -> Condition,
 ) -> Result<Vec<RealIngester>, FromRingError> {
@@ -146,7 +151,8 @@ fn are_stateful_set_pods<'a>(names: impl Iterator<Item = &'a str>) -> bool {
 }
 
 /// The ingesters of each StatefulSet, in their given order.
-pub(crate) fn by_group(ingesters: &[RealIngester]) -> BTreeMap<&str, Vec<&RealIngester>> {
+#[doc(hidden)]
+pub fn by_group(ingesters: &[RealIngester]) -> BTreeMap<&str, Vec<&RealIngester>> {
     let mut groups = BTreeMap::<_, Vec<_>>::new();
     for ingester in ingesters {
         groups.entry(&*ingester.group).or_default().push(ingester);
@@ -155,7 +161,8 @@ pub(crate) fn by_group(ingesters: &[RealIngester]) -> BTreeMap<&str, Vec<&RealIn
 }
 
 /// Builds a running cluster of these ingesters with the settings in `options`.
-pub(crate) fn scenario_from_ingesters(ingesters: &[RealIngester], mut options: Options) -> ScenarioAt {
+#[doc(hidden)]
+pub fn scenario_from_ingesters(ingesters: &[RealIngester], mut options: Options) -> ScenarioAt {
     let token_owners = ingesters.iter().filter(|ingester| !ingester.tokens.is_empty());
     options.tokens_files = token_owners.map(|owner| (owner.name.clone(), owner.tokens.clone())).collect();
     if let Some(most_tokens) = options.tokens_files.values().map(Vec::len).max() {
@@ -245,13 +252,14 @@ pub use crate::compat::in_simulator_setup_from_ring::*;
 
 #[cfg(test)]
 mod tests {
+    use ringside_cluster::endpoints::ring;
+    use ringside_engine::base::time::WallTime;
+    use ringside_engine::dskit::ring::RingConfig;
+    use ringside_engine::loki::tally::{InstanceStats, RingStats};
+
     use super::*;
-    use crate::base::time::WallTime;
-    use crate::cluster::endpoints::ring;
-    use crate::dskit::ring::RingConfig;
-    use crate::loki::tally::{InstanceStats, RingStats};
-    use crate::simulator::tests::go_to;
-    use crate::simulator::{Simulator, observe_ring};
+    use crate::tests::go_to;
+    use crate::{Simulator, observe_ring};
 
     /// A ring and the time at which it was observed. Each entry is `(id, state, zone)`.
     fn ring_with(entries: &[(&str, &str, &str)]) -> (Ring, WallTime) {
@@ -327,7 +335,7 @@ mod tests {
 
     #[test]
     fn empty_and_non_ingester_rings_are_rejected() {
-        let empty = Ring::new(&crate::dskit::ring::Desc::default(), RingConfig::default());
+        let empty = Ring::new(&ringside_engine::dskit::ring::Desc::default(), RingConfig::default());
         assert_eq!(scenario_from_ring(&empty, WallTime::from_unix_secs(0)), Err(FromRingError::Empty));
         let (ring, now) = ring_with(&[("a", "ACTIVE", "")]);
         let config = RingConfig { strategy: ReplicationStrategy::IgnoreUnhealthy, ..RingConfig::default() };

@@ -3,7 +3,9 @@
 
 pub mod demo;
 pub mod from_ring;
-pub(crate) mod own_cluster;
+#[doc(hidden)]
+pub mod own_cluster;
 pub mod settings;
-pub(crate) mod shape;
+#[doc(hidden)]
+pub mod shape;
 pub mod yaml;

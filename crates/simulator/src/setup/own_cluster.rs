@@ -1,15 +1,15 @@
 //! A running cluster from the few numbers that a user knows by heart.
 
+use ringside_engine::base::query;
+use ringside_engine::base::text::{format_count, plural};
 use ringside_engine::internal::RunSpec;
+use ringside_engine::sim::experiment::catalog;
+use ringside_engine::sim::{GoDuration, Scenario, ScenarioError, StoreKind};
 use serde_json::json;
 
 use super::settings::{self, MAX_ZONES, SettingValues};
 use super::shape::{ClusterShape, Strategy, switch_name};
-use crate::base::query;
-use crate::base::text::{format_count, plural};
-use crate::sim::experiment::catalog;
-use crate::sim::{GoDuration, Scenario, ScenarioError, StoreKind};
-use crate::simulator::story::DEFAULT_SCENARIO;
+use crate::story::DEFAULT_SCENARIO;
 
 const SCENARIO_NAME: &str = "my-own-cluster";
 const PRESET_NAME: &str = "preset-cluster";
@@ -20,15 +20,15 @@ const MAX_SINGLE_BINARY_PODS: usize = 100;
 
 /// The error message for each number that isn't valid.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub(crate) struct ShapeErrors {
-    pub(crate) ingesters: Option<String>,
-    pub(crate) zones: Option<String>,
-    pub(crate) replication_factor: Option<String>,
+pub struct ShapeErrors {
+    pub ingesters: Option<String>,
+    pub zones: Option<String>,
+    pub replication_factor: Option<String>,
 }
 
 impl ClusterShape {
-    pub(crate) const MAX_INGESTERS: usize = 1_000;
-    pub(crate) const PRESETS: [Self; 6] = [
+    pub const MAX_INGESTERS: usize = 1_000;
+    pub const PRESETS: [Self; 6] = [
         Self::new(3, 1),
         Self::new(6, 1),
         Self::new(12, 3),
@@ -39,7 +39,7 @@ impl ClusterShape {
 
     /// Parses the numbers that a user typed. A replication factor above the number of ingesters is valid,
     /// because Loki accepts it and it is a common mistake to try out.
-    pub(crate) fn parse(ingesters: &str, zones: &str, replication_factor: &str) -> Result<Self, ShapeErrors> {
+    pub fn parse(ingesters: &str, zones: &str, replication_factor: &str) -> Result<Self, ShapeErrors> {
         let ingesters = parse_count(ingesters, Self::MAX_INGESTERS);
         let zones = parse_count(zones, MAX_ZONES).and_then(|zones| match ingesters {
             Ok(ingesters) if zones > ingesters => Err(format!(
@@ -61,18 +61,18 @@ impl ClusterShape {
     }
 
     /// Whether [`Self::parse`] accepts these numbers.
-    pub(crate) fn is_valid(self) -> bool {
+    pub fn is_valid(self) -> bool {
         let [ingesters, zones, replication_factor] = self.texts();
         Self::parse(&ingesters, &zones, &replication_factor).is_ok()
     }
 
     /// The ingesters, the zones and the replication factor as text.
-    pub(crate) fn texts(self) -> [String; 3] {
+    pub fn texts(self) -> [String; 3] {
         [self.ingesters, self.zones, self.replication_factor].map(|number| number.to_string())
     }
 
     /// The shape at the start of `scenario`.
-    pub(crate) fn of(scenario: &Scenario) -> Self {
+    pub fn of(scenario: &Scenario) -> Self {
         let options = &scenario.options;
         let groups = || options.groups.iter().filter(|group| !group.foreign && group.target.has_ingester());
         let mut zones: Vec<_> = groups().flat_map(|group| group.zones.iter().take(group.count)).collect();
@@ -86,7 +86,7 @@ impl ClusterShape {
     }
 
     /// Like [`Self::of`], with the settings that What if also has.
-    pub(crate) fn of_run(spec: &RunSpec) -> Self {
+    pub fn of_run(spec: &RunSpec) -> Self {
         Self {
             heartbeat_timeout_secs: spec.options.lifecycler.heartbeat_timeout.0.as_secs(),
             has_volumes: spec.settings.volumes,
@@ -96,7 +96,7 @@ impl ClusterShape {
     }
 
     /// Like [`Self::scenario`], with those settings.
-    pub(crate) fn to_run(self) -> Result<RunSpec, ScenarioError> {
+    pub fn to_run(self) -> Result<RunSpec, ScenarioError> {
         let mut spec = RunSpec::from(self.scenario()?);
         spec.options.lifecycler.heartbeat_timeout = GoDuration::secs(self.heartbeat_timeout_secs);
         spec.options.ingester.flush_on_shutdown = self.flushes_on_shutdown;
@@ -105,7 +105,7 @@ impl ClusterShape {
     }
 
     /// The query string that What if's pages read and write.
-    pub(crate) fn to_query_string(self) -> String {
+    pub fn to_query_string(self) -> String {
         let [ingesters, zones, replication_factor] = self.texts();
         query::encode([
             ("ingesters", &*ingesters),
@@ -120,7 +120,7 @@ impl ClusterShape {
     }
 
     /// Only `ingesters` is required, because some questions have no other number.
-    pub(crate) fn from_query_string(text: &str) -> Option<Self> {
+    pub fn from_query_string(text: &str) -> Option<Self> {
         let value = |name: &str| query::decode(text).find(|(key, _)| *key == name)?.1;
         let number_or =
             |name: &str, default: usize| value(name).map_or(Some(default), |text| text.parse().ok());
@@ -139,13 +139,13 @@ impl ClusterShape {
     }
 
     /// `12 in 3 zones`, or only the number of ingesters.
-    pub(crate) fn short_label(self) -> String {
+    pub fn short_label(self) -> String {
         let ingesters = format_count(self.ingesters as u64);
         if self.zones > 1 { format!("{ingesters} in {} zones", self.zones) } else { ingesters }
     }
 
     /// What fits on a button: `6 ingesters · RF 3`, or `12 in 3 zones · RF 3`.
-    pub(crate) fn button_label(self) -> String {
+    pub fn button_label(self) -> String {
         let size = if self.zones > 1 || self.ingesters >= Self::MAX_INGESTERS {
             self.short_label()
         } else {
@@ -155,7 +155,7 @@ impl ClusterShape {
     }
 
     /// This cluster with all pods ready and clients running, and with nothing scripted.
-    pub(crate) fn scenario(self) -> Result<Scenario, ScenarioError> {
+    pub fn scenario(self) -> Result<Scenario, ScenarioError> {
         let zones = settings::zone_names(self.zones);
         let groups = if self.ingesters > MAX_SINGLE_BINARY_PODS {
             json!([
@@ -183,7 +183,7 @@ impl ClusterShape {
     }
 
     /// Like [`Self::scenario`], but a small cluster has so few tokens that its ranges can be told apart.
-    pub(crate) fn preset(self) -> Result<Scenario, ScenarioError> {
+    pub fn preset(self) -> Result<Scenario, ScenarioError> {
         let mut scenario = self.scenario()?;
         scenario.options.lifecycler.num_tokens = match self.ingesters {
             ..=6 => 8,
@@ -199,13 +199,13 @@ impl ClusterShape {
 }
 
 /// Whether the scenario is only a cluster, with no story of its own to introduce.
-pub(crate) fn is_plain_cluster(scenario_name: &str) -> bool {
+pub fn is_plain_cluster(scenario_name: &str) -> bool {
     [DEFAULT_SCENARIO, SCENARIO_NAME, PRESET_NAME].contains(&scenario_name)
 }
 
 /// Copies the settings that the user changed into `scenario`. `opened` is the scenario that is running, and
 /// `edited` is the same with the changes that wait for a restart.
-pub(crate) fn keep_settings(
+pub fn keep_settings(
     mut scenario: Scenario,
     opened: &Scenario,
     edited: &Scenario,
@@ -228,7 +228,7 @@ pub(crate) fn keep_settings(
 }
 
 /// A one-line summary of a scenario's cluster, such as `12 ingesters · 3 zones · RF 3`.
-pub(crate) fn cluster_label(scenario: &Scenario) -> String {
+pub fn cluster_label(scenario: &Scenario) -> String {
     let shape = ClusterShape::of(scenario);
     let has_zones = shape.zones > 1;
     let store = match scenario.options.store {
@@ -260,10 +260,11 @@ fn parse_count(text: &str, max: usize) -> Result<usize, String> {
 mod tests {
     use std::time::Duration;
 
+    use ringside_engine::base::time::Instant;
+    use ringside_engine::sim::{Simulation, TimedCommand};
+
     use super::*;
-    use crate::base::time::Instant;
-    use crate::sim::{Simulation, TimedCommand};
-    use crate::simulator::story::opening_time;
+    use crate::story::opening_time;
 
     const TWELVE: ClusterShape = ClusterShape { is_zone_aware: true, ..ClusterShape::new(12, 3) };
 
@@ -284,7 +285,7 @@ mod tests {
     fn requests_work_from_the_start_and_survive_a_lost_zone_only_with_zone_awareness() {
         for is_zone_aware in [true, false] {
             let mut scenario = ClusterShape { is_zone_aware, ..TWELVE }.scenario().unwrap();
-            let command = crate::sim::Command::Kill { pod: "zone:zone-b".into(), dark: false };
+            let command = ringside_engine::sim::Command::Kill { pod: "zone:zone-b".into(), dark: false };
             scenario.steps.push(TimedCommand { at: GoDuration::secs(3), command, note: String::new() });
             let mut simulation = Simulation::from_scenario(&scenario).unwrap();
             simulation.run_until(Instant::START + Duration::from_secs(2));

@@ -5,12 +5,13 @@
 //! including its 15 s heartbeat period. The output accounts for this, so that Loki ends up with exactly the
 //! cluster's settings.
 
+use ringside_engine::dskit::lifecycle::RingKind;
+use ringside_engine::dskit::settings as loki;
+use ringside_engine::dskit::settings::RingSection;
+use ringside_engine::sim::{GoDuration, LifecyclerOptions, Options, StoreKind};
 use serde_json::Value;
 
 use super::settings::{self, Setting};
-use crate::dskit::lifecycle::RingKind;
-use crate::dskit::settings::{self as loki, RingSection};
-use crate::sim::{GoDuration, LifecyclerOptions, Options, StoreKind};
 
 /// Renders the settings that differ from Loki's defaults, or with `include_defaults` every setting that
 /// Ringside models. Changed values get a comment. Per-pod settings are listed in the header comment.
@@ -275,7 +276,7 @@ fn is_safe_unquoted(text: &str) -> bool {
         && text.split(':').all(|part| !part.is_empty() && part.chars().all(is_plain))
         && !RESERVED_WORDS.contains(&&*text.to_ascii_lowercase());
     is_name
-        || crate::base::go::duration::parse(text)
+        || ringside_engine::base::go::duration::parse(text)
             .is_ok_and(|parsed| GoDuration(parsed).to_string() == text && text.is_ascii())
 }
 
@@ -296,10 +297,11 @@ fn quote(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::sim::PodGroup;
+    use ringside_engine::sim::experiment::swarm;
+    use ringside_testing::sweep;
+
     use super::*;
-    use crate::sim::PodGroup;
-    use crate::sim::experiment::swarm;
-    use crate::sweep;
 
     /// Strings that some YAML parsers would misread without quotes.
     const TRICKY_STRINGS: [&str; 22] = [

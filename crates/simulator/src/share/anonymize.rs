@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use ringside_engine::internal::{Change, PodSettings, RunAction, pod_name};
+use ringside_engine::sim::{Command, Options, Target, WorkloadOptions};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use super::RunLink;
-use crate::sim::{Command, Options, Target, WorkloadOptions};
 
 impl RunLink {
     /// The names that were set explicitly for individual pods, as in a scenario made from a real cluster.
@@ -137,12 +137,13 @@ fn lettered(kind: &str, index: usize) -> String {
 
 #[cfg(test)]
 mod tests {
-    use crate::base::time::WallTime;
-    use crate::dskit::ring::{Desc, InstanceDesc, Ring, RingConfig};
-    use crate::sim::Scenario;
-    use crate::simulator::Simulator;
-    use crate::simulator::setup::from_ring::scenario_from_ring;
-    use crate::simulator::share::Permalink;
+    use ringside_engine::base::time::WallTime;
+    use ringside_engine::dskit::ring::{Desc, InstanceDesc, Ring, RingConfig};
+    use ringside_engine::sim::Scenario;
+
+    use crate::Simulator;
+    use crate::setup::from_ring::scenario_from_ring;
+    use crate::share::Permalink;
 
     #[test]
     fn anonymizing_removes_real_names_and_keeps_the_scenario_valid() {

@@ -3,10 +3,11 @@
 
 use std::fmt::Write as _;
 
+use ringside_draw::svg::escape_xml;
+use ringside_engine::base::query;
+
 use super::{LinkTooLong, Permalink, RunLink};
-use crate::base::query;
-use crate::draw::svg::escape_xml;
-use crate::simulator::run::ownership::CloudMode;
+use crate::run::ownership::CloudMode;
 
 /// How a run is embedded. Different sites allow different formats.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -94,7 +95,7 @@ pub fn figure_attributes(
 }
 
 /// Like [`figure_attributes`], for a run of any version.
-pub(crate) fn link_attributes(
+pub fn link_attributes(
     permalink: &RunLink,
     options: &EmbedOptions,
     format: EmbedFormat,

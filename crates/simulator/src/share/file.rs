@@ -1,14 +1,14 @@
 //! Saves and loads a run as a file: `{"ringside": 1, "scenario": …, "at": "42.18s", …}`, or a bare scenario. The
 //! version is the oldest that can hold the run.
 
+use ringside_engine::base::json;
 use ringside_engine::internal::RunSpec;
+use ringside_engine::sim::ScenarioError;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::link::{format_instant, parse_fingerprint, parse_instant};
 use super::{LinkError, RunLink, check_length};
-use crate::base::json;
-use crate::sim::ScenarioError;
 
 pub const MAX_FILE_BYTES: usize = 20_000_000;
 

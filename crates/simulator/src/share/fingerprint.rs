@@ -1,9 +1,10 @@
 //! Creates a permalink to a run's current instant, and uses a fingerprint to check that the opened run is
 //! identical.
 
+use ringside_engine::sim::AdvanceResult;
+
 use super::RunLink;
-use crate::sim::AdvanceResult;
-use crate::simulator::Branch;
+use crate::Branch;
 
 /// The result of comparing fingerprints.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -45,13 +46,14 @@ fn branch_fingerprint(branch: &Branch) -> u64 {
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::base::time::Instant;
+    use ringside_engine::sim::Command;
+    use ringside_engine::sim::experiment::catalog;
+
     use super::*;
-    use crate::base::time::Instant;
-    use crate::sim::Command;
-    use crate::sim::experiment::catalog;
-    use crate::simulator::Simulator;
-    use crate::simulator::share::Permalink;
-    use crate::simulator::tests::go_to;
+    use crate::Simulator;
+    use crate::share::Permalink;
+    use crate::tests::go_to;
 
     fn open_permalink(permalink: &Permalink) -> Simulator {
         let mut simulator = Simulator::new(permalink.scenario.clone()).unwrap();

@@ -1,14 +1,14 @@
 //! Encodes a `RunLink` as a URL query string, and parses it back.
 
+use ringside_engine::base::go::duration;
+use ringside_engine::base::query;
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::RunSpec;
+use ringside_engine::sim::ScenarioError;
 
 use super::minimal::minimal_spec_json;
 use super::packed::{UnpackedText, pack, unpack};
 use super::{LinkError, LinkTooLong, MAX_LINK_BYTES, RunLink, check_length};
-use crate::base::go::duration;
-use crate::base::query;
-use crate::base::time::Instant;
-use crate::sim::ScenarioError;
 
 /// The size limit for parsing a link. It is higher than the limit for writing one, because other tools may
 /// append to a link.
@@ -27,7 +27,7 @@ impl RunLink {
 
     /// Like [`Self::to_query_string`], but also beyond the length that works everywhere. `None` if the link
     /// would be too long to open.
-    pub(crate) fn to_long_query_string(&self) -> Option<String> {
+    pub fn to_long_query_string(&self) -> Option<String> {
         // Random tokens hardly compress, which tells the outcome without packing megabytes.
         let token_count: usize = self.scenario.options.tokens_files.values().map(Vec::len).sum();
         let link = (token_count * size_of::<u32>() <= MAX_PARSED_LINK_BYTES)

@@ -1,9 +1,8 @@
 //! Shortens the JSON of a scenario by leaving out defaults.
 
 use ringside_engine::internal::{RunSettings, RunSpec};
+use ringside_engine::sim::{Options, PodGroup, Scenario};
 use serde_json::{Value, json};
-
-use crate::sim::{Options, PodGroup, Scenario};
 
 /// The scenario's JSON without any default values.
 pub fn minimal_json(scenario: &Scenario) -> Value {
@@ -46,8 +45,9 @@ fn without_defaults(value: Value, default: &Value) -> Value {
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::sim::experiment::{catalog, swarm};
+
     use super::*;
-    use crate::sim::experiment::{catalog, swarm};
 
     #[test]
     fn minimal_json_parses_as_the_same_scenario() {

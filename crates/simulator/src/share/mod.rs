@@ -5,31 +5,36 @@
 //! The size of untrusted input is checked before it is parsed.
 
 mod anonymize;
-pub(crate) mod embed;
+#[doc(hidden)]
+pub mod embed;
 mod file;
 mod fingerprint;
 mod link;
 mod minimal;
 mod outage;
-pub(crate) mod outage_picture;
+#[doc(hidden)]
+pub mod outage_picture;
 mod packed;
 mod permalink;
-pub(crate) mod run_link;
+#[doc(hidden)]
+pub mod run_link;
 mod snippets;
 pub(crate) mod standalone;
-pub(crate) mod stored;
+#[doc(hidden)]
+pub mod stored;
 
 pub use embed::{EmbedFormat, EmbedOptions, EmbedTheme, figure_attributes};
 pub use file::MAX_FILE_BYTES;
 pub use fingerprint::FingerprintCheck;
 pub use minimal::minimal_json;
-pub(crate) use packed::{pack, unpack};
+#[doc(hidden)]
+pub use packed::{pack, unpack};
 pub use permalink::Permalink;
-pub(crate) use run_link::RunLink;
+use ringside_engine::sim::ScenarioError;
+#[doc(hidden)]
+pub use run_link::RunLink;
 pub use snippets::EmbedSnippets;
 pub use standalone::{FigureAssets, asset_file_names, standalone_html};
-
-use crate::sim::ScenarioError;
 
 /// The longest link that browsers, mail and chat clients all handle.
 pub const MAX_LINK_BYTES: usize = 8_000;
@@ -93,7 +98,8 @@ fn explain_version(version: &str) -> String {
     if version == "2" {
         return "the run has settings or commands of version 2, which only Simulate, figures and `ringside run` open".into();
     }
-    let advice = if cfg!(feature = "web") { "reload the page to update it" } else { "update Ringside" };
+    let advice =
+        if cfg!(target_arch = "wasm32") { "reload the page to update it" } else { "update Ringside" };
     format!("the file has version {version}, but this Ringside reads versions 1 and 2: {advice}")
 }
 

@@ -3,14 +3,15 @@
 use std::cmp::Reverse;
 use std::time::Duration;
 
-use crate::base::text::capitalize;
-use crate::base::time::Instant;
-use crate::draw::snapshot::MilestoneTopic;
-use crate::draw::timeline::{LineLevel, format_length, format_share};
-use crate::loki::service::ServiceLevel;
-use crate::simulator::health::status::ClientRequest;
-use crate::simulator::run::branch::Branch;
-use crate::simulator::run::health_history::HealthProbe;
+use ringside_draw::snapshot::MilestoneTopic;
+use ringside_draw::timeline::{LineLevel, format_length, format_share};
+use ringside_engine::base::text::capitalize;
+use ringside_engine::base::time::Instant;
+use ringside_engine::loki::service::ServiceLevel;
+
+use crate::health::status::ClientRequest;
+use crate::run::branch::Branch;
+use crate::run::health_history::HealthProbe;
 
 /// How long before the trouble the first key frame is.
 const LEAD_TIME: Duration = Duration::from_secs(1);

@@ -3,22 +3,23 @@
 
 use std::time::Duration;
 
+use ringside_draw::Interaction;
+use ringside_draw::geometry::{Point, Size};
+use ringside_draw::palette::Role;
+use ringside_draw::scene::{Anchor, Label, Scene, Style};
+use ringside_draw::snapshot::{MilestoneCause, MilestoneTopic, Snapshot};
+use ringside_draw::timeline::{TimeWindow, TimelineDiagram};
+use ringside_engine::base::text::ellipsize;
+use ringside_engine::base::time::Instant;
+use ringside_engine::loki::Labels;
+
 use super::outage::{Outage, summarize_lines};
-use crate::base::text::ellipsize;
-use crate::base::time::Instant;
-use crate::draw::Interaction;
-use crate::draw::geometry::{Point, Size};
-use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Label, Scene, Style};
-use crate::draw::snapshot::{MilestoneCause, MilestoneTopic, Snapshot};
-use crate::draw::timeline::{TimeWindow, TimelineDiagram};
-use crate::loki::Labels;
-use crate::simulator::narration::events::{Event, list_events};
-use crate::simulator::narration::overview::run_overview;
-use crate::simulator::run::branch::Branch;
-use crate::simulator::setup::own_cluster::cluster_label;
-use crate::simulator::view::cluster_picture::ClusterDiagram;
-use crate::simulator::view::ring_view::StreamSelection;
+use crate::narration::events::{Event, list_events};
+use crate::narration::overview::run_overview;
+use crate::run::branch::Branch;
+use crate::setup::own_cluster::cluster_label;
+use crate::view::cluster_picture::ClusterDiagram;
+use crate::view::ring_view::StreamSelection;
 
 const MARGIN: f64 = 36.0;
 const LANES_TOP: f64 = 124.0;
@@ -40,8 +41,8 @@ pub struct Picture {
 }
 
 /// Paints the picture in slices of work, because its key frames have to be simulated again.
-pub(crate) struct OutagePainter {
-    pub(crate) picture: Picture,
+pub struct OutagePainter {
+    pub picture: Picture,
     /// A copy of the run, which seeks to the key frames.
     run: Branch,
     /// The times of the key frames that are still blank, from the left.
@@ -50,7 +51,7 @@ pub(crate) struct OutagePainter {
 
 impl OutagePainter {
     /// Paints all but the key frames, for `run` up to its cursor.
-    pub(crate) fn new(run: &Branch) -> Self {
+    pub fn new(run: &Branch) -> Self {
         let run = run.fork(&run.name);
         let outage = Outage::of(&run);
         let (title, frames) = (outage.title(), outage.key_frames(&run));
@@ -75,7 +76,7 @@ impl OutagePainter {
     }
 
     /// Works on the next key frame while `has_budget` returns true. Returns whether the picture is complete.
-    pub(crate) fn advance(&mut self, has_budget: impl FnMut() -> bool) -> bool {
+    pub fn advance(&mut self, has_budget: impl FnMut() -> bool) -> bool {
         let Some(&at) = self.blank_frames.last() else { return true };
         if self.run.now() > at {
             self.run.rewind(at);
@@ -174,9 +175,9 @@ fn add_text<'s>(
 #[cfg(test)]
 mod tests {
     use ringside_engine::internal::RunSpec;
+    use ringside_engine::sim::Command;
 
     use super::*;
-    use crate::sim::Command;
 
     fn run_to(scenario: &str, second: u64) -> Branch {
         let mut run = Branch::from_spec("run", RunSpec::built_in(scenario).unwrap()).unwrap();

@@ -13,7 +13,8 @@ use super::{LinkError, check_length};
 
 pub(super) const MAX_UNPACKED_BYTES: usize = 2_000_000;
 
-pub(crate) fn pack(text: &str) -> String {
+#[doc(hidden)]
+pub fn pack(text: &str) -> String {
     let mut packed = compress_to_vec(text.as_bytes(), 9);
     packed.extend(checksum(text.as_bytes()));
     BASE64_URL_SAFE_NO_PAD.encode(packed)
@@ -24,14 +25,16 @@ fn checksum(text: &[u8]) -> [u8; 4] {
 }
 
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct UnpackedText {
-    pub(crate) text: String,
+#[doc(hidden)]
+pub struct UnpackedText {
+    pub text: String,
     /// Whether the text was verified against a checksum. Older links have none.
     pub(super) is_verified: bool,
 }
 
 /// Unpacks a text, and fails if it is longer than `MAX_UNPACKED_BYTES`.
-pub(crate) fn unpack(packed: &str) -> Result<UnpackedText, LinkError> {
+#[doc(hidden)]
+pub fn unpack(packed: &str) -> Result<UnpackedText, LinkError> {
     let damaged = |reason: String| LinkError::Packed { reason };
     let deflated = BASE64_URL_SAFE_NO_PAD.decode(packed).map_err(|error| damaged(error.to_string()))?;
     let (mut decoder, mut bytes, mut remaining_input) =
@@ -83,7 +86,7 @@ mod tests {
 
     #[test]
     fn changing_any_character_is_detected() {
-        let text = crate::sim::experiment::catalog::find("second-ghost").unwrap().to_json();
+        let text = ringside_engine::sim::experiment::catalog::find("second-ghost").unwrap().to_json();
         let packed = pack(&text);
         for offset in 0..packed.len() {
             let replacement = if packed.as_bytes()[offset] == b'x' { "y" } else { "x" };
@@ -100,7 +103,7 @@ mod tests {
 
     #[test]
     fn truncated_or_corrupted_input_is_reported() {
-        let packed = pack(&crate::sim::experiment::catalog::find("final-sleep").unwrap().to_json());
+        let packed = pack(&ringside_engine::sim::experiment::catalog::find("final-sleep").unwrap().to_json());
         for damaged in [&packed[..packed.len() / 2], "!", "A", "____", ""] {
             let error = unpack(damaged).unwrap_err().to_string();
             assert!(error.starts_with("the link's scenario is damaged ("), "{damaged}: {error}");

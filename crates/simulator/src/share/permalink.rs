@@ -1,10 +1,11 @@
 //! `Permalink`: the released form of a link, which only holds runs of version 1. `RunLink` does the work.
 
+use ringside_engine::base::query;
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::Scenario;
+
 use super::{LinkError, LinkTooLong, RunLink};
-use crate::base::query;
-use crate::base::time::Instant;
-use crate::sim::Scenario;
-use crate::simulator::Branch;
+use crate::Branch;
 
 /// The content of a link or a file.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -1,11 +1,12 @@
 //! Snippets that embed a run in a third-party web page: as an iframe, a custom element, a fenced code block,
 //! or a linked image.
 
+use ringside_draw::svg::escape_xml;
+use ringside_engine::base::markdown::{code_block, escape};
+use ringside_engine::base::query;
+
 use super::embed::{EmbedFormat, EmbedOptions, EmbedTheme, link_attributes, opening_tag};
 use super::{LinkTooLong, Permalink, RunLink};
-use crate::base::markdown::{code_block, escape};
-use crate::base::query;
-use crate::draw::svg::escape_xml;
 
 /// The snippets that a page's author can copy.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -50,7 +51,8 @@ impl EmbedFormat {
     }
 
     /// Like [`Self::snippet`], for a run of any version.
-    pub(crate) fn snippet_of_link(
+    #[doc(hidden)]
+    pub fn snippet_of_link(
         self,
         site: &str,
         permalink: &RunLink,

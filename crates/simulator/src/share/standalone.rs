@@ -3,9 +3,9 @@
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
+use ringside_draw::svg::escape_xml;
 
 use super::embed::opening_tag;
-use crate::draw::svg::escape_xml;
 
 /// The files that a figure needs to run, as the site serves them.
 #[derive(Debug, Clone, Copy)]

@@ -1,28 +1,29 @@
 //! The run that a browser tab keeps while the user is on another page, or reloads this one.
 
+use ringside_engine::base::query;
+
 use super::RunLink;
-use crate::base::query;
 
 /// Browsers allow about 5 MB for everything that a site stores in a tab.
 const MAX_STORED_BYTES: usize = 2_000_000;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct StoredRun {
-    pub(crate) permalink: RunLink,
-    pub(crate) is_playing: bool,
+pub struct StoredRun {
+    pub permalink: RunLink,
+    pub is_playing: bool,
     /// The query string of the link that was opened last; empty if there was none.
-    pub(crate) link: String,
+    pub link: String,
 }
 
 impl StoredRun {
     /// A line of parameters, followed by the run in the format of a saved file. `None` if that is too long.
-    pub(crate) fn to_text(&self) -> Option<String> {
+    pub fn to_text(&self) -> Option<String> {
         let header = query::encode([("link", &*self.link), ("playing", &*self.is_playing.to_string())]);
         Some(format!("{header}\n{}", self.permalink.to_file())).filter(|text| text.len() <= MAX_STORED_BYTES)
     }
 
     /// `None` if the text is damaged or too long.
-    pub(crate) fn from_text(text: &str) -> Option<Self> {
+    pub fn from_text(text: &str) -> Option<Self> {
         let (header, file) = text.split_once('\n').filter(|_| text.len() <= MAX_STORED_BYTES)?;
         let value = |name: &str| query::decode(header).find(|(key, _)| *key == name)?.1;
         Some(Self {
@@ -35,8 +36,9 @@ impl StoredRun {
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::sim::experiment::catalog;
+
     use super::*;
-    use crate::sim::experiment::catalog;
 
     #[test]
     fn a_stored_run_comes_back_whole_or_not_at_all() {

@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use proptest::prelude::*;
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::Scenario;
+use ringside_engine::sim::experiment::{catalog, swarm};
 
 use super::*;
-use crate::base::time::Instant;
-use crate::sim::Scenario;
-use crate::sim::experiment::{catalog, swarm};
 
 fn built_in_permalink() -> Permalink {
     let scenario = Scenario { seed: 7, ..catalog::find("final-sleep").unwrap() };

@@ -1,10 +1,10 @@
 //! Formats the names of ingesters and zones for use in sentences.
 
 use litemap::LiteMap;
+use ringside_engine::base::text::{format_list, plural};
+use ringside_engine::sim::{Pod, Simulation};
 
 use super::sentences::Phrase;
-use crate::base::text::{format_list, plural};
-use crate::sim::{Pod, Simulation};
 
 /// The maximum number of names that are listed. A longer list is replaced by a count.
 pub(crate) const MAX_NAMES: usize = 4;
@@ -51,14 +51,15 @@ pub(crate) fn in_zone(name: &str) -> String {
 }
 
 /// For example, `zone-b` or `zone rack-1`.
-pub(crate) fn zone_label(name: &str) -> String {
+pub fn zone_label(name: &str) -> String {
     if name.contains("zone") { name.to_owned() } else { format!("zone {name}") }
 }
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::sim::experiment::catalog;
+
     use super::*;
-    use crate::sim::experiment::catalog;
 
     fn format_ingesters(scenario: &str, numbers: &[u32]) -> String {
         let simulation = Simulation::from_scenario(&catalog::find(scenario).unwrap()).unwrap();

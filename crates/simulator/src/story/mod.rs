@@ -1,16 +1,18 @@
 //! How a scenario is presented: its main events, the stream to trace, and the time at which it opens.
 
-pub(crate) mod ingester_names;
-pub(crate) mod phrases;
-pub(crate) mod prelude;
+#[doc(hidden)]
+pub mod ingester_names;
+#[doc(hidden)]
+pub mod phrases;
+#[doc(hidden)]
+pub mod prelude;
 pub mod sentences;
 
 use std::time::Duration;
 
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{RunAction, RunSpec, RunStep};
-
-use crate::base::time::Instant;
-use crate::sim::{Command, GoDuration, Scenario, TimedCommand};
+use ringside_engine::sim::{Command, GoDuration, Scenario, TimedCommand};
 
 /// Expectations and commands before this time are about the pods' startup.
 const STARTUP_PERIOD: GoDuration = GoDuration::secs(20);
@@ -20,12 +22,14 @@ const SETTLE_TIME: Duration = Duration::from_secs(60);
 const LEAD_TIME: Duration = Duration::from_secs(5);
 
 /// The scenario that Simulate opens if its link names none. It is the same cluster as on the home page.
-pub(crate) const DEFAULT_SCENARIO: &str = "six-ingesters";
+#[doc(hidden)]
+pub const DEFAULT_SCENARIO: &str = "six-ingesters";
 /// The stream that is traced by default. It hashes to the right side of the diagram, where there is space for
 /// its labels.
 pub const DEFAULT_STREAM: &str = "{app=\"blog\"}";
 /// Scenarios in which only some streams fail, each with one of its failing streams.
-pub(crate) const FAILING_STREAMS: &[(&str, &str)] = &[("some-streams-fail", "{app=\"docs\"}")];
+#[doc(hidden)]
+pub const FAILING_STREAMS: &[(&str, &str)] = &[("some-streams-fail", "{app=\"docs\"}")];
 
 /// The labels of the stream to trace in a scenario.
 pub fn stream_to_trace(scenario_name: &str) -> &'static str {
@@ -63,11 +67,13 @@ pub(crate) fn is_main_step(step: &RunStep) -> bool {
 }
 
 /// Scenarios have round times. A command that is given while watching runs a nanosecond after the cursor.
-pub(crate) fn is_by_user(command_at: Instant) -> bool {
+#[doc(hidden)]
+pub fn is_by_user(command_at: Instant) -> bool {
     !command_at.nanos().is_multiple_of(1_000_000)
 }
 
-pub(crate) fn main_step_times(steps: &[RunStep]) -> impl Iterator<Item = Instant> {
+#[doc(hidden)]
+pub fn main_step_times(steps: &[RunStep]) -> impl Iterator<Item = Instant> {
     steps.iter().filter(|step| is_main_step(step)).map(RunStep::instant)
 }
 
@@ -77,7 +83,8 @@ pub fn opening_time(scenario: &Scenario) -> Instant {
     opening_time_of(&scenario.clone().into())
 }
 
-pub(crate) fn opening_time_of(scenario: &RunSpec) -> Instant {
+#[doc(hidden)]
+pub fn opening_time_of(scenario: &RunSpec) -> Instant {
     let startup_end = Instant::START + STARTUP_PERIOD.0;
     let is_about_startup =
         scenario.expect.iter().any(|expectation| expectation.at.is_some_and(|at| at < STARTUP_PERIOD));
@@ -93,10 +100,11 @@ pub(crate) fn opening_time_of(scenario: &RunSpec) -> Instant {
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::sim::Simulation;
+    use ringside_engine::sim::experiment::catalog;
+
     use super::*;
-    use crate::sim::Simulation;
-    use crate::sim::experiment::catalog;
-    use crate::simulator::run::health_history::HealthProbe;
+    use crate::run::health_history::HealthProbe;
 
     /// The expected opening time of each built-in scenario, in seconds.
     const OPENING_TIMES: &[(&str, u64)] = &[

@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::text::{format_short_list, format_short_percent, plural_without_separators};
+use ringside_engine::base::time::DurationStyle;
 use ringside_engine::internal::RunAction;
+use ringside_engine::sim::{Command, GoDuration, Simulation, StoreKind};
 
 use super::ingester_names::MAX_NAMES;
 use super::sentences::Phrase;
-use crate::base::text::{format_short_list, format_short_percent, plural_without_separators};
-use crate::base::time::DurationStyle;
-use crate::sim::{Command, GoDuration, Simulation, StoreKind};
 
 const CENTRAL_STORE: &str = "the central store";
 
@@ -34,7 +34,7 @@ pub(crate) fn describe_command(command: &Command, is_past: bool, store: &Phrase)
 }
 
 /// Like [`command_label`], for a command of either version.
-pub(crate) fn action_label(action: &RunAction) -> String {
+pub fn action_label(action: &RunAction) -> String {
     match action {
         RunAction::Command(command) => command_label(command),
         RunAction::Change(change) => change.describe(),

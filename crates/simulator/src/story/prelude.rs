@@ -2,10 +2,9 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{RunStep, run_steps};
-
-use crate::base::time::Instant;
-use crate::sim::{GoDuration, Options, Simulation};
+use ringside_engine::sim::{GoDuration, Options, Simulation};
 
 pub(crate) const KILLED_AT: GoDuration = GoDuration::secs(1);
 pub(crate) const LEAVES_AT: GoDuration = GoDuration::secs(8);
@@ -36,7 +35,7 @@ pub(crate) fn end(simulation: &Simulation) -> Instant {
 }
 
 /// What a reader of a copy has to know. Empty for any other cluster.
-pub(crate) fn describe_assumptions(simulation: &Simulation) -> String {
+pub fn describe_assumptions(simulation: &Simulation) -> String {
     let options = &simulation.world.options;
     if !is_copy(options) {
         return String::new();

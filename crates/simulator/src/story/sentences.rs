@@ -1,8 +1,9 @@
 //! Text that keeps its structure until it is shown, so that nothing has to search it for a full stop or an
 //! article.
 
-use ringside_engine::internal::capitalize_ascii;
 use std::fmt;
+
+use ringside_engine::internal::capitalize_ascii;
 
 /// A paragraph whose first sentence can be set apart.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]

@@ -8,16 +8,17 @@ mod walks;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_draw::snapshot::{Phase, ProcessState, Snapshot};
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::memberlist::MemberState;
+use ringside_engine::dskit::ring::DisplayedState;
+use ringside_engine::sim::experiment::catalog;
+use ringside_engine::sim::{Command, Scenario};
+
 use super::actions::script;
 use super::view::inspect;
 use super::view::snapshot::{SnapshotBuilder, SnapshotRequest};
 use super::{Simulator, StopCondition, observe_ring};
-use crate::base::time::Instant;
-use crate::draw::snapshot::{Phase, ProcessState, Snapshot};
-use crate::dskit::memberlist::MemberState;
-use crate::dskit::ring::DisplayedState;
-use crate::sim::experiment::catalog;
-use crate::sim::{Command, Scenario};
 
 fn healthy_simulator() -> Simulator {
     Simulator::new(catalog::find("healthy-3").unwrap()).unwrap()
@@ -391,7 +392,7 @@ fn a_partitioned_observer_sees_a_ring_that_differs_from_the_true_one() {
     let isolated_view = snapshot_of(&simulator, Some(0));
     let count_unhealthy = |snapshot: &Snapshot| {
         let is_unhealthy =
-            |node: &&crate::draw::snapshot::Node| node.instance == Some(DisplayedState::Unhealthy);
+            |node: &&ringside_draw::snapshot::Node| node.instance == Some(DisplayedState::Unhealthy);
         snapshot.nodes.iter().filter(is_unhealthy).count()
     };
     assert_eq!((count_unhealthy(&isolated_view), count_unhealthy(&snapshot_of(&simulator, None))), (2, 0));
@@ -406,7 +407,7 @@ fn heartbeats_do_not_rebuild_the_ring_topology() {
     observe_ring(simulator.simulation(), None, &mut ring);
     let topology = Arc::clone(ring.as_ref().unwrap().topology());
     let first_timestamp =
-        |ring: &Option<crate::dskit::ring::Ring>| ring.as_ref().unwrap().instance(0).timestamp;
+        |ring: &Option<ringside_engine::dskit::ring::Ring>| ring.as_ref().unwrap().instance(0).timestamp;
     let before = first_timestamp(&ring);
     go_to_second(&mut simulator, 75);
     observe_ring(simulator.simulation(), None, &mut ring);

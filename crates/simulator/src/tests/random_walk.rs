@@ -4,37 +4,37 @@
 
 use std::time::Duration;
 
+use ringside_draw::beliefs::BeliefMatrix;
+use ringside_draw::geometry::Point;
+use ringside_draw::scene::Scene;
+use ringside_draw::snapshot::Snapshot;
+use ringside_draw::timeline::{TimeWindow, TimelineDiagram};
+use ringside_draw::{Hover, Interaction, beliefs, summarize_nodes, timeline};
+use ringside_engine::base::prng::Prng;
+use ringside_engine::base::time::{Instant, WallTime};
+use ringside_engine::dskit::ring::Ring;
 use ringside_engine::internal::RunSpec;
+use ringside_engine::loki::Labels;
+use ringside_engine::sim::{Command, Pod, Scenario};
 
 use super::finish_in_slices;
 use super::walks::{MAX_SEEK_SECS, SIZE, run_walks};
-use crate::base::prng::Prng;
-use crate::base::time::{Instant, WallTime};
-use crate::draw::beliefs::{self, BeliefMatrix};
-use crate::draw::geometry::Point;
-use crate::draw::scene::Scene;
-use crate::draw::snapshot::Snapshot;
-use crate::draw::timeline::{self, TimeWindow, TimelineDiagram};
-use crate::draw::{Hover, Interaction, summarize_nodes};
-use crate::dskit::ring::Ring;
-use crate::loki::Labels;
-use crate::sim::{Command, Pod, Scenario};
-use crate::simulator::actions::menu::{
+use crate::actions::menu::{
     MenuTarget, common_disabled_reason, menu_for, menu_with_changes, primary_actions,
 };
-use crate::simulator::actions::partition::partition_command;
-use crate::simulator::actions::remedy::offers::offers;
-use crate::simulator::narration::caption;
-use crate::simulator::narration::chips::usual_push_share;
-use crate::simulator::narration::ending::for_finished_run;
-use crate::simulator::setup::settings;
-use crate::simulator::share::outage_picture::paint_lanes;
-use crate::simulator::view::cluster_picture::{ClusterDiagram, min_flight_time};
-use crate::simulator::view::inspect;
-use crate::simulator::view::islands::find_islands;
-use crate::simulator::view::ring_view::{StreamSelection, responding_instances};
-use crate::simulator::view::snapshot::{SnapshotBuilder, SnapshotRequest};
-use crate::simulator::{PushOutcomeCache, Simulator, SimulatorError, Speed, compute_verdicts, observe_ring};
+use crate::actions::partition::partition_command;
+use crate::actions::remedy::offers::offers;
+use crate::narration::caption;
+use crate::narration::chips::usual_push_share;
+use crate::narration::ending::for_finished_run;
+use crate::setup::settings;
+use crate::share::outage_picture::paint_lanes;
+use crate::view::cluster_picture::{ClusterDiagram, min_flight_time};
+use crate::view::inspect;
+use crate::view::islands::find_islands;
+use crate::view::ring_view::{StreamSelection, responding_instances};
+use crate::view::snapshot::{SnapshotBuilder, SnapshotRequest};
+use crate::{PushOutcomeCache, Simulator, SimulatorError, Speed, compute_verdicts, observe_ring};
 
 /// The state of the simulator's web UI, without a browser.
 struct HeadlessUi {

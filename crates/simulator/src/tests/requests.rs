@@ -2,16 +2,16 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::prng::Prng;
+use ringside_engine::base::time::Instant;
+use ringside_engine::loki::service::Availability;
+use ringside_engine::loki::{Labels, service, with_service_name};
+use ringside_engine::sim::{Command, Process, Scenario, Simulation};
 use serde_json::json;
 
-use crate::base::prng::Prng;
-use crate::base::time::Instant;
-use crate::loki::service::{self, Availability};
-use crate::loki::{Labels, with_service_name};
-use crate::sim::{Command, Process, Scenario, Simulation};
-use crate::simulator::view::ring_view::responding_instances;
-use crate::simulator::view::snapshot::all_rings_correct;
-use crate::simulator::{PushOutcomeCache, compute_verdicts, observe_ring};
+use crate::view::ring_view::responding_instances;
+use crate::view::snapshot::all_rings_correct;
+use crate::{PushOutcomeCache, compute_verdicts, observe_ring};
 
 const SEED_COUNT: u64 = 20;
 const COMMAND_INTERVAL_SECS: u64 = 20;

@@ -2,18 +2,18 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{Change, LineAccount, RunSpec, generate_run};
+use ringside_engine::sim::experiment::catalog;
 use serde_json::json;
 
 use super::go_to;
-use crate::base::time::Instant;
-use crate::sim::experiment::catalog;
-use crate::simulator::Simulator;
-use crate::simulator::share::stored::StoredRun;
-use crate::simulator::share::{LinkError, Permalink, RunLink};
+use crate::Simulator;
+use crate::share::stored::StoredRun;
+use crate::share::{LinkError, Permalink, RunLink};
 
 fn random_runs() -> impl Iterator<Item = RunSpec> {
-    crate::sweep::seeds(8, 40).map(|seed| {
+    ringside_testing::sweep::seeds(8, 40).map(|seed| {
         let mut spec = generate_run(seed);
         let expectation = json!({"that": {"streams": {"state": "lost", "min_percent": 0, "max_percent": 5}}});
         spec.expect.push(serde_json::from_value(expectation).unwrap());

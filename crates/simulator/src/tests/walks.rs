@@ -2,15 +2,15 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use crate::base::prng::Prng;
-use crate::base::time::WallTime;
-use crate::cluster::endpoints::ring;
-use crate::draw::geometry::Size;
-use crate::dskit::ring::{Ring, RingConfig};
-use crate::sim::Scenario;
-use crate::sim::experiment::catalog;
-use crate::simulator::setup::from_ring::scenario_from_ring;
-use crate::sweep;
+use ringside_cluster::endpoints::ring;
+use ringside_draw::geometry::Size;
+use ringside_engine::base::prng::Prng;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::{Ring, RingConfig};
+use ringside_engine::sim::Scenario;
+use ringside_engine::sim::experiment::catalog;
+use ringside_simulator::setup::from_ring::scenario_from_ring;
+use ringside_testing::sweep;
 
 pub(super) const SIZE: Size = Size { width: 720.0, height: 480.0 };
 /// The latest time that a walk seeks to.

@@ -3,12 +3,13 @@
 
 use std::time::Duration;
 
+use ringside_draw::palette::{Role, message_role};
+use ringside_draw::timeline::TimeWindow;
+use ringside_engine::base::text;
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::MessageKind;
+
 use super::series::{Sample, Series};
-use crate::base::text;
-use crate::base::time::Instant;
-use crate::draw::palette::{Role, message_role};
-use crate::draw::timeline::TimeWindow;
-use crate::sim::MessageKind;
 
 /// What a chart shows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -330,7 +331,8 @@ fn value_ticks(highest: f64, integers_only: bool) -> Vec<f64> {
 
 /// The smallest round number that satisfies `fits`. A round number is one of `mantissas` times a power of
 /// ten, starting at `decade`.
-pub(crate) fn smallest_round_number(mut decade: f64, mantissas: [f64; 4], fits: impl Fn(f64) -> bool) -> f64 {
+#[doc(hidden)]
+pub fn smallest_round_number(mut decade: f64, mantissas: [f64; 4], fits: impl Fn(f64) -> bool) -> f64 {
     loop {
         if let Some(round) = mantissas.iter().map(|mantissa| mantissa * decade).find(|round| fits(*round)) {
             return round;

@@ -3,45 +3,49 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_draw::geometry::{Point, Size};
+use ringside_draw::palette::Role;
+use ringside_draw::ring::{
+    ButtonPlacer, FlightTiming, Overlays, PaintedRing, Rect, RingCut, RingInteraction, RingPainter,
+    RingTarget, RingView, StreamCloud, Walk,
+};
+use ringside_draw::scene::{Anchor, Layer, Scene, Style};
+use ringside_draw::snapshot::{Message, ProcessState};
+use ringside_draw::wave::Wave;
+use ringside_draw::{Hover, Interaction, wave};
+use ringside_engine::base::text::format_list;
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::ring::Desc;
 use ringside_engine::internal::{Arrival, IngesterPhase};
+use ringside_engine::loki::service::{Availability, RequestPrediction, describe_failures};
+use ringside_engine::sim::{Pod, Simulation};
 
 use super::islands::{Island, find_islands};
 use super::ring_view::{RequestStatus, RingViewBuilder, StreamSelection};
 use super::service_status::{EvaluatedRing, StatusProbe};
 use super::traced_stream::StreamHandle;
 use super::{heartbeat_spread, snapshot};
-use crate::base::text::format_list;
-use crate::base::time::Instant;
-use crate::draw::geometry::{Point, Size};
-use crate::draw::palette::Role;
-use crate::draw::ring::{
-    ButtonPlacer, FlightTiming, Overlays, PaintedRing, Rect, RingCut, RingInteraction, RingPainter,
-    RingTarget, RingView, StreamCloud, Walk,
-};
-use crate::draw::scene::{Anchor, Layer, Scene, Style};
-use crate::draw::snapshot::{Message, ProcessState};
-use crate::draw::wave::{self, Wave};
-use crate::draw::{Hover, Interaction};
-use crate::dskit::ring::Desc;
-use crate::loki::service::{Availability, RequestPrediction, describe_failures};
-use crate::sim::{Pod, Simulation};
-use crate::simulator::clock::Speed;
-use crate::simulator::health::status::{ClientRequest, ServiceStatus};
-use crate::simulator::health::verdicts::AffectedStreams;
-use crate::simulator::story::sentences::Sentences;
+use crate::clock::Speed;
+use crate::health::status::{ClientRequest, ServiceStatus};
+use crate::health::verdicts::AffectedStreams;
+use crate::story::sentences::Sentences;
 
 /// A diagram of a cluster. If the cluster is partitioned, it shows one ring for each partition.
 #[derive(Debug)]
 pub struct ClusterDiagram {
     /// The stream whose path is shown.
     pub traced: StreamSelection,
-    pub(crate) stream_handle: StreamHandle,
+    #[doc(hidden)]
+    pub stream_handle: StreamHandle,
     /// Whether the diagram of another run stands beside this one.
-    pub(crate) is_beside_another: bool,
+    #[doc(hidden)]
+    pub is_beside_another: bool,
     /// See [`Overlays::keeps_strip`].
-    pub(crate) keeps_strip: bool,
+    #[doc(hidden)]
+    pub keeps_strip: bool,
     /// How the followed heartbeat will spread. Its wave is laid out for this, so that the pods stay in place.
-    pub(crate) expected_arrivals: Option<Arc<[Arrival]>>,
+    #[doc(hidden)]
+    pub expected_arrivals: Option<Arc<[Arrival]>>,
     /// How it has spread so far.
     arrivals: Vec<Arrival>,
     /// Whether a cut in the network is what separates the partitions.
@@ -87,7 +91,8 @@ struct PaintedPartition {
 
 /// An element of the diagram that no other diagram has, and that [`Hover`] therefore doesn’t name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum DiagramPart {
+#[doc(hidden)]
+pub enum DiagramPart {
     /// The stream’s handle, by which it is dragged.
     Stream,
     Store,
@@ -253,33 +258,38 @@ impl ClusterDiagram {
     }
 
     /// The traced stream’s walk; `None` without a ring, and if the cluster has split.
-    pub(crate) fn walk(&self) -> Option<&Walk> {
+    #[doc(hidden)]
+    pub fn walk(&self) -> Option<&Walk> {
         self.partitions[0].overlays.walk.as_ref()
     }
 
     /// Moves the walk’s arrow on by this much real time. Returns whether it is still on its way.
-    pub(crate) fn advance_walk(&mut self, real_time: Duration) -> bool {
+    #[doc(hidden)]
+    pub fn advance_walk(&mut self, real_time: Duration) -> bool {
         self.stream_handle.advance_walk(self.partitions[0].overlays.walk.as_ref(), real_time);
         self.stream_handle.interaction.elapsed.is_some()
     }
 
     /// Shows a cloud of streams in place of the traced one, until the next update. It isn’t shown while the
     /// cluster is split, because then no ingester is a stream’s one owner.
-    pub(crate) fn show_cloud(&mut self, cloud: Option<StreamCloud>) {
+    #[doc(hidden)]
+    pub fn show_cloud(&mut self, cloud: Option<StreamCloud>) {
         if let [partition] = self.partitions.as_mut_slice() {
             partition.overlays.cloud = cloud;
         }
     }
 
     /// Leaves the traced stream out, until the next update.
-    pub(crate) fn hide_stream(&mut self) {
+    #[doc(hidden)]
+    pub fn hide_stream(&mut self) {
         for partition in &mut self.partitions {
             (Arc::make_mut(&mut partition.view).stream, partition.overlays.walk) = (None, None);
         }
     }
 
     /// Leaves the tokens out, until the next update.
-    pub(crate) fn hide_tokens(&mut self) {
+    #[doc(hidden)]
+    pub fn hide_tokens(&mut self) {
         self.partitions.iter_mut().for_each(|partition| partition.overlays.hides_tokens = true);
     }
 
@@ -288,12 +298,14 @@ impl ClusterDiagram {
     }
 
     /// Where the box with the stream’s labels was last painted.
-    pub(crate) fn stream_label(&self) -> Option<Rect> {
+    #[doc(hidden)]
+    pub fn stream_label(&self) -> Option<Rect> {
         self.partitions[0].painted.as_ref()?.ring.stream_label
     }
 
     /// The stream’s handle or the store, if it is within `radius` of `point`.
-    pub(crate) fn part_at(&self, point: Point, radius: f64) -> Option<DiagramPart> {
+    #[doc(hidden)]
+    pub fn part_at(&self, point: Point, radius: f64) -> Option<DiagramPart> {
         let PaintedPartition { ring: PaintedRing { layout, store, .. }, view, .. } =
             self.painted_at(point)?;
         let shows_stream = view.followed.is_none() && self.cloud().is_none();
@@ -304,7 +316,8 @@ impl ClusterDiagram {
     }
 
     /// The key that the stream gets if it is dragged from `start` to `point`.
-    pub(crate) fn key_at(&self, start: Point, point: Point) -> Option<u32> {
+    #[doc(hidden)]
+    pub fn key_at(&self, start: Point, point: Point) -> Option<u32> {
         Some(self.painted_at(start)?.ring.layout.key_at(point))
     }
 
@@ -319,7 +332,8 @@ impl ClusterDiagram {
     }
 
     /// Each partition's observer and view.
-    pub(crate) fn views(&self) -> impl Iterator<Item = (Option<u32>, &RingView)> {
+    #[doc(hidden)]
+    pub fn views(&self) -> impl Iterator<Item = (Option<u32>, &RingView)> {
         self.partitions.iter().map(|partition| (partition.observer, &*partition.view))
     }
 
@@ -333,7 +347,8 @@ impl ClusterDiagram {
     }
 
     /// Whether pushes and queries work, by the state of the last update.
-    pub(crate) fn service_status(&self) -> &ServiceStatus {
+    #[doc(hidden)]
+    pub fn service_status(&self) -> &ServiceStatus {
         &self.service_status
     }
 

@@ -3,10 +3,11 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::{Command, Pod, Simulation};
+
 use super::snapshot::{RingCopy, sample_copies};
-use crate::base::time::Instant;
-use crate::sim::{Command, Pod, Simulation};
-use crate::simulator::health::status::Unheard;
+use crate::health::status::Unheard;
 
 /// Sides that are still apart after this long are plain separate rings.
 const MAX_HEALING_TIME: Duration = Duration::from_secs(600);

@@ -7,14 +7,14 @@
 
 use std::time::Duration;
 
+use ringside_draw::ring::{FollowedHeartbeat, HeartbeatHop, RingView};
+use ringside_engine::base::text::format_count;
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::lifecycle::RingKind;
 use ringside_engine::internal::Arrival;
+use ringside_engine::sim::{HeartbeatDelivery, Pod, Simulation, TracedHeartbeat};
 
-use crate::base::text::format_count;
-use crate::base::time::Instant;
-use crate::draw::ring::{FollowedHeartbeat, HeartbeatHop, RingView};
-use crate::dskit::lifecycle::RingKind;
-use crate::sim::{HeartbeatDelivery, Pod, Simulation, TracedHeartbeat};
-use crate::simulator::story::sentences::Sentences;
+use crate::story::sentences::Sentences;
 
 /// The maximum virtual time for which a heartbeat's spread is followed after it is sent.
 const MAX_SPREAD_TIME: Duration = Duration::from_secs(3);
@@ -52,7 +52,7 @@ pub(crate) fn animated_deliveries(simulation: &Simulation, flight_time: Duration
 
 /// The ingesters that have the heartbeat, beginning with its origin. Another process on the way counts as a
 /// hop, but isn't listed.
-pub(crate) fn arrivals(simulation: &Simulation) -> Vec<Arrival> {
+pub fn arrivals(simulation: &Simulation) -> Vec<Arrival> {
     let Some((_, sent_at)) = sent_heartbeat(simulation) else { return Vec::new() };
     let mut arrivals = vec![Arrival::default()];
     // For each pod, the last ingester on the way to it, as a position in `arrivals`.
@@ -114,7 +114,7 @@ fn sent_heartbeat(simulation: &Simulation) -> Option<(&TracedHeartbeat, Instant)
 
 /// Whether the heartbeat has stopped spreading: it has reached every ingester that it can, or was sent too
 /// long ago.
-pub(crate) fn is_spread_over(simulation: &Simulation) -> bool {
+pub fn is_spread_over(simulation: &Simulation) -> bool {
     let Some((heartbeat, sent_at)) = sent_heartbeat(simulation) else { return false };
     let Some(sender) = simulation.pod(&heartbeat.id) else { return true };
     let network = &simulation.world.network;
@@ -182,17 +182,18 @@ fn has_heartbeat(pod: &Pod, heartbeat: &TracedHeartbeat) -> bool {
 mod tests {
     use std::collections::BTreeSet;
 
+    use ringside_draw::Interaction;
+    use ringside_draw::geometry::Size;
+    use ringside_draw::scene::Scene;
+    use ringside_engine::loki::Labels;
+    use ringside_engine::sim::experiment::catalog;
+    use ringside_engine::sim::{Command, JournalEvent};
+
     use super::*;
-    use crate::draw::Interaction;
-    use crate::draw::geometry::Size;
-    use crate::draw::scene::Scene;
-    use crate::loki::Labels;
-    use crate::sim::experiment::catalog;
-    use crate::sim::{Command, JournalEvent};
-    use crate::simulator::tests::{finish_pending_work, go_to};
-    use crate::simulator::view::cluster_picture::ClusterDiagram;
-    use crate::simulator::view::ring_view::StreamSelection;
-    use crate::simulator::{Simulator, Speed};
+    use crate::tests::{finish_pending_work, go_to};
+    use crate::view::cluster_picture::ClusterDiagram;
+    use crate::view::ring_view::StreamSelection;
+    use crate::{Simulator, Speed};
 
     const FRAME: Duration = Duration::from_millis(16);
 

@@ -2,10 +2,10 @@
 //! partitioned, because they haven't heard from each other since it was, or because they never met.
 
 use ringside_engine::internal::sort;
+use ringside_engine::sim::{Pod, Simulation};
 
 use super::healing::Healing;
 use super::snapshot::RingCopy;
-use crate::sim::{Pod, Simulation};
 
 /// A group of processes that share a ring.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -111,10 +111,11 @@ fn connected_groups<T>(mut remaining: Vec<T>, is_linked: impl Fn(&T, &T) -> bool
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::base::time::Instant;
+    use ringside_engine::sim::Command;
+    use ringside_engine::sim::experiment::catalog;
+
     use super::*;
-    use crate::base::time::Instant;
-    use crate::sim::Command;
-    use crate::sim::experiment::catalog;
 
     fn islands_at(scenario: &str, seconds: u64) -> Vec<Vec<u32>> {
         let mut simulation = Simulation::from_scenario(&catalog::find(scenario).unwrap()).unwrap();

@@ -3,11 +3,13 @@
 pub mod chart;
 pub mod cluster_picture;
 mod healing;
-pub(crate) mod heartbeat_spread;
+#[doc(hidden)]
+pub mod heartbeat_spread;
 pub mod inspect;
 pub mod islands;
 pub mod ring_view;
 pub(super) mod series;
 pub(crate) mod service_status;
 pub mod snapshot;
-pub(crate) mod traced_stream;
+#[doc(hidden)]
+pub mod traced_stream;

@@ -3,27 +3,27 @@
 
 use std::sync::Arc;
 
-use ringside_engine::internal::{IngesterPhase, LineAccount, lacks_scheduler, sort};
-
-use super::service_status::EvaluatedRing;
-use super::snapshot::{observer_time, process_state, refresh_ring_from};
-use crate::draw::ring::{
+use ringside_draw::ring::{
     FaultyLink, IngesterView, LinkFaultKind, Newcomer, OtherProcess, Overlays, Push, RingEntry, RingView,
     Store, TracedStream, Tracks, Walk,
 };
-use crate::draw::snapshot::ProcessState;
-use crate::dskit::lifecycle::RingKind;
-use crate::dskit::memberlist::MemberState;
-use crate::dskit::ring::{Desc, Operation, Ring};
-use crate::loki::service::{self, Availability, RequestPrediction};
-use crate::loki::trace::trace_key;
-use crate::loki::{Labels, token_for, with_service_name};
-use crate::sim::{Pod, Simulation, StoreKind, Target, TracedHeartbeat};
-use crate::simulator::health::faults::ClientRequest;
-pub use crate::simulator::health::reachability::responding_instances;
-use crate::simulator::health::reachability::{CutOffProcess, missing_entry_points, responds_to};
-use crate::simulator::health::status::{RingEvaluator, RingOutcome};
-use crate::simulator::health::verdicts::AffectedStreams;
+use ringside_draw::snapshot::ProcessState;
+use ringside_engine::dskit::lifecycle::RingKind;
+use ringside_engine::dskit::memberlist::MemberState;
+use ringside_engine::dskit::ring::{Desc, Operation, Ring};
+use ringside_engine::internal::{IngesterPhase, LineAccount, lacks_scheduler, sort};
+use ringside_engine::loki::service::{Availability, RequestPrediction};
+use ringside_engine::loki::trace::trace_key;
+use ringside_engine::loki::{Labels, service, token_for, with_service_name};
+use ringside_engine::sim::{Pod, Simulation, StoreKind, Target, TracedHeartbeat};
+
+use super::service_status::EvaluatedRing;
+use super::snapshot::{observer_time, process_state, refresh_ring_from};
+use crate::health::faults::ClientRequest;
+pub use crate::health::reachability::responding_instances;
+use crate::health::reachability::{CutOffProcess, missing_entry_points, responds_to};
+use crate::health::status::{RingEvaluator, RingOutcome};
+use crate::health::verdicts::AffectedStreams;
 
 /// Fills `RingView`s, and caches the data that only changes with the ring's membership.
 #[derive(Debug, Default)]

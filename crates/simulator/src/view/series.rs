@@ -2,10 +2,9 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::MessageKind;
 use serde_json::Value;
-
-use crate::base::time::Instant;
-use crate::sim::MessageKind;
 
 /// Samples for the charts, at regular intervals of virtual time.
 #[derive(Debug, Clone)]

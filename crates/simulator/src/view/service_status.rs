@@ -5,19 +5,17 @@
 
 use std::sync::Arc;
 
+use ringside_engine::dskit::ring::{Operation, Ring};
 use ringside_engine::internal::{lacks_scheduler, ring_config};
+use ringside_engine::loki::service::ServiceLevel;
+use ringside_engine::sim::{Pod, Simulation};
 
 use super::healing::Healing;
 use super::islands::Island;
 use super::snapshot::{RingCopy, observe_ring, observer_time, sample_copies};
-use crate::dskit::ring::{Operation, Ring};
-use crate::loki::service::ServiceLevel;
-use crate::sim::{Pod, Simulation};
-use crate::simulator::health::faults::hung_pod;
-use crate::simulator::health::reachability::{missing_entry_points, responding_instances, responds_to};
-use crate::simulator::health::status::{
-    Cause, ClientRequest, RequestHealth, RingEvaluator, RingOutcome, ServiceStatus,
-};
+use crate::health::faults::hung_pod;
+use crate::health::reachability::{missing_entry_points, responding_instances, responds_to};
+use crate::health::status::{Cause, ClientRequest, RequestHealth, RingEvaluator, RingOutcome, ServiceStatus};
 
 /// The number of ring entries, over all deviating copies, that one measurement evaluates.
 const MAX_EVALUATED_ENTRIES: usize = 400;

@@ -6,20 +6,20 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ringside_engine::internal::{ring_config, shares_entries};
-
-use super::series::Sample;
-use crate::base::time::{Instant, WallTime};
-use crate::draw::snapshot::{Belief, Message, Node, ProcessState, Snapshot};
-use crate::dskit::kv::{DescView, StoredRing};
-use crate::dskit::lifecycle::RingKind;
-use crate::dskit::memberlist::MemberState;
-use crate::dskit::ring::{
+use ringside_draw::snapshot::{Belief, Message, Node, ProcessState, Snapshot};
+use ringside_engine::base::time::{Instant, WallTime};
+use ringside_engine::dskit::kv::{DescView, StoredRing};
+use ringside_engine::dskit::lifecycle::RingKind;
+use ringside_engine::dskit::memberlist::MemberState;
+use ringside_engine::dskit::ring::{
     Desc, DisplayedState, HeartbeatHealth, InstanceDesc, InstanceState, Ring, RingConfig, RingUpdate,
 };
-use crate::sim::{
+use ringside_engine::internal::{ring_config, shares_entries};
+use ringside_engine::sim::{
     Command, JournalEntry, JournalEvent, MessageKind, Pod, Process, Simulation, TimedCommand, World,
 };
+
+use super::series::Sample;
 
 /// Takes snapshots, and caches data between them for speed.
 #[derive(Debug, Default)]
@@ -29,7 +29,8 @@ pub struct SnapshotBuilder {
     /// The next row of the belief matrix to update. Each row holds one process's view of all pods.
     next_row: usize,
     /// Set if no further snapshots will follow soon, to fill in the rest of a large matrix.
-    pub(crate) updates_all_rows: bool,
+    #[doc(hidden)]
+    pub updates_all_rows: bool,
     /// The newest entry of every instance when the last snapshot was taken.
     merged_ring: Desc,
 }

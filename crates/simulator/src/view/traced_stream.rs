@@ -2,15 +2,15 @@
 
 use std::time::Duration;
 
-use crate::draw::ring::{RingView, StreamInteraction, Walk};
-use crate::loki::{Labels, LabelsError};
+use ringside_draw::ring::{RingView, StreamInteraction, Walk};
+use ringside_engine::loki::{Labels, LabelsError};
 
 /// The longest walk that is animated, in stops. Longer ones are drawn with runs of tokens as one stop.
 const MAX_ANIMATED_STOPS: usize = 12;
 
 /// What the user is doing with the stream, apart from its labels.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub(crate) struct StreamHandle {
+pub struct StreamHandle {
     /// The key that the stream was dragged to. It takes the place of the hash of its labels.
     pub position: Option<u32>,
     pub interaction: StreamInteraction,
@@ -18,7 +18,7 @@ pub(crate) struct StreamHandle {
 
 impl StreamHandle {
     /// Sends the arrow off from the stream.
-    pub(crate) fn start_walk(&mut self) {
+    pub fn start_walk(&mut self) {
         self.interaction.elapsed = Some(Duration::ZERO);
     }
 
@@ -32,7 +32,7 @@ impl StreamHandle {
 }
 
 /// The middle of the slice that is `step` slices clockwise from the stream’s, for moving it by keyboard.
-pub(crate) fn key_in_adjacent_slice(view: &RingView, step: isize) -> Option<u32> {
+pub fn key_in_adjacent_slice(view: &RingView, step: isize) -> Option<u32> {
     let key = view.stream.as_ref()?.key;
     let current = view.tokens.partition_point(|(token, _)| *token <= key) as isize;
     let token_at =
@@ -42,7 +42,7 @@ pub(crate) fn key_in_adjacent_slice(view: &RingView, step: isize) -> Option<u32>
 }
 
 /// Parses labels as people type them: the braces may be left out.
-pub(crate) fn parse_typed_labels(text: &str) -> Result<Labels, LabelsError> {
+pub fn parse_typed_labels(text: &str) -> Result<Labels, LabelsError> {
     let text = text.trim();
     match text {
         // An emptied field is labels that are still to be typed, not a stream without labels.
@@ -54,8 +54,9 @@ pub(crate) fn parse_typed_labels(text: &str) -> Result<Labels, LabelsError> {
 
 #[cfg(test)]
 mod tests {
+    use ringside_draw::ring::TracedStream;
+
     use super::*;
-    use crate::draw::ring::TracedStream;
 
     #[test]
     fn the_keyboard_moves_the_stream_one_slice_at_a_time_and_past_zero() {

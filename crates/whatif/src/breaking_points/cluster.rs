@@ -4,24 +4,24 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_change::cluster::{Cluster, DISK_WORK};
+use ringside_draw::snapshot::ProcessState;
+use ringside_engine::base::text::{format_list, format_short_list, is_or_are};
+use ringside_engine::base::time::{Instant, WallTime};
+use ringside_engine::dskit::ring::{DisplayedState, HeartbeatHealth, Ring, RingConfig};
 use ringside_engine::internal::sort;
+use ringside_engine::sim::{Command, GoDuration, TimedCommand};
+use ringside_plan::tolerance::{RingMember, Rings};
+use ringside_simulator::setup::from_ring::{
+    Condition, FromRingError, RealIngester, ScenarioAt, by_group, guess_zone_awareness, list_ingesters,
+    scenario_from_ingesters,
+};
+use ringside_simulator::setup::shape::Strategy;
+use ringside_simulator::share::RunLink;
 use serde::{Deserialize, Serialize};
 
 use super::line::Fault;
 use super::settings::{RealSettings, SettingsSource};
-use crate::base::text::{format_list, format_short_list, is_or_are};
-use crate::base::time::{Instant, WallTime};
-use crate::change::cluster::{Cluster, DISK_WORK};
-use crate::draw::snapshot::ProcessState;
-use crate::dskit::ring::{DisplayedState, HeartbeatHealth, Ring, RingConfig};
-use crate::plan::tolerance::{RingMember, Rings};
-use crate::sim::{Command, GoDuration, TimedCommand};
-use crate::simulator::setup::from_ring::{
-    Condition, FromRingError, RealIngester, ScenarioAt, by_group, guess_zone_awareness, list_ingesters,
-    scenario_from_ingesters,
-};
-use crate::simulator::setup::shape::Strategy;
-use crate::simulator::share::RunLink;
 
 /// How long the simulated cluster runs before the fault, so that its timeline shows the difference.
 const LEAD_TIME: Duration = Duration::from_secs(2);
@@ -30,14 +30,14 @@ const MAX_FAULT_TIME: Duration = Duration::from_secs(3_600);
 
 /// It has no heartbeats, so two polls of a cluster in which nothing happened give equal values.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct RealCluster {
-    pub(crate) ingesters: Vec<RealIngester>,
-    pub(crate) settings: RealSettings,
+pub struct RealCluster {
+    pub ingesters: Vec<RealIngester>,
+    pub settings: RealSettings,
 }
 
 /// A setting that no input shows, and that changes the answers for this ring.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Doubt {
+pub enum Doubt {
     /// The ring has zones, so zone awareness is taken to be on.
     ZoneAwareness,
     /// The ring has one ingester, so the replication factor may be 1.
@@ -46,7 +46,7 @@ pub(crate) enum Doubt {
 
 impl RealCluster {
     /// An ingester counts as lost unless it is ACTIVE and nothing suggests that its process is down.
-    pub(crate) fn new(
+    pub fn new(
         ring: &Ring,
         now: WallTime,
         process_states: &BTreeMap<Arc<str>, ProcessState>,
@@ -105,7 +105,7 @@ impl RealCluster {
         Rings::new(&members, config, options.lifecycler.num_tokens)
     }
 
-    pub(crate) fn doubt(&self) -> Option<Doubt> {
+    pub fn doubt(&self) -> Option<Doubt> {
         if self.ingesters.len() == 1 && !self.settings.is_factor_known {
             Some(Doubt::ReplicationFactor)
         } else {
@@ -123,7 +123,7 @@ impl RealCluster {
     }
 
     /// A sentence with what was assumed rather than read. It has no names, because it stays in shared links.
-    pub(crate) fn describe_assumptions(&self) -> String {
+    pub fn describe_assumptions(&self) -> String {
         let RealSettings { options, strategy, source, is_factor_known, .. } = &self.settings;
         let factor = format!("replication factor {}", options.replication_factor);
         let replay = format!("{}\u{202f}s to replay the WAL", DISK_WORK.0.as_secs());
@@ -156,7 +156,7 @@ impl RealCluster {
     }
 
     /// A page of What if with this cluster, relative to the site.
-    pub(crate) fn whatif_link(&self, page: &str) -> String {
+    pub fn whatif_link(&self, page: &str) -> String {
         let options = &self.settings.options;
         format!(
             "whatif/{page}.html?ingesters={}&zones={}&replication_factor={}&heartbeat_timeout={}&{}&not_active={}",
@@ -172,7 +172,7 @@ impl RealCluster {
     }
 
     /// Whether a configuration would replace some assumptions.
-    pub(crate) fn lacks_config(&self) -> bool {
+    pub fn lacks_config(&self) -> bool {
         self.settings.source == SettingsSource::Defaults
     }
 
@@ -193,7 +193,7 @@ impl RealCluster {
     }
 
     /// The cluster in the simulator, shortly after `fault`.
-    pub(crate) fn scenario(&self, fault: &Fault) -> ScenarioAt {
+    pub fn scenario(&self, fault: &Fault) -> ScenarioAt {
         let mut ingesters = self.ingesters.clone();
         // A rolling update begins at the end of the list, and would bring a lost pod back on its way.
         if fault.commands.iter().any(|command| matches!(command, Command::Rollout { .. })) {
@@ -215,7 +215,7 @@ impl RealCluster {
     }
 
     /// [`Self::scenario`] with all names replaced. `None` if the simulator can't run it.
-    pub(crate) fn shareable(&self, fault: &Fault) -> Option<RunLink> {
+    pub fn shareable(&self, fault: &Fault) -> Option<RunLink> {
         let ScenarioAt { scenario, at } = self.scenario(fault);
         RunLink { at, ..RunLink::new(scenario.into()) }.anonymized()
     }

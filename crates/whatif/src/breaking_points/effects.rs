@@ -1,17 +1,18 @@
 //! Words what the loss of a pod or a zone would do.
 
+use ringside_engine::base::text::capitalize;
+use ringside_engine::dskit::ring::{RingConfig, push_quorum};
+use ringside_engine::loki::service::Availability;
+
 use super::line::describe_streams;
 use super::pod_loss::Outcome;
-use crate::base::text::capitalize;
-use crate::dskit::ring::{RingConfig, push_quorum};
-use crate::loki::service::Availability;
-use crate::whatif::notes::REFUSED_LINES;
+use crate::notes::REFUSED_LINES;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Effect {
-    pub(crate) level: Availability,
-    pub(crate) title: &'static str,
-    pub(crate) detail: String,
+pub struct Effect {
+    pub level: Availability,
+    pub title: &'static str,
+    pub detail: String,
 }
 
 fn effect(level: Availability, title: &'static str, detail: impl Into<String>) -> Effect {
@@ -24,7 +25,7 @@ const fn unit(config: &RingConfig) -> &'static str {
 
 impl Outcome {
     /// For example, `10 % of streams`.
-    pub(crate) fn unwritable_streams(&self) -> Option<String> {
+    pub fn unwritable_streams(&self) -> Option<String> {
         match self.impact.unwritable_share {
             0.0 => None,
             1.0 => Some("all streams".into()),
@@ -33,7 +34,7 @@ impl Outcome {
     }
 
     /// Pushes and queries in the cluster as it is. A ring doesn't show them, so the words aren't certain.
-    pub(crate) fn describe_present(&self, config: &RingConfig) -> [Effect; 2] {
+    pub fn describe_present(&self, config: &RingConfig) -> [Effect; 2] {
         let working = |title, has_spare| {
             let detail = if has_spare { String::new() } else { format!("no spare {}", unit(config)) };
             effect(Availability::Works, title, detail)
@@ -51,7 +52,7 @@ impl Outcome {
     }
 
     /// Pushes, queries and log lines after the loss.
-    pub(crate) fn describe_loss(&self, config: &RingConfig) -> [Effect; 3] {
+    pub fn describe_loss(&self, config: &RingConfig) -> [Effect; 3] {
         let unit = unit(config);
         let working = |title, has_spare| {
             let spare = if has_spare {

@@ -1,27 +1,26 @@
 //! One line of the card, and the words for what fails.
 
+use ringside_engine::base::text::format_count;
 use ringside_engine::internal::format_whole_percent;
+use ringside_engine::sim::{Command, GoDuration};
+use ringside_plan::tolerance::LossImpact;
 use serde::{Deserialize, Serialize};
-
-use crate::base::text::format_count;
-use crate::plan::tolerance::LossImpact;
-use crate::sim::{Command, GoDuration};
 
 /// Long enough for the first requests to meet a fault, and short enough to replay with 300 ingesters.
 pub(super) const OPENS_AFTER: GoDuration = GoDuration::secs(5);
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Line {
+pub struct Line {
     /// A clause without a full stop.
-    pub(crate) answer: String,
+    pub answer: String,
     /// A sentence or two with the reason.
-    pub(crate) detail: String,
-    pub(crate) outlook: Outlook,
-    pub(crate) fault: Fault,
+    pub detail: String,
+    pub outlook: Outlook,
+    pub fault: Fault,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum Outlook {
+pub enum Outlook {
     Holds,
     /// Requests would fail or logs would be lost, or they may.
     Breaks,
@@ -31,7 +30,7 @@ pub(crate) enum Outlook {
 
 /// What happens to the cluster in the simulator. The default is nothing.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Fault {
+pub struct Fault {
     /// What the cluster does, such as `loses a zone`. It has no names, because it stays in shared links.
     pub(super) title: String,
     pub(crate) commands: Vec<Command>,

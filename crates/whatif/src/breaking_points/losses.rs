@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
+use ringside_engine::base::text::plural;
 use ringside_engine::internal::sort;
+use ringside_engine::sim::Command;
+use ringside_plan::tolerance::{LossImpact, Rings};
+use ringside_simulator::story::ingester_names::zone_label;
 
 use super::cluster::RealCluster;
 use super::line::{Fault, Line, OPENS_AFTER, Outlook, describe_impact, fails};
-use crate::base::text::plural;
-use crate::plan::tolerance::{LossImpact, Rings};
-use crate::sim::Command;
-use crate::simulator::story::ingester_names::zone_label;
 
 /// The number of zones that a cluster without zones is assumed to run in.
 const USUAL_ZONE_COUNT: usize = 3;

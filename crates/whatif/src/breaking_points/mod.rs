@@ -11,22 +11,22 @@ mod settings;
 #[cfg(test)]
 pub(super) mod tests;
 
-pub(crate) use cluster::{Doubt, RealCluster};
-pub(crate) use effects::Effect;
+pub use cluster::{Doubt, RealCluster};
+pub use effects::Effect;
+pub(crate) use line::Line;
 pub(super) use line::describe_pushes;
-pub(crate) use line::{Fault, Line, Outlook};
-pub(crate) use pod_loss::{LossModel, Outcome, Victim};
-pub(crate) use settings::{KnownSettings, RealSettings};
-
-use crate::base::text::capitalize;
+pub use line::{Fault, Outlook};
+pub use pod_loss::{LossModel, Outcome, Victim};
+use ringside_engine::base::text::capitalize;
+pub use settings::{KnownSettings, RealSettings};
 
 /// What each line of the card is about.
-pub(crate) const LABELS: [&str; 3] = ["Lose ingesters", "Lose a zone", "Restart all ingesters"];
+pub const LABELS: [&str; 3] = ["Lose ingesters", "Lose a zone", "Restart all ingesters"];
 
-pub(crate) type Card = [Line; 3];
+pub type Card = [Line; 3];
 
 /// Works out the card. That simulates a rollout, so it belongs off the main thread.
-pub(crate) fn build_card(cluster: &RealCluster) -> Card {
+pub fn build_card(cluster: &RealCluster) -> Card {
     let mut card = answer_all(cluster);
     if let Some(doubt) = cluster.doubt() {
         let others = answer_all(&cluster.with_opposite(doubt));

@@ -2,28 +2,29 @@
 
 use std::sync::Arc;
 
+use ringside_engine::dskit::ring::{Ring, push_quorum};
+use ringside_plan::tolerance::{LossImpact, Rings};
+use ringside_simulator::setup::from_ring::{Condition, RealIngester};
+
 use super::cluster::RealCluster;
 use super::line::Fault;
 use super::losses::{impact_with, killing, killing_zone, lose_ingesters};
-use crate::dskit::ring::{Ring, push_quorum};
-use crate::plan::tolerance::{LossImpact, Rings};
-use crate::simulator::setup::from_ring::{Condition, RealIngester};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Victim {
+pub enum Victim {
     Pod(String),
     Zone(String),
 }
 
 impl Victim {
-    pub(crate) fn includes(&self, ingester: &RealIngester) -> bool {
+    pub fn includes(&self, ingester: &RealIngester) -> bool {
         match self {
             Self::Pod(name) => ingester.name == *name,
             Self::Zone(zone) => ingester.zone == *zone,
         }
     }
 
-    pub(crate) fn fault(&self) -> Fault {
+    pub fn fault(&self) -> Fault {
         match self {
             Self::Pod(name) => killing(&[name]),
             Self::Zone(zone) => killing_zone(zone),
@@ -33,12 +34,12 @@ impl Victim {
 
 /// The state of requests and copies. Shares are those of all streams.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(crate) struct Outcome {
-    pub(crate) impact: LossImpact,
+pub struct Outcome {
+    pub impact: LossImpact,
     pub(crate) do_pushes_have_spare: bool,
     pub(crate) do_queries_have_spare: bool,
     /// Streams that use the victim, or else a lost ingester, and that can still be written.
-    pub(crate) weakened_share: f64,
+    pub weakened_share: f64,
     /// The fewest running ingesters that any stream has, and the streams that have none.
     pub(super) min_copies: usize,
     pub(super) copyless_share: f64,
@@ -46,9 +47,9 @@ pub(crate) struct Outcome {
 
 /// A cluster with its ring, which takes a while to build.
 #[derive(Debug)]
-pub(crate) struct LossModel {
-    pub(crate) cluster: Arc<RealCluster>,
-    pub(crate) ring: Arc<Ring>,
+pub struct LossModel {
+    pub cluster: Arc<RealCluster>,
+    pub ring: Arc<Ring>,
     rings: Rings,
 }
 
@@ -59,7 +60,7 @@ impl PartialEq for LossModel {
 }
 
 impl LossModel {
-    pub(crate) fn new(cluster: Arc<RealCluster>) -> Self {
+    pub fn new(cluster: Arc<RealCluster>) -> Self {
         let rings = cluster.rings();
         Self { cluster, ring: rings.ring().clone().into(), rings }
     }
@@ -76,7 +77,7 @@ impl LossModel {
     }
 
     /// Without a victim, that of the cluster as it is.
-    pub(crate) fn outcome(&self, victim: Option<&Victim>) -> Outcome {
+    pub fn outcome(&self, victim: Option<&Victim>) -> Outcome {
         let mut victims = Vec::new();
         let mut conditions = Vec::new();
         let mut is_in_question = Vec::new();
@@ -115,7 +116,7 @@ impl LossModel {
     }
 
     /// The ingesters that can restart one at a time without failing a request. `None` if that would rest on a guess.
-    pub(crate) fn restartable(&self) -> Option<Vec<&str>> {
+    pub fn restartable(&self) -> Option<Vec<&str>> {
         let ingesters = self.ingesters();
         let settings = &self.cluster.settings;
         if !settings.is_factor_known || !settings.is_awareness_known {
@@ -143,7 +144,7 @@ impl LossModel {
     }
 
     /// The loss of `victim`, and of as few more ingesters as it takes to break requests.
-    pub(crate) fn breaking_loss(&self, victim: &Victim) -> Fault {
+    pub fn breaking_loss(&self, victim: &Victim) -> Fault {
         let mut weakened = RealCluster::clone(&self.cluster);
         for ingester in weakened.ingesters.iter_mut().filter(|ingester| victim.includes(ingester)) {
             ingester.condition = Condition::Down;

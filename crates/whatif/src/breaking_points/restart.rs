@@ -2,21 +2,22 @@
 
 use std::time::Duration;
 
+use ringside_change::cluster::Cluster;
+use ringside_change::harm::Harm;
+use ringside_change::upgrade::Upgrade;
+use ringside_cluster::facts::{Judgement, LineHarm, Reason};
+use ringside_engine::base::text::{capitalize, plural};
+use ringside_engine::base::time::DurationStyle;
+use ringside_engine::sim::GoDuration;
+use ringside_plan::tolerance::Rings;
+use ringside_simulator::setup::from_ring::by_group;
+use ringside_simulator::setup::shape::Strategy;
+
 use super::cluster::RealCluster;
 use super::line::{
     Fault, Line, OPENS_AFTER, Outlook, describe_impact, describe_pushes, describe_streams, fails,
 };
 use super::losses::impact_with;
-use crate::base::text::{capitalize, plural};
-use crate::base::time::DurationStyle;
-use crate::change::cluster::Cluster;
-use crate::change::harm::Harm;
-use crate::change::upgrade::Upgrade;
-use crate::cluster::facts::{Judgement, LineHarm, Reason};
-use crate::plan::tolerance::Rings;
-use crate::sim::GoDuration;
-use crate::simulator::setup::from_ring::by_group;
-use crate::simulator::setup::shape::Strategy;
 
 /// What a rollout costs the whole cluster.
 struct Cost {

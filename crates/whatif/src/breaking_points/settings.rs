@@ -1,23 +1,21 @@
 //! The settings of a real cluster, as far as its configurations show them.
 
+use ringside_change::cluster::with_assumed_times;
+use ringside_cluster::facts::{ClusterFacts, Durability, Fact, Judgement, Reason, Update, Wal};
+use ringside_config::target::RingUser;
+use ringside_config::{ConfigFlavour, ConfigReport, ConfigValue, KafkaUse, ValueOrigin, build_scenario};
+use ringside_engine::base::query;
+use ringside_engine::dskit::ring::RingConfig;
+use ringside_engine::sim::{GoDuration, MemberlistOptions, Options, StoreKind};
+use ringside_simulator::setup::shape::Strategy;
 use serde::{Deserialize, Serialize};
 
-use crate::base::query;
-use crate::change::cluster::with_assumed_times;
-use crate::cluster::facts::{ClusterFacts, Durability, Fact, Judgement, Reason, Update, Wal};
-use crate::doctor::config::target::RingUser;
-use crate::doctor::config::{
-    ConfigFlavour, ConfigReport, ConfigValue, KafkaUse, ValueOrigin, build_scenario,
-};
-use crate::dskit::ring::RingConfig;
-use crate::sim::{GoDuration, MemberlistOptions, Options, StoreKind};
-use crate::simulator::setup::shape::Strategy;
-use crate::whatif::cluster::settings::ClusterSettings;
+use crate::cluster::settings::ClusterSettings;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct RealSettings {
+pub struct RealSettings {
     /// Holds numbers and switches, but no text from a configuration, because it ends up in links.
-    pub(crate) options: Options,
+    pub options: Options,
     /// `None` if no Helm values say how pods are updated.
     pub(super) strategy: Option<Strategy>,
     /// What a restart does to log lines.
@@ -28,8 +26,8 @@ pub(crate) struct RealSettings {
     pub(super) own_strategy: Option<Reason>,
     pub(super) is_manual: bool,
     pub(super) source: SettingsSource,
-    pub(crate) is_factor_known: bool,
-    pub(crate) is_awareness_known: bool,
+    pub is_factor_known: bool,
+    pub is_awareness_known: bool,
     pub(super) is_unregister_known: bool,
 }
 
@@ -43,14 +41,14 @@ pub(super) enum SettingsSource {
 
 /// Which settings of a ring were read somewhere. The others are defaults.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct KnownSettings {
-    pub(crate) replication_factor: bool,
-    pub(crate) zone_awareness: bool,
+pub struct KnownSettings {
+    pub replication_factor: bool,
+    pub zone_awareness: bool,
 }
 
 impl RealSettings {
     /// `None` if requests go through Kafka, because the ingesters' ring doesn't decide what fails then.
-    pub(crate) fn new(
+    pub fn new(
         ring: &RingConfig,
         known: KnownSettings,
         configs: &[&ConfigReport],

@@ -4,20 +4,21 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::time::Duration;
 
+use ringside_cluster::facts::ClusterFacts;
+use ringside_config::setup::read_layers;
+use ringside_config::{ConfigReport, build_scenario, examine};
+use ringside_doctor::rings::RingAssumptions;
+use ringside_draw::snapshot::ProcessState;
+use ringside_engine::base::prng::Prng;
+use ringside_engine::base::time::{Instant, WallTime};
+use ringside_engine::dskit::ring::{Desc, InstanceDesc, InstanceState, Ring, RingConfig};
+use ringside_engine::sim::{Command, GoDuration, Simulation};
+use ringside_simulator::setup::from_ring::{Condition, ScenarioAt};
+use ringside_simulator::share::{MAX_LINK_BYTES, RunLink};
+use ringside_testing::snapshots::assert_snapshots;
+use ringside_testing::sweep;
+
 use super::*;
-use crate::base::prng::Prng;
-use crate::base::time::{Instant, WallTime};
-use crate::cluster::facts::ClusterFacts;
-use crate::doctor::config::setup::read_layers;
-use crate::doctor::config::{ConfigReport, build_scenario, examine};
-use crate::doctor::rings::RingAssumptions;
-use crate::draw::snapshot::ProcessState;
-use crate::dskit::ring::{Desc, InstanceDesc, InstanceState, Ring, RingConfig};
-use crate::sim::{Command, GoDuration, Simulation};
-use crate::simulator::setup::from_ring::{Condition, ScenarioAt};
-use crate::simulator::share::{MAX_LINK_BYTES, RunLink};
-use crate::snapshots::assert_snapshots;
-use crate::sweep;
 
 const NOW: i64 = 1_000_000;
 const ZONE_AWARE: &str =
@@ -78,7 +79,7 @@ impl Shape {
 }
 
 /// The card's line on a restart, for a healthy ring.
-pub(in crate::whatif) fn restart_line(ingesters: usize, zones: usize, settings: RealSettings) -> String {
+pub(crate) fn restart_line(ingesters: usize, zones: usize, settings: RealSettings) -> String {
     let ring = shape(ingesters, zones, 0).ring(NOW);
     let cluster = RealCluster::new(&ring, WallTime::from_unix_secs(NOW), &BTreeMap::new(), settings).unwrap();
     restart::restart_all(&cluster, &cluster.rings()).answer

@@ -1,11 +1,12 @@
 //! Draws a what-if answer that varies two settings as a heat map. Each cell shows its value, and higher
 //! values are darker.
 
+use ringside_draw::geometry::{Point, Size};
+use ringside_draw::palette::Role;
+use ringside_draw::scene::{Anchor, Scene, Style};
+
 use super::add_text;
-use crate::draw::geometry::{Point, Size};
-use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Scene, Style};
-use crate::whatif::{DataPoint as Cell, SecondAxis, WhatIfAnswer};
+use crate::{DataPoint as Cell, SecondAxis, WhatIfAnswer};
 
 /// A heat map of an answer, and its second axis, which gives the rows.
 #[derive(Debug)]

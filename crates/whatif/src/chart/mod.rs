@@ -4,13 +4,13 @@
 pub(super) mod heat_map;
 mod scale;
 
+use ringside_draw::geometry::{Point, Size};
+use ringside_draw::palette::Role;
+use ringside_draw::scene::{Anchor, Label, Scene, Style};
 use ringside_engine::internal::sort;
 use scale::AxisScale;
 
 use super::{DataPoint as Group, Estimate, WhatIfAnswer};
-use crate::draw::geometry::{Point, Size};
-use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Label, Scene, Style};
 
 /// A bar chart of a single answer.
 #[derive(Debug)]

@@ -1,8 +1,9 @@
 //! The vertical axis of a chart: its ticks, and the height of a value on it.
 
-use crate::dskit::memberlist::formula::log10;
-use crate::simulator::view::chart::smallest_round_number;
-use crate::whatif::unit::{ChartUnit, MINUTES_PER_MONTH};
+use ringside_engine::dskit::memberlist::formula::log10;
+use ringside_simulator::view::chart::smallest_round_number;
+
+use crate::unit::{ChartUnit, MINUTES_PER_MONTH};
 
 /// An axis that spans from its first tick to its last.
 #[derive(Debug, PartialEq)]

@@ -1,17 +1,18 @@
 //! Holds every page that judges a restart to the same right answer. The facts are those in Helm's manifests.
 
+use ringside_change::outcome::{LineOutcome, Outcome};
+use ringside_cluster::facts::{Judgement, LineHarm};
+use ringside_config::Severity;
+use ringside_config::setup::{Setup, SetupFile, read_setup};
+use ringside_doctor::rings::RingAssumptions;
+use ringside_engine::base::time::Instant;
+use ringside_plan::PlanRequest;
+use ringside_simulator::share::RunLink;
+
 use super::reading::ClusterReading;
-use crate::base::time::Instant;
-use crate::change::outcome::{LineOutcome, Outcome};
-use crate::cluster::facts::{Judgement, LineHarm};
-use crate::doctor::config::Severity;
-use crate::doctor::config::setup::{Setup, SetupFile, read_setup};
-use crate::doctor::rings::RingAssumptions;
-use crate::plan::PlanRequest;
-use crate::simulator::share::RunLink;
-use crate::whatif::WhatIfQuery;
-use crate::whatif::breaking_points::tests::{read_settings, restart_line};
-use crate::whatif::survives::tests::upgrade_row;
+use crate::WhatIfQuery;
+use crate::breaking_points::tests::{read_settings, restart_line};
+use crate::survives::tests::upgrade_row;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Loss {
@@ -55,7 +56,8 @@ const CASES: &[Case] = &[
 ];
 
 pub(super) fn fixture(name: &str) -> String {
-    std::fs::read_to_string(format!("{}/tests/fixtures/clusters/{name}", env!("CARGO_MANIFEST_DIR"))).unwrap()
+    std::fs::read_to_string(format!("{}/../../tests/fixtures/clusters/{name}", env!("CARGO_MANIFEST_DIR")))
+        .unwrap()
 }
 
 pub(super) fn query_for(question: &str, names: &[&str]) -> WhatIfQuery {

@@ -1,11 +1,12 @@
 //! Takes a cluster from one question to another. Simulate reads the same settings (`web/handover.rs`).
 
+use ringside_engine::base::query;
+use ringside_simulator::setup::shape::switch_name;
+
 use super::Settings;
 use super::open::describe_setting;
 use super::sources::FACTS;
-use crate::base::query;
-use crate::simulator::setup::shape::switch_name;
-use crate::whatif::WhatIfQuery;
+use crate::WhatIfQuery;
 
 /// What goes along besides a cluster's size, zones and replication factor.
 pub(super) const FURTHER_SETTINGS: [&str; 14] = [

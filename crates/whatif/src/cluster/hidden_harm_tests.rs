@@ -1,18 +1,18 @@
 //! Clusters whose counts and volumes look fine, but that don't work, or lose logs for another reason.
 
+use ringside_config::setup::{SetupFile, read_setup};
+use ringside_config::{ConfigFinding, Severity, examine};
+use ringside_plan::{Plan, PlanRequest, PlanVerdict};
 use serde_json::{Value, json};
 
 use super::agreement_tests::fixture;
 use super::page;
 use super::reading::ClusterReading;
 use super::settings::ClusterSettings;
-use crate::doctor::config::setup::{SetupFile, read_setup};
-use crate::doctor::config::{ConfigFinding, Severity, examine};
-use crate::plan::{Plan, PlanRequest, PlanVerdict};
-use crate::whatif::supplement::Supplement;
-use crate::whatif::survives::report::SurvivalReport;
-use crate::whatif::survives::tests::upgrade_row;
-use crate::whatif::{WhatIfQuery, respond};
+use crate::supplement::Supplement;
+use crate::survives::report::SurvivalReport;
+use crate::survives::tests::upgrade_row;
+use crate::{WhatIfQuery, respond};
 
 const STOPPED: [&str; 3] = ["ring-in-memory.yaml", "slow-heartbeat.yaml", "no-read-pods.yaml"];
 const REPLAY_LINK: &str = "#what-a-wal-replay-can-miss";

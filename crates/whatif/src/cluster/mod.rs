@@ -3,19 +3,19 @@
 #[cfg(test)]
 mod agreement_tests;
 mod carry;
-pub(crate) mod examples;
+pub mod examples;
 #[cfg(test)]
 mod hidden_harm_tests;
-pub(crate) mod open;
-pub(crate) mod page;
-pub(crate) mod reading;
-pub(crate) mod settings;
+pub mod open;
+pub mod page;
+pub mod reading;
+pub mod settings;
 pub(super) mod sources;
-pub(crate) mod strip;
+pub mod strip;
 #[cfg(test)]
 mod tests;
 
 use std::collections::BTreeMap;
 
 /// Values by the names of their parameters. Unlike a query, it can hold what a question refuses.
-pub(crate) type Settings = BTreeMap<String, String>;
+pub type Settings = BTreeMap<String, String>;

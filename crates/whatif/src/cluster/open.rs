@@ -1,15 +1,17 @@
 //! Words what a query's cluster leaves open, and what was taken from defaults.
 
 use maud::{Markup, html};
+use ringside_change::judge::Prognosis;
+use ringside_cluster::facts::{FindingWords, LineHarm};
+use ringside_engine::base::text::{
+    capitalize, format_list, join_sentences, plural_without_separators as plural,
+};
 use serde::Serialize;
 
 use super::sources::{Caveat, Sources};
-use crate::base::text::{capitalize, format_list, join_sentences, plural_without_separators as plural};
-use crate::change::judge::Prognosis;
-use crate::cluster::facts::{FindingWords, LineHarm};
-use crate::whatif::WhatIfQuery;
+use crate::WhatIfQuery;
 
-pub(in crate::whatif) const UNREAD_CONDITION: &str = "If the unread values change nothing: ";
+pub(crate) const UNREAD_CONDITION: &str = "If the unread values change nothing: ";
 const UNREAD: &str =
     "Some of this release’s values weren’t read. Do they change the ingesters, their volumes or the storage?";
 
@@ -28,7 +30,7 @@ pub struct Outcome {
 }
 
 /// For example, `replication factor 3`.
-pub(in crate::whatif) fn describe_setting(name: &str, value: &str) -> String {
+pub(crate) fn describe_setting(name: &str, value: &str) -> String {
     let count = value.parse::<usize>().unwrap_or_default();
     match (name, value) {
         ("ingesters", _) => plural(count, "ingester"),
@@ -62,7 +64,7 @@ pub(super) fn name_setting(name: &str) -> String {
     }
 }
 
-pub(in crate::whatif) fn ask(name: &str) -> String {
+pub(crate) fn ask(name: &str) -> String {
     match name {
         "ingesters" => "How many ingesters run?".into(),
         "zones" => "Do the ingesters run in zones?".into(),
@@ -87,7 +89,7 @@ fn describe_prognosis(name: &str, prognosis: Option<Prognosis>) -> String {
 }
 
 impl WhatIfQuery {
-    pub(in crate::whatif) fn open_questions(&self) -> Vec<OpenQuestion> {
+    pub(crate) fn open_questions(&self) -> Vec<OpenQuestion> {
         let to_question = |(name, candidates): &(&'static str, Vec<String>)| {
             let (_, assumed) = self.setting(name)?;
             let prognosis_with = |value: &String| {
@@ -124,7 +126,7 @@ impl WhatIfQuery {
     }
 
     /// Asks one question at a time, because its answer may settle the others.
-    pub(in crate::whatif) fn render_open_question(&self) -> Markup {
+    pub(crate) fn render_open_question(&self) -> Markup {
         html! {
             @if self.sources.has(Caveat::UnreadValues) {
                 p { (UNREAD) }
@@ -143,7 +145,7 @@ impl WhatIfQuery {
     }
 
     /// What this question takes from defaults, and the caveats that apply to it.
-    pub(in crate::whatif) fn describe_sources(&self) -> String {
+    pub(crate) fn describe_sources(&self) -> String {
         let Sources { defaults, unknown, caveats, .. } = &self.sources;
         let questions = self.open_questions();
         let unasked = unknown
@@ -181,7 +183,7 @@ impl WhatIfQuery {
     }
 
     /// What stops Loki or its requests. A link only has the finding's rule.
-    pub(in crate::whatif) fn stopping_finding(&self) -> Option<FindingWords> {
+    pub(crate) fn stopping_finding(&self) -> Option<FindingWords> {
         let rule = self.sources.stopped_by?;
         Some(self.sources.finding.clone().unwrap_or_else(|| FindingWords {
             what: "Loki doesn’t work with these settings.".to_owned(),
@@ -192,7 +194,7 @@ impl WhatIfQuery {
     }
 
     /// Keeps a headline from claiming more than is known. It is often shared alone.
-    pub(in crate::whatif) fn condition(&self) -> String {
+    pub(crate) fn condition(&self) -> String {
         match (self.caveat_condition(), self.open_questions().first()) {
             ("", Some(OpenQuestion { setting, .. })) => {
                 format!("Assuming {}: ", describe_setting(setting, self.text_value(setting)))
@@ -201,7 +203,7 @@ impl WhatIfQuery {
         }
     }
 
-    pub(in crate::whatif) fn caveat_condition(&self) -> &'static str {
+    pub(crate) fn caveat_condition(&self) -> &'static str {
         let needs_last_flush =
             self.setting("volumes").is_some() && self.model().restart_lines() == LineHarm::EarlierHidden;
         if self.sources.stopped_by.is_some() {

@@ -1,6 +1,9 @@
 //! The state of a page of What if, and what each edit does to it. The page's scripts only copy it to the form, the
 //! address and the tab's storage.
 
+use ringside_config::release::grouping::layer_rank;
+use ringside_engine::base::query;
+use ringside_engine::base::text::join_sentences;
 use ringside_engine::internal::sort;
 use serde_json::{Value, json};
 
@@ -9,10 +12,7 @@ use super::carry::{Arrival, FURTHER_SETTINGS, decode, number, update_cluster, va
 use super::reading::{ClusterReading, PASTED_NAME, ReadingError, restore_indent};
 use super::sources::FACTS;
 use super::strip::{AS_READ, UNEDITED, render_strip};
-use crate::base::query;
-use crate::base::text::join_sentences;
-use crate::doctor::config::release::grouping::layer_rank;
-use crate::whatif::{WhatIfQuery, WhatifError};
+use crate::{WhatIfQuery, WhatifError};
 
 /// The settings that each of the two clusters of a comparison has. Those of the second start with `after_`.
 const PAIRED: [&str; 9] = [
@@ -95,7 +95,7 @@ impl<'a> Edit<'a> {
 }
 
 /// Returns the next state, with all that the page shows of it. `public/page-state.js` has the types.
-pub(in crate::whatif) fn apply(state: &Value, edits: &[Value]) -> Result<Value, WhatifError> {
+pub(crate) fn apply(state: &Value, edits: &[Value]) -> Result<Value, WhatifError> {
     let mut page = PageState {
         blank: WhatIfQuery::new(text(&state["name"]))?,
         settings: decode(text(&state["settings"])),

@@ -1,18 +1,19 @@
 //! Takes a cluster from what a user has: a ring, the files of a Helm release, or Loki's configuration.
 
+use ringside_cluster::endpoints::ring;
+use ringside_cluster::endpoints::ring::RingPage;
+use ringside_cluster::facts::{ClusterFacts, Fact, FindingWords, Reason};
+use ringside_config::setup::{LayersError, read_layers};
+use ringside_engine::base::text::{format_list, join_sentences, plural_without_separators as plural};
 use serde_json::{Value, json};
 
 use super::Settings;
 use super::open::{OpenQuestion, name_setting};
 use super::settings::ClusterSettings;
-use crate::base::text::{format_list, join_sentences, plural_without_separators as plural};
-use crate::cluster::endpoints::ring::{self, RingPage};
-use crate::cluster::facts::{ClusterFacts, Fact, FindingWords, Reason};
-use crate::doctor::config::setup::{LayersError, read_layers};
-use crate::whatif::compare::COMPARE;
-use crate::whatif::compare::ring_state::{NOT_ACTIVE, describe_inactive};
-use crate::whatif::output::{number_or_string, ring_to_json};
-use crate::whatif::{WhatIfQuery, WhatifError};
+use crate::compare::COMPARE;
+use crate::compare::ring_state::{NOT_ACTIVE, describe_inactive};
+use crate::output::{number_or_string, ring_to_json};
+use crate::{WhatIfQuery, WhatifError};
 
 pub(super) const PASTED_NAME: &str = "The pasted text";
 
@@ -123,7 +124,7 @@ pub fn describe_sources(query: &WhatIfQuery) -> (String, Vec<OpenQuestion>) {
 }
 
 /// The response to a worker's request `read`.
-pub(in crate::whatif) fn read_cluster(text: &str) -> Result<Value, ReadingError> {
+pub(crate) fn read_cluster(text: &str) -> Result<Value, ReadingError> {
     let reading = ClusterReading::of_files(&[(PASTED_NAME, &restore_indent(text))])?;
     let mut query = WhatIfQuery::new(COMPARE.name)?;
     query.take_cluster(&reading.settings);

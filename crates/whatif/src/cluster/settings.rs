@@ -1,16 +1,17 @@
 //! Turns facts into the settings of a comparison. An unknown setting gets its worst candidate.
 
-use super::Settings;
-use super::sources::{Caveat, FACTS, Sources};
-use crate::change::judge::Prognosis;
-use crate::cluster::facts::{
+use ringside_change::judge::Prognosis;
+use ringside_cluster::facts::{
     ChartId, ChunkStore, ClaimDeletion, ClusterFacts, Durability, Fact, MAX_GRACE_SECS, Minio, Mode, Reason,
     Update, Wal,
 };
-use crate::cluster::version::Version;
-use crate::doctor::config::UNREADY_KEY_SINCE;
-use crate::simulator::setup::shape::{ClusterShape, Storage, Strategy, switch_name};
-use crate::whatif::parameter::MAX_STREAMS;
+use ringside_cluster::version::Version;
+use ringside_config::UNREADY_KEY_SINCE;
+use ringside_simulator::setup::shape::{ClusterShape, Storage, Strategy, switch_name};
+
+use super::Settings;
+use super::sources::{Caveat, FACTS, Sources};
+use crate::parameter::MAX_STREAMS;
 
 /// The first chart version that only the community has.
 const FIRST_COMMUNITY_VERSION: Version = Version::new(8, 0, 0);
@@ -20,7 +21,7 @@ const USUAL_COUNTS: [usize; 3] = [1, 3, 6];
 const QUORUM_RULES: [&str; 3] = ["RF-REPLICAS", "ZONES-FEW", "INMEMORY"];
 
 #[derive(Default)]
-pub(crate) struct ClusterSettings {
+pub struct ClusterSettings {
     values: Settings,
     sources: Sources,
     /// Why settings are unknown. These stay out of links, because they name keys of the user's files.
@@ -28,7 +29,7 @@ pub(crate) struct ClusterSettings {
 }
 
 impl ClusterSettings {
-    pub(crate) fn of_facts(facts: &ClusterFacts) -> Self {
+    pub fn of_facts(facts: &ClusterFacts) -> Self {
         let text = |number: usize| number.to_string();
         let ingesters = match &facts.ingesters {
             // The count is in a part of the values that an excerpt leaves out.
@@ -160,7 +161,7 @@ impl ClusterSettings {
     }
 
     /// The cluster runs, so a combination with which every push fails is the last choice.
-    pub(crate) fn into_settings(mut self) -> Settings {
+    pub fn into_settings(mut self) -> Settings {
         const MAX_COMBINATIONS: usize = 4_096;
 
         let unknown: Vec<_> =

@@ -3,9 +3,10 @@
 
 use std::fmt;
 
-use crate::cluster::facts::{FindingWords, MAX_GRACE_SECS};
-use crate::doctor::config::find_rule;
-use crate::whatif::{AllowedValues, Parameter, WhatifError};
+use ringside_cluster::facts::{FindingWords, MAX_GRACE_SECS};
+use ringside_config::find_rule;
+
+use crate::{AllowedValues, Parameter, WhatifError};
 
 pub(crate) const FACTS: &str = "facts";
 const GRACE_PERIOD: &str = "grace-period";

@@ -1,6 +1,7 @@
 //! The strip of facts above an answer: each with its value, and where that came from.
 
 use maud::{Markup, html};
+use ringside_engine::base::text::{capitalize, plural_without_separators as plural};
 use serde_json::{Map, Value};
 
 use super::Settings;
@@ -8,9 +9,8 @@ use super::carry::{decode, value};
 use super::examples::{EXAMPLES, Example};
 use super::open::describe_setting;
 use super::sources::{FACTS, Sources};
-use crate::base::text::{capitalize, plural_without_separators as plural};
-use crate::whatif::WhatIfQuery;
-use crate::whatif::compare::COMPARE;
+use crate::WhatIfQuery;
+use crate::compare::COMPARE;
 
 /// The entries of the tab's cluster that hold settings: as they were read from files, and as they were before any edit.
 pub(super) const AS_READ: &str = "as_read";
@@ -119,7 +119,7 @@ fn describe_value(query: &WhatIfQuery, name: &str) -> String {
 }
 
 /// All facts in one line.
-pub(in crate::whatif) fn describe_facts(query: &WhatIfQuery) -> String {
+pub(crate) fn describe_facts(query: &WhatIfQuery) -> String {
     STRIP_FACTS.map(|fact| format!("{}: {}", fact.label, describe_value(query, fact.settings[0]))).join(" · ")
 }
 

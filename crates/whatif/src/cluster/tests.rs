@@ -3,7 +3,7 @@ use serde_json::{Value, json};
 use super::agreement_tests::{fixture, query_for};
 use super::examples::EXAMPLES;
 use super::page;
-use crate::whatif::WhatIfQuery;
+use crate::WhatIfQuery;
 
 fn open(name: &str, link: &str, cluster: &Value) -> Value {
     let settings = WhatIfQuery::new(name).unwrap().to_query_string();

@@ -1,16 +1,17 @@
 //! Words what a route assumes, what has to be done before it, and why there is none. Text between backticks is code.
 
+use ringside_change::release::{Chart, Mode, Release};
+use ringside_change::route::step::Action;
+use ringside_cluster::facts::ChunkStore;
+use ringside_config::AUTO_DELETE_KEY;
+use ringside_engine::base::text::join_sentences;
+
 use super::deployment::Obstacle;
 use super::keys::{describe_edits, retired_chart, service_edits, unready_components};
 use super::model::{Comparison, Metric, Row};
 use super::steps::{NO_RESTART, StepText};
 use super::storage::describe_storage_assumptions;
 use super::words::format_ratio;
-use crate::base::text::join_sentences;
-use crate::change::release::{Chart, Mode, Release};
-use crate::change::route::step::Action;
-use crate::cluster::facts::ChunkStore;
-use crate::doctor::config::AUTO_DELETE_KEY;
 
 /// The chart's version is a label in each pod's template.
 const PIN_VERSION: &str = "Give every `helm upgrade` the `--version` that `helm list` shows now. Another chart version \

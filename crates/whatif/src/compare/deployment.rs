@@ -1,14 +1,15 @@
 //! How the cluster is deployed, as far as the reader has said, and what that means for a route.
 
-use crate::change::judge::ClusterModel;
-use crate::change::release::{Chart, Mode};
-use crate::change::route::ChangeRoute;
-use crate::change::route::step::{Action, Farewell};
-use crate::cluster::facts::{ChunkStore, LineHarm};
-use crate::simulator::setup::shape::{ClusterShape, Storage};
-use crate::whatif::cluster::sources::Caveat;
-use crate::whatif::parameter::{STORAGE, UNREADY_PODS};
-use crate::whatif::{AllowedValues, Parameter, WhatIfQuery};
+use ringside_change::judge::ClusterModel;
+use ringside_change::release::{Chart, Mode};
+use ringside_change::route::ChangeRoute;
+use ringside_change::route::step::{Action, Farewell};
+use ringside_cluster::facts::{ChunkStore, LineHarm};
+use ringside_simulator::setup::shape::{ClusterShape, Storage};
+
+use crate::cluster::sources::Caveat;
+use crate::parameter::{STORAGE, UNREADY_PODS};
+use crate::{AllowedValues, Parameter, WhatIfQuery};
 
 const UNKNOWN: &str = "unknown";
 const RETIRED: &str = "retired";

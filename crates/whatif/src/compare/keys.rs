@@ -1,12 +1,13 @@
 //! The values of Loki's Helm chart that take one release to another.
 
+use ringside_change::release::{Awareness, Chart, Migration, Mode, Release};
+use ringside_change::route::ChangeRoute;
+use ringside_config::{RETIRED_CHARTS, RetiredChart};
+use ringside_engine::base::text::{format_list, join_sentences};
+use ringside_simulator::setup::shape::Strategy;
+
 use super::deployment::{LONGER_GRACE_SECS, needs_longer_grace};
 use super::model::{Comparison, Metric};
-use crate::base::text::{format_list, join_sentences};
-use crate::change::release::{Awareness, Chart, Migration, Mode, Release};
-use crate::change::route::ChangeRoute;
-use crate::doctor::config::{RETIRED_CHARTS, RetiredChart};
-use crate::simulator::setup::shape::Strategy;
 
 const ZONES: &str = "ingester.zoneAwareReplication";
 

@@ -1,8 +1,9 @@
 //! Finds the question that explains a row of the table.
 
+use ringside_simulator::setup::shape::switch_name;
+
 use super::model::{Comparison, Metric};
-use crate::simulator::setup::shape::switch_name;
-use crate::whatif::WhatIfQuery;
+use crate::WhatIfQuery;
 
 /// `None` unless some question has this row's number for the second cluster.
 pub(super) fn question_behind(

@@ -26,6 +26,8 @@ use deployment::{CHART, Deployment, MODE};
 pub use keys::ValueEdit;
 use model::{Assumptions, Comparison, Metric};
 use ring_state::NOT_ACTIVE;
+use ringside_change::release::{Mode, Release};
+use ringside_change::route::ChangeRoute;
 use serde_json::{Value, json};
 pub use steps::StepData;
 
@@ -37,10 +39,8 @@ use super::parameter::{
     STREAM_LIMIT, STREAMS, UNREADY_PODS, VOLUMES, ZONE_PERCENT,
 };
 use super::{AllowedValues, ChartUnit, DataPoint, Estimate, Parameter, Question, WhatIfAnswer, WhatIfQuery};
-use crate::change::release::{Mode, Release};
-use crate::change::route::ChangeRoute;
-use crate::whatif::SITE_PLACEHOLDER;
-use crate::whatif::supplement::Supplement;
+use crate::SITE_PLACEHOLDER;
+use crate::supplement::Supplement;
 
 const INGESTERS: Parameter = Parameter::new("ingesters", "Ingesters", AllowedValues::Number(1, 100), "6");
 

@@ -1,25 +1,25 @@
 //! The numbers of two clusters, and which difference between them should decide. Each number comes from the
 //! code that the other questions and `plan` use for it.
 
-use crate::whatif::counting::random_ring::rings_of;
 use std::time::Duration;
 
+use ringside_change::driver::RecordedRun;
+use ringside_change::event::Event;
+use ringside_change::judge::ClusterModel;
+use ringside_change::route::ChangeRoute;
+use ringside_change::route::step::Action;
+use ringside_change::upgrade::SampleCache;
+use ringside_cluster::facts::LineHarm;
 use ringside_engine::internal::{IndexIntervals, sort};
+use ringside_simulator::setup::shape::{ClusterShape, Storage};
 
 use super::deployment::{Deployment, Obstacle};
-use crate::change::driver::RecordedRun;
-use crate::change::event::Event;
-use crate::change::judge::ClusterModel;
-use crate::change::route::ChangeRoute;
-use crate::change::route::step::Action;
-use crate::change::upgrade::SampleCache;
-use crate::cluster::facts::LineHarm;
-use crate::simulator::setup::shape::{ClusterShape, Storage};
-use crate::whatif::counting::independent_failures::DowntimeModel;
-use crate::whatif::counting::zone_sizes::even_zone_sizes;
-use crate::whatif::load::streams::{LimitOutlook, Tenant};
-use crate::whatif::questions::restart::{rollout_minutes, typical_restart};
-use crate::whatif::unit::MINUTES_PER_MONTH;
+use crate::counting::independent_failures::DowntimeModel;
+use crate::counting::random_ring::rings_of;
+use crate::counting::zone_sizes::even_zone_sizes;
+use crate::load::streams::{LimitOutlook, Tenant};
+use crate::questions::restart::{rollout_minutes, typical_restart};
+use crate::unit::MINUTES_PER_MONTH;
 
 /// Values within this factor of each other count as the same, because random tokens differ as much.
 const NOISE: f64 = 1.05;

@@ -1,6 +1,6 @@
 //! The commands that send a step's requests to an ingester, and that show whether they have worked.
 
-use crate::change::route::step::{Action, Farewell};
+use ringside_change::route::step::{Action, Farewell};
 
 pub(super) const SHUTDOWN_PATH: &str =
     "/ingester/shutdown?flush=true&delete_ring_tokens=true&terminate=false";

@@ -1,25 +1,26 @@
 //! The ingesters that aren't ACTIVE before the change begins.
 
-use crate::base::text::{format_short_list, is_or_are, plural_without_separators as plural};
-use crate::cluster::endpoints::ring::RingPage;
-use crate::cluster::platform::safe_name_or;
-use crate::dskit::ring::DisplayedState;
-use crate::whatif::counting::replica_sets::ReplicaMap;
-use crate::whatif::{AllowedValues, Parameter, WhatIfQuery};
+use ringside_cluster::endpoints::ring::RingPage;
+use ringside_cluster::platform::safe_name_or;
+use ringside_engine::base::text::{format_short_list, is_or_are, plural_without_separators as plural};
+use ringside_engine::dskit::ring::DisplayedState;
+
+use crate::counting::replica_sets::ReplicaMap;
+use crate::{AllowedValues, Parameter, WhatIfQuery};
 
 /// Links only carry the number, so that no pod's name is in an address.
-pub(in crate::whatif) const NOT_ACTIVE: Parameter =
+pub(crate) const NOT_ACTIVE: Parameter =
     Parameter::new("not_active", "Not ACTIVE", AllowedValues::Number(0, 100), "0");
 
 const MAX_NAMES: usize = 4;
 
-pub(in crate::whatif) fn inactive_entries(page: &RingPage) -> Vec<(&str, DisplayedState)> {
+pub(crate) fn inactive_entries(page: &RingPage) -> Vec<(&str, DisplayedState)> {
     let entries = page.desc.ingesters.keys().map(|id| (&**id, page.shown_state(id)));
     entries.filter(|(_, state)| *state != DisplayedState::ACTIVE).collect()
 }
 
 /// A sentence about them. `None` if there are none.
-pub(in crate::whatif) fn describe_inactive(query: &WhatIfQuery) -> Option<String> {
+pub(crate) fn describe_inactive(query: &WhatIfQuery) -> Option<String> {
     let count = query.number_value(NOT_ACTIVE.name);
     if count == 0 {
         return None;

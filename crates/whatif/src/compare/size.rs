@@ -3,13 +3,13 @@
 use std::ops::RangeInclusive;
 
 use maud::{Markup, html};
+use ringside_engine::base::text::{format_count, plural_without_separators as plural};
 use ringside_engine::internal::format_short_number;
+use ringside_simulator::setup::shape::ClusterShape;
 
 use super::model::Comparison;
-use crate::base::text::{format_count, plural_without_separators as plural};
-use crate::simulator::setup::shape::ClusterShape;
-use crate::whatif::ChartUnit;
-use crate::whatif::notes::{AnswerNote, text};
+use crate::ChartUnit;
+use crate::notes::{AnswerNote, text};
 
 const GUIDE: &str = "https://grafana.com/docs/loki/latest/setup/size/";
 /// The bytes per second on each ingester at the upper ends of that guide's tiers, with three copies: 3 TB a day on 6

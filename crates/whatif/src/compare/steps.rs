@@ -2,6 +2,14 @@
 
 use std::time::Duration;
 
+use ringside_change::release::{Awareness, Chart, Mode, Release};
+use ringside_change::route::ChangeRoute;
+use ringside_change::route::step::{Action, Farewell, Purpose, RouteTimers, Step, Transfer, Wait};
+use ringside_change::stage::Stage;
+use ringside_draw::rollout::{StepMark, short_name};
+use ringside_engine::base::text::{join_sentences, plural_without_separators as plural};
+use ringside_engine::base::time::DurationStyle;
+
 use super::keys::{
     KeyContext, ValueEdit, changed_values, describe_edits, describe_further_edits, service_edits,
     serving_components, volume_gibibytes,
@@ -10,13 +18,6 @@ use super::model::Comparison;
 use super::requests::{SHUTDOWN_PATH, first_flush_commands, request_commands};
 use super::storage::{copy_commands, describe_copy, describe_storage_caveats, storage_edits};
 use super::words::{describe_size, describe_strategy};
-use crate::base::text::{join_sentences, plural_without_separators as plural};
-use crate::base::time::DurationStyle;
-use crate::change::release::{Awareness, Chart, Mode, Release};
-use crate::change::route::ChangeRoute;
-use crate::change::route::step::{Action, Farewell, Purpose, RouteTimers, Step, Transfer, Wait};
-use crate::change::stage::Stage;
-use crate::draw::rollout::{StepMark, short_name};
 
 pub(super) const NO_RESTART: &str = "With the same chart version, it restarts nothing.";
 /// `/flush` answers before it has begun, and a flush leaves the queue while it is retried.

@@ -1,10 +1,11 @@
 //! Words the steps that take logs off the pods' disks, with their keys and commands. Text between backticks is code.
 
+use ringside_change::release::{Chart, Mode, Release};
+use ringside_change::route::step::{Action, Purpose, Step, Transfer};
+use ringside_engine::base::text::join_sentences;
+use ringside_simulator::setup::shape::Storage;
+
 use super::keys::{ValueEdit, retired_chart};
-use crate::base::text::join_sentences;
-use crate::change::release::{Chart, Mode, Release};
-use crate::change::route::step::{Action, Purpose, Step, Transfer};
-use crate::simulator::setup::shape::Storage;
 
 const NEW_PERIOD: &str =
     r#"{from: "TOMORROW", store: tsdb, object_store: s3, schema: v13, index: {prefix: index_, period: 24h}}"#;

@@ -1,13 +1,14 @@
+use ringside_change::release::{Mode, Release};
+use ringside_change::route::step::{Action, Purpose};
+use ringside_cluster::facts::LineHarm;
+use ringside_testing::snapshots::assert_snapshots;
+use ringside_testing::sweep;
+
 use super::deployment::Obstacle;
 use super::model::{Comparison, Metric, Trend};
 use super::steps::StepText;
 use super::{compare, comparison_as_markdown};
-use crate::change::release::{Mode, Release};
-use crate::change::route::step::{Action, Purpose};
-use crate::cluster::facts::LineHarm;
-use crate::snapshots::assert_snapshots;
-use crate::sweep;
-use crate::whatif::WhatIfQuery;
+use crate::WhatIfQuery;
 
 const TO_THREE: &str =
     "after_storage=object-store&after_volumes=on&after_ingesters=3&after_replication_factor=3";

@@ -1,29 +1,29 @@
-#[path = "../../change/route/tests/shapes.rs"]
+#[path = "../../../change/src/route/tests/shapes.rs"]
 mod shapes;
 
 use std::collections::BTreeMap;
 
+use ringside_change::release::{Chart, Release};
+use ringside_change::route::step::{Action, Farewell, Purpose, Step};
+use ringside_change::upgrade::Upgrade;
+use ringside_cluster::facts::LineHarm;
+use ringside_engine::base::prng::Prng;
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::GoDuration;
+use ringside_plan::PlanRequest;
+use ringside_simulator::setup::shape::{ClusterShape, Storage};
+use ringside_simulator::share::{Permalink, RunLink};
+use ringside_testing::snapshots::assert_snapshots;
+use ringside_testing::sweep;
 use serde_json::json;
+use shapes::random_shape;
 
 use super::deployment::Obstacle;
 use super::model::{Metric, Trend};
 use super::*;
-use crate::base::prng::Prng;
-use crate::base::time::Instant;
-use crate::change::release::{Chart, Release};
-use crate::change::route::step::{Action, Farewell, Purpose, Step};
-use crate::change::upgrade::Upgrade;
-use crate::cluster::facts::LineHarm;
-use crate::plan::PlanRequest;
-use crate::sim::GoDuration;
-use crate::simulator::setup::shape::{ClusterShape, Storage};
-use crate::simulator::share::{Permalink, RunLink};
-use crate::snapshots::assert_snapshots;
-use crate::sweep;
-use crate::whatif::cluster::reading::{ClusterReading, read_cluster};
-use crate::whatif::load::streams::Tenant;
-use crate::whatif::respond;
-use shapes::random_shape;
+use crate::cluster::reading::{ClusterReading, read_cluster};
+use crate::load::streams::Tenant;
+use crate::respond;
 
 const ASSUMED: Assumptions = Assumptions {
     bytes_per_second: 10e6,
@@ -242,7 +242,7 @@ fn before_you_merge_has_the_same_load() {
         };
         let compared = answer("compare", format!("ingesters={small}&after_ingesters={large}"));
         let values = |count: usize| {
-            let values = include_str!("../../../content/values.yaml")
+            let values = include_str!("../../../../content/values.yaml")
                 .replace("replicas: 6", &format!("replicas: {count}"));
             values.replace("enabled: true", &format!("enabled: {}", zones > 0))
         };
@@ -575,7 +575,7 @@ fn any_excerpt_is_read_with_the_defaults_that_it_needs() {
         ),
         ("common:\n  replication_factor: 2", json!([null, 0, 2]), "number of ingesters"),
         (
-            include_str!("../../../public/samples/thirty-in-three-zones.json"),
+            include_str!("../../../../public/samples/thirty-in-three-zones.json"),
             json!([30, 3, null]),
             "replication factor",
         ),

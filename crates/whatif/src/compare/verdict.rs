@@ -2,15 +2,16 @@
 
 use std::time::Duration;
 
+use ringside_change::driver::RecordedRun;
+use ringside_change::harm::{Harm, HiddenLines};
+use ringside_change::route::ChangeRoute;
+use ringside_change::route::step::{Action, Purpose, Transfer, Wait};
+use ringside_cluster::facts::LineHarm;
+use ringside_engine::base::text::{capitalize, join_sentences};
+use ringside_engine::base::time::DurationStyle;
+
 use super::model::Comparison;
-use crate::base::text::{capitalize, join_sentences};
-use crate::base::time::DurationStyle;
-use crate::change::driver::RecordedRun;
-use crate::change::harm::{Harm, HiddenLines};
-use crate::change::route::ChangeRoute;
-use crate::change::route::step::{Action, Purpose, Transfer, Wait};
-use crate::cluster::facts::LineHarm;
-use crate::whatif::notes::{REFUSED_LINES, describe_streams};
+use crate::notes::{REFUSED_LINES, describe_streams};
 
 /// Texts that don't apply are empty.
 #[derive(Default)]

@@ -1,6 +1,12 @@
 //! Lays a comparison out as parts of its page, and as Markdown.
 
 use maud::{Markup, PreEscaped, html};
+use ringside_change::driver::RecordedRun;
+use ringside_change::route::ChangeRoute;
+use ringside_draw::rollout::RolloutLanes;
+use ringside_engine::base::text::{join_sentences, plural_without_separators as plural};
+use ringside_simulator::setup::shape::switch_name;
+use ringside_simulator::share::{Permalink, RunLink};
 
 use super::links::question_behind;
 use super::model::{Comparison, Row, Trend};
@@ -8,16 +14,8 @@ use super::size;
 use super::steps::{StepText, mark_steps};
 use super::verdict::Verdict;
 use super::words::{describe_size, describe_strategy};
-use crate::base::text::{join_sentences, plural_without_separators as plural};
-use crate::change::driver::RecordedRun;
-use crate::change::route::ChangeRoute;
-use crate::draw::rollout::RolloutLanes;
-use crate::simulator::setup::shape::switch_name;
-use crate::simulator::share::{Permalink, RunLink};
-use crate::whatif::notes::{
-    SKIPPED_WAITS, describe_replay_exception, markdown_table, render_replay_exception, text,
-};
-use crate::whatif::{ChartUnit, WhatIfQuery};
+use crate::notes::{SKIPPED_WAITS, describe_replay_exception, markdown_table, render_replay_exception, text};
+use crate::{ChartUnit, WhatIfQuery};
 
 const REPLAYED: &str = "With volumes, recent lines outlast a restart because each ingester replays its WAL.";
 

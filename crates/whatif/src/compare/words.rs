@@ -1,19 +1,19 @@
 //! Words a comparison. Text between backticks is code.
 
+use ringside_change::release::Mode;
+use ringside_change::route::step::{Action, Step};
+use ringside_cluster::facts::LineHarm;
+use ringside_draw::timeline::format_share;
+use ringside_engine::base::text::{join_sentences, plural_without_separators as plural};
+use ringside_engine::dskit::ring::push_quorum;
 use ringside_engine::internal::format_short_number;
+use ringside_simulator::setup::shape::{ClusterShape, Strategy};
 
 use super::deployment::Obstacle;
 use super::model::{Comparison, Metric, Row, Trend};
-use crate::base::text::{join_sentences, plural_without_separators as plural};
-use crate::change::release::Mode;
-use crate::change::route::step::{Action, Step};
-use crate::cluster::facts::LineHarm;
-use crate::draw::timeline::format_share;
-use crate::dskit::ring::push_quorum;
-use crate::simulator::setup::shape::{ClusterShape, Strategy};
-use crate::whatif::ChartUnit;
-use crate::whatif::notes::describe_short_grace;
-use crate::whatif::unit::MINUTES_PER_MONTH;
+use crate::ChartUnit;
+use crate::notes::describe_short_grace;
+use crate::unit::MINUTES_PER_MONTH;
 
 /// From this factor on, a ratio says more than a difference.
 const LARGE_RATIO: f64 = 10.0;

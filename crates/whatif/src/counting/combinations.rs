@@ -1,7 +1,7 @@
 //! Enumerates or samples sets of lost ingesters. A set is a bit set, with the bits in the order of the
 //! ingesters' names.
 
-use crate::base::prng::Prng;
+use ringside_engine::base::prng::Prng;
 
 pub(crate) fn to_bit_set(indices: &[usize]) -> u128 {
     indices.iter().fold(0, |bits, index| bits | 1 << index)

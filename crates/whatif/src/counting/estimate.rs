@@ -83,8 +83,9 @@ fn magnitude(number: f64) -> f64 {
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::base::prng::Prng;
+
     use super::*;
-    use crate::base::prng::Prng;
 
     #[test]
     fn intervals_have_their_nominal_coverage() {

@@ -1,9 +1,10 @@
 //! The probability that requests fail when ingesters are down independently of each other, averaged over all
 //! rings with random tokens.
 
+use ringside_engine::dskit::ring::{push_quorum, query_quorum, query_spare_zones};
+use ringside_engine::loki::odds::failed_fraction_with_replicas;
+
 use super::multi_stream_pushes::probability_of_any;
-use crate::dskit::ring::{push_quorum, query_quorum, query_spare_zones};
-use crate::loki::odds::failed_fraction_with_replicas;
 
 /// Combinations of down ingesters that are less likely than this are skipped, because they don't change any
 /// displayed number.
@@ -171,7 +172,7 @@ fn for_each_combination(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::whatif::counting::zone_sizes::assign_zones;
+    use crate::counting::zone_sizes::assign_zones;
 
     /// All orders in which a walk around the ring can encounter the ingesters.
     fn permutations(ingesters: &[usize]) -> Vec<Vec<usize>> {

@@ -3,10 +3,11 @@
 
 use std::collections::BTreeMap;
 
+use ringside_engine::base::text::capitalize;
+
 use super::replica_sets::ReplicaMap;
-use crate::base::text::capitalize;
-use crate::whatif::unit::{describe_share, one_in};
-use crate::whatif::{ChartUnit, Estimate};
+use crate::unit::{describe_share, one_in};
+use crate::{ChartUnit, Estimate};
 
 /// A group of losses that have the same consequences.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -171,8 +172,8 @@ pub(crate) fn describe_push_failures(share: Estimate, stream_count: usize) -> St
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::whatif::counting::combinations::loss_combinations;
-    use crate::whatif::counting::zone_sizes::even_zone_sizes;
+    use crate::counting::combinations::loss_combinations;
+    use crate::counting::zone_sizes::even_zone_sizes;
 
     #[test]
     fn every_loss_has_the_outcome_of_its_case() {

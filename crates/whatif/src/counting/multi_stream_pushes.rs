@@ -1,6 +1,6 @@
 //! Pushes with several streams. Such a push fails as soon as one of its streams can't be written.
 
-use crate::whatif::{AllowedValues, ChartUnit, Parameter};
+use crate::{AllowedValues, ChartUnit, Parameter};
 
 /// The number of streams in one push. Every question about pushes has this parameter.
 pub(crate) const STREAMS_PER_PUSH: Parameter =

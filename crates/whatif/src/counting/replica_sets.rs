@@ -1,12 +1,13 @@
 //! `ReplicaMap`: a summary of a ring for evaluating ingester losses. It records which ingesters replicate
 //! which share of the streams, and how many ingesters a query needs.
 
-use super::{random_ring, zone_sizes};
-use crate::base::prng::Prng;
-use crate::cluster::endpoints::ring::RingPage;
-use crate::dskit::ring::{
+use ringside_cluster::endpoints::ring::RingPage;
+use ringside_engine::base::prng::Prng;
+use ringside_engine::dskit::ring::{
     DisplayedState, Operation, Ring, RingConfig, push_quorum, query_quorum, query_spare_zones, token_distance,
 };
+
+use super::{random_ring, zone_sizes};
 
 /// Loki's default for `num_tokens`.
 pub(crate) const TOKENS_PER_INGESTER: usize = 128;

@@ -1,7 +1,8 @@
 //! Computes how many ingesters each zone has, and which zone each ingester is in.
 
-use crate::base::text::format_list;
-use crate::whatif::{AllowedValues, Parameter, WhatIfQuery, WhatifError};
+use ringside_engine::base::text::format_list;
+
+use crate::{AllowedValues, Parameter, WhatIfQuery, WhatifError};
 
 /// The parameter for the number of zones that replicas are spread over.
 pub(crate) const ZONES: Parameter =

@@ -1,9 +1,8 @@
 //! Draws the load of each ingester as a bar.
 
 use maud::{Markup, html};
-
-use crate::draw::palette::OWNER_HUE_COUNT;
-use crate::draw::rollout::short_name;
+use ringside_draw::palette::OWNER_HUE_COUNT;
+use ringside_draw::rollout::short_name;
 
 /// The ingesters of one cluster.
 pub(crate) struct BarGroup {

@@ -3,17 +3,17 @@
 //! Models loki pkg/ingester/limiter.go. Each ingester allows its share of the tenant's limit, and counts a stream that
 //! has moved away until that is flushed as idle.
 
-use crate::whatif::counting::random_ring::rings_of_release;
 use std::collections::BTreeMap;
 
 use maud::Markup;
+use ringside_change::cluster::PodSet;
+use ringside_change::release::Release;
+use ringside_draw::timeline::format_share;
+use ringside_engine::base::text::{format_count, plural_without_separators as plural};
+use ringside_engine::dskit::ring::push_quorum;
 
 use super::bars::{BarGroup, Line, LoadBar, draw_bars};
-use crate::base::text::{format_count, plural_without_separators as plural};
-use crate::change::cluster::PodSet;
-use crate::change::release::Release;
-use crate::draw::timeline::format_share;
-use crate::dskit::ring::push_quorum;
+use crate::counting::random_ring::rings_of_release;
 
 /// This many keys stand for the streams of each ingester.
 const KEYS_PER_INGESTER: usize = 256;
@@ -211,10 +211,11 @@ fn format_streams(count: f64) -> String {
 
 #[cfg(test)]
 mod tests {
+    use ringside_change::release::Mode;
+    use ringside_simulator::setup::shape::ClusterShape;
+
     use super::*;
-    use crate::change::release::Mode;
-    use crate::simulator::setup::shape::ClusterShape;
-    use crate::whatif::Estimate;
+    use crate::Estimate;
 
     fn outlook(limit: usize, sizes: [usize; 2]) -> LimitOutlook {
         Tenant { streams: 220, limit }

@@ -3,15 +3,15 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use ringside_engine::internal::{key_shares, push_replicas};
-
-use crate::base::prng::Prng;
-use crate::dskit::ring::{
+use ringside_engine::base::prng::Prng;
+use ringside_engine::dskit::ring::{
     LookupBuffer, Ring, RingConfig, SpreadMinimizingError, SpreadMinimizingTokenGenerator,
 };
-use crate::simulator::setup::shape::ClusterShape;
-use crate::whatif::counting::estimate::Estimate;
-use crate::whatif::counting::random_ring;
+use ringside_engine::internal::{key_shares, push_replicas};
+use ringside_simulator::setup::shape::ClusterShape;
+
+use crate::counting::estimate::Estimate;
+use crate::counting::random_ring;
 
 /// A lower peak is usual with Loki's 128 tokens, and not worth a change.
 const MIN_UNEVEN_PEAK: f64 = 1.15;

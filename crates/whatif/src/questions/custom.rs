@@ -2,16 +2,17 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::experiment::catalog;
+use ringside_engine::sim::{Scenario, ScenarioError};
+use ringside_simulator::setup::settings;
+use ringside_simulator::share::Permalink;
+
 use super::store_outage;
 use super::store_outage::ScenarioJob;
-use crate::base::time::Instant;
-use crate::sim::experiment::catalog;
-use crate::sim::{Scenario, ScenarioError};
-use crate::simulator::setup::settings;
-use crate::simulator::share::Permalink;
-use crate::whatif::example_runs::FIRST_STEP_AT;
-use crate::whatif::supplement::Supplement;
-use crate::whatif::{
+use crate::example_runs::FIRST_STEP_AT;
+use crate::supplement::Supplement;
+use crate::{
     AllowedValues, ChartUnit, DataPoint, Parameter, Question, Samples, SecondAxis, SuggestedValue,
     WhatIfAnswer, WhatIfJob, WhatIfQuery, WhatifError, example_runs,
 };
@@ -181,7 +182,7 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let is_grid = !query.text_value("vary_too").is_empty();
     let rows: Vec<_> = listed_values(query, "values_too").filter(|_| is_grid).map(str::to_owned).collect();
     let labels = columns.iter().copied().cycle();
-    let points = crate::whatif::build_points(labels.take(samples.len()), samples, store_outage::all_metrics);
+    let points = crate::build_points(labels.take(samples.len()), samples, store_outage::all_metrics);
     let metric_sum =
         |point: &DataPoint| -> f64 { metric_choice.metrics.iter().map(|(name, _)| point.value(name)).sum() };
     let best_index =

@@ -1,18 +1,18 @@
 //! The `add-ingesters` question: what share of new logs goes to the added ingesters. Every run generates a
 //! new random ring.
 
-use crate::whatif::counting::random_ring::rings_of;
+use ringside_change::release::{Mode, Release};
 use ringside_engine::internal::LoadChange;
+use ringside_plan::tolerance::TYPICAL_RING_COUNT;
+use ringside_simulator::setup::shape::ClusterShape;
 use serde_json::json;
 
-use crate::change::release::{Mode, Release};
-use crate::plan::tolerance::TYPICAL_RING_COUNT;
-use crate::simulator::setup::shape::ClusterShape;
-use crate::whatif::counting::zone_sizes::{ZONES, even_zone_sizes, format_unequal_sizes};
-use crate::whatif::notes::AnswerNote;
-use crate::whatif::parameter::{FACTOR, INGEST_RATE_MB, PER_DAY, STREAM_LIMIT, STREAMS};
-use crate::whatif::supplement::Supplement;
-use crate::whatif::{
+use crate::counting::random_ring::rings_of;
+use crate::counting::zone_sizes::{ZONES, even_zone_sizes, format_unequal_sizes};
+use crate::notes::AnswerNote;
+use crate::parameter::{FACTOR, INGEST_RATE_MB, PER_DAY, STREAM_LIMIT, STREAMS};
+use crate::supplement::Supplement;
+use crate::{
     AllowedValues, ChartUnit, DataPoint, Estimate, JobKind, Parameter, Question, Samples, WhatIfAnswer,
     WhatIfJob, WhatIfQuery, example_runs,
 };

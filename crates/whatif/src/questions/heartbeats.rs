@@ -1,17 +1,15 @@
 //! The `heartbeats` question: how soon a dead or hung ingester shows as UNHEALTHY, and what requests do meanwhile.
 
 use maud::{Markup, html};
+use ringside_change::event::Event;
+use ringside_engine::base::text::format_short_percent;
 
-use crate::base::text::format_short_percent;
-use crate::change::event::Event;
-use crate::whatif::counting::zone_sizes::ZONES;
-use crate::whatif::example_runs::scenario_link;
-use crate::whatif::parameter::{FACTOR, MODE_BY_SIZE, UNREADY_PODS};
-use crate::whatif::run_view::RunView;
-use crate::whatif::supplement::Supplement;
-use crate::whatif::{
-    AllowedValues, ChartUnit, DataPoint, Estimate, Parameter, Question, WhatIfAnswer, WhatIfQuery,
-};
+use crate::counting::zone_sizes::ZONES;
+use crate::example_runs::scenario_link;
+use crate::parameter::{FACTOR, MODE_BY_SIZE, UNREADY_PODS};
+use crate::run_view::RunView;
+use crate::supplement::Supplement;
+use crate::{AllowedValues, ChartUnit, DataPoint, Estimate, Parameter, Question, WhatIfAnswer, WhatIfQuery};
 
 const DEATH: Event = Event::Death { zones: 0, pods: 1 };
 const DEATH_TITLE: &str = "An ingester dies, and stays down";

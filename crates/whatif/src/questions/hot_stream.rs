@@ -1,18 +1,18 @@
 //! The `hot-stream` question: how much load each ingester gets when streams differ in size. Every run
 //! generates a new random ring.
 
-use crate::change::release::distributed_cluster;
+use ringside_change::release::distributed_cluster;
+use ringside_engine::base::text::{format_count, plural};
 use ringside_engine::internal::sort;
+use ringside_simulator::setup::shape::ClusterShape;
 
-use crate::base::text::{format_count, plural};
-use crate::simulator::setup::shape::ClusterShape;
-use crate::whatif::counting::zone_sizes::ZONES;
-use crate::whatif::load::bars::{BarGroup, Line, LoadBar, draw_bars};
-use crate::whatif::load::uneven::{Cause, LoadModel, LoadSample, TokenStrategy};
-use crate::whatif::notes::AnswerNote;
-use crate::whatif::parameter::{FACTOR, INGEST_RATE_MB, PER_DAY, STREAMS};
-use crate::whatif::supplement::Supplement;
-use crate::whatif::{
+use crate::counting::zone_sizes::ZONES;
+use crate::load::bars::{BarGroup, Line, LoadBar, draw_bars};
+use crate::load::uneven::{Cause, LoadModel, LoadSample, TokenStrategy};
+use crate::notes::AnswerNote;
+use crate::parameter::{FACTOR, INGEST_RATE_MB, PER_DAY, STREAMS};
+use crate::supplement::Supplement;
+use crate::{
     AllowedValues, ChartUnit, Estimate, JobKind, Parameter, Question, Samples, WhatIfAnswer, WhatIfJob,
     WhatIfQuery, WhatifError, build_points,
 };

@@ -2,26 +2,26 @@
 
 use std::sync::Arc;
 
+use ringside_change::event::Event;
+use ringside_cluster::endpoints::ring::RingPage;
+use ringside_engine::base::text::{format_short_list, is_or_are, join_sentences, plural_without_separators};
+use ringside_engine::dskit::ring::{DisplayedState, query_quorum, query_spare_zones};
+use ringside_engine::loki::odds::failed_fraction_with_replicas;
+
 use super::store_outage::FAILURE_SHARE_METRICS;
-use crate::base::text::{format_short_list, is_or_are, join_sentences, plural_without_separators};
-use crate::change::event::Event;
-use crate::cluster::endpoints::ring::RingPage;
-use crate::dskit::ring::{DisplayedState, query_quorum, query_spare_zones};
-use crate::loki::odds::failed_fraction_with_replicas;
-use crate::whatif::counting::combinations::{loss_combinations, losses_by_zone_count, to_bit_set};
-use crate::whatif::counting::loss_cases::{LossCase, group_into_cases};
-use crate::whatif::counting::multi_stream_pushes::{
+use crate::counting::combinations::{loss_combinations, losses_by_zone_count, to_bit_set};
+use crate::counting::loss_cases::{LossCase, group_into_cases};
+use crate::counting::multi_stream_pushes::{
     STREAMS_PER_PUSH, TYPICAL_STREAM_COUNT, probability_of_any, push_failure_share, typical_push_note,
 };
-use crate::whatif::counting::replica_sets::{ReplicaMap, TOKENS_PER_INGESTER, share_without_replicas};
-use crate::whatif::counting::zone_sizes::{ZONE_SIZES, ZONES};
-use crate::whatif::counting::{loss_cases, zone_sizes};
-use crate::whatif::example_runs::LinkedCluster;
-use crate::whatif::notes::{describe_lost_lines, loses_every_copy};
-use crate::whatif::parameter::FACTOR;
-use crate::whatif::parameter::STORAGE;
-use crate::whatif::supplement::Supplement;
-use crate::whatif::{
+use crate::counting::replica_sets::{ReplicaMap, TOKENS_PER_INGESTER, share_without_replicas};
+use crate::counting::zone_sizes::{ZONE_SIZES, ZONES};
+use crate::counting::{loss_cases, zone_sizes};
+use crate::example_runs::LinkedCluster;
+use crate::notes::{describe_lost_lines, loses_every_copy};
+use crate::parameter::{FACTOR, STORAGE};
+use crate::supplement::Supplement;
+use crate::{
     AllowedValues, ChartUnit, DataPoint, Estimate, Parameter, Question, WhatIfAnswer, WhatIfQuery,
     WhatifError,
 };

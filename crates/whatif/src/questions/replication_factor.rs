@@ -1,18 +1,17 @@
 //! The `replication-factor` question: how many losses each replication factor tolerates, and what it costs.
 
-use crate::base::text::{is_or_are, plural_without_separators};
-use crate::change::event::Event;
-use crate::whatif::counting::independent_failures::DowntimeModel;
-use crate::whatif::counting::multi_stream_pushes::{STREAMS_PER_PUSH, TYPICAL_STREAM_COUNT};
-use crate::whatif::counting::zone_sizes::{ZONES, even_zone_sizes};
-use crate::whatif::example_runs::LinkedCluster;
-use crate::whatif::notes::{AnswerNote, DISKS_KEPT, DISKS_LOST, REFUSED_LINES};
-use crate::whatif::parameter::{DOWN_MINUTES, FACTOR};
-use crate::whatif::supplement::Supplement;
-use crate::whatif::unit::MINUTES_PER_MONTH;
-use crate::whatif::{
-    AllowedValues, ChartUnit, DataPoint, Estimate, Parameter, Question, WhatIfAnswer, WhatIfQuery,
-};
+use ringside_change::event::Event;
+use ringside_engine::base::text::{is_or_are, plural_without_separators};
+
+use crate::counting::independent_failures::DowntimeModel;
+use crate::counting::multi_stream_pushes::{STREAMS_PER_PUSH, TYPICAL_STREAM_COUNT};
+use crate::counting::zone_sizes::{ZONES, even_zone_sizes};
+use crate::example_runs::LinkedCluster;
+use crate::notes::{AnswerNote, DISKS_KEPT, DISKS_LOST, REFUSED_LINES};
+use crate::parameter::{DOWN_MINUTES, FACTOR};
+use crate::supplement::Supplement;
+use crate::unit::MINUTES_PER_MONTH;
+use crate::{AllowedValues, ChartUnit, DataPoint, Estimate, Parameter, Question, WhatIfAnswer, WhatIfQuery};
 
 pub(crate) static REPLICATION_FACTOR: Question = Question {
     name: "replication-factor",

@@ -1,36 +1,36 @@
 //! The `restart` question: what fails, and for how long, during a rolling restart of all ingesters.
 
-use crate::whatif::counting::random_ring::rings_of;
 use maud::{PreEscaped, html};
+use ringside_change::cluster::{Cluster, DISK_WORK, PodSet};
+use ringside_change::driver::{ChangeRun, ChangeScript, RecordedRun};
+use ringside_change::event::Event;
+use ringside_change::harm::Harm;
+use ringside_change::judge::ClusterModel;
+use ringside_change::stage::Stage;
+use ringside_change::upgrade::{MAX_PODS_PER_SET, SampleCache, Upgrade};
+use ringside_cluster::facts::LineHarm;
+use ringside_engine::base::text::capitalize;
+use ringside_engine::base::time::DurationStyle;
 use ringside_engine::internal::{IndexIntervals, RunSpec};
+use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RequestKind};
+use ringside_engine::sim::{GoDuration, SimulationError};
+use ringside_simulator::setup::shape::{ClusterShape, Storage, Strategy};
 
 use super::store_outage;
 use super::store_outage::FAILURE_TIME_METRICS;
-use crate::base::text::capitalize;
-use crate::base::time::DurationStyle;
-use crate::change::cluster::{Cluster, DISK_WORK, PodSet};
-use crate::change::driver::{ChangeRun, ChangeScript, RecordedRun};
-use crate::change::event::Event;
-use crate::change::harm::Harm;
-use crate::change::judge::ClusterModel;
-use crate::change::stage::Stage;
-use crate::change::upgrade::{MAX_PODS_PER_SET, SampleCache, Upgrade};
-use crate::cluster::facts::LineHarm;
-use crate::sim::experiment::rolling_update::{FailurePeriod, RequestKind};
-use crate::sim::{GoDuration, SimulationError};
-use crate::simulator::setup::shape::{ClusterShape, Storage, Strategy};
-use crate::whatif::breaking_points::describe_pushes;
-use crate::whatif::counting::replica_sets::share_without_replicas;
-use crate::whatif::counting::zone_sizes::ZONES;
-use crate::whatif::example_runs::FIRST_STEP_AT;
-use crate::whatif::failure_sample::FailureSample;
-use crate::whatif::notes::{AnswerNote, REFUSED_LINES, describe_short_grace, describe_streams};
-use crate::whatif::parameter::{
+use crate::breaking_points::describe_pushes;
+use crate::counting::random_ring::rings_of;
+use crate::counting::replica_sets::share_without_replicas;
+use crate::counting::zone_sizes::ZONES;
+use crate::example_runs::FIRST_STEP_AT;
+use crate::failure_sample::FailureSample;
+use crate::notes::{AnswerNote, REFUSED_LINES, describe_short_grace, describe_streams};
+use crate::parameter::{
     FACTOR, FLUSH_ON_SHUTDOWN, HEARTBEAT_TIMEOUT, HOW, MODE_BY_SIZE, STORAGE, VOLUMES, ZONE_PERCENT,
 };
-use crate::whatif::supplement::Supplement;
-use crate::whatif::unit::describe_share;
-use crate::whatif::{
+use crate::supplement::Supplement;
+use crate::unit::describe_share;
+use crate::{
     AllowedValues, ChartUnit, DataPoint, Estimate, JobKind, Parameter, Question, Samples, WhatIfAnswer,
     WhatIfJob, WhatIfQuery, WhatifError, build_points, example_runs,
 };

@@ -3,16 +3,17 @@
 
 use std::time::Duration;
 
-use crate::base::time::Instant;
-use crate::change::event::Event;
-use crate::sim::{JournalEvent, RequestTotals, Scenario, ScenarioError, Simulation};
-use crate::simulator::view::snapshot;
-use crate::whatif::example_runs::FIRST_STEP_AT;
-use crate::whatif::failure_sample::FailureSample;
-use crate::whatif::notes::{AnswerNote, REFUSED_LINES};
-use crate::whatif::parameter::{FACTOR, HEARTBEAT_TIMEOUT};
-use crate::whatif::supplement::Supplement;
-use crate::whatif::{
+use ringside_change::event::Event;
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::{JournalEvent, RequestTotals, Scenario, ScenarioError, Simulation};
+use ringside_simulator::view::snapshot;
+
+use crate::example_runs::FIRST_STEP_AT;
+use crate::failure_sample::FailureSample;
+use crate::notes::{AnswerNote, REFUSED_LINES};
+use crate::parameter::{FACTOR, HEARTBEAT_TIMEOUT};
+use crate::supplement::Supplement;
+use crate::{
     AllowedValues, ChartUnit, DataPoint, Estimate, JobKind, Parameter, Question, Samples, WhatIfAnswer,
     WhatIfJob, WhatIfQuery, WhatifError, build_points, example_runs,
 };

@@ -2,13 +2,14 @@
 
 use std::time::Duration;
 
+use ringside_engine::dskit::memberlist::Config;
 use ringside_engine::internal::trace_update;
+use ringside_engine::sim::experiment::convergence;
+use ringside_engine::sim::experiment::convergence::ConvergenceMetric;
 use serde_json::json;
 
-use crate::dskit::memberlist::Config;
-use crate::sim::experiment::convergence::{self, ConvergenceMetric};
-use crate::whatif::supplement::Supplement;
-use crate::whatif::{
+use crate::supplement::Supplement;
+use crate::{
     AllowedValues, ChartUnit, Estimate, JobKind, Parameter, Question, Samples, WhatIfAnswer, WhatIfJob,
     WhatIfQuery, build_points, example_runs,
 };

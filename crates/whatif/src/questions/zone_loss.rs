@@ -1,25 +1,23 @@
 //! The `lose-a-zone` question: what fails when a whole zone goes down.
 
+use ringside_change::event::Event;
+use ringside_engine::base::text::join_sentences;
+use ringside_engine::loki::odds::failed_push_fraction;
+
 use super::store_outage::FAILURE_SHARE_METRICS;
-use crate::base::text::join_sentences;
-use crate::change::event::Event;
-use crate::loki::odds::failed_push_fraction;
-use crate::whatif::counting::combinations::{loss_combinations, to_bit_set};
-use crate::whatif::counting::loss_cases::{LossCase, describe_cases, group_into_cases};
-use crate::whatif::counting::multi_stream_pushes::{
+use crate::counting::combinations::{loss_combinations, to_bit_set};
+use crate::counting::loss_cases::{LossCase, describe_cases, group_into_cases};
+use crate::counting::multi_stream_pushes::{
     STREAMS_PER_PUSH, TYPICAL_STREAM_COUNT, probability_of_any, push_failure_share, typical_push_note,
 };
-use crate::whatif::counting::replica_sets::{ReplicaMap, TOKENS_PER_INGESTER};
-use crate::whatif::counting::zone_sizes;
-use crate::whatif::counting::zone_sizes::{ZONE_SIZES, ZONES};
-use crate::whatif::example_runs::LinkedCluster;
-use crate::whatif::notes::{AnswerNote, describe_lost_lines, loses_every_copy};
-use crate::whatif::parameter::FACTOR;
-use crate::whatif::parameter::STORAGE;
-use crate::whatif::supplement::Supplement;
-use crate::whatif::{
-    AllowedValues, ChartUnit, DataPoint, Estimate, Parameter, Question, WhatIfAnswer, WhatIfQuery,
-};
+use crate::counting::replica_sets::{ReplicaMap, TOKENS_PER_INGESTER};
+use crate::counting::zone_sizes;
+use crate::counting::zone_sizes::{ZONE_SIZES, ZONES};
+use crate::example_runs::LinkedCluster;
+use crate::notes::{AnswerNote, describe_lost_lines, loses_every_copy};
+use crate::parameter::{FACTOR, STORAGE};
+use crate::supplement::Supplement;
+use crate::{AllowedValues, ChartUnit, DataPoint, Estimate, Parameter, Question, WhatIfAnswer, WhatIfQuery};
 
 pub(crate) static LOSE_A_ZONE: Question = Question {
     name: "lose-a-zone",

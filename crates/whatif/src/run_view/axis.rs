@@ -4,9 +4,8 @@ use std::ops::Range;
 use std::time::Duration;
 
 use maud::{Markup, html};
+use ringside_draw::rollout::RolloutLanes;
 use ringside_engine::internal::{Change, RunAction, RunSpec};
-
-use crate::draw::rollout::RolloutLanes;
 
 const SKIP_WIDTH: u64 = 60;
 

@@ -3,23 +3,23 @@
 use std::time::Duration;
 
 use maud::{Markup, PreEscaped, html};
+use ringside_change::outcome::LineOutcome;
+use ringside_draw::pods::picture::PodStatus;
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{ObjectStoreFault, RunSpec, object_store_fault};
+use ringside_simulator::pods::ingester_cards;
+use ringside_simulator::run::record::RunRecord;
+use ringside_simulator::setup::shape::Storage;
+use ringside_simulator::share::RunLink;
 
 use super::axis::simulated_second;
 use super::{Column, RunView};
-use crate::base::time::Instant;
-use crate::change::outcome::LineOutcome;
-use crate::draw::pods::picture::PodStatus;
-use crate::simulator::pods::ingester_cards;
-use crate::simulator::run::record::RunRecord;
-use crate::simulator::setup::shape::Storage;
-use crate::simulator::share::RunLink;
-use crate::whatif::WhatifError;
+use crate::WhatifError;
 
 pub(crate) const MAX_CARDS: usize = 3;
 
 /// The response to a worker's request `cards`.
-pub(in crate::whatif) fn render_linked_cards(link: &str, position: i64) -> Result<Markup, WhatifError> {
+pub(crate) fn render_linked_cards(link: &str, position: i64) -> Result<Markup, WhatifError> {
     Ok(RunLink::from_query_string(link)?
         .map(|link| render_cards(&link.scenario, position))
         .unwrap_or_default())
@@ -61,7 +61,7 @@ fn render_cards(spec: &RunSpec, position: i64) -> Markup {
 
 impl RunView<'_> {
     /// The only pod stands between its client and its disk.
-    pub(in crate::whatif) fn render_pods(&self) -> Markup {
+    pub(crate) fn render_pods(&self) -> Markup {
         let model = self.judged.model;
         let is_alone = model.shape.ingesters == 1;
         let sign = |is_failure| if is_failure { "outcome fails" } else { "outcome works" };

@@ -3,14 +3,14 @@
 use std::ops::Range;
 
 use maud::{Markup, html};
+use ringside_change::event::Event;
+use ringside_change::judge::JudgedEvent;
+use ringside_change::outcome::{LineOutcome, RequestLevel};
+use ringside_draw::text_width::text_width;
+use ringside_draw::timeline::LineLevel;
+use ringside_engine::sim::experiment::rolling_update::RequestKind;
 
 use super::axis::Axis;
-use crate::change::event::Event;
-use crate::change::judge::JudgedEvent;
-use crate::change::outcome::{LineOutcome, RequestLevel};
-use crate::draw::text_width::text_width;
-use crate::draw::timeline::LineLevel;
-use crate::sim::experiment::rolling_update::RequestKind;
 
 /// A label's class says from which width of the lane it fits its bar.
 const LABEL_CLASSES: [(f64, &str); 3] =

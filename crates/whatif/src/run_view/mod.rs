@@ -8,12 +8,12 @@ use axis::Axis;
 pub(super) use lanes::Column;
 use lanes::{Bar, render_lane};
 use maud::{Markup, html};
+use ringside_change::event::Event;
+use ringside_change::judge::JudgedEvent;
+use ringside_simulator::share::{Permalink, RunLink};
 
 use super::WhatIfQuery;
 use super::notes::SKIPPED_WAITS;
-use crate::change::event::Event;
-use crate::change::judge::JudgedEvent;
-use crate::simulator::share::{Permalink, RunLink};
 
 pub(super) struct RunView<'a> {
     judged: &'a JudgedEvent,

@@ -4,7 +4,7 @@
 
 pub(super) mod page;
 mod remedy;
-pub(crate) mod report;
+pub mod report;
 mod table;
 #[cfg(test)]
 pub(super) mod tests;

@@ -1,31 +1,29 @@
 //! The table on its page. Each request does one step, so that rows fill in as they finish.
 
-use super::words::describe_event;
-use super::words::pod_noun;
 use maud::{Markup, PreEscaped, html};
+use ringside_change::judge::{ClusterModel, JudgedEvent};
+use ringside_change::outcome::{LineOutcome, Outcome};
+use ringside_cluster::facts::FindingWords;
+use ringside_engine::base::text::{capitalize, plural_without_separators as plural};
+use ringside_simulator::pods::ingester_cards;
+use ringside_simulator::setup::shape::Storage;
 use serde_json::{Map, Value, json};
 
 use super::remedy::Recommendation;
 use super::report::SurvivalReport;
 use super::table::{ROW_COUNT, Table};
-use super::words::{NO_OBJECT_STORE, NO_REMEDY, explain};
-use crate::base::text::{capitalize, plural_without_separators as plural};
-use crate::change::judge::{ClusterModel, JudgedEvent};
-use crate::change::outcome::{LineOutcome, Outcome};
-use crate::cluster::facts::FindingWords;
-use crate::simulator::pods::ingester_cards;
-use crate::simulator::setup::shape::Storage;
-use crate::whatif::cluster::open::describe_setting;
-use crate::whatif::cluster::page::comparison_query;
-use crate::whatif::cluster::sources::Caveat;
-use crate::whatif::notes::{REPLAY_PAGE, render_replay_exception, text};
-use crate::whatif::run_view::cards::MAX_CARDS;
-use crate::whatif::run_view::{Column, RunView, render_now_and_after};
-use crate::whatif::{SITE_PLACEHOLDER, WhatIfQuery, WhatifError};
+use super::words::{NO_OBJECT_STORE, NO_REMEDY, describe_event, explain, pod_noun};
+use crate::cluster::open::describe_setting;
+use crate::cluster::page::comparison_query;
+use crate::cluster::sources::Caveat;
+use crate::notes::{REPLAY_PAGE, render_replay_exception, text};
+use crate::run_view::cards::MAX_CARDS;
+use crate::run_view::{Column, RunView, render_now_and_after};
+use crate::{SITE_PLACEHOLDER, WhatIfQuery, WhatifError};
 
 /// Without `rows`, it lays out the empty table. Then it adds a row, and after the last one the best change, with `share`.
 /// `html` has the new content of elements, by ID.
-pub(in crate::whatif) fn take_step(
+pub(crate) fn take_step(
     query: &WhatIfQuery,
     rows: Option<Vec<Vec<Option<Outcome>>>>,
     finding: Option<FindingWords>,

@@ -1,17 +1,15 @@
 //! Finds the change that helps most, by judging the same events again for each candidate.
 
-use super::table::judge_if_possible;
-use super::table::table_events;
-use super::table::{Outcomes, Table, Variant};
-use crate::base::query;
-use crate::change::event::Event;
-use crate::change::judge::{ClusterModel, JudgedEvent};
-use crate::change::outcome::{LineOutcome, Outcome, RequestLevel, RequestOutcome};
+use ringside_change::event::Event;
+use ringside_change::judge::{ClusterModel, JudgedEvent};
+use ringside_change::outcome::{LineOutcome, Outcome, RequestLevel, RequestOutcome};
+use ringside_engine::base::query;
+use ringside_engine::sim::SimulationError;
+use ringside_simulator::setup::shape::{Storage, Strategy};
 
-use crate::sim::SimulationError;
-use crate::simulator::setup::shape::{Storage, Strategy};
-use crate::whatif::cluster::page::comparison_query;
-use crate::whatif::run_view::Column;
+use super::table::{Outcomes, Table, Variant, judge_if_possible, table_events};
+use crate::cluster::page::comparison_query;
+use crate::run_view::Column;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Remedy {

@@ -1,19 +1,20 @@
 //! The whole table at once, as Markdown and as JSON.
 
+use ringside_change::outcome;
+use ringside_change::outcome::{LineOutcome, RequestLevel, RequestOutcome};
+use ringside_engine::base::text::{capitalize, join_sentences};
+use ringside_engine::sim::SimulationError;
 use serde_json::{Value, json};
 
 use super::remedy::Recommendation;
 use super::table::{Outcomes, ROW_COUNT, Table};
 use super::words::{Cell, NO_REMEDY};
-use crate::base::text::{capitalize, join_sentences};
-use crate::change::outcome::{self, LineOutcome, RequestLevel, RequestOutcome};
-use crate::sim::SimulationError;
-use crate::whatif::cluster::open::{OpenQuestion, Outcome, ask, describe_setting};
-use crate::whatif::cluster::strip::describe_facts;
-use crate::whatif::notes::{REPLAY_FILE, describe_replay_exception, markdown_table};
-use crate::whatif::questions::store_outage::FAILURE_TIME_METRICS;
-use crate::whatif::run_view::Column;
-use crate::whatif::{ChartUnit, DataPoint, Estimate, WhatIfAnswer, WhatIfQuery};
+use crate::cluster::open::{OpenQuestion, Outcome, ask, describe_setting};
+use crate::cluster::strip::describe_facts;
+use crate::notes::{REPLAY_FILE, describe_replay_exception, markdown_table};
+use crate::questions::store_outage::FAILURE_TIME_METRICS;
+use crate::run_view::Column;
+use crate::{ChartUnit, DataPoint, Estimate, WhatIfAnswer, WhatIfQuery};
 
 /// Such a cluster fails until it is repaired, for which an hour stands.
 const FAILING: RequestOutcome = RequestOutcome { level: RequestLevel::Fail, failing_seconds: 3_600 };

@@ -1,11 +1,12 @@
 //! The outcome of each event, for the cluster and for each other value that an unknown setting may have.
 
-use crate::change::event::Event;
-use crate::change::judge::{ClusterModel, JudgedEvent};
-use crate::change::outcome::Outcome;
-use crate::sim::SimulationError;
-use crate::simulator::setup::shape::Storage;
-use crate::whatif::WhatIfQuery;
+use ringside_change::event::Event;
+use ringside_change::judge::{ClusterModel, JudgedEvent};
+use ringside_change::outcome::Outcome;
+use ringside_engine::sim::SimulationError;
+use ringside_simulator::setup::shape::Storage;
+
+use crate::WhatIfQuery;
 
 pub(super) const ROW_COUNT: usize = 7;
 /// Each costs a whole table. An answer to one question makes room for the next.

@@ -1,24 +1,22 @@
-use super::table::judge_if_possible;
-use super::table::table_events;
 use std::sync::LazyLock;
 
+use ringside_change::event::Event;
+use ringside_change::outcome::{LineOutcome, Outcome, RequestLevel, RequestOutcome};
+use ringside_engine::base::prng::Prng;
+use ringside_engine::base::time::Instant;
+use ringside_simulator::share::RunLink;
+use ringside_testing::sweep;
 use serde_json::{Value, json};
 
 use super::remedy::Remedy;
 use super::report::SurvivalReport;
-use super::table::Table;
-use crate::base::prng::Prng;
-use crate::base::time::Instant;
-use crate::change::event::Event;
-use crate::change::outcome::{LineOutcome, Outcome, RequestLevel, RequestOutcome};
-use crate::simulator::share::RunLink;
-use crate::sweep;
-use crate::whatif::cluster::examples::EXAMPLES;
-use crate::whatif::compare::comparison_route;
-use crate::whatif::notes::{REPLAY_FILE, REPLAY_PAGE};
-use crate::whatif::run_view::cards::render_linked_cards;
-use crate::whatif::run_view::{Column, RunView};
-use crate::whatif::{SITE_PLACEHOLDER, WhatIfQuery, respond};
+use super::table::{Table, judge_if_possible, table_events};
+use crate::cluster::examples::EXAMPLES;
+use crate::compare::comparison_route;
+use crate::notes::{REPLAY_FILE, REPLAY_PAGE};
+use crate::run_view::cards::render_linked_cards;
+use crate::run_view::{Column, RunView};
+use crate::{SITE_PLACEHOLDER, WhatIfQuery, respond};
 
 const ONE_POD: &str = "mode=single-binary&ingesters=1&replication_factor=1";
 
@@ -38,14 +36,14 @@ fn outcome(settings: &str, event: Event) -> Outcome {
 }
 
 /// The outcomes that an upgrade may have, and the words for the worst that it does to log lines.
-pub(in crate::whatif) fn upgrade_row(query: &WhatIfQuery) -> (Vec<Outcome>, String) {
+pub(crate) fn upgrade_row(query: &WhatIfQuery) -> (Vec<Outcome>, String) {
     let mut table = Table::new(query);
     table.add_row().unwrap();
     (table.rows[0].iter().flatten().copied().collect(), table.cells(0, Column::Lines).remove(0).text)
 }
 
 fn fixture(name: &str) -> Value {
-    let path = format!("{}/tests/fixtures/{name}.json", env!("CARGO_MANIFEST_DIR"));
+    let path = format!("{}/../../tests/fixtures/{name}.json", env!("CARGO_MANIFEST_DIR"));
     serde_json::from_str(&std::fs::read_to_string(path).unwrap()).unwrap()
 }
 
@@ -58,7 +56,7 @@ fn the_examples_have_their_tables() {
 fn the_readme_has_the_first_rows_for_one_pod() {
     for row in REPORTS[0].to_markdown().lines().filter(|line| line.starts_with('|')).take(5) {
         let words: Vec<_> = row.split_ascii_whitespace().collect();
-        assert!(include_str!("../../../README.md").contains(&words.join(" ")), "{row}");
+        assert!(include_str!("../../../../README.md").contains(&words.join(" ")), "{row}");
     }
 }
 

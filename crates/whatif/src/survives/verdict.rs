@@ -1,16 +1,19 @@
 //! The headline above the table: the worst that an everyday event does.
 
+use ringside_change::judge::ClusterModel;
+use ringside_change::outcome::{LineOutcome, Outcome};
+use ringside_cluster::facts::{FindingWords, LineHarm, Mode};
+use ringside_engine::base::text::{
+    format_list, is_or_are, join_sentences, plural_without_separators as plural,
+};
+use ringside_simulator::setup::shape::Storage;
+
 use super::table::{Outcomes, Table, Variant};
 use super::words::pod_noun;
-use crate::base::text::{format_list, is_or_are, join_sentences, plural_without_separators as plural};
-use crate::change::judge::ClusterModel;
-use crate::change::outcome::{LineOutcome, Outcome};
-use crate::cluster::facts::{FindingWords, LineHarm, Mode};
-use crate::simulator::setup::shape::Storage;
-use crate::whatif::cluster::open::{UNREAD_CONDITION, describe_setting};
-use crate::whatif::cluster::sources::Caveat;
-use crate::whatif::compare::ring_state::NOT_ACTIVE;
-use crate::whatif::notes::describe_short_grace;
+use crate::cluster::open::{UNREAD_CONDITION, describe_setting};
+use crate::cluster::sources::Caveat;
+use crate::compare::ring_state::NOT_ACTIVE;
+use crate::notes::describe_short_grace;
 
 /// In the order in which they decide.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

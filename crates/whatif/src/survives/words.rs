@@ -1,19 +1,21 @@
 //! The words for events, cells and changes.
 
-use super::table::table_events;
 use std::time::Duration;
 
+use ringside_change::event::Event;
+use ringside_change::judge::{ClusterModel, JudgedEvent};
+use ringside_change::outcome::{LineOutcome, Outcome, RequestLevel, RequestOutcome};
+use ringside_cluster::facts::Mode;
+use ringside_engine::base::text::{
+    capitalize, format_list, join_sentences, plural_without_separators as plural,
+};
+use ringside_engine::base::time::DurationStyle;
+
 use super::remedy::{Recommendation, Remedy};
-use super::table::Table;
-use crate::base::text::{capitalize, format_list, join_sentences, plural_without_separators as plural};
-use crate::base::time::DurationStyle;
-use crate::change::event::Event;
-use crate::change::judge::{ClusterModel, JudgedEvent};
-use crate::change::outcome::{LineOutcome, Outcome, RequestLevel, RequestOutcome};
-use crate::cluster::facts::Mode;
-use crate::whatif::cluster::open::describe_setting;
-use crate::whatif::notes::REFUSED_LINES;
-use crate::whatif::run_view::Column;
+use super::table::{Table, table_events};
+use crate::cluster::open::describe_setting;
+use crate::notes::REFUSED_LINES;
+use crate::run_view::Column;
 
 pub(super) const NO_OBJECT_STORE: &str = "Doesn’t apply: this cluster has no object store.";
 pub(super) const NO_REMEDY: &str = "None of the usual changes improves these answers";

@@ -6,23 +6,24 @@ mod snapshots;
 mod spread;
 mod zones;
 
-use crate::change::release::distributed_cluster;
 use std::time::Duration;
 
+use ringside_change::release::distributed_cluster;
+use ringside_cluster::endpoints::ring;
+use ringside_draw::geometry::Size;
+use ringside_draw::scene::{Anchor, Scene};
+use ringside_engine::base::time::{Instant, WallTime};
+use ringside_engine::dskit::lifecycle::RingKind;
+use ringside_engine::dskit::ring::{Desc, InstanceDesc, Ring, RingConfig};
 use ringside_engine::internal::{LineAccount, LineState};
+use ringside_engine::loki::service;
+use ringside_engine::loki::service::Availability;
+use ringside_engine::sim::{Command, Scenario, Simulation};
+use ringside_simulator::share::Permalink;
 
 use super::counting::replica_sets::ReplicaMap;
 use super::counting::zone_sizes::even_zone_sizes;
 use super::*;
-use crate::base::time::{Instant, WallTime};
-use crate::cluster::endpoints::ring;
-use crate::draw::geometry::Size;
-use crate::draw::scene::{Anchor, Scene};
-use crate::dskit::lifecycle::RingKind;
-use crate::dskit::ring::{Desc, InstanceDesc, Ring, RingConfig};
-use crate::loki::service::{self, Availability};
-use crate::sim::{Command, Scenario, Simulation};
-use crate::simulator::share::Permalink;
 
 fn query_with(name: &str, settings: &[(&str, &str)]) -> WhatIfQuery {
     let mut query = WhatIfQuery::new(name).unwrap();
@@ -99,7 +100,7 @@ fn replica_map_agrees_with_ring_lookups() {
 /// The path and contents of each fixture. A fixture holds the results measured on a real cluster, and the
 /// matching query.
 fn recorded_fixtures() -> Vec<(String, String)> {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/whatif");
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/fixtures/whatif");
     let files = std::fs::read_dir(folder).unwrap().map(|file| file.unwrap().path());
     let files = files.filter(|path| path.extension().is_some_and(|extension| extension == "json"));
     files.map(|path| (path.display().to_string(), std::fs::read_to_string(path).unwrap())).collect()

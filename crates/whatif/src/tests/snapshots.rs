@@ -3,10 +3,11 @@
 
 use std::collections::BTreeMap;
 
+use ringside_testing::snapshots::assert_snapshots;
+
 use super::{query_on_ring, query_with};
-use crate::snapshots::assert_snapshots;
-use crate::whatif::supplement::Supplement;
-use crate::whatif::{WhatIfAnswer, WhatIfQuery};
+use crate::supplement::Supplement;
+use crate::{WhatIfAnswer, WhatIfQuery};
 
 // Results in the format of `ScenarioJob::run`: the shares of failed pushes and queries, the seconds until the
 // first failure, the seconds during which pushes and queries failed, the seconds with an outdated ring, and

@@ -2,14 +2,15 @@
 
 use std::time::Duration;
 
+use ringside_engine::sim::Simulation;
+use ringside_engine::sim::experiment::catalog;
+use ringside_engine::sim::experiment::convergence::ConvergenceMetric;
+use ringside_figure::explainer::ideas::draw_simulated;
+use ringside_simulator::view::ring_view::next_heartbeat;
+
 use super::query_with;
-use crate::figure::explainer::ideas::draw_simulated;
-use crate::sim::Simulation;
-use crate::sim::experiment::catalog;
-use crate::sim::experiment::convergence::ConvergenceMetric;
-use crate::simulator::view::ring_view::next_heartbeat;
-use crate::whatif::Estimate;
-use crate::whatif::questions::timing::measure_gossip_spread;
+use crate::Estimate;
+use crate::questions::timing::measure_gossip_spread;
 
 fn essay_seconds(pod_count: usize) -> String {
     draw_simulated(&format!("idea=wave&pods={pod_count}"), 720.0).unwrap().explanation.answer

@@ -1,8 +1,9 @@
 //! Tests for losses in zones, and for ingesters that are leaving.
 
+use ringside_engine::loki::tally;
+
 use super::*;
-use crate::loki::tally;
-use crate::whatif::supplement::Supplement;
+use crate::supplement::Supplement;
 
 /// Distributors, queriers and the doctor all go by the instance states in `/ring`, so the what-if answer must
 /// reach the same results as they do.

@@ -7,7 +7,7 @@ use clap::Args;
 use ringside::base::document::Document;
 use ringside::base::go::duration;
 use ringside::doctor::case::{ClusterInputs, DetectedInput, UnusableInput};
-use ringside::internal::{add_found_file, log_file_names};
+use ringside_doctor::case::live::{add_found_file, log_file_names};
 
 use super::live::LiveCluster;
 use super::report::{Diagnosed, format_all};

@@ -15,7 +15,7 @@ use ringside::doctor::config::{
 use ringside::doctor::finding::Verdict;
 use ringside::doctor::input::kind;
 use ringside::doctor::input::kind::InputKind;
-use ringside::internal::{SetupFile, examine_setup};
+use ringside_config::setup::{SetupFile, examine_setup};
 use serde::Serialize;
 use serde_json::Value as Json;
 

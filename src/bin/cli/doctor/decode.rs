@@ -18,7 +18,7 @@ use ringside::doctor::input::{file, kind};
 use ringside::doctor::logs::catalogue::Catalogue;
 use ringside::doctor::logs::report::markdown;
 use ringside::doctor::logs::{Incident, LineVerdicts, LogReport, ObservedLine, Omissions, RelatedLines};
-use ringside::internal::has_unread_input;
+use ringside_doctor::case::live::has_unread_input;
 use serde::Serialize;
 
 use super::blocks::{add_advice, add_row, add_scenario, add_title, join_reports, row_prefix, verdict_style};

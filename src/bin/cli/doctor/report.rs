@@ -3,16 +3,14 @@
 use ringside::base::document::Document;
 use ringside::base::text::format_short_list;
 use ringside::base::time::WallTime;
-use ringside::internal::healthy_lead;
-
 use ringside::doctor::case::report::{InputsReport, NamedConfigReport};
 use ringside::doctor::case::{CheckResult, ClusterInputs};
 use ringside::doctor::config;
 use ringside::doctor::rings::{ClusterDiagnosis, Finding, NextStep, Verdict};
+use ringside_doctor::case::live::healthy_lead;
 use serde_json::{Value, json};
 
 use super::blocks::{add_advice, add_scenario, join_reports, verdict_style};
-
 use crate::CommandOutcome;
 use crate::input::{self, InputError};
 use crate::remote::Snapshot;

@@ -7,7 +7,7 @@ use kube::client::{AuthError, Body};
 use ringside::base::query;
 use ringside::base::text::ellipsize;
 use ringside::cluster::platform::{is_valid_namespace, is_valid_pod_name};
-use ringside::internal::FLUSH_RETRY_WINDOW;
+use ringside_cluster::counters::FLUSH_RETRY_WINDOW;
 use serde::de::DeserializeOwned;
 use tokio::sync::Mutex;
 use tokio::time::Instant;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use ringside::base::time::WallTime;
 use ringside::cluster::access::discovery::LiveAccess;
-use ringside::internal::{HttpService, PodSelection};
+use ringside_cluster::services::{HttpService, PodSelection};
 use serde_json::{Value, json};
 
 use super::KubernetesError;

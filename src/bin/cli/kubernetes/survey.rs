@@ -7,7 +7,7 @@ use ringside::base::time::WallTime;
 use ringside::cluster::access::discovery::MAX_DISCOVERED_PODS;
 use ringside::cluster::endpoints::memberlist;
 use ringside::doctor::config::{FLAGS_COMMENT, examine, mask_config};
-use ringside::internal::TrafficSample;
+use ringside_cluster::traffic::TrafficSample;
 use serde_json::Value;
 
 use super::client::{Client, Listing, LogRange, MAX_LOG_LINES, RECENT_SECS, Request};

@@ -11,8 +11,8 @@ use clap::Args;
 use ringside::base::go::duration;
 use ringside::base::redact::redact;
 use ringside::doctor::config::MAX_BYTES;
-use ringside::internal::{MissingOld, PlanContext};
 use ringside::plan::{HelmInput, HelmObstacle, MissingInput, PlanRequest, ValuesLayer};
+use ringside_plan::context::{MissingOld, PlanContext};
 
 use super::base::{Base, copy_folder, resolve};
 use super::process::Scratch;

@@ -6,8 +6,9 @@ use std::time::Duration;
 use std::{fs, io};
 
 use ringside::base::text::format_short_list;
-use ringside::internal::{Launch, PlanContext, read_launches};
 use ringside::plan::PlanRequest;
+use ringside_plan::context::PlanContext;
+use ringside_plan::kubernetes::launch::{Launch, read_launches};
 
 use super::process::{Output, Scratch};
 use crate::input::InputError;

@@ -13,8 +13,8 @@ use ringside::base::document::Document;
 use ringside::base::go::duration;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use ringside::doctor::config;
-use ringside::internal::{MissingOld, PlanContext};
 use ringside::plan::{FailOn, Gate, MAX_MANIFEST_BYTES, PlanRequest, PlanReview, PlanVerdict};
+use ringside_plan::context::{MissingOld, PlanContext};
 
 use self::base::{Base, resolve};
 use self::helm::{HelmArgs, RenderFailure};

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use futures_util::future::join_all;
 use ringside::base::text::format_short_list;
-use ringside::internal::ServedConfigs;
+use ringside_cluster::access::served_configs::ServedConfigs;
 
 use super::configs::RunningConfigs;
 use super::{

@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use axum::http::StatusCode;
 use ringside::doctor::config::{ConfigFlavour, ConfigReport, ConfigValue, examine, find_scalar, mask_config};
-use ringside::internal::{UnreadConfig, uses_ingester_ring};
+use ringside_cluster::access::served_configs::UnreadConfig;
+use ringside_config::target::uses_ingester_ring;
 
 use super::{Failure, Response, Secrets, group_by_reason};
 use crate::terminal::check_list::{CheckLine, CheckStatus};

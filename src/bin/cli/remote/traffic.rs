@@ -5,7 +5,8 @@ use std::mem;
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use ringside::internal::{CounterWatch, TrafficSample};
+use ringside_cluster::counters::CounterWatch;
+use ringside_cluster::traffic::TrafficSample;
 
 use super::{Endpoint, Failure, NoText, ProcessResponses, Response, response_text};
 use crate::clock::system_now;

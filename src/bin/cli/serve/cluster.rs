@@ -12,7 +12,8 @@ use axum::{Router, routing};
 use futures_util::future::join_all;
 use ringside::cluster::access::address::RELAY_PREFIX;
 use ringside::cluster::access::discovery::{DISCOVERY_PATH, Discovery, MAX_DISCOVERED_PODS};
-use ringside::internal::{ServedCluster, TrafficSample};
+use ringside_cluster::follow::answer::ServedCluster;
+use ringside_cluster::traffic::TrafficSample;
 use tokio::sync::{Mutex, Notify, watch};
 use tokio::time::Instant;
 

@@ -8,7 +8,7 @@ use axum::http::request::Parts;
 use axum::http::{HeaderValue, StatusCode};
 use axum::response::Response;
 use axum::{Router, routing};
-use ringside::internal::{CONFIGS_PATH, ServedConfigs};
+use ringside_cluster::access::served_configs::{CONFIGS_PATH, ServedConfigs};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 

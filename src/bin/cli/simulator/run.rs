@@ -7,10 +7,11 @@ use clap::{Args, ValueEnum};
 use ringside::base::go::duration;
 use ringside::base::time::Instant;
 use ringside::doctor::input::unsupported::UnsupportedInput;
-use ringside::internal::{RunLink, RunSpec};
 use ringside::sim::experiment::ScenarioReport;
 use ringside::sim::{JournalEvent, Simulation};
 use ringside::simulator::share::MAX_FILE_BYTES;
+use ringside_engine::internal::RunSpec;
+use ringside_simulator::share::run_link::RunLink;
 use serde_json::{Value, json};
 
 use crate::CommandOutcome;

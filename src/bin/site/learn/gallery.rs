@@ -1,8 +1,8 @@
 //! The gallery page: all built-in scenarios, each listed with the question that it answers and its lanes.
 
 use maud::{Markup, html};
-use ringside::internal::RunSpec;
 use ringside::simulator::narration::ending;
+use ringside_engine::internal::RunSpec;
 
 use super::html::{anchor_id, render_plain};
 use super::page_layout::{PageHead, PageLayout};

@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 use ringside::base::text::format_list;
 use ringside::drill::LessonLink;
 use ringside::figure::{Figure, FigureOptions, FigureProbe};
-use ringside::internal::RunSpec;
+use ringside_engine::internal::RunSpec;
 
 use super::*;
 

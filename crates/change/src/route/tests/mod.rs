@@ -1,14 +1,14 @@
 mod shapes;
 
+use ringside_engine::base::prng::Prng;
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::lifecycle::RingKind;
 use ringside_engine::internal::{RunSpec, ring_config};
+use ringside_testing::sweep;
 use shapes::random_shape;
 
 use super::*;
-use crate::base::prng::Prng;
-use crate::base::time::Instant;
-use crate::change::stage::StageEnd;
-use crate::dskit::lifecycle::RingKind;
-use crate::sweep;
+use crate::stage::StageEnd;
 
 const SIX: ClusterShape = ClusterShape::new(6, 1);
 

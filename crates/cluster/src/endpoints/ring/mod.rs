@@ -14,16 +14,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_engine::base::json;
+use ringside_engine::base::json::JsonError;
+use ringside_engine::base::redact::redact;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::{
+    Desc, DisplayedState, HeartbeatHealth, InstanceDesc, InstanceState, Tokens,
+};
 use ringside_engine::internal::{OptionalTime, OrNull, UnixSeconds};
 use serde::Deserialize;
 use serde::de::{Deserializer, Error as _, IgnoredAny};
 
 use super::response::SavedResponse;
-use crate::base::json::{self, JsonError};
-use crate::base::redact::redact;
-use crate::base::time::WallTime;
-use crate::cluster::platform::neutralize_commands;
-use crate::dskit::ring::{Desc, DisplayedState, HeartbeatHealth, InstanceDesc, InstanceState, Tokens};
+use crate::platform::neutralize_commands;
 
 /// The size limit for a response, enough for about 3,000 instances with 512 tokens each.
 pub const MAX_PAGE_BYTES: usize = 32 << 20;

@@ -3,13 +3,13 @@
 //!
 //! Models dskit ring/ring_status.gohtml. The columns differ between versions, so they are looked up by name.
 
+use ringside_engine::base::go::duration;
+use ringside_engine::base::time::WallTime;
 use serde_json::{Value, json};
 
 use super::PageError;
-use crate::base::go::duration;
-use crate::base::time::WallTime;
-use crate::cluster::endpoints::page_text;
-use crate::cluster::endpoints::page_text::TableRow;
+use crate::endpoints::page_text;
+use crate::endpoints::page_text::TableRow;
 
 const SECONDS_PER_DAY: i64 = 86_400;
 
@@ -110,7 +110,7 @@ fn parse_relative_time(now: WallTime, cell: &str) -> Option<i64> {
 
 #[cfg(test)]
 mod tests {
-    use crate::cluster::endpoints::ring::{PageError, parse};
+    use crate::endpoints::ring::{PageError, parse};
 
     const HTML: &str = "<!DOCTYPE html>\n<html>\n<head><title>Ring Status</title></head>\n<body>\n<h1>Ring Status</h1>
         <p>Current time: 2026-12-02 00:00:10.8 &#43;0000 UTC m=&#43;242.1</p>

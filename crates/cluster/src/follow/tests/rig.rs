@@ -3,16 +3,15 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use ringside_cluster::access::discovery::Discovery;
+use ringside_cluster::endpoints::ring;
+use ringside_cluster::follow::FollowedCluster;
+use ringside_cluster::follow::answer::{Answers, ListingFailure, Reply, Response, ServedCluster};
+use ringside_cluster::follow::pod::PodState;
+use ringside_cluster::follow::round::Visit;
+use ringside_cluster::watch::{Source, SourceKind};
+use ringside_engine::base::time::WallTime;
 use serde_json::json;
-
-use crate::base::time::WallTime;
-use crate::cluster::access::discovery::Discovery;
-use crate::cluster::endpoints::ring;
-use crate::cluster::follow::FollowedCluster;
-use crate::cluster::follow::answer::{Answers, ListingFailure, Reply, Response, ServedCluster};
-use crate::cluster::follow::pod::PodState;
-use crate::cluster::follow::round::Visit;
-use crate::cluster::watch::{Source, SourceKind};
 
 pub(super) const INTERVAL: Duration = Duration::from_secs(5);
 

@@ -2,11 +2,12 @@
 
 use std::fmt::Write as _;
 
+use ringside_config::{ConfigFinding, EffectiveValue, ValueOrigin};
+use ringside_engine::base::markdown::{code_block, escape};
+
 use super::{InputsReport, NamedConfigReport};
-use crate::base::markdown::{code_block, escape};
-use crate::doctor::config::{ConfigFinding, EffectiveValue, ValueOrigin};
-use crate::doctor::logs::report::markdown as log_report;
-use crate::doctor::rings::{ClusterDiagnosis, Verdict};
+use crate::logs::report::markdown as log_report;
+use crate::rings::{ClusterDiagnosis, Verdict};
 
 /// The maximum number of effective config values to list.
 const MAX_VALUES: usize = 100;
@@ -116,8 +117,8 @@ pub fn describe_origin(value: &EffectiveValue) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::doctor::case::report::tests::{DEAD_JOIN_LIST_LOG, FAULTY_CONFIG, build_report};
-    use crate::doctor::rings::{RingAssumptions, diagnose_all};
+    use crate::case::report::tests::{DEAD_JOIN_LIST_LOG, FAULTY_CONFIG, build_report};
+    use crate::rings::{RingAssumptions, diagnose_all};
 
     fn render_report(report: &InputsReport) -> String {
         let configs: Vec<_> = report.configs.iter().map(|config| &config.examined).collect();

@@ -5,12 +5,12 @@
 pub(crate) mod markdown;
 
 pub use markdown::{describe_origin, render_markdown};
+pub use ringside_config::NamedConfigReport;
+use ringside_config::{ConfigFinding, Severity};
+pub use ringside_finding::Urgency;
 
 use super::config_causes;
-pub use crate::doctor::config::NamedConfigReport;
-use crate::doctor::config::{ConfigFinding, Severity};
-pub use crate::doctor::finding::Urgency;
-use crate::doctor::logs::LogReport;
+use crate::logs::LogReport;
 
 /// The analysed logs and configs of a cluster, and the contradictions between them and the rings.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -44,17 +44,18 @@ pub fn format_finding_counts(findings: &[ConfigFinding]) -> String {
 
 #[cfg(test)]
 mod tests {
+    use ringside_config::examine;
+    use ringside_engine::base::time::WallTime;
+
     use super::*;
-    use crate::base::time::WallTime;
-    use crate::doctor::config::examine;
-    use crate::doctor::logs::LogAnalyzer;
-    use crate::doctor::rings::facts::gather;
+    use crate::logs::LogAnalyzer;
+    use crate::rings::facts::gather;
 
     const SINGLE_INGESTER_PAGE: &str =
-        include_str!("../../../../tests/fixtures/pages/05_single_rf3/loki-1.ring.json.http");
+        include_str!("../../../../../tests/fixtures/pages/05_single_rf3/loki-1.ring.json.http");
     pub(super) const DEAD_JOIN_LIST_LOG: &str =
-        include_str!("../../../../public/samples/doctor/dead-join-list.log");
-    pub(super) const FAULTY_CONFIG: &str = include_str!("../../../../public/samples/doctor/mistakes.yaml");
+        include_str!("../../../../../public/samples/doctor/dead-join-list.log");
+    pub(super) const FAULTY_CONFIG: &str = include_str!("../../../../../public/samples/doctor/mistakes.yaml");
 
     pub(super) fn build_report(logs: &[&str], pages: &[&str], configs: &[&str]) -> InputsReport {
         let log = (!logs.is_empty()).then(|| {

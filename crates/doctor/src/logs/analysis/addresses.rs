@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::LogAnalysis;
 use super::groups::NO_PEER;
-use crate::doctor::logs::catalogue::Catalogue;
-use crate::doctor::logs::model::Incident;
-use crate::doctor::logs::report::wording::list_names;
+use crate::logs::catalogue::Catalogue;
+use crate::logs::model::Incident;
+use crate::logs::report::wording::list_names;
 
 /// For each kind of connection failure: the substrings that identify it in an error, and its description in
 /// the singular and the plural.

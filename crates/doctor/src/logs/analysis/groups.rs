@@ -9,9 +9,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::MAX_NAME_BYTES;
 use super::line_facts::WINDOW_GAP_SECS;
-use crate::doctor::logs::catalogue::{Catalogue, CatalogueEntry, EntryRole, FailureEffect};
-use crate::doctor::logs::model::EvidenceLine;
-use crate::doctor::logs::timestamp::{LogTime, earliest};
+use crate::logs::catalogue::{Catalogue, CatalogueEntry, EntryRole, FailureEffect};
+use crate::logs::model::EvidenceLine;
+use crate::logs::timestamp::{LogTime, earliest};
 
 const MAX_GROUPS: usize = 16_384;
 

@@ -2,9 +2,9 @@
 
 use super::MAX_NAME_BYTES;
 use super::process::{LogProcess, extend_unique, host_of, strip_random_suffix};
-use crate::doctor::logs::catalogue::LifecycleMark;
-use crate::doctor::logs::parse::fields::LogFields;
-use crate::doctor::logs::report::quote::truncate;
+use crate::logs::catalogue::LifecycleMark;
+use crate::logs::parse::fields::LogFields;
+use crate::logs::report::quote::truncate;
 
 /// The maximum number of addresses that are recorded per process.
 const MAX_ADDRESSES: usize = 4;

@@ -1,6 +1,7 @@
 //! Records a single log line in the analysis: which process wrote it and when, which catalogue entries it
 //! matches, and whether it is a duplicate.
 
+use ringside_engine::base::logfmt::Level;
 use serde_json::{Map, Value};
 use xxhash_rust::xxh64::xxh64;
 
@@ -11,15 +12,14 @@ use super::process::extend_unique;
 use super::root_error::RootError;
 use super::stack_trace::StackTrace;
 use super::{LogAnalysis, MAX_NAME_BYTES, ObservedLine};
-use crate::base::logfmt::Level;
-use crate::doctor::logs::catalogue::LifecycleMark;
-use crate::doctor::logs::catalogue::message::EntryMatch;
-use crate::doctor::logs::model::EvidenceLine;
-use crate::doctor::logs::parse::envelope;
-use crate::doctor::logs::parse::envelope::{LineBody, UnwrappedLine};
-use crate::doctor::logs::parse::fields::LogFields;
-use crate::doctor::logs::report::quote::{shorten, truncate};
-use crate::doctor::logs::timestamp::{LogTime, NANOS_PER_SEC};
+use crate::logs::catalogue::LifecycleMark;
+use crate::logs::catalogue::message::EntryMatch;
+use crate::logs::model::EvidenceLine;
+use crate::logs::parse::envelope;
+use crate::logs::parse::envelope::{LineBody, UnwrappedLine};
+use crate::logs::parse::fields::LogFields;
+use crate::logs::report::quote::{shorten, truncate};
+use crate::logs::timestamp::{LogTime, NANOS_PER_SEC};
 
 /// The maximum size of the map from addresses to member names.
 const MAX_ALIASES: usize = 4_096;

@@ -3,13 +3,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ringside_engine::base::logfmt::Level;
+
 use super::process::{host_of, strip_random_suffix};
 use super::unknown::evict_if_full;
-use crate::base::logfmt::Level;
-use crate::doctor::logs::catalogue::FailureEffect;
-use crate::doctor::logs::parse::fields::LogFields;
-use crate::doctor::logs::report::quote::shorten;
-use crate::doctor::logs::timestamp::{LogTime, earliest};
+use crate::logs::catalogue::FailureEffect;
+use crate::logs::parse::fields::LogFields;
+use crate::logs::report::quote::shorten;
+use crate::logs::timestamp::{LogTime, earliest};
 
 /// After this long without a failure, the next one begins a new window.
 pub(crate) const WINDOW_GAP_SECS: i64 = 120;

@@ -4,10 +4,11 @@
 
 use std::collections::BTreeMap;
 
+use ringside_cluster::command::Runtime;
+
 use super::LogAnalysis;
 use super::process::{LogProcess, ProcessRun, extend_unique};
-use crate::cluster::command::Runtime;
-use crate::doctor::logs::timestamp::earliest;
+use crate::logs::timestamp::earliest;
 
 /// If a run's start line is missing, two estimates of its start time may differ by this much.
 const START_TOLERANCE_SECS: i64 = 10;

@@ -25,6 +25,9 @@ use duplicates::DuplicateDetector;
 use groups::{LineGroup, LineGroups};
 use line_facts::LogObservations;
 use process::{LogProcess, ProcessRun, host_of, strip_random_suffix};
+use ringside_cluster::command::Environment;
+use ringside_cluster::platform::neutralize_commands;
+use ringside_engine::base::redact::redact;
 use routine::RoutineLines;
 use stack_trace::{MAX_TRACE_LINES, StackTrace};
 use systemd::UnitState;
@@ -41,9 +44,6 @@ use super::parse::lines::{LineSink, ParseReason};
 use super::parse::{envelope, quoted};
 use super::report::quote::truncate;
 use super::timestamp::{LogTime, earliest};
-use crate::base::redact::redact;
-use crate::cluster::command::Environment;
-use crate::cluster::platform::neutralize_commands;
 
 /// The maximum number of processes in all files together. Any further processes are merged into one.
 const MAX_PROCESSES: usize = 4_096;

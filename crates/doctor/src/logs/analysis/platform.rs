@@ -1,11 +1,12 @@
 //! Collects what the lines show about the platform that Loki runs on.
 
+use ringside_cluster::command::{Environment, Runtime};
+use ringside_cluster::platform::{Platform, is_valid_namespace};
+
 use super::LogAnalysis;
-use crate::cluster::command::{Environment, Runtime};
-use crate::cluster::platform::{Platform, is_valid_namespace};
-use crate::doctor::logs::parse::envelope::UnwrappedLine;
-use crate::doctor::logs::parse::fields::LogFields;
-use crate::doctor::logs::parse::kubernetes_events;
+use crate::logs::parse::envelope::UnwrappedLine;
+use crate::logs::parse::fields::LogFields;
+use crate::logs::parse::kubernetes_events;
 
 /// Parts of DNS errors that reveal a platform. Docker's networks have a fixed DNS server, and Kubernetes gives
 /// its own the tenth address of the service range.

@@ -4,8 +4,8 @@ use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
 use super::root_error::RootError;
-use crate::doctor::logs::catalogue::LifecycleMark;
-use crate::doctor::logs::timestamp::{LogTime, earliest};
+use crate::logs::catalogue::LifecycleMark;
+use crate::logs::timestamp::{LogTime, earliest};
 
 /// The maximum number of runs per process. In a longer crash loop, the oldest runs are dropped.
 const MAX_RUNS: usize = 500;
@@ -296,7 +296,7 @@ mod tests {
     use super::*;
 
     fn time_at(seconds: i64) -> Option<LogTime> {
-        Some(LogTime(1_700_000_000 * crate::doctor::logs::timestamp::NANOS_PER_SEC).plus_secs(seconds))
+        Some(LogTime(1_700_000_000 * crate::logs::timestamp::NANOS_PER_SEC).plus_secs(seconds))
     }
 
     #[test]

@@ -3,15 +3,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ringside_finding::Urgency;
+
 use super::groups::{LineGroup, NO_PEER};
 use super::line_facts::{MIN_FREQUENT_FAILURES, WINDOW_GAP_SECS};
 use super::process::{ProcessRun, strip_random_suffix};
 use super::{LogAnalysis, ObservedLine};
-use crate::doctor::finding::Urgency;
-use crate::doctor::logs::catalogue::{
-    Catalogue, EntryRole, FailureEffect, Rating, RatingRule, RuleCondition,
-};
-use crate::doctor::logs::timestamp::{LogTime, NANOS_PER_SEC, is_at_least_apart};
+use crate::logs::catalogue::{Catalogue, EntryRole, FailureEffect, Rating, RatingRule, RuleCondition};
+use crate::logs::timestamp::{LogTime, NANOS_PER_SEC, is_at_least_apart};
 
 /// Twice the longest pause between two retries of a client.
 const CLIENT_QUIET_SECS: i64 = 600;

@@ -1,7 +1,7 @@
 //! Extracts the innermost error from a log line. Modules and services wrap each other's errors, and only the
 //! innermost one names the cause.
 
-use crate::doctor::logs::report::quote::{shorten, truncate};
+use crate::logs::report::quote::{shorten, truncate};
 
 const MAX_ERROR_CHARS: usize = 240;
 

@@ -7,8 +7,8 @@ use std::mem::take;
 use memchr::{memchr_iter, memchr2};
 use xxhash_rust::xxh64::xxh64;
 
-use crate::doctor::logs::parse::envelope::MAX_PREFIX_BYTES;
-use crate::doctor::logs::parse::labels::POD_LABELS;
+use crate::logs::parse::envelope::MAX_PREFIX_BYTES;
+use crate::logs::parse::labels::POD_LABELS;
 
 /// Each slot holds the last line of one sender. If two senders share a slot, more of their lines are parsed.
 const SLOT_COUNT: usize = 1_024;

@@ -2,7 +2,7 @@
 //! it is read. The others are masked at the end, in the few lines that were kept.
 
 use super::LogAnalysis;
-use crate::doctor::logs::secrets::mask_line;
+use crate::logs::secrets::mask_line;
 
 impl LogAnalysis<'_> {
     pub(crate) fn mask_secrets(&mut self) {

@@ -1,6 +1,6 @@
 //! Reads what systemd says between Loki's lines: for how long the unit has been running, and that it is stopping.
 
-use crate::doctor::logs::timestamp::LogTime;
+use crate::logs::timestamp::LogTime;
 
 const HOUR_SECS: i64 = 3_600;
 const DAY_SECS: i64 = 24 * HOUR_SECS;

@@ -3,9 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::doctor::logs::model::{EvidenceLine, UnknownLine};
-use crate::doctor::logs::parse::fields::LogFields;
-use crate::doctor::logs::report::quote::shorten;
+use crate::logs::model::{EvidenceLine, UnknownLine};
+use crate::logs::parse::fields::LogFields;
+use crate::logs::report::quote::shorten;
 
 /// If there are more kinds than this, the rarer half is dropped.
 const MAX_KINDS: usize = 1_024;

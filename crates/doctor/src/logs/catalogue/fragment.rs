@@ -3,10 +3,11 @@
 
 use std::sync::LazyLock;
 
+use ringside_engine::base::logfmt::Level;
+use ringside_engine::base::text::fill_template;
+
 use super::Catalogue;
-use crate::base::logfmt::Level;
-use crate::base::text::fill_template;
-use crate::doctor::logs::parse::fields::LogFields;
+use crate::logs::parse::fields::LogFields;
 
 /// Words that are too common in log messages to identify one.
 const COMMON_WORDS: [&str; 30] = [

@@ -3,15 +3,15 @@
 
 use std::rc::Rc;
 
+use ringside_engine::base::logfmt::Level;
 use xxhash_rust::xxh64::xxh64;
 
 use super::recognise::{CatalogueHit, recognise};
 use super::{Catalogue, LifecycleMark, Rating};
-use crate::base::logfmt::Level;
-use crate::doctor::logs::analysis::groups::GroupKey;
-use crate::doctor::logs::analysis::line_facts::LineFacts;
-use crate::doctor::logs::analysis::process::{host_of, strip_random_suffix};
-use crate::doctor::logs::parse::fields::{LogFields, TIME_KEYS};
+use crate::logs::analysis::groups::GroupKey;
+use crate::logs::analysis::line_facts::LineFacts;
+use crate::logs::analysis::process::{host_of, strip_random_suffix};
+use crate::logs::parse::fields::{LogFields, TIME_KEYS};
 
 const CACHE_SLOTS: usize = 512;
 

@@ -17,11 +17,10 @@ use std::sync::LazyLock;
 use matcher::Matcher;
 use pattern::{Pattern, PatternError};
 use placeholders::{Placeholders, Tense};
+use ringside_engine::base::go::duration;
+use ringside_engine::base::logfmt::Level;
+use ringside_finding::{Urgency, Verdict};
 use serde::Deserialize;
-
-use crate::base::go::duration;
-use crate::base::logfmt::Level;
-use crate::doctor::finding::{Urgency, Verdict};
 
 /// The contents of the built-in `catalogue.json`.
 pub const CATALOGUE_JSON: &str = include_str!("catalogue.json");

@@ -1,8 +1,9 @@
 //! Fills the placeholders in the catalogue's texts with what the lines say.
 
+use ringside_engine::base::text::{capitalize, fill_template};
+
 use super::program::UNKNOWN_PROGRAM;
-use crate::base::text::{capitalize, fill_template};
-use crate::doctor::logs::parse::fields::port_of;
+use crate::logs::parse::fields::port_of;
 
 /// Loki's gRPC port, for lines that name none.
 const DEFAULT_PORT: u16 = 9095;

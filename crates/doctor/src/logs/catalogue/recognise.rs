@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use super::pattern::PatternMatch;
 use super::{Catalogue, LinePart};
-use crate::doctor::logs::parse::fields::LogFields;
+use crate::logs::parse::fields::LogFields;
 
 /// Only this much of each field is searched.
 const MAX_FIELD_BYTES: usize = 16 << 10;

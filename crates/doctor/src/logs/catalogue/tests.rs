@@ -3,16 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
+use ringside_engine::base::text::join_sentences;
+use ringside_finding::format_follow_up;
+use ringside_testing::snapshots::assert_snapshots;
 use serde::Deserialize;
 
-use crate::base::text::join_sentences;
-use crate::doctor::finding::format_follow_up;
-use crate::doctor::logs::LogAnalyzer;
-use crate::snapshots::assert_snapshots;
+use crate::logs::LogAnalyzer;
 
 /// Real log lines, by the ID of their catalogue entry.
 const SAMPLE_LINES_JSON: &str =
-    include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/doctor/lines.json"));
+    include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/fixtures/doctor/lines.json"));
 
 #[derive(Deserialize)]
 struct SampleLines {

@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 
 use super::kind::CauseCase;
 use super::template::{Cause, list_names, subject_name};
-use crate::doctor::logs::analysis::LogAnalysis;
-use crate::doctor::logs::analysis::groups::LineGroup;
-use crate::doctor::logs::analysis::process::{ProcessRun, host_of};
-use crate::doctor::logs::catalogue::EntryRole;
-use crate::doctor::logs::timestamp::LogTime;
+use crate::logs::analysis::LogAnalysis;
+use crate::logs::analysis::groups::LineGroup;
+use crate::logs::analysis::process::{ProcessRun, host_of};
+use crate::logs::catalogue::EntryRole;
+use crate::logs::timestamp::LogTime;
 
 /// A ring entry turns UNHEALTHY after a minute without heartbeats. If a process reports one within this time
 /// after its start, it saw the entry as UNHEALTHY from the beginning.

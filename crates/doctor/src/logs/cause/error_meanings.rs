@@ -4,9 +4,8 @@
 
 use std::sync::LazyLock;
 
+use ringside_engine::base::text::fill_template;
 use serde::Deserialize;
-
-use crate::base::text::fill_template;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]

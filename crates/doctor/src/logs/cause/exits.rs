@@ -2,19 +2,20 @@
 
 use std::collections::BTreeSet;
 
+use ringside_finding::Verdict;
+use ringside_finding::templates::TemplateArgs;
+
 use super::error_meanings::{advice_for_error, advice_for_panic};
 use super::invalid_config::rejected_config_cause;
 use super::kind::CauseCase;
 use super::stores::DEFAULT_CONSUL_ADDR;
 use super::template::{Cause, CauseTemplate, Recurrence, subject_name, time_phrase};
-use crate::doctor::finding::Verdict;
-use crate::doctor::finding::templates::TemplateArgs;
-use crate::doctor::logs::analysis::LogAnalysis;
-use crate::doctor::logs::analysis::groups::LineGroup;
-use crate::doctor::logs::analysis::process::ProcessRun;
-use crate::doctor::logs::analysis::root_error::RootError;
-use crate::doctor::logs::analysis::unknown::normalize;
-use crate::doctor::logs::catalogue::{Catalogue, EntryRole, LifecycleMark, Rating};
+use crate::logs::analysis::LogAnalysis;
+use crate::logs::analysis::groups::LineGroup;
+use crate::logs::analysis::process::ProcessRun;
+use crate::logs::analysis::root_error::RootError;
+use crate::logs::analysis::unknown::normalize;
+use crate::logs::catalogue::{Catalogue, EntryRole, LifecycleMark, Rating};
 
 /// Catalogue entries with at most this weight are too general to be the reason for an exit.
 const MAX_GENERIC_WEIGHT: u8 = 70;

@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use super::kind::CauseCase;
 use super::template::{Cause, list_names};
-use crate::doctor::logs::analysis::LogAnalysis;
-use crate::doctor::logs::analysis::process::host_of;
-use crate::doctor::logs::catalogue::{EntryRole, FailureEffect, Rating, program};
-use crate::doctor::logs::parse::fields::LogFields;
-use crate::doctor::logs::timestamp::is_at_least_apart;
+use crate::logs::analysis::LogAnalysis;
+use crate::logs::analysis::process::host_of;
+use crate::logs::catalogue::{EntryRole, FailureEffect, Rating, program};
+use crate::logs::parse::fields::LogFields;
+use crate::logs::timestamp::is_at_least_apart;
 
 /// The IDs of catalogue entries about gossip begin with these letters.
 const GOSSIP_ID_PREFIXES: [char; 3] = ['A', 'B', 'C'];

@@ -1,13 +1,14 @@
 //! Explains a configuration that Loki rejected: which keys are wrong, and which version added or removed
 //! them.
 
+use ringside_config::changed_keys::{KEY_CHANGES, find_change};
+use ringside_config::intended_path;
+use ringside_engine::base::text::{capitalize, join_sentences};
+
 use super::error_meanings::{ErrorAdvice, advice_for_error};
 use super::kind::CauseCase;
 use super::template::{Cause, MAX_LISTED_NAMES, list_names};
-use crate::base::text::{capitalize, join_sentences};
-use crate::doctor::changed_keys::{KEY_CHANGES, find_change};
-use crate::doctor::config::intended_path;
-use crate::doctor::logs::analysis::process::ProcessRun;
+use crate::logs::analysis::process::ProcessRun;
 
 /// These programs have keys with the same names, but their own version history.
 const SIBLING_PRODUCTS: [&str; 3] = ["Mimir", "Tempo", "Cortex"];

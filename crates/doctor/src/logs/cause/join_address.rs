@@ -2,14 +2,15 @@
 
 use std::collections::BTreeSet;
 
+use ringside_finding::templates::TemplateArgs;
+
 use super::kind::CauseCase;
 use super::template::{Cause, list_names, subject_name};
 use super::user_impact::UserImpact;
-use crate::doctor::finding::templates::TemplateArgs;
-use crate::doctor::logs::analysis::LogAnalysis;
-use crate::doctor::logs::analysis::groups::{LineGroup, NO_PEER};
-use crate::doctor::logs::analysis::process::host_of;
-use crate::doctor::logs::catalogue::EntryRole;
+use crate::logs::analysis::LogAnalysis;
+use crate::logs::analysis::groups::{LineGroup, NO_PEER};
+use crate::logs::analysis::process::host_of;
+use crate::logs::catalogue::EntryRole;
 
 /// A name may fail to resolve for a moment whenever a pod starts.
 const MIN_FAILED_LOOKUPS: u64 = 3;

@@ -1,6 +1,6 @@
 //! The kinds of causes, and the cases of each that have their own texts in `causes.json`.
 
-use crate::doctor::logs::model::Incident;
+use crate::logs::model::Incident;
 
 macro_rules! causes {
     ($($kind:ident $id:literal { $($case:ident $name:literal),+ })+) => {

@@ -3,17 +3,18 @@
 
 use std::collections::BTreeSet;
 
+use ringside_cluster::platform::{is_deployment_pod, safe_name_or};
+use ringside_engine::base::text::{fill_template, format_short_list, join_sentences};
+use ringside_finding::FORGET_COST;
+use ringside_finding::templates::{TemplateArgs, lookup_arg};
+
 use super::kind::{CauseCase, CauseKind};
 use super::members::{MemberLoss, MemberLossKind, find_losses};
 use super::template::{Cause, CauseTemplate, time_phrase};
 use super::user_impact::UserImpact;
-use crate::base::text::{fill_template, format_short_list, join_sentences};
-use crate::cluster::platform::{is_deployment_pod, safe_name_or};
-use crate::doctor::finding::FORGET_COST;
-use crate::doctor::finding::templates::{TemplateArgs, lookup_arg};
-use crate::doctor::logs::analysis::LogAnalysis;
-use crate::doctor::logs::model::PeerCount;
-use crate::doctor::logs::timestamp::LogTime;
+use crate::logs::analysis::LogAnalysis;
+use crate::logs::model::PeerCount;
+use crate::logs::timestamp::LogTime;
 
 /// The maximum number of names that are listed in one sentence.
 const MAX_LISTED_NAMES: usize = 4;

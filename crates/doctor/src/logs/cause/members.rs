@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::user_impact::final_shutdown_at;
-use crate::doctor::logs::analysis::LogAnalysis;
-use crate::doctor::logs::analysis::groups::{LineGroup, NO_PEER};
-use crate::doctor::logs::analysis::process::{ProcessRun, host_of};
-use crate::doctor::logs::catalogue::{EntryRole, FailureEffect, LifecycleMark};
-use crate::doctor::logs::timestamp::{LogTime, earliest, is_at_least_apart};
+use crate::logs::analysis::LogAnalysis;
+use crate::logs::analysis::groups::{LineGroup, NO_PEER};
+use crate::logs::analysis::process::{ProcessRun, host_of};
+use crate::logs::catalogue::{EntryRole, FailureEffect, LifecycleMark};
+use crate::logs::timestamp::{LogTime, earliest, is_at_least_apart};
 
 /// A process must be silent for this long to count as ended, because a running process may also be silent
 /// briefly.

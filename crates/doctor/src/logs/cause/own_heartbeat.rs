@@ -6,12 +6,12 @@ use std::net::IpAddr;
 use super::kind::CauseCase;
 use super::template::{Cause, subject_name};
 use super::user_impact::UserImpact;
-use crate::doctor::logs::analysis::LogAnalysis;
-use crate::doctor::logs::analysis::groups::LineGroup;
-use crate::doctor::logs::analysis::line_facts::WINDOW_GAP_SECS;
-use crate::doctor::logs::analysis::process::LogProcess;
-use crate::doctor::logs::catalogue::EntryRole;
-use crate::doctor::logs::timestamp::{LogTime, earliest, is_at_least_apart};
+use crate::logs::analysis::LogAnalysis;
+use crate::logs::analysis::groups::LineGroup;
+use crate::logs::analysis::line_facts::WINDOW_GAP_SECS;
+use crate::logs::analysis::process::LogProcess;
+use crate::logs::catalogue::EntryRole;
+use crate::logs::timestamp::{LogTime, earliest, is_at_least_apart};
 
 /// A process that stood still sees its entry as UNHEALTHY only until its next heartbeat. With a short timeout
 /// it does so for at least this long.

@@ -2,14 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use ringside_engine::base::text::format_list;
+use ringside_finding::templates::TemplateArgs;
+
 use super::kind::CauseCase;
 use super::template::{Cause, list_names};
-use crate::base::text::format_list;
-use crate::doctor::finding::templates::TemplateArgs;
-use crate::doctor::logs::analysis::LogAnalysis;
-use crate::doctor::logs::analysis::process::{LogProcess, ProcessRun};
-use crate::doctor::logs::catalogue::EntryRole;
-use crate::doctor::logs::timestamp::LogTime;
+use crate::logs::analysis::LogAnalysis;
+use crate::logs::analysis::process::{LogProcess, ProcessRun};
+use crate::logs::catalogue::EntryRole;
+use crate::logs::timestamp::LogTime;
 
 /// Two runs that overlap for less than this count as consecutive.
 const MIN_OVERLAP_SECS: i64 = 20;

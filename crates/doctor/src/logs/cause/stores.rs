@@ -1,11 +1,12 @@
 //! Detects that the key-value store of the rings, such as Consul or etcd, isn't responding, or refuses.
 
+use ringside_finding::templates::TemplateArgs;
+
 use super::kind::CauseCase;
 use super::template::{Cause, time_phrase};
-use crate::doctor::finding::templates::TemplateArgs;
-use crate::doctor::logs::analysis::LogAnalysis;
-use crate::doctor::logs::analysis::line_facts::StoreRefusal;
-use crate::doctor::logs::analysis::process::host_of;
+use crate::logs::analysis::LogAnalysis;
+use crate::logs::analysis::line_facts::StoreRefusal;
+use crate::logs::analysis::process::host_of;
 
 /// The Consul address that Loki uses if no store is configured.
 pub(super) const DEFAULT_CONSUL_ADDR: &str = "localhost:8500";

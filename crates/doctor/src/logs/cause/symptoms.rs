@@ -4,13 +4,13 @@
 use std::cmp::Reverse;
 use std::sync::LazyLock;
 
+use ringside_cluster::command::Runtime;
+use ringside_cluster::version::Version;
+use ringside_config::NamedConfigReport;
+use ringside_engine::base::text::capitalize;
 use serde::Deserialize;
 
-use crate::base::text::capitalize;
-use crate::cluster::command::Runtime;
-use crate::cluster::version::Version;
-use crate::doctor::config::NamedConfigReport;
-use crate::doctor::logs::model::{Incident, LogReport};
+use crate::logs::model::{Incident, LogReport};
 
 const MAX_SHOWN_CAUSES: usize = 3;
 
@@ -128,11 +128,12 @@ impl Symptom {
 
 #[cfg(test)]
 mod tests {
+    use ringside_config::{build_finding, examine};
+
     use super::*;
-    use crate::doctor::config::{build_finding, examine};
-    use crate::doctor::logs::LogAnalyzer;
-    use crate::doctor::logs::catalogue::Catalogue;
-    use crate::doctor::logs::cause::kind::CauseCase;
+    use crate::logs::LogAnalyzer;
+    use crate::logs::catalogue::Catalogue;
+    use crate::logs::cause::kind::CauseCase;
 
     const UNHEALTHY: &str = "level=error msg=failed err=\"too many unhealthy instances in the ring\"";
 
@@ -170,7 +171,7 @@ mod tests {
                         Fact::Logged(id) => assert!(is_entry(id), "{id}"),
                         Fact::Finding(rule) => assert_eq!(build_finding(rule, None, &[]).rule, rule),
                         Fact::Setting(key, _) => {
-                            assert!(crate::dskit::settings::find(key).is_some(), "{key}")
+                            assert!(ringside_engine::dskit::settings::find(key).is_some(), "{key}")
                         }
                         _ => {}
                     }

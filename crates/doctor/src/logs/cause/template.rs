@@ -4,20 +4,20 @@
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
+use ringside_cluster::command::CommandTarget;
+use ringside_engine::base::text::{capitalize, fill_template};
+use ringside_finding::templates::{TemplateArgs, parse_table};
+use ringside_finding::{Urgency, Verdict};
 use serde::{Deserialize, Serialize};
 
 use super::error_meanings::ErrorAdvice;
 use super::kind::CauseCase;
-use crate::base::text::{capitalize, fill_template};
-use crate::cluster::command::CommandTarget;
-use crate::doctor::finding::templates::{TemplateArgs, parse_table};
-use crate::doctor::finding::{Urgency, Verdict};
-use crate::doctor::logs::analysis::LogAnalysis;
-use crate::doctor::logs::analysis::process::LogProcess;
-use crate::doctor::logs::catalogue::program;
-use crate::doctor::logs::model::Incident;
-pub(super) use crate::doctor::logs::report::wording::{MAX_LISTED_NAMES, list_names};
-use crate::doctor::logs::timestamp::LogTime;
+use crate::logs::analysis::LogAnalysis;
+use crate::logs::analysis::process::LogProcess;
+use crate::logs::catalogue::program;
+use crate::logs::model::Incident;
+pub(super) use crate::logs::report::wording::{MAX_LISTED_NAMES, list_names};
+use crate::logs::timestamp::LogTime;
 
 /// The texts and properties of a cause, or of one of its cases.
 #[derive(Debug, Default, Deserialize)]
@@ -240,8 +240,7 @@ pub(super) fn time_phrase(preposition: &str, time: Option<LogTime>) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::doctor::finding::templates;
-    use crate::doctor::logs::catalogue::Catalogue;
+    use crate::logs::catalogue::Catalogue;
 
     #[test]
     fn the_built_in_causes_are_valid() {
@@ -256,7 +255,7 @@ mod tests {
             ];
             (template.name.as_str(), texts.map(|(field, text)| (field, text.as_str())).to_vec())
         });
-        assert_eq!(templates::tests::validate_table(texts), [""; 0]);
+        assert_eq!(ringside_testing::templates::validate_table(texts), [""; 0]);
         for CauseTemplate { name, explains, passing: transient, lines, .. } in &causes {
             let mut ids = explains.iter().chain(transient).chain(lines).filter(|id| *id != "*");
             let unknown = ids.find(|id| Catalogue::embedded().index_of(id).is_none());

@@ -3,14 +3,15 @@
 
 use std::collections::BTreeSet;
 
+use ringside_finding::templates::TemplateArgs;
+
 use super::kind::CauseCase;
 use super::template::{Cause, list_names, subject_name};
 use super::user_impact::UserImpact;
-use crate::doctor::finding::templates::TemplateArgs;
-use crate::doctor::logs::analysis::LogAnalysis;
-use crate::doctor::logs::analysis::line_facts::{MissedQuorum, MissingReplicas};
-use crate::doctor::logs::catalogue::{EntryRole, FailureEffect, program};
-use crate::doctor::logs::model::ConfigClue;
+use crate::logs::analysis::LogAnalysis;
+use crate::logs::analysis::line_facts::{MissedQuorum, MissingReplicas};
+use crate::logs::catalogue::{EntryRole, FailureEffect, program};
+use crate::logs::model::ConfigClue;
 
 /// How long it takes after a process starts until the other members know about it.
 const JOIN_DELAY_SECS: i64 = 60;

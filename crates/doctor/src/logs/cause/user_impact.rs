@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use crate::doctor::logs::analysis::LogAnalysis;
-use crate::doctor::logs::analysis::line_facts::{FailureWindow, MIN_FREQUENT_FAILURES, WINDOW_GAP_SECS};
-use crate::doctor::logs::analysis::process::ProcessRun;
-use crate::doctor::logs::catalogue::placeholders::Tense;
-use crate::doctor::logs::catalogue::{FailureEffect, LifecycleMark};
-use crate::doctor::logs::timestamp::{LogTime, earliest};
-use crate::loki::service::describe_failures;
+use ringside_engine::loki::service::describe_failures;
+
+use crate::logs::analysis::LogAnalysis;
+use crate::logs::analysis::line_facts::{FailureWindow, MIN_FREQUENT_FAILURES, WINDOW_GAP_SECS};
+use crate::logs::analysis::process::ProcessRun;
+use crate::logs::catalogue::placeholders::Tense;
+use crate::logs::catalogue::{FailureEffect, LifecycleMark};
+use crate::logs::timestamp::{LogTime, earliest};
 
 /// Failures count as over once the process has run for this long without another one. If they were frequent,
 /// a shorter time is enough, down to `MIN_QUIET_SECS`.

@@ -6,8 +6,8 @@ use xxhash_rust::xxh64::xxh64;
 
 use super::envelope::{self, UnwrappedLine};
 use super::labels::{NAMESPACE_LABELS, POD_LABELS, is_log_line, split_label_set};
-use crate::doctor::logs::analysis::routine;
-use crate::doctor::logs::timestamp::LogTime;
+use crate::logs::analysis::routine;
+use crate::logs::timestamp::LogTime;
 
 /// The indexes of the relevant columns.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -4,15 +4,15 @@
 
 use std::borrow::Cow;
 
+use ringside_cluster::command::{Environment, Runtime};
+use ringside_cluster::platform::neutralize_commands;
+use ringside_engine::base::redact::redact;
 use serde_json::{Map, Value};
 
 use super::fields::LogFields;
 use super::labels::{LINE_KEYS, NAMESPACE_LABELS, POD_LABELS, find_label, find_log_line, split_label_set};
 use super::{console, windows};
-use crate::base::redact::redact;
-use crate::cluster::command::{Environment, Runtime};
-use crate::cluster::platform::neutralize_commands;
-use crate::doctor::logs::timestamp::LogTime;
+use crate::logs::timestamp::LogTime;
 
 /// A line without the wrapper of Docker, containerd, journald or the like.
 #[derive(Debug, Default)]

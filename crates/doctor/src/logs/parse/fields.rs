@@ -2,10 +2,10 @@
 
 use std::borrow::Cow;
 
+use ringside_engine::base::logfmt::Level;
 use serde_json::Value;
 
-use crate::base::logfmt::Level;
-use crate::doctor::logs::timestamp::LogTime;
+use crate::logs::timestamp::LogTime;
 
 /// A field of a log line, as (name, value).
 type FieldPair<'l> = (Cow<'l, str>, Cow<'l, str>);

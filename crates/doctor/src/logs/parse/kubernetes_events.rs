@@ -1,6 +1,6 @@
 //! Parses Kubernetes events, as printed by `kubectl get events` and at the end of `kubectl describe pod`.
 
-use crate::cluster::platform::{is_valid_namespace, is_valid_pod_name};
+use ringside_cluster::platform::{is_valid_namespace, is_valid_pod_name};
 
 /// The pod that an event is about.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -5,7 +5,7 @@
 
 use memchr::{memchr, memchr_iter};
 
-use crate::doctor::logs::catalogue::Catalogue;
+use crate::logs::catalogue::Catalogue;
 
 /// Lines are truncated to this length.
 pub(crate) const MAX_LINE_BYTES: usize = 64 << 10;

@@ -1,10 +1,11 @@
 //! Turns the bytes of a file into lines. Detects gzip, byte order marks, UTF-16 and JSON documents
 //! from the first bytes.
 
+use ringside_engine::base::encoding::{Encoding, Utf16Decoder};
+
 use super::gunzip::GzipStreamDecoder;
 use super::json_export::JsonExport;
 use super::lines::{LineSink, LineSplitter};
-use crate::base::encoding::{Encoding, Utf16Decoder};
 
 /// This many bytes are buffered to detect the encoding.
 const SNIFF_BYTES: usize = 256;

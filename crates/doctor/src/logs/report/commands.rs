@@ -1,40 +1,40 @@
 //! Makes the commands in advice ready to paste: finds out which platform the logs come from and which pod an
 //! incident is about, and writes the commands for them.
 
+use ringside_cluster::command::{Environment, Runtime, fill_commands_about};
+use ringside_cluster::platform::Platform;
+use ringside_config::NamedConfigReport;
+use ringside_finding::Verdict;
 use serde::{Deserialize, Serialize};
 
 use super::headline::write_headline;
-use crate::cluster::command::{Environment, Runtime, fill_commands_about};
-use crate::cluster::platform::Platform;
-use crate::doctor::config::NamedConfigReport;
-use crate::doctor::finding::Verdict;
-use crate::doctor::logs::analysis::LogAnalysis;
-use crate::doctor::logs::analysis::process::strip_random_suffix;
-use crate::doctor::logs::catalogue::Catalogue;
-use crate::doctor::logs::catalogue::program::shared_http_port;
-use crate::doctor::logs::cause::DraftIncident;
-use crate::doctor::logs::cause::symptoms::{Evidence, Symptom};
-use crate::doctor::logs::model::{Incident, LogReport};
-use crate::doctor::logs::parse::kubernetes_events;
+use crate::logs::analysis::LogAnalysis;
+use crate::logs::analysis::process::strip_random_suffix;
+use crate::logs::catalogue::Catalogue;
+use crate::logs::catalogue::program::shared_http_port;
+use crate::logs::cause::DraftIncident;
+use crate::logs::cause::symptoms::{Evidence, Symptom};
+use crate::logs::model::{Incident, LogReport};
+use crate::logs::parse::kubernetes_events;
 
 /// The values of `from` in the catalogue entries that only occur on Kubernetes.
 const KUBERNETES_SOURCES: [&str; 2] = ["Kubernetes", "Helm"];
 
 /// A report whose commands are still placeholders, because other inputs may know the platform better.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub(crate) struct DraftReport {
+pub struct DraftReport {
     /// Without its incidents and the texts at its top.
     pub(super) report: LogReport,
     pub(super) incidents: Vec<DraftIncident>,
     pub(super) has_log_lines: bool,
     /// What the logs show about the platform.
-    pub(crate) environment: Environment,
-    pub(crate) unread_files: Vec<String>,
+    pub environment: Environment,
+    pub unread_files: Vec<String>,
 }
 
 impl DraftReport {
     /// Whether the files are just what else a project has, such as its README.
-    pub(crate) fn is_unrelated(&self, may_be_unrelated: impl Fn(&str) -> bool) -> bool {
+    pub fn is_unrelated(&self, may_be_unrelated: impl Fn(&str) -> bool) -> bool {
         !self.has_log_lines
             && self.incidents.is_empty()
             && self.report.totals.unknown == 0

@@ -3,14 +3,14 @@
 
 use std::collections::BTreeMap;
 
-use crate::doctor::logs::analysis::LogAnalysis;
-use crate::doctor::logs::analysis::groups::LineGroup;
-use crate::doctor::logs::analysis::line_facts::WINDOW_GAP_SECS;
-use crate::doctor::logs::catalogue::{EntryRole, FailureEffect};
-use crate::doctor::logs::cause::UserImpact;
-use crate::doctor::logs::model::{EvidenceLine, LoggedFailure, RecentFailure};
-use crate::doctor::logs::parse::fields::port_of;
-use crate::doctor::logs::timestamp::LogTime;
+use crate::logs::analysis::LogAnalysis;
+use crate::logs::analysis::groups::LineGroup;
+use crate::logs::analysis::line_facts::WINDOW_GAP_SECS;
+use crate::logs::catalogue::{EntryRole, FailureEffect};
+use crate::logs::cause::UserImpact;
+use crate::logs::model::{EvidenceLine, LoggedFailure, RecentFailure};
+use crate::logs::parse::fields::port_of;
+use crate::logs::timestamp::LogTime;
 
 /// The maximum number of failures in a report. The newest ones are kept.
 const MAX_FAILURES: usize = 64;
@@ -94,7 +94,7 @@ fn latest_period((what, mut time_ranges): (LoggedFailure, Vec<TimeRange>)) -> Re
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::doctor::logs::LogAnalyzer;
+    use crate::logs::LogAnalyzer;
 
     fn failures_in(lines: &[&str]) -> Vec<(LoggedFailure, i64)> {
         let mut analyzer = LogAnalyzer::new();

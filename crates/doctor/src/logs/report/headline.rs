@@ -1,13 +1,14 @@
 //! Words the headline and the explanation of a whole report, from its incidents.
 
+use ringside_engine::base::text::{join_sentences, plural_without_separators};
+use ringside_finding::{Urgency, Verdict};
+
 use super::message::find_reason;
 use super::wording::{format_repeat_count, list_names};
-use crate::base::text::{join_sentences, plural_without_separators};
-use crate::doctor::finding::{Urgency, Verdict};
-use crate::doctor::logs::catalogue::Catalogue;
-use crate::doctor::logs::catalogue::placeholders::{Placeholders, Subject, Tense};
-use crate::doctor::logs::cause::{CauseKind, FailurePeriod, describe_periods};
-use crate::doctor::logs::model::{Incident, LogReport, LoggedFailure, UnknownLine};
+use crate::logs::catalogue::Catalogue;
+use crate::logs::catalogue::placeholders::{Placeholders, Subject, Tense};
+use crate::logs::cause::{CauseKind, FailurePeriod, describe_periods};
+use crate::logs::model::{Incident, LogReport, LoggedFailure, UnknownLine};
 
 /// The note that is added if a log shows no problems.
 const NO_PROOF_NOTE: &str = "Logs don’t show everything, so this doesn’t prove that the cluster is healthy. Check \

@@ -4,18 +4,19 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use ringside_finding::{Urgency, Verdict};
+
 use super::ranking::{self, Candidate, Ranking};
 use super::{commands, failures, wording};
-use crate::doctor::finding::{Urgency, Verdict};
-use crate::doctor::logs::analysis::LogAnalysis;
-use crate::doctor::logs::analysis::groups::LineGroup;
-use crate::doctor::logs::analysis::merge::merge_processes;
-use crate::doctor::logs::analysis::process::host_of;
-use crate::doctor::logs::analysis::rating::{GroupRating, LineVerdicts, rate_group};
-use crate::doctor::logs::catalogue::{Catalogue, EntryRole, LifecycleMark, Rating};
-use crate::doctor::logs::cause;
-use crate::doctor::logs::model::{Incident, LogEvent, LogEventKind, LogReport, PeerCount, RelatedLines};
-use crate::doctor::logs::timestamp::LogTime;
+use crate::logs::analysis::LogAnalysis;
+use crate::logs::analysis::groups::LineGroup;
+use crate::logs::analysis::merge::merge_processes;
+use crate::logs::analysis::process::host_of;
+use crate::logs::analysis::rating::{GroupRating, LineVerdicts, rate_group};
+use crate::logs::catalogue::{Catalogue, EntryRole, LifecycleMark, Rating};
+use crate::logs::cause;
+use crate::logs::model::{Incident, LogEvent, LogEventKind, LogReport, PeerCount, RelatedLines};
+use crate::logs::timestamp::LogTime;
 
 /// Limits on the size of a report.
 const MAX_PEERS: usize = 20;

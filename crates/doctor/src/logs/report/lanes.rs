@@ -2,9 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use crate::base::time::Instant;
-use crate::doctor::logs::{LogEvent, LogEventKind};
-use crate::draw::snapshot::{History, Lane, Milestone, Node, Phase, Snapshot};
+use ringside_draw::snapshot::{History, Lane, Milestone, Node, Phase, Snapshot};
+use ringside_engine::base::time::Instant;
+
+use crate::logs::{LogEvent, LogEventKind};
 
 /// The maximum number of lanes. With more pods, the lanes would be too thin to draw.
 pub const MAX_LANES: usize = 60;
@@ -46,7 +47,7 @@ pub fn build_lanes(events: &[LogEvent]) -> Option<(Snapshot, History)> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::doctor::logs::LogTime;
+    use crate::logs::LogTime;
 
     fn event(seconds: i64, kind: LogEventKind, pod: &str) -> LogEvent {
         LogEvent {

@@ -3,8 +3,9 @@
 
 use std::fmt::Write as _;
 
-use crate::base::markdown::{escape, inline_code};
-use crate::doctor::logs::model::{Incident, LogReport};
+use ringside_engine::base::markdown::{escape, inline_code};
+
+use crate::logs::model::{Incident, LogReport};
 
 /// The maximum number of timeline events that are rendered. The latest ones are kept.
 const MAX_TIMELINE_EVENTS: usize = 40;

@@ -3,21 +3,22 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use ringside_cluster::command::CommandTarget;
+use ringside_engine::base::text::{fill_template, format_short_list, join_sentences};
+use ringside_finding::Verdict;
+
 use super::quote::{is_about_limit, shorten, with_tenant};
 use super::rejections;
-use crate::base::text::{fill_template, format_short_list, join_sentences};
-use crate::cluster::command::CommandTarget;
-use crate::doctor::finding::Verdict;
-use crate::doctor::logs::analysis::groups::{LineGroup, NO_PEER};
-use crate::doctor::logs::analysis::{LogAnalysis, addresses};
-use crate::doctor::logs::catalogue::placeholders::{Placeholders, Subject, Tense};
-use crate::doctor::logs::catalogue::{
+use crate::logs::analysis::groups::{LineGroup, NO_PEER};
+use crate::logs::analysis::{LogAnalysis, addresses};
+use crate::logs::catalogue::placeholders::{Placeholders, Subject, Tense};
+use crate::logs::catalogue::{
     Catalogue, CatalogueEntry, EntryRole, FailureEffect, LifecycleMark, Rating, RatingRule,
 };
-use crate::doctor::logs::cause::{DraftIncident, ErrorAdvice, advice_for_error};
-use crate::doctor::logs::model::{ConfigClue, Incident};
-use crate::doctor::logs::parse::fields::LogFields;
-use crate::doctor::logs::parse::kubernetes_events;
+use crate::logs::cause::{DraftIncident, ErrorAdvice, advice_for_error};
+use crate::logs::model::{ConfigClue, Incident};
+use crate::logs::parse::fields::LogFields;
+use crate::logs::parse::kubernetes_events;
 
 /// A symptom may be logged this long before its cause.
 pub(super) const CAUSE_LAG_SECS: i64 = 60;

@@ -1,6 +1,7 @@
 //! Turns the analysis of logs into a report: incidents, most urgent first, with their texts and commands.
 
-pub(crate) mod commands;
+#[doc(hidden)]
+pub mod commands;
 mod failures;
 pub(super) mod headline;
 pub(super) mod incidents;

@@ -3,8 +3,8 @@
 
 use memchr::memmem;
 
-use crate::doctor::logs::parse::fields::LogFields;
-use crate::doctor::logs::secrets::is_secret_name;
+use crate::logs::parse::fields::LogFields;
+use crate::logs::secrets::is_secret_name;
 
 /// Markers of the key parts that `shorten` keeps, each with its delimiters. A key part runs from its marker
 /// to the next delimiter.
@@ -44,7 +44,7 @@ pub(crate) fn truncate(text: &str, max_chars: usize) -> String {
     if text.len() <= max_chars && text.bytes().all(|byte| (b' '..=b'~').contains(&byte)) {
         return text.to_owned();
     }
-    crate::base::text::ellipsize(text, max_chars).replace(char::is_control, " ")
+    ringside_engine::base::text::ellipsize(text, max_chars).replace(char::is_control, " ")
 }
 
 /// Returns the first `max_chars` characters of a text, followed by an ellipsis and the key parts of the rest.

@@ -4,13 +4,14 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use ringside_engine::base::text::capitalize;
+use ringside_finding::Verdict;
+
 use super::message::{self, CAUSE_LAG_SECS};
-use crate::base::text::capitalize;
-use crate::doctor::finding::Verdict;
-use crate::doctor::logs::analysis::LogAnalysis;
-use crate::doctor::logs::catalogue::{Catalogue, FailureEffect, RatingRule};
-use crate::doctor::logs::cause::{Cause, DraftIncident, UserImpact, find_causes};
-use crate::doctor::logs::model::{Incident, RelatedLines};
+use crate::logs::analysis::LogAnalysis;
+use crate::logs::catalogue::{Catalogue, FailureEffect, RatingRule};
+use crate::logs::cause::{Cause, DraftIncident, UserImpact, find_causes};
+use crate::logs::model::{Incident, RelatedLines};
 
 /// Messages with a lower weight than this are never treated as the cause of others.
 const MIN_CAUSE_WEIGHT: u8 = 50;

@@ -2,8 +2,9 @@
 
 use std::time::Duration;
 
-use crate::base::go::duration;
-use crate::doctor::logs::timestamp::LogTime;
+use ringside_engine::base::go::duration;
+
+use crate::logs::timestamp::LogTime;
 
 /// Returns how far a rejected log entry's timestamp was behind `now`, such as `4h28m`.
 pub(crate) fn format_lateness(text: &str, now: Option<LogTime>) -> Option<String> {

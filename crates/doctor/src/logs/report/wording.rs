@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
-use crate::base::go::duration;
-use crate::base::text::format_short_list;
-use crate::doctor::logs::model::Incident;
-use crate::doctor::logs::timestamp::LogTime;
+use ringside_engine::base::go::duration;
+use ringside_engine::base::text::format_short_list;
+
+use crate::logs::model::Incident;
+use crate::logs::timestamp::LogTime;
 
 /// The maximum number of names that are listed in one sentence. The rest appear as a count.
 pub(crate) const MAX_LISTED_NAMES: usize = 3;

@@ -3,21 +3,22 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use ringside_cluster::access::served_configs::UnreadConfig;
+use ringside_cluster::command::Environment;
+use ringside_cluster::endpoints::response;
+use ringside_cluster::endpoints::response::{KUBECTL_ERROR_PREFIX, SavedResponse};
+use ringside_cluster::platform::{PlatformCli, neutralize_commands};
+use ringside_cluster::pod_list::ListedPod;
+use ringside_cluster::services::PodSelection;
+use ringside_cluster::traffic::{RequestCounts, TrafficSample};
+use ringside_cluster::{pasted, pod_list};
+use ringside_config::{ConfigReport, ConfigValue, KafkaUse};
+use ringside_engine::base::redact::redact;
 use serde::de::IgnoredAny;
 
 use super::role;
-use crate::base::redact::redact;
-use crate::cluster::access::served_configs::UnreadConfig;
-use crate::cluster::command::Environment;
-use crate::cluster::endpoints::response::{self, KUBECTL_ERROR_PREFIX, SavedResponse};
-use crate::cluster::pasted;
-use crate::cluster::platform::{PlatformCli, neutralize_commands};
-use crate::cluster::pod_list::{self, ListedPod};
-use crate::cluster::services::PodSelection;
-use crate::cluster::traffic::{RequestCounts, TrafficSample};
-use crate::doctor::config::{ConfigReport, ConfigValue, KafkaUse};
-use crate::doctor::input::excerpt::Excerpt;
-use crate::doctor::input::file::is_named_like_log;
+use crate::input::excerpt::Excerpt;
+use crate::input::file::is_named_like_log;
 
 /// The command that printed a paste is looked for in this many lines at its top.
 const MAX_PROMPT_LINES: usize = 5;
@@ -49,20 +50,20 @@ impl Background {
 /// The pods that the user listed or queried. A process's response replaces its pod's status in
 /// `ProcessEvidence`, so only this shows that a pod is missing from a list.
 #[derive(Debug, Default, Clone, PartialEq)]
-pub(crate) struct PodCensus {
+pub struct PodCensus {
     /// How the cluster was reached, if Ringside itself asked all its pods.
     pub(crate) live: Option<Environment>,
     /// Whether a page polls addresses, so that a paste of their responses would add nothing.
-    pub(crate) is_polled: bool,
+    pub is_polled: bool,
     /// The heartbeat period that watching has shown.
-    pub(crate) heartbeat_period: Option<Duration>,
+    pub heartbeat_period: Option<Duration>,
     /// The pods in lists, by name.
     listed: BTreeMap<String, ListedPod>,
     /// The pods that any list or description shows as down, even if another doesn't.
-    pub(crate) reported_down: BTreeSet<String>,
+    pub reported_down: BTreeSet<String>,
     /// The files with a response that is cut off, or with an error of kubectl in place of a log.
     pub(crate) damaged_files: BTreeSet<String>,
-    pub(crate) unread_configs: BTreeSet<UnreadConfig>,
+    pub unread_configs: BTreeSet<UnreadConfig>,
     /// The pods that the loop over all pods queried.
     pub(crate) queried: BTreeSet<String>,
     /// For each file that begins with the command for one pod's endpoint, that pod.
@@ -72,13 +73,13 @@ pub(crate) struct PodCensus {
     pub(crate) environment: Environment,
     /// The replicas of the StatefulSets that were listed with the pods.
     pub(crate) replicas: BTreeMap<String, u32>,
-    pub(crate) traffic: Option<TrafficSample>,
+    pub traffic: Option<TrafficSample>,
     pub(crate) selection: PodSelection,
 }
 
 impl PodCensus {
     /// Adds the pods in a paste of responses and pod lists.
-    pub(crate) fn add(&mut self, name: &str, text: &str) {
+    pub fn add(&mut self, name: &str, text: &str) {
         self.damaged_files.remove(name);
         self.traffic = TrafficSample::parse(text).or(self.traffic.take());
         let text = redact(text);
@@ -118,7 +119,7 @@ impl PodCensus {
     }
 
     /// Adds what one input shows about the platform. Its pod needn't be the one that a step is about.
-    pub(crate) fn add_environment(&mut self, environment: &Environment) {
+    pub fn add_environment(&mut self, environment: &Environment) {
         self.environment = Environment { pod: None, ..std::mem::take(&mut self.environment).or(environment) };
     }
 
@@ -146,12 +147,12 @@ impl PodCensus {
     }
 
     /// Whether a page watches rings, and nothing shows what really happens to requests.
-    pub(crate) fn watches_only_rings(&self) -> bool {
+    pub fn watches_only_rings(&self) -> bool {
         self.is_polled && self.counted_traffic().is_none()
     }
 
     /// The pushes and the queries that a live check saw.
-    pub(crate) fn request_counts(&self) -> [RequestCounts; 2] {
+    pub fn request_counts(&self) -> [RequestCounts; 2] {
         self.traffic.as_ref().map(TrafficSample::totals).unwrap_or_default()
     }
 

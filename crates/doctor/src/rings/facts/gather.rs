@@ -4,27 +4,28 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::time::Duration;
 
+use ringside_cluster::access::address;
+use ringside_cluster::access::failure::host_of;
+use ringside_cluster::access::request_error::{KUBECTL_NO_SUCH_PATH, KUBECTL_TIMEOUT_PREFIX, RequestError};
+use ringside_cluster::access::served_configs::UnreadConfig;
+use ringside_cluster::endpoints::memberlist::MemberlistPage;
+use ringside_cluster::endpoints::response::{KUBECTL_ERROR_PREFIX, NO_RESPONSE_PREFIX, SavedResponse};
+use ringside_cluster::endpoints::{ready, response};
+use ringside_cluster::pasted::ProcessPages;
+use ringside_cluster::platform::neutralize_commands;
+use ringside_cluster::pod_list::ListedPod;
+use ringside_cluster::recording::RecordingError;
+use ringside_cluster::traffic::TrafficSample;
+use ringside_cluster::watch::{Source, SourceKind, max_heartbeat_gap_for};
+use ringside_cluster::{pasted, pod_list, recording, rhythm};
+use ringside_config::target::{deciding_value, is_disputed};
+use ringside_config::{ConfigReport, ConfigValue, FACTOR_KEY};
+use ringside_engine::base::redact::redact;
+use ringside_engine::base::time::WallTime;
+
 use super::role;
-use crate::base::redact::redact;
-use crate::base::time::WallTime;
-use crate::cluster::access::address;
-use crate::cluster::access::failure::host_of;
-use crate::cluster::access::request_error::{KUBECTL_NO_SUCH_PATH, KUBECTL_TIMEOUT_PREFIX, RequestError};
-use crate::cluster::access::served_configs::UnreadConfig;
-use crate::cluster::endpoints::memberlist::MemberlistPage;
-use crate::cluster::endpoints::response::{KUBECTL_ERROR_PREFIX, NO_RESPONSE_PREFIX, SavedResponse};
-use crate::cluster::endpoints::{ready, response};
-use crate::cluster::pasted::{self, ProcessPages};
-use crate::cluster::platform::neutralize_commands;
-use crate::cluster::pod_list::{self, ListedPod};
-use crate::cluster::recording::{self, RecordingError};
-use crate::cluster::rhythm;
-use crate::cluster::traffic::TrafficSample;
-use crate::cluster::watch::{Source, SourceKind, max_heartbeat_gap_for};
-use crate::doctor::config::target::{deciding_value, is_disputed};
-use crate::doctor::config::{ConfigReport, ConfigValue, FACTOR_KEY};
-use crate::doctor::rings::heartbeats::history;
-use crate::doctor::rings::{ProcessEvidence, RingAssumptions};
+use crate::rings::heartbeats::history;
+use crate::rings::{ProcessEvidence, RingAssumptions};
 
 /// The maximum number of responses that are read from one pasted text. Real pastes have fewer.
 const MAX_PAGES_PER_PASTE: usize = 500;
@@ -319,7 +320,8 @@ pub fn is_named_after_endpoint(file_name: &str) -> bool {
 const MAX_POLL_AGE: Duration = Duration::from_secs(30);
 /// The maximum age of a pasted response. It is longer than `MAX_POLL_AGE`, because the user may take a while
 /// to paste the next response.
-pub(crate) const MAX_PASTE_AGE: Duration = Duration::from_secs(180);
+#[doc(hidden)]
+pub const MAX_PASTE_AGE: Duration = Duration::from_secs(180);
 
 impl ProcessEvidence {
     pub(crate) fn new(name: &str, answer: Result<ProcessPages, String>) -> Self {
@@ -332,7 +334,8 @@ impl ProcessEvidence {
     }
 
     /// The endpoint responses that the process itself returned.
-    pub(crate) fn pages(&self) -> Option<&ProcessPages> {
+    #[doc(hidden)]
+    pub fn pages(&self) -> Option<&ProcessPages> {
         self.answer.as_ref().ok().filter(|pages| pages.pod.is_none())
     }
 
@@ -351,7 +354,8 @@ impl ProcessEvidence {
     }
 
     /// Whether the process is only known from a pod list, without any response of its own.
-    pub(crate) fn has_only_pod_status(&self) -> bool {
+    #[doc(hidden)]
+    pub fn has_only_pod_status(&self) -> bool {
         self.pod().is_some()
     }
 

@@ -4,15 +4,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_cluster::access::request_error::RequestError;
+use ringside_cluster::pasted::ProcessPages;
+use ringside_cluster::pod_list::ListedPod;
+use ringside_cluster::rhythm::max_age_after_one_loss;
+use ringside_engine::dskit::ring::InstanceState;
+
 use super::recent_logs::{AddressSighting, RecentLogFailures};
 use super::view::{ProcessView, instance_id_of, is_same_host};
-use crate::cluster::access::request_error::RequestError;
-use crate::cluster::pasted::ProcessPages;
-use crate::cluster::pod_list::ListedPod;
-use crate::cluster::rhythm::max_age_after_one_loss;
-use crate::doctor::rings::heartbeats::clock::{ClockSkew, skew_of};
-use crate::doctor::rings::{ProcessEvidence, Readiness, RingAssumptions};
-use crate::dskit::ring::InstanceState;
+use crate::rings::heartbeats::clock::{ClockSkew, skew_of};
+use crate::rings::{ProcessEvidence, Readiness, RingAssumptions};
 
 /// A piece of evidence that an instance is down.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -1,6 +1,7 @@
 //! Extracts facts from the responses of the processes. The diagnosis is built on these facts.
 
-pub(crate) mod background;
+#[doc(hidden)]
+pub mod background;
 pub mod gather;
 pub(super) mod instances;
 pub(super) mod names;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::overview::ClusterEvidence;
 use super::view::{is_machine_address, machine_ip};
-use crate::doctor::rings::wording::format_names;
+use crate::rings::wording::format_names;
 
 /// Pod names by host address.
 pub(crate) struct PodNames(BTreeMap<String, String>);

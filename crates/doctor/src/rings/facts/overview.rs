@@ -4,27 +4,25 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use ringside_cluster::access::failure::host_of;
+use ringside_cluster::command::Environment;
+use ringside_config::ConfigReport;
+use ringside_draw::snapshot::ProcessState;
+use ringside_engine::base::text::is_or_are;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::{InstanceState, RingConfig};
+use ringside_engine::loki::service::Availability;
+
 use super::background::{Background, PodCensus};
 use super::instances::{DownEvidence, InstanceEvidence};
 use super::process_outcome::{RequestOutcome, outcome_if};
 use super::recent_logs::RecentLogFailures;
 use super::view::{self, ProcessView};
 use super::{instances, role};
-use crate::base::text::is_or_are;
-use crate::base::time::WallTime;
-use crate::cluster::access::failure::host_of;
-use crate::cluster::command::Environment;
-use crate::doctor::config::ConfigReport;
-use crate::doctor::rings::heartbeats::clock;
-use crate::doctor::rings::heartbeats::clock::ClockSkew;
-use crate::doctor::rings::wording::{describe_requests, format_names, push_failure_text};
-use crate::doctor::rings::{
-    LogReport, ProcessEvidence, Readiness, RingAssumptions, detect_environment, wording,
-};
-use crate::draw::snapshot::ProcessState;
-use crate::dskit::ring::InstanceState;
-use crate::dskit::ring::RingConfig;
-use crate::loki::service::Availability;
+use crate::rings::heartbeats::clock;
+use crate::rings::heartbeats::clock::ClockSkew;
+use crate::rings::wording::{describe_requests, format_names, push_failure_text};
+use crate::rings::{LogReport, ProcessEvidence, Readiness, RingAssumptions, detect_environment, wording};
 
 const MAX_HOSTS_IN_COMMAND: usize = 12;
 
@@ -457,8 +455,9 @@ pub fn process_states(
 mod tests {
     use std::fmt::Write as _;
 
+    use ringside_testing::snapshots::assert_snapshots;
+
     use super::*;
-    use crate::snapshots::assert_snapshots;
 
     /// Covers every combination of outcomes and of the processes through which requests fail.
     #[test]

@@ -1,12 +1,14 @@
 //! Works out whether pushes and queries through one process succeed, given its view of the ring, its clock,
 //! and which ingesters really respond.
 
+use ringside_engine::base::prng::Prng;
+use ringside_engine::dskit::ring::{Desc, InstanceState, Ring, RingConfig, Tokens};
+use ringside_engine::loki::service;
+use ringside_engine::loki::service::Availability;
+use ringside_engine::loki::tally::{KEY_SPACE_SIZE, estimate_write_stats};
+
 use super::instances::{InstanceEvidence, find_instance};
 use super::view::ProcessView;
-use crate::base::prng::Prng;
-use crate::dskit::ring::{Desc, InstanceState, Ring, RingConfig, Tokens};
-use crate::loki::service::{self, Availability};
-use crate::loki::tally::{KEY_SPACE_SIZE, estimate_write_stats};
 
 /// Whether requests through one process work.
 #[derive(Debug, Clone, Copy, PartialEq)]

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use super::background::PodCensus;
 use super::view::is_same_host;
-use crate::doctor::logs::{CauseKind, Incident, LogReport, LogTime, LoggedFailure, RecentFailure};
+use crate::logs::{CauseKind, Incident, LogReport, LogTime, LoggedFailure, RecentFailure};
 
 /// A log line that is older than this says nothing about the current state.
 pub(crate) const MAX_LOG_AGE_SECS: i64 = 120;

@@ -1,7 +1,7 @@
 //! Infers a process's role from its name, following Loki's targets and its Helm chart. None of the endpoints
 //! that the doctor reads shows the role.
 
-use crate::cluster::platform::is_valid_pod_name;
+use ringside_cluster::platform::is_valid_pod_name;
 
 /// Whether clients push through the process. A name that contains no Loki target may be a single-binary Loki,
 /// so it counts.

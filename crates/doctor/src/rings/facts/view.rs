@@ -4,12 +4,13 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_cluster::access::failure::host_of;
+use ringside_cluster::endpoints::ring::RingPage;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::{DisplayedState, InstanceDesc};
+
 use super::role;
-use crate::base::time::WallTime;
-use crate::cluster::access::failure::host_of;
-use crate::cluster::endpoints::ring::RingPage;
-use crate::doctor::rings::ProcessEvidence;
-use crate::dskit::ring::{DisplayedState, InstanceDesc};
+use crate::rings::ProcessEvidence;
 
 /// The ingester ring as one process shows it.
 pub(crate) struct ProcessView<'w> {

@@ -5,10 +5,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::base::time::WallTime;
-use crate::doctor::rings::ProcessEvidence;
-use crate::doctor::rings::facts::view::ProcessView;
-use crate::dskit::ring::InstanceState;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::InstanceState;
+
+use crate::rings::ProcessEvidence;
+use crate::rings::facts::view::ProcessView;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct ClockSkew {

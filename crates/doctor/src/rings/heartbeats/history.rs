@@ -5,13 +5,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::base::time::{WallTime, format_age};
-use crate::cluster::command::{Action, Environment};
-use crate::cluster::history::{ChangeKind, InstanceChange, RingFrame, SourceHistory};
-use crate::doctor::finding::{Diagnostic, Finding, FindingKind as Kind, Step, Verdict};
-use crate::doctor::rings::membership::duplicates;
-use crate::doctor::rings::wording::{agree, fetch_all_rings_step, format_names, format_secs};
-use crate::dskit::ring::{DisplayedState, InstanceState};
+use ringside_cluster::command::{Action, Environment};
+use ringside_cluster::history::{ChangeKind, InstanceChange, RingFrame, SourceHistory};
+use ringside_engine::base::time::{WallTime, format_age};
+use ringside_engine::dskit::ring::{DisplayedState, InstanceState};
+use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, Step, Verdict};
+
+use crate::rings::membership::duplicates;
+use crate::rings::wording::{agree, fetch_all_rings_step, format_names, format_secs};
 
 /// Clocks that differ by no more than this count as equal. It allows for the request's round trip.
 const CLOCK_TOLERANCE_SECS: u64 = 5;
@@ -250,8 +251,9 @@ fn check_flapping<'a>(history: &'a SourceHistory, frame: &RingFrame) -> Option<D
 
 #[cfg(test)]
 mod tests {
+    use ringside_cluster::endpoints::ring;
+
     use super::*;
-    use crate::cluster::endpoints::ring;
 
     /// Builds a history from one (fetch time, response time, state, registration time) tuple per response, in
     /// Unix seconds.

@@ -1,11 +1,12 @@
 //! Says what a skewed clock does, and what else may look like one.
 
-use crate::cluster::command::Action;
-use crate::doctor::finding::{Diagnostic, Finding, FindingKind as Kind, Step, Verdict};
-use crate::doctor::rings::facts::instances::{InstanceEvidence, find_instance};
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::heartbeats::clock::{ClockSkew, Isolation, has_third_clock};
-use crate::doctor::rings::wording::{agree, fetch_all_rings_step, format_secs};
+use ringside_cluster::command::Action;
+use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, Step, Verdict};
+
+use crate::rings::facts::instances::{InstanceEvidence, find_instance};
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::heartbeats::clock::{ClockSkew, Isolation, has_third_clock};
+use crate::rings::wording::{agree, fetch_all_rings_step, format_secs};
 
 /// The rings of schedulers and compactors auto-forget an instance after this many heartbeat timeouts without
 /// a heartbeat.

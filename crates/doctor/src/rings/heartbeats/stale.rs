@@ -1,20 +1,21 @@
 //! Checks for running processes that look dead: they hang, their heartbeats don't arrive, or a timeout is too
 //! short.
 
-use crate::base::text::is_or_are;
-use crate::base::time::format_age;
-use crate::cluster::access::request_error::RequestError;
-use crate::cluster::command::Action;
-use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
-use crate::doctor::rings::facts::instances::{DownEvidence, InstanceEvidence};
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::facts::role;
-use crate::doctor::rings::facts::view::ProcessView;
-use crate::doctor::rings::wording::{
+use ringside_cluster::access::request_error::RequestError;
+use ringside_cluster::command::Action;
+use ringside_engine::base::text::is_or_are;
+use ringside_engine::base::time::format_age;
+use ringside_engine::loki::service::Availability;
+use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+
+use crate::rings::facts::instances::{DownEvidence, InstanceEvidence};
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::facts::role;
+use crate::rings::facts::view::ProcessView;
+use crate::rings::wording::{
     KEEP_ENTRY_WARNING, agree, fetch_command, format_names, format_secs, not_responding_text,
 };
-use crate::doctor::rings::{Check, Readiness};
-use crate::loki::service::Availability;
+use crate::rings::{Check, Readiness};
 
 pub(crate) const CHECKS: &[Check] = &[short_timeout, missing_heartbeats, hung_processes];
 

@@ -1,17 +1,18 @@
 //! Checks for processes that aren't where the ring says: they have no entry, or can't be reached at its address.
 
-use crate::cluster::access::failure::host_of;
-use crate::cluster::command::Action;
-use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
-use crate::doctor::rings::facts::instances::find_instance;
-use crate::doctor::rings::facts::names::PodNames;
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::facts::role;
-use crate::doctor::rings::facts::view::{instance_id_of, machine_ip};
-use crate::doctor::rings::pods::next_step::{grpc_port, grpc_port_step, step_for_pod};
-use crate::doctor::rings::pods::reasons::{down_reason, explain_status};
-use crate::doctor::rings::wording::{KEEP_ENTRY_WARNING, agree, format_names};
-use crate::doctor::rings::{Check, Readiness};
+use ringside_cluster::access::failure::host_of;
+use ringside_cluster::command::Action;
+use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+
+use crate::rings::facts::instances::find_instance;
+use crate::rings::facts::names::PodNames;
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::facts::role;
+use crate::rings::facts::view::{instance_id_of, machine_ip};
+use crate::rings::pods::next_step::{grpc_port, grpc_port_step, step_for_pod};
+use crate::rings::pods::reasons::{down_reason, explain_status};
+use crate::rings::wording::{KEEP_ENTRY_WARNING, agree, format_names};
+use crate::rings::{Check, Readiness};
 
 pub(crate) const CHECKS: &[Check] = &[running_without_entry, wrong_address, closed_grpc_port];
 

@@ -2,17 +2,15 @@
 
 use std::cmp::Reverse;
 
-use crate::base::text::{capitalize, format_bytes, is_or_are, plural_without_separators};
-use crate::cluster::command::Action;
-use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::pods;
-use crate::doctor::rings::wording::{
-    agree, fetch_all_rings_step, fetch_command, format_names, not_responding_text,
-};
-use crate::doctor::rings::{Check, ProcessEvidence};
-use crate::dskit::ring::{RingConfig, push_quorum, query_quorum};
-use crate::loki::service::describe_failures;
+use ringside_cluster::command::Action;
+use ringside_engine::base::text::{capitalize, format_bytes, is_or_are, plural_without_separators};
+use ringside_engine::dskit::ring::{RingConfig, push_quorum, query_quorum};
+use ringside_engine::loki::service::describe_failures;
+use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::wording::{agree, fetch_all_rings_step, fetch_command, format_names, not_responding_text};
+use crate::rings::{Check, ProcessEvidence, pods};
 
 /// Only the first that finds something is shown.
 pub(crate) const CHECKS: &[Check] = &[

@@ -3,14 +3,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::cluster::access::failure::host_of;
-use crate::cluster::command::Action;
-use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
-use crate::doctor::rings::facts::instances::InstanceEvidence;
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::facts::view::machine_ip;
-use crate::doctor::rings::wording::format_names;
-use crate::doctor::rings::{Check, ProcessEvidence};
+use ringside_cluster::access::failure::host_of;
+use ringside_cluster::command::Action;
+use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+
+use crate::rings::facts::instances::InstanceEvidence;
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::facts::view::machine_ip;
+use crate::rings::wording::format_names;
+use crate::rings::{Check, ProcessEvidence};
 
 pub(crate) const CHECKS: &[Check] = &[duplicate_id, duplicate_member, factor_mismatch];
 

@@ -3,18 +3,19 @@
 
 use std::collections::BTreeSet;
 
-use crate::base::text::{capitalize, format_short_list, plural_without_separators};
-use crate::cluster::command::Action;
-use crate::doctor::finding::{Diagnostic, Finding, FindingKind as Kind, Stage, Step, Verdict};
-use crate::doctor::input::excerpt::{Excerpt, RingStates};
-use crate::doctor::logs::catalogue::{Catalogue, EntryRole, LifecycleMark};
-use crate::doctor::logs::{Incident, LogReport};
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::facts::recent_logs::unix_secs;
-use crate::doctor::rings::facts::view::ProcessView;
-use crate::doctor::rings::facts::{gather, role};
-use crate::doctor::rings::wording::agree;
-use crate::dskit::ring::InstanceState;
+use ringside_cluster::command::Action;
+use ringside_engine::base::text::{capitalize, format_short_list, plural_without_separators};
+use ringside_engine::dskit::ring::InstanceState;
+use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, Stage, Step, Verdict};
+
+use crate::input::excerpt::{Excerpt, RingStates};
+use crate::logs::catalogue::{Catalogue, EntryRole, LifecycleMark};
+use crate::logs::{Incident, LogReport};
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::facts::recent_logs::unix_secs;
+use crate::rings::facts::view::ProcessView;
+use crate::rings::facts::{gather, role};
+use crate::rings::wording::agree;
 
 /// Whether the incident is a failed attempt to join, or a join that may have reached only the pod itself, and the
 /// log doesn't show how that ended.

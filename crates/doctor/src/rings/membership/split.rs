@@ -1,19 +1,20 @@
 //! Checks for a split cluster: running processes that don't gossip with each other, so that each side has its
 //! own ring.
 
-use crate::base::text::{capitalize, format_list, is_or_are};
-use crate::cluster::access::failure::host_of;
-use crate::cluster::command::Action;
-use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
-use crate::doctor::rings::facts::instances::{InstanceEvidence, max_heartbeat_age};
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::facts::process_outcome;
-use crate::doctor::rings::facts::recent_logs::GOSSIP_PORT;
-use crate::doctor::rings::facts::view::{ProcessView, machine_ip};
-use crate::doctor::rings::wording::{MAX_NAMES, agree, format_names};
-use crate::doctor::rings::{Check, Readiness};
-use crate::dskit::ring::DisplayedState;
-use crate::loki::service::Availability;
+use ringside_cluster::access::failure::host_of;
+use ringside_cluster::command::Action;
+use ringside_engine::base::text::{capitalize, format_list, is_or_are};
+use ringside_engine::dskit::ring::DisplayedState;
+use ringside_engine::loki::service::Availability;
+use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+
+use crate::rings::facts::instances::{InstanceEvidence, max_heartbeat_age};
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::facts::process_outcome;
+use crate::rings::facts::recent_logs::GOSSIP_PORT;
+use crate::rings::facts::view::{ProcessView, machine_ip};
+use crate::rings::wording::{MAX_NAMES, agree, format_names};
+use crate::rings::{Check, Readiness};
 
 pub(crate) const CHECKS: &[Check] = &[split_brain];
 

@@ -4,19 +4,22 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::base::text::{capitalize, format_short_percent, is_or_are, plural, plural_without_separators};
-use crate::base::time::{WallTime, format_age};
-use crate::cluster::command::Action;
-use crate::cluster::endpoints::ring::RingPage;
-use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Stage, Step, Verdict};
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::facts::view::ProcessView;
-use crate::doctor::rings::pods::next_step::progress_step;
-use crate::doctor::rings::wording::{agree, fetch_command, format_names};
-use crate::doctor::rings::{Readiness, RingAssumptions};
-use crate::dskit::lifecycle::RingKind;
-use crate::dskit::ring::{DisplayedState, InstanceDesc, Ring, RingConfig, push_quorum};
-use crate::loki::tally;
+use ringside_cluster::command::Action;
+use ringside_cluster::endpoints::ring::RingPage;
+use ringside_engine::base::text::{
+    capitalize, format_short_percent, is_or_are, plural, plural_without_separators,
+};
+use ringside_engine::base::time::{WallTime, format_age};
+use ringside_engine::dskit::lifecycle::RingKind;
+use ringside_engine::dskit::ring::{DisplayedState, InstanceDesc, Ring, RingConfig, push_quorum};
+use ringside_engine::loki::tally;
+use ringside_finding::{Diagnostic, FindingKind as Kind, Stage, Step, Verdict};
+
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::facts::view::ProcessView;
+use crate::rings::pods::next_step::progress_step;
+use crate::rings::wording::{agree, fetch_command, format_names};
+use crate::rings::{Readiness, RingAssumptions};
 
 /// A new ingester may need this long to resolve token conflicts with the others.
 const TOKEN_SETTLE_SECS: i64 = 60;
@@ -347,11 +350,12 @@ pub(crate) fn check_read_only(
 
 #[cfg(test)]
 mod tests {
+    use ringside_cluster::command::Environment;
+    use ringside_cluster::endpoints::ring;
+
     use super::*;
-    use crate::cluster::command::Environment;
-    use crate::cluster::endpoints::ring;
-    use crate::doctor::rings::diagnose;
-    use crate::doctor::rings::facts::{gather, view};
+    use crate::rings::diagnose;
+    use crate::rings::facts::{gather, view};
 
     const NOW: i64 = 1_000_000;
 

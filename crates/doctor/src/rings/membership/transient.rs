@@ -1,19 +1,20 @@
 //! Checks for states that end by themselves: processes that are starting, joining or leaving.
 
+use ringside_cluster::command::Action;
+use ringside_engine::base::text::is_or_are;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::{DisplayedState, InstanceState};
+use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+
 use super::split::PROPAGATION_SECS;
-use crate::base::text::is_or_are;
-use crate::base::time::WallTime;
-use crate::cluster::command::Action;
-use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
-use crate::doctor::rings::facts::instances::InstanceEvidence;
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::facts::view::ProcessView;
-use crate::doctor::rings::pods::next_step::{progress_step, step_for_lost_instance};
-use crate::doctor::rings::wording::{
+use crate::rings::facts::instances::InstanceEvidence;
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::facts::view::ProcessView;
+use crate::rings::pods::next_step::{progress_step, step_for_lost_instance};
+use crate::rings::wording::{
     LEAVING_EXPLANATION, SINGLE_PROCESS_ADVICE, agree, describe_states, fetch_command, format_names,
 };
-use crate::doctor::rings::{Check, ProcessEvidence, Readiness};
-use crate::dskit::ring::{DisplayedState, InstanceState};
+use crate::rings::{Check, ProcessEvidence, Readiness};
 
 pub(crate) const CHECKS: &[Check] = &[readiness_blocked, transient_states];
 

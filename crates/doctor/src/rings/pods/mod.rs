@@ -5,16 +5,17 @@ pub(super) mod reasons;
 
 use std::collections::BTreeSet;
 
-use crate::base::text::is_or_are;
-use crate::cluster::command::Action;
-use crate::cluster::pod_list::{ListedPod, describe_status};
-use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
-use crate::doctor::rings::ProcessEvidence;
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::facts::role;
-use crate::doctor::rings::pods::next_step::{command_for, progress_step, step_for_pod};
-use crate::doctor::rings::pods::reasons::{down_reason, explain_status};
-use crate::doctor::rings::wording::{agree, fetch_all_rings_step, format_names};
+use ringside_cluster::command::Action;
+use ringside_cluster::pod_list::{ListedPod, describe_status};
+use ringside_engine::base::text::is_or_are;
+use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+
+use crate::rings::ProcessEvidence;
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::facts::role;
+use crate::rings::pods::next_step::{command_for, progress_step, step_for_pod};
+use crate::rings::pods::reasons::{down_reason, explain_status};
+use crate::rings::wording::{agree, fetch_all_rings_step, format_names};
 
 const NEEDS_RING_PAGES_NOTE: &str = "Only ring pages show whether pushes and queries work.";
 

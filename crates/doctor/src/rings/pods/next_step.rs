@@ -1,16 +1,17 @@
 //! Suggests the next step for a pod that is down, starting or missing from the ring.
 
+use ringside_cluster::access::failure::host_of;
+use ringside_cluster::access::request_error::RequestError;
+use ringside_cluster::command::{Action, Command};
+use ringside_cluster::pod_list::ListedPod;
+use ringside_finding::{Diagnostic, FindingKind as Kind, Step};
+
 use super::reasons::{self, CauseLocation, PodReason};
-use crate::cluster::access::failure::host_of;
-use crate::cluster::access::request_error::RequestError;
-use crate::cluster::command::{Action, Command};
-use crate::cluster::pod_list::ListedPod;
-use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step};
-use crate::doctor::rings::ProcessEvidence;
-use crate::doctor::rings::facts::instances::{InstanceEvidence, find_instance};
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::facts::role;
-use crate::doctor::rings::wording::fetch_all_rings_step;
+use crate::rings::ProcessEvidence;
+use crate::rings::facts::instances::{InstanceEvidence, find_instance};
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::facts::role;
+use crate::rings::wording::fetch_all_rings_step;
 
 /// The step that shows why a pod is down or has restarted, beyond its status in Kubernetes. `None` if the pod
 /// is running and hasn't restarted.

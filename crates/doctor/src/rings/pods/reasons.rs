@@ -3,9 +3,8 @@
 
 use std::sync::LazyLock;
 
+use ringside_cluster::pod_list::{ListedPod, describe_status};
 use serde::Deserialize;
-
-use crate::cluster::pod_list::{ListedPod, describe_status};
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]

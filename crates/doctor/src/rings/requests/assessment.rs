@@ -1,14 +1,13 @@
 //! Decides whether pushes and queries work, and why. `service` words the result.
 
-use crate::doctor::rings::Verdict;
-use crate::doctor::rings::facts::instances::InstanceEvidence;
-use crate::doctor::rings::facts::overview::{ClusterEvidence, WorstOutcome};
-use crate::doctor::rings::facts::process_outcome::RequestOutcome;
-use crate::doctor::rings::facts::recent_logs::{
-    EarlierFailure, FailingRequests, MAX_REQUEST_FAILURE_AGE_SECS,
-};
-use crate::dskit::ring::push_quorum;
-use crate::loki::service::Availability;
+use ringside_engine::dskit::ring::push_quorum;
+use ringside_engine::loki::service::Availability;
+
+use crate::rings::Verdict;
+use crate::rings::facts::instances::InstanceEvidence;
+use crate::rings::facts::overview::{ClusterEvidence, WorstOutcome};
+use crate::rings::facts::process_outcome::RequestOutcome;
+use crate::rings::facts::recent_logs::{EarlierFailure, FailingRequests, MAX_REQUEST_FAILURE_AGE_SECS};
 
 type Instances<'a> = Vec<&'a InstanceEvidence>;
 

@@ -2,16 +2,17 @@
 
 use std::collections::BTreeSet;
 
-use crate::base::text::{capitalize, format_list};
-use crate::cluster::command::Action;
-use crate::cluster::platform::neutralize_commands;
-use crate::cluster::traffic::FlushState;
-use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Stage, Step, Verdict};
-use crate::doctor::rings::Check;
-use crate::doctor::rings::facts::names::PodNames;
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::wording::format_names;
-use crate::loki::service::describe_failures;
+use ringside_cluster::command::Action;
+use ringside_cluster::platform::neutralize_commands;
+use ringside_cluster::traffic::FlushState;
+use ringside_engine::base::text::{capitalize, format_list};
+use ringside_engine::loki::service::describe_failures;
+use ringside_finding::{Diagnostic, FindingKind as Kind, Stage, Step, Verdict};
+
+use crate::rings::Check;
+use crate::rings::facts::names::PodNames;
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::wording::format_names;
 
 pub(crate) const CHECKS: &[Check] = &[flushes, unread, uncounted];
 

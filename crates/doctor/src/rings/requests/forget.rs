@@ -1,17 +1,18 @@
 //! Says when entries can be forgotten, and how.
 
+use ringside_cluster::access::request_error::RequestError;
+use ringside_cluster::command::Action;
+use ringside_engine::dskit::ring::InstanceState;
+use ringside_engine::loki::service::Availability;
+use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+
 use super::undecided::zones_may_matter;
-use crate::cluster::access::request_error::RequestError;
-use crate::cluster::command::Action;
-use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
-use crate::doctor::rings::Check;
-use crate::doctor::rings::facts::instances::{InstanceEvidence, find_instance};
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::wording::{
+use crate::rings::Check;
+use crate::rings::facts::instances::{InstanceEvidence, find_instance};
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::wording::{
     MAX_NAMES, agree, describe_requests, fetch_command, format_names, with_forget_cost,
 };
-use crate::dskit::ring::InstanceState;
-use crate::loki::service::Availability;
 
 pub(crate) const CHECKS: &[Check] = &[forgettable];
 

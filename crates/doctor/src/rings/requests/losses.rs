@@ -1,14 +1,15 @@
 //! Words the evidence that ingesters are lost.
 
-use crate::base::text::{capitalize, format_list, is_or_are};
-use crate::base::time::format_age;
-use crate::cluster::access::request_error::RequestError;
-use crate::doctor::finding::Finding;
-use crate::doctor::rings::facts::instances::{DownEvidence, InstanceEvidence};
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::pods::reasons::down_reason;
-use crate::doctor::rings::wording::{MAX_NAMES, agree, format_names, not_responding_text};
-use crate::dskit::ring::InstanceState;
+use ringside_cluster::access::request_error::RequestError;
+use ringside_engine::base::text::{capitalize, format_list, is_or_are};
+use ringside_engine::base::time::format_age;
+use ringside_engine::dskit::ring::InstanceState;
+use ringside_finding::Finding;
+
+use crate::rings::facts::instances::{DownEvidence, InstanceEvidence};
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::pods::reasons::down_reason;
+use crate::rings::wording::{MAX_NAMES, agree, format_names, not_responding_text};
 
 impl ClusterEvidence<'_> {
     /// The last heartbeat of any of them, unless clocks differ.

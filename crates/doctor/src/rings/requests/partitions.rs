@@ -3,22 +3,23 @@
 
 use std::collections::BTreeSet;
 
+use ringside_cluster::command::Action;
+use ringside_engine::base::text::{capitalize, format_short_list};
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::{InstanceState, Operation, Partition, PartitionState};
+use ringside_engine::loki::partitions::{extract_partition_id, is_queried, owner_instance_id};
+use ringside_engine::loki::service::Availability;
+use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+
 use super::undecided::unverified_ingesters;
-use crate::base::text::{capitalize, format_short_list};
-use crate::base::time::WallTime;
-use crate::cluster::command::Action;
-use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
-use crate::doctor::rings::ProcessEvidence;
-use crate::doctor::rings::facts::instances::{InstanceEvidence, find_instance};
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::facts::process_outcome::RequestOutcome;
-use crate::doctor::rings::pods::next_step::step_for_lost_instance;
-use crate::doctor::rings::wording::{
+use crate::rings::ProcessEvidence;
+use crate::rings::facts::instances::{InstanceEvidence, find_instance};
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::facts::process_outcome::RequestOutcome;
+use crate::rings::pods::next_step::step_for_lost_instance;
+use crate::rings::wording::{
     FORGET_WARNING, agree, describe_pushes, describe_requests, fetch_command, format_names, format_secs,
 };
-use crate::dskit::ring::{InstanceState, Operation, Partition, PartitionState};
-use crate::loki::partitions::{extract_partition_id, is_queried, owner_instance_id};
-use crate::loki::service::Availability;
 
 /// An owner that has just registered activates its partition within this time.
 const ACTIVATION_SECS: i64 = 60;

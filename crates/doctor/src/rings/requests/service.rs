@@ -2,27 +2,28 @@
 
 use std::collections::BTreeSet;
 
+use ringside_cluster::access::request_error::RequestError;
+use ringside_cluster::command::Action;
+use ringside_engine::base::text::{capitalize, is_or_are, join_sentences};
+use ringside_engine::base::time::{DurationStyle, format_age};
+use ringside_engine::dskit::ring::push_quorum;
+use ringside_engine::loki::service::{Availability, describe_failures};
+use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, Step, Verdict};
+
 use super::undecided;
-use crate::base::text::{capitalize, is_or_are, join_sentences};
-use crate::base::time::{DurationStyle, format_age};
-use crate::cluster::access::request_error::RequestError;
-use crate::cluster::command::Action;
-use crate::doctor::finding::{Diagnostic, Finding, FindingKind as Kind, Step, Verdict};
-use crate::doctor::rings::facts::instances::InstanceEvidence;
-use crate::doctor::rings::facts::overview::{ClusterEvidence, WorstOutcome};
-use crate::doctor::rings::facts::recent_logs::{EarlierFailure, FailingRequests, RecentLogFailures};
-use crate::doctor::rings::facts::role;
-use crate::doctor::rings::heartbeats::clock::Isolation;
-use crate::doctor::rings::membership::transient;
-use crate::doctor::rings::pods::next_step::{progress_step, step_for_lost_instance};
-use crate::doctor::rings::requests::assessment::{Assessment, Obstacles, Reason, are_all_stopping};
-use crate::doctor::rings::wording::{
+use crate::rings::facts::instances::InstanceEvidence;
+use crate::rings::facts::overview::{ClusterEvidence, WorstOutcome};
+use crate::rings::facts::recent_logs::{EarlierFailure, FailingRequests, RecentLogFailures};
+use crate::rings::facts::role;
+use crate::rings::heartbeats::clock::Isolation;
+use crate::rings::membership::transient;
+use crate::rings::pods::next_step::{progress_step, step_for_lost_instance};
+use crate::rings::requests::assessment::{Assessment, Obstacles, Reason, are_all_stopping};
+use crate::rings::wording::{
     FORGET_WARNING, LEAVING_EXPLANATION, SINGLE_PROCESS_ADVICE, agree, all_instances_subject,
     describe_states, fetch_all_rings_step, format_names, not_responding_text, requests_at_risk,
     with_forget_cost,
 };
-use crate::dskit::ring::push_quorum;
-use crate::loki::service::{Availability, describe_failures};
 
 /// If no ingester is lost and there is a `cause`, the effect on requests is added to that instead.
 pub(crate) fn check<'a>(

@@ -3,22 +3,23 @@
 
 use std::collections::BTreeSet;
 
-use crate::base::text::{capitalize, format_short_percent};
-use crate::base::time::DurationStyle;
-use crate::cluster::command::Action;
-use crate::doctor::finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
-use crate::doctor::rings::facts::instances::InstanceEvidence;
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::facts::process_outcome::RequestOutcome;
-use crate::doctor::rings::pods::next_step::step_for_lost_instance;
-use crate::doctor::rings::requests::assessment::are_all_stopping;
-use crate::doctor::rings::wording::{
+use ringside_cluster::command::Action;
+use ringside_engine::base::text::{capitalize, format_short_percent};
+use ringside_engine::base::time::DurationStyle;
+use ringside_engine::dskit::ring::InstanceState;
+use ringside_engine::loki::service::Availability;
+use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+
+use crate::rings::facts::instances::InstanceEvidence;
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::facts::process_outcome::RequestOutcome;
+use crate::rings::pods::next_step::step_for_lost_instance;
+use crate::rings::requests::assessment::are_all_stopping;
+use crate::rings::wording::{
     FORGET_WARNING, LEAVING_EXPLANATION, agree, all_instances_subject, describe_requests,
     fetch_all_rings_step, fetch_command, format_names, format_secs, not_responding_text, staleness_caveat,
     with_forget_cost,
 };
-use crate::dskit::ring::InstanceState;
-use crate::loki::service::Availability;
 
 pub(super) fn single_ingester<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
     let ([instance], false) = (&evidence.instances[..], evidence.assumptions.is_factor_known) else {

@@ -3,9 +3,10 @@
 use std::path::Path;
 use std::process::Command;
 
-use crate::cluster::access::request_error::RequestError;
-use crate::doctor::rings::facts::gather;
-use crate::doctor::rings::{ProcessEvidence, fetch_all_rings_step};
+use ringside_cluster::access::request_error::RequestError;
+
+use crate::rings::facts::gather;
+use crate::rings::{ProcessEvidence, fetch_all_rings_step};
 
 /// A fake `kubectl` with three pods: one responds, one refuses connections, and one times out.
 const FAKE_KUBECTL: &str = r#"#!/bin/sh

@@ -2,16 +2,16 @@
 
 use std::time::Duration;
 
+use ringside_cluster::counters::CounterWatch;
+use ringside_cluster::endpoints::metrics::MetricsPage;
+use ringside_cluster::traffic::TrafficSample;
+use ringside_engine::base::time::WallTime;
 use serde_json::Value;
 
 use super::situations::{HEALTHY_RING, NOW, process_with_ring};
-use crate::base::time::WallTime;
-use crate::cluster::counters::CounterWatch;
-use crate::cluster::endpoints::metrics::MetricsPage;
-use crate::cluster::traffic::TrafficSample;
-use crate::doctor::case::ClusterInputs;
-use crate::doctor::case::steady::SteadyVerdict;
-use crate::doctor::rings::{ClusterDiagnosis, ProcessEvidence, Readiness, Verdict};
+use crate::case::ClusterInputs;
+use crate::case::steady::SteadyVerdict;
+use crate::rings::{ClusterDiagnosis, ProcessEvidence, Readiness, Verdict};
 
 const INTERVAL: Duration = Duration::from_secs(5);
 
@@ -55,7 +55,7 @@ fn outcome(diagnosis: &ClusterDiagnosis) -> (Verdict, &'static str) {
 
 /// The metrics of the first pod in each state of a run on a real Loki.
 fn recorded(run: &str) -> Vec<String> {
-    let path = format!("{}/tests/fixtures/faults/evidence/{run}.json", env!("CARGO_MANIFEST_DIR"));
+    let path = format!("{}/../../tests/fixtures/faults/evidence/{run}.json", env!("CARGO_MANIFEST_DIR"));
     let states: Vec<Value> = serde_json::from_str(&std::fs::read_to_string(path).unwrap()).unwrap();
     let metrics = states.iter().map(|state| state["pods"]["loki-all-0"]["metrics"].clone());
     metrics.map(|lines| serde_json::from_value::<Vec<String>>(lines).unwrap().join("\n")).collect()

@@ -1,16 +1,17 @@
 //! Tests what a ring, pasted after a failed fast-join, says about the pod that logged the error.
 
+use ringside_engine::base::time::WallTime;
+
 use super::situations::NOW;
-use crate::base::time::WallTime;
-use crate::doctor::case::ClusterInputs;
-use crate::doctor::case::live::healthy_lead;
-use crate::doctor::rings::{ClusterDiagnosis, Verdict};
+use crate::case::ClusterInputs;
+use crate::case::live::healthy_lead;
+use crate::rings::{ClusterDiagnosis, Verdict};
 
 const BARE_LINE: &str = "failed to fast-join the memberlist cluster at startup";
 /// The ring of loki-1, loki-2 and loki-3 at 10:11:36.
-const RING: &str = include_str!("../../../../public/samples/three-healthy.json");
+const RING: &str = include_str!("../../../../../public/samples/three-healthy.json");
 /// The ring of loki-1 alone at 10:57:39.
-const LONE_RING: &str = include_str!("../../../../public/samples/single-replica.json");
+const LONE_RING: &str = include_str!("../../../../../public/samples/single-replica.json");
 const STATES: &str = "loki-1 ACTIVE\nloki-2 ACTIVE\nloki-3 ACTIVE\n";
 
 fn line(pod: &str, time: &str) -> String {

@@ -5,13 +5,14 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
+use ringside_testing::snapshots::assert_snapshots;
+
 use super::situations::{
     HEALTHY_RING, RingRow, process_with_response, process_with_ring, process_with_ring_at, process_with_skew,
     unresponsive_process, with_members,
 };
 use super::snapshots::{diagnose, format_finding_details, without_digits};
-use crate::doctor::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict};
-use crate::snapshots::assert_snapshots;
+use crate::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict};
 
 struct IngesterCondition {
     name: &'static str,

@@ -5,13 +5,14 @@
 use std::fmt::Write as _;
 use std::fs;
 
+use ringside_engine::base::time::WallTime;
+use ringside_testing::snapshots::assert_snapshots;
+
 use super::recorded::incidents::render_diagnosis;
 use super::situations::{NOW, finding_keys};
 use super::snapshots::{file_name, fixtures_path, sorted_entries};
-use crate::base::time::WallTime;
-use crate::doctor::case::ClusterInputs;
-use crate::doctor::rings::Verdict;
-use crate::snapshots::assert_snapshots;
+use crate::case::ClusterInputs;
+use crate::rings::Verdict;
 
 /// A test case together with its diagnosis.
 struct DiagnosedInput {

@@ -1,12 +1,13 @@
 //! Tests situations that are easily confused: clock skew and isolation, duplicates and restarts, and lasting
 //! and temporary conflicts over addresses and tokens.
 
+use ringside_engine::dskit::ring::InstanceMap;
+
 use super::situations::{
     FORGET_KEY, HEALTHY_RING, NOW, assert_diagnosis, finding_keys, process_with_ring, ring_entries_mut,
     with_members,
 };
-use crate::doctor::rings::{ProcessEvidence, RingAssumptions, Verdict, diagnose};
-use crate::dskit::ring::InstanceMap;
+use crate::rings::{ProcessEvidence, RingAssumptions, Verdict, diagnose};
 
 fn diagnosed_keys(processes: &[ProcessEvidence]) -> Vec<&'static str> {
     finding_keys(&diagnose(processes, &RingAssumptions::default()))

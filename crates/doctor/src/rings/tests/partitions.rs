@@ -1,14 +1,14 @@
 //! Tests the verdict on a Loki with Kafka: a query needs an owner of every partition, and a push needs none.
 
+use ringside_engine::base::time::WallTime;
 use serde_json::json;
 
 use super::situations::{
     FORGET_KEY, NOW, RingRow, assert_diagnosis, diagnose_with_log, finding_keys, process_with_response,
     process_with_ring, unresponsive_process,
 };
-use crate::base::time::WallTime;
-use crate::doctor::rings::facts::gather;
-use crate::doctor::rings::{ClusterDiagnosis, ProcessEvidence, Verdict, diagnose};
+use crate::rings::facts::gather;
+use crate::rings::{ClusterDiagnosis, ProcessEvidence, Verdict, diagnose};
 
 const ACTIVE: u8 = 2;
 const INACTIVE: u8 = 3;

@@ -1,13 +1,14 @@
 //! Tests the diagnosis of small responses that are easy to misdiagnose: percentages must be shares of the key
 //! space, and no sentence may claim more than its numbers show.
 
-use crate::base::text::format_percent;
-use crate::base::time::WallTime;
-use crate::cluster::endpoints::ring::PageError;
-use crate::doctor::case::{ClusterInputs, UnusableInput};
-use crate::doctor::rings::{ClusterDiagnosis, Verdict};
-use crate::dskit::ring::{Ring, RingConfig};
-use crate::loki::tally::RingStats;
+use ringside_cluster::endpoints::ring::PageError;
+use ringside_engine::base::text::format_percent;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::{Ring, RingConfig};
+use ringside_engine::loki::tally::RingStats;
+
+use crate::case::{ClusterInputs, UnusableInput};
+use crate::rings::{ClusterDiagnosis, Verdict};
 
 fn diagnose_text(text: &str) -> ClusterDiagnosis {
     let mut inputs = ClusterInputs::default();
@@ -26,7 +27,7 @@ const UNEVEN_RING: &str = r#"{"shards": [
 #[test]
 fn headline_reports_the_failing_share_of_the_key_space() {
     let diagnosis = diagnose_text(UNEVEN_RING);
-    let page = crate::cluster::endpoints::ring::parse(UNEVEN_RING).unwrap();
+    let page = ringside_cluster::endpoints::ring::parse(UNEVEN_RING).unwrap();
     let failing_percentages = [true, false].map(|zone_awareness_enabled| {
         let ring = Ring::new(&page.desc, RingConfig { zone_awareness_enabled, ..RingConfig::default() });
         let stats = RingStats::new(&ring, page.now.unwrap());

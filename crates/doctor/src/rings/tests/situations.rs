@@ -1,21 +1,21 @@
 //! Tests the diagnosis of typical incidents, each with as few responses as possible. Also holds the helpers
 //! that build such responses.
 
+use ringside_cluster::endpoints::metrics::MetricsPage;
+use ringside_draw::snapshot::ProcessState;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::InstanceMap;
+use ringside_engine::loki::service::Availability;
 use serde_json::json;
 
-use crate::base::time::WallTime;
-use crate::cluster::endpoints::metrics::MetricsPage;
-use crate::doctor::case::ClusterInputs;
-use crate::doctor::rings::facts::gather;
-use crate::doctor::rings::facts::instances::InstanceEvidence;
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::{
+use crate::case::ClusterInputs;
+use crate::rings::facts::gather;
+use crate::rings::facts::instances::InstanceEvidence;
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::{
     ClusterDiagnosis, Finding, ProcessEvidence, Readiness, RingAssumptions, Verdict, diagnose,
     fetch_all_rings_step,
 };
-use crate::draw::snapshot::ProcessState;
-use crate::dskit::ring::InstanceMap;
-use crate::loki::service::Availability;
 
 /// An entry of a `/ring` response, as (instance ID, state, heartbeat age in seconds on the responding
 /// process's clock).
@@ -157,7 +157,7 @@ pub(super) fn assert_diagnosis(
 
 /// The state of each ingester's process, ordered by instance ID: `loki-1`, `loki-2` and so on.
 fn ingester_states(processes: &[ProcessEvidence]) -> Vec<ProcessState> {
-    crate::doctor::rings::process_states(processes, &RingAssumptions::from_evidence([].iter(), processes))
+    crate::rings::process_states(processes, &RingAssumptions::from_evidence([].iter(), processes))
         .into_values()
         .collect()
 }

@@ -6,19 +6,19 @@ use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use ringside_engine::base::prng::Prng;
+use ringside_engine::base::time::{Instant, WallTime};
+use ringside_engine::sim::{Simulation, WorkloadOptions};
+use ringside_testing::snapshots::{assert_sampled_snapshots, assert_snapshots};
+use ringside_testing::sweep;
+
 use super::recorded::capture::read_replay;
 use super::recorded::replay;
 use super::simulated::{assumptions_for, harmless_advice, query_pods};
-use crate::base::prng::Prng;
-use crate::base::time::{Instant, WallTime};
-use crate::doctor::case::ClusterInputs;
-use crate::doctor::logs::{LogAnalyzer, LogReport};
-use crate::doctor::rings::facts::gather;
-use crate::doctor::rings::{ClusterDiagnosis, Finding, NextStep, ProcessEvidence, RingAssumptions};
-use crate::sim::{Simulation, WorkloadOptions};
-use crate::snapshots::assert_sampled_snapshots;
-use crate::snapshots::assert_snapshots;
-use crate::sweep;
+use crate::case::ClusterInputs;
+use crate::logs::{LogAnalyzer, LogReport};
+use crate::rings::facts::gather;
+use crate::rings::{ClusterDiagnosis, Finding, NextStep, ProcessEvidence, RingAssumptions};
 
 pub(super) fn diagnose(processes: &[ProcessEvidence], assumptions: &RingAssumptions) -> ClusterDiagnosis {
     diagnose_with_log(processes, assumptions, None)
@@ -89,7 +89,7 @@ impl DiagnosisSnapshot {
 }
 
 pub(super) fn fixtures_path() -> &'static Path {
-    Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures"))
+    Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/fixtures"))
 }
 
 #[test]

@@ -1,9 +1,10 @@
 //! Tests the `ProcessEvidence` that is derived from a polled source at each point in time.
 
-use crate::base::time::WallTime;
-use crate::cluster::endpoints::{memberlist, metrics, ring};
-use crate::cluster::watch::{Source, SourceKind, max_heartbeat_gap_for};
-use crate::doctor::rings::{ProcessEvidence, Readiness, RingAssumptions};
+use ringside_cluster::endpoints::{memberlist, metrics, ring};
+use ringside_cluster::watch::{Source, SourceKind, max_heartbeat_gap_for};
+use ringside_engine::base::time::WallTime;
+
+use crate::rings::{ProcessEvidence, Readiness, RingAssumptions};
 
 fn time_at(second: i64) -> WallTime {
     WallTime::from_unix_secs(1_790_000_000 + second)

@@ -4,26 +4,27 @@ use std::fmt::Write as _;
 use std::fs;
 use std::path::Path;
 
+use ringside_engine::base::time::WallTime;
+use ringside_finding::FindingKind;
+use ringside_testing::snapshots::assert_snapshot;
+
 use super::situations::NOW;
 use super::snapshots::sorted_entries;
-use crate::base::time::WallTime;
-use crate::doctor::case::ClusterInputs;
-use crate::doctor::finding::FindingKind;
-use crate::doctor::rings::ClusterDiagnosis;
-use crate::snapshots::assert_snapshot;
+use crate::case::ClusterInputs;
+use crate::rings::ClusterDiagnosis;
 
 /// Each sample has one or more lines `$ COMMAND`, and then their output. A line `< PATH` stands for that file.
-const SAMPLES: &str = include_str!("../../../../tests/fixtures/doctor/command-outputs.txt");
+const SAMPLES: &str = include_str!("../../../../../tests/fixtures/doctor/command-outputs.txt");
 
 /// Another test keeps this list of the doctor's commands complete.
-const DOCTOR_COMMANDS: &str = include_str!("../../../../tests/snapshots/doctor/commands/kubernetes.snap");
+const DOCTOR_COMMANDS: &str = include_str!("../../../../../tests/snapshots/doctor/commands/kubernetes.snap");
 
 /// Commands with these words print a log, change something, or are Ringside's own.
 const EXEMPT: [&str; 7] =
     [" logs ", "run:last-lines", " create ", " delete ", " patch ", " port-forward ", "ringside "];
 
 fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR"))
+    Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."))
 }
 
 /// The first command of each sample, and its output.

@@ -1,9 +1,10 @@
 //! Tests the warning that accompanies the first step of a diagnosis.
 
+use ringside_finding::{FORGET_COST, Urgency};
+
 use super::situations::{HEALTHY_RING, RingRow, process_with_ring};
-use crate::doctor::finding::{FORGET_COST, Urgency};
-use crate::doctor::logs::LogReport;
-use crate::doctor::rings::{ClusterDiagnosis, RingAssumptions, diagnose, diagnose_all};
+use crate::logs::LogReport;
+use crate::rings::{ClusterDiagnosis, RingAssumptions, diagnose, diagnose_all};
 
 /// Diagnoses a cluster whose third ingester has this entry.
 fn diagnose_with_third_row(row: RingRow) -> ClusterDiagnosis {

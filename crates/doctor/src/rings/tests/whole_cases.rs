@@ -2,14 +2,14 @@
 
 use std::fmt::Write as _;
 
+use ringside_engine::base::time::WallTime;
+use ringside_testing::snapshots::{assert_snapshot, assert_snapshots};
 use serde_json::json;
 
 use super::situations::{HEALTHY_RING, NOW, RingRow, finding_keys};
 use super::snapshots::{file_name, fixtures_path, format_finding_details, sorted_entries};
-use crate::base::time::WallTime;
-use crate::doctor::case::ClusterInputs;
-use crate::doctor::rings::{ClusterDiagnosis, Verdict, fetch_all_rings_step};
-use crate::snapshots::{assert_snapshot, assert_snapshots};
+use crate::case::ClusterInputs;
+use crate::rings::{ClusterDiagnosis, Verdict, fetch_all_rings_step};
 
 fn check(texts: &[&str]) -> ClusterDiagnosis {
     let mut inputs = ClusterInputs::default();

@@ -3,16 +3,15 @@
 
 use std::fmt::Write as _;
 
+use ringside_config as config;
+use ringside_engine::base::time::WallTime;
+use ringside_testing::snapshots::assert_snapshot;
+
 use super::situations::{
     HEALTHY_RING, NOW, RingRow, assert_top_finding, diagnose_with_log, process_with_ring,
     unresponsive_process,
 };
-use crate::base::time::WallTime;
-use crate::doctor::config;
-use crate::doctor::rings::{
-    ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict, diagnose, diagnose_all,
-};
-use crate::snapshots::assert_snapshot;
+use crate::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict, diagnose, diagnose_all};
 
 #[test]
 fn config_is_only_reported_if_it_needs_action() {

@@ -1,8 +1,8 @@
 //! Turns a line dragged across the ring diagram into a network cut, by splitting the ingesters into the
 //! line's two sides.
 
-use crate::draw::geometry::Point;
-use crate::draw::ring::layout::RingLayout;
+use crate::geometry::Point;
+use crate::ring::layout::RingLayout;
 
 /// The two groups of ingesters that a line across the ring separates.
 #[derive(Debug, Clone, PartialEq)]

@@ -3,26 +3,29 @@
 
 use std::f64::consts::TAU;
 
-use crate::base::text::plural_without_separators;
-use crate::draw::geometry::{Point, Size};
-use crate::draw::palette::Role;
-use crate::draw::ring::annotations::{TextLine, draw_lines, text_size};
-use crate::draw::ring::area::Rect;
-use crate::draw::ring::layout::{DetailLevel, RingLayout, polar};
-use crate::draw::ring::occupancy::{Occupancy, sample_line};
-use crate::draw::ring::view::RingView;
-use crate::draw::scene::{Anchor, Scene, Style};
+use ringside_engine::base::text::plural_without_separators;
+
+use crate::geometry::{Point, Size};
+use crate::palette::Role;
+use crate::ring::annotations::{TextLine, draw_lines, text_size};
+use crate::ring::area::Rect;
+use crate::ring::layout::{DetailLevel, RingLayout, polar};
+use crate::ring::occupancy::{Occupancy, sample_line};
+use crate::ring::view::RingView;
+use crate::scene::{Anchor, Scene, Style};
 
 /// The server that keeps the ring for all processes: Consul or etcd.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Store {
+#[doc(hidden)]
+pub struct Store {
     pub name: &'static str,
     pub is_down: bool,
 }
 
 /// A push of the traced stream.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Push {
+#[doc(hidden)]
+pub struct Push {
     /// The index in [`RingView::others`] of the processes that send it.
     pub sender: usize,
     /// Whether enough ingesters answer.
@@ -118,7 +121,7 @@ fn find_room(hub: &Hub, font_size: f64, layout: &RingLayout, occupancy: &Occupan
 }
 
 /// Draws as many hubs as fit between the ingesters. Returns the store’s box.
-pub(in crate::draw::ring) fn paint(
+pub(in crate::ring) fn paint(
     view: &RingView,
     (store, push): (Option<Store>, Option<Push>),
     has_caption: bool,

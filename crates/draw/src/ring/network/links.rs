@@ -2,12 +2,12 @@
 
 use std::f64::consts::TAU;
 
-use crate::draw::geometry::Point;
-use crate::draw::palette::Role;
-use crate::draw::ring::layout::{RingLayout, polar};
-use crate::draw::ring::occupancy::{Occupancy, sample_line};
-use crate::draw::ring::view::{LinkFaultKind, OtherProcess, RingView};
-use crate::draw::scene::{Scene, Style};
+use crate::geometry::Point;
+use crate::palette::Role;
+use crate::ring::layout::{RingLayout, polar};
+use crate::ring::occupancy::{Occupancy, sample_line};
+use crate::ring::view::{LinkFaultKind, OtherProcess, RingView};
+use crate::scene::{Scene, Style};
 
 /// The radius of the marker for a process that isn't an ingester.
 const MARKER_RADIUS: f64 = 6.0;
@@ -15,7 +15,7 @@ const MARKER_RADIUS: f64 = 6.0;
 const MAX_OTHER_PROCESSES: usize = 3;
 
 /// Draws each faulty link between ingesters as a dotted line; a cut link is red and has a cross.
-pub(in crate::draw::ring) fn paint(
+pub(in crate::ring) fn paint(
     view: &RingView,
     layout: &RingLayout,
     occupancy: &mut Occupancy,
@@ -30,7 +30,7 @@ pub(in crate::draw::ring) fn paint(
 
 /// Draws markers in the centre of the ring for the non-ingester processes that have faulty links, along with
 /// those links. Returns the markers' positions.
-pub(in crate::draw::ring) fn paint_other_processes<'v>(
+pub(in crate::ring) fn paint_other_processes<'v>(
     view: &'v RingView,
     layout: &RingLayout,
     occupancy: &mut Occupancy,

@@ -3,19 +3,21 @@
 
 use std::time::Duration;
 
-use crate::base::time::Instant;
-use crate::draw::geometry::Point;
-use crate::draw::palette::Role;
-use crate::draw::ring::area::Rect;
-use crate::draw::ring::layout::{DetailLevel, RingLayout};
-use crate::draw::ring::occupancy::{Occupancy, sample_line};
-use crate::draw::ring::view::{FollowedHeartbeat, RingView};
-use crate::draw::scene::{Anchor, Layer, Scene, Style};
-use crate::draw::snapshot::{Message, ProcessState};
-use crate::sim::MessageKind;
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::MessageKind;
+
+use crate::geometry::Point;
+use crate::palette::Role;
+use crate::ring::area::Rect;
+use crate::ring::layout::{DetailLevel, RingLayout};
+use crate::ring::occupancy::{Occupancy, sample_line};
+use crate::ring::view::{FollowedHeartbeat, RingView};
+use crate::scene::{Anchor, Layer, Scene, Style};
+use crate::snapshot::{Message, ProcessState};
 
 /// Among more ingesters, routine messages would be a texture, so only the selected ingester’s are drawn.
-pub(crate) const MAX_INGESTERS_FOR_GOSSIP: usize = 12;
+#[doc(hidden)]
+pub const MAX_INGESTERS_FOR_GOSSIP: usize = 12;
 const MAX_DARTS: usize = 48;
 /// On a narrower canvas, pings aren't drawn.
 const MIN_WIDTH_FOR_PINGS: f64 = 560.0;
@@ -46,7 +48,7 @@ struct Dart {
 }
 
 /// Draws the messages of a finished diagram, whose texts and discs are in `occupancy`.
-pub(in crate::draw::ring) struct TrafficPainter<'a> {
+pub(in crate::ring) struct TrafficPainter<'a> {
     pub view: &'a RingView,
     pub layout: &'a RingLayout,
     pub occupancy: &'a Occupancy,
@@ -57,7 +59,7 @@ pub(in crate::draw::ring) struct TrafficPainter<'a> {
 
 impl TrafficPainter<'_> {
     /// Returns the positions and IDs of the messages that are still in flight.
-    pub(in crate::draw::ring) fn paint(
+    pub(in crate::ring) fn paint(
         &self,
         messages: &[Message],
         timing: FlightTiming,

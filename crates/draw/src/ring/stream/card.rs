@@ -2,15 +2,16 @@
 
 use std::f64::consts::{PI, TAU};
 
-use crate::base::text::{ellipsize, format_count};
-use crate::draw::geometry::{Point, angle_of};
-use crate::draw::palette::Role;
-use crate::draw::ring::annotations::{MONO_CHAR_WIDTH, TextLine, draw_lines};
-use crate::draw::ring::area::Rect;
-use crate::draw::ring::layout::{RingLayout, angle_at, polar};
-use crate::draw::ring::occupancy::Occupancy;
-use crate::draw::ring::view::TracedStream;
-use crate::draw::scene::{Anchor, Scene, Style};
+use ringside_engine::base::text::{ellipsize, format_count};
+
+use crate::geometry::{Point, angle_of};
+use crate::palette::Role;
+use crate::ring::annotations::{MONO_CHAR_WIDTH, TextLine, draw_lines};
+use crate::ring::area::Rect;
+use crate::ring::layout::{RingLayout, angle_at, polar};
+use crate::ring::occupancy::Occupancy;
+use crate::ring::view::TracedStream;
+use crate::scene::{Anchor, Scene, Style};
 
 const FONT_SIZE: f64 = 14.0;
 const BOX_HEIGHT: f64 = 30.0;

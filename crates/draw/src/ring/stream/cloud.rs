@@ -1,21 +1,22 @@
 //! Draws many streams as dots around the ring, and marks those that changed owner when an ingester last joined
 //! or left. `hash mod N` can stand beside the ring, with the same streams.
 
-use crate::draw::geometry::{Point, angle_of};
-use crate::draw::palette::Role;
-use crate::draw::ring::annotations::{TextLine, draw_lines};
-use crate::draw::ring::area::Rect;
-use crate::draw::ring::colours::Shade;
-use crate::draw::ring::layout::{RingLayout, polar};
-use crate::draw::ring::view::RingView;
-use crate::draw::scene::{Anchor, Scene, Style};
-use crate::draw::text_width::font_size_in_disc;
+use crate::geometry::{Point, angle_of};
+use crate::palette::Role;
+use crate::ring::annotations::{TextLine, draw_lines};
+use crate::ring::area::Rect;
+use crate::ring::colours::Shade;
+use crate::ring::layout::{RingLayout, polar};
+use crate::ring::view::RingView;
+use crate::scene::{Anchor, Scene, Style};
+use crate::text_width::font_size_in_disc;
 
 pub(super) const TITLE_HEIGHT: f64 = 32.0;
 
 /// The same streams, assigned to ingesters in two ways.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub(crate) struct StreamCloud {
+#[doc(hidden)]
+pub struct StreamCloud {
     /// By the first token clockwise.
     pub on_ring: Vec<Assignment>,
     /// By the key modulo the number of ingesters.
@@ -28,7 +29,8 @@ pub(crate) struct StreamCloud {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Assignment {
+#[doc(hidden)]
+pub struct Assignment {
     pub key: u32,
     /// The owner’s index in the view.
     pub owner: u32,
@@ -38,7 +40,7 @@ pub(crate) struct Assignment {
 
 impl StreamCloud {
     /// How many streams move: on the ring, and by `hash mod N` if that is shown.
-    pub(crate) fn titles(&self) -> impl Iterator<Item = String> {
+    pub fn titles(&self) -> impl Iterator<Item = String> {
         let methods = [("A ring", &self.on_ring), ("hash mod N", &self.by_modulo)];
         methods.into_iter().take(1 + usize::from(self.shows_modulo)).map(|(method, streams)| {
             let moved_count = streams.iter().filter(|stream| stream.has_moved).count();
@@ -67,12 +69,7 @@ impl StreamCloud {
     }
 
     /// Draws the streams outside the band, each in the innermost row that has room for it.
-    pub(in crate::draw::ring) fn paint_on_ring(
-        &self,
-        layout: &RingLayout,
-        shades: &[Shade],
-        scene: &mut Scene,
-    ) {
+    pub(in crate::ring) fn paint_on_ring(&self, layout: &RingLayout, shades: &[Shade], scene: &mut Scene) {
         let radius = (layout.stub * 0.24).max(2.8);
         let mut placed: Vec<Point> = Vec::new();
         for stream in &self.on_ring {
@@ -88,7 +85,7 @@ impl StreamCloud {
     }
 
     /// Draws the titles, and `hash mod N` if it has a region.
-    pub(in crate::draw::ring) fn paint_beside_ring(
+    pub(in crate::ring) fn paint_beside_ring(
         &self,
         view: &RingView,
         (header, modulo): (Option<Rect>, Option<Rect>),

@@ -2,17 +2,18 @@
 
 use std::f64::consts::FRAC_PI_2;
 
+use ringside_engine::base::text::{format_count, plural};
+
 use super::StreamPainter;
 use super::marks::{self, ARROW_WIDTH, CopyBadge};
 use super::walk::{Stop, StopOutcome};
-use crate::base::text::{format_count, plural};
-use crate::draw::geometry::Point;
-use crate::draw::palette::Role;
-use crate::draw::ring::annotations::{TextLine, draw_lines};
-use crate::draw::ring::area::Rect;
-use crate::draw::ring::layout::RingLayout;
-use crate::draw::ring::tracks::{KeyRange, PALE, TrackPainter, range_at, search};
-use crate::draw::scene::{Anchor, Scene, Style};
+use crate::geometry::Point;
+use crate::palette::Role;
+use crate::ring::annotations::{TextLine, draw_lines};
+use crate::ring::area::Rect;
+use crate::ring::layout::RingLayout;
+use crate::ring::tracks::{KeyRange, PALE, TrackPainter, range_at, search};
+use crate::scene::{Anchor, Scene, Style};
 
 const HEADER_HEIGHT: f64 = 26.0;
 const ROW_HEIGHT: f64 = 23.0;

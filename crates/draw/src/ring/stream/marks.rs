@@ -1,11 +1,11 @@
 //! The symbols of a walk, which look the same on the ring and in the strip.
 
-use crate::draw::geometry::{Point, Size};
-use crate::draw::palette::Role;
-use crate::draw::ring::area::Rect;
-use crate::draw::ring::layout::polar;
-use crate::draw::scene::{Anchor, Scene, Style};
-use crate::draw::text_width::text_width;
+use crate::geometry::{Point, Size};
+use crate::palette::Role;
+use crate::ring::area::Rect;
+use crate::ring::layout::polar;
+use crate::scene::{Anchor, Scene, Style};
+use crate::text_width::text_width;
 
 pub(super) const ARROW_WIDTH: f64 = 1.6;
 pub(super) const ARROWHEAD_LENGTH: f64 = 10.0;

@@ -24,16 +24,17 @@ use super::layout::{DetailLevel, RingLayout, angle_at, polar};
 use super::occupancy::{Occupancy, SAMPLE_STEP};
 use super::tracks::TrackPainter;
 use super::view::{IngesterView, RingView, TracedStream};
-use crate::draw::geometry::{Point, angle_of};
-use crate::draw::palette::Role;
-use crate::draw::scene::{Scene, Style};
+use crate::geometry::{Point, angle_of};
+use crate::palette::Role;
+use crate::scene::{Scene, Style};
 
 /// Without a strip, a walk with more stops than this passes each run of skipped tokens in one step.
 const MAX_STOPS: usize = 9;
 
 /// What the user is doing with the stream.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub(crate) struct StreamInteraction {
+#[doc(hidden)]
+pub struct StreamInteraction {
     /// Whether the stream is hovered or dragged.
     pub is_held: bool,
     /// How long ago the walk’s arrow set off; `None` once it has arrived.

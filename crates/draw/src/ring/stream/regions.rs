@@ -6,10 +6,10 @@ use std::f64::consts::PI;
 use super::card;
 use super::cloud::{self, StreamCloud};
 use super::walk::Walk;
-use crate::draw::geometry::Point;
-use crate::draw::ring::area::Rect;
-use crate::draw::ring::band::MIN_TOKEN_SPACING;
-use crate::draw::ring::view::RingView;
+use crate::geometry::Point;
+use crate::ring::area::Rect;
+use crate::ring::band::MIN_TOKEN_SPACING;
+use crate::ring::view::RingView;
 
 /// The room on each side of the ring that the stream’s labels need.
 const SIDE_ROOM: f64 = 120.0;
@@ -38,11 +38,11 @@ pub(crate) struct Regions {
 }
 
 impl Regions {
-    pub(in crate::draw::ring) const fn whole(viewport: Rect) -> Self {
+    pub(in crate::ring) const fn whole(viewport: Rect) -> Self {
         Self { ring: viewport, around_ring: viewport, header: None, strip: None, modulo: None }
     }
 
-    pub(in crate::draw::ring) fn for_stream(
+    pub(in crate::ring) fn for_stream(
         view: &RingView,
         walk: Option<&Walk>,
         keeps_strip: bool,
@@ -79,7 +79,7 @@ impl Regions {
         regions
     }
 
-    pub(in crate::draw::ring) fn for_cloud(cloud: &StreamCloud, viewport: Rect) -> Self {
+    pub(in crate::ring) fn for_cloud(cloud: &StreamCloud, viewport: Rect) -> Self {
         let (modulo, rest) = if !cloud.shows_modulo {
             (None, viewport)
         } else if viewport.width() >= viewport.height() {

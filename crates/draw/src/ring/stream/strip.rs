@@ -3,17 +3,18 @@
 
 use std::f64::consts::FRAC_PI_2;
 
+use ringside_engine::base::text::plural;
+
 use super::StreamPainter;
 use super::marks::{self, ARROW_WIDTH, ARROWHEAD_LENGTH, CopyBadge};
 use super::walk::{Stop, StopOutcome};
-use crate::base::text::plural;
-use crate::draw::geometry::Point;
-use crate::draw::palette::Role;
-use crate::draw::ring::annotations::{TextLine, draw_lines};
-use crate::draw::ring::area::Rect;
-use crate::draw::ring::band::{GONE_OPACITY, HATCH_SPACING, HATCH_WIDTH};
-use crate::draw::ring::colours::Shade;
-use crate::draw::scene::{Anchor, Scene, Style};
+use crate::geometry::Point;
+use crate::palette::Role;
+use crate::ring::annotations::{TextLine, draw_lines};
+use crate::ring::area::Rect;
+use crate::ring::band::{GONE_OPACITY, HATCH_SPACING, HATCH_WIDTH};
+use crate::ring::colours::Shade;
+use crate::scene::{Anchor, Scene, Style};
 
 const BAND_HEIGHT: f64 = 16.0;
 /// The room that a stop needs for a note, and the most that it takes.

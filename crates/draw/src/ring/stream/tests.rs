@@ -2,15 +2,18 @@
 
 use std::sync::Arc;
 
+use ringside_engine::base::prng::Prng;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::{
+    Desc, InstanceDesc, InstanceState, LookupBuffer, Operation, Ring, RingConfig,
+};
+use ringside_engine::loki::trace::trace_key;
+
 use super::walk::StopOutcome;
 use super::*;
-use crate::base::prng::Prng;
-use crate::base::time::WallTime;
-use crate::draw::RealRingDiagram;
-use crate::draw::geometry::{Point, Size};
-use crate::draw::ring::RingPainter;
-use crate::dskit::ring::{Desc, InstanceDesc, InstanceState, LookupBuffer, Operation, Ring, RingConfig};
-use crate::loki::trace::trace_key;
+use crate::RealRingDiagram;
+use crate::geometry::{Point, Size};
+use crate::ring::RingPainter;
 
 const NOW: WallTime = WallTime::from_unix_secs(1_800_000_000);
 const SIZES: [Size; 3] = [

@@ -2,20 +2,23 @@
 
 use std::time::Duration;
 
-use crate::base::text::{format_count, format_list};
-use crate::draw::ring::view::RingView;
-use crate::dskit::ring::{InstanceState, Ring, SkipReason};
-use crate::loki::trace::{KeyTrace, UnhealthyReason};
+use ringside_engine::base::text::{format_count, format_list};
+use ringside_engine::dskit::ring::{InstanceState, Ring, SkipReason};
+use ringside_engine::loki::trace::{KeyTrace, UnhealthyReason};
+
+use crate::ring::view::RingView;
 
 /// The tokens that Loki looks at for one key, in order.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub(crate) struct Walk {
+#[doc(hidden)]
+pub struct Walk {
     pub stops: Vec<Stop>,
 }
 
 /// A token on a walk.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Stop {
+#[doc(hidden)]
+pub struct Stop {
     pub token: u32,
     /// The owner’s index in the view.
     pub ingester: u32,
@@ -23,7 +26,8 @@ pub(crate) struct Stop {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum StopOutcome {
+#[doc(hidden)]
+pub enum StopOutcome {
     /// The owner is one of the stream’s replicas, counted from 1. If it refuses the stream, Loki doesn’t look
     /// for another.
     Replica {
@@ -37,7 +41,8 @@ pub(crate) enum StopOutcome {
 
 /// Why a replica gets no copy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Refusal {
+#[doc(hidden)]
+pub enum Refusal {
     State(InstanceState),
     Unhealthy,
     /// The ring counts on the ingester, but its process doesn’t answer.
@@ -46,10 +51,10 @@ pub(crate) enum Refusal {
 
 impl Walk {
     /// How long the arrow takes from one stop to the next, including its rest there.
-    pub(crate) const STOP_TIME: Duration = Duration::from_millis(480);
+    pub const STOP_TIME: Duration = Duration::from_millis(480);
 
     /// The walk in `trace`. `view_index` and `responds` take an instance’s index in `ring`.
-    pub(crate) fn new(
+    pub fn new(
         ring: &Ring,
         trace: &KeyTrace,
         view_index: impl Fn(u32) -> u32,
@@ -75,7 +80,7 @@ impl Walk {
     }
 
     /// All stops if there are at most `max_count`. Otherwise, each run of skipped tokens becomes one stop.
-    pub(crate) fn condensed(&self, max_count: usize) -> Vec<Stop> {
+    pub fn condensed(&self, max_count: usize) -> Vec<Stop> {
         if self.stops.len() <= max_count {
             return self.stops.clone();
         }
@@ -88,7 +93,7 @@ impl Walk {
     }
 
     /// Why the walk skips tokens, as a sentence; `None` if it skips none.
-    pub(crate) fn describe_skips(&self) -> Option<String> {
+    pub fn describe_skips(&self) -> Option<String> {
         let reasons = [
             (
                 SkipReason::SameInstance,
@@ -119,7 +124,7 @@ impl Stop {
     }
 
     /// The owner’s name, or the number of tokens in a run.
-    pub(crate) fn title(&self, view: &RingView) -> String {
+    pub fn title(&self, view: &RingView) -> String {
         match self.outcome {
             StopOutcome::SkippedRun(count) => format!("{} tokens", format_count(count as u64)),
             _ => view.ingesters[self.ingester as usize].name.to_string(),
@@ -127,7 +132,7 @@ impl Stop {
     }
 
     /// What happens at this stop, in several lengths, the longest first. There is at least one.
-    pub(crate) fn notes(&self, view: &RingView) -> Vec<String> {
+    pub fn notes(&self, view: &RingView) -> Vec<String> {
         let zone = view.ingesters[self.ingester as usize].zone;
         let zone = view.zones.get(usize::from(zone)).map_or("", |name| &**name);
         let refused = |reason: &str| vec![format!("{reason}: gets no copy"), reason.to_owned()];

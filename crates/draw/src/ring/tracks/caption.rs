@@ -1,10 +1,11 @@
 //! Says in the centre of the ring what its tracks show.
 
+use ringside_engine::base::text::plural;
+
 use super::coverage::{Coverage, share_of};
 use super::{TrackKind, TrackPainter};
-use crate::base::text::plural;
-use crate::draw::palette::Role;
-use crate::draw::timeline::format_share;
+use crate::palette::Role;
+use crate::timeline::format_share;
 
 impl TrackPainter<'_> {
     /// Three lines, and the colour of the middle one.

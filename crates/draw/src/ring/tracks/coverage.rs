@@ -2,9 +2,10 @@
 
 use std::sync::{Arc, PoisonError};
 
+use ringside_engine::dskit::ring::push_quorum;
+
 use super::{KeyRange, Replica, Tracks};
-use crate::draw::geometry::KEY_COUNT;
-use crate::dskit::ring::push_quorum;
+use crate::geometry::KEY_COUNT;
 
 /// The part that an ingester plays in the picture.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

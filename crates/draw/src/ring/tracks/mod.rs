@@ -12,10 +12,10 @@ use std::sync::{Arc, Mutex, OnceLock};
 use coverage::Coverage;
 pub(super) use coverage::Part;
 pub(super) use paint::{PALE, TrackPainter};
+use ringside_engine::dskit::ring::{LookupBuffer, Ring};
 use ringside_engine::internal::push_replicas;
 
 use super::view::RingView;
-use crate::dskit::ring::{LookupBuffer, Ring};
 
 const MAX_COLOURED_TOKENS_EACH: usize = 16;
 /// More zones or ingesters than this don't get a track each.
@@ -69,7 +69,8 @@ struct Replica {
 
 /// The tracks of one ring. There may be half a million ranges, so they are only worked out once.
 #[derive(Debug)]
-pub(crate) struct Tracks {
+#[doc(hidden)]
+pub struct Tracks {
     pub ring: Arc<Ring>,
     /// The index in the view of each of the ring's instances.
     places: Vec<u32>,
@@ -79,7 +80,7 @@ pub(crate) struct Tracks {
 }
 
 impl Tracks {
-    pub(crate) fn new(ring: Arc<Ring>, places: Vec<u32>) -> Self {
+    pub fn new(ring: Arc<Ring>, places: Vec<u32>) -> Self {
         let has_copy_per_zone = ring.config().zone_awareness_enabled
             && ring.instances().iter().all(|(_, instance)| !instance.zone.is_empty());
         let kind = if has_copy_per_zone && ring.topology().zones().len() <= MAX_OWN_TRACKS {

@@ -5,13 +5,13 @@ use std::sync::Arc;
 
 use super::coverage::{Coverage, Part, append};
 use super::{KeyRange, TrackKind, Tracks, range_at, search};
-use crate::draw::geometry::KEY_COUNT;
-use crate::draw::palette::Role;
-use crate::draw::ring::band::draw_key_range;
-use crate::draw::ring::colours::Shade;
-use crate::draw::ring::layout::{DetailLevel, RingLayout};
-use crate::draw::ring::view::RingView;
-use crate::draw::scene::{Layer, Scene, Style};
+use crate::geometry::KEY_COUNT;
+use crate::palette::Role;
+use crate::ring::band::draw_key_range;
+use crate::ring::colours::Shade;
+use crate::ring::layout::{DetailLevel, RingLayout};
+use crate::ring::view::RingView;
+use crate::scene::{Layer, Scene, Style};
 
 pub(crate) const PALE: f64 = 0.26;
 /// The lightest of three shades, and the opacities that make the other two when they are laid over it.
@@ -54,7 +54,7 @@ impl<'a> TrackPainter<'a> {
         }
     }
 
-    pub(in crate::draw::ring) fn paint(&self, shades: &[Shade], layout: &RingLayout, scene: &mut Scene) {
+    pub(in crate::ring) fn paint(&self, shades: &[Shade], layout: &RingLayout, scene: &mut Scene) {
         let count = self.tracks.count() as f64;
         let gap = (layout.band / count * 0.17).min(2.0);
         let width = (layout.band + gap) / count - gap;

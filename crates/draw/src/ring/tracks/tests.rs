@@ -1,14 +1,15 @@
 //! The tracks are the replica sets that Loki finds.
 
+use ringside_engine::base::prng::Prng;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::{Desc, InstanceDesc, InstanceState, Operation, RingConfig};
+
 use super::*;
-use crate::base::prng::Prng;
-use crate::base::time::WallTime;
-use crate::draw::RealRingDiagram;
-use crate::draw::geometry::{KEY_COUNT, Point};
-use crate::draw::palette::Role;
-use crate::draw::ring::{Rect, RingInteraction, RingLayout, RingPainter};
-use crate::draw::scene::{Scene, Style};
-use crate::dskit::ring::{Desc, InstanceDesc, InstanceState, Operation, RingConfig};
+use crate::RealRingDiagram;
+use crate::geometry::{KEY_COUNT, Point};
+use crate::palette::Role;
+use crate::ring::{Rect, RingInteraction, RingLayout, RingPainter};
+use crate::scene::{Scene, Style};
 
 const NOW: WallTime = WallTime::from_unix_secs(1_800_000_000);
 

@@ -5,7 +5,7 @@ use crate::sim::Scenario;
 /// Embeds a scenario's JSON file. The website serves the same files.
 macro_rules! file {
     ($name:literal) => {
-        include_str!(concat!("../../../../public/scenarios/", $name, ".json"))
+        include_str!(concat!("../../../../../public/scenarios/", $name, ".json"))
     };
 }
 
@@ -129,7 +129,7 @@ mod tests {
 
     /// The fingerprint of each built-in scenario with its default seed. Permalinks contain these
     /// fingerprints, so they must not change.
-    const FINGERPRINTS: &str = include_str!("../../../../tests/fixtures/fingerprints.txt");
+    const FINGERPRINTS: &str = include_str!("../../../../../tests/fixtures/fingerprints.txt");
 
     const DEFAULT_SEED_COUNT: u64 = 3;
 
@@ -185,7 +185,7 @@ mod tests {
             .map(|scenario| scenario.name)
             .collect();
         listed.sort_unstable();
-        let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../public/scenarios");
+        let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../public/scenarios");
         let file_names = std::fs::read_dir(folder).unwrap().map(|file| file.unwrap().file_name());
         let mut file_stems: Vec<_> =
             file_names.map(|name| name.to_str().unwrap().replace(".json", "")).collect();

@@ -72,7 +72,7 @@ fn list(schema: &Value, indent: &str) -> String {
 #[test]
 fn the_schema_and_the_reference_match_the_types() {
     let schema = schema_for!(RunSpec).to_value();
-    expect_file!["../../../../docs/reference/schemas/scenario.json"].assert_eq(&format!("{schema:#}\n"));
+    expect_file!["../../../../../docs/reference/schemas/scenario.json"].assert_eq(&format!("{schema:#}\n"));
     let mut text = "# Scenario reference\n\nEvery field of a [scenario](../simulator.md#scenarios), generated from the code. \
     There is also a [JSON schema](schemas/scenario.json).\n".to_owned();
     let types = schema["$defs"].as_object().unwrap().iter().map(|(name, schema)| (name.as_str(), schema));
@@ -83,5 +83,5 @@ fn the_schema_and_the_reference_match_the_types() {
             text += &format!("\n{}\n", part.trim_end());
         }
     }
-    expect_file!["../../../../docs/reference/scenarios.md"].assert_eq(&text);
+    expect_file!["../../../../../docs/reference/scenarios.md"].assert_eq(&text);
 }

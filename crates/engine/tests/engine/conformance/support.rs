@@ -86,13 +86,13 @@ fn as_many_cases_run_as_the_docs_say() {
     let total: u64 = CASE_COUNTS.iter().map(|(_, count)| *count as u64).sum();
     let claim = format!("all {}", plural(total, "test case"));
 
-    for page in [include_str!("../../../../README.md"), include_str!("../../../../docs/accuracy.md")] {
+    for page in [include_str!("../../../../../README.md"), include_str!("../../../../../docs/accuracy.md")] {
         assert!(page.contains(&claim), "the docs must say: {claim}");
     }
 }
 
 fn vectors_dir() -> PathBuf {
-    let default_dir = || PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../tests/fixtures/vectors");
+    let default_dir = || PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../tests/fixtures/vectors");
     std::env::var_os("RINGSIDE_VECTORS").map_or_else(default_dir, PathBuf::from)
 }
 

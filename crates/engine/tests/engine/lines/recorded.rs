@@ -9,7 +9,7 @@ use ringside_engine::internal::{CopyPlace, Fate, LineAccount, LineState, Outcome
 
 use super::recording::{Recording, stream_keys};
 
-const ACCURACY_PAGE: &str = include_str!("../../../../docs/accuracy.md");
+const ACCURACY_PAGE: &str = include_str!("../../../../../docs/accuracy.md");
 
 /// The runs in which answers differ from ours: how many, and why.
 const KNOWN_DIFFERENCES: &[(&str, usize, &str)] = &[

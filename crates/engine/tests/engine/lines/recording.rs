@@ -12,7 +12,7 @@ use ringside_engine::loki::token_for;
 use ringside_engine::sim::{Command, GoDuration, PodGroup, Target};
 use serde::Deserialize;
 
-const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/fixtures/lines");
+const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/fixtures/lines");
 
 #[derive(Deserialize)]
 pub(super) struct Recording {

@@ -162,7 +162,7 @@ fn the_account_is_the_same_however_often_it_is_read() {
 #[test]
 fn the_invariants_of_log_lines_hold_in_random_runs_with_every_new_command() {
     let mut used = BTreeSet::new();
-    for seed in crate::sweep::seeds(40, 200) {
+    for seed in ringside_testing::sweep::seeds(40, 200) {
         let spec = generate_run(seed);
         assert_eq!(
             run_with_line_checks(&spec).failure,

@@ -2,25 +2,26 @@
 
 use std::time::Duration;
 
-use super::probe::{FAULT_AT, VICTIM, apply, cluster};
-use crate::base::time::{DurationStyle, Instant};
-use crate::draw::geometry::{Point, Size};
-use crate::draw::palette::Role;
-use crate::draw::ring::Rect;
-use crate::draw::scene::{Anchor, Scene, Style};
-use crate::draw::space_time::axis::Axis;
-use crate::draw::space_time::band::{
+use ringside_draw::geometry::{Point, Size};
+use ringside_draw::palette::Role;
+use ringside_draw::ring::Rect;
+use ringside_draw::scene::{Anchor, Scene, Style};
+use ringside_draw::space_time::axis::Axis;
+use ringside_draw::space_time::band::{
     BAND_HEIGHT, Segment, label_width, member_role, paint_band, paint_death, paint_pod_disc, paint_tinted_box,
 };
-use crate::dskit::lifecycle::RingKind;
-use crate::dskit::memberlist::{MemberState, NodeName};
-use crate::dskit::ring::{DisplayedState, Operation};
-use crate::figure::explainer::SettingsError;
-use crate::figure::explainer::drawing::Drawing;
-use crate::figure::explainer::memo::memoized;
-use crate::figure::explainer::query::Query;
-use crate::loki::trace::trace_key;
-use crate::sim::{Command, GoDuration, Simulation, member_state_label};
+use ringside_engine::base::time::{DurationStyle, Instant};
+use ringside_engine::dskit::lifecycle::RingKind;
+use ringside_engine::dskit::memberlist::{MemberState, NodeName};
+use ringside_engine::dskit::ring::{DisplayedState, Operation};
+use ringside_engine::loki::trace::trace_key;
+use ringside_engine::sim::{Command, GoDuration, Simulation, member_state_label};
+
+use super::probe::{FAULT_AT, VICTIM, apply, cluster};
+use crate::explainer::SettingsError;
+use crate::explainer::drawing::Drawing;
+use crate::explainer::memo::memoized;
+use crate::explainer::query::Query;
 
 const LEAD: Duration = Duration::from_secs(14);
 const LENGTH: Duration = Duration::from_secs(100);
@@ -86,7 +87,7 @@ fn segments(samples: &[Sample], state_of: impl Fn(&Sample) -> (Role, &'static st
     samples.chunk_by(|a, b| state_of(a) == state_of(b)).map(to_segment).collect()
 }
 
-pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+pub(in crate::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
     let seed = query.number("seed", 0..=1_000_000)?.unwrap_or(1);
     let timeout = query.number("timeout", 10..=90)?.unwrap_or(60);
     let seconds = query.number("time", 0..=LENGTH.as_secs())?.unwrap_or(0);

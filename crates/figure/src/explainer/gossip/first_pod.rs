@@ -2,18 +2,18 @@
 
 use std::time::Duration;
 
+use ringside_draw::space_time::{Focus, Subject};
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::ring::InstanceState;
 use ringside_engine::internal::{LogTopic, ProcessChange, Trace, TraceKind};
+use ringside_engine::sim::{Command, GoDuration, Options, PodGroup, Simulation};
 
 use super::messages::draw_diagram;
 use super::probe::apply;
-use crate::base::time::Instant;
-use crate::draw::space_time::{Focus, Subject};
-use crate::dskit::ring::InstanceState;
-use crate::figure::explainer::SettingsError;
-use crate::figure::explainer::drawing::Drawing;
-use crate::figure::explainer::memo::memoized;
-use crate::figure::explainer::query::Query;
-use crate::sim::{Command, GoDuration, Options, PodGroup, Simulation};
+use crate::explainer::SettingsError;
+use crate::explainer::drawing::Drawing;
+use crate::explainer::memo::memoized;
+use crate::explainer::query::Query;
 
 const SECOND_START: Duration = Duration::from_secs(40);
 const LENGTH: Duration = Duration::from_secs(60);
@@ -35,7 +35,7 @@ fn record(has_typo: bool) -> Trace {
     })
 }
 
-pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+pub(in crate::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
     let has_typo = query.choice("join_members", &[("right", false), ("typo", true)])?;
     let trace = memoized(&format!("first pod {has_typo}"), || record(has_typo));
     let fast_joins =

@@ -3,14 +3,14 @@
 use std::time::Duration;
 
 use maud::{Markup, html};
+use ringside_draw::geometry::Point;
+use ringside_engine::dskit::ring::{Desc, DisplayedState, HeartbeatHealth};
+use ringside_engine::dskit::settings::default_duration;
 
 use super::table::{self, Flight, HEARTBEAT_PERIOD, Merge, SUBJECT, SUBJECT_Y, Table, WAITING_Y, after_noon};
-use crate::draw::geometry::Point;
-use crate::dskit::ring::{Desc, DisplayedState, HeartbeatHealth};
-use crate::dskit::settings::default_duration;
-use crate::figure::explainer::drawing::{Drawing, progress};
-use crate::figure::explainer::query::Query;
-use crate::figure::explainer::{SettingsError, ingester_name};
+use crate::explainer::drawing::{Drawing, progress};
+use crate::explainer::query::Query;
+use crate::explainer::{SettingsError, ingester_name};
 
 const ANIMATION: Duration = Duration::from_secs(4);
 /// The shares of the animation after which the row is forgotten, and the next row sets off.
@@ -18,7 +18,7 @@ const FORGOTTEN_AT: f64 = 0.2;
 const SENT_AT: f64 = 0.5;
 const HEARTBEAT_TIMEOUT: Duration = default_duration("ingester.lifecycler.ring.heartbeat_timeout");
 
-pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+pub(in crate::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
     let is_running = query.choice("state", &[("running", true), ("dead", false)])?;
     let is_pressed = query.choice("action", &[("forget", true), ("none", false)])?;
     let progress = if is_pressed { progress(query.elapsed()?, ANIMATION) } else { 0.0 };
@@ -86,7 +86,7 @@ fn ring_page(table: Table, copy: &Desc) -> Markup {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::figure::explainer::Explanation;
+    use crate::explainer::Explanation;
 
     fn draw_at(query: &str) -> Explanation {
         draw(&Query::parse(query), 720.0).unwrap().explanation

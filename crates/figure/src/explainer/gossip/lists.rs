@@ -4,18 +4,18 @@ use std::cmp::Ordering;
 use std::time::Duration;
 
 use maud::html;
+use ringside_draw::geometry::Point;
 
 use super::table::{
     self, HEARTBEAT_PERIOD, Merge, ROW_HEIGHT, SUBJECT_Y, Table, after_noon, format_heartbeat,
 };
-use crate::draw::geometry::Point;
-use crate::figure::explainer::drawing::{Drawing, progress};
-use crate::figure::explainer::query::Query;
-use crate::figure::explainer::{SettingsError, ingester_name};
+use crate::explainer::drawing::{Drawing, progress};
+use crate::explainer::query::Query;
+use crate::explainer::{SettingsError, ingester_name};
 
 const ANIMATION: Duration = Duration::from_millis(1_800);
 
-pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+pub(in crate::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
     let direction =
         query.choice("send", &[("nothing", None), ("newer", Some((0, 1))), ("older", Some((1, 0)))])?;
     let (sender, receiver) = direction.unwrap_or((0, 1));

@@ -3,22 +3,22 @@
 use std::time::Duration;
 
 use maud::html;
+use ringside_draw::scene::Scene;
+use ringside_draw::space_time::{Focus, SpaceTime, explain_line};
+use ringside_engine::base::logfmt::LogLine;
+use ringside_engine::base::text::ellipsize;
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::Trace;
+use ringside_engine::sim::Simulation;
+use ringside_engine::sim::experiment::catalog;
 
-use crate::base::logfmt::LogLine;
-use crate::base::text::ellipsize;
-use crate::base::time::Instant;
-use crate::draw::scene::Scene;
-use crate::draw::space_time::{Focus, SpaceTime, explain_line};
-use crate::figure::explainer::SettingsError;
-use crate::figure::explainer::drawing::Drawing;
-use crate::figure::explainer::memo::memoized;
-use crate::figure::explainer::query::Query;
-use crate::sim::Simulation;
-use crate::sim::experiment::catalog;
+use crate::explainer::SettingsError;
+use crate::explainer::drawing::Drawing;
+use crate::explainer::memo::memoized;
+use crate::explainer::query::Query;
 
 /// Draws the first line that contains `quote`, in a run of `scenario` for `until` seconds.
-pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+pub(in crate::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
     let scenario = query.text("scenario").and_then(catalog::find).ok_or_else(|| query.invalid("scenario"))?;
     let until = query.number("until", 1..=600)?.ok_or_else(|| query.invalid("until"))?;
     let trace = memoized(&format!("messages {} {until}", scenario.name), || {

@@ -2,18 +2,18 @@
 
 use std::time::Duration;
 
+use ringside_draw::space_time::{Focus, Subject};
+use ringside_engine::base::text::plural;
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::memberlist::MemberState;
 use ringside_engine::internal::{LogTopic, MessageContent, Trace, TraceKind};
+use ringside_engine::sim::{Command, GoDuration, Options, PodGroup, Simulation};
 
 use super::messages::draw_diagram;
-use crate::base::text::plural;
-use crate::base::time::Instant;
-use crate::draw::space_time::{Focus, Subject};
-use crate::dskit::memberlist::MemberState;
-use crate::figure::explainer::SettingsError;
-use crate::figure::explainer::drawing::Drawing;
-use crate::figure::explainer::memo::memoized;
-use crate::figure::explainer::query::Query;
-use crate::sim::{Command, GoDuration, Options, PodGroup, Simulation};
+use crate::explainer::SettingsError;
+use crate::explainer::drawing::Drawing;
+use crate::explainer::memo::memoized;
+use crate::explainer::query::Query;
 
 /// The index of the pod that dies, and its name.
 pub(super) const VICTIM: (u32, &str) = (2, "ingester-2");
@@ -50,7 +50,7 @@ fn record(seed: u64, is_paused: bool) -> Trace {
     })
 }
 
-pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+pub(in crate::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
     let is_paused = query.choice("fault", &[("killed", false), ("paused", true)])?;
     let seed = query.number("seed", 0..=1_000_000)?.unwrap_or(1);
     let trace = memoized(&format!("probe {seed} {is_paused}"), || record(seed, is_paused));

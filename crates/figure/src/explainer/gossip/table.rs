@@ -5,16 +5,16 @@
 use std::time::Duration;
 
 use maud::{Markup, PreEscaped, html};
+use ringside_draw::geometry::Point;
+use ringside_draw::scene::Scene;
+use ringside_draw::space_time::band::paint_pod_disc;
+use ringside_draw::svg::{SvgColours, render_shapes};
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::{Desc, DisplayedState, InstanceDesc};
+use ringside_engine::dskit::settings::default_duration;
 
-use crate::base::time::WallTime;
-use crate::draw::geometry::Point;
-use crate::draw::scene::Scene;
-use crate::draw::space_time::band::paint_pod_disc;
-use crate::draw::svg::{SvgColours, render_shapes};
-use crate::dskit::ring::{Desc, DisplayedState, InstanceDesc};
-use crate::dskit::settings::default_duration;
-use crate::figure::explainer::drawing::Drawing;
-use crate::figure::explainer::{Explanation, ingester_name};
+use crate::explainer::drawing::Drawing;
+use crate::explainer::{Explanation, ingester_name};
 
 /// The ingester whose row is sent. It is the last of three.
 pub(super) const SUBJECT: &str = "ingester-2";

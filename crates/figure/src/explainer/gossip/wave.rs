@@ -3,22 +3,23 @@
 use std::rc::Rc;
 use std::time::Duration;
 
+use ringside_draw::scene::Scene;
+use ringside_draw::wave;
+use ringside_draw::wave::Wave;
+use ringside_engine::base::text::format_count;
+use ringside_engine::dskit::memberlist::Config;
 use ringside_engine::internal::{Arrival, trace_update};
 
-use crate::base::text::format_count;
-use crate::draw::scene::Scene;
-use crate::draw::wave::{self, Wave};
-use crate::dskit::memberlist::Config;
-use crate::figure::explainer::SettingsError;
-use crate::figure::explainer::drawing::Drawing;
-use crate::figure::explainer::memo::memoized;
-use crate::figure::explainer::query::Query;
+use crate::explainer::SettingsError;
+use crate::explainer::drawing::Drawing;
+use crate::explainer::memo::memoized;
+use crate::explainer::query::Query;
 
 /// Each size, with the run that What if finds to be the median for it. Finding it here would take 20 runs.
 const SIZES: [(&str, (usize, u32)); 5] =
     [("100", (100, 12)), ("200", (200, 16)), ("300", (300, 10)), ("500", (500, 4)), ("1000", (1_000, 10))];
 
-pub(in crate::figure::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+pub(in crate::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
     let default_fan_out = Config::dskit().gossip_nodes;
     let size = query.choice("pods", &SIZES)?;
     let fan_out = query.number("fan_out", 1..=8)?.map_or(default_fan_out, |fan_out| fan_out as usize);

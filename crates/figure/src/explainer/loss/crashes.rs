@@ -1,19 +1,19 @@
 //! One ingester crashes: without a write-ahead log, and with one.
 
+use ringside_draw::copies::grid::{Answer, Cell};
+use ringside_engine::base::text::plural;
 use ringside_engine::internal::{Change, LineState};
 use serde_json::json;
 
 use super::run::{LINE_COUNT, Run, STORED_COUNT, draw, draw_with_two_answers, kill, start};
-use crate::base::text::plural;
-use crate::draw::copies::grid::{Answer, Cell};
-use crate::figure::explainer::drawing::Drawing;
-use crate::figure::explainer::query::Query;
-use crate::figure::explainer::{SettingsError, ingester_name};
+use crate::explainer::drawing::Drawing;
+use crate::explainer::query::Query;
+use crate::explainer::{SettingsError, ingester_name};
 
 const CRASH_LINE: u64 = 17;
 const REPLAY_LINE: u64 = 22;
 
-pub(in crate::figure::explainer) fn memory(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+pub(in crate::explainer) fn memory(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
     let line = query.number("sent", STORED_COUNT + 1..=LINE_COUNT)?.unwrap_or(CRASH_LINE);
     let mut run = Run::new(1, json!({ "wal": false }), true);
     run.mark(STORED_COUNT, "flush");
@@ -35,7 +35,7 @@ pub(in crate::figure::explainer) fn memory(query: &Query, width: f64) -> Result<
     Ok(draw(&copies, width, caption, |_, height, _| height))
 }
 
-pub(in crate::figure::explainer) fn wal(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+pub(in crate::explainer) fn wal(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
     let moments = [("running", CRASH_LINE), ("crashed", 19), ("starting", REPLAY_LINE), ("back", LINE_COUNT)];
     let line = query.choice("moment", &moments)?;
     let keeps_disk = query.choice("disk", &[("kept", true), ("lost", false)])?;

@@ -1,17 +1,17 @@
 //! Three copies: the hole that a restart leaves, and what queries do when the other two holders are down.
 
+use ringside_draw::copies::grid::{Answer, Cell};
+use ringside_engine::base::text::plural;
 use ringside_engine::internal::LineState;
+use ringside_engine::sim::Command;
 use serde_json::json;
 
 use super::run::{
     LINE_COUNT, QUERIER, Run, STORED_COUNT, draw, draw_with_two_answers, kill, name_restarts, start,
 };
-use crate::base::text::plural;
-use crate::draw::copies::grid::{Answer, Cell};
-use crate::figure::explainer::drawing::Drawing;
-use crate::figure::explainer::query::Query;
-use crate::figure::explainer::{SettingsError, ingester_name};
-use crate::sim::Command;
+use crate::explainer::drawing::Drawing;
+use crate::explainer::query::Query;
+use crate::explainer::{SettingsError, ingester_name};
 
 const STOP_LINE: u64 = 12;
 const BACK_LINE: u64 = 17;
@@ -25,7 +25,7 @@ fn run_with_hole(ingester_count: usize) -> Run {
     run
 }
 
-pub(in crate::figure::explainer) fn hole(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+pub(in crate::explainer) fn hole(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
     let line = query.number("sent", STORED_COUNT + 1..=LINE_COUNT)?.unwrap_or(STOP_LINE);
     let mut run = run_with_hole(3);
     run.mark(STOP_LINE, "stop");
@@ -54,7 +54,7 @@ enum Remedy {
     ForgetAndStart,
 }
 
-pub(in crate::figure::explainer) fn quorum(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+pub(in crate::explainer) fn quorum(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
     let dead = &[0, 2][..query.number("down", 0..=2)?.unwrap_or(0) as usize];
     let remedy = query.choice(
         "then",

@@ -1,19 +1,19 @@
 //! Three ingesters restart one at a time: without a flush, and with one whose index comes late.
 
+use ringside_draw::copies::grid::{Cell, Line};
+use ringside_draw::copies::paint::Layout;
+use ringside_draw::geometry::Point;
+use ringside_draw::palette::Role;
+use ringside_draw::scene::{Anchor, Scene, Style};
+use ringside_engine::base::time::DurationStyle;
 use ringside_engine::internal::{Change, IndexIntervals, LineState};
+use ringside_engine::sim::Command;
 use serde_json::json;
 
 use super::run::{DOWNLOAD_LINE, LINE_COUNT, Run, SECONDS_PER_LINE, draw, name_restarts, start};
-use crate::base::time::DurationStyle;
-use crate::draw::copies::grid::{Cell, Line};
-use crate::draw::copies::paint::Layout;
-use crate::draw::geometry::Point;
-use crate::draw::palette::Role;
-use crate::draw::scene::{Anchor, Scene, Style};
-use crate::figure::explainer::drawing::Drawing;
-use crate::figure::explainer::query::Query;
-use crate::figure::explainer::{SettingsError, ingester_name};
-use crate::sim::Command;
+use crate::explainer::drawing::Drawing;
+use crate::explainer::query::Query;
+use crate::explainer::{SettingsError, ingester_name};
 
 const LINES_PER_RESTART: u64 = 4;
 
@@ -39,7 +39,7 @@ pub(super) fn schedule_restarts(run: &mut Run, stop: Stop) {
     }
 }
 
-pub(in crate::figure::explainer) fn rollout(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+pub(in crate::explainer) fn rollout(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
     let has_volumes = query.choice("volumes", &[("off", false), ("on", true)])?;
     let restarted = query.number("restarted", 0..=3)?.unwrap_or(0);
     let mut run = Run::new(3, json!({}), has_volumes);
@@ -81,7 +81,7 @@ enum IndexStage {
     Downloaded,
 }
 
-pub(in crate::figure::explainer) fn index(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+pub(in crate::explainer) fn index(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
     let stop = query.choice("stop", &[("clean", Stop::Clean), ("lost", Stop::DiskLost)])?;
     let minutes = query.number("minutes", 0..=5)?.unwrap_or(0);
     let mut run = Run::new(3, json!({ "flush_on_shutdown": true }), false);

@@ -2,21 +2,21 @@
 
 use std::time::Duration;
 
+use ringside_draw::copies::grid::{COLUMN_COUNT, Cell, Copies, Mark, Place, Row};
+use ringside_draw::copies::paint::Layout;
+use ringside_draw::geometry::Size;
+use ringside_draw::scene::Scene;
+use ringside_draw::svg::{SvgColours, render_svg};
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{
     Change, IndexIntervals, LineAccount, LineState, RunAction, RunSpec, RunStep, schedule_step,
 };
+use ringside_engine::sim::{Command, GoDuration, Options, Simulation};
 use serde_json::{Value, json};
 
-use crate::base::time::Instant;
-use crate::draw::copies::grid::{COLUMN_COUNT, Cell, Copies, Mark, Place, Row};
-use crate::draw::copies::paint::Layout;
-use crate::draw::geometry::Size;
-use crate::draw::scene::Scene;
-use crate::draw::svg::{SvgColours, render_svg};
-use crate::figure::explainer::drawing::Drawing;
-use crate::figure::explainer::memo::memoized;
-use crate::figure::explainer::{Explanation, ingester_name};
-use crate::sim::{Command, GoDuration, Options, Simulation};
+use crate::explainer::drawing::Drawing;
+use crate::explainer::memo::memoized;
+use crate::explainer::{Explanation, ingester_name};
 
 pub(super) const STORED_COUNT: u64 = 6;
 pub(super) const LINE_COUNT: u64 = COLUMN_COUNT as u64;

@@ -1,9 +1,9 @@
+use ringside_engine::sim::Command;
 use serde_json::json;
 
 use super::rollouts::{Stop, schedule_restarts};
 use super::run::{LINE_COUNT, Run};
-use crate::figure::explainer::ideas::draw_simulated;
-use crate::sim::Command;
+use crate::explainer::ideas::draw_simulated;
 
 #[test]
 fn each_figure_opens_whole_and_then_shows_what_its_caption_says() {

@@ -2,11 +2,11 @@
 
 use maud::{Markup, html};
 use ringside_engine::internal::{IngesterOutcome, LineAccount, LineState, TracedRequest};
+use ringside_engine::loki::Labels;
+use ringside_simulator::pods::details::PodDetails;
 
 use super::cards::row;
 use super::frame::{Frame, colour_name};
-use crate::loki::Labels;
-use crate::simulator::pods::details::PodDetails;
 
 const STREAM_COUNT: usize = 12;
 /// Queriers don't ask ingesters for lines of this age.

@@ -1,16 +1,16 @@
 //! The pods of a story as a row of cards. The rows differ in what a card says below the pod's name.
 
 use maud::{Markup, PreEscaped, html};
+use ringside_draw::geometry::Point;
+use ringside_draw::pods::picture::{PodCard, PodStatus};
+use ringside_draw::scene::Scene;
+use ringside_draw::svg::{SvgColours, render_shapes};
+use ringside_engine::dskit::ring::DisplayedState;
 use ringside_engine::internal::{IngesterOutcome, IngesterPhase, LineAccount};
+use ringside_engine::sim::Simulation;
+use ringside_simulator::pods::details::PodDetails;
 
 use super::frame::{Frame, colour_name};
-use crate::draw::geometry::Point;
-use crate::draw::pods::picture::{PodCard, PodStatus};
-use crate::draw::scene::Scene;
-use crate::draw::svg::{SvgColours, render_shapes};
-use crate::dskit::ring::DisplayedState;
-use crate::sim::Simulation;
-use crate::simulator::pods::details::PodDetails;
 
 fn emblem(card: &PodCard) -> Markup {
     let mut scene = Scene::default();

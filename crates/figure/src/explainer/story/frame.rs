@@ -1,18 +1,18 @@
 //! One instant of a story, from which all parts of its picture are made.
 
 use maud::{Markup, PreEscaped, html};
+use ringside_draw::geometry::Point;
+use ringside_draw::palette::Role;
+use ringside_draw::pods::picture::Mark;
+use ringside_draw::scene::Scene;
+use ringside_draw::svg::{SvgColours, render_shapes};
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{Trace, TraceEvent, TracedRequest};
+use ringside_engine::loki::Labels;
+use ringside_engine::sim::Simulation;
+use ringside_simulator::pods::details::PodDetails;
 
 use super::script::Script;
-use crate::base::time::Instant;
-use crate::draw::geometry::Point;
-use crate::draw::palette::Role;
-use crate::draw::pods::picture::Mark;
-use crate::draw::scene::Scene;
-use crate::draw::svg::{SvgColours, render_shapes};
-use crate::loki::Labels;
-use crate::sim::Simulation;
-use crate::simulator::pods::details::PodDetails;
 
 pub(super) struct Frame<'a> {
     pub(super) script: &'a Script<'a>,

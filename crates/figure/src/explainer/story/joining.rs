@@ -3,14 +3,14 @@
 use std::net::Ipv4Addr;
 
 use maud::{Markup, html};
+use ringside_draw::pods::picture::Mark;
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{
     DnsAnswer, MessageContent, Peer, ProcessChange, TraceKind, TracedMessage, run_steps,
 };
 
 use super::frame::{Frame, colour_name, percent, render_mark};
 use super::script::SERVICE;
-use crate::base::time::Instant;
-use crate::draw::pods::picture::Mark;
 
 pub(super) fn dns_answer(message: &TracedMessage) -> Option<&DnsAnswer> {
     match &message.content {

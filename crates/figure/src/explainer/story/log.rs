@@ -1,10 +1,10 @@
 //! The latest log lines of a story's pods that contain one of its `quote` lines.
 
 use maud::{Markup, html};
+use ringside_engine::base::logfmt::{Level, LogLine};
+use ringside_engine::base::text::ellipsize;
 
 use super::frame::Frame;
-use crate::base::logfmt::{Level, LogLine};
-use crate::base::text::ellipsize;
 
 const MAX_LINES: usize = 3;
 const MAX_MESSAGE_LENGTH: usize = 54;

@@ -16,16 +16,16 @@ use std::time::Duration;
 
 use frame::{Frame, render_buttons};
 use maud::{Markup, html};
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{LogTopic, Trace, TraceKind};
+use ringside_simulator::RunRecord;
+use ringside_simulator::pods::details::pod_details;
 use script::Script;
 
 use super::drawing::{Drawing, progress};
 use super::memo::memoized;
 use super::query::Query;
 use super::{Explanation, SettingsError};
-use crate::base::time::Instant;
-use crate::simulator::RunRecord;
-use crate::simulator::pods::details::pod_details;
 
 type Part = fn(&Frame<'_>) -> Markup;
 

@@ -1,15 +1,15 @@
 //! The parts of a story about a pod that stops.
 
 use maud::{Markup, html};
+use ringside_draw::timeline::LineLevel;
 use ringside_engine::internal::{
     IngesterPhase, LineAccount, ObjectStoreFault, ProcessChange, TraceKind, object_store_fault,
 };
+use ringside_engine::sim::ExitReason;
+use ringside_simulator::health::lines::LineProbe;
 
 use super::cards::{activity, card, entry_list};
 use super::frame::{Frame, colour_name, format_clock, percent};
-use crate::draw::timeline::LineLevel;
-use crate::sim::ExitReason;
-use crate::simulator::health::lines::LineProbe;
 
 /// The story's moments, each as a button. Without scripts, they are a list with their captions.
 pub(super) fn steps(frame: &Frame<'_>) -> Markup {

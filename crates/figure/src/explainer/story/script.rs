@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::RunSpec;
+use ringside_simulator::share::RunLink;
 use serde_json::{Value, json};
 
-use crate::base::time::Instant;
-use crate::figure::block::actions::schedule;
-use crate::figure::explainer::query::{Query, SettingsError};
-use crate::simulator::share::RunLink;
+use crate::block::actions::schedule;
+use crate::explainer::query::{Query, SettingsError};
 
 /// The headless Service of Loki's Helm chart.
 pub(super) const SERVICE: &str = "loki-memberlist";

@@ -4,28 +4,28 @@ use std::ops::Range;
 use std::time::Duration;
 
 use maud::{Markup, PreEscaped, html};
+use ringside_change::cluster::POD_REPLACEMENT;
+use ringside_change::driver::{ChangeScript, RecordedRun};
+use ringside_change::stage::{Stage, StageEnd};
+use ringside_draw::pods::picture::Mark;
+use ringside_draw::rollout::Track;
+use ringside_draw::scene::Scene;
+use ringside_draw::svg::{SvgColours, render_svg};
+use ringside_engine::base::prng::Prng;
+use ringside_engine::base::time::{DurationStyle, Instant};
+use ringside_engine::dskit::backoff::Backoff;
 use ringside_engine::internal::RunSpec;
+use ringside_engine::sim::experiment::rolling_update::RequestKind;
+use ringside_engine::sim::{Command, GoDuration};
+use ringside_simulator::pods::details::pod_details;
 
 use super::cards::{activity, card};
 use super::frame::{format_clock, percent, render_buttons, render_mark};
 use super::script::read_run;
-use crate::base::prng::Prng;
-use crate::base::time::{DurationStyle, Instant};
-use crate::change::cluster::POD_REPLACEMENT;
-use crate::change::driver::{ChangeScript, RecordedRun};
-use crate::change::stage::{Stage, StageEnd};
-use crate::draw::pods::picture::Mark;
-use crate::draw::rollout::Track;
-use crate::draw::scene::Scene;
-use crate::draw::svg::{SvgColours, render_svg};
-use crate::dskit::backoff::Backoff;
-use crate::figure::explainer::drawing::{Drawing, progress};
-use crate::figure::explainer::memo::memoized;
-use crate::figure::explainer::query::Query;
-use crate::figure::explainer::{Explanation, SettingsError};
-use crate::sim::experiment::rolling_update::RequestKind;
-use crate::sim::{Command, GoDuration};
-use crate::simulator::pods::details::pod_details;
+use crate::explainer::drawing::{Drawing, progress};
+use crate::explainer::memo::memoized;
+use crate::explainer::query::Query;
+use crate::explainer::{Explanation, SettingsError};
 
 const MAX_WIDTH: f64 = 640.0;
 const LEAD_TIME: GoDuration = GoDuration::secs(5);
@@ -156,7 +156,7 @@ fn render_pause(span: Range<f64>, seconds: u64, width: f64) -> Markup {
     }
 }
 
-pub(in crate::figure::explainer) fn only_pod(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+pub(in crate::explainer) fn only_pod(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
     const QUEUE_LENGTH: u64 = 16;
 
     let replay = GoDuration::secs(query.number("replay", 1..=600)?.unwrap_or(30));
@@ -211,7 +211,7 @@ fn timed_restarts(spec: &RunSpec, pace: Duration) -> Vec<Stage> {
     Stage::timed_restarts(batches.collect(), pace.as_secs(), until_start.as_secs())
 }
 
-pub(in crate::figure::explainer) fn pace(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+pub(in crate::explainer) fn pace(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
     /// All paces share one time axis.
     const AXIS_SECS: u64 = 280;
 

@@ -1,13 +1,13 @@
 //! The streams of which the subject keeps a copy, now and at the story's origin.
 
 use maud::{Markup, html};
+use ringside_draw::geometry::KEY_COUNT;
+use ringside_engine::dskit::ring::{LookupBuffer, Ring};
 use ringside_engine::internal::{push_replicas, ring_config};
+use ringside_engine::sim::Simulation;
+use ringside_simulator::view::snapshot::ring_seen_by;
 
 use super::frame::{Frame, colour_name};
-use crate::draw::geometry::KEY_COUNT;
-use crate::dskit::ring::{LookupBuffer, Ring};
-use crate::sim::Simulation;
-use crate::simulator::view::snapshot::ring_seen_by;
 
 const STREAM_COUNT: u32 = 48;
 

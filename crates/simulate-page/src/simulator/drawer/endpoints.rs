@@ -1,11 +1,11 @@
 //! The endpoints tab: shows what a node's HTTP endpoints return at the current time, in Loki's own formats.
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_engine::sim::Response;
+use ringside_simulator::view::inspect::endpoints;
 
-use crate::sim::Response;
-use crate::simulator::view::inspect::endpoints;
-use crate::web::browser;
-use crate::web::simulator::session::SimulatorSession;
+use crate::simulator::session::SimulatorSession;
 
 /// The wall-clock time between updates during playback.
 const REFRESH_MILLIS: f64 = 500.0;

@@ -1,8 +1,7 @@
 //! The rows of the inspector. Each has a label and a value, and is coloured by its `RowTone`.
 
 use leptos::prelude::*;
-
-use crate::simulator::view::inspect::{InspectorRow, InspectorSection, RowTone};
+use ringside_simulator::view::inspect::{InspectorRow, InspectorSection, RowTone};
 
 /// The rows of the section called `title`. The DOM elements are reused when their text changes.
 #[component]

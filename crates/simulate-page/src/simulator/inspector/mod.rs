@@ -7,20 +7,20 @@ use std::collections::BTreeSet;
 
 use facts::FactList;
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_draw::beliefs;
+use ringside_draw::snapshot::Snapshot;
+use ringside_engine::base::logfmt::Level;
+use ringside_simulator::actions::menu::MenuTarget;
+use ringside_simulator::view::inspect;
+use ringside_simulator::view::inspect::{InspectorRow, InspectorSection, RowTone};
+use ringside_simulator::view::snapshot::{SnapshotBuilder, SnapshotRequest};
 use summary::NodeSummary;
 
 use super::menu::items::MenuItems;
 use super::session::pane::PaneKind;
 use super::session::{SimulatorSession, SimulatorState};
 use super::widgets::panel::DetailsSection;
-use crate::base::logfmt::Level;
-use crate::draw::beliefs;
-use crate::draw::snapshot::Snapshot;
-use crate::simulator::actions::menu::MenuTarget;
-use crate::simulator::view::inspect;
-use crate::simulator::view::inspect::{InspectorRow, InspectorSection, RowTone};
-use crate::simulator::view::snapshot::{SnapshotBuilder, SnapshotRequest};
-use crate::web::browser;
 
 /// The wall-clock time between updates during playback.
 const REFRESH_MILLIS: f64 = 200.0;

@@ -2,15 +2,15 @@
 //! and the common actions.
 
 use leptos::prelude::*;
+use ringside_draw::snapshot::Phase;
+use ringside_simulator::actions::menu::{MenuAction, MenuTarget, menu_for, primary_actions};
+use ringside_simulator::view::inspect;
 
 use super::facts::FactRows;
-use crate::draw::snapshot::Phase;
-use crate::simulator::actions::menu::{MenuAction, MenuTarget, menu_for, primary_actions};
-use crate::simulator::view::inspect;
-use crate::web::simulator::drawer::log::LogPanelState;
-use crate::web::simulator::menu::items::MenuItems;
-use crate::web::simulator::session::SimulatorSession;
-use crate::web::simulator::session::open_panels::StageTab;
+use crate::simulator::drawer::log::LogPanelState;
+use crate::simulator::menu::items::MenuItems;
+use crate::simulator::session::SimulatorSession;
+use crate::simulator::session::open_panels::StageTab;
 
 #[component]
 pub(crate) fn NodeSummary(node: u32) -> impl IntoView {

@@ -3,15 +3,15 @@
 use leptos::ev::KeyboardEvent;
 use leptos::html::{Div, Input};
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
-
-use crate::sim::StoreKind;
-use crate::simulator::actions::menu::{
+use ringside_browser::browser;
+use ringside_engine::sim::StoreKind;
+use ringside_simulator::actions::menu::{
     MenuAction, MenuGroup, MenuItem, MenuPrompt, MenuTarget, common_disabled_reason, menu_with_changes,
 };
-use crate::web::browser;
-use crate::web::simulator::session::SimulatorSession;
-use crate::web::simulator::widgets::panel::focus_first;
+use wasm_bindgen::JsCast;
+
+use crate::simulator::session::SimulatorSession;
+use crate::simulator::widgets::panel::focus_first;
 
 /// The menu of actions for a target. `on_done` is called after each action.
 #[component]

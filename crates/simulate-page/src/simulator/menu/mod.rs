@@ -5,13 +5,13 @@ pub(super) mod items;
 use items::MenuItems;
 use leptos::html::Div;
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_draw::geometry::Point;
+use ringside_simulator::actions::menu::MenuTarget;
 
 use super::inspector::summary::QuickActions;
 use super::session::SimulatorSession;
 use super::widgets::panel::focus_first;
-use crate::draw::geometry::Point;
-use crate::simulator::actions::menu::MenuTarget;
-use crate::web::browser;
 
 /// The target of the open menu, and its position in the pane.
 #[derive(Debug, Clone, Copy, PartialEq)]

@@ -1,14 +1,14 @@
 //! The editable list of a run's commands, both executed and scheduled.
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_engine::base::go::duration;
+use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{RunAction, RunStep};
+use ringside_simulator::actions::script;
+use ringside_simulator::story::phrases::action_label;
 
-use crate::base::go::duration;
-use crate::base::time::Instant;
-use crate::simulator::actions::script;
-use crate::simulator::story::phrases::action_label;
-use crate::web::browser;
-use crate::web::simulator::session::SimulatorSession;
+use crate::simulator::session::SimulatorSession;
 
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 struct CommandRow {

@@ -2,13 +2,13 @@
 
 use leptos::html::Ol;
 use leptos::prelude::*;
+use ringside_components::observe;
+use ringside_components::text::render_prose;
+use ringside_engine::base::time::Instant;
+use ringside_simulator::narration::event_text::events_around;
 use wasm_bindgen::JsCast;
 
-use crate::base::time::Instant;
-use crate::simulator::narration::event_text::events_around;
-use crate::web::observe;
-use crate::web::simulator::session::SimulatorSession;
-use crate::web::text::render_prose;
+use crate::simulator::session::SimulatorSession;
 
 #[derive(Debug, Clone, PartialEq, Default)]
 struct EventRow {

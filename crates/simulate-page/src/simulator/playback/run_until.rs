@@ -1,11 +1,11 @@
 //! The conditions until which the simulation can run.
 
 use leptos::prelude::*;
+use ringside_engine::base::go::duration;
+use ringside_engine::base::time::Instant;
+use ringside_simulator::StopCondition;
 
-use crate::base::go::duration;
-use crate::base::time::Instant;
-use crate::simulator::StopCondition;
-use crate::web::simulator::session::SimulatorSession;
+use crate::simulator::session::SimulatorSession;
 
 #[component]
 pub(super) fn RunUntil() -> impl IntoView {

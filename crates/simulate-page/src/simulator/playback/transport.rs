@@ -2,16 +2,16 @@
 
 use leptos::html::Div;
 use leptos::prelude::*;
+use ringside_engine::base::time::Instant;
+use ringside_simulator::{Simulator, Speed};
 
 use super::run_until::RunUntil;
-use crate::base::time::Instant;
-use crate::simulator::{Simulator, Speed};
-use crate::web::simulator::session::SimulatorSession;
-use crate::web::simulator::session::pane::PaneKind;
-use crate::web::simulator::shortcuts::UiAction;
-use crate::web::simulator::stage::TimelineStrip;
-use crate::web::simulator::widgets::icon::Icon;
-use crate::web::simulator::widgets::panel::{focus_first, is_focus_leaving};
+use crate::simulator::session::SimulatorSession;
+use crate::simulator::session::pane::PaneKind;
+use crate::simulator::shortcuts::UiAction;
+use crate::simulator::stage::TimelineStrip;
+use crate::simulator::widgets::icon::Icon;
+use crate::simulator::widgets::panel::{focus_first, is_focus_leaving};
 
 #[derive(Debug, Clone, PartialEq, Default)]
 struct PlaybackState {

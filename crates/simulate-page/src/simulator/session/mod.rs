@@ -11,26 +11,25 @@ use std::time::Duration;
 use leptos::prelude::*;
 use open_panels::{SideTab, StageTab};
 use pane::{Pane, PaneContent, PaneKind, StreamChoice};
+use ringside_browser::browser;
+use ringside_browser::stopped::RecoveryPoint;
+use ringside_draw::snapshot::Snapshot;
+use ringside_engine::base::time::{Instant, WallTime};
+use ringside_engine::dskit::ring::Ring;
 use ringside_engine::internal::{RunAction, RunSpec};
-
-use crate::base::time::{Instant, WallTime};
-use crate::draw::snapshot::Snapshot;
-use crate::dskit::ring::Ring;
-use crate::loki::Labels;
-use crate::sim::MAX_MEGABYTES;
-use crate::simulator::actions::menu::MenuTarget;
-use crate::simulator::actions::remedy::{Adviser, Remedy};
-use crate::simulator::narration::forecast::Forecast;
-use crate::simulator::playback::compare::titles;
-use crate::simulator::run::ownership::CloudMode;
-use crate::simulator::story::{DEFAULT_STREAM, opening_time_of, stream_to_trace};
-use crate::simulator::view::cluster_picture::ClusterDiagram;
-use crate::simulator::view::snapshot::{
+use ringside_engine::loki::Labels;
+use ringside_engine::sim::MAX_MEGABYTES;
+use ringside_simulator::actions::menu::MenuTarget;
+use ringside_simulator::actions::remedy::{Adviser, Remedy};
+use ringside_simulator::narration::forecast::Forecast;
+use ringside_simulator::playback::compare::titles;
+use ringside_simulator::run::ownership::CloudMode;
+use ringside_simulator::story::{DEFAULT_STREAM, opening_time_of, stream_to_trace};
+use ringside_simulator::view::cluster_picture::ClusterDiagram;
+use ringside_simulator::view::snapshot::{
     SnapshotBuilder, SnapshotRequest, collect_messages, observe_ring_from,
 };
-use crate::simulator::{FrameResult, Simulator, SimulatorError, Speed, StopCondition};
-use crate::web::browser;
-use crate::web::stopped::RecoveryPoint;
+use ringside_simulator::{FrameResult, Simulator, SimulatorError, Speed, StopCondition};
 
 /// The page's non-reactive data.
 pub(super) struct SimulatorState {

@@ -2,24 +2,24 @@
 
 use std::time::Duration;
 
-use crate::base::time::Instant;
-use crate::draw::beliefs::BeliefMatrix;
-use crate::draw::geometry::Point;
-use crate::draw::ring::StreamInteraction;
-use crate::draw::snapshot::Snapshot;
-use crate::draw::timeline::{TimeWindow, TimelineDiagram};
-use crate::draw::{Hover, Interaction};
-use crate::dskit::ring::{Desc, Ring};
-use crate::loki::Labels;
-use crate::simulator::actions::menu::MenuTarget;
-use crate::simulator::narration::events::Event;
-use crate::simulator::narration::overview::run_overview;
-use crate::simulator::run::ownership::CloudMode;
-use crate::simulator::view::cluster_picture::{ClusterDiagram, PartitionGesture};
-use crate::simulator::view::ring_view::{StreamSelection, colour_indices};
-use crate::simulator::{Branch, Simulator};
-use crate::web::browser;
-use crate::web::surface::Surface;
+use ringside_browser::browser;
+use ringside_browser::surface::Surface;
+use ringside_draw::beliefs::BeliefMatrix;
+use ringside_draw::geometry::Point;
+use ringside_draw::ring::StreamInteraction;
+use ringside_draw::snapshot::Snapshot;
+use ringside_draw::timeline::{TimeWindow, TimelineDiagram};
+use ringside_draw::{Hover, Interaction};
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::ring::{Desc, Ring};
+use ringside_engine::loki::Labels;
+use ringside_simulator::actions::menu::MenuTarget;
+use ringside_simulator::narration::events::Event;
+use ringside_simulator::narration::overview::run_overview;
+use ringside_simulator::run::ownership::CloudMode;
+use ringside_simulator::view::cluster_picture::{ClusterDiagram, PartitionGesture};
+use ringside_simulator::view::ring_view::{StreamSelection, colour_indices};
+use ringside_simulator::{Branch, Simulator};
 
 /// What a pane can show.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

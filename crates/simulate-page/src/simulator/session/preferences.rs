@@ -1,11 +1,11 @@
 //! Stores the user's preferences in the browser: the speed and the traced stream.
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_engine::base::query;
+use ringside_simulator::Speed;
 
 use super::SimulatorSession;
-use crate::base::query;
-use crate::simulator::Speed;
-use crate::web::browser;
 
 const STORAGE_KEY: &str = "ringside-lab";
 /// Stored in place of the speed if the user hasn't chosen one.

@@ -4,17 +4,17 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-
-use super::SimulatorSession;
-use crate::base::time::Instant;
-use crate::sim::Scenario;
-use crate::simulator::actions::script;
-use crate::simulator::setup::settings;
-use crate::simulator::setup::settings::{
+use ringside_browser::handover::{CarriedCluster, Origin};
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::Scenario;
+use ringside_simulator::actions::script;
+use ringside_simulator::setup::settings;
+use ringside_simulator::setup::settings::{
     ChangeEffect, Setting, SettingEdit, SettingSection, SettingValues, SettingsDraft,
 };
-use crate::simulator::setup::shape::ClusterShape;
-use crate::web::handover::{CarriedCluster, Origin};
+use ringside_simulator::setup::shape::ClusterShape;
+
+use super::SimulatorSession;
 
 /// The settings of the running cluster, and the settings with the draft applied.
 #[derive(PartialEq)]

@@ -3,10 +3,10 @@
 use std::sync::atomic::{AtomicU32, Ordering};
 
 use leptos::prelude::*;
+use ringside_simulator::setup::settings::{Setting, SettingKind, can_change_live};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 
-use crate::simulator::setup::settings::{Setting, SettingKind, can_change_live};
-use crate::web::simulator::session::settings_state::{ClusterSettings, SettingsPanelContext};
+use crate::simulator::session::settings_state::{ClusterSettings, SettingsPanelContext};
 
 /// Gives each field a unique element ID, because a setting may appear more than once.
 static NEXT_FIELD_ID: AtomicU32 = AtomicU32::new(0);

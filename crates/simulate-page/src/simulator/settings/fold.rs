@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::web::simulator::session::settings_state::SettingsPanelContext;
+use crate::simulator::session::settings_state::SettingsPanelContext;
 
 /// A collapsible section. Its content is only rendered while it is open.
 #[component]

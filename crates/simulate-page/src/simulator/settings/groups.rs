@@ -1,13 +1,13 @@
 //! Form fields for groups of pods, with a short form for the usual case of a single ingester group.
 
 use leptos::prelude::*;
+use ringside_engine::sim::Target;
+use ringside_simulator::setup::settings;
+use ringside_simulator::setup::settings::SettingEdit;
 
 use super::field::SettingField;
 use super::fold::Collapsible;
-use crate::sim::Target;
-use crate::simulator::setup::settings;
-use crate::simulator::setup::settings::SettingEdit;
-use crate::web::simulator::session::settings_state::SettingsPanelContext;
+use crate::simulator::session::settings_state::SettingsPanelContext;
 
 /// The field for the number of ingesters, shown if there is a single ingester group.
 #[component]

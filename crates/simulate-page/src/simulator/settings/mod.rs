@@ -11,12 +11,12 @@ use field::SettingField;
 use fold::Collapsible;
 use groups::{GroupList, ScaleField};
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_simulator::setup::settings;
+use ringside_simulator::setup::settings::{SettingSection, SettingsDraft};
 use yaml::LokiYamlSection;
 
 use super::session::settings_state::SettingsPanelContext;
-use crate::simulator::setup::settings;
-use crate::simulator::setup::settings::{SettingSection, SettingsDraft};
-use crate::web::browser;
 
 /// The settings shown at the top of the panel, below the number of ingesters.
 const TOP_SETTINGS: [&str; 4] =

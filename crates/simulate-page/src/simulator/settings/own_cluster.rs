@@ -1,14 +1,14 @@
 //! The form that starts a new cluster, from a preset or from three numbers.
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_browser::handover::{CarriedCluster, Origin};
 use ringside_engine::internal::RunSpec;
+use ringside_engine::sim::{Scenario, ScenarioError};
+use ringside_simulator::setup::own_cluster::{ShapeErrors, cluster_label, keep_settings};
+use ringside_simulator::setup::shape::ClusterShape;
 
-use crate::sim::{Scenario, ScenarioError};
-use crate::simulator::setup::own_cluster::{ShapeErrors, cluster_label, keep_settings};
-use crate::simulator::setup::shape::ClusterShape;
-use crate::web::browser;
-use crate::web::handover::{CarriedCluster, Origin};
-use crate::web::simulator::session::settings_state::SettingsPanelContext;
+use crate::simulator::session::settings_state::SettingsPanelContext;
 
 /// What keeps an ingester's recent lines when its pod is replaced.
 #[derive(Clone, Copy)]

@@ -1,12 +1,12 @@
 //! Shows the cluster's settings as Loki configuration.
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_simulator::setup::yaml::to_loki_yaml;
 
 use super::fold::Collapsible;
-use crate::simulator::setup::yaml::to_loki_yaml;
-use crate::web::browser;
-use crate::web::simulator::session::SimulatorSession;
-use crate::web::simulator::session::settings_state::SettingsPanelContext;
+use crate::simulator::session::SimulatorSession;
+use crate::simulator::session::settings_state::SettingsPanelContext;
 
 /// A collapsible section with the settings as Loki YAML, which the user can copy or save.
 #[component]

@@ -4,14 +4,14 @@
 use std::ops::RangeInclusive;
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_engine::base::text::plural;
+use ringside_simulator::share::embed::link_attributes;
+use ringside_simulator::share::{EmbedFormat, EmbedOptions, EmbedTheme, RunLink};
 
 use super::fields::{CopyField, segments, select_field, text_field};
 use super::standalone_html;
-use crate::base::text::plural;
-use crate::simulator::share::embed::link_attributes;
-use crate::simulator::share::{EmbedFormat, EmbedOptions, EmbedTheme, RunLink};
-use crate::web::browser;
-use crate::web::simulator::playback::commands::safe_file_name;
+use crate::simulator::playback::commands::safe_file_name;
 
 const FORMATS: &[(EmbedFormat, &str, &str)] = &[
     (EmbedFormat::Frame, "Iframe", "share-frame"),

@@ -1,8 +1,7 @@
 //! The controls that the tabs of Share have in common.
 
 use leptos::prelude::*;
-
-use crate::web::browser;
+use ringside_browser::browser;
 
 /// A read-only text area with a Copy button. `rows` is the number of visible lines.
 #[component]

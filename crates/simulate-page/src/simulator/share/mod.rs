@@ -11,23 +11,23 @@ mod tab_storage;
 use leptos::ev;
 use leptos::prelude::*;
 pub(super) use panel::SharePanel;
+use ringside_browser::browser;
+use ringside_browser::handover::{CarriedCluster, take_pending_scenario};
+use ringside_components::page::{PageContext, drag_has_files, listen_on_window};
+use ringside_engine::base::query;
+use ringside_engine::sim::experiment::catalog;
+use ringside_simulator::actions::menu::MenuTarget;
+use ringside_simulator::run::ownership::CloudMode;
+use ringside_simulator::setup::from_ring::ScenarioAt;
+use ringside_simulator::setup::own_cluster::cluster_label;
+use ringside_simulator::setup::shape::ClusterShape;
+use ringside_simulator::share::stored::StoredRun;
+use ringside_simulator::share::{FingerprintCheck, MAX_FILE_BYTES, Permalink, RunLink};
+use ringside_simulator::story::{DEFAULT_SCENARIO, opening_time_of, stream_to_trace};
 use wasm_bindgen_futures::JsFuture;
 
 use super::session::SimulatorSession;
 use super::session::open_panels::{SideTab, StageTab};
-use crate::base::query;
-use crate::sim::experiment::catalog;
-use crate::simulator::actions::menu::MenuTarget;
-use crate::simulator::run::ownership::CloudMode;
-use crate::simulator::setup::from_ring::ScenarioAt;
-use crate::simulator::setup::own_cluster::cluster_label;
-use crate::simulator::setup::shape::ClusterShape;
-use crate::simulator::share::stored::StoredRun;
-use crate::simulator::share::{FingerprintCheck, MAX_FILE_BYTES, Permalink, RunLink};
-use crate::simulator::story::{DEFAULT_SCENARIO, opening_time_of, stream_to_trace};
-use crate::web::browser;
-use crate::web::handover::{CarriedCluster, take_pending_scenario};
-use crate::web::page::{PageContext, drag_has_files, listen_on_window};
 
 /// The progress of opening a shared link or file.
 #[derive(Debug, Clone, PartialEq)]

@@ -2,17 +2,17 @@
 
 use leptos::ev;
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_engine::base::query;
+use ringside_simulator::share::RunLink;
 use wasm_bindgen::JsCast;
 
 use super::embed::{EmbedDraft, EmbedTab};
 use super::fields::{CopyField, segments};
 use super::picture::PictureTab;
 use super::{RestoreContext, current_permalink, open_dropped_files, open_file};
-use crate::base::query;
-use crate::simulator::share::RunLink;
-use crate::web::browser;
-use crate::web::simulator::playback::commands::safe_file_name;
-use crate::web::simulator::session::SimulatorSession;
+use crate::simulator::playback::commands::safe_file_name;
+use crate::simulator::session::SimulatorSession;
 
 #[derive(Clone, Copy, PartialEq)]
 enum Tab {

@@ -1,22 +1,22 @@
 //! The tab that offers the outage, or the ring at this moment, as PNG and SVG.
 
 use leptos::prelude::*;
+use ringside_browser::{browser, canvas2d};
+use ringside_draw::geometry::Size;
+use ringside_draw::scene::Scene;
+use ringside_draw::svg::SvgColours;
+use ringside_draw::{Interaction, palette, svg};
+use ringside_engine::loki::Labels;
+use ringside_simulator::share::outage_picture::{OutagePainter, Picture};
+use ringside_simulator::share::{EmbedFormat, EmbedOptions, EmbedTheme, RunLink};
+use ringside_simulator::view::cluster_picture::ClusterDiagram;
+use ringside_simulator::view::ring_view::StreamSelection;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlCanvasElement;
 
 use super::fields::{CopyField, segments, select_field, text_field};
-use crate::draw::geometry::Size;
-use crate::draw::scene::Scene;
-use crate::draw::svg::{self, SvgColours};
-use crate::draw::{Interaction, palette};
-use crate::loki::Labels;
-use crate::simulator::share::outage_picture::{OutagePainter, Picture};
-use crate::simulator::share::{EmbedFormat, EmbedOptions, EmbedTheme, RunLink};
-use crate::simulator::view::cluster_picture::ClusterDiagram;
-use crate::simulator::view::ring_view::StreamSelection;
-use crate::web::simulator::playback::commands::safe_file_name;
-use crate::web::simulator::session::SimulatorSession;
-use crate::web::{browser, canvas2d};
+use crate::simulator::playback::commands::safe_file_name;
+use crate::simulator::session::SimulatorSession;
 
 /// As wide as a typical documentation page, so that the labels aren't scaled there.
 const RING_SIZE: Size = Size { width: 720.0, height: 560.0 };

@@ -6,9 +6,8 @@ use std::io::Read as _;
 use flate2::Compression;
 use flate2::read::GzEncoder;
 use gloo_net::http::Request;
-
-use crate::simulator::share::{FigureAssets, asset_file_names, standalone_html};
-use crate::web::browser;
+use ringside_browser::browser;
+use ringside_simulator::share::{FigureAssets, asset_file_names, standalone_html};
 
 /// Builds the HTML file. `attributes` are those of the figure element.
 pub(super) async fn build_html(

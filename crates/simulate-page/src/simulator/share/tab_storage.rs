@@ -5,10 +5,9 @@
 
 use leptos::ev::Custom;
 use leptos::prelude::*;
-
-use crate::simulator::share::stored::StoredRun;
-use crate::web::browser;
-use crate::web::page::listen_on_window;
+use ringside_browser::browser;
+use ringside_components::page::listen_on_window;
+use ringside_simulator::share::stored::StoredRun;
 
 const STORAGE_KEY: &str = "ringside-run";
 /// The state of a history entry whose link has been opened.

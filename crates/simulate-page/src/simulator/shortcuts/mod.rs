@@ -3,15 +3,15 @@
 pub(super) mod palette;
 
 use leptos::prelude::*;
+use ringside_engine::sim::Command;
+use ringside_simulator::actions::menu::{MenuTarget, pod_serving_ring};
+use ringside_simulator::actions::partition::partition_command;
+use ringside_simulator::run::ownership::CloudMode;
+use ringside_simulator::{Speed, StopCondition};
 use web_sys::KeyboardEvent;
 
 use super::session::SimulatorSession;
 use super::session::open_panels::{SideTab, StageTab};
-use crate::sim::Command;
-use crate::simulator::actions::menu::{MenuTarget, pod_serving_ring};
-use crate::simulator::actions::partition::partition_command;
-use crate::simulator::run::ownership::CloudMode;
-use crate::simulator::{Speed, StopCondition};
 
 /// A user action, triggered by a key, a button or the command palette.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -183,7 +183,7 @@ impl SimulatorSession {
             UiAction::SeekForward => self.apply_change(|simulator| simulator.seek_by(10)),
             UiAction::SeekBack => self.apply_change(|simulator| simulator.seek_by(-10)),
             UiAction::ToStart => {
-                self.apply_change(|simulator| simulator.seek(crate::base::time::Instant::START))
+                self.apply_change(|simulator| simulator.seek(ringside_engine::base::time::Instant::START))
             }
             UiAction::ToEnd => self.apply_change(|simulator| simulator.seek_end()),
             UiAction::Faster => self.change_speed(|speed| speed.faster()),

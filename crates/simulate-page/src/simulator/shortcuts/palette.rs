@@ -2,11 +2,11 @@
 
 use leptos::html::Input;
 use leptos::prelude::*;
+use ringside_engine::base::time::Instant;
 
 use super::{SHORTCUTS, Shortcut, UiAction, key_label};
-use crate::base::time::Instant;
-use crate::web::simulator::session::SimulatorSession;
-use crate::web::simulator::session::open_panels::SideTab;
+use crate::simulator::session::SimulatorSession;
+use crate::simulator::session::open_panels::SideTab;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum PaletteMatch {

@@ -1,9 +1,9 @@
 //! Starts and stops following a heartbeat, and provides the button for that.
 
 use leptos::prelude::*;
+use ringside_browser::browser;
 
-use crate::web::browser;
-use crate::web::simulator::session::SimulatorSession;
+use crate::simulator::session::SimulatorSession;
 
 /// Toggles following the heartbeat of the selected ingester, or else of any running one.
 #[component]

@@ -2,17 +2,17 @@
 
 use leptos::html::Canvas;
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_draw::Hover;
+use ringside_draw::geometry::Point;
+use ringside_draw::pointer::{Drag, GestureHandler, Grip, TOUCH_TOLERANCE, Zooming};
+use ringside_simulator::actions::menu::MenuTarget;
+use ringside_simulator::view::cluster_picture::DiagramPart;
 use web_sys::KeyboardEvent;
 
-use crate::draw::Hover;
-use crate::draw::geometry::Point;
-use crate::draw::pointer::{Drag, GestureHandler, Grip, TOUCH_TOLERANCE, Zooming};
-use crate::simulator::actions::menu::MenuTarget;
-use crate::simulator::view::cluster_picture::DiagramPart;
-use crate::web::browser;
-use crate::web::simulator::menu::OpenMenu;
-use crate::web::simulator::session::pane::{Pane, PaneKind};
-use crate::web::simulator::session::{SimulatorSession, SimulatorState};
+use crate::simulator::menu::OpenMenu;
+use crate::simulator::session::pane::{Pane, PaneKind};
+use crate::simulator::session::{SimulatorSession, SimulatorState};
 
 /// Lines are thin, so even a mouse may miss them by this many pixels.
 const MIN_TOLERANCE: f64 = 2.0;

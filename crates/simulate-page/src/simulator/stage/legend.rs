@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::web::simulator::session::pane::PaneKind;
+use crate::simulator::session::pane::PaneKind;
 
 /// One SVG path of a symbol, in a 24 × 24 view box.
 struct SymbolPath {

@@ -13,15 +13,15 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use input::PaneInput;
 use leptos::html::Canvas;
 use leptos::prelude::*;
+use ringside_browser::surface::Surface;
+use ringside_components::observe;
+use ringside_components::page::PageContext;
 use run_title::RunTitle;
 use stream_field::StreamField;
 
 use super::menu::{ContextMenu, OpenMenu};
 use super::session::pane::PaneKind;
 use super::session::{SimulatorSession, pane};
-use crate::web::observe;
-use crate::web::page::PageContext;
-use crate::web::surface::Surface;
 
 /// The cluster diagram and, if there is one, the compared run's diagram beside it.
 #[component]

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::web::simulator::session::SimulatorSession;
+use crate::simulator::session::SimulatorSession;
 
 /// Shows how far the run has come while it is on its way to another time.
 #[component]

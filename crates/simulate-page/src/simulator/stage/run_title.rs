@@ -3,8 +3,8 @@
 
 use leptos::prelude::*;
 
-use crate::web::simulator::session::SimulatorSession;
-use crate::web::simulator::story::verdicts::Verdicts;
+use crate::simulator::session::SimulatorSession;
+use crate::simulator::story::verdicts::Verdicts;
 
 /// A run's header, shown only during a comparison.
 #[component]

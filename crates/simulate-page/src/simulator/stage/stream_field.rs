@@ -4,12 +4,12 @@ use std::rc::Rc;
 
 use leptos::html::Div;
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_browser::label_editor::{EVENTS, EditedStream, LabelEditor};
+use ringside_draw::ring::Rect;
+use ringside_simulator::view::traced_stream::key_in_adjacent_slice;
 
-use crate::draw::ring::Rect;
-use crate::simulator::view::traced_stream::key_in_adjacent_slice;
-use crate::web::browser;
-use crate::web::label_editor::{EVENTS, EditedStream, LabelEditor};
-use crate::web::simulator::session::SimulatorSession;
+use crate::simulator::session::SimulatorSession;
 
 #[component]
 pub(super) fn StreamField() -> impl IntoView {

@@ -1,15 +1,15 @@
 //! The content of the diagrams as text, for keyboard users and screen readers.
 
 use leptos::prelude::*;
+use ringside_draw::snapshot::{Node, ProcessState, Snapshot};
+use ringside_draw::{Hover, beliefs, state_style, summarize_nodes, timeline};
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::memberlist::MemberState;
+use ringside_engine::dskit::ring::DisplayedState;
+use ringside_simulator::actions::menu::MenuTarget;
 
-use crate::base::time::Instant;
-use crate::draw::snapshot::{Node, ProcessState, Snapshot};
-use crate::draw::{Hover, beliefs, state_style, summarize_nodes, timeline};
-use crate::dskit::memberlist::MemberState;
-use crate::dskit::ring::DisplayedState;
-use crate::simulator::actions::menu::MenuTarget;
-use crate::web::simulator::session::pane::{PaneContent, PaneKind};
-use crate::web::simulator::session::{SimulatorSession, SimulatorState};
+use crate::simulator::session::pane::{PaneContent, PaneKind};
+use crate::simulator::session::{SimulatorSession, SimulatorState};
 
 /// Describes a diagram in one or two sentences.
 pub(crate) fn summarize_diagram(kind: PaneKind, content: PaneContent<'_>) -> String {
@@ -44,7 +44,7 @@ fn ring_state_name(node: &Node) -> &'static str {
 }
 
 fn member_state_name(node: &Node) -> &'static str {
-    node.member.map_or("unknown", crate::sim::member_state_label)
+    node.member.map_or("unknown", ringside_engine::sim::member_state_label)
 }
 
 /// A status line that describes the hovered element, or the selection if nothing is hovered.
@@ -120,7 +120,7 @@ fn describe_target(state: &SimulatorState, hover: Option<Hover>, selection: Menu
 }
 
 fn format_flight_time(sent_at: Instant, arrives_at: Instant) -> String {
-    crate::sim::GoDuration(arrives_at.since(sent_at)).to_string()
+    ringside_engine::sim::GoDuration(arrives_at.since(sent_at)).to_string()
 }
 
 const MAX_TABLE_ROWS: usize = 200;

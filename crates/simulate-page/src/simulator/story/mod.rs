@@ -8,6 +8,8 @@ mod walk;
 use leptos::prelude::*;
 use narration::{Introduction, Narration};
 use remedy::{OfferButtons, RemedyButton};
+use ringside_simulator::actions::remedy::offers::offers;
+use ringside_simulator::narration::MIN_LARGE_CLUSTER_SIZE;
 use verdicts::Verdicts;
 use walk::{MovedStreamsButton, WalkText};
 
@@ -16,8 +18,6 @@ use super::session::SimulatorSession;
 use super::share::MismatchWarning;
 use super::stage::follow::FollowButton;
 use super::stage::notices::ErrorNotice;
-use crate::simulator::actions::remedy::offers::offers;
-use crate::simulator::narration::MIN_LARGE_CLUSTER_SIZE;
 
 #[component]
 pub(super) fn Story() -> impl IntoView {

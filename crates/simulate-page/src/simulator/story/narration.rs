@@ -2,15 +2,15 @@
 //! that the user is dragging, or the conclusion at the end of a scenario.
 
 use leptos::prelude::*;
+use ringside_components::text::render_prose;
+use ringside_engine::base::time::Instant;
+use ringside_simulator::narration::ending::{description, for_finished_run};
+use ringside_simulator::narration::{caption, describe_remaining_faults, idle_hint_for};
+use ringside_simulator::setup::own_cluster::is_plain_cluster;
+use ringside_simulator::story::sentences::Sentences;
+use ringside_simulator::story::{is_by_user, main_step_times};
 
-use crate::base::time::Instant;
-use crate::simulator::narration::ending::{description, for_finished_run};
-use crate::simulator::narration::{caption, describe_remaining_faults, idle_hint_for};
-use crate::simulator::setup::own_cluster::is_plain_cluster;
-use crate::simulator::story::sentences::Sentences;
-use crate::simulator::story::{is_by_user, main_step_times};
-use crate::web::simulator::session::{SimulatorSession, SimulatorState};
-use crate::web::text::render_prose;
+use crate::simulator::session::{SimulatorSession, SimulatorState};
 
 /// A longer headline is set in smaller type.
 const MAX_HEADLINE_CHARS: usize = 70;

@@ -1,11 +1,11 @@
 //! The buttons that answer a fault.
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_engine::sim::Command;
+use ringside_simulator::actions::remedy::offers::{Offer, OfferKind};
 
-use crate::sim::Command;
-use crate::simulator::actions::remedy::offers::{Offer, OfferKind};
-use crate::web::browser;
-use crate::web::simulator::session::SimulatorSession;
+use crate::simulator::session::SimulatorSession;
 
 /// Beside a Heal button, only offers what that doesn't do: forgetting an entry, or restarting a running pod.
 #[component]

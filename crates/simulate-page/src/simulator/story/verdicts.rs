@@ -4,20 +4,20 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use ringside_components::text::render_prose;
+use ringside_draw::timeline::LineLevel;
 use ringside_engine::internal::capitalize_ascii;
+use ringside_engine::loki::service::{Availability, ServiceLevel};
+use ringside_simulator::Branch;
+use ringside_simulator::actions::menu::MenuTarget;
+use ringside_simulator::health::faults::lacks_flushed_logs;
+use ringside_simulator::health::status::ClientRequest;
+use ringside_simulator::narration::chips::{Chip, readiness_chip, request_chips, usual_push_share};
 
-use crate::draw::timeline::LineLevel;
-use crate::loki::service::{Availability, ServiceLevel};
-use crate::simulator::Branch;
-use crate::simulator::actions::menu::MenuTarget;
-use crate::simulator::health::faults::lacks_flushed_logs;
-use crate::simulator::health::status::ClientRequest;
-use crate::simulator::narration::chips::{Chip, readiness_chip, request_chips, usual_push_share};
-use crate::web::simulator::session::open_panels::StageTab;
-use crate::web::simulator::session::pane::{Pane, cluster_pane};
-use crate::web::simulator::session::{SimulatorSession, SimulatorState};
-use crate::web::simulator::shortcuts::UiAction;
-use crate::web::text::render_prose;
+use crate::simulator::session::open_panels::StageTab;
+use crate::simulator::session::pane::{Pane, cluster_pane};
+use crate::simulator::session::{SimulatorSession, SimulatorState};
+use crate::simulator::shortcuts::UiAction;
 
 #[derive(Debug, Clone, PartialEq)]
 struct Row {

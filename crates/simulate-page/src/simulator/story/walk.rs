@@ -1,11 +1,11 @@
 //! The traced stream’s walk in words: who keeps the stream, and why.
 
 use leptos::prelude::*;
+use ringside_draw::ring::Stop;
+use ringside_engine::base::text::format_count;
+use ringside_simulator::run::ownership::CloudMode;
 
-use crate::base::text::format_count;
-use crate::draw::ring::Stop;
-use crate::simulator::run::ownership::CloudMode;
-use crate::web::simulator::session::{SimulatorSession, SimulatorState};
+use crate::simulator::session::{SimulatorSession, SimulatorState};
 
 /// With more stops than this, skipped tokens in a row are named together.
 const MAX_STOPS: usize = 6;

@@ -1,9 +1,9 @@
 //! The dropdowns that select the simulation run to show and a second run to compare it with.
 
 use leptos::prelude::*;
+use ringside_simulator::playback::compare::run_labels;
 
-use crate::simulator::playback::compare::run_labels;
-use crate::web::simulator::session::SimulatorSession;
+use crate::simulator::session::SimulatorSession;
 
 /// The state that the run selectors show.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]

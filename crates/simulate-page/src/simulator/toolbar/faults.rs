@@ -1,10 +1,10 @@
 //! The buttons that break the cluster, and heal it, with one click.
 
 use leptos::prelude::*;
+use ringside_simulator::actions::faults::{Effect, QuickAction, Situation};
 
-use crate::simulator::actions::faults::{Effect, QuickAction, Situation};
-use crate::web::simulator::session::open_panels::SideTab;
-use crate::web::simulator::session::{SimulatorSession, SimulatorState};
+use crate::simulator::session::open_panels::SideTab;
+use crate::simulator::session::{SimulatorSession, SimulatorState};
 
 struct ButtonText {
     key: &'static str,

@@ -9,6 +9,7 @@ use branches::BranchSelector;
 use faults::FaultButtons;
 use leptos::prelude::*;
 use more::MorePanel;
+use ringside_simulator::setup::shape::ClusterShape;
 use scenario_menu::ScenarioMenu;
 
 use super::drawer::StageTabs;
@@ -21,7 +22,6 @@ use super::settings::SettingsPanel;
 use super::settings::own_cluster::ClusterForm;
 use super::shortcuts::UiAction;
 use super::widgets::panel::Panel;
-use crate::simulator::setup::shape::ClusterShape;
 
 #[component]
 pub(super) fn Toolbar() -> impl IntoView {

@@ -1,16 +1,16 @@
 //! The panel with everything that the first screen leaves out.
 
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_simulator::actions::menu::MenuTarget;
 
-use crate::simulator::actions::menu::MenuTarget;
-use crate::web::browser;
-use crate::web::simulator::inspector::Details;
-use crate::web::simulator::playback::transport::TimeControls;
-use crate::web::simulator::session::SimulatorSession;
-use crate::web::simulator::session::open_panels::{SideTab, StageTab};
-use crate::web::simulator::session::pane::PaneKind;
-use crate::web::simulator::shortcuts::UiAction;
-use crate::web::simulator::stage::legend::Legend;
+use crate::simulator::inspector::Details;
+use crate::simulator::playback::transport::TimeControls;
+use crate::simulator::session::SimulatorSession;
+use crate::simulator::session::open_panels::{SideTab, StageTab};
+use crate::simulator::session::pane::PaneKind;
+use crate::simulator::shortcuts::UiAction;
+use crate::simulator::stage::legend::Legend;
 
 #[component]
 pub(super) fn MorePanel() -> impl IntoView {

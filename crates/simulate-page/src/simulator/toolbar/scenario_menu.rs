@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use leptos::prelude::*;
+use ringside_components::text::render_prose;
 use ringside_engine::internal::RunSpec;
 
-use crate::web::simulator::session::SimulatorSession;
-use crate::web::simulator::widgets::panel::DetailsSection;
-use crate::web::text::render_prose;
+use crate::simulator::session::SimulatorSession;
+use crate::simulator::widgets::panel::DetailsSection;
 
 #[component]
 pub(crate) fn ScenarioMenu() -> impl IntoView {

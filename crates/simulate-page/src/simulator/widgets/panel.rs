@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use leptos::ev::FocusEvent;
 use leptos::html::{Aside, Div};
 use leptos::prelude::*;
+use ringside_browser::browser;
 use wasm_bindgen::JsCast;
 
-use crate::web::browser;
-use crate::web::simulator::session::open_panels::SideTab;
+use crate::simulator::session::open_panels::SideTab;
 
 /// A panel beside the diagram, or a sheet at the bottom of a narrow screen. It takes the focus when it opens
 /// and gives it back when it closes; Escape and a button close it.

@@ -1,7 +1,8 @@
 //! The items of a context menu.
 
+use ringside_engine::sim::Command;
+
 use super::prompt::MenuPrompt;
-use crate::sim::Command;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct MenuItem {

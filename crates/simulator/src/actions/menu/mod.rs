@@ -4,18 +4,19 @@ mod item;
 mod network;
 mod node;
 mod prompt;
-pub(crate) mod zone;
+#[doc(hidden)]
+pub mod zone;
 
 use item::MenuGroup::{Disk, Network, Ring};
 pub use item::{MenuAction, MenuGroup, MenuItem};
 pub use node::pod_serving_ring;
 pub use prompt::MenuPrompt;
 use ringside_engine::internal::{Change, ObjectStoreFault, object_store_fault, response_delay};
-
-use crate::sim::{Command, GoDuration, Pod, Simulation, StoreKind};
+use ringside_engine::sim::{Command, GoDuration, Pod, Simulation, StoreKind};
 
 /// The usual delay of a slow ingester, which is longer than a distributor waits by default.
-pub(crate) const SLOW_DELAY: GoDuration = GoDuration::secs(8);
+#[doc(hidden)]
+pub const SLOW_DELAY: GoDuration = GoDuration::secs(8);
 
 /// The element of the diagram that a menu's actions apply to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -67,7 +68,8 @@ pub fn menu_for(target: MenuTarget, observer: Option<u32>, simulation: &Simulati
 }
 
 /// Like [`menu_for`], with the commands of version 2. A `MenuAction` can't hold one, so it comes beside its item.
-pub(crate) fn menu_with_changes(
+#[doc(hidden)]
+pub fn menu_with_changes(
     target: MenuTarget,
     observer: Option<u32>,
     simulation: &Simulation,

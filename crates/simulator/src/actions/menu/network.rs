@@ -1,10 +1,10 @@
 //! The actions for a link and for the whole network.
 
 use MenuGroup::Network;
+use ringside_engine::sim::{Command, GoDuration, Simulation};
 
 use super::item::{MenuGroup, MenuItem};
 use super::prompt::MenuPrompt;
-use crate::sim::{Command, GoDuration, Simulation};
 
 /// The maximum number of pods that the partition prompt suggests.
 const MAX_SUGGESTED_PODS: usize = 6;

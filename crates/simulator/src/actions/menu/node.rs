@@ -1,15 +1,15 @@
 //! The actions for a pod.
 
 use MenuGroup::{Ask, Clock, Disk, Network, Ring, Stop};
+use ringside_engine::dskit::lifecycle::RingKind;
+use ringside_engine::dskit::ring::InstanceState;
+use ringside_engine::sim::{Command, GoDuration, Pod, Process, Simulation};
 
 use super::item::{MenuAction, MenuGroup, MenuItem};
 use super::network::heal_network_item;
 use super::prompt::MenuPrompt;
-use crate::dskit::lifecycle::RingKind;
-use crate::dskit::ring::InstanceState;
-use crate::sim::{Command, GoDuration, Pod, Process, Simulation};
-use crate::simulator::actions::partition::partition_command;
-use crate::simulator::view::ring_view::next_heartbeat;
+use crate::actions::partition::partition_command;
+use crate::view::ring_view::next_heartbeat;
 
 /// Builds the menu items for a pod.
 struct PodMenu<'s> {

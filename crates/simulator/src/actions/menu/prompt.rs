@@ -1,9 +1,10 @@
 //! Prompts for menu actions that need a value, and the parsing of the user's answers.
 
-use crate::base::go::duration;
-use crate::loki::Labels;
-use crate::sim::{Command, GoDuration};
-use crate::simulator::setup::settings::parse_percent;
+use ringside_engine::base::go::duration;
+use ringside_engine::loki::Labels;
+use ringside_engine::sim::{Command, GoDuration};
+
+use crate::setup::settings::parse_percent;
 
 /// A value that the user has to enter before an action runs.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::{Scenario, Timeline};
+use ringside_testing::snapshots::assert_snapshots;
+
 use super::*;
-use crate::base::time::Instant;
-use crate::sim::{Scenario, Timeline};
-use crate::snapshots::assert_snapshots;
 
 fn healthy_timeline() -> Timeline {
     let json = r#"{"name": "t", "until": "5m", "options": {"groups": [{"zones": ["a", "b", "c"]}]}}"#;

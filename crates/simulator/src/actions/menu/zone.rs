@@ -1,13 +1,14 @@
 //! The actions for a zone.
 
+use ringside_engine::base::text::plural_without_separators;
+use ringside_engine::sim::{Command, Simulation};
+
 use super::item::{MenuGroup, MenuItem};
-use crate::base::text::plural_without_separators;
-use crate::sim::{Command, Simulation};
-use crate::simulator::actions::partition::partition_command;
-use crate::simulator::story::ingester_names::in_zone;
+use crate::actions::partition::partition_command;
+use crate::story::ingester_names::in_zone;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum ZoneAction {
+pub enum ZoneAction {
     Lose,
     CutOff,
     Restart,
@@ -15,7 +16,7 @@ pub(crate) enum ZoneAction {
 }
 
 impl ZoneAction {
-    pub(crate) const fn label(self) -> &'static str {
+    pub const fn label(self) -> &'static str {
         match self {
             Self::Lose => "Lose the zone",
             Self::CutOff => "Cut it off",
@@ -26,7 +27,7 @@ impl ZoneAction {
 }
 
 /// The commands for an action on the zone with this index; none if the action isn’t possible now.
-pub(crate) fn zone_commands(action: ZoneAction, zone: u16, simulation: &Simulation) -> Vec<Command> {
+pub fn zone_commands(action: ZoneAction, zone: u16, simulation: &Simulation) -> Vec<Command> {
     let Some(zone_name) = simulation.world.zones.get(usize::from(zone)) else { return Vec::new() };
     let pods = || simulation.pods.iter().filter(|pod| pod.zone_number == zone);
     // One command for the whole zone is one event in the story.

@@ -3,16 +3,17 @@
 
 use std::time::Duration;
 
+use ringside_draw::ring::{IngesterView, RingEntry};
+use ringside_draw::snapshot::ProcessState;
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::ring::InstanceState;
+use ringside_engine::sim::{AdvanceResult, GoDuration, Simulation, TimedCommand};
+
 use super::{Remedy, damage_score};
-use crate::base::time::Instant;
-use crate::draw::ring::{IngesterView, RingEntry};
-use crate::draw::snapshot::ProcessState;
-use crate::dskit::ring::InstanceState;
-use crate::sim::{AdvanceResult, GoDuration, Simulation, TimedCommand};
-use crate::simulator::actions::script::executed_count;
-use crate::simulator::run::health_history::HealthProbe;
-use crate::simulator::story::main_events;
-use crate::simulator::view::cluster_picture::ClusterDiagram;
+use crate::actions::script::executed_count;
+use crate::run::health_history::HealthProbe;
+use crate::story::main_events;
+use crate::view::cluster_picture::ClusterDiagram;
 
 /// The simulated time between two health checks of a trial.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);

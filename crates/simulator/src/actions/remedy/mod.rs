@@ -2,18 +2,19 @@
 //! of the run.
 
 mod adviser;
-pub(crate) mod offers;
+#[doc(hidden)]
+pub mod offers;
 
 pub use adviser::Adviser;
+use ringside_engine::dskit::ring::InstanceState;
+use ringside_engine::sim::{Command, GoDuration, Pod, Simulation, TimedCommand};
 
 use super::menu::pod_serving_ring;
-use crate::dskit::ring::InstanceState;
-use crate::sim::{Command, GoDuration, Pod, Simulation, TimedCommand};
-use crate::simulator::run::health_history::is_missing;
-use crate::simulator::story::phrases::store_name;
-use crate::simulator::story::{ingester_names, main_events};
-use crate::simulator::view::islands::find_islands;
-use crate::simulator::view::snapshot::observe_ring;
+use crate::run::health_history::is_missing;
+use crate::story::phrases::store_name;
+use crate::story::{ingester_names, main_events};
+use crate::view::islands::find_islands;
+use crate::view::snapshot::observe_ring;
 
 /// Commands that repair a fault.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -1,29 +1,29 @@
 //! What the story offers while ingesters are down: to bring their lines back, to hide them, or to lose them.
 
+use ringside_draw::timeline::LineLevel;
 use ringside_engine::internal::{Cause, Change, RunAction};
+use ringside_engine::sim::{Command, Pod, Simulation};
 
 use super::{Remedy, missing_ingesters};
-use crate::draw::timeline::LineLevel;
-use crate::sim::{Command, Pod, Simulation};
-use crate::simulator::run::branch::Branch;
-use crate::simulator::view::cluster_picture::ClusterDiagram;
+use crate::run::branch::Branch;
+use crate::view::cluster_picture::ClusterDiagram;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub(crate) enum OfferKind {
+pub enum OfferKind {
     Start,
     Forget,
     DeleteDisks,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Offer {
-    pub(crate) kind: OfferKind,
+pub struct Offer {
+    pub kind: OfferKind,
     pod_count: usize,
-    pub(crate) actions: Vec<RunAction>,
+    pub actions: Vec<RunAction>,
 }
 
 impl Offer {
-    pub(crate) const fn label(&self) -> &'static str {
+    pub const fn label(&self) -> &'static str {
         match (self.kind, self.pod_count) {
             (OfferKind::Start, 1) => "Start it again",
             (OfferKind::Start, _) => "Start them again",
@@ -35,7 +35,7 @@ impl Offer {
     }
 }
 
-pub(crate) fn offers(run: &Branch, diagram: &ClusterDiagram) -> Vec<Offer> {
+pub fn offers(run: &Branch, diagram: &ClusterDiagram) -> Vec<Offer> {
     let simulation = run.simulation();
     // A rollout starts the pods that it stops, and the story of a cut network isn't about stopped pods.
     if simulation.is_rollout_in_progress() || diagram.ring_count() > 1 {

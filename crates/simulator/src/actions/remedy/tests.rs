@@ -2,14 +2,15 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::time::Instant;
+use ringside_engine::loki::Labels;
+use ringside_engine::sim::experiment::catalog;
+
 use super::*;
-use crate::base::time::Instant;
-use crate::loki::Labels;
-use crate::sim::experiment::catalog;
-use crate::simulator::Simulator;
-use crate::simulator::tests::{finish_pending_work, go_to};
-use crate::simulator::view::cluster_picture::ClusterDiagram;
-use crate::simulator::view::ring_view::StreamSelection;
+use crate::Simulator;
+use crate::tests::{finish_pending_work, go_to};
+use crate::view::cluster_picture::ClusterDiagram;
+use crate::view::ring_view::StreamSelection;
 
 /// Runs a scenario until just after the last of the commands. Each command comes with its time in seconds.
 fn run_commands(scenario: &str, commands: Vec<(u64, Command)>) -> Simulator {

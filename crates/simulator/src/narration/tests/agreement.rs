@@ -2,27 +2,27 @@
 
 use std::time::Duration;
 
+use ringside_draw::copies::grid::Line;
+use ringside_draw::copies::streams::Stream;
+use ringside_draw::copies::view::{CopiesPicture, StreamChoice};
+use ringside_draw::ring::RingView;
+use ringside_draw::timeline::LineLevel;
+use ringside_engine::base::prng::Prng;
 use ringside_engine::internal::{
     Change, LineAccount, LineGap, LineState, LineWatcher, ObjectStoreFault, RunAction, RunSpec,
 };
+use ringside_engine::sim::{Command, GoDuration};
+use ringside_testing::sweep;
 
 use super::{diagram_of, seek_secs};
-use crate::base::prng::Prng;
-use crate::draw::copies::grid::Line;
-use crate::draw::copies::streams::Stream;
-use crate::draw::copies::view::{CopiesPicture, StreamChoice};
-use crate::draw::ring::RingView;
-use crate::draw::timeline::LineLevel;
-use crate::sim::{Command, GoDuration};
-use crate::simulator::actions::partition::partition_command;
-use crate::simulator::actions::remedy::offers::offers;
-use crate::simulator::narration::events::{Event, EventKind};
-use crate::simulator::narration::forecast::Forecast;
-use crate::simulator::run::pod_events::PodChange;
-use crate::simulator::setup::shape::ClusterShape;
-use crate::simulator::tests::{finish_pending_work, go_to};
-use crate::simulator::{Branch, Simulator};
-use crate::sweep;
+use crate::actions::partition::partition_command;
+use crate::actions::remedy::offers::offers;
+use crate::narration::events::{Event, EventKind};
+use crate::narration::forecast::Forecast;
+use crate::run::pod_events::PodChange;
+use crate::setup::shape::ClusterShape;
+use crate::tests::{finish_pending_work, go_to};
+use crate::{Branch, Simulator};
 
 fn random_cluster(prng: &mut Prng) -> RunSpec {
     let (ingesters, zones) = [(3, 1), (6, 1), (6, 3)][prng.index(3)];

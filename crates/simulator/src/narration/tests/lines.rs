@@ -1,9 +1,9 @@
 //! What the story says and offers about log lines.
 
 use super::*;
-use crate::simulator::actions::remedy::offers::{OfferKind, offers};
-use crate::simulator::narration::chips::usual_push_share;
-use crate::simulator::setup::shape::ClusterShape;
+use crate::actions::remedy::offers::{OfferKind, offers};
+use crate::narration::chips::usual_push_share;
+use crate::setup::shape::ClusterShape;
 
 fn with_killed(mut simulator: Simulator, numbers: &[u32]) -> Simulator {
     seek_secs(&mut simulator, 60);

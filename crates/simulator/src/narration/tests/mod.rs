@@ -9,13 +9,13 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use ringside_engine::internal::RunSpec;
+use ringside_engine::loki::Labels;
+use ringside_testing::snapshots::assert_snapshots;
 
 use super::*;
-use crate::loki::Labels;
-use crate::simulator::Simulator;
-use crate::simulator::tests::{finish_pending_work, go_to};
-use crate::simulator::view::ring_view::StreamSelection;
-use crate::snapshots::assert_snapshots;
+use crate::Simulator;
+use crate::tests::{finish_pending_work, go_to};
+use crate::view::ring_view::StreamSelection;
 
 fn instant_at_secs(second: u64) -> Instant {
     Instant::START + Duration::from_secs(second)

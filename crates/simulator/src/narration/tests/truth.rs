@@ -2,22 +2,22 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::prng::Prng;
+use ringside_engine::base::time::Instant;
+use ringside_engine::loki::Labels;
+use ringside_engine::loki::service::{Availability, ServiceLevel};
+use ringside_engine::sim::Scenario;
+use ringside_engine::sim::experiment::catalog;
+use ringside_testing::sweep;
 use serde_json::{Value, json};
 
-use crate::base::prng::Prng;
-use crate::base::time::Instant;
-use crate::loki::Labels;
-use crate::loki::service::{Availability, ServiceLevel};
-use crate::sim::Scenario;
-use crate::sim::experiment::catalog;
-use crate::simulator::health::reasons::ZONE_AWARENESS_NOTE;
-use crate::simulator::health::status::{Cause, ClientRequest, ObservedReason, ServiceStatus};
-use crate::simulator::narration::chips::request_chips;
-use crate::simulator::narration::{Narrator, narrate};
-use crate::simulator::run::branch::Branch;
-use crate::simulator::view::cluster_picture::ClusterDiagram;
-use crate::simulator::view::ring_view::StreamSelection;
-use crate::sweep;
+use crate::health::reasons::ZONE_AWARENESS_NOTE;
+use crate::health::status::{Cause, ClientRequest, ObservedReason, ServiceStatus};
+use crate::narration::chips::request_chips;
+use crate::narration::{Narrator, narrate};
+use crate::run::branch::Branch;
+use crate::view::cluster_picture::ClusterDiagram;
+use crate::view::ring_view::StreamSelection;
 
 const IDLE_HINT: &str = "Nothing to see.";
 const SEED_COUNT: u64 = 24;

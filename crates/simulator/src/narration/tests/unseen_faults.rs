@@ -1,14 +1,14 @@
 //! Faults that leave the ring healthy must not make Simulate say that all is well.
 
+use ringside_draw::Interaction;
+use ringside_draw::geometry::Size;
+use ringside_draw::scene::Scene;
 use ringside_engine::internal::{Change, ObjectStoreFault, RunAction};
+use ringside_engine::loki::service::Availability;
+use ringside_engine::sim::GoDuration;
 
 use super::*;
-use crate::draw::Interaction;
-use crate::draw::geometry::Size;
-use crate::draw::scene::Scene;
-use crate::loki::service::Availability;
-use crate::sim::GoDuration;
-use crate::simulator::narration::chips::request_chips;
+use crate::narration::chips::request_chips;
 
 /// The scenario, 30 seconds after these faults began.
 fn with_faults(scenario: &str, faults: Vec<RunAction>) -> Simulator {

@@ -9,19 +9,21 @@ mod views;
 
 use std::time::Duration;
 
+use ringside_draw::snapshot::MilestoneTopic;
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::lifecycle::RingKind;
+use ringside_engine::dskit::memberlist::MemberState;
+use ringside_engine::sim::{
+    GoDuration, JournalEntry, JournalEvent, Pod, Process, Simulation, StoreKind, Timeline,
+};
 use stale::StalenessCheck;
 pub use text::ParseConditionError;
 use views::AgreementCheck;
 
-use crate::base::time::Instant;
-use crate::draw::snapshot::MilestoneTopic;
-use crate::dskit::lifecycle::RingKind;
-use crate::dskit::memberlist::MemberState;
-use crate::sim::{GoDuration, JournalEntry, JournalEvent, Pod, Process, Simulation, StoreKind, Timeline};
-use crate::simulator::actions::remedy::Remedy;
-use crate::simulator::health::reachability::pod_name;
-use crate::simulator::run::branch::Branch;
-use crate::simulator::run::health_history::HealthProbe;
+use crate::actions::remedy::Remedy;
+use crate::health::reachability::pod_name;
+use crate::run::branch::Branch;
+use crate::run::health_history::HealthProbe;
 
 /// A condition to wait for.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::time::{Instant, WallTime, format_age};
+use ringside_engine::dskit::ring::InstanceState;
+use ringside_engine::sim::{GoDuration, Pod, Process, Simulation};
+
 use super::{INGESTER_RING, watching_process};
-use crate::base::time::{Instant, WallTime, format_age};
-use crate::dskit::ring::InstanceState;
-use crate::sim::{GoDuration, Pod, Process, Simulation};
 
 /// Finds out when a process will next see an instance as UNHEALTHY.
 ///

@@ -1,10 +1,11 @@
 //! Tests for running until a condition is met.
 
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::{HeartbeatHealth, InstanceDesc, InstanceState};
+use ringside_engine::sim::experiment::swarm;
+use ringside_engine::sim::{Command, Scenario, TimedCommand};
+
 use super::*;
-use crate::base::time::WallTime;
-use crate::dskit::ring::{HeartbeatHealth, InstanceDesc, InstanceState};
-use crate::sim::experiment::swarm;
-use crate::sim::{Command, Scenario, TimedCommand};
 
 fn new_timeline(extra_fields: &str) -> Timeline {
     Timeline::new(Scenario::parse(&format!(r#"{{"name": "t", "until": "5m"{extra_fields}}}"#)).unwrap())

@@ -3,10 +3,11 @@
 use std::fmt;
 use std::str::FromStr;
 
+use ringside_engine::base::go::duration;
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::GoDuration;
+
 use super::StopCondition;
-use crate::base::go::duration;
-use crate::base::time::Instant;
-use crate::sim::GoDuration;
 
 /// The error for text that isn't a valid stop condition.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
+use ringside_engine::base::text::plural_without_separators;
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::kv::DescView;
+use ringside_engine::sim::{Pod, Simulation};
+
 use super::{INGESTER_RING, watching_process};
-use crate::base::text::plural_without_separators;
-use crate::base::time::Instant;
-use crate::dskit::kv::DescView;
-use crate::sim::{Pod, Simulation};
 
 /// Checks whether all copies of the ring agree, without comparing all of them after every event. As long as
 /// two copies are known to differ, no others have to be compared.

@@ -1,8 +1,9 @@
 //! Changes to a running cluster's settings: some apply immediately, others wait in a draft for a new run.
 
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::{Command, Scenario, ScenarioError, Target, TimedCommand};
+
 use super::{SettingValues, add_group, find, group_index, live_command, remove_group, set};
-use crate::base::time::Instant;
-use crate::sim::{Command, Scenario, ScenarioError, Target, TimedCommand};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SettingEdit {
@@ -59,7 +60,8 @@ impl SettingsDraft {
     }
 
     /// `base` with the pending edits that don't concern its groups of pods.
-    pub(crate) fn apply_cluster_wide(mut self, base: &Scenario) -> Result<Scenario, ScenarioError> {
+    #[doc(hidden)]
+    pub fn apply_cluster_wide(mut self, base: &Scenario) -> Result<Scenario, ScenarioError> {
         self.0.retain(|edit| matches!(edit, SettingEdit::Set { path, .. } if group_index(path).is_none()));
         self.apply(base)
     }
@@ -182,9 +184,10 @@ pub fn effective_scenario(scenario: &Scenario, at: Instant) -> Scenario {
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::sim::experiment::catalog;
+    use ringside_engine::sim::{GoDuration, Simulation, WorkloadChange};
+
     use super::*;
-    use crate::sim::experiment::catalog;
-    use crate::sim::{GoDuration, Simulation, WorkloadChange};
 
     fn three_ingesters() -> Scenario {
         catalog::find("healthy-3").unwrap()
@@ -228,7 +231,7 @@ mod tests {
         assert!(!isolated.scenario_for_new_run(&running).unwrap().options.settled, "it never settles");
 
         let settled = Scenario {
-            options: crate::sim::Options { settled: true, ..running.options.clone() },
+            options: ringside_engine::sim::Options { settled: true, ..running.options.clone() },
             ..running.clone()
         };
         draft.add(&settled, set_edit("settled", "false")).unwrap();
@@ -254,7 +257,7 @@ mod tests {
         let edited = draft.apply(&running).unwrap();
         assert_eq!((edited.options.groups.len(), edited.options.groups[1].count), (2, 5));
         let two_groups = Scenario {
-            options: crate::sim::Options { groups: edited.options.groups, ..running.options },
+            options: ringside_engine::sim::Options { groups: edited.options.groups, ..running.options },
             ..running
         };
         let mut draft = SettingsDraft::default();

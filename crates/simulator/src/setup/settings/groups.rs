@@ -1,7 +1,8 @@
 //! Edits groups of pods, with shortcuts for the usual case of a single ingester group.
 
+use ringside_engine::sim::{OptionsError, PodGroup, Scenario, ScenarioError, Target};
+
 use super::Setting;
-use crate::sim::{OptionsError, PodGroup, Scenario, ScenarioError, Target};
 
 /// Zones are named after the letters of the alphabet.
 pub(crate) const MAX_ZONES: usize = 26;

@@ -16,10 +16,11 @@ pub(crate) use draft::settled_if_possible;
 pub use draft::{ChangeEffect, SettingEdit, SettingsDraft, effective_scenario};
 pub use groups::{IngesterLayout, add_group, ingester_layout, remove_group, with_ingesters, with_zones};
 pub(crate) use groups::{MAX_ZONES, group_index, zone_names};
+use ringside_engine::sim::{
+    Command, GoDuration, Options, OptionsError, Scenario, ScenarioError, WorkloadChange,
+};
 use serde_json::Value;
 pub(crate) use text::{millionths_as_percent, parse_percent};
-
-use crate::sim::{Command, GoDuration, Options, OptionsError, Scenario, ScenarioError, WorkloadChange};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Setting {

@@ -1,17 +1,15 @@
 //! Builds the scenario for a restart, which begins with the settings that the panel shows.
 
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::{Command, Scenario, ScenarioError, Simulation, TimedCommand, WorkloadChange};
+
 use super::draft::{SettingsDraft, effective_scenario, settled_if_possible};
-use crate::base::time::Instant;
-use crate::sim::{Command, Scenario, ScenarioError, Simulation, TimedCommand, WorkloadChange};
 
 impl SettingsDraft {
     /// The scenario that begins with the settings in effect at `at`, plus the pending edits. Faults stay at
     /// their times.
-    pub(crate) fn scenario_for_restart(
-        &self,
-        scenario: &Scenario,
-        at: Instant,
-    ) -> Result<Scenario, ScenarioError> {
+    #[doc(hidden)]
+    pub fn scenario_for_restart(&self, scenario: &Scenario, at: Instant) -> Result<Scenario, ScenarioError> {
         let shown = with_live_changes_from_start(scenario, at);
         let is_scaled = shown.options.groups != scenario.options.groups;
         if !is_scaled {
@@ -72,10 +70,11 @@ fn without_impossible_steps(mut scenario: Scenario) -> Scenario {
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::sim::GoDuration;
+    use ringside_engine::sim::experiment::catalog;
+
     use super::*;
-    use crate::sim::GoDuration;
-    use crate::sim::experiment::catalog;
-    use crate::simulator::setup::settings::SettingEdit;
+    use crate::setup::settings::SettingEdit;
 
     fn restart_after(commands: Vec<Command>) -> Scenario {
         let mut scenario = catalog::find("six-ingesters").unwrap();

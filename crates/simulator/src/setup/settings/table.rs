@@ -1,13 +1,14 @@
 //! The settings of a run, one per row. Settings that also exist in Loki take their bounds, default and help
 //! from `dskit/settings/table.rs`.
 
+use ringside_engine::dskit::settings as loki;
+use ringside_engine::sim::{GoDuration, Target};
+
 use super::Setting;
 use super::SettingKind::{self, Bool, Choice, List, Percent, Subset, Text};
 use super::SettingSection::{
     self, Cluster, Deployment, Dns, Ingester, Memberlist, Network, Ring, Run, Store, Workload,
 };
-use crate::dskit::settings as loki;
-use crate::sim::{GoDuration, Target};
 
 const ANY_DURATION: SettingKind = SettingKind::Duration { min: GoDuration::ZERO };
 const ANY_COUNT: SettingKind = count_range(0, u64::MAX);

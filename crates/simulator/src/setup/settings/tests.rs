@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use ringside_config::examine;
+use ringside_engine::dskit::settings as loki;
+use ringside_engine::sim::{PodGroup, Target};
+
 use super::*;
-use crate::doctor::config::examine;
-use crate::dskit::settings as loki;
-use crate::sim::{PodGroup, Target};
-use crate::simulator::setup::yaml::to_loki_yaml;
+use crate::setup::yaml::to_loki_yaml;
 
 /// Options that have no setting in the panel, each with the reason.
 const UNLISTED_OPTIONS: [(&str, &str); 4] = [
@@ -196,7 +197,10 @@ fn live_settings_have_a_command() {
         let command = command(&path, &non_default_value(setting));
         assert_eq!(command.is_some(), can_change_live(&path), "{path}");
         if let Some(command) = command {
-            crate::sim::Simulation::from_scenario(&default_scenario()).unwrap().check(&command).unwrap();
+            ringside_engine::sim::Simulation::from_scenario(&default_scenario())
+                .unwrap()
+                .check(&command)
+                .unwrap();
         }
     }
 }

@@ -1,10 +1,10 @@
 //! Formats and parses the values of settings.
 
+use ringside_engine::base::go::duration;
+use ringside_engine::sim::GoDuration;
 use serde_json::Value;
 
 use super::{Setting, SettingKind};
-use crate::base::go::duration;
-use crate::sim::GoDuration;
 
 pub(super) fn format_value(kind: SettingKind, value: &Value) -> String {
     match (kind, value) {

@@ -2,18 +2,18 @@
 
 use std::borrow::Cow;
 
+use ringside_draw::snapshot::ProcessState;
+use ringside_engine::base::text::format_bytes;
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::lifecycle::RingKind;
+use ringside_engine::dskit::ring::InstanceState;
 use ringside_engine::internal::{ObjectStoreFault, object_store_fault, response_delay};
+use ringside_engine::sim::{GoDuration, Pod, Simulation};
 
 use super::{InspectorSection, RowTone, format_counts, pod_name};
-use crate::base::text::format_bytes;
-use crate::base::time::Instant;
-use crate::draw::snapshot::ProcessState;
-use crate::dskit::lifecycle::RingKind;
-use crate::dskit::ring::InstanceState;
-use crate::sim::{GoDuration, Pod, Simulation};
-use crate::simulator::Sample;
-use crate::simulator::setup::settings::millionths_as_percent;
-use crate::simulator::view::snapshot::process_state;
+use crate::Sample;
+use crate::setup::settings::millionths_as_percent;
+use crate::view::snapshot::process_state;
 
 const MAX_ROWS: usize = 10;
 /// The number of samples that rates are averaged over.

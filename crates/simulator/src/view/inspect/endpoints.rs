@@ -1,7 +1,8 @@
 //! Fetches a simulated process's HTTP endpoints for the inspector panel.
 
-use crate::dskit::lifecycle::RingKind;
-use crate::sim::{self, Response, Simulation};
+use ringside_engine::dskit::lifecycle::RingKind;
+use ringside_engine::sim;
+use ringside_engine::sim::{Response, Simulation};
 
 /// A pod's response to `GET path`, without affecting the run. A real request to `/ready` would have a side
 /// effect: it starts the `min_ready_duration` timer.
@@ -74,9 +75,10 @@ pub fn pretty_json(json: &str) -> String {
 mod tests {
     use std::time::Duration;
 
+    use ringside_engine::base::time::Instant;
+    use ringside_engine::sim::{Command, Scenario, Timeline};
+
     use super::*;
-    use crate::base::time::Instant;
-    use crate::sim::{Command, Scenario, Timeline};
 
     fn timeline_at(secs: u64) -> Timeline {
         let mut timeline =

@@ -2,14 +2,15 @@
 
 use std::borrow::Cow;
 
+use ringside_engine::base::go::duration;
+use ringside_engine::base::text::{format_bytes, plural_without_separators};
+use ringside_engine::base::time::format_age;
+use ringside_engine::dskit::kv::KvMessage;
+use ringside_engine::dskit::memberlist::formula::retransmit_limit;
+use ringside_engine::dskit::memberlist::{MemberState, MemberUpdate, Memberlist, NodeName, NodeState};
+use ringside_engine::sim::{Process, Simulation};
+
 use super::{InspectorSection, RowTone, count_members};
-use crate::base::go::duration;
-use crate::base::text::{format_bytes, plural_without_separators};
-use crate::base::time::format_age;
-use crate::dskit::kv::KvMessage;
-use crate::dskit::memberlist::formula::retransmit_limit;
-use crate::dskit::memberlist::{MemberState, MemberUpdate, Memberlist, NodeName, NodeState};
-use crate::sim::{Process, Simulation};
 
 /// The maximum number of rows in each list.
 const MAX_ROWS: usize = 8;

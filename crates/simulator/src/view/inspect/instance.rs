@@ -2,11 +2,12 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::go::duration;
+use ringside_engine::base::text::format_percent;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::{DisplayedState, HeartbeatHealth, InstanceDesc, Ring, ownership_percent};
+
 use super::{InspectorSection, RowTone, format_relative_time};
-use crate::base::go::duration;
-use crate::base::text::format_percent;
-use crate::base::time::WallTime;
-use crate::dskit::ring::{DisplayedState, HeartbeatHealth, InstanceDesc, Ring, ownership_percent};
 
 /// The sections for an instance, as a ring client sees it at `now`; empty if there is no such index.
 pub fn inspect_instance(ring: &Ring, index: u32, now: WallTime) -> Vec<InspectorSection> {

@@ -1,10 +1,11 @@
 //! The inspector's sections for the link between two pods.
 
+use ringside_engine::base::text::plural_without_separators;
+use ringside_engine::base::time::format_age;
+use ringside_engine::sim::{GoDuration, Simulation};
+
 use super::{InspectorSection, RowTone, messages_between, pod_name};
-use crate::base::text::plural_without_separators;
-use crate::base::time::format_age;
-use crate::sim::{GoDuration, Simulation};
-use crate::simulator::setup::settings::millionths_as_percent;
+use crate::setup::settings::millionths_as_percent;
 
 const MAX_MESSAGE_ROWS: usize = 6;
 

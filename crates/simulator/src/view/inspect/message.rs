@@ -3,19 +3,20 @@
 use std::borrow::Cow;
 use std::sync::Arc;
 
-use super::gossip::{describe_update, node_name, ring_name};
-use super::{InspectorSection, RowTone, count_members, pod_name};
-use crate::base::text::{format_bytes, plural_without_separators};
-use crate::base::time::{Instant, WallTime, format_age};
-use crate::draw::snapshot::Message;
-use crate::dskit::kv::{KvMessage, KvSnapshot};
-use crate::dskit::memberlist::{MemberState, MemberUpdate, ProbeMessage, PushNodeState, PushPull};
-use crate::dskit::ring::{InstanceDesc, InstanceState};
-use crate::sim::{
+use ringside_draw::snapshot::Message;
+use ringside_engine::base::text::{format_bytes, plural_without_separators};
+use ringside_engine::base::time::{Instant, WallTime, format_age};
+use ringside_engine::dskit::kv::{KvMessage, KvSnapshot};
+use ringside_engine::dskit::memberlist::{MemberState, MemberUpdate, ProbeMessage, PushNodeState, PushPull};
+use ringside_engine::dskit::ring::{InstanceDesc, InstanceState};
+use ringside_engine::sim::{
     Event, EventKind, GoDuration, JournalEvent, MessageKind, PacketArrival, Process, Simulation,
     member_state_label,
 };
-use crate::simulator::view::snapshot::message_from_entry;
+
+use super::gossip::{describe_update, node_name, ring_name};
+use super::{InspectorSection, RowTone, count_members, pod_name};
+use crate::view::snapshot::message_from_entry;
 
 /// The maximum number of rows in each list.
 const MAX_ROWS: usize = 12;

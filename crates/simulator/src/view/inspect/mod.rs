@@ -21,12 +21,12 @@ pub use instance::inspect_instance;
 pub use link::inspect_link;
 pub use message::{InFlightMessage, inspect_message, messages_between};
 pub use node::inspect_node;
+use ringside_engine::base::time::{WallTime, format_age};
+use ringside_engine::dskit::memberlist::MemberState;
+use ringside_engine::sim::member_state_label;
 pub use summary::summary_section;
 
-use crate::base::time::{WallTime, format_age};
-use crate::dskit::memberlist::MemberState;
-use crate::sim::member_state_label;
-use crate::simulator::health::reachability::pod_name;
+use crate::health::reachability::pod_name;
 
 /// A group of rows under a heading.
 #[derive(Debug, Clone, PartialEq, Eq)]

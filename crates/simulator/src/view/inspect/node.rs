@@ -1,11 +1,12 @@
 //! The inspector's sections for one pod and its process.
 
+use ringside_engine::base::text::plural_without_separators;
+use ringside_engine::base::time::format_age;
+use ringside_engine::dskit::lifecycle::RingKind;
+use ringside_engine::dskit::ring::{InstanceState, Ring};
+use ringside_engine::sim::{GoDuration, Pod, Process, ServiceState, Simulation};
+
 use super::{InspectorSection, RowTone, gossip, instance, timers, wrong_beliefs};
-use crate::base::text::plural_without_separators;
-use crate::base::time::format_age;
-use crate::dskit::lifecycle::RingKind;
-use crate::dskit::ring::{InstanceState, Ring};
-use crate::sim::{GoDuration, Pod, Process, ServiceState, Simulation};
 
 /// All sections for a pod and its process; empty if the pod doesn't exist. `ring` is needed for the pod's
 /// share of the token space.

@@ -1,12 +1,13 @@
 //! A short summary of a pod: what the ring and memberlist say about it, which may differ from the real state
 //! of its process.
 
+use ringside_engine::base::text::format_percent;
+use ringside_engine::base::time::{WallTime, format_age};
+use ringside_engine::dskit::memberlist::{MemberState, NodeName};
+use ringside_engine::dskit::ring::{DisplayedState, HeartbeatHealth, Ring, ownership_percent};
+use ringside_engine::sim::{Pod, Simulation, member_state_label};
+
 use super::{InspectorSection, RowTone, format_relative_time};
-use crate::base::text::format_percent;
-use crate::base::time::{WallTime, format_age};
-use crate::dskit::memberlist::{MemberState, NodeName};
-use crate::dskit::ring::{DisplayedState, HeartbeatHealth, Ring, ownership_percent};
-use crate::sim::{Pod, Simulation, member_state_label};
 
 /// The summary rows for a pod; empty if the pod doesn't exist. `shown_ring` is the displayed ring, with its
 /// observer's wall-clock time.

@@ -2,12 +2,13 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::lifecycle::RingKind;
+use ringside_engine::dskit::ring::{Ring, RingConfig};
+use ringside_engine::sim::{Command, EventKind, GoDuration, Scenario, Simulation, Timeline};
+
 use super::*;
-use crate::base::time::Instant;
-use crate::dskit::lifecycle::RingKind;
-use crate::dskit::ring::{Ring, RingConfig};
-use crate::sim::{Command, EventKind, GoDuration, Scenario, Simulation, Timeline};
-use crate::simulator::observe_ring;
+use crate::observe_ring;
 
 fn timeline_at(secs: u64) -> Timeline {
     let json = r#"{"name": "t", "until": "5m", "options": {"deployment": {"restart_backoff": "0s"}}}"#;

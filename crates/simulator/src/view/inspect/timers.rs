@@ -1,11 +1,12 @@
 //! The inspector's section that lists a pod's upcoming timers.
 
+use ringside_engine::base::time::{Instant, format_age};
+use ringside_engine::dskit::lifecycle;
+use ringside_engine::dskit::memberlist::{MemberState, MemberlistTimer};
+use ringside_engine::sim::{EventKind, Pod, Process, Simulation};
+
 use super::gossip::node_name;
 use super::{InspectorSection, RowTone};
-use crate::base::time::{Instant, format_age};
-use crate::dskit::lifecycle;
-use crate::dskit::memberlist::{MemberState, MemberlistTimer};
-use crate::sim::{EventKind, Pod, Process, Simulation};
 
 const MAX_ROWS: usize = 8;
 

@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use ringside_engine::dskit::lifecycle::RingKind;
+use ringside_engine::dskit::memberlist::MemberState;
+use ringside_engine::dskit::ring::{DisplayedState, InstanceState};
+use ringside_engine::sim::{Pod, Process, Simulation, member_state_label};
+
 use super::gossip::node_name;
 use super::{InspectorSection, RowTone};
-use crate::dskit::lifecycle::RingKind;
-use crate::dskit::memberlist::MemberState;
-use crate::dskit::ring::{DisplayedState, InstanceState};
-use crate::sim::{Pod, Process, Simulation, member_state_label};
 
 const MAX_DIFFERENCES: usize = 12;
 

@@ -3,7 +3,8 @@
 use maud::{Markup, PreEscaped, html};
 use ringside::base::query;
 use ringside::figure::explainer::Explanation;
-use ringside::internal::{Drawing, draw_simulated, draw_static, is_simulated};
+use ringside_figure::explainer::drawing::Drawing;
+use ringside_figure::explainer::ideas::{draw_simulated, draw_static, is_simulated};
 use serde_json::{Map, Value};
 
 use super::control::Control;

@@ -1,7 +1,7 @@
 //! Renders a `fates` block: a table of faults, in which a run of each says what becomes of recent log lines.
 
 use maud::{Markup, html};
-use ringside::internal::{LineAccount, LineState};
+use ringside_engine::internal::{LineAccount, LineState};
 
 use super::scene::LessonScene;
 use crate::learn::html::render_inline;

@@ -2,7 +2,7 @@
 //! build time.
 
 use maud::{Markup, html};
-use ringside::internal::Quiz;
+use ringside_figure::block::quiz::Quiz;
 
 use super::explainer::Explainer;
 use crate::learn::html::{render_inline, render_plain};

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use maud::{Markup, PreEscaped, html};
 use ringside::figure::Figure;
-use ringside::internal::FigureBlock;
+use ringside_figure::block::FigureBlock;
 
 /// The attributes of a `<ringside-figure>` element, by name.
 pub(in crate::learn) type FigureAttributes = BTreeMap<String, String>;
@@ -31,7 +31,7 @@ impl LessonScene {
         let mut block = FigureBlock::parse(&lines.join("\n")).map_err(|error| error.to_string())?;
         set_lesson_defaults(&mut block);
         let spec = block.resolve(None).map_err(|error| error.to_string())?;
-        let mut figure = spec.start().map_err(|error| error.to_string())?;
+        let mut figure = Figure::from_spec(spec).map_err(|error| error.to_string())?;
         figure.finish_pending_work();
         Ok(Self { figure, block })
     }
@@ -59,7 +59,10 @@ pub(in crate::learn) fn figure_element(attributes: &FigureAttributes) -> Markup 
 #[cfg(test)]
 mod tests {
     use ringside::base::prng::Prng;
-    use ringside::internal::{FigureSpec, Quiz, RunLink, resolve_options, schedule_actions};
+    use ringside_figure::block::quiz::Quiz;
+    use ringside_figure::block::{resolve_options, schedule_actions};
+    use ringside_figure::spec::FigureSpec;
+    use ringside_simulator::share::run_link::RunLink;
 
     use super::*;
 
@@ -96,7 +99,7 @@ mod tests {
     fn a_random_block_gives_the_same_run_as_an_element_as_a_quiz_in_a_lesson_and_in_the_cli() {
         let run_of = |figure: &Figure| RunLink::from_branch(figure.branch());
         let start = |spec: FigureSpec| {
-            let mut figure = spec.start().unwrap();
+            let mut figure = Figure::from_spec(spec).unwrap();
             figure.finish_pending_work();
             run_of(&figure)
         };

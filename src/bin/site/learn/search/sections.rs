@@ -2,7 +2,8 @@
 //! which every element is closed, and every other `<` and `>` is escaped.
 
 /// Elements whose words are controls or labels, or are repeated on many pages.
-const SKIPPED: [&str; 9] = ["svg", "nav", "form", "dialog", "button", "select", "noscript", "footer", "thead"];
+const SKIPPED: [&str; 9] =
+    ["svg", "nav", "form", "dialog", "button", "select", "noscript", "footer", "thead"];
 const SKIPPED_MARKS: [&str; 4] = [" popover ", "language-text", "explainer-picture", "class=\"rating"];
 const VOID: [&str; 6] = ["input", "img", "br", "hr", "col", "wbr"];
 const INLINE: [&str; 6] = ["a", "b", "code", "em", "span", "strong"];

@@ -6,11 +6,10 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::Path;
 
+use ringside_config as config;
+use ringside_config::ConfigValue as Setting;
+use ringside_engine::base::time::WallTime;
 use serde_json::Value;
-
-use crate::base::time::WallTime;
-use crate::doctor::config;
-use crate::doctor::config::ConfigValue as Setting;
 
 /// How a process reacts to an HTTP request: it responds, refuses the connection, or lets the request time
 /// out.

@@ -6,12 +6,13 @@ use std::fmt::Write as _;
 use std::fs::File;
 use std::path::Path;
 
-use crate::base::time::WallTime;
-use crate::doctor::case::ClusterInputs;
-use crate::doctor::rings::tests::situations::{NOW, assert_top_finding};
-use crate::doctor::rings::tests::snapshots::{file_name, fixtures_path, sorted_entries};
-use crate::doctor::rings::{ClusterDiagnosis, NextStep, Verdict};
-use crate::snapshots::assert_snapshots;
+use ringside_engine::base::time::WallTime;
+use ringside_testing::snapshots::assert_snapshots;
+
+use crate::case::ClusterInputs;
+use crate::rings::tests::situations::{NOW, assert_top_finding};
+use crate::rings::tests::snapshots::{file_name, fixtures_path, sorted_entries};
+use crate::rings::{ClusterDiagnosis, NextStep, Verdict};
 
 struct ExpectedDiagnosis {
     /// The name of the folder in `tests/fixtures/nights`.

@@ -3,16 +3,17 @@
 use std::fs;
 use std::time::Duration;
 
-use crate::base::time::WallTime;
-use crate::cluster::watch::Source;
-use crate::cluster::{recording, rhythm};
-use crate::doctor::case::live::healthy_lead;
-use crate::doctor::input::archive::decode_text;
-use crate::doctor::rings::tests::snapshots::fixtures_path;
-use crate::doctor::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict, diagnose};
-use crate::sweep;
+use ringside_cluster::watch::Source;
+use ringside_cluster::{recording, rhythm};
+use ringside_engine::base::time::WallTime;
+use ringside_testing::sweep;
 
-const ACCURACY_PAGE: &str = include_str!("../../../../../docs/accuracy.md");
+use crate::case::live::healthy_lead;
+use crate::input::archive::decode_text;
+use crate::rings::tests::snapshots::fixtures_path;
+use crate::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict, diagnose};
+
+const ACCURACY_PAGE: &str = include_str!("../../../../../../docs/accuracy.md");
 const KILLED_AT: i64 = 1_798_583_197;
 const POLL_SECS: i64 = 5;
 

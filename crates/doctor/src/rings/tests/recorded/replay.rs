@@ -6,20 +6,20 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use ringside_cluster::access::request_error::RequestError;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::loki::service::Availability;
 use serde_json::json;
 
 use super::capture::{
     Liveness, RecordedEntry, RecordedPod, RecordedPoll, Replay, capture_to_extract, read_replay,
 };
-use crate::base::time::WallTime;
-use crate::cluster::access::request_error::RequestError;
-use crate::doctor::rings::facts::instances::{InstanceEvidence, find_instance};
-use crate::doctor::rings::facts::overview::{ClusterEvidence, combine_with_queriers};
-use crate::doctor::rings::facts::{gather, process_outcome};
-use crate::doctor::rings::heartbeats::clock::ClockSkew;
-use crate::doctor::rings::heartbeats::skew::forgets_schedulers;
-use crate::doctor::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict, diagnose};
-use crate::loki::service::Availability;
+use crate::rings::facts::instances::{InstanceEvidence, find_instance};
+use crate::rings::facts::overview::{ClusterEvidence, combine_with_queriers};
+use crate::rings::facts::{gather, process_outcome};
+use crate::rings::heartbeats::clock::ClockSkew;
+use crate::rings::heartbeats::skew::forgets_schedulers;
+use crate::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict, diagnose};
 
 /// Predictions that are known to be wrong because the recorded responses lack the necessary information, as
 /// (recording, second, reason).
@@ -305,7 +305,7 @@ pub(crate) fn replay_paths(folder: &Path) -> Vec<PathBuf> {
 
 #[test]
 fn predictions_match_the_recorded_request_outcomes() {
-    let fixtures_dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/replays");
+    let fixtures_dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/fixtures/replays");
     let custom_dir = std::env::var_os("RINGSIDE_REPLAYS").map(PathBuf::from);
     let mut failures = Vec::new();
     println!("{:<20} instants  right  wrong  can't tell  first wrong", "situation");

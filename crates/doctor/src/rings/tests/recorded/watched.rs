@@ -3,12 +3,13 @@
 
 use std::time::Duration;
 
+use ringside_cluster::watch::{Source, SourceKind};
+use ringside_engine::base::time::WallTime;
+
 use super::capture::read_replay;
 use super::replay::responses_at;
-use crate::base::time::WallTime;
-use crate::cluster::watch::{Source, SourceKind};
-use crate::doctor::rings::tests::snapshots::{fixtures_path, without_digits};
-use crate::doctor::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, diagnose};
+use crate::rings::tests::snapshots::{fixtures_path, without_digits};
+use crate::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, diagnose};
 
 /// Polls a recorded cluster every two seconds between `from` and `to`, and returns the diagnosis after each
 /// poll.

@@ -2,14 +2,14 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::{Scenario, Simulation};
+use ringside_testing::snapshots::assert_snapshot;
 use serde_json::{Value, json};
 
 use super::{assumptions_for, query_pods};
-use crate::base::time::Instant;
-use crate::doctor::rings::tests::situations::assert_top_finding;
-use crate::doctor::rings::{Verdict, diagnose};
-use crate::sim::{Scenario, Simulation};
-use crate::snapshots::assert_snapshot;
+use crate::rings::tests::situations::assert_top_finding;
+use crate::rings::{Verdict, diagnose};
 
 /// A scenario with three ingesters, the given options merged into the defaults, and the given steps.
 fn build_scenario(options: &Value, steps: &Value) -> Scenario {

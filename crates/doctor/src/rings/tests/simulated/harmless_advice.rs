@@ -4,17 +4,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use ringside_engine::base::prng::Prng;
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::ring::DisplayedState;
 use ringside_engine::internal::serves_http;
+use ringside_engine::sim::experiment::swarm;
+use ringside_engine::sim::{Command, NetworkOptions, Pod, Scenario, Simulation};
+use ringside_testing::sweep;
 
 use super::{OBSERVATION_SECS, RequestResults, assumptions_for, observe_requests, query_pods};
-use crate::base::prng::Prng;
-use crate::base::time::Instant;
-use crate::doctor::rings::facts::overview::ClusterEvidence;
-use crate::doctor::rings::{ClusterDiagnosis, ProcessEvidence, Readiness, Verdict, diagnose};
-use crate::dskit::ring::DisplayedState;
-use crate::sim::experiment::swarm;
-use crate::sim::{Command, NetworkOptions, Pod, Scenario, Simulation};
-use crate::sweep;
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::{ClusterDiagnosis, ProcessEvidence, Readiness, Verdict, diagnose};
 
 /// Requests may still be in flight for this long after a process dies.
 const IN_FLIGHT_SECS: u64 = 2;

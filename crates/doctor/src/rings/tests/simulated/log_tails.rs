@@ -5,13 +5,14 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::time::Duration;
 
+use ringside_engine::base::prng::Prng;
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::{Command, JournalEvent, Simulation};
+use ringside_testing::sweep;
+
 use super::{assumptions_for, harmless_advice, observe_requests, query_pods};
-use crate::base::prng::Prng;
-use crate::base::time::Instant;
-use crate::doctor::logs::{LogAnalyzer, LogReport};
-use crate::doctor::rings::{ClusterDiagnosis, Verdict, diagnose_all};
-use crate::sim::{Command, JournalEvent, Simulation};
-use crate::sweep;
+use crate::logs::{LogAnalyzer, LogReport};
+use crate::rings::{ClusterDiagnosis, Verdict, diagnose_all};
 
 /// The number of log lines that users typically copy.
 const MAX_LINES: usize = 10;

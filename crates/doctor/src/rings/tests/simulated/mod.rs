@@ -9,10 +9,12 @@ mod scenarios;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use crate::doctor::rings::facts::gather;
-use crate::doctor::rings::{ProcessEvidence, RingAssumptions};
-use crate::dskit::ring::RingConfig;
-use crate::sim::{self, JournalEvent, Scenario, Simulation};
+use ringside_engine::dskit::ring::RingConfig;
+use ringside_engine::sim;
+use ringside_engine::sim::{JournalEvent, Scenario, Simulation};
+
+use crate::rings::facts::gather;
+use crate::rings::{ProcessEvidence, RingAssumptions};
 
 /// Requests only count as failing if they fail for this long. A shorter failure may come from a process that
 /// is starting or stopping, which no response shows yet.

@@ -2,13 +2,14 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::Simulation;
+use ringside_engine::sim::experiment::catalog;
+use ringside_finding::scenarios::FINDING_SCENARIOS;
+
 use super::{assumptions_for, query_pods};
-use crate::base::time::Instant;
-use crate::doctor::finding::scenarios::FINDING_SCENARIOS;
-use crate::doctor::rings::tests::situations::diagnose_with_log;
-use crate::doctor::rings::{Verdict, diagnose};
-use crate::sim::Simulation;
-use crate::sim::experiment::catalog;
+use crate::rings::tests::situations::diagnose_with_log;
+use crate::rings::{Verdict, diagnose};
 
 /// The key of a finding that this test can't produce. It needs responses from several points in time, which
 /// show two processes writing one entry in turn.
@@ -66,7 +67,7 @@ fn the_scenario_of_a_failed_attempt_to_join_recovers_unless_the_log_shows_that_t
     ] {
         assert_eq!(verdict_after_scenario_of(log), Verdict::Healthy, "{log}");
     }
-    let never_joined = include_str!("../../../../../public/samples/doctor/dead-join-list.log");
+    let never_joined = include_str!("../../../../../../public/samples/doctor/dead-join-list.log");
     let without_end: Vec<_> = never_joined.lines().filter(|line| !line.contains("cluster failed")).collect();
     assert_eq!(verdict_after_scenario_of(&without_end.join("\n")), Verdict::Act);
 }

@@ -5,14 +5,13 @@ use plotters::coord::ranged1d::{KeyPointHint, NoDefaultFormatting, Ranged, Value
 use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 use plotters_canvas::CanvasBackend;
+use ringside_browser::canvas2d::FONT_FAMILY;
+use ringside_draw::palette::{Rgb, Role};
+use ringside_draw::timeline::TimeWindow;
+use ringside_engine::base::time::Instant;
+use ringside_simulator::view::chart::{ChartLine, Marker, TimeChart};
 use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d as Context, HtmlCanvasElement};
-
-use crate::base::time::Instant;
-use crate::draw::palette::{Rgb, Role};
-use crate::draw::timeline::TimeWindow;
-use crate::simulator::view::chart::{ChartLine, Marker, TimeChart};
-use crate::web::canvas2d::FONT_FAMILY;
 
 /// Everything that one repaint of a chart needs.
 pub(super) struct ChartFrame {

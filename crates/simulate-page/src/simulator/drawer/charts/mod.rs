@@ -6,15 +6,16 @@ use draw::{ChartFrame, ChartPainter};
 use leptos::ev;
 use leptos::html::Canvas;
 use leptos::prelude::*;
+use ringside_browser::{browser, surface};
+use ringside_components::observe;
+use ringside_draw::palette;
+use ringside_engine::base::time::Instant;
+use ringside_simulator::view::chart::{ChartSubject, LineStyle, TimeChart};
+use ringside_simulator::{Branch, Series};
 use wasm_bindgen::prelude::*;
 use web_sys::{HtmlCanvasElement, IntersectionObserver, IntersectionObserverEntry, PointerEvent};
 
-use crate::base::time::Instant;
-use crate::draw::palette;
-use crate::simulator::view::chart::{ChartSubject, LineStyle, TimeChart};
-use crate::simulator::{Branch, Series};
-use crate::web::simulator::session::{SimulatorSession, SimulatorState};
-use crate::web::{browser, observe, surface};
+use crate::simulator::session::{SimulatorSession, SimulatorState};
 
 /// The width and height of an exported chart in CSS pixels, and its pixel ratio.
 const EXPORT_SIZE: (f64, f64, f64) = (960.0, 480.0, 2.0);
@@ -37,7 +38,7 @@ pub(crate) fn Charts() -> impl IntoView {
         }
     };
     let sample_interval = session.tick_memo(|state| {
-        crate::sim::GoDuration(state.simulator.current().record().series.interval()).to_string()
+        ringside_engine::sim::GoDuration(state.simulator.current().record().series.interval()).to_string()
     });
     view! {
         <section class="lab-charts" aria-label="Charts" data-testid="charts">

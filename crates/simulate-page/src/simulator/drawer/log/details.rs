@@ -1,10 +1,10 @@
 //! Details of the selected log line: the node and component that wrote it, and all its fields.
 
 use leptos::prelude::*;
+use ringside_simulator::actions::menu::MenuTarget;
+use ringside_simulator::run::log_store::StoredLogLine;
 
-use crate::simulator::actions::menu::MenuTarget;
-use crate::simulator::run::log_store::StoredLogLine;
-use crate::web::simulator::session::SimulatorSession;
+use crate::simulator::session::SimulatorSession;
 
 #[component]
 pub(super) fn LogLineDetails(

@@ -9,15 +9,15 @@ use std::time::Duration;
 use details::LogLineDetails;
 use leptos::ev::KeyboardEvent;
 use leptos::prelude::*;
+use ringside_browser::browser;
+use ringside_engine::base::logfmt::Level;
+use ringside_engine::base::time::Instant;
+use ringside_simulator::run::log_store::{LogFilter, LogView, StoredLogLine};
 use row::{LogRow, LogRowData};
 use scroller::LogScroller;
 
-use crate::base::logfmt::Level;
-use crate::base::time::Instant;
-use crate::simulator::run::log_store::{LogFilter, LogView, StoredLogLine};
-use crate::web::browser;
-use crate::web::simulator::session::open_panels::StageTab;
-use crate::web::simulator::session::{SimulatorSession, SimulatorState};
+use crate::simulator::session::open_panels::StageTab;
+use crate::simulator::session::{SimulatorSession, SimulatorState};
 
 pub(crate) const LINES_ID: &str = "lab-log-lines";
 /// Maximum number of lines for the clipboard.

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use ringside_engine::base::time::Instant;
+use ringside_simulator::run::log_store::{StoredLogLine, highlight};
 
-use crate::base::time::Instant;
-use crate::simulator::run::log_store::{StoredLogLine, highlight};
-use crate::web::simulator::inspector::level_class;
+use crate::simulator::inspector::level_class;
 
 /// A visible log line, with the search text to highlight in it.
 #[derive(Debug, Clone)]

@@ -5,13 +5,10 @@
 //! closer an earlier copy is, the fewer bits the compressor needs to refer back to it.
 
 use std::convert::Infallible;
-use std::path::Path;
 
 use wasm_encoder::reencode::{Error, Reencode};
 use wasm_encoder::{CodeSection, FunctionSection, Module};
 use wasmparser::{CodeSectionReader, CustomSectionReader, FunctionSectionReader, Parser, Payload, TypeRef};
-
-use crate::pack::{self, SiteError};
 
 /// Functions are compared by their n-grams of this many bytes. This constant and the three below are tuned to
 /// give the smallest compressed WASM module for the figure.
@@ -22,19 +19,7 @@ const MAX_NGRAM_FUNCTIONS: usize = 1_000;
 const DECAY_RATE: f32 = 0.105;
 const TYPICAL_BODY_BYTES: f32 = 180.0;
 
-/// Rewrites the WASM modules in `dist` that haven't been compressed yet.
-pub(crate) fn reorder_modules(dist: &Path) -> Result<(), SiteError> {
-    for path in pack::files_with_extension(dist, "wasm")? {
-        if !path.with_added_extension("br").exists() {
-            let reordered = reorder_functions(&pack::read_bytes(&path)?)
-                .map_err(|source| SiteError::Reorder { path: path.clone(), source })?;
-            pack::write(&path, reordered)?;
-        }
-    }
-    Ok(())
-}
-
-fn reorder_functions(wasm: &[u8]) -> Result<Vec<u8>, Error> {
+pub fn reorder_functions(wasm: &[u8]) -> Result<Vec<u8>, Error> {
     let (mut import_count, mut bodies) = (0, Vec::new());
     for payload in Parser::new(0).parse_all(wasm) {
         match payload? {

@@ -1,0 +1,87 @@
+//! Checks that there are no dependency cycles within a crate. Cargo rejects those between crates.
+
+use std::collections::BTreeSet;
+
+use crate::imports::{DependencyGraph, ModulePath, file_graph};
+use crate::{Files, assert_no_violations, fake_files, rust_files};
+
+/// The crates in which not only files, but also folders, must be free of dependency cycles. That keeps the layers of
+/// the engine in order.
+const CRATES_WITH_ACYCLIC_FOLDERS: [&str; 4] = ["doctor", "engine", "simulate-page", "simulator"];
+
+#[test]
+fn no_files_or_folders_form_a_cycle() {
+    assert_no_violations(find_cycles(&rust_files()));
+}
+
+#[test]
+fn a_cycle_of_files_is_caught_even_through_a_reexport() {
+    let cycles_with = |source_a, source_b| {
+        find_cycles(&fake_files(&[
+            ("crates/x/src/lib.rs", "pub use b::{self, B};"),
+            ("crates/x/src/a.rs", source_a),
+            ("crates/x/src/b.rs", source_b),
+        ]))
+    };
+    assert_eq!(
+        cycles_with("use super::B;", "fn f() { super::a::g() }"),
+        ["x::a uses x::b, which leads back to it", "x::b uses x::a, which leads back to it"]
+    );
+    assert_no_violations(cycles_with("use super::B;", "\nmod tests { use crate::a; }"));
+    assert_no_violations(cycles_with("use crate::{b::{B, C}};", "use super::Own;"));
+}
+
+#[test]
+fn a_cycle_of_folders_is_caught_although_no_file_is_in_a_cycle() {
+    let files = fake_files(&[
+        ("crates/engine/src/a/mod.rs", "use crate::b::link::Link;"),
+        ("crates/engine/src/a/text.rs", ""),
+        ("crates/engine/src/b/link.rs", ""),
+        ("crates/engine/src/b/mod.rs", "use crate::a::text::wrap;"),
+    ]);
+    assert_eq!(
+        find_cycles(&files),
+        [
+            "engine::a uses engine::b, which leads back to it",
+            "engine::b uses engine::a, which leads back to it"
+        ]
+    );
+}
+
+fn find_cycles(files: &Files) -> Vec<String> {
+    let graph_of_files = file_graph(files);
+    let mut graph_of_folders = DependencyGraph::new();
+    for (module, targets) in &graph_of_files {
+        if CRATES_WITH_ACYCLIC_FOLDERS.contains(&module[0]) && !module.contains(&"tests") {
+            let folder_depth = |path: &ModulePath<'_>| path.len().min(2);
+            let target_folders = targets.iter().map(|target| target[..folder_depth(target)].to_vec());
+            graph_of_folders
+                .entry(module[..folder_depth(module)].to_vec())
+                .or_default()
+                .extend(target_folders);
+        }
+    }
+    [graph_of_files, graph_of_folders].into_iter().flat_map(edges_in_cycles).collect()
+}
+
+fn edges_in_cycles(mut graph: DependencyGraph) -> Vec<String> {
+    // A `mod.rs` and the files below it are one unit, and may use each other.
+    for (module, targets) in &mut graph {
+        targets.retain(|target| !target.starts_with(module) && !module.starts_with(target));
+    }
+    let edges = graph.iter().flat_map(|(module, targets)| targets.iter().map(move |target| (module, target)));
+    edges
+        .filter(|(module, target)| is_reachable(&graph, target, module))
+        .map(|(module, target)| {
+            format!("{} uses {}, which leads back to it", module.join("::"), target.join("::"))
+        })
+        .collect()
+}
+
+fn is_reachable<'a>(graph: &DependencyGraph<'a>, from: &ModulePath<'a>, to: &ModulePath<'a>) -> bool {
+    let (mut stack, mut visited) = (vec![from], BTreeSet::new());
+    while let Some(module) = stack.pop() {
+        stack.extend(graph.get(module).into_iter().flatten().filter(|target| visited.insert(*target)));
+    }
+    visited.contains(to)
+}
