@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use ringside_cluster::facts::ASSUMED_FLUSH_SECS;
 use ringside_engine::internal::{
-    Change, ChunkStorage, DEFAULT_TRIES, PodSettings, RunAction, RunSettings, RunSpec, pod_name,
+    Change, ChunkStorage, DEFAULT_TRIES, PodSettings, RunAction, RunSettings, RunSpec,
 };
 use ringside_engine::sim::{Command, GoDuration, Options, PodGroup, Scenario, TimedCommand};
 use ringside_simulator::setup::shape::Strategy;
@@ -52,7 +52,7 @@ pub fn with_assumed_times(mut options: Options) -> Options {
 
 impl PodSet {
     pub fn pod_names(&self) -> Vec<String> {
-        (0..self.group.count).map(|ordinal| pod_name(&self.group, ordinal)).collect()
+        (0..self.group.count).map(|ordinal| self.group.pod_name(ordinal)).collect()
     }
 
     pub(crate) fn zone_of(&self, ordinal: usize) -> &str {

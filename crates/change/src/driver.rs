@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use ringside_draw::rollout::RolloutLanes;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Change, RequestMeter, RunAction, RunSpec, RunStep, schedule_step};
+use ringside_engine::internal::{Change, RequestMeter, RunAction, RunSpec, RunStep};
 use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RequestKind, RolloutOutcome};
 use ringside_engine::sim::{GoDuration, Pod, Process, ServiceState, Simulation, SimulationError};
 
@@ -186,8 +186,7 @@ impl<'a> Driver<'a> {
         let step = RunStep::new(GoDuration(self.script.cluster.until.0 + at), action);
         let index = self.spec.steps.len();
         self.spec.steps.push(step.clone());
-        schedule_step(&mut self.meter.simulation, step)
-            .map_err(|error| SimulationError::Command { index, error })
+        self.meter.simulation.schedule_step(step).map_err(|error| SimulationError::Command { index, error })
     }
 
     fn run_until(&mut self, clock: Duration) {

@@ -6,9 +6,7 @@ use ringside_cluster::facts::LineHarm;
 use ringside_draw::rollout::{LineMark, PodLane, RequestMark, RolloutLanes, Track};
 use ringside_draw::timeline::LineLevel;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{
-    ChunkStorage, IngesterPhase, LineAccount, LineWatcher, RunSpec, age_lines, sort,
-};
+use ringside_engine::internal::{ChunkStorage, IngesterPhase, LineAccount, LineWatcher, RunSpec, sort};
 use ringside_engine::sim::Simulation;
 use ringside_engine::sim::experiment::rolling_update::{RequestKind, RolloutOutcome};
 use ringside_simulator::health::lines::{level_of, share_at};
@@ -93,7 +91,7 @@ impl Recorder {
             let seconds = remaining.min(interval);
             remaining -= seconds;
             self.skipped_secs += seconds;
-            age_lines(&mut simulation, seconds);
+            simulation.age_lines(seconds);
             self.observe(&simulation);
         }
     }

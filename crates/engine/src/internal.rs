@@ -5,13 +5,9 @@ use std::time::Duration;
 
 pub use crate::base::go::json::{OptionalTime, OrNull, UnixSeconds, parse_go_time};
 pub use crate::base::numbers::{format_short_number, format_whole_percent, parse_number};
-use crate::base::time::{Instant, WallTime};
-use crate::dskit::kv::StoredRing;
 pub use crate::dskit::ring::partition_json::{PartitionStateJson, parse_partition_state};
-use crate::dskit::ring::{LookupBuffer, Ring, RingConfig};
 pub use crate::loki::load::{LoadChange, key_shares, sample_keys};
 pub use crate::loki::query_retry::DEFAULT_TRIES;
-use crate::loki::trace::{self, StreamTrace};
 pub use crate::sim::clients::requests::QUERY_TIMEOUT;
 pub use crate::sim::clients::traced::{IngesterOutcome, TracedRequest};
 pub use crate::sim::experiment::convergence::spread::{Arrival, trace_update};
@@ -33,7 +29,7 @@ pub use crate::sim::spec::step::{RunAction, RunStep};
 pub use crate::sim::trace::{
     LogTopic, MessageContent, Peer, ProcessChange, Trace, TraceEvent, TraceKind, TracedMessage,
 };
-use crate::sim::{CommandError, Pod, PodGroup, Process, Simulation, SimulationError, Timeline};
+use crate::sim::{Process, Simulation, SimulationError, Timeline};
 
 pub mod sort {
     pub use crate::base::sort::{by, by_key};
@@ -46,42 +42,6 @@ pub fn capitalize_ascii(text: &str) -> String {
         first.make_ascii_uppercase();
     }
     text
-}
-
-/// See [`trace::trace_position`].
-pub fn trace_position(ring: &Ring, key: u32, now: WallTime) -> StreamTrace {
-    trace::trace_position(ring, key, now)
-}
-
-/// See [`Ring::push_replicas`].
-pub fn push_replicas<'b>(ring: &Ring, key: u32, buffer: &'b mut LookupBuffer) -> &'b [u32] {
-    ring.push_replicas(key, buffer)
-}
-
-/// See [`StoredRing::shares_entries`].
-pub fn shares_entries(ring: &StoredRing, other: &StoredRing) -> bool {
-    ring.shares_entries(other)
-}
-
-/// See [`Process::serves_http`].
-pub fn serves_http(process: &Process) -> bool {
-    process.serves_http()
-}
-
-/// See [`Timeline::checkpoint_before`].
-#[inline]
-pub fn checkpoint_before(timeline: &Timeline, at: Instant) -> Simulation {
-    timeline.checkpoint_before(at)
-}
-
-/// See [`PodGroup::pod_name`].
-pub fn pod_name(group: &PodGroup, ordinal: usize) -> String {
-    group.pod_name(ordinal)
-}
-
-/// See [`Simulation::ring_config`].
-pub fn ring_config(simulation: &Simulation, observer: Option<u32>) -> RingConfig {
-    simulation.ring_config(observer)
 }
 
 impl RunSpec {
@@ -134,35 +94,9 @@ impl RunSpec {
     }
 }
 
-/// Like [`Timeline::with_steps`].
-#[inline]
-pub fn with_run_steps(timeline: &Timeline, steps: Vec<RunStep>) -> Result<Timeline, SimulationError> {
-    timeline.with_run_steps(steps)
-}
-
 /// Like [`Simulation::commands`].
 pub fn run_steps(simulation: &Simulation) -> &[RunStep] {
     &simulation.steps
-}
-
-/// Like [`Simulation::schedule_command`].
-pub fn schedule_step(simulation: &mut Simulation, step: RunStep) -> Result<(), CommandError> {
-    simulation.schedule_step(step)
-}
-
-/// See [`Simulation::age_lines`].
-pub fn age_lines(simulation: &mut Simulation, seconds: u64) {
-    simulation.age_lines(seconds);
-}
-
-/// See [`Simulation::gets_requests`].
-pub fn gets_requests(simulation: &Simulation, pod: &Pod) -> bool {
-    simulation.gets_requests(pod)
-}
-
-/// See [`Simulation::lacks_scheduler`].
-pub fn lacks_scheduler(simulation: &Simulation) -> bool {
-    simulation.lacks_scheduler()
 }
 
 /// `None` if the cluster has no object store.

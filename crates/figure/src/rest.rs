@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::ring_config;
 use ringside_engine::sim::Pod;
 use ringside_simulator::playback::pace::has_pending_changes;
 use ringside_simulator::story::main_step_times;
@@ -54,7 +53,7 @@ fn is_story_over(figure: &Figure) -> bool {
     let run = figure.branch();
     let simulation = figure.simulation();
     // A fault takes this long to show in the ring.
-    let timeout = ring_config(simulation, None).heartbeat_timeout;
+    let timeout = simulation.ring_config(None).heartbeat_timeout;
     let last_effect = main_step_times(run.run_steps()).max().map(|at| at + timeout);
     let expectations = figure.options.shared.scenario.expect.iter();
     let last_expected = expectations.filter_map(|expectation| Some(Instant::START + expectation.at?.0)).max();

@@ -8,7 +8,7 @@ use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::{
     Desc, InstanceDesc, InstanceState, LookupBuffer, Operation, Ring, RingConfig, Tokens,
 };
-use ringside_engine::internal::{LoadChange, key_shares, push_replicas, sample_keys};
+use ringside_engine::internal::{LoadChange, key_shares, sample_keys};
 use ringside_engine::loki::tally::{KEY_SPACE_SIZE, estimate_write_stats};
 
 /// The maximum number of ring lookups per calculation. In a ring with more tokens, each lookup represents all
@@ -189,7 +189,7 @@ impl Rings {
     pub fn for_each_range(&self, mut visit: impl FnMut(&[u32], f64)) {
         let mut buffer = LookupBuffer::default();
         for (key, share) in key_shares(self.ring.topology().tokens()) {
-            visit(push_replicas(&self.ring, key, &mut buffer), share);
+            visit(self.ring.push_replicas(key, &mut buffer), share);
         }
     }
 
@@ -207,7 +207,7 @@ impl Rings {
     pub fn share_stored_only_on(&self, is_selected: impl Fn(&str) -> bool) -> f64 {
         let (sample_keys, mut buffer) = (boundary_keys(&self.ring), LookupBuffer::default());
         let ranges_only_on_selected = key_shares(&sample_keys).filter(|(key, _)| {
-            push_replicas(&self.ring, *key, &mut buffer).iter().all(|index| is_selected(self.ring.id(*index)))
+            self.ring.push_replicas(*key, &mut buffer).iter().all(|index| is_selected(self.ring.id(*index)))
         });
         ranges_only_on_selected.fold(0.0, |sum, (_, share)| sum + share)
     }

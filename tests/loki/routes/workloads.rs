@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use ringside::sim::{Command, PodGroup, Target};
 use ringside_change::stage::{Stage, StageEnd};
-use ringside_engine::internal::{Change, PodSettings, RunAction, RunSpec, pod_name};
+use ringside_engine::internal::{Change, PodSettings, RunAction, RunSpec};
 
 use super::numbered_lines::{Endpoints, push_lines};
 use crate::client::agent;
@@ -157,7 +157,7 @@ impl Workloads {
     fn scale(&mut self, set: &str, count: usize) {
         let running = self.pods_of(set);
         for ordinal in running.len()..count {
-            self.spawn(&pod_name(&self.sets[set].0, ordinal));
+            self.spawn(&self.sets[set].0.pod_name(ordinal));
         }
         self.delete(running.get(count..).unwrap_or_default());
     }

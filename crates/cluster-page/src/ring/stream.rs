@@ -3,8 +3,7 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use ringside_engine::internal::trace_position;
-use ringside_engine::loki::trace::trace_stream;
+use ringside_engine::loki::trace::{trace_position, trace_stream};
 use ringside_engine::loki::{Labels, with_service_name};
 use ringside_simulator::view::traced_stream::key_in_adjacent_slice;
 

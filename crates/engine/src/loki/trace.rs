@@ -102,7 +102,8 @@ pub fn trace_stream(ring: &Ring, tenant: &str, labels: &Labels, now: WallTime) -
 }
 
 /// Traces a bare position on the ring, as if a stream hashed to it. Its `canonical` is empty.
-pub(crate) fn trace_position(ring: &Ring, key: u32, now: WallTime) -> StreamTrace {
+#[doc(hidden)]
+pub fn trace_position(ring: &Ring, key: u32, now: WallTime) -> StreamTrace {
     let operation = match ring.config().strategy {
         ReplicationStrategy::Default => Operation::WRITE_NO_EXTEND,
         ReplicationStrategy::IgnoreUnhealthy => Operation::WRITE,

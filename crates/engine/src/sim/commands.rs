@@ -32,7 +32,8 @@ impl Simulation {
         self.schedule_step(timed_command.into())
     }
 
-    pub(crate) fn schedule_step(&mut self, step: RunStep) -> Result<(), CommandError> {
+    #[doc(hidden)]
+    pub fn schedule_step(&mut self, step: RunStep) -> Result<(), CommandError> {
         match &step.action {
             RunAction::Command(command) => self.check(command)?,
             RunAction::Change(change) => self.check_change(change)?,

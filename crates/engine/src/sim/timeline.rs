@@ -212,7 +212,8 @@ impl Timeline {
     }
 
     #[inline]
-    pub(crate) fn with_run_steps(&self, steps: Vec<RunStep>) -> Result<Self, SimulationError> {
+    #[doc(hidden)]
+    pub fn with_run_steps(&self, steps: Vec<RunStep>) -> Result<Self, SimulationError> {
         let mut spec = self.spec.clone();
         spec.steps = steps;
         // Validate the commands exactly as those of a scenario file.
@@ -239,7 +240,8 @@ impl Timeline {
 
     /// A copy of the newest checkpoint at or before `at`, with the current commands.
     #[inline]
-    pub(crate) fn checkpoint_before(&self, at: Instant) -> Simulation {
+    #[doc(hidden)]
+    pub fn checkpoint_before(&self, at: Instant) -> Simulation {
         let count = self.checkpoints.partition_point(|checkpoint| checkpoint.now() <= at);
         let mut simulation = Simulation::clone(&self.checkpoints[count.saturating_sub(1)]);
         simulation.replace_commands(&self.spec.steps);

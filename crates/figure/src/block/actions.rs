@@ -8,7 +8,7 @@ use std::time::Duration;
 use ringside_engine::base::go::duration;
 use ringside_engine::base::text::plural;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Change, ObjectStoreFault, RunAction, RunStep, run_steps, schedule_step};
+use ringside_engine::internal::{Change, ObjectStoreFault, RunAction, RunStep, run_steps};
 use ringside_engine::sim::{Command, GoDuration, Pod, Simulation};
 use ringside_simulator::SimulatorError;
 use ringside_simulator::actions::menu::SLOW_DELAY;
@@ -62,7 +62,7 @@ pub(crate) fn schedule(text: &str, link: &mut RunLink) -> Result<Schedule, Block
         for action in (Context { simulation: &simulation, at: link.at }).parse(text).map_err(error)? {
             check_size(&action).map_err(error)?;
             let step = RunStep::new(GoDuration(link.at.since(Instant::START)), action);
-            schedule_step(&mut simulation, step.clone()).map_err(|reason| error(reason.to_string()))?;
+            simulation.schedule_step(step.clone()).map_err(|reason| error(reason.to_string()))?;
             link.scenario.steps.push(step);
         }
     }

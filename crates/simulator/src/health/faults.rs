@@ -2,7 +2,7 @@
 
 use ringside_engine::dskit::ring::Ring;
 use ringside_engine::internal::{
-    ObjectStoreFault, QUERY_TIMEOUT, gets_requests, is_throttled, object_store_fault, response_delay,
+    ObjectStoreFault, QUERY_TIMEOUT, is_throttled, object_store_fault, response_delay,
 };
 use ringside_engine::sim::{Pod, Process, Simulation};
 
@@ -32,7 +32,7 @@ impl ClientRequest {
 
 /// A paused pod to which clients still send this kind of request.
 pub(crate) fn hung_pod(simulation: &Simulation, request: ClientRequest) -> Option<&Pod> {
-    let mut listed = simulation.pods.iter().filter(|pod| pod.paused && gets_requests(simulation, pod));
+    let mut listed = simulation.pods.iter().filter(|pod| pod.paused && simulation.gets_requests(pod));
     listed.find(|pod| pod.process.as_deref().is_some_and(|process| request.is_accepted_by(process)))
 }
 

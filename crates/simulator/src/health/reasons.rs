@@ -5,7 +5,7 @@ use std::sync::Arc;
 use ringside_draw::snapshot::Phase;
 use ringside_engine::base::text::{common_prefix, format_list, is_or_are, plural};
 use ringside_engine::internal::{
-    ObjectStoreFault, capitalize_ascii, is_in_final_flush, object_store_fault, response_delay, ring_config,
+    ObjectStoreFault, capitalize_ascii, is_in_final_flush, object_store_fault, response_delay,
 };
 use ringside_engine::sim::{Pod, Simulation};
 
@@ -71,7 +71,7 @@ pub fn cause_sentences(
             "{} only {}, too few for replication factor {}.",
             pod.as_ref().map_or_else(|| "The ring lists".to_owned(), |pod| format!("{} knows of", name(pod))),
             format_ingester_count(*count),
-            ring_config(simulation, *pod).replication_factor
+            simulation.ring_config(*pod).replication_factor
         ),
         Cause::IngestersUnavailable { ids, .. } => {
             format!("{} {} unavailable.", list(ids).at_start(), is_or_are(ids.len()))

@@ -9,7 +9,7 @@ use std::ops::Range;
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Change, RunAction, RunSpec, Trace, checkpoint_before};
+use ringside_engine::internal::{Change, RunAction, RunSpec, Trace};
 use ringside_engine::sim::{AdvanceResult, Command, Simulation, StoreKind};
 pub use story::MessageStory;
 use story::{LOOKAHEAD, SPREAD_TIME, whole_second};
@@ -95,7 +95,7 @@ impl MessageReplay {
     }
 
     fn new(branch: &mut Branch, window_start: Instant, at: Instant) -> Self {
-        let mut simulation = checkpoint_before(branch.timeline_mut(), window_start);
+        let mut simulation = branch.timeline_mut().checkpoint_before(window_start);
         (simulation.world.watch_packets, simulation.world.followed) = (false, None);
         follow_heartbeats(&mut simulation);
         let trace = begin_trace(&mut simulation);

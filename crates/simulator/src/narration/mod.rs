@@ -27,7 +27,7 @@ use ringside_draw::timeline::LineLevel;
 use ringside_engine::base::text::{is_or_are, join_sentences};
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::ring::InstanceState;
-use ringside_engine::internal::{capitalize_ascii, ring_config};
+use ringside_engine::internal::capitalize_ascii;
 use ringside_engine::sim::{Command, ExitReason, Pod, ServiceState, Simulation};
 
 use super::health::reasons::{
@@ -628,7 +628,7 @@ impl<'r> Narrator<'r> {
     /// The time until an entry without further heartbeats becomes UNHEALTHY; `None` if the timeout is
     /// disabled.
     fn time_until_unhealthy(&self, entry: &RingEntry) -> Option<Duration> {
-        let timeout = ring_config(self.simulation(), None).heartbeat_timeout;
+        let timeout = self.simulation().ring_config(None).heartbeat_timeout;
         let remaining = timeout.saturating_sub(entry.silent).max(Duration::from_secs(1));
         (timeout > Duration::ZERO).then_some(remaining)
     }

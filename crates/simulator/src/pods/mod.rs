@@ -12,7 +12,7 @@ use entries::Entries;
 use groups::find_groups;
 use requests::RequestTracer;
 use ringside_draw::pods::picture::{Area, PodCard, PodsPicture, RequestKind};
-use ringside_engine::internal::{object_store_fault, ring_config};
+use ringside_engine::internal::object_store_fault;
 use ringside_engine::loki::Labels;
 use ringside_engine::sim::{Pod, Simulation};
 use workloads::{CardMaker, pod_colours};
@@ -66,7 +66,7 @@ impl PodsWatcher {
         PodsPicture {
             areas,
             omitted_pod_count: omitted.iter().map(|group| group.pods.len()).sum(),
-            replication_factor: ring_config(simulation, None).replication_factor,
+            replication_factor: simulation.ring_config(None).replication_factor,
             ring_store: simulation.world.options.store,
             is_ring_store_down: simulation.world.is_store_down(),
             object_store: object_store_fault(simulation),

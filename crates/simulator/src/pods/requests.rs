@@ -11,8 +11,7 @@ use ringside_engine::dskit::ring::{
     DisplayedState, InstanceDesc, Operation, push_quorum, query_quorum, query_spare_zones,
 };
 use ringside_engine::internal::{
-    IngesterOutcome, RunStep, TracedRequest, gets_requests, is_throttled, lacks_scheduler, response_delay,
-    ring_config, run_steps, serves_http,
+    IngesterOutcome, RunStep, TracedRequest, is_throttled, response_delay, run_steps,
 };
 use ringside_engine::loki::Labels;
 use ringside_engine::sim::{Pod, Process, ServiceState, Simulation};
@@ -64,7 +63,7 @@ impl RequestTracer {
         let condition = |process: &Process| ProcessCondition {
             epoch: process.epoch,
             ingester: process.modules.iter().find(|it| it.module.name == "ingester").map(|it| it.state),
-            is_listening: serves_http(process),
+            is_listening: process.serves_http(),
             is_stopping: process.stop_received,
             is_throttled: is_throttled(process),
         };
@@ -73,7 +72,7 @@ impl RequestTracer {
             labels: labels.clone(),
             past_steps: run_steps(simulation).iter().filter(is_past).cloned().collect(),
             processes: simulation.pods.iter().map(|pod| pod.process.as_deref().map(condition)).collect(),
-            lacks_scheduler: lacks_scheduler(simulation),
+            lacks_scheduler: simulation.lacks_scheduler(),
             sample: depends_on_chance(simulation)
                 .then(|| simulation.now().since(Instant::START).as_secs() / SAMPLE_SECS),
         };
@@ -96,7 +95,7 @@ impl RequestTracer {
         };
         let receiver = pods
             .iter()
-            .filter(|pod| gets_requests(simulation, pod) && pod.process.as_deref().is_some_and(accepts))
+            .filter(|pod| simulation.gets_requests(pod) && pod.process.as_deref().is_some_and(accepts))
             .min_by_key(|pod| (Some(pod.index) != selected, pod.paused));
         let via = receiver.map(|pod| pod.index);
         let entries = receiver.and_then(|pod| Entries::of(pod, simulation)).unwrap_or_default();
@@ -168,7 +167,7 @@ fn outcome_of(
     entries: &Entries,
     simulation: &Simulation,
 ) -> RequestOutcome {
-    let config = ring_config(simulation, Some(receiver.index));
+    let config = simulation.ring_config(Some(receiver.index));
     let counts_zones = kind == RequestKind::Query && config.zone_awareness_enabled;
     let operation = if kind == RequestKind::Push { Operation::WRITE_NO_EXTEND } else { Operation::READ };
     let has_asked = traced.ingesters.iter().any(|(_, outcome)| *outcome != IngesterOutcome::NotAsked);
@@ -203,7 +202,7 @@ fn outcome_of(
             RequestOutcome::Rejected(Quorum { available: 0, total: 0, ..quorum })
         }
         Some(_) if traced.took.is_zero() => RequestOutcome::Rejected(quorum),
-        Some(_) if kind == RequestKind::Query && lacks_scheduler(simulation) => RequestOutcome::NoScheduler,
+        Some(_) if kind == RequestKind::Query && simulation.lacks_scheduler() => RequestOutcome::NoScheduler,
         Some(_) => RequestOutcome::NoResponse,
     }
 }

@@ -5,9 +5,7 @@ use std::time::Duration;
 use ringside_draw::pods::picture::{Mark, Request, RequestOutcome};
 use ringside_draw::scene::Scene;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{
-    IngesterOutcome, RunSpec, RunStep, TracedRequest, generate_run, schedule_step,
-};
+use ringside_engine::internal::{IngesterOutcome, RunSpec, RunStep, TracedRequest, generate_run};
 use ringside_engine::sim::{Command, GoDuration, PodGroup, Target};
 use ringside_testing::sweep;
 
@@ -35,7 +33,7 @@ fn kill(simulation: &mut Simulation, pods: impl IntoIterator<Item = usize>) {
     for pod in pods {
         let command = Command::Kill { pod: simulation.pods[pod].name.to_string(), dark: true };
         let step = RunStep::new(GoDuration(at.since(Instant::START)), command);
-        schedule_step(simulation, step).unwrap();
+        simulation.schedule_step(step).unwrap();
     }
     simulation.run_until(at);
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{RunSpec, RunStep, with_run_steps};
+use ringside_engine::internal::{RunSpec, RunStep};
 use ringside_engine::sim::{
     AdvanceResult, GoDuration, Scenario, Simulation, SimulationError, TimedCommand, Timeline,
 };
@@ -249,7 +249,7 @@ impl Branch {
 
     pub(crate) fn with_run_steps(&self, name: &str, steps: Vec<RunStep>) -> Result<Self, SimulationError> {
         let steps_differ = RunStep::first_difference(self.run_steps(), &steps).is_some();
-        let timeline = with_run_steps(&self.timeline, steps)?;
+        let timeline = self.timeline.with_run_steps(steps)?;
         let forked_from = Some((Arc::clone(&self.name), timeline.now()));
         let record = self.record.clone();
         let mut branch = Self { name: name.into(), left: forked_from, timeline, record, ..*self };

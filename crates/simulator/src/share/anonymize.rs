@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ringside_engine::internal::{Change, PodSettings, RunAction, pod_name};
+use ringside_engine::internal::{Change, PodSettings, RunAction};
 use ringside_engine::sim::{Command, Options, Target, WorkloadOptions};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -69,7 +69,7 @@ impl NewNames {
                 _ => lettered(kind, count_alike(&targets[..index])),
             };
             let new_pod =
-                |ordinal| (pod_name(group, ordinal), format!("{new_name}-{}", group.first + ordinal));
+                |ordinal| (group.pod_name(ordinal), format!("{new_name}-{}", group.first + ordinal));
             self.pods.extend((0..group.count.max(group.names.len())).map(new_pod));
             self.groups.insert(std::mem::replace(&mut group.name, new_name.clone()), new_name);
             group.names.clear();

@@ -11,7 +11,7 @@ use ringside_draw::snapshot::ProcessState;
 use ringside_engine::dskit::lifecycle::RingKind;
 use ringside_engine::dskit::memberlist::MemberState;
 use ringside_engine::dskit::ring::{Desc, Operation, Ring};
-use ringside_engine::internal::{IngesterPhase, LineAccount, lacks_scheduler, sort};
+use ringside_engine::internal::{IngesterPhase, LineAccount, sort};
 use ringside_engine::loki::service::{Availability, RequestPrediction};
 use ringside_engine::loki::trace::trace_key;
 use ringside_engine::loki::{Labels, service, token_for, with_service_name};
@@ -85,7 +85,7 @@ impl RequestStatus {
         if no_distributor {
             (push.service, failing) = (Availability::Fails, AffectedStreams::All);
         }
-        if no_querier || lacks_scheduler(simulation) {
+        if no_querier || simulation.lacks_scheduler() {
             query.service = Availability::Fails;
         }
         Self { push, failing, query, cut_off: outcome.cut_off.clone() }

@@ -6,7 +6,6 @@
 use std::sync::Arc;
 
 use ringside_engine::dskit::ring::{Operation, Ring};
-use ringside_engine::internal::{lacks_scheduler, ring_config};
 use ringside_engine::loki::service::ServiceLevel;
 use ringside_engine::sim::{Pod, Simulation};
 
@@ -99,7 +98,7 @@ impl StatusProbe {
             if lacks_entry_point[request as usize] {
                 return RequestHealth { level: ServiceLevel::Fails, cause: Some(Cause::NoEntryPoint) };
             }
-            if request == ClientRequest::Query && lacks_scheduler(simulation) {
+            if request == ClientRequest::Query && simulation.lacks_scheduler() {
                 return RequestHealth { level: ServiceLevel::Fails, cause: Some(Cause::NoScheduler) };
             }
             let mut met = std::mem::take(&mut met[request as usize]);
@@ -231,7 +230,7 @@ impl CopySummary {
                 summary.misjudged.push(Arc::clone(id));
             }
         });
-        let replication_factor = ring_config(simulation, Some(pod.index)).replication_factor;
+        let replication_factor = simulation.ring_config(Some(pod.index)).replication_factor;
         Self {
             size: summary.size.min(replication_factor),
             replication_factor,

@@ -14,7 +14,6 @@ use ringside_engine::dskit::memberlist::MemberState;
 use ringside_engine::dskit::ring::{
     Desc, DisplayedState, HeartbeatHealth, InstanceDesc, InstanceState, Ring, RingConfig, RingUpdate,
 };
-use ringside_engine::internal::{ring_config, shares_entries};
 use ringside_engine::sim::{
     Command, JournalEntry, JournalEvent, MessageKind, Pod, Process, Simulation, TimedCommand, World,
 };
@@ -165,7 +164,7 @@ impl SnapshotBuilder {
     fn fill_true_states(&mut self, simulation: &Simulation, true_states: &mut [Belief]) {
         self.merged_ring = merge_newest_entries(simulation);
         let world = &simulation.world;
-        let timeout = ring_config(simulation, None).heartbeat_timeout;
+        let timeout = simulation.ring_config(None).heartbeat_timeout;
         let evaluator = HeartbeatEvaluator::new(world.clock(0).wall_time_at(world.now), timeout);
         true_states.fill(Belief::default());
         RingCopy::Watched(&self.merged_ring).for_each_entry(self.belief_writer(evaluator, true_states));
@@ -248,7 +247,7 @@ pub(super) fn refresh_ring_from(
         (Some(merged_ring), None) => true_ring(merged_ring),
         _ => ring_seen_by(simulation, observer),
     };
-    let config = ring_config(simulation, observer);
+    let config = simulation.ring_config(observer);
     match (observed, ring) {
         (None, ring) => ring.take().is_some(),
         (Some(desc), Some(ring)) if *ring.config() == config => ring.update(&desc) == RingUpdate::Different,
@@ -513,7 +512,7 @@ fn count_agreeing(simulation: &Simulation, compares_heartbeats: bool) -> (u32, u
             Some(RingCopy::Watched(desc)) => DescView::new(desc).first_difference(true_view).is_none(),
             Some(RingCopy::Gossiped(value)) => {
                 let cached =
-                    previous.filter(|(other, _)| shares_entries(value, other)).map(|(_, agrees)| agrees);
+                    previous.filter(|(other, _)| value.shares_entries(other)).map(|(_, agrees)| agrees);
                 let agrees = cached.unwrap_or_else(|| {
                     DescView::from_stored_ring(value).first_difference(true_view).is_none()
                 });

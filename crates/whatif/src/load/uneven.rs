@@ -7,7 +7,7 @@ use ringside_engine::base::prng::Prng;
 use ringside_engine::dskit::ring::{
     LookupBuffer, Ring, RingConfig, SpreadMinimizingError, SpreadMinimizingTokenGenerator,
 };
-use ringside_engine::internal::{key_shares, push_replicas};
+use ringside_engine::internal::key_shares;
 use ringside_simulator::setup::shape::ClusterShape;
 
 use crate::counting::estimate::Estimate;
@@ -106,7 +106,7 @@ impl LoadModel {
             let weight = 1.0 / ((stream + 1) * shard_count) as f64;
             for _ in 0..shard_count {
                 total += weight;
-                for owner in push_replicas(&ring, key_prng.next_u64() as u32, &mut buffer) {
+                for owner in ring.push_replicas(key_prng.next_u64() as u32, &mut buffer) {
                     loads[*owner as usize] += weight;
                     shards[*owner as usize] += 1.0;
                 }
@@ -128,7 +128,7 @@ fn replicated_shares(ring: &Ring) -> Vec<f64> {
     let mut shares = vec![0.0; ring.instances().len()];
     let mut buffer = LookupBuffer::default();
     for (token, share) in key_shares(ring.topology().tokens()) {
-        for owner in push_replicas(ring, token, &mut buffer) {
+        for owner in ring.push_replicas(token, &mut buffer) {
             shares[*owner as usize] += share;
         }
     }

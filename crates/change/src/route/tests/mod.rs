@@ -3,7 +3,7 @@ mod shapes;
 use ringside_engine::base::prng::Prng;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::lifecycle::RingKind;
-use ringside_engine::internal::{RunSpec, ring_config};
+use ringside_engine::internal::RunSpec;
 use ringside_testing::sweep;
 use shapes::random_shape;
 
@@ -76,7 +76,7 @@ fn assert_ends_at(spec: &RunSpec, goal: ClusterShape, case: &str) {
     let mut simulation = spec.start().unwrap();
     simulation.run_until(Instant::START + spec.until.0);
     for pod in simulation.pods.iter().filter(|pod| pod.is_up()) {
-        let config = ring_config(&simulation, Some(pod.index));
+        let config = simulation.ring_config(Some(pod.index));
         assert_eq!(config.replication_factor, goal.replication_factor, "{case}");
         assert_eq!(config.heartbeat_timeout.as_secs(), goal.heartbeat_timeout_secs, "{case}");
         assert!(pod.is_ingester() || config.zone_awareness_enabled == goal.is_zone_aware, "{case}");

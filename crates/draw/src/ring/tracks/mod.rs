@@ -13,7 +13,6 @@ use coverage::Coverage;
 pub(super) use coverage::Part;
 pub(super) use paint::{PALE, TrackPainter};
 use ringside_engine::dskit::ring::{LookupBuffer, Ring};
-use ringside_engine::internal::push_replicas;
 
 use super::view::RingView;
 
@@ -137,7 +136,7 @@ impl Tracks {
         let is_zone_aware = self.ring.config().zone_awareness_enabled;
         let mut last = u32::MAX;
         let mut replicas = Vec::new();
-        for &instance in push_replicas(&self.ring, last, &mut LookupBuffer::default()) {
+        for &instance in self.ring.push_replicas(last, &mut LookupBuffer::default()) {
             replicas.push(Replica { instance, track: self.track_of(instance, replicas.len()), last });
         }
         let Some(farthest) = replicas.len().checked_sub(1) else { return };

@@ -120,7 +120,7 @@ fn a_selected_ingester_is_painted_where_it_is_a_replica_and_at_least_a_pixel_wid
 
         for key in (1..2_000).map(|step| (f64::from(step) / 2_000.0 * KEY_COUNT) as u32) {
             let mut here = arcs.iter().filter(|(from, to)| pixels(*from, key) <= pixels(*from, *to));
-            if push_replicas(diagram.ring(), key, &mut LookupBuffer::default()).contains(&0) {
+            if diagram.ring().push_replicas(key, &mut LookupBuffer::default()).contains(&0) {
                 assert!(here.next().is_some(), "{count}: {key} isn't painted");
             } else {
                 assert!(here.all(|(from, to)| pixels(*from, *to) < 1.25), "{count}: {key} is painted");

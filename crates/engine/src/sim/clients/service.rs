@@ -28,13 +28,15 @@ impl Simulation {
     }
 
     /// A paused process still accepts connections, so only its readiness probe takes it out of the Service.
-    pub(crate) fn gets_requests(&self, pod: &Pod) -> bool {
+    #[doc(hidden)]
+    pub fn gets_requests(&self, pod: &Pod) -> bool {
         !pod.foreign
             && (!pod.paused || self.world.settings.unready_pods_get_requests || self.is_ready(pod.index))
     }
 
     /// Whether the query schedulers have pods of their own, of which none responds.
-    pub(crate) fn lacks_scheduler(&self) -> bool {
+    #[doc(hidden)]
+    pub fn lacks_scheduler(&self) -> bool {
         let schedules = |pod: &Pod| {
             let process = pod.process.as_deref();
             !pod.foreign

@@ -7,9 +7,7 @@ use std::time::Duration;
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{
-    LineAccount, LineState, RunAction, RunSpec, RunStep, TracedRequest, schedule_step,
-};
+use ringside_engine::internal::{LineAccount, LineState, RunAction, RunSpec, RunStep, TracedRequest};
 use ringside_engine::loki::Labels;
 use ringside_engine::sim::{GoDuration, Pod, Simulation};
 use serde::Deserialize;
@@ -195,7 +193,7 @@ impl<'a> Replay<'a> {
         let pause = Duration::from_millis(1);
         let at = GoDuration(self.simulation.now().since(Instant::START) + pause);
         let action = RunAction::parse(&action.to_string()).unwrap();
-        schedule_step(&mut self.simulation, RunStep::new(at, action)).unwrap();
+        self.simulation.schedule_step(RunStep::new(at, action)).unwrap();
         self.wait(pause);
     }
 

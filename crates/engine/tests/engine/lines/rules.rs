@@ -5,8 +5,7 @@ use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{
-    Cause, LineAccount, LineShares, LineState, Outcome, Refusal, RunSpec, generate_run, ring_config,
-    run_with_line_checks,
+    Cause, LineAccount, LineShares, LineState, Outcome, Refusal, RunSpec, generate_run, run_with_line_checks,
 };
 use ringside_engine::sim::Simulation;
 use serde_json::{Value, json};
@@ -146,7 +145,7 @@ fn during_a_rollout_old_and_new_settings_run_side_by_side_and_added_pods_get_the
     simulation.run_until(Instant::START + Duration::from_secs(20));
     let ingesters = simulation.pods.iter().filter(|pod| pod.is_ingester());
     let settings =
-        ingesters.map(|pod| (ring_config(&simulation, Some(pod.index)).replication_factor, &*pod.zone));
+        ingesters.map(|pod| (simulation.ring_config(Some(pod.index)).replication_factor, &*pod.zone));
     assert_eq!(settings.collect::<Vec<_>>(), [(3, ""), (3, ""), (1, "b"), (1, "b")]);
 }
 

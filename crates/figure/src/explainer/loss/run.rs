@@ -9,7 +9,7 @@ use ringside_draw::scene::Scene;
 use ringside_draw::svg::{SvgColours, render_svg};
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{
-    Change, IndexIntervals, LineAccount, LineState, RunAction, RunSpec, RunStep, schedule_step,
+    Change, IndexIntervals, LineAccount, LineState, RunAction, RunSpec, RunStep,
 };
 use ringside_engine::sim::{Command, GoDuration, Options, Simulation};
 use serde_json::{Value, json};
@@ -105,7 +105,7 @@ impl Run {
 
     fn schedule_at(&mut self, at: Instant, action: RunAction) {
         let step = RunStep::new(GoDuration(at.since(Instant::START)), action);
-        schedule_step(&mut self.simulation, step).expect("the pod exists");
+        self.simulation.schedule_step(step).expect("the pod exists");
     }
 
     pub(super) fn mark(&mut self, line: u64, name: &'static str) {

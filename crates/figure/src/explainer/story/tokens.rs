@@ -3,7 +3,6 @@
 use maud::{Markup, html};
 use ringside_draw::geometry::KEY_COUNT;
 use ringside_engine::dskit::ring::{LookupBuffer, Ring};
-use ringside_engine::internal::{push_replicas, ring_config};
 use ringside_engine::sim::Simulation;
 use ringside_simulator::view::snapshot::ring_seen_by;
 
@@ -40,7 +39,7 @@ impl StreamMove {
 }
 
 fn ring_of(simulation: &Simulation) -> Ring {
-    Ring::new(&ring_seen_by(simulation, None).unwrap_or_default(), ring_config(simulation, None))
+    Ring::new(&ring_seen_by(simulation, None).unwrap_or_default(), simulation.ring_config(None))
 }
 
 fn degrees(key: u32) -> f64 {
@@ -57,7 +56,7 @@ pub(super) fn render(frame: &Frame<'_>) -> Markup {
     let before = ring_of(frame.at_origin);
     let now = ring_of(frame.simulation);
     let keeps = |ring: &Ring, key| {
-        push_replicas(ring, key, &mut LookupBuffer::default())
+        ring.push_replicas(key, &mut LookupBuffer::default())
             .iter()
             .any(|index| *ring.id(*index) == subject.card.name)
     };

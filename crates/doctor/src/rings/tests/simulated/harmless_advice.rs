@@ -7,7 +7,6 @@ use std::time::Duration;
 use ringside_engine::base::prng::Prng;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::ring::DisplayedState;
-use ringside_engine::internal::serves_http;
 use ringside_engine::sim::experiment::swarm;
 use ringside_engine::sim::{Command, NetworkOptions, Pod, Scenario, Simulation};
 use ringside_testing::sweep;
@@ -119,7 +118,7 @@ fn check_forget_advice(
     let pods_to_forget = simulation.pods.iter().filter(|pod| ids.iter().any(|id| **id == *pod.name));
     let pods_to_forget: Vec<_> = pods_to_forget.into_iter().collect();
     let is_alive =
-        |pod: &&&Pod| pod.process.as_ref().is_some_and(|process| pod.paused || serves_http(process));
+        |pod: &&&Pod| pod.process.as_ref().is_some_and(|process| pod.paused || process.serves_http());
     if let Some(pod) = pods_to_forget.iter().find(is_alive) {
         return Err(format!("{} lives", pod.name));
     }
