@@ -54,8 +54,8 @@ MODULES := $(MODULE_NAMES:%=--bin ringside-%)
 SITE := target/site-generator
 HOST = $(shell rustc -vV | sed -n 's/^host: //p')
 # What the published page is built from. Folders are included, because deleting a file changes their time.
-SOURCES := Cargo.toml Cargo.lock Trunk.toml rust-toolchain.toml .cargo/config.toml crates/engine/Cargo.toml \
-	$(shell find content docs crates/engine/src examples index.html public src style -not -path 'docs/dev*' -not -path 'src/bin/cli*' 2>/dev/null)
+SOURCES := Cargo.toml Cargo.lock Trunk.toml rust-toolchain.toml .cargo/config.toml \
+	$(shell find content crates docs examples index.html public src style -not -path 'docs/dev*' -not -path 'src/bin/cli*' 2>/dev/null)
 # Every build has stretches that use only one core, so two of them run side by side.
 PARALLEL = $(MAKE) --no-print-directory --jobs=2
 
@@ -70,13 +70,13 @@ help: ## This list
 
 serve: toolchain ## Build the page quickly, serve it on http://127.0.0.1:8080/ or PORT=..., and follow every change; PAGE=simulator only rebuilds that module
 	$(if $(filter-out $(MODULE_NAMES),$(PAGE))$(word 2,$(PAGE)),$(error PAGE must be one of: $(MODULE_NAMES). My cluster is `web`))
-	@test -d target/quick || echo 'On 2 cores, the first build takes 8 to 10 minutes for Simulate, and 11 to 15 for the whole site.'
-	@$(PARALLEL) quick-modules trunk wasm-bindgen
+	@test -d target/modules || echo 'The first build takes a while. The home page comes first, and the other pages follow.'
+	@$(PARALLEL) first-figure trunk wasm-bindgen
 	@cargo fetch --quiet --locked
 	@rm -rf target/served
-	@PAGE=$(PAGE) scripts/one-module.sh $(MODULE_NAMES)
+	@scripts/modules.sh first
 	env -u NO_COLOR PAGE=$(PAGE) SERVING=http://127.0.0.1:$(PORT)/ \
-		trunk serve --offline --no-spa --port $(PORT) --dist target/served $(if $(PAGE),target/one-module/index.html)
+		trunk serve --offline --no-spa --port $(PORT) --dist target/served target/modules/index.html
 
 page: toolchain ## Build the page to publish into dist/, optimised and compressed, and print its sizes
 	@$(PARALLEL) dist/index.html.br $(SITE)
@@ -98,13 +98,21 @@ dist/index.html.br: $(SOURCES) | modules trunk wasm-bindgen $(SITE)
 # The WASM modules. Trunk would compile them itself, but only once all tools are installed.
 modules: toolchain
 	cargo build $(WEB) --profile wasm-release $(MODULES)
-quick-modules: toolchain
-	cargo build $(WEB) --profile quick $(MODULES)
 
-# It has the same features as the tests, so that they can reuse the library; build.rs asks for fewer. Only the program itself is
-# optimised, for the sake of compression. The tests would replace it, so it is copied.
+# The pages are selected only for their features, so that the other modules can reuse what this compiles.
+first-figure: toolchain
+	cargo build --locked --target wasm32-unknown-unknown --profile quick --example first-figure \
+		--package ringside-browser --package ringside-cluster-page --package ringside-simulate-page
+
+# ringside-testing is selected only for its features, so that the generator shares the library with the tests.
+GENERATOR := --locked --package ringside --package ringside-testing --no-default-features --features ringside/site --bin ringside-site
+
+quick-generator: toolchain
+	cargo build --quiet $(GENERATOR)
+
+# Only the code that compresses is optimised. Other builds would replace the program, so it is copied.
 $(SITE): $(SOURCES) | toolchain
-	cargo rustc --locked --package ringside --bin ringside-site $(SITE_BUILD) -- -C opt-level=2 -C overflow-checks=off
+	cargo build $(GENERATOR) --config profile.dev.package.ringside-pack.opt-level=2
 	cp target/debug/ringside-site $@
 
 single: page ## One HTML file with a figure inside: ringside.html; FIGURE='scenario=second-ghost t=4m30s'
@@ -134,13 +142,8 @@ clean: ## Delete what was built, but keep the tools
 SWEEPS ?= $(if $(filter test-all screenshots,$(MAKECMDGOALS)),full,sample)
 export RINGSIDE_SWEEPS ?= $(SWEEPS)
 
-ONLY_ARGS = --lib --bins --test cli -- '$(ONLY)'
-
-test: rust ## Tests of the engine, the library, the command line and the site generator; needs nothing but Rust; ONLY=whatif only runs the unit and CLI tests with that word in their path
-ifdef ONLY
-	@cargo test --locked --quiet $(ONLY_ARGS) --list | grep ': test$$' >/dev/null || { echo 'No test has `$(ONLY)` in its path.' >&2; exit 1; }
-endif
-	cargo test --locked --quiet $(if $(ONLY),$(ONLY_ARGS))
+test: rust ## Tests of the crates, the command line and the site generator; needs nothing but Rust; ONLY=whatif tests that crate, and ARGS=WORD the tests with that word in their path
+	cargo test --locked --quiet --no-fail-fast $(ONLY:%=--package ringside-%) -- $(ARGS)
 	@echo 'Left out: browsers, proxies$(if $(filter full,$(RINGSIDE_SWEEPS)), and promtool,$(comma) promtool and the full sweeps) (make test-all); Helm, Traefik, Node and Kubernetes (make help).'
 
 # The browser tests come last, so that no compiler takes their cores.
@@ -150,9 +153,6 @@ test-all: test browsers nginx caddy promtool ## `test` with full sweeps, and the
 
 check: toolchain ## Lints and `test`: run it before a commit
 	@$(MAKE) --no-print-directory lint test
-
-test-engine: rust ## Tests of the engine alone
-	cargo test --locked --quiet --package ringside-engine
 
 test-native: test test-proxies test-alerts ## All of `test-all` that needs no browser
 
@@ -169,6 +169,18 @@ test-web: wasm-bindgen chromium | modules ## Tests of the library in headless Ch
 
 test-e2e: page browsers nginx caddy ## Tests of the built page in Chromium, Firefox and WebKit
 	cargo test --locked --quiet --test e2e
+
+test-browser: toolchain trunk wasm-bindgen chromium ## ARGS=WORD runs the browser tests with that word in their path, on a quick build; those of sizes and caching need `test-e2e`
+	@$(PARALLEL) quick-modules e2e-program
+	env -u NO_COLOR SITE=target/debug/ringside-site trunk build --offline --dist target/quick-site target/modules/index.html
+	target/debug/ringside-site pack --uncompressed target/quick-site
+	RINGSIDE_DIST='$(CURDIR)/target/quick-site' cargo test --locked --quiet --test e2e -- $(ARGS)
+
+quick-modules:
+	@scripts/modules.sh
+# This also builds the command line and the site generator.
+e2e-program:
+	cargo test --locked --quiet --test e2e --no-run
 
 test-helm: toolchain charts ## Tests of `plan --chart` and of reading values, with the real Helm; CHARTS=FOLDER uses your unpacked charts; needs micromamba
 	cargo test --locked --quiet --test cli helm -- --ignored --nocapture
@@ -217,11 +229,12 @@ clippy-web: toolchain
 
 doc: toolchain
 	RUSTDOCFLAGS='--deny warnings --allow rustdoc::private_intra_doc_links' \
-		cargo doc --no-deps --document-private-items $(WEB) --package ringside-engine --profile wasm-release --lib
+		cargo doc --no-deps --document-private-items $(WEB) --profile wasm-release --lib \
+		$(patsubst crates/%,--package ringside-%,$(filter-out %/macros %/pack %/testing,$(wildcard crates/*)))
 
 # These scripts have no JSDoc types. All others are checked, including new ones.
 UNTYPED_JS := answer blocks embed ringside start theme upgrade whatif worker
-TYPED_JS := $(filter-out $(UNTYPED_JS:%=public/%.js),$(wildcard public/*.js)) tests/package/sites.mjs tests/e2e/site/kit.js
+TYPED_JS := $(filter-out $(UNTYPED_JS:%=public/%.js),$(wildcard public/*.js)) scripts/module-pending.js tests/package/sites.mjs tests/e2e/site/kit.js
 
 lint-js: node ## TypeScript's checks and ESLint for the site's scripts; needs Node
 	@npm install --silent --no-audit --no-fund --prefix .tools/js $(JS_TOOLS)

@@ -49,7 +49,7 @@ fn build_site(copy: &Path) -> Result<PathBuf, Box<dyn std::error::Error>> {
         }
     }
     let mut make = Command::new("make");
-    make.current_dir(copy).args(["site-archive", "SITE_BUILD=--no-default-features --features site"]);
+    make.current_dir(copy).arg("site-archive");
     make.arg(format!("CLONE={}", env::current_dir()?.display()));
     for name in env::vars_os().filter_map(|(name, _)| name.into_string().ok()) {
         if OUTER_VARIABLES.contains(&&*name) || OUTER_PREFIXES.iter().any(|prefix| name.starts_with(prefix)) {

@@ -9,14 +9,10 @@ generate() {
   "$1" learn "$2" ${ADDRESS:+--address "$ADDRESS"} ${REPOSITORY:+--repository "$REPOSITORY"}
 }
 
-# Brings the generator up to date, and runs it unless it would write the same pages again. Those take the names of
+# Runs the generator, unless it would write the same pages again. Those take the names of
 # their style sheets from index.html.
 add_lessons() {
-  local folder=$1 generator=target/quick/ringside-site inputs
-  # With PAGE, only the first build compiles the generator.
-  if [[ -z ${PAGE:-} || $folder == "$TRUNK_DIST_DIR" || ! -x $generator ]]; then
-    cargo build --quiet --locked --profile quick --package ringside --no-default-features --features site --bin ringside-site
-  fi
+  local folder=$1 generator=target/debug/ringside-site inputs
   inputs=$(
     echo "${ADDRESS:-} ${REPOSITORY:-}"
     grep -o '<link [^>]*>' "$folder/index.html"
@@ -33,22 +29,39 @@ add_lessons() {
   cp -R "$cache/." "$folder/"
 }
 
+# The first build of `make serve` may only have the home page. This adds the rest to the folder that is served.
+add_the_rest() {
+  local file generator_job
+  until [[ -e $TRUNK_DIST_DIR/index.html ]]; do sleep 1; done
+  echo "The home page works: $SERVING. The other pages are still being built."
+  # It fills the time in which the modules leave a core idle.
+  nice make --silent --no-print-directory quick-generator &
+  generator_job=$!
+  scripts/modules.sh
+  # A waiting page reloads as soon as its module is there, so that comes after its script, and at once.
+  for file in target/modules/*.js target/modules/*.wasm; do
+    cp "$file" "$TRUNK_DIST_DIR/.incoming"
+    mv "$TRUNK_DIST_DIR/.incoming" "$TRUNK_DIST_DIR/${file##*/}"
+  done
+  echo "Simulate and My cluster work: $SERVING#/simulate"
+  wait "$generator_job"
+  add_lessons "$TRUNK_DIST_DIR"
+  echo "The lessons and What if are ready: ${SERVING}learn/"
+}
+
 if [[ -n ${SITE:-} ]]; then
   generate "$SITE" "$TRUNK_STAGING_DIR"
 elif [[ -z ${SERVING:-} || -e $TRUNK_DIST_DIR/index.html ]]; then
+  [[ -n ${PAGE:-} ]] || make --silent --no-print-directory quick-generator
   add_lessons "$TRUNK_STAGING_DIR"
 else
-  # Simulate doesn't need the generator, so the first build of `make serve` doesn't wait for it.
-  for folder in learn manual whatif; do
-    mkdir "$TRUNK_STAGING_DIR/$folder"
-    cp scripts/lessons-pending.html "$TRUNK_STAGING_DIR/$folder/index.html"
+  grep -oE '(learn|manual|whatif)/[a-z-]+\.html' index.html | while read -r page; do
+    mkdir -p "$TRUNK_STAGING_DIR/${page%/*}"
+    cp scripts/lessons-pending.html "$TRUNK_STAGING_DIR/$page"
   done
   (
     # A job in the background would ignore Ctrl-C.
     trap - INT
-    until [[ -e $TRUNK_DIST_DIR/index.html ]]; do sleep 1; done
-    echo "Simulate works: $SERVING#/simulate. The lessons and What if are still being built."
-    add_lessons "$TRUNK_DIST_DIR"
-    echo "The lessons and What if are ready: ${SERVING}learn/"
+    add_the_rest
   ) &
 fi

@@ -47,6 +47,9 @@ enum Command {
         /// The folder of the previous release, whose files open pages may still load
         #[arg(long)]
         keep: Option<PathBuf>,
+        /// Neither reorder nor compress, which takes most of the time
+        #[arg(long)]
+        uncompressed: bool,
     },
     /// Write one HTML file with a figure and its program inside
     Single {
@@ -92,11 +95,15 @@ fn run(command: Command) -> Result<(), Box<dyn Error>> {
             let previews = learn::write(&dist, Path::new("content"), &addresses)?;
             pictures::write(&dist, &previews)?;
         }
-        Command::Pack { dist, keep } => {
+        Command::Pack { dist, keep, uncompressed } => {
             stills::prerender_all(&dist)?;
-            pack::reorder_modules(&dist)?;
+            if !uncompressed {
+                pack::reorder_modules(&dist)?;
+            }
             cache_busting::hash_file_names(&dist)?;
-            pack::precompress(&dist)?;
+            if !uncompressed {
+                pack::precompress(&dist)?;
+            }
             keep.map_or(Ok(()), |previous_dist| {
                 cache_busting::copy_previous_hashed_files(&dist, &previous_dist)
             })?;
