@@ -1,7 +1,9 @@
-//! Makes the published files small: it compresses them, and first reorders the functions of WASM modules.
+//! Makes the published files small: it compresses them, and first merges and reorders the functions of WASM modules.
 //!
 //! This is the slow part of the site generator. As a crate of its own, it can be optimised alone.
 
+mod functions;
+mod merge;
 mod order;
 
 use std::io::{self, Write as _};
@@ -10,6 +12,7 @@ use brotli::enc::BrotliEncoderParams;
 use brotli::enc::backward_references::BrotliEncoderMode;
 use flate2::Compression;
 use flate2::write::GzEncoder;
+pub use merge::merge_functions;
 pub use order::reorder_functions;
 pub use wasm_encoder::reencode::Error as ReorderError;
 

@@ -4,11 +4,9 @@
 //! wasm-bindgen sorts functions by size, which scatters the many near-identical copies of generic code. The
 //! closer an earlier copy is, the fewer bits the compressor needs to refer back to it.
 
-use std::convert::Infallible;
+use wasm_encoder::reencode::Error;
 
-use wasm_encoder::reencode::{Error, Reencode};
-use wasm_encoder::{CodeSection, FunctionSection, Module};
-use wasmparser::{CodeSectionReader, CustomSectionReader, FunctionSectionReader, Parser, Payload, TypeRef};
+use crate::functions::Functions;
 
 /// Functions are compared by their n-grams of this many bytes. This constant and the three below are tuned to
 /// give the smallest compressed WASM module for the figure.
@@ -20,26 +18,13 @@ const DECAY_RATE: f32 = 0.105;
 const TYPICAL_BODY_BYTES: f32 = 180.0;
 
 pub fn reorder_functions(wasm: &[u8]) -> Result<Vec<u8>, Error> {
-    let (mut import_count, mut bodies) = (0, Vec::new());
-    for payload in Parser::new(0).parse_all(wasm) {
-        match payload? {
-            Payload::ImportSection(section) => {
-                for import in section.into_imports() {
-                    import_count += u32::from(matches!(import?.ty, TypeRef::Func(_)));
-                }
-            }
-            Payload::CodeSectionEntry(body) => bodies.push(body.as_bytes()),
-            _ => {}
-        }
+    let functions = Functions::read(wasm)?;
+    let order = order_by_similarity(&functions.bodies);
+    let mut places = vec![0; order.len()];
+    for (place, function) in order.iter().enumerate() {
+        places[*function] = place;
     }
-    let order = order_by_similarity(&bodies);
-    let mut new_indices: Vec<_> = (0..import_count + order.len() as u32).collect();
-    for (new_index, function) in (import_count..).zip(&order) {
-        new_indices[import_count as usize + function] = new_index;
-    }
-    let mut module = Module::new();
-    FunctionReorderer { order, new_indices }.parse_core_module(&mut module, Parser::new(0), wasm)?;
-    Ok(module.finish())
+    functions.write(order, &places)
 }
 
 /// Orders the functions greedily: the next function is always the one that shares the most n-grams with the
@@ -102,77 +87,10 @@ fn weight_after(distance: f32) -> f32 {
     (0..4).fold(1.0 / (1.0 + distance * DECAY_RATE / 16.0), |fraction, _| fraction * fraction)
 }
 
-/// Re-encodes a module with its functions in a new order.
-struct FunctionReorderer {
-    /// The non-imported functions in their new order, as indices into the old code section.
-    order: Vec<usize>,
-    /// The new index of each function, including imported ones.
-    new_indices: Vec<u32>,
-}
-
-impl Reencode for FunctionReorderer {
-    type Error = Infallible;
-
-    fn function_index(&mut self, function: u32) -> Result<u32, Error> {
-        Ok(self.new_indices.get(function as usize).copied().unwrap_or(function))
-    }
-
-    /// Drops custom sections. No browser needs them, and the name section would still have the old order.
-    fn parse_custom_section(&mut self, _: &mut Module, _: CustomSectionReader<'_>) -> Result<(), Error> {
-        Ok(())
-    }
-
-    fn parse_function_section(
-        &mut self,
-        new: &mut FunctionSection,
-        old: FunctionSectionReader<'_>,
-    ) -> Result<(), Error> {
-        let types = old.into_iter().collect::<Result<Vec<_>, _>>()?;
-        for function in &self.order {
-            new.function(types[*function]);
-        }
-        Ok(())
-    }
-
-    fn parse_code_section(&mut self, new: &mut CodeSection, old: CodeSectionReader<'_>) -> Result<(), Error> {
-        let bodies = old.into_iter().collect::<Result<Vec<_>, _>>()?;
-        self.order
-            .clone()
-            .into_iter()
-            .try_for_each(|function| self.parse_function_body(new, bodies[function].clone()))
-    }
-}
-
 #[cfg(test)]
 mod tests {
-    use wasm_encoder::{EntityType, ExportKind, ExportSection, Function, ImportSection, TypeSection};
-
     use super::*;
-
-    /// Builds a module that imports function 0 and defines one function for each (constant, callee) pair,
-    /// which drops the constant and calls the callee. The last function that drops `REPEATED_CONSTANT` is
-    /// exported.
-    fn test_module(functions: &[(i64, u32)]) -> Vec<u8> {
-        let (mut types, mut imports) = (TypeSection::new(), ImportSection::new());
-        types.ty().function([], []);
-        imports.import("page", "draw", EntityType::Function(0));
-        let (mut declarations, mut exports, mut code) =
-            (FunctionSection::new(), ExportSection::new(), CodeSection::new());
-        for (constant, callee) in functions {
-            let mut body = Function::new([]);
-            body.instructions().i64_const(*constant).drop().call(*callee).end();
-            declarations.function(0);
-            code.function(&body);
-        }
-        let export_index =
-            functions.iter().rposition(|(constant, _)| *constant == REPEATED_CONSTANT).unwrap();
-        exports.export("main", ExportKind::Func, 1 + export_index as u32);
-        let mut module = Module::new();
-        module.section(&types).section(&imports).section(&declarations).section(&exports).section(&code);
-        module.finish()
-    }
-
-    const REPEATED_CONSTANT: i64 = 7_777_777_777_777_777;
+    use crate::functions::tests::{REPEATED_CONSTANT, test_module};
 
     #[test]
     fn reordering_groups_similar_functions_and_updates_calls_and_exports() {

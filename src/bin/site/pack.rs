@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io, thread};
 
-use ringside_pack::{ReorderError, brotli, gzip, reorder_functions};
+use ringside_pack::{ReorderError, brotli, gzip, merge_functions, reorder_functions};
 
 /// File types worth compressing: text and WebAssembly.
 const COMPRESSIBLE_EXTENSIONS: [&str; 8] = ["css", "html", "js", "json", "svg", "txt", "wasm", "webmanifest"];
@@ -38,7 +38,8 @@ pub(crate) enum SiteError {
 pub(crate) fn reorder_modules(dist: &Path) -> Result<(), SiteError> {
     for path in files_with_extension(dist, "wasm")? {
         if !path.with_added_extension("br").exists() {
-            let reordered = reorder_functions(&read_bytes(&path)?)
+            let reordered = merge_functions(&read_bytes(&path)?)
+                .and_then(|merged| reorder_functions(&merged))
                 .map_err(|source| SiteError::Reorder { path: path.clone(), source })?;
             write(&path, reordered)?;
         }
