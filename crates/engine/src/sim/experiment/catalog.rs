@@ -18,7 +18,8 @@ macro_rules! catalog {
 /// A heading, with the name and the JSON text of each of its scenarios, in display order.
 type Group = (&'static str, &'static [(&'static str, &'static str)]);
 
-const GROUPS: &[Group] = catalog! {
+/// As a constant, each crate that uses it would add a copy of all files to the WASM modules.
+static GROUPS: &[Group] = catalog! {
     "Healthy": [
         "healthy-3",
         "six-ingesters",
@@ -81,7 +82,7 @@ const GROUPS: &[Group] = catalog! {
 };
 
 /// A `Scenario` can't hold these, so the released functions leave them out.
-const VERSION_2_GROUPS: &[Group] = catalog! {
+static VERSION_2_GROUPS: &[Group] = catalog! {
     "Log lines": [
         "rollout-without-volumes",
         "forget-hides-lines",
