@@ -32,6 +32,14 @@ fn a_cycle_of_files_is_caught_even_through_a_reexport() {
 }
 
 #[test]
+fn a_reexport_of_another_crates_item_forms_no_cycle() {
+    assert_no_violations(find_cycles(&fake_files(&[
+        ("crates/x/src/a.rs", "use crate::b::Verdict; pub struct A;"),
+        ("crates/x/src/b.rs", "use crate::a::A; pub use ringside_finding::Verdict;"),
+    ])));
+}
+
+#[test]
 fn a_cycle_of_folders_is_caught_although_no_file_is_in_a_cycle() {
     let files = fake_files(&[
         ("crates/engine/src/a/mod.rs", "use crate::b::link::Link;"),

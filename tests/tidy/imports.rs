@@ -95,6 +95,7 @@ fn find_paths<'a>(
             "crate" if module.get(1) == Some(&"bin") => (&module[..3], 1),
             "crate" => (&module[..1], 1),
             "self" => (module, 1),
+            name if name.starts_with("ringside_") => (&module[..0], 0),
             _ => (&module[..module.len().saturating_sub(super_count)], super_count),
         };
         *path = [base, &path[prefix_len..]].concat();
