@@ -2,8 +2,9 @@
 
 use ringside_draw::ring::TracedStream;
 use ringside_engine::loki::service::{Availability, RequestPrediction};
+use ringside_simulator::health::faults::lacks_flushed_logs;
 use ringside_simulator::health::lines::LineStatus;
-use ringside_simulator::health::reasons::cause_sentences;
+use ringside_simulator::health::reasons::{LACKING_FLUSHED_LOGS, cause_sentences, object_store_note};
 use ringside_simulator::health::status::ClientRequest;
 use ringside_simulator::health::verdicts::push_label;
 use ringside_simulator::narration;
@@ -53,7 +54,7 @@ pub(super) fn badges(figure: &Figure) -> Vec<StatusBadge> {
         query.ingesters.len()
     );
     let mut push_badge = badge(ClientRequest::Push, push, push_count.clone());
-    let query_badge = badge(ClientRequest::Query, query, query_count);
+    let mut query_badge = badge(ClientRequest::Query, query, query_count);
     // As soon as anything is wrong, the push badge is about the traced stream, unless that would hide a
     // failure that neither badge shows otherwise.
     let pushes = status.of(ClientRequest::Push);
@@ -72,6 +73,13 @@ pub(super) fn badges(figure: &Figure) -> Vec<StatusBadge> {
         push_badge =
             StatusBadge { service: push.service, text: format!("{}: {outcome}", stream_name(stream)), why };
     }
+    if query_badge.service != Availability::Fails && lacks_flushed_logs(simulation, ClientRequest::Query) {
+        query_badge = StatusBadge {
+            service: Availability::NoSpare,
+            text: LACKING_FLUSHED_LOGS.to_owned(),
+            why: object_store_note(simulation).unwrap_or_default().to_owned(),
+        };
+    }
     vec![push_badge, query_badge]
 }
 
@@ -80,6 +88,12 @@ impl Figure {
     #[doc(hidden)]
     pub fn line_status(&self) -> Option<&LineStatus> {
         self.branch().line_status()
+    }
+
+    /// Whether the third badge only holds with the exception of a WAL replay.
+    #[doc(hidden)]
+    pub fn rests_on_replay(&self) -> bool {
+        self.line_status().is_some_and(|lines| lines.rests_on_replay)
     }
 
     /// The third badge. It isn't among [`Self::badges`], whose two entries are released.

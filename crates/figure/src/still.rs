@@ -5,6 +5,7 @@ use ringside_draw::palette::Role;
 use ringside_draw::scene::{Anchor, Scene};
 use ringside_draw::text_width::text_width;
 use ringside_engine::loki::service::Availability;
+use ringside_simulator::health::lines::REPLAY_EXCEPTION;
 use ringside_simulator::share::outage_picture::{OutagePainter, Picture};
 
 use super::Figure;
@@ -46,6 +47,9 @@ pub fn add_footer(picture: &mut Picture, figure: &Figure, caption: &str) {
             Availability::Fails => Role::Bad,
         };
         add_paragraph(picture, &badge.text, role, true);
+    }
+    if figure.rests_on_replay() {
+        add_paragraph(picture, REPLAY_EXCEPTION, Role::InkSoft, false);
     }
     add_paragraph(picture, &figure.caption_with_assumptions(caption), Role::Ink, false);
     picture.size.height += MARGIN;

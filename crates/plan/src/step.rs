@@ -12,14 +12,14 @@ pub(crate) enum Step {
     Command {
         before: &'static str,
         command: Cow<'static, str>,
-        after: &'static str,
+        after: Cow<'static, str>,
     },
 }
 
 impl Step {
     /// "Run `command`", followed by `after`, which begins with its punctuation.
     pub(crate) const fn run(command: &'static str, after: &'static str) -> Self {
-        Self::Command { before: "Run", command: Cow::Borrowed(command), after }
+        Self::Command { before: "Run", command: Cow::Borrowed(command), after: Cow::Borrowed(after) }
     }
 
     /// Deletes StatefulSets but not their pods.
@@ -29,7 +29,7 @@ impl Step {
         Self::Command {
             before: "Run",
             command: line.unwrap_or_default().into(),
-            after: ": the pods keep running.",
+            after: ": the pods keep running.".into(),
         }
     }
 }

@@ -2,8 +2,10 @@
 
 use maud::{Markup, html};
 use ringside_change::judge::ClusterModel;
+use ringside_change::route::step::Wait;
 use ringside_draw::timeline::format_share;
 use ringside_engine::base::markdown::{TextSpan, parse_spans};
+use ringside_simulator::health::lines::{REPLAY_EXCEPTION, REPLAY_PAGE};
 use ringside_simulator::setup::shape::Storage;
 use serde::Serialize;
 
@@ -16,11 +18,7 @@ pub(super) const REFUSED_LINES: &str = "Promtail and Alloy drop refused lines af
 pub(super) const SKIPPED_WAITS: &str =
     "Long waits are skipped: log lines age, but the clock doesn’t count that time.";
 
-/// It follows any word that lines are safe because every copy is replayed. The simulator doesn't have this bug of Loki's.
-const REPLAY_EXCEPTION: &str =
-    "One exception: a WAL replay can drop the newest lines of a stream that had just been idle.";
-/// Where the manual explains that: on the site, and in the repository.
-pub(super) const REPLAY_PAGE: &str = "manual/accuracy.html#what-a-wal-replay-can-miss";
+/// `REPLAY_PAGE` in the repository.
 pub(super) const REPLAY_FILE: &str = "docs/accuracy.md#what-a-wal-replay-can-miss";
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -54,9 +52,11 @@ pub(super) fn describe_replay_exception(address: &str) -> String {
 pub(super) fn describe_short_grace(model: ClusterModel) -> String {
     format!(
         "Pods are killed after {}\u{202f}s, but a flush is assumed to take {}\u{202f}s. Raise \
-         terminationGracePeriodSeconds. That is itself a restart, so send POST /flush first.",
+         terminationGracePeriodSeconds. That is itself a restart, so send POST /flush first, check that it worked, \
+         and wait {} for the index.",
         model.grace_secs,
-        model.flush_time.0.as_secs()
+        model.flush_time.0.as_secs(),
+        Wait::IndexAfterFlush.describe_default()
     )
 }
 

@@ -55,3 +55,20 @@ fn the_only_copy_is_lost_with_its_disk_or_by_a_shutdown_without_volumes() {
     }
     page.assert_console_is_clean();
 }
+
+#[test]
+fn after_a_replay_of_every_copy_the_status_leads_to_the_exception() {
+    let site = Site::start();
+    let page =
+        SimulatorPage::open_at(&site.address, "#/simulate?scenario=six-ingesters&t=1m", Screen::DESKTOP);
+    for headline in ["is gone", "2 of 6", "3 of 6"] {
+        page.click("[data-testid=fault-kill]");
+        page.wait_for_text("[data-testid=caption]", headline);
+    }
+    page.click("[data-testid=offer-start]");
+    page.wait_for_text(STATUS, "with one exception");
+    page.click(STATUS);
+    assert_no_violation(&page, "the exception of a replay");
+    page.click("[data-testid=replay-exception]");
+    page.wait_for_text("#what-a-wal-replay-can-miss", "What a WAL replay can miss");
+}

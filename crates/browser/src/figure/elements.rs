@@ -8,6 +8,7 @@ use ringside_engine::loki::service::Availability;
 use ringside_engine::sim::{Command, Pod};
 use ringside_figure::FigureControls::{Few, Full, Time};
 use ringside_figure::{Figure as FigureModel, FigureControls, GoalProgress, StatusBadge};
+use ringside_simulator::health::lines::REPLAY_PAGE;
 use wasm_bindgen::prelude::*;
 use web_sys::{Element, HtmlCanvasElement, HtmlElement, HtmlInputElement, Node};
 
@@ -165,6 +166,17 @@ impl FigureElements {
         self.buttons.time_slider.set_value_as_number(now);
     }
 
+    /// Qualifies the last badge, which says that no line is lost.
+    fn append_replay_link(&self) -> Option<()> {
+        let link: Element = append_element(&self.badges.last_child()?, "a", "figure-exception")?;
+        link.set_text_content(Some("with one exception"));
+        if !self.site_url.is_empty() {
+            let address = format!("{}{REPLAY_PAGE}", self.site_url);
+            set_attributes(&link, &[("href", &address), ("target", "_blank"), ("rel", "noopener")]);
+        }
+        Some(())
+    }
+
     /// Updates the badges, the narration, the text alternative and the button labels. With reduced motion,
     /// "Play" becomes "Next event".
     pub(super) fn update(&self, model: &FigureModel, narration: &str, badges: &[StatusBadge]) {
@@ -179,6 +191,9 @@ impl FigureElements {
                 badge_element.set_text_content(Some(&badge.text));
                 let _ = badge_element.set_attribute("title", &badge.why);
             }
+        }
+        if model.rests_on_replay() {
+            self.append_replay_link();
         }
         self.set_narration(narration);
         self.text_alternative.set_text_content(None);

@@ -470,9 +470,9 @@ impl FigureState {
         let narration = self.view_caption.clone().unwrap_or(narration);
         let badges = model.badges();
         let stream_key = model.ring_view().stream.as_ref().map_or(0, |stream| stream.key);
-        let lines = model.line_status().map_or("", |lines| lines.label());
+        let lines = model.line_status().map(|lines| (lines.label(), lines.rests_on_replay));
         let key =
-            format!("{narration}{lines}{stream_key}{}{:?}", model.is_playing(), model.selected_pod_name());
+            format!("{narration}{lines:?}{stream_key}{}{:?}", model.is_playing(), model.selected_pod_name());
         if key == self.text_cache_key && badges == self.badges {
             return;
         }

@@ -3,6 +3,7 @@
 mod random_walk;
 mod snippets;
 
+use ringside_engine::internal::{Change, ObjectStoreFault};
 use ringside_simulator::share::Permalink;
 use ringside_simulator::story::FAILING_STREAMS;
 
@@ -258,4 +259,15 @@ fn a_scenario_with_failing_streams_traces_a_failing_stream() {
             "{name}: {stream}"
         );
     }
+}
+
+#[test]
+fn queries_get_a_warning_while_the_object_store_is_down() {
+    let mut figure = six_ingester_figure();
+    let outage = Change::ObjectStore { fails: ObjectStoreFault::Everything };
+    figure.simulator.apply_actions(vec![outage.into()]).unwrap();
+    play_for(&mut figure, Duration::from_secs(5));
+
+    assert_eq!(figure.badges()[1].text, "queries lack flushed logs");
+    assert_eq!(figure.badges()[1].service, Availability::NoSpare);
 }

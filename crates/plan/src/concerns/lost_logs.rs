@@ -13,24 +13,39 @@ use super::questions::{UNREAD_SETTING_KEY, WITH_MANIFESTS, WITH_VERSION};
 use crate::comparison::ClusterComparison;
 use crate::deployment::RolloutStrategy;
 use crate::report::format::describe_share;
+use crate::step::Step;
+
+/// Loki's image has no curl, so the request goes through the API server.
+const FLUSH_COMMAND: &str =
+    "kubectl create --raw /api/v1/namespaces/NAMESPACE/pods/POD:3100/proxy/flush -f /dev/null";
+
+fn request_flush(before: &'static str, then: &str) -> Step {
+    Step::Command { before, command: FLUSH_COMMAND.into(), after: format!(". {then}").into() }
+}
 
 /// The manual step that makes ingesters flush their logs on shutdown, when they wouldn't otherwise. That flush can't be
 /// checked before the disk is gone, so another one goes first.
-pub(crate) const FLUSH_STEP: &str = "POST /flush to every ingester, and wait until loki_ingester_flush_queue_length \
-    is 0. If loki_ingester_chunks_flush_failures_total rises, stop, and repair the object store. Otherwise, POST \
-    /ingester/prepare_shutdown to each, so that it flushes the rest when it stops.";
-
-/// The same for a Loki that lacks `prepare_shutdown`.
-fn old_flush_step() -> String {
-    format!(
-        "Stop the clients, POST /flush to every ingester, and check that no flush fails. Then wait {} for the index. \
-         Clients that don’t save their position in each file skip the lines from that time.",
-        Wait::IndexAfterFlush.describe_default()
+pub(super) fn prepare_shutdown_step() -> Step {
+    request_flush(
+        "POST /flush to every ingester, with",
+        "Wait until loki_ingester_flush_queue_length is 0. If loki_ingester_chunks_flush_failures_total rises, stop, and \
+         repair the object store. Otherwise, POST /ingester/prepare_shutdown to each, so that it flushes the rest when \
+         it stops.",
     )
 }
 
-pub(crate) fn flush_step(comparison: &ClusterComparison) -> String {
-    if comparison.current().is_outdated() { old_flush_step() } else { FLUSH_STEP.to_owned() }
+/// The same for a Loki that lacks `prepare_shutdown`.
+fn old_flush_step() -> Step {
+    let then = format!(
+        "Check that no flush fails. Then wait {} for the index. Clients that don’t save their position in each file skip \
+         the lines from that time.",
+        Wait::IndexAfterFlush.describe_default()
+    );
+    request_flush("Stop the clients, and POST /flush to every ingester, with", &then)
+}
+
+pub(crate) fn flush_step(comparison: &ClusterComparison) -> Step {
+    if comparison.current().is_outdated() { old_flush_step() } else { prepare_shutdown_step() }
 }
 
 /// How to flush an ingester, and how to know that it worked. It is followed by the ingesters' names.
@@ -85,8 +100,9 @@ pub(super) fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Conc
         let volumes_sentence =
             "The ingesters’ volumes are deleted with their pods, and nothing is flushed before.";
         let explanation = join_sentences([&*comparison.restart_reason(), volumes_sentence]);
-        let concern =
-            regression("lost-logs", summary, explanation).with_steps(&[&flush_step(comparison), "Merge."]);
+        let concern = regression("lost-logs", summary, explanation)
+            .with_step(flush_step(comparison))
+            .with_step("Merge.".into());
         return Some(concern.usual_if(!comparison.current().is_persistent, "restart-loses-logs"));
     }
     let removed_names: Vec<_> = comparison.removed_members.iter().map(|member| &member.name).collect();
@@ -105,7 +121,7 @@ pub(super) fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Conc
     let flush_step = if comparison.current().is_outdated() {
         old_flush_step()
     } else {
-        format!("{DRAIN_REQUEST} {names}{order}. {DRAIN_PROOF}")
+        Step::Words(format!("{DRAIN_REQUEST} {names}{order}. {DRAIN_PROOF}"))
     };
     let (logs, reason) = match rings.share_stored_only_on(is_removed) {
         0.0 => ("can be".to_owned(), "a push succeeds once they alone have it"),
@@ -119,8 +135,9 @@ pub(super) fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Conc
         "Merge. Queries can lack those logs for up to {} after the last exit.",
         Wait::IndexAfterExit.describe_default()
     );
-    removes_quorum(comparison)
-        .then(|| regression("lost-logs", summary, explanation).with_steps(&[&flush_step, &merge_step]))
+    removes_quorum(comparison).then(|| {
+        regression("lost-logs", summary, explanation).with_step(flush_step).with_step(Step::Words(merge_step))
+    })
 }
 
 /// Whether the ingesters that go away can be the only ones with an accepted line.
@@ -159,11 +176,16 @@ pub(super) fn flush_cut_short(comparison: &ClusterComparison) -> Option<Concern>
     let concern = regression(
         "flush-cut-short",
         format!("ingesters are killed after {grace}, before they have flushed their logs"),
-        format!(
-            "A flush {takes} {flush}, and no volume brings the rest back. Raise terminationGracePeriodSeconds first. \
-             That is itself a restart, so POST /flush to every ingester before it, and check that it worked."
-        ),
+        format!("A flush {takes} {flush}, and no volume brings the rest back."),
     );
+    let wait = format!(
+        "Then check that loki_ingester_flush_queue_length is 0 and no flush has failed, and wait {} for the index. The \
+         next step is itself a restart.",
+        Wait::IndexAfterFlush.describe_default()
+    );
+    let concern = concern
+        .with_step(request_flush("POST /flush to every ingester, with", &wait))
+        .with_step("Raise terminationGracePeriodSeconds in an upgrade of its own, and then merge.".into());
     let is_usual = comparison.removed_members.is_empty() && !current.is_persistent;
     Some(concern.usual_if(is_usual, "restart-cuts-flush"))
 }

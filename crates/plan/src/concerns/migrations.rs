@@ -6,7 +6,7 @@ use ringside_engine::base::text::format_short_list;
 use ringside_engine::sim::Target;
 
 use super::concern::{Concern, open_question, regression};
-use super::lost_logs::{DRAIN_PROOF, DRAIN_REQUEST, FLUSH_STEP, describe_removal};
+use super::lost_logs::{DRAIN_PROOF, DRAIN_REQUEST, describe_removal, prepare_shutdown_step};
 use crate::comparison::ClusterComparison;
 use crate::deployment::{DeployedCluster, RolloutStrategy};
 
@@ -53,7 +53,8 @@ pub(super) fn stateful_sets_replaced(comparison: &ClusterComparison) -> Option<C
 
 fn flush_on_shutdown_step() -> String {
     format!(
-        "Set ingester.wal.flush_on_shutdown: true in Loki’s configuration, unless it is set, and let all pods restart. It only applies from a pod’s next start, so if the write pods have no volumes, first {FLUSH_STEP}"
+        "Set ingester.wal.flush_on_shutdown: true in Loki’s configuration, unless it is set, and let all pods restart. It only applies from a pod’s next start, so if the write pods have no volumes, first {}",
+        prepare_shutdown_step()
     )
 }
 

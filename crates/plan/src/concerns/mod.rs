@@ -92,7 +92,7 @@ fn kubernetes_hazards(comparison: &ClusterComparison) -> impl Iterator<Item = Co
                 "Copy the pod’s data before you replace it: its disk has the only copy of all logs.".into(),
             ];
         } else if concern.key == "refused" && !concern.steps.is_empty() && comparison.loses_volumes() {
-            concern.steps.insert(1, flush_step(comparison).as_str().into());
+            concern.steps.insert(1, flush_step(comparison));
         }
         concern
     })

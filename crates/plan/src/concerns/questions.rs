@@ -29,7 +29,7 @@ pub(super) const WITH_VERSION: Step = Step::run(
 pub(super) const WITH_MANIFESTS: Step = Step::Command {
     before: "Render both sides (helm template, helmfile template, kustomize build or flux build), and run",
     command: Cow::Borrowed("ringside plan old-manifests.yaml new-manifests.yaml"),
-    after: ".",
+    after: Cow::Borrowed("."),
 };
 
 /// Replaces the concerns that the doubts undermine, and adds the doubts themselves.

@@ -316,7 +316,7 @@ pub(crate) fn manual_steps(
             });
             let delete =
                 |pods| Step::Words(format!("Delete {pods}, and wait until all ingesters are Ready."));
-            let flush = comparison.loses_volumes().then(|| concerns::flush_step(comparison).as_str().into());
+            let flush = comparison.loses_volumes().then(|| concerns::flush_step(comparison));
             flush.into_iter().chain(pod_ranges.map(delete)).collect()
         }
         None => {

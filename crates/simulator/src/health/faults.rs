@@ -40,6 +40,10 @@ pub(crate) fn refuses_for_full_disk(pod: &Pod) -> bool {
     pod.process.as_deref().is_some_and(is_throttled)
 }
 
+pub(crate) fn is_object_store_failing(simulation: &Simulation) -> bool {
+    object_store_fault(simulation).is_some_and(|fault| fault != ObjectStoreFault::Nothing)
+}
+
 /// Whether such requests succeed without the logs that are only in the object store.
 pub fn lacks_flushed_logs(simulation: &Simulation, request: ClientRequest) -> bool {
     request == ClientRequest::Query && object_store_fault(simulation) == Some(ObjectStoreFault::Everything)

@@ -6,6 +6,12 @@ use ringside_engine::sim::Simulation;
 
 use super::usual_tokens::{USUAL_TOKENS, has_few_tokens};
 
+/// It follows any word that lines are safe because every copy is replayed. The simulator doesn't have this bug of Loki's.
+pub const REPLAY_EXCEPTION: &str =
+    "One exception: a WAL replay can drop the newest lines of a stream that had just been idle.";
+/// Where the site explains that.
+pub const REPLAY_PAGE: &str = "manual/accuracy.html#what-a-wal-replay-can-miss";
+
 #[derive(Debug, Clone, PartialEq)]
 pub struct LineStatus {
     pub level: LineLevel,
@@ -17,6 +23,8 @@ pub struct LineStatus {
     pub(crate) gaps: Vec<LineGap>,
     /// Whether clients are still trying to send lines.
     pub has_refused: bool,
+    /// Whether [`REPLAY_EXCEPTION`] applies to the word that no line is lost.
+    pub rests_on_replay: bool,
 }
 
 #[derive(Debug, Clone)]
@@ -46,6 +54,7 @@ impl LineProbe {
                 usual_share: None,
                 gaps: Vec::new(),
                 has_refused: false,
+                rests_on_replay: false,
             });
         };
         let level = level_of(&shares, &account);
@@ -54,7 +63,10 @@ impl LineProbe {
         if level.has_gaps() && share < 1.0 && has_few_tokens(simulation) {
             usual_share = self.usual_watcher.shares(&account).map(|usual| share_at(level, &usual));
         }
-        Some(LineStatus { level, share, usual_share, has_refused: shares.waiting > 0.0, gaps: shares.gaps })
+        let has_refused = shares.waiting > 0.0;
+        let rests_on_replay =
+            matches!(level, LineLevel::Safe | LineLevel::Offline) && account.may_rest_on_replay();
+        Some(LineStatus { level, share, usual_share, has_refused, rests_on_replay, gaps: shares.gaps })
     }
 
     /// Call this if the run continues from an earlier instant.

@@ -133,8 +133,11 @@ pub(crate) fn describe_object_store(simulation: &Simulation) -> Option<Sentences
     Some(fault.then(effect))
 }
 
+/// The label of queries that succeed while the object store is down.
+pub const LACKING_FLUSHED_LOGS: &str = "queries lack flushed logs";
+
 /// One sentence, for a story that is about something else. `None` while the object store works.
-pub(crate) fn object_store_note(simulation: &Simulation) -> Option<&'static str> {
+pub fn object_store_note(simulation: &Simulation) -> Option<&'static str> {
     match object_store_fault(simulation)? {
         ObjectStoreFault::Nothing => None,
         ObjectStoreFault::Writes => Some("Ingesters can’t flush, because the object store refuses writes."),

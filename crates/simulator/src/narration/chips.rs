@@ -5,7 +5,7 @@ use std::sync::Arc;
 use ringside_engine::loki::service::{Availability, ServiceLevel};
 
 use crate::health::faults::lacks_flushed_logs;
-use crate::health::reasons::{ZONE_AWARENESS_NOTE, cause_sentences, object_store_note};
+use crate::health::reasons::{LACKING_FLUSHED_LOGS, ZONE_AWARENESS_NOTE, cause_sentences, object_store_note};
 use crate::health::status::{Cause, ClientRequest};
 use crate::health::usual_tokens::{describe_usual_share, has_few_tokens, mean_failing_share};
 use crate::health::verdicts::{
@@ -64,7 +64,7 @@ pub fn request_chips(run: &Branch, diagram: &ClusterDiagram) -> [Chip; 2] {
             let note = object_store_note(simulation).unwrap_or_default().to_owned();
             verdict.arithmetic.insert(0, std::mem::replace(&mut verdict.sentence, note));
             verdict.service = Availability::NoSpare;
-            verdict.word = "queries lack flushed logs".to_owned();
+            verdict.word = LACKING_FLUSHED_LOGS.to_owned();
         }
         let ids = verdict.culprits.iter().filter_map(|instance| Some(worst?.1.0.id(*instance)));
         Chip { culprit: first_pod(run, ids), verdict }

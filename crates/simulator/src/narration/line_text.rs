@@ -6,7 +6,7 @@ use ringside_engine::internal::{Cause, LineGap};
 use ringside_engine::loki::service::Availability;
 use ringside_engine::sim::Simulation;
 
-use crate::health::lines::LineStatus;
+use crate::health::lines::{LineStatus, REPLAY_EXCEPTION};
 use crate::health::usual_tokens::describe_usual_share;
 use crate::story::ingester_names::{format_ingester_count, list_ingesters};
 use crate::story::sentences::Sentences;
@@ -70,6 +70,9 @@ impl LineStatus {
             if self.gaps[..index].iter().all(|worse| worse.cause != gap.cause) {
                 text = text.chain(explain_gap(gap, simulation));
             }
+        }
+        if self.rests_on_replay {
+            text = text.then(REPLAY_EXCEPTION);
         }
         if self.has_refused && self.level != LineLevel::Dropped {
             text = text.then("Clients keep refused lines, and try again for about 4 minutes.");

@@ -60,7 +60,10 @@ impl OutagePainter {
         // A bold character is at most two thirds as wide as it is high.
         let title_size = (LANES_SIZE.width * 1.5 / title.len() as f64).min(28.0).floor();
         add_text(&mut scene, (MARGIN, 48.0), Role::Ink, title_size, &title).strong = true;
-        let origin = format!("{} · simulated with Ringside", cluster_label(&run.spec().base()));
+        let mut origin = format!("{} · simulated with Ringside", cluster_label(&run.spec().base()));
+        if run.line_status().is_some_and(|lines| lines.rests_on_replay) {
+            origin += " · a real WAL replay can drop lines of idle streams";
+        }
         add_text(&mut scene, (MARGIN, 81.0), Role::Ink, 19.0, &summarize_lines(&run));
         add_text(&mut scene, (MARGIN, 108.0), Role::InkSoft, 15.0, &origin);
         let lanes = paint_lanes(&run, from.saturating_sub(to.since(from) / 8), to, LANES_SIZE);

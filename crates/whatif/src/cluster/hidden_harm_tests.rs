@@ -238,6 +238,19 @@ fn the_table_and_the_questions_lose_the_lines_that_a_short_grace_period_cuts_off
 }
 
 #[test]
+fn every_advice_to_raise_the_grace_period_waits_for_the_flush_and_its_index() {
+    let values = fixture("short-grace.yaml");
+
+    for advice in [
+        restart_loss(&values).unwrap().advice,
+        table(&query("survives", &values)),
+        plan_restart(&values, "write").order.join(" "),
+    ] {
+        assert!(advice.contains("check that") && advice.contains("wait 25 minutes"), "{advice}");
+    }
+}
+
+#[test]
 fn a_flush_that_fits_into_the_grace_period_only_hides_lines() {
     let mut query = query("survives", &edited("short-grace.yaml", "Seconds: 1", "Seconds: 20"));
     assert_eq!(upgrade_row(&query).1, "Recent ones lost");

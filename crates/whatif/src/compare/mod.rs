@@ -28,12 +28,13 @@ use model::{Assumptions, Comparison, Metric};
 use ring_state::NOT_ACTIVE;
 use ringside_change::release::{Mode, Release};
 use ringside_change::route::ChangeRoute;
+use ringside_simulator::health::lines::REPLAY_PAGE;
 use serde_json::{Value, json};
 pub use steps::StepData;
 
 use super::counting::multi_stream_pushes::STREAMS_PER_PUSH;
 use super::counting::zone_sizes::ZONES;
-use super::notes::{REPLAY_FILE, REPLAY_PAGE, text};
+use super::notes::{REPLAY_FILE, text};
 use super::parameter::{
     DOWN_MINUTES, FACTOR, FLUSH_ON_SHUTDOWN, HEARTBEAT_TIMEOUT, HOW, INGEST_RATE_MB, PER_DAY, STORAGE,
     STREAM_LIMIT, STREAMS, UNREADY_PODS, VOLUMES, ZONE_PERCENT,

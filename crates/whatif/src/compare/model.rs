@@ -241,8 +241,7 @@ impl Comparison {
 
     /// Whether a restart of either cluster only keeps its recent lines because every copy is replayed.
     pub(super) fn rests_on_replay(&self) -> bool {
-        let model = |shape| ClusterModel::new(shape, self.route.start.mode).with_grace(self.route.grace_secs);
-        self.shapes.into_iter().any(|shape| model(shape).replays_every_copy(Event::Upgrade))
+        self.models().into_iter().any(|model| model.replays_every_copy(Event::Upgrade))
     }
 
     pub(super) fn with_restart_costs(mut self) -> Self {

@@ -5,6 +5,7 @@ use ringside_change::judge::{ClusterModel, JudgedEvent};
 use ringside_change::outcome::{LineOutcome, Outcome};
 use ringside_cluster::facts::FindingWords;
 use ringside_engine::base::text::{capitalize, plural_without_separators as plural};
+use ringside_simulator::health::lines::REPLAY_PAGE;
 use ringside_simulator::pods::ingester_cards;
 use ringside_simulator::setup::shape::Storage;
 use serde_json::{Map, Value, json};
@@ -16,7 +17,7 @@ use super::words::{NO_OBJECT_STORE, NO_REMEDY, describe_event, explain, pod_noun
 use crate::cluster::open::describe_setting;
 use crate::cluster::page::comparison_query;
 use crate::cluster::sources::Caveat;
-use crate::notes::{REPLAY_PAGE, render_replay_exception, text};
+use crate::notes::{render_replay_exception, text};
 use crate::run_view::cards::MAX_CARDS;
 use crate::run_view::{Column, RunView, render_now_and_after};
 use crate::{SITE_PLACEHOLDER, WhatIfQuery, WhatifError};

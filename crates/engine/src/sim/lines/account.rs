@@ -96,6 +96,26 @@ impl<'a> LineAccount<'a> {
         self.ledger.routes.latest().iter().all(Route::has_spare)
     }
 
+    /// Whether so many ingesters have replayed unflushed lines that a stream may have no other copy of them.
+    pub fn may_rest_on_replay(&self) -> bool {
+        let config = self.simulation.ring_config(None);
+        let ingesters = self.simulation.pods.iter().filter(|pod| pod.is_ingester());
+        let copy_count = config.replication_factor.min(ingesters.clone().count());
+        let first_line_at = self.seconds().start * SECOND;
+
+        let mut holders = Vec::new();
+        for pod in ingesters {
+            let holder = if config.zone_awareness_enabled { &pod.zone } else { &pod.name };
+            if holders.len() < copy_count
+                && !holders.contains(&holder)
+                && self.ledger.storage(pod.index).has_replayed_unflushed(first_line_at)
+            {
+                holders.push(holder);
+            }
+        }
+        !holders.is_empty() && holders.len() == copy_count
+    }
+
     /// The ring key of a stream that the cluster's tenant pushes.
     pub fn key_of(&self, labels: &Labels) -> u32 {
         token_for(&self.simulation.world.options.workload.tenant, with_service_name(labels).to_string())

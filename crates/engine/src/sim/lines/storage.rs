@@ -109,6 +109,23 @@ impl StorageLog {
         entries.any(|entry| entry.event == StorageEvent::FlushRequested)
     }
 
+    /// Whether lines have depended on a replay since `from`, because a process ended without flushing them.
+    pub(super) fn has_replayed_unflushed(&self, from: Nanos) -> bool {
+        let mut is_flushed = false;
+        let mut is_only_in_wal = false;
+        for entry in self.0.iter().filter(|entry| entry.at >= from) {
+            match entry.event {
+                StorageEvent::Started => is_flushed = false,
+                StorageEvent::FlushedOnShutdown => is_flushed = true,
+                StorageEvent::MemoryDropped { keeps_wal } => is_only_in_wal = keeps_wal && !is_flushed,
+                StorageEvent::DiskLost => is_only_in_wal = false,
+                StorageEvent::Replayed if is_only_in_wal => return true,
+                _ => {}
+            }
+        }
+        false
+    }
+
     pub(crate) fn age(&mut self, time: Nanos) {
         for entry in &mut self.0 {
             entry.at -= time;

@@ -11,6 +11,7 @@ use ringside_engine::loki::service::{Availability, ServiceLevel};
 use ringside_simulator::Branch;
 use ringside_simulator::actions::menu::MenuTarget;
 use ringside_simulator::health::faults::lacks_flushed_logs;
+use ringside_simulator::health::lines::REPLAY_PAGE;
 use ringside_simulator::health::status::ClientRequest;
 use ringside_simulator::narration::chips::{Chip, readiness_chip, request_chips, usual_push_share};
 
@@ -38,6 +39,7 @@ enum NextStep {
     RunUntilRecovered,
     ShowPod(u32, Arc<str>),
     ShowCopies,
+    ReadAboutReplay,
 }
 
 impl Row {
@@ -57,10 +59,15 @@ impl Row {
         }
     }
 
+    fn needs_explanation(&self) -> bool {
+        self.severity != Availability::Works || self.next_step == Some(NextStep::ReadAboutReplay)
+    }
+
     fn for_lines(run: &Branch) -> Option<Self> {
         let lines = run.line_status()?;
         let is_retried = lines.has_refused && lines.level != LineLevel::Dropped;
         let short_label = match lines.level {
+            _ if lines.rests_on_replay => "Log lines replayed",
             LineLevel::Safe | LineLevel::Offline if lines.has_refused => "Accepted lines kept",
             LineLevel::Safe => "Log lines safe",
             LineLevel::Offline => "No log lines lost",
@@ -69,16 +76,23 @@ impl Row {
             LineLevel::NoneAccepted | LineLevel::Dropped => "Log lines refused",
             LineLevel::Unknown => "Log lines unknown",
         };
+        let note = match lines.extent() {
+            None if is_retried => Some("clients retry refused ones for minutes".to_owned()),
+            None if lines.rests_on_replay => Some("with one exception".to_owned()),
+            extent => extent,
+        };
         Some(Self {
             severity: lines.severity(),
             label: lines.label().to_owned(),
             short_label,
-            note: lines
-                .extent()
-                .or_else(|| is_retried.then(|| "clients retry refused ones for minutes".to_owned())),
+            note,
             has_no_spare: false,
             explanation: lines.explanation(run.simulation()),
-            next_step: Some(NextStep::ShowCopies),
+            next_step: Some(if lines.rests_on_replay {
+                NextStep::ReadAboutReplay
+            } else {
+                NextStep::ShowCopies
+            }),
         })
     }
 }
@@ -164,7 +178,8 @@ fn VerdictRow(row: Memo<Option<Row>>, test_id: String, is_compared: bool) -> imp
             {move || has_no_spare().then(|| view! { " "<span class="lab-tag">"no spare"</span> })}
         }
     };
-    let can_unfold = Memo::new(move |_| Some(availability.get()? != Availability::Works && !is_compared));
+    let can_unfold =
+        Memo::new(move |_| row.with(|row| Some(row.as_ref()?.needs_explanation() && !is_compared)));
     move || {
         Some(if can_unfold.get()? {
             view! {
@@ -186,23 +201,33 @@ fn Explanation(row: Memo<Option<Row>>) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let text = Memo::new(move |_| row.with(|row| Some(row.as_ref()?.explanation.clone())));
     let next_step = Memo::new(move |_| row.with(|row| row.as_ref()?.next_step.clone()));
-    let render_button = move |step: NextStep| {
-        let (test_id, label) = match &step {
-            NextStep::RunUntilRecovered => ("when-over", "Run until it works again".to_owned()),
-            NextStep::ShowPod(_, name) => ("show-culprit", format!("Show {name}")),
-            NextStep::ShowCopies => ("show-copies", "Show the copies".to_owned()),
+    let render_step = move |step: NextStep| {
+        let button = |test_id: &'static str, label: String, action: Box<dyn Fn()>| {
+            view! { <button type="button" class="chip" data-testid=test_id on:click=move |_| action()>{label}</button> }.into_any()
         };
-        let take_step = move |_| match step {
-            NextStep::RunUntilRecovered => session.run_action(UiAction::UntilRecovered),
-            NextStep::ShowPod(pod, _) => session.select(MenuTarget::Node(pod)),
-            NextStep::ShowCopies => session.open_tab(StageTab::Copies),
-        };
-        view! { <button type="button" class="chip" data-testid=test_id on:click=take_step>{label}</button> }
+        match step {
+            NextStep::RunUntilRecovered => {
+                let run = move || session.run_action(UiAction::UntilRecovered);
+                button("when-over", "Run until it works again".to_owned(), Box::new(run))
+            }
+            NextStep::ShowPod(pod, name) => {
+                let select = move || session.select(MenuTarget::Node(pod));
+                button("show-culprit", format!("Show {name}"), Box::new(select))
+            }
+            NextStep::ShowCopies => {
+                let open = move || session.open_tab(StageTab::Copies);
+                button("show-copies", "Show the copies".to_owned(), Box::new(open))
+            }
+            NextStep::ReadAboutReplay => {
+                view! { <a href=REPLAY_PAGE data-testid="replay-exception">"See when that happens"</a> }
+                    .into_any()
+            }
+        }
     };
     view! {
         <div class="lab-explained" data-testid="explained">
             <p>{move || text.get().map(|text| render_prose(&text))}</p>
-            {move || next_step.get().map(render_button)}
+            {move || next_step.get().map(render_step)}
         </div>
     }
 }

@@ -1,5 +1,7 @@
 //! What the story says and offers about log lines.
 
+use ringside_engine::sim::GoDuration;
+
 use super::*;
 use crate::actions::remedy::offers::{OfferKind, offers};
 use crate::narration::chips::usual_push_share;
@@ -100,5 +102,35 @@ fn the_story_says_why_requests_wait_without_a_backend_or_at_a_hung_pod() {
         apply_at(&mut simulator, &[(30, command)]);
         seek_secs(&mut simulator, 35);
         assert!(narration(&simulator).contains(sentence), "{}", narration(&simulator));
+    }
+}
+
+#[test]
+fn safe_lines_name_the_exception_once_every_copy_has_been_replayed() {
+    for (killed, is_named) in [(&[3][..], false), (&[3, 4], false), (&[2, 3, 4], true)] {
+        let mut simulator = with_killed(open_scenario("six-ingesters"), killed);
+        let start =
+            |number| Command::Start { pod: format!("ingester-{number}"), rename: None, address: None };
+        simulator.apply_commands(killed.iter().map(start).collect()).unwrap();
+        seek_secs(&mut simulator, 150);
+        let text = simulator.current().line_status().unwrap().explanation(simulator.simulation());
+
+        assert_eq!(level(&simulator), LineLevel::Safe);
+        assert_eq!(text.contains("One exception"), is_named, "{killed:?}: {text}");
+    }
+}
+
+#[test]
+fn an_upgrade_only_rests_on_the_replay_without_a_flush_on_shutdown() {
+    for flushes_on_shutdown in [false, true] {
+        let mut spec = RunSpec::built_in("six-ingesters").unwrap();
+        spec.options.ingester.flush_on_shutdown = flushes_on_shutdown;
+        spec.options.deployment.termination_grace_period = GoDuration::secs(300);
+        let mut simulator = Simulator::from_spec(spec).unwrap();
+        apply_at(&mut simulator, &[(60, r#"{"rollout": {"group": "ingester"}}"#)]);
+        seek_secs(&mut simulator, 420);
+        let text = simulator.current().line_status().unwrap().explanation(simulator.simulation());
+
+        assert_eq!(text.contains("One exception"), !flushes_on_shutdown, "{text}");
     }
 }
