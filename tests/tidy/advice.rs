@@ -1,5 +1,6 @@
 //! Checks the commands and the advice that pages spell out, for mistakes that only show on some charts.
 
+use regex::Regex;
 use serde_json::Value;
 
 use crate::{Files, assert_no_violations, text_files};
@@ -75,6 +76,22 @@ fn a_lesson_that_advises_a_restart_warns_of_an_empty_dir() {
 
     assert_no_violations(find_lines(&lessons(), |line| {
         ADVICE.iter().any(|advice| line.contains(advice)) && !line.contains("emptyDir")
+    }));
+}
+
+#[test]
+fn a_fix_of_the_doctor_that_restarts_a_pod_warns_of_an_empty_dir() {
+    let advice =
+        "(?i)restart (this pod|th(e|at) pods?|only |the ingester|pods )|raise (the|its) memory limit";
+    let advice = Regex::new(advice).unwrap();
+
+    let mut files = text_files();
+    files.retain(|path, _| path.starts_with("crates/doctor/src/logs/") && path.ends_with(".json"));
+    assert!(!files.is_empty());
+
+    assert_no_violations(find_lines(&files, |line| {
+        let is_fix = line.trim_start().starts_with("\"fix\"");
+        is_fix && advice.is_match(line) && !line.contains("emptyDir")
     }));
 }
 

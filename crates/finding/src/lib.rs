@@ -29,6 +29,10 @@ pub use verdict::Verdict;
 pub const FORGET_COST: &str = "If you forget 2 or more ingesters, queries can succeed but lack recent \
     lines until those pods return with their disks. Keep their volumes.";
 
+/// It follows any advice to restart or delete a pod that may be an ingester.
+#[doc(hidden)]
+pub const RESTART_COST: &str = "A restart deletes any logs on an emptyDir.";
+
 /// The first thing to do about a finding. It only inspects the cluster and changes nothing.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct NextStep {

@@ -2,10 +2,9 @@
 //! instead: files that other parts of Ringside save, images, and the output of other tools.
 
 use ringside_engine::base::json;
-use ringside_finding::Urgency;
+use ringside_finding::{Urgency, Verdict};
 
 use super::archive;
-use crate::rings::Verdict;
 
 /// An input from which a real cluster can't be diagnosed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]

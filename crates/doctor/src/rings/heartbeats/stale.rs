@@ -6,7 +6,7 @@ use ringside_cluster::command::Action;
 use ringside_engine::base::text::is_or_are;
 use ringside_engine::base::time::format_age;
 use ringside_engine::loki::service::Availability;
-use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+use ringside_finding::{Diagnostic, FindingKind as Kind, RESTART_COST, Step, Verdict};
 
 use crate::rings::facts::instances::{DownEvidence, InstanceEvidence};
 use crate::rings::facts::overview::ClusterEvidence;
@@ -140,7 +140,8 @@ fn hung_processes<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a
         if hung.iter().any(|instance| evidence.is_hung_entry_point(instance)) {
             text.state(format!("Requests that reach {} hang.", agree(count, "it", "them")));
             if hung.iter().all(|instance| evidence.census.is_running(&instance.id)) {
-                text.fix = format!("If it stays so, delete the pod {id}, so that it is replaced.");
+                text.fix =
+                    format!("If it stays so, delete the pod {id}, so that it is replaced. {RESTART_COST}");
             }
             if evidence.census.gets_requests_while_unready(id) == Some(true) {
                 text.explain(format!("Its Service sends requests to {id} even while it isn’t ready."));

@@ -6,7 +6,7 @@ use ringside_cluster::command::Action;
 use ringside_engine::base::text::{capitalize, format_list, is_or_are};
 use ringside_engine::dskit::ring::DisplayedState;
 use ringside_engine::loki::service::Availability;
-use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+use ringside_finding::{Diagnostic, FindingKind as Kind, RESTART_COST, Step, Verdict};
 
 use crate::rings::facts::instances::{InstanceEvidence, max_heartbeat_age};
 use crate::rings::facts::overview::ClusterEvidence;
@@ -86,7 +86,7 @@ fn split_brain<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> 
                 "The rings don’t merge again by themselves unless memberlist.rejoin_interval is set.",
             );
         }
-        text.explain(format!("Fix the cause, then {}.", evidence.restart_advice(&sides)));
+        text.explain(format!("Fix the cause, then {}. {RESTART_COST}", evidence.restart_advice(&sides)));
     }))
 }
 

@@ -4,7 +4,7 @@ use ringside_cluster::access::request_error::RequestError;
 use ringside_engine::base::text::{capitalize, format_list, is_or_are};
 use ringside_engine::base::time::format_age;
 use ringside_engine::dskit::ring::InstanceState;
-use ringside_finding::Finding;
+use ringside_finding::{Finding, RESTART_COST};
 
 use crate::rings::facts::instances::{DownEvidence, InstanceEvidence};
 use crate::rings::facts::overview::ClusterEvidence;
@@ -94,7 +94,7 @@ impl ClusterEvidence<'_> {
         let pods = agree(hung.len(), "that pod", "those pods, one at a time");
         text.explain(format!(
             "{condition} {it_is} probably hung or cut off: check the network first, then restart only \
-             {pods}."
+             {pods}. {RESTART_COST}"
         ));
     }
 }
