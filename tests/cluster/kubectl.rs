@@ -126,3 +126,32 @@ fn a_lokistack_is_read_through_its_internal_port() {
     check.assert_status(0);
     assert!(check.stdout.contains("read from ConfigMap loki"), "{}", check.stdout);
 }
+
+#[test]
+fn an_internal_port_does_not_excuse_a_config_that_fails() {
+    let cluster = Cluster::lock();
+    let situation = Situation { internal_port: Some(3101), is_config_failing: true, ..situation::healthy() };
+    let _loki = cluster.install("failing", &situation);
+    let check = run(&cluster, "check -n failing");
+    check.assert_status(1);
+    assert!(check.stdout.contains("500 Internal Server Error"), "{}", check.stdout);
+}
+
+#[test]
+fn the_suggested_command_sends_a_flush_through_the_api_server() {
+    let cluster = Cluster::lock();
+    let loki = cluster.install("flush", &situation::healthy());
+    let values = include_str!("../fixtures/clusters/short-grace.yaml");
+    fs::write(file("old.yaml"), values).unwrap();
+    fs::write(file("new.yaml"), values.replace("\nwrite:\n", "\nwrite:\n  podAnnotations: {a: b}\n"))
+        .unwrap();
+    let plan = run(&cluster, &format!("plan {} {}", file("old.yaml").display(), file("new.yaml").display()));
+    let line = plan.stdout.lines().find(|line| line.contains("kubectl create")).expect(&plan.stdout);
+    let arguments = line.split_once("kubectl ").unwrap().1;
+
+    // The simulated pod has no such page, so kubectl's status says nothing.
+    let arguments = arguments.replace("NAMESPACE", "flush").replace("POD", "loki-0");
+    command("kubectl").args(["--context", "admin"]).args(arguments.split(' ')).output().unwrap();
+
+    assert_eq!(loki.requested_paths(), ["/flush"]);
+}

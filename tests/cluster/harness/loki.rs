@@ -82,10 +82,11 @@ impl Loki {
         self.servers = None;
         let runtime = Runtime::new().unwrap();
         let Processes { situation, simulation, .. } = &*self.processes.lock().unwrap();
+        let mut ports = Vec::from_iter(situation.internal_port);
+        if ports.is_empty() || situation.is_config_failing {
+            ports.push(situation.port);
+        }
         for pod in simulation.pods.iter().filter(|pod| pod.is_up()) {
-            let address =
-                (objects::pod_ip(simulation, pod), situation.internal_port.unwrap_or(situation.port));
-            let listener = runtime.block_on(TcpListener::bind(address)).unwrap();
             let (processes, index, latency) = (Arc::clone(&self.processes), pod.index, situation.latency);
             let router = Router::new().fallback(async move |request: Request| {
                 tokio::time::sleep(latency).await;
@@ -95,7 +96,11 @@ impl Loki {
                     None => std::future::pending().await,
                 }
             });
-            runtime.spawn(async { axum::serve(listener, router).await });
+            for port in &ports {
+                let address = (objects::pod_ip(simulation, pod), *port);
+                let listener = runtime.block_on(TcpListener::bind(address)).unwrap();
+                runtime.spawn(axum::serve(listener, router.clone()).into_future());
+            }
         }
         self.servers = Some(runtime);
     }
@@ -175,6 +180,9 @@ impl Processes {
             return Some((StatusCode::NOT_FOUND, "404 page not found\n").into_response());
         };
         if path.split('?').next() == Some("/config") {
+            if self.situation.is_config_failing {
+                return Some(StatusCode::INTERNAL_SERVER_ERROR.into_response());
+            }
             return Some(
                 format!("target: {}\n{}", modules.name(), objects::config(&self.situation, zone))
                     .into_response(),

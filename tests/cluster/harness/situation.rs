@@ -12,8 +12,10 @@ pub(crate) struct Situation {
     /// Whether pods without a process wait for a node. Otherwise they are in a crash loop.
     pub(crate) is_out_of_nodes: bool,
     pub(crate) port: u16,
-    /// The port of the internal server. With it, the main port can't be reached.
+    /// The port of the internal server. With it, the main port can't be reached, unless `is_config_failing`.
     pub(crate) internal_port: Option<u16>,
+    /// Whether `/config` responds with status 500.
+    pub(crate) is_config_failing: bool,
     pub(crate) path_prefix: &'static str,
     /// A pod that redirects every request to `/ingester/shutdown`.
     pub(crate) redirecting_pod: Option<&'static str>,
@@ -39,6 +41,7 @@ pub(crate) fn simulate(groups: Value, commands: &[(&str, Value)]) -> Situation {
         is_out_of_nodes: false,
         port: 3100,
         internal_port: None,
+        is_config_failing: false,
         path_prefix: "",
         redirecting_pod: None,
         latency: Duration::ZERO,
