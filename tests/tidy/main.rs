@@ -9,11 +9,13 @@ mod imports;
 mod lexer;
 mod public_items;
 mod rules;
+mod sweeps;
 mod wording;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
+use std::sync::LazyLock;
 
 /// File contents by path, relative to the repository.
 type Files = BTreeMap<String, String>;
@@ -36,6 +38,11 @@ fn source_path(path: &str) -> Option<(&str, &str)> {
 
 /// Every text file that git doesn't ignore.
 fn text_files() -> Files {
+    static FILES: LazyLock<Files> = LazyLock::new(read_repository);
+    FILES.clone()
+}
+
+fn read_repository() -> Files {
     let gitignore = fs::read_to_string(repository_root().join(".gitignore")).unwrap();
     let ignored = gitignore.lines().map(|line| line.trim_start_matches('/')).chain([".git"]).collect();
     let mut files = Files::new();

@@ -33,9 +33,8 @@ impl Scope {
 
 #[test]
 fn the_library_has_exactly_the_released_public_items() {
-    let (files, released) = (rust_files(), released_items());
-    let offered = public_items(&files, Scope::Offered);
-    let reachable = public_items(&files, Scope::Reachable);
+    let released = released_items();
+    let [offered, reachable] = public_items(&rust_files());
     let added = offered.difference(&released).map(|(owner, name)| {
         format!("{owner}::{name} is new: make it pub(crate), or #[doc(hidden)] if another crate needs it")
     });
@@ -59,7 +58,7 @@ fn items_are_offered_unless_they_are_hidden_or_in_an_inner_crate() {
         ("crates/draw/src/compat.rs", "renamed_methods! { impl B { const fn old(&self) = new; } }"),
         ("crates/change/src/lib.rs", "pub struct Inner(pub u8);"),
     ]);
-    let items = public_items(&files, Scope::Offered);
+    let [items, _] = public_items(&files);
     let items: Vec<_> = items.iter().map(|(owner, name)| format!("{owner}::{name}")).collect();
     let members = ["B::old", "B::x", "E::V", "E::V.x"];
     let names = ["crate::draw", "crate::draw::C", "crate::draw::E", "crate::draw::f"];
@@ -74,15 +73,20 @@ fn released_items() -> PublicItems {
         .collect()
 }
 
-fn public_items(files: &Files, scope: Scope) -> PublicItems {
-    let mut collector = Collector { scope, ..Collector::default() };
+/// Those that are offered, and those that are reachable. Parsing is slow, so both come from one pass.
+fn public_items(files: &Files) -> [PublicItems; 2] {
+    let mut collectors =
+        [Scope::Offered, Scope::Reachable].map(|scope| Collector { scope, ..Collector::default() });
     for (path, text) in files {
         let Some((package, path)) = source_path(path) else { continue };
         let Some(module) = released_module(package, path) else { continue };
-        package.clone_into(&mut collector.package);
-        collector.add_module(&module, &syn::parse_file(text).unwrap().items);
+        let items = syn::parse_file(text).unwrap().items;
+        for collector in &mut collectors {
+            package.clone_into(&mut collector.package);
+            collector.add_module(&module, &items);
+        }
     }
-    collector.finish()
+    collectors.map(Collector::finish)
 }
 
 /// The path that a file has in the crate `ringside`, if that re-exports it.
