@@ -100,7 +100,7 @@ fn clusters_that_fail_or_lose_logs_are_not_called_safe_and_a_working_one_gets_it
     paste(&page, include_str!("../fixtures/clusters/ring-in-memory.yaml"));
     page.wait_for_text("#headline", "rings in memory");
     assert_eq!(page.eval("return document.querySelectorAll('#events .cells').length", &[]), 0);
-    assert_eq!(page.eval("return document.querySelector('.assumed').checkVisibility()", &[]), false);
+    assert_eq!(page.eval("return document.querySelector('#assumptions').checkVisibility()", &[]), false);
 
     paste(&page, include_str!("../fixtures/clusters/short-grace.yaml"));
     page.wait_for_text("#headline", "Each upgrade loses your recent logs");

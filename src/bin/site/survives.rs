@@ -60,8 +60,11 @@ pub(crate) fn build_page(layout: &PageLayout, example: &Example) -> Result<Strin
                 }
                 p class="assumed" {
                     @let [flush, replay] = TIMES.map(|name| time_field(&query, name));
-                    "Assumes " (flush) " s to flush, " (replay) " s to replay the WAL, and clients that retry like Alloy or Promtail. "
-                    span id="limits" { (part("limits")) } " " span role="status" id="carried" {}
+                    span id="assumptions" {
+                        "Assumes " (flush) " s to flush, " (replay) " s to replay the WAL, and clients that retry like Alloy or Promtail. "
+                        span id="limits" { (part("limits")) }
+                    }
+                    " " span role="status" id="carried" {}
                 }
                 section id="remedy" { (part("remedy")) }
                 a class="button" id="whole" href="index.html" { "Open in Ringside" }
