@@ -78,11 +78,31 @@ impl Shape {
     }
 }
 
-/// The card's line on a restart, for a healthy ring.
-pub(crate) fn restart_line(ingesters: usize, zones: usize, settings: RealSettings) -> String {
+fn healthy_cluster(ingesters: usize, zones: usize, settings: RealSettings) -> RealCluster {
     let ring = shape(ingesters, zones, 0).ring(NOW);
-    let cluster = RealCluster::new(&ring, WallTime::from_unix_secs(NOW), &BTreeMap::new(), settings).unwrap();
-    restart::restart_all(&cluster, &cluster.rings()).answer
+    RealCluster::new(&ring, WallTime::from_unix_secs(NOW), &BTreeMap::new(), settings).unwrap()
+}
+
+/// What the card's line on a restart rests on, for a healthy ring.
+pub(crate) fn restart_harm(
+    ingesters: usize,
+    zones: usize,
+    settings: RealSettings,
+) -> ringside_change::harm::Harm {
+    let cluster = healthy_cluster(ingesters, zones, settings);
+    let strategy = cluster.settings.strategy.unwrap();
+    let upgrade = ringside_change::upgrade::Upgrade::restart(cluster.to_cluster(strategy));
+    upgrade.judge(cluster.settings.restart_lines.worst()).unwrap().0
+}
+
+/// What the card simulates and says, for a healthy ring.
+pub(crate) fn describe_card_input(ingesters: usize, zones: usize, settings: RealSettings) -> String {
+    let cluster = healthy_cluster(ingesters, zones, settings);
+    let strategy = cluster.settings.strategy.unwrap();
+    format!(
+        "{:?}",
+        (cluster.to_cluster(strategy), &cluster.settings.restart_lines, cluster.describe_assumptions())
+    )
 }
 
 fn settings(config: &str) -> Option<RealSettings> {

@@ -6,12 +6,16 @@ mod carry;
 pub mod examples;
 #[cfg(test)]
 mod hidden_harm_tests;
+#[cfg(test)]
+mod mutation_tests;
 pub mod open;
 pub mod page;
 pub mod reading;
 pub mod settings;
 pub(super) mod sources;
 pub mod strip;
+#[cfg(test)]
+mod test_clusters;
 #[cfg(test)]
 mod tests;
 

@@ -1,0 +1,393 @@
+//! Changes one setting at a time. Each page has to use it, name it, or have a reason not to.
+
+use ringside_config::setup::{SetupFile, read_setup};
+use ringside_plan::PlanRequest;
+use ringside_simulator::setup::shape::ClusterShape;
+use ringside_testing::sweep;
+use serde_json::json;
+
+use super::page;
+use super::test_clusters::{Base, TestCluster};
+use crate::all_questions;
+use crate::breaking_points::tests::{describe_card_input, read_settings};
+use crate::compare::{Depth, comparison_route, to_web_json};
+use crate::supplement::Supplement;
+
+/// Each is a page, with the settings that it drops.
+const KNOWN_FAILURES: &[(&str, &[&str])] = &[
+    (
+        "survives",
+        &[
+            "heartbeat_period",
+            "ring_store",
+            "max_chunk_age",
+            "chunk_idle_period",
+            "readiness_delay",
+            "liveness_limit",
+            "stream_limit",
+            "unregister_on_shutdown",
+            "read",
+            "backend",
+            "how",
+            "zone_percent",
+            "distributor",
+            "querier",
+        ],
+    ),
+    (
+        "compare",
+        &[
+            "heartbeat_period",
+            "ring_store",
+            "max_chunk_age",
+            "chunk_idle_period",
+            "readiness_delay",
+            "liveness_limit",
+            "unregister_on_shutdown",
+            "read",
+            "backend",
+            "how",
+            "zone_percent",
+            "distributor",
+            "querier",
+        ],
+    ),
+    (
+        "lose-ingesters",
+        &[
+            "heartbeat_timeout",
+            "heartbeat_period",
+            "ring_store",
+            "wal",
+            "max_chunk_age",
+            "chunk_idle_period",
+            "readiness_delay",
+            "liveness_limit",
+            "stream_limit",
+            "volumes",
+            "flush_on_shutdown",
+            "grace_period",
+            "chart",
+            "unready_pods",
+            "claims",
+            "unregister_on_shutdown",
+            "read",
+            "backend",
+            "how",
+            "zone_percent",
+            "distributor",
+            "querier",
+        ],
+    ),
+    (
+        "replication-factor",
+        &[
+            "heartbeat_timeout",
+            "heartbeat_period",
+            "ring_store",
+            "wal",
+            "max_chunk_age",
+            "chunk_idle_period",
+            "readiness_delay",
+            "liveness_limit",
+            "stream_limit",
+            "volumes",
+            "flush_on_shutdown",
+            "grace_period",
+            "chart",
+            "unready_pods",
+            "storage",
+            "claims",
+            "unregister_on_shutdown",
+            "read",
+            "backend",
+            "how",
+            "zone_percent",
+            "distributor",
+            "querier",
+        ],
+    ),
+    (
+        "add-ingesters",
+        &[
+            "heartbeat_timeout",
+            "heartbeat_period",
+            "ring_store",
+            "wal",
+            "max_chunk_age",
+            "chunk_idle_period",
+            "readiness_delay",
+            "liveness_limit",
+            "volumes",
+            "flush_on_shutdown",
+            "grace_period",
+            "chart",
+            "unready_pods",
+            "storage",
+            "claims",
+            "unregister_on_shutdown",
+            "read",
+            "backend",
+            "how",
+            "zone_percent",
+            "distributor",
+            "querier",
+        ],
+    ),
+    (
+        "restart",
+        &[
+            "heartbeat_period",
+            "ring_store",
+            "max_chunk_age",
+            "chunk_idle_period",
+            "readiness_delay",
+            "liveness_limit",
+            "stream_limit",
+            "unready_pods",
+            "unregister_on_shutdown",
+            "read",
+            "backend",
+            "how",
+            "zone_percent",
+            "distributor",
+            "querier",
+        ],
+    ),
+    (
+        "heartbeats",
+        &[
+            "heartbeat_period",
+            "ring_store",
+            "max_chunk_age",
+            "chunk_idle_period",
+            "readiness_delay",
+            "liveness_limit",
+            "stream_limit",
+            "volumes",
+            "flush_on_shutdown",
+            "storage",
+            "claims",
+            "unregister_on_shutdown",
+            "read",
+            "backend",
+            "how",
+            "zone_percent",
+            "distributor",
+            "querier",
+        ],
+    ),
+    (
+        "store",
+        &[
+            "heartbeat_period",
+            "ring_store",
+            "wal",
+            "max_chunk_age",
+            "chunk_idle_period",
+            "readiness_delay",
+            "liveness_limit",
+            "stream_limit",
+            "volumes",
+            "flush_on_shutdown",
+            "grace_period",
+            "chart",
+            "unready_pods",
+            "storage",
+            "claims",
+            "unregister_on_shutdown",
+            "read",
+            "backend",
+            "mode",
+            "how",
+            "zone_percent",
+            "distributor",
+            "querier",
+        ],
+    ),
+    (
+        "hot-stream",
+        &[
+            "heartbeat_timeout",
+            "heartbeat_period",
+            "ring_store",
+            "wal",
+            "max_chunk_age",
+            "chunk_idle_period",
+            "readiness_delay",
+            "liveness_limit",
+            "stream_limit",
+            "volumes",
+            "flush_on_shutdown",
+            "grace_period",
+            "chart",
+            "unready_pods",
+            "storage",
+            "claims",
+            "unregister_on_shutdown",
+            "read",
+            "backend",
+            "how",
+            "zone_percent",
+            "distributor",
+            "querier",
+        ],
+    ),
+    (
+        "plan",
+        &[
+            "max_chunk_age",
+            "chunk_idle_period",
+            "readiness_delay",
+            "liveness_limit",
+            "stream_limit",
+            "minio",
+            "unready_pods",
+            "storage",
+            "claims",
+            "read",
+            "backend",
+        ],
+    ),
+    (
+        "My cluster",
+        &[
+            "max_chunk_age",
+            "chunk_idle_period",
+            "readiness_delay",
+            "liveness_limit",
+            "stream_limit",
+            "minio",
+            "unready_pods",
+            "storage",
+            "claims",
+            "read",
+            "backend",
+            "mode",
+            "how",
+            "zone_percent",
+            "distributor",
+            "querier",
+        ],
+    ),
+    (
+        "Simulate",
+        &[
+            "heartbeat_period",
+            "ring_store",
+            "max_chunk_age",
+            "chunk_idle_period",
+            "readiness_delay",
+            "liveness_limit",
+            "stream_limit",
+            "grace_period",
+            "minio",
+            "unready_pods",
+            "storage",
+            "claims",
+            "unregister_on_shutdown",
+            "read",
+            "backend",
+            "mode",
+            "how",
+            "zone_percent",
+            "distributor",
+            "querier",
+        ],
+    ),
+];
+
+/// Pages, the settings that can't matter to them, and why. An empty list stands for all.
+const IRRELEVANT: &[(&[&str], &[&str], &str)] =
+    &[(&["size", "custom"], &[], "they ask about a cluster of their own")];
+
+fn is_irrelevant(page: &str, setting: &str) -> bool {
+    let covers = |list: &[&str], name| list.is_empty() || list.contains(&name);
+    IRRELEVANT.iter().any(|(pages, settings, _)| covers(pages, page) && covers(settings, setting))
+}
+
+fn pages() -> Vec<&'static str> {
+    all_questions().map(|question| question.name).chain(["plan", "My cluster", "Simulate"]).collect()
+}
+
+/// What a page says or simulates, without the places that only repeat its settings.
+fn render(page: &str, cluster: &TestCluster) -> String {
+    let values = cluster.text();
+    match page {
+        "plan" => {
+            let [old, new] = ["3.5.1", "3.5.2"].map(|tag| cluster.with("loki.image.tag", tag).text());
+            let mut plan = PlanRequest { old, new, ..PlanRequest::default() }.plan().unwrap();
+            plan.rows.iter_mut().for_each(|row| row.line = None);
+            format!("{:?}", (plan.headline, plan.reason, plan.rows, plan.rollout))
+        }
+        "My cluster" => {
+            let setup = read_setup(&[SetupFile::read("values.yaml", &values).unwrap()]);
+            let settings = read_settings(&[&setup.reports[0].examined], setup.facts.as_ref()).unwrap();
+            let shape = cluster.query("survives").unwrap().shape("");
+            describe_card_input(shape.ingesters, shape.aware_zones(), settings)
+        }
+        "Simulate" => {
+            let edit = json!({ "files": [{ "text": values }] });
+            let state = page::apply(&json!({ "name": "survives" }), &[edit]).unwrap();
+            let shape = ClusterShape::from_query_string(state["cluster"].as_str().unwrap()).unwrap();
+            format!("{:?}", shape.to_run())
+        }
+        question => render_question(question, cluster),
+    }
+}
+
+fn render_question(question: &str, cluster: &TestCluster) -> String {
+    // A refusal names what the question can't take.
+    let Some(query) = cluster.query(question) else { return cluster.text() };
+    let answer = if query.is_comparison() {
+        let query = query.with(&[("after_heartbeat_timeout", "90")]);
+        let html = &to_web_json(&query, Depth::Counts, &mut |_| {})["html"];
+        format!(
+            "{:?}",
+            (&html["headline"], &html["detail"], &html["size"], comparison_route(&query).unwrap().script())
+        )
+    } else if query.is_survival() {
+        let answer = query.answer().unwrap();
+        format!("{answer:?} {:?}", query.model().cluster())
+    } else if query.runs > 0 && question != "add-ingesters" {
+        format!("{:?} {:?}", query.jobs().unwrap(), Supplement::of(&query).notes)
+    } else {
+        format!("{:?} {:?}", query.answer().unwrap(), Supplement::of(&query).notes)
+    };
+    answer + &crate::cluster::reading::describe_sources(&query).0
+}
+
+fn assert_all_are_used(base: Base, one_in: usize) {
+    let mut dropped = Vec::new();
+    for (index, page) in pages().into_iter().enumerate() {
+        // A sample has other settings for each page.
+        let mutations = base.mutations().into_iter().skip(sweep::size(index % one_in, 0));
+        let mut rendered = std::collections::BTreeMap::new();
+        for (setting, before, after) in sweep::one_in(one_in, mutations) {
+            let is_known =
+                KNOWN_FAILURES.iter().any(|(name, settings)| *name == page && settings.contains(&setting));
+            if is_known || is_irrelevant(page, setting) {
+                continue;
+            }
+            let [before, after] = [before, after].map(|cluster| {
+                rendered.entry(cluster.text()).or_insert_with(|| render(page, &cluster)).clone()
+            });
+            if before == after {
+                dropped.push(format!("{page}: {setting}"));
+            }
+        }
+    }
+    assert_eq!(dropped, [""; 0], "{base:?}");
+}
+
+#[test]
+fn every_page_uses_or_names_each_setting_of_one_pod() {
+    assert_all_are_used(Base::OnePod, 6);
+}
+
+#[test]
+fn every_page_uses_or_names_each_setting_of_three_pods_and_of_zones() {
+    for base in Base::ALL.into_iter().skip(1).take(sweep::size(0, 2)) {
+        assert_all_are_used(base, 1);
+    }
+}

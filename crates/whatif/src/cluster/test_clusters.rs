@@ -1,0 +1,169 @@
+//! Three usual clusters as Helm values, and a change to each setting that the reader of values knows.
+
+use serde_json::{Value, json};
+
+use super::reading::ClusterReading;
+use crate::WhatIfQuery;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Base {
+    OnePod,
+    ThreePods,
+    Zones,
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct TestCluster {
+    pub(super) base: Base,
+    chart: &'static str,
+    values: Value,
+}
+
+/// The setting that changes, with the cluster before and after.
+pub(super) type Mutation = (&'static str, TestCluster, TestCluster);
+
+impl Base {
+    pub(super) const ALL: [Self; 3] = [Self::OnePod, Self::ThreePods, Self::Zones];
+
+    const fn component(self) -> &'static str {
+        match self {
+            Self::OnePod => "singleBinary",
+            Self::ThreePods => "write",
+            Self::Zones => "ingester",
+        }
+    }
+
+    pub(super) fn cluster(self) -> TestCluster {
+        let values = json!({
+            "loki": { "storage": { "bucketNames": { "chunks": "chunks", "ruler": "ruler", "admin": "admin" } } },
+            "write": { "replicas": 0 },
+            "read": { "replicas": 0 },
+            "backend": { "replicas": 0 },
+        });
+        let cluster = TestCluster { base: self, chart: "6.55.0", values };
+        match self {
+            Self::OnePod => cluster
+                .with("deploymentMode", "SingleBinary")
+                .with("loki.commonConfig.replication_factor", 1)
+                .with_pods("replicas", 1)
+                .with_store("filesystem"),
+            Self::ThreePods => cluster
+                .with("deploymentMode", "SimpleScalable")
+                .with_pods("replicas", 3)
+                .with("read.replicas", 3)
+                .with("backend.replicas", 3)
+                .with_store("s3"),
+            Self::Zones => ["distributor", "querier", "queryFrontend", "queryScheduler", "compactor"]
+                .into_iter()
+                .fold(cluster, |cluster, name| cluster.with(&format!("{name}.replicas"), 1))
+                .with("deploymentMode", "Distributed")
+                .with_pods("replicas", 3)
+                .with_pods("persistence.enabled", true)
+                .with_store("s3"),
+        }
+    }
+
+    pub(super) fn mutations(self) -> Vec<Mutation> {
+        let usual = self.cluster();
+        let in_bucket = usual.with_store("s3");
+        let volumes_key =
+            if self == Self::ThreePods { "persistence.volumeClaimsEnabled" } else { "persistence.enabled" };
+        let without_volumes = in_bucket.with_pods(volumes_key, false);
+        let flushing = without_volumes.with("loki.ingester.wal.flush_on_shutdown", true);
+        let newest = TestCluster { chart: "18.11.0", ..usual.clone() };
+        let one_copy = usual.with("loki.commonConfig.replication_factor", 1);
+        let liveness_probe = json!({ "httpGet": { "path": "/ready" }, "initialDelaySeconds": 10 });
+        let consul = json!({ "store": "consul", "consul": { "host": "consul:8500" } });
+
+        let mut mutations = Vec::new();
+        let mut add = |name, before: &TestCluster, after| mutations.push((name, before.clone(), after));
+        let mut change = |name, key, value: Value| add(name, &usual, usual.with(key, value));
+        change("heartbeat_timeout", "loki.ingester.lifecycler.ring.heartbeat_timeout", json!("2m"));
+        change("heartbeat_period", "loki.ingester.lifecycler.heartbeat_period", json!("15s"));
+        change("ring_store", "loki.commonConfig.ring.kvstore", consul);
+        change("wal", "loki.ingester.wal.enabled", json!(false));
+        change("max_chunk_age", "loki.ingester.max_chunk_age", json!("12h"));
+        change("chunk_idle_period", "loki.ingester.chunk_idle_period", json!("2h"));
+        change("readiness_delay", "loki.readinessProbe.initialDelaySeconds", json!(300));
+        change("liveness_limit", "loki.livenessProbe", liveness_probe);
+        change("stream_limit", "loki.limits_config.max_global_streams_per_user", json!(4_100));
+
+        add("ingesters", &in_bucket, in_bucket.with_pods("replicas", 6));
+        add("volumes", &in_bucket, without_volumes.clone());
+        add("flush_on_shutdown", &without_volumes, flushing.clone());
+        add("grace_period", &flushing, flushing.with_pods("terminationGracePeriodSeconds", 1));
+        add("minio", &in_bucket, in_bucket.with("minio.enabled", true));
+        add("chart", &usual, newest.clone());
+        add("unready_pods", &newest, newest.with("defaults.service.publishNotReadyAddresses", false));
+
+        match self {
+            Self::OnePod => {
+                add("storage", &in_bucket, usual.clone());
+                add(
+                    "claims",
+                    &usual.with_pods("persistence.enableStatefulSetAutoDeletePVC", false),
+                    usual.clone(),
+                );
+            }
+            Self::ThreePods => {
+                let staying = one_copy.with("loki.ingester.lifecycler.unregister_on_shutdown", false);
+                add("replication_factor", &usual, one_copy.clone());
+                add("unregister_on_shutdown", &one_copy, staying);
+                add("read", &usual, usual.with("read.replicas", 2));
+                add("backend", &usual, usual.with("backend.replicas", 2));
+                add("mode", &usual, Self::Zones.cluster().with_pods("zoneAwareReplication.enabled", false));
+            }
+            Self::Zones => {
+                let operated = usual
+                    .with("rollout_operator.enabled", true)
+                    .with_pods("updateStrategy.type", "OnDelete")
+                    .with_pods("replicas", 6);
+                add("zones", &usual.with_pods("zoneAwareReplication.enabled", false), usual.clone());
+                add("how", &usual.with_pods("replicas", 6), operated.clone());
+                add(
+                    "zone_percent",
+                    &operated,
+                    operated.with_pods("zoneAwareReplication.maxUnavailablePct", 100),
+                );
+                add(
+                    "distributor",
+                    &usual,
+                    usual.with("distributor.replicas", 2).with("distributor.maxUnavailable", 1),
+                );
+                add("querier", &usual, usual.with("querier.replicas", 2).with("querier.maxUnavailable", 1));
+            }
+        }
+        mutations
+    }
+}
+
+impl TestCluster {
+    pub(super) fn with(&self, key: &str, value: impl Into<Value>) -> Self {
+        let mut cluster = self.clone();
+        *key.split('.').fold(&mut cluster.values, |map, key| &mut map[key]) = value.into();
+        cluster
+    }
+
+    fn with_pods(&self, key: &str, value: impl Into<Value>) -> Self {
+        self.with(&format!("{}.{key}", self.base.component()), value)
+    }
+
+    fn with_store(&self, store: &str) -> Self {
+        let index = json!({ "prefix": "index_", "period": "24h" });
+        let period = json!({ "from": "2025-01-01", "store": "tsdb", "object_store": store, "schema": "v13", "index": index });
+        self.with("loki.storage.type", store).with("loki.schemaConfig.configs", vec![period])
+    }
+
+    pub(super) fn text(&self) -> String {
+        format!("# helm.sh/chart: loki-{}\n{:#}\n", self.chart, self.values)
+    }
+
+    /// `None` if the question says that it can't take this cluster.
+    pub(super) fn query(&self, question: &str) -> Option<WhatIfQuery> {
+        let mut query = WhatIfQuery::new(question).unwrap();
+        query.runs = query.runs.min(1);
+        let reading = ClusterReading::of_files(&[("values.yaml", &self.text())]).unwrap();
+        reading.apply(&mut query, &[]).ok()?;
+        Some(query)
+    }
+}
