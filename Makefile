@@ -112,7 +112,7 @@ quick-generator: toolchain
 
 # Only the code that compresses is optimised. Other builds would replace the program, so it is copied.
 $(SITE): $(SOURCES) | toolchain
-	cargo build $(GENERATOR) --config profile.dev.package.ringside-pack.opt-level=2
+	cargo build $(GENERATOR) --config profile.dev.package.ringside-pack.opt-level=2 --config profile.dev.package.brotli.opt-level=1
 	cp target/debug/ringside-site $@
 
 single: page ## One HTML file with a figure inside: ringside.html; FIGURE='scenario=second-ghost t=4m30s'
@@ -142,8 +142,11 @@ clean: ## Delete what was built, but keep the tools
 SWEEPS ?= $(if $(filter test-all screenshots,$(MAKECMDGOALS)),full,sample)
 export RINGSIDE_SWEEPS ?= $(SWEEPS)
 
+# A whole run compiles every crate, which takes a quarter longer incrementally. Runs of a few tests follow edits, and gain.
+WHOLE_RUN := $(if $(ONLY)$(ARGS),,CARGO_INCREMENTAL=0)
+
 test: rust ## Tests of the crates, the command line and the site generator; needs nothing but Rust; ONLY=whatif tests that crate, and ARGS=WORD the tests with that word in their path
-	cargo test --locked --quiet --no-fail-fast $(ONLY:%=--package ringside-%) -- $(ARGS)
+	$(WHOLE_RUN) cargo test --locked --quiet --no-fail-fast $(ONLY:%=--package ringside-%) -- $(ARGS)
 	@echo 'Left out: browsers, proxies$(if $(filter full,$(RINGSIDE_SWEEPS)), and promtool,$(comma) promtool and the full sweeps) (make test-all); Helm, Traefik, Node and Kubernetes (make help).'
 
 # The browser tests come last, so that no compiler takes their cores.
