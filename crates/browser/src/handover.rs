@@ -2,47 +2,48 @@
 //! other.
 
 use js_sys::Reflect;
+use ringside_cluster::facts::{ClusterFacts, Fact, Storage};
 use ringside_engine::base::query;
 use ringside_engine::base::time::Instant;
+use ringside_engine::internal::{ChunkStorage, RunSettings, RunSpec};
 use ringside_engine::sim::Scenario;
 use ringside_simulator::setup::from_ring::ScenarioAt;
 use ringside_simulator::setup::shape::ClusterShape;
+use ringside_simulator::share::RunLink;
 use serde_json::Value;
 
 use super::browser;
 
 /// The entry in the session storage, which `public/page-state.js` also reads and writes.
 const CLUSTER_KEY: &str = "ringside-cluster";
-/// The settings in that entry that the simulator doesn't have, and leaves as they are.
-const WHAT_IF_SETTINGS: [&str; 6] = ["as_read", "mode", "megabytes", "per_day", "streams", "stream_limit"];
-/// These describe the reader's files, so they go when another cluster is entered in Simulate.
-const READ_SETTINGS: [&str; 6] = ["unedited", "unready_pods", "chart", "storage", "zone_percent", "facts"];
-
+/// Of the other parameters in that entry, these belong to one cluster.
+const CLUSTER_PARAMETERS: [&str; 3] = ["from", "new", "unedited"];
 /// The property of `window` with the scenario that the simulator opens next, and its time in nanoseconds. My
 /// cluster and the simulator are separate WASM modules, so they share no memory.
 const PENDING_PROPERTY: &str = "ringsidePendingScenario";
 
-pub fn open_in_simulator(scenario: &ScenarioAt) {
-    hand_over(scenario, false);
+pub fn open_in_simulator(scenario: &ScenarioAt, settings: RunSettings) {
+    hand_over(scenario, settings, false);
 }
 
-pub fn play_in_simulator(scenario: &ScenarioAt) {
-    hand_over(scenario, true);
+pub fn play_in_simulator(scenario: &ScenarioAt, settings: RunSettings) {
+    hand_over(scenario, settings, true);
 }
 
-fn hand_over(ScenarioAt { scenario, at }: &ScenarioAt, autoplay: bool) {
-    let json = serde_json::to_string(&(scenario, at.nanos(), autoplay)).unwrap_or_default();
+fn hand_over(ScenarioAt { scenario, at }: &ScenarioAt, settings: RunSettings, autoplay: bool) {
+    let json = serde_json::to_string(&(scenario, settings, at.nanos(), autoplay)).unwrap_or_default();
     let _ = Reflect::set(&js_sys::global(), &PENDING_PROPERTY.into(), &json.into());
     browser::navigate("#/simulate");
 }
 
 /// The scenario that another page has asked the simulator to open, if any, and whether to play it.
-pub fn take_pending_scenario() -> Option<(ScenarioAt, bool)> {
+pub fn take_pending_scenario() -> Option<(RunLink, bool)> {
     let json = Reflect::get(&js_sys::global(), &PENDING_PROPERTY.into()).ok()?.as_string()?;
     let _ = Reflect::delete_property(&js_sys::global(), &PENDING_PROPERTY.into());
-    let (scenario, nanos, autoplay): (Value, _, _) = serde_json::from_str(&json).ok()?;
-    let scenario = Scenario::from_value(&scenario).ok()?;
-    Some((ScenarioAt { scenario, at: Instant::from_nanos(nanos) }, autoplay))
+    let (scenario, settings, nanos, autoplay): (Value, _, _, _) = serde_json::from_str(&json).ok()?;
+    let mut spec = RunSpec::from(Scenario::from_value(&scenario).ok()?);
+    spec.settings = settings;
+    Some((RunLink { at: Instant::from_nanos(nanos), ..RunLink::new(spec) }, autoplay))
 }
 
 /// Where the numbers were last entered.
@@ -56,9 +57,9 @@ pub enum Origin {
 }
 
 /// The cluster that Simulate and What if hand to each other within a browser tab.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CarriedCluster {
-    pub shape: ClusterShape,
+    pub facts: ClusterFacts,
     pub origin: Origin,
 }
 
@@ -73,32 +74,41 @@ impl CarriedCluster {
         } else {
             Origin::Simulate
         };
-        Some(Self { shape: ClusterShape::from_query_string(&text)?, origin })
+        let facts = ClusterFacts::try_from(text).ok()?;
+        facts.ingesters.assumed().map(|_| Self { facts, origin })
     }
 
-    pub fn store(self) {
-        let origin = match self.origin {
-            Origin::Simulate => "from=simulate",
-            Origin::WhatIf { is_new: false } => "from=what-if",
-            Origin::WhatIf { is_new: true } => "from=what-if&new=1",
-        };
-        let previous = browser::session_storage_get(CLUSTER_KEY).unwrap_or_default();
-        let is_kept = |pair: &&str| {
-            pair.split_once('=').is_some_and(|(key, _)| {
-                WHAT_IF_SETTINGS.contains(&key)
-                    || self.origin != Origin::Simulate && READ_SETTINGS.contains(&key)
-            })
-        };
-        let shape = self.shape.to_query_string();
-        let pairs: Vec<_> =
-            [&*shape, origin].into_iter().chain(previous.split('&').filter(is_kept)).collect();
-        browser::session_storage_set(CLUSTER_KEY, Some(&pairs.join("&")));
+    /// Makes a run the tab's cluster. `described` has what the run doesn't show.
+    pub fn store_run(spec: &RunSpec, described: Option<ClusterFacts>) {
+        let mut facts = described.unwrap_or_else(|| {
+            let mut facts = ClusterFacts::BLANK;
+            facts.durability.has_volumes = Fact::Stated(spec.settings.volumes, None);
+            if spec.settings.chunks == ChunkStorage::Filesystem {
+                facts.durability.storage = Fact::Stated(Storage::Filesystem, None);
+            }
+            facts
+        });
+        let ClusterShape { ingesters, zones, is_zone_aware, .. } = ClusterShape::of(&spec.base());
+        facts.ingesters.update(ingesters);
+        facts.zones.update(if zones > 1 { zones } else { 0 });
+        facts.zone_awareness.update(is_zone_aware || zones == 1);
+        facts.update_from(&spec.options);
+
+        let is_replaced = |name: &str| ClusterFacts::is_setting(name) || CLUSTER_PARAMETERS.contains(&name);
+        replace_parameters(&is_replaced, &format!("{}&from=simulate", String::from(facts)));
     }
 
-    /// The numbers from What if, unless Simulate has seen them before.
-    pub fn take_new() -> Option<ClusterShape> {
+    /// The cluster from What if, unless Simulate has seen it before.
+    pub fn take_new() -> Option<ClusterFacts> {
         let carried = Self::load().filter(|carried| carried.origin == Origin::WhatIf { is_new: true })?;
-        Self { origin: Origin::WhatIf { is_new: false }, ..carried }.store();
-        Some(carried.shape)
+        replace_parameters(&|name| name == "new", "new=0");
+        Some(carried.facts)
     }
+}
+
+fn replace_parameters(is_replaced: &dyn Fn(&str) -> bool, added: &str) {
+    let previous = browser::session_storage_get(CLUSTER_KEY).unwrap_or_default();
+    let kept =
+        previous.split('&').filter(|pair| pair.split_once('=').is_some_and(|(name, _)| !is_replaced(name)));
+    browser::session_storage_set(CLUSTER_KEY, Some(&Vec::from_iter(kept.chain([added])).join("&")));
 }

@@ -3,15 +3,12 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use ringside_cluster::facts::ASSUMED_FLUSH_SECS;
 use ringside_engine::internal::{
     Change, ChunkStorage, DEFAULT_TRIES, PodSettings, RunAction, RunSettings, RunSpec,
 };
 use ringside_engine::sim::{Command, GoDuration, Options, PodGroup, Scenario, TimedCommand};
-use ringside_simulator::setup::shape::Strategy;
+use ringside_simulator::setup::shape::{ClusterShape, Strategy};
 
-/// How long a WAL replay or a last flush is assumed to take.
-pub const DISK_WORK: GoDuration = GoDuration::secs(ASSUMED_FLUSH_SECS);
 /// The time from a pod's exit until its successor runs. It is deleted, recreated and scheduled, and may have to pull
 /// an image.
 pub const POD_REPLACEMENT: GoDuration = GoDuration::secs(5);
@@ -40,16 +37,6 @@ pub struct PodSet {
     pub revision: usize,
 }
 
-/// Adds the times that no configuration has, and some clients.
-pub fn with_assumed_times(mut options: Options) -> Options {
-    options.ingester.wal_replay = if options.ingester.wal { DISK_WORK } else { GoDuration::ZERO };
-    options.ingester.flush_duration = DISK_WORK;
-    options.deployment.replacement = POD_REPLACEMENT;
-    options.workload.pushes_per_second = 5;
-    options.workload.queries_per_second = 2;
-    options
-}
-
 impl PodSet {
     pub fn pod_names(&self) -> Vec<String> {
         (0..self.group.count).map(|ordinal| self.group.pod_name(ordinal)).collect()
@@ -61,6 +48,19 @@ impl PodSet {
 }
 
 impl Cluster {
+    /// The one way from a description to a run. `options` has the pods, and the settings that no description has.
+    pub fn of(shape: ClusterShape, mut options: Options) -> Self {
+        let mut settings = shape.configure(&mut options);
+        // The query frontend of a single process stops with it.
+        if options.groups.iter().map(|group| group.count).sum::<usize>() > 1 {
+            settings.query_tries = DEFAULT_TRIES;
+        }
+        options.deployment.replacement = POD_REPLACEMENT;
+        options.workload.pushes_per_second = 5;
+        options.workload.queries_per_second = 2;
+        Self { settings, ..Self::new(options, shape.strategy) }
+    }
+
     pub fn new(mut options: Options, strategy: Strategy) -> Self {
         let to_set = |group| PodSet { group, template: PodSettings::default(), revision: 0 };
         Self {

@@ -12,6 +12,8 @@ use super::upgrade::Upgrade;
 
 /// Long enough for timeouts and probes to show what a fault, or its repair, does.
 const SETTLING_TIME: Duration = Duration::from_secs(20);
+/// No run waits for a longer heartbeat timeout.
+const MAX_TIMEOUT: Duration = Duration::from_secs(3_600);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Event {
@@ -88,7 +90,7 @@ impl Event {
             Self::RingStoreOutage { .. } => spec.settings.query_tries = 1,
             _ => {}
         }
-        let until_unhealthy = spec.options.lifecycler.heartbeat_timeout.0 + SETTLING_TIME;
+        let until_unhealthy = spec.options.lifecycler.heartbeat_timeout.0.min(MAX_TIMEOUT) + SETTLING_TIME;
         let Some(duration) = self.duration() else {
             return ChangeScript::new(spec, vec![Stage::new(faults, StageEnd::Elapsed(until_unhealthy))]);
         };

@@ -1,26 +1,18 @@
 //! `Release`: what Loki's Helm chart has installed, also halfway through a route.
 
-use ringside_cluster::facts::ChunkStore;
-pub use ringside_cluster::facts::Mode;
-use ringside_engine::internal::PodSettings;
+use ringside_cluster::facts::OTHER_TARGETS;
+pub use ringside_cluster::facts::{Chart, Mode};
+use ringside_engine::internal::{PodSettings, RunSpec};
 use ringside_engine::sim::{GoDuration, Options, PodGroup, Target};
-use ringside_simulator::setup::shape::{ClusterShape, Storage, Strategy};
+use ringside_simulator::setup::omissions::describe_omissions;
+use ringside_simulator::setup::own_cluster::DESCRIBED_NAME;
+use ringside_simulator::setup::shape::{ClusterShape, Strategy};
 
-use super::cluster::{Cluster, PodSet, with_assumed_times};
-
-/// The two Helm charts named `loki`, and their predecessors.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Chart {
-    Grafana,
-    Community,
-    /// Its Loki may lack the endpoints that drain an ingester.
-    Retired,
-}
+use super::cluster::{Cluster, PodSet};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Release {
     pub shape: ClusterShape,
-    pub mode: Mode,
     /// The replication factors of distributors and of queriers. A flag can override the common one.
     pub write_factor: usize,
     pub read_factor: usize,
@@ -46,33 +38,44 @@ pub enum Awareness {
     All,
 }
 
-impl Chart {
-    /// The default for the Services that take pushes. Only the chart that has it on has a key for it.
-    pub fn lists_unready_pods(self) -> bool {
-        self == Self::Community
-    }
-
-    /// The key, in the ingesters' section, for their StatefulSet's update strategy. `None` if the chart has none.
-    pub const fn strategy_key(self, mode: Mode) -> Option<&'static str> {
-        match (self, mode) {
-            (Self::Community, _) => Some("strategy"),
-            (_, Mode::Distributed) => Some("updateStrategy"),
-            _ => None,
-        }
-    }
+/// As the chart lays it out, with one pod of each kind that requests pass.
+pub fn to_cluster(shape: ClusterShape) -> Cluster {
+    Release::new(shape).cluster(1)
 }
 
-/// As the chart lays it out in Distributed mode.
-pub fn distributed_cluster(shape: ClusterShape) -> Cluster {
-    Release::new(shape, Mode::Distributed).cluster(1)
+/// The cluster with all its pods, ready and with clients, and with nothing scripted.
+pub fn to_run(shape: ClusterShape) -> RunSpec {
+    /// More pods of one kind would only slow the run down.
+    const MAX_OTHER_PODS: u16 = 10;
+
+    let mut spec = to_cluster(shape).to_spec();
+    let groups = &mut spec.options.groups;
+    for (target, count) in OTHER_TARGETS.into_iter().zip(shape.other_pods) {
+        let Some(count @ 1..) = count else { continue };
+        let count = count.min(MAX_OTHER_PODS).into();
+        match groups.iter_mut().find(|group| group.target == target) {
+            Some(group) => group.count = count,
+            None if target.has_querier() || target.has_distributor() => {}
+            None => groups.push(pod_group(target, count)),
+        }
+    }
+
+    spec.name = DESCRIBED_NAME.into();
+    spec.title = "Your cluster".into();
+    spec.about = describe_omissions(shape, spec.settings);
+    spec.until = GoDuration::secs(600);
+    spec
+}
+
+fn pod_group(target: Target, count: usize) -> PodGroup {
+    PodGroup { name: format!("loki-{}", target.name()), count, target, ..PodGroup::default() }
 }
 
 impl Release {
-    pub const fn new(shape: ClusterShape, mode: Mode) -> Self {
+    pub const fn new(shape: ClusterShape) -> Self {
         let factor = shape.replication_factor;
         Self {
             shape,
-            mode,
             write_factor: factor,
             read_factor: factor,
             is_manual: false,
@@ -103,40 +106,17 @@ impl Release {
 
     /// `client_count` is the number of distributors, and that of queriers.
     pub fn cluster(self, client_count: usize) -> Cluster {
-        let shape = self.shape;
-        let mut options = with_assumed_times(Options::default());
-        options.replication_factor = shape.replication_factor;
-        options.zone_awareness_enabled = shape.is_zone_aware;
-        options.lifecycler.heartbeat_timeout = GoDuration::secs(shape.heartbeat_timeout_secs);
-        options.lifecycler.unregister_on_shutdown = !shape.is_zone_aware;
+        let sets = [self.ingester_sets(), self.client_sets(client_count)].concat();
+        let mut options =
+            Options { groups: sets.iter().map(|set| set.group.clone()).collect(), ..Options::default() };
         options.lifecycler.persist_tokens = true;
-        options.ingester.flush_on_shutdown = shape.flushes_on_shutdown;
         options.deployment.restart_backoff = GoDuration::ZERO;
-        options.deployment.termination_grace_period = GoDuration::secs(self.mode.default_grace_secs());
-        if !shape.has_volumes {
-            options.ingester.wal_replay = GoDuration::ZERO;
-        }
 
-        let mut cluster = Cluster::new(options, shape.strategy);
-        cluster.sets = [self.ingester_sets(), self.client_sets(client_count)].concat();
-        cluster.settings.volumes = self.keeps_disks();
-        cluster.settings.unready_pods_get_requests = shape.lists_unready_pods;
-        if matches!(shape.storage, Storage::Filesystem | Storage::EmptyDir) {
-            cluster.keep_chunks_on_disks();
-        }
-        // The query frontend of a single process stops with it.
-        if self.mode == Mode::SingleBinary && shape.ingesters == 1 {
-            cluster.settings.query_tries = 1;
-        }
+        let mut cluster = Cluster { sets, ..Cluster::of(self.shape, options) };
         if self.is_manual {
             cluster.strategy = None;
         }
         cluster
-    }
-
-    /// A simulated pod has one disk, so the loss of its chunks counts as the loss of that.
-    fn keeps_disks(self) -> bool {
-        self.shape.has_volumes && self.shape.chunks() != ChunkStore::Ephemeral
     }
 
     /// What all pods get from their common configuration.
@@ -151,15 +131,15 @@ impl Release {
 
     pub fn ingester_sets(self) -> Vec<PodSet> {
         let ClusterShape { ingesters, zones, .. } = self.shape;
-        let (name, target) = match self.mode {
+        let (name, target) = match self.shape.mode() {
             Mode::Distributed => ("loki-ingester", Target::Ingester),
             Mode::SimpleScalable => ("loki-write", Target::Write),
             Mode::SingleBinary => ("loki", Target::All),
         };
         let new_set = |zone: Option<String>, count| PodSet {
             template: PodSettings {
-                volume: Some(self.keeps_disks()),
-                unregister_on_shutdown: Some(zone.is_none()),
+                volume: Some(self.shape.keeps_disks()),
+                unregister_on_shutdown: Some(self.shape.given_unregister.unwrap_or(zone.is_none())),
                 ..self.template()
             },
             group: PodGroup {
@@ -182,7 +162,7 @@ impl Release {
 
     fn client_sets(self, count: usize) -> Vec<PodSet> {
         let new_set = |target: Target, factor, awareness| PodSet {
-            group: PodGroup { name: format!("loki-{}", target.name()), count, target, ..PodGroup::default() },
+            group: pod_group(target, count),
             template: PodSettings {
                 replication_factor: Some(factor),
                 zone_awareness_enabled: Some(self.awareness() >= awareness),
@@ -193,7 +173,7 @@ impl Release {
                 + 2 * usize::from(self.shape.is_zone_aware)
                 + usize::from(self.has_bucket_period),
         };
-        match self.mode {
+        match self.shape.mode() {
             Mode::Distributed => vec![
                 new_set(Target::Distributor, self.write_factor, Awareness::Writers),
                 new_set(Target::Querier, self.read_factor, Awareness::All),

@@ -11,9 +11,7 @@ use ringside_draw::table::natural_cmp;
 use ringside_engine::base::text::{common_prefix, ellipsize};
 use ringside_finding::FindingKind;
 use ringside_simulator::setup::from_ring::{FromRingError, RealIngester};
-use ringside_whatif::breaking_points::{
-    KnownSettings, LossModel, Outcome, RealCluster, RealSettings, Victim,
-};
+use ringside_whatif::breaking_points::{KnownSettings, LossModel, Outcome, RealCluster, Victim};
 
 use super::session::ClusterSession;
 use super::verdict::diagnosis::DiagnosisMemo;
@@ -133,7 +131,7 @@ impl Losses {
 fn observe(session: ClusterSession, diagnosis: DiagnosisMemo) -> Memo<Observed> {
     let assumptions = diagnosis.select(|result| result.assumptions.clone());
     let process_states = diagnosis.select(|result| result.process_states.clone());
-    let settings = Memo::new(move |_| {
+    let configured = Memo::new(move |_| {
         let configs = session.configs.get();
         let reports: Vec<_> = configs.iter().map(|config| &config.examined).collect();
         let assumptions = assumptions.get()?;
@@ -141,18 +139,20 @@ fn observe(session: ClusterSession, diagnosis: DiagnosisMemo) -> Memo<Observed> 
             replication_factor: assumptions.is_factor_known,
             zone_awareness: assumptions.is_awareness_known,
         };
-        let mut settings =
-            RealSettings::new(&assumptions.ring, known, &reports, session.facts.read().as_ref())?;
-        settings.is_awareness_known |= session.confirmed.get().zone_awareness;
-        Some(settings)
+        let mut cluster =
+            RealCluster::configured(&assumptions.ring, known, &reports, session.facts.read().as_ref())?;
+        if session.confirmed.get().zone_awareness {
+            cluster.confirm_awareness();
+        }
+        Some(cluster)
     });
     // A poll that only brings new heartbeats gives an equal cluster, so nothing after this memo runs again.
     Memo::new(move |_| {
         if session.with_sources(|sources| sources.iter().any(|source| source.partitions.is_some())) {
             return None;
         }
-        let settings = settings.get()?;
+        let cluster = configured.get()?;
         let states = process_states.get()?;
-        session.with_ring(|shown| RealCluster::new(shown.ring(), shown.now, &states, settings).map(Arc::new))
+        session.with_ring(|shown| cluster.with_ring(shown.ring(), shown.now, &states).map(Arc::new))
     })
 }

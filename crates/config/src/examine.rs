@@ -177,7 +177,7 @@ fn conclude(mut file: ConfigFile<'_>, mut report: ConfigReport, certainty: Certa
 
 /// Gives the report those values of a retired chart that only the facts have.
 fn fill_in(report: &mut ConfigReport, facts: &ClusterFacts) {
-    if report.topology.is_some() || facts.charts.is_empty() {
+    if report.topology.is_some() || facts.files.charts.is_empty() {
         return;
     }
     for effective in &mut report.effective {

@@ -61,7 +61,7 @@ pub use helm::{ComponentReplicas, DeploymentMode, Topology};
 #[doc(hidden)]
 pub use kafka::KafkaUse;
 #[doc(hidden)]
-pub use request_path::{RequestPath, ServingComponent, UNREADY_KEY_SINCE};
+pub use request_path::{RequestPath, ServingComponent};
 use ringside_engine::dskit::settings;
 pub use ringside_finding::Severity;
 use ringside_finding::{Diagnostic, FindingKind, Step};
@@ -69,8 +69,6 @@ use ringside_finding::{Diagnostic, FindingKind, Step};
 pub use rules::build_finding;
 #[doc(hidden)]
 pub use rules::misplaced::intended_path;
-#[doc(hidden)]
-pub use rules::stopping::find_rule;
 pub use scenario::{ConfigScenario, build_scenario};
 #[doc(hidden)]
 pub use source::blind_spots::{BlindSpot, ChartValues};

@@ -15,8 +15,7 @@ const LOKI_3_SINCE: Version = Version::new(6, 0, 0);
 /// only the query frontend's had it before.
 const UNREADY_PUBLISHED_SINCE: Version = Version::new(8, 1, 1);
 /// From this chart version on, the values can turn that off.
-#[doc(hidden)]
-pub const UNREADY_KEY_SINCE: Version = Version::new(18, 10, 0);
+pub(crate) const UNREADY_KEY_SINCE: Version = Version::new(18, 10, 0);
 /// From this chart version on, the values have the strategy of every Deployment. It is `maxUnavailable: 1` by
 /// default, as in the templates before.
 const DEPLOYMENT_STRATEGY_SINCE: Version = Version::new(17, 1, 0);

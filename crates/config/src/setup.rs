@@ -261,13 +261,14 @@ fn apply_launchers(files: &[SetupFile], results: Vec<Examined>) -> Setup {
         NamedConfigReport { name: file.name.clone(), examined: report }
     });
     let reports: Vec<_> = reports.collect();
-    let facts =
-        all_facts.into_iter().min_by_key(|(is_ingester, facts)| (facts.charts.is_empty(), !is_ingester));
+    let facts = all_facts
+        .into_iter()
+        .min_by_key(|(is_ingester, facts)| (facts.files.charts.is_empty(), !is_ingester));
     let mut facts = facts.map(|(_, facts)| facts);
 
     // Without a chart, the files that start Loki and the configurations of its other processes can also stop it.
     if let Some(facts) = &mut facts
-        && facts.charts.is_empty()
+        && facts.files.charts.is_empty()
     {
         facts.stopped_by = reports.iter().find_map(|report| report.examined.stopping_finding());
     }

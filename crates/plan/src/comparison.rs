@@ -244,11 +244,10 @@ impl ClusterComparison {
     /// What this upgrade's restart does to log lines. A WAL that the new pods don't mount is as good as deleted.
     pub(super) fn judge_lines(&self) -> Option<Judgement> {
         let mut durability = self.current().durability.clone()?;
-        if self.transition.loses_wal && durability.wal.as_read() == Some(Wal::Persistent) {
-            let new_wal = self.new.durability.as_ref().map(|new| &new.wal);
-            durability.wal = match new_wal {
+        if self.transition.loses_wal && durability.wal().as_read() == Some(Wal::Persistent) {
+            durability.has_volumes = match self.new.durability.as_ref().map(|new| &new.has_volumes) {
                 Some(unknown) if unknown.as_read().is_none() => unknown.clone(),
-                _ => Fact::Stated(Wal::Ephemeral, None),
+                _ => Fact::Stated(false, None),
             };
         }
         Some(durability.judge_restart_with(self.flush_secs()))

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use ringside_change::release::Release;
+use ringside_change::release::to_cluster;
 use ringside_cluster::facts::{
     ClusterFacts, Durability, Fact, Judgement, MAX_GRACE_SECS, Reason, Update, Wal,
 };
@@ -117,7 +117,7 @@ impl DeployedCluster {
             cluster.migration = updates.migration;
             cluster.strategy_source = Some(updates.strategy.clone()).filter(|it| !it.key.is_empty());
         }
-        if let Some(facts) = facts.filter(|facts| !facts.charts.is_empty()) {
+        if let Some(facts) = facts.filter(|facts| !facts.files.charts.is_empty()) {
             cluster.apply_facts(facts);
         }
         cluster.assume_ingesters(ingesters.or_else(|| cluster.autoscaler_minimum()));
@@ -125,7 +125,7 @@ impl DeployedCluster {
     }
 
     fn apply_facts(&mut self, facts: ClusterFacts) {
-        self.is_persistent = facts.durability.wal.candidates() == [Wal::Persistent];
+        self.is_persistent = facts.durability.wal().candidates() == [Wal::Persistent];
         if let Some(flushes) = facts.durability.flush_on_shutdown.as_read() {
             self.options.ingester.flush_on_shutdown = flushes;
         }
@@ -135,20 +135,19 @@ impl DeployedCluster {
         }
         // The newest chart comes last. A strategy without candidates is a doubt of its own.
         match facts.update.candidates().last() {
-            Some(Update::Operator { percent }) => {
-                self.strategy = RolloutStrategy::Operator;
-                self.batch_percent = *percent;
-            }
-            Some(Update::Manual) => self.strategy = RolloutStrategy::Manual,
+            Some(Update::Operator) => self.strategy = RolloutStrategy::Operator,
+            Some(Update::OneAtATime) => self.strategy = RolloutStrategy::Manual,
             Some(Update::Rolling) | None => {}
         }
+        self.batch_percent = facts.zone_percent.assumed().unwrap_or(self.batch_percent);
+
         // A retired chart has no topology.
         if let (None, Some(mode), Some(count)) =
             (self.chart(), facts.mode.as_read(), facts.ingesters.as_read())
         {
-            let shape = ClusterShape::new(count.min(ClusterShape::MAX_INGESTERS), 1);
-            self.options.groups =
-                Release::new(shape, mode).cluster(1).sets.into_iter().map(|set| set.group).collect();
+            let ingesters = count.min(ClusterShape::MAX_INGESTERS);
+            let cluster = to_cluster(ClusterShape { ingesters, zones: 1, ..ClusterShape::settle(&facts) });
+            self.options.groups = cluster.sets.into_iter().map(|set| set.group).collect();
             self.component = mode.component();
             self.has_replica_count = true;
         }
@@ -163,7 +162,7 @@ impl DeployedCluster {
 
     /// Whether its Loki may lack the endpoints that drain an ingester.
     pub(super) fn is_outdated(&self) -> bool {
-        self.facts.as_ref().is_some_and(|facts| facts.charts.iter().all(|chart| chart.is_outdated()))
+        self.facts.as_ref().is_some_and(|facts| facts.files.charts.iter().all(|chart| chart.is_outdated()))
     }
 
     /// Spreads `count` ingesters over the groups that run them, unless the file has their number.
@@ -350,9 +349,8 @@ impl DeployedCluster {
                 parts.push(format!("chart {version}{}", if rollout.is_named { "" } else { " (assumed)" }));
                 parts.extend(self.report.get("deploymentMode").map(|mode| mode.value.to_string()));
             }
-            (None, ..) if let Some(facts) = &self.facts => {
-                parts.extend(facts.charts.first().map(|chart| format!("chart {} (retired)", chart.name)))
-            }
+            (None, ..) if let Some(facts) = &self.facts => parts
+                .extend(facts.files.charts.first().map(|chart| format!("chart {} (retired)", chart.name))),
             (None, flavour, _) => parts.push(flavour.title()),
         }
         parts.push(self.describe_ingesters());

@@ -3,12 +3,18 @@
 
 use std::time::Duration;
 
+use ringside_change::cluster::Cluster;
+use ringside_change::driver::ChangeScript;
+use ringside_change::release::to_cluster;
+use ringside_change::stage::{Stage, StageEnd};
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::RunSpec;
-use ringside_engine::sim::Scenario;
+use ringside_engine::sim::{Command, GoDuration, Scenario};
+use ringside_simulator::setup::shape::ClusterShape;
 use ringside_simulator::share::RunLink;
 use serde_json::{Value, json};
 
+use super::counting::multi_stream_pushes::STREAMS_PER_PUSH;
 use super::failure_sample::FailureSample;
 use super::{Samples, WhatIfQuery};
 
@@ -16,35 +22,52 @@ pub(super) const FIRST_STEP_AT: Duration = Duration::from_secs(60);
 /// Some chat and mail clients truncate longer links.
 const MAX_LINK_LEN: usize = 2048;
 
-/// The cluster that a permalink simulates. Its pods are called `loki-0`, `loki-1` and so on.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct LinkedCluster {
-    pub ingester_count: usize,
-    pub replication_factor: usize,
-    /// Ingesters are assigned to the zones round-robin.
-    pub zone_count: usize,
-    pub is_zone_aware: bool,
-    pub streams_per_push: usize,
+/// The cluster of a link. It shows each first try that fails, and its ring has few enough tokens to be drawn.
+pub(super) fn linked_cluster(shape: ClusterShape) -> Cluster {
+    let mut cluster = to_cluster(shape);
+    cluster.settings.query_tries = 1;
+    cluster.options.lifecycler.num_tokens = 16;
+    cluster
 }
 
-impl LinkedCluster {
-    /// A link to a simulation that kills each item of `lost`, two seconds apart. An item is a pod's name or
-    /// `zone:NAME`.
-    pub(super) fn loss_link(self, title: &str, lost: &[String]) -> Option<String> {
-        let kill_step =
-            |(index, pod): (usize, &String)| (2 * index as u64, json!({ "kill": { "pod": pod } }));
-        let zones: Vec<_> = (0..self.zone_count).map(|zone| format!("zone-{zone}")).collect();
-        let options = json!({
-            "groups": [{ "name": "loki", "count": self.ingester_count, "zones": zones }],
-            "replication_factor": self.replication_factor,
-            "zone_awareness_enabled": self.is_zone_aware,
-            // The workload needs at least as many streams as one push has.
-            "workload": { "streams": self.streams_per_push.max(100), "streams_per_push": self.streams_per_push },
-            "lifecycler": { "num_tokens": 16 },
-        });
-        let steps: Vec<_> = lost.iter().enumerate().map(kill_step).collect();
-        steps_link(title, options, &steps, 2 * lost.len() as u64 + 5)
-    }
+/// What a link kills.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Victim {
+    Zone(usize),
+    /// The ingesters take turns among the zones.
+    Ingester(usize),
+}
+
+/// A link to a simulation that kills its victims two seconds apart.
+pub(super) fn loss_link(query: &WhatIfQuery, title: &str, victims: &[Victim]) -> Option<String> {
+    let mut cluster = linked_cluster(query.shape());
+    let workload = &mut cluster.options.workload;
+    workload.streams_per_push = query.number_value(STREAMS_PER_PUSH.name) as u32;
+    // The workload needs at least as many streams as one push has.
+    workload.streams = workload.streams_per_push.max(100);
+
+    let groups: Vec<_> = cluster.ingester_sets().map(|set| &set.group).collect();
+    let to_stage = |victim: &Victim| {
+        let pod = match *victim {
+            Victim::Zone(index) => format!("zone:{}", groups.get(index)?.zones.first()?),
+            Victim::Ingester(index) => groups[index % groups.len()].pod_name(index / groups.len()),
+        };
+        let kill = Command::Kill { pod, dark: false };
+        Some(Stage::new(vec![kill], StageEnd::Elapsed(Duration::from_secs(2))))
+    };
+    let stages = victims.iter().map(to_stage).collect::<Option<_>>()?;
+    script_link(ChangeScript::new(cluster.to_spec(), stages), title, 2 * victims.len() as u64 + 5)
+}
+
+/// A link that opens `open_after_secs` after the script begins.
+pub(super) fn script_link(mut script: ChangeScript, title: &str, open_after_secs: u64) -> Option<String> {
+    let open_at_secs = FIRST_STEP_AT.as_secs() + open_after_secs;
+    script.cluster.until = GoDuration(FIRST_STEP_AT);
+
+    let mut spec = script.opening();
+    spec.title = title.to_owned();
+    spec.until = GoDuration::secs(open_at_secs + 60);
+    scenario_link(spec, open_at_secs)
 }
 
 /// A link to a simulation with the given options and steps. Each step is an action with its offset in seconds

@@ -40,16 +40,15 @@ use std::ops::Range;
 use std::sync::Arc;
 
 pub use chart::BarChart;
-use cluster::sources::{Caveat, FACTS, Sources};
+use cluster::Settings;
 pub use counting::estimate::Estimate;
 pub use parameter::{AllowedValues, Parameter, SuggestedValue};
 #[doc(hidden)]
 pub use request::respond_with_progress;
 pub use request::{AnswerRow, respond};
-use ringside_change::judge::ClusterModel;
 use ringside_cluster::endpoints::ring::{PageError, RingPage};
-use ringside_cluster::facts::Mode;
-use ringside_engine::sim::{GoDuration, SimulationError};
+use ringside_cluster::facts::{ClusterFacts, FindingWords, SOURCES, SettingError};
+use ringside_engine::sim::SimulationError;
 use ringside_simulator::setup::shape::ClusterShape;
 pub use share::{AnswerSnippets, SITE_PLACEHOLDER};
 pub use unit::ChartUnit;
@@ -66,7 +65,12 @@ pub struct WhatIfQuery {
     pub seed: u64,
     /// A real ring to start from, instead of a randomly generated one.
     ring: Option<Arc<RingPage>>,
-    sources: Sources,
+    /// The settings of the cluster for which the question has no parameter, and the sources of all.
+    further: Settings,
+    /// What `values` and `further` describe.
+    cluster: ClusterFacts,
+    /// The words of a finding that stops Loki. No link has them, so they are only known while the files are at hand.
+    finding: Option<FindingWords>,
 }
 
 /// The definition of a question: its parameters, and how its answer is computed.
@@ -223,6 +227,12 @@ pub enum WhatifError {
     Scenario(#[from] ringside_engine::sim::ScenarioError),
 }
 
+impl From<SettingError> for WhatifError {
+    fn from(SettingError { name, value, allowed }: SettingError) -> Self {
+        Self::Value { name: name.to_owned(), value, allowed }
+    }
+}
+
 /// All questions, in display order.
 pub const QUESTIONS: [&Question; 10] = [
     &questions::ingester_loss::LOSE_INGESTERS,
@@ -260,19 +270,45 @@ impl WhatIfQuery {
         let question = all_questions().find(|question| question.name == name);
         let question = question.ok_or_else(|| WhatifError::Question(name.chars().take(40).collect()))?;
         let values = question.knobs.iter().map(|parameter| parameter.default.to_owned()).collect();
-        Ok(Self { question, values, runs: question.runs, seed: 1, ring: None, sources: Sources::default() })
+        let mut query = Self {
+            question,
+            values,
+            runs: question.runs,
+            seed: 1,
+            ring: None,
+            further: Settings::new(),
+            cluster: ClusterFacts::BLANK,
+            finding: None,
+        };
+        query.cluster = query.read_cluster("")?;
+        Ok(query)
     }
 
-    /// Validates and sets the value of a parameter.
+    /// Validates and sets the value of a parameter. A question about a cluster takes all settings of one.
     pub fn set(&mut self, name: &str, value: &str) -> Result<(), WhatifError> {
-        if name == FACTS {
-            self.sources = Sources::parse(value, compare::COMPARE.knobs)?;
-            return Ok(());
+        match self.question.knobs.iter().position(|parameter| parameter.name == name) {
+            Some(index) => self.set_parameter(index, value)?,
+            None if self.takes_further(name) => {
+                let value = value.trim();
+                ClusterFacts::read(&|other| if other == name { value } else { "" })?;
+                self.further.insert(name.to_owned(), value.to_owned());
+                self.further.retain(|name, value| !ClusterFacts::is_implied(name, value));
+            }
+            None => {
+                let name = name.chars().take(40).collect();
+                return Err(WhatifError::Setting { question: self.question.name, name });
+            }
         }
-        let index =
-            self.question.knobs.iter().position(|parameter| parameter.name == name).ok_or_else(|| {
-                WhatifError::Setting { question: self.question.name, name: name.chars().take(40).collect() }
-            })?;
+        self.cluster = self.read_cluster("")?;
+        Ok(())
+    }
+
+    fn takes_further(&self, name: &str) -> bool {
+        name == SOURCES || ClusterFacts::is_setting(name) && self.setting("ingesters").is_some()
+    }
+
+    fn set_parameter(&mut self, index: usize, value: &str) -> Result<(), WhatifError> {
+        let name = self.question.knobs[index].name;
         let value = self.question.knobs[index].parse(value)?;
         if let Some(page) = &self.ring
             && !self.is_comparison()
@@ -308,7 +344,7 @@ impl WhatIfQuery {
         self.ring = None;
         for (name, value) in [("ingesters", instances.len()), ("zones", zone_count)] {
             self.set(name, &value.to_string())?;
-            self.sources.settle(name);
+            self.settle(name);
         }
         if self.is_comparison() {
             let count = compare::ring_state::inactive_entries(&page).len();
@@ -348,9 +384,9 @@ impl WhatIfQuery {
         self.settings().find(|(parameter, _)| parameter.name == name)
     }
 
-    /// The value of the parameter called `name`; empty if the question doesn't have it.
+    /// The value of the setting called `name`; empty if the query doesn't have it.
     fn text_value(&self, name: &str) -> &str {
-        self.setting(name).map_or("", |(_, value)| value)
+        self.setting(name).map_or(cluster::carry::value(&self.further, name), |(_, value)| value)
     }
 
     /// The value of the parameter called `name` as a number; 0 if it is missing or isn't a number.
@@ -358,37 +394,28 @@ impl WhatIfQuery {
         self.text_value(name).parse().unwrap_or_default()
     }
 
-    /// The cluster that the settings describe. Those that the question lacks have their defaults. A setting whose
-    /// name starts with `prefix` replaces the one without it, unless it is empty.
-    fn shape(&self, prefix: &str) -> ClusterShape {
-        let text = |name: &str| match self.text_value(&format!("{prefix}{name}")) {
+    /// A setting whose name starts with `prefix` replaces the one without it, unless it is empty.
+    fn read_cluster(&self, prefix: &str) -> Result<ClusterFacts, SettingError> {
+        ClusterFacts::read(&|name| match self.text_value(&format!("{prefix}{name}")) {
             "" => self.text_value(name),
             given => given,
-        };
-        ClusterShape::from_settings(&text)
+        })
     }
 
-    /// Without a mode, one ingester is a single binary, and several run in Distributed mode.
-    fn mode(&self, shape: ClusterShape) -> Mode {
-        let usual_mode = if shape.ingesters == 1 { Mode::SingleBinary } else { Mode::Distributed };
-        Mode::ALL.into_iter().find(|mode| mode.name() == self.text_value("mode")).unwrap_or(usual_mode)
+    /// Changes the sources, or the settings for which the question has no parameter.
+    fn edit_cluster(&mut self, edit: impl FnOnce(&mut ClusterFacts)) {
+        edit(&mut self.cluster);
+        let further = self.cluster.write().into_iter().filter(|(name, _)| self.setting(name).is_none());
+        self.further = further.map(|(name, value)| (name.to_owned(), value)).collect();
     }
 
-    /// The cluster for the judge.
-    fn model(&self) -> ClusterModel {
-        let mut shape = self.shape("");
-        shape.is_zone_aware &= self.text_value("zone_awareness") != "off";
-        let usual = ClusterModel::new(shape, self.mode(shape));
-        let time = |name, usual| self.text_value(name).parse().map_or(usual, GoDuration::secs);
-        ClusterModel {
-            has_wal: !self.sources.has(Caveat::NoWal),
-            ring_store: serde_json::from_value(self.text_value("store").into()).unwrap_or(usual.ring_store),
-            heartbeat_period: time("heartbeat_period", usual.heartbeat_period),
-            grace_secs: self.sources.grace_secs.unwrap_or(usual.grace_secs),
-            flush_time: time("flush_time", usual.flush_time),
-            replay_time: time("wal_replay", usual.replay_time),
-            ..usual
-        }
+    /// After this, the setting is neither a default nor unknown.
+    fn settle(&mut self, name: &str) {
+        self.edit_cluster(|cluster| cluster.settle(name));
+    }
+
+    fn shape(&self) -> ClusterShape {
+        ClusterShape::settle(&self.cluster)
     }
 
     fn bytes_per_second(&self) -> f64 {

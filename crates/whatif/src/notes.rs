@@ -1,18 +1,19 @@
 //! Short answers beside the main one, such as what becomes of log lines.
 
 use maud::{Markup, html};
-use ringside_change::judge::ClusterModel;
 use ringside_change::route::step::Wait;
+use ringside_cluster::facts::Storage;
 use ringside_draw::timeline::format_share;
 use ringside_engine::base::markdown::{TextSpan, parse_spans};
 use ringside_simulator::health::lines::{REPLAY_EXCEPTION, REPLAY_PAGE};
-use ringside_simulator::setup::shape::Storage;
+use ringside_simulator::setup::shape::ClusterShape;
 use serde::Serialize;
 
 use super::counting::replica_sets::ReplicaMap;
 
 pub(super) const DISKS_KEPT: &str = "Log lines, if the disks are kept";
 pub(super) const DISKS_LOST: &str = "Log lines, if the disks are lost";
+pub(super) const NO_WAL: &str = "The WAL is off, so a pod that crashes loses its copies of unflushed lines.";
 /// It follows any word that lines are safe while pushes fail.
 pub(super) const REFUSED_LINES: &str = "Promtail and Alloy drop refused lines after 4 to 9 minutes.";
 pub(super) const SKIPPED_WAITS: &str =
@@ -49,13 +50,13 @@ pub(super) fn describe_replay_exception(address: &str) -> String {
 }
 
 /// For a cluster that only loses lines in a restart because its last flush is cut short.
-pub(super) fn describe_short_grace(model: ClusterModel) -> String {
+pub(super) fn describe_short_grace(shape: ClusterShape) -> String {
     format!(
         "Pods are killed after {}\u{202f}s, but a flush is assumed to take {}\u{202f}s. Raise \
          terminationGracePeriodSeconds. That is itself a restart, so send POST /flush first, check that it worked, \
          and wait {} for the index.",
-        model.grace_secs,
-        model.flush_time.0.as_secs(),
+        shape.grace_secs(),
+        shape.flush_secs,
         Wait::IndexAfterFlush.describe_default()
     )
 }
@@ -92,13 +93,16 @@ pub(super) fn describe_lost_lines(
     map: &ReplicaMap,
     lost: u128,
     mean_lost_share: Option<f64>,
-    storage: Storage,
+    shape: ClusterShape,
 ) -> Vec<AnswerNote> {
     let lost = lost | map.already_down;
     if lost == 0 {
         return Vec::new();
     }
     let mut kept = "No accepted line is lost: each pod replays its WAL when it returns.".to_owned();
+    if !shape.has_wal {
+        kept = NO_WAL.to_owned();
+    }
     if let Some(share) =
         map.query_spare_without(lost).and_then(|spare| map.share_with_copies_up_to(spare, lost))
     {
@@ -110,7 +114,7 @@ pub(super) fn describe_lost_lines(
 
     let gone = map.share_with_copies_up_to(0, lost);
     let mut destroyed = match gone {
-        Some(share) if storage != Storage::ObjectStore => format!(
+        Some(share) if shape.storage != Storage::ObjectStore => format!(
             "All lines of {} are lost, even the flushed ones, because the chunks were on those disks.",
             describe_streams(mean_lost_share.unwrap_or(share))
         ),

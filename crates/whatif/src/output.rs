@@ -12,7 +12,6 @@ use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
 use super::cluster::examples::EXAMPLES;
-use super::cluster::sources::FACTS;
 use super::survives::SURVIVES;
 use super::{Estimate, WhatIfAnswer, WhatIfQuery, WhatifError};
 
@@ -88,8 +87,8 @@ impl WhatIfQuery {
             "runs": self.runs,
             "seed": self.seed,
         });
-        if !self.sources.is_empty() {
-            json["settings"][FACTS] = self.sources.to_string().into();
+        for (name, value) in &self.further {
+            json["settings"][name] = number_or_string(value);
         }
         if let Some(page) = &self.ring {
             json["ring"] = ring_to_json(page);

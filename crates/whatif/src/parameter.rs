@@ -1,7 +1,5 @@
 //! The input parameters of what-if questions: their allowed values, suggestions and validation.
 
-use ringside_cluster::facts::Mode;
-use ringside_simulator::setup::shape::{Storage, Strategy};
 use ringside_simulator::share::MAX_LINK_BYTES;
 
 use super::WhatifError;
@@ -66,10 +64,13 @@ pub(super) const HEARTBEAT_TIMEOUT: Parameter = Parameter::new(
     "60",
 )
 .with_suggestions(&["10", "30", "60", "120", "300"]);
+pub(super) const UPDATES: &[&str] = &["one-in-each-zone", "zone-after-zone", "one-at-a-time"];
 pub(super) const HOW: Parameter =
-    Parameter::new("how", "zones restart", AllowedValues::OneOf(Strategy::NAMES), Strategy::NAMES[0]);
+    Parameter::new("how", "zones restart", AllowedValues::OneOf(UPDATES), UPDATES[0]);
 
-const MODES: &[&str] = &["default", Mode::NAMES[0], Mode::NAMES[1], Mode::NAMES[2]];
+const MODES: &[&str] = &["default", "distributed", "simple-scalable", "single-binary"];
+pub(super) const MODE: Parameter =
+    Parameter::new("mode", "Mode", AllowedValues::OneOf(MODES.split_at(1).1), MODES[1]);
 /// By default, one ingester is a single binary, and several run in Distributed mode.
 pub(super) const MODE_BY_SIZE: Parameter =
     Parameter::new("mode", "mode", AllowedValues::OneOf(MODES), "default");
@@ -77,9 +78,15 @@ pub(super) const MODE_BY_SIZE: Parameter =
 /// The rollout operator's `maxUnavailablePct`.
 pub(super) const ZONE_PERCENT: Parameter =
     Parameter::new("zone_percent", "% of a zone at once", AllowedValues::Number(1, 100), "33");
+const STORAGES: &[&str] = &["unknown", "object-store", "filesystem", "own-volume", "empty-dir"];
 pub(super) const STORAGE: Parameter =
-    Parameter::new("storage", "Storage", AllowedValues::OneOf(Storage::NAMES), Storage::NAMES[0])
-        .with_suggestions(Storage::NAMES.split_at(3).0);
+    Parameter::new("storage", "Storage", AllowedValues::OneOf(STORAGES), "unknown")
+        .with_suggestions(STORAGES.split_at(3).0);
+
+const CHARTS: &[&str] = &["unknown", "grafana", "community", "retired", "older-community"];
+pub(super) const CHART: Parameter =
+    Parameter::new("chart", "Helm chart", AllowedValues::OneOf(CHARTS), "unknown")
+        .with_suggestions(CHARTS.split_at(4).0);
 
 pub(super) const DOWN_MINUTES: Parameter =
     Parameter::new("down_minutes", "minutes down a month, each", AllowedValues::Number(1, 1440), "60")

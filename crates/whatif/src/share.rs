@@ -5,7 +5,6 @@ use ringside_engine::base::markdown::escape;
 use ringside_engine::base::query;
 use serde::Serialize;
 
-use super::cluster::sources::FACTS;
 use super::{WhatIfAnswer, WhatIfQuery};
 
 /// A placeholder for the site's URL in the snippets. Only the web UI knows the real URL.
@@ -26,11 +25,15 @@ pub struct AnswerSnippets {
 
 impl WhatIfQuery {
     pub(super) fn to_query_string(&self) -> String {
+        query::encode(self.all_settings())
+    }
+
+    /// The parameters that have a value, and then the rest of the cluster.
+    pub(super) fn all_settings(&self) -> impl Iterator<Item = (&str, &str)> {
         let given =
             self.settings().filter(|(parameter, value)| !(parameter.default.is_empty() && value.is_empty()));
-        let facts = self.sources.to_string();
-        let facts = (!facts.is_empty()).then_some((FACTS, &*facts));
-        query::encode(given.map(|(parameter, value)| (parameter.name, value)).chain(facts))
+        let further = self.further.iter().map(|(name, value)| (&**name, &**value));
+        given.map(|(parameter, value)| (parameter.name, value)).chain(further)
     }
 }
 

@@ -17,37 +17,29 @@ use step::{Action, Purpose, RouteTimers, Step, Wait};
 
 use super::driver::{ChangeScript, RecordedRun};
 use super::harm::Harm;
-use super::release::{Chart, Mode, Release};
+use super::release::{Mode, Release};
 use super::upgrade::Upgrade;
-
-/// Loki's `max_chunk_age`: the longest that a line stays unflushed.
-const MAX_CHUNK_AGE: GoDuration = GoDuration::secs(2 * 3_600);
 
 #[derive(Debug, Clone)]
 pub struct ChangeRoute {
     pub timers: RouteTimers,
     pub start: Release,
     pub steps: Vec<Step>,
-    /// `None` for the chart's default.
-    pub grace_secs: Option<u64>,
     lacks_spare: bool,
 }
 
 impl ChangeRoute {
     /// It has no steps if requests would fail afterwards.
-    pub fn between(now: ClusterShape, after: ClusterShape, mode: Mode, chart: Chart) -> Self {
-        // Only Distributed mode has zones.
-        let mode = if now.is_zone_aware || after.is_zone_aware { Mode::Distributed } else { mode };
-        let start = Release::new(now, mode);
-        let Planner { steps, risk, .. } =
-            Planner::plan(start, if after.spare().is_some() { after } else { now }, chart);
-        Self {
-            timers: RouteTimers::default(),
-            start,
-            steps,
-            grace_secs: None,
-            lacks_spare: risk.stops_without_spare > 0,
+    pub fn between(mut now: ClusterShape, mut after: ClusterShape) -> Self {
+        // Only Distributed mode has zones, and no route changes the mode.
+        if now.is_zone_aware || after.is_zone_aware {
+            now.given_mode = Mode::Distributed;
         }
+        after.given_mode = now.given_mode;
+        let start = Release::new(now);
+        let Planner { steps, risk, .. } =
+            Planner::plan(start, if after.spare().is_some() { after } else { now });
+        Self { timers: RouteTimers::default(), start, steps, lacks_spare: risk.stops_without_spare > 0 }
     }
 
     pub fn end(&self) -> Release {
@@ -124,11 +116,8 @@ impl ChangeRoute {
         if self.copies_chunks() {
             cluster.settings.chunks = ChunkStorage::ObjectStore;
         }
-        if let Some(secs) = self.grace_secs {
-            cluster.options.deployment.termination_grace_period = GoDuration::secs(secs);
-        }
         cluster.options.lifecycler.rings.clear();
-        cluster.options.ingester.flush_after = MAX_CHUNK_AGE;
+        cluster.options.ingester.flush_after = GoDuration::secs(end.max_chunk_age_secs);
         cluster.settings.index = IndexIntervals { worst_case: true, ..self.timers.index };
 
         let rounds = self.steps.iter().flat_map(|step| step.rounds(self.timers));

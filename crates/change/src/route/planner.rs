@@ -1,8 +1,8 @@
 //! Chooses the steps from one cluster to another. Only their simulation says whether they are safe.
 
-use ringside_cluster::facts::ChunkStore;
+use ringside_cluster::facts::{ChunkStore, Storage};
 use ringside_engine::dskit::ring::push_quorum;
-use ringside_simulator::setup::shape::{ClusterShape, Storage, Strategy};
+use ringside_simulator::setup::shape::{ClusterShape, Strategy};
 
 use super::step::{Action, Farewell, Purpose, Step, Transfer, Wait};
 use crate::cluster::PodSet;
@@ -30,18 +30,17 @@ pub(super) struct Planner {
     pub(super) risk: Risk,
     current: Release,
     goal: ClusterShape,
-    chart: Chart,
     /// The fewest copies with which unflushed lines were written.
     min_copies: usize,
 }
 
 impl Planner {
     /// Tries each order, and each replication factor for the time in which ingesters stop.
-    pub(super) fn plan(start: Release, goal: ClusterShape, chart: Chart) -> Self {
-        let mut best = Self::plan_with(start, goal, chart, start.write_factor, RestartTime::AfterShrinking);
+    pub(super) fn plan(start: Release, goal: ClusterShape) -> Self {
+        let mut best = Self::plan_with(start, goal, start.write_factor, RestartTime::AfterShrinking);
         for factor in [start.write_factor, goal.replication_factor, MIN_FACTOR_WITH_SPARE] {
             for restart_time in [RestartTime::AfterShrinking, RestartTime::BeforeShrinking] {
-                let other = Self::plan_with(start, goal, chart, factor, restart_time);
+                let other = Self::plan_with(start, goal, factor, restart_time);
                 if other.risk < best.risk {
                     best = other;
                 }
@@ -50,16 +49,9 @@ impl Planner {
         best
     }
 
-    fn plan_with(
-        start: Release,
-        goal: ClusterShape,
-        chart: Chart,
-        factor: usize,
-        restart_time: RestartTime,
-    ) -> Self {
+    fn plan_with(start: Release, goal: ClusterShape, factor: usize, restart_time: RestartTime) -> Self {
         let min_copies = start.shape.replica_count();
-        let mut planner =
-            Self { steps: Vec::new(), risk: Risk::default(), current: start, goal, chart, min_copies };
+        let mut planner = Self { steps: Vec::new(), risk: Risk::default(), current: start, goal, min_copies };
         // Any upgrade may replace a pod, so none comes before the copy of an emptyDir.
         if !goal.lists_unready_pods && start.shape.chunks() != ChunkStore::Ephemeral {
             planner.set_services();
@@ -128,7 +120,7 @@ impl Planner {
 
     /// Queriers do without more ingesters at a higher factor, so theirs is never above that of distributors.
     fn switch_factor(&mut self, factor: usize) {
-        if self.current.mode != Mode::Distributed {
+        if self.current.shape.mode() != Mode::Distributed {
             return;
         }
         if factor > self.current.write_factor {
@@ -144,7 +136,7 @@ impl Planner {
         match (shape.chunks(), self.goal.chunks()) {
             // Before Loki 2.8, all periods have their index in the same store.
             (ChunkStore::OnVolume, ChunkStore::ObjectStore)
-                if shape.has_volumes && self.chart != Chart::Retired =>
+                if shape.has_volumes && self.goal.assumed_chart() != Chart::Retired =>
             {
                 self.move_by_period();
             }
@@ -177,7 +169,10 @@ impl Planner {
         let shape = self.current.shape;
         let keeps_disks = shape.has_volumes && self.goal.has_volumes;
         let keeps_pods = shape.zones == self.goal.zones && shape.ingesters <= self.goal.ingesters;
-        self.chart == Chart::Retired && !keeps_disks && keeps_pods && self.configured() != self.current
+        self.goal.assumed_chart() == Chart::Retired
+            && !keeps_disks
+            && keeps_pods
+            && self.configured() != self.current
     }
 
     /// While no line is unflushed, one upgrade can make the whole change.
@@ -187,7 +182,7 @@ impl Planner {
             self.push(Action::Copy(transfer), self.current, None);
         }
         let shape = ClusterShape { lists_unready_pods: self.current.shape.lists_unready_pods, ..self.goal };
-        self.push(Action::Recreate, Release::new(shape, self.current.mode), None);
+        self.push(Action::Recreate, Release::new(shape), None);
         self.min_copies = shape.replica_count();
     }
 
@@ -276,7 +271,7 @@ impl Planner {
 
     /// The current release with all the settings of the goal that take a restart.
     fn configured(&self) -> Release {
-        let Release { shape, mode, .. } = self.current;
+        let shape = self.current.shape;
         let factor = self.goal.replication_factor;
         let shape = ClusterShape {
             strategy: shape.strategy,
@@ -284,7 +279,7 @@ impl Planner {
             ..self.goal.resized(shape.ingesters, shape.zones)
         };
         let release = Release { shape, ..self.current };
-        match mode {
+        match shape.mode() {
             Mode::Distributed => release,
             Mode::SimpleScalable => {
                 Release { write_factor: factor, read_factor: factor.min(release.read_factor), ..release }
@@ -301,7 +296,7 @@ impl Planner {
         let shape = self.current.shape;
         let keeps_disks = shape.has_volumes && self.goal.has_volumes;
         let restarts_all_zones = shape.is_zone_aware && shape.strategy == Strategy::Rolling;
-        let can_hold = self.chart.strategy_key(self.current.mode).is_some();
+        let can_hold = self.goal.assumed_chart().strategy_key(self.current.shape.mode()).is_some();
         if can_hold && (!keeps_disks || restarts_all_zones && self.goal.strategy == Strategy::Rolling) {
             self.upgrade(Purpose::HoldRestarts, Release { is_manual: true, ..self.current });
         } else if restarts_all_zones {
@@ -311,7 +306,7 @@ impl Planner {
         let [old, new] = [self.current, self.configured()].map(Release::write_ring);
         self.count_stops(std::cmp::min_by_key(old, new, |ring| ring.spare()), shape.ingesters);
         // Single binaries switch their queries together with their pushes, so a flush in between isn't possible.
-        if self.current.mode == Mode::SingleBinary
+        if self.current.shape.mode() == Mode::SingleBinary
             && old.spare().is_some()
             && self.min_copies < new.replica_count()
         {
@@ -321,7 +316,7 @@ impl Planner {
         let is_manual = self.current.is_manual || !shape.has_volumes && self.goal.has_volumes;
         if !is_manual && !keeps_disks {
             // A single binary may be killed before it has uploaded the index of what it flushed.
-            let wait = (self.current.mode == Mode::SingleBinary).then_some(Wait::IndexAfterFlush);
+            let wait = (self.current.shape.mode() == Mode::SingleBinary).then_some(Wait::IndexAfterFlush);
             self.push(Action::PrepareRollout, self.current, wait);
         }
         self.upgrade(Purpose::Configure, Release { is_manual, ..self.configured() });
@@ -331,7 +326,7 @@ impl Planner {
             let replaced = Release { is_manual: can_hold, ..self.current };
             self.push(Action::Replace(self.batches(|_| true), farewell), replaced, wait);
         }
-        if self.current.mode != Mode::Distributed {
+        if self.current.shape.mode() != Mode::Distributed {
             self.store_thin_lines();
             self.upgrade(
                 Purpose::SwitchReaders,

@@ -6,7 +6,7 @@ use ringside_engine::internal::{Change, RunAction};
 use ringside_engine::sim::{Command, GoDuration};
 
 use super::step::{Action, Farewell, RouteTimers, Step, Wait};
-use crate::cluster::{DISK_WORK, POD_REPLACEMENT};
+use crate::cluster::POD_REPLACEMENT;
 use crate::release::Release;
 use crate::stage::{Stage, StageEnd};
 
@@ -45,7 +45,7 @@ impl Step {
             Action::Flush => once(vec![flush(self.before)]),
             Action::Halt => once(vec![drain(&self.before.cluster(1).ingester_names())]),
             Action::Recreate => once(recreate(self.before, self.after)),
-            Action::Copy(_) => once(vec![Stage::pause(StageEnd::Elapsed(DISK_WORK.0))]),
+            Action::Copy(_) => once(vec![Stage::pause(StageEnd::Elapsed(flush_time(self.before)))]),
             Action::PrepareRollout => {
                 let pods = self.before.cluster(1).ingester_names();
                 let requests = pods.into_iter().map(|pod| Change::PrepareShutdown { pod });
@@ -86,7 +86,11 @@ impl Step {
 fn flush(release: Release) -> Stage {
     let sets = release.ingester_sets().into_iter();
     let flushes = sets.map(|set| Change::Flush { pod: format!("group:{}", set.group.name) });
-    Stage::new(flushes, StageEnd::Elapsed(DISK_WORK.0))
+    Stage::new(flushes, StageEnd::Elapsed(flush_time(release)))
+}
+
+const fn flush_time(release: Release) -> Duration {
+    Duration::from_secs(release.shape.flush_secs)
 }
 
 fn drain(pods: &[String]) -> Stage {

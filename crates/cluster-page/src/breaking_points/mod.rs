@@ -45,6 +45,10 @@ pub(super) fn BreakingPoints() -> impl IntoView {
     }
 }
 
+fn open_copy(cluster: &RealCluster, fault: &Fault) {
+    open_in_simulator(&cluster.scenario(fault), cluster.run_settings());
+}
+
 /// Keeps a card up to date with `cluster`, one calculation at a time. Also returns whether one is running.
 fn answer_in_background(
     cluster: Memo<Option<Arc<RealCluster>>>,
@@ -80,7 +84,7 @@ fn CardView(cluster: Memo<Option<Arc<RealCluster>>>) -> impl IntoView {
     let (is_sharing, is_embedding) = (RwSignal::new(false), RwSignal::new(false));
     let open_unbroken = move |_| {
         if let Some(cluster) = cluster.get_untracked() {
-            open_in_simulator(&cluster.scenario(&Fault::default()));
+            open_copy(&cluster, &Fault::default());
         }
     };
     let lines = (0..LABELS.len()).map(|index| view! { <LineView index answered /> }).collect_view();
@@ -118,11 +122,11 @@ fn LineView(index: usize, answered: RwSignal<Option<Answered>>) -> impl IntoView
     let open = move |_| {
         let chosen = losses.victim.get_untracked().zip(losses.model.get_untracked());
         if let (0, Some((pod @ Victim::Pod(_), model))) = (index, &chosen) {
-            open_in_simulator(&model.cluster.scenario(&model.breaking_loss(pod)));
+            open_copy(&model.cluster, &model.breaking_loss(pod));
         } else if let (1, Some((zone @ Victim::Zone(_), model))) = (index, &chosen) {
-            open_in_simulator(&model.cluster.scenario(&zone.fault()));
+            open_copy(&model.cluster, &zone.fault());
         } else if let Some(answered) = answered.get_untracked() {
-            open_in_simulator(&answered.0.scenario(&answered.1[index].fault));
+            open_copy(&answered.0, &answered.1[index].fault);
         }
     };
     let class = move || match line.get().map(|line| line.outlook) {

@@ -32,7 +32,7 @@ pub(crate) fn PodCard() -> impl IntoView {
     };
     let watch = move |_| {
         if let Some((victim, model)) = losses.victim.get_untracked().zip(losses.model.get_untracked()) {
-            play_in_simulator(&model.cluster.scenario(&victim.fault()));
+            play_in_simulator(&model.cluster.scenario(&victim.fault()), model.cluster.run_settings());
         }
     };
     view! {
@@ -113,8 +113,8 @@ fn CardSettings() -> impl IntoView {
         set_factor(config.replication_factor.to_string());
     };
     let guesses = Memo::new(move |_| {
-        let settings = &losses.model.get()?.cluster.settings;
-        match (settings.is_awareness_known, settings.is_factor_known) {
+        let cluster = &losses.model.get()?.cluster;
+        match (cluster.is_awareness_known(), cluster.is_factor_known()) {
             (true, true) => None,
             (true, false) => Some("/ring doesn’t show the replication factor, so it’s a guess. "),
             (false, true) => Some("/ring doesn’t show zone awareness, so it’s a guess. "),

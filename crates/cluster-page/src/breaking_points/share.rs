@@ -78,10 +78,10 @@ pub(super) fn DocsForm(answered: RwSignal<Option<Answered>>) -> impl IntoView {
     let page = expect_context::<PageContext>();
     let block = move || {
         let Some(answered) = answered.get() else { return String::new() };
-        let options = &answered.0.settings.options;
+        let shape = answered.0.shape();
         format!(
             "```ringside\nscenario: {FILE}\nreplication-factor: {}\nzone-awareness: {}\n```",
-            options.replication_factor, options.zone_awareness_enabled
+            shape.replication_factor, shape.is_zone_aware
         )
     };
     let save = move |_| {

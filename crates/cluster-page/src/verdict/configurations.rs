@@ -11,9 +11,11 @@ use ringside_doctor::case::report::{NamedConfigReport, describe_origin};
 use ringside_engine::base::query;
 use ringside_engine::base::text::plural;
 use ringside_engine::base::time::Instant;
+use ringside_engine::internal::RunSettings;
 use ringside_finding::FindingKind;
 use ringside_simulator::setup::from_ring::ScenarioAt;
-use ringside_whatif::cluster::settings::ClusterSettings;
+use ringside_simulator::setup::shape::ClusterShape;
+use ringside_whatif::cluster::settings::{assume_worst, to_settings};
 
 use super::diagnosis::DiagnosisMemo;
 use crate::session::ClusterSession;
@@ -30,8 +32,9 @@ pub(crate) fn ConfigReports() -> impl IntoView {
         has_config_headline.get() == Some(true) && session.configs.with(|all| all.len() == 1)
     });
     let survival_link = move || {
-        let facts = session.facts.get().filter(|facts| !facts.charts.is_empty() && !session.has_ring())?;
-        let settings = ClusterSettings::of_facts(&facts).into_settings();
+        let facts =
+            session.facts.get().filter(|facts| !facts.files.charts.is_empty() && !session.has_ring())?;
+        let settings = to_settings(&assume_worst(&facts));
         let query = query::encode(settings.iter().map(|(name, value)| (&**name, &**value)));
         Some(view! {
             <p class="row wrap">
@@ -133,11 +136,17 @@ fn RunInSimulator(run: Result<ConfigScenario, String>) -> impl IntoView {
                     <ul class="doctor-told">{items.into_iter().map(|item| view! { <li>{item}</li> }).collect_view()}</ul>
                 })
             };
+            // The configuration's own run knows nothing of volumes and storage.
+            let facts = expect_context::<ClusterSession>().facts;
+            let open = move |_| {
+                let shape = facts.get_untracked().map(|facts| ClusterShape::settle(&assume_worst(&facts)));
+                let settings =
+                    shape.map_or_else(RunSettings::default, |it| it.configure(&mut scenario.options.clone()));
+                open_in_simulator(&ScenarioAt { scenario: scenario.clone(), at: Instant::START }, settings);
+            };
             view! {
                 <div class="doctor-run">
-                    <button type="button" data-testid="run-it" on:click=move |_| {
-                        open_in_simulator(&ScenarioAt { scenario: scenario.clone(), at: Instant::START });
-                    }>"Run it in the simulator"</button>
+                    <button type="button" data-testid="run-it" on:click=open>"Run it in the simulator"</button>
                     {(!assumptions.is_empty() || !omissions.is_empty()).then(|| view! {
                         <Fold title="What that assumes">
                             {titled_list("Assumed, as the configuration doesn’t say", assumptions)}

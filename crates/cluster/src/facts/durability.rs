@@ -31,6 +31,36 @@ pub enum ChunkStore {
     Ephemeral,
 }
 
+/// Where the chunks go.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Storage {
+    ObjectStore,
+    /// The pod's disk, which also has the WAL.
+    Filesystem,
+    /// A volume, even if the WAL has none.
+    OwnVolume,
+    /// An emptyDir, even if the WAL has a volume.
+    EmptyDir,
+}
+
+impl Storage {
+    pub const fn of_chunks(chunks: ChunkStore) -> Self {
+        match chunks {
+            ChunkStore::ObjectStore => Self::ObjectStore,
+            ChunkStore::OnVolume => Self::OwnVolume,
+            ChunkStore::Ephemeral => Self::EmptyDir,
+        }
+    }
+
+    pub const fn chunks(self, has_volumes: bool) -> ChunkStore {
+        match (self, has_volumes) {
+            (Self::ObjectStore, _) => ChunkStore::ObjectStore,
+            (Self::OwnVolume, _) | (Self::Filesystem, true) => ChunkStore::OnVolume,
+            (Self::EmptyDir, _) | (Self::Filesystem, false) => ChunkStore::Ephemeral,
+        }
+    }
+}
+
 /// The MinIO that the chart can install as its object store, from the least risk.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Minio {
@@ -92,8 +122,10 @@ impl LineHarm {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Durability {
-    pub wal: Fact<Wal>,
-    pub chunks: Fact<ChunkStore>,
+    pub has_wal: Fact<bool>,
+    /// Whether the WAL is on a persistent volume.
+    pub has_volumes: Fact<bool>,
+    pub storage: Fact<Storage>,
     pub flush_on_shutdown: Fact<bool>,
     pub grace_secs: Fact<usize>,
 }
@@ -120,16 +152,42 @@ impl Judgement {
 }
 
 impl Durability {
-    pub fn unknown() -> Self {
+    pub fn new(
+        wal: &Fact<Wal>,
+        chunks: &Fact<ChunkStore>,
+        flush_on_shutdown: Fact<bool>,
+        grace_secs: Fact<usize>,
+    ) -> Self {
         Self {
-            wal: Fact::Unknown(Reason::NotInFiles, vec![Wal::Persistent, Wal::Ephemeral]),
-            chunks: Fact::Unknown(
+            has_wal: wal.map(&|wal| wal != Wal::Off),
+            has_volumes: wal.map(&|wal| wal == Wal::Persistent),
+            storage: chunks.map(&Storage::of_chunks),
+            flush_on_shutdown,
+            grace_secs,
+        }
+    }
+
+    pub fn unknown() -> Self {
+        Self::new(
+            &Fact::Unknown(Reason::NotInFiles, vec![Wal::Persistent, Wal::Ephemeral]),
+            &Fact::Unknown(
                 Reason::NotInFiles,
                 vec![ChunkStore::ObjectStore, ChunkStore::OnVolume, ChunkStore::Ephemeral],
             ),
-            flush_on_shutdown: Fact::Unknown(Reason::NotInFiles, vec![true, false]),
-            grace_secs: Fact::Unknown(Reason::NotInFiles, Vec::new()),
+            Fact::Unknown(Reason::NotInFiles, vec![false, true]),
+            Fact::ABSENT,
+        )
+    }
+
+    pub fn wal(&self) -> Fact<Wal> {
+        if self.has_wal.as_read() == Some(false) {
+            return self.has_wal.map(&|_| Wal::Off);
         }
+        self.has_volumes.map(&|has_volumes| if has_volumes { Wal::Persistent } else { Wal::Ephemeral })
+    }
+
+    pub fn chunks(&self) -> Fact<ChunkStore> {
+        self.storage.map(&|storage| storage.chunks(self.has_volumes.candidates() == [true]))
     }
 
     /// Whether the values set a grace period that can't be evaluated. Several candidates are the defaults of several
@@ -157,8 +215,8 @@ impl Durability {
 
     fn harms_if_flush_ends(&self) -> Vec<LineHarm> {
         let mut harms = Vec::new();
-        for &wal in self.wal.candidates() {
-            for &chunks in self.chunks.candidates() {
+        for &wal in self.wal().candidates() {
+            for &chunks in self.chunks().candidates() {
                 for &flushes in self.flush_on_shutdown.candidates() {
                     harms.push(LineHarm::of_restart(wal, chunks, flushes));
                 }
@@ -184,14 +242,14 @@ impl Durability {
             }
         }
 
-        let chunks_reason = if worst == LineHarm::AllLost { self.chunks.reason() } else { None };
+        let chunks_reason = if worst == LineHarm::AllLost { self.storage.reason() } else { None };
         let grace_reason = if harms.contains(&LineHarm::EarlierHidden) { flush_ends.reason() } else { None };
         let reasons = [
-            self.wal.reason(),
+            self.has_volumes.reason(),
             chunks_reason,
             self.flush_on_shutdown.reason(),
             grace_reason,
-            self.chunks.reason(),
+            self.storage.reason(),
         ];
         match reasons.into_iter().flatten().find(|reason| **reason != Reason::UnreadValues) {
             Some(reason) if best != worst => Judgement::Depends { best, worst, reason: reason.clone() },

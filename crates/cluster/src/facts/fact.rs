@@ -11,7 +11,7 @@ pub enum Fact<T> {
     Stated(T, Option<usize>),
     /// Loki's default, or that of every chart that fits.
     Default(T),
-    /// With the values that are worth trying.
+    /// With the values that are worth trying. A run takes the first.
     Unknown(Reason, Vec<T>),
 }
 
@@ -42,6 +42,9 @@ impl fmt::Display for Reason {
 }
 
 impl<T: Clone + PartialEq> Fact<T> {
+    /// Nothing says what it is, or what it could be.
+    pub const ABSENT: Self = Self::Unknown(Reason::NotInFiles, Vec::new());
+
     pub fn known(&self) -> Option<T> {
         match self {
             Self::Stated(value, _) | Self::Default(value) => Some(value.clone()),
@@ -54,6 +57,18 @@ impl<T: Clone + PartialEq> Fact<T> {
         match self {
             Self::Unknown(Reason::UnreadValues, candidates) => candidates.first().cloned(),
             _ => self.known(),
+        }
+    }
+
+    /// The value that a run takes. The caller has to name it unless it is known.
+    pub fn assumed(&self) -> Option<T> {
+        self.candidates().first().cloned()
+    }
+
+    /// Keeps its source if it has this value already.
+    pub fn update(&mut self, value: T) {
+        if self.candidates().first() != Some(&value) {
+            *self = Self::Stated(value, None);
         }
     }
 
@@ -107,7 +122,7 @@ impl<T: Clone + PartialEq> Fact<T> {
     }
 }
 
-fn distinct<T: PartialEq>(values: impl Iterator<Item = T>) -> Vec<T> {
+pub(super) fn distinct<T: PartialEq>(values: impl Iterator<Item = T>) -> Vec<T> {
     let mut distinct = Vec::new();
     for value in values {
         if !distinct.contains(&value) {

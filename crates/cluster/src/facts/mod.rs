@@ -1,51 +1,93 @@
-//! `ClusterFacts`: what a user's files say about a cluster. `doctor/config/facts/` reads them, and every page that
-//! judges the cluster starts from here.
+//! `ClusterFacts`: the one description of a cluster, with the source of each fact. It comes from files, a live
+//! cluster, an example or a link, and goes whole from page to page.
 
 mod durability;
 mod fact;
-
-use std::fmt;
+mod written;
 
 pub use durability::{
-    ASSUMED_FLUSH_SECS, ChunkStore, Durability, Judgement, LineHarm, MAX_GRACE_SECS, Minio, Wal,
+    ASSUMED_FLUSH_SECS, ChunkStore, Durability, Judgement, LineHarm, MAX_GRACE_SECS, Minio, Storage, Wal,
     flush_ends_in_time,
 };
 pub use fact::{Fact, Reason};
+use ringside_engine::sim::{Options, StoreKind, Target};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+pub use written::{Named, SOURCES, SettingError, UNREAD_VALUES};
 
 use super::version::Version;
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+/// The pods without an ingester.
+pub const OTHER_TARGETS: [Target; 9] = [
+    Target::Read,
+    Target::Backend,
+    Target::Distributor,
+    Target::Querier,
+    Target::QueryFrontend,
+    Target::QueryScheduler,
+    Target::IndexGateway,
+    Target::Compactor,
+    Target::Ruler,
+];
+
+/// In JSON, it is its written form.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(into = "String", try_from = "String")]
 pub struct ClusterFacts {
-    /// The charts that fit the files. Empty if those aren't Helm values.
-    pub charts: Vec<ChartId>,
+    pub chart: Fact<Chart>,
     pub mode: Fact<Mode>,
     pub ingesters: Fact<usize>,
-    /// The number of zones over which copies are spread, or 0.
+    /// The number of zones with ingesters, or 0.
     pub zones: Fact<usize>,
+    /// Whether copies are spread over the zones, if there are any.
+    pub zone_awareness: Fact<bool>,
+    /// The number of pods for each of `OTHER_TARGETS`.
+    pub other_pods: [Fact<usize>; OTHER_TARGETS.len()],
     pub replication_factor: Fact<usize>,
+    pub ring_store: Fact<StoreKind>,
     pub durability: Durability,
-    /// Whether an earlier schema period has left chunks on the pods' disks.
-    pub has_old_chunks_on_disk: bool,
     pub minio: Fact<Minio>,
     pub claim_deletion: Fact<ClaimDeletion>,
     pub update: Fact<Update>,
-    pub heartbeat_timeout_secs: Fact<usize>,
-    pub stream_limit: Fact<usize>,
+    /// How much of a zone the rollout operator restarts at a time.
+    pub zone_percent: Fact<usize>,
+    /// Whether ingesters only restart when they are deleted by hand.
+    pub is_manual: Fact<bool>,
+    /// Absent unless it is set. The chart turns it off with zones.
+    pub unregisters: Fact<bool>,
     /// Whether the Service that takes pushes has `publishNotReadyAddresses`.
     pub lists_unready_pods: Fact<bool>,
-    /// The names of the values files, in the order in which they were merged.
-    pub layers: Vec<String>,
-    /// The names of the files, Secrets and patches that also decide, but weren't read.
+    pub stream_limit: Fact<usize>,
+    pub heartbeat_timeout_secs: Fact<usize>,
+    pub heartbeat_period_secs: Fact<usize>,
+    pub max_chunk_age_secs: Fact<usize>,
+    pub chunk_idle_secs: Fact<usize>,
+    pub readiness_delay_secs: Fact<usize>,
+    /// When a probe kills a pod that hasn't become Ready, or 0.
+    pub liveness_limit_secs: Fact<usize>,
+    pub flush_secs: Fact<usize>,
+    pub replay_secs: Fact<usize>,
+    /// The names of the files, Secrets, patches and releases that may also decide, but weren't used.
     pub unread: Vec<String>,
     pub stopped_by: Option<StoppingFinding>,
+    pub files: FileFacts,
+}
+
+/// What only the reader's files show. It has their names, so it stays out of links.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct FileFacts {
+    /// The charts that fit them. Empty if they don't come from Helm.
+    pub charts: Vec<ChartId>,
+    /// The names of the values files, in the order in which they were merged.
+    pub layers: Vec<String>,
+    /// Whether an earlier schema period has left chunks on the pods' disks.
+    pub has_old_chunks_on_disk: bool,
 }
 
 /// A finding that stops Loki or its requests. No other fact matters until it is fixed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StoppingFinding {
-    pub rule: &'static str,
+    pub rule: String,
     pub words: FindingWords,
 }
 
@@ -64,6 +106,17 @@ pub struct ChartId {
     pub is_retired: bool,
 }
 
+/// The two Helm charts named `loki`, and their predecessors.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Chart {
+    Grafana,
+    Community,
+    /// The community's chart before 18.10, which lacks some keys of the steps.
+    OlderCommunity,
+    /// Its keys differ, and its Loki may lack the endpoints that drain an ingester.
+    Retired,
+}
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Mode {
     Distributed,
@@ -76,10 +129,9 @@ pub enum Mode {
 pub enum Update {
     /// One pod of each StatefulSet at a time.
     Rolling,
-    /// Zone after zone, with this percentage of a zone at a time.
-    Operator { percent: usize },
-    /// Only when they are deleted by hand.
-    Manual,
+    /// The rollout operator restarts zone after zone.
+    Operator,
+    OneAtATime,
 }
 
 /// When Kubernetes deletes the claims of a StatefulSet's pods: its `persistentVolumeClaimRetentionPolicy`.
@@ -94,16 +146,33 @@ impl ChartId {
     pub fn is_outdated(self) -> bool {
         self.is_retired || self.version < Version::new(5, 17, 0)
     }
+
+    pub fn family(self) -> Chart {
+        if self.is_outdated() {
+            Chart::Retired
+        } else if self.version < Version::new(8, 0, 0) {
+            Chart::Grafana
+        } else if self.version < Version::new(18, 10, 0) {
+            Chart::OlderCommunity
+        } else {
+            Chart::Community
+        }
+    }
+}
+
+impl Chart {
+    /// The key, in the ingesters' section, for their StatefulSet's update strategy. `None` if the chart has none.
+    pub const fn strategy_key(self, mode: Mode) -> Option<&'static str> {
+        match (self, mode) {
+            (Self::Community, _) => Some("strategy"),
+            (_, Mode::Distributed) => Some("updateStrategy"),
+            _ => None,
+        }
+    }
 }
 
 impl Mode {
-    /// In the order of `ALL`.
-    pub const NAMES: &[&str] = &["distributed", "simple-scalable", "single-binary"];
     pub const ALL: [Self; 3] = [Self::Distributed, Self::SimpleScalable, Self::SingleBinary];
-
-    pub const fn name(self) -> &'static str {
-        Self::NAMES[self as usize]
-    }
 
     /// The chart's `terminationGracePeriodSeconds` for the pods with ingesters.
     pub const fn default_grace_secs(self) -> u64 {
@@ -124,88 +193,89 @@ impl Mode {
 }
 
 impl ClusterFacts {
-    /// Allows for `other` as well. Where the two differ, `reason` is why the fact is unknown.
-    pub fn widen(&mut self, other: &Self, reason: &Reason) {
-        self.charts.extend(&other.charts);
-        self.charts.dedup();
-        self.has_old_chunks_on_disk |= other.has_old_chunks_on_disk;
-        self.mode.widen(&other.mode, reason);
-        self.ingesters.widen(&other.ingesters, reason);
-        self.zones.widen(&other.zones, reason);
-        self.replication_factor.widen(&other.replication_factor, reason);
-        self.durability.wal.widen(&other.durability.wal, reason);
-        self.durability.chunks.widen(&other.durability.chunks, reason);
-        self.durability.flush_on_shutdown.widen(&other.durability.flush_on_shutdown, reason);
-        self.claim_deletion.widen(&other.claim_deletion, reason);
-        self.update.widen(&other.update, reason);
-        self.durability.grace_secs.widen(&other.durability.grace_secs, reason);
-        self.minio.widen(&other.minio, reason);
-        self.heartbeat_timeout_secs.widen(&other.heartbeat_timeout_secs, reason);
-        self.lists_unready_pods.widen(&other.lists_unready_pods, reason);
-        self.stream_limit.widen(&other.stream_limit, reason);
+    /// Nothing is known of it. Only the settings that few clusters change have Loki's defaults.
+    pub const BLANK: Self = Self {
+        chart: Fact::ABSENT,
+        mode: Fact::ABSENT,
+        ingesters: Fact::ABSENT,
+        zones: Fact::ABSENT,
+        zone_awareness: Fact::Default(true),
+        other_pods: [const { Fact::ABSENT }; OTHER_TARGETS.len()],
+        replication_factor: Fact::ABSENT,
+        ring_store: Fact::Default(StoreKind::Memberlist),
+        durability: Durability {
+            has_wal: Fact::Default(true),
+            has_volumes: Fact::ABSENT,
+            storage: Fact::ABSENT,
+            flush_on_shutdown: Fact::ABSENT,
+            grace_secs: Fact::ABSENT,
+        },
+        minio: Fact::Default(Minio::Off),
+        claim_deletion: Fact::ABSENT,
+        update: Fact::ABSENT,
+        zone_percent: Fact::Default(33),
+        is_manual: Fact::Default(false),
+        unregisters: Fact::ABSENT,
+        lists_unready_pods: Fact::ABSENT,
+        stream_limit: Fact::ABSENT,
+        heartbeat_timeout_secs: Fact::ABSENT,
+        heartbeat_period_secs: Fact::Default(5),
+        max_chunk_age_secs: Fact::Default(7_200),
+        chunk_idle_secs: Fact::Default(1_800),
+        readiness_delay_secs: Fact::Default(15),
+        liveness_limit_secs: Fact::Default(0),
+        flush_secs: Fact::Default(ASSUMED_FLUSH_SECS as usize),
+        replay_secs: Fact::Default(30),
+        unread: Vec::new(),
+        stopped_by: None,
+        files: FileFacts { charts: Vec::new(), layers: Vec::new(), has_old_chunks_on_disk: false },
+    };
+
+    /// Takes what a run, or a running ingester, has.
+    pub fn update_from(&mut self, options: &Options) {
+        self.replication_factor.update(options.replication_factor);
+        self.ring_store.update(options.store);
+        self.heartbeat_timeout_secs.update(options.lifecycler.heartbeat_timeout.0.as_secs() as usize);
+        self.heartbeat_period_secs.update(options.lifecycler.heartbeat_period.0.as_secs() as usize);
+        self.durability.has_wal.update(options.ingester.wal);
+        self.durability.flush_on_shutdown.update(options.ingester.flush_on_shutdown);
     }
 
-    /// Records a layer that wasn't read. If it `is_on_top` of others, it may also replace what those state.
-    pub fn add_unread(&mut self, name: String, is_on_top: bool) {
-        self.unread.push(name);
-        self.mode.doubt(is_on_top);
-        self.ingesters.doubt(is_on_top);
-        self.zones.doubt(is_on_top);
-        self.replication_factor.doubt(is_on_top);
-        self.durability.wal.doubt(is_on_top);
-        self.durability.chunks.doubt(is_on_top);
-        self.durability.flush_on_shutdown.doubt(is_on_top);
-        self.claim_deletion.doubt(is_on_top);
-        self.update.doubt(is_on_top);
-        self.durability.grace_secs.doubt(is_on_top);
-        self.minio.doubt(is_on_top);
-        self.heartbeat_timeout_secs.doubt(is_on_top);
-        self.lists_unready_pods.doubt(is_on_top);
-        self.stream_limit.doubt(is_on_top);
+    /// Whether the values have an update strategy that isn't simulated.
+    pub fn has_own_strategy(&self) -> bool {
+        matches!(&self.update, Fact::Unknown(Reason::Key(_), candidates) if candidates.len() < 2)
     }
 
+    /// Some fields are older than the written form, and keep their names and values.
     pub fn to_json(&self) -> Value {
-        let wal = self.durability.wal.map(&|wal| match wal {
+        let wal = self.durability.wal().map(&|wal| match wal {
             Wal::Off => "off",
             Wal::Ephemeral => "ephemeral",
             Wal::Persistent => "persistent",
         });
-        let chunks = self.durability.chunks.map(&|chunks| match chunks {
+        let chunks = self.durability.chunks().map(&|chunks| match chunks {
             ChunkStore::ObjectStore => "object-store",
             ChunkStore::OnVolume => "volume",
             ChunkStore::Ephemeral => "ephemeral",
         });
-        let claims =
-            self.claim_deletion.map(&|deletion| match (deletion.when_deleted, deletion.when_scaled) {
-                (false, false) => "kept",
-                (true, false) => "deleted-with-set",
-                (false, true) => "deleted-when-scaled",
-                (true, true) => "deleted",
-            });
         let update = self.update.map(&|update| match update {
             Update::Rolling => "rolling".to_owned(),
-            Update::Operator { percent } => format!("operator:{percent}"),
-            Update::Manual => "manual".to_owned(),
+            Update::Operator => format!("operator:{}", self.zone_percent.assumed().unwrap_or_default()),
+            Update::OneAtATime => "manual".to_owned(),
         });
-        json!({
-            "mode": to_json(&self.mode.map(&Mode::name)),
-            "ingesters": to_json(&self.ingesters),
-            "zones": to_json(&self.zones),
-            "replication_factor": to_json(&self.replication_factor),
-            "wal": to_json(&wal),
-            "chunks": to_json(&chunks),
-            "flush_on_shutdown": to_json(&self.durability.flush_on_shutdown),
-            "claims": to_json(&claims),
-            "update": to_json(&update),
-            "grace_seconds": to_json(&self.durability.grace_secs),
-            "heartbeat_timeout": to_json(&self.heartbeat_timeout_secs),
-            "unready_pods": to_json(&self.lists_unready_pods),
-            "stream_limit": to_json(&self.stream_limit),
-        })
+
+        let mut json: Value = Self::NAMES.iter().map(|name| (*name, to_json(&self.get(name)))).collect();
+        json["wal"] = to_json(&wal);
+        json["chunks"] = to_json(&chunks);
+        json["update"] = to_json(&update);
+        json["flush_on_shutdown"] = to_json(&self.durability.flush_on_shutdown);
+        json["unready_pods"] = to_json(&self.lists_unready_pods);
+        json["grace_seconds"] = to_json(&self.durability.grace_secs);
+        json
     }
 }
 
-fn to_json<T: fmt::Display + Clone + PartialEq>(fact: &Fact<T>) -> Value {
+fn to_json<T: ToString + Clone + PartialEq>(fact: &Fact<T>) -> Value {
     match fact.map(&|value| value.to_string()) {
         Fact::Stated(value, _) => json!({ "source": "stated", "value": value }),
         Fact::Default(value) => json!({ "source": "default", "value": value }),

@@ -6,7 +6,7 @@ mod pods;
 pub(super) mod storage;
 
 use lookup::{Deployer, Read, Reader, parse_count, to_fact};
-use ringside_cluster::facts::{ChartId, ClaimDeletion, ClusterFacts, Fact, Mode, Reason, Update};
+use ringside_cluster::facts::{ChartId, ClaimDeletion, ClusterFacts, Fact, FileFacts, Mode, Reason, Update};
 use ringside_cluster::version::Version;
 use ringside_engine::base::go::duration;
 use ringside_engine::dskit::ring::push_quorum;
@@ -139,11 +139,12 @@ impl Reader<'_> {
             }
             Deployer::Other => None,
         };
+        let update = to_fact(self.update(), &[]);
         let parse_secs = |text: &str| duration::parse(text).ok()?.as_secs().try_into().ok();
         let deletions =
             [false, true].map(|deletes| ClaimDeletion { when_deleted: deletes, when_scaled: deletes });
         ClusterFacts {
-            charts: Vec::from_iter(chart),
+            chart: chart.map_or(Fact::ABSENT, |chart| Fact::Default(chart.family())),
             mode: match topology.and_then(|topology| topology.mode_line) {
                 None => Fact::Default(self.mode),
                 line => Fact::Stated(self.mode, line),
@@ -152,16 +153,20 @@ impl Reader<'_> {
             zones: to_fact(self.zones(), &[0, 3]),
             replication_factor: to_fact(self.replication_factor(), &[1, 2, 3]),
             durability: self.durability(),
-            has_old_chunks_on_disk: self.has_old_chunks_on_disk(),
             minio: self.minio(),
             claim_deletion: to_fact(self.claim_deletion(), &deletions),
-            update: to_fact::<Update>(self.update(), &[]),
+            update: update.clone(),
+            zone_percent: to_fact(self.zone_percent(), &[]),
+            is_manual: update.map(&|update| update == Update::OneAtATime),
             heartbeat_timeout_secs: to_fact(self.parsed_setting(&TIMEOUT_KEYS, parse_secs, 60), &[]),
             stream_limit: to_fact(self.parsed_setting(&[LIMIT_KEY], parse_count, 5_000), &[]),
             lists_unready_pods: to_fact(self.lists_unready_pods(), &[true, false]),
-            layers: self.file.layering.files.clone(),
-            unread: Vec::new(),
-            stopped_by: None,
+            files: FileFacts {
+                charts: Vec::from_iter(chart),
+                layers: self.file.layering.files.clone(),
+                has_old_chunks_on_disk: self.has_old_chunks_on_disk(),
+            },
+            ..ClusterFacts::BLANK
         }
     }
 

@@ -131,6 +131,11 @@ impl Reader<'_> {
         }
     }
 
+    pub(super) fn zone_percent(self) -> Read<usize> {
+        let percent = self.count("ingester.zoneAwareReplication.maxUnavailablePct", 33)?;
+        Ok(percent.with(percent.value.clamp(1, 100)))
+    }
+
     pub(super) fn update(self) -> Read<Update> {
         let has_zones = self.has_chart_zones()?.value;
         let (section, default) = match self.deployer {
@@ -155,10 +160,10 @@ impl Reader<'_> {
         };
         if kind.value == "OnDelete" {
             if !has_zones || !self.switch("rollout_operator.enabled", false)?.value {
-                return Ok(kind.with(Update::Manual));
+                return Ok(kind.with(Update::OneAtATime));
             }
-            let percent = self.count("ingester.zoneAwareReplication.maxUnavailablePct", 33)?.value.min(100);
-            return Ok(kind.with(Update::Operator { percent }));
+            self.zone_percent()?;
+            return Ok(kind.with(Update::Operator));
         }
         // It isn't known for every version with the shared template which of these it reads.
         let mut sections = Vec::from_iter(section);

@@ -32,12 +32,12 @@ enum Volume {
 
 impl Reader<'_> {
     pub(super) fn durability(self) -> Durability {
-        Durability {
-            wal: to_fact(self.wal(), &[Wal::Persistent, Wal::Ephemeral]),
-            chunks: self.chunks(),
-            flush_on_shutdown: to_fact(self.flush_on_shutdown(), &[true, false]),
-            grace_secs: to_fact(self.grace_secs(), &[]),
-        }
+        Durability::new(
+            &to_fact(self.wal(), &[Wal::Persistent, Wal::Ephemeral]),
+            &self.chunks(),
+            to_fact(self.flush_on_shutdown(), &[true, false]),
+            to_fact(self.grace_secs(), &[]),
+        )
     }
 
     pub(super) fn minio(self) -> Fact<Minio> {

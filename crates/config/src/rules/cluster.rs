@@ -43,20 +43,20 @@ pub(crate) fn qualify(file: &ConfigFile<'_>, findings: &mut [ConfigFinding]) {
 fn check_restart(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Option<ConfigFinding> {
     let durability = &facts.durability;
     let judgement = durability.judge_restart();
-    if facts.charts.is_empty() || facts.ingesters.known() == Some(0) || !judgement.worst().is_loss() {
+    if facts.files.charts.is_empty() || facts.ingesters.known() == Some(0) || !judgement.worst().is_loss() {
         return None;
     }
-    let line = durability.wal.line().or(facts.ingesters.line());
+    let line = durability.wal().line().or(facts.ingesters.line());
     let (rule, line) = match judgement.worst() {
         _ if let Judgement::Depends { best, worst, reason } = &judgement => {
             let args: &TemplateArgs<'_> =
                 &[("best", &best.predicate()), ("worst", &worst.predicate()), ("reason", reason)];
             return Some(build_finding("RESTART-LOSS/unknown", line, args));
         }
-        LineHarm::AllLost if facts.has_old_chunks_on_disk => {
-            ("RESTART-LOSS/period", durability.chunks.line().or(line))
+        LineHarm::AllLost if facts.files.has_old_chunks_on_disk => {
+            ("RESTART-LOSS/period", durability.chunks().line().or(line))
         }
-        LineHarm::AllLost => ("RESTART-LOSS/chunks", durability.chunks.line().or(line)),
+        LineHarm::AllLost => ("RESTART-LOSS/chunks", durability.chunks().line().or(line)),
         _ if durability.may_cut_flush_short() => {
             ("RESTART-LOSS/grace", durability.grace_secs.line().or(line))
         }

@@ -5,15 +5,8 @@ use ringside_engine::base::text::join_sentences;
 use ringside_engine::dskit::lifecycle::RingKind;
 use ringside_engine::dskit::settings::RingSection;
 
-use super::RULES;
 use crate::source::file::ConfigFile;
 use crate::{ConfigFinding, ConfigFlavour, ConfigReport, Severity};
-
-/// The rule with this ID, which a link may name.
-#[doc(hidden)]
-pub fn find_rule(id: &str) -> Option<&'static str> {
-    RULES.iter().map(|rule| rule.name.as_str()).find(|name| *name == id)
-}
 
 impl ConfigReport {
     /// The first finding that stops Loki or its requests.
@@ -62,5 +55,8 @@ pub(crate) fn find(file: &ConfigFile<'_>, report: &ConfigReport) -> Option<Stopp
 
 fn summarize(finding: &ConfigFinding) -> StoppingFinding {
     let explanation = join_sentences([&*finding.why, &*finding.advice]);
-    StoppingFinding { rule: finding.rule, words: FindingWords { what: finding.what.clone(), explanation } }
+    StoppingFinding {
+        rule: finding.rule.to_owned(),
+        words: FindingWords { what: finding.what.clone(), explanation },
+    }
 }

@@ -43,7 +43,7 @@ fn each_installer_gives_the_version_and_the_order() {
 
         assert_eq!(facts.ingesters.known(), Some(5), "{installer}");
         assert!(
-            facts.charts.iter().all(|chart| chart.version.to_string().starts_with("6.55.")),
+            facts.files.charts.iter().all(|chart| chart.version.to_string().starts_with("6.55.")),
             "{installer}"
         );
     }

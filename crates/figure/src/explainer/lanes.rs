@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use ringside_change::cluster::Cluster;
 use ringside_change::driver::{ChangeScript, RecordedRun};
-use ringside_change::release::distributed_cluster;
+use ringside_change::release::to_cluster;
 use ringside_change::stage::{Stage, StageEnd};
 use ringside_change::upgrade::Upgrade;
 use ringside_draw::geometry::{Point, Size};
@@ -25,7 +25,7 @@ const A_WHILE: StageEnd = StageEnd::Elapsed(Duration::from_secs(100));
 
 fn read_cluster(query: &Query, shape: ClusterShape) -> Result<Cluster, SettingsError> {
     let has_volumes = query.choice("volumes", &[("on", true), ("off", false)])?;
-    let mut cluster = distributed_cluster(ClusterShape { has_volumes, ..shape });
+    let mut cluster = to_cluster(ClusterShape { has_volumes, ..shape });
     cluster.settings.index.worst_case = true;
     if has_volumes && let Some(seconds) = query.number("replay", 0..=300)? {
         cluster.options.ingester.wal_replay = GoDuration::secs(seconds);

@@ -79,12 +79,12 @@ impl Installation {
         } else {
             ChunkStore::OnVolume
         };
-        Durability {
-            wal: Fact::Stated(wal, None),
-            chunks: Fact::Stated(chunks, None),
-            flush_on_shutdown: Fact::Stated(options.ingester.flush_on_shutdown, None),
-            grace_secs: Fact::Stated(options.deployment.termination_grace_period.0.as_secs() as usize, None),
-        }
+        Durability::new(
+            &Fact::Stated(wal, None),
+            &Fact::Stated(chunks, None),
+            Fact::Stated(options.ingester.flush_on_shutdown, None),
+            Fact::Stated(options.deployment.termination_grace_period.0.as_secs() as usize, None),
+        )
     }
 
     pub(super) fn is_zone_aware(&self, workload: &Workload) -> bool {

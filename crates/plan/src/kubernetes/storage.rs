@@ -37,8 +37,8 @@ pub(super) fn estimate_deleted_claim(old: &DeployedCluster, new: &DeployedCluste
         }
         _ => facts.claim_deletion.candidates().iter().any(|it| it.when_deleted),
     };
-    let has_chunks =
-        facts.durability.chunks.as_read() == Some(ChunkStore::OnVolume) || facts.has_old_chunks_on_disk;
+    let has_chunks = facts.durability.chunks().as_read() == Some(ChunkStore::OnVolume)
+        || facts.files.has_old_chunks_on_disk;
     loses_claim.then(|| Hazard::ClaimDeleted { id: to_id(before), has_chunks })
 }
 

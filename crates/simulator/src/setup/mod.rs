@@ -4,6 +4,8 @@
 pub mod demo;
 pub mod from_ring;
 #[doc(hidden)]
+pub mod omissions;
+#[doc(hidden)]
 pub mod own_cluster;
 pub mod settings;
 #[doc(hidden)]

@@ -1,22 +1,22 @@
 //! A running cluster from the few numbers that a user knows by heart.
 
-use ringside_engine::base::query;
 use ringside_engine::base::text::{format_count, plural};
-use ringside_engine::internal::RunSpec;
 use ringside_engine::sim::experiment::catalog;
-use ringside_engine::sim::{GoDuration, Scenario, ScenarioError, StoreKind};
+use ringside_engine::sim::{Scenario, ScenarioError, StoreKind};
 use serde_json::json;
 
 use super::settings::{self, MAX_ZONES, SettingValues};
-use super::shape::{ClusterShape, Strategy, switch_name};
+use super::shape::ClusterShape;
 use crate::story::DEFAULT_SCENARIO;
 
 const SCENARIO_NAME: &str = "my-own-cluster";
 const PRESET_NAME: &str = "preset-cluster";
+/// The run of a whole description.
+pub const DESCRIBED_NAME: &str = "described-cluster";
 const MAX_REPLICATION_FACTOR: usize = 100;
 /// A larger cluster gets separate distributors and queriers. Every pod that serves requests sorts all tokens
 /// of the ring, which is too slow and too large if a thousand pods do it.
-const MAX_SINGLE_BINARY_PODS: usize = 100;
+pub const MAX_SINGLE_BINARY_PODS: usize = 100;
 
 /// The error message for each number that isn't valid.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -85,59 +85,6 @@ impl ClusterShape {
         }
     }
 
-    /// Like [`Self::of`], with the settings that What if also has.
-    pub fn of_run(spec: &RunSpec) -> Self {
-        Self {
-            heartbeat_timeout_secs: spec.options.lifecycler.heartbeat_timeout.0.as_secs(),
-            has_volumes: spec.settings.volumes,
-            flushes_on_shutdown: spec.options.ingester.flush_on_shutdown,
-            ..Self::of(&spec.base())
-        }
-    }
-
-    /// Like [`Self::scenario`], with those settings.
-    pub fn to_run(self) -> Result<RunSpec, ScenarioError> {
-        let mut spec = RunSpec::from(self.scenario()?);
-        spec.options.lifecycler.heartbeat_timeout = GoDuration::secs(self.heartbeat_timeout_secs);
-        spec.options.ingester.flush_on_shutdown = self.flushes_on_shutdown;
-        spec.settings.volumes = self.has_volumes;
-        Ok(spec)
-    }
-
-    /// The query string that What if's pages read and write.
-    pub fn to_query_string(self) -> String {
-        let [ingesters, zones, replication_factor] = self.texts();
-        query::encode([
-            ("ingesters", &*ingesters),
-            ("zones", &*zones),
-            ("replication_factor", &*replication_factor),
-            ("zone_awareness", switch_name(self.is_zone_aware)),
-            ("volumes", switch_name(self.has_volumes)),
-            ("flush_on_shutdown", switch_name(self.flushes_on_shutdown)),
-            ("heartbeat_timeout", &self.heartbeat_timeout_secs.to_string()),
-            ("how", self.strategy.name()),
-        ])
-    }
-
-    /// Only `ingesters` is required, because some questions have no other number.
-    pub fn from_query_string(text: &str) -> Option<Self> {
-        let value = |name: &str| query::decode(text).find(|(key, _)| *key == name)?.1;
-        let number_or =
-            |name: &str, default: usize| value(name).map_or(Some(default), |text| text.parse().ok());
-        let defaults = Self::new(value("ingesters")?.parse().ok()?, 1);
-        Some(Self {
-            zones: number_or("zones", defaults.zones)?,
-            replication_factor: number_or("replication_factor", defaults.replication_factor)?,
-            is_zone_aware: value("zone_awareness").as_deref() == Some("on"),
-            has_volumes: value("volumes").as_deref() != Some("off"),
-            flushes_on_shutdown: value("flush_on_shutdown").as_deref() == Some("on"),
-            heartbeat_timeout_secs: number_or("heartbeat_timeout", defaults.heartbeat_timeout_secs as usize)?
-                as u64,
-            strategy: Strategy::named(&value("how").unwrap_or_default()),
-            ..defaults
-        })
-    }
-
     /// `12 in 3 zones`, or only the number of ingesters.
     pub fn short_label(self) -> String {
         let ingesters = format_count(self.ingesters as u64);
@@ -200,7 +147,7 @@ impl ClusterShape {
 
 /// Whether the scenario is only a cluster, with no story of its own to introduce.
 pub fn is_plain_cluster(scenario_name: &str) -> bool {
-    [DEFAULT_SCENARIO, SCENARIO_NAME, PRESET_NAME].contains(&scenario_name)
+    [DEFAULT_SCENARIO, SCENARIO_NAME, PRESET_NAME, DESCRIBED_NAME].contains(&scenario_name)
 }
 
 /// Copies the settings that the user changed into `scenario`. `opened` is the scenario that is running, and
@@ -286,7 +233,11 @@ mod tests {
         for is_zone_aware in [true, false] {
             let mut scenario = ClusterShape { is_zone_aware, ..TWELVE }.scenario().unwrap();
             let command = ringside_engine::sim::Command::Kill { pod: "zone:zone-b".into(), dark: false };
-            scenario.steps.push(TimedCommand { at: GoDuration::secs(3), command, note: String::new() });
+            scenario.steps.push(TimedCommand {
+                at: ringside_engine::sim::GoDuration::secs(3),
+                command,
+                note: String::new(),
+            });
             let mut simulation = Simulation::from_scenario(&scenario).unwrap();
             simulation.run_until(Instant::START + Duration::from_secs(2));
             let before = simulation.world.ledger.tally;
@@ -326,23 +277,6 @@ mod tests {
         assert_eq!(label(ClusterShape::new(12, 3)), "12 ingesters · 3 zones · RF 3 · zone awareness off");
         assert!(cluster_label(&catalog::find("consul-outage").unwrap()).ends_with(" · Consul"));
         assert_eq!(TWELVE.short_label(), "12 in 3 zones");
-    }
-
-    #[test]
-    fn a_shape_round_trips_through_its_query_string() {
-        assert_eq!(ClusterShape::from_query_string(&TWELVE.to_query_string()), Some(TWELVE));
-        let fragile = ClusterShape {
-            has_volumes: false,
-            flushes_on_shutdown: true,
-            heartbeat_timeout_secs: 30,
-            ..TWELVE
-        };
-        let carried = ClusterShape::from_query_string(&fragile.to_query_string()).unwrap();
-        assert_eq!(ClusterShape::of_run(&carried.to_run().unwrap()), fragile);
-        assert_eq!(ClusterShape::from_query_string("ingesters=9"), Some(ClusterShape::new(9, 1)));
-        for broken in ["", "zones=3", "ingesters=many", "ingesters=9&zones=-1"] {
-            assert_eq!(ClusterShape::from_query_string(broken), None, "{broken}");
-        }
     }
 
     #[test]

@@ -1,93 +1,212 @@
-//! `ClusterShape`: a cluster in the few numbers that a user knows by heart.
+//! `ClusterShape`: a cluster with its unknowns settled, the rules that hold for it, and its settings in a run.
 
-use ringside_cluster::facts::{ChunkStore, LineHarm, Update, Wal};
+use std::time::Duration;
+
+use ringside_cluster::facts::{
+    ASSUMED_FLUSH_SECS, Chart, ChunkStore, ClaimDeletion, ClusterFacts, Fact, LineHarm, MAX_GRACE_SECS,
+    Minio, Mode, OTHER_TARGETS, Storage, Update, Wal, flush_ends_in_time,
+};
 use ringside_engine::dskit::ring::{push_quorum, query_quorum, query_spare_zones};
-use ringside_engine::sim::LifecyclerOptions;
-use serde::{Deserialize, Serialize};
+use ringside_engine::internal::{ChunkStorage, RunSettings};
+use ringside_engine::sim::{GoDuration, Options, StoreKind};
 
+/// The fields are those of `ClusterFacts`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ClusterShape {
+    pub chart: Option<Chart>,
+    /// Zones override it: see `mode`.
+    pub given_mode: Mode,
     pub ingesters: usize,
     /// 1 for a cluster without zones.
     pub zones: usize,
-    pub replication_factor: usize,
     pub is_zone_aware: bool,
-    pub heartbeat_timeout_secs: u64,
-    pub strategy: Strategy,
+    pub other_pods: [Option<u16>; OTHER_TARGETS.len()],
+    pub replication_factor: usize,
+    pub ring_store: StoreKind,
+    pub has_wal: bool,
     pub has_volumes: bool,
-    pub flushes_on_shutdown: bool,
     pub storage: Storage,
-    /// Whether Services send requests to pods that aren't Ready: `publishNotReadyAddresses`.
+    pub flushes_on_shutdown: bool,
+    pub minio: Minio,
+    pub claim_deletion: Option<ClaimDeletion>,
+    pub strategy: Strategy,
+    pub is_updated_by_hand: bool,
+    /// `None` for the chart's default, like `given_grace_secs`. That follows the zones and the mode.
+    pub given_unregister: Option<bool>,
     pub lists_unready_pods: bool,
-}
-
-/// Where the chunks go.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Storage {
-    ObjectStore,
-    /// The pod's disk, which also has the WAL.
-    Filesystem,
-    /// A volume, even if the WAL has none.
-    OwnVolume,
-    /// An emptyDir, even if the WAL has a volume.
-    EmptyDir,
-}
-
-impl Storage {
-    /// The values of the parameter `storage`: one for a storage that isn't known, and then those of `ALL`.
-    pub const NAMES: &[&str] = &["unknown", "object-store", "filesystem", "own-volume", "empty-dir"];
-    const ALL: [Self; 4] = [Self::ObjectStore, Self::Filesystem, Self::OwnVolume, Self::EmptyDir];
-
-    pub const fn name(self) -> &'static str {
-        Self::NAMES[self as usize + 1]
-    }
-
-    pub fn named(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|storage| storage.name() == name)
-    }
+    pub stream_limit: usize,
+    pub given_grace_secs: Option<u64>,
+    pub heartbeat_timeout_secs: u64,
+    pub heartbeat_period_secs: u64,
+    pub max_chunk_age_secs: u64,
+    pub chunk_idle_secs: u64,
+    pub readiness_delay_secs: u64,
+    pub liveness_limit_secs: u64,
+    pub flush_secs: u64,
+    pub replay_secs: u64,
 }
 
 impl ClusterShape {
-    /// A cluster with volumes and Loki's defaults, which include no zone awareness.
+    /// The cluster of lessons and presets: volumes, an object store, and Loki's defaults, which include no zone awareness.
     pub const fn new(ingesters: usize, zones: usize) -> Self {
         Self {
+            chart: None,
+            given_mode: Mode::Distributed,
             ingesters,
             zones,
-            replication_factor: 3,
             is_zone_aware: false,
-            heartbeat_timeout_secs: 60,
-            strategy: Strategy::Rolling,
+            other_pods: [None; OTHER_TARGETS.len()],
+            replication_factor: 3,
+            ring_store: StoreKind::Memberlist,
+            has_wal: true,
             has_volumes: true,
-            flushes_on_shutdown: false,
             storage: Storage::ObjectStore,
+            flushes_on_shutdown: false,
+            minio: Minio::Off,
+            claim_deletion: None,
+            strategy: Strategy::Rolling,
+            is_updated_by_hand: false,
+            given_unregister: None,
             lists_unready_pods: false,
+            stream_limit: 5_000,
+            given_grace_secs: None,
+            heartbeat_timeout_secs: 60,
+            heartbeat_period_secs: 5,
+            max_chunk_age_secs: 7_200,
+            chunk_idle_secs: 1_800,
+            readiness_delay_secs: 15,
+            liveness_limit_secs: 0,
+            flush_secs: ASSUMED_FLUSH_SECS,
+            replay_secs: 30,
         }
     }
 
-    /// The cluster that the settings of What if describe. An empty one has its default.
-    pub fn from_settings<'a>(text: &dyn Fn(&str) -> &'a str) -> Self {
-        let defaults = Self::new(1, 1)
-            .resized(text("ingesters").parse().unwrap_or(1), text("zones").parse().unwrap_or(1));
-        Self {
-            replication_factor: text("replication_factor").parse().unwrap_or(defaults.replication_factor),
-            heartbeat_timeout_secs: text("heartbeat_timeout")
-                .parse()
-                .unwrap_or(defaults.heartbeat_timeout_secs),
-            strategy: match (Strategy::named(text("how")), text("zone_percent").parse()) {
-                (Strategy::OPERATOR_DEFAULT, Ok(percent)) => Strategy::ZoneAfterZone { percent },
-                (strategy, _) => strategy,
-            },
-            has_volumes: text("volumes") != "off",
-            flushes_on_shutdown: text("flush_on_shutdown") == "on",
-            storage: Storage::named(text("storage")).unwrap_or(defaults.storage),
-            lists_unready_pods: text("unready_pods") == "on",
-            ..defaults
+    /// Takes the first candidate of each fact. What is absent has the value that released links give it.
+    pub fn settle(facts: &ClusterFacts) -> Self {
+        /// Each zone is named by a letter.
+        const MAX_ZONES: usize = 26;
+        /// A run gives up on a pod that takes much longer.
+        const MAX_WAIT_SECS: u64 = 900;
+
+        let usual = Self::new(1, 1);
+        let secs = |fact: &Fact<usize>, usual| fact.assumed().map_or(usual, |secs| secs as u64);
+        let durability = &facts.durability;
+        let ingesters = facts.ingesters.assumed().unwrap_or(usual.ingesters);
+        let zones = facts.zones.assumed().unwrap_or(usual.zones).clamp(1, MAX_ZONES);
+        let usual_mode = if ingesters == 1 { Mode::SingleBinary } else { Mode::Distributed };
+
+        let mut shape = Self {
+            chart: facts.chart.assumed(),
+            given_mode: facts.mode.assumed().unwrap_or(usual_mode),
+            ingesters,
+            zones,
+            is_zone_aware: zones > 1 && facts.zone_awareness.assumed() != Some(false),
+            other_pods: facts.other_pods.each_ref().map(|count| count.assumed()?.try_into().ok()),
+            replication_factor: facts.replication_factor.assumed().unwrap_or(usual.replication_factor),
+            ring_store: facts.ring_store.assumed().unwrap_or(usual.ring_store),
+            has_wal: durability.has_wal.assumed().unwrap_or(usual.has_wal),
+            has_volumes: durability.has_volumes.assumed().unwrap_or(usual.has_volumes),
+            storage: durability.storage.assumed().unwrap_or(usual.storage),
+            flushes_on_shutdown: durability.flush_on_shutdown.assumed().unwrap_or(usual.flushes_on_shutdown),
+            minio: facts.minio.assumed().unwrap_or(usual.minio),
+            claim_deletion: facts.claim_deletion.assumed(),
+            strategy: Strategy::of(facts),
+            is_updated_by_hand: facts.is_manual.assumed() == Some(true),
+            given_unregister: facts.unregisters.assumed(),
+            lists_unready_pods: facts.lists_unready_pods.assumed().unwrap_or(usual.lists_unready_pods),
+            stream_limit: facts.stream_limit.assumed().unwrap_or(usual.stream_limit),
+            given_grace_secs: durability.grace_secs.assumed().map(|secs| MAX_GRACE_SECS.min(secs as u64)),
+            heartbeat_timeout_secs: secs(&facts.heartbeat_timeout_secs, usual.heartbeat_timeout_secs),
+            heartbeat_period_secs: secs(&facts.heartbeat_period_secs, usual.heartbeat_period_secs),
+            max_chunk_age_secs: secs(&facts.max_chunk_age_secs, usual.max_chunk_age_secs),
+            chunk_idle_secs: secs(&facts.chunk_idle_secs, usual.chunk_idle_secs),
+            readiness_delay_secs: secs(&facts.readiness_delay_secs, usual.readiness_delay_secs)
+                .min(MAX_WAIT_SECS),
+            liveness_limit_secs: secs(&facts.liveness_limit_secs, usual.liveness_limit_secs),
+            flush_secs: secs(&facts.flush_secs, usual.flush_secs).min(MAX_WAIT_SECS),
+            replay_secs: secs(&facts.replay_secs, usual.replay_secs).min(MAX_WAIT_SECS),
+        };
+        // Without a WAL, no volume keeps recent lines, and Loki always flushes on shutdown.
+        if !shape.has_wal {
+            if shape.chunks() == ChunkStore::OnVolume {
+                shape.storage = Storage::OwnVolume;
+            }
+            shape.has_volumes = false;
+            shape.flushes_on_shutdown = true;
         }
+        shape
+    }
+
+    /// Gives a run the settings of this cluster. `options` has the run's pods.
+    pub fn configure(self, options: &mut Options) -> RunSettings {
+        // A running cluster's own times may have fractions of a second.
+        let set = |time: &mut GoDuration, secs| {
+            if time.0.as_secs() != secs {
+                *time = GoDuration::secs(secs);
+            }
+        };
+        options.replication_factor = self.replication_factor;
+        options.zone_awareness_enabled = self.is_zone_aware;
+        // A ring in memory has one ingester, for which the store makes no difference.
+        options.store =
+            if self.ring_store == StoreKind::Inmemory { StoreKind::Memberlist } else { self.ring_store };
+        set(&mut options.lifecycler.heartbeat_timeout, self.heartbeat_timeout_secs);
+        set(&mut options.lifecycler.heartbeat_period, self.heartbeat_period_secs);
+        options.lifecycler.unregister_on_shutdown = self.given_unregister.unwrap_or(!self.is_zone_aware);
+        options.ingester.wal = self.has_wal;
+        options.ingester.wal_replay = GoDuration::secs(if self.has_volumes { self.replay_secs } else { 0 });
+        options.ingester.flush_on_shutdown = self.flushes_on_shutdown;
+        options.ingester.flush_duration = GoDuration::secs(self.flush_secs);
+        options.ingester.flush_after.0 = options.ingester.flush_after.0.max(self.shortest_chunk_time());
+        options.deployment.termination_grace_period = GoDuration::secs(self.grace_secs());
+        options.deployment.readiness_initial_delay = GoDuration::secs(self.readiness_delay_secs);
+
+        // The simulator refuses disks that some querier can't read.
+        let mut targets = options.groups.iter().map(|group| group.target);
+        let is_on_disks = matches!(self.storage, Storage::Filesystem | Storage::EmptyDir)
+            && targets.all(|target| target.has_ingester() || !target.has_querier());
+        RunSettings {
+            volumes: self.keeps_disks(),
+            chunks: if is_on_disks { ChunkStorage::Filesystem } else { ChunkStorage::ObjectStore },
+            unready_pods_get_requests: self.lists_unready_pods,
+            ..RunSettings::default()
+        }
+    }
+
+    /// A simulated pod has one disk, so the loss of its chunks counts as the loss of that.
+    pub fn keeps_disks(self) -> bool {
+        self.has_volumes && self.chunks() != ChunkStore::Ephemeral
+    }
+
+    /// Only Distributed mode has zones.
+    pub const fn mode(self) -> Mode {
+        if self.zones > 1 { Mode::Distributed } else { self.given_mode }
+    }
+
+    /// The chart for which steps are written.
+    pub const fn assumed_chart(self) -> Chart {
+        match self.chart {
+            None | Some(Chart::OlderCommunity) => Chart::Community,
+            Some(chart) => chart,
+        }
+    }
+
+    pub fn grace_secs(self) -> u64 {
+        self.given_grace_secs.unwrap_or(self.mode().default_grace_secs())
+    }
+
+    /// For how long the chunk of a busy stream, or else that of a quiet one, stays in memory.
+    fn shortest_chunk_time(self) -> Duration {
+        Duration::from_secs(self.max_chunk_age_secs.min(self.chunk_idle_secs))
     }
 
     /// A cluster that has zone awareness if it has zones.
     pub fn replicated(ingesters: usize, zones: usize, replication_factor: usize) -> Self {
         Self { replication_factor, ..Self::new(1, 1).resized(ingesters, zones) }
+    }
+
+    pub const fn in_mode(self, given_mode: Mode) -> Self {
+        Self { given_mode, ..self }
     }
 
     pub fn resized(self, ingesters: usize, zones: usize) -> Self {
@@ -98,7 +217,11 @@ impl ClusterShape {
     pub const fn deployed(self) -> Self {
         match self.zones {
             1 => Self { strategy: Strategy::Rolling, ..self },
-            zones => Self { ingesters: self.ingesters.next_multiple_of(zones), ..self },
+            zones => Self {
+                ingesters: self.ingesters.next_multiple_of(zones),
+                given_mode: Mode::Distributed,
+                ..self
+            },
         }
     }
 
@@ -136,25 +259,49 @@ impl ClusterShape {
     /// For how many seconds an ingester can hang before it may be marked UNHEALTHY, if that is less than two
     /// heartbeats.
     pub fn short_pause_secs(self) -> Option<u64> {
-        let period = LifecyclerOptions::default().heartbeat_period.0.as_secs();
+        let period = self.heartbeat_period_secs;
         Some(self.heartbeat_timeout_secs.saturating_sub(period)).filter(|pause| *pause < 2 * period)
     }
 
     pub const fn chunks(self) -> ChunkStore {
-        match (self.storage, self.has_volumes) {
-            (Storage::ObjectStore, _) => ChunkStore::ObjectStore,
-            (Storage::OwnVolume, _) | (Storage::Filesystem, true) => ChunkStore::OnVolume,
-            (Storage::EmptyDir, _) | (Storage::Filesystem, false) => ChunkStore::Ephemeral,
-        }
+        self.storage.chunks(self.has_volumes)
     }
 
-    pub const fn restart_lines(self) -> LineHarm {
-        let wal = if self.has_volumes { Wal::Persistent } else { Wal::Ephemeral };
+    /// Whether some querier only finds flushed lines if the pods share one folder, which no setting says.
+    pub fn needs_shared_disk(self) -> bool {
+        self.storage != Storage::ObjectStore && (self.ingesters > 1 || self.mode() != Mode::SingleBinary)
+    }
+
+    /// Whether the clients' Service chooses among several pods with ingesters.
+    pub fn has_ingesters_behind_service(self) -> bool {
+        self.mode() != Mode::Distributed && self.ingesters > 1
+    }
+
+    pub fn does_last_flush_end(self) -> bool {
+        flush_ends_in_time(self.flush_secs, self.grace_secs())
+    }
+
+    /// What it does to earlier lines that every pod is replaced, if each has enough time to flush.
+    pub const fn restart_lines_with_time(self) -> LineHarm {
+        let wal = match (self.has_wal, self.has_volumes) {
+            (false, _) => Wal::Off,
+            (true, false) => Wal::Ephemeral,
+            (true, true) => Wal::Persistent,
+        };
         LineHarm::of_restart(wal, self.chunks(), self.flushes_on_shutdown)
+    }
+
+    pub fn restart_lines(self) -> LineHarm {
+        self.restart_lines_with_time().with_last_flush(self.does_last_flush_end())
+    }
+
+    /// Whether a restart only loses lines because pods are killed before they have flushed.
+    pub fn cuts_flush_short(self) -> bool {
+        self.restart_lines() != self.restart_lines_with_time()
     }
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Strategy {
     /// Kubernetes restarts one pod of each StatefulSet at a time.
     Rolling,
@@ -165,25 +312,23 @@ pub enum Strategy {
 impl Strategy {
     pub const OPERATOR_DEFAULT: Self = Self::ZoneAfterZone { percent: 33 };
 
-    /// The values of the parameter `how`, in the order of `ALL`.
-    pub const NAMES: &[&str] = &["one-in-each-zone", "zone-after-zone", "one-at-a-time"];
     pub const ALL: [Self; 3] = [Self::Rolling, Self::OPERATOR_DEFAULT, Self::ZoneAfterZone { percent: 0 }];
 
-    /// Pods that are deleted by hand are taken to go one at a time.
-    pub const fn of_update(update: Update) -> Self {
-        match update {
-            Update::Rolling => Self::Rolling,
-            Update::Operator { percent } => Self::ZoneAfterZone { percent },
-            Update::Manual => Self::ZoneAfterZone { percent: 0 },
+    fn of(facts: &ClusterFacts) -> Self {
+        match (facts.update.assumed(), facts.zone_percent.assumed()) {
+            (None | Some(Update::Rolling), _) => Self::Rolling,
+            (Some(Update::Operator), None) => Self::OPERATOR_DEFAULT,
+            (Some(Update::Operator), Some(percent)) => Self::ZoneAfterZone { percent },
+            (Some(Update::OneAtATime), _) => Self::ZoneAfterZone { percent: 0 },
         }
     }
 
-    pub(crate) fn named(name: &str) -> Self {
-        Self::ALL.into_iter().find(|strategy| strategy.name() == name).unwrap_or(Self::Rolling)
-    }
-
-    pub fn name(self) -> &'static str {
-        Self::NAMES[Self::ALL.iter().position(|strategy| *strategy == self).unwrap_or(1)]
+    pub const fn update(self) -> Update {
+        match self {
+            Self::Rolling => Update::Rolling,
+            Self::ZoneAfterZone { percent: 0 } => Update::OneAtATime,
+            Self::ZoneAfterZone { .. } => Update::Operator,
+        }
     }
 
     /// How many pods of a StatefulSet restart together.
@@ -193,9 +338,4 @@ impl Strategy {
             Self::ZoneAfterZone { percent } => (set_size * percent.min(100)).div_ceil(100).max(1),
         }
     }
-}
-
-/// How links and settings write a switch.
-pub const fn switch_name(is_on: bool) -> &'static str {
-    if is_on { "on" } else { "off" }
 }

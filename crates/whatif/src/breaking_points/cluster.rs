@@ -4,24 +4,28 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use ringside_change::cluster::{Cluster, DISK_WORK};
+use ringside_change::cluster::Cluster;
+use ringside_cluster::facts::{ClusterFacts, Fact, Judgement};
 use ringside_draw::snapshot::ProcessState;
-use ringside_engine::base::text::{format_list, format_short_list, is_or_are};
+use ringside_engine::base::query;
+use ringside_engine::base::text::{format_list, format_short_list, is_or_are, join_sentences};
 use ringside_engine::base::time::{Instant, WallTime};
 use ringside_engine::dskit::ring::{DisplayedState, HeartbeatHealth, Ring, RingConfig};
-use ringside_engine::internal::sort;
-use ringside_engine::sim::{Command, GoDuration, TimedCommand};
+use ringside_engine::internal::{RunSettings, RunSpec, sort};
+use ringside_engine::sim::{Command, GoDuration, Options, TimedCommand};
 use ringside_plan::tolerance::{RingMember, Rings};
 use ringside_simulator::setup::from_ring::{
     Condition, FromRingError, RealIngester, ScenarioAt, by_group, guess_zone_awareness, list_ingesters,
     scenario_from_ingesters,
 };
-use ringside_simulator::setup::shape::Strategy;
+use ringside_simulator::setup::omissions::describe_omissions;
+use ringside_simulator::setup::shape::{ClusterShape, Strategy};
 use ringside_simulator::share::RunLink;
 use serde::{Deserialize, Serialize};
 
 use super::line::Fault;
-use super::settings::{RealSettings, SettingsSource};
+use super::settings::{Tuning, known_if};
+use crate::cluster::settings::{assume_worst, to_settings};
 
 /// How long the simulated cluster runs before the fault, so that its timeline shows the difference.
 const LEAD_TIME: Duration = Duration::from_secs(2);
@@ -32,7 +36,10 @@ const MAX_FAULT_TIME: Duration = Duration::from_secs(3_600);
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RealCluster {
     pub ingesters: Vec<RealIngester>,
-    pub settings: RealSettings,
+    pub facts: ClusterFacts,
+    pub(super) tuning: Tuning,
+    /// What a restart does to log lines. The facts lose their reasons on the way to a worker.
+    pub(super) restart_lines: Judgement,
 }
 
 /// A setting that no input shows, and that changes the answers for this ring.
@@ -46,30 +53,63 @@ pub enum Doubt {
 
 impl RealCluster {
     /// An ingester counts as lost unless it is ACTIVE and nothing suggests that its process is down.
-    pub fn new(
+    pub fn with_ring(
+        mut self,
         ring: &Ring,
         now: WallTime,
         process_states: &BTreeMap<Arc<str>, ProcessState>,
-        mut settings: RealSettings,
     ) -> Result<Self, FromRingError> {
-        let health = HeartbeatHealth::at(now, settings.options.lifecycler.heartbeat_timeout.0);
-        let ingesters = list_ingesters(ring, |name, instance| match process_states.get(name) {
+        let health = HeartbeatHealth::at(now, self.options().lifecycler.heartbeat_timeout.0);
+        self.ingesters = list_ingesters(ring, |name, instance| match process_states.get(name) {
             None | Some(ProcessState::Up) => DisplayedState::from_instance(instance, health).into(),
             Some(_) => Condition::Down,
         })?;
-        if !settings.is_awareness_known {
-            settings.options.zone_awareness_enabled = guess_zone_awareness(&ingesters);
+        self.facts.ingesters = Fact::Stated(self.ingesters.len(), None);
+        self.facts.zones = Fact::Stated(self.zones().len(), None);
+        if !self.is_awareness_known() {
+            self.facts.zone_awareness = known_if(false, guess_zone_awareness(&self.ingesters));
         }
-        let mut cluster = Self { ingesters, settings };
-        if cluster.assumes_chart_flags() {
-            cluster.settings.options.lifecycler.unregister_on_shutdown = false;
+        Ok(self)
+    }
+
+    pub fn is_factor_known(&self) -> bool {
+        self.facts.replication_factor.known().is_some()
+    }
+
+    pub fn is_awareness_known(&self) -> bool {
+        self.facts.zone_awareness.known().is_some()
+    }
+
+    /// The reader has confirmed the zone awareness that was guessed.
+    pub fn confirm_awareness(&mut self) {
+        self.facts.settle("zone_awareness");
+    }
+
+    pub fn shape(&self) -> ClusterShape {
+        let shape = ClusterShape::settle(&self.facts);
+        ClusterShape {
+            // Loki also spreads copies over a single zone, and then lacks some.
+            is_zone_aware: self.facts.zone_awareness.assumed() != Some(false),
+            given_unregister: Some(self.facts.unregisters.as_read().unwrap_or(!self.assumes_chart_flags())),
+            ..shape
         }
-        Ok(cluster)
+    }
+
+    /// The settings of a run, without its pods.
+    pub(super) fn options(&self) -> Options {
+        let mut options = match &self.tuning {
+            Tuning::Config(options) => (**options).clone(),
+            Tuning::Defaults | Tuning::Rejected => Options::default(),
+        };
+        self.shape().configure(&mut options);
+        options
     }
 
     /// Whether the pods are laid out as the Helm chart does it for zones, and nothing contradicts its flags.
     fn assumes_chart_flags(&self) -> bool {
-        !self.settings.is_unregister_known && self.zones().len() > 1 && by_group(&self.ingesters).len() > 1
+        self.facts.unregisters.as_read().is_none()
+            && self.zones().len() > 1
+            && by_group(&self.ingesters).len() > 1
     }
 
     pub(super) fn zones(&self) -> BTreeSet<&str> {
@@ -95,7 +135,7 @@ impl RealCluster {
         let to_member = |RealIngester { name, zone, tokens, .. }: &RealIngester| {
             RingMember::with_tokens(name.clone(), zone.clone(), tokens.clone().into(), true)
         };
-        let options = &self.settings.options;
+        let options = self.options();
         let config = RingConfig {
             replication_factor: options.replication_factor,
             zone_awareness_enabled: options.zone_awareness_enabled,
@@ -106,30 +146,31 @@ impl RealCluster {
     }
 
     pub fn doubt(&self) -> Option<Doubt> {
-        if self.ingesters.len() == 1 && !self.settings.is_factor_known {
+        if self.ingesters.len() == 1 && !self.is_factor_known() {
             Some(Doubt::ReplicationFactor)
         } else {
-            (self.zones().len() > 1 && !self.settings.is_awareness_known).then_some(Doubt::ZoneAwareness)
+            (self.zones().len() > 1 && !self.is_awareness_known()).then_some(Doubt::ZoneAwareness)
         }
     }
 
     pub(super) fn with_opposite(&self, doubt: Doubt) -> Self {
         let mut opposite = self.clone();
         match doubt {
-            Doubt::ZoneAwareness => opposite.settings.options.zone_awareness_enabled = false,
-            Doubt::ReplicationFactor => opposite.settings.options.replication_factor = 1,
+            Doubt::ZoneAwareness => opposite.facts.zone_awareness = known_if(false, false),
+            Doubt::ReplicationFactor => opposite.facts.replication_factor = known_if(false, 1),
         }
         opposite
     }
 
     /// A sentence with what was assumed rather than read. It has no names, because it stays in shared links.
     pub fn describe_assumptions(&self) -> String {
-        let RealSettings { options, strategy, source, is_factor_known, .. } = &self.settings;
+        let options = self.options();
+        let shape = self.shape();
         let factor = format!("replication factor {}", options.replication_factor);
-        let replay = format!("{}\u{202f}s to replay the WAL", DISK_WORK.0.as_secs());
-        let flush = format!("{}\u{202f}s for the last flush", DISK_WORK.0.as_secs());
+        let replay = format!("{}\u{202f}s to replay the WAL", shape.replay_secs);
+        let flush = format!("{}\u{202f}s for the last flush", shape.flush_secs);
         let candidates = [
-            (!is_factor_known, &*factor),
+            (!self.is_factor_known(), &*factor),
             (self.doubt() == Some(Doubt::ZoneAwareness), "zone awareness on"),
             (self.assumes_chart_flags(), "unregister_on_shutdown off as in the Helm chart"),
             (
@@ -137,16 +178,16 @@ impl RealCluster {
                 "random tokens where the ring shows none",
             ),
             (!self.lost().is_empty(), "that unavailable ingesters stay so"),
-            (strategy.is_none(), "a rolling update by Kubernetes"),
+            (self.strategy().is_none(), "a rolling update by Kubernetes"),
             (options.ingester.wal, &*replay),
             (options.ingester.flush_on_shutdown || !options.ingester.wal, &*flush),
             (
-                *source == SettingsSource::Config && !options.lifecycler.persist_tokens,
+                matches!(self.tuning, Tuning::Config(_)) && !options.lifecycler.persist_tokens,
                 "the same tokens after a restart",
             ),
-            (*source == SettingsSource::Defaults, "Loki’s defaults for the rest"),
+            (self.tuning == Tuning::Defaults, "Loki’s defaults for the rest"),
             (
-                *source == SettingsSource::Rejected,
+                self.tuning == Tuning::Rejected,
                 "Loki’s defaults for the rest, because the simulator can’t run your settings",
             ),
         ];
@@ -157,23 +198,25 @@ impl RealCluster {
 
     /// A page of What if with this cluster, relative to the site.
     pub fn whatif_link(&self, page: &str) -> String {
-        let options = &self.settings.options;
-        format!(
-            "whatif/{page}.html?ingesters={}&zones={}&replication_factor={}&heartbeat_timeout={}&{}&not_active={}",
-            self.ingesters.len(),
-            Some(self.zones().len())
-                .filter(|count| *count > 1 && options.zone_awareness_enabled)
-                .unwrap_or(0),
-            options.replication_factor,
-            options.lifecycler.heartbeat_timeout.0.as_secs(),
-            self.settings.deployment,
-            self.lost().len(),
-        )
+        let mut facts = self.facts.clone();
+        facts.zones = Fact::Stated(if self.shape().zones > 1 { self.shape().aware_zones() } else { 0 }, None);
+        facts.zone_awareness = ClusterFacts::BLANK.zone_awareness;
+        let cluster =
+            ClusterFacts { replication_factor: facts.replication_factor.clone(), ..assume_worst(&facts) };
+
+        let settings = query::encode(to_settings(&cluster).iter().map(|(name, value)| (&**name, &**value)));
+        format!("whatif/{page}.html?{settings}&not_active={}", self.lost().len())
+    }
+
+    /// `None` if no Helm values say how pods are updated.
+    pub(super) fn strategy(&self) -> Option<Strategy> {
+        let is_known = self.facts.update.as_read().is_some();
+        is_known.then(|| self.shape().strategy)
     }
 
     /// Whether a configuration would replace some assumptions.
     pub fn lacks_config(&self) -> bool {
-        self.settings.source == SettingsSource::Defaults
+        self.tuning == Tuning::Defaults
     }
 
     pub(super) fn to_cluster(&self, strategy: Strategy) -> Cluster {
@@ -182,13 +225,13 @@ impl RealCluster {
         if strategy == Strategy::Rolling {
             sort::by_key(&mut ingesters, |ingester| !ingester.is_lost());
         }
-        let copy = scenario_from_ingesters(&ingesters, self.settings.options.clone());
-        let mut cluster = Cluster::new(copy.scenario.options, strategy);
+        let copy = scenario_from_ingesters(&ingesters, self.options());
+        let mut cluster =
+            Cluster::of(ClusterShape { strategy, ..self.shape() }, copy.scenario.options.clone());
+        // A pod that is LEAVING in the real ring must stay so.
+        cluster.options.deployment.termination_grace_period =
+            copy.scenario.options.deployment.termination_grace_period;
         cluster.lost = self.lost().into_iter().map(str::to_owned).collect();
-        // The query frontend of a single process stops with it.
-        if ingesters.len() == 1 {
-            cluster.settings.query_tries = 1;
-        }
         cluster
     }
 
@@ -199,8 +242,8 @@ impl RealCluster {
         if fault.commands.iter().any(|command| matches!(command, Command::Rollout { .. })) {
             sort::by_key(&mut ingesters, |ingester| !ingester.is_lost());
         }
-        let ScenarioAt { mut scenario, at } =
-            scenario_from_ingesters(&ingesters, self.settings.options.clone());
+        let options = Cluster::of(self.shape(), self.options()).options;
+        let ScenarioAt { mut scenario, at } = scenario_from_ingesters(&ingesters, options);
         let fault_at = at + LEAD_TIME;
         let to_step = |command: &Command| TimedCommand {
             at: GoDuration(fault_at.since(Instant::START)),
@@ -209,14 +252,23 @@ impl RealCluster {
         };
         scenario.steps.extend(fault.commands.iter().map(to_step));
         scenario.title = format!("{} {}", scenario.title, fault.title).trim_end().to_owned();
-        scenario.about = format!("{} {}", scenario.about, self.describe_assumptions());
+        let omissions = describe_omissions(self.shape(), self.run_settings());
+        scenario.about = join_sentences([&*scenario.about, &self.describe_assumptions(), &omissions]);
         scenario.until.0 += fault.lasts.0.min(MAX_FAULT_TIME);
         ScenarioAt { scenario, at: fault_at + fault.opens_after.0 }
+    }
+
+    /// What belongs to [`Self::scenario`], and a `Scenario` can't hold.
+    pub fn run_settings(&self) -> RunSettings {
+        self.shape()
+            .configure(&mut scenario_from_ingesters(&self.ingesters, Options::default()).scenario.options)
     }
 
     /// [`Self::scenario`] with all names replaced. `None` if the simulator can't run it.
     pub fn shareable(&self, fault: &Fault) -> Option<RunLink> {
         let ScenarioAt { scenario, at } = self.scenario(fault);
-        RunLink { at, ..RunLink::new(scenario.into()) }.anonymized()
+        let mut spec = RunSpec::from(scenario);
+        spec.settings = self.run_settings();
+        RunLink { at, ..RunLink::new(spec) }.anonymized()
     }
 }

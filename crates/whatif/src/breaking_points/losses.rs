@@ -47,7 +47,7 @@ pub(super) fn killing(victims: &[&str]) -> Fault {
 /// How many ingesters may be lost in the worst case. The fault is the smallest loss that breaks requests.
 pub(super) fn lose_ingesters(cluster: &RealCluster, rings: &Rings) -> Line {
     let (lost, total) = (cluster.lost(), cluster.ingesters.len());
-    let options = &cluster.settings.options;
+    let options = cluster.options();
     let mut impact = impact_with(cluster, rings, &[]);
     if fails(impact) {
         let reason = match lost.len() {
@@ -123,7 +123,7 @@ pub(super) fn lose_a_zone(cluster: &RealCluster, rings: &Rings) -> Line {
     let impact = impact_with(cluster, rings, &available_in(zone));
     let size = cluster.ingesters.iter().filter(|member| member.zone == zone).count();
     let loss = format!("Losing {} takes {size} of {}", zone_label(zone), plural(total as u64, "ingester"));
-    let detail = match (zones.len(), cluster.settings.options.zone_awareness_enabled) {
+    let detail = match (zones.len(), cluster.shape().is_zone_aware) {
         (1, _) => format!("{loss}. The ring has no other zone."),
         _ if cluster.doubt().is_some() => format!("{loss}."),
         (count, false) => format!("{loss}. The ring has {count} zones, but isn’t zone-aware."),
@@ -136,7 +136,7 @@ pub(super) fn lose_a_zone(cluster: &RealCluster, rings: &Rings) -> Line {
         }
         (count, true) => format!(
             "{loss}. With replication factor {} and {count} zones, no zone is spare.",
-            cluster.settings.options.replication_factor
+            cluster.shape().replication_factor
         ),
     };
     Line {

@@ -18,7 +18,7 @@ pub(super) use line::describe_pushes;
 pub use line::{Fault, Outlook};
 pub use pod_loss::{LossModel, Outcome, Victim};
 use ringside_engine::base::text::capitalize;
-pub use settings::{KnownSettings, RealSettings};
+pub use settings::KnownSettings;
 
 /// What each line of the card is about.
 pub const LABELS: [&str; 3] = ["Lose ingesters", "Lose a zone", "Restart all ingesters"];

@@ -118,8 +118,7 @@ impl LossModel {
     /// The ingesters that can restart one at a time without failing a request. `None` if that would rest on a guess.
     pub fn restartable(&self) -> Option<Vec<&str>> {
         let ingesters = self.ingesters();
-        let settings = &self.cluster.settings;
-        if !settings.is_factor_known || !settings.is_awareness_known {
+        if !self.cluster.is_factor_known() || !self.cluster.is_awareness_known() {
             return None;
         }
         let mut is_needed = vec![false; ingesters.len()];

@@ -39,7 +39,7 @@ pub(super) fn restart_all(cluster: &RealCluster, rings: &Rings) -> Line {
         fault: line.fault.clone(),
     };
     let with_note = |note: &str| Line { detail: format!("{} {note}", line.detail), ..line.clone() };
-    match (&cluster.settings.restart_lines, &cluster.settings.own_strategy) {
+    match (&cluster.restart_lines, cluster.facts.has_own_strategy()) {
         _ if line.outlook == Outlook::Broken => line,
         (Judgement::Known(LineHarm::AllLost), _) => {
             with_loss("all stored logs are lost", "The chunks are in a folder that is deleted with the pod.")
@@ -63,11 +63,11 @@ pub(super) fn restart_all(cluster: &RealCluster, rings: &Rings) -> Line {
             "it depends on values that weren’t read",
             &format!("If they change nothing, a restart {}.", harm.predicate()),
         ),
-        (_, Some(reason)) => with_loss(
+        (_, true) => with_loss(
             "the cost is unknown",
-            &format!("{}. The rest assumes a plain rolling update.", capitalize(&reason.to_string())),
+            "It depends on your update strategy, which Ringside can’t evaluate. The rest assumes a plain rolling update.",
         ),
-        (Judgement::Known(LineHarm::None), None) => line,
+        (Judgement::Known(LineHarm::None), false) => line,
         _ if line.outlook == Outlook::Holds => with_loss(
             "queries lack recent logs for minutes",
             "No WAL outlives its pod, so logs are lost unless the flush on shutdown works.",
@@ -78,7 +78,7 @@ pub(super) fn restart_all(cluster: &RealCluster, rings: &Rings) -> Line {
 
 fn judge_requests(cluster: &RealCluster, rings: &Rings) -> Line {
     let has_sets = by_group(&cluster.ingesters).len() > 1;
-    let strategy = cluster.settings.strategy.filter(|_| has_sets).unwrap_or(Strategy::Rolling);
+    let strategy = cluster.strategy().filter(|_| has_sets).unwrap_or(Strategy::Rolling);
     let upgrade = Upgrade::restart(cluster.to_cluster(strategy));
     let commands = upgrade.from.rollouts_to(&upgrade.to);
     let mut fault =
@@ -120,13 +120,13 @@ fn judge_requests(cluster: &RealCluster, rings: &Rings) -> Line {
     }
     // An ingester that has left the ring isn't asked, so queries succeed without its logs.
     let unregisters =
-        cluster.settings.options.lifecycler.unregister_on_shutdown && cluster.ingesters.len() > batch.len();
+        cluster.options().lifecycler.unregister_on_shutdown && cluster.ingesters.len() > batch.len();
     let missing_share =
         if unregisters { rings.share_stored_only_on(|name| batch.contains(&name)) } else { 0.0 };
     let share =
         if impact.unwritable_share > 0.0 { impact.unwritable_share } else { cost.harm.unwritable_share };
     let failures = describe_failures(&cost, share, missing_share);
-    let mut detail = if cluster.settings.is_manual {
+    let mut detail = if cluster.shape().is_updated_by_hand {
         "An upgrade restarts none, so this assumes that you delete 1 pod at a time.".to_owned()
     } else {
         describe_pace(&upgrade.from)
@@ -188,7 +188,7 @@ fn describe_estimate(time: Duration) -> String {
 
 /// `None` if the simulator rejects the cluster.
 fn simulate(cluster: &RealCluster, upgrade: &Upgrade) -> Option<Cost> {
-    let (harm, run) = upgrade.judge(cluster.settings.restart_lines.worst()).ok()?;
+    let (harm, run) = upgrade.judge(cluster.restart_lines.worst()).ok()?;
     let first_gap = run.first_tries.failing.first();
     Some(Cost {
         harm,

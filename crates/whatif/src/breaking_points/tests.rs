@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::time::Duration;
 
-use ringside_cluster::facts::ClusterFacts;
+use ringside_cluster::facts::{ClusterFacts, Fact};
 use ringside_config::setup::read_layers;
 use ringside_config::{ConfigReport, build_scenario, examine};
 use ringside_doctor::rings::RingAssumptions;
@@ -68,57 +68,58 @@ impl Shape {
     }
 
     fn with(self, config: &str) -> RealCluster {
-        RealCluster::new(
-            &self.ring(NOW),
-            WallTime::from_unix_secs(NOW),
-            &BTreeMap::new(),
-            settings(config).unwrap(),
-        )
-        .unwrap()
+        settings(config)
+            .unwrap()
+            .with_ring(&self.ring(NOW), WallTime::from_unix_secs(NOW), &BTreeMap::new())
+            .unwrap()
     }
 }
 
-fn healthy_cluster(ingesters: usize, zones: usize, settings: RealSettings) -> RealCluster {
+fn healthy_cluster(ingesters: usize, zones: usize, settings: RealCluster) -> RealCluster {
     let ring = shape(ingesters, zones, 0).ring(NOW);
-    RealCluster::new(&ring, WallTime::from_unix_secs(NOW), &BTreeMap::new(), settings).unwrap()
+    settings.with_ring(&ring, WallTime::from_unix_secs(NOW), &BTreeMap::new()).unwrap()
 }
 
 /// What the card's line on a restart rests on, for a healthy ring.
 pub(crate) fn restart_harm(
     ingesters: usize,
     zones: usize,
-    settings: RealSettings,
+    settings: RealCluster,
 ) -> ringside_change::harm::Harm {
     let cluster = healthy_cluster(ingesters, zones, settings);
-    let strategy = cluster.settings.strategy.unwrap();
+    let strategy = cluster.strategy().unwrap();
     let upgrade = ringside_change::upgrade::Upgrade::restart(cluster.to_cluster(strategy));
-    upgrade.judge(cluster.settings.restart_lines.worst()).unwrap().0
+    upgrade.judge(cluster.restart_lines.worst()).unwrap().0
 }
 
 /// What the card simulates and says, for a healthy ring.
-pub(crate) fn describe_card_input(ingesters: usize, zones: usize, settings: RealSettings) -> String {
+pub(crate) fn describe_card_input(ingesters: usize, zones: usize, settings: RealCluster) -> String {
     let cluster = healthy_cluster(ingesters, zones, settings);
-    let strategy = cluster.settings.strategy.unwrap();
+    let strategy = cluster.strategy().unwrap();
     format!(
         "{:?}",
-        (cluster.to_cluster(strategy), &cluster.settings.restart_lines, cluster.describe_assumptions())
+        (
+            cluster.to_cluster(strategy),
+            &cluster.restart_lines,
+            cluster.scenario(&Fault::default()).scenario.about
+        )
     )
 }
 
-fn settings(config: &str) -> Option<RealSettings> {
+fn settings(config: &str) -> Option<RealCluster> {
     let report = (!config.is_empty()).then(|| examine(config).unwrap());
     let facts = read_layers(&[("values.yaml", config)]).ok();
     read_settings(&Vec::from_iter(&report), facts.as_ref())
 }
 
 /// Reads the settings as My cluster does.
-pub(crate) fn read_settings(configs: &[&ConfigReport], facts: Option<&ClusterFacts>) -> Option<RealSettings> {
+pub(crate) fn read_settings(configs: &[&ConfigReport], facts: Option<&ClusterFacts>) -> Option<RealCluster> {
     let assumptions = RingAssumptions::from_evidence(configs.iter().copied(), &[]);
     let known = KnownSettings {
         replication_factor: assumptions.is_factor_known,
         zone_awareness: assumptions.is_awareness_known,
     };
-    RealSettings::new(&assumptions.ring, known, configs, facts)
+    RealCluster::configured(&assumptions.ring, known, configs, facts)
 }
 
 /// Whether pushes and whether queries fail in the simulator, from its start until shortly after it opens.
@@ -251,13 +252,10 @@ fn a_cluster_that_writes_to_kafka_gets_no_card() {
 fn a_new_heartbeat_changes_nothing_and_a_silent_process_counts_as_lost() {
     let poll = |now: i64, states: &[(&str, ProcessState)]| {
         let states = states.iter().map(|(name, state)| ((*name).into(), *state)).collect();
-        RealCluster::new(
-            &shape(3, 0, 0).ring(now),
-            WallTime::from_unix_secs(now),
-            &states,
-            settings("").unwrap(),
-        )
-        .unwrap()
+        settings("")
+            .unwrap()
+            .with_ring(&shape(3, 0, 0).ring(now), WallTime::from_unix_secs(now), &states)
+            .unwrap()
     };
     assert_eq!(poll(NOW, &[]), poll(NOW + 5, &[("acme-0", ProcessState::Up)]));
     assert_eq!(poll(NOW, &[("acme-0", ProcessState::Unknown)]), shape(3, 0, 1).with(""));
@@ -316,15 +314,11 @@ fn random_faulty_cluster(prng: &mut Prng) -> RealCluster {
         cluster.ingesters[index].condition =
             [Condition::Down, Condition::Down, Condition::Leaving][prng.index(3)];
     }
-    let options = &mut cluster.settings.options;
-    options.zone_awareness_enabled = zones > 1 && prng.index(4) > 0;
-    options.replication_factor = [1, 2, 3, 3, 3, 3, 3, 5][prng.index(8)];
-    options.lifecycler.unregister_on_shutdown = prng.index(2) == 0;
-    options.ingester.flush_on_shutdown = true;
-    options.workload.pushes_per_second = 40;
-    options.workload.streams = 5_000;
-    options.workload.streams_per_push = 1;
-    options.workload.skew = 0;
+    let facts = &mut cluster.facts;
+    facts.zone_awareness = Fact::Stated(zones > 1 && prng.index(4) > 0, None);
+    facts.replication_factor = Fact::Stated([1, 2, 3, 3, 3, 3, 3, 5][prng.index(8)], None);
+    facts.unregisters = Fact::Stated(prng.index(2) == 0, None);
+    facts.durability.flush_on_shutdown = Fact::Stated(true, None);
     cluster
 }
 
@@ -345,7 +339,12 @@ fn the_simulator_agrees_on_the_loss_of_a_pod_or_a_zone_and_on_who_can_restart() 
         let mut prng = Prng::stream(seed, "faulty rings", 0);
         let model = LossModel::new(random_faulty_cluster(&mut prng).into());
         let ingesters = &model.cluster.ingesters;
-        let ScenarioAt { scenario, at } = model.cluster.scenario(&Fault::default());
+        let ScenarioAt { mut scenario, at } = model.cluster.scenario(&Fault::default());
+        let workload = &mut scenario.options.workload;
+        workload.pushes_per_second = 40;
+        workload.streams = 5_000;
+        workload.streams_per_push = 1;
+        workload.skew = 0;
         let mut simulation = Simulation::from_scenario(&scenario).unwrap();
         simulation.run_until(at);
 
@@ -403,10 +402,13 @@ fn only_an_ingester_shows_whether_ingesters_unregister() {
         });
     let ring = RingConfig::default();
     let known = KnownSettings::default();
-    assert!(!RealSettings::new(&ring, known, &[&distributor], None).unwrap().is_unregister_known);
+    assert_eq!(
+        RealCluster::configured(&ring, known, &[&distributor], None).unwrap().facts.unregisters.known(),
+        None
+    );
 
     for configs in [[&distributor, &ingester], [&ingester, &distributor]] {
-        let settings = RealSettings::new(&ring, known, &configs, None).unwrap();
-        assert!(settings.is_unregister_known && !settings.options.lifecycler.unregister_on_shutdown);
+        let settings = RealCluster::configured(&ring, known, &configs, None).unwrap();
+        assert_eq!(settings.facts.unregisters.known(), Some(false));
     }
 }

@@ -4,7 +4,8 @@ use ringside_change::cluster::Cluster;
 use ringside_change::event::Event;
 use ringside_change::harm::Harm;
 use ringside_change::outcome::{LineOutcome, Outcome};
-use ringside_cluster::facts::{Judgement, LineHarm};
+use ringside_change::release::{to_cluster, to_run};
+use ringside_cluster::facts::{ClusterFacts, Judgement, LineHarm};
 use ringside_config::Severity;
 use ringside_config::setup::{Setup, SetupFile, read_layers, read_setup};
 use ringside_engine::internal::RunSpec;
@@ -22,25 +23,7 @@ use crate::survives::tests::upgrade_row;
 use crate::{WhatIfQuery, all_questions};
 
 /// The pages that get some cluster wrong.
-const KNOWN_FAILURES: &[&str] = &[
-    ": My cluster",
-    ": Simulate",
-    ": add-ingesters",
-    ": check",
-    ": heartbeats",
-    ": hot-stream",
-    ": lose-a-zone",
-    ": lose-ingesters",
-    ": plan",
-    ": replication-factor",
-    ": store",
-    ": the run of add-ingesters",
-    ": the run of heartbeats",
-    ": the run of lose-a-zone",
-    ": the run of lose-ingesters",
-    ": the run of replication-factor",
-    ": the run of store",
-];
+const KNOWN_FAILURES: &[&str] = &[": check"];
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Loss {
@@ -180,10 +163,11 @@ impl Restarter {
     }
 }
 
-fn run_in_simulate(values: &str) -> RunSpec {
+pub(super) fn run_in_simulate(values: &str) -> RunSpec {
     let state =
         page::apply(&json!({ "name": "survives" }), &[json!({ "files": [{ "text": values }] })]).unwrap();
-    ClusterShape::from_query_string(state["cluster"].as_str().unwrap()).unwrap().to_run().unwrap()
+    let carried = ClusterFacts::try_from(state["cluster"].as_str().unwrap().to_owned()).unwrap();
+    to_run(ClusterShape::settle(&carried))
 }
 
 fn restart_in_plan(cluster: &TestCluster, expected: Restart) -> Restart {
@@ -208,9 +192,9 @@ fn restart_in_plan(cluster: &TestCluster, expected: Restart) -> Restart {
 fn find_dissenters(cluster: &TestCluster) -> Vec<String> {
     let values = cluster.text();
     let table = cluster.query("survives").unwrap();
-    let model = table.model();
+    let shape = table.shape();
     let expected = Restart::from(upgrade_row(&table).0[0]);
-    let mut restarter = Restarter { table: model.cluster(), results: Vec::new() };
+    let mut restarter = Restarter { table: to_cluster(shape), results: Vec::new() };
     let mut restarts = vec![
         ("plan".to_owned(), restart_in_plan(cluster, expected)),
         ("Simulate".to_owned(), restarter.restart(&run_in_simulate(&values))),
@@ -222,9 +206,9 @@ fn find_dissenters(cluster: &TestCluster) -> Vec<String> {
         if query.setting("ingesters").is_none() {
             continue;
         }
-        if query.model() != model {
+        if query.shape() != shape {
             restarts
-                .push((question.name.into(), query.model().judge(Event::Upgrade).unwrap().outcome.into()));
+                .push((question.name.into(), Event::Upgrade.judge(query.shape()).unwrap().outcome.into()));
         }
         if let Some(link) = query.answer().unwrap().link {
             let spec = RunLink::from_query_string(&link).unwrap().unwrap().scenario;
@@ -235,7 +219,7 @@ fn find_dissenters(cluster: &TestCluster) -> Vec<String> {
     let Setup { reports, facts } = read(&[("values.yaml", &values)]);
     let report = &reports[0].examined;
     let settings = read_settings(&[report], facts.as_ref()).unwrap();
-    let harm = restart_harm(model.shape.ingesters, model.shape.aware_zones(), settings);
+    let harm = restart_harm(shape.ingesters, shape.aware_zones(), settings);
     restarts.push(("My cluster".into(), harm.into()));
 
     restarts.retain(|(_, restart)| *restart != expected);

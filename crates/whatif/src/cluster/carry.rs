@@ -1,30 +1,21 @@
-//! Takes a cluster from one question to another. Simulate reads the same settings (`web/handover.rs`).
+//! Takes a cluster from one question to another. Simulate reads the same settings (`browser/handover.rs`).
 
+use ringside_cluster::facts::{ClusterFacts, Named, SOURCES};
 use ringside_engine::base::query;
-use ringside_simulator::setup::shape::switch_name;
 
 use super::Settings;
 use super::open::describe_setting;
-use super::sources::FACTS;
 use crate::WhatIfQuery;
 
-/// What goes along besides a cluster's size, zones and replication factor.
-pub(super) const FURTHER_SETTINGS: [&str; 14] = [
-    "volumes",
-    "flush_on_shutdown",
-    "heartbeat_timeout",
-    "how",
-    "zone_percent",
-    "mode",
-    "chart",
-    "storage",
-    "unready_pods",
-    "megabytes",
-    "per_day",
-    "streams",
-    "stream_limit",
-    FACTS,
-];
+/// What the clients send. It goes along with the cluster.
+pub(super) const WORKLOAD_SETTINGS: [&str; 3] = ["megabytes", "per_day", "streams"];
+
+/// All settings of a cluster but its size, its zones and its replication factor, which a question may refuse.
+fn further_settings() -> impl Iterator<Item = &'static str> {
+    let is_further =
+        |name: &&str| !matches!(*name, "ingesters" | "zones" | "zone_awareness" | "replication_factor");
+    ClusterFacts::NAMES.iter().copied().filter(is_further).chain([SOURCES])
+}
 
 /// The main numbers of a cluster, in words, by whether a question could take them.
 #[derive(Default)]
@@ -38,7 +29,7 @@ pub(super) fn decode(text: &str) -> Settings {
     query::decode(text).map(|(name, value)| (name.to_owned(), value.unwrap_or("\u{fffd}".into()))).collect()
 }
 
-pub(super) fn value<'a>(settings: &'a Settings, name: &str) -> &'a str {
+pub(crate) fn value<'a>(settings: &'a Settings, name: &str) -> &'a str {
     settings.get(name).map_or("", String::as_str)
 }
 
@@ -46,9 +37,14 @@ pub(super) fn number(settings: &Settings, name: &str) -> Option<usize> {
     value(settings, name).parse::<u16>().ok().map(usize::from)
 }
 
-/// Gives `cluster` the numbers that a question has, and keeps the others.
+/// Makes `cluster` that of a question, if the question has one.
 pub(super) fn update_cluster(cluster: &mut Settings, settings: &Settings) {
-    for name in ["ingesters", "replication_factor"].into_iter().chain(FURTHER_SETTINGS) {
+    if settings.contains_key("ingesters") {
+        cluster.retain(|name, _| further_settings().all(|other| other != name));
+    }
+    for name in
+        ["ingesters", "replication_factor"].into_iter().chain(further_settings()).chain(WORKLOAD_SETTINGS)
+    {
         cluster.extend(settings.get(name).map(|value| (name.to_owned(), value.clone())));
     }
     // Most questions count zones only with zone awareness, so "none" also fits a cluster with zones that has it off.
@@ -58,13 +54,13 @@ pub(super) fn update_cluster(cluster: &mut Settings, settings: &Settings) {
         _ => return,
     };
     cluster.insert("zones".into(), zones.to_string());
-    cluster.insert("zone_awareness".into(), switch_name(is_aware).into());
+    cluster.insert("zone_awareness".into(), is_aware.name().into());
 }
 
 impl WhatIfQuery {
     pub(super) fn take_cluster(&mut self, cluster: &Settings) -> Arrival {
         let mut arrival = Arrival::default();
-        for name in FURTHER_SETTINGS {
+        for name in further_settings().chain(WORKLOAD_SETTINGS) {
             if let Some(value) = cluster.get(name)
                 && self.set(name, value).is_err()
                 && self.setting(name).is_some()
@@ -80,11 +76,10 @@ impl WhatIfQuery {
 
         let zones = number(cluster, "zones").unwrap_or(1);
         let is_aware = zones > 1 && value(cluster, "zone_awareness") != "off";
-        let has_switch = self.set("zone_awareness", switch_name(is_aware)).is_ok();
+        let has_switch = self.setting("zone_awareness").is_some();
         let factor = number(cluster, "replication_factor").unwrap_or(3);
         let own_zones = if is_aware || has_switch { zones } else { 0 };
-        for (name, count, usual) in
-            [("ingesters", ingesters, 0), ("zones", own_zones, 0), ("replication_factor", factor, 3)]
+        for (name, count) in [("ingesters", ingesters), ("zones", own_zones), ("replication_factor", factor)]
         {
             let words = match name {
                 "zones" if zones > 1 => {
@@ -93,14 +88,14 @@ impl WhatIfQuery {
                 "zones" if has_switch => "a cluster without zones".to_owned(),
                 _ => describe_setting(name, &count.to_string()),
             };
-            if self.set(name, &count.to_string()).is_ok() || self.setting(name).is_none() && count == usual {
+            if self.set(name, &count.to_string()).is_ok() {
                 arrival.taken.push(words);
             } else {
                 arrival.refused.push(self.describe_refusal(name, &words));
             }
         }
-        if zones <= 1 {
-            self.reset("zone_awareness");
+        if has_switch {
+            *self = self.with(&[("zone_awareness", (is_aware || zones <= 1).name())]);
         }
         if self.number_value("lost") > ingesters && self.set("lost", &ingesters.to_string()).is_err() {
             self.reset("lost");
@@ -109,16 +104,15 @@ impl WhatIfQuery {
     }
 
     fn reset(&mut self, name: &str) {
-        if let Some(index) = self.question.knobs.iter().position(|parameter| parameter.name == name) {
-            self.values[index] = self.question.knobs[index].default.to_owned();
+        if let Some((parameter, _)) = self.setting(name) {
+            *self = self.with(&[(name, parameter.default)]);
         }
     }
 
     fn describe_refusal(&self, name: &str, words: &str) -> String {
-        match (self.text_value(name), name) {
-            ("", "replication_factor") => format!("{words} (it uses 3)"),
-            ("" | "0", _) => format!("{words} (it uses none)"),
-            (own, _) => format!("{words} (it uses {own})"),
+        match self.text_value(name) {
+            "" | "0" => format!("{words} (it uses none)"),
+            own => format!("{words} (it uses {own})"),
         }
     }
 }

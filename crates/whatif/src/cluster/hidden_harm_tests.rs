@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::agreement_tests::fixture;
 use super::page;
 use super::reading::ClusterReading;
-use super::settings::ClusterSettings;
+use super::settings::{assume_worst, to_settings};
 use crate::supplement::Supplement;
 use crate::survives::report::SurvivalReport;
 use crate::survives::tests::upgrade_row;
@@ -146,7 +146,7 @@ fn the_page_shows_the_finding_and_its_link_only_names_the_rule() {
 fn the_link_from_my_cluster_also_gets_no_table() {
     let setup = read_setup(&[SetupFile::read("values.yaml", &fixture("no-read-pods.yaml")).unwrap()]);
     let mut query = WhatIfQuery::new("survives").unwrap();
-    query.take_cluster(&ClusterSettings::of_facts(&setup.facts.unwrap()).into_settings());
+    query.take_cluster(&to_settings(&assume_worst(&setup.facts.unwrap())));
 
     assert!(!table(&query).contains('|'));
 }

@@ -2,7 +2,7 @@
 
 #[cfg(test)]
 mod agreement_tests;
-mod carry;
+pub(super) mod carry;
 pub mod examples;
 #[cfg(test)]
 mod hidden_harm_tests;
@@ -12,7 +12,6 @@ pub mod open;
 pub mod page;
 pub mod reading;
 pub mod settings;
-pub(super) mod sources;
 pub mod strip;
 #[cfg(test)]
 mod test_clusters;

@@ -1,12 +1,11 @@
 //! Changes one setting at a time. Each page has to use it, name it, or have a reason not to.
 
+use ringside_change::release::to_cluster;
 use ringside_config::setup::{SetupFile, read_setup};
 use ringside_plan::PlanRequest;
-use ringside_simulator::setup::shape::ClusterShape;
 use ringside_testing::sweep;
-use serde_json::json;
 
-use super::page;
+use super::agreement_tests::run_in_simulate;
 use super::test_clusters::{Base, TestCluster};
 use crate::all_questions;
 use crate::breaking_points::tests::{describe_card_input, read_settings};
@@ -323,15 +322,10 @@ fn render(page: &str, cluster: &TestCluster) -> String {
         "My cluster" => {
             let setup = read_setup(&[SetupFile::read("values.yaml", &values).unwrap()]);
             let settings = read_settings(&[&setup.reports[0].examined], setup.facts.as_ref()).unwrap();
-            let shape = cluster.query("survives").unwrap().shape("");
+            let shape = cluster.query("survives").unwrap().shape();
             describe_card_input(shape.ingesters, shape.aware_zones(), settings)
         }
-        "Simulate" => {
-            let edit = json!({ "files": [{ "text": values }] });
-            let state = page::apply(&json!({ "name": "survives" }), &[edit]).unwrap();
-            let shape = ClusterShape::from_query_string(state["cluster"].as_str().unwrap()).unwrap();
-            format!("{:?}", shape.to_run())
-        }
+        "Simulate" => format!("{:?}", run_in_simulate(&values)),
         question => render_question(question, cluster),
     }
 }
@@ -348,13 +342,13 @@ fn render_question(question: &str, cluster: &TestCluster) -> String {
         )
     } else if query.is_survival() {
         let answer = query.answer().unwrap();
-        format!("{answer:?} {:?}", query.model().cluster())
+        format!("{answer:?} {:?}", to_cluster(query.shape()))
     } else if query.runs > 0 && question != "add-ingesters" {
         format!("{:?} {:?}", query.jobs().unwrap(), Supplement::of(&query).notes)
     } else {
         format!("{:?} {:?}", query.answer().unwrap(), Supplement::of(&query).notes)
     };
-    answer + &crate::cluster::reading::describe_sources(&query).0
+    answer + &query.describe_caveats()
 }
 
 fn assert_all_are_used(base: Base, one_in: usize) {

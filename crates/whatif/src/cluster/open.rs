@@ -2,13 +2,14 @@
 
 use maud::{Markup, html};
 use ringside_change::judge::Prognosis;
-use ringside_cluster::facts::{FindingWords, LineHarm};
+use ringside_cluster::facts::{ClusterFacts, Fact, FindingWords, LineHarm, UNREAD_VALUES};
 use ringside_engine::base::text::{
     capitalize, format_list, join_sentences, plural_without_separators as plural,
 };
+use ringside_simulator::setup::omissions::{describe_claims, describe_risks};
 use serde::Serialize;
 
-use super::sources::{Caveat, Sources};
+use super::settings::list_unknown;
 use crate::WhatIfQuery;
 
 pub(crate) const UNREAD_CONDITION: &str = "If the unread values change nothing: ";
@@ -55,7 +56,7 @@ pub(crate) fn describe_setting(name: &str, value: &str) -> String {
 }
 
 /// For example, `the number of zones`.
-pub(super) fn name_setting(name: &str) -> String {
+pub(crate) fn name_setting(name: &str) -> String {
     match name {
         "ingesters" | "zones" => format!("the number of {name}"),
         "unready_pods" => "the Services’ setting for unready pods".into(),
@@ -95,9 +96,7 @@ impl WhatIfQuery {
             let prognosis_with = |value: &String| {
                 let mut other = self.clone();
                 other.set(name, value).ok()?;
-                let lines = other.model().restart_lines();
-                let prognosis = Prognosis::of(other.shape("").deployed());
-                Some((value.clone(), prognosis.map(|prognosis| Prognosis { lines, ..prognosis })))
+                Some((value.clone(), Prognosis::of(other.shape().deployed())))
             };
             let prognoses: Vec<_> = candidates.iter().filter_map(prognosis_with).collect();
             let is_number = assumed.parse::<usize>().is_ok();
@@ -122,16 +121,16 @@ impl WhatIfQuery {
                 outcomes: outcomes.collect(),
             })
         };
-        self.sources.unknown.iter().filter_map(to_question).collect()
+        list_unknown(&self.cluster).iter().filter_map(to_question).collect()
     }
 
     /// Asks one question at a time, because its answer may settle the others.
     pub(crate) fn render_open_question(&self) -> Markup {
         html! {
-            @if self.sources.has(Caveat::UnreadValues) {
+            @if self.has_unread_values() {
                 p { (UNREAD) }
                 p { "If they may, add those files, or paste the output of " code { "helm get values" } "." }
-                p class="row" { button type="button" name=(Caveat::UnreadValues.name()) { "They change none of that" } }
+                p class="row" { button type="button" name=(UNREAD_VALUES) { "They change none of that" } }
             } @else if let Some(OpenQuestion { setting, text, outcomes }) = self.open_questions().first() {
                 p { (text) }
                 p { (join_sentences(outcomes.iter().map(|outcome| &*outcome.text))) }
@@ -144,53 +143,76 @@ impl WhatIfQuery {
         }
     }
 
-    /// What this question takes from defaults, and the caveats that apply to it.
-    pub(crate) fn describe_sources(&self) -> String {
-        let Sources { defaults, unknown, caveats, .. } = &self.sources;
-        let questions = self.open_questions();
-        let unasked = unknown
-            .iter()
-            .map(|(name, _)| *name)
-            .filter(|name| questions.iter().all(|it| it.setting != *name));
-        let mut sentences = Vec::new();
-        // For the table, that is the answer.
-        if let Some(FindingWords { what, explanation }) = self.stopping_finding()
-            && !self.is_survival()
-        {
-            sentences.extend([what, explanation]);
-        }
-        for (title, names) in [("By default", defaults.clone()), ("Assumed", unasked.collect())] {
-            let values: Vec<_> =
-                names.iter().filter_map(|name| Some(describe_setting(name, self.setting(name)?.1))).collect();
-            // The table shows each fact with its source, and tries the unknown ones.
-            if !values.is_empty() && !self.is_survival() {
-                sentences.push(format!("{title}: {}.", format_list(&values)));
-            }
-        }
-        let caveats = caveats.iter().map(|caveat| match caveat {
-            Caveat::Minio if !self.is_survival() => "All stored logs depend on the disks of the chart’s MinIO.",
-            Caveat::EphemeralMinio if !self.is_survival() => "A restart of the chart’s MinIO loses all stored logs.",
-            _ if self.setting("how").is_none() => "",
-            Caveat::ManualUpdates => {
-                "With OnDelete, an upgrade restarts no ingester. Wherever they restart here, you delete them one at a time."
-            }
-            Caveat::OwnStrategy => "Your update strategy may stop more pods at once than are simulated here.",
-            Caveat::ClaimDeleted => "The chart can delete a volume claim together with its pod or its StatefulSet.",
-            Caveat::NoWal => "The WAL is off, so no volume keeps recent lines, and Loki always flushes on shutdown.",
-            Caveat::UnreadValues | Caveat::ClaimKept | Caveat::UnreadableGrace | Caveat::Minio | Caveat::EphemeralMinio => "",
-        });
-        join_sentences(sentences.iter().map(String::as_str).chain(caveats))
+    pub(crate) fn has_unread_values(&self) -> bool {
+        !self.cluster.unread.is_empty()
     }
 
-    /// What stops Loki or its requests. A link only has the finding's rule.
+    pub(crate) fn is_default(&self, name: &str) -> bool {
+        matches!(self.cluster.get(name), Fact::Default(_)) && self.setting(name).is_some()
+    }
+
+    /// What this question takes from defaults, and the caveats that apply to it.
+    pub(crate) fn describe_sources(&self) -> String {
+        let mut sentences = Vec::new();
+        // The table shows each fact with its source, and tries the unknown ones. A finding is its answer.
+        if !self.is_survival() {
+            if let Some(FindingWords { what, explanation }) = self.stopping_finding() {
+                sentences.extend([what, explanation]);
+            }
+
+            let questions = self.open_questions();
+            let defaults = ClusterFacts::NAMES.iter().copied().filter(|name| self.is_default(name)).collect();
+            let mut unasked: Vec<_> = list_unknown(&self.cluster).into_iter().map(|(name, _)| name).collect();
+            unasked.retain(|name| questions.iter().all(|question| question.setting != *name));
+            for (title, names) in [("By default", defaults), ("Assumed", unasked)] {
+                let values: Vec<_> = names.iter().filter_map(|name| self.describe_assumed(name)).collect();
+                if !values.is_empty() {
+                    sentences.push(format!("{title}: {}.", format_list(&values)));
+                }
+            }
+        }
+        sentences.push(self.describe_caveats());
+        join_sentences(sentences.iter().map(String::as_str))
+    }
+
+    pub(crate) fn describe_assumed(&self, name: &str) -> Option<String> {
+        Some(describe_setting(name, &self.cluster.get(name).assumed()?))
+    }
+
+    /// What the cluster has, and the answer's numbers leave out.
+    pub(crate) fn describe_caveats(&self) -> String {
+        let shape = self.shape();
+        let mut sentences = Vec::new();
+        if self.setting("how").is_some() && shape.is_updated_by_hand {
+            sentences.push(
+                "With OnDelete, an upgrade restarts no ingester. Wherever they restart here, you delete them one at a time.",
+            );
+        }
+        if self.setting("how").is_some() && self.cluster.has_own_strategy() {
+            sentences.push("Your update strategy may stop more pods at once than are simulated here.");
+        }
+        if !shape.has_wal {
+            sentences.push(
+                "The WAL is off, so no volume keeps recent lines, and Loki always flushes on shutdown.",
+            );
+        }
+        // One pod often has none. The table and Compare try both.
+        let has_own_field = self.is_survival() || self.is_comparison();
+        let is_alone = self.number_value("ingesters") == 1;
+        if is_alone && !has_own_field && self.cluster.durability.storage == Fact::ABSENT {
+            sentences.push("The chunks are taken to be in an object store.");
+        }
+
+        // The table's headline has the other risks.
+        let risks =
+            if self.is_survival() { describe_claims(shape).to_owned() } else { describe_risks(shape) };
+        join_sentences(sentences.into_iter().chain([&*risks]))
+    }
+
+    /// What stops Loki or its requests.
     pub(crate) fn stopping_finding(&self) -> Option<FindingWords> {
-        let rule = self.sources.stopped_by?;
-        Some(self.sources.finding.clone().unwrap_or_else(|| FindingWords {
-            what: "Loki doesn’t work with these settings.".to_owned(),
-            explanation: format!(
-                "They break the rule {rule}. Give the files to My cluster or to ringside config, which say what to change."
-            ),
-        }))
+        let linked = &self.cluster.stopped_by.as_ref()?.words;
+        Some(self.finding.as_ref().unwrap_or(linked).clone())
     }
 
     /// Keeps a headline from claiming more than is known. It is often shared alone.
@@ -205,14 +227,14 @@ impl WhatIfQuery {
 
     pub(crate) fn caveat_condition(&self) -> &'static str {
         let needs_last_flush =
-            self.setting("volumes").is_some() && self.model().restart_lines() == LineHarm::EarlierHidden;
-        if self.sources.stopped_by.is_some() {
+            self.setting("volumes").is_some() && self.shape().restart_lines() == LineHarm::EarlierHidden;
+        if self.cluster.stopped_by.is_some() {
             "Once Loki works: "
-        } else if self.sources.has(Caveat::UnreadValues) {
+        } else if self.has_unread_values() {
             UNREAD_CONDITION
-        } else if self.sources.has(Caveat::UnreadableGrace) && needs_last_flush {
+        } else if self.cluster.durability.has_unreadable_grace() && needs_last_flush {
             "Only if each flush ends within the grace period: "
-        } else if self.sources.has(Caveat::OwnStrategy) && self.setting("how").is_some() {
+        } else if self.cluster.has_own_strategy() && self.setting("how").is_some() {
             "Only if pods restart one at a time: "
         } else {
             ""

@@ -1,6 +1,7 @@
 //! The state of a page of What if, and what each edit does to it. The page's scripts only copy it to the form, the
 //! address and the tab's storage.
 
+use ringside_cluster::facts::ClusterFacts;
 use ringside_config::release::grouping::layer_rank;
 use ringside_engine::base::query;
 use ringside_engine::base::text::join_sentences;
@@ -8,10 +9,10 @@ use ringside_engine::internal::sort;
 use serde_json::{Value, json};
 
 use super::Settings;
-use super::carry::{Arrival, FURTHER_SETTINGS, decode, number, update_cluster, value};
+use super::carry::{Arrival, WORKLOAD_SETTINGS, decode, number, update_cluster, value};
 use super::reading::{ClusterReading, PASTED_NAME, ReadingError, restore_indent};
-use super::sources::FACTS;
 use super::strip::{AS_READ, UNEDITED, render_strip};
+use crate::compare::COMPARE;
 use crate::{WhatIfQuery, WhatifError};
 
 /// The settings that each of the two clusters of a comparison has. Those of the second start with `after_`.
@@ -73,8 +74,7 @@ fn text(value: &Value) -> &str {
 }
 
 fn encode(settings: &Settings) -> String {
-    let given = settings.iter().filter(|(name, value)| *name != FACTS || !value.is_empty());
-    query::encode(given.map(|(name, value)| (&**name, &**value)))
+    query::encode(settings.iter().map(|(name, value)| (&**name, &**value)))
 }
 
 impl<'a> Edit<'a> {
@@ -124,7 +124,7 @@ pub(crate) fn apply(state: &Value, edits: &[Value]) -> Result<Value, WhatifError
     }
 
     let (mut query, _) = page.to_query();
-    query.sources.finding = serde_json::from_value(page.finding.clone()).ok();
+    query.finding = serde_json::from_value(page.finding.clone()).ok();
     Ok(json!({
         "name": query.question.name,
         "settings": encode(&page.settings),
@@ -176,7 +176,7 @@ impl PageState {
             return self.carry();
         }
         given.retain(|name, value| match self.blank.setting(name) {
-            None if name != FACTS => {
+            None if !self.blank.takes_further(name) => {
                 self.ignored =
                     self.blank.set(name, value).err().map(|error| error.to_string()).unwrap_or_default();
                 false
@@ -191,11 +191,11 @@ impl PageState {
             self.cluster.insert(UNEDITED.into(), read.map_or(link, String::as_str).to_owned());
         }
         self.leave_example();
+        self.set_further(Settings::new());
         self.settings.extend(given.clone());
         self.undo();
         self.settings.extend(given);
         if is_own {
-            self.cluster.remove(FACTS);
             self.keep_cluster();
         }
     }
@@ -215,7 +215,7 @@ impl PageState {
         let (mut query, _) = self.to_query();
         let Arrival { taken, refused } = query.take_cluster(&self.cluster);
         query.settings().for_each(|(parameter, value)| self.set(parameter.name, value));
-        self.set(FACTS, &query.sources.to_string());
+        self.set_further(query.further);
         self.undo();
 
         let source =
@@ -242,10 +242,16 @@ impl PageState {
         self.settings.insert(format!("after_{name}"), now);
     }
 
+    /// Replaces the settings for which the page has no field.
+    fn set_further(&mut self, further: Settings) {
+        self.settings.retain(|name, _| self.blank.setting(name).is_some());
+        self.settings.extend(further);
+    }
+
     fn settle(&mut self, name: &str) {
-        let mut sources = self.to_query().0.sources;
-        sources.settle(name);
-        self.set(FACTS, &sources.to_string());
+        let (mut query, _) = self.to_query();
+        query.settle(name);
+        self.set_further(query.further);
     }
 
     fn edit(&mut self, name: &str, new_value: &str) {
@@ -267,11 +273,8 @@ impl PageState {
         self.settle(name);
         self.match_zone_sizes(name);
 
-        let is_of_cluster = PAIRED
-            .iter()
-            .chain(&FURTHER_SETTINGS)
-            .chain(&["zone_awareness", "zone_sizes"])
-            .any(|it| *it == name);
+        let is_of_cluster =
+            ClusterFacts::is_setting(name) || WORKLOAD_SETTINGS.contains(&name) || name == "zone_sizes";
         if is_of_cluster || !is_setting || self.blank.is_comparison() {
             self.arrival.clear();
             self.keep_cluster();
@@ -318,7 +321,11 @@ impl PageState {
             self.leave_example();
         }
         self.cluster.extend([AS_READ, UNEDITED].map(|key| (key.to_owned(), encode(&reading.settings))));
-        reading.settings.keys().for_each(|name| self.settle(name));
+        if reading.facts.is_some() {
+            self.set_further(Settings::new());
+        } else {
+            reading.settings.keys().for_each(|name| self.settle(name));
+        }
         self.settings.extend(reading.settings.clone());
         self.settings.extend(reading.fitting_streams(self.to_query().0.number_value("streams")));
         if reading.facts.is_none() {
@@ -355,13 +362,14 @@ pub fn comparison_query(query: &WhatIfQuery) -> String {
 }
 
 fn start_comparison(mut cluster: Settings, settings: &Settings) -> String {
-    cluster.remove(FACTS);
     update_cluster(&mut cluster, settings);
     if value(&cluster, "zone_awareness") != "on" {
         cluster.insert("zones".into(), "0".into());
     }
     cluster.retain(|name, value| {
-        !matches!(&**name, "zone_awareness" | "from" | "new" | AS_READ | UNEDITED) && value != "default"
+        let has_field = COMPARE.knobs.iter().any(|parameter| parameter.name == name);
+        let is_needed = if has_field { value != "default" } else { !ClusterFacts::is_implied(name, value) };
+        is_needed && !matches!(&**name, "zone_awareness" | "from" | "new" | AS_READ | UNEDITED)
     });
     for name in ["streams_per_push", "down_minutes", "not_active"] {
         cluster.extend(settings.get(name).map(|value| (name.to_owned(), value.clone())));

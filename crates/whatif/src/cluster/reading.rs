@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use super::Settings;
 use super::open::{OpenQuestion, name_setting};
-use super::settings::ClusterSettings;
+use super::settings::{assume_worst, list_unknown, to_settings};
 use crate::compare::COMPARE;
 use crate::compare::ring_state::{NOT_ACTIVE, describe_inactive};
 use crate::output::{number_or_string, ring_to_json};
@@ -57,9 +57,13 @@ impl ClusterReading {
         if matches!(facts.ingesters, Fact::Stated(0, _)) {
             return Err(ReadingError::NoIngesters);
         }
-        let settings = ClusterSettings::of_facts(&facts);
-        let note = describe_facts(&facts, &settings);
-        Ok(Self { settings: settings.into_settings(), note, facts: Some(facts), ring: None })
+        let cluster = assume_worst(&facts);
+        Ok(Self {
+            settings: to_settings(&cluster),
+            note: describe_facts(&cluster),
+            facts: Some(facts),
+            ring: None,
+        })
     }
 
     fn of_ring(page: RingPage) -> Result<Self, WhatifError> {
@@ -94,8 +98,11 @@ impl ClusterReading {
         let mut cluster = self.settings.clone();
         cluster.extend(self.fitting_streams(query.number_value("streams")));
         cluster.extend(stated.iter().cloned());
+        if self.facts.is_some() {
+            query.further.clear();
+        }
         let refused = query.take_cluster(&cluster).refused;
-        query.sources.finding = self.finding().cloned();
+        query.finding = self.finding().cloned();
         if refused.is_empty() { Ok(()) } else { Err(ReadingError::Refused(refused)) }
     }
 
@@ -114,7 +121,7 @@ impl ClusterReading {
 /// Sets a parameter for the user, after which it is neither a default nor unknown.
 pub fn state_setting(query: &mut WhatIfQuery, name: &str, value: &str) -> Result<(), WhatifError> {
     query.set(name, value)?;
-    query.sources.settle(name);
+    query.settle(name);
     Ok(())
 }
 
@@ -134,8 +141,8 @@ pub(crate) fn read_cluster(text: &str) -> Result<Value, ReadingError> {
     Ok(json!({ "settings": settings, "note": note, "ring": reading.ring, "unknown": query.open_questions() }))
 }
 
-fn describe_facts(facts: &ClusterFacts, settings: &ClusterSettings) -> String {
-    let mut sentences = vec![match facts.charts[..] {
+fn describe_facts(facts: &ClusterFacts) -> String {
+    let mut sentences = vec![match facts.files.charts[..] {
         [] => "Read as Loki’s own configuration, without a chart’s defaults.".to_owned(),
         [chart] if chart.is_retired => {
             format!(
@@ -151,13 +158,18 @@ fn describe_facts(facts: &ClusterFacts, settings: &ClusterSettings) -> String {
             format!("Read as values of any chart from {} to {}.", first.version, last.version)
         }
     }];
-    if facts.layers.len() > 1 {
-        sentences.push(format!("Merged: {}.", facts.layers.join(", then ")));
+    if facts.files.layers.len() > 1 {
+        sentences.push(format!("Merged: {}.", facts.files.layers.join(", then ")));
     }
     if !facts.unread.is_empty() {
         sentences.push(format!("Not read: {}.", format_list(&facts.unread)));
     }
-    let mut remaining = settings.reasons.clone();
+    let open = list_unknown(facts)
+        .into_iter()
+        .map(|(name, _)| name)
+        .chain(facts.has_own_strategy().then_some("how"));
+    let mut remaining: Vec<_> =
+        open.filter_map(|name| Some((name, facts.get(name).reason()?.clone()))).collect();
     while let Some((_, reason)) = remaining.first().cloned() {
         let same = remaining.extract_if(.., |(_, other)| *other == reason);
         let names: Vec<_> = same.map(|(name, _)| name_setting(name)).collect();

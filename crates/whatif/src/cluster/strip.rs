@@ -1,6 +1,7 @@
 //! The strip of facts above an answer: each with its value, and where that came from.
 
 use maud::{Markup, html};
+use ringside_cluster::facts::{ClusterFacts, Named};
 use ringside_engine::base::text::{capitalize, plural_without_separators as plural};
 use serde_json::{Map, Value};
 
@@ -8,9 +9,8 @@ use super::Settings;
 use super::carry::{decode, value};
 use super::examples::{EXAMPLES, Example};
 use super::open::describe_setting;
-use super::sources::{FACTS, Sources};
+use super::settings::list_unknown;
 use crate::WhatIfQuery;
-use crate::compare::COMPARE;
 
 /// The entries of the tab's cluster that hold settings: as they were read from files, and as they were before any edit.
 pub(super) const AS_READ: &str = "as_read";
@@ -94,18 +94,22 @@ impl Source {
     }
 }
 
+fn is_open(cluster: &ClusterFacts, name: &str) -> bool {
+    list_unknown(cluster).iter().any(|(other, _)| *other == name)
+}
+
 fn is_unknown(query: &WhatIfQuery, name: &str) -> bool {
-    query.text_value(name) == "unknown" || query.sources.is_unknown(name)
+    query.text_value(name) == "unknown" || is_open(&query.cluster, name)
 }
 
 fn describe_value(query: &WhatIfQuery, name: &str) -> String {
-    let shape = query.shape("").deployed();
+    let shape = query.shape().deployed();
     let words = match (name, query.text_value(name)) {
         ("storage", "unknown") if shape.ingesters > 1 => "An object store",
         ("chart", "unknown") => "Any other",
         _ if is_unknown(query, name) => "Unknown",
         ("ingesters", _) if shape.zones > 1 => &format!("{} in {} zones", shape.ingesters, shape.zones),
-        ("mode", _) => query.model().mode.name(),
+        ("mode", _) => shape.mode().name(),
         ("storage", "object-store") => "An object store",
         ("storage", "filesystem") => "The pod’s disk",
         ("storage", "own-volume") => "Their own volume",
@@ -113,6 +117,7 @@ fn describe_value(query: &WhatIfQuery, name: &str) -> String {
         ("unready_pods", "on") => "All pods",
         ("unready_pods", _) => "Ready pods",
         ("chart", "grafana") => "Grafana’s",
+        ("chart", "older-community") => "Community, before 18.10",
         (_, value) => value,
     };
     capitalize(&words.replace('-', " "))
@@ -127,7 +132,7 @@ pub(crate) fn describe_facts(query: &WhatIfQuery) -> String {
 pub(super) fn render_strip(query: &WhatIfQuery, cluster: &Settings) -> Map<String, Value> {
     let unedited_text = value(cluster, UNEDITED);
     let unedited = decode(unedited_text);
-    let earlier_sources = Sources::parse(value(&unedited, FACTS), COMPARE.knobs).unwrap_or_default();
+    let earlier_cluster = ClusterFacts::read(&|name| value(&unedited, name)).unwrap_or(ClusterFacts::BLANK);
     let origin = if cluster.get(AS_READ).is_some_and(|read| read == unedited_text) {
         Source::Values
     } else if cluster.is_empty() || EXAMPLES.iter().any(|example| example.settings == unedited_text) {
@@ -143,12 +148,12 @@ pub(super) fn render_strip(query: &WhatIfQuery, cluster: &Settings) -> Map<Strin
                 Source::Assumed
             }
             _ if is_unknown(query, name) => Source::Unknown,
-            _ if query.sources.defaults.contains(name) => Source::Default,
+            _ if query.is_default(name) => Source::Default,
             None if cluster.is_empty() => origin,
             None if current == parameter.default => Source::Assumed,
             None if unedited.is_empty() => origin,
             // An answer to a question can equal the value that was assumed.
-            Some(earlier) if earlier == current && !earlier_sources.is_unknown(name) => origin,
+            Some(earlier) if earlier == current && !is_open(&earlier_cluster, name) => origin,
             _ => Source::Changed,
         })
     };
@@ -163,7 +168,7 @@ pub(super) fn render_strip(query: &WhatIfQuery, cluster: &Settings) -> Map<Strin
         html.insert(format!("fact-{}", settings[0]), content.0.into());
     }
 
-    let shape = query.shape("");
+    let shape = query.shape();
     let summary = html! {
         strong {
             (describe_setting("ingesters", query.text_value("ingesters")))

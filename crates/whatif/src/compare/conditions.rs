@@ -2,13 +2,13 @@
 
 use ringside_change::release::{Chart, Mode, Release};
 use ringside_change::route::step::Action;
-use ringside_cluster::facts::ChunkStore;
+use ringside_cluster::facts::{ChunkStore, ClaimDeletion, Storage};
 use ringside_config::AUTO_DELETE_KEY;
 use ringside_engine::base::text::join_sentences;
 
-use super::deployment::Obstacle;
 use super::keys::{describe_edits, retired_chart, service_edits, unready_components};
 use super::model::{Comparison, Metric, Row};
+use super::obstacle::Obstacle;
 use super::steps::{NO_RESTART, StepText};
 use super::storage::describe_storage_assumptions;
 use super::words::format_ratio;
@@ -21,18 +21,17 @@ const PIN_VERSION: &str = "Give every `helm upgrade` the `--version` that `helm 
 impl Comparison {
     /// It stands above the first step.
     pub(super) fn describe_assumptions(&self) -> String {
-        let deployment = self.assumptions.deployment;
-        let mode = match deployment.mode {
+        let mode = match self.mode() {
             Mode::Distributed => "Distributed mode",
             Mode::SimpleScalable => "simple scalable mode",
             Mode::SingleBinary => "single binaries",
         };
-        let keys = match deployment.chart {
-            _ if deployment.is_retired && self.route.has(&Action::Recreate) => format!(
+        let keys = match self.shapes[0].chart {
+            _ if self.is_retired() && self.route.has(&Action::Recreate) => format!(
                 "The keys are for the retired chart {}. Other old charts have keys of their own.",
-                retired_chart(self.route.start.mode).name
+                retired_chart(self.route.start.shape.mode()).name
             ),
-            _ if deployment.is_retired => {
+            _ if self.is_retired() => {
                 "Your chart is retired and has keys of its own, so these steps name none.".to_owned()
             }
             _ if !self.fits_chart() => {
@@ -42,27 +41,31 @@ impl Comparison {
             }
             Some(Chart::Grafana) => format!("The keys are for {mode} in Grafana’s Helm chart 7.3."),
             Some(Chart::Community) => format!("The keys are for {mode} in the community’s Helm chart 18.11."),
+            Some(Chart::OlderCommunity) => format!(
+                "The keys are for {mode} in the community’s Helm chart 18.11. Your chart is older than 18.10, and ignores \
+                 some of them, which can lose logs. Check each key in its values first."
+            ),
             _ => format!(
                 "These steps assume {mode} in the community’s Helm chart 18.11. Grafana’s chart and older versions ignore \
                  some of its keys, which can lose logs, so choose your chart first."
             ),
         };
-        let storage = match deployment.storage {
-            None => {
+        let storage = match self.assumptions.is_storage_assumed {
+            [true, _] => {
                 "The steps also assume an object store. With `filesystem` storage, a flush saves nothing, and removing \
                      a disk deletes its logs."
             }
-            Some(_) if self.route.copies_chunks() => {
-                describe_storage_assumptions(self.route.end(), deployment.assumed_chart())
+            _ if self.route.copies_chunks() => {
+                describe_storage_assumptions(self.route.end(), self.shapes[0].assumed_chart())
             }
-            Some(_) => "",
+            _ => "",
         };
         join_sentences([&*keys, storage])
     }
 
     /// What holds for all steps.
     pub(super) fn describe_conditions(&self) -> String {
-        let clients = match self.route.start.mode {
+        let clients = match self.route.start.shape.mode() {
             _ if !self.route.restarts_clients() => "",
             Mode::Distributed => {
                 "Distributors, queriers and query frontends restart too, so run at least two of each. A query that \
@@ -78,7 +81,6 @@ impl Comparison {
     }
 
     pub(super) fn describe_obstacle(&self) -> Option<String> {
-        let deployment = self.assumptions.deployment;
         let reason = match self.obstacle? {
             Obstacle::OldLoki => {
                 return Some(
@@ -103,12 +105,12 @@ impl Comparison {
                 "each pod only reads its own logs, so further pods give incomplete results."
             }
         };
-        let advice = match deployment.storage {
+        let advice = match (!self.assumptions.is_storage_assumed[0]).then_some(self.shapes[0].storage) {
             None => "Choose your storage to get the steps.".to_owned(),
             Some(_)
                 if self.shapes[0].has_volumes
-                    && !deployment.is_retired
-                    && deployment.deletes_claims != Some(false) =>
+                    && !self.is_retired()
+                    && self.deletes_claims() != Some(false) =>
             {
                 format!(
                     "Set `{AUTO_DELETE_KEY}: false` before any other change, or the chart may delete that volume."
@@ -116,7 +118,7 @@ impl Comparison {
             }
             Some(_) => String::new(),
         };
-        let way = if deployment.uses_filesystem() {
+        let way = if self.shapes[0].storage != Storage::ObjectStore {
             "Choose an object store as “Storage after” to get steps that keep the logs."
         } else {
             ""
@@ -148,11 +150,14 @@ impl Comparison {
         ))
     }
 
+    fn deletes_claims(&self) -> Option<bool> {
+        self.shapes[0].claim_deletion.map(|deletion| deletion != ClaimDeletion::default())
+    }
+
     pub(super) fn describe_claims(&self) -> Option<String> {
-        let deployment = self.assumptions.deployment;
         let [now, after] = self.shapes;
-        let removes_pods = after.ingesters < now.ingesters || self.route.start.mode != deployment.mode;
-        if deployment.mode != Mode::SingleBinary
+        let removes_pods = after.ingesters < now.ingesters || self.route.start.shape.mode() != self.mode();
+        if self.mode() != Mode::SingleBinary
             || !now.has_volumes
             // The claim then has no chunks, and an upgrade before their copy could delete them.
             || now.chunks() == ChunkStore::Ephemeral
@@ -160,9 +165,9 @@ impl Comparison {
         {
             return None;
         }
-        let charts = match deployment.chart {
-            _ if deployment.is_retired || deployment.deletes_claims == Some(false) => return None,
-            _ if deployment.deletes_claims == Some(true) => {
+        let charts = match self.shapes[0].chart {
+            _ if self.is_retired() || self.deletes_claims() == Some(false) => return None,
+            _ if self.deletes_claims() == Some(true) => {
                 "With your values, the chart deletes a volume claim when its pod is removed. Set"
             }
             Some(Chart::Community) => return None,
@@ -186,9 +191,8 @@ impl Comparison {
     }
 
     pub(super) fn describe_services(&self) -> Option<String> {
-        let deployment = self.assumptions.deployment;
-        let by_default = deployment.assumed_chart().lists_unready_pods();
-        let stay_listed = if deployment.are_services_known {
+        let by_default = self.shapes[0].assumed_chart() == Chart::Community;
+        let stay_listed = if !self.assumptions.are_services_assumed {
             self.shapes.iter().all(|shape| shape.lists_unready_pods)
         } else {
             by_default

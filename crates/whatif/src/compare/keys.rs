@@ -2,11 +2,11 @@
 
 use ringside_change::release::{Awareness, Chart, Migration, Mode, Release};
 use ringside_change::route::ChangeRoute;
+use ringside_cluster::facts::LineHarm;
 use ringside_config::{RETIRED_CHARTS, RetiredChart};
 use ringside_engine::base::text::{format_list, join_sentences};
-use ringside_simulator::setup::shape::Strategy;
+use ringside_simulator::setup::shape::{ClusterShape, Strategy};
 
-use super::deployment::{LONGER_GRACE_SECS, needs_longer_grace};
 use super::model::{Comparison, Metric};
 
 const ZONES: &str = "ingester.zoneAwareReplication";
@@ -17,6 +17,14 @@ pub(super) struct KeyContext {
     pub(super) chart: Chart,
     /// The size of a new volume.
     pub(super) gibibytes: u64,
+}
+
+/// The chart gives single binaries 30 s, and other ingesters this.
+pub(super) const LONGER_GRACE_SECS: u64 = Mode::Distributed.default_grace_secs();
+
+/// Whether the steps that lead to this cluster set its grace period to `LONGER_GRACE_SECS`.
+pub(super) fn needs_longer_grace(shape: ClusterShape) -> bool {
+    shape.mode() == Mode::SingleBinary && shape.restart_lines_with_time() == LineHarm::EarlierHidden
 }
 
 /// A flag in the `extraArgs` of these components.
@@ -128,7 +136,7 @@ pub(super) const fn serving_components(mode: Mode) -> &'static [&'static str] {
 
 /// Those that start or stop on the way, while another pod could take their requests.
 pub(super) fn unready_components(route: &ChangeRoute) -> Vec<&'static str> {
-    let mode = route.start.mode;
+    let mode = route.start.shape.mode();
     let has_one_pod = route.releases().iter().all(|release| release.shape.ingesters == 1);
     let mut components = serving_components(mode).to_vec();
     components.retain(|name| if *name == mode.component() { !has_one_pod } else { route.restarts_clients() });
@@ -146,7 +154,8 @@ pub(super) fn retired_chart(mode: Mode) -> &'static RetiredChart {
     RETIRED_CHARTS.into_iter().find(|chart| chart.mode == mode).unwrap_or(RETIRED_CHARTS[0])
 }
 
-fn retired_values(Release { shape, mode, .. }: Release) -> Vec<String> {
+fn retired_values(Release { shape, .. }: Release) -> Vec<String> {
+    let mode = shape.mode();
     let RetiredChart { pods, settings, .. } = retired_chart(mode);
     let mut values = vec![
         format!("{pods}replicas: {}", shape.ingesters),
@@ -165,14 +174,15 @@ fn retired_values(Release { shape, mode, .. }: Release) -> Vec<String> {
 
 /// Without persistence, Grafana's chart mounts nothing at `/var/loki` in a single binary, whose root is read-only.
 fn needs_own_empty_dir(release: Release, chart: Chart) -> bool {
-    chart == Chart::Grafana && release.mode == Mode::SingleBinary && !release.shape.has_volumes
+    chart == Chart::Grafana && release.shape.mode() == Mode::SingleBinary && !release.shape.has_volumes
 }
 
 fn values(release: Release, KeyContext { chart, gibibytes }: KeyContext) -> Vec<String> {
     if chart == Chart::Retired {
         return retired_values(release);
     }
-    let Release { shape, mode, migration, is_manual, .. } = release;
+    let Release { shape, migration, is_manual, .. } = release;
+    let mode = shape.mode();
     let component = mode.component();
     let volumes_key = if mode == Mode::SimpleScalable { "volumeClaimsEnabled" } else { "enabled" };
     let has_operator = release.has_operator();
@@ -210,7 +220,7 @@ fn values(release: Release, KeyContext { chart, gibibytes }: KeyContext) -> Vec<
         values.push("singleBinary.extraVolumes: [{name: data, emptyDir: {}}]".into());
         values.push("singleBinary.extraVolumeMounts: [{name: data, mountPath: /var/loki}]".into());
     }
-    if needs_longer_grace(shape, mode) {
+    if needs_longer_grace(shape) {
         values.push(format!("singleBinary.terminationGracePeriodSeconds: {LONGER_GRACE_SECS}"));
     }
     values
@@ -218,7 +228,7 @@ fn values(release: Release, KeyContext { chart, gibibytes }: KeyContext) -> Vec<
 
 fn flags(release: Release) -> Vec<Flag> {
     let readers: &[&str] =
-        if release.mode == Mode::Distributed { &["querier", "ruler"] } else { &["read", "backend"] };
+        if release.shape.mode() == Mode::Distributed { &["querier", "ruler"] } else { &["read", "backend"] };
     let mut flags = Vec::new();
     for (factor, components) in [(release.write_factor, &["distributor"][..]), (release.read_factor, readers)]
     {

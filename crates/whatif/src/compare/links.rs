@@ -1,6 +1,6 @@
 //! Finds the question that explains a row of the table.
 
-use ringside_simulator::setup::shape::switch_name;
+use ringside_cluster::facts::Named;
 
 use super::model::{Comparison, Metric};
 use crate::WhatIfQuery;
@@ -28,32 +28,30 @@ pub(super) fn question_behind(
         Metric::Load | Metric::MovedStreams if only_grows => ("add-ingesters", now.ingesters),
         Metric::Load | Metric::MovedStreams | Metric::StoredLines | Metric::UnreadyPods => return None,
     };
-    let mut query = WhatIfQuery::new(name).ok()?;
-    for parameter in query.question.knobs {
-        let value = match parameter.name {
-            "ingesters" => ingesters.to_string(),
-            "added" => after.ingesters.checked_sub(now.ingesters)?.to_string(),
-            "lost" => spare.to_string(),
-            "zones" => after.aware_zones().to_string(),
-            "replication_factor" => after.replication_factor.to_string(),
-            "heartbeat_timeout" => after.heartbeat_timeout_secs.to_string(),
-            "how" => after.strategy.name().into(),
-            "volumes" => switch_name(after.has_volumes).into(),
-            "flush_on_shutdown" => switch_name(after.flushes_on_shutdown).into(),
-            "storage" if now.storage != after.storage => after.storage.name().into(),
-            "unready_pods" => switch_name(after.lists_unready_pods).into(),
-            other => asked.setting(other).map_or(parameter.default, |(_, value)| value).into(),
-        };
-        query.set(parameter.name, &value).ok()?;
+    let [_, end] = comparison.ends();
+    let mut settings = vec![
+        ("ingesters", ingesters.to_string()),
+        ("zones", after.aware_zones().to_string()),
+        ("replication_factor", after.replication_factor.to_string()),
+        ("heartbeat_timeout", after.heartbeat_timeout_secs.to_string()),
+        ("how", after.strategy.update().name().into()),
+        ("volumes", after.has_volumes.name().into()),
+        ("flush_on_shutdown", after.flushes_on_shutdown.name().into()),
+        ("unready_pods", after.lists_unready_pods.name().into()),
+    ];
+    settings.extend((now.storage != after.storage).then(|| ("storage", after.storage.name().into())));
+    settings.extend(end.given_grace_secs.map(|secs| ("grace_period", secs.to_string())));
+    match name {
+        "add-ingesters" => settings.push(("added", after.ingesters.checked_sub(now.ingesters)?.to_string())),
+        "lose-ingesters" => settings.push(("lost", spare.to_string())),
+        _ => {}
     }
-    query.sources = asked.sources.clone();
-    let [_, model] = comparison.models();
-    if model.grace_secs != model.mode.default_grace_secs() {
-        query.sources.grace_secs = Some(model.grace_secs);
-    }
-    for (parameter, value) in query.clone().settings() {
-        if value != asked.text_value(parameter.name) {
-            query.sources.settle(parameter.name);
+
+    let mut query = WhatIfQuery::new(name).ok()?.with(&Vec::from_iter(asked.all_settings()));
+    for (name, value) in settings {
+        query.set(name, &value).ok()?;
+        if value != asked.text_value(name) {
+            query.settle(name);
         }
     }
     Some(query)

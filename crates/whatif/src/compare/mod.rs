@@ -3,10 +3,10 @@
 //! `model` decides with types, `words`, `conditions`, `steps`, `storage`, `requests`, `keys` and `verdict` phrase the result, and `views` lays it out.
 
 mod conditions;
-pub(super) mod deployment;
 mod keys;
 mod links;
 mod model;
+mod obstacle;
 mod requests;
 pub(super) mod ring_state;
 mod size;
@@ -22,13 +22,14 @@ mod words;
 
 use std::time::Duration;
 
-use deployment::{CHART, Deployment, MODE};
 pub use keys::ValueEdit;
 use model::{Assumptions, Comparison, Metric};
 use ring_state::NOT_ACTIVE;
 use ringside_change::release::{Mode, Release};
 use ringside_change::route::ChangeRoute;
+use ringside_cluster::facts::{Chart, Fact};
 use ringside_simulator::health::lines::REPLAY_PAGE;
+use ringside_simulator::setup::shape::ClusterShape;
 use serde_json::{Value, json};
 pub use steps::StepData;
 
@@ -36,8 +37,8 @@ use super::counting::multi_stream_pushes::STREAMS_PER_PUSH;
 use super::counting::zone_sizes::ZONES;
 use super::notes::{REPLAY_FILE, text};
 use super::parameter::{
-    DOWN_MINUTES, FACTOR, FLUSH_ON_SHUTDOWN, HEARTBEAT_TIMEOUT, HOW, INGEST_RATE_MB, PER_DAY, STORAGE,
-    STREAM_LIMIT, STREAMS, UNREADY_PODS, VOLUMES, ZONE_PERCENT,
+    CHART, DOWN_MINUTES, FACTOR, FLUSH_ON_SHUTDOWN, HEARTBEAT_TIMEOUT, HOW, INGEST_RATE_MB, MODE, PER_DAY,
+    STORAGE, STREAM_LIMIT, STREAMS, UNREADY_PODS, VOLUMES, ZONE_PERCENT,
 };
 use super::{AllowedValues, ChartUnit, DataPoint, Estimate, Parameter, Question, WhatIfAnswer, WhatIfQuery};
 use crate::SITE_PLACEHOLDER;
@@ -91,14 +92,31 @@ pub(super) static COMPARE: Question = Question {
 
 /// The comparison without the parts that need a simulation.
 fn compare(query: &WhatIfQuery) -> Comparison {
+    let later = query.read_cluster("after_").unwrap_or_else(|_| query.cluster.clone());
+    let sides = [&query.cluster, &later];
     let assumptions = Assumptions {
         bytes_per_second: query.bytes_per_second(),
         tenant: query.tenant(),
         streams_per_push: query.number_value(STREAMS_PER_PUSH.name),
         down_minutes: query.number_value(DOWN_MINUTES.name),
-        deployment: Deployment::of(query),
+        is_storage_assumed: sides.map(|side| side.durability.storage == Fact::ABSENT),
+        are_services_assumed: sides.iter().all(|side| side.lists_unready_pods == Fact::ABSENT),
     };
-    let comparison = Comparison::new(assumptions.deployment.shapes(query), assumptions);
+
+    // What After leaves unknown stays as it is.
+    let [mut now, mut after] = sides.map(ClusterShape::settle);
+    if !assumptions.are_services_assumed {
+        let by_default = now.assumed_chart() == Chart::Community;
+        now.lists_unready_pods = query.cluster.lists_unready_pods.assumed().unwrap_or(by_default);
+        after.lists_unready_pods = later.lists_unready_pods.assumed().unwrap_or(now.lists_unready_pods);
+    }
+    // The name of the same storage depends on whether the WAL has a volume.
+    let unmoved = ClusterShape { storage: now.storage, ..after };
+    if assumptions.is_storage_assumed.contains(&true) || unmoved.chunks() == after.chunks() {
+        after = unmoved;
+    }
+
+    let comparison = Comparison::new([now, after], assumptions);
     Comparison { inactive: ring_state::describe_inactive(query), condition: query.condition(), ..comparison }
 }
 
@@ -166,7 +184,7 @@ pub(super) fn to_web_json(
         Depth::Route => compare(query).simulated(report_progress),
     };
     let answer = to_answer(&comparison);
-    let releases = comparison.shapes.map(|shape| Release::new(shape, Mode::Distributed));
+    let releases = comparison.shapes.map(|shape| Release::new(shape.in_mode(Mode::Distributed)));
     let share = answer.share_snippets(query);
     let markdown = views::markdown(&comparison, &format!("{SITE_PLACEHOLDER}{REPLAY_PAGE}"));
     json!({

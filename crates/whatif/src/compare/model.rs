@@ -5,15 +5,15 @@ use std::time::Duration;
 
 use ringside_change::driver::RecordedRun;
 use ringside_change::event::Event;
-use ringside_change::judge::ClusterModel;
 use ringside_change::route::ChangeRoute;
 use ringside_change::route::step::Action;
 use ringside_change::upgrade::SampleCache;
-use ringside_cluster::facts::LineHarm;
+use ringside_cluster::facts::{Chart, LineHarm, Mode, Storage};
 use ringside_engine::internal::{IndexIntervals, sort};
-use ringside_simulator::setup::shape::{ClusterShape, Storage};
+use ringside_simulator::setup::shape::ClusterShape;
 
-use super::deployment::{Deployment, Obstacle};
+use super::keys::{LONGER_GRACE_SECS, needs_longer_grace};
+use super::obstacle::Obstacle;
 use crate::counting::independent_failures::DowntimeModel;
 use crate::counting::random_ring::rings_of;
 use crate::counting::zone_sizes::even_zone_sizes;
@@ -31,7 +31,10 @@ pub(super) struct Assumptions {
     pub(super) streams_per_push: usize,
     /// For how long each ingester is down in a month.
     pub(super) down_minutes: usize,
-    pub(super) deployment: Deployment,
+    /// Whether Now, and After, only have an object store because nobody has said otherwise.
+    pub(super) is_storage_assumed: [bool; 2],
+    /// Whether neither cluster says if its Services list unready pods.
+    pub(super) are_services_assumed: bool,
 }
 
 /// What a row measures, the most important first. Times are in minutes.
@@ -99,6 +102,13 @@ pub(super) struct Runs {
     pub(super) at_once: Option<(ChangeRoute, RecordedRun)>,
 }
 
+fn with_grace_of_steps([now, mut after]: [ClusterShape; 2]) -> [ClusterShape; 2] {
+    if needs_longer_grace(after) && !needs_longer_grace(now) {
+        after.given_grace_secs = Some(LONGER_GRACE_SECS);
+    }
+    [now, after]
+}
+
 fn with_model<T>(shape: ClusterShape, down_minutes: usize, measure: impl Fn(&DowntimeModel<'_>) -> T) -> T {
     measure(&DowntimeModel {
         ingester_count: shape.ingesters,
@@ -140,7 +150,6 @@ impl Row {
 impl Comparison {
     pub(super) fn new(asked: [ClusterShape; 2], assumptions: Assumptions) -> Self {
         let shapes @ [now, after] = asked.map(ClusterShape::deployed);
-        let deployment = assumptions.deployment;
         let load = rings_of(after).typical_load_change(&rings_of(now));
         let failures = |metric, rate: &dyn Fn(&DowntimeModel<'_>) -> f64| {
             let rates = shapes.map(|shape| with_model(shape, assumptions.down_minutes, rate));
@@ -198,7 +207,7 @@ impl Comparison {
                 rows.push(Row::of_cost(metric, [now, after].map(f64::from), 0.0));
             }
         }
-        let restart_lines = deployment.models(shapes).map(ClusterModel::restart_lines);
+        let restart_lines = with_grace_of_steps(shapes).map(ClusterShape::restart_lines);
         let loses_lines = restart_lines.map(LineHarm::is_loss);
         rows.push(Row::of_cost(Metric::LostLines, loses_lines.map(f64::from), 0.0));
         let hides_lines = restart_lines.map(|lines| lines == LineHarm::EarlierHidden);
@@ -215,9 +224,8 @@ impl Comparison {
         sort::by_key(&mut rows[1..], |row| {
             (row.trend == Trend::Same, row.metric == Metric::LostLines, row.metric)
         });
-        let mut route = ChangeRoute::between(now, after, deployment.mode, deployment.assumed_chart());
-        route.grace_secs = deployment.grace_secs;
-        let obstacle = deployment.find_obstacle(&route);
+        let mut route = ChangeRoute::between(now, after);
+        let obstacle = assumptions.find_obstacle(&route);
         if obstacle.is_some() {
             route.steps.clear();
         }
@@ -241,14 +249,14 @@ impl Comparison {
 
     /// Whether a restart of either cluster only keeps its recent lines because every copy is replayed.
     pub(super) fn rests_on_replay(&self) -> bool {
-        self.models().into_iter().any(|model| model.replays_every_copy(Event::Upgrade))
+        self.ends().into_iter().any(|shape| Event::Upgrade.replays_every_copy(shape))
     }
 
     pub(super) fn with_restart_costs(mut self) -> Self {
         let mut cache = SampleCache::default();
-        let costs = self.models().map(|model| {
-            model.shape.spare()?;
-            typical_restart(model, &mut cache)
+        let costs = self.ends().map(|shape| {
+            shape.spare()?;
+            typical_restart(shape, &mut cache)
         });
         for row in &mut self.rows {
             for (value, cost) in row.values.iter_mut().zip(&costs) {
@@ -279,8 +287,18 @@ impl Comparison {
         Self { runs: Some(runs), ..self.with_restart_costs() }
     }
 
-    pub(super) fn models(&self) -> [ClusterModel; 2] {
-        self.assumptions.deployment.models(self.shapes)
+    /// Now, and what the steps leave.
+    pub(super) fn ends(&self) -> [ClusterShape; 2] {
+        with_grace_of_steps(self.shapes)
+    }
+
+    /// The mode that the reader has named, even if the zones don't fit it.
+    pub(super) const fn mode(&self) -> Mode {
+        self.asked[0].given_mode
+    }
+
+    pub(super) fn is_retired(&self) -> bool {
+        self.asked[0].chart == Some(Chart::Retired)
     }
 
     pub(super) fn row(&self, metric: Metric) -> Option<&Row> {

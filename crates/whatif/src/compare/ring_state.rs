@@ -35,7 +35,7 @@ pub(crate) fn describe_inactive(query: &WhatIfQuery) -> Option<String> {
     let describe =
         |(id, state): (&str, DisplayedState)| format!("{} is {state}", safe_name_or(id, "an ingester"));
     let entries: Vec<_> = inactive_entries(page).into_iter().map(describe).collect();
-    let shape = query.shape("");
+    let shape = query.shape();
     let map = ReplicaMap::from_ring_response(page, shape.replication_factor, shape.is_zone_aware);
     let effect = match (map.queries_fail(0), map.unwritable_share(0) > 0.0) {
         (true, true) => "Queries and some pushes fail.",

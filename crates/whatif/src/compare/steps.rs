@@ -59,13 +59,13 @@ pub struct StepData {
 impl Comparison {
     /// The chart has three zones or none, and only in Distributed mode.
     pub(super) fn fits_chart(&self) -> bool {
-        self.route.start.mode == self.assumptions.deployment.mode
-            && !self.assumptions.deployment.is_retired
+        self.route.start.shape.mode() == self.mode()
+            && !self.is_retired()
             && self.shapes.iter().all(|shape| matches!(shape.zones, 1 | 3))
     }
 
     fn key_context(&self) -> KeyContext {
-        KeyContext { chart: self.assumptions.deployment.assumed_chart(), gibibytes: volume_gibibytes(self) }
+        KeyContext { chart: self.shapes[0].assumed_chart(), gibibytes: volume_gibibytes(self) }
     }
 
     fn edits(&self, step: &Step) -> Vec<ValueEdit> {
@@ -75,8 +75,8 @@ impl Comparison {
             Action::Recreate if context.chart == Chart::Retired => changed_values(before, after, context),
             _ if !self.fits_chart() => Vec::new(),
             Action::Remove => Vec::new(),
-            Action::Upgrade(Purpose::SetServices) if context.chart.lists_unready_pods() => {
-                service_edits(serving_components(after.mode), after.shape.lists_unready_pods)
+            Action::Upgrade(Purpose::SetServices) if context.chart == Chart::Community => {
+                service_edits(serving_components(after.shape.mode()), after.shape.lists_unready_pods)
             }
             _ => changed_values(before, after, context),
         };
@@ -282,7 +282,7 @@ fn describe_action(step: &Step, chart: Chart) -> String {
 /// What shows that the step has worked, if the next one depends on that.
 fn describe_check(step: &Step) -> &'static str {
     match step.action {
-        Action::PrepareRollout if step.before.mode == Mode::SingleBinary => {
+        Action::PrepareRollout if step.before.shape.mode() == Mode::SingleBinary => {
             "The chart kills a single binary after 30\u{202f}s, and what it hasn’t flushed by then is lost. With volumes \
              under After, the steps don’t have that risk."
         }
@@ -325,7 +325,7 @@ fn describe_upgrade(purpose: Purpose, before: Release, after: Release) -> String
         std::cmp::Ordering::Less => format!("Turn off zone awareness for {pods}."),
     };
     match purpose {
-        Purpose::Grow if before.mode == Mode::SingleBinary && before.shape.ingesters == 1 => format!(
+        Purpose::Grow if before.shape.mode() == Mode::SingleBinary && before.shape.ingesters == 1 => format!(
             "Run {}. They need a shared object store, a ring that isn’t `inmemory`, and by default a node each.",
             describe_size(after.shape)
         ),
@@ -390,7 +390,11 @@ fn describe_keys(step: &Step, context: KeyContext) -> String {
     let Step { before, after, .. } = *step;
     let more = match step.action {
         Action::Remove => {
-            return format!("End at `{}.replicas: {}`.", after.mode.component(), after.shape.ingesters);
+            return format!(
+                "End at `{}.replicas: {}`.",
+                after.shape.mode().component(),
+                after.shape.ingesters
+            );
         }
         _ if after.shape.is_zone_aware && !before.shape.is_zone_aware => {
             "Set `ingester.zoneAwareReplication.zoneA.nodeSelector: {topology.kubernetes.io/zone: YOUR_ZONE}`, and the \

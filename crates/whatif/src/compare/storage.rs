@@ -2,8 +2,8 @@
 
 use ringside_change::release::{Chart, Mode, Release};
 use ringside_change::route::step::{Action, Purpose, Step, Transfer};
+use ringside_cluster::facts::Storage;
 use ringside_engine::base::text::join_sentences;
-use ringside_simulator::setup::shape::Storage;
 
 use super::keys::{ValueEdit, retired_chart};
 
@@ -45,13 +45,13 @@ fn names_bucket(step: &Step) -> bool {
 pub(super) fn storage_edits(step: &Step, chart: Chart) -> Vec<ValueEdit> {
     let before = step.before;
     let list = match chart {
-        Chart::Retired => format!("{}.schema_config.configs", retired_chart(before.mode).settings),
+        Chart::Retired => format!("{}.schema_config.configs", retired_chart(before.shape.mode()).settings),
         _ => "loki.schemaConfig.configs".to_owned(),
     };
 
     let mut edits = Vec::new();
     if names_bucket(step) {
-        edits.extend(bucket_values(before.mode, chart).into_iter().map(ValueEdit::Set));
+        edits.extend(bucket_values(before.shape.mode(), chart).into_iter().map(ValueEdit::Set));
     }
     if adds_period(step) {
         // With another type of storage, the chart no longer names the directory.
@@ -88,7 +88,7 @@ fn bucket_values(mode: Mode, chart: Chart) -> Vec<String> {
 fn describe_chunks_directory(release: Release, chart: Chart) -> String {
     let source =
         "`YOUR_CHUNKS` is the `directory` that the pod’s `/config` shows under `storage_config.filesystem`";
-    let default = match (release.shape.storage, chart, release.mode) {
+    let default = match (release.shape.storage, chart, release.shape.mode()) {
         (Storage::Filesystem, Chart::Retired, Mode::SingleBinary) => "/data/loki/chunks",
         (Storage::Filesystem, ..) => "/var/loki/chunks",
         _ => return format!("{source}."),
@@ -103,7 +103,7 @@ fn debug_command(mode: Mode, options: &str, command: &str) -> String {
 
 pub(super) fn copy_commands(step: &Step) -> Option<String> {
     let Action::Copy(transfer) = step.action else { return None };
-    let start = debug_command(step.before.mode, "-c copy --image=busybox", "sleep 86400");
+    let start = debug_command(step.before.shape.mode(), "-c copy --image=busybox", "sleep 86400");
     Some(match transfer {
         Transfer::ToBucket => format!("sh -e <<'END'\ncd {CHUNKS_FROM_OUTSIDE}\n{UPLOAD}\nEND"),
         Transfer::Save => {
@@ -123,7 +123,7 @@ pub(super) fn describe_copy(transfer: Transfer, release: Release) -> String {
              Export `RCLONE_S3_REGION`, your AWS credentials, and outside AWS `RCLONE_S3_ENDPOINT`. Then run this, and go \
              on only if it prints `Copied`. Without this copy, you give up all logs from before {}. With schema v11 or \
              older, a million chunks need about 4\u{202f}GB of the node’s disk and an hour before the upload begins.",
-            debug_command(release.mode, "-it --image=rclone/rclone", "sh"),
+            debug_command(release.shape.mode(), "-it --image=rclone/rclone", "sh"),
             if release.has_bucket_period { "that midnight" } else { "the next step" },
         ),
         Transfer::Save => format!(

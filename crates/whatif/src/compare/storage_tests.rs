@@ -1,11 +1,11 @@
-use ringside_change::release::{Mode, Release};
+use ringside_change::release::Release;
 use ringside_change::route::step::{Action, Purpose};
 use ringside_cluster::facts::LineHarm;
 use ringside_testing::snapshots::assert_snapshots;
 use ringside_testing::sweep;
 
-use super::deployment::Obstacle;
 use super::model::{Comparison, Metric, Trend};
+use super::obstacle::Obstacle;
 use super::steps::StepText;
 use super::{compare, comparison_as_markdown};
 use crate::WhatIfQuery;
@@ -26,7 +26,7 @@ fn in_every_deployment(change: &str) -> Vec<String> {
         ["unknown", "grafana", "community", "retired"]
             .map(|chart| format!("mode={mode}&chart={chart}&{change}"))
     };
-    Mode::NAMES.iter().flat_map(with_mode).collect()
+    ["distributed", "simple-scalable", "single-binary"].iter().flat_map(with_mode).collect()
 }
 
 fn moves_off_a_disk() -> Vec<String> {
@@ -54,7 +54,7 @@ fn each_usual_improvement_has_a_route_in_every_mode_and_chart() {
         let Comparison { route, shapes, .. } = compare(&query(&settings));
 
         assert!(!route.steps.is_empty(), "{settings}");
-        assert_eq!(route.end(), Release::new(shapes[1], route.start.mode), "{settings}");
+        assert_eq!(route.end(), Release::new(shapes[1].in_mode(route.start.shape.mode())), "{settings}");
     }
 }
 

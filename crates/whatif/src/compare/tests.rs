@@ -3,23 +3,23 @@ mod shapes;
 
 use std::collections::BTreeMap;
 
-use ringside_change::release::{Chart, Release};
+use ringside_change::release::Release;
 use ringside_change::route::step::{Action, Farewell, Purpose, Step};
 use ringside_change::upgrade::Upgrade;
-use ringside_cluster::facts::LineHarm;
+use ringside_cluster::facts::{LineHarm, Storage};
 use ringside_engine::base::prng::Prng;
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::GoDuration;
 use ringside_plan::PlanRequest;
-use ringside_simulator::setup::shape::{ClusterShape, Storage};
+use ringside_simulator::setup::shape::ClusterShape;
 use ringside_simulator::share::{Permalink, RunLink};
 use ringside_testing::snapshots::assert_snapshots;
 use ringside_testing::sweep;
 use serde_json::json;
 use shapes::random_shape;
 
-use super::deployment::Obstacle;
 use super::model::{Metric, Trend};
+use super::obstacle::Obstacle;
 use super::*;
 use crate::cluster::reading::{ClusterReading, read_cluster};
 use crate::load::streams::Tenant;
@@ -30,16 +30,8 @@ const ASSUMED: Assumptions = Assumptions {
     tenant: Tenant { streams: 4_000, limit: 5_000 },
     streams_per_push: 1,
     down_minutes: 60,
-    deployment: Deployment {
-        mode: Mode::Distributed,
-        chart: None,
-        storage: None,
-        after_storage: None,
-        are_services_known: false,
-        is_retired: false,
-        deletes_claims: None,
-        grace_secs: None,
-    },
+    is_storage_assumed: [true; 2],
+    are_services_assumed: true,
 };
 
 fn query(name: &str, settings: &str) -> WhatIfQuery {
@@ -145,7 +137,7 @@ fn the_table_says_of_log_lines_what_a_simulated_restart_does() {
                 ..ClusterShape::replicated(ingesters, 1, ingesters)
             };
             let mode = if ingesters == 1 { Mode::SingleBinary } else { Mode::Distributed };
-            let mut script = Upgrade::restart(Release::new(shape, mode).cluster(1)).script();
+            let mut script = Upgrade::restart(Release::new(shape.in_mode(mode)).cluster(1)).script();
             script.cluster.settings.index.worst_case = true;
             script.cluster.options.deployment.termination_grace_period = GoDuration::secs(grace_secs);
             let harm = script.record(&mut |_| {}).unwrap().harm;
@@ -161,7 +153,8 @@ fn the_table_says_of_log_lines_what_a_simulated_restart_does() {
             assert_eq!(row.values, [Some(harm.lost_share); 2], "{values}");
             let only_hides = harm.lost_share == 0.0 && harm.hidden.is_some_and(|hidden| hidden.has_earlier);
             assert_eq!(only_hides, rule == LineHarm::EarlierHidden, "{values}");
-            let judged_grace = asked.model().cluster().options.deployment.termination_grace_period;
+            let judged_grace =
+                Release::new(asked.shape()).cluster(1).options.deployment.termination_grace_period;
             assert_eq!(judged_grace, GoDuration::secs(grace_secs), "{values}");
         }
     }
@@ -366,14 +359,10 @@ fn the_keys_follow_the_chart() {
 fn every_disk_is_given_up_only_after_proof_of_a_flush() {
     for case in 0..case_count(300) {
         let mut prng = Prng::stream(1, "proofs", case);
-        let deployment = Deployment {
-            mode: Mode::ALL[prng.index(3)],
-            chart: Some([Chart::Grafana, Chart::Community][prng.index(2)]),
-            storage: Some(Storage::ObjectStore),
-            ..ASSUMED.deployment
-        };
-        let shapes = [(); 2].map(|()| random_shape(&mut prng, 6));
-        let comparison = Comparison::new(shapes, Assumptions { deployment, ..ASSUMED });
+        let given_mode = Mode::ALL[prng.index(3)];
+        let chart = Some([Chart::Grafana, Chart::Community][prng.index(2)]);
+        let shapes = [(); 2].map(|()| ClusterShape { given_mode, chart, ..random_shape(&mut prng, 6) });
+        let comparison = Comparison::new(shapes, Assumptions { is_storage_assumed: [false; 2], ..ASSUMED });
         let texts = comparison.step_texts().split_off(comparison.preparations().len());
         let has_proof = |index: usize| texts[index].text.contains("The flush has worked");
 

@@ -3,9 +3,9 @@
 use maud::{Markup, PreEscaped, html};
 use ringside_change::driver::RecordedRun;
 use ringside_change::route::ChangeRoute;
+use ringside_cluster::facts::Named;
 use ringside_draw::rollout::RolloutLanes;
 use ringside_engine::base::text::{join_sentences, plural_without_separators as plural};
-use ringside_simulator::setup::shape::switch_name;
 use ringside_simulator::share::{Permalink, RunLink};
 
 use super::links::question_behind;
@@ -135,8 +135,8 @@ pub(super) fn markdown(comparison: &Comparison, replay_address: &str) -> String 
         ["---", "---:", "---:", "---:"].map(String::from),
         setting("Cluster", shapes.map(describe_size)),
         setting("Replication factor", shapes.map(|shape| shape.replication_factor.to_string())),
-        setting("Volumes", shapes.map(|shape| switch_name(shape.has_volumes).into())),
-        setting("Flush on shutdown", shapes.map(|shape| switch_name(shape.flushes_on_shutdown).into())),
+        setting("Volumes", shapes.map(|shape| shape.has_volumes.name().into())),
+        setting("Flush on shutdown", shapes.map(|shape| shape.flushes_on_shutdown.name().into())),
     ];
     if shapes[0].storage != shapes[1].storage {
         table.push(setting("Storage", shapes.map(|shape| shape.storage.name().replace('-', " "))));

@@ -9,8 +9,8 @@ use ringside_engine::dskit::ring::push_quorum;
 use ringside_engine::internal::format_short_number;
 use ringside_simulator::setup::shape::{ClusterShape, Strategy};
 
-use super::deployment::Obstacle;
 use super::model::{Comparison, Metric, Row, Trend};
+use super::obstacle::Obstacle;
 use crate::ChartUnit;
 use crate::notes::describe_short_grace;
 use crate::unit::MINUTES_PER_MONTH;
@@ -168,7 +168,7 @@ impl Comparison {
             (Metric::StoredLines, ..) => "the stored logs survive a lost disk".into(),
             (Metric::UnreadyPods, Trend::Worse, _) => "a hung pod keeps getting requests".into(),
             (Metric::UnreadyPods, ..) => "a hung pod stops getting requests".into(),
-            (Metric::HiddenLines, ..) if self.models()[1].restart_lines() == LineHarm::EarlierHidden => {
+            (Metric::HiddenLines, ..) if self.ends()[1].restart_lines() == LineHarm::EarlierHidden => {
                 "a restart hides the recent logs".into()
             }
             (Metric::HiddenLines, ..) => "no logs stay hidden after a restart".into(),
@@ -225,7 +225,7 @@ impl Comparison {
     /// The reason for the headline, the other side of the trade, and the way there.
     fn describe_trade(&self) -> String {
         let [now, after] = self.shapes;
-        let [_, model] = self.models();
+        let [_, end] = self.ends();
         let deciding = &self.rows[0];
         let Some(spare) = after.spare() else {
             let needed = push_quorum(after.replication_factor);
@@ -241,8 +241,8 @@ impl Comparison {
             _ if now == after && self.asked[0].strategy != self.asked[1].strategy => {
                 "Without zones, ingesters always restart one at a time.".into()
             }
-            _ if model.cuts_flush_short() => {
-                format!("Each restart {}. {}", model.restart_lines().predicate(), describe_short_grace(model))
+            _ if end.cuts_flush_short() => {
+                format!("Each restart {}. {}", end.restart_lines().predicate(), describe_short_grace(end))
             }
             _ if now == after && now.restart_lines().is_loss() => {
 format!("Each restart {}. Change a setting under After.", now.restart_lines().predicate())
@@ -266,7 +266,7 @@ _ if now == after => "Change a number under After.".into(),
             format!("The cluster {verb} the loss of {loss}.")
         };
         let trade = match gain {
-            _ if self.route.start.mode == Mode::SingleBinary && !self.assumptions.deployment.is_retired && self.assumptions.deployment.grace_secs.is_none() && model.restart_lines() == LineHarm::EarlierHidden => {
+            _ if self.route.start.shape.mode() == Mode::SingleBinary && !self.is_retired() && now.given_grace_secs.is_none() && end.restart_lines() == LineHarm::EarlierHidden => {
                 "The table assumes that each flush finishes, but the chart kills single binaries after 30\u{202f}s: raise \
                  `terminationGracePeriodSeconds`, or the rest is lost."
                     .into()

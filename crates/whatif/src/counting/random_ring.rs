@@ -43,7 +43,7 @@ pub(crate) fn replica_sets(ring: &Ring) -> Vec<(u32, Vec<u32>)> {
 }
 
 pub(crate) fn rings_of(shape: ClusterShape) -> Rings {
-    rings_of_release(Release::new(shape, Mode::Distributed))
+    rings_of_release(Release::new(shape.in_mode(Mode::Distributed)))
 }
 
 /// With random tokens, as distributors see it.

@@ -211,15 +211,13 @@ fn format_streams(count: f64) -> String {
 
 #[cfg(test)]
 mod tests {
-    use ringside_change::release::Mode;
     use ringside_simulator::setup::shape::ClusterShape;
 
     use super::*;
     use crate::Estimate;
 
     fn outlook(limit: usize, sizes: [usize; 2]) -> LimitOutlook {
-        Tenant { streams: 220, limit }
-            .outlook(&sizes.map(|size| Release::new(ClusterShape::new(size, 1), Mode::Distributed)))
+        Tenant { streams: 220, limit }.outlook(&sizes.map(|size| Release::new(ClusterShape::new(size, 1))))
     }
 
     #[test]
@@ -233,7 +231,7 @@ mod tests {
     #[test]
     fn the_advised_limit_leaves_as_much_room_as_the_current_one() {
         let tenant = Tenant { streams: 4_000, limit: 5_000 };
-        let releases = [3, 6].map(|size| Release::new(ClusterShape::new(size, 1), Mode::Distributed));
+        let releases = [3, 6].map(|size| Release::new(ClusterShape::new(size, 1)));
 
         assert!(tenant.advise(tenant.outlook(&releases)).unwrap().contains("at least 10000 "));
     }

@@ -2,10 +2,10 @@
 //! new random ring.
 
 use ringside_change::release::{Mode, Release};
+use ringside_change::upgrade::Upgrade;
 use ringside_engine::internal::LoadChange;
 use ringside_plan::tolerance::TYPICAL_RING_COUNT;
 use ringside_simulator::setup::shape::ClusterShape;
-use serde_json::json;
 
 use crate::counting::random_ring::rings_of;
 use crate::counting::zone_sizes::{ZONES, even_zone_sizes, format_unequal_sizes};
@@ -47,10 +47,14 @@ pub(crate) static ADD_INGESTERS: Question = Question {
     build_answer: |query, samples| build_answer(query, samples),
 };
 
+/// Now and after.
+fn shapes(query: &WhatIfQuery) -> [ClusterShape; 2] {
+    let now = query.shape();
+    [now, now.resized(now.ingesters + query.number_value("added"), now.zones)]
+}
+
 fn releases(query: &WhatIfQuery) -> [Release; 2] {
-    let now = query.shape("");
-    let after = now.resized(now.ingesters + query.number_value("added"), now.zones);
-    [now, after].map(|shape| Release::new(shape, Mode::Distributed))
+    shapes(query).map(|shape| Release::new(shape.in_mode(Mode::Distributed)))
 }
 
 fn supplement(query: &WhatIfQuery) -> Supplement {
@@ -125,7 +129,6 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     } else {
         format!("then takes {load_after} instead of {load_before}")
     };
-    let zone_names: Vec<_> = (0..zone_count).map(|zone| format!("zone-{zone}")).collect();
     let second_sentence = match format_unequal_sizes(&even_zone_sizes(old_count + added, zone_count)) {
         Some(sizes) => format!("The zones then have {sizes} ingesters, so add the same number to each."),
         None => format!(
@@ -138,13 +141,27 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         Some(_) => ", but check the stream limit first",
         None => "",
     };
+    let mut headline = format!(
+        "Add {added} {noun} to {old_count}, and {} {} of all new logs.",
+        if added == 1 { "it gets" } else { "they get" },
+        ChartUnit::Share.format(moved_share.rounded(moved_share.value))
+    );
+    let mut detail =
+        format!("The busiest ingester {load_clause}, copies included{warning}. {second_sentence}");
+    let [now, after] = shapes(query);
+    if after.needs_shared_disk() && !now.needs_shared_disk() {
+        detail = format!(
+            "The chunks are on this pod’s disk, which another pod can’t read, and Loki’s Helm chart refuses that. \
+             With an object store: {headline} {detail}"
+        );
+        headline = "Before you add a pod, move the chunks to an object store.".to_owned();
+    }
+
+    let [from, to] = [now, after].map(example_runs::linked_cluster);
+    let title = format!("From {old_count} to {} ingesters", after.ingesters);
     WhatIfAnswer {
-        headline: format!(
-            "Add {added} {noun} to {old_count}, and {} {} of all new logs.",
-            if added == 1 { "it gets" } else { "they get" },
-            ChartUnit::Share.format(moved_share.rounded(moved_share.value))
-        ),
-        detail: format!("The busiest ingester {load_clause}, copies included{warning}. {second_sentence}"),
+        headline,
+        detail,
         method: format!(
             "Median of {} random rings with 128 tokens per ingester; lines show 90\u{202f}% of the runs",
             query.runs
@@ -156,15 +173,6 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         charted: &[("copies_moved", "hash ring"), ("hash_mod_n_moved", "hash-mod-N")],
         grid: None,
         unit: ChartUnit::Share,
-        link: example_runs::steps_link(
-            &format!("From {old_count} to {} ingesters", old_count + added),
-            json!({
-                "groups": [{ "name": "loki", "count": old_count, "zones": zone_names }],
-                "replication_factor": replication_factor,
-                "zone_awareness_enabled": zone_count > 1,
-            }),
-            &[(0, json!({ "scale": { "group": "loki", "count": old_count + added } }))],
-            10,
-        ),
+        link: example_runs::script_link(Upgrade { from, to }.script(), &title, 10),
     }
 }

@@ -2,6 +2,8 @@
 
 use maud::{Markup, html};
 use ringside_change::event::Event;
+use ringside_change::judge::sample;
+use ringside_change::release::to_cluster;
 use ringside_engine::base::text::format_short_percent;
 
 use crate::counting::zone_sizes::ZONES;
@@ -87,11 +89,11 @@ fn answer_heartbeats(query: &WhatIfQuery) -> WhatIfAnswer {
             format_short_percent(share * 100.0)
         ),
     };
-    let model = query.model();
-    let requests = match model.shape.spare() {
+    let shape = query.shape();
+    let requests = match shape.spare() {
         None => "Every push fails anyway, because there are too few ingesters for this replication factor.",
         _ if selected_point.value("pause_unnoticed") == 0.0 => "Requests can fail without any fault.",
-        Some(0) if model.shape.ingesters == 1 => {
+        Some(0) if shape.ingesters == 1 => {
             "No other ingester takes over, so the timeout doesn’t shorten an outage."
         }
         Some(0) => {
@@ -99,7 +101,7 @@ fn answer_heartbeats(query: &WhatIfQuery) -> WhatIfAnswer {
         }
         Some(_) => "Pushes and queries don’t wait for that, because the other ingesters answer.",
     };
-    let mut spec = DEATH.script(model.sample().cluster()).opening();
+    let mut spec = DEATH.script(to_cluster(sample(shape))).opening();
     spec.title = DEATH_TITLE.into();
     let marked_at = spec.until.0.as_secs() - 1;
     let link = scenario_link(spec, marked_at);

@@ -1,7 +1,7 @@
 //! The `hot-stream` question: how much load each ingester gets when streams differ in size. Every run
 //! generates a new random ring.
 
-use ringside_change::release::distributed_cluster;
+use ringside_change::release::{Mode, to_cluster};
 use ringside_engine::base::text::{format_count, plural};
 use ringside_engine::internal::sort;
 use ringside_simulator::setup::shape::ClusterShape;
@@ -72,7 +72,7 @@ const SPREAD_MINIMIZING: &str = "spread-minimizing";
 
 /// A zone without an ingester isn't in the ring.
 fn read_shape(query: &WhatIfQuery) -> ClusterShape {
-    let shape = query.shape("");
+    let shape = query.shape();
     shape.resized(shape.ingesters, shape.zones.min(shape.ingesters))
 }
 
@@ -116,7 +116,7 @@ fn supplement(query: &WhatIfQuery, model: &LoadModel) -> Supplement {
     let zones = model.shape.zones;
     let rate = query.bytes_per_second();
     let mut bars = Vec::new();
-    for (zone, set) in distributed_cluster(model.shape).ingester_sets().enumerate() {
+    for (zone, set) in to_cluster(model.shape.in_mode(Mode::Distributed)).ingester_sets().enumerate() {
         let pods = set.pod_names().into_iter().zip(shares.iter().skip(zone).step_by(zones));
         bars.extend(pods.map(|(pod, share)| LoadBar { pod, zone, load: share * rate, stale: 0.0 }));
     }

@@ -17,7 +17,7 @@ use crate::counting::multi_stream_pushes::{
 use crate::counting::replica_sets::{ReplicaMap, TOKENS_PER_INGESTER, share_without_replicas};
 use crate::counting::zone_sizes::{ZONE_SIZES, ZONES};
 use crate::counting::{loss_cases, zone_sizes};
-use crate::example_runs::LinkedCluster;
+use crate::example_runs::{Victim, loss_link};
 use crate::notes::{describe_lost_lines, loses_every_copy};
 use crate::parameter::{FACTOR, STORAGE};
 use crate::supplement::Supplement;
@@ -117,7 +117,7 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
     let model = LossModel::new(query);
     let LossModel { stream_count, is_zone_aware, selected_lost_count, ref replica_map, ref chosen, .. } =
         model;
-    let (ingester_count, replication_factor) = (model.ingester_count, model.replication_factor);
+    let ingester_count = model.ingester_count;
     let outcomes: Vec<_> = (0..=model.max_lost).map(|lost_count| model.evaluate(lost_count)).collect();
     let selected_outcome = &outcomes[selected_lost_count];
     let names = ingester_names(query);
@@ -144,14 +144,7 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
     // Without chosen ingesters, the link kills the first pods. They are in different zones, which is the loss
     // that the headline warns about.
     let pods = if chosen.is_empty() { (0..selected_lost_count).collect::<Vec<_>>() } else { chosen.clone() };
-    let pods: Vec<_> = pods.iter().map(|pod| format!("loki-{pod}")).collect();
-    let cluster = LinkedCluster {
-        ingester_count,
-        replication_factor,
-        zone_count: query.number_value(ZONES.name),
-        is_zone_aware,
-        streams_per_push: stream_count,
-    };
+    let pods: Vec<_> = pods.into_iter().map(Victim::Ingester).collect();
     let title = format!("Losing {selected_lost_count} of {ingester_count} ingesters");
     // The simulator spreads ingesters evenly over zones, so it can't reproduce a real ring or custom zone
     // sizes.
@@ -167,7 +160,7 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
         charted: if is_zone_aware { CROSS_ZONE_METRICS } else { FAILURE_SHARE_METRICS },
         grid: None,
         unit: ChartUnit::Share,
-        link: can_simulate.then(|| cluster.loss_link(&title, &pods)).flatten(),
+        link: can_simulate.then(|| loss_link(query, &title, &pods)).flatten(),
     }
 }
 
@@ -189,10 +182,9 @@ fn describe_lines(query: &WhatIfQuery) -> Supplement {
     let model = LossModel::new(query);
     let map = &model.replica_map;
     let count = model.selected_lost_count;
-    let storage = query.shape("").storage;
     let describe = |lost, mean| Supplement {
         rests_on_replay: loses_every_copy(map, lost),
-        ..describe_lost_lines(map, lost, mean, storage).into()
+        ..describe_lost_lines(map, lost, mean, query.shape()).into()
     };
     if !model.is_generic_loss {
         return describe(model.evaluate(count).worst_loss, None);

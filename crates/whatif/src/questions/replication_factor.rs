@@ -1,13 +1,14 @@
 //! The `replication-factor` question: how many losses each replication factor tolerates, and what it costs.
 
 use ringside_change::event::Event;
+use ringside_cluster::facts::Storage;
 use ringside_engine::base::text::{is_or_are, plural_without_separators};
 
 use crate::counting::independent_failures::DowntimeModel;
 use crate::counting::multi_stream_pushes::{STREAMS_PER_PUSH, TYPICAL_STREAM_COUNT};
 use crate::counting::zone_sizes::{ZONES, even_zone_sizes};
-use crate::example_runs::LinkedCluster;
-use crate::notes::{AnswerNote, DISKS_KEPT, DISKS_LOST, REFUSED_LINES};
+use crate::example_runs::{Victim, loss_link};
+use crate::notes::{AnswerNote, DISKS_KEPT, DISKS_LOST, NO_WAL, REFUSED_LINES};
 use crate::parameter::{DOWN_MINUTES, FACTOR};
 use crate::supplement::Supplement;
 use crate::unit::MINUTES_PER_MONTH;
@@ -66,18 +67,11 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
     } else {
         String::new()
     };
-    let linked_cluster = LinkedCluster {
-        ingester_count,
-        replication_factor,
-        zone_count,
-        is_zone_aware: zone_count > 1,
-        streams_per_push: stream_count,
-    };
     // Lose as many ingesters or zones as the cluster tolerates, or one if it tolerates none.
     let lost_targets = (0..if is_too_small { 0 } else { tolerated.max(1) }).map(|index| {
         match (tolerated, zone_sizes.len()) {
-            (0, _) | (_, 0) => format!("loki-{index}"),
-            _ => format!("zone:zone-{index}"),
+            (0, _) | (_, 0) => Victim::Ingester(index),
+            _ => Victim::Zone(index),
         }
     });
     let lost_targets: Vec<_> = lost_targets.collect();
@@ -96,7 +90,8 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
         charted: &[("query_minutes", "queries fail"), ("push_minutes", "pushes fail")],
         grid: None,
         unit: ChartUnit::Minutes,
-        link: linked_cluster.loss_link(
+        link: loss_link(
+            query,
             &format!("{} lost with replication factor {replication_factor}", lost_targets.len()),
             &lost_targets,
         ),
@@ -104,14 +99,22 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
 }
 
 fn supplement(query: &WhatIfQuery) -> Supplement {
-    let shape = query.shape("");
+    let shape = query.shape();
     let Some(spare) = shape.spare() else { return Supplement::default() };
-    let kept = if spare == 0 {
+    let kept = if !shape.has_wal {
+        NO_WAL
+    } else if spare == 0 {
         "No accepted line is lost. But while one ingester is out of the ring, even for a restart, queries can fail or lack its recent lines."
     } else {
         "No accepted line is lost: each pod replays its WAL when it returns."
     };
     let lost = match shape.replica_count() {
+        1 if shape.storage != Storage::ObjectStore => {
+            "Each lost disk takes all its lines with it, even the flushed ones, because the chunks are also there.".into()
+        }
+        copies if shape.storage != Storage::ObjectStore => {
+            format!("A line is lost if all its {copies} disks go, even after its flush, because the chunks are also there.")
+        }
         1 => "Each lost disk takes its unflushed lines with it.".into(),
         copies => format!(
             "A line is lost if all its {copies} disks go before its flush, even one after the other. One that arrived \
@@ -124,7 +127,7 @@ fn supplement(query: &WhatIfQuery) -> Supplement {
     ];
     let event = Event::Death { zones: 0, pods: 1 };
     let picture = query.render_run(event, "One ingester is down", &|view| view.render_pods());
-    Supplement { notes, picture, rests_on_replay: true }
+    Supplement { notes, picture, rests_on_replay: shape.has_wal }
 }
 
 fn data_point(model: &DowntimeModel<'_>, stream_count: usize) -> DataPoint {

@@ -1,20 +1,20 @@
 //! The `restart` question: what fails, and for how long, during a rolling restart of all ingesters.
 
 use maud::{PreEscaped, html};
-use ringside_change::cluster::{Cluster, DISK_WORK, PodSet};
+use ringside_change::cluster::{Cluster, PodSet};
 use ringside_change::driver::{ChangeRun, ChangeScript, RecordedRun};
 use ringside_change::event::Event;
 use ringside_change::harm::Harm;
-use ringside_change::judge::ClusterModel;
+use ringside_change::release::to_cluster;
 use ringside_change::stage::Stage;
 use ringside_change::upgrade::{MAX_PODS_PER_SET, SampleCache, Upgrade};
-use ringside_cluster::facts::LineHarm;
+use ringside_cluster::facts::{LineHarm, Storage};
 use ringside_engine::base::text::capitalize;
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::internal::{IndexIntervals, RunSpec};
 use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RequestKind};
 use ringside_engine::sim::{GoDuration, SimulationError};
-use ringside_simulator::setup::shape::{ClusterShape, Storage, Strategy};
+use ringside_simulator::setup::shape::{ClusterShape, Strategy};
 
 use super::store_outage;
 use super::store_outage::FAILURE_TIME_METRICS;
@@ -26,7 +26,7 @@ use crate::example_runs::FIRST_STEP_AT;
 use crate::failure_sample::FailureSample;
 use crate::notes::{AnswerNote, REFUSED_LINES, describe_short_grace, describe_streams};
 use crate::parameter::{
-    FACTOR, FLUSH_ON_SHUTDOWN, HEARTBEAT_TIMEOUT, HOW, MODE_BY_SIZE, STORAGE, VOLUMES, ZONE_PERCENT,
+    FACTOR, FLUSH_ON_SHUTDOWN, HEARTBEAT_TIMEOUT, HOW, MODE_BY_SIZE, STORAGE, UPDATES, VOLUMES, ZONE_PERCENT,
 };
 use crate::supplement::Supplement;
 use crate::unit::describe_share;
@@ -90,9 +90,9 @@ pub(crate) static RESTART: Question = Question {
 /// The name, the label and the values of the parameter that the chart compares.
 fn choose_axis(query: &WhatIfQuery) -> (&'static str, &'static str, &'static [&'static str]) {
     match query.text_value("pace") {
-        _ if query.shape("").deployed().ingesters == 1 => ("volumes", "volumes", &["off", "on"]),
+        _ if query.shape().deployed().ingesters == 1 => ("volumes", "volumes", &["off", "on"]),
         "ready" if query.number_value("zones") <= 1 => ("zones", "zones", ZONE_COUNTS),
-        "ready" => ("how", "how they restart", Strategy::NAMES),
+        "ready" => ("how", "how they restart", UPDATES),
         _ => ("pace", "seconds to the next one", PACES),
     }
 }
@@ -182,7 +182,7 @@ impl RestartPlan {
 
         // The run may only have had some of the pods.
         let batch = self.cluster.batches().swap_remove(0);
-        let share = rings_of(self.model.shape)
+        let share = rings_of(self.shape)
             .impact_of_losing(|name, _| batch.iter().any(|pod| pod == name))
             .unwritable_share;
         for period in
@@ -194,9 +194,9 @@ impl RestartPlan {
     }
 }
 
-/// What this question answers for `model`, with the defaults for all else.
-pub(crate) fn typical_restart(model: ClusterModel, cache: &mut SampleCache) -> Option<DataPoint> {
-    let plan = RestartPlan { model, cluster: model.cluster(), interval_secs: None, down_secs: 0 };
+/// What this question answers for `shape`, with the defaults for all else.
+pub(crate) fn typical_restart(shape: ClusterShape, cache: &mut SampleCache) -> Option<DataPoint> {
+    let plan = RestartPlan { shape, cluster: to_cluster(shape), interval_secs: None, down_secs: 0 };
     let runs = (1..=RESTART.runs)
         .map(|seed| Some(plan.measure(seed.into(), cache).ok()?.encode()))
         .collect::<Option<_>>()?;
@@ -225,37 +225,35 @@ fn rollout_metrics(runs: &Samples) -> Vec<(&'static str, Estimate)> {
 fn supplement(query: &WhatIfQuery) -> Supplement {
     const MAX_DRAWN_INGESTERS: usize = 12;
 
-    let asked = query.shape("").deployed();
+    let asked = query.shape().deployed();
     // With a fixed pace, the number of pods decides what happens.
     let is_paced = query.text_value("pace") != "ready";
     let count = if is_paced { asked.ingesters } else { asked.ingesters.min(MAX_DRAWN_INGESTERS) };
     let mut supplement = Supplement::default();
     for (has_volumes, title) in [(true, "Log lines, with volumes"), (false, "Log lines, without volumes")] {
         let plan = RestartPlan::new(
-            query,
             ClusterShape { has_volumes, ..asked.resized(count, asked.zones) },
             query.text_value("pace"),
         );
         let Ok(recorded) = plan.record() else { continue };
-        supplement.notes.push(AnswerNote { title, text: describe_lines(&recorded.harm, plan.model) });
+        supplement.notes.push(AnswerNote { title, text: describe_lines(&recorded.harm, plan.shape) });
         supplement.rests_on_replay |=
-            plan.model.shape.spare().is_some() && plan.model.replays_every_copy(Event::Upgrade);
+            plan.shape.spare().is_some() && Event::Upgrade.replays_every_copy(plan.shape);
         if has_volumes == asked.has_volumes {
             supplement.picture = html! {
                 (PreEscaped(recorded.lanes.to_html(&plan.describe())))
-                @if plan.model.shape.ingesters < asked.ingesters { p class="note" { "Drawn with only " (plan.model.shape.ingesters) " ingesters." } }
+                @if plan.shape.ingesters < asked.ingesters { p class="note" { "Drawn with only " (plan.shape.ingesters) " ingesters." } }
             };
         }
     }
     supplement
 }
 
-fn describe_lines(harm: &Harm, model: ClusterModel) -> String {
-    let shape = model.shape;
-    let accepted = match harm.lines.max(model.restart_lines()) {
+fn describe_lines(harm: &Harm, shape: ClusterShape) -> String {
+    let accepted = match harm.lines.max(shape.restart_lines()) {
         _ if shape.spare().is_none() => return "This cluster accepts none.".into(),
         LineHarm::AllLost => "All lines are lost, even the flushed ones, because their chunks are deleted with the pod.".into(),
-        LineHarm::UnflushedLost if model.cuts_flush_short() => format!("The unflushed lines are lost. {}", describe_short_grace(model)),
+        LineHarm::UnflushedLost if shape.cuts_flush_short() => format!("The unflushed lines are lost. {}", describe_short_grace(shape)),
         LineHarm::UnflushedLost => format!("The unflushed lines of {} are lost.", describe_streams(harm.lost_share)),
         LineHarm::Unknown => "The simulator couldn’t follow them to the end.".into(),
         LineHarm::EarlierHidden if !shape.has_volumes => format!(
@@ -272,13 +270,13 @@ fn describe_lines(harm: &Harm, model: ClusterModel) -> String {
 
 /// A pod's replacement can only start once the pod has flushed and exited.
 const fn replacement_secs(shape: ClusterShape) -> u64 {
-    if shape.flushes_on_shutdown { RESTART_GAP_SECS + DISK_WORK.0.as_secs() } else { RESTART_GAP_SECS }
+    if shape.flushes_on_shutdown { RESTART_GAP_SECS + shape.flush_secs } else { RESTART_GAP_SECS }
 }
 
 /// A rolling restart of all ingesters of a cluster.
 #[derive(Debug)]
 pub(crate) struct RestartPlan {
-    model: ClusterModel,
+    shape: ClusterShape,
     cluster: Cluster,
     /// Seconds from one restart to the next; `None` if each restart waits until the previous pod is Ready.
     interval_secs: Option<u64>,
@@ -290,28 +288,22 @@ impl RestartPlan {
     /// The restart that `query` describes, with the charted parameter set to `axis_value`.
     fn from_query(query: &WhatIfQuery, axis_value: &str) -> Self {
         let axis = choose_axis(query).0;
-        let value = |name: &str| if name == axis { axis_value } else { query.text_value(name) };
-        let mut shape = ClusterShape::from_settings(&value);
+        let query = query.with(&[(axis, axis_value)]);
+        let mut shape = query.shape();
         // A chart of zones shows what Kubernetes does by itself.
         if axis == "zones" {
             shape.strategy = Strategy::Rolling;
         }
-        Self::new(query, shape, value("pace"))
+        Self::new(shape, query.text_value("pace"))
     }
 
-    fn new(query: &WhatIfQuery, shape: ClusterShape, pace: &str) -> Self {
+    fn new(shape: ClusterShape, pace: &str) -> Self {
         let shape = shape.deployed();
-        let model = ClusterModel::new(shape, query.mode(shape)).with_grace(query.sources.grace_secs);
-        let mut cluster = model.cluster();
-        let replay_secs = if shape.has_volumes { query.number_value("wal_replay") as u64 } else { 0 };
-        let options = &mut cluster.options;
-        options.ingester.wal_replay = GoDuration::secs(replay_secs);
-        options.workload.streams_per_push = 20;
-        if let Ok(unregisters) = query.text_value("unregister_on_shutdown").parse() {
-            options.lifecycler.unregister_on_shutdown = unregisters;
-        }
+        let mut cluster = to_cluster(shape);
+        cluster.options.workload.streams_per_push = 20;
+        let replay_secs = cluster.options.ingester.wal_replay.0.as_secs();
         Self {
-            model,
+            shape,
             cluster,
             interval_secs: if shape.ingesters == 1 { None } else { pace.parse().ok() },
             down_secs: replacement_secs(shape) + replay_secs,
@@ -327,7 +319,7 @@ impl RestartPlan {
     /// The share of streams whose replicas are all on pods that are down. If those pods have left the ring,
     /// queries succeed but silently miss these streams.
     fn missing_stream_share(&self) -> f64 {
-        let shape = self.model.shape;
+        let shape = self.shape;
         let overlap = self.overlapping_batches();
         let missing_share = |batches: &[Vec<String>]| {
             let down = batches.concat();
@@ -349,7 +341,7 @@ impl RestartPlan {
         spec.until = GoDuration(FIRST_STEP_AT);
         let rollout = Upgrade::restart(self.cluster.clone()).script();
         let stages = self.interval_secs.map_or(rollout.stages, |interval| {
-            Stage::timed_restarts(self.cluster.batches(), interval, replacement_secs(self.model.shape))
+            Stage::timed_restarts(self.cluster.batches(), interval, replacement_secs(self.shape))
         });
         let script = ChangeScript::new(spec, stages);
         ChangeScript { patience: script.patience.max(rollout.patience), ..script }
@@ -361,7 +353,7 @@ impl RestartPlan {
         let until =
             FIRST_STEP_AT.as_secs() + self.cluster.batches().len() as u64 * batch_secs + self.down_secs + 60;
         let mut spec = self.script().opening();
-        spec.title = match self.model.shape.ingesters {
+        spec.title = match self.shape.ingesters {
             1 => "The only pod restarts".into(),
             count => format!("{count} ingesters restart"),
         };
@@ -373,9 +365,9 @@ impl RestartPlan {
 
     /// For example, `Restart one ingester every 30 s`.
     fn describe(&self) -> String {
-        let batch = match self.model.shape.strategy {
-            _ if self.model.shape.ingesters == 1 => return "Restart the only pod".into(),
-            Strategy::Rolling if self.model.shape.is_zone_aware => "one ingester in each zone",
+        let batch = match self.shape.strategy {
+            _ if self.shape.ingesters == 1 => return "Restart the only pod".into(),
+            Strategy::Rolling if self.shape.is_zone_aware => "one ingester in each zone",
             Strategy::OPERATOR_DEFAULT => "a third of a zone",
             Strategy::ZoneAfterZone { percent: 100 } => "a whole zone",
             Strategy::ZoneAfterZone { percent: percent @ 1.. } => &format!("{percent}\u{202f}% of a zone"),
@@ -415,7 +407,7 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     for point in &mut points {
         let plan = RestartPlan::from_query(query, &point.at);
         // The only pod refuses all streams or none, but a run samples whole seconds.
-        if plan.model.shape.ingesters == 1
+        if plan.shape.ingesters == 1
             && let Some((_, refused)) = point.metrics.iter_mut().find(|(name, _)| *name == "streams_refused")
         {
             *refused = Estimate::exact(refused.value.ceil());
@@ -426,7 +418,7 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let selected_index = query.choice_index(axis);
     let (selected_point, plan) =
         (&points[selected_index], RestartPlan::from_query(query, values[selected_index]));
-    let lines = plan.model.restart_lines();
+    let lines = plan.shape.restart_lines();
     let missing_logs_note = match selected_point.value("streams_missing") {
         _ if lines == LineHarm::AllLost => ". All stored logs are lost".into(),
         _ if lines == LineHarm::UnflushedLost => ". All unflushed logs are lost".into(),
@@ -450,8 +442,8 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         _ => format!("about {}", ChartUnit::Minutes.format(rollout_minutes(selected_point))),
     };
     let outcome_of = |index: usize| describe_failures(&points[index]).0;
-    let alternative = match (plan.interval_secs, plan.model.shape.aware_zones(), plan.model.shape.strategy) {
-        _ if plan.model.shape.ingesters == 1 => "No other pod takes over.".into(),
+    let alternative = match (plan.interval_secs, plan.shape.aware_zones(), plan.shape.strategy) {
+        _ if plan.shape.ingesters == 1 => "No other pod takes over.".into(),
         (Some(_), ..) => describe_safe_interval(&points, samples),
         (None, 0, _) => {
             format!("With 3 zones, Kubernetes restarts one in each at once, and {}.", outcome_of(2))
@@ -462,7 +454,7 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         (None, ..) => format!("Without the rollout operator and OnDelete, {}.", outcome_of(0)),
     };
     let other_failure = other_failure.map(|failure| format!("{failure}, and ")).unwrap_or_default();
-    let subject = match plan.model.shape.ingesters {
+    let subject = match plan.shape.ingesters {
         1 => "the restart takes".into(),
         count => format!("all {count} ingesters take"),
     };

@@ -4,8 +4,11 @@
 use std::time::Duration;
 
 use ringside_change::event::Event;
+use ringside_change::release::to_cluster;
+use ringside_cluster::facts::Named;
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{JournalEvent, RequestTotals, Scenario, ScenarioError, Simulation};
+use ringside_engine::internal::{RunSpec, RunStep};
+use ringside_engine::sim::{Command, GoDuration, JournalEvent, RequestTotals, Scenario, Simulation};
 use ringside_simulator::view::snapshot;
 
 use crate::example_runs::FIRST_STEP_AT;
@@ -17,10 +20,6 @@ use crate::{
     AllowedValues, ChartUnit, DataPoint, Estimate, JobKind, Parameter, Question, Samples, WhatIfAnswer,
     WhatIfJob, WhatIfQuery, WhatifError, build_points, example_runs,
 };
-
-/// The scenario step that starts the client workload once the cluster is up.
-const START_CLIENTS_STEP: &str =
-    r#"{"at":"40s","do":{"workload":{"pushes_per_second":5,"queries_per_second":2}}}"#;
 
 /// The metrics for the share of requests that fail, each with its display label.
 pub(crate) const FAILURE_SHARE_METRICS: &[(&str, &str)] =
@@ -188,9 +187,8 @@ pub(crate) static STORE: Question = Question {
     runs: 5,
     supplement,
     create_jobs: |query| {
-        let job =
-            |outage: &String| Ok(ScenarioJob::without_ring_check(store_outage_scenario(query, outage)?));
-        query.axis_values("outage").0.iter().map(job).collect()
+        let job = |outage: &String| ScenarioJob::without_ring_check(store_outage_run(query, outage).base());
+        Ok(query.axis_values("outage").0.iter().map(job).collect())
     },
     build_answer: |query, samples| {
         let (outage_lengths, selected_index) = query.axis_values("outage");
@@ -201,7 +199,7 @@ pub(crate) static STORE: Question = Question {
             store => store,
         };
         let headline = match (store, selected_point.value("runs_with_failures")) {
-            _ if query.shape("").spare().is_none() => {
+            _ if query.shape().spare().is_none() => {
                 "Every push fails anyway: there are too few ingesters for this replication factor.".to_owned()
             }
             ("memberlist", _) => {
@@ -219,10 +217,8 @@ pub(crate) static STORE: Question = Question {
         };
         // The link opens just before the store recovers.
         let link_secs = FIRST_STEP_AT.as_secs() + selected_point.at.parse().unwrap_or(60) - 2;
-        let scenario = store_outage_scenario(query, &selected_point.at).ok();
-        let link = scenario.and_then(|scenario| {
-            example_runs::first_failure_link(query, scenario, &samples[selected_index], link_secs)
-        });
+        let run = store_outage_run(query, &selected_point.at);
+        let link = example_runs::first_failure_link(query, run, &samples[selected_index], link_secs);
         WhatIfAnswer {
             headline,
             detail: if store == "memberlist" {
@@ -258,21 +254,28 @@ fn supplement(query: &WhatIfQuery) -> Supplement {
     let event = Event::RingStoreOutage { secs: query.number_value("outage") as u64 };
     Supplement {
         notes,
-        picture: query.render_run(event, "The ring’s store is down", &|view| view.render_pods()),
+        picture: with_store(query)
+            .render_run(event, "The ring’s store is down", &|view| view.render_pods()),
         ..Supplement::default()
     }
 }
 
-fn store_outage_scenario(query: &WhatIfQuery, outage_text: &str) -> Result<Scenario, ScenarioError> {
-    let (ingester_count, store) = (query.number_value("ingesters"), query.text_value("store"));
-    let [factor, timeout] = [FACTOR, HEARTBEAT_TIMEOUT].map(|parameter| query.number_value(parameter.name));
+/// The reader's cluster, with its ring in the store that the question is about.
+fn with_store(query: &WhatIfQuery) -> WhatIfQuery {
+    query.with(&[("ring_store", query.text_value("store"))])
+}
+
+fn store_outage_run(query: &WhatIfQuery, outage_text: &str) -> RunSpec {
+    let shape = with_store(query).shape();
     let outage_secs: u64 = outage_text.parse().unwrap_or(60);
-    Scenario::parse(&format!(
-        r#"{{"name":"store-outage","title":"{store} is down for {outage_secs} s","until":"{}s",
-            "options":{{"groups":[{{"name":"loki","count":{ingester_count}}}],"store":"{store}",
-                "replication_factor":{factor},"lifecycler":{{"heartbeat_timeout":"{timeout}s"}}}},
-            "steps":[{START_CLIENTS_STEP},{{"at":"60s","do":{{"store":{{"down":true}}}}}},{{"at":"{}s","do":{{"store":{{"down":false}}}}}}]}}"#,
-        60 + outage_secs + 10,
-        60 + outage_secs
-    ))
+    let repaired_at = FIRST_STEP_AT.as_secs() + outage_secs;
+    let step = |secs, down| RunStep::new(GoDuration::secs(secs), Command::Store { down });
+
+    let mut spec = to_cluster(shape).to_spec();
+    spec.name = "store-outage".into();
+    spec.title = format!("{} is down for {outage_secs} s", shape.ring_store.name());
+    spec.settings.query_tries = 1;
+    spec.steps = vec![step(FIRST_STEP_AT.as_secs(), true), step(repaired_at, false)];
+    spec.until = GoDuration::secs(repaired_at + 10);
+    spec
 }

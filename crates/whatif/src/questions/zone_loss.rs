@@ -13,7 +13,7 @@ use crate::counting::multi_stream_pushes::{
 use crate::counting::replica_sets::{ReplicaMap, TOKENS_PER_INGESTER};
 use crate::counting::zone_sizes;
 use crate::counting::zone_sizes::{ZONE_SIZES, ZONES};
-use crate::example_runs::LinkedCluster;
+use crate::example_runs::{Victim, loss_link};
 use crate::notes::{AnswerNote, describe_lost_lines, loses_every_copy};
 use crate::parameter::{FACTOR, STORAGE};
 use crate::supplement::Supplement;
@@ -91,16 +91,9 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
     let note =
         [Some(milder_cases), sizes_note, typical_note].into_iter().flatten().find(|note| !note.is_empty());
     let detail = join_sentences([&*rule, &note.unwrap_or_default()]);
-    let cluster = LinkedCluster {
-        ingester_count,
-        replication_factor: query.number_value(FACTOR.name),
-        zone_count: query.number_value(ZONES.name),
-        is_zone_aware,
-        streams_per_push: stream_count,
-    };
     let lost_targets = lost_targets(&sizes, extra_lost_pods);
     // The simulator spreads ingesters evenly over zones, so it can't reproduce custom zone sizes.
-    let can_simulate = sizes == zone_sizes::even_zone_sizes(ingester_count, cluster.zone_count);
+    let can_simulate = sizes == zone_sizes::even_zone_sizes(ingester_count, query.number_value(ZONES.name));
     WhatIfAnswer {
         headline,
         detail,
@@ -114,7 +107,7 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
         charted: FAILURE_SHARE_METRICS,
         grid: None,
         unit: ChartUnit::Share,
-        link: can_simulate.then(|| cluster.loss_link("A zone goes down", &lost_targets)).flatten(),
+        link: can_simulate.then(|| loss_link(query, "A zone goes down", &lost_targets)).flatten(),
     }
 }
 
@@ -127,7 +120,7 @@ fn supplement(query: &WhatIfQuery) -> Supplement {
     let (mut lost, others): (Vec<_>, Vec<_>) =
         (0..zone_of.len()).partition(|ingester| zone_of[*ingester] == 0);
     lost.extend(others.into_iter().take(extra_pods));
-    let mut notes = describe_lost_lines(&map, to_bit_set(&lost), None, query.shape("").storage);
+    let mut notes = describe_lost_lines(&map, to_bit_set(&lost), None, query.shape());
     let text =
         "In Loki’s Helm chart, all three can run in one cloud zone, unless each has a `nodeSelector`.".into();
     notes.push(AnswerNote { title: "Zones are only names", text });
@@ -141,10 +134,10 @@ fn supplement(query: &WhatIfQuery) -> Supplement {
 }
 
 /// What the linked simulation kills: the first zone, and `extra_pods` pods of other zones.
-fn lost_targets(sizes: &[usize], extra_pods: usize) -> Vec<String> {
+fn lost_targets(sizes: &[usize], extra_pods: usize) -> Vec<Victim> {
     let other_pods = zone_sizes::assign_zones(sizes).into_iter().enumerate().filter(|(_, zone)| *zone != 0);
-    let extra_targets = other_pods.take(extra_pods).map(|(pod, _)| format!("loki-{pod}"));
-    std::iter::once("zone:zone-0".to_owned()).chain(extra_targets).collect()
+    let extra_targets = other_pods.take(extra_pods).map(|(pod, _)| Victim::Ingester(pod));
+    std::iter::once(Victim::Zone(0)).chain(extra_targets).collect()
 }
 
 /// Evaluates the loss of the first zone plus `requested_extra_pods` pods in other zones. Returns the chart’s

@@ -4,12 +4,12 @@ use std::time::Duration;
 
 use maud::{Markup, PreEscaped, html};
 use ringside_change::outcome::LineOutcome;
+use ringside_cluster::facts::Storage;
 use ringside_draw::pods::picture::PodStatus;
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{ObjectStoreFault, RunSpec, object_store_fault};
 use ringside_simulator::pods::ingester_cards;
 use ringside_simulator::run::record::RunRecord;
-use ringside_simulator::setup::shape::Storage;
 use ringside_simulator::share::RunLink;
 
 use super::axis::simulated_second;
@@ -62,8 +62,8 @@ fn render_cards(spec: &RunSpec, position: i64) -> Markup {
 impl RunView<'_> {
     /// The only pod stands between its client and its disk.
     pub(crate) fn render_pods(&self) -> Markup {
-        let model = self.judged.model;
-        let is_alone = model.shape.ingesters == 1;
+        let shape = self.judged.shape;
+        let is_alone = shape.ingesters == 1;
         let sign = |is_failure| if is_failure { "outcome fails" } else { "outcome works" };
         let client = |is_failure| {
             html! { strong { "Client" } p class=(sign(is_failure)) { @if is_failure { "Its pushes fail" } @else { "It pushes" } } }
@@ -71,8 +71,8 @@ impl RunView<'_> {
         let disk = |is_lost| {
             html! {
                 strong { @if is_lost { "The lost disk" } @else { "Its disk" } }
-                @if model.has_wal { p class=(sign(is_lost)) { "WAL" small { "recent lines" } } }
-                @if model.shape.storage == Storage::ObjectStore {
+                @if shape.has_wal { p class=(sign(is_lost)) { "WAL" small { "recent lines" } } }
+                @if shape.storage == Storage::ObjectStore {
                     small { "Older lines are in the object store." }
                 } @else {
                     @let class = sign(is_lost && self.judged.outcome.lines == LineOutcome::AllLost);

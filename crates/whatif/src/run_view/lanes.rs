@@ -69,7 +69,7 @@ impl Column {
             let look = match level {
                 RequestLevel::Work | RequestLevel::Incomplete => ("works", "work"),
                 // A cluster that never has a spare would be amber all the time.
-                RequestLevel::NoSpare if judged.model.shape.spare() == Some(0) => ("works", "work"),
+                RequestLevel::NoSpare if judged.shape.spare() == Some(0) => ("works", "work"),
                 RequestLevel::NoSpare => ("works thin", "no spare"),
                 RequestLevel::Retried => ("warns", "retried"),
                 RequestLevel::SomeFail => ("fails partly", "some fail"),
@@ -88,7 +88,7 @@ fn describe_lines(level: LineLevel, judged: &JudgedEvent) -> (&'static str, &'st
         LineLevel::Dropped => ("fails partly", "some dropped"),
         LineLevel::Hidden => ("warns", "some hidden"),
         LineLevel::Unknown => ("warns", "unknown"),
-        _ if judged.model.needs_shared_disk() => ("warns", "unknown"),
+        _ if judged.shape.needs_shared_disk() => ("warns", "unknown"),
         // Clients give up on refused lines some minutes after this run ends.
         _ if matches!(judged.event, Event::Death { .. }) && judged.outcome.pushes.has_failures() => {
             ("works", "none lost yet")

@@ -9,7 +9,9 @@ pub(super) use lanes::Column;
 use lanes::{Bar, render_lane};
 use maud::{Markup, html};
 use ringside_change::event::Event;
-use ringside_change::judge::JudgedEvent;
+use ringside_change::judge::{JudgedEvent, sample};
+use ringside_engine::base::text::join_sentences;
+use ringside_simulator::setup::omissions::describe_omissions;
 use ringside_simulator::share::{Permalink, RunLink};
 
 use super::WhatIfQuery;
@@ -26,9 +28,8 @@ impl<'a> RunView<'a> {
     pub(super) fn new(judged: &'a JudgedEvent, title: &str) -> Self {
         let mut spec = judged.recorded.run.spec.clone();
         title.clone_into(&mut spec.title);
-        if !judged.recorded.lanes.skips.is_empty() {
-            spec.about = SKIPPED_WAITS.into();
-        }
+        let waits = if judged.recorded.lanes.skips.is_empty() { "" } else { SKIPPED_WAITS };
+        spec.about = join_sentences([waits, &describe_omissions(judged.shape, spec.settings)]);
         let link = Permalink::without_instant(&RunLink::new(spec).to_long_query_string().unwrap_or_default());
         Self { judged, axis: Axis::of(&judged.recorded.lanes), link }
     }
@@ -36,7 +37,7 @@ impl<'a> RunView<'a> {
     /// Where the playhead starts: when the fault shows, and isn't repaired yet.
     fn opening_position(&self) -> i64 {
         match self.judged.event {
-            Event::Upgrade if self.judged.model.shape.flushes_on_shutdown => 26,
+            Event::Upgrade if self.judged.shape.flushes_on_shutdown => 26,
             Event::Upgrade => 5,
             Event::Crash { .. } => 8,
             Event::Death { .. } => self.axis.end - 6,
@@ -118,14 +119,12 @@ impl WhatIfQuery {
         title: &str,
         chart: &dyn Fn(&RunView<'_>) -> Markup,
     ) -> Markup {
-        let model = self.model();
-        if model != model.sample()
-            || model.shape.spare().is_none()
-            || event == (Event::Death { zones: 0, pods: 0 })
+        let shape = self.shape();
+        if shape != sample(shape) || shape.spare().is_none() || event == (Event::Death { zones: 0, pods: 0 })
         {
             return html! {};
         }
-        let Ok(judged) = model.judge(event) else { return html! {} };
+        let Ok(judged) = event.judge(shape) else { return html! {} };
         let view = RunView::new(&judged, title);
         html! {
             section class="run" {

@@ -13,12 +13,11 @@ mod words;
 
 use report::SurvivalReport;
 
-use super::compare::deployment::{CHART, MODE};
 use super::compare::ring_state::NOT_ACTIVE;
 use super::counting::zone_sizes::ZONES;
 use super::parameter::{
-    FACTOR, FLUSH_ON_SHUTDOWN, HEARTBEAT_TIMEOUT, HOW, STORAGE, STREAM_LIMIT, STREAMS, UNREADY_PODS, VOLUMES,
-    ZONE_PERCENT,
+    CHART, FACTOR, FLUSH_ON_SHUTDOWN, HEARTBEAT_TIMEOUT, HOW, MODE, STORAGE, STREAM_LIMIT, STREAMS,
+    UNREADY_PODS, VOLUMES, ZONE_PERCENT,
 };
 use super::supplement::Supplement;
 use super::{AllowedValues, Parameter, Question};

@@ -1,13 +1,14 @@
 //! The table on its page. Each request does one step, so that rows fill in as they finish.
 
 use maud::{Markup, PreEscaped, html};
-use ringside_change::judge::{ClusterModel, JudgedEvent};
+use ringside_change::judge::{JudgedEvent, sample};
 use ringside_change::outcome::{LineOutcome, Outcome};
-use ringside_cluster::facts::FindingWords;
+use ringside_change::release::to_cluster;
+use ringside_cluster::facts::{FindingWords, Storage};
 use ringside_engine::base::text::{capitalize, plural_without_separators as plural};
 use ringside_simulator::health::lines::REPLAY_PAGE;
 use ringside_simulator::pods::ingester_cards;
-use ringside_simulator::setup::shape::Storage;
+use ringside_simulator::setup::shape::ClusterShape;
 use serde_json::{Map, Value, json};
 
 use super::remedy::Recommendation;
@@ -16,7 +17,6 @@ use super::table::{ROW_COUNT, Table};
 use super::words::{NO_OBJECT_STORE, NO_REMEDY, describe_event, explain, pod_noun};
 use crate::cluster::open::describe_setting;
 use crate::cluster::page::comparison_query;
-use crate::cluster::sources::Caveat;
 use crate::notes::{render_replay_exception, text};
 use crate::run_view::cards::MAX_CARDS;
 use crate::run_view::{Column, RunView, render_now_and_after};
@@ -30,12 +30,12 @@ pub(crate) fn take_step(
     finding: Option<FindingWords>,
 ) -> Result<Value, WhatifError> {
     let mut table = Table::new(query);
-    let model = table.given().model;
+    let shape = table.given().shape;
     let mut html = Map::new();
     let mut set = |id: &str, content: Markup| html.insert(id.to_owned(), content.0.into());
     match rows {
         None => {
-            set("emblems", render_emblems(model));
+            set("emblems", render_emblems(shape));
             for row in 0..ROW_COUNT {
                 set(&format!("event-{row}"), render_empty_row(&table, row));
             }
@@ -58,12 +58,12 @@ pub(crate) fn take_step(
     }
 
     // Only the page gets the finding's words, because what is shared has none of the reader's text.
-    table.variants[0].query.sources.finding = finding;
+    table.variants[0].query.finding = finding;
     let [headline, detail] = if table.is_complete() || table.is_broken() {
         table.verdict()
     } else {
         [
-            format!("Simulating {}…", plural(model.shape.ingesters, pod_noun(model))),
+            format!("Simulating {}…", plural(shape.ingesters, pod_noun(shape))),
             format!("Done: {} of {ROW_COUNT} events.", table.rows.len()),
         ]
     };
@@ -93,14 +93,14 @@ fn finish(query: &WhatIfQuery, table: Table) -> Result<Value, WhatifError> {
     Ok(json!({ "html": { "remedy": remedy.0 }, "share": share }))
 }
 
-fn render_emblems(model: ClusterModel) -> Markup {
-    let shape = model.shape;
-    let sample = model.sample();
-    let cards = sample.cluster().to_spec().start().map(|run| ingester_cards(&run, None)).unwrap_or_default();
+fn render_emblems(shape: ClusterShape) -> Markup {
+    let sample = sample(shape);
+    let cards =
+        to_cluster(sample).to_spec().start().map(|run| ingester_cards(&run, None)).unwrap_or_default();
     let (step, caption) = if shape.is_zone_aware {
-        (sample.shape.set_size(), plural(shape.zones, "zone"))
+        (sample.set_size(), plural(shape.zones, "zone"))
     } else {
-        (1, plural(shape.ingesters, pod_noun(model)))
+        (1, plural(shape.ingesters, pod_noun(shape)))
     };
     let (icon, store) = if shape.storage == Storage::ObjectStore {
         ("M17 19c0-4 14-4 14 0s-14 4-14 0v10c0 4 14 4 14 0V19M17 24c0 4 14 4 14 0", "object store")
@@ -147,7 +147,7 @@ fn render_row(table: &Table, row: usize, run: Option<&JudgedEvent>) -> Markup {
 fn render_question(table: &Table) -> Markup {
     let query = &table.given().query;
     html! {
-        @if query.sources.has(Caveat::UnreadValues) || table.is_broken() {
+        @if query.has_unread_values() || table.is_broken() {
             (query.render_open_question())
         } @else if table.variants.len() == 1 {
         } @else if !table.is_complete() {
@@ -168,7 +168,7 @@ fn render_question(table: &Table) -> Markup {
 }
 
 fn render_waiting_remedy(table: &Table) -> Markup {
-    let factor = table.given().model.shape.replica_count();
+    let factor = table.given().shape.replica_count();
     html! {
         div {
             @if table.is_stopped() {
@@ -186,7 +186,7 @@ fn render_waiting_remedy(table: &Table) -> Markup {
 fn render_remedy(best: &Recommendation) -> Result<Markup, WhatifError> {
     let column = best.main_gain.column;
     let Some(after) = &best.runs[best.main_gain.row] else { return Ok(html! {}) };
-    let now = best.now.judge(after.event)?;
+    let now = after.event.judge(best.now)?;
     Ok(html! {
         div {
             p { "The change that helps most" }

@@ -1,11 +1,12 @@
 //! Finds the change that helps most, by judging the same events again for each candidate.
 
 use ringside_change::event::Event;
-use ringside_change::judge::{ClusterModel, JudgedEvent};
+use ringside_change::judge::JudgedEvent;
 use ringside_change::outcome::{LineOutcome, Outcome, RequestLevel, RequestOutcome};
+use ringside_cluster::facts::{Named, Storage, Update};
 use ringside_engine::base::query;
 use ringside_engine::sim::SimulationError;
-use ringside_simulator::setup::shape::{Storage, Strategy};
+use ringside_simulator::setup::shape::{ClusterShape, Strategy};
 
 use super::table::{Outcomes, Table, Variant, judge_if_possible, table_events};
 use crate::cluster::page::comparison_query;
@@ -40,8 +41,8 @@ pub(super) struct Difference {
 
 pub(super) struct Recommendation {
     pub(super) remedy: Remedy,
-    pub(super) now: ClusterModel,
-    pub(super) after: ClusterModel,
+    pub(super) now: ClusterShape,
+    pub(super) after: ClusterShape,
     /// Each row's run after the change.
     pub(super) runs: Vec<Option<JudgedEvent>>,
     pub(super) main_gain: Difference,
@@ -61,20 +62,19 @@ impl Remedy {
     ];
 
     /// Empty if the cluster has it already, or can't have it.
-    fn settings(self, model: ClusterModel) -> Vec<(&'static str, &'static str)> {
-        let ClusterModel { shape, has_wal, .. } = model;
+    fn settings(self, shape: ClusterShape) -> Vec<(&'static str, &'static str)> {
         let has_object_store = shape.storage == Storage::ObjectStore;
         match self {
-            Self::Volumes if has_wal && !shape.has_volumes => vec![("volumes", "on")],
+            Self::Volumes if shape.has_wal && !shape.has_volumes => vec![("volumes", "on")],
             Self::ObjectStore if !has_object_store => vec![("storage", Storage::ObjectStore.name())],
             Self::FlushOnShutdown if !shape.has_volumes && !shape.flushes_on_shutdown => {
                 vec![("flush_on_shutdown", "on")]
             }
-            Self::ReadyPodsOnly if shape.lists_unready_pods && model.has_ingesters_behind_service() => {
+            Self::ReadyPodsOnly if shape.lists_unready_pods && shape.has_ingesters_behind_service() => {
                 vec![("unready_pods", "off")]
             }
             Self::ZoneAfterZone if shape.is_zone_aware && shape.strategy == Strategy::Rolling => {
-                vec![("how", Strategy::OPERATOR_DEFAULT.name())]
+                vec![("how", Update::Operator.name())]
             }
             Self::ThreeCopies if has_object_store && shape.spare() == Some(0) => {
                 let mut settings = vec![("replication_factor", "3")];
@@ -90,16 +90,16 @@ impl Remedy {
 impl Table {
     pub(super) fn recommend(&self) -> Result<Option<Recommendation>, SimulationError> {
         let worst = self.worst_variant();
-        let Variant { query, model: now, .. } = &self.variants[worst];
+        let Variant { query, shape: now, .. } = &self.variants[worst];
         let before = self.outcomes(worst);
-        let events = table_events(self.given().model);
+        let events = table_events(self.given().shape);
         let mut candidates = Vec::new();
         for remedy in Remedy::ALL {
             let settings = remedy.settings(*now);
             if settings.is_empty() {
                 continue;
             }
-            let after = Variant::new(query.with(&settings), None).model;
+            let after = Variant::new(query.with(&settings), None).shape;
             let runs: Vec<_> =
                 events.iter().map(|event| judge_if_possible(after, *event)).collect::<Result<_, _>>()?;
             let outcomes: Outcomes = std::array::from_fn(|row| Some(runs[row].as_ref()?.outcome));
@@ -112,7 +112,7 @@ impl Table {
 
             let mut comparison = comparison_query(query);
             comparison.extend(settings.iter().map(|pair| format!("&after_{}", query::encode([*pair]))));
-            let adds_pods = after.shape.ingesters > now.shape.ingesters;
+            let adds_pods = after.ingesters > now.ingesters;
             let order = (main_gain.rank, adds_pods, outcomes.map(|outcome| Some(outcome?.lines)), outcomes);
             candidates.push((
                 order,

@@ -48,11 +48,10 @@ impl Table {
 
     /// What the table assumes. `replay_address` leads to the manual.
     fn describe_method(&self, replay_address: &str) -> String {
-        let model = self.given().model;
+        let shape = self.given().shape;
         let times = format!(
             "Assumes {} s to flush, {} s to replay the WAL, and clients that retry like Alloy or Promtail.",
-            model.flush_time.0.as_secs(),
-            model.replay_time.0.as_secs()
+            shape.flush_secs, shape.replay_secs
         );
         let exception =
             if self.rests_on_replay() { describe_replay_exception(replay_address) } else { String::new() };

@@ -1,12 +1,14 @@
 //! The outcome of each event, for the cluster and for each other value that an unknown setting may have.
 
 use ringside_change::event::Event;
-use ringside_change::judge::{ClusterModel, JudgedEvent};
+use ringside_change::judge::JudgedEvent;
 use ringside_change::outcome::Outcome;
+use ringside_cluster::facts::{Fact, Named, Reason, Storage};
 use ringside_engine::sim::SimulationError;
-use ringside_simulator::setup::shape::Storage;
+use ringside_simulator::setup::shape::ClusterShape;
 
 use crate::WhatIfQuery;
+use crate::cluster::settings::list_unknown;
 
 pub(super) const ROW_COUNT: usize = 7;
 /// Each costs a whole table. An answer to one question makes room for the next.
@@ -26,16 +28,18 @@ pub(super) struct Table {
 
 pub(super) struct Variant {
     pub(super) query: WhatIfQuery,
-    pub(super) model: ClusterModel,
+    pub(super) shape: ClusterShape,
     /// The unknown setting in which it differs from the first.
     pub(super) setting: Option<&'static str>,
 }
 
-pub(super) fn table_events(model: ClusterModel) -> [Event; ROW_COUNT] {
-    let worse_loss = match model.shape {
-        shape if shape.ingesters == 1 => Event::NodeOutage,
-        shape if shape.is_zone_aware => Event::ZoneOutage,
-        _ => Event::Crash { pods: 2 },
+pub(super) fn table_events(shape: ClusterShape) -> [Event; ROW_COUNT] {
+    let worse_loss = if shape.ingesters == 1 {
+        Event::NodeOutage
+    } else if shape.is_zone_aware {
+        Event::ZoneOutage
+    } else {
+        Event::Crash { pods: 2 }
     };
     [
         Event::Upgrade,
@@ -49,44 +53,43 @@ pub(super) fn table_events(model: ClusterModel) -> [Event; ROW_COUNT] {
 }
 
 pub(super) fn judge_if_possible(
-    model: ClusterModel,
+    shape: ClusterShape,
     event: Event,
 ) -> Result<Option<JudgedEvent>, SimulationError> {
     match event {
-        Event::ObjectStoreOutage if model.shape.storage != Storage::ObjectStore => Ok(None),
-        Event::ZoneOutage if !model.shape.is_zone_aware => Ok(None),
-        _ => model.judge(event).map(Some),
+        Event::ObjectStoreOutage if shape.storage != Storage::ObjectStore => Ok(None),
+        Event::ZoneOutage if !shape.is_zone_aware => Ok(None),
+        _ => event.judge(shape).map(Some),
     }
 }
 
 impl Variant {
     pub(super) fn new(query: WhatIfQuery, setting: Option<&'static str>) -> Self {
-        let model = query.model();
-        Self { model: ClusterModel { shape: model.shape.deployed(), ..model }, query, setting }
+        Self { shape: query.shape().deployed(), query, setting }
+    }
+}
+
+impl WhatIfQuery {
+    /// The same query, in which a setting is unknown, and taken to have its first candidate.
+    fn doubting(&self, name: &str, candidates: [&str; 2]) -> Self {
+        let mut query = self.with(&[(name, candidates[0])]);
+        query.edit_cluster(|cluster| cluster.put(name, Fact::Unknown(Reason::NotInFiles, candidates.into())));
+        query
     }
 }
 
 impl Table {
     pub(super) fn new(query: &WhatIfQuery) -> Self {
         let mut query = query.clone();
-        let mut unknown = query.sources.unknown.clone();
         // A lone ingester often keeps its chunks on its disk. The chart refuses that for several.
-        if Storage::named(query.text_value("storage")).is_none() && query.number_value("ingesters") == 1 {
-            query = query.with(&[("storage", Storage::Filesystem.name())]);
-            unknown.insert(
-                0,
-                (
-                    "storage",
-                    [Storage::Filesystem, Storage::ObjectStore].map(|it| it.name().to_owned()).into(),
-                ),
-            );
+        if query.cluster.durability.storage == Fact::ABSENT && query.number_value("ingesters") == 1 {
+            query = query.doubting("storage", [Storage::Filesystem, Storage::ObjectStore].map(Named::name));
         }
-        if query.text_value("unready_pods") == "unknown" {
-            query = query.with(&[("unready_pods", "on")]);
-            unknown.push(("unready_pods", vec!["on".into(), "off".into()]));
+        if query.cluster.lists_unready_pods == Fact::ABSENT {
+            query = query.doubting("unready_pods", ["on", "off"]);
         }
-        query.sources.unknown.clone_from(&unknown);
-        unknown.retain(|(name, _)| *name != "unready_pods" || query.model().has_ingesters_behind_service());
+        let mut unknown = list_unknown(&query.cluster);
+        unknown.retain(|(name, _)| *name != "unready_pods" || query.shape().has_ingesters_behind_service());
 
         let mut variants = vec![Variant::new(query.clone(), None)];
         let mut untried = Vec::new();
@@ -101,7 +104,7 @@ impl Table {
             for value in candidates {
                 let variant = Variant::new(query.with(&[(name, &value)]), Some(name));
                 // The cluster runs, so a value with which every push fails isn't the right one.
-                if variant.model != variants[0].model && variant.model.shape.spare().is_some() {
+                if variant.shape != variants[0].shape && variant.shape.spare().is_some() {
                     variants.push(variant);
                 }
             }
@@ -118,18 +121,18 @@ impl Table {
 
     /// Whether requests fail without any fault.
     pub(super) fn is_broken(&self) -> bool {
-        self.is_stopped() || self.given().model.shape.spare().is_none()
+        self.is_stopped() || self.given().shape.spare().is_none()
     }
 
     /// Whether a finding stops Loki or its requests.
     pub(super) fn is_stopped(&self) -> bool {
-        self.given().query.sources.stopped_by.is_some()
+        self.given().query.cluster.stopped_by.is_some()
     }
 
     /// Whether some cell may call lines safe because every copy is replayed from a WAL.
     pub(super) fn rests_on_replay(&self) -> bool {
-        let events = table_events(self.given().model);
-        let replays = |variant: &Variant| events.iter().any(|event| variant.model.replays_every_copy(*event));
+        let events = table_events(self.given().shape);
+        let replays = |variant: &Variant| events.iter().any(|event| event.replays_every_copy(variant.shape));
         !self.is_broken() && self.variants.iter().any(replays)
     }
 
@@ -139,9 +142,9 @@ impl Table {
 
     /// Returns the run with the worst outcome.
     pub(super) fn add_row(&mut self) -> Result<Option<JudgedEvent>, SimulationError> {
-        let event = table_events(self.given().model)[self.rows.len()];
+        let event = table_events(self.given().shape)[self.rows.len()];
         let runs: Vec<_> =
-            self.variants.iter().map(|it| judge_if_possible(it.model, event)).collect::<Result<_, _>>()?;
+            self.variants.iter().map(|it| judge_if_possible(it.shape, event)).collect::<Result<_, _>>()?;
         self.rows.push(runs.iter().map(|run| Some(run.as_ref()?.outcome)).collect());
         Ok(runs.into_iter().flatten().rev().max_by_key(|run| run.outcome))
     }

@@ -33,7 +33,7 @@ fn report(settings: &str) -> SurvivalReport {
 }
 
 fn outcome(settings: &str, event: Event) -> Outcome {
-    query(settings).model().judge(event).unwrap().outcome
+    event.judge(query(settings).shape()).unwrap().outcome
 }
 
 /// The outcomes that an upgrade may have, and the words for the worst that it does to log lines.
@@ -214,8 +214,8 @@ fn the_page_gets_the_table_of_the_command_line_one_row_at_a_time() {
 
 #[test]
 fn the_link_of_each_row_plays_its_run() {
-    let model = query(EXAMPLES[0].settings).model();
-    for judged in table_events(model).into_iter().filter_map(|event| judge_if_possible(model, event).unwrap())
+    let shape = query(EXAMPLES[0].settings).shape();
+    for judged in table_events(shape).into_iter().filter_map(|event| judge_if_possible(shape, event).unwrap())
     {
         let spec = RunLink::from_query_string(&RunView::new(&judged, "").link).unwrap().unwrap().scenario;
         let mut simulation = spec.start().unwrap();
@@ -234,7 +234,7 @@ fn the_link_of_each_row_plays_its_run() {
 
 #[test]
 fn cards_follow_the_playhead_across_a_skipped_wait() {
-    let judged = query(ONE_POD).model().judge(Event::FullDisk).unwrap();
+    let judged = Event::FullDisk.judge(query(ONE_POD).shape()).unwrap();
     let link = RunView::new(&judged, "").link;
     let is_ready = |position| render_linked_cards(&link, position).unwrap().0.contains("loki-0: Ready");
 
@@ -302,7 +302,7 @@ fn the_best_change_improves_a_cell_names_those_that_it_worsens_and_has_steps() {
         }
         let comparison = WhatIfQuery::from_link(&format!("compare.html?{}", best.comparison)).unwrap();
         let route = comparison_route(&comparison).unwrap();
-        if route.end().shape != best.after.shape {
+        if route.end().shape != best.after {
             without_steps.push((best.remedy, settings));
         }
     }

@@ -1,17 +1,16 @@
 //! The headline above the table: the worst that an everyday event does.
 
-use ringside_change::judge::ClusterModel;
+use ringside_change::judge::sample;
 use ringside_change::outcome::{LineOutcome, Outcome};
-use ringside_cluster::facts::{FindingWords, LineHarm, Mode};
+use ringside_cluster::facts::{ClaimDeletion, Fact, FindingWords, LineHarm, Minio, Mode};
 use ringside_engine::base::text::{
     format_list, is_or_are, join_sentences, plural_without_separators as plural,
 };
-use ringside_simulator::setup::shape::Storage;
+use ringside_simulator::setup::shape::ClusterShape;
 
 use super::table::{Outcomes, Table, Variant};
 use super::words::pod_noun;
-use crate::cluster::open::{UNREAD_CONDITION, describe_setting};
-use crate::cluster::sources::Caveat;
+use crate::cluster::open::{UNREAD_CONDITION, name_setting};
 use crate::compare::ring_state::NOT_ACTIVE;
 use crate::notes::describe_short_grace;
 
@@ -49,9 +48,9 @@ impl Verdict {
         }
     }
 
-    fn headline(self, model: ClusterModel) -> String {
-        let noun = pod_noun(model);
-        let spare = if model.shape.is_zone_aware { "a zone".to_owned() } else { format!("one {noun}") };
+    fn headline(self, shape: ClusterShape) -> String {
+        let noun = pod_noun(shape);
+        let spare = if shape.is_zone_aware { "a zone".to_owned() } else { format!("one {noun}") };
         match self {
             Self::UpgradeLosesAll => "Each upgrade loses all stored logs.".into(),
             Self::UpgradeLosesUnflushed => "Each upgrade loses your recent logs.".into(),
@@ -62,14 +61,14 @@ impl Verdict {
             Self::CrashFailsRequests => "One crash is enough to make requests fail.".into(),
             Self::UpgradeFailsRequests => format!("You can lose {spare}, but requests fail in upgrades."),
             Self::SurvivesOne => format!("You can lose {spare}, but not two."),
-            Self::SurvivesMore if model.shape.is_zone_aware => {
+            Self::SurvivesMore if shape.is_zone_aware => {
                 "You can lose a zone, and upgrade without an outage.".into()
             }
             Self::SurvivesMore => format!("You can lose two {noun}s at once."),
         }
     }
 
-    fn reason(self, model: ClusterModel, outcomes: Outcomes) -> &'static str {
+    fn reason(self, shape: ClusterShape, outcomes: Outcomes) -> &'static str {
         match self {
             Self::UpgradeLosesAll => {
                 "The chunks are on an emptyDir, which Kubernetes deletes whenever it replaces the pod."
@@ -80,7 +79,7 @@ impl Verdict {
             Self::CrashLosesUnflushed => {
                 "The WAL is off, so recent lines are only in memory. Turn on ingester.wal.enabled."
             }
-            Self::DiskLosesAll | Self::LinesUnknown if model.needs_shared_disk() => {
+            Self::DiskLosesAll | Self::LinesUnknown if shape.needs_shared_disk() => {
                 "The chunks are on a disk. Unless all pods share it, queries can’t read all flushed lines."
             }
             Self::DiskLosesAll => {
@@ -93,7 +92,7 @@ impl Verdict {
             Self::CrashFailsRequests => {
                 "The cluster has no spare. If an outage lasts more than 4 minutes, clients start to drop lines."
             }
-            Self::UpgradeFailsRequests if model.shape.restart_breaks_quorum() => {
+            Self::UpgradeFailsRequests if shape.restart_breaks_quorum() => {
                 "The chart restarts one ingester in every zone at once, and requests can’t spare that many."
             }
             _ if outcomes.iter().flatten().any(|it| it.lines >= LineOutcome::Dropped) => {
@@ -108,16 +107,15 @@ impl Table {
     /// The headline and its reason.
     pub(super) fn verdict(&self) -> [String; 2] {
         let worst = self.worst_variant();
-        let model = self.variants[worst].model;
+        let shape = self.variants[worst].shape;
         let query = &self.variants[worst].query;
         if let Some(FindingWords { what, explanation }) = query.stopping_finding() {
-            let condition = if query.sources.has(Caveat::UnreadValues) { UNREAD_CONDITION } else { "" };
+            let condition = if query.has_unread_values() { UNREAD_CONDITION } else { "" };
             return [format!("{condition}{what}"), explanation];
         }
         if self.is_broken() {
-            let shape = model.shape;
             let (count, noun) =
-                if shape.is_zone_aware { (shape.zones, "zone") } else { (shape.ingesters, pod_noun(model)) };
+                if shape.is_zone_aware { (shape.zones, "zone") } else { (shape.ingesters, pod_noun(shape)) };
             return [
                 format!(
                     "{}Every push fails: {} {} too few for factor {}.",
@@ -138,14 +136,17 @@ impl Table {
         if let Some(name) = deciding.or(self.untried.first().copied())
             && condition.is_empty()
         {
-            condition = format!("Assuming {}: ", describe_setting(name, query.text_value(name)));
+            condition =
+                format!("Assuming {}: ", query.describe_assumed(name).unwrap_or_else(|| name_setting(name)));
         }
-        let reason = if verdict == Verdict::DiskLosesAll && query.sources.has(Caveat::ClaimDeleted) {
+        let reason = if verdict == Verdict::DiskLosesAll
+            && shape.claim_deletion.is_some_and(|deletion| deletion != ClaimDeletion::default())
+        {
             "One disk has the only copy, and the chart can delete it. Set enableStatefulSetAutoDeletePVC to false."
-        } else if verdict == Verdict::UpgradeLosesUnflushed && model.cuts_flush_short() {
-            &describe_short_grace(model)
+        } else if verdict == Verdict::UpgradeLosesUnflushed && shape.cuts_flush_short() {
+            &describe_short_grace(shape)
         } else {
-            verdict.reason(model, self.outcomes(worst))
+            verdict.reason(shape, self.outcomes(worst))
         };
         let mut warning = String::new();
         if let count @ 1.. = query.number_value(NOT_ACTIVE.name) {
@@ -158,15 +159,15 @@ impl Table {
         }
 
         // No event reaches MinIO's own pod, so only the headline can name that risk.
-        let headline = verdict.headline(model);
-        let [headline, reason] = if query.sources.has(Caveat::EphemeralMinio) {
+        let headline = verdict.headline(shape);
+        let [headline, reason] = if shape.minio == Minio::Ephemeral {
             [
                 "A restart of MinIO loses all stored logs.".to_owned(),
                 format!(
                     "The chart’s MinIO has no volume, which the table leaves out. Apart from that: {headline} {reason}"
                 ),
             ]
-        } else if query.sources.has(Caveat::Minio) {
+        } else if shape.minio == Minio::OnClaims {
             [
                 format!("{headline} All stored logs depend on MinIO’s disks."),
                 format!(
@@ -181,37 +182,36 @@ impl Table {
 
     /// What the table rests on, besides the times to flush and to replay.
     pub(super) fn describe_limits(&self) -> String {
-        let Variant { model, ref query, .. } = *self.given();
+        let Variant { shape, ref query, .. } = *self.given();
         let mut sentences = Vec::new();
         if !self.untried.is_empty() {
             let values: Vec<_> =
-                self.untried.iter().map(|name| describe_setting(name, query.text_value(name))).collect();
+                self.untried.iter().filter_map(|name| query.describe_assumed(name)).collect();
             sentences.push(format!("Assumed, without trying every alternative: {}.", format_list(&values)));
         }
-        if model.shape.restart_lines() == LineHarm::EarlierHidden {
-            sentences.push(format!("A pod has {}\u{202f}s to stop.", model.grace_secs));
+        if shape.restart_lines_with_time() == LineHarm::EarlierHidden {
+            sentences.push(format!("A pod has {}\u{202f}s to stop.", shape.grace_secs()));
         }
-        if model.shape.ingesters > 1 {
+        if shape.ingesters > 1 {
             sentences.push("Each ingester has a node of its own.".to_owned());
         }
-        if model.shape.is_zone_aware {
+        if shape.is_zone_aware {
             sentences.push("Each zone must run in its own cloud zone.".into());
         }
-        if model.mode != Mode::SingleBinary {
+        if shape.mode() != Mode::SingleBinary {
             sentences.push(
                 "Only ingesters restart here: a component with a single pod adds a short outage.".into(),
             );
         }
-        if Storage::named(query.text_value("storage")).is_none() {
+        if query.cluster.durability.storage == Fact::ABSENT {
             sentences.push("All chunks are taken to be in an object store, also the old ones.".into());
         }
         if query.text_value("chart") != "community" {
             sentences
                 .push("Faults are those of Loki 3.7: an older one may lose lines on a full disk.".into());
         }
-        if model.sample() != model {
-            sentences
-                .push(format!("In the runs, {} ingesters stand for all.", model.sample().shape.ingesters));
+        if sample(shape) != shape {
+            sentences.push(format!("In the runs, {} ingesters stand for all.", sample(shape).ingesters));
         }
         sentences.join(" ")
     }

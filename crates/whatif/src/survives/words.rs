@@ -3,13 +3,14 @@
 use std::time::Duration;
 
 use ringside_change::event::Event;
-use ringside_change::judge::{ClusterModel, JudgedEvent};
+use ringside_change::judge::JudgedEvent;
 use ringside_change::outcome::{LineOutcome, Outcome, RequestLevel, RequestOutcome};
 use ringside_cluster::facts::Mode;
 use ringside_engine::base::text::{
     capitalize, format_list, join_sentences, plural_without_separators as plural,
 };
 use ringside_engine::base::time::DurationStyle;
+use ringside_simulator::setup::shape::ClusterShape;
 
 use super::remedy::{Recommendation, Remedy};
 use super::table::{Table, table_events};
@@ -36,23 +37,23 @@ impl Cell {
         Self { tone, text: text.to_owned(), detail, condition: None }
     }
 
-    fn of(column: Column, event: Event, outcome: Outcome, model: ClusterModel) -> Self {
+    fn of(column: Column, event: Event, outcome: Outcome, shape: ClusterShape) -> Self {
         match column {
-            Column::Pushes => Self::of_requests(event, outcome.pushes, model),
+            Column::Pushes => Self::of_requests(event, outcome.pushes, shape),
             // The query frontend tries again by itself, unless it is in the pod that is down.
             Column::Queries
-                if outcome.queries.level == RequestLevel::Retried && model.mode != Mode::SingleBinary =>
+                if outcome.queries.level == RequestLevel::Retried && shape.mode() != Mode::SingleBinary =>
             {
                 Self::new("warns", "Slow at times", "")
             }
-            Column::Queries => Self::of_requests(event, outcome.queries, model),
-            Column::Lines => Self::of_lines(event, outcome, model),
+            Column::Queries => Self::of_requests(event, outcome.queries, shape),
+            Column::Lines => Self::of_lines(event, outcome, shape),
         }
     }
 
-    fn of_requests(event: Event, requests: RequestOutcome, model: ClusterModel) -> Self {
+    fn of_requests(event: Event, requests: RequestOutcome, shape: ClusterShape) -> Self {
         let verb = match requests.level {
-            RequestLevel::NoSpare if model.shape.spare() > Some(0) => {
+            RequestLevel::NoSpare if shape.spare() > Some(0) => {
                 return Self::new("works", "Work", "· no spare");
             }
             RequestLevel::Work | RequestLevel::NoSpare => {
@@ -77,16 +78,16 @@ impl Cell {
         }
     }
 
-    fn of_lines(event: Event, outcome: Outcome, model: ClusterModel) -> Self {
-        let has_one_copy = model.shape.replica_count() == 1;
+    fn of_lines(event: Event, outcome: Outcome, shape: ClusterShape) -> Self {
+        let has_one_copy = shape.replica_count() == 1;
         let (tone, text, detail) = match (outcome.lines, event) {
-            (LineOutcome::AllLost, Event::NodeLoss) if model.shape.ingesters > 1 => {
+            (LineOutcome::AllLost, Event::NodeLoss) if shape.ingesters > 1 => {
                 ("loses", "All of its lines lost", "")
             }
             (LineOutcome::AllLost, _) => ("loses", "All lost", ""),
             (LineOutcome::UnflushedLost, _) => ("loses", "Recent ones lost", ""),
             (LineOutcome::Dropped, _) => ("fails", "Clients drop some", "after 4–9 min"),
-            (LineOutcome::Unknown, _) if model.needs_shared_disk() => {
+            (LineOutcome::Unknown, _) if shape.needs_shared_disk() => {
                 ("warns", "Unknown", "· needs a shared disk")
             }
             (LineOutcome::Unknown, _) => ("warns", "Unknown", ""),
@@ -115,13 +116,13 @@ impl Cell {
 
 impl Table {
     pub(super) fn title(&self, row: usize) -> String {
-        let model = self.given().model;
-        capitalize(&describe_event(model, table_events(model)[row]))
+        let shape = self.given().shape;
+        capitalize(&describe_event(shape, table_events(shape)[row]))
     }
 
     /// The worst outcome, and then a better one if an unknown setting allows that. Empty if the event can't happen.
     pub(super) fn cells(&self, row: usize, column: Column) -> Vec<Cell> {
-        let event = table_events(self.given().model)[row];
+        let event = table_events(self.given().shape)[row];
         let outcomes =
             self.variants.iter().zip(&self.rows[row]).filter_map(|(it, outcome)| Some((it, (*outcome)?)));
         let harm = |(_, outcome): &(_, Outcome)| match column {
@@ -137,7 +138,7 @@ impl Table {
 
         let pair = [worst, best];
         let mut cells =
-            Vec::from(pair.map(|(variant, outcome)| Cell::of(column, event, outcome, variant.model)));
+            Vec::from(pair.map(|(variant, outcome)| Cell::of(column, event, outcome, variant.shape)));
         let differ = match column {
             Column::Pushes => worst.1.pushes.is_worse_than(best.1.pushes),
             Column::Queries => worst.1.queries.is_worse_than(best.1.queries),
@@ -160,8 +161,8 @@ impl Table {
 }
 
 /// What the reader calls a pod with an ingester.
-pub(super) const fn pod_noun(model: ClusterModel) -> &'static str {
-    match model.mode {
+pub(super) const fn pod_noun(shape: ClusterShape) -> &'static str {
+    match shape.mode() {
         Mode::Distributed => "ingester",
         Mode::SimpleScalable => "write pod",
         Mode::SingleBinary => "pod",
@@ -169,10 +170,10 @@ pub(super) const fn pod_noun(model: ClusterModel) -> &'static str {
 }
 
 /// What follows "if".
-pub(super) fn describe_event(model: ClusterModel, event: Event) -> String {
-    let noun = pod_noun(model);
-    let is_alone = model.shape.ingesters == 1;
-    let article = match model.mode {
+pub(super) fn describe_event(shape: ClusterShape, event: Event) -> String {
+    let noun = pod_noun(shape);
+    let is_alone = shape.ingesters == 1;
+    let article = match shape.mode() {
         _ if is_alone => "the",
         Mode::Distributed => "an",
         _ => "a",
@@ -194,15 +195,14 @@ pub(super) fn describe_event(model: ClusterModel, event: Event) -> String {
 }
 
 /// Why a row has its outcome.
-pub(super) fn explain(&JudgedEvent { event, model, outcome, .. }: &JudgedEvent) -> String {
-    let shape = model.shape;
+pub(super) fn explain(&JudgedEvent { event, shape, outcome, .. }: &JudgedEvent) -> String {
     let course = match event {
         Event::Upgrade if shape.ingesters == 1 => "The old pod stops before the new one starts.",
         Event::Upgrade if shape.spare() > Some(0) && shape.restart_breaks_quorum() => {
             "Each zone restarts an ingester at the same time."
         }
         Event::Upgrade => "Each restart waits until the last one is Ready.",
-        Event::Crash { .. } if !model.has_wal => "Without a WAL, a restarted process has none of its lines.",
+        Event::Crash { .. } if !shape.has_wal => "Without a WAL, a restarted process has none of its lines.",
         Event::Crash { .. } => {
             "A container restarts with its disk, but only answers once it has replayed its WAL."
         }
@@ -216,7 +216,7 @@ pub(super) fn explain(&JudgedEvent { event, model, outcome, .. }: &JudgedEvent) 
         Event::FullDisk => {
             "From 90\u{202f}% of its disk, an ingester of Loki 3.7 with a WAL refuses pushes. Older versions may accept lines that they can’t store."
         }
-        Event::Hang { .. } if !model.has_ingesters_behind_service() => {
+        Event::Hang { .. } if !shape.has_ingesters_behind_service() => {
             "A hung pod accepts connections, but never answers."
         }
         Event::Hang { .. } if shape.lists_unready_pods => {
@@ -229,12 +229,12 @@ pub(super) fn explain(&JudgedEvent { event, model, outcome, .. }: &JudgedEvent) 
         LineOutcome::AllLost => {
             "All stored logs go with the disk: flushing doesn’t help, because the chunks are also there."
         }
-        LineOutcome::UnflushedLost if event == Event::Upgrade && model.cuts_flush_short() => {
+        LineOutcome::UnflushedLost if event == Event::Upgrade && shape.cuts_flush_short() => {
             "The grace period ends before the flush does, so each pod is killed with unflushed lines."
         }
         LineOutcome::UnflushedLost => "Unflushed lines, up to 2.5 hours old, are lost with their last copy.",
         LineOutcome::Dropped => REFUSED_LINES,
-        LineOutcome::Unknown if model.needs_shared_disk() => {
+        LineOutcome::Unknown if shape.needs_shared_disk() => {
             "Queries only find all flushed lines if the pods share one disk."
         }
         LineOutcome::Unknown => "The simulator couldn’t follow the lines to the end.",
@@ -265,17 +265,17 @@ impl Recommendation {
     pub(super) fn title(&self) -> String {
         let noun = pod_noun(self.now);
         match self.remedy {
-            Remedy::Volumes if self.now.shape.ingesters == 1 => format!("Give the {noun} a volume"),
+            Remedy::Volumes if self.now.ingesters == 1 => format!("Give the {noun} a volume"),
             Remedy::Volumes => format!("Give the {noun}s volumes"),
             Remedy::ObjectStore => "Keep the chunks in an object store".into(),
             Remedy::FlushOnShutdown => "Flush on shutdown".into(),
             Remedy::ReadyPodsOnly => "Send requests only to Ready pods".into(),
             Remedy::ZoneAfterZone => "Restart one zone at a time".into(),
-            Remedy::ThreeCopies if self.after.shape.zones > self.now.shape.zones => {
+            Remedy::ThreeCopies if self.after.zones > self.now.zones => {
                 "Use 3 zones with replication factor 3".into()
             }
-            Remedy::ThreeCopies if self.after.shape.ingesters > self.now.shape.ingesters => {
-                format!("Run {} with replication factor 3", plural(self.after.shape.ingesters, noun))
+            Remedy::ThreeCopies if self.after.ingesters > self.now.ingesters => {
+                format!("Run {} with replication factor 3", plural(self.after.ingesters, noun))
             }
             Remedy::ThreeCopies => "Set the replication factor to 3".into(),
         }

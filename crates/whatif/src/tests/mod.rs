@@ -8,7 +8,7 @@ mod zones;
 
 use std::time::Duration;
 
-use ringside_change::release::distributed_cluster;
+use ringside_change::release::to_cluster;
 use ringside_cluster::endpoints::ring;
 use ringside_draw::geometry::Size;
 use ringside_draw::scene::{Anchor, Scene};
@@ -194,7 +194,7 @@ fn as_many_streams_are_hidden_after_a_forget_as_in_the_simulator() {
     for (zones, factor, lost) in
         [(1, 3, &[0, 1][..]), (1, 3, &[0, 1, 2]), (1, 2, &[0]), (3, 3, &[0, 2]), (3, 3, &[0, 1])]
     {
-        let cluster = distributed_cluster(ClusterShape::replicated(6, zones, factor));
+        let cluster = to_cluster(ClusterShape::replicated(6, zones, factor));
         let mut simulation = cluster.to_spec().start().unwrap();
         let names = cluster.ingester_names();
         let desc = simulation.pods[0].process.as_ref().unwrap().ring_desc(RingKind::Ingester).unwrap();

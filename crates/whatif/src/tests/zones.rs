@@ -90,7 +90,10 @@ fn the_linked_run_loses_its_extra_pods_outside_the_lost_zone() {
         Command::Kill { pod, .. } => Some(pod.as_str()),
         _ => None,
     });
-    assert_eq!(killed.collect::<Vec<_>>(), ["zone:zone-0", "loki-1", "loki-3"]);
+    assert_eq!(
+        killed.collect::<Vec<_>>(),
+        ["zone:zone-a", "loki-ingester-zone-b-0", "loki-ingester-zone-b-1"]
+    );
 }
 
 #[test]

@@ -8,9 +8,15 @@ use ringside_testing::sweep;
 use shapes::random_shape;
 
 use super::*;
+use crate::release::Chart;
 use crate::stage::StageEnd;
 
 const SIX: ClusterShape = ClusterShape::new(6, 1);
+
+fn between(now: ClusterShape, after: ClusterShape, given_mode: Mode, chart: Chart) -> ChangeRoute {
+    let [now, after] = [now, after].map(|shape| ClusterShape { given_mode, chart: Some(chart), ..shape });
+    ChangeRoute::between(now, after)
+}
 
 /// Routes between working clusters, each with its goal.
 fn random_routes(max_ingesters: usize) -> impl Iterator<Item = (ChangeRoute, ClusterShape)> {
@@ -18,14 +24,22 @@ fn random_routes(max_ingesters: usize) -> impl Iterator<Item = (ChangeRoute, Clu
         let mut prng = Prng::stream(1, "routes", case);
         let [now, after] = [(); 2].map(|()| random_shape(&mut prng, max_ingesters).deployed());
         now.spare().and(after.spare())?;
-        Some((ChangeRoute::between(now, after, Mode::ALL[prng.index(3)], Chart::Community), after))
+        Some((between(now, after, Mode::ALL[prng.index(3)], Chart::Community), after))
     })
 }
 
 #[test]
 fn every_route_ends_at_its_goal_and_keeps_a_quorum_on_the_way() {
     for (route, goal) in random_routes(9).take(500) {
-        assert_eq!(route.end(), Release::new(goal, route.start.mode), "{route:#?}");
+        assert_eq!(
+            route.end(),
+            Release::new(ClusterShape {
+                given_mode: route.start.shape.mode(),
+                chart: route.start.shape.chart,
+                ..goal
+            }),
+            "{route:#?}"
+        );
         assert!(route.steps.iter().all(|step| step.after.write_ring().spare().is_some()), "{route:#?}");
     }
 }
@@ -48,7 +62,10 @@ fn another_run_of_a_route_ends_at_its_goal_and_is_no_worse_than_its_words() {
         assert!(!words.is_incomplete && words.lost_share + harm.lost_share == 0.0, "{case}");
         if !words.has_short_timeout {
             assert_no_worse(&harm, &words, &case);
-            assert!(words.is_safe() || words.lacks_spare || route.start.mode != Mode::Distributed, "{case}");
+            assert!(
+                words.is_safe() || words.lacks_spare || route.start.shape.mode() != Mode::Distributed,
+                "{case}"
+            );
         }
     }
 }
@@ -88,12 +105,8 @@ fn assert_ends_at(spec: &RunSpec, goal: ClusterShape, case: &str) {
 #[test]
 fn shrinking_is_only_safe_with_the_whole_wait() {
     for (zones, wait_minutes, too_few_minutes) in [(1, 6, 5), (3, 25, 20)] {
-        let route = ChangeRoute::between(
-            SIX.resized(6, zones),
-            SIX.resized(3, zones),
-            Mode::Distributed,
-            Chart::Community,
-        );
+        let route =
+            between(SIX.resized(6, zones), SIX.resized(3, zones), Mode::Distributed, Chart::Community);
         assert_eq!(route.steps[0].wait.unwrap().duration(route.timers).as_secs(), wait_minutes * 60);
         assert!(route.harm().unwrap().is_safe());
 
@@ -110,12 +123,8 @@ fn shrinking_is_only_safe_with_the_whole_wait() {
 #[test]
 fn turning_the_flush_on_without_volumes_loses_every_stream_unless_the_steps_are_followed() {
     let now = ClusterShape { has_volumes: false, ..SIX.resized(3, 1) };
-    let route = ChangeRoute::between(
-        now,
-        ClusterShape { flushes_on_shutdown: true, ..now },
-        Mode::Distributed,
-        Chart::Community,
-    );
+    let route =
+        between(now, ClusterShape { flushes_on_shutdown: true, ..now }, Mode::Distributed, Chart::Community);
 
     assert!(route.harm().unwrap().is_safe());
     assert_eq!(route.at_once().unwrap().harm().unwrap().lost_share, 1.0);
@@ -124,8 +133,7 @@ fn turning_the_flush_on_without_volumes_loses_every_stream_unless_the_steps_are_
 #[test]
 fn a_cluster_without_a_spare_borrows_copies_if_its_mode_allows_it() {
     let now = ClusterShape::replicated(4, 1, 1);
-    let is_safe =
-        |mode| ChangeRoute::between(now, now.resized(3, 1), mode, Chart::Community).harm().unwrap().is_safe();
+    let is_safe = |mode| between(now, now.resized(3, 1), mode, Chart::Community).harm().unwrap().is_safe();
 
     assert_eq!(Mode::ALL.map(is_safe), [true, false, false]);
 }
@@ -134,7 +142,7 @@ fn a_cluster_without_a_spare_borrows_copies_if_its_mode_allows_it() {
 fn single_binaries_store_their_lines_before_they_get_more_copies() {
     let [now, after] = [1, 3].map(|factor| ClusterShape::replicated(3, 1, factor));
 
-    let harm = ChangeRoute::between(now, after, Mode::SingleBinary, Chart::Community).harm().unwrap();
+    let harm = between(now, after, Mode::SingleBinary, Chart::Community).harm().unwrap();
 
     assert!(!harm.hidden.unwrap().has_earlier, "{harm:?}");
 }
@@ -145,10 +153,17 @@ fn on_grafanas_chart_write_pods_keep_their_lines_without_a_key_that_holds_restar
     let without = ClusterShape { has_volumes: false, ..with_volumes };
     let flushing = ClusterShape { flushes_on_shutdown: true, ..without };
     for (now, after) in [(without, flushing), (without, with_volumes), (with_volumes, without)] {
-        let route = ChangeRoute::between(now, after, Mode::SimpleScalable, Chart::Grafana);
+        let route = between(now, after, Mode::SimpleScalable, Chart::Grafana);
         let harm = route.harm().unwrap();
 
-        assert_eq!(route.end(), Release::new(after, Mode::SimpleScalable));
+        assert_eq!(
+            route.end(),
+            Release::new(ClusterShape {
+                given_mode: Mode::SimpleScalable,
+                chart: Some(Chart::Grafana),
+                ..after
+            })
+        );
         assert!(route.steps.iter().all(|step| step.action != Action::Upgrade(Purpose::HoldRestarts)));
         assert!(harm.lost_share == 0.0 && !harm.is_incomplete && !harm.can_fail_requests(), "{harm:?}");
     }

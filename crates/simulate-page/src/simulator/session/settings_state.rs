@@ -4,15 +4,15 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use ringside_browser::handover::{CarriedCluster, Origin};
+use ringside_browser::handover::CarriedCluster;
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::Scenario;
 use ringside_simulator::actions::script;
+use ringside_simulator::setup::own_cluster::DESCRIBED_NAME;
 use ringside_simulator::setup::settings;
 use ringside_simulator::setup::settings::{
     ChangeEffect, Setting, SettingEdit, SettingSection, SettingValues, SettingsDraft,
 };
-use ringside_simulator::setup::shape::ClusterShape;
 
 use super::SimulatorSession;
 
@@ -129,10 +129,10 @@ impl SettingsPanelContext {
             let previous = spec.base();
             let scenario = draft.scenario_for_restart(&previous, just_after(simulator.now()))?;
             let edited = spec.with_base(scenario);
-            let shape = ClusterShape::of_run(&edited);
-            simulator.restart_with_spec(edited)?;
-            if shape != ClusterShape::of_run(&spec) {
-                CarriedCluster { shape, origin: Origin::Simulate }.store();
+            simulator.restart_with_spec(edited.clone())?;
+            if edited.options != spec.options {
+                let described = if spec.name == DESCRIBED_NAME { CarriedCluster::load() } else { None };
+                CarriedCluster::store_run(&edited, described.map(|carried| carried.facts));
             }
             Ok(())
         })

@@ -3,9 +3,13 @@
 use leptos::prelude::*;
 use ringside_browser::browser;
 use ringside_browser::handover::{CarriedCluster, Origin};
-use ringside_engine::internal::RunSpec;
+use ringside_change::release::to_run;
+use ringside_cluster::facts::ClusterFacts;
+use ringside_engine::internal::{ChunkStorage, RunSpec};
 use ringside_engine::sim::{Scenario, ScenarioError};
-use ringside_simulator::setup::own_cluster::{ShapeErrors, cluster_label, keep_settings};
+use ringside_simulator::setup::own_cluster::{
+    DESCRIBED_NAME, MAX_SINGLE_BINARY_PODS, ShapeErrors, cluster_label, keep_settings,
+};
 use ringside_simulator::setup::shape::ClusterShape;
 
 use crate::simulator::session::settings_state::SettingsPanelContext;
@@ -21,9 +25,14 @@ struct Storage {
 pub(crate) fn ClusterForm() -> impl IntoView {
     let panel = expect_context::<SettingsPanelContext>();
     let running = Memo::new(move |_| panel.running.get().map(|scenario| ClusterShape::of(&scenario)));
-    let carried = CarriedCluster::load().filter(|carried| carried.origin != Origin::Simulate);
-    let initial =
-        carried.map(|carried| carried.shape).or(running.get_untracked().filter(|shape| shape.is_valid()));
+    let opened = panel.session.with(|state| state.simulator.current().spec());
+    let stored = CarriedCluster::load();
+    let is_from_what_if = stored.as_ref().is_some_and(|carried| carried.origin != Origin::Simulate);
+    // The numbers then only change the reader's cluster, and don't replace it.
+    let is_described = is_from_what_if || opened.as_ref().is_some_and(|spec| spec.name == DESCRIBED_NAME);
+    let described = if is_described { stored.map(|carried| carried.facts) } else { None };
+    let carried = described.as_ref().map(ClusterShape::settle);
+    let initial = carried.or(running.get_untracked().filter(|shape| shape.is_valid()));
     let initial = initial.unwrap_or(ClusterShape::new(6, 1));
     let [ingesters, zones, replication_factor] = initial.texts().map(RwSignal::new);
     let is_zone_aware = RwSignal::new(initial.is_zone_aware || initial.zones == 1);
@@ -31,27 +40,29 @@ pub(crate) fn ClusterForm() -> impl IntoView {
         Memo::new(move |_| ClusterShape::parse(&ingesters.get(), &zones.get(), &replication_factor.get()));
     let has_zones = move || zones.with(|zones| zones.trim().parse().is_ok_and(|zones: usize| zones > 1));
     let start_error = RwSignal::new(None::<String>);
-    let opened = panel.session.with(|state| state.simulator.current().spec());
     let has_volumes = RwSignal::new(opened.is_none_or(|spec| spec.settings.volumes));
     let flushes =
         RwSignal::new(untrack(|| panel.with(|cluster| cluster.edited.options.ingester.flush_on_shutdown)));
-    if let Some(CarriedCluster { shape, .. }) = carried {
+    if let Some(shape) = carried {
         has_volumes.set(shape.has_volumes);
         flushes.set(shape.flushes_on_shutdown);
     }
-    let start = move |scenario| {
-        let storage = Storage { has_volumes: has_volumes.get_untracked(), flushes: flushes.get_untracked() };
-        if let Err(error) = start_cluster(panel, scenario, storage) {
-            start_error.set(Some(error));
-        }
-    };
+    let storage =
+        move || Storage { has_volumes: has_volumes.get_untracked(), flushes: flushes.get_untracked() };
+    let start = move |scenario| start_error.set(start_cluster(panel, scenario, storage()).err());
     let on_submit = move |event: leptos::ev::SubmitEvent| {
         event.prevent_default();
         match parsed.get_untracked() {
-            Ok(shape) => start(
-                ClusterShape { is_zone_aware: shape.zones > 1 && is_zone_aware.get_untracked(), ..shape }
-                    .scenario(),
-            ),
+            Ok(shape) => {
+                let shape =
+                    ClusterShape { is_zone_aware: shape.zones > 1 && is_zone_aware.get_untracked(), ..shape };
+                match &described {
+                    Some(facts) if shape.ingesters <= MAX_SINGLE_BINARY_PODS => {
+                        start_described(panel, facts.clone(), shape, storage());
+                    }
+                    _ => start(shape.scenario()),
+                }
+            }
             Err(ShapeErrors { ingesters: Some(_), .. }) => browser::focus("own-ingesters"),
             Err(ShapeErrors { zones: Some(_), .. }) => browser::focus("own-zones"),
             Err(_) => browser::focus("own-replication-factor"),
@@ -74,7 +85,7 @@ pub(crate) fn ClusterForm() -> impl IntoView {
             <h3 id="lab-presets">"Start with this many ingesters"</h3>
             <div class="lab-own-presets" role="group" aria-labelledby="lab-presets">{ClusterShape::PRESETS.map(preset_button)}</div>
             <h3>"Or with your own numbers"</h3>
-            {carried.map(|_| view! { <p class="note" data-testid="own-carried">"These numbers come from What if."</p> })}
+            {is_from_what_if.then(|| view! { <p class="note" data-testid="own-carried">"These numbers come from What if."</p> })}
             <NumberField id="own-ingesters" label="Ingesters" text=ingesters error=error_of(|errors| errors.ingesters) />
             <NumberField id="own-zones" label="Zones" text=zones error=error_of(|errors| errors.zones) />
             <NumberField id="own-replication-factor" label="Replication factor" text=replication_factor
@@ -126,18 +137,40 @@ fn start_cluster(
     let edited = panel.draft.get_untracked().apply_cluster_wide(&opened);
     let scenario = edited.and_then(|edited| keep_settings(scenario?, &opened, &edited));
     let scenario = scenario.map_err(|error| error.to_string())?;
-    let label = cluster_label(&scenario);
-    session.error_message.set(None);
+
     let mut spec = RunSpec::from(scenario);
     spec.settings = opened_spec.settings;
     spec.settings.volumes = storage.has_volumes;
     spec.options.ingester.flush_on_shutdown = storage.flushes;
-    let shape = ClusterShape::of_run(&spec);
-    if session.open_and_play(spec) {
-        CarriedCluster { shape, origin: Origin::Simulate }.store();
+    if opened_spec.name == DESCRIBED_NAME {
+        spec.settings.chunks = ChunkStorage::ObjectStore;
+    }
+    open_cluster(panel, &spec, None);
+    Ok(())
+}
+
+fn start_described(
+    panel: SettingsPanelContext,
+    mut facts: ClusterFacts,
+    numbers: ClusterShape,
+    storage: Storage,
+) {
+    facts.ingesters.update(numbers.ingesters);
+    facts.zones.update(numbers.zones);
+    facts.zone_awareness.update(numbers.is_zone_aware);
+    facts.replication_factor.update(numbers.replication_factor);
+    facts.durability.has_volumes.update(storage.has_volumes);
+    facts.durability.flush_on_shutdown.update(storage.flushes);
+    open_cluster(panel, &to_run(ClusterShape::settle(&facts)), Some(facts));
+}
+
+fn open_cluster(panel: SettingsPanelContext, spec: &RunSpec, described: Option<ClusterFacts>) {
+    let session = panel.session;
+    session.error_message.set(None);
+    if session.open_and_play(spec.clone()) {
+        CarriedCluster::store_run(spec, described);
         panel.draft.set(Default::default());
         session.side_tab.set(None);
-        session.announcement.set(format!("Started your cluster: {label}."));
+        session.announcement.set(format!("Started your cluster: {}.", cluster_label(&spec.base())));
     }
-    Ok(())
 }

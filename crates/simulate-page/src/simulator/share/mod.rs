@@ -13,13 +13,13 @@ use leptos::prelude::*;
 pub(super) use panel::SharePanel;
 use ringside_browser::browser;
 use ringside_browser::handover::{CarriedCluster, take_pending_scenario};
+use ringside_change::release::to_run;
 use ringside_components::page::{PageContext, drag_has_files, listen_on_window};
 use ringside_engine::base::query;
 use ringside_engine::sim::experiment::catalog;
 use ringside_simulator::actions::menu::MenuTarget;
 use ringside_simulator::run::ownership::CloudMode;
-use ringside_simulator::setup::from_ring::ScenarioAt;
-use ringside_simulator::setup::own_cluster::cluster_label;
+use ringside_simulator::setup::own_cluster::{DESCRIBED_NAME, cluster_label};
 use ringside_simulator::setup::shape::ClusterShape;
 use ringside_simulator::share::stored::StoredRun;
 use ringside_simulator::share::{FingerprintCheck, MAX_FILE_BYTES, Permalink, RunLink};
@@ -37,8 +37,8 @@ enum RestoreStatus {
     Seeking { permalink: Box<RunLink>, autoplay: bool },
     /// The run has reached the shared time, and was compared with the fingerprint in the link or file.
     Checked(FingerprintCheck),
-    /// The cluster was started with the numbers from What if.
-    CarriedOver(ClusterShape),
+    /// The cluster was started from What if.
+    CarriedOver,
 }
 
 /// The state for opening links and files, provided as Leptos context.
@@ -89,9 +89,8 @@ pub(super) fn open_from_url(session: SimulatorSession) {
 /// tab had, the cluster from What if, and a healthy cluster.
 fn open_first_run(session: SimulatorSession, restore: RestoreContext, uses_storage: bool) {
     let stored = uses_storage.then(tab_storage::take).flatten();
-    let opened_pending = take_pending_scenario().is_some_and(|(ScenarioAt { scenario, at }, autoplay)| {
-        open_permalink(session, restore, RunLink { at, ..RunLink::new(scenario.into()) }, autoplay)
-    });
+    let opened_pending = take_pending_scenario()
+        .is_some_and(|(link, autoplay)| open_permalink(session, restore, link, autoplay));
     // After a reload the link is still in the address, but the stored run has what the user did since.
     let continues_link =
         tab_storage::is_link_revisited() && stored.as_ref().is_some_and(|run| run.link == url_query());
@@ -105,10 +104,10 @@ fn open_first_run(session: SimulatorSession, restore: RestoreContext, uses_stora
     });
     session.error_message.set(link_error);
     let carried = uses_storage.then(CarriedCluster::take_new).flatten();
-    let startable = carried.filter(|shape| !opened_stored && shape.is_valid());
-    let scenario = startable.and_then(|shape| shape.to_run().ok());
-    if scenario.is_some_and(|scenario| session.open_and_play(scenario)) {
-        return restore.status.set(startable.map(RestoreStatus::CarriedOver));
+    let startable =
+        carried.as_ref().map(ClusterShape::settle).filter(|shape| !opened_stored && shape.is_valid());
+    if startable.is_some_and(|shape| session.open_and_play(to_run(shape))) {
+        return restore.status.set(Some(RestoreStatus::CarriedOver));
     }
     if !opened_stored && let Some(scenario) = catalog::find(DEFAULT_SCENARIO) {
         session.open_and_play(scenario);
@@ -283,11 +282,12 @@ pub(super) fn MismatchWarning() -> impl IntoView {
     let is_mismatch = move || matches!(restore.status.get(), Some(RestoreStatus::Checked(_)));
     let text = move || match restore.status.get()? {
         RestoreStatus::Seeking { .. } | RestoreStatus::Checked(FingerprintCheck::Same(_)) => None,
-        RestoreStatus::CarriedOver(shape) => {
+        RestoreStatus::CarriedOver => {
             session.edit_count.track();
             let scenario = session.with(|state| state.simulator.current().spec().base())?;
-            (ClusterShape::of(&scenario) == shape)
-                .then(|| format!("This is your cluster from What if: {}.", cluster_label(&scenario)))
+            (scenario.name == DESCRIBED_NAME).then(|| {
+                format!("This is your cluster from What if: {}. {}", cluster_label(&scenario), scenario.about)
+            })
         }
         RestoreStatus::Checked(FingerprintCheck::Other { shared, here }) => Some(format!(
             "You may not see what was shared: the link was changed, or this version of Ringside runs it differently from the \

@@ -1,0 +1,409 @@
+//! The one written form of a cluster: the same names and values in links, in `--set` and in a tab's storage. It has
+//! numbers, our own words and a rule's ID, and so never any of the reader's text.
+
+use ringside_engine::base::query;
+use ringside_engine::base::text::format_list;
+use ringside_engine::sim::StoreKind;
+
+use super::fact::distinct;
+use super::{
+    Chart, ClaimDeletion, ClusterFacts, Fact, FindingWords, Minio, Mode, Reason, StoppingFinding, Storage,
+    Update,
+};
+
+/// The setting that says how the others are known, such as `zones,volumes:off:on,unread-values`. A name alone is a
+/// default. With a colon it is unknown, and its candidates follow.
+pub const SOURCES: &str = "facts";
+pub const UNREAD_VALUES: &str = "unread-values";
+const STOPPED_BY: &str = "stopped-by:";
+const MAX_SOURCES: usize = 64;
+const MAX_CANDIDATES: usize = 6;
+
+/// How released links wrote these in `facts`.
+const OLDER_ITEMS: [(&str, &str, &str); 6] = [
+    ("manual-updates", "manual_updates", "on"),
+    ("claim-deleted", "claims", "deleted"),
+    ("claim-kept", "claims", "kept"),
+    ("no-wal", "wal", "off"),
+    ("minio", "minio", "volume"),
+    ("ephemeral-minio", "minio", "empty-dir"),
+];
+
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{name} can't be {value:?}: it takes {allowed}")]
+pub struct SettingError {
+    pub name: &'static str,
+    pub value: String,
+    pub allowed: String,
+}
+
+/// A type whose values are written as words.
+pub trait Named: Copy + PartialEq + 'static {
+    const NAMED: &[(Self, &str)];
+
+    fn name(self) -> &'static str {
+        Self::NAMED.iter().find(|(value, _)| *value == self).map_or("", |(_, name)| name)
+    }
+
+    fn named(name: &str) -> Option<Self> {
+        Self::NAMED.iter().find(|(_, other)| *other == name).map(|(value, _)| *value)
+    }
+}
+
+macro_rules! names {
+    ($($type:ty { $($value:expr => $name:literal),* $(,)? })*) => {
+        $(impl Named for $type {
+            const NAMED: &[(Self, &str)] = &[$(($value, $name)),*];
+        })*
+    };
+}
+
+names! {
+    bool { true => "on", false => "off", true => "true", false => "false" }
+    Mode { Self::Distributed => "distributed", Self::SimpleScalable => "simple-scalable", Self::SingleBinary => "single-binary" }
+    Chart { Self::Grafana => "grafana", Self::Community => "community", Self::OlderCommunity => "older-community", Self::Retired => "retired" }
+    Storage { Self::ObjectStore => "object-store", Self::Filesystem => "filesystem", Self::OwnVolume => "own-volume", Self::EmptyDir => "empty-dir" }
+    Minio { Self::Off => "off", Self::OnClaims => "volume", Self::Ephemeral => "empty-dir" }
+    Update { Self::Rolling => "one-in-each-zone", Self::Operator => "zone-after-zone", Self::OneAtATime => "one-at-a-time" }
+    StoreKind { Self::Memberlist => "memberlist", Self::Consul => "consul", Self::Etcd => "etcd", Self::Inmemory => "inmemory" }
+    ClaimDeletion {
+        Self { when_deleted: false, when_scaled: false } => "kept",
+        Self { when_deleted: true, when_scaled: false } => "deleted-with-set",
+        Self { when_deleted: false, when_scaled: true } => "deleted-when-scaled",
+        Self { when_deleted: true, when_scaled: true } => "deleted",
+    }
+}
+
+trait Written: Clone + PartialEq {
+    fn write(self) -> String;
+
+    /// The error says what is allowed.
+    fn parse(text: &str) -> Result<Self, String>;
+}
+
+impl<T: Named> Written for T {
+    fn write(self) -> String {
+        self.name().to_owned()
+    }
+
+    fn parse(text: &str) -> Result<Self, String> {
+        Self::named(text)
+            .ok_or_else(|| format_list(&Vec::from_iter(Self::NAMED.iter().map(|(_, name)| name))))
+    }
+}
+
+impl Written for usize {
+    fn write(self) -> String {
+        self.to_string()
+    }
+
+    fn parse(text: &str) -> Result<Self, String> {
+        text.parse::<u32>().map(|number| number as Self).map_err(|_| "a whole number".to_owned())
+    }
+}
+
+/// A fact of any type.
+trait Field {
+    fn write(&self) -> Fact<String>;
+    fn parse(&mut self, texts: Fact<&str>) -> Result<(), String>;
+}
+
+impl<T: Written> Field for Fact<T> {
+    fn write(&self) -> Fact<String> {
+        self.map(&T::write)
+    }
+
+    fn parse(&mut self, texts: Fact<&str>) -> Result<(), String> {
+        *self = match texts {
+            Fact::Stated(text, line) => Self::Stated(T::parse(text)?, line),
+            Fact::Default(text) => Self::Default(T::parse(text)?),
+            Fact::Unknown(reason, texts) => {
+                Self::Unknown(reason, texts.into_iter().map(T::parse).collect::<Result<_, _>>()?)
+            }
+        };
+        Ok(())
+    }
+}
+
+/// Declares each setting once, so that whatever treats all of them can't forget one.
+macro_rules! settings {
+    ($($name:literal => $($field:ident).+ $([$index:literal])?,)*) => {
+        impl ClusterFacts {
+            /// In the order in which unknown ones are asked for.
+            pub const NAMES: &[&str] = &[$($name),*];
+
+            fn field(&self, name: &str) -> Option<&dyn Field> {
+                match name {
+                    $($name => Some(&self.$($field).+$([$index])?),)*
+                    _ => None,
+                }
+            }
+
+            fn field_mut(&mut self, name: &str) -> Option<&mut dyn Field> {
+                match name {
+                    $($name => Some(&mut self.$($field).+$([$index])?),)*
+                    _ => None,
+                }
+            }
+
+            /// Allows for `other` as well. Where the two differ, `reason` is why the fact is unknown.
+            pub fn widen(&mut self, other: &Self, reason: &Reason) {
+                self.files.charts.extend(&other.files.charts);
+                self.files.charts.dedup();
+                self.files.has_old_chunks_on_disk |= other.files.has_old_chunks_on_disk;
+                $(self.$($field).+$([$index])?.widen(&other.$($field).+$([$index])?, reason);)*
+            }
+
+            /// Records something that wasn't used. If it `is_on_top` of what was, it may also replace what that states.
+            pub fn add_unread(&mut self, name: String, is_on_top: bool) {
+                self.unread.push(name);
+                $(self.$($field).+$([$index])?.doubt(is_on_top);)*
+            }
+        }
+    };
+}
+
+settings! {
+    "ingesters" => ingesters,
+    "zones" => zones,
+    "replication_factor" => replication_factor,
+    "heartbeat_timeout" => heartbeat_timeout_secs,
+    "volumes" => durability.has_volumes,
+    "storage" => durability.storage,
+    "flush_on_shutdown" => durability.flush_on_shutdown,
+    "mode" => mode,
+    "stream_limit" => stream_limit,
+    "unready_pods" => lists_unready_pods,
+    "how" => update,
+    "chart" => chart,
+    "zone_awareness" => zone_awareness,
+    "zone_percent" => zone_percent,
+    "manual_updates" => is_manual,
+    "unregister_on_shutdown" => unregisters,
+    "wal" => durability.has_wal,
+    "grace_period" => durability.grace_secs,
+    "minio" => minio,
+    "claims" => claim_deletion,
+    "ring_store" => ring_store,
+    "heartbeat_period" => heartbeat_period_secs,
+    "max_chunk_age" => max_chunk_age_secs,
+    "chunk_idle_period" => chunk_idle_secs,
+    "readiness_delay" => readiness_delay_secs,
+    "liveness_limit" => liveness_limit_secs,
+    "flush_time" => flush_secs,
+    "wal_replay" => replay_secs,
+    "read" => other_pods[0],
+    "backend" => other_pods[1],
+    "distributor" => other_pods[2],
+    "querier" => other_pods[3],
+    "query_frontend" => other_pods[4],
+    "query_scheduler" => other_pods[5],
+    "index_gateway" => other_pods[6],
+    "compactor" => other_pods[7],
+    "ruler" => other_pods[8],
+}
+
+impl ClusterFacts {
+    pub fn is_setting(name: &str) -> bool {
+        name == SOURCES || Self::NAMES.contains(&name)
+    }
+
+    /// Whether leaving a setting out means the same as this value.
+    pub fn is_implied(name: &str, value: &str) -> bool {
+        matches!(value, "" | "unknown" | "default") || Self::BLANK.get(name).candidates() == [value]
+    }
+
+    pub fn get(&self, name: &str) -> Fact<String> {
+        self.field(name).map_or(Fact::ABSENT, Field::write)
+    }
+
+    /// It ignores what isn't a value of that setting.
+    pub fn put(&mut self, name: &str, fact: Fact<&str>) {
+        if let Some(field) = self.field_mut(name) {
+            let _ = field.parse(fact);
+        }
+    }
+
+    /// The reader has stated this setting, or dismissed the unread values.
+    pub fn settle(&mut self, name: &str) {
+        if let Some(value) = self.get(name).assumed() {
+            self.put(name, Fact::Stated(&value, None));
+        }
+        // No form has a field for these, so they go when what they belong to is edited.
+        match name {
+            "how" => self.is_manual = Self::BLANK.is_manual,
+            "chart" | "mode" => self.claim_deletion = Fact::ABSENT,
+            "volumes" | "flush_on_shutdown" => self.durability.has_wal = Self::BLANK.durability.has_wal,
+            "storage" => self.minio = Self::BLANK.minio,
+            UNREAD_VALUES => self.unread.clear(),
+            _ => {}
+        }
+    }
+
+    /// The settings that aren't implied, and then their sources.
+    pub fn write(&self) -> Vec<(&'static str, String)> {
+        let mut settings = Vec::new();
+        let mut sources = Vec::new();
+        for &name in Self::NAMES {
+            let fact = self.get(name);
+            let value = fact.assumed().unwrap_or_default();
+            let is_implied = Self::is_implied(name, &value);
+            match fact {
+                Fact::Default(_) if !is_implied => sources.push(name.to_owned()),
+                // One item covers all that unread values may change.
+                Fact::Unknown(Reason::UnreadValues, _) => {}
+                Fact::Unknown(_, ref candidates) if fact != Fact::ABSENT => {
+                    sources.push(format!("{name}:{}", candidates.join(":")));
+                }
+                _ => {}
+            }
+            match (name, self.unregisters.assumed()) {
+                _ if is_implied => {}
+                // A released question takes no other words for it.
+                ("unregister_on_shutdown", Some(is_on)) => settings.push((name, is_on.to_string())),
+                _ => settings.push((name, value)),
+            }
+        }
+        sources.extend(self.unread.first().map(|_| UNREAD_VALUES.to_owned()));
+        sources.extend(self.stopped_by.as_ref().map(|finding| format!("{STOPPED_BY}{}", finding.rule)));
+
+        if !sources.is_empty() {
+            settings.push((SOURCES, sources.join(",")));
+        }
+        settings
+    }
+
+    /// `lookup` gives the value of a setting, or an empty text.
+    pub fn read<'a>(lookup: &dyn Fn(&str) -> &'a str) -> Result<Self, SettingError> {
+        let mut cluster = Self::BLANK;
+        for &name in Self::NAMES {
+            let value = lookup(name);
+            if let Some(field) = cluster.field_mut(name)
+                && !matches!(value, "" | "unknown" | "default")
+            {
+                field.parse(Fact::Stated(value, None)).map_err(|allowed| invalid(name, value, allowed))?;
+            }
+        }
+
+        for (index, item) in lookup(SOURCES).split(',').filter(|item| !item.is_empty()).enumerate() {
+            if index >= MAX_SOURCES || cluster.read_source(item, lookup).is_none() {
+                return Err(invalid(
+                    SOURCES,
+                    item,
+                    "the names of a cluster’s settings, as in a shared link".into(),
+                ));
+            }
+        }
+        Ok(cluster)
+    }
+
+    fn read_source<'a>(&mut self, item: &str, lookup: &dyn Fn(&str) -> &'a str) -> Option<()> {
+        let is_unset = |name| lookup(name).is_empty();
+        match item {
+            UNREAD_VALUES => self.unread.push("some values".to_owned()),
+            "own-strategy" => return self.read_source("how:", lookup),
+            "unreadable-grace" => return self.read_source("grace_period:", lookup),
+            _ if let Some(rule) = item.strip_prefix(STOPPED_BY) => self.stopped_by = Some(stopped_by(rule)?),
+            _ if let Some(secs) = item.strip_prefix("grace-period:") => {
+                if is_unset("grace_period") {
+                    self.durability.grace_secs = Fact::Stated(usize::parse(secs).ok()?, None);
+                }
+            }
+            _ if let Some((_, name, value)) =
+                OLDER_ITEMS.into_iter().find(|(older, name, _)| *older == item && is_unset(name)) =>
+            {
+                self.put(name, Fact::Stated(value, None));
+            }
+            _ if OLDER_ITEMS.iter().any(|(older, ..)| *older == item) => {}
+            _ => {
+                let (name, candidates) = item.split_once(':').unwrap_or((item, ""));
+                let value = self.field(name)?.write().assumed();
+                let others = candidates.split(':').filter(|other| !other.is_empty()).take(MAX_CANDIDATES);
+                let fact = match value.as_deref() {
+                    Some(value) if name == item => Fact::Default(value),
+                    None if name == item => return Some(()),
+                    value => Fact::Unknown(
+                        Reason::Key(name.replace('_', " ")),
+                        distinct(value.into_iter().chain(others)),
+                    ),
+                };
+                self.field_mut(name)?.parse(fact).ok()?;
+            }
+        }
+        Some(())
+    }
+}
+
+fn invalid(name: &'static str, value: &str, allowed: String) -> SettingError {
+    SettingError { name, value: value.chars().take(40).collect(), allowed }
+}
+
+/// A finding's own words can quote the reader's files, so a link only has its rule.
+fn stopped_by(rule: &str) -> Option<StoppingFinding> {
+    let is_id = (1..40).contains(&rule.len())
+        && rule.chars().all(|c| c.is_ascii_uppercase() || c.is_ascii_digit() || c == '-');
+    let words = FindingWords {
+        what: "Loki doesn’t work with these settings.".to_owned(),
+        explanation: format!(
+            "They break the rule {rule}. Give the files to My cluster or to ringside config, which say what to change."
+        ),
+    };
+    is_id.then(|| StoppingFinding { rule: rule.to_owned(), words })
+}
+
+impl From<ClusterFacts> for String {
+    fn from(cluster: ClusterFacts) -> Self {
+        query::encode(cluster.write().iter().map(|(name, value)| (*name, &**value)))
+    }
+}
+
+/// Ignores the parameters that aren't settings of a cluster.
+impl TryFrom<String> for ClusterFacts {
+    type Error = SettingError;
+
+    fn try_from(text: String) -> Result<Self, SettingError> {
+        let pairs: Vec<_> = query::decode(&text).collect();
+        Self::read(&|name| {
+            pairs.iter().rfind(|(key, _)| *key == name).and_then(|(_, value)| value.as_deref()).unwrap_or("")
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn rewrite(text: &str) -> String {
+        ClusterFacts::try_from(text.to_owned()).unwrap().into()
+    }
+
+    #[test]
+    fn values_and_their_sources_survive_being_written_and_read() {
+        let text =
+            rewrite("ingesters=3&volumes=off&wal=off&read=2&facts=ingesters,volumes:on:off,unread-values");
+
+        assert_eq!(text, rewrite(&text));
+        assert_eq!(ClusterFacts::try_from(text).unwrap().durability.has_volumes.candidates(), [false, true]);
+    }
+
+    #[test]
+    fn the_items_of_released_links_become_settings() {
+        assert_eq!(
+            rewrite("facts=no-wal,grace-period:20,minio,claim-deleted,manual-updates"),
+            "manual_updates=on&wal=off&grace_period=20&minio=volume&claims=deleted"
+        );
+    }
+
+    #[test]
+    fn a_link_can_hold_no_other_words() {
+        for text in [
+            "mode=%3Cb%3E",
+            "ingesters=-1",
+            "facts=secret",
+            "facts=volumes:maybe",
+            "facts=stopped-by:%3Cb%3E",
+        ] {
+            assert!(ClusterFacts::try_from(text.to_owned()).is_err(), "{text}");
+        }
+    }
+}

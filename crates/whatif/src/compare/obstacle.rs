@@ -1,0 +1,75 @@
+//! What keeps a route from being offered.
+
+use ringside_change::route::ChangeRoute;
+use ringside_change::route::step::{Action, Farewell};
+use ringside_cluster::facts::{Chart, ChunkStore, Storage};
+use ringside_simulator::setup::shape::ClusterShape;
+
+use super::model::Assumptions;
+
+/// Why no steps are printed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Obstacle {
+    /// The chunks are on an emptyDir, which a restart deletes.
+    ChunksInPod,
+    /// The change takes their volume away.
+    VolumeRemoved,
+    /// The number of pods changes, and each only reads its own.
+    ChunksNotShared,
+    /// The steps need endpoints that the Loki of a retired chart may lack.
+    OldLoki,
+    /// The chunks would have to move to a disk.
+    OtherDisk,
+    /// Only After has a storage.
+    UnknownStorage,
+}
+
+impl Assumptions {
+    pub(super) fn find_obstacle(self, route: &ChangeRoute) -> Option<Obstacle> {
+        let needs_endpoints = route.steps.iter().any(|step| {
+            matches!(
+                step.action,
+                Action::PrepareRollout
+                    | Action::Remove
+                    | Action::Drain(_)
+                    | Action::Replace(_, Farewell::Drain)
+            )
+        });
+        let is_retired = route.start.shape.chart == Some(Chart::Retired);
+        self.find_disk_obstacle(route).or((is_retired && needs_endpoints).then_some(Obstacle::OldLoki))
+    }
+
+    /// A lone ingester often has filesystem storage, so its disk isn't given up on an assumption.
+    fn find_disk_obstacle(self, route: &ChangeRoute) -> Option<Obstacle> {
+        let now = route.start.shape;
+        let after = route.end().shape;
+        let [is_assumed, is_later_assumed] = self.is_storage_assumed;
+        let uses_filesystem = now.storage != Storage::ObjectStore;
+        let may_use_filesystem = uses_filesystem || is_assumed && now.ingesters == 1;
+        let is_copied = route.copies_chunks();
+        if is_assumed && !is_later_assumed {
+            return Some(Obstacle::UnknownStorage);
+        }
+        if is_copied && after.storage == Storage::ObjectStore {
+            return None;
+        }
+        if now.storage != after.storage && !(is_copied && after.storage == Storage::Filesystem) {
+            return Some(Obstacle::OtherDisk);
+        }
+        if !may_use_filesystem || route.steps.iter().all(|step| step.action.leaves_pods_alone()) {
+            return None;
+        }
+        let is_in_pod = |shape: ClusterShape| {
+            if is_assumed { !shape.has_volumes } else { shape.chunks() == ChunkStore::Ephemeral }
+        };
+        if is_in_pod(now) && !is_copied {
+            Some(Obstacle::ChunksInPod)
+        } else if is_in_pod(after) {
+            Some(Obstacle::VolumeRemoved)
+        } else if uses_filesystem && (now.ingesters, now.zones) != (after.ingesters, after.zones) {
+            Some(Obstacle::ChunksNotShared)
+        } else {
+            None
+        }
+    }
+}
