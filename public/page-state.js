@@ -17,6 +17,7 @@ import { ask, lazyWorker } from "./workers.js";
  * @property {string} [carried] Where the settings came from.
  * @property {string | null} [ask] The HTML of an open question, unless the answer brings that.
  * @property {Record<string, string>} [strip] The HTML of the facts, by ID.
+ * @property {string | null} [maskedValues] The values that the last edit has read, without names and secrets.
  * @property {string} [ignored] What the link has and the question doesn't.
  * @property {string | null} [unreadable] Why the files of the last edit couldn't be read.
  */
@@ -24,6 +25,8 @@ import { ask, lazyWorker } from "./workers.js";
 
 // Simulate has the same entry (crates/browser/src/handover.rs). Without storage, and in an iframe, each page has its own numbers.
 const CLUSTER_KEY = "ringside-cluster";
+// Before you merge starts from it (upgrade.js).
+const VALUES_KEY = "ringside-values";
 /** @param {(storage: Storage) => string | null | void} use */
 const withStorage = (use) => {
   try {
@@ -122,6 +125,8 @@ const flush = async () => {
     state = await ask(ready, { state: { ...state, cluster }, edits });
     pending.splice(0, edits.length);
     if (state.cluster) withStorage((storage) => storage.setItem(CLUSTER_KEY, state.cluster));
+    const { maskedValues } = state;
+    if (typeof maskedValues === "string") withStorage((storage) => storage.setItem(VALUES_KEY, maskedValues));
     if (pending.length) return;
     show(edits.some((edit) => "open" in edit));
     listener.update();

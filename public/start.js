@@ -13,6 +13,7 @@
   };
 
   window.ringsideAskRunner = async (request) => (await import("./workers.js")).askRunner(request);
+  window.ringsideAskWhatIf = async (request) => (await import("./workers.js")).askWhatIf(request);
 
   let home;
   const start = (module) => (module.started ??= open(module).catch((error) => reopen(module, error)));

@@ -268,6 +268,23 @@ const follow = () => {
   return true;
 };
 addEventListener("hashchange", follow);
+/**
+ * Starts from the values that were pasted into What if (page-state.js).
+ * @returns {void}
+ */
+const takeValues = () => {
+  let values;
+  try {
+    values = sessionStorage.getItem("ringside-values");
+  } catch {
+    // Without storage, the example stays.
+  }
+  if (!values || !isExample || location.hash.length > 20 || /[?&]embed=1/.test(location.search)) return;
+  clear();
+  show(EMPTY);
+  fields[0].value = fields[1].value = `# Your values from What if, with names and secrets masked. Edit the new file.\n${values}`;
+};
+takeValues();
 if (!follow() && !isExample) compute();
 // Readers of the example often have a question of their own, so the program loads when the page is idle.
 else addEventListener("load", () => (globalThis.requestIdleCallback ?? setTimeout)(() => start().catch(() => {})));

@@ -40,10 +40,48 @@ fn values_that_are_pasted_on_the_home_page_also_lead_to_the_table() {
     let page = Page::open(&site.address, Screen::DESKTOP);
     let script = "const field = document.querySelector('#home-paste'); field.value = arguments[0]; field.form.requestSubmit()";
     page.eval(script, &[include_str!("../fixtures/clusters/stack.yaml").into()]);
-    page.wait_for_text("#verdict-headline", "logs");
+    page.wait_for_text("#verdict-headline", "Each upgrade loses all stored logs");
     page.click("#values-survive");
     page.wait_for_text("#headline", "Each upgrade loses all stored logs");
     assert_eq!(page.text("#refused"), "");
+}
+
+#[test]
+fn a_lone_disk_is_the_headline_on_the_home_page_too() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    let script = "const field = document.querySelector('#home-paste'); field.value = arguments[0]; field.form.requestSubmit()";
+    page.eval(script, &[include_str!("../fixtures/clusters/one-pod.yaml").into()]);
+    page.wait_for_text("#verdict-headline", "but not a lost disk");
+    assert!(!page.text("main").contains("No ring page"));
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn one_pod_gains_no_object_store_on_the_next_pages() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    page.click("#nav-whatif");
+    paste(
+        &page,
+        &format!("# helm.sh/chart: loki-6.55.0\n{}", include_str!("../fixtures/clusters/one-pod.yaml")),
+    );
+    page.wait_for_text("main", "6.55");
+    page.wait_for_text("#headline", "but not a lost disk");
+
+    page.navigate("whatif/replication-factor.html");
+    page.wait_for_text("main", "all of its lines");
+    assert!(!page.text("main").contains("Older lines are in the object store"));
+    page.navigate("whatif/add-ingesters.html");
+    page.wait_for_text("#headline", "Before you add a pod, move the chunks to an object store");
+
+    page.navigate("whatif/plan.html");
+    let values = page.eval("return document.querySelector('#old').value", &[]);
+    assert!(values.as_str().is_some_and(|values| values.contains("SingleBinary")), "{values}");
+
+    page.click("#nav-simulate");
+    page.wait_for_text("[data-testid=arrival]", "from What if");
+    page.assert_console_is_clean();
 }
 
 #[test]

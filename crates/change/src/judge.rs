@@ -6,6 +6,7 @@ use ringside_engine::internal::IngesterPhase;
 use ringside_engine::sim::{GoDuration, SimulationError};
 use ringside_simulator::setup::shape::ClusterShape;
 
+use super::cluster::POD_REPLACEMENT;
 use super::driver::{ChangeRun, RecordedRun};
 use super::event::Event;
 use super::harm::Harm;
@@ -88,6 +89,13 @@ impl Event {
                 requests.failing_seconds = requests.failing_seconds * batches / simulated_batches;
             }
         }
+        if let Some(secs) = self.secs_until_first_probe(shape) {
+            outcome = outcome.lasting(secs);
+        }
+        if self.ends_in_crash_loop(shape) {
+            // An hour stands for "until you fix it".
+            outcome = outcome.lasting(3_600);
+        }
         Ok(JudgedEvent { event: self, shape, outcome, recorded })
     }
 
@@ -100,6 +108,25 @@ impl Event {
             Self::Crash { pods } => pods >= shape.replica_count(),
             _ => false,
         }
+    }
+
+    /// A Service sends nothing to the only pod before its first readiness probe. The simulator's clients don't wait for that.
+    pub fn secs_until_first_probe(self, shape: ClusterShape) -> Option<u64> {
+        let is_only_pod = shape.ingesters == 1 && shape.mode() != Mode::Distributed;
+        let restarts = matches!(self, Self::Upgrade | Self::Crash { .. });
+        (is_only_pod && restarts && !shape.lists_unready_pods)
+            .then_some(shape.readiness_delay_secs + POD_REPLACEMENT.0.as_secs())
+    }
+
+    /// Whether a pod comes back with a WAL that its liveness probe doesn't let it replay.
+    pub fn ends_in_crash_loop(self, shape: ClusterShape) -> bool {
+        let keeps_wal = match self {
+            Self::Crash { .. } => true,
+            Self::NodeOutage | Self::ZoneOutage => shape.has_volumes,
+            Self::Upgrade => shape.has_volumes && !(shape.flushes_on_shutdown && shape.does_last_flush_end()),
+            _ => false,
+        };
+        keeps_wal && shape.kills_replay()
     }
 
     /// A simulated pod has one disk, and only a single binary can keep chunks there.

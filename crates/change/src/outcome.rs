@@ -103,6 +103,20 @@ impl Outcome {
         Self { lines, pushes: RequestOutcome::of(lanes, RequestKind::Pushes), queries }
     }
 
+    /// What fails goes on failing for at least this long.
+    pub(super) fn lasting(mut self, secs: u64) -> Self {
+        /// Promtail and Alloy may give a push up from then on.
+        const RETRY_SECS: u64 = 255;
+
+        for requests in [&mut self.pushes, &mut self.queries].into_iter().filter(|it| it.has_failures()) {
+            requests.failing_seconds = requests.failing_seconds.max(secs);
+        }
+        if self.pushes.has_failures() && secs > RETRY_SECS {
+            self.lines = self.lines.max(LineOutcome::Dropped);
+        }
+        self
+    }
+
     pub fn has_failures(self) -> bool {
         self.pushes.has_failures() || self.queries.has_failures()
     }

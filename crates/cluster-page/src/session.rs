@@ -121,7 +121,8 @@ pub(super) struct ReadFailure {
 impl ReadFailure {
     pub(super) fn new(name: &str, error: impl Into<UnusableInput>) -> Self {
         let error = error.into();
-        let is_empty = matches!(error, UnusableInput::Foreign(UnsupportedInput::Nothing));
+        let is_harmless = matches!(&error, UnusableInput::Config(error) if error.is_harmless());
+        let is_empty = is_harmless || matches!(error, UnusableInput::Foreign(UnsupportedInput::Nothing));
         let may_matter = !(is_empty || may_be_unrelated(name) && error.is_unrelated());
         Self { reason: capitalize(&error.to_string()), may_matter }
     }
@@ -174,6 +175,7 @@ pub struct ClusterSession {
     pub(super) input_error: RwSignal<Option<String>>,
     /// The configurations that could be parsed.
     pub(super) configs: Memo<Arc<Vec<NamedConfigReport>>>,
+    pub(super) setup_files: Memo<Vec<SetupFile>>,
     pub(super) facts: Memo<Option<ClusterFacts>>,
 
     pub(super) log_state: RwSignal<LogReadState>,
@@ -259,6 +261,7 @@ impl ClusterSession {
             paste_count: StoredValue::new(0),
             input_error: RwSignal::new(None),
             configs,
+            setup_files: setup,
             facts,
             log_state: RwSignal::new(LogReadState::Idle),
             log_job: StoredValue::new_local(None),

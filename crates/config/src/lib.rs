@@ -68,6 +68,8 @@ use ringside_finding::{Diagnostic, FindingKind, Step};
 #[doc(hidden)]
 pub use rules::build_finding;
 #[doc(hidden)]
+pub use rules::cluster::check_manifests;
+#[doc(hidden)]
 pub use rules::misplaced::intended_path;
 pub use scenario::{ConfigScenario, build_scenario};
 #[doc(hidden)]

@@ -150,6 +150,11 @@ impl SetupFile {
         self.role == Role::ReleaseFile
     }
 
+    /// Its name and its text. `None` if that isn't valid YAML.
+    pub fn source(&self) -> Option<(&str, &str)> {
+        (!self.text.is_empty()).then_some((&self.name, &self.text))
+    }
+
     pub const fn report(&self) -> &ConfigReport {
         &self.alone.report
     }
@@ -227,6 +232,12 @@ pub fn read_setup(files: &[SetupFile]) -> Setup {
 fn apply_launchers(files: &[SetupFile], results: Vec<Examined>) -> Setup {
     let links = find_links(files);
     let mut all_facts = Vec::new();
+    let is_unused = |index: &usize| {
+        let Examined { report, facts } = &results[*index];
+        facts.is_none()
+            && report.findings.iter().any(|it| it.rule == "VALUES-UNREAD" && it.severity > Severity::Note)
+    };
+    let unused: Vec<_> = (0..files.len()).filter(is_unused).collect();
     let has_loki = files.iter().any(|file| file.role != Role::ClientConfig);
     let reports = files.iter().zip(results).enumerate().map(|(index, (file, examined))| {
         let to_file = || links.iter().filter(|link| link.config == index);
@@ -257,15 +268,21 @@ fn apply_launchers(files: &[SetupFile], results: Vec<Examined>) -> Setup {
         report.findings.extend(file.repair.clone());
         report.findings.extend(health::check(&file.services));
         sort::by_key(&mut report.findings, |finding| Verdict::from(finding.severity));
-        all_facts.extend(facts.map(|facts| (report.may_run(RingUser::Ingester), facts)));
+        all_facts.extend(facts.map(|facts| (index, report.may_run(RingUser::Ingester), facts)));
         NamedConfigReport { name: file.name.clone(), examined: report }
     });
     let reports: Vec<_> = reports.collect();
-    let facts = all_facts
-        .into_iter()
-        .min_by_key(|(is_ingester, facts)| (facts.files.charts.is_empty(), !is_ingester));
-    let mut facts = facts.map(|(_, facts)| facts);
 
+    sort::by_key(&mut all_facts, |(_, is_ingester, facts)| (facts.files.charts.is_empty(), !is_ingester));
+    let mut all_facts = all_facts.into_iter();
+    let mut facts = all_facts.next().map(|(.., facts)| facts);
+    if let Some(facts) = &mut facts {
+        let other_releases =
+            all_facts.filter(|(.., other)| !other.files.charts.is_empty()).map(|(index, ..)| index);
+        for index in other_releases.chain(unused).take(MAX_LINKS) {
+            facts.add_unread(display_value(&files[index].name), true);
+        }
+    }
     // Without a chart, the files that start Loki and the configurations of its other processes can also stop it.
     if let Some(facts) = &mut facts
         && facts.files.charts.is_empty()
@@ -311,8 +328,15 @@ pub fn read_layers(files: &[(&str, &str)]) -> Result<ClusterFacts, LayersError> 
             }
             result => result.map_err(|cause| in_file(name, cause)),
         };
-        let files = files.iter().map(read).collect::<Result<Vec<_>, _>>()?;
-        apply_launchers(&files, files.iter().map(|file| file.alone.clone()).collect()).facts
+        let (skipped, used): (Vec<_>, Vec<_>) = files.iter().partition(|(name, text)| {
+            files.len() > 1 && SetupFile::read(name, text).is_err_and(|it| it.is_harmless())
+        });
+        let files = used.into_iter().map(read).collect::<Result<Vec<_>, _>>()?;
+        let mut facts = apply_launchers(&files, files.iter().map(|file| file.alone.clone()).collect()).facts;
+        if let Some(facts) = &mut facts {
+            facts.files.skipped.extend(skipped.into_iter().map(|(name, _)| display_value(name)));
+        }
+        facts
     };
     facts.ok_or(LayersError::NoLoki)
 }

@@ -153,6 +153,8 @@ finding_kinds! {
         Log = "log",
         /// A mistake in one config.
         Config = "config",
+        /// What the cluster in some values or manifests survives.
+        Survival = "survives",
         /// Something on the way to the processes, such as a login, kept their rings from being read. Or a file
         /// couldn't be read.
         Unread = "unread",

@@ -199,7 +199,7 @@ impl ClusterComparison {
     }
 
     pub(super) fn wal_replay_secs(&self) -> u64 {
-        let has_wal = self.new.options.ingester.wal && self.new.is_persistent;
+        let has_wal = self.new.options.ingester.wal && self.new.is_persistent();
         self.settings.count("wal_replay").unwrap_or(if has_wal { 30 } else { 0 }) as u64
     }
 
@@ -243,9 +243,9 @@ impl ClusterComparison {
 
     /// What this upgrade's restart does to log lines. A WAL that the new pods don't mount is as good as deleted.
     pub(super) fn judge_lines(&self) -> Option<Judgement> {
-        let mut durability = self.current().durability.clone()?;
+        let mut durability = self.current().durability()?.clone();
         if self.transition.loses_wal && durability.wal().as_read() == Some(Wal::Persistent) {
-            durability.has_volumes = match self.new.durability.as_ref().map(|new| &new.has_volumes) {
+            durability.has_volumes = match self.new.durability().map(|new| &new.has_volumes) {
                 Some(unknown) if unknown.as_read().is_none() => unknown.clone(),
                 _ => Fact::Stated(false, None),
             };
@@ -303,7 +303,7 @@ impl ClusterComparison {
         let ring_keys = RING_KEYS.iter().filter(|_| self.new.ingester_count() > 0);
         let values = ring_keys.filter_map(|key| self.new.report.get(key)).chain(chart_values);
         // What a retired chart sets is only partly known, but it isn't the user's template.
-        let is_retired = self.new.facts.is_some() && self.new.chart().is_none();
+        let is_retired = self.new.facts_of_values().is_some() && self.new.chart().is_none();
         let values = values.filter(|it| !is_retired || it.is_explicit() || it.key == REPLICATION_FACTOR_KEY);
         values.filter(|it| it.value == ConfigValue::Unknown).map(|it| it.key.as_str()).collect()
     }

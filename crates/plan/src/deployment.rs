@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use ringside_change::release::to_cluster;
 use ringside_cluster::facts::{
-    ClusterFacts, Durability, Fact, Judgement, MAX_GRACE_SECS, Reason, Update, Wal,
+    Chart, ClusterFacts, Durability, Fact, Judgement, MAX_GRACE_SECS, Reason, Update, Wal,
 };
 use ringside_cluster::version::Version;
 use ringside_config as config;
@@ -42,10 +42,8 @@ pub(super) struct DeployedCluster {
     /// The Kubernetes objects; `None` unless the file is rendered manifests.
     pub(super) installation: Option<Arc<Installation>>,
     pub(super) report: ConfigReport,
-    /// `None` unless the file has values for one of Loki's charts.
+    /// `None` for Loki's own configuration, which doesn't show the pods, and for other charts.
     pub(super) facts: Option<ClusterFacts>,
-    /// `None` for Loki's own configuration, which doesn't show the volumes.
-    pub(super) durability: Option<Durability>,
     /// The simulator options that model the cluster, including all its pod groups.
     pub(super) options: Options,
     /// Whether the file specifies the number of ingesters.
@@ -56,12 +54,9 @@ pub(super) struct DeployedCluster {
     pub(super) has_set_per_zone: bool,
     /// During a migration to zones, the old ingesters without zones also run.
     pub(super) migration: Option<ZoneMigration>,
-    /// Whether the ingesters' volumes outlive their pods, as far as the simulation needs to know.
-    pub(super) is_persistent: bool,
     /// What a new pod template does to the ingesters.
     pub(super) strategy: RolloutStrategy,
     pub(super) strategy_source: Option<EffectiveValue>,
-    pub(super) batch_percent: usize,
 }
 
 /// How ingesters restart.
@@ -88,16 +83,13 @@ impl DeployedCluster {
             options: config::build_scenario(&report)?.scenario.options,
             report,
             facts: None,
-            durability: None,
             has_replica_count: false,
             request_path,
             component: "singleBinary",
             has_set_per_zone: false,
             migration: None,
-            is_persistent: true,
             strategy: RolloutStrategy::Rolling,
             strategy_source: None,
-            batch_percent: 33,
         })
     }
 
@@ -125,9 +117,11 @@ impl DeployedCluster {
     }
 
     fn apply_facts(&mut self, facts: ClusterFacts) {
-        self.is_persistent = facts.durability.wal().candidates() == [Wal::Persistent];
         if let Some(flushes) = facts.durability.flush_on_shutdown.as_read() {
             self.options.ingester.flush_on_shutdown = flushes;
+        }
+        if let Some(secs) = facts.readiness_delay_secs.as_read() {
+            self.options.deployment.readiness_initial_delay = GoDuration::secs(secs as u64);
         }
         if let Some(secs) = facts.durability.grace_secs.as_read() {
             self.options.deployment.termination_grace_period =
@@ -139,7 +133,6 @@ impl DeployedCluster {
             Some(Update::OneAtATime) => self.strategy = RolloutStrategy::Manual,
             Some(Update::Rolling) | None => {}
         }
-        self.batch_percent = facts.zone_percent.assumed().unwrap_or(self.batch_percent);
 
         // A retired chart has no topology.
         if let (None, Some(mode), Some(count)) =
@@ -151,18 +144,36 @@ impl DeployedCluster {
             self.component = mode.component();
             self.has_replica_count = true;
         }
-        self.durability = Some(facts.durability.clone());
         self.facts = Some(facts);
     }
 
     /// What it does to log lines that every ingester is replaced.
     pub(super) fn judge_restart(&self) -> Option<Judgement> {
-        self.durability.as_ref().map(Durability::judge_restart)
+        self.durability().map(Durability::judge_restart)
+    }
+
+    pub(super) fn durability(&self) -> Option<&Durability> {
+        Some(&self.facts.as_ref()?.durability)
+    }
+
+    /// Whether the ingesters' WAL outlives their pods, as far as the simulation needs to know.
+    pub(super) fn is_persistent(&self) -> bool {
+        self.durability().is_none_or(|durability| durability.wal().candidates() == [Wal::Persistent])
+    }
+
+    pub(super) fn operator_strategy(&self) -> Strategy {
+        let percent = self.facts.as_ref().and_then(|facts| facts.zone_percent.assumed());
+        percent.map_or(Strategy::OPERATOR_DEFAULT, |percent| Strategy::ZoneAfterZone { percent })
+    }
+
+    /// The facts, unless they come from manifests.
+    pub(super) fn facts_of_values(&self) -> Option<&ClusterFacts> {
+        if self.installation.is_some() { None } else { self.facts.as_ref() }
     }
 
     /// Whether its Loki may lack the endpoints that drain an ingester.
     pub(super) fn is_outdated(&self) -> bool {
-        self.facts.as_ref().is_some_and(|facts| facts.files.charts.iter().all(|chart| chart.is_outdated()))
+        self.facts.as_ref().is_some_and(|facts| facts.chart.as_read() == Some(Chart::Retired))
     }
 
     /// Spreads `count` ingesters over the groups that run them, unless the file has their number.
@@ -178,12 +189,12 @@ impl DeployedCluster {
 
     /// How many pods the rollout operator restarts at once in a zone with `pod_count` pods.
     pub(super) fn operator_batch_size(&self, pod_count: usize) -> usize {
-        Strategy::ZoneAfterZone { percent: self.batch_percent }.batch_size(pod_count)
+        self.operator_strategy().batch_size(pod_count)
     }
 
     /// The fewest ingesters that the values let an autoscaler run.
     pub(super) fn autoscaler_minimum(&self) -> Option<usize> {
-        match &self.facts.as_ref()?.ingesters {
+        match &self.facts_of_values()?.ingesters {
             Fact::Unknown(Reason::Autoscaler, counts) => counts.first().copied(),
             _ => None,
         }
@@ -278,14 +289,7 @@ impl DeployedCluster {
             return Some(finding.words.what);
         }
 
-        let installation = self.installation.as_ref()?;
-        if installation.is_scaled_to_zero(Target::has_distributor) {
-            Some("No pod takes pushes.".to_owned())
-        } else if installation.is_scaled_to_zero(Target::has_querier) {
-            Some("No pod answers queries.".to_owned())
-        } else {
-            None
-        }
+        self.installation.as_ref()?.describe_missing_role().map(str::to_owned)
     }
 
     /// The same, unless it rests on a guessed version or number of processes. Files that are in use speak against a guess.

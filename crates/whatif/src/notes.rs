@@ -1,10 +1,13 @@
 //! Short answers beside the main one, such as what becomes of log lines.
 
+use std::time::Duration;
+
 use maud::{Markup, html};
 use ringside_change::route::step::Wait;
 use ringside_cluster::facts::Storage;
 use ringside_draw::timeline::format_share;
 use ringside_engine::base::markdown::{TextSpan, parse_spans};
+use ringside_engine::base::time::DurationStyle;
 use ringside_simulator::health::lines::{REPLAY_EXCEPTION, REPLAY_PAGE};
 use ringside_simulator::setup::shape::ClusterShape;
 use serde::Serialize;
@@ -59,6 +62,21 @@ pub(super) fn describe_short_grace(shape: ClusterShape) -> String {
         shape.flush_secs,
         Wait::IndexAfterFlush.describe_default()
     )
+}
+
+/// For how long a line can stay unflushed. A chunk can reach its age first, and then stay idle.
+pub(super) fn describe_unflushed_time(shape: ClusterShape) -> String {
+    let (age, idle) = (shape.max_chunk_age_secs, shape.chunk_idle_secs);
+    let format = |secs: u64| match secs {
+        ..3_600 => DurationStyle::Words.format(Duration::from_secs(secs)),
+        3_600 => "1 hour".to_owned(),
+        _ => format!("{} hours", secs.div_ceil(360) as f64 / 10.0),
+    };
+    if 4 * idle <= age {
+        format!("up to {}", format(age + idle))
+    } else {
+        format!("about {}, or up to {} in a quiet stream", format(age), format(age + idle))
+    }
 }
 
 /// The first two rows have the headings and the rule. The columns are padded, so that it also reads well in a terminal.
@@ -127,8 +145,9 @@ pub(super) fn describe_lost_lines(
         && Some(share) > gone
     {
         destroyed += &format!(
-            " Queries can lack lines of {} until the last copies are flushed, which can take over 2 hours.",
-            describe_streams(share)
+            " Queries can lack lines of {} until the last copies are flushed, which takes {}.",
+            describe_streams(share),
+            describe_unflushed_time(shape)
         );
     }
     if map.unwritable_share(lost) > 0.0 {

@@ -10,6 +10,7 @@
 //! | a request for `survives`, plus the `"rows"` of its last response and the state's `"finding"` | `{"html", "rows"}`: the next step; the last has `"share"` |
 //! | `{"cards", "at"}`: a run's link, and the playhead | `{"html"}`: its pods |
 //! | `{"read"}`: a ring, Helm values or a configuration | `{"settings", "note", "unknown", "ring"}`: the cluster in it |
+//! | `{"summarize"}`: a list of names and texts | the table's headline for them, or null |
 //! | `{"state", "edits"}` | the page's next state |
 //! | an invalid request | `{"error"}` |
 
@@ -34,6 +35,7 @@ use super::output::QueryJson;
 use super::run_view::cards::render_linked_cards;
 use super::supplement::{AnswerTable, Supplement};
 use super::survives::page::take_step;
+use super::survives::summary::Summary;
 use super::{Estimate, Samples, WhatIfAnswer, WhatIfQuery, WhatifError};
 
 /// Charts come in two fixed sizes, which the web UI scales, so that a new chart is never larger than the
@@ -86,6 +88,11 @@ pub fn respond_with_progress(request: &str, report_progress: &mut dyn FnMut(Dura
         Some(text) => reading::read_cluster(text).map_err(|error| error.to_string()),
         None if let Some(edits) = json["edits"].as_array() => {
             page::apply(&json["state"], edits).map_err(|error| error.to_string())
+        }
+        None if let Some(files) = json["summarize"].as_array() => {
+            let files: Vec<_> =
+                files.iter().filter_map(|file| file[0].as_str().zip(file[1].as_str())).collect();
+            Ok(json!(Summary::of_files(&files)))
         }
         None if let Some(link) = json["cards"].as_str() => {
             let cards = render_linked_cards(link, json["at"].as_i64().unwrap_or_default());

@@ -111,7 +111,7 @@ fn paste_field() -> Markup {
     html! {
         div id="paste" hidden {
             textarea rows="4" spellcheck="false" aria-label="Helm values"
-                placeholder="# Paste values.yaml, a HelmRelease, or the output of: helm get values loki -n loki" {}
+                placeholder="# Paste values.yaml, a HelmRelease, or the output of: helm get manifest loki -n loki" {}
             p class="error" role="alert" {}
             p class="row" {
                 button type="button" value="read" { "Read the text" }

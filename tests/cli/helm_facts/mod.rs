@@ -1,4 +1,4 @@
-//! Holds the reader of Helm values to what the real Helm renders from the same files.
+//! Holds the reader of Helm values to what the real Helm renders from the same files, and to the reader of manifests.
 //!
 //! `CHARTS` names a folder of unpacked charts to use instead of .tools/charts. `RINGSIDE_SEEDS` is a number of
 //! sets, or a range such as `95..96`.
@@ -16,7 +16,10 @@ use std::{env, fs};
 
 use generator::ValueSet;
 use manifests::Facts;
+use ringside_cluster::facts::ClusterFacts;
 use ringside_config::setup::read_layers;
+use ringside_plan::kubernetes::description::read_manifests;
+use ringside_simulator::setup::shape::ClusterShape;
 use ringside_testing::sweep;
 use serde::Deserialize;
 
@@ -33,6 +36,7 @@ fn every_fact_read_from_values_is_what_helm_renders_or_unknown() {
     let mut set_counts = BTreeMap::<String, usize>::new();
     let mut unknown_counts = BTreeMap::<&str, usize>::new();
     let mut fact_count = 0;
+    let mut shared_count = 0;
     let mut mismatches = Vec::new();
 
     for seed in sweep::seeds(SET_COUNT, SET_COUNT) {
@@ -43,13 +47,27 @@ fn every_fact_read_from_values_is_what_helm_renders_or_unknown() {
 
         let files: Vec<_> = FILE_NAMES.into_iter().zip(values.layers.iter().map(String::as_str)).collect();
         let facts = match read_layers(&files) {
-            Ok(facts) => facts.to_json(),
+            Ok(facts) => facts,
             Err(error) => {
                 mismatches.push(format!("{case}: refused: {error}"));
                 continue;
             }
         };
 
+        let rendered = fs::read_to_string(root.join(format!("{seed}/rendered.yaml"))).unwrap();
+        match read_manifests(&[("rendered.yaml", &rendered)]) {
+            Some(from_manifests) => {
+                for (name, [read, rendered]) in known_in_both(&facts, &from_manifests) {
+                    shared_count += 1;
+                    if read != rendered {
+                        mismatches.push(format!("{case}: {name}: {read} in values, {rendered} in manifests"));
+                    }
+                }
+            }
+            None => mismatches.push(format!("{case}: the manifests give no description")),
+        }
+
+        let facts = facts.to_json();
         for (name, expected) in truth {
             let fact = &facts[name];
             let actual = fact["value"].as_str().unwrap_or("nothing");
@@ -65,11 +83,29 @@ fn every_fact_read_from_values_is_what_helm_renders_or_unknown() {
     let unknown_count: usize = unknown_counts.values().sum();
     println!("Sets of values by chart: {set_counts:?}");
     println!("{unknown_count} of {fact_count} facts are unknown: {unknown_counts:?}");
+    println!("{shared_count} facts are known from both the values and their manifests.");
     assert!(mismatches.is_empty(), "{}\nThe files are in {}/SEED.", mismatches.join("\n"), root.display());
     assert!(
         unknown_count * 100 <= fact_count * MAX_UNKNOWN_PERCENT,
         "over {MAX_UNKNOWN_PERCENT} % are unknown"
     );
+    assert!(shared_count > fact_count, "the manifests say too little");
+}
+
+/// The settings that both descriptions know, with the value in each.
+fn known_in_both(first: &ClusterFacts, second: &ClusterFacts) -> Vec<(&'static str, [String; 2])> {
+    let value = |facts: &ClusterFacts, name: &str| {
+        let value = facts.get(name).as_read()?;
+        // Manifests have the number of pods that restart together, and several percentages give that.
+        let shape = ClusterShape::settle(facts);
+        Some(if name == "zone_percent" {
+            shape.strategy.batch_size(shape.set_size()).to_string()
+        } else {
+            value
+        })
+    };
+    let in_both = |name: &&'static str| Some((*name, [value(first, name)?, value(second, name)?]));
+    ClusterFacts::NAMES.iter().filter_map(in_both).collect()
 }
 
 #[derive(Deserialize)]

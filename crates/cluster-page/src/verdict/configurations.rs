@@ -8,14 +8,13 @@ use ringside_browser::handover::open_in_simulator;
 use ringside_config as config;
 use ringside_config::{ConfigFinding, ConfigScenario, EffectiveValue, Severity, ValueOrigin};
 use ringside_doctor::case::report::{NamedConfigReport, describe_origin};
-use ringside_engine::base::query;
 use ringside_engine::base::text::plural;
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::RunSettings;
 use ringside_finding::FindingKind;
 use ringside_simulator::setup::from_ring::ScenarioAt;
 use ringside_simulator::setup::shape::ClusterShape;
-use ringside_whatif::cluster::settings::{assume_worst, to_settings};
+use ringside_whatif::cluster::settings::assume_worst;
 
 use super::diagnosis::DiagnosisMemo;
 use crate::session::ClusterSession;
@@ -31,25 +30,13 @@ pub(crate) fn ConfigReports() -> impl IntoView {
     let has_headline = Memo::new(move |_| {
         has_config_headline.get() == Some(true) && session.configs.with(|all| all.len() == 1)
     });
-    let survival_link = move || {
-        let facts =
-            session.facts.get().filter(|facts| !facts.files.charts.is_empty() && !session.has_ring())?;
-        let settings = to_settings(&assume_worst(&facts));
-        let query = query::encode(settings.iter().map(|(name, value)| (&**name, &**value)));
-        Some(view! {
-            <p class="row wrap">
-                "Valid values can still lose logs."
-                <a class="button" id="values-survive" href=format!("whatif/survives.html?{query}")>"See what this cluster survives"</a>
-            </p>
-        })
-    };
     let sections = move || {
         let parts = Arc::unwrap_or_clone(session.configs.get()).into_iter().enumerate();
         parts
             .map(|(index, part)| view! { <ConfigSection part index has_headline=has_headline.get() /> })
             .collect_view()
     };
-    view! { {survival_link} {sections} }
+    view! { {sections} }
 }
 
 #[component]
@@ -63,8 +50,11 @@ fn ConfigSection(
     let run = config::build_scenario(&report).map_err(|error| error.to_string());
     let (notes, problems) =
         report.findings.into_iter().partition::<Vec<_>, _>(|finding| finding.severity == Severity::Note);
-    let count =
-        if problems.is_empty() { "nothing to do".into() } else { plural(problems.len() as u64, "finding") };
+    let count = match (problems.len(), notes.len()) {
+        (0, 0) => "nothing to do".into(),
+        (0, count) => format!("{count} good to know"),
+        (count, _) => plural(count as u64, "finding"),
+    };
     let session = expect_context::<ClusterSession>();
     let is_open = Memo::new(move |_| has_headline || !session.has_ring());
     let problems = (problems.into_iter().enumerate())

@@ -22,6 +22,7 @@ use ringside_engine::base::go::duration;
 use ringside_engine::dskit::ring::DisplayedState;
 use ringside_finding::FindingKind;
 
+use super::survival::Survival;
 use crate::live::hold::VerdictHold;
 use crate::session::{
     ClusterSession, FileContent, InputFile, LogReadState, may_be_unrelated, split_followed,
@@ -43,6 +44,7 @@ pub(crate) struct PageDiagnosis {
     /// Whether the latest responses look better than `diagnosis`, but haven't done so for long.
     pub(crate) is_held: bool,
     pub(crate) watches_only_rings: bool,
+    pub(crate) survival: Option<Survival>,
 }
 
 impl PageDiagnosis {
@@ -61,12 +63,13 @@ impl DiagnosisMemo {
             matches!(session.log_state.get(), LogReadState::Cancelled | LogReadState::Failed(_))
         });
         let hold = VerdictHold::new(session);
+        let survival = Survival::watch(session);
         Self(Memo::new(move |_| {
             // Wait until all files are open, because a subset of them could lead to the opposite verdict.
             if session.opening_count.get() > 0 {
                 None
             } else {
-                session.diagnose(have_logs_stopped.get(), hold)
+                session.diagnose(have_logs_stopped.get(), hold, survival.get())
             }
         }))
     }
@@ -91,7 +94,12 @@ impl DiagnosisMemo {
 }
 
 impl ClusterSession {
-    fn diagnose(self, have_logs_stopped: bool, hold: VerdictHold) -> Option<PageDiagnosis> {
+    fn diagnose(
+        self,
+        have_logs_stopped: bool,
+        hold: VerdictHold,
+        survival: Option<Survival>,
+    ) -> Option<PageDiagnosis> {
         let (log_report, configs) = (self.log_report.get(), self.configs.get());
         let (mut evidence, mut census) = (self.collect_evidence(), self.saved_pages.read().census.clone());
         self.add_followed_evidence(&mut evidence, &mut census);
@@ -123,10 +131,16 @@ impl ClusterSession {
         let process_states = rings::process_states(&inputs.witnesses, &assumptions);
         let has_wrong_clock = inputs.witnesses.len() > 1 && rings::has_wrong_clock(&inputs.witnesses);
         let skips_logs = inputs.skips_logs();
+        let has_only_files = inputs.has_only_configs() || skips_logs;
         let result = inputs.diagnose_with(&assumptions, browser::wall_clock());
         let (mut diagnosis, contradictions) = (result.situation, result.together);
         if let Some(coverage) = self.coverage() {
             wait_for_unasked_pods(&mut diagnosis, coverage);
+        }
+        if let Some(survival) = &survival
+            && has_only_files
+        {
+            survival.add_to(&mut diagnosis);
         }
         let latest_verdict = diagnosis.verdict;
         let diagnosis = hold.update(diagnosis, requests);
@@ -134,6 +148,7 @@ impl ClusterSession {
             is_held: diagnosis.verdict != latest_verdict,
             diagnosis,
             watches_only_rings,
+            survival,
             contradictions,
             assumptions,
             process_states,

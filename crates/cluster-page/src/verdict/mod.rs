@@ -6,6 +6,7 @@ pub(super) mod diagnosis;
 mod pending;
 pub(super) mod reasons;
 pub(super) mod status;
+mod survival;
 
 use std::sync::Arc;
 
@@ -22,6 +23,7 @@ use ringside_engine::base::text::format_short_list;
 use ringside_engine::base::time::WallTime;
 use ringside_finding::FindingKind;
 use status::StatusRows;
+use survival::Survival;
 
 use super::live::pods::ClusterGaps;
 use super::session::ClusterSession;
@@ -78,6 +80,7 @@ pub(super) fn DiagnosisSummary() -> impl IntoView {
 fn verdict_title(result: &PageDiagnosis) -> &'static str {
     match result.diagnosis.verdict {
         _ if healthy_lead(&result.diagnosis).is_some() => "Partly checked",
+        _ if result.diagnosis.is_about_survival() => "From your files",
         Verdict::Healthy if result.watches_only_rings => "Ring healthy",
         verdict => verdict.title(),
     }
@@ -111,6 +114,8 @@ fn VerdictDetails() -> impl IntoView {
         let follow_up = cluster_diagnosis.follow_up().map(|(label, fix)| (label, fix.to_owned()));
         (cluster_diagnosis.first.clone(), follow_up, cluster_diagnosis.avoid.clone())
     });
+    let survival = diagnosis
+        .select(|result| Some((result.survival.clone()?, result.has_headline_from(FindingKind::Survival))));
     let looks_healthy = diagnosis.select(|result| healthy_lead(&result.diagnosis).is_some());
     let steps = move || next_steps.get().map(|(first, then, avoid)| view! { <NextSteps first then avoid /> });
     view! {
@@ -120,11 +125,23 @@ fn VerdictDetails() -> impl IntoView {
         {move || quote.get().filter(|quote| !quote.is_empty()).map(|quote| view! {
             <p class="mono" id="verdict-quote">{quote}</p>
         })}
+        {move || survival.get().flatten().and_then(survival_view)}
         {(!expect_context::<ClusterSession>().page.is_embedded).then(StatusRows)}
         <Show when=move || looks_healthy.get() == Some(true) fallback=move || steps>
             <Fold id="to-be-sure" title="To be sure, read every ingester">{steps}</Fold>
         </Show>
     }
+}
+
+/// The reason for the headline if that `leads`, and the way to the table.
+fn survival_view((survival, leads): (Survival, bool)) -> Option<impl IntoView> {
+    let Survival::Known(summary) = survival else { return None };
+    Some(view! {
+        <p id="verdict-survival">{if leads { summary.detail } else { summary.headline }}</p>
+        <p class="row wrap">
+            <a class="button" class:primary=leads id="values-survive" href=summary.link>"See what this cluster survives"</a>
+        </p>
+    })
 }
 
 /// A line that says which pods' logs show the problem, and since when.

@@ -30,6 +30,14 @@ pub const OTHER_TARGETS: [Target; 9] = [
     Target::Ruler,
 ];
 
+/// When a probe that keeps failing kills its container. As in Kubernetes, 0 stands for a default.
+pub fn probe_limit_secs(delay_secs: usize, period_secs: usize, failure_threshold: usize) -> usize {
+    let period_secs = if period_secs == 0 { 10 } else { period_secs };
+    let failures = if failure_threshold == 0 { 3 } else { failure_threshold };
+    // 0 would mean that there is no such probe.
+    delay_secs.saturating_add(period_secs.saturating_mul(failures - 1)).clamp(1, 86_400)
+}
+
 /// In JSON, it is its written form.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
@@ -80,6 +88,10 @@ pub struct FileFacts {
     pub charts: Vec<ChartId>,
     /// The names of the values files, in the order in which they were merged.
     pub layers: Vec<String>,
+    /// The documents that weren't used, and can't change Loki's pods.
+    pub skipped: Vec<String>,
+    /// The workloads with ingesters, if manifests name them.
+    pub workloads: Vec<String>,
     /// Whether an earlier schema period has left chunks on the pods' disks.
     pub has_old_chunks_on_disk: bool,
 }
@@ -228,7 +240,13 @@ impl ClusterFacts {
         replay_secs: Fact::Default(30),
         unread: Vec::new(),
         stopped_by: None,
-        files: FileFacts { charts: Vec::new(), layers: Vec::new(), has_old_chunks_on_disk: false },
+        files: FileFacts {
+            charts: Vec::new(),
+            layers: Vec::new(),
+            skipped: Vec::new(),
+            workloads: Vec::new(),
+            has_old_chunks_on_disk: false,
+        },
     };
 
     /// Takes what a run, or a running ingester, has.

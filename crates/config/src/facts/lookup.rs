@@ -172,7 +172,7 @@ impl<'a> Reader<'a> {
     }
 
     /// The value of a flag of the ingesters.
-    fn flag(self, name: &str) -> Result<Option<Located<String>>, Reason> {
+    pub(super) fn flag(self, name: &str) -> Result<Option<Located<String>>, Reason> {
         let unknown = || Reason::Key(format!("the flag -{name}"));
         if self.deployer == Deployer::Other {
             return match self.file.startup.flags.get(name) {

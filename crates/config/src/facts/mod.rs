@@ -3,14 +3,17 @@
 
 mod lookup;
 mod pods;
+mod probes;
 pub(super) mod storage;
 
 use lookup::{Deployer, Read, Reader, parse_count, to_fact};
-use ringside_cluster::facts::{ChartId, ClaimDeletion, ClusterFacts, Fact, FileFacts, Mode, Reason, Update};
+use ringside_cluster::facts::{
+    ChartId, ClaimDeletion, ClusterFacts, Fact, FileFacts, Mode, Named, OTHER_TARGETS, Reason, Update,
+};
 use ringside_cluster::version::Version;
 use ringside_engine::base::go::duration;
 use ringside_engine::dskit::ring::push_quorum;
-use ringside_engine::sim::Target;
+use ringside_engine::sim::{StoreKind, Target};
 
 use super::helm::{self, retired, versions};
 use super::source::file::ConfigFile;
@@ -29,10 +32,23 @@ pub(super) fn read_facts(file: &ConfigFile<'_>) -> Option<ClusterFacts> {
     for unread in &file.layering.unread {
         facts.add_unread(unread.name.clone(), unread.is_on_top);
     }
+    for name in &file.layering.unused {
+        facts.add_unread(name.clone(), true);
+    }
     if file.tree.has_template_branches {
         facts.add_unread("the lines with templates".to_owned(), true);
     }
     Some(facts)
+}
+
+/// The WAL's folder and its line, if no chart that fits lets Loki write there.
+pub(super) fn find_unwritable_wal(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Option<(String, usize)> {
+    let mode = facts.mode.as_read()?;
+    let in_chart = |chart: &ChartId| {
+        let reader = Reader { file, deployer: Deployer::Chart(chart.version), mode };
+        if chart.is_retired { None } else { reader.unwritable_wal_folder() }
+    };
+    facts.files.charts.iter().map(in_chart).collect::<Option<Vec<_>>>()?.pop()
 }
 
 fn read_configuration(file: &ConfigFile<'_>) -> ClusterFacts {
@@ -126,10 +142,21 @@ fn combine(readings: Vec<ClusterFacts>, reason: &Reason) -> Option<ClusterFacts>
     })
 }
 
+fn count_pods(topology: Option<&Topology>, target: Target) -> Fact<usize> {
+    let pods = topology.and_then(|topology| topology.pods.iter().find(|pods| pods.target == target));
+    match pods.and_then(|pods| pods.count) {
+        Some(count @ 1..) => Fact::Stated(count, None),
+        _ => Fact::ABSENT,
+    }
+}
+
 impl Reader<'_> {
     fn facts(self, topology: Option<&Topology>) -> ClusterFacts {
         const TIMEOUT_KEYS: [&str; 2] =
             ["ingester.lifecycler.ring.heartbeat_timeout", "common.ring.heartbeat_timeout"];
+        const PERIOD_KEYS: [&str; 2] =
+            ["ingester.lifecycler.heartbeat_period", "common.ring.heartbeat_period"];
+        const STORE_KEYS: [&str; 2] = ["ingester.lifecycler.ring.kvstore.store", "common.ring.kvstore.store"];
         const LIMIT_KEY: &str = "limits_config.max_global_streams_per_user";
 
         let chart = match self.deployer {
@@ -141,6 +168,7 @@ impl Reader<'_> {
         };
         let update = to_fact(self.update(), &[]);
         let parse_secs = |text: &str| duration::parse(text).ok()?.as_secs().try_into().ok();
+        let secs = |keys: &[&str], default| to_fact(self.parsed_setting(keys, parse_secs, default), &[]);
         let deletions =
             [false, true].map(|deletes| ClaimDeletion { when_deleted: deletes, when_scaled: deletes });
         ClusterFacts {
@@ -158,12 +186,25 @@ impl Reader<'_> {
             update: update.clone(),
             zone_percent: to_fact(self.zone_percent(), &[]),
             is_manual: update.map(&|update| update == Update::OneAtATime),
-            heartbeat_timeout_secs: to_fact(self.parsed_setting(&TIMEOUT_KEYS, parse_secs, 60), &[]),
+            heartbeat_timeout_secs: secs(&TIMEOUT_KEYS, 60),
+            heartbeat_period_secs: secs(&PERIOD_KEYS, 5),
+            max_chunk_age_secs: secs(&["ingester.max_chunk_age"], 7_200),
+            chunk_idle_secs: secs(&["ingester.chunk_idle_period"], 1_800),
+            readiness_delay_secs: to_fact(self.readiness_delay_secs(), &[]),
+            liveness_limit_secs: to_fact(self.liveness_limit_secs(), &[]),
+            ring_store: to_fact(
+                self.parsed_setting(&STORE_KEYS, StoreKind::named, StoreKind::Memberlist),
+                &[],
+            ),
+            unregisters: self.unregisters(),
+            other_pods: OTHER_TARGETS.map(|target| count_pods(topology, target)),
             stream_limit: to_fact(self.parsed_setting(&[LIMIT_KEY], parse_count, 5_000), &[]),
             lists_unready_pods: to_fact(self.lists_unready_pods(), &[true, false]),
             files: FileFacts {
                 charts: Vec::from_iter(chart),
                 layers: self.file.layering.files.clone(),
+                skipped: self.file.layering.skipped.clone(),
+                workloads: Vec::new(),
                 has_old_chunks_on_disk: self.has_old_chunks_on_disk(),
             },
             ..ClusterFacts::BLANK

@@ -5,10 +5,10 @@ use ringside_cluster::version::Version;
 use ringside_engine::sim::Target;
 
 use super::lookup::{Deployer, Entry, Located, Read, Reader, to_fact, unreadable};
-use crate::Topology;
 use crate::helm::versions;
 use crate::request_path::{UNREADY_KEY_SINCE, publishes_unready_pods};
 use crate::value::parse_bool;
+use crate::{Topology, keys};
 
 const CHART_ZONES: usize = 3;
 
@@ -128,6 +128,19 @@ impl Reader<'_> {
             // The template takes 0 for no value.
             _ if self.has_shared_template() && self.count(&key, default)?.value == 0 => Err(Reason::Key(key)),
             _ => self.count(&key, default),
+        }
+    }
+
+    pub(super) fn unregisters(self) -> Fact<bool> {
+        const KEY: &str = "ingester.lifecycler.unregister_on_shutdown";
+
+        // With zones, the chart passes a flag, which only a later flag overrides.
+        let is_overridden = self.has_chart_zones().is_ok_and(|zones| zones.value);
+        let setting = if is_overridden { self.flag(&keys::flag_name(KEY)) } else { self.setting(KEY) };
+        match setting {
+            Ok(None) | Err(Reason::NotInFiles) => Fact::ABSENT,
+            Ok(Some(text)) if let Some(is_on) = parse_bool(&text.value) => Fact::Stated(is_on, text.line),
+            _ => Fact::Unknown(unreadable(KEY), vec![true, false]),
         }
     }
 

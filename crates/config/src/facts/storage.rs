@@ -11,6 +11,7 @@ use crate::value::parse_bool;
 
 #[doc(hidden)]
 pub const AUTO_DELETE_KEY: &str = "singleBinary.persistence.enableStatefulSetAutoDeletePVC";
+pub(crate) const TEST_SCHEMA_KEY: &str = "loki.useTestSchema";
 const FILESYSTEM: &str = "filesystem";
 const CHUNK_FOLDER_KEYS: [&str; 2] =
     ["storage_config.filesystem.directory", "common.storage.filesystem.chunks_directory"];
@@ -23,11 +24,19 @@ const CLAIM_KEPT_SINCE: Version = Version::new(18, 3, 0);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Volume {
+    /// The folder is among the files of the container.
+    Missing,
     Ephemeral,
     /// The StatefulSet has a template for it.
     Claimed,
     /// A claim of the user's own, or a folder on the node or on a server.
     External,
+}
+
+impl Volume {
+    const fn is_persistent(self) -> bool {
+        matches!(self, Self::Claimed | Self::External)
+    }
 }
 
 impl Reader<'_> {
@@ -84,23 +93,43 @@ impl Reader<'_> {
         if matches!(self.deployer, Deployer::Retired(chart, version) if version < chart.described_since) {
             return Err(unreadable("the defaults of so old a chart"));
         }
-        let folder = match self.setting("ingester.wal.dir")? {
+        let volume = self.volume_under(&self.wal_folder()?)?;
+        Ok(volume.with(if volume.value.is_persistent() { Wal::Persistent } else { Wal::Ephemeral }))
+    }
+
+    fn wal_folder(self) -> Read<String> {
+        Ok(match self.setting("ingester.wal.dir")? {
             Some(folder) if folder.value != "wal" => folder,
             _ => match self.setting("common.path_prefix")? {
                 Some(prefix) => prefix.with(format!("{}/wal", prefix.value)),
                 None => Located::default("wal".to_owned()),
             },
-        };
-        let volume = self.volume_under(&folder)?;
-        Ok(volume.with(if volume.value == Volume::Ephemeral { Wal::Ephemeral } else { Wal::Persistent }))
+        })
+    }
+
+    /// The chart makes the container's own files read-only, and mounts an emptyDir at /tmp in most modes.
+    pub(super) fn unwritable_wal_folder(self) -> Option<(String, usize)> {
+        let folder = self.wal_folder().ok()?;
+        let has_own_context =
+            ["defaults.containerSecurityContext".to_owned(), self.pod_key("containerSecurityContext")]
+                .iter()
+                .any(|key| self.is_set(key));
+        let is_read_only =
+            self.switch("loki.containerSecurityContext.readOnlyRootFilesystem", true).ok()?.value;
+        let is_unwritable = is_read_only
+            && !has_own_context
+            && self.wal().ok()?.value != Wal::Off
+            && self.volume_under(&folder).ok()?.value == Volume::Missing
+            && segments(&folder.value).first() != Some(&"tmp");
+        is_unwritable.then_some((folder.value, folder.line?))
     }
 
     fn chunks(self) -> Fact<ChunkStore> {
         let on_disk = self.chunk_folder().and_then(|folder| self.volume_under(&folder)).map(|volume| {
-            volume.with(if volume.value == Volume::Ephemeral {
-                ChunkStore::Ephemeral
-            } else {
+            volume.with(if volume.value.is_persistent() {
                 ChunkStore::OnVolume
+            } else {
+                ChunkStore::Ephemeral
             })
         });
         let on_disk = to_fact(on_disk, &[ChunkStore::OnVolume, ChunkStore::Ephemeral]);
@@ -113,7 +142,7 @@ impl Reader<'_> {
                     && self.chunk_folder().is_err() =>
             {
                 Fact::Unknown(
-                    unreadable("loki.useTestSchema"),
+                    unreadable(TEST_SCHEMA_KEY),
                     vec![ChunkStore::ObjectStore, ChunkStore::OnVolume],
                 )
             }
@@ -278,7 +307,7 @@ impl Reader<'_> {
         match innermost {
             Some(name) => self.named_volume(name),
             None if max_depth.is_some() => self.data_volume(),
-            None => Ok(folder.with(Volume::Ephemeral)),
+            None => Ok(folder.with(Volume::Missing)),
         }
     }
 

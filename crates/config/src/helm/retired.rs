@@ -15,6 +15,9 @@ pub struct RetiredChart {
     pub pods: &'static str,
     pub(crate) replicas: usize,
     pub(crate) grace_secs: usize,
+    pub(crate) readiness_delay_secs: usize,
+    /// `None` if it has no liveness probe for `/ready`.
+    pub(crate) liveness_delay_secs: Option<usize>,
     /// Where the chart mounts its volume.
     pub(crate) data_path: &'static str,
     /// The value that takes any of Loki's settings.
@@ -34,11 +37,14 @@ pub(crate) const LOKI_2: RetiredChart = RetiredChart {
     pods: "",
     replicas: 1,
     grace_secs: 4_800,
+    readiness_delay_secs: 45,
+    liveness_delay_secs: Some(45),
     data_path: "/data",
     settings: "config",
     sections: &[],
     defaults: &[
         ("ingester.lifecycler.ring.replication_factor", "1"),
+        ("ingester.chunk_idle_period", "3m"),
         ("ingester.wal.dir", "/data/loki/wal"),
         ("storage_config.filesystem.directory", "/data/loki/chunks"),
     ],
@@ -61,6 +67,8 @@ pub(crate) const DISTRIBUTED: RetiredChart = RetiredChart {
     pods: "ingester.",
     replicas: 1,
     grace_secs: 300,
+    readiness_delay_secs: 30,
+    liveness_delay_secs: Some(300),
     data_path: "/var/loki",
     settings: "loki.structuredConfig",
     sections: &[("schema_config", "loki.schemaConfig"), ("storage_config", "loki.storageConfig")],
@@ -78,6 +86,7 @@ const SIMPLE_SCALABLE: RetiredChart = RetiredChart {
     mode: Mode::SimpleScalable,
     pods: "write.",
     replicas: 3,
+    liveness_delay_secs: None,
     sections: &[
         ("common", "loki.commonConfig"),
         ("schema_config", "loki.schemaConfig"),

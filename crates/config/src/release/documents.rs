@@ -2,13 +2,19 @@
 
 use std::ops::Range;
 
+use ringside_engine::internal::sort;
+
 use super::installer::{Installer, Layer, Tool, Yaml, read_oci_repository};
+use super::paths::likeness;
 use crate::ConfigError;
 use crate::source::recognise::is_chart_values;
-use crate::source::wrapper;
+use crate::source::{helm_set, wrapper};
 use crate::syntax::merge::Nulls;
 use crate::syntax::terraform;
 use crate::syntax::yaml::{NodeId, YamlTree};
+
+/// Each is compared with the others. So further ones count as unused.
+const MAX_INSTALLERS: usize = 32;
 
 /// A file within the text that joins all files of a release.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -78,8 +84,13 @@ pub(crate) struct Documents {
     pub(crate) tree: YamlTree,
     /// The first syntax error in YAML that is embedded in a string.
     pub(crate) embedded_error: Option<ConfigError>,
-    pub(super) installers: Vec<TreeInstaller>,
+    /// Each with the name of its file.
+    pub(super) installers: Vec<(String, TreeInstaller)>,
     pub(super) values_files: Vec<ValuesFile>,
+    /// The documents that are neither values nor an installer.
+    pub(super) others: Vec<NodeId>,
+    /// What was given, may change the cluster, and isn't used.
+    pub(super) unused: Vec<String>,
 }
 
 impl Documents {
@@ -108,13 +119,21 @@ impl Documents {
         let source = text.get(file.range.clone()).ok_or(ConfigError::Empty)?;
         if terraform::has_release(source) || terraform::has_variables(source) {
             let releases = terraform::parse(&mut self.tree, text, file.range.clone())?;
-            let mut releases = releases.into_iter().map(|release| Cursor::new(&self.tree, release));
-            self.installers.extend(releases.find_map(Installer::read_release));
+            let releases =
+                releases.into_iter().filter_map(|it| Installer::read_release(Cursor::new(&self.tree, it)));
+            self.installers.extend(releases.map(|installer| (file.name.clone(), installer)));
             return Ok(());
         }
 
         let start = self.tree.documents.len();
-        self.tree.add_documents(text, file.range.clone())?;
+        let parsed = self.tree.add_documents(text, file.range.clone());
+        // A script only gives the chart's version. It is no error that it isn't YAML.
+        let has_map = self.tree.documents[start..].iter().any(|root| self.tree.node(*root).is_map());
+        if !file.name.is_empty() && !has_map && helm_set::has_command(source) {
+            self.tree.documents.truncate(start);
+            return Ok(());
+        }
+        parsed?;
         // SOPS leaves the keys of a values file readable, and adds one of its own.
         for index in start..self.tree.documents.len() {
             let root = self.tree.documents[index];
@@ -123,12 +142,15 @@ impl Documents {
             }
         }
         let mut roots = Vec::new();
-        for &root in self.tree.documents[start..].iter().filter(|root| self.tree.node(**root).is_map()) {
+        for &root in &self.tree.documents[start..] {
             let document = Cursor::new(&self.tree, root);
-            if OTHER_KEYS.iter().all(|key| document.at(key).is_null()) {
+            let installers = Installer::read_all(document);
+            if self.tree.node(root).is_map() && OTHER_KEYS.iter().all(|key| document.at(key).is_null()) {
                 roots.push(root);
+            } else if installers.is_empty() && !document.is_null() {
+                self.others.push(root);
             }
-            self.installers.extend(Installer::read(document));
+            self.installers.extend(installers.into_iter().map(|installer| (file.name.clone(), installer)));
         }
         if !roots.is_empty()
             || self.tree.documents[start..].iter().all(|root| self.tree.node(*root).is_null())
@@ -142,27 +164,61 @@ impl Documents {
         self.tree.documents.iter().map(|root| Cursor::new(&self.tree, *root))
     }
 
-    /// The first installer that names a chart, with what the other documents add to it.
+    /// The place of a file in a kustomization's list of patches.
+    fn patch_position(&self, name: &str) -> Option<usize> {
+        let mut patches = self
+            .all()
+            .flat_map(|it| [it.at("patchesStrategicMerge").list(), it.at("patches").list()].concat());
+        patches.position(|patch| {
+            patch.at("path").text().or(patch.text()).is_some_and(|path| likeness(name, path) > 0)
+        })
+    }
+
+    /// The first installer that names a chart, with what the other documents add to it. Other releases count as unused.
     pub(super) fn take_installer(&mut self) -> Option<TreeInstaller> {
-        let mut others = std::mem::take(&mut self.installers);
-        let rank = |it: &TreeInstaller| (it.tool != Tool::WrapperChart, it.chart.is_none());
-        let (index, _) = others.iter().enumerate().min_by_key(|(_, installer)| rank(installer))?;
-        let mut installer = others.remove(index);
-        for other in others {
+        if self.installers.len() > MAX_INSTALLERS {
+            self.unused.push("further releases and patches".to_owned());
+        }
+        let installers = std::mem::take(&mut self.installers).into_iter().take(MAX_INSTALLERS);
+        let mut others: Vec<_> =
+            installers.map(|(name, installer)| (self.patch_position(&name), installer)).collect();
+        sort::by_key(&mut others, |(position, it)| {
+            (it.tool != Tool::WrapperChart, *position, !it.names_source)
+        });
+        if others.is_empty() {
+            return None;
+        }
+        let (_, mut installer) = others.remove(0);
+
+        // Only a kustomization says in which order these apply.
+        let mut unordered = Vec::new();
+        let base_values = inline_values(&installer);
+        let mut is_installed = false;
+        for (position, other) in others {
             match (installer.tool, other.tool) {
-                (Tool::WrapperChart, Tool::WrapperChart) => {}
-                (Tool::WrapperChart, _) => {
+                (Tool::WrapperChart, tool) if tool != Tool::WrapperChart && !is_installed => {
+                    is_installed = true;
                     installer.layers.extend(other.layers);
                     installer.patches.extend(other.patches);
                 }
-                (Tool::Flux, Tool::Flux)
-                    if other.chart.is_none() || other.release_name == installer.release_name =>
-                {
+                (Tool::Flux, Tool::Flux) if is_patch_of(&other, &installer) => {
+                    if position.is_none() {
+                        unordered.extend(if other.names_source { base_values } else { None });
+                        unordered.extend(inline_values(&other));
+                    }
                     apply_patch(&mut installer, other);
                 }
-                _ => {}
+                _ => self.unused.push(other.describe()),
             }
         }
+        if unordered
+            .iter()
+            .enumerate()
+            .any(|(index, a)| unordered[..index].iter().any(|b| self.tree.conflict(*a, *b)))
+        {
+            self.unused.push("the order of the HelmRelease’s patches".to_owned());
+        }
+
         if let Some((url, version)) = self.all().rev().find_map(read_oci_repository)
             && installer.chart.is_none()
         {
@@ -171,6 +227,19 @@ impl Documents {
         }
         Some(installer)
     }
+}
+
+fn inline_values(installer: &TreeInstaller) -> Option<NodeId> {
+    installer.layers.iter().find_map(|layer| match layer {
+        Layer::Inline { values, .. } => *values,
+        _ => None,
+    })
+}
+
+fn is_patch_of(patch: &TreeInstaller, release: &TreeInstaller) -> bool {
+    let namespaces = patch.own_namespace.as_ref().zip(release.own_namespace.as_ref());
+    namespaces.is_none_or(|(own, other)| own == other)
+        && (!patch.names_source || patch.release_name == release.release_name)
 }
 
 /// Applies a Kustomize patch to a HelmRelease, in which a list replaces the earlier one.

@@ -54,7 +54,7 @@ impl Part {
         let mut roots: Vec<_> = documents.values_files.iter().flat_map(|file| file.roots.clone()).collect();
         roots.retain(|root| is_chart_values(tree, *root));
         let mut paths = Vec::new();
-        for layer in documents.installers.iter().flat_map(|installer| &installer.layers) {
+        for layer in documents.installers.iter().flat_map(|(_, installer)| &installer.layers) {
             match *layer {
                 Layer::Inline { values, .. } => roots.extend(values),
                 Layer::File { path: Some(path), .. } => {
@@ -75,7 +75,7 @@ impl Part {
                     .any(|root| is_chart_values(tree, root))
         };
         let kind = match documents.installers.first() {
-            Some(installer) => PartKind::Installer(installer.tool),
+            Some((_, installer)) => PartKind::Installer(installer.tool),
             None if !roots.is_empty() => PartKind::Values,
             None if documents.all().any(is_accessory) => PartKind::Accessory,
             None if documents.first_values().is_some_and(|root| is_fragment(Cursor::new(tree, root))) => {
@@ -85,6 +85,11 @@ impl Part {
         };
         let extent = roots.into_iter().map(|root| Extent::of(Cursor::new(tree, root))).max();
         Some(Self { kind, extent: extent.unwrap_or(Extent::Partial), paths })
+    }
+
+    /// Whether it has values or installs a chart.
+    pub fn is_of_helm(&self) -> bool {
+        matches!(self.kind, PartKind::Installer(_) | PartKind::Values)
     }
 
     /// Whether it lists the values files of its release.

@@ -2,6 +2,7 @@
 //! chart: which version they name, and in which order they pass values to Helm.
 
 use crate::syntax::merge::Nulls;
+use crate::value::display_value;
 
 /// The fields of a kustomization that change what Helm renders.
 pub(super) const PATCH_FIELDS: [&str; 7] = [
@@ -55,6 +56,10 @@ pub struct Installer<H> {
     pub version: Option<String>,
     pub release_name: Option<String>,
     pub namespace: Option<String>,
+    /// The namespace of a HelmRelease itself.
+    pub(super) own_namespace: Option<String>,
+    /// False for a patch of a HelmRelease.
+    pub(super) names_source: bool,
     /// The key under which a wrapper chart has the values of Loki's.
     pub(crate) subchart: Option<String>,
     /// Later ones win.
@@ -117,20 +122,36 @@ pub fn read_oci_repository<'a>(document: impl Yaml<'a>) -> Option<(String, Optio
 }
 
 impl<H> Installer<H> {
-    /// `None` unless the document installs Loki.
+    /// The first release of Loki that the document installs.
     pub fn read<'a, Y: Yaml<'a, Handle = H>>(document: Y) -> Option<Self> {
-        let find = |field, read: fn(Y) -> Option<Self>| document.at(field).list().into_iter().find_map(read);
-        match document.at("kind").text() {
+        Self::read_all(document).into_iter().next()
+    }
+
+    pub(super) fn read_all<'a, Y: Yaml<'a, Handle = H>>(document: Y) -> Vec<Self> {
+        let list =
+            |field, read: fn(Y) -> Option<Self>| document.at(field).list().into_iter().filter_map(read);
+        let patches = PATCH_FIELDS.into_iter().filter(|field| !document.at(field).list().is_empty());
+        let single = match document.at("kind").text() {
             Some("HelmRelease") => Self::read_flux(document),
             Some("Application") => Self::read_argo(document),
             Some("HelmChart") => Self::read_k3s(document.at("spec")),
             Some("HelmChartInflationGenerator") => Self::read_kustomize(document),
-            _ if let Some(installer) = find("helmCharts", Self::read_kustomize) => {
-                let patches = PATCH_FIELDS.into_iter().filter(|field| !document.at(field).list().is_empty());
-                Some(Self { patches: patches.collect(), ..installer })
+            _ => {
+                return list("helmCharts", Self::read_kustomize)
+                    .map(|installer| Self { patches: patches.clone().collect(), ..installer })
+                    .chain(list("dependencies", Self::read_dependency))
+                    .chain(list("releases", Self::read_release))
+                    .collect();
             }
-            _ => find("dependencies", Self::read_dependency).or_else(|| find("releases", Self::read_release)),
-        }
+        };
+        Vec::from_iter(single)
+    }
+
+    /// Such as `the other release loki in production`.
+    pub(super) fn describe(&self) -> String {
+        let name = self.release_name.as_ref().or(self.subchart.as_ref()).map_or("loki", String::as_str);
+        let place = self.namespace.as_ref().map(|namespace| format!(" in {namespace}")).unwrap_or_default();
+        display_value(&format!("the other release {name}{place}"))
     }
 
     /// Takes the names of the fields with the chart, its repository and its version.
@@ -143,6 +164,8 @@ impl<H> Installer<H> {
             version: literal(version),
             release_name: node.string("releaseName"),
             namespace: node.string("namespace"),
+            own_namespace: node.string("namespace"),
+            names_source: true,
             subchart: None,
             layers: Vec::new(),
             patches: Vec::new(),
@@ -204,6 +227,8 @@ impl<H> Installer<H> {
         installer.release_name = spec.string("releaseName").or(prefixed_name).or(own_name);
         installer.namespace = target.or(release.string("metadata.namespace"));
 
+        installer.own_namespace = release.string("metadata.namespace");
+        installer.names_source = installer.chart.is_some() || !spec.at("chartRef").is_null();
         installer.add_unread(chart, "valuesFiles");
         for source in spec.at("valuesFrom").list() {
             installer.layers.push(Layer::Object(ObjectSource {
@@ -306,7 +331,9 @@ impl<H> Installer<H> {
 
     /// Reads a release of helmfile or Terraform.
     pub(super) fn read_release<'a>(release: impl Yaml<'a, Handle = H>) -> Option<Self> {
-        if !names_loki(release, &["chart", "name", "resource"]) {
+        let is_off =
+            release.at("installed").text() == Some("false") || release.at("count").text() == Some("0");
+        if is_off || !names_loki(release, &["chart", "name", "resource"]) {
             return None;
         }
         let mut installer = Self::new(Tool::Helmfile, release, ["chart", "repository", "version"]);
@@ -317,7 +344,9 @@ impl<H> Installer<H> {
         for field in ["set", "setString", "set_list", "set_sensitive", "set_wo"] {
             installer.add_assignments(release, field);
         }
-        installer.add_unread(release, "dynamic");
+        for field in ["dynamic", "setTemplate", "setStringTemplate"] {
+            installer.add_unread(release, field);
+        }
         let patches = ["postrender", "postRenderer", "strategicMergePatches", "jsonPatches"].into_iter();
         installer.patches.extend(patches.filter(|field| !release.at(field).is_null()));
         Some(installer)

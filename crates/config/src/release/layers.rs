@@ -28,6 +28,10 @@ pub(crate) struct MergedValues {
 #[derive(Debug, Default)]
 pub(crate) struct Layering {
     pub(crate) unread: Vec<Unread>,
+    /// What was given, may change the cluster, and isn't used.
+    pub(crate) unused: Vec<String>,
+    /// What was given, and can't change it.
+    pub(crate) skipped: Vec<String>,
     /// The values files, in the order in which they were merged.
     pub(crate) files: Vec<String>,
     /// Argo CD is reported to lose them on the way to Helm.
@@ -59,6 +63,8 @@ enum Step {
     Missing {
         unread: Unread,
         is_secret: bool,
+        /// Whether the installer has the file's very name, so that a file with another name isn't it.
+        is_named: bool,
     },
     Unreadable(Unread),
 }
@@ -101,10 +107,13 @@ impl Documents {
         }
         self.add_remaining_files(&mut steps);
         self.apply(steps, &mut merged);
+        self.name_leftovers(installer.as_ref(), text, names, &mut merged.layering);
 
         if let Some((root, subchart)) = merged.root.zip(installer.and_then(|installer| installer.subchart)) {
             let section = self.tree.get(root, &subchart).map(|entry| entry.value.node);
-            merged.root = Some(section.unwrap_or_else(|| self.tree.push(Node::empty_map(1))));
+            let section = section.unwrap_or_else(|| self.tree.push(Node::empty_map(1)));
+            self.tree.pass_globals(root, section);
+            merged.root = Some(section);
         }
         merged
     }
@@ -200,6 +209,7 @@ impl Documents {
         Step::Missing {
             unread: Unread { name, line, ..Unread::of_field(field) },
             is_secret: field == "secrets",
+            is_named: has_file_extension(path) && !path.contains(['$', '{']),
         }
     }
 
@@ -229,7 +239,11 @@ impl Documents {
             Some(path) => self.find_file(&path, "valuesFrom", None),
             None => {
                 let name = display_value(&format!("the {} {}", source.kind, source.name));
-                Step::Missing { unread: Unread { name, ..Unread::of_field("valuesFrom") }, is_secret }
+                Step::Missing {
+                    unread: Unread { name, ..Unread::of_field("valuesFrom") },
+                    is_secret,
+                    is_named: false,
+                }
             }
         }
     }
@@ -256,7 +270,7 @@ impl Documents {
         fields.into_iter().filter(|field| *field != "images")
     }
 
-    /// Pasted and renamed files have lost their names, so they take the places that are left, Secrets last.
+    /// A pasted text has lost its name, and so has the file for a ConfigMap. They take the places that are left, Secrets last.
     fn add_remaining_files(&mut self, steps: &mut Vec<Step>) {
         for file in std::mem::take(&mut self.values_files) {
             let find = |wanted| {
@@ -266,6 +280,17 @@ impl Documents {
             };
             match find(false).or_else(|| find(true)) {
                 _ if file.roots.is_empty() => {}
+                // It may have been renamed, but only if nothing else was read is that worth an answer.
+                Some(index)
+                    if matches!(steps[index], Step::Missing { is_named: true, .. })
+                        && has_file_extension(&file.name) =>
+                {
+                    if steps.iter().any(|step| matches!(step, Step::File(_) | Step::Merge(..))) {
+                        self.unused.push(display_value(&file.name));
+                    } else {
+                        steps.insert(index, Step::File(file));
+                    }
+                }
                 Some(index) => steps[index] = Step::File(file),
                 None => steps.push(Step::File(file)),
             }
@@ -309,4 +334,8 @@ impl Documents {
             merged.layering.unread.push(Unread::of_field("further layers"));
         }
     }
+}
+
+fn has_file_extension(path: &str) -> bool {
+    [".yaml", ".yml", ".json", ".tpl", ".tftpl", ".gotmpl"].iter().any(|extension| path.ends_with(extension))
 }

@@ -5,4 +5,5 @@ pub mod grouping;
 pub mod installer;
 pub(super) mod joined;
 pub(super) mod layers;
+mod leftovers;
 pub(super) mod paths;

@@ -1,23 +1,37 @@
 //! Words the facts of a Helm release: what a restart does to its logs, and which values weren't read.
 
-use ringside_cluster::facts::{ASSUMED_FLUSH_SECS, ClusterFacts, Judgement, LineHarm, Minio};
+use ringside_cluster::facts::{
+    ASSUMED_FLUSH_SECS, ChunkStore, ClaimDeletion, ClusterFacts, Judgement, LineHarm, Minio, Mode, Reason,
+};
 use ringside_engine::base::text::{format_list, is_or_are, plural_without_separators};
 use ringside_engine::dskit::ring::push_quorum;
 use ringside_finding::templates::TemplateArgs;
 
 use super::build_finding;
+use crate::facts::storage::TEST_SCHEMA_KEY;
 use crate::source::file::ConfigFile;
 use crate::{ConfigFinding, Severity};
 
+const FLUSH_KEY: &str = "ingester.wal.flush_on_shutdown";
+
 pub(crate) fn check(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Vec<ConfigFinding> {
-    let mut findings = Vec::from_iter(check_restart(file, facts));
-    if facts.minio.as_read() == Some(Minio::Ephemeral) {
-        findings.push(build_finding("RESTART-LOSS/minio", facts.minio.line(), &[]));
-    }
+    let flush_key = match file.retired_chart {
+        Some(chart) => format!("{}.ingester.wal.flush_on_shutdown", chart.settings),
+        None => file.path_for_key(FLUSH_KEY),
+    };
+    let mut findings =
+        if facts.files.charts.is_empty() { Vec::new() } else { check_storage(facts, &flush_key) };
     findings.extend(check_retired_quorum(file, facts));
     let names: Vec<_> = file.layering.unread.iter().map(|unread| &unread.name).collect();
     if let Some(first) = file.layering.unread.first() {
         findings.push(build_finding("VALUES-UNREAD", first.line, &[("names", &format_list(&names))]));
+    }
+    if !file.layering.unused.is_empty() {
+        findings.push(build_finding(
+            "VALUES-UNREAD/given",
+            None,
+            &[("names", &format_list(&file.layering.unused))],
+        ));
     }
     if file.layering.files.len() > 1 {
         findings.push(build_finding(
@@ -40,10 +54,51 @@ pub(crate) fn qualify(file: &ConfigFile<'_>, findings: &mut [ConfigFinding]) {
     }
 }
 
-fn check_restart(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Option<ConfigFinding> {
+/// The findings about the storage of a cluster that manifests describe.
+#[doc(hidden)]
+pub fn check_manifests(facts: &ClusterFacts) -> Vec<ConfigFinding> {
+    check_storage(facts, FLUSH_KEY)
+}
+
+fn check_storage(facts: &ClusterFacts, flush_key: &str) -> Vec<ConfigFinding> {
+    let mut findings = Vec::from_iter(check_restart(facts, flush_key));
+    if facts.minio.as_read() == Some(Minio::Ephemeral) {
+        findings.push(build_finding("RESTART-LOSS/minio", facts.minio.line(), &[]));
+    }
+    if facts.stopped_by.is_none() {
+        findings.extend(check_chunks(facts));
+    }
+    if let Some(secs @ 1..) = facts.liveness_limit_secs.as_read() {
+        findings.push(build_finding("LIVENESS", facts.liveness_limit_secs.line(), &[("seconds", &secs)]));
+    }
+    findings
+}
+
+fn check_chunks(facts: &ClusterFacts) -> Option<ConfigFinding> {
+    let chunks = facts.durability.chunks();
+    if chunks.reason() == Some(&Reason::Key(TEST_SCHEMA_KEY.to_owned())) {
+        return Some(build_finding("CHUNKS-UNREADABLE/test", None, &[]));
+    }
+    let is_alone = facts.mode.as_read()? == Mode::SingleBinary && facts.ingesters.as_read()? <= 1;
+    let deletes_claims = facts.claim_deletion.as_read().is_some_and(|it| it != ClaimDeletion::default());
+
+    match chunks.as_read()? {
+        // Of such a release, only the earlier periods are on a disk.
+        _ if facts.files.has_old_chunks_on_disk => None,
+        ChunkStore::OnVolume | ChunkStore::Ephemeral if !is_alone => {
+            Some(build_finding("CHUNKS-UNREADABLE", chunks.line(), &[]))
+        }
+        ChunkStore::OnVolume if deletes_claims => {
+            Some(build_finding("CLAIM-DELETED", facts.claim_deletion.line(), &[]))
+        }
+        _ => None,
+    }
+}
+
+fn check_restart(facts: &ClusterFacts, flush_key: &str) -> Option<ConfigFinding> {
     let durability = &facts.durability;
     let judgement = durability.judge_restart();
-    if facts.files.charts.is_empty() || facts.ingesters.known() == Some(0) || !judgement.worst().is_loss() {
+    if facts.ingesters.known() == Some(0) || !judgement.worst().is_loss() {
         return None;
     }
     let line = durability.wal().line().or(facts.ingesters.line());
@@ -61,10 +116,6 @@ fn check_restart(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Option<ConfigFi
             ("RESTART-LOSS/grace", durability.grace_secs.line().or(line))
         }
         _ => ("RESTART-LOSS", line),
-    };
-    let flush_key = match file.retired_chart {
-        Some(chart) => format!("{}.ingester.wal.flush_on_shutdown", chart.settings),
-        None => file.path_for_key("ingester.wal.flush_on_shutdown"),
     };
     let pods = if facts.ingesters.as_read() == Some(1) { "the pod" } else { "the ingesters" };
     let condition =

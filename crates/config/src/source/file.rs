@@ -196,7 +196,10 @@ impl<'a> ConfigFile<'a> {
             self.root = section;
             self.retired_chart = Some(chart);
         } else {
-            self.root = subchart_values(&self.tree, self.root).unwrap_or(self.root);
+            if let Some(section) = subchart_values(&self.tree, self.root) {
+                self.tree.pass_globals(self.root, section);
+                self.root = section;
+            }
             let detected = product::detect_retired_chart(self.values());
             if !is_named || self.chart.version.is_none() && detected == Some(&retired::LOKI_2) {
                 self.retired_chart = self.retired_chart.or(detected);

@@ -24,6 +24,40 @@ pub(crate) fn parse(text: &str) -> Option<CommandLine> {
     (!values_by_path.is_empty()).then(|| CommandLine::from_settings(&values_by_path))
 }
 
+fn words(text: &str) -> impl Iterator<Item = &str> + Clone {
+    let lines = text.lines().filter(|line| !line.trim_start().starts_with("//"));
+    lines
+        .flat_map(|line| line.split([' ', '\t', '"', '\'']).take_while(|word| !word.starts_with('#')))
+        .filter(|word| !word.is_empty())
+}
+
+pub(crate) fn has_command(text: &str) -> bool {
+    let words = words(text);
+    words.clone().zip(words.skip(1)).any(|(program, command)| {
+        program.ends_with("helm") && matches!(command, "install" | "upgrade" | "template")
+    })
+}
+
+/// The first flag with which a command changes what its values files say.
+pub(crate) fn find_flag(text: &str) -> Option<&'static str> {
+    const FLAGS: [&str; 3] = ["--set", "--post-renderer", "--reuse-values"];
+
+    let is_flag = |word: &str, flag: &str| {
+        word.strip_prefix(flag).is_some_and(|rest| rest.is_empty() || rest.starts_with(['=', '-']))
+    };
+    words(text).find_map(|word| FLAGS.into_iter().find(|flag| is_flag(word, flag)))
+}
+
+/// The files that a command passes with `-f`.
+pub(crate) fn values_files(text: &str) -> impl Iterator<Item = &str> {
+    let words = words(if has_command(text) { text } else { "" });
+    words
+        .clone()
+        .zip(words.skip(1))
+        .filter(|(flag, _)| matches!(*flag, "-f" | "--values"))
+        .map(|(_, path)| path)
+}
+
 /// Returns (name, value, line) for each pair in `--set a.b=c,d=e`.
 fn helm_set_arguments(text: &str) -> Vec<(&str, &str, usize)> {
     let mut assignments = Vec::new();

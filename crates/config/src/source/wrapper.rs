@@ -122,6 +122,15 @@ pub(crate) fn find_config(tree: &YamlTree) -> Option<ConfigLocation> {
             let may_be_config =
                 !path.is_empty() && (!is_compose || recognise::is_config_in_compose(tree, map));
             let candidate = if may_be_config { recognise::detect_nested_flavour(tree, map) } else { None };
+            // An operator's own resource, such as a LokiStack, also has an `ingester` with `replicas`.
+            let is_resource = tree.own_entry(document, "apiVersion").is_some()
+                && path.first().is_some_and(|it| it == "spec");
+            let is_passed_on =
+                path.iter().any(|key: &String| key.to_lowercase().contains("value") || key == "helm");
+            let candidate = match candidate {
+                Some((ConfigFlavour::Helm, _)) if is_resource && !is_passed_on => None,
+                other => other,
+            };
             // Prefer candidates in a Loki chart, because the charts of Tempo and Mimir share keys with
             // Loki's.
             let may_be_loki = chart.name.as_ref().is_none_or(|name| name.contains("loki"));

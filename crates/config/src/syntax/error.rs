@@ -126,3 +126,35 @@ fn syntax_hint(message: &str) -> &'static str {
         ""
     }
 }
+
+/// Whether a Kubernetes object of this kind leaves Loki's pods and their settings alone.
+pub(crate) fn is_harmless_kind(kind: &str) -> bool {
+    const KINDS: [&str; 17] = [
+        "Certificate",
+        "ClusterRole",
+        "ClusterRoleBinding",
+        "GitRepository",
+        "HTTPRoute",
+        "HelmRepository",
+        "Ingress",
+        "IngressRoute",
+        "Namespace",
+        "NetworkPolicy",
+        "PersistentVolume",
+        "PersistentVolumeClaim",
+        "Role",
+        "RoleBinding",
+        "Service",
+        "ServiceAccount",
+        "ServiceMonitor",
+    ];
+    KINDS.contains(&kind)
+}
+
+impl ConfigError {
+    /// Whether the file only has an object that can be skipped beside those that describe Loki.
+    #[doc(hidden)]
+    pub fn is_harmless(&self) -> bool {
+        matches!(self, Self::Wrapped { kind } if is_harmless_kind(kind))
+    }
+}

@@ -58,6 +58,36 @@ impl YamlTree {
         Some(())
     }
 
+    /// Whether the order in which two mappings are merged may matter.
+    pub(crate) fn conflict(&self, first: NodeId, second: NodeId) -> bool {
+        const MAX_PAIRS: usize = 2_000;
+
+        let mut pending = vec![(first, second)];
+        for _ in 0..MAX_PAIRS {
+            let Some((first, second)) = pending.pop() else { return false };
+            let [a, b] = [first, second].map(|id| self.node(id));
+            if !(a.is_map() && b.is_map()) && (a.text().is_none() || a.text() != b.text()) {
+                return true;
+            }
+            let shared = a
+                .entries()
+                .iter()
+                .filter_map(|it| Some((it.value.node, self.get(second, &it.key)?.value.node)));
+            pending.extend(shared);
+        }
+        true
+    }
+
+    /// Gives a subchart's values the `global` of its parent, which wins over its own, as Helm does.
+    pub(crate) fn pass_globals(&mut self, parent: NodeId, subchart: NodeId) {
+        let Some(global) = self.get(parent, "global").cloned() else { return };
+        if self.node(global.value.node).is_map() && self.node(subchart).is_map() {
+            let layer = self.push(Node::empty_map(global.line));
+            self.edit_entries(layer, |entries| entries.push(global));
+            let _ = self.overlay(subchart, layer, Nulls::Stay);
+        }
+    }
+
     /// Lets lookups in `map` fall back to `parent`, after its earlier parents.
     pub(crate) fn inherit(&mut self, map: NodeId, parent: NodeId) {
         self.edit_entries(map, |entries| entries.insert(0, MapEntry::generated("<<", 1, parent)));

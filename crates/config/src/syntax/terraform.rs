@@ -1,17 +1,24 @@
 //! Parses the literal parts of Terraform's `helm_release` resources into a YAML tree. Any other expression becomes
-//! a template, whose value is unknown. hcl-rs would also evaluate them, but has no positions.
+//! a template, whose value is unknown. hcl-rs would also evaluate them, but has no positions. hcl-edit has
+//! them, but its parser alone is a download of 99 kB with gzip.
 
 use std::ops::Range;
 
 use super::error::{ConfigError, MAX_DEPTH, MAX_NODES};
 use super::yaml::{MapEntry, Node, NodeId, NodeKind, NodeRef, YamlTree};
 
-const RESOURCE: &str = "resource \"helm_release\"";
 /// Each heredoc takes time for all the text before it.
 const MAX_HEREDOCS: usize = 100;
 
 pub(crate) fn has_release(text: &str) -> bool {
-    text.trim_start_matches('\u{feff}').lines().any(|line| line.trim_start().starts_with(RESOURCE))
+    text.trim_start_matches('\u{feff}').lines().any(|line| strip_resource(line.trim_start()).is_some())
+}
+
+/// What follows `resource "helm_release"`, which may lack its quotes.
+fn strip_resource(text: &str) -> Option<&str> {
+    let rest =
+        text.strip_prefix("resource")?.trim_start_matches([' ', '\t', '"']).strip_prefix("helm_release")?;
+    rest.strip_prefix(['"', ' ', '\t'])
 }
 
 pub(crate) fn has_variables(text: &str) -> bool {
@@ -31,7 +38,8 @@ pub(crate) fn parse(
     parser.advance(range.start);
     let mut releases = Vec::new();
     while parser.skip_blanks().is_some() {
-        if parser.eat(RESOURCE) {
+        if let Some(rest) = strip_resource(parser.rest()) {
+            parser.advance(parser.rest().len() - rest.len());
             let label = parser.take_while(|c| c != '{').trim().trim_matches('"');
             let label = parser.tree.push(Node::scalar(label, parser.line));
             parser.eat("{");

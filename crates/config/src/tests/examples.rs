@@ -35,6 +35,16 @@ pub(super) const EXAMPLES: &[(&str, &str)] = &[
     ),
     ("RESTART-LOSS", "# helm.sh/chart: loki-6.55.0\ndeploymentMode: Distributed\ningester: {replicas: 3}\n"),
     (
+        "CLAIM-DELETED",
+        "# helm.sh/chart: loki-5.48.0\nsingleBinary: {replicas: 1}\nloki: {storage: {type: filesystem}, commonConfig: {replication_factor: 1}}\n",
+    ),
+    (
+        "CHUNKS-UNREADABLE",
+        "# helm.sh/chart: loki-distributed-0.80.6\ningester: {persistence: {enabled: true}}\n",
+    ),
+    ("READ-ONLY", "deploymentMode: SimpleScalable\nloki: {commonConfig: {path_prefix: /srv/loki}}\n"),
+    ("LIVENESS", "# helm.sh/chart: loki-stack-2.10.3\nloki: {persistence: {enabled: true}}\n"),
+    (
         "VALUES-UNREAD",
         "kind: HelmRelease\nspec:\n  chart: {spec: {chart: loki}}\n  valuesFrom: [{kind: Secret, name: loki}]\n  values: {deploymentMode: SimpleScalable}\n",
     ),

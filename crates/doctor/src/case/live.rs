@@ -69,6 +69,32 @@ impl ClusterDiagnosis {
         }
     }
 
+    /// Adds what a cluster survives to the diagnosis of its files alone. That leads, unless a finding matters more.
+    /// The verdict stays, because a risk isn't a fault.
+    #[doc(hidden)]
+    pub fn add_survival(&mut self, headline: &str, detail: &str, step: &str, loses_lines: bool) {
+        if self.verdict == Verdict::Act {
+            return;
+        }
+        let diagnostic = Diagnostic::new(FindingKind::Survival, self.verdict, Step::in_words(step));
+        let mut finding = diagnostic.into_finding(&Environment::default());
+        finding.state(headline);
+        finding.explain(detail);
+        self.rests_on = "Based on the files. They don’t show whether Loki is healthy right now.".to_owned();
+
+        if loses_lines || self.findings.is_empty() {
+            self.lead_with(finding);
+        } else {
+            self.findings.push(finding);
+        }
+    }
+
+    /// Whether it only says what a cluster survives.
+    #[doc(hidden)]
+    pub fn is_about_survival(&self) -> bool {
+        matches!(&self.findings[..], [only] if only.kind() == FindingKind::Survival)
+    }
+
     /// Makes a finding the first one, and takes the verdict and the headline from it.
     pub(super) fn lead_with(&mut self, finding: Finding) {
         self.verdict = finding.verdict;

@@ -106,6 +106,7 @@ impl ClusterInputs<'static> {
                 Err(_) if is_dump || file::is_named_like_page(&name) => self.unread.push(name.clone()),
                 // A quiet process has an empty log.
                 Err(UnusableInput::Foreign(UnsupportedInput::Nothing)) => {}
+                Err(UnusableInput::Config(error)) if error.is_harmless() => {}
                 Err(error) if may_be_unrelated && error.is_unrelated() => {}
                 Err(_) => self.unread.push(name.clone()),
             }
@@ -199,6 +200,12 @@ impl<'a> ClusterInputs<'a> {
     pub fn has_only_configs(&self) -> bool {
         let has_log = self.log_analyzer.is_some() || self.log_report.is_some();
         self.witnesses.is_empty() && self.census.excerpts.is_empty() && !has_log
+    }
+
+    /// The names and texts of the configurations. Empty if one of them isn't valid YAML.
+    #[doc(hidden)]
+    pub fn config_sources(&self) -> Vec<(&str, &str)> {
+        self.setup.iter().map(|(_, file)| file.source()).collect::<Option<_>>().unwrap_or_default()
     }
 
     pub fn configs(&self) -> &[NamedConfigReport] {

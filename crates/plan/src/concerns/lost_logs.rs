@@ -103,7 +103,7 @@ pub(super) fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Conc
         let concern = regression("lost-logs", summary, explanation)
             .with_step(flush_step(comparison))
             .with_step("Merge.".into());
-        return Some(concern.usual_if(!comparison.current().is_persistent, "restart-loses-logs"));
+        return Some(concern.usual_if(!comparison.current().is_persistent(), "restart-loses-logs"));
     }
     let removed_names: Vec<_> = comparison.removed_members.iter().map(|member| &member.name).collect();
     if comparison.current().flushes_on_shutdown()
@@ -186,6 +186,6 @@ pub(super) fn flush_cut_short(comparison: &ClusterComparison) -> Option<Concern>
     let concern = concern
         .with_step(request_flush("POST /flush to every ingester, with", &wait))
         .with_step("Raise terminationGracePeriodSeconds in an upgrade of its own, and then merge.".into());
-    let is_usual = comparison.removed_members.is_empty() && !current.is_persistent;
+    let is_usual = comparison.removed_members.is_empty() && !current.is_persistent();
     Some(concern.usual_if(is_usual, "restart-cuts-flush"))
 }

@@ -13,7 +13,7 @@ use crate::values::facts::Effect;
 
 pub(crate) fn find_doubts(comparison: &ClusterComparison) -> Vec<Doubt> {
     if comparison.old.is_none() {
-        let unread = comparison.new.facts.as_ref().and_then(|facts| facts.unread.first().cloned());
+        let unread = comparison.new.facts_of_values().and_then(|facts| facts.unread.first().cloned());
         return Vec::from_iter(unread_strategy(comparison).or(unread.map(Doubt::UnreadSetting)));
     }
     let differs = !comparison.transition.changes.is_empty() || comparison.unanalyzed_change.is_some();
@@ -102,7 +102,7 @@ fn recreate_job(comparison: &ClusterComparison, values: &ChartValues<'_>) -> Opt
 
 /// A value that makes the ingesters restart in another way than the simulation has it.
 fn unread_strategy(comparison: &ClusterComparison) -> Option<Doubt> {
-    match comparison.new.facts.as_ref()?.update.reason()? {
+    match comparison.new.facts_of_values()?.update.reason()? {
         Reason::Key(key) if comparison.restarts_pods() => Some(Doubt::UnreadSetting(key.clone())),
         _ => None,
     }

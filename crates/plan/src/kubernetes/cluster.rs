@@ -1,6 +1,5 @@
 //! Translates an installation into the terms of the simulation.
 
-use ringside_cluster::facts::{ChunkStore, Durability, Fact, Wal};
 use ringside_cluster::platform::safe_name_or;
 use ringside_config::{
     ConfigReport, ConfigValue, EffectiveValue, RequestPath, ServingComponent, ValueOrigin, ZoneMigration,
@@ -26,9 +25,6 @@ impl Installation {
     /// Where the ingesters' workloads differ, the one that is worst for a rollout counts. `ingesters` is their
     /// number if an autoscaler decides.
     pub(crate) fn into_cluster(self, ingesters: Option<usize>) -> Result<DeployedCluster, PlanError> {
-        let is_all = |target| self.ingesters().all(|set| set.main_target() == Some(target));
-        let batch_percent =
-            |set: &Workload| set.operator_batch.unwrap_or(1).saturating_mul(100) / set.pod_count();
         let is_aware = |has_role| self.running(has_role).all(|pods| self.is_zone_aware(pods));
         let is_unzoned =
             |set: &&Workload| set.zone().is_none() && set.main_target() == Some(Target::Ingester);
@@ -36,12 +32,13 @@ impl Installation {
         let name = if strategy == RolloutStrategy::Rolling { "RollingUpdate" } else { "OnDelete" };
         let mut base = DeployedCluster::with_settings(self.to_report(), self.to_request_path())?;
         self.set_pods(&mut base.options);
+        let facts = self.describe(&base.report, &base.options);
+        if let Some(secs) = facts.readiness_delay_secs.known().filter(|secs| *secs > 0) {
+            base.options.deployment.readiness_initial_delay = GoDuration::secs(secs as u64);
+        }
         let mut cluster = DeployedCluster {
             has_replica_count: self.ingesters().all(|set| set.pod_count() == set.max_pod_count()),
-            component: [(Target::All, "singleBinary"), (Target::Ingester, "ingester")]
-                .into_iter()
-                .find(|(target, _)| is_all(*target))
-                .map_or("write", |(_, name)| name),
+            component: self.mode().component(),
             has_set_per_zone: self.has_zones(),
             migration: self.ingesters().find(is_unzoned).filter(|_| self.has_zones()).map(|set| {
                 ZoneMigration {
@@ -50,11 +47,9 @@ impl Installation {
                     queries: is_aware(Target::has_querier),
                 }
             }),
-            is_persistent: self.ingesters().all(|set| self.wal_volume(set).is_some()),
-            durability: Some(self.durability(&base.options)),
+            facts: Some(facts),
             strategy,
             strategy_source: Some(self.field("spec.updateStrategy.type", ConfigValue::Text(name.into()))),
-            batch_percent: self.ingesters().map(batch_percent).max().unwrap_or(0),
             ..base
         };
         if !cluster.options.groups.is_empty() {
@@ -62,29 +57,6 @@ impl Installation {
         }
         cluster.assume_ingesters(ingesters);
         Ok(DeployedCluster { installation: Some(self.into()), ..cluster })
-    }
-
-    fn durability(&self, options: &Options) -> Durability {
-        let wal = if !options.ingester.wal {
-            Wal::Off
-        } else if self.ingesters().all(|set| self.wal_volume(set).is_some()) {
-            Wal::Persistent
-        } else {
-            Wal::Ephemeral
-        };
-        let chunks = if !self.uses_filesystem() {
-            ChunkStore::ObjectStore
-        } else if self.ingesters().any(|set| self.stores_chunks_in_pod(set)) {
-            ChunkStore::Ephemeral
-        } else {
-            ChunkStore::OnVolume
-        };
-        Durability::new(
-            &Fact::Stated(wal, None),
-            &Fact::Stated(chunks, None),
-            Fact::Stated(options.ingester.flush_on_shutdown, None),
-            Fact::Stated(options.deployment.termination_grace_period.0.as_secs() as usize, None),
-        )
     }
 
     pub(super) fn is_zone_aware(&self, workload: &Workload) -> bool {

@@ -180,7 +180,7 @@ impl Installation {
     }
 
     /// Whether there are workloads for this role, but none of them has a pod.
-    pub(crate) fn is_scaled_to_zero(&self, has_role: fn(Target) -> bool) -> bool {
+    pub(super) fn is_scaled_to_zero(&self, has_role: fn(Target) -> bool) -> bool {
         !self.has(has_role) && self.workloads.values().filter_map(Workload::main_target).any(has_role)
     }
 
@@ -236,10 +236,19 @@ impl Installation {
         periods.iter().any(|period| period.text_at("object_store") == "filesystem")
     }
 
+    pub(super) fn chunk_folder(&self) -> Option<&str> {
+        let paths = [
+            "storage_config.filesystem.directory",
+            "common.storage.filesystem.chunks_directory",
+            "storage_config.object_store.filesystem.dir",
+            "common.storage.object_store.filesystem.dir",
+        ];
+        paths.into_iter().find_map(|path| self.config_at(path).text())
+    }
+
     /// Whether the workload keeps its chunks in a folder that is deleted with the pod.
     pub(super) fn stores_chunks_in_pod(&self, workload: &Workload) -> bool {
-        let paths = ["storage_config.filesystem.directory", "common.storage.filesystem.chunks_directory"];
-        let folder = paths.into_iter().find_map(|path| self.config_at(path).text());
+        let folder = self.chunk_folder();
         self.uses_filesystem()
             && folder
                 .zip(workload.loki.as_ref())

@@ -8,6 +8,7 @@
 mod changes;
 pub(super) mod chart;
 pub(super) mod cluster;
+pub mod description;
 mod estimate;
 mod hazard;
 pub(super) mod installation;

@@ -1,6 +1,6 @@
 //! Finds the changes that delete a volume claim, or the only copy of the chunks.
 
-use ringside_cluster::facts::{ChunkStore, ClaimDeletion, Judgement, LineHarm};
+use ringside_cluster::facts::{ChunkStore, Judgement, LineHarm};
 use ringside_engine::sim::{PodGroup, Target};
 
 use super::hazard::Hazard;
@@ -11,16 +11,11 @@ use crate::deployment::DeployedCluster;
 
 /// The single binaries' claims, by the manifests.
 pub(super) fn deleted_claim(old: &Installation, new: &Installation) -> Option<Hazard> {
-    let policy = |side: &Installation, set: &Workload| {
-        let spec = side.object(&set.id).get("spec");
-        let has_claims = !spec.get("volumeClaimTemplates").items().is_empty();
-        let deletes =
-            |key| has_claims && spec.get("persistentVolumeClaimRetentionPolicy").text_at(key) == "Delete";
-        ClaimDeletion { when_deleted: deletes("whenDeleted"), when_scaled: deletes("whenScaled") }
-    };
     let loses_claim = |before: &&Workload| match new.workloads.get(&before.id) {
-        Some(after) => after.max_pod_count() < before.max_pod_count() && policy(new, after).when_scaled,
-        None => policy(old, before).when_deleted,
+        Some(after) => {
+            after.max_pod_count() < before.max_pod_count() && new.claim_deletion(after).when_scaled
+        }
+        None => old.claim_deletion(before).when_deleted,
     };
     let set = old.running(|target| target == Target::All).find(loses_claim)?;
     Some(Hazard::ClaimDeleted { id: set.id.clone(), has_chunks: old.uses_filesystem() })

@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use ringside_cluster::facts::Reason;
 use ringside_config::EffectiveValue;
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::internal::{LoadChange, format_whole_percent};
@@ -68,11 +69,26 @@ pub(crate) fn describe_loss(LossImpact { unwritable_share, queries_fail }: LossI
 /// Builds all rows of the table, in a fixed order.
 pub(crate) fn build_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
     let mut rows = [tolerance_rows, rollout_rows, load_rows].map(|build| build(comparison)).concat();
+    for row in &mut rows {
+        name_assumed_factor(&mut row.now, comparison.current());
+        name_assumed_factor(&mut row.after, &comparison.new);
+    }
     rows.push(detection_time_row(comparison));
     if comparison.old.is_none() {
         rows.iter_mut().for_each(|row| row.now = None);
     }
     rows
+}
+
+fn name_assumed_factor(value: &mut Option<String>, cluster: &DeployedCluster) {
+    if let Some(value) = value
+        && cluster
+            .facts
+            .as_ref()
+            .is_some_and(|facts| matches!(facts.replication_factor.reason(), Some(Reason::Key(_))))
+    {
+        *value += &format!(", if the factor is {}", cluster.options.replication_factor);
+    }
 }
 
 fn new_row(key: &'static str, what: &'static str, cause: Option<&EffectiveValue>) -> PlanRow {

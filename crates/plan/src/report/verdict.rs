@@ -4,6 +4,8 @@ use ringside_cluster::facts::Minio;
 use ringside_engine::base::text::{capitalize, join_sentences, plural_without_separators};
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::internal::format_whole_percent;
+use ringside_simulator::setup::omissions::describe_liveness;
+use ringside_simulator::setup::shape::ClusterShape;
 
 use super::side_effects::describe_client_retries;
 use super::table;
@@ -11,7 +13,7 @@ use crate::PlanVerdict;
 use crate::comparison::ClusterComparison;
 use crate::concerns::doubt::Doubt;
 use crate::concerns::questions::UNREAD_SETTING_KEY;
-use crate::concerns::{Concern, describe_removal_from};
+use crate::concerns::{Concern, OPERATOR_CRDS_KEY, describe_removal_from};
 use crate::context::MissingOld;
 use crate::deployment::{DeployedCluster, RolloutStrategy, STORE_KEY};
 use crate::gate::{Gate, Scope, worst_verdict};
@@ -39,7 +41,7 @@ pub(crate) fn evaluate_plan(
         let stoppage = stoppage.map(|what| format!("{STOPPED}. {what}")).unwrap_or_default();
         let retries = describe_client_retries(comparison);
         let reason =
-            join_sentences([&*stoppage, &reason, &store_note, &retries, minio_note(&comparison.new)]);
+            join_sentences([&*stoppage, &reason, &store_note, &retries, &risk_note(&comparison.new)]);
         return (PlanVerdict::Safe, format!("{claim}: {summary}."), reason);
     };
     let (verdict, headline, reason) = judge_concerns(main_concern, concerns, &comparison.gate);
@@ -94,11 +96,13 @@ pub(crate) fn judge_concerns(
     let reason = format!("{}{scope_note}{}", main_concern.explanation, other_sentences.collect::<String>());
     let verdict = worst_verdict(concerns.iter().map(|concern| concern.verdict));
     let separator = if main_concern.is_summary_a_sentence { "." } else { ":" };
-    (
-        verdict,
-        format!("{prefix}{separator} {}.", main_concern.summary.trim_end_matches('.')),
-        reason.trim().to_owned(),
-    )
+    let headline = match concerns {
+        [only] if only.key == OPERATOR_CRDS_KEY && !gate.lets_pass(only.key, only.scope) => {
+            "Safe once the rollout operator’s CRDs are installed.".to_owned()
+        }
+        _ => format!("{prefix}{separator} {}.", main_concern.summary.trim_end_matches('.')),
+    };
+    (verdict, headline, reason.trim().to_owned())
 }
 
 /// Returns the end of the headline, and the reason, for a change that raises no concerns.
@@ -168,11 +172,14 @@ fn ineffective_store_note(comparison: &ClusterComparison) -> Option<String> {
 }
 
 /// Empty unless the chart's MinIO has no claim.
-fn minio_note(cluster: &DeployedCluster) -> &'static str {
-    match cluster.facts.as_ref().and_then(|facts| facts.minio.as_read()) {
+/// What can cost logs or keep a pod down, and no rollout shows.
+fn risk_note(cluster: &DeployedCluster) -> String {
+    let Some(facts) = &cluster.facts else { return String::new() };
+    let minio = match facts.minio.as_read() {
         Some(Minio::Ephemeral) => "MinIO has no volume, so a restart of its pod loses all stored logs.",
         _ => "",
-    }
+    };
+    join_sentences([minio, &describe_liveness(ClusterShape::settle(facts))])
 }
 
 /// A sentence about the improved fault tolerance; empty if it doesn't improve.
@@ -235,6 +242,6 @@ fn evaluate_single_file(
     if fatal.is_empty() {
         sentences.extend(stoppage);
     }
-    let reason = join_sentences(sentences.iter().map(String::as_str).chain([minio_note(new)]));
+    let reason = join_sentences(sentences.iter().map(String::as_str).chain([&*risk_note(new)]));
     (worst_verdict(fatal.iter().map(|concern| concern.verdict)), headline, reason)
 }

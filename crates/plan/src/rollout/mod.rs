@@ -50,11 +50,11 @@ impl ClusterComparison {
         options.deployment.replacement = POD_REPLACEMENT;
 
         let strategy = match self.strategy {
-            RolloutStrategy::Operator => Strategy::ZoneAfterZone { percent: new.batch_percent },
+            RolloutStrategy::Operator => new.operator_strategy(),
             _ => Strategy::Rolling,
         };
         let mut from = Cluster::new(options, strategy);
-        from.settings.volumes = old.is_persistent;
+        from.settings.volumes = old.is_persistent();
         if old.judge_restart() == Some(Judgement::Known(LineHarm::AllLost)) {
             from.settings.volumes = false;
             from.keep_chunks_on_disks();

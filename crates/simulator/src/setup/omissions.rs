@@ -18,7 +18,16 @@ pub fn describe_risks(shape: ClusterShape) -> String {
     } else {
         ""
     };
-    join_sentences([minio, sharing, describe_claims(shape)])
+    join_sentences([minio, sharing, describe_claims(shape), &describe_liveness(shape)])
+}
+
+pub fn describe_liveness(shape: ClusterShape) -> String {
+    match shape.liveness_limit_secs {
+        0 => String::new(),
+        secs => format!(
+            "A probe kills a pod that isn’t Ready after {secs}\u{202f}s, so a longer WAL replay never ends. No run shows that."
+        ),
+    }
 }
 
 pub fn describe_claims(shape: ClusterShape) -> &'static str {

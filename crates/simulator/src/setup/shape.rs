@@ -8,7 +8,7 @@ use ringside_cluster::facts::{
 };
 use ringside_engine::dskit::ring::{push_quorum, query_quorum, query_spare_zones};
 use ringside_engine::internal::{ChunkStorage, RunSettings};
-use ringside_engine::sim::{GoDuration, Options, StoreKind};
+use ringside_engine::sim::{GoDuration, LifecyclerOptions, Options, StoreKind};
 
 /// The fields are those of `ClusterFacts`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -293,6 +293,12 @@ impl ClusterShape {
 
     pub fn restart_lines(self) -> LineHarm {
         self.restart_lines_with_time().with_last_flush(self.does_last_flush_end())
+    }
+
+    /// Whether a pod that replays its WAL is killed before it is Ready, again and again.
+    pub fn kills_replay(self) -> bool {
+        let ready_after = self.replay_secs + LifecyclerOptions::default().min_ready_duration.0.as_secs();
+        self.has_wal && (1..=ready_after).contains(&self.liveness_limit_secs)
     }
 
     /// Whether a restart only loses lines because pods are killed before they have flushed.

@@ -19,11 +19,9 @@ use super::page;
 use super::reading::ClusterReading;
 use super::test_clusters::{Base, TestCluster};
 use crate::breaking_points::tests::{read_settings, restart_harm};
+use crate::survives::summary::Summary;
 use crate::survives::tests::upgrade_row;
 use crate::{WhatIfQuery, all_questions};
-
-/// The pages that get some cluster wrong.
-const KNOWN_FAILURES: &[&str] = &[": check"];
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Loss {
@@ -227,17 +225,10 @@ fn find_dissenters(cluster: &TestCluster) -> Vec<String> {
     if report.findings.iter().any(|finding| finding.rule == "RESTART-LOSS") != (expected.loss != Loss::None) {
         dissenters.push("config".into());
     }
-    if check_headline(&values) != table.answer().unwrap().headline {
+    if Summary::of_files(&[("values.yaml", &values)]).unwrap().headline != table.answer().unwrap().headline {
         dissenters.push("check".into());
     }
     dissenters
-}
-
-/// What `check`, My cluster and the home page say of values.
-fn check_headline(values: &str) -> String {
-    let mut inputs = ringside_doctor::case::ClusterInputs::default();
-    inputs.add_input("values.yaml", values.as_bytes()).unwrap();
-    inputs.diagnose(ringside_engine::base::time::WallTime::from_unix_secs(0)).situation.headline
 }
 
 fn assert_agreement(clusters: impl Iterator<Item = (&'static str, TestCluster)>) {
@@ -246,7 +237,6 @@ fn assert_agreement(clusters: impl Iterator<Item = (&'static str, TestCluster)>)
         let label = |page| format!("{:?}, {name}: {page}", cluster.base);
         failures.extend(find_dissenters(&cluster).into_iter().map(label));
     }
-    failures.retain(|failure| !KNOWN_FAILURES.iter().any(|page| failure.ends_with(page)));
     assert_eq!(failures, [""; 0]);
 }
 

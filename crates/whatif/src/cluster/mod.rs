@@ -1,6 +1,8 @@
 //! The reader's own cluster in What if: from facts to settings, what is still open, and its way from page to page.
 
 #[cfg(test)]
+mod accounting_tests;
+#[cfg(test)]
 mod agreement_tests;
 pub(super) mod carry;
 pub mod examples;

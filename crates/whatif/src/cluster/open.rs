@@ -129,7 +129,7 @@ impl WhatIfQuery {
         html! {
             @if self.has_unread_values() {
                 p { (UNREAD) }
-                p { "If they may, add those files, or paste the output of " code { "helm get values" } "." }
+                p { "If they may, paste the output of " code { "helm get manifest" } "." }
                 p class="row" { button type="button" name=(UNREAD_VALUES) { "They change none of that" } }
             } @else if let Some(OpenQuestion { setting, text, outcomes }) = self.open_questions().first() {
                 p { (text) }

@@ -2,6 +2,7 @@
 //! address and the tab's storage.
 
 use ringside_cluster::facts::ClusterFacts;
+use ringside_config::redact_changed_config;
 use ringside_config::release::grouping::layer_rank;
 use ringside_engine::base::query;
 use ringside_engine::base::text::join_sentences;
@@ -65,6 +66,8 @@ struct PageState {
     ring: Value,
     /// The words of a finding that stops Loki. They also stay out of the address.
     finding: Value,
+    /// The values that were just read, with names and secrets masked, for Before you merge.
+    masked_values: Option<String>,
     /// What a link has and the question doesn't.
     ignored: String,
 }
@@ -105,6 +108,7 @@ pub(crate) fn apply(state: &Value, edits: &[Value]) -> Result<Value, WhatifError
         is_example: state["isExample"] == true,
         ring: state["ring"].clone(),
         finding: state["finding"].clone(),
+        masked_values: None,
         ignored: String::new(),
     };
     let mut unreadable = None;
@@ -138,6 +142,7 @@ pub(crate) fn apply(state: &Value, edits: &[Value]) -> Result<Value, WhatifError
         // The table asks by itself, once it knows which facts matter.
     "ask": (!query.is_survival()).then(|| query.render_open_question().0),
     "strip": render_strip(&query, &page.cluster),
+        "maskedValues": page.masked_values,
         "ignored": page.ignored,
         "unreadable": unreadable,
         "comparison": start_comparison(page.cluster, &page.settings),
@@ -303,6 +308,14 @@ impl PageState {
         match side {
             Side::Now => self.take_as_now(&reading),
             Side::After => self.take_as_after(&reading)?,
+        }
+        if side == Side::Now {
+            // Manifests can have credentials anywhere.
+            let is_values = reading.facts.as_ref().is_some_and(|facts| facts.files.workloads.is_empty());
+            self.masked_values = Some(match files[..] {
+                [(_, text)] if is_values => redact_changed_config(text, &[]).unwrap_or_default(),
+                _ => String::new(),
+            });
         }
         self.arrival.clear();
         self.note = match reading.finding() {

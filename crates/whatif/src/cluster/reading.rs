@@ -3,8 +3,12 @@
 use ringside_cluster::endpoints::ring;
 use ringside_cluster::endpoints::ring::RingPage;
 use ringside_cluster::facts::{ClusterFacts, Fact, FindingWords, Reason};
-use ringside_config::setup::{LayersError, read_layers};
-use ringside_engine::base::text::{format_list, join_sentences, plural_without_separators as plural};
+use ringside_config::release::grouping::Part;
+use ringside_config::setup::{LayersError, SetupFile, read_layers, read_setup};
+use ringside_engine::base::text::{
+    format_list, format_short_list, join_sentences, plural_without_separators as plural,
+};
+use ringside_plan::kubernetes::description::read_manifests;
 use serde_json::{Value, json};
 
 use super::Settings;
@@ -53,7 +57,10 @@ impl ClusterReading {
         {
             return Ok(Self::of_ring(page)?);
         }
-        let facts = read_layers(files)?;
+        Self::of_facts(read_manifests_of(files).map_or_else(|| read_layers(files), Ok)?)
+    }
+
+    pub(crate) fn of_facts(facts: ClusterFacts) -> Result<Self, ReadingError> {
         if matches!(facts.ingesters, Fact::Stated(0, _)) {
             return Err(ReadingError::NoIngesters);
         }
@@ -118,6 +125,18 @@ impl ClusterReading {
     }
 }
 
+/// `None` unless the files are manifests. Beside Helm values, a manifest is more likely a patch.
+pub fn read_manifests_of(files: &[(&str, &str)]) -> Option<ClusterFacts> {
+    let mut facts = read_manifests(files)?;
+    if files.iter().any(|(_, text)| Part::read(text).is_some_and(|part| part.is_of_helm())) {
+        return None;
+    }
+    // The rules for Loki's own settings say what else stops it.
+    let setup = Vec::from_iter(files.iter().filter_map(|(name, text)| SetupFile::read(name, text).ok()));
+    facts.stopped_by = facts.stopped_by.or_else(|| read_setup(&setup).facts?.stopped_by);
+    Some(facts)
+}
+
 /// Sets a parameter for the user, after which it is neither a default nor unknown.
 pub fn state_setting(query: &mut WhatIfQuery, name: &str, value: &str) -> Result<(), WhatifError> {
     query.set(name, value)?;
@@ -143,6 +162,9 @@ pub(crate) fn read_cluster(text: &str) -> Result<Value, ReadingError> {
 
 fn describe_facts(facts: &ClusterFacts) -> String {
     let mut sentences = vec![match facts.files.charts[..] {
+        _ if !facts.files.workloads.is_empty() => {
+            format!("Read as manifests, with ingesters in the {}.", format_list(&facts.files.workloads))
+        }
         [] => "Read as Loki’s own configuration, without a chart’s defaults.".to_owned(),
         [chart] if chart.is_retired => {
             format!(
@@ -163,6 +185,15 @@ fn describe_facts(facts: &ClusterFacts) -> String {
     }
     if !facts.unread.is_empty() {
         sentences.push(format!("Not read: {}.", format_list(&facts.unread)));
+        if facts.files.workloads.is_empty() {
+            sentences.push("For an exact answer, use the output of “helm get manifest”.".to_owned());
+        }
+    }
+    if !facts.files.skipped.is_empty() {
+        sentences.push(format!(
+            "Skipped, as they don’t change Loki: {}.",
+            format_short_list(&facts.files.skipped, 5)
+        ));
     }
     let open = list_unknown(facts)
         .into_iter()

@@ -183,7 +183,7 @@ fn choose_worst(cluster: &ClusterFacts) -> ClusterFacts {
         (prognosis, !shape.has_volumes, !shape.flushes_on_shutdown, shape.storage, shape.lists_unready_pods)
     };
 
-    let count: usize = unknown.iter().map(|(_, candidates)| candidates.len()).product();
+    let count = unknown.iter().map(|(_, candidates)| candidates.len()).fold(1, usize::saturating_mul);
     (0..count.min(MAX_COMBINATIONS))
         .rev()
         .map(combination)

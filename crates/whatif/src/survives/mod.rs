@@ -5,6 +5,7 @@
 pub(super) mod page;
 mod remedy;
 pub mod report;
+pub mod summary;
 mod table;
 #[cfg(test)]
 pub(super) mod tests;

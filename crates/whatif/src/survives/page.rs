@@ -17,7 +17,7 @@ use super::table::{ROW_COUNT, Table};
 use super::words::{NO_OBJECT_STORE, NO_REMEDY, describe_event, explain, pod_noun};
 use crate::cluster::open::describe_setting;
 use crate::cluster::page::comparison_query;
-use crate::notes::{render_replay_exception, text};
+use crate::notes::{describe_unflushed_time, render_replay_exception, text};
 use crate::run_view::cards::MAX_CARDS;
 use crate::run_view::{Column, RunView, render_now_and_after};
 use crate::{SITE_PLACEHOLDER, WhatIfQuery, WhatifError};
@@ -197,7 +197,7 @@ fn render_remedy(best: &Recommendation) -> Result<Markup, WhatifError> {
         figure {
             figcaption { (column.title()) ", if " (describe_event(best.now, after.event)) }
             @if column == Column::Lines && now.outcome.loses_lines() {
-                (render_lines_by_age([now.outcome.lines, after.outcome.lines]))
+                (render_lines_by_age([now.outcome.lines, after.outcome.lines], after.shape))
             } @else {
                 (render_now_and_after(column, [&now, after]))
             }
@@ -206,7 +206,7 @@ fn render_remedy(best: &Recommendation) -> Result<Markup, WhatifError> {
     })
 }
 
-fn render_lines_by_age(outcomes: [LineOutcome; 2]) -> Markup {
+fn render_lines_by_age(outcomes: [LineOutcome; 2], shape: ClusterShape) -> Markup {
     html! {
         div class="tracks" {
             @for (name, outcome) in ["Now", "After"].into_iter().zip(outcomes) {
@@ -220,7 +220,7 @@ fn render_lines_by_age(outcomes: [LineOutcome; 2]) -> Markup {
                     }
                 }
             }
-            div class="ticks row" { span { "older logs" } span { "the last 2.5 h, at most" } }
+            div class="ticks row" { span { "older logs" } span { "recent logs: " (describe_unflushed_time(shape)) } }
         }
     }
 }

@@ -159,7 +159,13 @@ impl SurvivalReport {
     pub fn extend_json(&self, answer: &mut Value) {
         let row = |(row, outcomes): (usize, &Vec<_>)| {
             let [event, pushes, queries, lines] = self.table.row_texts(row);
-            json!({ "event": event, "pushes": pushes, "queries": queries, "lines": lines, "outcome": outcomes.iter().max() })
+            let mut outcome: Option<outcome::Outcome> = outcomes.iter().max().copied().flatten();
+            if let Some(outcome) = &mut outcome
+                && self.table.given().query.has_unread_values()
+            {
+                outcome.lines = outcome.lines.max(LineOutcome::Unknown);
+            }
+            json!({ "event": event, "pushes": pushes, "queries": queries, "lines": lines, "outcome": outcome })
         };
         let broken_rows = vec![vec![Some(BROKEN)]; ROW_COUNT];
         let rows = if self.table.is_broken() { &broken_rows } else { &self.table.rows };

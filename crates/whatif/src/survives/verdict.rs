@@ -6,13 +6,14 @@ use ringside_cluster::facts::{ClaimDeletion, Fact, FindingWords, LineHarm, Minio
 use ringside_engine::base::text::{
     format_list, is_or_are, join_sentences, plural_without_separators as plural,
 };
+use ringside_simulator::setup::omissions::describe_liveness;
 use ringside_simulator::setup::shape::ClusterShape;
 
 use super::table::{Outcomes, Table, Variant};
 use super::words::pod_noun;
 use crate::cluster::open::{UNREAD_CONDITION, name_setting};
 use crate::compare::ring_state::NOT_ACTIVE;
-use crate::notes::describe_short_grace;
+use crate::notes::{describe_short_grace, describe_unflushed_time};
 
 /// In the order in which they decide.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -20,6 +21,7 @@ enum Verdict {
     UpgradeLosesAll,
     UpgradeLosesUnflushed,
     CrashLosesUnflushed,
+    ReplayNeverEnds,
     DiskLosesAll,
     DiskLosesUnflushed,
     LinesUnknown,
@@ -30,7 +32,7 @@ enum Verdict {
 }
 
 impl Verdict {
-    fn of(outcomes: Outcomes) -> Self {
+    fn of(shape: ClusterShape, outcomes: Outcomes) -> Self {
         let [Some(upgrade), Some(crash), Some(node_loss), worse_loss, ..] = outcomes else {
             return Self::LinesUnknown;
         };
@@ -38,6 +40,7 @@ impl Verdict {
             (LineOutcome::AllLost, _) => Self::UpgradeLosesAll,
             (LineOutcome::UnflushedLost, _) => Self::UpgradeLosesUnflushed,
             _ if crash.loses_lines() => Self::CrashLosesUnflushed,
+            _ if shape.kills_replay() => Self::ReplayNeverEnds,
             (_, LineOutcome::AllLost) => Self::DiskLosesAll,
             (_, LineOutcome::UnflushedLost) => Self::DiskLosesUnflushed,
             _ if outcomes.iter().flatten().any(|it| it.lines == LineOutcome::Unknown) => Self::LinesUnknown,
@@ -55,6 +58,7 @@ impl Verdict {
             Self::UpgradeLosesAll => "Each upgrade loses all stored logs.".into(),
             Self::UpgradeLosesUnflushed => "Each upgrade loses your recent logs.".into(),
             Self::CrashLosesUnflushed => "A crash loses your recent logs.".into(),
+            Self::ReplayNeverEnds => format!("After a crash, the {noun} never becomes Ready."),
             Self::DiskLosesAll => "Your stored logs survive a restart, but not a lost disk.".into(),
             Self::DiskLosesUnflushed => "A lost disk takes recent logs with it.".into(),
             Self::LinesUnknown => "Queries may lack some of your logs.".into(),
@@ -68,8 +72,8 @@ impl Verdict {
         }
     }
 
-    fn reason(self, shape: ClusterShape, outcomes: Outcomes) -> &'static str {
-        match self {
+    fn reason(self, shape: ClusterShape, outcomes: Outcomes) -> String {
+        let reason = match self {
             Self::UpgradeLosesAll => {
                 "The chunks are on an emptyDir, which Kubernetes deletes whenever it replaces the pod."
             }
@@ -85,9 +89,14 @@ impl Verdict {
             Self::DiskLosesAll => {
                 "Requests fail while the pod is away. And one disk holds the only copy of every log line."
             }
-            Self::DiskLosesUnflushed => {
-                "Older logs are in the object store. But up to 2.5 hours of them have only one copy."
-            }
+            Self::DiskLosesUnflushed => &format!(
+                "Older logs are in the object store. But the newest have only one copy for {}.",
+                describe_unflushed_time(shape)
+            ),
+            Self::ReplayNeverEnds => &format!(
+                "The liveness probe kills it after {}\u{202f}s, before it has replayed its WAL. Remove that probe, or give it more time.",
+                shape.liveness_limit_secs
+            ),
             Self::LinesUnknown => "The simulator couldn’t follow the log lines through every event.",
             Self::CrashFailsRequests => {
                 "The cluster has no spare. If an outage lasts more than 4 minutes, clients start to drop lines."
@@ -99,7 +108,8 @@ impl Verdict {
                 "Some events below cost log lines."
             }
             _ => "Other pods have copies of recent logs, and clients retry refused pushes.",
-        }
+        };
+        reason.to_owned()
     }
 }
 
@@ -129,8 +139,9 @@ impl Table {
             ];
         }
 
-        let verdict = Verdict::of(self.outcomes(worst));
-        let other = (0..self.variants.len()).find(|index| Verdict::of(self.outcomes(*index)) != verdict);
+        let verdict = Verdict::of(shape, self.outcomes(worst));
+        let other = (0..self.variants.len())
+            .find(|index| Verdict::of(self.variants[*index].shape, self.outcomes(*index)) != verdict);
         let mut condition = query.caveat_condition().to_owned();
         let deciding = other.and_then(|index| self.variants[index].setting.or(self.variants[worst].setting));
         if let Some(name) = deciding.or(self.untried.first().copied())
@@ -146,7 +157,7 @@ impl Table {
         } else if verdict == Verdict::UpgradeLosesUnflushed && shape.cuts_flush_short() {
             &describe_short_grace(shape)
         } else {
-            verdict.reason(shape, self.outcomes(worst))
+            &verdict.reason(shape, self.outcomes(worst))
         };
         let mut warning = String::new();
         if let count @ 1.. = query.number_value(NOT_ACTIVE.name) {
@@ -191,6 +202,9 @@ impl Table {
         }
         if shape.restart_lines_with_time() == LineHarm::EarlierHidden {
             sentences.push(format!("A pod has {}\u{202f}s to stop.", shape.grace_secs()));
+        }
+        if shape.liveness_limit_secs > 0 && !shape.kills_replay() {
+            sentences.push(describe_liveness(shape));
         }
         if shape.ingesters > 1 {
             sentences.push("Each ingester has a node of its own.".to_owned());

@@ -15,7 +15,7 @@ use ringside_simulator::setup::shape::ClusterShape;
 use super::remedy::{Recommendation, Remedy};
 use super::table::{Table, table_events};
 use crate::cluster::open::describe_setting;
-use crate::notes::REFUSED_LINES;
+use crate::notes::{REFUSED_LINES, describe_unflushed_time};
 use crate::run_view::Column;
 
 pub(super) const NO_OBJECT_STORE: &str = "Doesn’t apply: this cluster has no object store.";
@@ -69,6 +69,7 @@ impl Cell {
         let time = Duration::from_secs(requests.failing_seconds);
         let lasts_until_repair = event.duration() < Some(2 * time);
         match event {
+            _ if event.ends_in_crash_loop(shape) => Self::new("fails", verb, "until you fix the probe"),
             Event::NodeLoss if lasts_until_repair => Self::new("fails", verb, "until a new pod runs"),
             Event::FullDisk if lasts_until_repair => Self::new("fails", verb, "until you free space"),
             Event::NodeOutage | Event::ZoneOutage if lasts_until_repair => {
@@ -144,6 +145,13 @@ impl Table {
             Column::Queries => worst.1.queries.is_worse_than(best.1.queries),
             Column::Lines => worst.1.lines > best.1.lines,
         };
+        if column == Column::Lines && self.given().query.has_unread_values() {
+            for (cell, (_, outcome)) in cells.iter_mut().zip(pair) {
+                if outcome.lines < LineOutcome::Unknown {
+                    *cell = Cell::new("warns", "Unknown", "· none lost as read");
+                }
+            }
+        }
         cells.dedup_by(|a, b| !differ || a.text == b.text);
         if let (2, Some(name)) = (cells.len(), worst.0.setting.or(best.0.setting)) {
             for (cell, (variant, _)) in cells.iter_mut().zip(pair) {
@@ -197,6 +205,12 @@ pub(super) fn describe_event(shape: ClusterShape, event: Event) -> String {
 /// Why a row has its outcome.
 pub(super) fn explain(&JudgedEvent { event, shape, outcome, .. }: &JudgedEvent) -> String {
     let course = match event {
+        _ if event.ends_in_crash_loop(shape) => {
+            "The liveness probe kills the pod before its replay ends, again and again. This run leaves the probe out."
+        }
+        _ if event.secs_until_first_probe(shape) >= Some(outcome.pushes.failing_seconds) => {
+            "The pod gets no requests before its first readiness probe. This run leaves that wait out, so its failures end sooner."
+        }
         Event::Upgrade if shape.ingesters == 1 => "The old pod stops before the new one starts.",
         Event::Upgrade if shape.spare() > Some(0) && shape.restart_breaks_quorum() => {
             "Each zone restarts an ingester at the same time."
@@ -232,7 +246,10 @@ pub(super) fn explain(&JudgedEvent { event, shape, outcome, .. }: &JudgedEvent) 
         LineOutcome::UnflushedLost if event == Event::Upgrade && shape.cuts_flush_short() => {
             "The grace period ends before the flush does, so each pod is killed with unflushed lines."
         }
-        LineOutcome::UnflushedLost => "Unflushed lines, up to 2.5 hours old, are lost with their last copy.",
+        LineOutcome::UnflushedLost => &format!(
+            "Unflushed lines are lost with their last copy. They cover {}.",
+            describe_unflushed_time(shape)
+        ),
         LineOutcome::Dropped => REFUSED_LINES,
         LineOutcome::Unknown if shape.needs_shared_disk() => {
             "Queries only find all flushed lines if the pods share one disk."

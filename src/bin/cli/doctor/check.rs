@@ -7,7 +7,9 @@ use clap::Args;
 use ringside::base::document::Document;
 use ringside::base::go::duration;
 use ringside::doctor::case::{ClusterInputs, DetectedInput, UnusableInput};
+use ringside::doctor::rings::{ClusterDiagnosis, Verdict};
 use ringside_doctor::case::live::{add_found_file, log_file_names};
+use ringside_whatif::survives::summary::Summary;
 
 use super::live::LiveCluster;
 use super::report::{Diagnosed, format_all};
@@ -162,10 +164,15 @@ fn diagnose(files: &[&str], mut snapshot: Snapshot) -> Result<Diagnosed, InputEr
     }
     let log_names = log_file_names(&cluster_inputs);
     let has_processes = !cluster_inputs.witnesses.is_empty();
+    let is_of_files = !has_processes && snapshot.files.is_empty() && snapshot.obstacle.is_none();
+    let sources = if is_of_files { cluster_inputs.config_sources() } else { Vec::new() };
+    let sources: Vec<_> =
+        sources.into_iter().map(|(name, text)| (name.to_owned(), text.to_owned())).collect();
     let (mut result, report) = cluster_inputs.diagnose_in_full(input::system_now());
     let has_only_configs = !has_processes && report.log.is_none();
     if has_only_configs {
         skipped_files.extend(log_names);
+        add_survival(&mut result.situation, &sources);
     }
     if let Some(obstacle) = &snapshot.obstacle {
         result.situation.add_obstacle(&obstacle.headline, &obstacle.step);
@@ -174,6 +181,18 @@ fn diagnose(files: &[&str], mut snapshot: Snapshot) -> Result<Diagnosed, InputEr
         snapshot.mark_ring(verdict);
     }
     Ok(Diagnosed { result, report, has_only_configs, has_processes, skipped_files, unusable, snapshot })
+}
+
+fn add_survival(diagnosis: &mut ClusterDiagnosis, sources: &[(String, String)]) {
+    const STEP: &str =
+        "To see what each event does, give the same files to `ringside whatif survives -f FILE`";
+
+    let files: Vec<_> = sources.iter().map(|(name, text)| (&**name, &**text)).collect();
+    if diagnosis.verdict != Verdict::Act
+        && let Some(Summary { headline, detail, loses_lines, .. }) = Summary::of_files(&files)
+    {
+        diagnosis.add_survival(&headline, &detail, STEP, loses_lines);
+    }
 }
 
 impl CheckInputs {

@@ -16,6 +16,7 @@ use ringside::doctor::finding::Verdict;
 use ringside::doctor::input::kind;
 use ringside::doctor::input::kind::InputKind;
 use ringside_config::setup::{SetupFile, examine_setup};
+use ringside_whatif::cluster::reading::read_manifests_of;
 use serde::Serialize;
 use serde_json::Value as Json;
 
@@ -81,6 +82,7 @@ impl ConfigCommand {
     pub(crate) fn run(&self) -> Result<(Document, CommandOutcome), InputError> {
         let mut files = Vec::new();
         let mut errors = Vec::new();
+        let mut skipped = Vec::new();
         for path in &self.paths {
             let (text, bytes) = input::read_with_bytes(path, MAX_BYTES)?;
             match SetupFile::read(&input::display_name(path), &text) {
@@ -100,6 +102,9 @@ impl ConfigCommand {
                     return Err(InputError::unusable(input::display_name(path), error));
                 }
                 Ok(file) => files.push(file.decoded_from(&bytes)),
+                Err(error) if error.is_harmless() => {
+                    skipped.push(InputError::unusable(input::display_name(path), error))
+                }
                 Err(error) => {
                     let name = input::display_name(path);
                     let is_page = kind::detect(text.as_bytes(), true) == InputKind::Page;
@@ -114,6 +119,9 @@ impl ConfigCommand {
             }
         }
         // A file that isn't a configuration only fails the command if no file is usable, or with `--json`.
+        if files.is_empty() {
+            errors.append(&mut skipped);
+        }
         if files.is_empty() || self.json {
             errors.drain(..).next().map_or(Ok(()), Err)?;
         }
@@ -137,6 +145,7 @@ impl ConfigCommand {
             if !io::stdout().is_terminal() {
                 repeat_advice_for_diffs(&files);
             }
+            errors.append(&mut skipped);
             self.format_report(&files, &cross_file_findings, &errors)
         };
         Ok((text, outcome))
@@ -219,7 +228,15 @@ pub(crate) fn report_for_config(name: &str, text: &str) -> Result<(Document, Com
 }
 
 fn named_reports(files: &[SetupFile]) -> Vec<(String, ConfigReport)> {
-    examine_setup(files).into_iter().map(|report| (report.name, report.examined)).collect()
+    let mut reports: Vec<_> =
+        examine_setup(files).into_iter().map(|report| (report.name, report.examined)).collect();
+    // Only the manifests together show the volumes.
+    let sources: Vec<_> = files.iter().filter_map(SetupFile::source).collect();
+    if let Some((facts, (_, report))) = read_manifests_of(&sources).zip(reports.first_mut()) {
+        report.findings.extend(ringside_config::check_manifests(&facts));
+        report.findings.sort_by_key(|finding| Verdict::from(finding.severity));
+    }
+    reports
 }
 
 /// The length of the directory prefix that all names share.

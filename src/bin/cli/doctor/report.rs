@@ -227,7 +227,8 @@ pub(crate) fn format_diagnosis(diagnosis: &ClusterDiagnosis) -> Document {
     const FIRST: &str = "First: ";
 
     let mut document = Document::default();
-    document.styled([], [verdict_style(diagnosis.verdict).span(diagnosis.verdict.title().to_uppercase())]);
+    let title = if diagnosis.is_about_survival() { "From your files" } else { diagnosis.verdict.title() };
+    document.styled([], [verdict_style(diagnosis.verdict).span(title.to_uppercase())]);
     if let Some(lead) = healthy_lead(diagnosis) {
         document.heading(lead);
     }

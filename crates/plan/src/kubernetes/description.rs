@@ -1,0 +1,362 @@
+//! Reads the description of a cluster from its manifests.
+
+use ringside_cluster::facts::{
+    ChartId, ChunkStore, ClaimDeletion, ClusterFacts, Durability, Fact, FileFacts, FindingWords, Minio, Mode,
+    Named, OTHER_TARGETS, Reason, StoppingFinding, Update, Wal, probe_limit_secs,
+};
+use ringside_cluster::version::Version;
+use ringside_config::{ConfigReport, ConfigValue, RETIRED_CHARTS};
+use ringside_engine::base::go::duration;
+use ringside_engine::sim::{Options, StoreKind, Target};
+use serde_json::json;
+
+use super::hazard::UnknownRing;
+use super::installation::{Installation, read_installations};
+use super::object::{ObjectId, mentions_workload};
+use super::workload::{Replicas, UpdateStrategy, Workload, read_volumes};
+use super::yaml::Node;
+use crate::deployment::{
+    HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, REPLICATION_FACTOR_KEY, RolloutStrategy, STORE_KEY,
+    ZONE_AWARENESS_KEY,
+};
+
+/// Takes names and texts. One that has no manifests may be Loki's configuration, from which Kustomize makes a ConfigMap.
+/// `None` unless they run ingesters whose configuration is there.
+pub fn read_manifests(files: &[(&str, &str)]) -> Option<ClusterFacts> {
+    let has_objects = |text: &str| text.contains("apiVersion") && text.contains("kind");
+    let (manifests, mut others): (Vec<_>, Vec<_>) =
+        files.iter().copied().partition(|(_, text)| has_objects(text));
+    let mut text =
+        Vec::from_iter(manifests.iter().map(|(_, text)| text.trim_start_matches('\u{feff}'))).join("\n---\n");
+    if !manifests.iter().any(|(_, text)| mentions_workload(text)) {
+        return None;
+    }
+
+    let read = |text: &str| Some(read_installations("", text).ok()??.1);
+    let mut installation = read(&text)?;
+    if installation.config.is_none()
+        && let [(_, config)] = others[..]
+    {
+        text = format!("{text}\n---\n{}", installation.config_object(config)?);
+        installation = read(&text)?;
+        others.clear();
+    }
+    if installation.config.is_none() || !installation.has(Target::has_ingester) {
+        return None;
+    }
+
+    let unused = installation.list_unused();
+    let stopped_by = installation.find_missing_role();
+    let mut facts = installation.into_cluster(None).ok()?.facts?;
+    facts.stopped_by = stopped_by;
+    for name in unused.into_iter().chain(others.into_iter().map(|(name, _)| name.to_owned())) {
+        facts.add_unread(name, true);
+    }
+    Some(facts)
+}
+
+fn stated<T>(value: T) -> Fact<T> {
+    Fact::Stated(value, None)
+}
+
+fn unreadable<T>(what: &str, candidates: Vec<T>) -> Fact<T> {
+    Fact::Unknown(Reason::Key(what.to_owned()), candidates)
+}
+
+fn has_variable(text: &str) -> bool {
+    text.contains(['$', '{'])
+}
+
+fn from_report<T>(report: &ConfigReport, key: &str, convert: fn(&ConfigValue) -> Option<T>) -> Fact<T> {
+    match report.get(key).and_then(|setting| Some((convert(&setting.value)?, setting.is_default()))) {
+        Some((value, true)) => Fact::Default(value),
+        Some((value, false)) => stated(value),
+        None => unreadable(key, Vec::new()),
+    }
+}
+
+impl Installation {
+    /// `report` and `options` are those of the ingesters. Where their workloads differ, the worst counts.
+    pub(super) fn describe(&self, report: &ConfigReport, options: &Options) -> ClusterFacts {
+        let Some(main) = self.ingesters().next() else { return ClusterFacts::BLANK };
+        let secs = |value: &ConfigValue| value.as_duration()?.as_secs().try_into().ok();
+        let parse_secs = |text: &str| duration::parse(text).ok()?.as_secs().try_into().ok();
+        let update = self.update();
+        let chart = self.chart(main);
+        let percent = |set: &Workload| set.operator_batch.unwrap_or(1).saturating_mul(100) / set.pod_count();
+
+        let mut facts = ClusterFacts {
+            chart: chart.map_or(Fact::ABSENT, |chart| stated(chart.family())),
+            mode: stated(self.mode()),
+            ingesters: count_pods(self.ingesters()),
+            zones: self.zones(report),
+            other_pods: OTHER_TARGETS.map(|target| {
+                count_pods(self.running(|_| true).filter(move |it| it.main_target() == Some(target)))
+            }),
+            replication_factor: from_report(report, REPLICATION_FACTOR_KEY, |it| {
+                it.as_int()?.try_into().ok()
+            }),
+            ring_store: from_report(report, STORE_KEY, |it| StoreKind::named(it.as_text()?)),
+            durability: self.durability(main, options),
+            minio: stated(self.minio()),
+            claim_deletion: stated(self.claim_deletion(main)),
+            is_manual: update.map(&|update| update == Update::OneAtATime),
+            update,
+            lists_unready_pods: self.lists_unready_pods(),
+            stream_limit: self.setting(
+                main,
+                ("ingester.max-global-streams-per-user", "limits_config.max_global_streams_per_user"),
+                |text| {
+                    text.parse::<f64>()
+                        .ok()
+                        .filter(|limit| (0.0..1e9).contains(limit))
+                        .map(|limit| limit as usize)
+                },
+                5_000,
+            ),
+            heartbeat_timeout_secs: from_report(report, HEARTBEAT_TIMEOUT_KEY, secs),
+            heartbeat_period_secs: from_report(report, HEARTBEAT_PERIOD_KEY, secs),
+            max_chunk_age_secs: self.setting(
+                main,
+                ("ingester.max-chunk-age", "ingester.max_chunk_age"),
+                parse_secs,
+                7_200,
+            ),
+            chunk_idle_secs: self.setting(
+                main,
+                ("ingester.chunks-idle-period", "ingester.chunk_idle_period"),
+                parse_secs,
+                1_800,
+            ),
+            files: FileFacts {
+                charts: Vec::from_iter(chart),
+                workloads: self.ingesters().map(|set| set.id.to_string()).collect(),
+                ..FileFacts::default()
+            },
+            ..ClusterFacts::BLANK
+        };
+        if facts.replication_factor.known().is_none() {
+            facts.replication_factor = unreadable(REPLICATION_FACTOR_KEY, vec![1, 2, 3]);
+        }
+        if self.rollout_strategy() == RolloutStrategy::Operator {
+            facts.zone_percent = stated(self.ingesters().map(percent).max().unwrap_or(0).clamp(1, 100));
+        }
+        if options.lifecycler.unregister_on_shutdown == self.has_zones() {
+            facts.unregisters = stated(options.lifecycler.unregister_on_shutdown);
+        }
+        if let Some(container) = main.loki.as_ref().and_then(|loki| loki.container.as_ref()) {
+            facts.readiness_delay_secs =
+                stated(container.at("readinessProbe.initialDelaySeconds").count().unwrap_or(0));
+            facts.liveness_limit_secs = stated(liveness_limit_secs(container));
+        }
+        facts
+    }
+
+    /// Takes a flag and its key in the configuration.
+    fn text_of<'a>(&'a self, workload: &'a Workload, (flag, key): (&str, &str)) -> Option<&'a str> {
+        workload.flag(flag).or(self.config_at(key).text())
+    }
+
+    fn setting(
+        &self,
+        workload: &Workload,
+        names: (&str, &str),
+        parse: fn(&str) -> Option<usize>,
+        default: usize,
+    ) -> Fact<usize> {
+        match self.text_of(workload, names) {
+            None => Fact::Default(default),
+            Some(text) => parse(text).map_or(unreadable(names.1, Vec::new()), stated),
+        }
+    }
+
+    fn chart(&self, workload: &Workload) -> Option<ChartId> {
+        let labels = self.object(&workload.id).at("metadata.labels");
+        let label = labels.get("helm.sh/chart").text().or(labels.get("chart").text())?;
+        let (name, version) = label.rsplit_once('-')?;
+        let version = Version::parse(version)?;
+        match RETIRED_CHARTS.into_iter().find(|chart| chart.name == name) {
+            Some(chart) => Some(ChartId { name: chart.name, version, is_retired: true }),
+            None => (name == "loki").then_some(ChartId {
+                name: "loki",
+                version,
+                is_retired: version < Version::new(3, 0, 0),
+            }),
+        }
+    }
+
+    pub(super) fn mode(&self) -> Mode {
+        let is_all = |target| self.ingesters().all(|set| set.main_target() == Some(target));
+        if is_all(Target::All) {
+            Mode::SingleBinary
+        } else if is_all(Target::Ingester) {
+            Mode::Distributed
+        } else {
+            Mode::SimpleScalable
+        }
+    }
+
+    fn zones(&self, report: &ConfigReport) -> Fact<usize> {
+        let mut zones: Vec<_> = self.ingesters().filter_map(Workload::zone).collect();
+        zones.dedup();
+        match report.value(ZONE_AWARENESS_KEY).and_then(ConfigValue::as_bool) {
+            Some(false) => stated(0),
+            Some(true) if zones.len() > 1 => stated(zones.len()),
+            // The pods' zones come from variables then.
+            _ => unreadable("the zone of each pod", vec![0, 3]),
+        }
+    }
+
+    fn update(&self) -> Fact<Update> {
+        let is_plain = |set: &Workload| {
+            set.pod_count() == 1
+                || matches!(
+                    set.strategy,
+                    UpdateStrategy::OnDelete | UpdateStrategy::Rolling { at_once: 1, partition: 0 }
+                ) && set.id.kind == "StatefulSet"
+        };
+        match self.rollout_strategy() {
+            _ if !self.ingesters().all(is_plain) => unreadable("the ingesters’ update strategy", Vec::new()),
+            RolloutStrategy::Operator => stated(Update::Operator),
+            RolloutStrategy::Manual => stated(Update::OneAtATime),
+            _ => stated(Update::Rolling),
+        }
+    }
+
+    fn durability(&self, main: &Workload, options: &Options) -> Durability {
+        let folder = self.text_of(main, ("ingester.wal-dir", "ingester.wal.dir"));
+        let folder = folder.or(self.text_of(main, ("common.path-prefix", "common.path_prefix")));
+        let wal = if !options.ingester.wal {
+            stated(Wal::Off)
+        } else if self.ingesters().all(|set| self.wal_volume(set).is_some()) {
+            stated(Wal::Persistent)
+        } else if folder.is_some_and(has_variable) {
+            unreadable("the WAL’s folder", vec![Wal::Persistent, Wal::Ephemeral])
+        } else {
+            stated(Wal::Ephemeral)
+        };
+        let grace_secs = options.deployment.termination_grace_period.0.as_secs() as usize;
+        Durability::new(&wal, &self.chunks(), stated(options.ingester.flush_on_shutdown), stated(grace_secs))
+    }
+
+    fn chunks(&self) -> Fact<ChunkStore> {
+        let periods = self.config_at("schema_config.configs").items();
+        let on_disk = [ChunkStore::OnVolume, ChunkStore::Ephemeral];
+        let has_folder = self.chunk_folder().is_some_and(|folder| !has_variable(folder));
+        if periods.iter().any(|period| has_variable(period.text_at("object_store"))) {
+            unreadable("the schema’s object_store", [&[ChunkStore::ObjectStore][..], &on_disk].concat())
+        } else if periods.is_empty() {
+            Fact::Default(ChunkStore::ObjectStore)
+        } else if !self.uses_filesystem() {
+            stated(ChunkStore::ObjectStore)
+        } else if has_folder && self.ingesters().any(|set| self.stores_chunks_in_pod(set)) {
+            stated(ChunkStore::Ephemeral)
+        } else if periods.last().is_some_and(|period| period.text_at("object_store") != "filesystem") {
+            // Only earlier periods are on a disk, so the questions treat the storage as unknown.
+            Fact::Default(ChunkStore::ObjectStore)
+        } else if has_folder {
+            stated(ChunkStore::OnVolume)
+        } else {
+            unreadable("the chunks’ folder", on_disk.into())
+        }
+    }
+
+    fn minio(&self) -> Minio {
+        let is_server = |workload: &&Workload| workload.pod_count() > 0 && workload.images.contains("minio");
+        let Some(server) = self.workloads.values().find(is_server) else { return Minio::Off };
+        let is_persistent = |volume: &Node| {
+            volume.text().is_some()
+                || ["persistentVolumeClaim", "hostPath", "nfs"].iter().any(|it| !volume.get(it).is_null())
+        };
+        if read_volumes(self.object(&server.id).get("spec")).any(|(_, volume)| is_persistent(volume)) {
+            Minio::OnClaims
+        } else {
+            Minio::Ephemeral
+        }
+    }
+
+    pub(super) fn claim_deletion(&self, set: &Workload) -> ClaimDeletion {
+        let spec = self.object(&set.id).get("spec");
+        let has_claims = !spec.get("volumeClaimTemplates").items().is_empty();
+        let deletes =
+            |key| has_claims && spec.get("persistentVolumeClaimRetentionPolicy").text_at(key) == "Delete";
+        ClaimDeletion { when_deleted: deletes("whenDeleted"), when_scaled: deletes("whenScaled") }
+    }
+
+    fn lists_unready_pods(&self) -> Fact<bool> {
+        let takes_pushes =
+            |id: &ObjectId| self.running(Target::has_distributor).any(|workload| workload.id == *id);
+        let services =
+            self.services.values().filter(|it| !it.is_headless && it.backends.iter().any(takes_pushes));
+        match services.map(|service| service.publishes_unready).max() {
+            Some(is_on) => stated(is_on),
+            None => Fact::Unknown(Reason::NotInFiles, vec![true, false]),
+        }
+    }
+
+    /// The manifest of the object in which the ingesters expect their configuration.
+    fn config_object(&self, config: &str) -> Option<String> {
+        let set = self.ingesters().next()?;
+        let path = set.flag("config.file").unwrap_or("/etc/loki/local-config.yaml");
+        let (id, key) = set.loki.as_ref()?.file_sources(&set.id, path)?.pop()?;
+        let metadata = json!({ "name": id.name, "namespace": id.namespace });
+        Some(json!({ "apiVersion": "v1", "kind": id.kind, "metadata": metadata, "stringData": { key: config } }).to_string())
+    }
+
+    /// What is among the manifests, and may make the cluster another.
+    fn list_unused(&self) -> Vec<String> {
+        const PATCH_FIELDS: [&str; 6] =
+            ["patches", "patchesStrategicMerge", "patchesJson6902", "replicas", "transformers", "components"];
+
+        let has_patches = |object: &Node| {
+            PATCH_FIELDS.iter().any(|it| {
+                !object.get(it).items().is_empty() || !object.get("spec").get(it).items().is_empty()
+            })
+        };
+        let mut kustomizations = self.objects.iter().filter(|(id, _)| id.kind == "Kustomization");
+        let patches = kustomizations
+            .any(|(_, object)| has_patches(object))
+            .then(|| "the patches of a kustomization".to_owned());
+        let repeated = self.repeated.as_ref().map(|id| format!("a second manifest of the {id}"));
+        let ring = self.ring_problem.as_ref().map(|problem| match problem {
+            UnknownRing::SeveralRings(_, other) => format!("the {other}, which has another ring"),
+            _ => "the configuration of some pods".to_owned(),
+        });
+        [patches, repeated, ring].into_iter().flatten().collect()
+    }
+
+    fn find_missing_role(&self) -> Option<StoppingFinding> {
+        let what = self.describe_missing_role()?.to_owned();
+        let explanation = "Their workload has 0 replicas. Run at least one.".to_owned();
+        Some(StoppingFinding { rule: "PODS-NONE".to_owned(), words: FindingWords { what, explanation } })
+    }
+
+    pub(crate) fn describe_missing_role(&self) -> Option<&'static str> {
+        if self.is_scaled_to_zero(Target::has_distributor) {
+            Some("No pod takes pushes.")
+        } else {
+            self.is_scaled_to_zero(Target::has_querier).then_some("No pod answers queries.")
+        }
+    }
+}
+
+fn count_pods<'a>(workloads: impl Iterator<Item = &'a Workload> + Clone) -> Fact<usize> {
+    let sum = |count: fn(&Workload) -> usize| workloads.clone().map(count).fold(0, usize::saturating_add);
+    match (sum(Workload::pod_count), sum(Workload::max_pod_count)) {
+        _ if workloads.clone().any(|it| it.replicas == Replicas::Unknown) => {
+            unreadable("the number of replicas", Vec::new())
+        }
+        (0, _) => Fact::ABSENT,
+        (min, max) if min == max => stated(min),
+        (min, max) => Fact::Unknown(Reason::Autoscaler, vec![min, max]),
+    }
+}
+
+/// Only a probe of `/ready` fails while a pod starts, and a liveness probe only begins once the startup probe has passed.
+fn liveness_limit_secs(container: &Node) -> usize {
+    let probes = [container.get("startupProbe"), container.get("livenessProbe")];
+    probes.into_iter().find(|probe| probe.text_at("httpGet.path") == "/ready").map_or(0, |probe| {
+        let number = |key| probe.get(key).count().unwrap_or(0);
+        probe_limit_secs(number("initialDelaySeconds"), number("periodSeconds"), number("failureThreshold"))
+    })
+}

@@ -1,0 +1,174 @@
+//! Each given file, document, release, patch and `--set` is used, or else named.
+
+use ringside_cluster::facts::{ClusterFacts, Storage};
+
+use super::reading::ClusterReading;
+use crate::WhatIfQuery;
+use crate::survives::summary::Summary;
+use crate::survives::tests::upgrade_row;
+
+const ONE_POD: &str = include_str!("../../../../tests/fixtures/clusters/one-pod.yaml");
+const MANIFESTS: &str = include_str!("../../../../tests/fixtures/clusters/manifests.yaml");
+const NO_VOLUME: &str = "{singleBinary: {persistence: {enabled: false}}}";
+
+fn facts(files: &[(&str, &str)]) -> ClusterFacts {
+    ClusterReading::of_files(files).unwrap().facts.unwrap()
+}
+
+fn headline(files: &[(&str, &str)]) -> String {
+    Summary::of_files(files).unwrap().headline
+}
+
+fn indent(text: &str, spaces: usize) -> String {
+    text.replace('\n', &format!("\n{}", " ".repeat(spaces)))
+}
+
+fn flux_release(namespace: &str) -> String {
+    format!(
+        "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {{name: loki, namespace: {namespace}}}\n\
+         spec:\n  chart: {{spec: {{chart: loki, version: 6.55.0}}}}\n  values:\n    {}\n",
+        indent(ONE_POD, 4)
+    )
+}
+
+fn flux_patch(values: &str) -> String {
+    format!(
+        "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease\nmetadata: {{name: loki}}\nspec: {{values: {values}}}\n"
+    )
+}
+
+#[track_caller]
+fn assert_is_named(files: &[(&str, &str)], name: &str) {
+    let unread = facts(files).unread;
+    assert!(unread.iter().any(|unread| unread.contains(name)), "{unread:?}");
+    assert!(headline(files).contains("read"), "{}", headline(files));
+
+    let mut query = WhatIfQuery::new("survives").unwrap();
+    ClusterReading::of_files(files).unwrap().apply(&mut query, &[]).unwrap();
+    assert_ne!(upgrade_row(&query).1, "Safe");
+}
+
+#[test]
+fn a_second_release_is_named() {
+    let both = format!("{}---\n{}", flux_release("staging"), flux_release("production"));
+    assert_is_named(&[("releases.yaml", &both)], "the other release");
+}
+
+#[test]
+fn a_release_that_is_not_installed_is_left_out() {
+    let helmfile = format!(
+        "releases:\n  - {{name: old, chart: grafana/loki, installed: false, values: [{NO_VOLUME}]}}\n  \
+         - {{name: loki, chart: grafana/loki, version: 6.55.0, values: [values.yaml]}}\n"
+    );
+    let facts = facts(&[("helmfile.yaml", &helmfile), ("values.yaml", ONE_POD)]);
+    assert_eq!((facts.durability.has_volumes.known(), facts.unread), (Some(true), Vec::new()));
+}
+
+#[test]
+fn a_file_with_another_name_does_not_stand_in_for_a_missing_one() {
+    let helmfile = "releases:\n  - {name: loki, chart: grafana/loki, version: 6.55.0, values: [base.yaml, production.yaml]}\n";
+    let files = [
+        ("helmfile.yaml", helmfile),
+        ("base.yaml", ONE_POD),
+        ("staging.yaml", "singleBinary: {replicas: 1}"),
+    ];
+    assert_is_named(&files, "production.yaml");
+    assert_is_named(&files, "staging.yaml");
+}
+
+#[test]
+fn the_set_flag_of_a_script_is_named() {
+    let script = "#!/bin/sh\nhelm upgrade --install loki grafana/loki --version 6.55.0 \\\n  -f values.yaml --set a=b\n";
+    assert_is_named(&[("install.sh", script), ("values.yaml", ONE_POD)], "--set");
+}
+
+#[test]
+fn patches_that_are_not_applied_are_named() {
+    let kustomization = "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: apps}\n\
+                         spec: {patches: [{patch: x, target: {kind: HelmRelease}}]}\n";
+    assert_is_named(&[("release.yaml", &flux_release("logs")), ("apps.yaml", kustomization)], "patches");
+}
+
+#[test]
+fn patches_apply_in_the_order_of_their_kustomization_and_without_one_their_order_is_named() {
+    let (release, off) = (flux_release("logs"), flux_patch(NO_VOLUME));
+    let on = off.replace("false", "true");
+    let kustomization =
+        "kind: Kustomization\nresources: [release.yaml]\npatches: [{path: on.yaml}, {path: off.yaml}]\n";
+    let files = [
+        ("off.yaml", &*off),
+        ("on.yaml", &on),
+        ("release.yaml", &release),
+        ("kustomization.yaml", kustomization),
+    ];
+
+    assert_eq!(facts(&files).durability.has_volumes.known(), Some(false));
+    assert_is_named(&files[..3], "the order");
+}
+
+#[test]
+fn a_tool_that_the_reader_does_not_know_is_named() {
+    let set = "apiVersion: argoproj.io/v1alpha1\nkind: ApplicationSet\nmetadata: {name: logs}\n\
+               spec: {template: {spec: {source: {chart: loki, helm: {valueFiles: [values.yaml]}}}}}\n";
+    assert_is_named(&[("set.yaml", set), ("values.yaml", ONE_POD)], "ApplicationSet");
+}
+
+#[test]
+fn a_wrapper_chart_passes_its_globals_on() {
+    let chart = "name: logs\ndependencies: [{name: loki, version: 6.55.0}]\n";
+    let values = "global: {extraArgs: [-ingester.wal-enabled=false]}\nloki: {deploymentMode: SimpleScalable, write: {replicas: 3}}\n";
+    assert_eq!(
+        facts(&[("Chart.yaml", chart), ("values.yaml", values)]).durability.has_wal.known(),
+        Some(false)
+    );
+}
+
+#[test]
+fn terraform_labels_need_no_quotes() {
+    let quoted = include_str!("../../../../tests/fixtures/clusters/values-and-set.tf");
+    let bare = quoted.replace("\"helm_release\"", "helm_release");
+    assert_ne!(bare, quoted);
+    assert_eq!(facts(&[("main.tf", &bare)]), facts(&[("main.tf", quoted)]));
+}
+
+#[test]
+fn manifests_give_the_volumes_and_the_probes_and_a_claim_beside_them_changes_nothing() {
+    let claim = "apiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: loki}\nspec: {accessModes: [ReadWriteOnce]}\n";
+    let read = facts(&[("loki.yaml", MANIFESTS), ("claim.yaml", claim)]);
+
+    assert_eq!(read.durability.has_volumes.known(), Some(true));
+    assert_eq!(read.durability.storage.known(), Some(Storage::Filesystem));
+    assert_eq!(read.readiness_delay_secs.known(), Some(20));
+    assert_eq!(read, facts(&[("loki.yaml", MANIFESTS)]));
+
+    let without_claim = MANIFESTS.replace("persistentVolumeClaim: {claimName: loki}", "emptyDir: {}");
+    assert_eq!(headline(&[("loki.yaml", &without_claim)]), "Each upgrade loses all stored logs.");
+}
+
+#[test]
+fn an_operators_resource_is_not_taken_for_helm_values() {
+    let stack = "apiVersion: loki.grafana.com/v1\nkind: LokiStack\nmetadata: {name: logs}\n\
+                 spec: {template: {ingester: {replicas: 2}}}\n";
+    assert!(ClusterReading::of_files(&[("stack.yaml", stack)]).is_err());
+}
+
+#[test]
+fn the_only_pod_gets_no_requests_before_its_first_readiness_probe() {
+    let late = MANIFESTS.replace("initialDelaySeconds: 20", "initialDelaySeconds: 200");
+    let mut query = WhatIfQuery::new("survives").unwrap();
+    ClusterReading::of_files(&[("loki.yaml", &late)]).unwrap().apply(&mut query, &[]).unwrap();
+    let (outcomes, _) = upgrade_row(&query.with(&[("unready_pods", "off")]));
+    assert_eq!(outcomes[0].pushes.failing_seconds, 205);
+}
+
+#[test]
+fn a_replay_that_outlasts_the_liveness_probe_never_ends() {
+    let stack = include_str!("../../../../tests/fixtures/clusters/stack-with-volume.yaml");
+    let headline = |replay: &str| {
+        let mut query = WhatIfQuery::new("survives").unwrap();
+        ClusterReading::of_files(&[("values.yaml", stack)]).unwrap().apply(&mut query, &[]).unwrap();
+        query.with(&[("wal_replay", replay)]).answer().unwrap().headline
+    };
+    assert!(headline("120").contains("never becomes Ready"), "{}", headline("120"));
+    assert!(!headline("10").contains("never"), "{}", headline("10"));
+}

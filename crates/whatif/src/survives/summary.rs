@@ -1,0 +1,44 @@
+//! The table's headline for the places that get values, but show no table: the home page, My cluster and `check`.
+
+use ringside_config::setup::{SetupFile, read_setup};
+use serde::{Deserialize, Serialize};
+
+use super::SURVIVES;
+use super::table::Table;
+use crate::WhatIfQuery;
+use crate::cluster::reading::{ClusterReading, read_manifests_of};
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Summary {
+    pub headline: String,
+    pub detail: String,
+    /// Whether some event loses lines.
+    pub loses_lines: bool,
+    /// The table, relative to the site.
+    pub link: String,
+}
+
+impl Summary {
+    /// Takes names and texts, which needn't be layers of one release. `None` unless they have Helm values or manifests.
+    pub fn of_files(files: &[(&str, &str)]) -> Option<Self> {
+        let facts = read_manifests_of(files).or_else(|| {
+            let setup =
+                Vec::from_iter(files.iter().filter_map(|(name, text)| SetupFile::read(name, text).ok()));
+            read_setup(&setup).facts.filter(|facts| !facts.files.charts.is_empty())
+        })?;
+        let mut query = WhatIfQuery::new(SURVIVES.name).ok()?;
+        ClusterReading::of_facts(facts).ok()?.apply(&mut query, &[]).ok()?;
+
+        let mut table = Table::new(&query);
+        while !table.is_complete() && !table.is_broken() {
+            table.add_row().ok()?;
+        }
+        let [headline, detail] = table.verdict();
+        Some(Self {
+            headline,
+            detail,
+            loses_lines: table.rows.iter().flatten().flatten().any(|outcome| outcome.loses_lines()),
+            link: format!("whatif/survives.html?{}", query.to_query_string()),
+        })
+    }
+}
