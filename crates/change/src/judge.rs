@@ -10,7 +10,7 @@ use super::cluster::POD_REPLACEMENT;
 use super::driver::{ChangeRun, RecordedRun};
 use super::event::Event;
 use super::harm::Harm;
-use super::outcome::Outcome;
+use super::outcome::{Outcome, RequestLevel};
 use super::release::to_cluster;
 use super::upgrade::Upgrade;
 
@@ -87,6 +87,10 @@ impl Event {
             let batches = to_cluster(shape).batches().len() as u64;
             for requests in [&mut outcome.pushes, &mut outcome.queries] {
                 requests.failing_seconds = requests.failing_seconds * batches / simulated_batches;
+            }
+            // A push that arrives before the news that its only ingester leaves is refused. A run may have none.
+            if shape.spare() == Some(0) {
+                outcome.pushes.level = outcome.pushes.level.max(RequestLevel::Retried);
             }
         }
         if let Some(secs) = self.secs_until_first_probe(shape) {

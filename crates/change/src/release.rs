@@ -2,9 +2,10 @@
 
 use ringside_cluster::facts::OTHER_TARGETS;
 pub use ringside_cluster::facts::{Chart, Mode};
+use ringside_engine::base::text::join_sentences;
 use ringside_engine::internal::{PodSettings, RunSpec};
 use ringside_engine::sim::{GoDuration, Options, PodGroup, Target};
-use ringside_simulator::setup::omissions::describe_omissions;
+use ringside_simulator::setup::omissions::{describe_omissions, describe_updates};
 use ringside_simulator::setup::own_cluster::DESCRIBED_NAME;
 use ringside_simulator::setup::shape::{ClusterShape, Strategy};
 
@@ -62,7 +63,7 @@ pub fn to_run(shape: ClusterShape) -> RunSpec {
 
     spec.name = DESCRIBED_NAME.into();
     spec.title = "Your cluster".into();
-    spec.about = describe_omissions(shape, spec.settings);
+    spec.about = join_sentences([&*describe_omissions(shape, spec.settings), &describe_updates(shape)]);
     spec.until = GoDuration::secs(600);
     spec
 }

@@ -104,8 +104,9 @@ impl Documents {
     }
 
     fn add_file(&mut self, text: &str, file: &SourceFile) -> Result<(), ConfigError> {
-        const OTHER_KEYS: [&str; 9] = [
+        const OTHER_KEYS: [&str; 10] = [
             "apiVersion",
+            "nameReference",
             "kind",
             "helmCharts",
             "configMapGenerator",

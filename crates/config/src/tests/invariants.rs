@@ -11,7 +11,7 @@ use crate::rules::RULES;
 use crate::{Severity, examine, redact_changed_config};
 
 /// Rules without a fix, because none exists or because it would be a guess.
-pub(super) const RULES_WITHOUT_FIX: [&str; 25] = [
+pub(super) const RULES_WITHOUT_FIX: [&str; 29] = [
     "AUTOFORGET-THREE",
     "CHART-BUCKETS",
     "CHART-OLD",
@@ -20,6 +20,8 @@ pub(super) const RULES_WITHOUT_FIX: [&str; 25] = [
     "CHART-STORAGE",
     "CHART-TOO-OLD",
     "CHART-ZONES",
+    "CHUNKS-UNREADABLE",
+    "CLAIM-DELETED",
     "CONFIG-PART",
     "CONFIG-TEXT",
     "DOCUMENTS",
@@ -29,8 +31,10 @@ pub(super) const RULES_WITHOUT_FIX: [&str; 25] = [
     "HEALTH-TOOLS",
     "JOIN-NONE",
     "KEY-TWICE",
+    "LIVENESS",
     "NETWORK-POLICY",
     "OTHER-PRODUCT",
+    "READ-ONLY",
     "RESTART-LOSS",
     "SCALABLE-GONE",
     "SCHEMA-NONE",

@@ -27,9 +27,14 @@ fn read_fixtures(directory: &str) -> Vec<(String, String)> {
 #[test]
 fn configs_shipped_with_loki_and_its_chart_have_no_false_positives() {
     for (name, text) in read_fixtures("shipped") {
-        // The chart rolls out zone-aware ingesters unsafely by default, so this finding is correct even
-        // though these values don't configure the rollout.
-        let expected: &[&str] = if name.starts_with("chart-distributed") { &["ZONES-ROLLOUT"] } else { &[] };
+        let expected: &[&str] = match &*name {
+            // The chart rolls out zone-aware ingesters unsafely by default, so this finding is correct even
+            // though these values don't configure the rollout.
+            _ if name.starts_with("chart-distributed") => &["ZONES-ROLLOUT"],
+            // The test schema asks for filesystem storage, and beside the default of S3 the chart renders no folder.
+            "chart-single-three.yaml" => &["CHUNKS-UNREADABLE"],
+            _ => &[],
+        };
         assert_eq!(triggered_rules(&text, Severity::Look), expected, "{name}");
     }
 }

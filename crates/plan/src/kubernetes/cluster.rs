@@ -33,7 +33,7 @@ impl Installation {
         let mut base = DeployedCluster::with_settings(self.to_report(), self.to_request_path())?;
         self.set_pods(&mut base.options);
         let facts = self.describe(&base.report, &base.options);
-        if let Some(secs) = facts.readiness_delay_secs.known().filter(|secs| *secs > 0) {
+        if let Some(secs @ 1..) = facts.as_ref().and_then(|facts| facts.readiness_delay_secs.known()) {
             base.options.deployment.readiness_initial_delay = GoDuration::secs(secs as u64);
         }
         let mut cluster = DeployedCluster {
@@ -47,7 +47,7 @@ impl Installation {
                     queries: is_aware(Target::has_querier),
                 }
             }),
-            facts: Some(facts),
+            facts,
             strategy,
             strategy_source: Some(self.field("spec.updateStrategy.type", ConfigValue::Text(name.into()))),
             ..base

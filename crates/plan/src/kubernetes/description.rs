@@ -77,8 +77,8 @@ fn from_report<T>(report: &ConfigReport, key: &str, convert: fn(&ConfigValue) ->
 
 impl Installation {
     /// `report` and `options` are those of the ingesters. Where their workloads differ, the worst counts.
-    pub(super) fn describe(&self, report: &ConfigReport, options: &Options) -> ClusterFacts {
-        let Some(main) = self.ingesters().next() else { return ClusterFacts::BLANK };
+    pub(super) fn describe(&self, report: &ConfigReport, options: &Options) -> Option<ClusterFacts> {
+        let main = self.ingesters().next()?;
         let secs = |value: &ConfigValue| value.as_duration()?.as_secs().try_into().ok();
         let parse_secs = |text: &str| duration::parse(text).ok()?.as_secs().try_into().ok();
         let update = self.update();
@@ -149,7 +149,7 @@ impl Installation {
                 stated(container.at("readinessProbe.initialDelaySeconds").count().unwrap_or(0));
             facts.liveness_limit_secs = stated(liveness_limit_secs(container));
         }
-        facts
+        Some(facts)
     }
 
     /// Takes a flag and its key in the configuration.

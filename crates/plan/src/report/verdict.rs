@@ -4,7 +4,7 @@ use ringside_cluster::facts::Minio;
 use ringside_engine::base::text::{capitalize, join_sentences, plural_without_separators};
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::internal::format_whole_percent;
-use ringside_simulator::setup::omissions::describe_liveness;
+use ringside_simulator::setup::omissions::{describe_liveness, describe_lone_pods};
 use ringside_simulator::setup::shape::ClusterShape;
 
 use super::side_effects::describe_client_retries;
@@ -45,6 +45,8 @@ pub(crate) fn evaluate_plan(
         return (PlanVerdict::Safe, format!("{claim}: {summary}."), reason);
     };
     let (verdict, headline, reason) = judge_concerns(main_concern, concerns, &comparison.gate);
+    let reason =
+        join_sentences([&*reason, &describe_client_retries(comparison), &risk_note(&comparison.new)]);
     let is_usual = |it: &Concern| it.scope == Scope::Restart && comparison.gate.lets_pass(it.key, it.scope);
     if concerns.iter().all(is_usual)
         && comparison.new.has_quorum() != Some(false)
@@ -171,7 +173,6 @@ fn ineffective_store_note(comparison: &ClusterComparison) -> Option<String> {
     ))
 }
 
-/// Empty unless the chart's MinIO has no claim.
 /// What can cost logs or keep a pod down, and no rollout shows.
 fn risk_note(cluster: &DeployedCluster) -> String {
     let Some(facts) = &cluster.facts else { return String::new() };
@@ -179,7 +180,9 @@ fn risk_note(cluster: &DeployedCluster) -> String {
         Some(Minio::Ephemeral) => "MinIO has no volume, so a restart of its pod loses all stored logs.",
         _ => "",
     };
-    join_sentences([minio, &describe_liveness(ClusterShape::settle(facts))])
+    let shape = ClusterShape::settle(facts);
+    let counted: Vec<_> = cluster.request_path.components.iter().map(|component| component.target).collect();
+    join_sentences([minio, &describe_liveness(shape), &describe_lone_pods(shape, &counted)])
 }
 
 /// A sentence about the improved fault tolerance; empty if it doesn't improve.

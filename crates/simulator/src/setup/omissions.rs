@@ -1,10 +1,11 @@
 //! Words what a cluster has and no run shows, so that every page names it in the same way.
 
-use ringside_cluster::facts::{ChunkStore, ClaimDeletion, Minio, Storage};
-use ringside_engine::base::text::join_sentences;
+use ringside_cluster::facts::{ChunkStore, ClaimDeletion, Minio, OTHER_TARGETS, Storage};
+use ringside_engine::base::text::{join_sentences, plural};
 use ringside_engine::internal::{ChunkStorage, RunSettings};
+use ringside_engine::sim::Target;
 
-use super::shape::ClusterShape;
+use super::shape::{ClusterShape, Strategy};
 
 /// What can cost logs apart from the simulated events.
 pub fn describe_risks(shape: ClusterShape) -> String {
@@ -19,6 +20,35 @@ pub fn describe_risks(shape: ClusterShape) -> String {
         ""
     };
     join_sentences([minio, sharing, describe_claims(shape), &describe_liveness(shape)])
+}
+
+/// The kinds with a single pod that requests pass, except for those whose restart a page has `counted`.
+pub fn describe_lone_pods(shape: ClusterShape, counted: &[Target]) -> String {
+    let is_named =
+        |target: &Target| !counted.contains(target) && !matches!(target, Target::Compactor | Target::Ruler);
+    let lone = OTHER_TARGETS.into_iter().zip(shape.other_pods).filter(|(_, count)| *count == Some(1));
+    let names: Vec<_> = lone.map(|(target, _)| target).filter(is_named).map(Target::name).collect();
+    if names.is_empty() {
+        return String::new();
+    }
+    format!(
+        "Requests can also fail while your only {} pod is away, even in an upgrade. That isn’t counted here.",
+        names.join(" or ")
+    )
+}
+
+/// In Simulate, the reader restarts the pods.
+pub fn describe_updates(shape: ClusterShape) -> String {
+    match shape.strategy {
+        _ if shape.is_updated_by_hand => {
+            "In your cluster, an upgrade restarts no ingester until you delete it.".to_owned()
+        }
+        Strategy::Rolling => String::new(),
+        strategy => format!(
+            "Your rollout operator restarts {} of one zone at a time. Here, you choose how pods restart.",
+            plural(strategy.batch_size(shape.set_size()) as u64, "pod")
+        ),
+    }
 }
 
 pub fn describe_liveness(shape: ClusterShape) -> String {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ringside_change::cluster::Cluster;
-use ringside_cluster::facts::{ClusterFacts, Fact, Judgement};
+use ringside_cluster::facts::{ClusterFacts, Fact, Judgement, Reason};
 use ringside_draw::snapshot::ProcessState;
 use ringside_engine::base::query;
 use ringside_engine::base::text::{format_list, format_short_list, is_or_are, join_sentences};
@@ -24,7 +24,6 @@ use ringside_simulator::share::RunLink;
 use serde::{Deserialize, Serialize};
 
 use super::line::Fault;
-use super::settings::{Tuning, known_if};
 use crate::cluster::settings::{assume_worst, to_settings};
 
 /// How long the simulated cluster runs before the fault, so that its timeline shows the difference.
@@ -42,6 +41,16 @@ pub struct RealCluster {
     pub(super) restart_lines: Judgement,
 }
 
+/// The settings of memberlist and of the lifecycler that no description has.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum Tuning {
+    Defaults,
+    /// Holds numbers and switches, but no text from a configuration, because it ends up in links.
+    Config(Box<Options>),
+    /// The simulator can't run the cluster's own settings, so it has the defaults.
+    Rejected,
+}
+
 /// A setting that no input shows, and that changes the answers for this ring.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Doubt {
@@ -49,6 +58,10 @@ pub enum Doubt {
     ZoneAwareness,
     /// The ring has one ingester, so the replication factor may be 1.
     ReplicationFactor,
+}
+
+pub(super) fn known_if<T>(is_known: bool, value: T) -> Fact<T> {
+    if is_known { Fact::Stated(value, None) } else { Fact::Unknown(Reason::NotInFiles, vec![value]) }
 }
 
 impl RealCluster {

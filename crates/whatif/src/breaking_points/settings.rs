@@ -1,23 +1,12 @@
 //! Describes a running cluster from its files and its configurations.
 
-use ringside_cluster::facts::{ClusterFacts, Durability, Fact, Reason};
+use ringside_cluster::facts::{ClusterFacts, Durability, Fact};
 use ringside_config::target::RingUser;
 use ringside_config::{ConfigFlavour, ConfigReport, ConfigValue, KafkaUse, ValueOrigin, build_scenario};
 use ringside_engine::dskit::ring::RingConfig;
 use ringside_engine::sim::{GoDuration, MemberlistOptions, Options};
-use serde::{Deserialize, Serialize};
 
-use super::cluster::RealCluster;
-
-/// The settings of memberlist and of the lifecycler that no description has.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) enum Tuning {
-    Defaults,
-    /// Holds numbers and switches, but no text from a configuration, because it ends up in links.
-    Config(Box<Options>),
-    /// The simulator can't run the cluster's own settings, so it has the defaults.
-    Rejected,
-}
+use super::cluster::{RealCluster, Tuning, known_if};
 
 /// Which settings of a ring were read somewhere. The others are defaults.
 #[derive(Debug, Clone, Copy, Default)]
@@ -81,10 +70,6 @@ impl RealCluster {
         let restart_lines = cluster.durability.judge_restart();
         Some(Self { ingesters: Vec::new(), facts: cluster, tuning, restart_lines })
     }
-}
-
-pub(super) fn known_if<T>(is_known: bool, value: T) -> Fact<T> {
-    if is_known { Fact::Stated(value, None) } else { Fact::Unknown(Reason::NotInFiles, vec![value]) }
 }
 
 fn is_set(config: &ConfigReport, key: &str) -> bool {

@@ -1,6 +1,6 @@
 //! Each given file, document, release, patch and `--set` is used, or else named.
 
-use ringside_cluster::facts::{ClusterFacts, Storage};
+use ringside_cluster::facts::{ChunkStore, ClusterFacts};
 
 use super::reading::ClusterReading;
 use crate::WhatIfQuery;
@@ -137,7 +137,7 @@ fn manifests_give_the_volumes_and_the_probes_and_a_claim_beside_them_changes_not
     let read = facts(&[("loki.yaml", MANIFESTS), ("claim.yaml", claim)]);
 
     assert_eq!(read.durability.has_volumes.known(), Some(true));
-    assert_eq!(read.durability.storage.known(), Some(Storage::Filesystem));
+    assert_eq!(read.durability.chunks().known(), Some(ChunkStore::OnVolume));
     assert_eq!(read.readiness_delay_secs.known(), Some(20));
     assert_eq!(read, facts(&[("loki.yaml", MANIFESTS)]));
 

@@ -108,6 +108,10 @@ impl From<Judgement> for Loss {
     }
 }
 
+/// Without a spare, requests fail until gossip has spread that an ingester leaves. Chance decides whether a run has one
+/// in that moment.
+const MOMENT_SECS: u64 = 5;
+
 /// What a restart of all ingesters does.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct Restart {
@@ -123,15 +127,19 @@ impl From<Outcome> for Restart {
             LineOutcome::UnflushedLost => Loss::Unflushed,
             _ => Loss::None,
         };
-        Self { pushes_fail: pushes.has_failures(), queries_fail: queries.has_failures(), loss }
+        Self {
+            pushes_fail: pushes.failing_seconds > MOMENT_SECS,
+            queries_fail: queries.failing_seconds > MOMENT_SECS,
+            loss,
+        }
     }
 }
 
 impl From<Harm> for Restart {
     fn from(harm: Harm) -> Self {
         Self {
-            pushes_fail: !harm.pushes_fail.is_zero(),
-            queries_fail: !harm.queries_fail.is_zero(),
+            pushes_fail: harm.pushes_fail.as_secs() > MOMENT_SECS,
+            queries_fail: harm.queries_fail.as_secs() > MOMENT_SECS,
             loss: harm.lines.into(),
         }
     }
@@ -182,7 +190,10 @@ fn restart_in_plan(cluster: &TestCluster, expected: Restart) -> Restart {
     };
 
     let Some(rollout) = review.plan.rollout else { return Restart { loss, ..expected } };
-    let fails = |kind| rollout.failing.iter().any(|period| period.what == kind);
+    let fails = |kind| {
+        let periods = rollout.failing.iter().filter(|period| period.what == kind);
+        periods.map(|period| period.to - period.from).sum::<u64>() > MOMENT_SECS
+    };
     Restart { pushes_fail: fails("pushes"), queries_fail: fails("queries"), loss }
 }
 
@@ -221,7 +232,8 @@ fn find_dissenters(cluster: &TestCluster) -> Vec<String> {
     restarts.push(("My cluster".into(), harm.into()));
 
     restarts.retain(|(_, restart)| *restart != expected);
-    let mut dissenters: Vec<_> = restarts.into_iter().map(|(page, _)| page).collect();
+    let mut dissenters: Vec<_> =
+        restarts.into_iter().map(|(page, it)| format!("{page} has {it:?}, not {expected:?}")).collect();
     if report.findings.iter().any(|finding| finding.rule == "RESTART-LOSS") != (expected.loss != Loss::None) {
         dissenters.push("config".into());
     }

@@ -1,6 +1,7 @@
 //! Changes one setting at a time. Each page has to use it, name it, or have a reason not to.
 
 use ringside_change::release::to_cluster;
+use ringside_cluster::facts::ClusterFacts;
 use ringside_config::setup::{SetupFile, read_setup};
 use ringside_plan::PlanRequest;
 use ringside_testing::sweep;
@@ -13,10 +14,67 @@ use crate::compare::{Depth, comparison_route, to_web_json};
 use crate::supplement::Supplement;
 
 /// Pages, the settings that can't matter to them, and why. An empty list stands for all.
-const IRRELEVANT: &[(&[&str], &[&str], &str)] =
-    &[(&["size", "custom"], &[], "they ask about a cluster of their own")];
+const IRRELEVANT: &[(&[&str], &[&str], &str)] = &[
+    (&["size", "custom"], &[], "they ask about a cluster of their own"),
+    (
+        &[
+            "survives",
+            "lose-ingesters",
+            "lose-a-zone",
+            "restart",
+            "replication-factor",
+            "heartbeats",
+            "store",
+        ],
+        &["stream_limit"],
+        "no fault depends on the number of streams",
+    ),
+    (&["plan", "My cluster", "Simulate"], &["stream_limit"], "they don't know the number of streams"),
+    (&[], &["compactor", "ruler"], "no push or query passes them"),
+    (
+        &["compare", "replication-factor", "add-ingesters", "heartbeats", "store", "plan", "My cluster"],
+        &["max_chunk_age", "chunk_idle_period"],
+        "they say whether unflushed lines are lost, and not how old those are",
+    ),
+    (
+        &["Simulate"],
+        &["max_chunk_age"],
+        "a simulated chunk is flushed when it has been idle, which is sooner",
+    ),
+    (
+        &["lose-ingesters", "lose-a-zone"],
+        &["max_chunk_age"],
+        "they only name it where other copies are left, and the mutation has one copy",
+    ),
+    (
+        &["lose-ingesters", "lose-a-zone", "replication-factor", "add-ingesters", "heartbeats", "store"],
+        &["how", "zone_percent", "manual_updates"],
+        "they have no rollout",
+    ),
+    (&["store"], &["ring_store"], "it asks about Consul or etcd, and gives Consul to a cluster with neither"),
+    (&["store"], &["storage", "unready_pods"], "no disk is lost, and no pod hangs"),
+    (&["plan"], &["storage", "claims", "minio"], "a new image keeps every volume claim"),
+    (
+        &["My cluster"],
+        &[
+            "mode",
+            "read",
+            "backend",
+            "distributor",
+            "querier",
+            "query_frontend",
+            "query_scheduler",
+            "index_gateway",
+        ],
+        "the card is about the pods in the ingesters' ring",
+    ),
+];
 
-fn is_irrelevant(page: &str, setting: &str) -> bool {
+fn is_irrelevant(base: Base, page: &str, setting: &str) -> bool {
+    // While the only pod restarts, no other could take its requests.
+    if (base, page, setting) == (Base::OnePod, "plan", "unready_pods") {
+        return true;
+    }
     let covers = |list: &[&str], name| list.is_empty() || list.contains(&name);
     IRRELEVANT.iter().any(|(pages, settings, _)| covers(pages, page) && covers(settings, setting))
 }
@@ -54,7 +112,13 @@ fn render_question(question: &str, cluster: &TestCluster) -> String {
         let html = &to_web_json(&query, Depth::Counts, &mut |_| {})["html"];
         format!(
             "{:?}",
-            (&html["headline"], &html["detail"], &html["size"], comparison_route(&query).unwrap().script())
+            (
+                &html["headline"],
+                &html["detail"],
+                &html["size"],
+                &html["rows"],
+                comparison_route(&query).unwrap().script()
+            )
         )
     } else if query.is_survival() {
         let answer = query.answer().unwrap();
@@ -74,7 +138,7 @@ fn assert_all_are_used(base: Base, one_in: usize) {
         let mutations = base.mutations().into_iter().skip(sweep::size(index % one_in, 0));
         let mut rendered = std::collections::BTreeMap::new();
         for (setting, before, after) in sweep::one_in(one_in, mutations) {
-            if is_irrelevant(page, setting) {
+            if is_irrelevant(base, page, setting) {
                 continue;
             }
             let [before, after] = [before, after].map(|cluster| {
@@ -89,13 +153,26 @@ fn assert_all_are_used(base: Base, one_in: usize) {
 }
 
 #[test]
+fn every_setting_that_files_give_has_a_mutation() {
+    // Values only have zones together with zone awareness, and no file has the two times.
+    const NOT_IN_FILES: [&str; 3] = ["zone_awareness", "flush_time", "wal_replay"];
+
+    let mutated: Vec<_> = Base::ALL.into_iter().flat_map(Base::mutations).map(|(name, ..)| name).collect();
+    let others = ClusterFacts::NAMES.iter().filter(|name| !mutated.contains(name));
+    assert_eq!(Vec::from_iter(others.copied()), NOT_IN_FILES);
+}
+
+#[test]
 fn every_page_uses_or_names_each_setting_of_one_pod() {
     assert_all_are_used(Base::OnePod, 6);
 }
 
 #[test]
-fn every_page_uses_or_names_each_setting_of_three_pods_and_of_zones() {
-    for base in Base::ALL.into_iter().skip(1).take(sweep::size(0, 2)) {
-        assert_all_are_used(base, 1);
-    }
+fn every_page_uses_or_names_each_setting_of_three_pods() {
+    assert_all_are_used(Base::ThreePods, 24);
+}
+
+#[test]
+fn every_page_uses_or_names_each_setting_of_zones() {
+    assert_all_are_used(Base::Zones, 30);
 }

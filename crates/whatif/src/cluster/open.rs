@@ -6,7 +6,7 @@ use ringside_cluster::facts::{ClusterFacts, Fact, FindingWords, LineHarm, UNREAD
 use ringside_engine::base::text::{
     capitalize, format_list, join_sentences, plural_without_separators as plural,
 };
-use ringside_simulator::setup::omissions::{describe_claims, describe_risks};
+use ringside_simulator::setup::omissions::{describe_claims, describe_lone_pods, describe_risks};
 use serde::Serialize;
 
 use super::settings::list_unknown;
@@ -206,7 +206,7 @@ impl WhatIfQuery {
         // The table's headline has the other risks.
         let risks =
             if self.is_survival() { describe_claims(shape).to_owned() } else { describe_risks(shape) };
-        join_sentences(sentences.into_iter().chain([&*risks]))
+        join_sentences(sentences.into_iter().chain([&*risks, &describe_lone_pods(shape, &[])]))
     }
 
     /// What stops Loki or its requests.

@@ -122,7 +122,7 @@ fn prepare_times(cluster: &mut ClusterFacts) {
         cluster.durability.grace_secs = Fact::ABSENT;
     }
 
-    // Nobody is asked for what only changes a few seconds.
+    // The reader isn't asked for what only changes a few seconds.
     for name in [
         "ring_store",
         "heartbeat_period",

@@ -53,9 +53,13 @@ impl Base {
                 .with("read.replicas", 3)
                 .with("backend.replicas", 3)
                 .with_store("s3"),
-            Self::Zones => ["distributor", "querier", "queryFrontend", "queryScheduler", "compactor"]
+            // The pages of What if only name a lone pod of these kinds, while `plan` counts its restart.
+            Self::Zones => ["distributor", "querier", "queryFrontend", "queryScheduler"]
                 .into_iter()
-                .fold(cluster, |cluster, name| cluster.with(&format!("{name}.replicas"), 1))
+                .fold(cluster, |cluster, name| {
+                    cluster.with(name, json!({ "replicas": 2, "maxUnavailable": 1 }))
+                })
+                .with("compactor.replicas", 1)
                 .with("deploymentMode", "Distributed")
                 .with_pods("replicas", 3)
                 .with_pods("persistence.enabled", true)
@@ -82,12 +86,14 @@ impl Base {
         change("heartbeat_period", "loki.ingester.lifecycler.heartbeat_period", json!("15s"));
         change("ring_store", "loki.commonConfig.ring.kvstore", consul);
         change("wal", "loki.ingester.wal.enabled", json!(false));
-        change("max_chunk_age", "loki.ingester.max_chunk_age", json!("12h"));
-        change("chunk_idle_period", "loki.ingester.chunk_idle_period", json!("2h"));
         change("readiness_delay", "loki.readinessProbe.initialDelaySeconds", json!(300));
         change("liveness_limit", "loki.livenessProbe", liveness_probe);
         change("stream_limit", "loki.limits_config.max_global_streams_per_user", json!(4_100));
 
+        // The age of chunks matters where a lost disk only takes the unflushed lines.
+        let at_risk = one_copy.with_store("s3");
+        add("max_chunk_age", &at_risk, at_risk.with("loki.ingester.max_chunk_age", "12h"));
+        add("chunk_idle_period", &at_risk, at_risk.with("loki.ingester.chunk_idle_period", "2h"));
         add("ingesters", &in_bucket, in_bucket.with_pods("replicas", 6));
         add("volumes", &in_bucket, without_volumes.clone());
         add("flush_on_shutdown", &without_volumes, flushing.clone());
@@ -109,8 +115,8 @@ impl Base {
                 let staying = one_copy.with("loki.ingester.lifecycler.unregister_on_shutdown", false);
                 add("replication_factor", &usual, one_copy.clone());
                 add("unregister_on_shutdown", &one_copy, staying);
-                add("read", &usual, usual.with("read.replicas", 2));
-                add("backend", &usual, usual.with("backend.replicas", 2));
+                add("read", &usual, usual.with("read.replicas", 1));
+                add("backend", &usual, usual.with("backend.replicas", 1));
                 add("mode", &usual, Self::Zones.cluster().with_pods("zoneAwareReplication.enabled", false));
             }
             Self::Zones => {
@@ -125,12 +131,22 @@ impl Base {
                     &operated,
                     operated.with_pods("zoneAwareReplication.maxUnavailablePct", 100),
                 );
+                for (name, key) in [
+                    ("distributor", "distributor.replicas"),
+                    ("querier", "querier.replicas"),
+                    ("query_frontend", "queryFrontend.replicas"),
+                    ("query_scheduler", "queryScheduler.replicas"),
+                    ("index_gateway", "indexGateway.replicas"),
+                    ("ruler", "ruler.replicas"),
+                ] {
+                    add(name, &usual, usual.with(key, 1));
+                }
+                add("compactor", &usual, usual.with("compactor.replicas", 0));
                 add(
-                    "distributor",
-                    &usual,
-                    usual.with("distributor.replicas", 2).with("distributor.maxUnavailable", 1),
+                    "manual_updates",
+                    &usual.with_pods("replicas", 6),
+                    operated.with("rollout_operator.enabled", false),
                 );
-                add("querier", &usual, usual.with("querier.replicas", 2).with("querier.maxUnavailable", 1));
             }
         }
         mutations

@@ -2,12 +2,11 @@
 
 use ringside_change::release::{Awareness, Chart, Migration, Mode, Release};
 use ringside_change::route::ChangeRoute;
-use ringside_cluster::facts::LineHarm;
 use ringside_config::{RETIRED_CHARTS, RetiredChart};
 use ringside_engine::base::text::{format_list, join_sentences};
-use ringside_simulator::setup::shape::{ClusterShape, Strategy};
+use ringside_simulator::setup::shape::Strategy;
 
-use super::model::{Comparison, Metric};
+use super::model::{Comparison, LONGER_GRACE_SECS, Metric, needs_longer_grace};
 
 const ZONES: &str = "ingester.zoneAwareReplication";
 
@@ -17,14 +16,6 @@ pub(super) struct KeyContext {
     pub(super) chart: Chart,
     /// The size of a new volume.
     pub(super) gibibytes: u64,
-}
-
-/// The chart gives single binaries 30 s, and other ingesters this.
-pub(super) const LONGER_GRACE_SECS: u64 = Mode::Distributed.default_grace_secs();
-
-/// Whether the steps that lead to this cluster set its grace period to `LONGER_GRACE_SECS`.
-pub(super) fn needs_longer_grace(shape: ClusterShape) -> bool {
-    shape.mode() == Mode::SingleBinary && shape.restart_lines_with_time() == LineHarm::EarlierHidden
 }
 
 /// A flag in the `extraArgs` of these components.

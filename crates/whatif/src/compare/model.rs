@@ -12,7 +12,6 @@ use ringside_cluster::facts::{Chart, LineHarm, Mode, Storage};
 use ringside_engine::internal::{IndexIntervals, sort};
 use ringside_simulator::setup::shape::ClusterShape;
 
-use super::keys::{LONGER_GRACE_SECS, needs_longer_grace};
 use super::obstacle::Obstacle;
 use crate::counting::independent_failures::DowntimeModel;
 use crate::counting::random_ring::rings_of;
@@ -31,10 +30,18 @@ pub(super) struct Assumptions {
     pub(super) streams_per_push: usize,
     /// For how long each ingester is down in a month.
     pub(super) down_minutes: usize,
-    /// Whether Now, and After, only have an object store because nobody has said otherwise.
+    /// Whether Now, and After, only have an object store by assumption.
     pub(super) is_storage_assumed: [bool; 2],
     /// Whether neither cluster says if its Services list unready pods.
     pub(super) are_services_assumed: bool,
+}
+
+/// The chart gives single binaries 30 s, and other ingesters this.
+pub(super) const LONGER_GRACE_SECS: u64 = Mode::Distributed.default_grace_secs();
+
+/// Whether the steps that lead to this cluster set its grace period to `LONGER_GRACE_SECS`.
+pub(super) fn needs_longer_grace(shape: ClusterShape) -> bool {
+    shape.mode() == Mode::SingleBinary && shape.restart_lines_with_time() == LineHarm::EarlierHidden
 }
 
 /// What a row measures, the most important first. Times are in minutes.
@@ -225,7 +232,7 @@ impl Comparison {
             (row.trend == Trend::Same, row.metric == Metric::LostLines, row.metric)
         });
         let mut route = ChangeRoute::between(now, after);
-        let obstacle = assumptions.find_obstacle(&route);
+        let obstacle = Obstacle::find(&route, assumptions.is_storage_assumed);
         if obstacle.is_some() {
             route.steps.clear();
         }

@@ -5,8 +5,6 @@ use ringside_change::route::step::{Action, Farewell};
 use ringside_cluster::facts::{Chart, ChunkStore, Storage};
 use ringside_simulator::setup::shape::ClusterShape;
 
-use super::model::Assumptions;
-
 /// Why no steps are printed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Obstacle {
@@ -24,8 +22,9 @@ pub(super) enum Obstacle {
     UnknownStorage,
 }
 
-impl Assumptions {
-    pub(super) fn find_obstacle(self, route: &ChangeRoute) -> Option<Obstacle> {
+impl Obstacle {
+    /// `is_storage_assumed` is for Now and for After.
+    pub(super) fn find(route: &ChangeRoute, is_storage_assumed: [bool; 2]) -> Option<Self> {
         let needs_endpoints = route.steps.iter().any(|step| {
             matches!(
                 step.action,
@@ -36,25 +35,25 @@ impl Assumptions {
             )
         });
         let is_retired = route.start.shape.chart == Some(Chart::Retired);
-        self.find_disk_obstacle(route).or((is_retired && needs_endpoints).then_some(Obstacle::OldLoki))
+        Self::find_on_disks(route, is_storage_assumed)
+            .or((is_retired && needs_endpoints).then_some(Self::OldLoki))
     }
 
     /// A lone ingester often has filesystem storage, so its disk isn't given up on an assumption.
-    fn find_disk_obstacle(self, route: &ChangeRoute) -> Option<Obstacle> {
+    fn find_on_disks(route: &ChangeRoute, [is_assumed, is_later_assumed]: [bool; 2]) -> Option<Self> {
         let now = route.start.shape;
         let after = route.end().shape;
-        let [is_assumed, is_later_assumed] = self.is_storage_assumed;
         let uses_filesystem = now.storage != Storage::ObjectStore;
         let may_use_filesystem = uses_filesystem || is_assumed && now.ingesters == 1;
         let is_copied = route.copies_chunks();
         if is_assumed && !is_later_assumed {
-            return Some(Obstacle::UnknownStorage);
+            return Some(Self::UnknownStorage);
         }
         if is_copied && after.storage == Storage::ObjectStore {
             return None;
         }
         if now.storage != after.storage && !(is_copied && after.storage == Storage::Filesystem) {
-            return Some(Obstacle::OtherDisk);
+            return Some(Self::OtherDisk);
         }
         if !may_use_filesystem || route.steps.iter().all(|step| step.action.leaves_pods_alone()) {
             return None;
@@ -63,11 +62,11 @@ impl Assumptions {
             if is_assumed { !shape.has_volumes } else { shape.chunks() == ChunkStore::Ephemeral }
         };
         if is_in_pod(now) && !is_copied {
-            Some(Obstacle::ChunksInPod)
+            Some(Self::ChunksInPod)
         } else if is_in_pod(after) {
-            Some(Obstacle::VolumeRemoved)
+            Some(Self::VolumeRemoved)
         } else if uses_filesystem && (now.ingesters, now.zones) != (after.ingesters, after.zones) {
-            Some(Obstacle::ChunksNotShared)
+            Some(Self::ChunksNotShared)
         } else {
             None
         }

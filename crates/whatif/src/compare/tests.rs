@@ -459,7 +459,7 @@ fn pasted_values_only_decide_the_chart_and_the_storage_that_they_state() {
         ("", "auth_enabled: false".into(), ["unknown", "unknown"]),
         ("# helm.sh/chart: loki-7.3.0", "storage: {type: filesystem}".into(), ["grafana", "filesystem"]),
         ("# helm.sh/chart: loki-18.11.0", periods(&["s3"]), ["community", "object-store"]),
-        ("# helm.sh/chart: loki-13.1.0", periods(&["filesystem", "s3"]), ["unknown", "unknown"]),
+        ("# helm.sh/chart: loki-13.1.0", periods(&["filesystem", "s3"]), ["older-community", "unknown"]),
         // The chart gives these chunks no folder, so the worst place is assumed.
         ("", format!("storage: {{type: s3}}, {}", periods(&["filesystem"])), ["unknown", "empty-dir"]),
     ] {

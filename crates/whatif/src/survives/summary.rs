@@ -1,6 +1,6 @@
 //! The table's headline for the places that get values, but show no table: the home page, My cluster and `check`.
 
-use ringside_config::setup::{SetupFile, read_setup};
+use ringside_config::setup::{SetupFile, read_layers, read_setup};
 use serde::{Deserialize, Serialize};
 
 use super::SURVIVES;
@@ -21,11 +21,14 @@ pub struct Summary {
 impl Summary {
     /// Takes names and texts, which needn't be layers of one release. `None` unless they have Helm values or manifests.
     pub fn of_files(files: &[(&str, &str)]) -> Option<Self> {
-        let facts = read_manifests_of(files).or_else(|| {
-            let setup =
-                Vec::from_iter(files.iter().filter_map(|(name, text)| SetupFile::read(name, text).ok()));
-            read_setup(&setup).facts.filter(|facts| !facts.files.charts.is_empty())
-        })?;
+        // Only as layers do the files show that a script or an unknown tool changes the values.
+        let with_unread = || read_layers(files).ok().filter(|facts| !facts.unread.is_empty());
+        let of_setup = || {
+            let setup = files.iter().filter_map(|(name, text)| SetupFile::read(name, text).ok());
+            read_setup(&Vec::from_iter(setup)).facts
+        };
+        let facts = read_manifests_of(files)
+            .or_else(|| with_unread().or_else(of_setup).filter(|facts| !facts.files.charts.is_empty()))?;
         let mut query = WhatIfQuery::new(SURVIVES.name).ok()?;
         ClusterReading::of_facts(facts).ok()?.apply(&mut query, &[]).ok()?;
 
