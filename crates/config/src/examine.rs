@@ -13,7 +13,7 @@ use ringside_engine::internal::sort;
 use ringside_finding::templates::TemplateArgs;
 
 use super::edit::YamlEditor;
-use super::facts::{find_unwritable_wal, read_facts};
+use super::facts::{apply_common_ring, find_unwritable_wal, read_facts};
 use super::helm::versions;
 use super::rules::build_finding;
 use super::source::file::ConfigFile;
@@ -159,6 +159,7 @@ fn conclude(mut file: ConfigFile<'_>, mut report: ConfigReport, certainty: Certa
     }
     // What stops Loki in the values that were read still replaces an answer, which then names its condition.
     if let Some(facts) = &mut facts {
+        apply_common_ring(facts, &report);
         if let Some((folder, line)) = find_unwritable_wal(&file, facts) {
             report
                 .findings

@@ -18,7 +18,7 @@ use ringside_engine::sim::{StoreKind, Target};
 use super::helm::{self, retired, versions};
 use super::source::file::ConfigFile;
 use super::syntax::yaml::Subtree;
-use super::{ConfigFlavour, FACTOR_KEY, Topology, keys};
+use super::{ConfigFlavour, ConfigReport, ConfigValue, FACTOR_KEY, Topology, ValueOrigin, keys};
 
 /// `None` if the file is for another product, or for a chart whose keys aren't known.
 pub(super) fn read_facts(file: &ConfigFile<'_>) -> Option<ClusterFacts> {
@@ -39,6 +39,21 @@ pub(super) fn read_facts(file: &ConfigFile<'_>) -> Option<ClusterFacts> {
         facts.add_unread("the lines with templates".to_owned(), true);
     }
     Some(facts)
+}
+
+/// Any key of `common.ring` gives the ingesters that section's defaults as well, which include Consul.
+pub(super) fn apply_common_ring(facts: &mut ClusterFacts, report: &ConfigReport) {
+    let derived = |key| report.get(key).filter(|it| it.origin != ValueOrigin::Default).map(|it| &it.value);
+    let store =
+        derived("ingester.lifecycler.ring.kvstore.store").and_then(|it| StoreKind::named(it.as_text()?));
+    let period = derived("ingester.lifecycler.heartbeat_period").and_then(ConfigValue::as_duration);
+
+    if let (Fact::Default(_), Some(store)) = (&facts.ring_store, store) {
+        facts.ring_store = Fact::Default(store);
+    }
+    if let (Fact::Default(_), Some(period)) = (&facts.heartbeat_period_secs, period) {
+        facts.heartbeat_period_secs = Fact::Default(period.as_secs() as usize);
+    }
 }
 
 /// The WAL's folder and its line, if no chart that fits lets Loki write there.
@@ -151,6 +166,16 @@ fn count_pods(topology: Option<&Topology>, target: Target) -> Fact<usize> {
 }
 
 impl Reader<'_> {
+    /// `apply_common_ring` needs a report with the chart's whole configuration, which a retired chart doesn't get.
+    fn unless_common_ring<T>(self, fact: Fact<T>) -> Fact<T> {
+        match (fact, self.deployer, self.setting_entry("common.ring")) {
+            (Fact::Default(_), Deployer::Retired(..), Ok(lookup::Entry::Found(_))) => {
+                Fact::Unknown(Reason::Key("common.ring".to_owned()), Vec::new())
+            }
+            (fact, ..) => fact,
+        }
+    }
+
     fn facts(self, topology: Option<&Topology>) -> ClusterFacts {
         const TIMEOUT_KEYS: [&str; 2] =
             ["ingester.lifecycler.ring.heartbeat_timeout", "common.ring.heartbeat_timeout"];
@@ -187,15 +212,15 @@ impl Reader<'_> {
             zone_percent: to_fact(self.zone_percent(), &[]),
             is_manual: update.map(&|update| update == Update::OneAtATime),
             heartbeat_timeout_secs: secs(&TIMEOUT_KEYS, 60),
-            heartbeat_period_secs: secs(&PERIOD_KEYS, 5),
+            heartbeat_period_secs: self.unless_common_ring(secs(&PERIOD_KEYS, 5)),
             max_chunk_age_secs: secs(&["ingester.max_chunk_age"], 7_200),
             chunk_idle_secs: secs(&["ingester.chunk_idle_period"], 1_800),
             readiness_delay_secs: to_fact(self.readiness_delay_secs(), &[]),
             liveness_limit_secs: to_fact(self.liveness_limit_secs(), &[]),
-            ring_store: to_fact(
+            ring_store: self.unless_common_ring(to_fact(
                 self.parsed_setting(&STORE_KEYS, StoreKind::named, StoreKind::Memberlist),
                 &[],
-            ),
+            )),
             unregisters: self.unregisters(),
             other_pods: OTHER_TARGETS.map(|target| count_pods(topology, target)),
             stream_limit: to_fact(self.parsed_setting(&[LIMIT_KEY], parse_count, 5_000), &[]),

@@ -200,6 +200,8 @@ impl Installation {
         let mut zones: Vec<_> = self.ingesters().filter_map(Workload::zone).collect();
         zones.dedup();
         match report.value(ZONE_AWARENESS_KEY).and_then(ConfigValue::as_bool) {
+            // Only distributors get the chart's flag, so without them the ingesters' zones decide.
+            Some(false) if zones.len() > 1 && !self.has(Target::has_distributor) => stated(zones.len()),
             Some(false) => stated(0),
             Some(true) if zones.len() > 1 => stated(zones.len()),
             // The pods' zones come from variables then.
@@ -264,6 +266,9 @@ impl Installation {
     fn minio(&self) -> Minio {
         let is_server = |workload: &&Workload| workload.pod_count() > 0 && workload.images.contains("minio");
         let Some(server) = self.workloads.values().find(is_server) else { return Minio::Off };
+        if !self.chunks().candidates().contains(&ChunkStore::ObjectStore) {
+            return Minio::Off;
+        }
         let is_persistent = |volume: &Node| {
             volume.text().is_some()
                 || ["persistentVolumeClaim", "hostPath", "nfs"].iter().any(|it| !volume.get(it).is_null())
