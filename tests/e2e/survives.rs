@@ -70,7 +70,7 @@ fn one_pod_gains_no_object_store_on_the_next_pages() {
     page.wait_for_text("#headline", "but not a lost disk");
 
     page.navigate("whatif/replication-factor.html");
-    page.wait_for_text("main", "all of its lines");
+    page.wait_for_text("main", "takes all its lines with it");
     assert!(!page.text("main").contains("Older lines are in the object store"));
     page.navigate("whatif/add-ingesters.html");
     page.wait_for_text("#headline", "Before you add a pod, move the chunks to an object store");
