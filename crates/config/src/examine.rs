@@ -28,6 +28,7 @@ use super::{
     ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, FACTOR_KEY, Fix, Severity,
     ValueOrigin, assumed_version, effective, rules,
 };
+use crate::collect::CollectTree;
 
 /// The maximum number of fixes that are verified. Any further fix is dropped, but real configurations have
 /// fewer findings than this. The limit keeps the time linear in the size of the text.
@@ -152,7 +153,7 @@ fn conclude(mut file: ConfigFile<'_>, mut report: ConfigReport, certainty: Certa
         assumed_version::qualify(&mut file, &mut report, examine_file);
         // The versions that were tried may deploy other pods.
         file.topology.clone_from(&report.topology);
-        let values = report.effective.iter().map(|value| (value.key.as_str(), value)).collect();
+        let values = report.effective.iter().map(|value| (value.key.as_str(), value)).collect_tree();
         let context = rules::RuleContext { values, file: &file, invalid_values: Vec::new() };
         rules::chart_doubts::qualify(&context, &mut report.findings);
         rules::peers::qualify(&context, &mut report.findings);
@@ -235,7 +236,7 @@ pub fn syntax_error_report(name: &str, error: &ConfigError) -> Option<ConfigRepo
 
 fn examine_file(file: &ConfigFile<'_>) -> ConfigReport {
     let (mut values, invalid_values) = effective::resolve(file);
-    let by_key = values.iter().map(|value| (value.key.as_str(), value)).collect();
+    let by_key = values.iter().map(|value| (value.key.as_str(), value)).collect_tree();
     let mut findings = rules::check_all(&rules::RuleContext { values: by_key, file, invalid_values });
     mention_removed_lines(&mut findings);
     if let ConfigFlavour::Sibling(_) = file.flavour {
@@ -259,7 +260,7 @@ fn mention_removed_lines(findings: &mut [ConfigFinding]) {
 /// Returns the rule IDs of all findings that need action.
 fn actionable_rules(report: &ConfigReport) -> Vec<&'static str> {
     let actionable = report.findings.iter().filter(|finding| finding.severity == Severity::Act);
-    actionable.map(|finding| finding.rule).collect()
+    actionable.map(|finding| finding.rule).collect_tree()
 }
 
 /// If the Helm values name no chart version, and another version than the assumed one would give different

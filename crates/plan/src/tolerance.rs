@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ringside_config::collect::CollectTree;
 use ringside_engine::base::prng::Prng;
 use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::{
@@ -174,7 +175,7 @@ impl Rings {
             self.read_ring().replication_set_for_operation(Operation::READ, health, &mut buffer).ok()?;
         let lost = set.instances.iter().copied().filter(|index| is_down(*index));
         if set.zone_awareness_enabled {
-            let zones: BTreeSet<_> = lost.map(|index| &self.ring.instance(index).zone).collect();
+            let zones: BTreeSet<_> = lost.map(|index| &self.ring.instance(index).zone).collect_tree();
             set.max_unavailable_zones.checked_sub(zones.len())
         } else {
             set.max_errors.checked_sub(lost.count())
@@ -215,7 +216,7 @@ impl Rings {
     /// Which of `count` evenly spaced keys each ingester gets, by their index.
     pub fn sample_keys(&self, count: usize) -> BTreeMap<String, Vec<usize>> {
         let names = self.ring.instances().iter().map(|(id, _)| id.to_string());
-        names.zip(sample_keys(&self.ring, count)).collect()
+        names.zip(sample_keys(&self.ring, count)).collect_tree()
     }
 
     /// The median over rings with random tokens, because a single one can be off by a tenth.

@@ -48,6 +48,7 @@ pub use request::respond_with_progress;
 pub use request::{AnswerRow, respond};
 use ringside_cluster::endpoints::ring::{PageError, RingPage};
 use ringside_cluster::facts::{ClusterFacts, FindingWords, SOURCES, SettingError};
+use ringside_config::collect::CollectTree;
 use ringside_engine::sim::SimulationError;
 use ringside_simulator::setup::shape::ClusterShape;
 pub use share::{AnswerSnippets, SITE_PLACEHOLDER};
@@ -406,7 +407,7 @@ impl WhatIfQuery {
     fn edit_cluster(&mut self, edit: impl FnOnce(&mut ClusterFacts)) {
         edit(&mut self.cluster);
         let further = self.cluster.write().into_iter().filter(|(name, _)| self.setting(name).is_none());
-        self.further = further.map(|(name, value)| (name.to_owned(), value)).collect();
+        self.further = further.map(|(name, value)| (name.to_owned(), value)).collect_tree();
     }
 
     /// After this, the setting is neither a default nor unknown.
@@ -439,7 +440,7 @@ impl WhatIfQuery {
     fn axis_through(&self, name: &str, chosen: usize) -> (Vec<String>, usize) {
         let suggestions = self.setting(name).map_or(&[][..], |(parameter, _)| parameter.offered);
         let numbers = suggestions.iter().filter_map(|suggestion| suggestion.parse().ok()).chain([chosen]);
-        let axis: BTreeSet<usize> = numbers.into_iter().collect();
+        let axis: BTreeSet<usize> = numbers.into_iter().collect_tree();
         (axis.iter().map(ToString::to_string).collect(), axis.range(..chosen).count())
     }
 

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use ringside_cluster::endpoints::ring;
 use ringside_cluster::endpoints::ring::RingPage;
+use ringside_config::collect::CollectTree;
 use ringside_engine::base::query;
 use ringside_engine::dskit::ring::InstanceDesc;
 use serde::Deserialize;
@@ -77,7 +78,7 @@ impl WhatIfQuery {
     }
 
     fn settings_json(&self) -> Map<String, Value> {
-        self.settings().map(|(knob, value)| (knob.name.to_owned(), number_or_string(value))).collect()
+        self.settings().map(|(knob, value)| (knob.name.to_owned(), number_or_string(value))).collect_tree()
     }
 
     fn to_json(&self) -> Value {

@@ -133,11 +133,11 @@ fn VerdictDetails() -> impl IntoView {
     }
 }
 
-/// The reason for the headline if that `leads`, and the way to the table.
+/// The table's headline, unless that `leads` already, and the way to the table.
 fn survival_view((survival, leads): (Survival, bool)) -> Option<impl IntoView> {
     let Survival::Known(summary) = survival else { return None };
     Some(view! {
-        <p id="verdict-survival">{if leads { summary.detail } else { summary.headline }}</p>
+        {(!leads).then(|| view! { <p id="verdict-survival">{summary.headline}</p> })}
         <p class="row wrap">
             <a class="button" class:primary=leads id="values-survive" href=summary.link>"See what this cluster survives"</a>
         </p>

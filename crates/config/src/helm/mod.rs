@@ -18,6 +18,7 @@ use versions::ComponentSpec;
 
 use super::syntax::yaml::{Node, Subtree};
 use super::value::parse_bool;
+use crate::collect::CollectTree;
 
 /// The chart's `deploymentMode`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -294,5 +295,7 @@ pub(super) fn extra_arg_names(values: Subtree<'_>) -> BTreeSet<String> {
     let sections = ["loki", "global", "defaults"].into_iter().chain(versions::component_names());
     let args =
         sections.flat_map(|section| values.tree.texts_at(values.root, &format!("{section}.extraArgs")));
-    args.filter_map(|arg| arg.trim_start_matches('-').split(['=', ' ']).next()).map(str::to_owned).collect()
+    args.filter_map(|arg| arg.trim_start_matches('-').split(['=', ' ']).next())
+        .map(str::to_owned)
+        .collect_tree()
 }

@@ -11,6 +11,7 @@ use ringside_engine::sim::Target;
 use serde::Deserialize;
 
 use super::constraint::VersionRange;
+use crate::collect::CollectTree;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -163,7 +164,7 @@ fn version_bounds(is_set: impl Fn(&str) -> bool, mode: &str) -> (Version, Versio
 pub(crate) fn possible_versions(is_set: impl Fn(&str) -> bool, mode: &str) -> Vec<Version> {
     let (lower_bound, _) = version_bounds(is_set, mode);
     let changes = versions_with_changes().chain(TABLES.zone_updates.iter().map(|entry| entry.from));
-    changes.map(|version| version.max(lower_bound)).collect::<BTreeSet<_>>().into_iter().rev().collect()
+    changes.map(|version| version.max(lower_bound)).collect_tree::<BTreeSet<_>>().into_iter().rev().collect()
 }
 
 /// Returns the chart versions that changed a default, a mode or a validation, newest first. Versions from
@@ -175,7 +176,11 @@ pub(crate) fn versions_with_changes() -> impl Iterator<Item = Version> {
         .chain(modes.iter().map(|mode| mode.from))
         .chain(refusals.iter().map(|validation| validation.from));
     let oldest_version = defaults.first().map(|entry| entry.from);
-    all_changes.filter(|version| Some(*version) >= oldest_version).collect::<BTreeSet<_>>().into_iter().rev()
+    all_changes
+        .filter(|version| Some(*version) >= oldest_version)
+        .collect_tree::<BTreeSet<_>>()
+        .into_iter()
+        .rev()
 }
 
 pub(crate) fn find_mode(chart_version: Version, name: &str) -> Option<&'static ModeSpec> {

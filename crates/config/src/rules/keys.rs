@@ -7,6 +7,7 @@ use ringside_engine::dskit::settings::{KVSTORE_KEYS, MEMBERLIST, SECTIONS, STORE
 
 use super::{MAX_KEYS_PER_SECTION, RuleContext, TemplateArgs, build_finding, misplaced, yaml_scalar};
 use crate::Severity::Look;
+use crate::collect::CollectTree;
 use crate::effective::{FIXED_RING_VALUES, InvalidValue};
 use crate::helm::LAST_WITHOUT_MODES;
 use crate::keys::KEY_LISTS;
@@ -58,7 +59,7 @@ fn check_shapes(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
         return;
     }
     let paths = context.values.keys().flat_map(|key| key.match_indices('.').map(|(end, _)| &key[..end]));
-    for path in paths.collect::<BTreeSet<_>>() {
+    for path in paths.collect_tree::<BTreeSet<_>>() {
         let Some(node) = context.file.explicit_node(path) else { continue };
         if !node.is_map() && !is_unknown(node) {
             let args: &TemplateArgs<'_> = &[("key", &path), ("wanted", &"a section, with its keys below it")];

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ringside_engine::dskit::settings::{COMMON, MEMBERLIST, OTHER_SETTINGS, RING, RINGS, ValueKind};
 
+use crate::collect::CollectTree;
 use crate::edit::format_block;
 use crate::keys;
 
@@ -16,7 +17,7 @@ pub const FLAGS_COMMENT: &str = "# flags:";
 
 pub(super) fn names_in_comment(text: &str) -> BTreeSet<String> {
     let names = text.lines().next_back().and_then(|line| line.strip_prefix(FLAGS_COMMENT));
-    names.unwrap_or_default().split_whitespace().take(MAX_FLAGS).map(str::to_owned).collect()
+    names.unwrap_or_default().split_whitespace().take(MAX_FLAGS).map(str::to_owned).collect_tree()
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -48,7 +49,7 @@ pub(crate) fn parse(text: &str) -> Option<CommandLine> {
 /// Like `parse`, for flags that were already found.
 pub(crate) fn to_settings<'a>(flags: impl IntoIterator<Item = &'a Flag>) -> Option<CommandLine> {
     let settings_by_flag: BTreeMap<_, _> =
-        all_settings().map(|(key, kind)| (keys::flag_name(&key), (key, kind))).collect();
+        all_settings().map(|(key, kind)| (keys::flag_name(&key), (key, kind))).collect_tree();
     // Maps each key path to (kind, its distinct values, line).
     let mut settings_by_path: BTreeMap<Vec<&str>, (ValueKind, Vec<&str>, usize)> = BTreeMap::new();
     let mut config_file = None;
@@ -79,7 +80,7 @@ pub(crate) fn to_settings<'a>(flags: impl IntoIterator<Item = &'a Flag>) -> Opti
         };
         (path, (value, line))
     });
-    let command_line = CommandLine { config_file, ..CommandLine::from_settings(&rendered.collect()) };
+    let command_line = CommandLine { config_file, ..CommandLine::from_settings(&rendered.collect_tree()) };
     (!command_line.yaml.is_empty() || command_line.config_file.is_some()).then_some(command_line)
 }
 

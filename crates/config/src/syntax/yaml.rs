@@ -13,6 +13,7 @@ use granit_parser::{ErrorKind, Event, Options, Parser, ScalarStyle, ScanError, S
 use super::error::{ConfigError, MAX_DEPTH, MAX_NODES, MAX_SCALAR_BYTES};
 use super::indent;
 use super::template_mask::TemplateMask;
+use crate::collect::CollectTree;
 
 /// Index of a node in a [`YamlTree`].
 pub(crate) type NodeId = usize;
@@ -219,8 +220,11 @@ impl YamlTree {
             let is_overridden = |entry: &&MapEntry| {
                 entry.key != "<<" && sources().any(|source| self.own_entry(source, &entry.key).is_some())
             };
-            let overridden: BTreeSet<_> =
-                entries[..merge_index].iter().filter(is_overridden).map(|entry| entry.span.start).collect();
+            let overridden: BTreeSet<_> = entries[..merge_index]
+                .iter()
+                .filter(is_overridden)
+                .map(|entry| entry.span.start)
+                .collect_tree();
             self.edit_entries(map, |entries| entries.retain(|entry| !overridden.contains(&entry.span.start)));
         }
     }

@@ -1,13 +1,11 @@
 //! Translates an installation into the terms of the simulation.
 
 use ringside_cluster::platform::safe_name_or;
-use ringside_config::{
-    ConfigReport, ConfigValue, EffectiveValue, RequestPath, ServingComponent, ValueOrigin, ZoneMigration,
-};
+use ringside_config::{ConfigValue, RequestPath, ServingComponent, ZoneMigration};
 use ringside_engine::sim::{GoDuration, Options, PodGroup, Target};
 
 use super::installation::Installation;
-use super::workload::{DEFAULT_ZONE, UpdateStrategy, Workload, has_frontend};
+use super::workload::{DEFAULT_ZONE, Workload, has_frontend};
 use crate::PlanError;
 use crate::deployment::{DeployedCluster, RolloutStrategy, ZONE_AWARENESS_KEY};
 
@@ -32,7 +30,7 @@ impl Installation {
         let name = if strategy == RolloutStrategy::Rolling { "RollingUpdate" } else { "OnDelete" };
         let mut base = DeployedCluster::with_settings(self.to_report(), self.to_request_path())?;
         self.set_pods(&mut base.options);
-        let facts = self.describe(&base.report, &base.options);
+        let facts = self.describe(&base.report);
         if let Some(secs @ 1..) = facts.as_ref().and_then(|facts| facts.readiness_delay_secs.known()) {
             base.options.deployment.readiness_initial_delay = GoDuration::secs(secs as u64);
         }
@@ -63,44 +61,6 @@ impl Installation {
         self.setting_of(workload, ZONE_AWARENESS_KEY) == Some(&ConfigValue::Bool(true))
     }
 
-    /// A field of the ingesters' workloads, with the line that sets it.
-    fn field(&self, path: &str, value: ConfigValue) -> EffectiveValue {
-        let line = self.ingesters().map(|set| self.object(&set.id).at(path).line).find(|line| *line > 0);
-        let origin = line.map_or(ValueOrigin::Default, |line| ValueOrigin::Given { line });
-        EffectiveValue { key: path.to_owned(), value, origin, note: String::new() }
-    }
-
-    /// The ingesters' settings. It has no fixes, which would quote the file.
-    fn to_report(&self) -> ConfigReport {
-        let mut report = self.report.clone();
-        report.findings.iter_mut().for_each(|finding| finding.fix = None);
-        // Zone awareness is a setting of the ring's clients, and the chart only gives it to them.
-        if let Some(distributors) = self.running(Target::has_distributor).next()
-            && let Some(awareness) = self.setting_of(distributors, ZONE_AWARENESS_KEY)
-            && let Some(own) = report.effective.iter_mut().find(|value| value.key == ZONE_AWARENESS_KEY)
-            && own.value != *awareness
-        {
-            own.value = awareness.clone();
-            own.origin = ValueOrigin::derived("a flag of the distributors", None);
-        }
-        let fixed = self.ingesters().find(|set| set.autoscaler.is_none());
-        let replicas = fixed.and_then(|set| set.pod_count().try_into().ok());
-        report.effective.extend(replicas.map(|count| self.field("spec.replicas", ConfigValue::Int(count))));
-        report
-    }
-
-    pub(super) fn rollout_strategy(&self) -> RolloutStrategy {
-        let group = |set: &Workload| self.object(&set.id).at("metadata.labels.rollout-group").text();
-        let groups = || self.ingesters().filter(|set| set.zone().is_some()).map(group);
-        let is_on_delete = self.ingesters().all(|set| set.strategy == UpdateStrategy::OnDelete);
-        match (is_on_delete, self.ingesters().any(|set| self.is_run_by_operator(set))) {
-            (true, false) => RolloutStrategy::Manual,
-            (true, true) if self.has_zones() && groups().min() == groups().max() => RolloutStrategy::Operator,
-            // Without zones, or in separate rollout groups, the operator restarts pods as Kubernetes would.
-            _ => RolloutStrategy::Rolling,
-        }
-    }
-
     /// Gives `options` a pod group for each workload that uses the ring.
     fn set_pods(&self, options: &mut Options) {
         let has_zones = self.has_zones();
@@ -115,11 +75,10 @@ impl Installation {
             let zones = (has_zones && target.has_ingester()).then(|| zone.to_owned()).into_iter().collect();
             options.groups.push(PodGroup { name, target, count, zones, ..PodGroup::default() });
         }
-        if self.ingesters().flat_map(|set| &set.loki).all(|loki| loki.has_shutdown_hook) {
+        if self.has_shutdown_hook() {
             (options.ingester.flush_on_shutdown, options.lifecycler.unregister_on_shutdown) = (true, true);
         }
-        let grace_seconds = self.ingesters().map(|set| set.grace_seconds).min().unwrap_or(30);
-        options.deployment.termination_grace_period = GoDuration::secs(grace_seconds);
+        options.deployment.termination_grace_period = GoDuration::secs(self.grace_secs());
         options.dns.publish_not_ready_addresses = self.gossip_service().is_none_or(|it| it.publishes_unready);
     }
 

@@ -5,9 +5,9 @@ use ringside_cluster::facts::{
     Named, OTHER_TARGETS, Reason, StoppingFinding, Update, Wal, probe_limit_secs,
 };
 use ringside_cluster::version::Version;
-use ringside_config::{ConfigReport, ConfigValue, RETIRED_CHARTS};
+use ringside_config::{ConfigReport, ConfigValue, EffectiveValue, RETIRED_CHARTS, ValueOrigin};
 use ringside_engine::base::go::duration;
-use ringside_engine::sim::{Options, StoreKind, Target};
+use ringside_engine::sim::{StoreKind, Target};
 use serde_json::json;
 
 use super::hazard::UnknownRing;
@@ -47,7 +47,7 @@ pub fn read_manifests(files: &[(&str, &str)]) -> Option<ClusterFacts> {
 
     let unused = installation.list_unused();
     let stopped_by = installation.find_missing_role();
-    let mut facts = installation.into_cluster(None).ok()?.facts?;
+    let mut facts = installation.describe(&installation.to_report())?;
     facts.stopped_by = stopped_by;
     for name in unused.into_iter().chain(others.into_iter().map(|(name, _)| name.to_owned())) {
         facts.add_unread(name, true);
@@ -67,6 +67,10 @@ fn has_variable(text: &str) -> bool {
     text.contains(['$', '{'])
 }
 
+fn is_on(report: &ConfigReport, key: &str, by_default: bool) -> bool {
+    report.value(key).and_then(ConfigValue::as_bool).unwrap_or(by_default)
+}
+
 fn from_report<T>(report: &ConfigReport, key: &str, convert: fn(&ConfigValue) -> Option<T>) -> Fact<T> {
     match report.get(key).and_then(|setting| Some((convert(&setting.value)?, setting.is_default()))) {
         Some((value, true)) => Fact::Default(value),
@@ -76,8 +80,8 @@ fn from_report<T>(report: &ConfigReport, key: &str, convert: fn(&ConfigValue) ->
 }
 
 impl Installation {
-    /// `report` and `options` are those of the ingesters. Where their workloads differ, the worst counts.
-    pub(super) fn describe(&self, report: &ConfigReport, options: &Options) -> Option<ClusterFacts> {
+    /// `report` is that of the ingesters. Where their workloads differ, the worst counts.
+    pub(super) fn describe(&self, report: &ConfigReport) -> Option<ClusterFacts> {
         let main = self.ingesters().next()?;
         let secs = |value: &ConfigValue| value.as_duration()?.as_secs().try_into().ok();
         let parse_secs = |text: &str| duration::parse(text).ok()?.as_secs().try_into().ok();
@@ -97,7 +101,7 @@ impl Installation {
                 it.as_int()?.try_into().ok()
             }),
             ring_store: from_report(report, STORE_KEY, |it| StoreKind::named(it.as_text()?)),
-            durability: self.durability(main, options),
+            durability: self.durability(main, report),
             minio: stated(self.minio()),
             claim_deletion: stated(self.claim_deletion(main)),
             is_manual: update.map(&|update| update == Update::OneAtATime),
@@ -141,8 +145,10 @@ impl Installation {
         if self.rollout_strategy() == RolloutStrategy::Operator {
             facts.zone_percent = stated(self.ingesters().map(percent).max().unwrap_or(0).clamp(1, 100));
         }
-        if options.lifecycler.unregister_on_shutdown == self.has_zones() {
-            facts.unregisters = stated(options.lifecycler.unregister_on_shutdown);
+        let unregisters =
+            self.has_shutdown_hook() || is_on(report, "ingester.lifecycler.unregister_on_shutdown", true);
+        if unregisters == self.has_zones() {
+            facts.unregisters = stated(unregisters);
         }
         if let Some(container) = main.loki.as_ref().and_then(|loki| loki.container.as_ref()) {
             facts.readiness_delay_secs =
@@ -150,6 +156,53 @@ impl Installation {
             facts.liveness_limit_secs = stated(liveness_limit_secs(container));
         }
         Some(facts)
+    }
+
+    /// Such a hook makes an ingester flush and leave the ring.
+    pub(super) fn has_shutdown_hook(&self) -> bool {
+        self.ingesters().flat_map(|set| &set.loki).all(|loki| loki.has_shutdown_hook)
+    }
+
+    pub(super) fn grace_secs(&self) -> u64 {
+        self.ingesters().map(|set| set.grace_seconds).min().unwrap_or(30)
+    }
+
+    /// A field of the ingesters' workloads, with the line that sets it.
+    pub(super) fn field(&self, path: &str, value: ConfigValue) -> EffectiveValue {
+        let line = self.ingesters().map(|set| self.object(&set.id).at(path).line).find(|line| *line > 0);
+        let origin = line.map_or(ValueOrigin::Default, |line| ValueOrigin::Given { line });
+        EffectiveValue { key: path.to_owned(), value, origin, note: String::new() }
+    }
+
+    /// The ingesters' settings. It has no fixes, which would quote the file.
+    pub(super) fn to_report(&self) -> ConfigReport {
+        let mut report = self.report.clone();
+        report.findings.iter_mut().for_each(|finding| finding.fix = None);
+        // Zone awareness is a setting of the ring's clients, and the chart only gives it to them.
+        if let Some(distributors) = self.running(Target::has_distributor).next()
+            && let Some(awareness) = self.setting_of(distributors, ZONE_AWARENESS_KEY)
+            && let Some(own) = report.effective.iter_mut().find(|value| value.key == ZONE_AWARENESS_KEY)
+            && own.value != *awareness
+        {
+            own.value = awareness.clone();
+            own.origin = ValueOrigin::derived("a flag of the distributors", None);
+        }
+        let fixed = self.ingesters().find(|set| set.autoscaler.is_none());
+        let replicas = fixed.and_then(|set| set.pod_count().try_into().ok());
+        report.effective.extend(replicas.map(|count| self.field("spec.replicas", ConfigValue::Int(count))));
+        report
+    }
+
+    pub(super) fn rollout_strategy(&self) -> RolloutStrategy {
+        let group = |set: &Workload| self.object(&set.id).at("metadata.labels.rollout-group").text();
+        let groups = || self.ingesters().filter(|set| set.zone().is_some()).map(group);
+        let is_on_delete = self.ingesters().all(|set| set.strategy == UpdateStrategy::OnDelete);
+        match (is_on_delete, self.ingesters().any(|set| self.is_run_by_operator(set))) {
+            (true, false) => RolloutStrategy::Manual,
+            (true, true) if self.has_zones() && groups().min() == groups().max() => RolloutStrategy::Operator,
+            // Without zones, or in separate rollout groups, the operator restarts pods as Kubernetes would.
+            _ => RolloutStrategy::Rolling,
+        }
     }
 
     /// Takes a flag and its key in the configuration.
@@ -225,10 +278,10 @@ impl Installation {
         }
     }
 
-    fn durability(&self, main: &Workload, options: &Options) -> Durability {
+    fn durability(&self, main: &Workload, report: &ConfigReport) -> Durability {
         let folder = self.text_of(main, ("ingester.wal-dir", "ingester.wal.dir"));
         let folder = folder.or(self.text_of(main, ("common.path-prefix", "common.path_prefix")));
-        let wal = if !options.ingester.wal {
+        let wal = if !is_on(report, "ingester.wal.enabled", true) {
             stated(Wal::Off)
         } else if self.ingesters().all(|set| self.wal_volume(set).is_some()) {
             stated(Wal::Persistent)
@@ -237,8 +290,8 @@ impl Installation {
         } else {
             stated(Wal::Ephemeral)
         };
-        let grace_secs = options.deployment.termination_grace_period.0.as_secs() as usize;
-        Durability::new(&wal, &self.chunks(), stated(options.ingester.flush_on_shutdown), stated(grace_secs))
+        let flushes = self.has_shutdown_hook() || is_on(report, "ingester.wal.flush_on_shutdown", false);
+        Durability::new(&wal, &self.chunks(), stated(flushes), stated(self.grace_secs() as usize))
     }
 
     fn chunks(&self) -> Fact<ChunkStore> {

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ringside_config::collect::CollectTree;
 use ringside_config::{ConfigError, ConfigReport, ConfigValue};
 use ringside_engine::base::text::plural_without_separators;
 use ringside_engine::internal::sort;
@@ -104,18 +105,18 @@ fn too_many_workloads(side: &'static str) -> PlanError {
 
 impl Installation {
     fn new((objects, repeated): (Objects, Option<ObjectId>), side: &'static str) -> Result<Self, PlanError> {
-        let autoscalers: BTreeMap<_, _> = objects.iter().filter_map(read_autoscaler).collect();
+        let autoscalers: BTreeMap<_, _> = objects.iter().filter_map(read_autoscaler).collect_tree();
         let workloads = objects.iter().filter(|(id, _)| object::is_workload_kind(&id.kind));
         let workloads: BTreeMap<_, _> = workloads
             .map(|(id, object)| (id.clone(), Workload::read(id, object, autoscalers.get(id).copied())))
-            .collect();
+            .collect_tree();
         // The parser's count misses aliases, and workloads without metadata.
         if workloads.len() > MAX_WORKLOADS {
             return Err(too_many_workloads(side));
         }
         let services = objects.iter().filter(|(id, _)| id.kind == "Service");
         let services =
-            services.map(|(id, object)| (id.clone(), read_service(id, object, &workloads))).collect();
+            services.map(|(id, object)| (id.clone(), read_service(id, object, &workloads))).collect_tree();
         let mut installation = Self {
             objects,
             repeated,
@@ -195,7 +196,7 @@ impl Installation {
 
     /// Whether the ingesters are spread over workloads in different zones.
     pub(super) fn has_zones(&self) -> bool {
-        self.ingesters().filter_map(Workload::zone).collect::<BTreeSet<_>>().len() > 1
+        self.ingesters().filter_map(Workload::zone).collect_tree::<BTreeSet<_>>().len() > 1
     }
 
     /// A value at a dotted path of the ingesters' configuration file.
@@ -206,7 +207,7 @@ impl Installation {
     /// The Service with ingesters that `join_members` names.
     pub(super) fn gossip_service(&self) -> Option<&Service> {
         let members = self.config_at("memberlist.join_members").items().iter().filter_map(Node::text);
-        let names: BTreeSet<_> = members.flat_map(|member| member.split(['+', '.', ':'])).collect();
+        let names: BTreeSet<_> = members.flat_map(|member| member.split(['+', '.', ':'])).collect_tree();
         let mut named = self.services.iter().filter(|(id, _)| names.contains(&*id.name)).map(|(_, it)| it);
         named.find(|service| self.ingesters().any(|set| service.backends.contains(&set.id)))
     }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use ringside_config::collect::CollectTree;
 use ringside_engine::sim::Target;
 
 use super::object::ObjectId;
@@ -93,7 +94,7 @@ impl Workload {
             strategy: UpdateStrategy::OnDelete,
             grace_seconds: pod.get("terminationGracePeriodSeconds").count().unwrap_or(30).min(86_400) as u64,
             operator_batch: None,
-            images: containers.iter().map(|container| image_name(container).to_owned()).collect(),
+            images: containers.iter().map(|container| image_name(container).to_owned()).collect_tree(),
             references: read_references(id, pod),
             loki: containers.iter().find_map(|container| LokiContainer::read(spec, container)),
         };
@@ -210,7 +211,9 @@ impl LokiContainer {
             container: Some(container.clone()),
             version: numbers.next().and_then(Result::ok).zip(numbers.next().and_then(Result::ok)),
             has_shutdown_hook: hook.contains("/ingester/shutdown") && !hook.contains("flush=false"),
-            volumes: read_volumes(spec).map(|(name, volume)| (name.to_owned(), volume.clone())).collect(),
+            volumes: read_volumes(spec)
+                .map(|(name, volume)| (name.to_owned(), volume.clone()))
+                .collect_tree(),
         })
     }
 
@@ -286,7 +289,9 @@ fn read_flags(container: &Node) -> BTreeMap<String, String> {
 }
 
 pub(super) fn read_labels(node: &Node) -> Labels {
-    node.entries().map(|(key, value)| (key.to_owned(), value.text().unwrap_or_default().to_owned())).collect()
+    node.entries()
+        .map(|(key, value)| (key.to_owned(), value.text().unwrap_or_default().to_owned()))
+        .collect_tree()
 }
 
 /// The ConfigMaps and Secrets of a volume, each with the part of the volume that names it.
@@ -315,7 +320,7 @@ fn read_references(id: &ObjectId, pod: &Node) -> BTreeSet<ObjectId> {
     let named = holders.flat_map(|holder| {
         FIELDS.into_iter().filter_map(move |(kind, path)| Some(id.sibling(kind, holder.at(path).text()?)))
     });
-    named.chain(volumes.iter().flat_map(|volume| file_objects(id, volume)).map(|(id, _)| id)).collect()
+    named.chain(volumes.iter().flat_map(|volume| file_objects(id, volume)).map(|(id, _)| id)).collect_tree()
 }
 
 pub(super) fn read_volumes(spec: &Node) -> impl Iterator<Item = (&str, &Node)> {

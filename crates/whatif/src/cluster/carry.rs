@@ -1,6 +1,7 @@
 //! Takes a cluster from one question to another. Simulate reads the same settings (`browser/handover.rs`).
 
 use ringside_cluster::facts::{ClusterFacts, Named, SOURCES};
+use ringside_config::collect::CollectTree;
 use ringside_engine::base::query;
 
 use super::Settings;
@@ -26,7 +27,9 @@ pub(super) struct Arrival {
 
 pub(super) fn decode(text: &str) -> Settings {
     // A value that can't be decoded becomes U+FFFD, which no parameter takes.
-    query::decode(text).map(|(name, value)| (name.to_owned(), value.unwrap_or("\u{fffd}".into()))).collect()
+    query::decode(text)
+        .map(|(name, value)| (name.to_owned(), value.unwrap_or("\u{fffd}".into())))
+        .collect_tree()
 }
 
 pub(crate) fn value<'a>(settings: &'a Settings, name: &str) -> &'a str {

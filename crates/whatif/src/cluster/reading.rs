@@ -3,6 +3,7 @@
 use ringside_cluster::endpoints::ring;
 use ringside_cluster::endpoints::ring::RingPage;
 use ringside_cluster::facts::{ClusterFacts, Fact, FindingWords, Reason};
+use ringside_config::collect::CollectTree;
 use ringside_config::release::grouping::Part;
 use ringside_config::setup::{LayersError, SetupFile, read_layers, read_setup};
 use ringside_engine::base::text::{
@@ -93,7 +94,10 @@ impl ClusterReading {
             (NOT_ACTIVE.name, not_active),
         ];
         Ok(Self {
-            settings: counts.into_iter().map(|(name, count)| (name.to_owned(), count.to_string())).collect(),
+            settings: counts
+                .into_iter()
+                .map(|(name, count)| (name.to_owned(), count.to_string()))
+                .collect_tree(),
             note: join_sentences([&*note, &*describe_inactive(&query).unwrap_or_default()]),
             facts: None,
             ring: query.ring.as_deref().map(ring_to_json),
@@ -155,7 +159,7 @@ pub(crate) fn read_cluster(text: &str) -> Result<Value, ReadingError> {
     let mut query = WhatIfQuery::new(COMPARE.name)?;
     query.take_cluster(&reading.settings);
     let settings: Value =
-        reading.settings.iter().map(|(name, value)| (name, number_or_string(value))).collect();
+        reading.settings.iter().map(|(name, value)| (name, number_or_string(value))).collect_tree();
     let note = join_sentences([&*reading.note, &*query.describe_sources()]);
     Ok(json!({ "settings": settings, "note": note, "ring": reading.ring, "unknown": query.open_questions() }))
 }

@@ -2,6 +2,7 @@
 
 use ringside_change::judge::Prognosis;
 use ringside_cluster::facts::{ChunkStore, ClusterFacts, Fact, Named, Reason, Storage, Update};
+use ringside_config::collect::CollectTree;
 use ringside_simulator::setup::shape::ClusterShape;
 
 use super::Settings;
@@ -39,7 +40,7 @@ pub fn assume_worst(facts: &ClusterFacts) -> ClusterFacts {
 pub fn to_settings(cluster: &ClusterFacts) -> Settings {
     let replacing = [("storage", "unknown"), ("chart", "unknown"), ("zone_percent", "33")];
     let replacing = replacing.into_iter().map(|(name, value)| (name, value.to_owned()));
-    replacing.chain(cluster.write()).map(|(name, value)| (name.to_owned(), value)).collect()
+    replacing.chain(cluster.write()).map(|(name, value)| (name.to_owned(), value)).collect_tree()
 }
 
 /// Each unknown setting with the values that are worth trying. There are none if only the assumed one is known.
