@@ -106,7 +106,7 @@ fn applying_the_fix_changes_the_new_file_and_the_answer() {
     let page = open_plan_page(&site);
     page.click("#apply-fix");
     page.wait_for_text("#headline", "CRDs are installed");
-    assert!(wait_for_final_headline(&page).starts_with("Can’t tell"));
+    assert!(wait_for_final_headline(&page).starts_with("Safe once"));
     assert!(field_value(&page, "#new").as_str().unwrap().contains("OnDelete"));
     assert_eq!(field_value(&page, "#old"), VALUES);
     page.assert_console_is_clean();

@@ -159,7 +159,7 @@ pub(crate) fn read_cluster(text: &str) -> Result<Value, ReadingError> {
     let mut query = WhatIfQuery::new(COMPARE.name)?;
     query.take_cluster(&reading.settings);
     let settings: Value =
-        reading.settings.iter().map(|(name, value)| (name, number_or_string(value))).collect_tree();
+        reading.settings.iter().map(|(name, value)| (name, number_or_string(value))).collect();
     let note = join_sentences([&*reading.note, &*query.describe_sources()]);
     Ok(json!({ "settings": settings, "note": note, "ring": reading.ring, "unknown": query.open_questions() }))
 }
