@@ -78,7 +78,7 @@ pub(super) fn restart_all(cluster: &RealCluster, rings: &Rings) -> Line {
 
 fn judge_requests(cluster: &RealCluster, rings: &Rings) -> Line {
     let has_sets = by_group(&cluster.ingesters).len() > 1;
-    let strategy = cluster.strategy().filter(|_| has_sets).unwrap_or(Strategy::Rolling);
+    let strategy = if has_sets { cluster.strategy().unwrap_or(Strategy::Rolling) } else { Strategy::Rolling };
     let upgrade = Upgrade::restart(cluster.to_cluster(strategy));
     let commands = upgrade.from.rollouts_to(&upgrade.to);
     let mut fault =

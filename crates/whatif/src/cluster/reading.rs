@@ -136,9 +136,14 @@ pub fn read_manifests_of(files: &[(&str, &str)]) -> Option<ClusterFacts> {
         return None;
     }
     // The rules for Loki's own settings say what else stops it.
-    let setup = Vec::from_iter(files.iter().filter_map(|(name, text)| SetupFile::read(name, text).ok()));
-    facts.stopped_by = facts.stopped_by.or_else(|| read_setup(&setup).facts?.stopped_by);
+    facts.stopped_by = facts.stopped_by.or_else(|| read_as_setup(files)?.stopped_by);
     Some(facts)
+}
+
+/// Reads the files as `config` does, and leaves out those that it refuses.
+pub(crate) fn read_as_setup(files: &[(&str, &str)]) -> Option<ClusterFacts> {
+    let setup: Vec<_> = files.iter().filter_map(|(name, text)| SetupFile::read(name, text).ok()).collect();
+    read_setup(&setup).facts
 }
 
 /// Sets a parameter for the user, after which it is neither a default nor unknown.

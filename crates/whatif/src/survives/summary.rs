@@ -1,12 +1,12 @@
 //! The table's headline for the places that get values, but show no table: the home page, My cluster and `check`.
 
-use ringside_config::setup::{SetupFile, read_layers, read_setup};
+use ringside_config::setup::read_layers;
 use serde::{Deserialize, Serialize};
 
 use super::SURVIVES;
 use super::table::Table;
 use crate::WhatIfQuery;
-use crate::cluster::reading::{ClusterReading, read_manifests_of};
+use crate::cluster::reading::{ClusterReading, read_as_setup, read_manifests_of};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Summary {
@@ -23,12 +23,9 @@ impl Summary {
     pub fn of_files(files: &[(&str, &str)]) -> Option<Self> {
         // Only as layers do the files show that a script or an unknown tool changes the values.
         let with_unread = || read_layers(files).ok().filter(|facts| !facts.unread.is_empty());
-        let of_setup = || {
-            let setup = files.iter().filter_map(|(name, text)| SetupFile::read(name, text).ok());
-            read_setup(&Vec::from_iter(setup)).facts
-        };
-        let facts = read_manifests_of(files)
-            .or_else(|| with_unread().or_else(of_setup).filter(|facts| !facts.files.charts.is_empty()))?;
+        let facts = read_manifests_of(files).or_else(|| {
+            with_unread().or_else(|| read_as_setup(files)).filter(|facts| !facts.files.charts.is_empty())
+        })?;
         let mut query = WhatIfQuery::new(SURVIVES.name).ok()?;
         ClusterReading::of_facts(facts).ok()?.apply(&mut query, &[]).ok()?;
 
