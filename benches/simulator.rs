@@ -18,7 +18,7 @@ use browser::server::Site;
 use ringside::base::time::Instant;
 use ringside::sim::Scenario;
 use ringside::simulator::share::Permalink;
-use ringside_simulator::setup::shape::ClusterShape;
+use ringside_cluster::shape::ClusterShape;
 use serde_json::{Value, json};
 
 /// How long each diagram runs.

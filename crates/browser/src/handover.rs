@@ -3,12 +3,12 @@
 
 use js_sys::Reflect;
 use ringside_cluster::facts::{ClusterFacts, Fact, Storage};
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::query;
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{ChunkStorage, RunSettings, RunSpec};
 use ringside_engine::sim::Scenario;
 use ringside_simulator::setup::from_ring::ScenarioAt;
-use ringside_simulator::setup::shape::ClusterShape;
 use ringside_simulator::share::RunLink;
 use serde_json::Value;
 

@@ -3,11 +3,11 @@
 use ringside_cluster::facts::{
     ChunkStore, DisruptionBudget, InstallMethod, LineHarm, Minio, Mode, Recovery, Storage, Unmounted,
 };
+use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_draw::rollout::{LineMark, MIN_OUTAGE_SHARE, RequestMark, RolloutLanes};
 use ringside_draw::timeline::LineLevel;
 use ringside_engine::internal::IngesterPhase;
 use ringside_engine::sim::{GoDuration, SimulationError};
-use ringside_simulator::setup::shape::{ClusterShape, Strategy};
 
 use super::driver::{ChangeRun, RecordedRun};
 use super::event::Event;

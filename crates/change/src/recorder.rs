@@ -9,9 +9,9 @@ use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{ChunkStorage, IngesterPhase, LineAccount, LineWatcher, RunSpec, sort};
 use ringside_engine::sim::Simulation;
 use ringside_engine::sim::experiment::rolling_update::{RequestKind, RolloutOutcome};
-use ringside_simulator::health::lines::{level_of, share_at};
 
 use super::harm::{Harm, HiddenLines};
+use super::lines::{level_of, share_at};
 
 /// The lines of a larger ring are counted with fewer tokens for each ingester.
 const MAX_COUNTED_TOKENS: usize = 2_048;

@@ -2,12 +2,12 @@
 
 use ringside_cluster::facts::OTHER_TARGETS;
 pub use ringside_cluster::facts::{Chart, Mode};
+use ringside_cluster::shape::omissions::{describe_omissions, describe_updates};
+use ringside_cluster::shape::presets::DESCRIBED_NAME;
+use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::base::text::join_sentences;
 use ringside_engine::internal::{PodSettings, RunSpec};
 use ringside_engine::sim::{GoDuration, Options, PodGroup, Target};
-use ringside_simulator::setup::omissions::{describe_omissions, describe_updates};
-use ringside_simulator::setup::own_cluster::DESCRIBED_NAME;
-use ringside_simulator::setup::shape::{ClusterShape, Strategy};
 
 use super::cluster::{Cluster, PodSet};
 

@@ -32,6 +32,8 @@ pub mod ring_kind;
 pub mod services;
 pub mod settings;
 #[doc(hidden)]
+pub mod shape;
+#[doc(hidden)]
 pub mod traffic;
 #[doc(hidden)]
 pub mod version;

@@ -1,5 +1,6 @@
 //! Compares the cluster before and after a change, including how many losses each ring tolerates.
 
+use ringside_change::tolerance::{LossImpact, RingMember, Rings};
 use ringside_change::upgrade::Upgrade;
 use ringside_cluster::endpoints::ring::RingPage;
 use ringside_cluster::facts::{ASSUMED_FLUSH_SECS, Fact, Judgement, LineHarm, Mode, Wal};
@@ -21,7 +22,6 @@ use super::deployment::{
 use super::gate::Gate;
 use super::kubernetes::transition::Transition;
 use super::settings::PlanSettings;
-use super::tolerance::{LossImpact, RingMember, Rings};
 use super::values::ValueEffects;
 
 /// The result of simulating an upgrade.

@@ -4,7 +4,9 @@ use std::sync::Arc;
 
 use ringside_change::cluster::Cluster;
 use ringside_change::release::to_cluster;
+use ringside_change::tolerance::{RingMember, Rings};
 use ringside_cluster::facts::{Chart, ClusterFacts, Durability, Fact, Judgement, Mode, Reason, Update, Wal};
+use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_cluster::version::Version;
 use ringside_config as config;
 use ringside_config::examine::{Examined, examine_without_fixes};
@@ -17,11 +19,9 @@ use ringside_engine::base::text::plural_without_separators;
 use ringside_engine::dskit::ring::{RingConfig, push_quorum};
 use ringside_engine::internal::sort;
 use ringside_engine::sim::{Options, PodGroup, Target};
-use ringside_simulator::setup::shape::{ClusterShape, Strategy};
 
 use super::PlanError;
 use super::kubernetes::installation::Installation;
-use super::tolerance::{RingMember, Rings};
 
 pub(super) const REPLICATION_FACTOR_KEY: &str = "ingester.lifecycler.ring.replication_factor";
 pub(super) const ZONE_AWARENESS_KEY: &str = "ingester.lifecycler.ring.zone_awareness_enabled";

@@ -25,8 +25,6 @@ mod settings;
 mod step;
 #[cfg(test)]
 mod tests;
-#[doc(hidden)]
-pub mod tolerance;
 mod values;
 
 use std::collections::BTreeMap;

@@ -7,10 +7,10 @@ use ringside_change::cluster::Cluster;
 use ringside_change::driver::ChangeScript;
 use ringside_change::release::to_cluster;
 use ringside_change::stage::{Stage, StageEnd};
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::RunSpec;
 use ringside_engine::sim::{Command, GoDuration, Scenario};
-use ringside_simulator::setup::shape::ClusterShape;
 use ringside_simulator::share::RunLink;
 use serde_json::{Value, json};
 

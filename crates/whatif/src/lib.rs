@@ -48,10 +48,10 @@ pub use request::respond_with_progress;
 pub use request::{AnswerRow, respond};
 use ringside_cluster::endpoints::ring::{PageError, RingPage};
 use ringside_cluster::facts::{ClusterFacts, FindingWords, Outline, SOURCES, SettingError};
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::WallTime;
 use ringside_engine::internal::CollectTree;
 use ringside_engine::sim::SimulationError;
-use ringside_simulator::setup::shape::ClusterShape;
 pub use share::{AnswerSnippets, SITE_PLACEHOLDER};
 pub use unit::ChartUnit;
 

@@ -5,11 +5,11 @@ use std::time::Duration;
 use maud::{Markup, html};
 use ringside_change::route::step::Wait;
 use ringside_cluster::facts::Storage;
+use ringside_cluster::shape::ClusterShape;
 use ringside_draw::timeline::format_share;
 use ringside_engine::base::markdown::{TextSpan, parse_spans};
 use ringside_engine::base::time::DurationStyle;
 use ringside_simulator::health::lines::{REPLAY_EXCEPTION, REPLAY_PAGE};
-use ringside_simulator::setup::shape::ClusterShape;
 use serde::Serialize;
 
 use super::counting::replica_sets::ReplicaMap;

@@ -10,9 +10,9 @@ mod tests;
 use std::time::Duration;
 
 use planner::Planner;
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::internal::{ChunkStorage, IndexIntervals};
 use ringside_engine::sim::{GoDuration, SimulationError};
-use ringside_simulator::setup::shape::ClusterShape;
 use step::{Action, Purpose, RouteTimers, Step, Wait};
 
 use super::driver::{ChangeScript, RecordedRun};

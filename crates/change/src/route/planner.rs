@@ -1,8 +1,8 @@
 //! Chooses the steps from one cluster to another. Only their simulation says whether they are safe.
 
 use ringside_cluster::facts::{ChunkStore, Storage};
+use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::dskit::ring::push_quorum;
-use ringside_simulator::setup::shape::{ClusterShape, Strategy};
 
 use super::step::{Action, Farewell, Purpose, Step, Transfer, Wait};
 use crate::cluster::PodSet;

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use ringside_browser::handover::open_in_simulator;
+use ringside_cluster::shape::ClusterShape;
 use ringside_config as config;
 use ringside_config::{ConfigFinding, ConfigScenario, EffectiveValue, Severity, ValueOrigin};
 use ringside_doctor::case::report::{NamedConfigReport, describe_origin};
@@ -13,7 +14,6 @@ use ringside_engine::base::time::Instant;
 use ringside_engine::internal::RunSettings;
 use ringside_finding::FindingKind;
 use ringside_simulator::setup::from_ring::ScenarioAt;
-use ringside_simulator::setup::shape::ClusterShape;
 use ringside_whatif::cluster::settings::assume_worst;
 
 use super::diagnosis::DiagnosisMemo;

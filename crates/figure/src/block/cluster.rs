@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use ringside_cluster::endpoints::ring;
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::ring::{Ring, RingConfig};
 use ringside_engine::internal::RunSpec;
 use ringside_simulator::setup::from_ring::{guess_zone_awareness, list_ingesters, scenario_from_ingesters};
-use ringside_simulator::setup::shape::ClusterShape;
 use ringside_simulator::share::{LinkError, RunLink};
 
 use super::{Attributes, BlockError};

@@ -5,13 +5,13 @@ use std::ops::RangeInclusive;
 use ringside_change::release::{to_cluster, to_run};
 use ringside_change::upgrade::Upgrade;
 use ringside_cluster::facts::{ClusterFacts, Fact, FileFacts, Named, SOURCES, SettingError, UNREAD_VALUES};
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::go::duration;
 use ringside_engine::base::query;
 use ringside_engine::base::text::{format_list, join_sentences};
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{Omission, RunSpec};
 use ringside_engine::sim::Command;
-use ringside_simulator::setup::shape::ClusterShape;
 use ringside_simulator::share::RunLink;
 
 use super::cluster::{START, parse_switch, zone_names};

@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::go::duration;
 use ringside_engine::base::text::plural;
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{RunAction, RunStep};
 use ringside_engine::sim::{Command, GoDuration};
 use ringside_simulator::SimulatorError;
-use ringside_simulator::setup::shape::ClusterShape;
 use ringside_simulator::share::RunLink;
 
 use super::actions::Context;

@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{Change, ObjectStoreFault, RunAction, RunSpec, RunStep};
 use ringside_engine::sim::{Command, GoDuration};
 use ringside_simulator::actions::menu::SLOW_DELAY;
-use ringside_simulator::setup::shape::ClusterShape;
 use ringside_simulator::share::{LinkError, RunLink};
 
 use super::FigureBlock;

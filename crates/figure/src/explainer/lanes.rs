@@ -7,6 +7,7 @@ use ringside_change::driver::{ChangeScript, RecordedRun};
 use ringside_change::release::to_cluster;
 use ringside_change::stage::{Stage, StageEnd};
 use ringside_change::upgrade::Upgrade;
+use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_draw::geometry::{Point, Size};
 use ringside_draw::palette::Role;
 use ringside_draw::rollout::StepMark;
@@ -14,7 +15,6 @@ use ringside_draw::scene::{Anchor, Scene};
 use ringside_draw::timeline::format_share;
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::sim::{Command, GoDuration};
-use ringside_simulator::setup::shape::{ClusterShape, Strategy};
 
 use super::SettingsError;
 use super::drawing::Drawing;

@@ -17,6 +17,7 @@ use migrations::{stateful_sets_replaced, unsafe_migration_step, zones_mixed};
 pub(super) use outages::pods_unreachable;
 use outages::{mixed_settings_fail, requests_interrupted};
 use ringside_change::route::step::Wait;
+use ringside_change::tolerance::Rings;
 use ringside_cluster::facts::{Judgement, Mode};
 use ringside_config::{ConfigFinding, compare};
 use ringside_engine::base::text::{format_short_list, is_or_are, join_sentences, plural_without_separators};
@@ -229,7 +230,7 @@ fn stale_entries_left(comparison: &ClusterComparison) -> Option<Concern> {
 /// The new cluster tolerates fewer losses than the old one.
 fn tolerance_reduced(comparison: &ClusterComparison) -> Option<Concern> {
     let (old, new) = (comparison.old.as_ref()?, &comparison.new);
-    let tolerances = |rings: &super::tolerance::Rings| [rings.push_tolerance(), rings.query_tolerance()];
+    let tolerances = |rings: &Rings| [rings.push_tolerance(), rings.query_tolerance()];
     let (before, after) = (tolerances(&comparison.rings_before), tolerances(&comparison.rings_after));
     if (0..2).all(|kind| table::tolerance_rank(after[kind], new) >= table::tolerance_rank(before[kind], old))
     {

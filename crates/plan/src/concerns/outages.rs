@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use ringside_change::tolerance::LossImpact;
 use ringside_cluster::platform::safe_name_or;
 use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_engine::base::time::DurationStyle;
@@ -16,7 +17,6 @@ use crate::report::format::{describe_failing_requests, describe_share};
 use crate::report::{side_effects, table};
 use crate::rollout::service_gaps;
 use crate::step::Step;
-use crate::tolerance::LossImpact;
 
 /// Requests that fail while pods restart.
 pub(super) fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {

@@ -2,9 +2,9 @@
 
 use ringside_cluster::facts::{ClusterFacts, Fact, Update};
 use ringside_cluster::platform::safe_name_or;
+use ringside_cluster::shape::ClusterShape;
 use ringside_config::{ConfigValue, RequestPath, ServingComponent, ZoneMigration, build_scenario};
 use ringside_engine::sim::{PodGroup, Target};
-use ringside_simulator::setup::shape::ClusterShape;
 
 use super::installation::Installation;
 use super::workload::{DEFAULT_ZONE, Workload, has_frontend};

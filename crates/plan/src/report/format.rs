@@ -1,6 +1,6 @@
 //! Phrases that describe a fraction of the streams, or the requests that fail, for use in sentences.
 
-use crate::tolerance::LossImpact;
+use ringside_change::tolerance::LossImpact;
 
 /// Describes a fraction from 0 to 1 in words, such as `all streams`, `half of the streams` or
 /// `26 % of the streams`.

@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use ringside_change::tolerance::LossImpact;
 use ringside_cluster::facts::Reason;
 use ringside_config::EffectiveValue;
 use ringside_engine::base::time::DurationStyle;
@@ -20,7 +21,6 @@ use crate::deployment::{
 };
 use crate::example_runs;
 use crate::rollout::service_gaps;
-use crate::tolerance::LossImpact;
 
 /// A row of the plan's table.
 #[derive(Debug, Clone, PartialEq, Serialize)]

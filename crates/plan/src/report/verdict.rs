@@ -1,11 +1,11 @@
 //! Decides a plan's verdict, and writes its headline and reason.
 
 use ringside_cluster::facts::Minio;
+use ringside_cluster::shape::ClusterShape;
+use ringside_cluster::shape::omissions::{describe_liveness, describe_lone_pods, describe_newer};
 use ringside_engine::base::text::{capitalize, join_sentences, plural_without_separators};
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::internal::format_whole_percent;
-use ringside_simulator::setup::omissions::{describe_liveness, describe_lone_pods, describe_newer};
-use ringside_simulator::setup::shape::ClusterShape;
 
 use super::side_effects::describe_client_retries;
 use super::table;

@@ -5,9 +5,9 @@ use std::time::Duration;
 use ringside_change::cluster::Cluster;
 use ringside_change::driver::ChangeScript;
 use ringside_change::stage::{Stage, StageEnd};
+use ringside_cluster::shape::Strategy;
 use ringside_engine::sim::experiment::rolling_update::{RequestKind, RolloutOutcome};
 use ringside_engine::sim::{Command, Scenario};
-use ringside_simulator::setup::shape::Strategy;
 use serde::Deserialize;
 
 use super::service_gaps;

@@ -9,9 +9,9 @@ use std::time::Duration;
 use ringside_change::cluster::POD_REPLACEMENT;
 use ringside_change::upgrade::{MAX_PODS_PER_SET, Upgrade};
 use ringside_cluster::facts::{Judgement, LineHarm, Storage};
+use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
 use ringside_engine::sim::{GoDuration, PodGroup};
-use ringside_simulator::setup::shape::{ClusterShape, Strategy};
 
 use super::comparison::{ClusterComparison, SimulatedUpgrade};
 use super::deployment::RolloutStrategy;

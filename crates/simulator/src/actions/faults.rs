@@ -189,10 +189,10 @@ mod tests {
 
     use super::*;
     use crate::Simulator;
-    use crate::setup::shape::ClusterShape;
     use crate::story::DEFAULT_STREAM;
     use crate::view::cluster_picture::ClusterDiagram;
     use crate::view::ring_view::StreamSelection;
+    use ringside_cluster::shape::ClusterShape;
 
     fn run_to(simulator: &mut Simulator, at: Instant) {
         simulator.seek(at);

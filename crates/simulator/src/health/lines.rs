@@ -1,11 +1,12 @@
 //! `LineStatus`: what has become of the log lines. The status, the lane, the events and the story all read it.
 
+use ringside_change::lines::{level_of, share_at};
+use ringside_cluster::shape::omissions::find_omission;
 use ringside_draw::timeline::LineLevel;
-use ringside_engine::internal::{LineAccount, LineGap, LineShares, LineState, LineWatcher, Omission};
+use ringside_engine::internal::{LineAccount, LineGap, LineWatcher, Omission};
 use ringside_engine::sim::Simulation;
 
 use super::usual_tokens::{USUAL_TOKENS, has_few_tokens};
-use crate::setup::omissions::find_omission;
 
 /// It follows any word that lines are safe because every copy is replayed. The simulator doesn't have this bug of Loki's.
 pub const REPLAY_EXCEPTION: &str =
@@ -87,27 +88,5 @@ impl LineProbe {
     /// Call this if the run continues from an earlier instant.
     pub(crate) fn reset(&mut self) {
         self.watcher.reset();
-    }
-}
-
-pub fn level_of(shares: &LineShares, account: &LineAccount<'_>) -> LineLevel {
-    match shares.gaps.first().map(|gap| gap.state) {
-        Some(LineState::Lost) => LineLevel::Lost,
-        Some(_) if !account.query_plans().is_empty() => LineLevel::Hidden,
-        _ if shares.dropped > 0.0 => LineLevel::Dropped,
-        Some(_) => LineLevel::Offline,
-        None if shares.of(LineState::Safe) > 0.0 => LineLevel::Safe,
-        None => LineLevel::NoneAccepted,
-    }
-}
-
-pub fn share_at(level: LineLevel, shares: &LineShares) -> f64 {
-    match level {
-        LineLevel::Lost => shares.of(LineState::Lost),
-        LineLevel::Hidden | LineLevel::Offline => {
-            shares.of(LineState::Hidden) + shares.of(LineState::SometimesHidden)
-        }
-        LineLevel::Dropped => shares.dropped,
-        LineLevel::Safe | LineLevel::NoneAccepted | LineLevel::Unknown => 1.0,
     }
 }

@@ -1,5 +1,6 @@
 //! Puts the status of the log lines into words: what has become of them, why, and what brings them back.
 
+use ringside_cluster::shape::omissions::explain_omission;
 use ringside_draw::timeline::{LineLevel, format_share};
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{Cause, LineGap, object_store_fault};
@@ -8,7 +9,6 @@ use ringside_engine::sim::Simulation;
 
 use crate::health::lines::{LineStatus, REPLAY_EXCEPTION};
 use crate::health::usual_tokens::describe_usual_share;
-use crate::setup::omissions::explain_omission;
 use crate::story::ingester_names::{format_ingester_count, list_ingesters};
 use crate::story::sentences::Sentences;
 

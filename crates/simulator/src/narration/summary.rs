@@ -1,5 +1,6 @@
 //! The few words beside a figure: which cluster it simulates, and how requests and log lines fare.
 
+use ringside_cluster::shape::omissions::explain_omission;
 use ringside_draw::sheet::{Tone, Verdict};
 use ringside_draw::timeline::LineLevel;
 use ringside_engine::base::text::plural;
@@ -12,7 +13,6 @@ use crate::health::lines::{LineStatus, REPLAY_EXCEPTION};
 use crate::health::reasons::LACKING_FLUSHED_LOGS;
 use crate::health::status::{ClientRequest, RequestHealth};
 use crate::run::branch::Branch;
-use crate::setup::omissions::explain_omission;
 use crate::view::cluster_picture::ClusterDiagram;
 
 /// For example, `simple scalable · 3 ingesters · replication factor 3 · object store`.

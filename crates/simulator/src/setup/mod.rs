@@ -6,10 +6,6 @@ pub mod demo;
 pub mod examples;
 pub mod from_ring;
 #[doc(hidden)]
-pub mod omissions;
-#[doc(hidden)]
 pub mod own_cluster;
 pub mod settings;
-#[doc(hidden)]
-pub mod shape;
 pub mod yaml;

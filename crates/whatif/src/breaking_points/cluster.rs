@@ -5,7 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ringside_change::cluster::Cluster;
+use ringside_change::tolerance::{RingMember, Rings};
 use ringside_cluster::facts::{ClusterFacts, Fact, Judgement, Reason};
+use ringside_cluster::shape::omissions::describe_omissions;
+use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_draw::snapshot::ProcessState;
 use ringside_engine::base::query;
 use ringside_engine::base::text::{format_list, format_short_list, is_or_are, join_sentences};
@@ -13,13 +16,10 @@ use ringside_engine::base::time::{Instant, WallTime};
 use ringside_engine::dskit::ring::{DisplayedState, HeartbeatHealth, Ring, RingConfig};
 use ringside_engine::internal::{RunSettings, RunSpec, sort};
 use ringside_engine::sim::{Command, GoDuration, Options, TimedCommand};
-use ringside_plan::tolerance::{RingMember, Rings};
 use ringside_simulator::setup::from_ring::{
     Condition, FromRingError, RealIngester, ScenarioAt, by_group, guess_zone_awareness, list_ingesters,
     scenario_from_ingesters,
 };
-use ringside_simulator::setup::omissions::describe_omissions;
-use ringside_simulator::setup::shape::{ClusterShape, Strategy};
 use ringside_simulator::share::RunLink;
 use serde::{Deserialize, Serialize};
 

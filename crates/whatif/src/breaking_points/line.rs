@@ -1,9 +1,9 @@
 //! One line of the card, and the words for what fails.
 
+use ringside_change::tolerance::LossImpact;
 use ringside_engine::base::text::format_count;
 use ringside_engine::internal::format_whole_percent;
 use ringside_engine::sim::{Command, GoDuration};
-use ringside_plan::tolerance::LossImpact;
 use serde::{Deserialize, Serialize};
 
 /// Long enough for the first requests to meet a fault, and short enough to replay with 300 ingesters.

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
+use ringside_change::tolerance::{LossImpact, Rings};
 use ringside_engine::dskit::ring::{Ring, push_quorum};
-use ringside_plan::tolerance::{LossImpact, Rings};
 use ringside_simulator::setup::from_ring::{Condition, RealIngester};
 
 use super::cluster::RealCluster;

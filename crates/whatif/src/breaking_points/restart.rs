@@ -4,14 +4,14 @@ use std::time::Duration;
 
 use ringside_change::cluster::Cluster;
 use ringside_change::harm::Harm;
+use ringside_change::tolerance::Rings;
 use ringside_change::upgrade::Upgrade;
 use ringside_cluster::facts::{Judgement, LineHarm, Reason};
+use ringside_cluster::shape::Strategy;
 use ringside_engine::base::text::{capitalize, plural};
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::sim::GoDuration;
-use ringside_plan::tolerance::Rings;
 use ringside_simulator::setup::from_ring::by_group;
-use ringside_simulator::setup::shape::Strategy;
 
 use super::cluster::RealCluster;
 use super::line::{

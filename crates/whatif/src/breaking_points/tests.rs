@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use std::time::Duration;
 
 use ringside_cluster::facts::{ClusterFacts, Fact};
+use ringside_cluster::shape::Strategy;
 use ringside_config::setup::read_layers;
 use ringside_config::{ConfigReport, build_scenario, examine};
 use ringside_doctor::rings::RingAssumptions;
@@ -14,7 +15,6 @@ use ringside_engine::base::time::{Instant, WallTime};
 use ringside_engine::dskit::ring::{Desc, InstanceDesc, InstanceState, Ring, RingConfig};
 use ringside_engine::sim::{Command, GoDuration, Simulation};
 use ringside_simulator::setup::from_ring::{Condition, ScenarioAt};
-use ringside_simulator::setup::shape::Strategy;
 use ringside_simulator::share::{MAX_LINK_BYTES, RunLink};
 use ringside_testing::snapshots::assert_snapshots;
 use ringside_testing::sweep;

@@ -3,10 +3,10 @@
 use ringside_change::event::Event;
 use ringside_change::outcome::LineOutcome;
 use ringside_change::release::to_cluster;
+use ringside_cluster::shape::ClusterShape;
 use ringside_draw::sheet::Tone;
 use ringside_figure::block::{FigureBlock, described};
 use ringside_figure::storyboard::Storyboard;
-use ringside_simulator::setup::shape::ClusterShape;
 use ringside_testing::sweep;
 
 use super::reading::ClusterReading;

@@ -5,11 +5,11 @@ use ringside_change::judge::Prognosis;
 use ringside_cluster::facts::{
     ClusterFacts, Fact, FindingWords, InstallMethod, LineHarm, Newer, Outline, UNREAD_VALUES,
 };
+use ringside_cluster::shape::omissions::{
+    describe_claims, describe_lone_pods, describe_newer, describe_risks,
+};
 use ringside_engine::base::text::{
     capitalize, format_list, join_sentences, plural_without_separators as plural,
-};
-use ringside_simulator::setup::omissions::{
-    describe_claims, describe_lone_pods, describe_newer, describe_risks,
 };
 use serde::Serialize;
 

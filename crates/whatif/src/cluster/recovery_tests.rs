@@ -4,9 +4,9 @@ use ringside_change::event::Event;
 use ringside_change::judge::Comeback;
 use ringside_change::outcome::LineOutcome;
 use ringside_cluster::facts::{Recovery, Storage};
+use ringside_cluster::shape::ClusterShape;
 use ringside_draw::timeline::LineLevel;
 use ringside_figure::block::{FigureBlock, described};
-use ringside_simulator::setup::shape::ClusterShape;
 
 use super::agreement_tests::{fixture, run_in_simulate};
 use super::reading::ClusterReading;

@@ -2,8 +2,8 @@
 
 use ringside_change::judge::Prognosis;
 use ringside_cluster::facts::{ChunkStore, ClusterFacts, Fact, Minio, Named, Reason, Storage, Update};
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::internal::CollectTree;
-use ringside_simulator::setup::shape::ClusterShape;
 
 use super::Settings;
 use crate::parameter::MAX_STREAMS;

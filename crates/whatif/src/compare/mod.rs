@@ -39,8 +39,8 @@ use ring_state::NOT_ACTIVE;
 use ringside_change::release::{Mode, Release};
 use ringside_change::route::ChangeRoute;
 use ringside_cluster::facts::{Chart, Fact, Named};
+use ringside_cluster::shape::ClusterShape;
 use ringside_simulator::health::lines::REPLAY_PAGE;
-use ringside_simulator::setup::shape::ClusterShape;
 use serde_json::{Value, json};
 
 use super::counting::multi_stream_pushes::STREAMS_PER_PUSH;

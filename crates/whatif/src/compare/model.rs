@@ -10,8 +10,8 @@ use ringside_change::route::ChangeRoute;
 use ringside_change::route::step::Action;
 use ringside_change::upgrade::SampleCache;
 use ringside_cluster::facts::{Chart, LineHarm, Mode, Storage};
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::internal::{IndexIntervals, sort};
-use ringside_simulator::setup::shape::ClusterShape;
 
 use super::obstacle::Obstacle;
 use super::offer::Offer;

@@ -3,7 +3,7 @@
 use ringside_change::route::ChangeRoute;
 use ringside_change::route::step::{Action, Farewell};
 use ringside_cluster::facts::{Chart, ChunkStore, Reason, Storage};
-use ringside_simulator::setup::shape::ClusterShape;
+use ringside_cluster::shape::ClusterShape;
 
 /// Why no steps are printed.
 #[derive(Debug, Clone, PartialEq, Eq)]

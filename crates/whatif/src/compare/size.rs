@@ -3,9 +3,9 @@
 use std::ops::RangeInclusive;
 
 use maud::{Markup, html};
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::{format_count, plural_without_separators as plural};
 use ringside_engine::internal::format_short_number;
-use ringside_simulator::setup::shape::ClusterShape;
 
 use super::model::Comparison;
 use crate::ChartUnit;

@@ -3,9 +3,9 @@
 use ringside_cluster::facts::{
     ChunkStore, InstallMethod, Launcher, Named, OutlineInstaller, Recovery, Storage,
 };
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::join_sentences;
 use ringside_engine::internal::sort;
-use ringside_simulator::setup::shape::ClusterShape;
 
 use super::edits::{ValueEdit, format_item, to_pastes};
 use super::manifests::{RECREATE, volume_pastes};

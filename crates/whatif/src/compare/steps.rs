@@ -6,10 +6,10 @@ use ringside_change::release::{Awareness, Chart, Mode, Release};
 use ringside_change::route::ChangeRoute;
 use ringside_change::route::step::{Action, Farewell, Purpose, RouteTimers, Step, Transfer, Wait};
 use ringside_cluster::facts::InstallMethod;
+use ringside_cluster::shape::ClusterShape;
 use ringside_draw::rollout::{StepMark, short_name};
 use ringside_engine::base::text::{join_sentences, plural_without_separators as plural};
 use ringside_engine::base::time::DurationStyle;
-use ringside_simulator::setup::shape::ClusterShape;
 
 use super::edits::{ValueEdit, to_pastes};
 use super::keys::describe_further_edits;

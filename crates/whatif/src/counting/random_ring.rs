@@ -1,12 +1,12 @@
 //! Builds rings from generated tokens, and lists their replica sets.
 
 use ringside_change::release::{Mode, Release};
+use ringside_change::tolerance::{RingMember, Rings};
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::dskit::ring::{
     Desc, InstanceDesc, InstanceState, LookupBuffer, Operation, Ring, RingConfig,
 };
 use ringside_engine::sim::LifecyclerOptions;
-use ringside_plan::tolerance::{RingMember, Rings};
-use ringside_simulator::setup::shape::ClusterShape;
 
 /// Builds a ring with one ACTIVE ingester for each list of tokens, in the same order. `zones` holds each
 /// ingester's zone; if it is empty, the ingesters have no zones.

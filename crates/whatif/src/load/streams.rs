@@ -211,7 +211,7 @@ fn format_streams(count: f64) -> String {
 
 #[cfg(test)]
 mod tests {
-    use ringside_simulator::setup::shape::ClusterShape;
+    use ringside_cluster::shape::ClusterShape;
 
     use super::*;
     use crate::Estimate;

@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::prng::Prng;
 use ringside_engine::dskit::ring::{
     LookupBuffer, Ring, RingConfig, SpreadMinimizingError, SpreadMinimizingTokenGenerator,
 };
 use ringside_engine::internal::key_shares;
-use ringside_simulator::setup::shape::ClusterShape;
 
 use crate::counting::estimate::Estimate;
 use crate::counting::random_ring;

@@ -2,10 +2,10 @@
 //! new random ring.
 
 use ringside_change::release::{Mode, Release};
+use ringside_change::tolerance::TYPICAL_RING_COUNT;
 use ringside_change::upgrade::Upgrade;
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::internal::LoadChange;
-use ringside_plan::tolerance::TYPICAL_RING_COUNT;
-use ringside_simulator::setup::shape::ClusterShape;
 
 use crate::counting::random_ring::rings_of;
 use crate::counting::zone_sizes::{ZONES, even_zone_sizes, format_unequal_sizes};

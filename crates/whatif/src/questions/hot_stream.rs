@@ -2,9 +2,9 @@
 //! generates a new random ring.
 
 use ringside_change::release::{Mode, to_cluster};
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::{format_count, plural};
 use ringside_engine::internal::sort;
-use ringside_simulator::setup::shape::ClusterShape;
 
 use crate::counting::zone_sizes::ZONES;
 use crate::load::bars::{BarGroup, Line, LoadBar, draw_bars};

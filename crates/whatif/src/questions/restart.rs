@@ -9,12 +9,12 @@ use ringside_change::release::to_cluster;
 use ringside_change::stage::Stage;
 use ringside_change::upgrade::{MAX_PODS_PER_SET, SampleCache, Upgrade};
 use ringside_cluster::facts::{LineHarm, Storage};
+use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::base::text::capitalize;
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::internal::{IndexIntervals, RunSpec};
 use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RequestKind};
 use ringside_engine::sim::{GoDuration, SimulationError};
-use ringside_simulator::setup::shape::{ClusterShape, Strategy};
 
 use super::store_outage;
 use super::store_outage::FAILURE_TIME_METRICS;

@@ -10,8 +10,8 @@ use lanes::{Bar, render_lane};
 use maud::{Markup, html};
 use ringside_change::event::Event;
 use ringside_change::judge::{JudgedEvent, sample};
+use ringside_cluster::shape::omissions::describe_omissions;
 use ringside_engine::base::text::join_sentences;
-use ringside_simulator::setup::omissions::describe_omissions;
 use ringside_simulator::share::{Permalink, RunLink};
 
 use super::WhatIfQuery;

@@ -2,8 +2,8 @@
 
 use ringside_change::event::Event;
 use ringside_change::outcome::LineOutcome;
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::internal::sort;
-use ringside_simulator::setup::shape::ClusterShape;
 
 use super::remedy::{Difference, find_worse_cells};
 use super::table::{Outcomes, ROW_COUNT, judge_all, table_events};

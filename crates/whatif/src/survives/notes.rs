@@ -3,10 +3,10 @@
 use ringside_change::event::Event;
 use ringside_change::judge::Comeback;
 use ringside_cluster::facts::{InstallMethod, Minio, Mode, Storage, Unmounted};
+use ringside_cluster::shape::ClusterShape;
+use ringside_cluster::shape::omissions::{CONTAINER_FILES, describe_liveness};
 use ringside_engine::base::text::join_sentences;
 use ringside_engine::sim::StoreKind;
-use ringside_simulator::setup::omissions::{CONTAINER_FILES, describe_liveness};
-use ringside_simulator::setup::shape::ClusterShape;
 
 pub(super) struct Guide {
     pub(super) reason: &'static str,

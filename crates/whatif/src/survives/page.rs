@@ -5,10 +5,10 @@ use ringside_change::judge::{JudgedEvent, sample};
 use ringside_change::outcome::{LineOutcome, Outcome};
 use ringside_change::release::to_cluster;
 use ringside_cluster::facts::{FindingWords, Storage};
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::plural_without_separators as plural;
 use ringside_simulator::health::lines::REPLAY_PAGE;
 use ringside_simulator::pods::ingester_cards;
-use ringside_simulator::setup::shape::ClusterShape;
 use serde_json::{Map, Value, json};
 
 use super::notes::{Guide, list_guides, list_questions};

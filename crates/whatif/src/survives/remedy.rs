@@ -4,10 +4,10 @@ use ringside_change::event::Event;
 use ringside_change::judge::JudgedEvent;
 use ringside_change::outcome::{LineOutcome, Outcome, RequestLevel, RequestOutcome};
 use ringside_cluster::facts::{DisruptionBudget, Named, Storage, Update};
+use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_config::outline::read_outline;
 use ringside_engine::base::query;
 use ringside_engine::sim::SimulationError;
-use ringside_simulator::setup::shape::{ClusterShape, Strategy};
 
 use super::table::{Outcomes, Table, Variant, judge_all, table_events};
 use crate::WhatIfQuery;

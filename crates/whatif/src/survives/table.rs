@@ -4,8 +4,8 @@ use ringside_change::event::Event;
 use ringside_change::judge::JudgedEvent;
 use ringside_change::outcome::Outcome;
 use ringside_cluster::facts::{DisruptionBudget, Fact, Named, Reason, Storage};
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::sim::SimulationError;
-use ringside_simulator::setup::shape::ClusterShape;
 
 use crate::WhatIfQuery;
 use crate::cluster::settings::list_unknown;

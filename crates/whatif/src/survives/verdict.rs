@@ -5,12 +5,12 @@ use ringside_change::outcome::{LineOutcome, Outcome};
 use ringside_cluster::facts::{
     ClaimDeletion, Fact, FindingWords, InstallMethod, LineHarm, Minio, Mode, Recovery,
 };
+use ringside_cluster::shape::ClusterShape;
+use ringside_cluster::shape::omissions::describe_liveness;
 use ringside_config::outline::read_outline;
 use ringside_engine::base::text::{
     format_list, is_or_are, join_sentences, plural_without_separators as plural,
 };
-use ringside_simulator::setup::omissions::describe_liveness;
-use ringside_simulator::setup::shape::ClusterShape;
 
 use super::table::{Outcomes, Table, Variant};
 use super::words::{count_pods, pod_noun};

@@ -6,11 +6,11 @@ use ringside_change::event::Event;
 use ringside_change::judge::{Comeback, JudgedEvent};
 use ringside_change::outcome::{LineOutcome, Outcome, RequestLevel, RequestOutcome};
 use ringside_cluster::facts::{DisruptionBudget, InstallMethod, Minio, Mode, Storage, Unmounted};
+use ringside_cluster::shape::ClusterShape;
+use ringside_cluster::shape::omissions::CONTAINER_FILES;
 use ringside_engine::base::text::{
     capitalize, format_list, join_sentences, plural_without_separators as plural,
 };
-use ringside_simulator::setup::omissions::CONTAINER_FILES;
-use ringside_simulator::setup::shape::ClusterShape;
 
 use super::notes::{explain_comeback, may_lose_minio};
 use super::remedy::{Recommendation, Remedy};

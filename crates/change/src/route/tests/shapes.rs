@@ -1,7 +1,7 @@
 //! Random clusters. The tests of What if also compile this file.
 
+use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::base::prng::Prng;
-use ringside_simulator::setup::shape::{ClusterShape, Strategy};
 
 pub(super) fn random_shape(prng: &mut Prng, max_ingesters: usize) -> ClusterShape {
     let ingesters = 1 + prng.index(max_ingesters);

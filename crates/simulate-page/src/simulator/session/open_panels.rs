@@ -1,6 +1,6 @@
 //! What is open: the tab on the stage, and the panel beside it.
 
-use ringside_simulator::setup::own_cluster::{DESCRIBED_NAME, EXAMPLE_NAME};
+use ringside_cluster::shape::presets::{DESCRIBED_NAME, EXAMPLE_NAME};
 use ringside_simulator::story::TOUR_SCENARIO;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

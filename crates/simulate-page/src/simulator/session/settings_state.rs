@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use ringside_browser::handover::CarriedCluster;
+use ringside_cluster::shape::presets::DESCRIBED_NAME;
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::Scenario;
 use ringside_simulator::actions::script;
-use ringside_simulator::setup::own_cluster::DESCRIBED_NAME;
 use ringside_simulator::setup::settings;
 use ringside_simulator::setup::settings::{
     ChangeEffect, Setting, SettingEdit, SettingSection, SettingValues, SettingsDraft,

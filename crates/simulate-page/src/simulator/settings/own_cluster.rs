@@ -5,12 +5,11 @@ use ringside_browser::browser;
 use ringside_browser::handover::{CarriedCluster, Origin};
 use ringside_change::release::to_run;
 use ringside_cluster::facts::ClusterFacts;
+use ringside_cluster::shape::ClusterShape;
+use ringside_cluster::shape::presets::{DESCRIBED_NAME, EXAMPLE_NAME, MAX_SINGLE_BINARY_PODS, ShapeErrors};
 use ringside_engine::internal::{ChunkStorage, RunSpec};
 use ringside_engine::sim::{Scenario, ScenarioError};
-use ringside_simulator::setup::own_cluster::{
-    DESCRIBED_NAME, EXAMPLE_NAME, MAX_SINGLE_BINARY_PODS, ShapeErrors, cluster_label, keep_settings,
-};
-use ringside_simulator::setup::shape::ClusterShape;
+use ringside_simulator::setup::own_cluster::{cluster_label, keep_settings};
 
 use crate::simulator::session::settings_state::SettingsPanelContext;
 

@@ -4,12 +4,12 @@ use leptos::prelude::*;
 use ringside_browser::handover::CarriedCluster;
 use ringside_change::release::to_run;
 use ringside_cluster::facts::{ClusterFacts, Mode, Storage};
+use ringside_cluster::shape::ClusterShape;
+use ringside_cluster::shape::presets::{DESCRIBED_NAME, EXAMPLE_NAME};
 use ringside_engine::base::text::plural;
 use ringside_engine::internal::{Change, RunSpec, RunStep};
 use ringside_engine::sim::{GoDuration, Scenario, Target};
 use ringside_simulator::setup::examples::{EXAMPLES, Example};
-use ringside_simulator::setup::own_cluster::{DESCRIBED_NAME, EXAMPLE_NAME};
-use ringside_simulator::setup::shape::ClusterShape;
 
 use crate::simulator::session::SimulatorSession;
 

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use ringside_cluster::shape::ClusterShape;
 use ringside_draw::copies::grid::Line;
 use ringside_draw::copies::streams::Stream;
 use ringside_draw::copies::view::{CopiesPicture, StreamChoice};
@@ -20,7 +21,6 @@ use crate::actions::remedy::offers::offers;
 use crate::narration::events::{Event, EventKind};
 use crate::narration::forecast::Forecast;
 use crate::run::pod_events::PodChange;
-use crate::setup::shape::ClusterShape;
 use crate::tests::{finish_pending_work, go_to};
 use crate::{Branch, Simulator};
 

@@ -1,11 +1,11 @@
 //! What the story says and offers about log lines.
 
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::sim::GoDuration;
 
 use super::*;
 use crate::actions::remedy::offers::{OfferKind, offers};
 use crate::narration::chips::usual_push_share;
-use crate::setup::shape::ClusterShape;
 
 fn with_killed(mut simulator: Simulator, numbers: &[u32]) -> Simulator {
     seek_secs(&mut simulator, 60);

@@ -1,11 +1,10 @@
 //! Edits groups of pods, with shortcuts for the usual case of a single ingester group.
 
+use ringside_cluster::shape::MAX_ZONES;
+use ringside_cluster::shape::presets::zone_names;
 use ringside_engine::sim::{OptionsError, PodGroup, Scenario, ScenarioError, Target};
 
 use super::Setting;
-
-/// Zones are named after the letters of the alphabet.
-pub(crate) const MAX_ZONES: usize = 26;
 
 impl Setting {
     /// Whether the setting may be empty, in which case the cluster-wide value applies.
@@ -55,11 +54,6 @@ pub fn with_zones(scenario: &Scenario, zone_count: usize) -> Result<Scenario, Sc
         return Err(invalid_option("zones", zone_count.to_string(), format!("1 to {MAX_ZONES}")));
     }
     with_ingester_group(scenario, |group| group.zones = zone_names(zone_count))
-}
-
-pub(crate) fn zone_names(zone_count: usize) -> Vec<String> {
-    let named_count = if zone_count == 1 { 0 } else { zone_count };
-    ('a'..='z').take(named_count).map(|letter| format!("zone-{letter}")).collect()
 }
 
 /// The scenario with one more group: three pods of this target, named after the target.

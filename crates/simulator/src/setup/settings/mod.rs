@@ -14,8 +14,8 @@ use std::iter;
 
 pub(crate) use draft::settled_if_possible;
 pub use draft::{ChangeEffect, SettingEdit, SettingsDraft, effective_scenario};
+pub(crate) use groups::group_index;
 pub use groups::{IngesterLayout, add_group, ingester_layout, remove_group, with_ingesters, with_zones};
-pub(crate) use groups::{MAX_ZONES, group_index, zone_names};
 use ringside_engine::sim::{
     Command, GoDuration, Options, OptionsError, Scenario, ScenarioError, WorkloadChange,
 };

@@ -24,14 +24,14 @@ const NOW: WallTime = WallTime::from_unix_secs(1_000_000);
 /// The description of one ingester, as input for `Rings::new`.
 #[derive(Debug, Clone, PartialEq)]
 pub struct RingMember {
-    pub(super) name: String,
-    pub(super) zone: String,
+    pub name: String,
+    pub zone: String,
     /// If empty, tokens are generated at random.
-    pub(super) tokens: Tokens,
+    pub tokens: Tokens,
     /// The seed for the random tokens.
     token_seed: u64,
     /// Whether the ingester is ACTIVE and has a recent heartbeat.
-    pub(super) is_healthy: bool,
+    pub is_healthy: bool,
 }
 
 impl RingMember {
@@ -45,7 +45,7 @@ impl RingMember {
     }
 
     /// Gives the ingester new tokens, as a restart without a tokens file does.
-    pub(super) fn regenerate_tokens(&mut self) {
+    pub fn regenerate_tokens(&mut self) {
         (self.tokens, self.token_seed) = (Tokens::default(), self.token_seed + 1);
     }
 }
@@ -121,7 +121,7 @@ impl Rings {
     }
 
     /// Adds a separate view for queriers, whose zone awareness differs from that of distributors.
-    pub(super) fn with_querier_view(self, zone_awareness_enabled: bool) -> Self {
+    pub fn with_querier_view(self, zone_awareness_enabled: bool) -> Self {
         let config = RingConfig { zone_awareness_enabled, ..self.ring.config().clone() };
         let read_ring = Ring::new(&self.ring.instances().iter().cloned().collect(), config);
         Self { querier_ring: Some(read_ring), ..self }
@@ -133,7 +133,7 @@ impl Rings {
 
     /// How many ingesters (or zones, with zone awareness) may be lost before a push fails. `None` if pushes
     /// already fail.
-    pub(super) fn push_tolerance(&self) -> Option<usize> {
+    pub fn push_tolerance(&self) -> Option<usize> {
         let (health, mut buffer) = (self.ring.health_at(NOW), LookupBuffer::default());
         let mut max_errors = |key: &u32| {
             self.ring.get(*key, Operation::WRITE_NO_EXTEND, health, &mut buffer).map(|set| set.max_errors)
@@ -145,7 +145,7 @@ impl Rings {
 
     /// How many ingesters (or zones) may be lost before queries of recent logs fail. `None` if they already
     /// fail.
-    pub(super) fn query_tolerance(&self) -> Option<usize> {
+    pub fn query_tolerance(&self) -> Option<usize> {
         self.query_spare(|_| false)
     }
 

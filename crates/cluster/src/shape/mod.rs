@@ -1,15 +1,22 @@
 //! `ClusterShape`: a cluster with its unknowns settled, the rules that hold for it, and its settings in a run.
 
+pub mod omissions;
+pub mod presets;
+
 use std::time::Duration;
 
-use ringside_cluster::facts::{
+use ringside_engine::dskit::ring::{push_quorum, query_quorum, query_spare_zones};
+use ringside_engine::internal::{ChunkStorage, Omission, RunSettings};
+use ringside_engine::sim::{GoDuration, LifecyclerOptions, Options, StoreKind};
+
+use crate::facts::{
     ASSUMED_FLUSH_SECS, Chart, ChunkStore, ClaimDeletion, ClusterFacts, DisruptionBudget, Fact,
     InstallMethod, LineHarm, MAX_GRACE_SECS, Minio, Mode, Newer, OTHER_TARGETS, Recovery, Storage, Unmounted,
     Update, Wal, flush_ends_in_time,
 };
-use ringside_engine::dskit::ring::{push_quorum, query_quorum, query_spare_zones};
-use ringside_engine::internal::{ChunkStorage, Omission, RunSettings};
-use ringside_engine::sim::{GoDuration, LifecyclerOptions, Options, StoreKind};
+
+/// Zones are named after the letters of the alphabet.
+pub const MAX_ZONES: usize = 26;
 
 /// The fields are those of `ClusterFacts`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -100,8 +107,6 @@ impl ClusterShape {
 
     /// Takes the first candidate of each fact. What is absent has the value that released links give it.
     pub fn settle(facts: &ClusterFacts) -> Self {
-        /// Each zone is named by a letter.
-        const MAX_ZONES: usize = 26;
         /// A run gives up on a pod that takes much longer.
         const MAX_WAIT_SECS: u64 = 900;
 

@@ -1,15 +1,15 @@
 //! Words what a cluster has and no run shows, so that every page names it in the same way.
 
-use ringside_cluster::facts::{
-    ChunkStore, ClaimDeletion, Minio, Mode, Newer, OTHER_TARGETS, Recovery, Storage, Unmounted,
-};
 use ringside_engine::base::text::{join_sentences, plural};
 use ringside_engine::internal::{
     Change, ChunkStorage, Omission, RunAction, RunSettings, run_settings, run_steps,
 };
 use ringside_engine::sim::{Command, Simulation, Target};
 
-use super::shape::{ClusterShape, Strategy};
+use super::{ClusterShape, Strategy};
+use crate::facts::{
+    ChunkStore, ClaimDeletion, Minio, Mode, Newer, OTHER_TARGETS, Recovery, Storage, Unmounted,
+};
 
 const SHARED_DISK: &str =
     "The chunks are on a disk. Unless all pods share it, queries can’t read all flushed lines.";
@@ -17,7 +17,7 @@ pub const CONTAINER_FILES: &str =
     "Loki keeps logs in a folder without a mount, which even a crash deletes. That isn’t simulated.";
 
 /// The run's omission, if it matters to what has happened so far.
-pub(crate) fn find_omission(simulation: &Simulation) -> Option<Omission> {
+pub fn find_omission(simulation: &Simulation) -> Option<Omission> {
     let omission = run_settings(simulation).omission?;
     let past = run_steps(simulation).iter().filter(|step| step.instant() <= simulation.now());
     let mut actions = past.map(|step| &step.action);
@@ -33,7 +33,7 @@ pub(crate) fn find_omission(simulation: &Simulation) -> Option<Omission> {
     matters.then_some(omission)
 }
 
-pub(crate) const fn explain_omission(omission: Omission) -> &'static str {
+pub const fn explain_omission(omission: Omission) -> &'static str {
     match omission {
         Omission::UnreadValues => "Some values weren’t read, and they may change the volumes or the storage.",
         Omission::UnknownStorage => {
