@@ -10,11 +10,13 @@ pub use crate::dskit::ring::partition_json::{PartitionStateJson, parse_partition
 pub use crate::loki::load::{LoadChange, key_shares, sample_keys};
 pub use crate::loki::query_retry::DEFAULT_TRIES;
 pub use crate::sim::clients::requests::QUERY_TIMEOUT;
+pub use crate::sim::clients::service::StaleEndpoint;
 pub use crate::sim::clients::traced::{IngesterOutcome, TracedRequest};
 pub use crate::sim::experiment::convergence::spread::{Arrival, trace_update};
 pub use crate::sim::experiment::request_meter::{FailedRequests, RequestMeter};
 pub use crate::sim::experiment::swarm::changes::{generate_run, run_with_line_checks};
 use crate::sim::experiment::{ScenarioReport, catalog};
+pub use crate::sim::kubernetes::supervision::{EVICTION_TIME, RESTART_DELAY, Repair};
 pub use crate::sim::lines::account::{LineAccount, LineSpan, Outcome};
 pub use crate::sim::lines::fate::{
     CLIENT_PATIENCE_SECS, Cause, CopyPlace, Fate, LineCopy, LineState, Refusal,
@@ -27,12 +29,13 @@ pub use crate::sim::network::dns::DnsAnswer;
 pub use crate::sim::spec::RunSpec;
 pub use crate::sim::spec::change::{Change, ObjectStoreFault, PodSettings};
 pub use crate::sim::spec::condition::{LineCondition, RunCondition, RunExpectation};
+pub use crate::sim::spec::hosting::{Folders, Lifetime, Supervisor};
 pub use crate::sim::spec::settings::{ChunkStorage, IndexIntervals, Omission, RunSettings};
 pub use crate::sim::spec::step::{RunAction, RunStep};
 pub use crate::sim::trace::{
     LogTopic, MessageContent, Peer, ProcessChange, Trace, TraceEvent, TraceKind, TracedMessage,
 };
-use crate::sim::{Process, Simulation, SimulationError, Timeline};
+use crate::sim::{Pod, Process, Simulation, SimulationError, Timeline};
 
 pub mod sort {
     pub use crate::base::sort::{by, by_key};
@@ -124,4 +127,9 @@ pub fn is_throttled(process: &Process) -> bool {
 /// Whether an ingester is in the flush of its shutdown.
 pub fn is_in_final_flush(process: &Process) -> bool {
     process.final_flush.is_some()
+}
+
+/// Whether a pod's node is being drained.
+pub const fn is_cordoned(pod: &Pod) -> bool {
+    pod.supervision.is_cordoned
 }

@@ -1,13 +1,12 @@
-//! `ClusterShape`: a cluster with its unknowns settled, the rules that hold for it, and its settings in a run.
+//! `ClusterShape`: a cluster with its unknowns settled, and what follows from it without a run.
 
 pub mod omissions;
 pub mod presets;
-
-use std::time::Duration;
+mod run;
 
 use ringside_engine::dskit::ring::{push_quorum, query_quorum, query_spare_zones};
-use ringside_engine::internal::{ChunkStorage, Omission, RunSettings};
-use ringside_engine::sim::{GoDuration, LifecyclerOptions, Options, StoreKind};
+use ringside_engine::internal::{Folders, Lifetime};
+use ringside_engine::sim::{LifecyclerOptions, StoreKind};
 
 use crate::facts::{
     ASSUMED_FLUSH_SECS, Chart, ChunkStore, ClaimDeletion, ClusterFacts, DisruptionBudget, Fact,
@@ -40,6 +39,8 @@ pub struct ClusterShape {
     pub flushes_on_shutdown: bool,
     /// A volume or a bucket overrides it: see `unmounted`.
     pub given_unmounted: Unmounted,
+    /// Whether an ingester can only run on its own node.
+    pub is_pinned: bool,
     pub minio: Minio,
     pub claim_deletion: Option<ClaimDeletion>,
     /// `None` for the chart's default: see `budget`.
@@ -83,6 +84,7 @@ impl ClusterShape {
             storage: Storage::ObjectStore,
             flushes_on_shutdown: false,
             given_unmounted: Unmounted::Nothing,
+            is_pinned: false,
             minio: Minio::Off,
             claim_deletion: None,
             given_budget: None,
@@ -134,6 +136,7 @@ impl ClusterShape {
             storage: durability.storage.assumed().unwrap_or(usual.storage),
             flushes_on_shutdown: durability.flush_on_shutdown.assumed().unwrap_or(usual.flushes_on_shutdown),
             given_unmounted: facts.unmounted.assumed().unwrap_or(usual.given_unmounted),
+            is_pinned: usual.is_pinned,
             minio: facts.minio.assumed().unwrap_or(usual.minio),
             claim_deletion: facts.claim_deletion.assumed(),
             given_budget: facts.disruption_budget.assumed(),
@@ -170,58 +173,34 @@ impl ClusterShape {
         shape
     }
 
-    /// Gives a run the settings of this cluster. `options` has the run's pods.
-    pub fn configure(self, options: &mut Options) -> RunSettings {
-        // A running cluster's own times may have fractions of a second.
-        let set = |time: &mut GoDuration, secs| {
-            if time.0.as_secs() != secs {
-                *time = GoDuration::secs(secs);
+    pub fn folders(self) -> Folders {
+        let ephemeral = |is_unmounted| {
+            if is_unmounted || self.platform == InstallMethod::Compose {
+                Lifetime::Container
+            } else {
+                Lifetime::Pod
             }
         };
-        options.replication_factor = self.replication_factor;
-        options.zone_awareness_enabled = self.is_zone_aware;
-        // A ring in memory has one ingester, for which the store makes no difference.
-        options.store =
-            if self.ring_store == StoreKind::Inmemory { StoreKind::Memberlist } else { self.ring_store };
-        set(&mut options.lifecycler.heartbeat_timeout, self.heartbeat_timeout_secs);
-        set(&mut options.lifecycler.heartbeat_period, self.heartbeat_period_secs);
-        options.lifecycler.unregister_on_shutdown = self.unregisters();
-        options.ingester.wal = self.has_wal;
-        options.ingester.wal_replay = GoDuration::secs(if self.has_volumes { self.replay_secs } else { 0 });
-        options.ingester.flush_on_shutdown = self.flushes_on_shutdown;
-        options.ingester.flush_duration = GoDuration::secs(self.flush_secs);
-        options.ingester.flush_after.0 = options.ingester.flush_after.0.max(self.shortest_chunk_time());
-        options.deployment.termination_grace_period = GoDuration::secs(self.grace_secs());
-        options.deployment.readiness_initial_delay = GoDuration::secs(self.readiness_delay_secs);
-
-        // The simulator refuses disks that some querier can't read.
-        let mut targets = options.groups.iter().map(|group| group.target);
-        let is_on_disks = matches!(self.storage, Storage::Filesystem | Storage::EmptyDir)
-            && targets.all(|target| target.has_ingester() || !target.has_querier());
-        RunSettings {
-            volumes: self.keeps_disks(),
-            chunks: if is_on_disks { ChunkStorage::Filesystem } else { ChunkStorage::ObjectStore },
-            unready_pods_get_requests: self.lists_unready_pods,
-            omission: self.omission(),
-            ..RunSettings::default()
+        Folders {
+            wal: if self.has_volumes {
+                Lifetime::Claim
+            } else {
+                ephemeral(self.unmounted() >= Unmounted::Wal)
+            },
+            chunks: match self.chunks() {
+                ChunkStore::ObjectStore => None,
+                ChunkStore::OnVolume => Some(Lifetime::Claim),
+                ChunkStore::Ephemeral => Some(ephemeral(self.unmounted() == Unmounted::Chunks)),
+            },
         }
     }
 
-    fn omission(self) -> Option<Omission> {
-        if self.has_unread_values {
-            Some(Omission::UnreadValues)
-        } else if self.needs_shared_disk() {
-            Some(Omission::SharedDisk)
-        } else if self.unmounted() != Unmounted::Nothing {
-            Some(Omission::ContainerFiles)
-        } else if self.kills_replay() && self.has_volumes {
-            Some(Omission::LivenessProbe)
-        } else {
-            (self.storage == Storage::OwnVolume).then_some(Omission::ChunkVolume)
-        }
+    /// Whether a crash deletes a folder with this lifetime. Docker restarts a container with its files.
+    pub fn crash_ends(self, lifetime: Lifetime) -> bool {
+        lifetime == Lifetime::Process || lifetime == Lifetime::Container && self.platform.is_kubernetes()
     }
 
-    /// A simulated pod has one disk, so the loss of its chunks counts as the loss of that.
+    /// Whether both the WAL and the chunks outlast an upgrade.
     pub fn keeps_disks(self) -> bool {
         self.has_volumes && self.chunks() != ChunkStore::Ephemeral
     }
@@ -237,7 +216,7 @@ impl ClusterShape {
     }
 
     pub fn replays_after_crash(self) -> bool {
-        self.has_wal && (self.has_volumes || self.unmounted() == Unmounted::Nothing)
+        self.has_wal && !self.crash_ends(self.folders().wal)
     }
 
     /// Whether a new pod can't start without the volume of the old one.
@@ -296,11 +275,6 @@ impl ClusterShape {
 
     pub fn grace_secs(self) -> u64 {
         self.given_grace_secs.unwrap_or(self.mode().default_grace_secs())
-    }
-
-    /// For how long the chunk of a busy stream, or else that of a quiet one, stays in memory.
-    fn shortest_chunk_time(self) -> Duration {
-        Duration::from_secs(self.max_chunk_age_secs.min(self.chunk_idle_secs))
     }
 
     /// A cluster that has zone awareness if it has zones.

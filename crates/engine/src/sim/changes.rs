@@ -8,8 +8,7 @@ use super::kubernetes::pod_names::is_multi_pod_selector;
 use super::lines::storage::StorageEvent;
 use super::spec::change::{Change, ObjectStoreFault, PodSettings};
 use super::{
-    CommandError, ExitReason, GoDuration, JournalEvent, Pod, Process, RingRole, ServiceState, Simulation,
-    World,
+    CommandError, GoDuration, JournalEvent, Pod, Process, RingRole, ServiceState, Simulation, World,
 };
 use crate::dskit::lifecycle::{Lifecycler, RingKind};
 use crate::dskit::ring::RingConfig;
@@ -45,8 +44,21 @@ impl Simulation {
         match change {
             Change::LoseDisk { pod } => {
                 for index in self.select_pods(pod)? {
-                    self.pods[index as usize].exit(ExitReason::Killed, &mut self.world);
-                    self.pods[index as usize].lose_disk(&mut self.world);
+                    self.pods[index as usize].destroy_disk(&mut self.world);
+                }
+                Ok(())
+            }
+            Change::Recover { pod } => {
+                for index in self.select_pods(pod)? {
+                    if !self.is_scaled_down(&self.pods[index as usize]) {
+                        self.pods[index as usize].apply_restart_policy(&mut self.world);
+                    }
+                }
+                Ok(())
+            }
+            Change::Cordon { pod } => {
+                for index in self.select_pods(pod)? {
+                    self.pods[index as usize].supervision.is_cordoned = true;
                 }
                 Ok(())
             }

@@ -271,8 +271,9 @@ impl Simulation {
                 for pod in self.select_pods(pod)? {
                     self.pods[pod as usize].exit(ExitReason::Killed, &mut self.world);
                     self.world.hosts[pod as usize].dark = *is_host_down;
+                    self.pods[pod as usize].hold_down();
                     if *is_host_down {
-                        self.pods[pod as usize].delete(&mut self.world);
+                        self.pods[pod as usize].lose_node(&mut self.world);
                     }
                 }
             }
@@ -398,6 +399,7 @@ impl Simulation {
     /// Sends SIGTERM, then SIGKILL when the grace period ends.
     pub(super) fn terminate(&mut self, index: u32) {
         let pod = &mut self.pods[index as usize];
+        pod.hold_down();
         pod.delete(&mut self.world);
         if !pod.is_up() {
             return;
@@ -460,13 +462,16 @@ impl Simulation {
             self.add_pod(group, ordinal);
         }
         let pods = self.groups[group].pods.clone();
-        self.groups[group].desired_count = count;
+        let old_count = std::mem::replace(&mut self.groups[group].desired_count, count);
+        // Runs that were saved without a supervisor also start the pods that were killed.
+        let first_started = if self.world.settings.supervisor.is_some() { old_count } else { 0 };
         self.groups[group].scaled_down = pods.iter().skip(count).copied().collect();
         for (ordinal, pod) in pods.into_iter().enumerate() {
             let is_up = self.pods[pod as usize].is_up();
-            if ordinal < count && !is_up {
+            if (first_started..count).contains(&ordinal) && !is_up {
                 self.world.schedule(self.world.now, pod, 0, EventKind::Start);
             } else if ordinal >= count {
+                self.pods[pod as usize].is_claim_deleted = self.world.settings.deletes_claims;
                 self.terminate(pod);
             }
         }

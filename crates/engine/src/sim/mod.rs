@@ -18,7 +18,7 @@ mod endpoints;
 mod events;
 pub mod experiment;
 mod invariants;
-mod kubernetes;
+pub(crate) mod kubernetes;
 pub(crate) mod lines;
 pub(crate) mod network;
 pub(crate) mod process;

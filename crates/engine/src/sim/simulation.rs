@@ -10,6 +10,7 @@ use super::events::journal::JournalEvent;
 use super::events::prefetch;
 use super::events::scheduler::DueEvent;
 use super::kubernetes::pod::Pod;
+use super::kubernetes::supervision::Supervision;
 use super::lines::timing::Timing;
 use super::process::client_errors::HEALTH_CHECK_TIMEOUT;
 use super::process::config::enabled_rings;
@@ -246,6 +247,10 @@ impl Simulation {
             disk_full: false,
             wal_count: 0,
             has_volume: self.world.settings.volumes,
+            has_wal_files: false,
+            is_claim_deleted: false,
+            was_flush_cut_short: false,
+            supervision: Supervision::default(),
             has_shutdown_marker: false,
             is_deleted: false,
             settings: Arc::new(self.groups[group].settings.clone()),
@@ -428,8 +433,11 @@ impl Simulation {
         let world = &mut self.world;
         if epoch == 0 {
             let is_scaled_down = self.groups[pod.group as usize].scaled_down.contains(&index);
-            if matches!(event_kind, EventKind::Start) && !is_scaled_down {
-                pod.start(world);
+            match event_kind {
+                _ if is_scaled_down => {}
+                EventKind::Start => pod.start_if_schedulable(world),
+                EventKind::Probe => pod.run_due_task(world),
+                _ => {}
             }
             return;
         }

@@ -96,7 +96,7 @@ fn setting_changes(a: &RunSpec, b: &RunSpec) -> Vec<(String, String)> {
     options.chain(others.filter(|(a, b)| a != b)).collect()
 }
 
-fn list_run_settings(settings: RunSettings) -> [String; 8] {
+fn list_run_settings(settings: RunSettings) -> [String; 11] {
     let RunSettings {
         volumes,
         chunks,
@@ -104,6 +104,14 @@ fn list_run_settings(settings: RunSettings) -> [String; 8] {
         query_tries,
         unready_pods_get_requests,
         waits_for_ready,
+        deletes_claims,
+        pinned,
+        liveness_limit,
+        // Only a cluster's files set these, and another cluster is another run.
+        folders: _,
+        skips_empty_wal: _,
+        stored_logs: _,
+        supervisor: _,
         omission: _,
     } = settings;
     [
@@ -115,6 +123,9 @@ fn list_run_settings(settings: RunSettings) -> [String; 8] {
         format!("Chunks {}", if chunks.is_shared() { "in an object store" } else { "on each pod’s disk" }),
         format!("Requests to {} pods", if unready_pods_get_requests { "all" } else { "ready" }),
         format!("Wait for Ready {}", if waits_for_ready { "on" } else { "off" }),
+        format!("Claims {} in a scale-down", if deletes_claims { "deleted" } else { "kept" }),
+        format!("Pods {}", if pinned { "tied to their nodes" } else { "free to move" }),
+        liveness_limit.map_or("No liveness probe".into(), |limit| format!("Liveness limit {limit}")),
     ]
 }
 

@@ -17,7 +17,7 @@ pub struct Ledger {
     holders: Vec<Holder>,
     pub(crate) routes: RouteHistory,
     pub(crate) timing: Timing,
-    skipped_secs: u64,
+    pub(crate) skipped_secs: u64,
     /// Totals of pushes, queries and lines.
     pub tally: RequestTotals,
     /// How often each error was returned.
@@ -160,7 +160,7 @@ impl Ledger {
     pub(crate) fn record_storage(&mut self, pod: u32, event: StorageEvent, now: Instant) {
         let Holder { storage, copies } = &mut self.holders[pod as usize];
         storage.record(event, nanos_at(now));
-        if matches!(event, StorageEvent::DiskLost | StorageEvent::MemoryDropped { keeps_wal: false }) {
+        if event.destroys_copies() {
             let is_lost = |(arrived, _): &mut (Nanos, u32)| {
                 storage.locate(*arrived, nanos_at(now), &self.timing).is_lost()
             };

@@ -2,6 +2,6 @@
 
 pub(super) mod ledger;
 pub(crate) mod requests;
-mod service;
+pub(crate) mod service;
 pub(crate) mod traced;
 pub(super) mod workload;

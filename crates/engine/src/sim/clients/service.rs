@@ -5,10 +5,19 @@ use std::time::Duration;
 use super::requests::QUERY_TIMEOUT;
 use super::workload::{Request, WaitingRequest};
 use crate::sim::events::journal::JournalEvent;
+use crate::sim::experiment::rolling_update::RequestKind;
+use crate::sim::kubernetes::supervision::NODE_GRACE;
 use crate::sim::{Pod, Process, Simulation, Target, World};
 
 /// The default of Promtail and Alloy.
 const PUSH_TIMEOUT: Duration = Duration::from_secs(10);
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct StaleEndpoint {
+    pub pod: u32,
+    /// A stopped pod refuses a request at once, but a silent node lets it run into its timeout.
+    pub is_silent: bool,
+}
 
 impl Simulation {
     /// Sends a request to a random pod of those that take its kind.
@@ -33,6 +42,31 @@ impl Simulation {
         let settings = &self.world.settings;
         let must_be_ready = (pod.paused || settings.waits_for_ready) && !settings.unready_pods_get_requests;
         !pod.foreign && (!must_be_ready || self.is_ready(pod.index))
+    }
+
+    /// An ingester's pod that the Service still lists for such requests, although it doesn't take them. The simulated
+    /// clients don't try it.
+    #[doc(hidden)]
+    pub fn stale_endpoint(&self, kind: RequestKind) -> Option<StaleEndpoint> {
+        let settings = &self.world.settings;
+        let pods = self.pods.iter().filter(|pod| pod.is_ingester() && pod.epoch > 0);
+        let stale = pods.filter_map(|pod| {
+            let process = pod.process.as_deref();
+            let is_absent = match kind {
+                RequestKind::Pushes => {
+                    pod.target.has_distributor() && !process.is_some_and(Process::accepts_pushes)
+                }
+                RequestKind::Queries => {
+                    pod.target.has_querier() && !process.is_some_and(Process::accepts_queries)
+                }
+            };
+            let silent_since = pod.supervision.node_silent_since;
+            let is_listed = settings.unready_pods_get_requests
+                || silent_since.is_some_and(|since| self.now() < since + NODE_GRACE);
+            (is_absent && is_listed && !self.is_scaled_down(pod))
+                .then_some(StaleEndpoint { pod: pod.index, is_silent: silent_since.is_some() })
+        });
+        stale.max_by_key(|endpoint| endpoint.is_silent)
     }
 
     /// Whether the query schedulers have pods of their own, of which none responds.
@@ -107,12 +141,15 @@ impl Simulation {
     fn refuse(&mut self, request: &Request) {
         const NO_QUERIER: &str = "no querier is running";
 
+        // A read pod or a single binary takes its query frontend with it. Saved runs without a supervisor keep it.
+        let keeps_frontend =
+            self.world.settings.supervisor.is_none() || self.has_group(|target| target == Target::Querier);
         let is_missed = |has_job| self.have_clients_begun() && self.has_group(has_job);
         match request {
             Request::Push(_) if is_missed(Target::has_distributor) => {
                 self.world.fail_at_client(request, "no distributor is running");
             }
-            Request::Query { failed_tries } if self.world.settings.query_tries > 1 => {
+            Request::Query { failed_tries } if self.world.settings.query_tries > 1 && keeps_frontend => {
                 self.world.end_query_try(*failed_tries, Some(NO_QUERIER));
             }
             Request::Query { .. } if is_missed(Target::has_querier) => {

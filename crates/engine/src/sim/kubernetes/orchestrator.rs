@@ -4,11 +4,13 @@
 use std::time::Duration;
 
 use super::pod::Pod;
+use super::supervision::{Supervision, backoff_after};
 use crate::sim::World;
 use crate::sim::events::event::EventKind;
 use crate::sim::events::journal::{ExitReason, JournalEvent};
 use crate::sim::lines::storage::StorageEvent;
 use crate::sim::process::Process;
+use crate::sim::spec::hosting::{Lifetime, Supervisor};
 
 impl Pod {
     pub(crate) fn start(&mut self, world: &mut World) {
@@ -45,6 +47,7 @@ impl Pod {
             let first_probe_at = world.now + deployment.readiness_initial_delay.0;
             world.schedule(first_probe_at, self.index, self.epoch, EventKind::Probe);
         }
+        self.supervise_start(world);
     }
 
     /// Cleans up after the process has ended for any reason, and schedules a restart after a crash.
@@ -55,6 +58,12 @@ impl Pod {
         world.record_storage(self.index, if is_clean { StorageEvent::Exited } else { StorageEvent::Killed });
         if is_clean {
             self.has_shutdown_marker = false;
+        }
+        self.was_flush_cut_short |= process.final_flush.is_some() && !world.faults.do_flushes_fail();
+        if world.settings.supervisor.is_none_or(Supervisor::is_kubernetes) {
+            self.end_lifetimes(&[Lifetime::Process, Lifetime::Container], world);
+        } else {
+            self.end_lifetimes(&[Lifetime::Process], world);
         }
         if self.is_deleted {
             self.delete(world);
@@ -72,28 +81,10 @@ impl Pod {
         let backoff = world.options.deployment.restart_backoff.0;
         // A pod that received SIGTERM is not restarted, even if it was killed when its grace period ended.
         if reason != ExitReason::Stopped && !process.stop_received && backoff > Duration::ZERO {
-            const MAX_BACKOFF: Duration = Duration::from_secs(300);
-
-            let backoff = backoff.saturating_mul(1 << self.crash_count.min(16)).min(MAX_BACKOFF);
+            let backoff = backoff_after(backoff, self.crash_count);
             self.crash_count += 1;
             world.schedule(world.now + backoff, self.index, 0, EventKind::Start);
         }
-    }
-
-    /// Deletes the pod as Kubernetes does, as soon as no process runs in it. Only a volume outlasts that.
-    pub(crate) fn delete(&mut self, world: &mut World) {
-        self.is_deleted = self.is_up();
-        if !self.is_up() && !self.has_volume {
-            self.lose_disk(world);
-        }
-    }
-
-    /// Empties the disk of a pod that is down.
-    pub(crate) fn lose_disk(&mut self, world: &mut World) {
-        self.tokens.clear();
-        self.wal_count = 0;
-        self.has_shutdown_marker = false;
-        world.record_storage(self.index, StorageEvent::DiskLost);
     }
 
     /// Runs a readiness probe against `/ready`.
@@ -121,6 +112,9 @@ impl Pod {
     fn set_ready(&mut self, ready: bool, body: String, world: &mut World) {
         if std::mem::replace(&mut self.ready, ready) == ready {
             return;
+        }
+        if ready {
+            self.supervision = Supervision::default();
         }
         world.record(Some(self.index), JournalEvent::Readiness { ready, body });
         if !world.dns.publishes_not_ready_pods() {

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::supervision::Supervision;
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::memberlist::Address;
 use crate::dskit::ring::Tokens;
@@ -45,7 +46,14 @@ pub struct Pod {
     pub tokens: BTreeMap<RingKind, Tokens>,
     pub disk_full: bool,
     pub(crate) wal_count: usize,
+    /// Whether an ingester has run since the WAL's folder was last empty.
+    pub(crate) has_wal_files: bool,
     pub(crate) has_volume: bool,
+    /// Whether the claim goes when the pod does.
+    pub(crate) is_claim_deleted: bool,
+    /// Whether one of its processes was killed in a flush that would have ended.
+    pub(crate) was_flush_cut_short: bool,
+    pub(crate) supervision: Supervision,
     /// Whether the disk has the file by which `prepare_shutdown` outlasts a crash.
     pub(crate) has_shutdown_marker: bool,
     /// Whether Kubernetes removes the pod once its process has ended.
@@ -105,7 +113,9 @@ impl Pod {
 
     /// How long the next replay of the write-ahead log takes. Consumes the pod's override.
     pub(crate) fn take_wal_replay_time(&mut self, world: &World) -> Duration {
-        let duration = self.wal_replay_override.take().unwrap_or(world.options.ingester.wal_replay);
+        let is_skipped = world.settings.skips_empty_wal && !self.has_wal_files;
+        let usual = if is_skipped { GoDuration::ZERO } else { world.options.ingester.wal_replay };
+        let duration = self.wal_replay_override.take().unwrap_or(usual);
         if world.options.ingester.wal { duration.0 } else { Duration::ZERO }
     }
 

@@ -10,6 +10,7 @@ use super::storage::{Chunk, CopyState, Index};
 use super::timing::{Nanos, SECOND, nanos, nanos_at};
 use crate::base::time::Instant;
 use crate::loki::{Labels, token_for, with_service_name};
+use crate::sim::spec::settings::Omission;
 use crate::sim::{Ledger, Pod, Process, Simulation, Target};
 
 /// Answers what has become of the log lines by now. A line is known by its stream's ring key, and by the second of
@@ -145,6 +146,30 @@ impl<'a> LineAccount<'a> {
     /// Whether a pod has lost its disk, and hasn't started with a new one yet.
     pub fn has_lost_disk(&self, pod: u32) -> bool {
         self.ledger.storage(pod).has_lost_disk_since_start()
+    }
+
+    /// Whether a pod has ever lost chunks that it kept on its disk.
+    pub fn has_lost_chunks(&self, pod: u32) -> bool {
+        !self.ledger.timing.is_storage_shared && self.ledger.storage(pod).has_lost_chunk_folder()
+    }
+
+    /// Whether an ingester was killed in a flush that would have ended.
+    pub fn was_flush_cut_short(&self, pod: u32) -> bool {
+        self.simulation.pods[pod as usize].was_flush_cut_short
+    }
+
+    /// By how much skipped waits have moved the seconds of all earlier lines.
+    pub const fn skipped_secs(&self) -> u64 {
+        self.ledger.skipped_secs
+    }
+
+    /// Why lines may not be safe, even where this account finds them so.
+    pub fn omission(&self) -> Option<Omission> {
+        let settings = &self.simulation.world.settings;
+        // A described cluster only starts without its stored logs if nothing says which pods can read them.
+        let lacks_stored_logs =
+            settings.folders.is_some() && !settings.chunks.is_shared() && !settings.stored_logs;
+        if lacks_stored_logs { Some(Omission::SharedDisk) } else { settings.omission }
     }
 
     /// All lines of a stream, oldest first.

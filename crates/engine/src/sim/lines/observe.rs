@@ -18,6 +18,8 @@ const MAX_VIEWPOINTS: usize = 8;
 /// In a cluster that starts from nothing, clients wait this long for the first ingester to be ready.
 const MAX_CLIENT_WAIT: Duration = Duration::from_secs(60);
 const COMPACTION_SECS: u64 = 60;
+/// Longer than an ingester answers for the chunks on its disk.
+const STORED_SECS: i64 = 3 * 3600;
 
 /// Who sends a kind of request to the ingesters, and which of those serve it.
 pub(super) struct RequestPath {
@@ -46,15 +48,18 @@ pub(super) const READ_PATH: RequestPath = RequestPath {
 };
 
 impl Simulation {
-    /// Gives a settled cluster the lines that it wouldn't have flushed yet.
+    /// Gives a settled cluster the lines that it wouldn't have flushed yet, and those on its disks.
     pub(crate) fn add_initial_lines(&mut self) {
         for process in self.pods.iter().filter_map(|pod| pod.process.as_deref()) {
             self.world.ledger.start_before_run(process.pod, -nanos(process.prior_uptime));
         }
         if self.pods.iter().any(Pod::is_up) {
             let routes = self.routes(&WRITE_PATH, Instant::START);
+            let settings = &self.world.settings;
+            let stored_secs =
+                if settings.stored_logs && !settings.chunks.is_shared() { STORED_SECS } else { 0 };
             let ledger = &mut self.world.ledger;
-            ledger.routes.record(-ledger.timing.flush_after / SECOND, routes);
+            ledger.routes.record(-ledger.timing.flush_after / SECOND - stored_secs, routes);
         }
     }
 
@@ -183,6 +188,7 @@ impl Simulation {
 impl Process {
     pub(crate) fn replay_wal(&mut self, pod: &mut Pod, world: &mut World) {
         world.record_storage(self.pod, StorageEvent::Replayed);
+        pod.has_wal_files = true;
         self.requests.in_memory_count = std::mem::take(&mut pod.wal_count);
     }
 

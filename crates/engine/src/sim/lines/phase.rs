@@ -87,7 +87,7 @@ fn ingester_state(process: &Process) -> Option<ServiceState> {
     process.modules.iter().find(|module| module.work == RingRole::Ingester).map(|module| module.state)
 }
 
-fn waits_for_dead_entry(process: &Process, world: &World) -> bool {
+pub(crate) fn waits_for_dead_entry(process: &Process, world: &World) -> bool {
     let health = process.heartbeat_health(world);
     let mut entries =
         process.ring_view(RingKind::Ingester).into_iter().flat_map(|view| view.iter_with_heartbeats());

@@ -27,6 +27,9 @@ pub(crate) enum StorageEvent {
     Paused,
     Resumed,
     DiskLost,
+    /// One folder is emptied, and the other stays. Both only happen without shared storage.
+    WalLost,
+    ChunksLost,
     ObjectStoreFailed,
     ObjectStoreRecovered,
 }
@@ -80,6 +83,15 @@ pub(super) enum Index {
     LostWithDisk,
 }
 
+impl StorageEvent {
+    pub(crate) const fn destroys_copies(self) -> bool {
+        matches!(
+            self,
+            Self::DiskLost | Self::WalLost | Self::ChunksLost | Self::MemoryDropped { keeps_wal: false }
+        )
+    }
+}
+
 impl StorageLog {
     pub(crate) fn record(&mut self, event: StorageEvent, at: Nanos) {
         let previous = self.0.last();
@@ -118,7 +130,7 @@ impl StorageLog {
                 StorageEvent::Started => is_flushed = false,
                 StorageEvent::FlushedOnShutdown => is_flushed = true,
                 StorageEvent::MemoryDropped { keeps_wal } => is_only_in_wal = keeps_wal && !is_flushed,
-                StorageEvent::DiskLost => is_only_in_wal = false,
+                StorageEvent::DiskLost | StorageEvent::WalLost => is_only_in_wal = false,
                 StorageEvent::Replayed if is_only_in_wal => return true,
                 _ => {}
             }
@@ -192,6 +204,10 @@ impl StorageLog {
             }
         }
         (after * SECOND <= now).then_some(after)
+    }
+
+    pub(super) fn has_lost_chunk_folder(&self) -> bool {
+        self.0.iter().any(|entry| matches!(entry.event, StorageEvent::DiskLost | StorageEvent::ChunksLost))
     }
 
     pub(super) fn latest_start(&self) -> Option<Nanos> {
@@ -305,12 +321,14 @@ impl CopyState {
             (StorageEvent::MemoryDropped { keeps_wal: true }, Chunk::Memory) => self.chunk = Chunk::Wal,
             (StorageEvent::MemoryDropped { keeps_wal: false }, Chunk::Memory) => self.chunk = Chunk::Dropped,
             (StorageEvent::Replayed, Chunk::Wal) => self.chunk = Chunk::Memory,
-            (StorageEvent::DiskLost, Chunk::Wal) => self.chunk = Chunk::LostWithDisk,
+            (StorageEvent::DiskLost | StorageEvent::WalLost, Chunk::Wal) => self.chunk = Chunk::LostWithDisk,
             _ => {}
         }
         let upload_at = |upload_at| Index::Local { upload_at };
         self.index = match (entry.event, self.index) {
-            (StorageEvent::DiskLost, Index::Local { .. }) => Index::LostWithDisk,
+            // The next process flushes it again.
+            (StorageEvent::ChunksLost, Index::Local { .. }) if self.chunk == Chunk::Wal => Index::Unflushed,
+            (StorageEvent::DiskLost | StorageEvent::ChunksLost, Index::Local { .. }) => Index::LostWithDisk,
             (_, unchanged) if !timing.is_storage_shared => unchanged,
             // A new process builds an index file from what the last one left on the disk.
             (StorageEvent::Started, Index::Local { .. }) => {

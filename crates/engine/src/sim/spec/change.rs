@@ -40,6 +40,12 @@ pub enum Change {
     /// Makes an ingester respond to pushes and queries this much later, while its heartbeats stay on time. A delay
     /// of `0s` ends that.
     Slow { pod: String, delay: GoDuration },
+    /// Leaves a killed pod to its restart policy, and brings its machine back. `settings.supervisor` decides whether
+    /// Loki starts.
+    Recover { pod: String },
+    /// Closes a pod's node to new pods, as a drain does. Its successor starts on another node, or waits for `start`
+    /// if it is pinned.
+    Cordon { pod: String },
 }
 
 /// The requests that the object store fails.
@@ -57,8 +63,18 @@ pub enum ObjectStoreFault {
 }
 
 impl Extension for Change {
-    const NAMES: &[&str] =
-        &["lose_disk", "flush", "prepare_shutdown", "shutdown", "configure", "skip", "object_store", "slow"];
+    const NAMES: &[&str] = &[
+        "lose_disk",
+        "flush",
+        "prepare_shutdown",
+        "shutdown",
+        "configure",
+        "skip",
+        "object_store",
+        "slow",
+        "recover",
+        "cordon",
+    ];
 }
 
 /// Settings in which a pod differs from `options`. Omitted fields stay unchanged.
@@ -95,6 +111,8 @@ impl Change {
             | Self::PrepareShutdown { pod }
             | Self::Shutdown { pod, .. }
             | Self::Configure { pod, .. }
+            | Self::Recover { pod }
+            | Self::Cordon { pod }
             | Self::Slow { pod, .. } => pod,
             Self::Skip { .. } | Self::ObjectStore { .. } => "",
         }
@@ -126,6 +144,8 @@ impl Change {
             Self::ObjectStore { fails: ObjectStoreFault::Nothing } => "the object store recovers".into(),
             Self::ObjectStore { fails: ObjectStoreFault::Writes } => "the object store refuses writes".into(),
             Self::ObjectStore { fails: ObjectStoreFault::Everything } => "the object store goes down".into(),
+            Self::Recover { .. } => format!("{pods} is left to its restart policy"),
+            Self::Cordon { .. } => format!("the node of {pods} is cordoned"),
             Self::Slow { delay: GoDuration::ZERO, .. } => format!("{pods} responds on time again"),
             Self::Slow { delay, .. } => format!("{pods} responds {delay} late"),
         }

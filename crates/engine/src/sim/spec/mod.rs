@@ -7,6 +7,7 @@
 pub(crate) mod change;
 pub(crate) mod condition;
 mod extended;
+pub(crate) mod hosting;
 pub(crate) mod settings;
 pub(crate) mod step;
 
@@ -159,6 +160,10 @@ impl RunSpec {
         value["settings"]["unready_pods_get_requests"] = self.settings.unready_pods_get_requests.into();
         value["settings"]["waits_for_ready"] = self.settings.waits_for_ready.into();
         value["settings"]["index"]["worst_case"] = self.settings.index.worst_case.into();
+        value["settings"]["deletes_claims"] = self.settings.deletes_claims.into();
+        value["settings"]["pinned"] = self.settings.pinned.into();
+        value["settings"]["skips_empty_wal"] = self.settings.skips_empty_wal.into();
+        value["settings"]["stored_logs"] = self.settings.stored_logs.into();
         apply_settings(&mut value, settings)?;
         Self::parse(&value.to_string())
     }

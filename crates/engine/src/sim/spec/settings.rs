@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use super::hosting::{Folders, Supervisor};
 use crate::sim::{GoDuration, Options, OptionsError, PodGroup};
 
 /// More settings of the cluster. They need version 2.
@@ -28,13 +29,33 @@ pub struct RunSettings {
     /// `publishNotReadyAddresses`.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub waits_for_ready: bool,
-    /// What the cluster has and the simulator doesn't. It changes no run, but log lines aren't called safe where it
-    /// matters.
+    /// What each folder ends with. Where that contradicts `volumes`, it is ignored.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub folders: Option<Folders>,
+    /// Whether a scale-down deletes the claims of the pods that it removes (`whenScaled: Delete`).
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub deletes_claims: bool,
+    /// Whether an ingester can only run on its own node, as with a local volume.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub pinned: bool,
+    /// Whether a process that finds no WAL starts without the time for a replay.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub skips_empty_wal: bool,
+    /// Whether the disks of a settled cluster already hold three hours of flushed logs.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub stored_logs: bool,
+    /// When a liveness probe kills an ingester that hasn't become ready since its start.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub liveness_limit: Option<GoDuration>,
+    /// What restarts Loki. With it, `scale` leaves a killed pod down, and Services notice a silent node late.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub supervisor: Option<Supervisor>,
+    /// What isn't known of the cluster. It changes no run, but log lines aren't called safe.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub omission: Option<Omission>,
 }
 
-/// Something that can cost log lines, and that no run shows.
+/// Something that can cost log lines, and that a run leaves out. The last three are only in runs that 0.4 saved.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
@@ -112,6 +133,13 @@ impl Default for RunSettings {
             query_tries: 1,
             unready_pods_get_requests: false,
             waits_for_ready: false,
+            folders: None,
+            deletes_claims: false,
+            pinned: false,
+            skips_empty_wal: false,
+            stored_logs: false,
+            liveness_limit: None,
+            supervisor: None,
             omission: None,
         }
     }
@@ -151,8 +179,13 @@ impl RunSettings {
         if !(1..=Self::MAX_QUERY_TRIES).contains(&self.query_tries) {
             return reject("query_tries", self.query_tries.to_string(), "1 to 100");
         }
+        if let Some(limit) = self.liveness_limit
+            && !(GoDuration::secs(1)..=GoDuration::secs(24 * 3600)).contains(&limit)
+        {
+            return reject("liveness_limit", limit.to_string(), "1s to 24h");
+        }
         let only_reads = |group: &PodGroup| group.target.has_querier() && !group.target.has_ingester();
-        if !self.chunks.is_shared() && options.groups.iter().any(only_reads) {
+        if !self.chunks.is_shared() && self.folders.is_none() && options.groups.iter().any(only_reads) {
             let allowed = "object_store, because queriers without an ingester can't read other pods' disks";
             return reject("chunks", "filesystem".into(), allowed);
         }

@@ -121,6 +121,7 @@ impl WarmProcess {
         let gossip_time = time_in_rings + join_duration;
         let uptime = gossip_time + options.deployment.init.0;
         pod.epoch = 1;
+        pod.has_wal_files = true;
         let process = Box::new(Process::warm_start(pod, uptime, world));
         let host = &mut world.hosts[pod.index as usize];
         (host.epoch, host.serves) = (pod.epoch, true);

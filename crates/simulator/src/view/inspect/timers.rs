@@ -67,6 +67,7 @@ fn describe_event(
         EventKind::LeaveTimeout => "it stops waiting for its leave message to be sent".into(),
         EventKind::WalReplayed => "its WAL replay finishes".into(),
         EventKind::Start => "it starts".into(),
+        EventKind::Probe if process.is_none() => "Kubernetes checks on it".into(),
         EventKind::Probe => "Kubernetes asks /ready".into(),
         EventKind::GraceOver => "kill -9: its termination grace period is over".into(),
         EventKind::LeavePoll

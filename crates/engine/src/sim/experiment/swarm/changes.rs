@@ -10,6 +10,7 @@ use crate::sim::lines::fate::LineState;
 use crate::sim::lines::keys::KeySet;
 use crate::sim::spec::RunSpec;
 use crate::sim::spec::change::{Change, ObjectStoreFault, PodSettings};
+use crate::sim::spec::hosting::{Folders, Lifetime, Supervisor};
 use crate::sim::spec::settings::{ChunkStorage, IndexIntervals, RunSettings};
 use crate::sim::spec::step::{RunAction, RunStep};
 use crate::sim::{Command, GoDuration, InvariantChecker, Pod, Process, SETTLE_TIME, Simulation, Target};
@@ -55,6 +56,9 @@ pub fn generate_run(seed: u64) -> RunSpec {
         spec.steps.insert(0, RunStep::new(GoDuration(at), change));
     }
     generator.add_faults_beyond_the_ring(&mut spec, &pods);
+    if generator.one_in(3) {
+        generator.add_hosting(&mut spec, &pods);
+    }
     spec
 }
 
@@ -81,6 +85,31 @@ impl ScenarioGenerator {
             let steps =
                 times.into_iter().zip(changes).map(|(at, change)| RunStep::new(GoDuration(at), change));
             spec.steps.splice(0..0, steps);
+        }
+    }
+
+    fn add_hosting(&mut self, spec: &mut RunSpec, pods: &[String]) {
+        use Lifetime::{Claim, Container, Node, Pod, Process};
+
+        let lifetimes = [Process, Container, Pod, Node, Claim];
+        let folders = Folders { wal: self.one_of(&lifetimes), chunks: Some(self.one_of(&lifetimes)) };
+        spec.settings = RunSettings {
+            volumes: folders.are_persistent(),
+            folders: Some(folders),
+            deletes_claims: self.one_in(2),
+            skips_empty_wal: true,
+            stored_logs: true,
+            supervisor: Some(self.one_of(&[
+                Supervisor::StatefulSet,
+                Supervisor::Deployment,
+                Supervisor::OnFailure,
+            ])),
+            ..spec.settings
+        };
+        for change in [Change::Cordon { pod: self.one_of(pods) }, Change::Recover { pod: self.one_of(pods) }]
+        {
+            let at = self.0.between(Duration::from_secs(5), spec.until.0 - SETTLE_TIME);
+            spec.steps.insert(0, RunStep::new(GoDuration(at), change));
         }
     }
 
@@ -184,5 +213,10 @@ fn keeps_wal_and_disks(spec: &RunSpec) -> bool {
                 | RunAction::Command(Command::Start { rename: Some(_), .. })
         )
     };
-    spec.options.ingester.wal && spec.settings.volumes && !spec.steps.iter().any(harms_disk)
+    let may_leave_disk = spec.settings.deletes_claims
+        || spec.settings.folders.is_some_and(|folders| folders.has(Lifetime::Node));
+    spec.options.ingester.wal
+        && spec.settings.volumes
+        && !may_leave_disk
+        && !spec.steps.iter().any(harms_disk)
 }

@@ -1,0 +1,70 @@
+//! A cluster's settings in a run.
+
+use std::time::Duration;
+
+use ringside_engine::internal::{ChunkStorage, Omission, RunSettings, Supervisor};
+use ringside_engine::sim::{GoDuration, Options};
+
+use super::ClusterShape;
+use crate::facts::{MAX_GRACE_SECS, Recovery, Storage};
+
+impl ClusterShape {
+    /// Gives a run the settings of this cluster. `options` has the run's pods.
+    pub fn configure(self, options: &mut Options) -> RunSettings {
+        // A running cluster's own times may have fractions of a second.
+        let set = |time: &mut GoDuration, secs| {
+            if time.0.as_secs() != secs {
+                *time = GoDuration::secs(secs);
+            }
+        };
+        options.replication_factor = self.replication_factor;
+        options.zone_awareness_enabled = self.is_zone_aware;
+        options.store = self.ring_store;
+        set(&mut options.lifecycler.heartbeat_timeout, self.heartbeat_timeout_secs);
+        set(&mut options.lifecycler.heartbeat_period, self.heartbeat_period_secs);
+        options.lifecycler.unregister_on_shutdown = self.unregisters();
+        options.ingester.wal = self.has_wal;
+        options.ingester.wal_replay = GoDuration::secs(self.replay_secs);
+        options.ingester.flush_on_shutdown = self.flushes_on_shutdown;
+        options.ingester.flush_duration = GoDuration::secs(self.flush_secs);
+        options.ingester.flush_after.0 = options.ingester.flush_after.0.max(self.shortest_chunk_time());
+        options.deployment.termination_grace_period = GoDuration::secs(self.grace_secs());
+        options.deployment.readiness_initial_delay = GoDuration::secs(self.readiness_delay_secs);
+
+        RunSettings {
+            volumes: self.keeps_disks(),
+            chunks: if self.storage == Storage::ObjectStore {
+                ChunkStorage::ObjectStore
+            } else {
+                ChunkStorage::Filesystem
+            },
+            unready_pods_get_requests: self.lists_unready_pods,
+            folders: Some(self.folders()),
+            deletes_claims: self.claim_deletion.is_some_and(|deletion| deletion.when_scaled),
+            pinned: self.is_pinned,
+            skips_empty_wal: true,
+            stored_logs: self.storage != Storage::ObjectStore && !self.needs_shared_disk(),
+            liveness_limit: (self.liveness_limit_secs > 0)
+                .then(|| GoDuration::secs(self.liveness_limit_secs.min(MAX_GRACE_SECS))),
+            supervisor: Some(self.supervisor()),
+            omission: self.has_unread_values.then_some(Omission::UnreadValues),
+            ..RunSettings::default()
+        }
+    }
+
+    const fn supervisor(self) -> Supervisor {
+        match self.recovery {
+            Recovery::InPlace if self.platform.is_kubernetes() => Supervisor::StatefulSet,
+            Recovery::InPlace => Supervisor::Always,
+            Recovery::Deployment => Supervisor::Deployment,
+            Recovery::RollingDeployment => Supervisor::RollingDeployment,
+            Recovery::AfterCrash => Supervisor::OnFailure,
+            Recovery::ByHand => Supervisor::Never,
+        }
+    }
+
+    /// For how long the chunk of a busy stream, or else that of a quiet one, stays in memory.
+    fn shortest_chunk_time(self) -> Duration {
+        Duration::from_secs(self.max_chunk_age_secs.min(self.chunk_idle_secs))
+    }
+}

@@ -1,0 +1,65 @@
+//! Empties a pod's folders when their lifetimes end.
+
+use super::pod::Pod;
+use crate::sim::World;
+use crate::sim::lines::storage::StorageEvent;
+use crate::sim::spec::hosting::{Folders, Lifetime};
+
+impl Pod {
+    pub(crate) fn folders(&self, world: &World) -> Folders {
+        let usual = if self.has_volume { Lifetime::Claim } else { Lifetime::Pod };
+        let has_chunks = !world.settings.chunks.is_shared();
+        // A pod can gain or lose its volume during a run.
+        let Folders { wal, chunks } = match world.settings.folders {
+            Some(folders) if folders.are_persistent() == self.has_volume => folders,
+            _ => Folders { wal: usual, chunks: None },
+        };
+        Folders { wal, chunks: has_chunks.then_some(chunks.unwrap_or(wal)) }
+    }
+
+    /// The pod has to be down.
+    pub(crate) fn end_lifetimes(&mut self, ended: &[Lifetime], world: &mut World) {
+        let folders = self.folders(world);
+        let loses_wal = ended.contains(&folders.wal);
+        let loses_chunks = folders.chunks.map_or(loses_wal, |lifetime| ended.contains(&lifetime));
+
+        if loses_wal && loses_chunks {
+            self.lose_disk(world);
+        } else if loses_wal {
+            self.empty_wal_folder();
+            world.record_storage(self.index, StorageEvent::WalLost);
+        } else if loses_chunks {
+            world.record_storage(self.index, StorageEvent::ChunksLost);
+        }
+    }
+
+    /// Empties all folders of a pod that is down.
+    pub(crate) fn lose_disk(&mut self, world: &mut World) {
+        self.empty_wal_folder();
+        world.record_storage(self.index, StorageEvent::DiskLost);
+    }
+
+    fn empty_wal_folder(&mut self) {
+        self.tokens.clear();
+        self.wal_count = 0;
+        self.has_wal_files = false;
+        self.has_shutdown_marker = false;
+    }
+
+    /// Deletes the pod as Kubernetes does, as soon as no process runs in it.
+    pub(crate) fn delete(&mut self, world: &mut World) {
+        self.is_deleted = self.is_up();
+        if self.is_up() {
+            return;
+        }
+
+        let mut ended = vec![Lifetime::Container, Lifetime::Pod];
+        if self.supervision.is_cordoned && !world.settings.pinned {
+            ended.push(Lifetime::Node);
+        }
+        if std::mem::take(&mut self.is_claim_deleted) {
+            ended.push(Lifetime::Claim);
+        }
+        self.end_lifetimes(&ended, world);
+    }
+}
