@@ -53,8 +53,9 @@ impl Cluster {
         if options.groups.iter().map(|group| group.count).sum::<usize>() > 1 {
             settings.query_tries = DEFAULT_TRIES;
         }
-        // Of several pods, another takes the requests meanwhile.
-        settings.waits_for_ready = shape.waits_for_ready() && shape.ingesters == 1;
+        settings.waits_for_ready = shape.waits_for_ready();
+        // Nothing says where a real cluster's timers stand.
+        settings.index.worst_case = true;
         options.deployment.replacement = POD_REPLACEMENT;
         options.workload.pushes_per_second = 5;
         options.workload.queries_per_second = 2;

@@ -1,20 +1,26 @@
 //! Simulates a change. Every page that says what a change does gets it from here.
 
+use std::ops::RangeInclusive;
 use std::time::Duration;
 
-use ringside_draw::rollout::RolloutLanes;
+use ringside_draw::rollout::{MIN_OUTAGE_SHARE, RolloutLanes};
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Change, RequestMeter, RunAction, RunSpec, RunStep};
+use ringside_engine::internal::{Change, Repair, RequestMeter, RunAction, RunSpec, RunStep, sort};
 use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RequestKind, RolloutOutcome};
-use ringside_engine::sim::{GoDuration, Pod, Process, ServiceState, Simulation, SimulationError};
+use ringside_engine::sim::{Command, GoDuration, Pod, Process, ServiceState, Simulation, SimulationError};
 
+use super::course::{Course, Moment};
 use super::harm::Harm;
+use super::lines::LineVerdict;
+use super::outcome::{LineOutcome, Outcome, RequestLevel};
 use super::recorder::Recorder;
 use super::stage::{Stage, StageEnd};
 
 const SECOND: Duration = Duration::from_secs(1);
 /// The start of each wait is simulated, so that the latest news reach every pod.
 const GOSSIP_TIME: Duration = Duration::from_secs(10);
+/// For how long a recording follows a cluster that waits for a repair. By then, clients have given up.
+const STANDSTILL_TIME: Duration = Duration::from_secs(540);
 
 /// A running cluster, and what is done to it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -36,6 +42,10 @@ pub struct ChangeRun {
     pub stage_starts: Vec<Duration>,
     /// The same run for the simulator.
     pub spec: RunSpec,
+    /// Its instants include the skipped waits. Unless the run was recorded, the lines are unknown.
+    pub course: Course,
+    /// From the first stage to the end.
+    pub stretch: RangeInclusive<Instant>,
 }
 
 /// A run with what became of each pod, and of the log lines.
@@ -47,6 +57,15 @@ pub struct RecordedRun {
 }
 
 impl ChangeRun {
+    pub fn judge(&self) -> Outcome {
+        let mut outcome = self.course.outcome(self.stretch.clone());
+        // The run gave up on a change that may yet go on.
+        if !self.outcome.finished && outcome.awaits.is_none() {
+            outcome.lines = outcome.lines.max(LineOutcome::Unknown);
+        }
+        outcome
+    }
+
     /// For how long queries only succeed after a retry.
     pub fn slow_queries(&self) -> Duration {
         let failing = self.outcome.failure_duration(RequestKind::Queries);
@@ -61,15 +80,43 @@ impl ChangeScript {
 
     /// Only measures the requests, which is faster.
     pub fn run(&self) -> Result<ChangeRun, SimulationError> {
-        Driver::new(self, None, &mut |_| {})?.run()
+        let mut run = Driver::new(self, None, &mut |_| {})?.run()?;
+        self.add_failures(run.outcome.failing.clone(), &mut run.course);
+        Ok(run)
     }
 
     /// `report_progress` gets the time that has been simulated so far.
     pub fn record(&self, report_progress: &mut dyn FnMut(Duration)) -> Result<RecordedRun, SimulationError> {
         let mut recorder = Recorder::new(&self.cluster);
-        let run = Driver::new(self, Some(&mut recorder), report_progress)?.run()?;
-        let (lanes, harm) = recorder.finish(&run.outcome);
+        let mut run = Driver::new(self, Some(&mut recorder), report_progress)?.run()?;
+        run.course = std::mem::take(&mut recorder.course);
+
+        let mut failures = run.outcome.failing.clone();
+        let (lanes, harm) = recorder.finish(&run.outcome, &mut failures);
+        self.add_failures(failures, &mut run.course);
         Ok(RecordedRun { run, lanes, harm })
+    }
+
+    /// Clients only sample what fails, so this makes up for their gaps and their rounding.
+    fn add_failures(&self, mut failures: Vec<FailurePeriod>, course: &mut Course) {
+        let mut actions = self.stages.iter().flat_map(|stage| &stage.actions);
+        if !actions.any(stops_pods_in_turn) {
+            join_periods(&mut failures);
+        }
+        // The only pod fails all requests or none, but a run counts whole seconds, and the answers that follow a hang.
+        let sets = self.cluster.options.groups.iter().filter(|group| group.target.has_ingester());
+        let is_alone = sets.map(|set| set.count).sum::<usize>() == 1;
+
+        // A moment is the state at the end of its second.
+        let start = Instant::START + self.cluster.until.0 + SECOND;
+        for FailurePeriod { what, from, to, share } in failures {
+            let level = if is_alone || share >= MIN_OUTAGE_SHARE {
+                RequestLevel::Fail
+            } else {
+                RequestLevel::SomeFail
+            };
+            course.worsen(start + from..start + to, what, level);
+        }
     }
 
     /// The run with the stages whose times are known without a simulation.
@@ -94,6 +141,8 @@ struct Driver<'a> {
     clock: Duration,
     /// Each skipped time, by the clock at which it was skipped.
     skips: Vec<(Duration, Duration)>,
+    /// A recorder keeps a fuller one.
+    course: Course,
 }
 
 impl<'a> Driver<'a> {
@@ -104,7 +153,16 @@ impl<'a> Driver<'a> {
     ) -> Result<Self, SimulationError> {
         let spec = script.cluster.clone();
         let meter = RequestMeter::new(&spec, spec.until.0)?;
-        Ok(Self { script, meter, recorder, report_progress, spec, clock: Duration::ZERO, skips: Vec::new() })
+        Ok(Self {
+            script,
+            meter,
+            recorder,
+            report_progress,
+            spec,
+            clock: Duration::ZERO,
+            skips: Vec::new(),
+            course: Course::default(),
+        })
     }
 
     fn run(mut self) -> Result<ChangeRun, SimulationError> {
@@ -120,6 +178,9 @@ impl<'a> Driver<'a> {
             start = next_start;
         }
         let lasts = self.with_skips(self.clock);
+        if self.recorder.is_some() && !finished && is_at_standstill(&self.meter.simulation) {
+            self.wait(STANDSTILL_TIME)?;
+        }
         // A recording goes on until the hidden lines are back.
         if let Some(time) = self.recorder.as_ref().and_then(|recorder| recorder.time_until_safe()) {
             self.wait(time)?;
@@ -135,8 +196,10 @@ impl<'a> Driver<'a> {
         };
         let outcome = to_outcome(failures.after_retries);
         let first_tries = to_outcome(failures.first_tries);
+        let begun_at = Instant::START + self.spec.until.0;
+        let stretch = begun_at..=begun_at + self.with_skips(self.clock);
         self.spec.until.0 += self.clock + GOSSIP_TIME;
-        Ok(ChangeRun { outcome, first_tries, stage_starts, spec: self.spec })
+        Ok(ChangeRun { outcome, first_tries, stage_starts, spec: self.spec, course: self.course, stretch })
     }
 
     /// Returns when the next stage can start, unless this one is stuck.
@@ -159,7 +222,7 @@ impl<'a> Driver<'a> {
         };
         self.run_until(start + SECOND);
         while !is_done(&self.meter.simulation) {
-            if self.clock >= start + self.script.patience {
+            if self.clock >= start + self.script.patience || is_at_standstill(&self.meter.simulation) {
                 return Ok(None);
             }
             self.run_until(self.clock + SECOND);
@@ -201,10 +264,14 @@ impl<'a> Driver<'a> {
             }
             self.meter.run_second();
             self.clock += SECOND;
+            let elapsed = self.with_skips(self.clock);
             if let Some(recorder) = &mut self.recorder {
                 recorder.observe(&self.meter.simulation);
+            } else {
+                let moment =
+                    Moment::new(&self.meter.simulation, [RequestLevel::Work; 2], LineVerdict::UNKNOWN);
+                self.course.record(Instant::START + self.script.cluster.until.0 + elapsed, moment);
             }
-            let elapsed = self.with_skips(self.clock);
             (self.report_progress)(elapsed);
         }
     }
@@ -225,4 +292,31 @@ fn have_all_stopped(simulation: &Simulation) -> bool {
         process.stop_received || process.modules.iter().any(|module| module.state == ServiceState::Stopping)
     };
     !simulation.pods.iter().filter_map(|pod| pod.process.as_deref()).any(is_stopping)
+}
+
+/// Whether some pod won't become ready without a repair.
+fn is_at_standstill(simulation: &Simulation) -> bool {
+    simulation.awaited_repair().is_some_and(|repair| repair != Repair::FreeSpace)
+}
+
+const fn stops_pods_in_turn(action: &RunAction) -> bool {
+    matches!(
+        action,
+        RunAction::Command(
+            Command::Rollout { .. } | Command::OperatorRollout { .. } | Command::Terminate { .. }
+        )
+    )
+}
+
+/// Makes one period of each kind's failures.
+fn join_periods(failures: &mut Vec<FailurePeriod>) {
+    sort::by_key(failures, |period| (period.what, period.from));
+    failures.dedup_by(|next, joined| {
+        if next.what == joined.what {
+            let weight = |period: &FailurePeriod| period.share * (period.to - period.from).as_secs_f64();
+            joined.share = (weight(joined) + weight(next)) / (next.to - joined.from).as_secs_f64();
+            joined.to = next.to;
+        }
+        next.what == joined.what
+    });
 }

@@ -2,8 +2,10 @@
 
 use std::time::Duration;
 
-use ringside_engine::internal::{Change, ObjectStoreFault, RunAction};
-use ringside_engine::sim::{Command, GoDuration};
+use ringside_engine::internal::{
+    Change, EVICTION_TIME, ObjectStoreFault, RESTART_DELAY, RunAction, Supervisor,
+};
+use ringside_engine::sim::Command;
 
 use super::cluster::Cluster;
 use super::driver::ChangeScript;
@@ -20,7 +22,7 @@ pub enum Event {
     Upgrade,
     /// Every pod is evicted, as fast as its disruption budget allows.
     Drain,
-    /// The kubelet restarts the containers, so even an emptyDir survives.
+    /// The processes die, and are left to their restart policy.
     Crash {
         pods: usize,
     },
@@ -49,7 +51,7 @@ impl Event {
     pub fn duration(self) -> Option<Duration> {
         let secs = match self {
             Self::Upgrade | Self::Drain | Self::Death { .. } => return None,
-            Self::Crash { .. } => 10,
+            Self::Crash { .. } => RESTART_DELAY.as_secs(),
             Self::NodeLoss => 180,
             Self::NodeOutage => 3_600,
             Self::ZoneOutage | Self::FullDisk | Self::ObjectStoreOutage => 600,
@@ -58,45 +60,63 @@ impl Event {
         Some(Duration::from_secs(secs))
     }
 
+    pub const fn takes_node(self) -> bool {
+        matches!(self, Self::NodeLoss | Self::NodeOutage | Self::ZoneOutage)
+    }
+
+    /// What it does to one pod.
+    fn faults(self, pod: String) -> Vec<RunAction> {
+        let fault = match self {
+            Self::Upgrade => return Vec::new(),
+            Self::Drain => Change::Cordon { pod }.into(),
+            Self::Crash { .. } | Self::Death { .. } => Command::Kill { pod, dark: false }.into(),
+            Self::NodeOutage | Self::ZoneOutage => Command::Kill { pod, dark: true }.into(),
+            Self::NodeLoss => {
+                return vec![
+                    Command::Kill { pod: pod.clone(), dark: true }.into(),
+                    Change::LoseDisk { pod }.into(),
+                ];
+            }
+            Self::FullDisk => Command::Disk { pod, full: true }.into(),
+            Self::Hang { .. } => Command::Pause { pod }.into(),
+            Self::ObjectStoreOutage => Change::ObjectStore { fails: ObjectStoreFault::Everything }.into(),
+            Self::RingStoreOutage { .. } => Command::Store { down: true }.into(),
+        };
+        vec![fault]
+    }
+
+    fn repair(self, pod: String) -> Option<RunAction> {
+        Some(match self {
+            Self::Upgrade | Self::Drain | Self::Death { .. } => return None,
+            Self::Crash { .. } | Self::NodeOutage | Self::ZoneOutage => Change::Recover { pod }.into(),
+            Self::NodeLoss => Command::Start { pod, rename: None, address: None }.into(),
+            Self::FullDisk => Command::Disk { pod, full: false }.into(),
+            Self::Hang { .. } => Command::Resume { pod }.into(),
+            Self::ObjectStoreOutage => Change::ObjectStore { fails: ObjectStoreFault::Nothing }.into(),
+            Self::RingStoreOutage { .. } => Command::Store { down: false }.into(),
+        })
+    }
+
     pub fn script(self, cluster: Cluster) -> ChangeScript {
-        let kill = |pod, dark| RunAction::from(Command::Kill { pod, dark });
-        let start = |pod| RunAction::from(Command::Start { pod, rename: None, address: None });
-        let mut faults = Vec::new();
-        let mut repairs = Vec::new();
-        for pod in self.victims(&cluster) {
-            let pod = || pod.clone();
-            let (fault, repair) = match self {
-                Self::Upgrade | Self::Drain => return Upgrade::restart(cluster).script(),
-                Self::Crash { .. } | Self::Death { .. } => (kill(pod(), false), start(pod())),
-                Self::NodeOutage | Self::ZoneOutage => (kill(pod(), true), start(pod())),
-                Self::NodeLoss => (Change::LoseDisk { pod: pod() }.into(), start(pod())),
-                Self::FullDisk => [true, false].map(|full| Command::Disk { pod: pod(), full }.into()).into(),
-                Self::Hang { .. } => {
-                    (Command::Pause { pod: pod() }.into(), Command::Resume { pod: pod() }.into())
-                }
-                Self::ObjectStoreOutage => [ObjectStoreFault::Everything, ObjectStoreFault::Nothing]
-                    .map(|fails| Change::ObjectStore { fails }.into())
-                    .into(),
-                Self::RingStoreOutage { .. } => {
-                    [true, false].map(|down| Command::Store { down }.into()).into()
-                }
-            };
-            faults.push(fault);
-            repairs.push(repair);
+        let victims = self.victims(&cluster);
+        let faults: Vec<_> = victims.iter().flat_map(|pod| self.faults(pod.clone())).collect();
+        let repairs = victims.into_iter().filter_map(|pod| self.repair(pod));
+        if matches!(self, Self::Upgrade | Self::Drain) {
+            let mut script = Upgrade::restart(cluster).script();
+            script.stages[0].actions.splice(..0, faults);
+            return script;
         }
 
         let mut spec = cluster.to_spec();
-        match self {
-            Self::NodeLoss => spec.options.ingester.wal_replay = GoDuration::ZERO,
-            // Its question counts first tries.
-            Self::RingStoreOutage { .. } => spec.settings.query_tries = 1,
-            _ => {}
+        // Its question counts first tries.
+        if let Self::RingStoreOutage { .. } = self {
+            spec.settings.query_tries = 1;
         }
         let until_unhealthy = spec.options.lifecycler.heartbeat_timeout.0.min(MAX_TIMEOUT) + SETTLING_TIME;
-        let Some(duration) = self.duration() else {
+        let Some(mut duration) = self.duration() else {
             return ChangeScript::new(spec, vec![Stage::new(faults, StageEnd::Elapsed(until_unhealthy))]);
         };
-        let (onset, recovery) = match self {
+        let (mut onset, recovery) = match self {
             Self::FullDisk | Self::ObjectStoreOutage => (SETTLING_TIME, StageEnd::Elapsed(SETTLING_TIME)),
             Self::Hang { .. } | Self::RingStoreOutage { .. } => {
                 (duration, StageEnd::Elapsed(2 * SETTLING_TIME))
@@ -104,6 +124,11 @@ impl Event {
             Self::NodeOutage | Self::ZoneOutage => (until_unhealthy, StageEnd::Ready),
             _ => (duration, StageEnd::Ready),
         };
+        // A Deployment may replace the pod by itself, and no wait that is skipped would show that.
+        if self.takes_node() && spec.settings.supervisor.is_some_and(Supervisor::is_deployment) {
+            onset = EVICTION_TIME + until_unhealthy;
+            duration = duration.max(onset);
+        }
         let mut stages = match duration.checked_sub(onset + SETTLING_TIME) {
             Some(steady) if steady > SETTLING_TIME => vec![
                 Stage::new(faults, StageEnd::Elapsed(onset)),
@@ -119,6 +144,9 @@ impl Event {
     /// Several pods are in different zones, which is the worst case.
     fn victims(self, cluster: &Cluster) -> Vec<String> {
         let (zone_count, pod_count) = match self {
+            Self::Drain => {
+                return cluster.ingester_sets().map(|set| format!("group:{}", set.group.name)).collect();
+            }
             Self::ZoneOutage => (1, 0),
             Self::Crash { pods } => (0, pods),
             Self::Death { zones, pods } => (zones, pods),

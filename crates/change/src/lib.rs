@@ -2,14 +2,16 @@
 //!
 //! A `Cluster` is what gets simulated, whether it comes from a few numbers, a real ring or Helm values. A change is
 //! a list of `Stage`s, which `driver` runs. `upgrade` has those of one `helm upgrade`, and `route` those of a
-//! careful way.
+//! careful way. A run leaves a `Course`, and any stretch of that has an `Outcome`.
 //!
 //! Start at `driver.rs`.
 
 pub mod cluster;
+pub mod course;
 pub mod driver;
 pub mod event;
 pub mod harm;
+pub mod hindrance;
 pub mod judge;
 pub mod lines;
 pub mod outcome;
@@ -19,3 +21,4 @@ pub mod route;
 pub mod stage;
 pub mod tolerance;
 pub mod upgrade;
+pub mod words;

@@ -1,45 +1,65 @@
-//! What an event does to pushes, queries and log lines: the cells of a table, read from the lanes of its run.
+//! `Outcome`: what a stretch of a run does to pushes, queries and log lines. Pages only put it into words.
 
-use ringside_cluster::facts::LineHarm;
-use ringside_draw::rollout::{MIN_OUTAGE_SHARE, RequestMark, RolloutLanes};
-use ringside_draw::timeline::LineLevel;
-use ringside_engine::internal::CLIENT_PATIENCE_SECS;
+use ringside_engine::internal::Repair;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
 use serde::{Deserialize, Serialize};
 
-use super::driver::RecordedRun;
-use super::event::Event;
+/// Scripts get a number for every outage, so an hour stands for one that only a repair ends.
+pub const UNTIL_REPAIRED_SECS: u64 = 3_600;
 
-/// The worse of two is the greater.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+/// The worse of two is the greater. By default, nothing happens.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Outcome {
     pub lines: LineOutcome,
     pub pushes: RequestOutcome,
     pub queries: RequestOutcome,
+    /// What a pod still needs at the end, even if the others do its work.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub awaits: Option<Repair>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rests_on: Option<AssumedTime>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unsimulated: Option<Unsimulated>,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct RequestOutcome {
     pub level: RequestLevel,
-    /// For how long any of them fail.
+    /// For how long any of them fail within the stretch.
     pub failing_seconds: u64,
+    /// `None` if nothing fails, or if that ends by itself.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub until: Option<UntilRepaired>,
 }
 
+/// Requests fail until a person does something.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
+pub enum UntilRepaired {
+    /// The run does that after some time.
+    Done(Repair),
+    Awaited(Repair),
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
 pub enum RequestLevel {
+    #[default]
     Work,
     NoSpare,
     Retried,
     /// Queries succeed without the flushed lines.
     Incomplete,
+    /// They work in the run, which leaves out a part that they need.
+    Unknown,
     SomeFail,
     Fail,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum LineOutcome {
+    #[default]
     Safe,
     NewHidden,
     Hidden,
@@ -50,77 +70,81 @@ pub enum LineOutcome {
     AllLost,
 }
 
-impl From<RequestMark> for RequestLevel {
-    fn from(mark: RequestMark) -> Self {
-        match mark {
-            RequestMark::Works => Self::Work,
-            RequestMark::NoSpare => Self::NoSpare,
-            RequestMark::Retried => Self::Retried,
-            RequestMark::Fails(MIN_OUTAGE_SHARE..) => Self::Fail,
-            RequestMark::Fails(_) => Self::SomeFail,
-        }
+/// A time that no file gives. If it is shorter, the outcome is of another kind.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum AssumedTime {
+    Flush,
+    Replay,
+}
+
+/// What happens to the real cluster, and has no effect in the run.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Unsimulated {
+    NoQueryFrontend,
+    NoIndexGateway,
+    /// A Deployment's new pod runs before the old one stops.
+    OverlappingPods,
+    /// The same, but both want one volume. The outcome is that of stopping the old one first.
+    SharedVolume,
+}
+
+impl UntilRepaired {
+    pub const fn repair(self) -> Repair {
+        let (Self::Done(repair) | Self::Awaited(repair)) = self;
+        repair
+    }
+}
+
+impl RequestLevel {
+    pub fn has_failures(self) -> bool {
+        self >= Self::SomeFail
     }
 }
 
 impl RequestOutcome {
-    fn of(lanes: &RolloutLanes, kind: RequestKind) -> Self {
-        let mut outcome = Self { level: RequestLevel::Work, failing_seconds: 0 };
-        for (seconds, mark) in lanes.request_marks(kind).spans(lanes.end + 1) {
-            outcome.level = outcome.level.max(mark.into());
-            if matches!(mark, RequestMark::Fails(_)) {
-                outcome.failing_seconds += seconds.end - seconds.start;
-            }
+    /// The length of the outage as a plain number.
+    pub const fn nominal_seconds(self) -> u64 {
+        if let Some(UntilRepaired::Awaited(_)) = self.until {
+            UNTIL_REPAIRED_SECS
+        } else {
+            self.failing_seconds
         }
-        outcome
     }
 
     /// Probes and heartbeats make two runs differ by some seconds, and a spare changes no request.
     pub fn is_worse_than(self, other: Self) -> bool {
-        self.exceeds(other, (other.failing_seconds / 10).max(5))
+        self.exceeds(other, 5)
     }
 
     /// By more than the assumed times to flush and to replay can explain.
     pub fn is_far_worse_than(self, other: Self) -> bool {
-        self.exceeds(other, (other.failing_seconds / 10).max(60))
+        self.exceeds(other, 60)
     }
 
-    fn exceeds(self, other: Self, margin_secs: u64) -> bool {
-        self.level > RequestLevel::NoSpare
-            && self > Self { failing_seconds: other.failing_seconds + margin_secs, ..other }
+    fn exceeds(self, other: Self, min_margin_secs: u64) -> bool {
+        let limit = other.nominal_seconds() + (other.nominal_seconds() / 10).max(min_margin_secs);
+        self.level > RequestLevel::NoSpare && (self.level, self.nominal_seconds()) > (other.level, limit)
     }
 
     pub fn has_failures(self) -> bool {
-        self.level >= RequestLevel::SomeFail
+        self.level.has_failures()
     }
 }
 
 impl Outcome {
-    pub(super) fn of(event: Event, RecordedRun { lanes, harm, .. }: &RecordedRun) -> Self {
-        let are_dropped = lanes.lines.spans(lanes.end + 1).any(|(_, mark)| mark.level == LineLevel::Dropped);
-        let lines = match harm.lines {
-            LineHarm::AllLost => LineOutcome::AllLost,
-            LineHarm::UnflushedLost => LineOutcome::UnflushedLost,
-            _ if are_dropped => LineOutcome::Dropped,
-            LineHarm::Unknown => LineOutcome::Unknown,
-            LineHarm::EarlierHidden => LineOutcome::Hidden,
-            LineHarm::NewHidden => LineOutcome::NewHidden,
-            LineHarm::None => LineOutcome::Safe,
-        };
-        let mut queries = RequestOutcome::of(lanes, RequestKind::Queries);
-        if event == Event::ObjectStoreOutage && lines == LineOutcome::Hidden {
-            queries.level = queries.level.max(RequestLevel::Incomplete);
+    pub const fn requests(self, kind: RequestKind) -> RequestOutcome {
+        match kind {
+            RequestKind::Pushes => self.pushes,
+            RequestKind::Queries => self.queries,
         }
-        Self { lines, pushes: RequestOutcome::of(lanes, RequestKind::Pushes), queries }
     }
 
-    /// What fails goes on failing for at least this long.
-    pub(super) fn lasting(mut self, secs: u64) -> Self {
-        for requests in [&mut self.pushes, &mut self.queries].into_iter().filter(|it| it.has_failures()) {
-            requests.failing_seconds = requests.failing_seconds.max(secs);
-        }
-        if self.pushes.has_failures() && secs > CLIENT_PATIENCE_SECS as u64 {
-            self.lines = self.lines.max(LineOutcome::Dropped);
-        }
+    /// As the released JSON has it.
+    pub const fn with_nominal_seconds(mut self) -> Self {
+        self.pushes.failing_seconds = self.pushes.nominal_seconds();
+        self.queries.failing_seconds = self.queries.nominal_seconds();
         self
     }
 

@@ -6,12 +6,14 @@ use ringside_cluster::facts::LineHarm;
 use ringside_draw::rollout::{LineMark, PodLane, RequestMark, RolloutLanes, Track};
 use ringside_draw::timeline::LineLevel;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{ChunkStorage, IngesterPhase, LineAccount, LineWatcher, RunSpec, sort};
+use ringside_engine::internal::{IngesterPhase, LineAccount, LineWatcher, RunSpec, sort};
 use ringside_engine::sim::Simulation;
-use ringside_engine::sim::experiment::rolling_update::{RequestKind, RolloutOutcome};
+use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RequestKind, RolloutOutcome};
 
+use super::course::{Course, Moment};
 use super::harm::{Harm, HiddenLines};
-use super::lines::{level_of, share_at};
+use super::lines::{LineVerdict, level_of, share_at};
+use super::outcome::{LineOutcome, RequestLevel};
 
 /// The lines of a larger ring are counted with fewer tokens for each ingester.
 const MAX_COUNTED_TOKENS: usize = 2_048;
@@ -21,7 +23,8 @@ const MAX_LOOKS: u64 = 75;
 
 pub(super) struct Recorder {
     lanes: RolloutLanes,
-    chunks: ChunkStorage,
+    pub(super) course: Course,
+    lines: LineVerdict,
     lost_share: f64,
     hidden: Option<HiddenLines>,
     has_uncounted_lines: bool,
@@ -42,7 +45,8 @@ impl Recorder {
         let is_large = tokens_each < cluster.options.lifecycler.num_tokens;
         Self {
             lanes: RolloutLanes::default(),
-            chunks: cluster.settings.chunks,
+            course: Course::default(),
+            lines: LineVerdict::default(),
             lost_share: 0.0,
             hidden: None,
             has_uncounted_lines: false,
@@ -74,11 +78,17 @@ impl Recorder {
 
         let mark = |has_spare| if has_spare { RequestMark::Works } else { RequestMark::NoSpare };
         let query_spare = account.query_plans().iter().map(|plan| plan.spare).min();
-        self.lanes.pushes.set(second, mark(account.do_pushes_have_spare()));
+        let has_push_spare = account.do_pushes_have_spare();
+        self.lanes.pushes.set(second, mark(has_push_spare));
         self.lanes.queries.set(second, query_spare.map_or(RequestMark::Retried, |spare| mark(spare > 0)));
         if self.watcher.has_changed(&account) {
             self.count_lines(&account, second);
         }
+
+        let level = |has_spare| if has_spare { RequestLevel::Work } else { RequestLevel::NoSpare };
+        let queries = query_spare.map_or(RequestLevel::Retried, |spare| level(spare > 0));
+        let moment = Moment::new(simulation, [level(has_push_spare), queries], self.lines);
+        self.course.record(self.start + Duration::from_secs(second), moment);
     }
 
     /// Looks ahead at a wait that `simulation` is about to skip.
@@ -103,11 +113,13 @@ impl Recorder {
     fn count_lines(&mut self, account: &LineAccount<'_>, second: u64) {
         let Some(shares) = self.watcher.shares(account) else {
             self.has_uncounted_lines = true;
+            self.lines = LineVerdict::UNKNOWN;
             return self
                 .lanes
                 .lines
                 .set(second, LineMark { level: LineLevel::Unknown, share: 1.0, has_earlier: true });
         };
+        self.lines = LineVerdict::of(&shares, account);
         let level = level_of(&shares, account);
         let share = share_at(level, &shares);
         let first_second = self.start.since(Instant::START).as_secs() as i64 - self.skipped_secs as i64;
@@ -132,12 +144,16 @@ impl Recorder {
         }
     }
 
-    pub(super) fn finish(self, outcome: &RolloutOutcome) -> (RolloutLanes, Harm) {
+    /// Gives the `failures` of pushes their exact shares.
+    pub(super) fn finish(
+        self,
+        outcome: &RolloutOutcome,
+        failures: &mut [FailurePeriod],
+    ) -> (RolloutLanes, Harm) {
         let Self { mut lanes, mut hidden, unwritable, lost_share, .. } = self;
         let mut unwritable_share = self.max_unwritable_share;
         sort::by_key(&mut lanes.pods, |pod| pod.set);
-        lanes.failures.clone_from(&outcome.failing);
-        for period in lanes.failures.iter_mut().filter(|period| period.what == RequestKind::Pushes) {
+        for period in failures.iter_mut().filter(|period| period.what == RequestKind::Pushes) {
             let during = unwritable
                 .spans(period.to.as_secs())
                 .filter(|(seconds, _)| seconds.end > period.from.as_secs());
@@ -147,6 +163,7 @@ impl Recorder {
             }
             unwritable_share = unwritable_share.max(period.share);
         }
+        lanes.failures = failures.to_vec();
         if let Some(hidden) = &mut hidden {
             for (seconds, mark) in lanes.lines.spans(lanes.end + 1) {
                 hidden.is_lasting = mark.level == LineLevel::Hidden;
@@ -156,7 +173,7 @@ impl Recorder {
             }
         }
         let lines = match hidden {
-            _ if lost_share > 0.0 && self.chunks == ChunkStorage::Filesystem => LineHarm::AllLost,
+            _ if self.lines.outcome == LineOutcome::AllLost => LineHarm::AllLost,
             _ if lost_share > 0.0 => LineHarm::UnflushedLost,
             _ if self.has_uncounted_lines => LineHarm::Unknown,
             Some(hidden) if hidden.has_earlier || hidden.is_lasting => LineHarm::EarlierHidden,

@@ -2,7 +2,7 @@
 
 use ringside_cluster::facts::OTHER_TARGETS;
 pub use ringside_cluster::facts::{Chart, Mode};
-use ringside_cluster::shape::omissions::{describe_omissions, describe_updates};
+use ringside_cluster::shape::omissions::{describe_risks, describe_updates};
 use ringside_cluster::shape::presets::DESCRIBED_NAME;
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::base::text::join_sentences;
@@ -46,11 +46,20 @@ pub fn to_cluster(shape: ClusterShape) -> Cluster {
 
 /// The cluster with all its pods, ready and with clients, and with nothing scripted.
 pub fn to_run(shape: ClusterShape) -> RunSpec {
+    let mut spec = to_cluster(shape).to_spec();
+    add_other_pods(shape, &mut spec.options.groups);
+    spec.name = DESCRIBED_NAME.into();
+    spec.title = "Your cluster".into();
+    spec.about = join_sentences([&*describe_risks(shape), &describe_updates(shape)]);
+    spec.until = GoDuration::secs(600);
+    spec
+}
+
+/// Gives a run all pods without an ingester, of which an outcome only needs a few.
+pub fn add_other_pods(shape: ClusterShape, groups: &mut Vec<PodGroup>) {
     /// More pods of one kind would only slow the run down.
     const MAX_OTHER_PODS: u16 = 10;
 
-    let mut spec = to_cluster(shape).to_spec();
-    let groups = &mut spec.options.groups;
     for (target, count) in OTHER_TARGETS.into_iter().zip(shape.other_pods) {
         let Some(count @ 1..) = count else { continue };
         let count = count.min(MAX_OTHER_PODS).into();
@@ -60,12 +69,6 @@ pub fn to_run(shape: ClusterShape) -> RunSpec {
             None => groups.push(pod_group(target, count)),
         }
     }
-
-    spec.name = DESCRIBED_NAME.into();
-    spec.title = "Your cluster".into();
-    spec.about = join_sentences([&*describe_omissions(shape, spec.settings), &describe_updates(shape)]);
-    spec.until = GoDuration::secs(600);
-    spec
 }
 
 fn pod_group(target: Target, count: usize) -> PodGroup {
@@ -112,6 +115,9 @@ impl Release {
             Options { groups: sets.iter().map(|set| set.group.clone()).collect(), ..Options::default() };
         options.lifecycler.persist_tokens = true;
         options.deployment.restart_backoff = GoDuration::ZERO;
+        // By default, the chart's memberlist Service lists no pod before it is Ready. In the other modes, some always is.
+        options.dns.publish_not_ready_addresses =
+            !self.shape.platform.is_kubernetes() || self.shape.mode() != Mode::SingleBinary;
 
         let mut cluster = Cluster { sets, ..Cluster::of(self.shape, options) };
         if self.is_manual {

@@ -77,7 +77,11 @@ impl Upgrade {
             deployment.readiness_period,
         ];
         let batch_count = if self.restarts_pods() { self.to.batches().len().max(1) } else { 1 };
-        waits.iter().fold(SLACK, |sum, wait| sum + wait.0.min(MAX_WAIT)) * batch_count as u32
+        // It takes two kills to show a crash loop.
+        let kills =
+            2 * self.from.settings.liveness_limit.map_or(Duration::ZERO, |limit| limit.0.min(MAX_WAIT));
+        (waits.iter().fold(SLACK, |sum, wait| sum + wait.0.min(MAX_WAIT)) * batch_count as u32)
+            .max(kills + SLACK)
     }
 
     /// All batches of a rollout behave alike, so this simulates a sample, and repeats what happens there.
@@ -91,7 +95,7 @@ impl Upgrade {
         script.cluster.seed = seed;
         let mut run = cache.run(script)?;
         let [total, simulated] = [self, &sample].map(|upgrade| upgrade.to.batches().len() as u32);
-        if self.restarts_pods() && total > simulated {
+        if self.restarts_pods() && total > simulated && run.judge().awaits.is_none() {
             extrapolate(&mut run.outcome, total, simulated);
             extrapolate(&mut run.first_tries, total, simulated);
         }

@@ -8,7 +8,7 @@ pub use crate::base::go::json::{OptionalTime, OrNull, UnixSeconds, parse_go_time
 pub use crate::base::numbers::{format_short_number, format_whole_percent, parse_number};
 pub use crate::dskit::ring::partition_json::{PartitionStateJson, parse_partition_state};
 pub use crate::loki::load::{LoadChange, key_shares, sample_keys};
-pub use crate::loki::query_retry::DEFAULT_TRIES;
+pub use crate::loki::query_retry::{DEFAULT_TRIES, retry_window};
 pub use crate::sim::clients::requests::QUERY_TIMEOUT;
 pub use crate::sim::clients::service::StaleEndpoint;
 pub use crate::sim::clients::traced::{IngesterOutcome, TracedRequest};

@@ -39,7 +39,6 @@ use ringside_cluster::shape::presets::DESCRIBED_NAME;
 use ringside_draw::geometry::{Point, Size};
 use ringside_draw::ring::RingView;
 use ringside_draw::scene::Scene;
-use ringside_draw::sheet::Verdict;
 use ringside_draw::snapshot::{Milestone, ProcessState};
 use ringside_draw::{Hover, Interaction};
 use ringside_engine::base::text::join_sentences;
@@ -48,7 +47,7 @@ use ringside_engine::internal::RunStep;
 use ringside_engine::loki::Labels;
 use ringside_engine::loki::service::Availability;
 use ringside_engine::sim::{Command, GoDuration, Pod, Simulation};
-use ringside_simulator::narration::summary::list_verdicts;
+use ringside_simulator::narration::summary::Stretch;
 use ringside_simulator::narration::{describe_activity, narrate};
 use ringside_simulator::playback::run_until::StopCondition;
 use ringside_simulator::playback::{FrameResult, Simulator, SimulatorError};
@@ -127,9 +126,9 @@ impl Figure {
         join_sentences([caption, &prelude::describe_assumptions(self.simulation()), omissions])
     }
 
-    #[doc(hidden)]
-    pub fn verdict_rows(&self) -> Vec<Verdict> {
-        list_verdicts(self.branch(), &self.diagram)
+    /// From `start` to the instant that the figure shows.
+    pub(crate) fn stretch(&self, start: Instant) -> Stretch<'_> {
+        Stretch::new(self.branch(), &self.diagram, start)
     }
 
     pub fn now(&self) -> Instant {

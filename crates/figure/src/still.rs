@@ -4,7 +4,7 @@ use ringside_draw::geometry::Size;
 use ringside_draw::scene::Scene;
 use ringside_draw::sheet::{MARGIN, Sheet};
 use ringside_engine::base::text::{capitalize, join_sentences};
-use ringside_simulator::narration::summary::{describe_cluster, qualify_lines};
+use ringside_simulator::narration::summary::describe_cluster;
 use ringside_simulator::share::outage_picture::{OutagePainter, Picture};
 
 use super::Figure;
@@ -49,9 +49,9 @@ pub fn frame_picture(picture: Picture, view: &str, figure: &Figure, caption: &st
     sheet.add_picture(&picture.scene, picture.size);
     // That picture is about the whole run, and has its own verdicts.
     if view != "outage" {
-        sheet.add_verdicts(&figure.verdict_rows());
+        sheet.add_verdicts(&figure.stretch(figure.now()).verdicts());
     }
-    let qualifier = qualify_lines(figure.branch()).unwrap_or_default();
+    let qualifier = &join_sentences(figure.stretch(figure.now()).notes().iter().map(String::as_str));
     let assumptions = figure.caption_with_assumptions("");
     sheet.add_notes(&join_distinct(&assumptions, qualifier), CREDIT);
 

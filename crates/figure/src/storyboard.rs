@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use ringside_change::outcome::Outcome;
 use ringside_draw::geometry::{Point, Size};
 use ringside_draw::palette::Role;
 use ringside_draw::pods::picture::Tile;
@@ -11,7 +12,7 @@ use ringside_draw::sheet::{MARGIN, Sheet, Tone, Verdict};
 use ringside_draw::svg::{SvgColours, render_svg};
 use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_engine::base::time::{DurationStyle, Instant};
-use ringside_simulator::narration::summary::{describe_cluster, qualify_lines};
+use ringside_simulator::narration::summary::describe_cluster;
 use ringside_simulator::pods::strip::make_strip;
 use ringside_simulator::share::outage_picture::Picture;
 use serde_json::{Value, json};
@@ -40,6 +41,8 @@ pub struct Panel {
     caption: String,
     elapsed: Duration,
     content: Content,
+    /// Of the whole step.
+    pub outcome: Outcome,
     pub verdicts: Vec<Verdict>,
 }
 
@@ -107,12 +110,16 @@ impl Storyboard {
             }
             None => Content::Cards(make_strip(self.figure.simulation(), self.figure.branch().record())),
         };
-        self.notes = join_distinct(&self.notes, qualify_lines(self.figure.branch()).unwrap_or_default());
+        let step = self.figure.stretch(self.times[index]);
+        for note in step.notes() {
+            self.notes = join_distinct(&self.notes, &note);
+        }
         self.panels.push(Panel {
             caption: self.captions[index].clone(),
             elapsed: Duration::from_secs(self.figure.now().since(self.times[0]).as_secs()),
             content,
-            verdicts: self.figure.verdict_rows(),
+            outcome: step.outcome,
+            verdicts: step.verdicts(),
         });
         if let Some(next_end) = self.times.get(index + 2) {
             self.figure.seek(*next_end);

@@ -1,5 +1,6 @@
 //! Compares the cluster before and after a change, including how many losses each ring tolerates.
 
+use ringside_change::outcome::Outcome;
 use ringside_change::tolerance::{LossImpact, RingMember, Rings};
 use ringside_change::upgrade::Upgrade;
 use ringside_cluster::endpoints::ring::RingPage;
@@ -29,6 +30,8 @@ use super::values::ValueEffects;
 pub(super) struct SimulatedUpgrade {
     pub(super) upgrade: Upgrade,
     pub(super) outcome: RolloutOutcome,
+    /// Its run doesn't follow the log lines.
+    pub(super) verdict: Outcome,
     /// For how long queries only succeed because the query frontend retries them.
     pub(super) slow_queries: std::time::Duration,
     /// The query string of a link that opens the run in the simulator.

@@ -284,6 +284,7 @@ impl PlanContext {
         let plan = Plan { link, ..Plan::new(&comparison, remedy, false) };
         concerns.retain(|concern| comparison.old.is_some() || concern.is_fatal);
         let mut review = PlanReview::new(plan, steps, &concerns, gate);
+        review.outcome = comparison.simulation.as_ref().map(|simulation| simulation.verdict);
         review.upgrade = comparison.simulation.map(|simulation| simulation.upgrade);
         Ok(review)
     }

@@ -109,12 +109,12 @@ impl ChangeRoute {
                 group.zones.push("zone-default".into());
             }
         }
-        if !end.has_volumes {
-            cluster.options.ingester.wal_replay = GoDuration::ZERO;
-        }
+        // A run has one probe, and only the pods that a step starts meet it.
+        cluster.settings.liveness_limit = self.end().cluster(1).settings.liveness_limit;
         // A run has one storage. What was flushed and indexed before a copy outlasts its disk, as in an object store.
         if self.copies_chunks() {
             cluster.settings.chunks = ChunkStorage::ObjectStore;
+            cluster.settings.folders = None;
         }
         cluster.options.lifecycler.rings.clear();
         cluster.options.ingester.flush_after = GoDuration::secs(end.max_chunk_age_secs);

@@ -1,37 +1,15 @@
 //! Words what a cluster has and no run shows, so that every page names it in the same way.
 
 use ringside_engine::base::text::{join_sentences, plural};
-use ringside_engine::internal::{
-    Change, ChunkStorage, Omission, RunAction, RunSettings, run_settings, run_steps,
-};
-use ringside_engine::sim::{Command, Simulation, Target};
+use ringside_engine::internal::{Lifetime, Omission};
+use ringside_engine::sim::Target;
 
 use super::{ClusterShape, Strategy};
-use crate::facts::{
-    ChunkStore, ClaimDeletion, Minio, Mode, Newer, OTHER_TARGETS, Recovery, Storage, Unmounted,
-};
+use crate::facts::{ClaimDeletion, Minio, Mode, Newer, OTHER_TARGETS, Recovery};
 
 const SHARED_DISK: &str =
     "The chunks are on a disk. Unless all pods share it, queries can’t read all flushed lines.";
-pub const CONTAINER_FILES: &str =
-    "Loki keeps logs in a folder without a mount, which even a crash deletes. That isn’t simulated.";
-
-/// The run's omission, if it matters to what has happened so far.
-pub fn find_omission(simulation: &Simulation) -> Option<Omission> {
-    let omission = run_settings(simulation).omission?;
-    let past = run_steps(simulation).iter().filter(|step| step.instant() <= simulation.now());
-    let mut actions = past.map(|step| &step.action);
-    let matters = match omission {
-        Omission::UnreadValues | Omission::UnknownStorage | Omission::SharedDisk => true,
-        Omission::ChunkVolume => actions.any(|it| matches!(it, RunAction::Change(Change::LoseDisk { .. }))),
-        Omission::ContainerFiles => actions.any(|it| matches!(it, RunAction::Command(Command::Kill { .. }))),
-        Omission::LivenessProbe => actions.any(|action| {
-            use Command::{OperatorRollout, Rollout, Start};
-            matches!(action, RunAction::Command(Start { .. } | Rollout { .. } | OperatorRollout { .. }))
-        }),
-    };
-    matters.then_some(omission)
-}
+const CONTAINER_FILES: &str = "Loki keeps logs in a folder without a mount, which even a crash deletes.";
 
 pub const fn explain_omission(omission: Omission) -> &'static str {
     match omission {
@@ -50,23 +28,14 @@ pub const fn explain_omission(omission: Omission) -> &'static str {
     }
 }
 
-/// What can cost logs apart from the simulated events.
+/// What can cost logs, for a page that doesn't run every event.
 pub fn describe_risks(shape: ClusterShape) -> String {
-    let minio = match shape.minio {
-        Minio::Off => "",
-        Minio::OnClaims => "All stored logs depend on MinIO’s disks.",
-        Minio::Ephemeral => "A restart of MinIO loses all stored logs.",
-    };
-    let sharing = if shape.needs_shared_disk() { SHARED_DISK } else { "" };
-    let mounts = if shape.unmounted() == Unmounted::Nothing { "" } else { CONTAINER_FILES };
     join_sentences([
-        minio,
-        sharing,
-        mounts,
+        &describe_omissions(shape),
+        describe_folders(shape),
         describe_claims(shape),
         describe_recovery(shape),
         &describe_liveness(shape),
-        &describe_newer(shape),
     ])
 }
 
@@ -116,7 +85,7 @@ pub fn describe_liveness(shape: ClusterShape) -> String {
     match shape.liveness_limit_secs {
         0 => String::new(),
         secs => format!(
-            "A probe kills a pod that isn’t Ready after {secs}\u{202f}s, so a longer WAL replay never ends. That isn’t simulated."
+            "A probe kills a pod that isn’t Ready after {secs}\u{202f}s, so a longer WAL replay never ends."
         ),
     }
 }
@@ -124,9 +93,9 @@ pub fn describe_liveness(shape: ClusterShape) -> String {
 const fn describe_recovery(shape: ClusterShape) -> &'static str {
     match shape.recovery {
         Recovery::InPlace => "",
-        Recovery::Deployment => "Your Deployment replaces the pod of a silent node. That isn’t simulated.",
+        Recovery::Deployment => "Your Deployment replaces the pod of a silent node.",
         Recovery::RollingDeployment => {
-            "Your Deployment replaces the pod of a silent node, and in an upgrade starts the new pod first. That isn’t simulated."
+            "Your Deployment replaces the pod of a silent node, and in an upgrade starts the new pod first."
         }
         Recovery::AfterCrash => "After a reboot, Loki stays down until you start it.",
         Recovery::ByHand => "After a crash or a reboot, Loki stays down until you start it.",
@@ -141,14 +110,30 @@ pub fn describe_claims(shape: ClusterShape) -> &'static str {
     }
 }
 
-/// The risks, and where a run with these settings keeps lines differently from the cluster.
-pub fn describe_omissions(shape: ClusterShape, settings: RunSettings) -> String {
-    let disks = if shape.storage != Storage::ObjectStore && settings.chunks == ChunkStorage::ObjectStore {
-        "This run shows an object store in place of your disks. In your cluster, a lost disk also takes its older logs."
-    } else if shape.has_volumes && shape.chunks() == ChunkStore::Ephemeral {
-        "A simulated pod has only one disk, so here the WAL goes together with the chunks."
+/// What a run of this cluster leaves out.
+pub fn describe_omissions(shape: ClusterShape) -> String {
+    let sharing = if shape.needs_shared_disk() { SHARED_DISK } else { "" };
+    join_sentences([describe_minio(shape), sharing, &describe_newer(shape)])
+}
+
+const fn describe_minio(shape: ClusterShape) -> &'static str {
+    match shape.minio {
+        Minio::Off => "",
+        Minio::OnClaims => "All stored logs depend on MinIO’s disks.",
+        Minio::Ephemeral => "A restart of MinIO loses all stored logs.",
+    }
+}
+
+/// What sets the cluster's folders apart from a volume or an emptyDir.
+pub fn describe_folders(shape: ClusterShape) -> &'static str {
+    let folders = shape.folders();
+    if folders.has(Lifetime::Process) {
+        "Loki keeps logs in a folder that is emptied whenever it stops, such as a tmpfs."
+    } else if folders.has(Lifetime::Container) && shape.crash_ends(Lifetime::Container) {
+        CONTAINER_FILES
+    } else if folders.has(Lifetime::Node) && shape.platform.is_kubernetes() && !shape.is_pinned {
+        "Loki keeps logs in a folder of its node. On another node, it starts without them, and even an upgrade can move it."
     } else {
         ""
-    };
-    join_sentences([disks, &describe_risks(shape)])
+    }
 }

@@ -127,6 +127,17 @@ pub struct Request {
     pub took: Duration,
     /// The ingesters whose response, or timeout, took a noticeable time.
     pub waits: Vec<(Arc<str>, Duration)>,
+    pub remark: Option<Remark>,
+}
+
+/// What the response itself doesn't show.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Remark {
+    LacksLines,
+    /// The query frontend tries again, so the client still waits.
+    Retried,
+    /// A part is down that the simulated query doesn't pass.
+    NotSimulated,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

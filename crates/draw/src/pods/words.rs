@@ -7,8 +7,8 @@ use ringside_engine::internal::ObjectStoreFault;
 use ringside_engine::sim::{StoreKind, Target};
 
 use super::picture::{
-    Area, Mark, PodCard, PodStatus, PodsPicture, Quorum, Request, RequestKind, RequestOutcome, RingUse, Tile,
-    Workload,
+    Area, Mark, PodCard, PodStatus, PodsPicture, Quorum, Remark, Request, RequestKind, RequestOutcome,
+    RingUse, Tile, Workload,
 };
 use crate::palette::Role;
 
@@ -263,7 +263,11 @@ impl Request {
         };
         let need = |Quorum { needed, .. }, word| note(format!("{needed} {} {word}", is_or_are(needed)));
         let error = |quorum, verb| {
-            [failure("500 error", &count(quorum, verb)), vec![need(quorum, "needed")]].concat()
+            let response = match self.remark {
+                Some(Remark::Retried) => ("Retrying".into(), Role::Warn),
+                _ => ("500 error".into(), Role::Bad),
+            };
+            vec![response, note(count(quorum, verb)), need(quorum, "needed")]
         };
         match self.outcome {
             RequestOutcome::Succeeded(quorum) => {
@@ -271,6 +275,11 @@ impl Request {
                     vec![(success.into(), Role::Ink), note(count(quorum, verb)), need(quorum, "enough")];
                 if self.took.as_secs() > 0 {
                     lines[2] = (format!("took {}", DurationStyle::Short.format(self.took)), Role::Warn);
+                }
+                match self.remark {
+                    Some(Remark::LacksLines) => lines[2] = ("lacks some logs".into(), Role::Warn),
+                    Some(Remark::NotSimulated) => lines[0] = ("May fail".into(), Role::Warn),
+                    Some(Remark::Retried) | None => {}
                 }
                 if self.kind == RequestKind::Query && store == Some(ObjectStoreFault::Everything) {
                     lines[2] = ("lacks older logs".into(), Role::Warn);

@@ -2,8 +2,7 @@
 
 use std::ops::Range;
 
-use ringside_engine::internal::sort;
-use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RequestKind};
+use ringside_engine::sim::experiment::rolling_update::RequestKind;
 
 use super::lanes::{LineMark, RequestMark, RolloutLanes, Track};
 use crate::timeline::requests::{BarLook, FAILING, PARTLY_FAILING, QUIET, WARNING};
@@ -20,19 +19,6 @@ pub(super) struct Bar {
 }
 
 impl RolloutLanes {
-    /// Makes one period of each kind's failures. Clients only sample a fault that fails some requests, which leaves gaps.
-    pub fn join_failures(&mut self) {
-        sort::by_key(&mut self.failures, |period| (period.what, period.from));
-        self.failures.dedup_by(|next, joined| {
-            if next.what == joined.what {
-                let weight = |period: &FailurePeriod| period.share * (period.to - period.from).as_secs_f64();
-                joined.share = (weight(joined) + weight(next)) / (next.to - joined.from).as_secs_f64();
-                joined.to = next.to;
-            }
-            next.what == joined.what
-        });
-    }
-
     pub fn request_marks(&self, kind: RequestKind) -> Track<RequestMark> {
         let track = if kind == RequestKind::Pushes { &self.pushes } else { &self.queries };
         // A track has the state at the end of each second.

@@ -87,14 +87,6 @@ impl<T: Copy + PartialEq> Track<T> {
         spans.filter(|(seconds, _)| !seconds.is_empty())
     }
 
-    /// Gives these seconds another value.
-    pub fn cover(&mut self, seconds: &Range<u64>, value: T) {
-        let changes = self.0.iter().map(|(second, _)| *second).chain([seconds.start, seconds.end]);
-        *self = Self::sample(changes.collect(), |second| {
-            if seconds.contains(&second) { value } else { self.at(second).unwrap_or(value) }
-        });
-    }
-
     /// A track that can only change at these seconds.
     pub(super) fn sample(mut seconds: Vec<u64>, value_at: impl Fn(u64) -> T) -> Self {
         let mut track = Self::default();

@@ -15,7 +15,7 @@ const MAX_BACKOFF: Duration = Duration::from_secs(5);
 pub const DEFAULT_TRIES: u8 = 5;
 
 /// The shortest time from the first to the last of `tries` tries.
-pub(crate) fn retry_window(tries: u8) -> Duration {
+pub fn retry_window(tries: u8) -> Duration {
     retry_waits(tries).sum()
 }
 

@@ -11,7 +11,7 @@ use ringside_engine::internal::{Change, ObjectStoreFault, RunAction, RunStep, ru
 use ringside_engine::sim::{Command, GoDuration, Pod, Simulation};
 use ringside_simulator::actions::menu::SLOW_DELAY;
 
-const CHOICES: &str = "kill POD, stop POD, start POD, restart POD, pause POD, resume POD, forget POD, lose zone ZONE, \
+const CHOICES: &str = "kill POD, stop POD, start POD, restart POD, recover POD, pause POD, resume POD, forget POD, lose zone ZONE, \
 lose the disk of POD, fill the disk of POD, free the disk of POD, slow down POD, speed up POD, cut POD, cut POD from POD, \
 heal, roll out, scale to NUMBER, stop the store, start the store, stop the object store, start the object store";
 const OTHER_CHOICES: &str =
@@ -65,6 +65,7 @@ impl Context<'_> {
             [verb @ ("kill" | "lose"), pod] => Command::Kill { pod: pod.into(), dark: verb == "lose" },
             ["stop", pod] => Command::Terminate { pod: pod.into() },
             ["start", pod] => Command::Start { pod: pod.into(), rename: None, address: None },
+            ["recover", pod] => return change(Change::Recover { pod: pod.into() }),
             ["pause", pod] => Command::Pause { pod: pod.into() },
             ["resume", pod] => Command::Resume { pod: pod.into() },
             ["forget", pod] => return self.forget(pod),
@@ -233,9 +234,8 @@ impl Context<'_> {
                     Command::Kill { pod, .. } | Command::Terminate { pod } | Command::Pause { pod },
                 )
                 | RunAction::Change(Change::LoseDisk { pod }) => (pod.clone(), 0),
-                RunAction::Command(Command::Start { pod, .. } | Command::Resume { pod }) => {
-                    (pod.clone(), usize::MAX)
-                }
+                RunAction::Command(Command::Start { pod, .. } | Command::Resume { pod })
+                | RunAction::Change(Change::Recover { pod }) => (pod.clone(), usize::MAX),
                 RunAction::Command(Command::Scale { group, count }) => (format!("group:{group}"), *count),
                 _ => continue,
             };

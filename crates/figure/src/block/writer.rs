@@ -120,6 +120,7 @@ fn write_action(action: &RunAction) -> Option<String> {
         }
         RunAction::Command(Command::Heal {}) => return Some("heal".to_owned()),
         RunAction::Command(Command::Store { down }) => (if *down { "stop" } else { "start" }, "the store"),
+        RunAction::Change(Change::Recover { pod }) => ("recover", &**pod),
         RunAction::Change(Change::LoseDisk { pod }) => ("lose the disk of", &**pod),
         RunAction::Change(Change::Slow { pod, delay: SLOW_DELAY }) => ("slow down", &**pod),
         RunAction::Change(Change::Slow { pod, delay: GoDuration::ZERO }) => ("speed up", &**pod),

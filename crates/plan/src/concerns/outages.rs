@@ -2,7 +2,9 @@
 
 use std::time::Duration;
 
+use ringside_change::outcome::Unsimulated;
 use ringside_change::tolerance::LossImpact;
+use ringside_change::words::{describe_until, explain_repair};
 use ringside_cluster::platform::safe_name_or;
 use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_engine::base::time::DurationStyle;
@@ -11,7 +13,7 @@ use ringside_engine::sim::experiment::rolling_update::RequestKind;
 use super::concern::{Concern, regression};
 use super::lost_logs::describe_removal_from;
 use crate::DEFAULT_STREAMS_PER_PUSH;
-use crate::comparison::ClusterComparison;
+use crate::comparison::{ClusterComparison, SimulatedUpgrade};
 use crate::deployment::RolloutStrategy;
 use crate::report::format::{describe_failing_requests, describe_share};
 use crate::report::{side_effects, table};
@@ -21,6 +23,10 @@ use crate::step::Step;
 /// Requests that fail while pods restart.
 pub(super) fn requests_interrupted(comparison: &ClusterComparison) -> Option<Concern> {
     let new = &comparison.new;
+    let unsimulated = comparison.simulation.as_ref().and_then(|run| run.verdict.unsimulated);
+    if let Some(concern) = comparison.simulation.as_ref().and_then(crash_loop) {
+        return Some(concern);
+    }
     // Each pair holds the fraction of queries or streams that fail, and for how many seconds. The duration is
     // 0 without a simulation.
     let (query_failures, stream_failures) = match &comparison.simulation {
@@ -41,6 +47,9 @@ pub(super) fn requests_interrupted(comparison: &ClusterComparison) -> Option<Con
     }
     let upgrade_phrase = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
     let (summary, extra_note) = describe_interruption(comparison, query_failures, stream_failures);
+    if let Some(part) = unsimulated {
+        return Some(pods_overlap(comparison, part, upgrade_phrase, &summary));
+    }
     let (old_count, new_count) = comparison.ingester_counts;
     let removed_set = comparison.current().sets_missing_from(new).find(|set| set.count > 1);
     let only_shrinks = comparison.strategy == RolloutStrategy::NoRestart && new_count < old_count;
@@ -74,6 +83,35 @@ pub(super) fn requests_interrupted(comparison: &ClusterComparison) -> Option<Con
         ..regression("outage", format!("{upgrade_phrase} stops {summary}"), explanation)
     };
     Some(concern.usual_if(comparison.fails_like_any_restart(), "restart-outage"))
+}
+
+/// It is never a usual cost of a restart, because the cluster doesn't recover from it.
+fn crash_loop(run: &SimulatedUpgrade) -> Option<Concern> {
+    let repair = run.verdict.awaits?;
+    let effect = if run.verdict.has_failures() { "requests fail" } else { "the rollout stalls" };
+    let mut summary = format!("{effect} {}", describe_until(repair));
+    if let Some(time) = run.verdict.rests_on {
+        summary += &format!(", {}", time.describe_for(&run.upgrade.from.options));
+    }
+    let step = "Remove the liveness probe, or give it more time than your longest WAL replay.";
+    Some(regression("crash-loop", summary, explain_repair(repair)).with_steps(&[step, "Merge."]))
+}
+
+/// A Deployment starts the successor of the only pod first. `failures` are those of stopping that pod first.
+fn pods_overlap(comparison: &ClusterComparison, part: Unsimulated, upgrade: &str, failures: &str) -> Concern {
+    let concern = if part == Unsimulated::SharedVolume {
+        let explanation = format!("At best, it stops {failures}. {}", part.explain());
+        regression(
+            "outage",
+            format!("in {upgrade}, the new pod waits for the volume or shares the WAL"),
+            explanation,
+        )
+        .with_steps(&["Set the Deployment’s strategy to Recreate.", "Merge in a quiet moment."])
+    } else {
+        let summary = format!("requests may fail briefly in {upgrade}");
+        Concern { is_unavoidable: true, ..regression("outage", summary, part.explain()) }
+    };
+    concern.usual_if(comparison.fails_like_any_restart(), "restart-outage")
 }
 
 /// Returns a phrase for the requests that fail most, and sentences about the others. Each pair is a failing

@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use ringside_change::outcome::Outcome;
 use ringside_change::upgrade::Upgrade;
 use ringside_engine::base::document::{Document, Style};
 use ringside_engine::base::markdown;
@@ -24,6 +25,7 @@ pub struct PlanReview {
     findings: Vec<GatedFinding>,
     /// What was simulated, for the picture.
     pub(crate) upgrade: Option<Upgrade>,
+    pub(crate) outcome: Option<Outcome>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -55,12 +57,24 @@ impl PlanReview {
             summary: concern.summary.trim_end_matches('.').to_owned(),
             passes: gate.lets_pass(concern.key, concern.scope),
         };
-        Self { plan, steps, findings: concerns.iter().map(to_finding).collect(), upgrade: None }
+        Self {
+            plan,
+            steps,
+            findings: concerns.iter().map(to_finding).collect(),
+            upgrade: None,
+            outcome: None,
+        }
     }
 
     /// The verdict without the findings that the gate lets pass. It decides the exit status.
     pub fn gated_verdict(&self) -> PlanVerdict {
         worst_verdict(self.findings.iter().filter(|finding| !finding.passes).map(|finding| finding.verdict))
+    }
+
+    /// What the rollout does to requests, if it was simulated. The findings say what it does to log lines.
+    #[doc(hidden)]
+    pub const fn outcome(&self) -> Option<Outcome> {
+        self.outcome
     }
 
     pub fn to_json(&self) -> Value {

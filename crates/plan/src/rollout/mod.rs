@@ -58,6 +58,7 @@ impl ClusterComparison {
         let mut from = new.to_cluster(shape, sets.collect());
         // A time that the user states also counts without a volume.
         from.options.ingester.wal_replay = GoDuration::secs(self.wal_replay_secs());
+        from.settings.skips_empty_wal = self.settings.count("wal_replay").is_none();
         // The query frontend of a single binary stops with its ingester.
         let keeps_frontend = new.facts.files.groups.iter().any(|group| !group.target.has_ingester())
             || count_before.min(count_after) > 1;
@@ -94,6 +95,7 @@ impl ClusterComparison {
             .filter(|link| link.len() <= MAX_LINK_LEN);
         Some(SimulatedUpgrade {
             slow_queries: run.slow_queries(),
+            verdict: run.judge(),
             outcome: run.outcome,
             simulator_link,
             upgrade,

@@ -4,6 +4,7 @@ use ringside_engine::dskit::ring::Ring;
 use ringside_engine::internal::{
     ObjectStoreFault, QUERY_TIMEOUT, is_throttled, object_store_fault, response_delay,
 };
+use ringside_engine::sim::experiment::rolling_update::RequestKind;
 use ringside_engine::sim::{Pod, Process, Simulation};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -22,6 +23,13 @@ impl ClientRequest {
         }
     }
 
+    pub const fn kind(self) -> RequestKind {
+        match self {
+            Self::Push => RequestKind::Pushes,
+            Self::Query => RequestKind::Queries,
+        }
+    }
+
     pub(crate) fn is_accepted_by(self, process: &Process) -> bool {
         match self {
             Self::Push => process.accepts_pushes(),
@@ -34,6 +42,17 @@ impl ClientRequest {
 pub(crate) fn hung_pod(simulation: &Simulation, request: ClientRequest) -> Option<&Pod> {
     let mut listed = simulation.pods.iter().filter(|pod| pod.paused && simulation.gets_requests(pod));
     listed.find(|pod| pod.process.as_deref().is_some_and(|process| request.is_accepted_by(process)))
+}
+
+/// Whether pods run that could take such requests, and the Service lists none of them yet.
+pub(crate) fn awaits_readiness(simulation: &Simulation, request: ClientRequest) -> bool {
+    let accepts = |pod: &&Pod| {
+        !pod.foreign
+            && !pod.paused
+            && pod.process.as_deref().is_some_and(|process| request.is_accepted_by(process))
+    };
+    let mut pods = simulation.pods.iter().filter(accepts).peekable();
+    pods.peek().is_some() && !pods.any(|pod| simulation.gets_requests(pod))
 }
 
 pub(crate) fn refuses_for_full_disk(pod: &Pod) -> bool {

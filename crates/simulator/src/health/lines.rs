@@ -1,7 +1,6 @@
 //! `LineStatus`: what has become of the log lines. The status, the lane, the events and the story all read it.
 
-use ringside_change::lines::{level_of, share_at};
-use ringside_cluster::shape::omissions::find_omission;
+use ringside_change::lines::{LineVerdict, level_of, share_at};
 use ringside_draw::timeline::LineLevel;
 use ringside_engine::internal::{LineAccount, LineGap, LineWatcher, Omission};
 use ringside_engine::sim::Simulation;
@@ -17,6 +16,7 @@ pub const REPLAY_PAGE: &str = "manual/accuracy.html#what-a-wal-replay-can-miss";
 #[derive(Debug, Clone, PartialEq)]
 pub struct LineStatus {
     pub level: LineLevel,
+    pub verdict: LineVerdict,
     /// The streams that have lines at this level, from 0 to 1.
     pub(crate) share: f64,
     /// The same with Loki's number of tokens, if queries have gaps and the ring has far fewer.
@@ -54,6 +54,7 @@ impl LineProbe {
             let level = LineLevel::Unknown;
             return Some(LineStatus {
                 level,
+                verdict: LineVerdict::UNKNOWN,
                 share: 1.0,
                 usual_share: None,
                 gaps: Vec::new(),
@@ -64,7 +65,7 @@ impl LineProbe {
         };
         let simulated = level_of(&shares, &account);
         let is_harmless = matches!(simulated, LineLevel::Safe | LineLevel::Offline);
-        let omission = if is_harmless { find_omission(simulation) } else { None };
+        let omission = if is_harmless { account.omission() } else { None };
         let level = if omission.is_some() { LineLevel::Unknown } else { simulated };
         let share = share_at(level, &shares);
         let mut usual_share = None;
@@ -76,6 +77,7 @@ impl LineProbe {
             matches!(level, LineLevel::Safe | LineLevel::Offline) && account.may_rest_on_replay();
         Some(LineStatus {
             level,
+            verdict: LineVerdict::of(&shares, &account),
             share,
             usual_share,
             has_refused,

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use ringside_change::hindrance::Hindrance;
 use ringside_draw::snapshot::Phase;
 use ringside_engine::base::text::{common_prefix, format_list, is_or_are, plural};
 use ringside_engine::internal::{
@@ -49,6 +50,13 @@ pub fn cause_sentences(
     let requests = if shares_cause { "pushes and queries" } else { request.plural() };
     let sentence = match cause {
         Cause::NoEntryPoint => format!("No pod is left to take {requests}."),
+        Cause::NotReady => "The Service waits until a pod is Ready.".to_owned(),
+        Cause::Retrying => "First tries fail, and the query frontend tries again.".to_owned(),
+        Cause::Hindered(Hindrance::Unsimulated(part)) => part.explain().to_owned(),
+        Cause::Hindered(Hindrance::ObjectStoreDown) => return describe_object_store(simulation),
+        Cause::Hindered(Hindrance::StaleEndpoint(endpoint)) => {
+            format!("The Service still sends some to {}.", name(&endpoint.pod))
+        }
         Cause::NoRing { pod: None } => "The ring lists no ingester.".to_owned(),
         Cause::NoRing { pod: Some(pod) } => format!("{} hasn’t heard of any ingester.", name(pod)),
         Cause::NetworkCut => "The network is cut, so some pods can’t reach enough ingesters.".to_owned(),

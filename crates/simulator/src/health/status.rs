@@ -3,6 +3,8 @@
 
 use std::sync::Arc;
 
+use ringside_change::hindrance::Hindrance;
+use ringside_change::outcome::{RequestLevel, Unsimulated};
 use ringside_draw::snapshot::Phase;
 use ringside_engine::base::time::{Instant, WallTime};
 use ringside_engine::dskit::ring::Ring;
@@ -37,6 +39,12 @@ pub struct RequestHealth {
 pub enum Cause {
     /// No distributor or querier is left.
     NoEntryPoint,
+    /// Some run, but none is Ready.
+    NotReady,
+    /// The ring would serve the requests.
+    Hindered(Hindrance),
+    /// First tries have only just begun to fail, and the query frontend is still trying again.
+    Retrying,
     /// The ring is missing or empty: in the copy of `pod`, or else everywhere.
     NoRing {
         pod: Option<u32>,
@@ -154,6 +162,25 @@ impl RequestHealth {
         self.level == ServiceLevel::NoSpare
             && self.stray_failure_at().is_none()
             && self.cause != Some(Cause::Unheard)
+            && !self.is_hindered()
+    }
+
+    /// Whether requests get through, but not as usual.
+    pub(crate) fn is_hindered(&self) -> bool {
+        !self.level.has_failures() && matches!(self.cause, Some(Cause::Hindered(_) | Cause::Retrying))
+    }
+
+    /// For a `Moment`, which adds the hindrances itself.
+    pub(crate) fn level_in_ring(&self) -> RequestLevel {
+        match self.level {
+            ServiceLevel::Fails => RequestLevel::Fail,
+            ServiceLevel::SomeFail => RequestLevel::SomeFail,
+            _ if self.cause == Some(Cause::Retrying) || self.stray_failure_at().is_some() => {
+                RequestLevel::Retried
+            }
+            ServiceLevel::NoSpare => RequestLevel::NoSpare,
+            ServiceLevel::Works => RequestLevel::Work,
+        }
     }
 
     /// When requests last failed outside of any outage, if that was recent.
@@ -179,6 +206,14 @@ impl RequestHealth {
         match self.level {
             ServiceLevel::Fails => format!("{requests} fail"),
             ServiceLevel::SomeFail => format!("some {requests} fail"),
+            _ if self.cause == Some(Cause::Retrying) => format!("{requests} are slow"),
+            _ if let Some(Cause::Hindered(hindrance)) = self.cause => match hindrance {
+                Hindrance::Unsimulated(Unsimulated::OverlappingPods) => {
+                    format!("{requests} may fail briefly")
+                }
+                Hindrance::Unsimulated(_) | Hindrance::ObjectStoreDown => format!("{requests} may fail"),
+                Hindrance::StaleEndpoint(_) => format!("some {requests} need a retry"),
+            },
             _ if self.stray_failure_at().is_some() => format!("some {requests} failed"),
             _ if self.cause == Some(Cause::Unheard) => format!("{requests} work for now"),
             ServiceLevel::NoSpare => format!("{requests} work, no spare"),

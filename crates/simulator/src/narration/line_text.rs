@@ -1,9 +1,11 @@
 //! Puts the status of the log lines into words: what has become of them, why, and what brings them back.
 
+use ringside_change::lines::LineVerdict;
+use ringside_change::outcome::{AssumedTime, LineOutcome};
 use ringside_cluster::shape::omissions::explain_omission;
 use ringside_draw::timeline::{LineLevel, format_share};
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Cause, LineGap, object_store_fault};
+use ringside_engine::internal::{Cause, LineGap};
 use ringside_engine::loki::service::Availability;
 use ringside_engine::sim::Simulation;
 
@@ -14,7 +16,7 @@ use crate::story::sentences::Sentences;
 
 impl LineStatus {
     /// The text of a chip.
-    pub const fn label(&self) -> &'static str {
+    pub fn label(&self) -> &'static str {
         match self.level {
             LineLevel::Safe if self.has_refused => "accepted log lines are safe",
             LineLevel::Safe => "log lines are safe",
@@ -23,10 +25,17 @@ impl LineStatus {
             LineLevel::Unknown => "log lines aren’t counted",
             LineLevel::Offline if self.has_refused => "no accepted log lines are lost",
             LineLevel::Offline => "no log lines are lost",
+            LineLevel::Dropped if !self.has_refused => "clients may have dropped log lines",
             LineLevel::Dropped => "clients may drop log lines",
             LineLevel::Hidden => "some log lines are hidden",
+            LineLevel::Lost if self.are_all_lost() => "all earlier logs are lost",
             LineLevel::Lost => "some log lines are lost",
         }
+    }
+
+    /// Whether every stream has lost its stored lines.
+    pub(crate) fn are_all_lost(&self) -> bool {
+        self.verdict.outcome == LineOutcome::AllLost && self.share >= 1.0
     }
 
     /// The kind of chip, among those of requests, that has the right colour.
@@ -54,7 +63,7 @@ impl LineStatus {
     pub(super) fn advice(&self, simulation: &Simulation) -> Sentences {
         let worst = self.gaps.iter().filter(|gap| gap.state == self.gaps[0].state);
         let longest = worst.max_by_key(|gap| gap.safe_at.unwrap_or(Instant::NEVER));
-        longest.map(|gap| explain_gap(gap, simulation)).unwrap_or_default()
+        longest.map(|gap| explain_gap(gap, self.verdict, simulation)).unwrap_or_default()
     }
 
     /// Every reason for a gap, and what becomes of refused lines.
@@ -71,7 +80,7 @@ impl LineStatus {
         });
         for (index, gap) in self.gaps.iter().enumerate() {
             if self.gaps[..index].iter().all(|worse| worse.cause != gap.cause) {
-                text = text.chain(explain_gap(gap, simulation));
+                text = text.chain(explain_gap(gap, self.verdict, simulation));
             }
         }
         if self.rests_on_replay {
@@ -84,7 +93,7 @@ impl LineStatus {
     }
 }
 
-fn explain_gap(gap: &LineGap, simulation: &Simulation) -> Sentences {
+fn explain_gap(gap: &LineGap, verdict: LineVerdict, simulation: &Simulation) -> Sentences {
     let pods = gap.pods.iter().filter_map(|pod| simulation.pods.get(*pod as usize));
     let names: Vec<_> = pods.map(|pod| &*pod.name).collect();
     let (who, disks, run) = match names.len() {
@@ -100,7 +109,13 @@ fn explain_gap(gap: &LineGap, simulation: &Simulation) -> Sentences {
         Cause::IndexLost => format!("The index of flushed lines was lost with the {disks} of {who}."),
         Cause::OwnDirectory => format!("Old lines are on the {disks} of {who}, where other pods don’t look."),
         Cause::ChunksLost => format!("Flushed lines were lost with the {disks} of {who}."),
-        Cause::DiskLost if object_store_fault(simulation).is_none() => {
+        Cause::DiskLost | Cause::NoWal if verdict.is_flush_cut_short => {
+            format!(
+                "The grace period ends before the flush, {}.",
+                AssumedTime::Flush.describe_for(&simulation.world.options)
+            )
+        }
+        Cause::DiskLost if verdict.outcome == LineOutcome::AllLost => {
             format!("All stored lines, old and new, were lost with the {disks} of {who}.")
         }
         Cause::DiskLost => format!("Lines that weren’t flushed were lost with the {disks} of {who}."),

@@ -24,6 +24,7 @@ use std::time::Duration;
 
 use losses::describe_still_lost;
 use outlook::{failure_clause, has_observed_failures, is_all_well, next_loss_warning, observed_note};
+use ringside_change::words::{describe_standstill, describe_until};
 use ringside_draw::ring::{
     FaultyLink, IngesterView, LinkFaultKind, MAX_COLOURED, MAX_INGESTERS_FOR_GOSSIP, RingEntry, RingView,
     StreamCloud,
@@ -33,7 +34,7 @@ use ringside_draw::timeline::LineLevel;
 use ringside_engine::base::text::{is_or_are, join_sentences};
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::ring::InstanceState;
-use ringside_engine::internal::capitalize_ascii;
+use ringside_engine::internal::{Repair, capitalize_ascii};
 use ringside_engine::sim::{Command, Pod, ServiceState, Simulation};
 
 use super::health::faults::is_object_store_failing;
@@ -136,6 +137,8 @@ pub fn describe_remaining_faults(run: &Branch, diagram: &ClusterDiagram) -> Stri
     narrator.with_impact(text).to_string()
 }
 
+const DROPPED_LINES: &str = "Pushes failed for so long that clients may have dropped lines.";
+
 /// Describes a run and its diagram at one instant.
 struct Narrator<'r> {
     run: &'r Branch,
@@ -165,6 +168,7 @@ impl<'r> Narrator<'r> {
             return Some(text);
         }
         let text = match self.status.failure_cause() {
+            _ if let Some(text) = self.describe_standstill() => Some(text),
             Some(cause) => Some(self.describe_failure(cause)),
             // That requests work again would be half the truth.
             None if self.has_headline
@@ -177,6 +181,7 @@ impl<'r> Narrator<'r> {
                 .describe_recovery()
                 .or_else(|| self.describe_ingesters())
                 .or_else(|| Some(self.with_impact(describe_impaired_ingesters(self.simulation())?)))
+                .or_else(|| self.describe_hindrance())
                 .or_else(|| self.describe_cut_link())
                 .or_else(|| self.describe_recent_command()),
         };
@@ -193,6 +198,28 @@ impl<'r> Narrator<'r> {
         Some(text.then(announcement.unwrap_or_default()))
     }
 
+    /// Describes a pod that its supervisor doesn't bring back.
+    fn describe_standstill(&self) -> Option<Sentences> {
+        let simulation = self.simulation();
+        let outcome = self.run.record().outcome(self.now()..=self.now());
+        let repair = outcome.awaits.filter(|repair| *repair >= Repair::MoveVolume)?;
+        let pod = simulation.pods.iter().find(|pod| pod.awaited_repair() == Some(repair))?;
+        let text = Sentences::new(format!("{} stays away {}.", pod.name, describe_until(repair)));
+        Some(self.with_impact(text.then(describe_standstill(outcome, &simulation.world.options))))
+    }
+
+    /// Describes requests that get through, but not as usual.
+    fn describe_hindrance(&self) -> Option<Sentences> {
+        let request =
+            ClientRequest::ALL.into_iter().find(|request| self.status.of(*request).is_hindered())?;
+        let label = capitalize_ascii(&self.status.of(request).label(request));
+        Some(Sentences::new(format!("{label}.")).chain(cause_sentences(
+            &self.status,
+            request,
+            self.simulation(),
+        )?))
+    }
+
     fn line_level(&self) -> LineLevel {
         self.run.line_status().map_or(LineLevel::Unknown, |lines| lines.level)
     }
@@ -200,7 +227,15 @@ impl<'r> Narrator<'r> {
     /// Adds why log lines are missing. A figure has little room, so it only says that if there is no other news.
     fn with_lines(&self, text: Option<Sentences>) -> Option<Sentences> {
         let Some(lines) = self.run.line_status() else { return text };
+        let have_given_up = lines.level == LineLevel::Dropped && !lines.has_refused;
         let text = match (text, lines.level) {
+            _ if self.has_headline && lines.are_all_lost() => {
+                let text =
+                    Sentences::new("All earlier logs are lost.").chain(lines.advice(self.simulation()));
+                return Some(text.then(self.describe_outage()));
+            }
+            (Some(text), _) if self.has_headline && have_given_up => text.then(DROPPED_LINES),
+            (None, _) if have_given_up => Sentences::new("Requests work again.").then(DROPPED_LINES),
             (Some(text), _) if self.has_headline => text,
             (None, LineLevel::Hidden) => Sentences::new("Requests work, but queries have gaps."),
             (None, LineLevel::Lost) => Sentences::new("Requests work, but log lines are lost."),
@@ -259,7 +294,9 @@ impl<'r> Narrator<'r> {
                 let partial_recovery = self.describe_recovery().filter(|_| !self.lost_ingesters().is_empty());
                 partial_recovery.or_else(|| self.describe_ingesters())
             }
-            Cause::HungPod(_) => self.describe_losses().map(|text| text.chain(self.describe_causes())),
+            Cause::HungPod(_) | Cause::Hindered(_) => {
+                self.describe_losses().map(|text| text.chain(self.describe_causes()))
+            }
             _ if has_no_ingester() => self.describe_ingesters(),
             Cause::NoRing { pod: None } => self.describe_ingesters(),
             _ => None,
@@ -335,6 +372,11 @@ impl<'r> Narrator<'r> {
 
     /// Appends the description of which requests fail to `text`.
     fn with_request_impact(&self, text: Sentences) -> Sentences {
+        if !self.status.has_failures()
+            && let Some(hindrance) = self.describe_hindrance()
+        {
+            return text.chain(hindrance);
+        }
         let needs_zone_awareness = matches!(
             self.status.failure_cause(),
             Some(Cause::IngestersUnavailable { needs_zone_awareness: true, .. })

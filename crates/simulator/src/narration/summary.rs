@@ -1,17 +1,22 @@
 //! The few words beside a figure: which cluster it simulates, and how requests and log lines fare.
 
+use ringside_change::course::Moment;
+use ringside_change::outcome::{
+    AssumedTime, LineOutcome, Outcome, RequestLevel, RequestOutcome, Unsimulated, UntilRepaired,
+};
+use ringside_change::words::{describe_standstill, describe_until};
 use ringside_cluster::shape::omissions::explain_omission;
 use ringside_draw::sheet::{Tone, Verdict};
 use ringside_draw::timeline::LineLevel;
 use ringside_engine::base::text::plural;
-use ringside_engine::internal::{Cause, ChunkStorage, Omission, capitalize_ascii, run_settings};
-use ringside_engine::loki::service::{Availability, ServiceLevel};
-use ringside_engine::sim::{Pod, Simulation, Target};
+use ringside_engine::base::time::Instant;
+use ringside_engine::internal::{ChunkStorage, Omission, Repair, capitalize_ascii, run_settings};
+use ringside_engine::loki::service::Availability;
+use ringside_engine::sim::{Simulation, Target};
 
-use crate::health::faults::lacks_flushed_logs;
 use crate::health::lines::{LineStatus, REPLAY_EXCEPTION};
 use crate::health::reasons::LACKING_FLUSHED_LOGS;
-use crate::health::status::{ClientRequest, RequestHealth};
+use crate::health::status::{Cause, ClientRequest, ServiceStatus};
 use crate::run::branch::Branch;
 use crate::view::cluster_picture::ClusterDiagram;
 
@@ -47,75 +52,145 @@ pub fn describe_cluster(simulation: &Simulation) -> String {
     format!("{mode} · {pods} · replication factor {} · {storage}{volumes}", options.replication_factor)
 }
 
-/// For pushes, for queries and, once clients have begun, for log lines.
-pub fn list_verdicts(run: &Branch, diagram: &ClusterDiagram) -> Vec<Verdict> {
-    let simulation = run.simulation();
-    let status = run.record().with_observed_failures(diagram.service_status(), simulation);
-    let requests = ClientRequest::ALL.map(|request| judge_requests(request, status.of(request), simulation));
-    requests.into_iter().chain(run.line_status().map(|lines| judge_lines(lines, simulation))).collect()
+/// A stretch of a run that ends at its cursor: a step of a story, or a single instant.
+pub struct Stretch<'a> {
+    run: &'a Branch,
+    status: ServiceStatus,
+    first: Moment,
+    last: Moment,
+    pub outcome: Outcome,
 }
 
-/// The sentence that qualifies the verdict on log lines, if there is one.
-pub fn qualify_lines(run: &Branch) -> Option<&'static str> {
-    let lines = run.line_status()?;
-    lines.omission.map(explain_omission).or(lines.rests_on_replay.then_some(REPLAY_EXCEPTION))
+impl<'a> Stretch<'a> {
+    pub fn new(run: &'a Branch, diagram: &ClusterDiagram, start: Instant) -> Self {
+        let record = run.record();
+        let status = record.with_observed_failures(diagram.service_status(), run.simulation());
+        // The last sample may be older than the cursor.
+        let last = record.to_moment(&status, run.simulation());
+        let mut course = record.moments.clone();
+        course.record(run.now(), last);
+        Self { run, status, first: course.at(start), last, outcome: course.outcome(start..=run.now()) }
+    }
+
+    /// For pushes, for queries and, once clients have begun, for log lines.
+    pub fn verdicts(&self) -> Vec<Verdict> {
+        let requests = ClientRequest::ALL.map(|request| self.describe_requests(request));
+        requests.into_iter().chain(self.run.line_status().map(|lines| self.describe_lines(lines))).collect()
+    }
+
+    /// The sentences that qualify the verdicts.
+    pub fn notes(&self) -> Vec<String> {
+        let mut notes = vec![describe_standstill(self.outcome, &self.run.simulation().world.options)];
+        notes.extend(self.outcome.unsimulated.map(|part| part.explain().to_owned()));
+        if let Some(lines) = self.run.line_status() {
+            let exception = lines.rests_on_replay.then_some(REPLAY_EXCEPTION);
+            notes.extend(lines.omission.map(explain_omission).or(exception).map(str::to_owned));
+        }
+        notes
+    }
+
+    fn describe_requests(&self, request: ClientRequest) -> Verdict {
+        /// A shorter wait after a repair is only that for gossip.
+        const MIN_NAMED_SECS: u64 = 5;
+
+        let name = request.plural();
+        let health = self.status.of(request);
+        let RequestOutcome { level: worst, failing_seconds, until } = self.outcome.requests(request.kind());
+        let first = self.first.level(request.kind());
+        let last = self.last.level(request.kind());
+        let time = format_outage(failing_seconds);
+
+        if last.has_failures() {
+            let note = match until {
+                Some(UntilRepaired::Awaited(repair)) if repair >= Repair::MoveVolume => {
+                    describe_until(repair)
+                }
+                _ if health.cause == Some(Cause::NotReady) => "until a pod is Ready",
+                _ => "",
+            };
+            return verdict(Tone::Fails, &health.label(request), note);
+        }
+        if worst.has_failures() && !first.has_failures() {
+            let some = if worst == RequestLevel::SomeFail { "some " } else { "" };
+            let ending = if last < RequestLevel::Incomplete { ", work again" } else { "" };
+            return verdict(Tone::Fails, &format!("{some}{name} failed"), &format!("for {time}{ending}"));
+        }
+
+        match last {
+            RequestLevel::Incomplete => verdict(Tone::Warns, LACKING_FLUSHED_LOGS, ""),
+            RequestLevel::Unknown => verdict(Tone::Warns, &health.label(request), "not simulated"),
+            _ if last == RequestLevel::Retried || health.cause == Some(Cause::Unheard) => {
+                verdict(Tone::Warns, &health.label(request), "")
+            }
+            _ if worst > first.max(RequestLevel::NoSpare) && !first.has_failures() => {
+                self.describe_past_hindrance(request, worst)
+            }
+            _ => {
+                let again = if first.has_failures() { " again" } else { "" };
+                let text = format!("{name} work{again}");
+                if health.only_lacks_spare() && failing_seconds < MIN_NAMED_SECS {
+                    verdict(Tone::NoSpare, &text, "no spare")
+                } else if failing_seconds < MIN_NAMED_SECS {
+                    verdict(Tone::Works, &text, "")
+                } else if health.only_lacks_spare() {
+                    verdict(Tone::NoSpare, &text, &format!("after {time}, no spare"))
+                } else {
+                    verdict(Tone::Works, &text, &format!("after {time}"))
+                }
+            }
+        }
+    }
+
+    fn describe_past_hindrance(&self, request: ClientRequest, worst: RequestLevel) -> Verdict {
+        let name = request.plural();
+        if worst == RequestLevel::Unknown || self.outcome.unsimulated == Some(Unsimulated::OverlappingPods) {
+            return verdict(Tone::Warns, &format!("{name} may have failed"), "not simulated");
+        }
+        let note = if worst == RequestLevel::Incomplete {
+            "some lacked flushed logs"
+        } else {
+            "some needed a retry"
+        };
+        verdict(Tone::Warns, &format!("{name} work"), note)
+    }
+
+    fn describe_lines(&self, lines: &LineStatus) -> Verdict {
+        let tone = match lines.severity() {
+            Availability::Works => Tone::Works,
+            Availability::NoSpare => Tone::Warns,
+            Availability::Fails => Tone::Fails,
+        };
+        let were_hidden =
+            self.outcome.lines == LineOutcome::Hidden && self.first.lines.outcome != LineOutcome::Hidden;
+        match lines.level {
+            LineLevel::Safe if were_hidden => {
+                verdict(Tone::Warns, "no log lines are lost", "some were hidden for a while")
+            }
+            LineLevel::Safe if lines.has_refused => verdict(tone, "log lines are safe", "if accepted"),
+            LineLevel::Dropped if !lines.has_refused => {
+                verdict(tone, "some log lines may be missing", "clients may have given up")
+            }
+            _ if self.outcome.lines == LineOutcome::AllLost => {
+                verdict(tone, "stored logs are lost", "all that were on the disk")
+            }
+            _ if self.outcome.rests_on == Some(AssumedTime::Flush) => verdict(
+                tone,
+                lines.label(),
+                &AssumedTime::Flush.describe_for(&self.run.simulation().world.options),
+            ),
+            _ if lines.rests_on_replay => verdict(tone, lines.label(), "with one exception"),
+            _ => verdict(tone, lines.label(), &lines.extent().unwrap_or_default()),
+        }
+    }
 }
 
 fn verdict(tone: Tone, text: &str, note: &str) -> Verdict {
     Verdict { tone, text: capitalize_ascii(text), note: note.to_owned() }
 }
 
-/// The simulator's clients find a pod that serves, but real ones depend on their Service.
-fn judge_requests(request: ClientRequest, health: &RequestHealth, simulation: &Simulation) -> Verdict {
-    let name = request.plural();
-    let is_behind_service = |pod: &&Pod| {
-        let serves = match request {
-            ClientRequest::Push => pod.target.has_distributor(),
-            ClientRequest::Query => pod.target.has_querier(),
-        };
-        serves && pod.is_ingester() && !simulation.is_scaled_down(pod)
-    };
-    let pods: Vec<_> = simulation.pods.iter().filter(is_behind_service).collect();
-    let lists_unready = run_settings(simulation).unready_pods_get_requests;
-    let refuses = |pod: &&Pod| !pod.process.as_deref().is_some_and(|process| request.is_accepted_by(process));
-
-    if health.level.has_failures() {
-        verdict(Tone::Fails, &health.label(request), "")
-    } else if let [pod] = pods[..]
-        && simulation.pods.iter().all(|other| other.index == pod.index || !other.target.has_distributor())
-        && !lists_unready
-        && !simulation.is_ready(pod.index)
-    {
-        verdict(Tone::Fails, &format!("{name} fail"), "until the pod is Ready")
-    } else if lacks_flushed_logs(simulation, request) {
-        verdict(Tone::Warns, LACKING_FLUSHED_LOGS, "")
-    } else if lists_unready && pods.iter().any(refuses) {
-        verdict(Tone::Warns, &format!("{name} work"), "but some need a retry")
-    } else if health.only_lacks_spare() {
-        verdict(Tone::NoSpare, &format!("{name} work"), "no spare")
-    } else {
-        let is_fine = health.level == ServiceLevel::Works && health.stray_failure_at().is_none();
-        verdict(if is_fine { Tone::Works } else { Tone::Warns }, &health.label(request), "")
-    }
-}
-
-fn judge_lines(lines: &LineStatus, simulation: &Simulation) -> Verdict {
-    let tone = match lines.severity() {
-        Availability::Works => Tone::Works,
-        Availability::NoSpare => Tone::Warns,
-        Availability::Fails => Tone::Fails,
-    };
-    let are_chunks_lost = run_settings(simulation).chunks == ChunkStorage::Filesystem
-        && lines.gaps.iter().any(|gap| matches!(gap.cause, Cause::ChunksLost | Cause::DiskLost));
-    match lines.level {
-        LineLevel::Safe if lines.has_refused => verdict(tone, "log lines are safe", "if accepted"),
-        LineLevel::Dropped if !lines.has_refused => {
-            verdict(tone, "some log lines may be missing", "clients may have given up")
-        }
-        LineLevel::Lost if are_chunks_lost => {
-            verdict(tone, "stored logs are lost", "all that were on the disk")
-        }
-        _ if lines.rests_on_replay => verdict(tone, lines.label(), "with one exception"),
-        _ => verdict(tone, lines.label(), &lines.extent().unwrap_or_default()),
+fn format_outage(secs: u64) -> String {
+    match secs {
+        ..90 => format!("{}\u{202f}s", secs.max(1)),
+        _ => format!("{}\u{202f}min", (secs + 30) / 60),
     }
 }

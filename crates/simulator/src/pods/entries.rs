@@ -7,16 +7,23 @@ use ringside_engine::dskit::lifecycle::RingKind;
 use ringside_engine::dskit::ring::{DisplayedState, InstanceState};
 use ringside_engine::sim::{Pod, Simulation};
 
-use crate::view::snapshot::RingCopy;
+use crate::view::snapshot::{RingCopy, sample_copies};
 
 /// In the order of the IDs.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(super) struct Entries(pub(super) Vec<(Arc<str>, DisplayedState)>);
 
 impl Entries {
-    pub(super) fn of_last_responding(simulation: &Simulation) -> Self {
-        let responding = simulation.pods.iter().rev().filter(|pod| !pod.paused);
-        responding.chain(&simulation.pods).find_map(|pod| Self::of(pod, simulation)).unwrap_or_default()
+    /// The copy that most of the cluster's responding pods have.
+    pub(super) fn of_majority(simulation: &Simulation) -> Self {
+        let own = || simulation.pods.iter().filter(|pod| !pod.foreign);
+        let responding: Vec<_> = own().filter(|pod| pod.is_responsive()).collect();
+        let sample = sample_copies(&responding, own().filter(|pod| pod.is_ingester()).count());
+        let copies: Vec<_> = sample.filter_map(|pod| Self::of(pod, simulation)).collect();
+
+        let most_common =
+            copies.iter().max_by_key(|copy| copies.iter().filter(|other| other == copy).count());
+        most_common.cloned().or_else(|| own().find_map(|pod| Self::of(pod, simulation))).unwrap_or_default()
     }
 
     /// `None` if the pod isn't running, or neither uses the ring nor gossips.

@@ -3,7 +3,7 @@
 use ringside_draw::pods::flow::lines::{DiskState, Pile, Scale, StreamLines, to_squares};
 use ringside_draw::pods::flow::motion::seconds_at;
 use ringside_engine::internal::{
-    CopyPlace, LineAccount, LineSpan, LineState, Outcome, Refusal, object_store_fault,
+    Cause, CopyPlace, LineAccount, LineSpan, LineState, Outcome, Refusal, object_store_fault,
 };
 use ringside_engine::loki::Labels;
 use ringside_engine::sim::Simulation;
@@ -77,6 +77,7 @@ fn add_span(lines: &mut StreamLines, LineSpan { seconds, outcome }: LineSpan) {
             let has_resent = !lines.resent.is_empty() && lines.resent.end == seconds.start;
             let seconds = if has_resent { lines.resent.start..seconds.end } else { seconds };
             if fate.state == LineState::Lost {
+                lines.are_all_lost |= fate.cause == Some(Cause::ChunksLost);
                 lines.lost += seconds.end - seconds.start;
             } else if fate.copies.is_empty() || fate.copies.iter().any(|copy| is_flushed(copy.place)) {
                 lines.flushed += seconds.end - seconds.start;

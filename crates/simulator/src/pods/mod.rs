@@ -14,13 +14,17 @@ mod workloads;
 use entries::Entries;
 use groups::find_groups;
 use requests::{Focus, RequestTracer};
-use ringside_draw::pods::picture::{Area, PodCard, PodsPicture, RequestKind};
+use ringside_change::outcome::RequestLevel;
+use ringside_draw::pods::picture::{
+    Area, PodCard, PodsPicture, Remark, Request, RequestKind, RequestOutcome,
+};
 use ringside_engine::internal::object_store_fault;
 use ringside_engine::loki::Labels;
 use ringside_engine::sim::{Pod, Simulation};
 use workloads::{CardMaker, pod_colours};
 
 use super::view::snapshot::sample_copies;
+use crate::health::status::ClientRequest;
 use crate::run::record::RunRecord;
 
 const MAX_AREAS: usize = 3;
@@ -74,7 +78,10 @@ impl PodsWatcher {
                 member_count: group.member_count,
                 copies_agree: copies_agree(pods, entries, simulation),
                 is_cut_off: !simulation.world.network.in_same_partition(previous.index, pods[0].index),
-                requests: requests.iter().map(|trace| trace.request.clone()).collect(),
+                requests: requests
+                    .iter()
+                    .map(|trace| with_remark(&trace.request, simulation, record))
+                    .collect(),
             });
         }
         PodsPicture {
@@ -88,9 +95,9 @@ impl PodsWatcher {
     }
 }
 
-/// A card for each ingester, without any request. Their states are those in the ring of the last pod that responds.
+/// A card for each ingester, without any request. Their states are those in the majority's ring.
 pub fn ingester_cards(simulation: &Simulation, record: Option<&RunRecord>) -> Vec<PodCard> {
-    let entries = &Entries::of_last_responding(simulation);
+    let entries = &Entries::of_majority(simulation);
     let maker = CardMaker {
         simulation,
         record,
@@ -102,6 +109,22 @@ pub fn ingester_cards(simulation: &Simulation, record: Option<&RunRecord>) -> Ve
     };
     let ingesters = simulation.pods.iter().filter(|pod| pod.is_ingester());
     ingesters.map(|pod| PodCard { ring: maker.arcs(pod), ..maker.card(pod) }).collect()
+}
+
+/// A traced query is a single try, and doesn't look at the lines that it returns.
+fn with_remark(request: &Request, simulation: &Simulation, record: Option<&RunRecord>) -> Request {
+    let (RequestKind::Query, Some(record)) = (request.kind, record) else { return request.clone() };
+    let level = record.moments.at(simulation.now()).level(ClientRequest::Query.kind());
+    let has_gaps = record.lines.at(simulation.now()).is_some_and(|lines| lines.level.has_gaps());
+    let remark = match request.outcome {
+        RequestOutcome::Succeeded(_) if level == RequestLevel::Unknown => Some(Remark::NotSimulated),
+        RequestOutcome::Succeeded(_) if has_gaps => Some(Remark::LacksLines),
+        RequestOutcome::Failed(_) | RequestOutcome::Rejected(_) if level == RequestLevel::Retried => {
+            Some(Remark::Retried)
+        }
+        _ => None,
+    };
+    Request { remark, ..request.clone() }
 }
 
 fn copies_agree(pods: &[&Pod], entries: &Entries, simulation: &Simulation) -> Option<bool> {

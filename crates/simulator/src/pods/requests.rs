@@ -125,7 +125,7 @@ impl RequestTracer {
         let waits = traced.as_ref().map(waits_of).unwrap_or_default();
         let marks = traced.map(|traced| marks_of(&traced, kind)).unwrap_or_default();
         Arc::clone(self.traces.push_mut(Arc::new(MarkedRequest {
-            request: Request { kind, via, outcome, took, waits },
+            request: Request { kind, via, outcome, took, waits, remark: None },
             marks,
             entries,
             instances,

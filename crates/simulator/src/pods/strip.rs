@@ -23,7 +23,7 @@ pub fn make_strip(simulation: &Simulation, record: &RunRecord) -> PodStrip {
         record: Some(record),
         colours: &pod_colours(simulation),
         requests: &[],
-        entries: &Entries::of_last_responding(simulation),
+        entries: &Entries::of_majority(simulation),
         selected: None,
         holders: &[],
     };

@@ -43,7 +43,8 @@ impl Branch {
         Self::from_spec(name, scenario.into())
     }
 
-    pub(crate) fn from_spec(name: &str, mut scenario: RunSpec) -> Result<Self, SimulationError> {
+    #[doc(hidden)]
+    pub fn from_spec(name: &str, mut scenario: RunSpec) -> Result<Self, SimulationError> {
         let requested_journal_size = scenario.options.journal;
         scenario.options.journal = requested_journal_size.clamp(JOURNAL_SIZE_RANGE.0, JOURNAL_SIZE_RANGE.1);
         let mut timeline = scenario.into_timeline()?;

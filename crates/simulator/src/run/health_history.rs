@@ -9,7 +9,7 @@ use ringside_engine::loki::service::ServiceLevel;
 use ringside_engine::sim::{Pod, Simulation};
 
 use crate::health::reasons::name_requests;
-use crate::health::status::{ClientRequest, ServiceStatus};
+use crate::health::status::{Cause, ClientRequest, ServiceStatus};
 use crate::health::verdicts::AffectedStreams;
 use crate::view::islands::find_islands;
 use crate::view::service_status::{ObservedRing, StatusProbe};
@@ -170,6 +170,8 @@ impl HealthHistory {
         for (streams, health) in failing.iter_mut().zip(&status.requests) {
             if health.stray_failure_at().is_some() {
                 *streams = AffectedStreams::Some.max(*streams);
+            } else if health.cause == Some(Cause::Retrying) {
+                *streams = AffectedStreams::None;
             }
         }
         let before = self.reported.last().map_or(NONE_AFFECTED, |(_, before)| *before);

@@ -5,12 +5,12 @@ use std::time::Duration;
 
 use ringside_draw::snapshot::{History, Phase};
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{QUERY_TIMEOUT, run_steps};
+use ringside_engine::internal::{QUERY_TIMEOUT, retry_window, run_settings, run_steps};
 use ringside_engine::loki::service::ServiceLevel;
 use ringside_engine::sim::Simulation;
 
 use super::health_history::{FAILURE_SPACING, HealthHistory};
-use crate::health::status::{Cause, ClientRequest, ObservedReason, ServiceStatus};
+use crate::health::status::{Cause, ClientRequest, ObservedReason, RequestHealth, ServiceStatus};
 use crate::story::main_step_times;
 
 /// How long a stray failure is reported. Successes between two failures would otherwise make the status
@@ -48,7 +48,27 @@ pub(super) fn add_observed_failures(
         };
         health.cause = Some(Cause::Observed { at: *at, reason });
     }
+    let queries = &mut status.requests[ClientRequest::Query as usize];
+    if is_still_retried(queries, simulation, course) {
+        *queries = RequestHealth { level: ServiceLevel::NoSpare, cause: Some(Cause::Retrying) };
+    }
     status
+}
+
+/// A rollout closes its own gaps, so its queries only fail once a gap outlasts the query frontend's tries.
+fn is_still_retried(queries: &RequestHealth, simulation: &Simulation, course: &HealthHistory) -> bool {
+    let lacks_ingesters = matches!(
+        queries.cause,
+        Some(Cause::IngestersUnavailable { .. } | Cause::TooFewIngesters { .. } | Cause::OutdatedCopy { .. })
+    );
+    if !queries.level.has_failures() || !lacks_ingesters || !simulation.is_rollout_in_progress() {
+        return false;
+    }
+    let now = simulation.now();
+    let gap =
+        course.transitions(now).iter().rev().take_while(|(_, health)| health.fails(ClientRequest::Query));
+    let began_at = gap.last().map_or(now, |(at, _)| *at);
+    now.since(began_at) < retry_window(run_settings(simulation).query_tries)
 }
 
 /// A running pod for which a heartbeat times out before the next one is sent.

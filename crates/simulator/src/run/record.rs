@@ -1,10 +1,13 @@
 //! Records a run as it advances: turns journal entries into log lines, phases and milestones, and takes the
 //! samples for the charts.
 
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::Duration;
 
 use litemap::LiteMap;
+use ringside_change::course::{Course, Moment};
+use ringside_change::outcome::Outcome;
 use ringside_draw::ring::{RingView, StreamCloud};
 use ringside_draw::snapshot::{History, Lane, Milestone, MilestoneCause, MilestoneTopic, Phase};
 use ringside_engine::base::time::Instant;
@@ -22,7 +25,7 @@ use super::observed_failures::add_observed_failures;
 use super::ownership::{CloudMode, OwnershipHistory};
 use super::pod_events::{PodChange, PodEvent};
 use crate::health::reasons::cause_sentences;
-use crate::health::status::{ClientRequest, ServiceStatus};
+use crate::health::status::{ClientRequest, RequestHealth, ServiceStatus};
 use crate::story::ingester_names::list_ingesters;
 use crate::story::phrases::{affected_pods, describe_command, store_name};
 use crate::story::{is_by_user, is_main_step, main_step_times, prelude};
@@ -59,6 +62,7 @@ pub struct RunRecord {
     pub(crate) pod_events: Vec<PodEvent>,
     #[doc(hidden)]
     pub lines: LineHistory,
+    pub(crate) moments: Course,
 }
 
 /// The maximum delay between a command and its effect on a process.
@@ -137,13 +141,29 @@ impl RunRecord {
         let mut commands =
             run_steps(simulation).iter().filter(|step| step.instant() == now && is_main_step(step));
         // A fix has only reached one pod so far, which isn't worth an event about requests.
-        if is_due || commands.clone().any(is_user_fault) {
+        let is_measured = is_due || commands.clone().any(is_user_fault);
+        if is_measured {
             self.course.record(simulation);
             self.record_health_changes(simulation);
         }
         if is_due || commands.next().is_some() {
             self.lines.record(simulation);
         }
+        if is_measured && !self.course.levels.iter().all(Vec::is_empty) {
+            let status = self.with_observed_failures(&self.course.probe.status, simulation);
+            self.moments.record(now, self.to_moment(&status, simulation));
+        }
+    }
+
+    pub(crate) fn to_moment(&self, status: &ServiceStatus, simulation: &Simulation) -> Moment {
+        let lines = self.lines.at(simulation.now()).map(|lines| lines.verdict).unwrap_or_default();
+        Moment::new(simulation, status.requests.each_ref().map(RequestHealth::level_in_ring), lines)
+    }
+
+    /// What the status has said during a stretch that has been simulated.
+    #[doc(hidden)]
+    pub fn outcome(&self, stretch: RangeInclusive<Instant>) -> Outcome {
+        self.moments.outcome(stretch)
     }
 
     /// Who owns a fixed set of streams at `now`, and which of them the last scaling step moved.
@@ -205,6 +225,7 @@ impl RunRecord {
         self.log.truncate(now);
         self.course.truncate(now);
         self.lines.truncate(now);
+        self.moments.truncate(now);
         self.ownership.truncate(now);
         self.pod_events.retain(|event| event.at <= now);
         self.failures_after_heal.retain(|at| *at <= now);

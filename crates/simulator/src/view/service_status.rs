@@ -5,6 +5,8 @@
 
 use std::sync::Arc;
 
+use ringside_change::hindrance::Hindrance;
+use ringside_change::outcome::Unsimulated;
 use ringside_engine::dskit::ring::{Operation, Ring};
 use ringside_engine::loki::service::ServiceLevel;
 use ringside_engine::sim::{Pod, Simulation};
@@ -12,7 +14,7 @@ use ringside_engine::sim::{Pod, Simulation};
 use super::healing::Healing;
 use super::islands::Island;
 use super::snapshot::{RingCopy, observe_ring, observer_time, sample_copies};
-use crate::health::faults::hung_pod;
+use crate::health::faults::{awaits_readiness, hung_pod};
 use crate::health::reachability::{missing_entry_points, responding_instances, responds_to};
 use crate::health::status::{Cause, ClientRequest, RequestHealth, RingEvaluator, RingOutcome, ServiceStatus};
 
@@ -94,9 +96,12 @@ impl StatusProbe {
         }
         self.own_rings.truncate(own_ring_count);
         let lacks_entry_point = missing_entry_points(simulation);
-        let requests = ClientRequest::ALL.map(|request| {
+        let mut requests = ClientRequest::ALL.map(|request| {
             if lacks_entry_point[request as usize] {
                 return RequestHealth { level: ServiceLevel::Fails, cause: Some(Cause::NoEntryPoint) };
+            }
+            if awaits_readiness(simulation, request) {
+                return RequestHealth { level: ServiceLevel::Fails, cause: Some(Cause::NotReady) };
             }
             if request == ClientRequest::Query && simulation.lacks_scheduler() {
                 return RequestHealth { level: ServiceLevel::Fails, cause: Some(Cause::NoScheduler) };
@@ -129,6 +134,9 @@ impl StatusProbe {
                 None => health,
             }
         });
+        for request in ClientRequest::ALL {
+            add_hindrance(&mut requests[request as usize], request, simulation);
+        }
         ServiceStatus { requests, unheard }
     }
 
@@ -149,7 +157,8 @@ impl StatusProbe {
         // Each deviating copy with its index in `own_rings`.
         let mut deviations = Vec::<(CopySummary, usize)>::new();
         for request in ClientRequest::ALL {
-            let entry_points: Vec<_> = members.iter().filter(|pod| accepts(pod, request)).collect();
+            let entry_points: Vec<_> =
+                members.iter().filter(|pod| accepts(pod, request) && simulation.gets_requests(pod)).collect();
             let mut visited = Vec::new();
             for pod in sample_copies(&entry_points, entry_count) {
                 let summary = CopySummary::of_pod(simulation, pod, evaluated);
@@ -177,6 +186,20 @@ impl StatusProbe {
             }
         }
     }
+}
+
+fn add_hindrance(health: &mut RequestHealth, request: ClientRequest, simulation: &Simulation) {
+    let hindrance = match Hindrance::find(simulation, request.kind()) {
+        // The object store has sentences of its own, which keep what the ring says.
+        None | Some(Hindrance::ObjectStoreDown) => return,
+        Some(hindrance) => hindrance,
+    };
+    if health.level.has_failures() && hindrance != Hindrance::Unsimulated(Unsimulated::OverlappingPods) {
+        return;
+    }
+    let fails = hindrance.level(request.kind()).has_failures();
+    health.level = if fails { ServiceLevel::SomeFail } else { ServiceLevel::NoSpare };
+    health.cause = Some(Cause::Hindered(hindrance));
 }
 
 fn accepts(pod: &Pod, request: ClientRequest) -> bool {

@@ -7,7 +7,7 @@ use std::time::Duration;
 use ringside_change::cluster::Cluster;
 use ringside_change::tolerance::{RingMember, Rings};
 use ringside_cluster::facts::{ClusterFacts, Fact, Judgement, Reason};
-use ringside_cluster::shape::omissions::describe_omissions;
+use ringside_cluster::shape::omissions::describe_risks;
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_draw::snapshot::ProcessState;
 use ringside_engine::base::query;
@@ -265,7 +265,7 @@ impl RealCluster {
         };
         scenario.steps.extend(fault.commands.iter().map(to_step));
         scenario.title = format!("{} {}", scenario.title, fault.title).trim_end().to_owned();
-        let omissions = describe_omissions(self.shape(), self.run_settings());
+        let omissions = describe_risks(self.shape());
         scenario.about = join_sentences([&*scenario.about, &self.describe_assumptions(), &omissions]);
         scenario.until.0 += fault.lasts.0.min(MAX_FAULT_TIME);
         ScenarioAt { scenario, at: fault_at + fault.opens_after.0 }

@@ -1,4 +1,5 @@
-//! Holds every page to the table's outcomes for pushes, queries and log lines, and the table to the right answers.
+//! Holds the other questions, My cluster, `config` and `check` to the table's upgrade. `tests/agreement/` has the pages
+//! that run events themselves.
 
 use ringside_change::cluster::Cluster;
 use ringside_change::event::Event;
@@ -10,7 +11,7 @@ use ringside_cluster::shape::ClusterShape;
 use ringside_config::Severity;
 use ringside_config::setup::{Setup, SetupFile, read_layers, read_setup};
 use ringside_engine::internal::RunSpec;
-use ringside_plan::{Gate, PlanRequest};
+use ringside_plan::PlanRequest;
 use ringside_simulator::share::RunLink;
 use ringside_testing::sweep;
 use serde_json::json;
@@ -121,7 +122,7 @@ struct Restart {
 }
 
 impl From<Outcome> for Restart {
-    fn from(Outcome { pushes, queries, lines }: Outcome) -> Self {
+    fn from(Outcome { pushes, queries, lines, .. }: Outcome) -> Self {
         let loss = match lines {
             LineOutcome::AllLost => Loss::All,
             LineOutcome::UnflushedLost => Loss::Unflushed,
@@ -176,32 +177,6 @@ pub(super) fn run_in_simulate(values: &str) -> RunSpec {
     to_run(ClusterShape::settle(&carried))
 }
 
-fn restart_in_plan(cluster: &TestCluster, expected: Restart) -> Restart {
-    let [old, new] = ["3.5.1", "3.5.2"].map(|tag| cluster.with("loki.image.tag", tag).text());
-    let review = PlanRequest { old, new, ..PlanRequest::default() }.review(&Gate::default()).unwrap();
-    let findings = review.to_json()["findings"].as_array().unwrap().clone();
-    let has = |key: &str| findings.iter().any(|finding| finding["key"] == key);
-    // From values alone, it has no verdict on a Deployment, and has to say so.
-    if cluster.query("survives").unwrap().shape().recovery.is_deployment() {
-        assert!(has("unread-setting"));
-        return expected;
-    }
-    let loss = if has("restart-loses-chunks") {
-        Loss::All
-    } else if has("restart-loses-logs") || has("restart-cuts-flush") {
-        Loss::Unflushed
-    } else {
-        Loss::None
-    };
-
-    let Some(rollout) = review.plan.rollout else { return Restart { loss, ..expected } };
-    let fails = |kind| {
-        let periods = rollout.failing.iter().filter(|period| period.what == kind);
-        periods.map(|period| period.to - period.from).sum::<u64>() > MOMENT_SECS
-    };
-    Restart { pushes_fail: fails("pushes"), queries_fail: fails("queries"), loss }
-}
-
 /// The pages that say something else about this cluster than the table.
 fn find_dissenters(cluster: &TestCluster) -> Vec<String> {
     let values = cluster.text();
@@ -209,10 +184,7 @@ fn find_dissenters(cluster: &TestCluster) -> Vec<String> {
     let shape = table.shape();
     let expected = Restart::from(upgrade_row(&table).0[0]);
     let mut restarter = Restarter { table: to_cluster(shape), results: Vec::new() };
-    let mut restarts = vec![
-        ("plan".to_owned(), restart_in_plan(cluster, expected)),
-        ("Simulate".to_owned(), restarter.restart(&run_in_simulate(&values))),
-    ];
+    let mut restarts = vec![("Simulate".to_owned(), restarter.restart(&run_in_simulate(&values)))];
 
     for question in all_questions().skip(1) {
         let Some(query) = cluster.query(question.name) else { continue };
@@ -284,8 +256,9 @@ fn all_pages_agree_on_one_pod() {
 
 #[test]
 fn all_pages_agree_on_three_pods_and_on_zones() {
-    let clusters = Vec::from_iter([Base::Zones, Base::ThreePods].into_iter().flat_map(variations));
-    assert_agreement(sweep::one_in(clusters.len(), clusters.into_iter().rev()));
+    for base in [Base::Zones, Base::ThreePods] {
+        assert_agreement(variations(base).take(sweep::size(1, usize::MAX)));
+    }
 }
 
 #[test]

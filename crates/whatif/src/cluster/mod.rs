@@ -19,7 +19,7 @@ mod recovery_tests;
 pub mod settings;
 pub mod strip;
 #[cfg(test)]
-mod test_clusters;
+pub(crate) mod test_clusters;
 #[cfg(test)]
 mod tests;
 

@@ -1,7 +1,6 @@
 //! Who brings a dead Loki back, from the files to the outcomes.
 
 use ringside_change::event::Event;
-use ringside_change::judge::Comeback;
 use ringside_change::outcome::LineOutcome;
 use ringside_cluster::facts::{Recovery, Storage};
 use ringside_cluster::shape::ClusterShape;
@@ -46,12 +45,6 @@ fn each_restart_policy_is_read_and_a_variable_is_unknown() {
 }
 
 #[test]
-fn without_a_restart_policy_a_crash_makes_clients_drop_lines() {
-    let lines = |policy| Event::Crash { pods: 1 }.judge(shape(&compose(policy))).unwrap().outcome.lines;
-    assert_eq!(["", "restart: on-failure"].map(lines), [LineOutcome::Dropped, LineOutcome::Safe]);
-}
-
-#[test]
 fn a_deployment_overlaps_its_pods_in_a_rolling_upgrade_but_not_in_a_drain() {
     let rolling = shape(&deployment());
     let upgrade = Event::Upgrade.judge(rolling).unwrap();
@@ -61,14 +54,6 @@ fn a_deployment_overlaps_its_pods_in_a_rolling_upgrade_but_not_in_a_drain() {
 
     let recreating = shape(&deployment().replace("replicas: 1", "strategy: {type: Recreate}"));
     assert!(Event::Upgrade.judge(recreating).unwrap().outcome.has_failures());
-}
-
-#[test]
-fn a_deployment_leaves_a_silent_node_unless_a_volume_holds_it() {
-    let free = shape(&deployment());
-    let held = ClusterShape { has_volumes: true, ..free };
-    assert!(Event::NodeOutage.judge(free).unwrap().outcome.pushes.failing_seconds < 600);
-    assert_eq!(Event::NodeOutage.comeback(held), Some(Comeback::WithItsVolume));
 }
 
 #[test]

@@ -6,14 +6,14 @@ use super::reading::ClusterReading;
 use crate::WhatIfQuery;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Base {
+pub(crate) enum Base {
     OnePod,
     ThreePods,
     Zones,
 }
 
 #[derive(Debug, Clone)]
-pub(super) struct TestCluster {
+pub(crate) struct TestCluster {
     pub(super) base: Base,
     chart: &'static str,
     values: Value,
@@ -33,7 +33,7 @@ impl Base {
         }
     }
 
-    pub(super) fn cluster(self) -> TestCluster {
+    pub(crate) fn cluster(self) -> TestCluster {
         let values = json!({
             "loki": { "storage": { "bucketNames": { "chunks": "chunks", "ruler": "ruler", "admin": "admin" } } },
             "write": { "replicas": 0 },
@@ -161,7 +161,7 @@ impl Base {
 }
 
 impl TestCluster {
-    pub(super) fn with(&self, key: &str, value: impl Into<Value>) -> Self {
+    pub(crate) fn with(&self, key: &str, value: impl Into<Value>) -> Self {
         let mut cluster = self.clone();
         *key.split('.').fold(&mut cluster.values, |map, key| &mut map[key]) = value.into();
         cluster
@@ -171,7 +171,7 @@ impl TestCluster {
         self.with(&format!("{}.{key}", self.base.component()), value)
     }
 
-    pub(super) fn on_empty_dirs(&self) -> Self {
+    pub(crate) fn on_empty_dirs(&self) -> Self {
         match self.base {
             // Grafana's chart mounts none by itself.
             Base::OnePod => self
@@ -189,7 +189,7 @@ impl TestCluster {
         self.with("loki.storage.type", store).with("loki.schemaConfig.configs", vec![period])
     }
 
-    pub(super) fn text(&self) -> String {
+    pub(crate) fn text(&self) -> String {
         format!("# helm.sh/chart: loki-{}\n{:#}\n", self.chart, self.values)
     }
 

@@ -5,9 +5,11 @@ use ringside_change::cluster::{Cluster, PodSet};
 use ringside_change::driver::{ChangeRun, ChangeScript, RecordedRun};
 use ringside_change::event::Event;
 use ringside_change::harm::Harm;
+use ringside_change::outcome::{LineOutcome, Outcome, RequestLevel, Unsimulated};
 use ringside_change::release::to_cluster;
 use ringside_change::stage::Stage;
 use ringside_change::upgrade::{MAX_PODS_PER_SET, SampleCache, Upgrade};
+use ringside_change::words::{describe_until, explain_repair};
 use ringside_cluster::facts::{LineHarm, Storage};
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::base::text::capitalize;
@@ -135,11 +137,9 @@ impl RestartPlan {
         Ok(sample.encode())
     }
 
-    /// A run that follows the log lines, with the index at its slowest.
+    /// A run that follows the log lines.
     fn record(&self) -> Result<RecordedRun, SimulationError> {
-        let mut script = self.script();
-        script.cluster.settings.index.worst_case = true;
-        script.record(&mut |_| {})
+        self.script().record(&mut |_| {})
     }
 
     fn measure(&self, seed: u64, cache: &mut SampleCache) -> Result<RolloutSample, WhatifError> {
@@ -250,7 +250,7 @@ fn supplement(query: &WhatIfQuery) -> Supplement {
 }
 
 fn describe_lines(harm: &Harm, shape: ClusterShape) -> String {
-    let accepted = match harm.lines.max(shape.restart_lines()) {
+    let accepted = match harm.lines {
         _ if shape.spare().is_none() => return "This cluster accepts none.".into(),
         LineHarm::AllLost => "All lines are lost, even the flushed ones, because their chunks are deleted with the pod.".into(),
         LineHarm::UnflushedLost if shape.cuts_flush_short() => format!("The unflushed lines are lost. {}", describe_short_grace(shape)),
@@ -301,7 +301,7 @@ impl RestartPlan {
         let shape = shape.deployed();
         let mut cluster = to_cluster(shape);
         cluster.options.workload.streams_per_push = 20;
-        let replay_secs = cluster.options.ingester.wal_replay.0.as_secs();
+        let replay_secs = if shape.has_volumes { shape.replay_secs } else { 0 };
         Self {
             shape,
             cluster,
@@ -401,6 +401,15 @@ fn describe_failures(point: &DataPoint) -> (String, Option<String>) {
     }
 }
 
+/// What the headline says besides its times, which are medians. At a fixed pace, the samples add what that pace does.
+pub(crate) fn judge_restart(query: &WhatIfQuery) -> Result<Outcome, SimulationError> {
+    let shape = query.shape().deployed();
+    if shape.spare().is_none() {
+        return Ok(Outcome::default());
+    }
+    Ok(Event::Upgrade.judge(shape)?.outcome)
+}
+
 fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let (axis, axis_label, values) = choose_axis(query);
     let mut points = build_points(values.iter().copied(), samples, rollout_metrics);
@@ -418,11 +427,20 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let selected_index = query.choice_index(axis);
     let (selected_point, plan) =
         (&points[selected_index], RestartPlan::from_query(query, values[selected_index]));
-    let lines = plan.shape.restart_lines();
+    let outcome =
+        judge_restart(query).unwrap_or(Outcome { lines: LineOutcome::Unknown, ..Outcome::default() });
+    let lines = outcome.lines;
+    let premise = outcome
+        .rests_on
+        .map(|time| format!(", {}", time.describe_for(&plan.cluster.options)))
+        .unwrap_or_default();
     let missing_logs_note = match selected_point.value("streams_missing") {
-        _ if lines == LineHarm::AllLost => ". All stored logs are lost".into(),
-        _ if lines == LineHarm::UnflushedLost => ". All unflushed logs are lost".into(),
-        _ if lines == LineHarm::EarlierHidden => ". Recent logs are hidden for minutes".into(),
+        _ if lines == LineOutcome::AllLost => ". All stored logs are lost".into(),
+        _ if lines == LineOutcome::UnflushedLost => ". All unflushed logs are lost".into(),
+        _ if lines == LineOutcome::Dropped => ". Clients drop some lines".into(),
+        _ if lines == LineOutcome::Hidden && !plan.shape.has_volumes => {
+            ". Recent logs are hidden for minutes".into()
+        }
         0.0 if plan.interval_secs.is_some()
             && selected_point.value("runs_with_failures") == 0.0
             && !is_safe(&samples[selected_index]) =>
@@ -434,8 +452,20 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
             format!(", but queries silently miss logs of {}", describe_share(share, "stream", "streams"))
         }
     };
-    let (main_failure, other_failure) = describe_failures(selected_point);
-    let headline = format!("{}, and {main_failure}{missing_logs_note}.", plan.describe());
+    let (main_failure, other_failure) = match outcome.awaits {
+        Some(repair) if outcome.has_failures() => (format!("requests fail {}", describe_until(repair)), None),
+        Some(repair) => (format!("the rollout stalls {}", describe_until(repair)), None),
+        None if outcome.unsimulated == Some(Unsimulated::OverlappingPods) => {
+            ("requests may fail briefly".into(), None)
+        }
+        None if outcome.pushes.level == RequestLevel::Retried
+            && selected_point.value("runs_with_failures") == 0.0 =>
+        {
+            ("some requests need a retry".into(), None)
+        }
+        None => describe_failures(selected_point),
+    };
+    let headline = format!("{}, and {main_failure}{missing_logs_note}{premise}.", plan.describe());
     let duration = match selected_point.value("lasts") {
         // A simulated rollout stops after an hour, so longer times aren't measured.
         3_600.0.. if plan.interval_secs.is_some() => "more than an hour".into(),
@@ -443,6 +473,7 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     };
     let outcome_of = |index: usize| describe_failures(&points[index]).0;
     let alternative = match (plan.interval_secs, plan.shape.aware_zones(), plan.shape.strategy) {
+        _ if let Some(part) = outcome.unsimulated => part.explain().into(),
         _ if plan.shape.ingesters == 1 => "No other pod takes over.".into(),
         (Some(_), ..) => describe_safe_interval(&points, samples),
         (None, 0, _) => {
@@ -458,7 +489,10 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         1 => "the restart takes".into(),
         count => format!("all {count} ingesters take"),
     };
-    let detail = capitalize(&format!("{other_failure}{subject} {duration}. {alternative}"));
+    let detail = match outcome.awaits {
+        Some(repair) => explain_repair(repair).to_owned(),
+        None => capitalize(&format!("{other_failure}{subject} {duration}. {alternative}")),
+    };
     let interval_secs = plan.interval_secs.unwrap_or_default();
     // The time at which the most pods are down.
     let peak_secs = FIRST_STEP_AT.as_secs() + interval_secs * (plan.overlapping_batches() as u64 - 1) + 4;

@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use maud::{Markup, html};
+use ringside_change::driver::ChangeRun;
 use ringside_change::event::Event;
 use ringside_change::judge::JudgedEvent;
 use ringside_change::outcome::{LineOutcome, RequestLevel};
@@ -64,10 +65,13 @@ impl Column {
         }
 
         let kind = if self == Self::Pushes { RequestKind::Pushes } else { RequestKind::Queries };
-        for (seconds, mark) in lanes.request_marks(kind).spans(lanes.end + 1) {
-            let level = RequestLevel::from(mark);
+        let ChangeRun { course, stretch, .. } = &judged.recorded.run;
+        for (time, moment) in course.spans(stretch.clone()) {
+            let level = moment.level(kind);
             let look = match level {
-                RequestLevel::Work | RequestLevel::Incomplete => ("works", "work"),
+                RequestLevel::Work => ("works", "work"),
+                RequestLevel::Incomplete => ("warns", "lack flushed logs"),
+                RequestLevel::Unknown => ("warns", "may fail"),
                 // A cluster that never has a spare would be amber all the time.
                 RequestLevel::NoSpare if judged.shape.spare() == Some(0) => ("works", "work"),
                 RequestLevel::NoSpare => ("works thin", "no spare"),
@@ -75,7 +79,7 @@ impl Column {
                 RequestLevel::SomeFail => ("fails partly", "some fail"),
                 RequestLevel::Fail => ("fails", "fail"),
             };
-            add(seconds.start, look, level >= RequestLevel::SomeFail);
+            add(time.start.since(*stretch.start()).as_secs(), look, level.has_failures());
         }
         bars
     }
@@ -88,7 +92,7 @@ fn describe_lines(level: LineLevel, judged: &JudgedEvent) -> (&'static str, &'st
         LineLevel::Dropped => ("fails partly", "some dropped"),
         LineLevel::Hidden => ("warns", "some hidden"),
         LineLevel::Unknown => ("warns", "unknown"),
-        _ if judged.shape.needs_shared_disk() => ("warns", "unknown"),
+        _ if judged.outcome.lines == LineOutcome::Unknown => ("warns", "unknown"),
         // Clients give up on refused lines some minutes after this run ends.
         _ if matches!(judged.event, Event::Death { .. }) && judged.outcome.pushes.has_failures() => {
             ("works", "none lost yet")

@@ -4,14 +4,18 @@ mod axis;
 pub(super) mod cards;
 mod lanes;
 
+use std::time::Duration;
+
 use axis::Axis;
 pub(super) use lanes::Column;
 use lanes::{Bar, render_lane};
 use maud::{Markup, html};
 use ringside_change::event::Event;
 use ringside_change::judge::{JudgedEvent, sample};
+use ringside_change::release::add_other_pods;
 use ringside_cluster::shape::omissions::describe_omissions;
 use ringside_engine::base::text::join_sentences;
+use ringside_engine::internal::Repair;
 use ringside_simulator::share::{Permalink, RunLink};
 
 use super::WhatIfQuery;
@@ -29,7 +33,8 @@ impl<'a> RunView<'a> {
         let mut spec = judged.recorded.run.spec.clone();
         title.clone_into(&mut spec.title);
         let waits = if judged.recorded.lanes.skips.is_empty() { "" } else { SKIPPED_WAITS };
-        spec.about = join_sentences([waits, &describe_omissions(judged.shape, spec.settings)]);
+        spec.about = join_sentences([waits, &describe_omissions(judged.shape)]);
+        add_other_pods(judged.shape, &mut spec.options.groups);
         let link =
             Permalink::without_instant(&RunLink::to_pods(spec).to_long_query_string().unwrap_or_default());
         Self { judged, axis: Axis::of(&judged.recorded.lanes), link }
@@ -61,6 +66,7 @@ impl<'a> RunView<'a> {
             Event::Upgrade => ["upgrade", ""],
             Event::Drain => ["drain", ""],
             Event::Death { .. } => ["killed", ""],
+            Event::Crash { .. } if self.judged.outcome.awaits == Some(Repair::Start) => ["crash", ""],
             // The restart follows too soon for a label of its own.
             Event::Crash { .. } => ["crash, and a restart after 10\u{202f}s", ""],
             Event::NodeLoss => ["lost", "replaced"],
@@ -68,7 +74,7 @@ impl<'a> RunView<'a> {
             Event::Hang { .. } => ["hangs", "resumes"],
             _ => ["down", "back"],
         };
-        let repaired_at = self.judged.event.duration().unwrap_or_default().as_secs();
+        let repaired_at = self.judged.recorded.run.stage_starts.last().map_or(0, Duration::as_secs);
         html! {
             div class="tracks" {
                 svg class="marks" aria-hidden="true" {

@@ -1,11 +1,13 @@
 //! What stands beside the table: the parts that no run has, the questions behind a row, and the official guides.
 
 use ringside_change::event::Event;
-use ringside_change::judge::Comeback;
-use ringside_cluster::facts::{InstallMethod, Minio, Mode, Storage, Unmounted};
+use ringside_change::outcome::{AssumedTime, LineOutcome, Outcome, Unsimulated, UntilRepaired};
+use ringside_change::words::explain_repair;
+use ringside_cluster::facts::{InstallMethod, Minio, Mode, Storage};
 use ringside_cluster::shape::ClusterShape;
-use ringside_cluster::shape::omissions::{CONTAINER_FILES, describe_liveness};
+use ringside_cluster::shape::omissions::describe_folders;
 use ringside_engine::base::text::join_sentences;
+use ringside_engine::internal::Lifetime;
 use ringside_engine::sim::StoreKind;
 
 pub(super) struct Guide {
@@ -72,37 +74,27 @@ pub(super) fn describe_beside_row(shape: ClusterShape, event: Event) -> String {
         } else {
             ""
         };
-    // The rows of a crash and of a lost node come first, and may have said it.
-    let comeback = event.comeback(shape);
-    let is_repeated = event == Event::NodeOutage
-        && [Event::Crash { pods: 1 }, Event::NodeLoss].iter().any(|it| it.comeback(shape) == comeback);
-    let comeback = if is_repeated { "" } else { comeback.map_or("", explain_comeback) };
-    let crash = match event {
-        Event::Crash { pods: 1 } if shape.unmounted() != Unmounted::Nothing => CONTAINER_FILES.to_owned(),
-        Event::Crash { pods: 1 } if shape.kills_replay() => describe_liveness(shape),
-        _ => String::new(),
-    };
-    join_sentences([comeback, &crash, gateway, machines])
+    join_sentences([gateway, machines])
 }
 
-pub(super) const fn explain_comeback(comeback: Comeback) -> &'static str {
-    match comeback {
-        Comeback::ByHand => {
-            "Nothing starts Loki again, except in the simulation. Under Compose, set “restart: unless-stopped”."
-        }
-        Comeback::OnAnotherNode => {
-            "By default, the Deployment replaces the pod of a silent node after about 6 minutes. That isn’t simulated."
-        }
-        Comeback::WithItsVolume => {
-            "The Deployment’s new pod waits until its volume can move, or until you replace a lost one. That isn’t simulated."
-        }
-        Comeback::Overlapping => {
-            "The Deployment starts the new pod first, which isn’t simulated. If it has no readiness probe, requests fail while Loki starts."
-        }
-        Comeback::SharingVolume => {
-            "This assumes the strategy Recreate, so set that. Your Deployment starts the new pod first, which waits for the volume or shares the WAL."
-        }
-    }
+/// Why a row differs from that of a usual cluster, and what its outcome rests on.
+pub(super) fn describe_conditions(shape: ClusterShape, event: Event, outcome: Outcome) -> String {
+    let repair = outcome.awaits.or(outcome.pushes.until.map(UntilRepaired::repair));
+    let premise = match outcome.rests_on {
+        Some(time @ AssumedTime::Replay) => format!("That holds {}.", time.describe(shape.replay_secs)),
+        _ => String::new(),
+    };
+    let depends_on_folders = match event {
+        Event::Crash { .. } => outcome.lines > LineOutcome::NewHidden,
+        Event::Upgrade | Event::Drain => shape.folders().has(Lifetime::Node),
+        _ => false,
+    };
+    join_sentences([
+        repair.map_or("", explain_repair),
+        &premise,
+        outcome.unsimulated.map_or("", Unsimulated::explain),
+        if depends_on_folders { describe_folders(shape) } else { "" },
+    ])
 }
 
 /// The names and titles of the questions that say more about a row.

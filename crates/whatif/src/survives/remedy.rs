@@ -2,7 +2,7 @@
 
 use ringside_change::event::Event;
 use ringside_change::judge::JudgedEvent;
-use ringside_change::outcome::{LineOutcome, Outcome, RequestLevel, RequestOutcome};
+use ringside_change::outcome::{LineOutcome, RequestLevel};
 use ringside_cluster::facts::{DisruptionBudget, Named, Storage, Update};
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_config::outline::read_outline;
@@ -170,12 +170,9 @@ impl Table {
 
 /// The cells in which `first` is clearly worse than `second`. An event that can't happen does no harm.
 pub(super) fn find_worse_cells(events: &[Event], first: &Outcomes, second: &Outcomes) -> Vec<Difference> {
-    const WORKING: RequestOutcome = RequestOutcome { level: RequestLevel::Work, failing_seconds: 0 };
-    const HARMLESS: Outcome = Outcome { lines: LineOutcome::Safe, pushes: WORKING, queries: WORKING };
-
     let mut cells = Vec::new();
     for (row, event) in events.iter().enumerate() {
-        let [first, second] = [first[row], second[row]].map(|outcome| outcome.unwrap_or(HARMLESS));
+        let [first, second] = [first[row], second[row]].map(Option::unwrap_or_default);
         for (column, requests, other) in
             [(Column::Pushes, first.pushes, second.pushes), (Column::Queries, first.queries, second.queries)]
         {

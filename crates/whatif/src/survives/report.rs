@@ -2,13 +2,13 @@
 
 use ringside_change::event::Event;
 use ringside_change::outcome;
-use ringside_change::outcome::{LineOutcome, RequestLevel, RequestOutcome};
+use ringside_change::outcome::{LineOutcome, RequestLevel, RequestOutcome, UNTIL_REPAIRED_SECS};
 use ringside_cluster::facts::InstallMethod;
 use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_engine::sim::SimulationError;
 use serde_json::{Value, json};
 
-use super::notes::{Guide, describe_beside_row, list_guides, may_lose_minio};
+use super::notes::{Guide, describe_beside_row, describe_conditions, list_guides, may_lose_minio};
 use super::remedy::Recommendation;
 use super::table::{Outcomes, ROW_COUNT, Table, table_events};
 use super::words::{Cell, NO_REMEDY};
@@ -20,10 +20,17 @@ use crate::run_view::Column;
 use crate::{ChartUnit, DataPoint, Estimate, WhatIfAnswer, WhatIfQuery};
 
 /// Such a cluster fails until it is repaired, for which an hour stands.
-const FAILING: RequestOutcome = RequestOutcome { level: RequestLevel::Fail, failing_seconds: 3_600 };
+const FAILING: RequestOutcome =
+    RequestOutcome { level: RequestLevel::Fail, failing_seconds: UNTIL_REPAIRED_SECS, until: None };
 /// What scripts get for each event if the cluster doesn't work without it. Without rows, they would find no failure.
-const BROKEN: outcome::Outcome =
-    outcome::Outcome { lines: LineOutcome::Unknown, pushes: FAILING, queries: FAILING };
+const BROKEN: outcome::Outcome = outcome::Outcome {
+    lines: LineOutcome::Unknown,
+    pushes: FAILING,
+    queries: FAILING,
+    awaits: None,
+    rests_on: None,
+    unsimulated: None,
+};
 
 pub struct SurvivalReport {
     pub(super) table: Table,
@@ -61,11 +68,12 @@ impl Table {
             return [Some(BROKEN); ROW_COUNT];
         }
         let outcomes = self.outcomes(self.worst_variant());
-        std::array::from_fn(|row| Some(self.with_minio(row, outcomes[row]?)))
+        std::array::from_fn(|row| Some(self.for_scripts(row, outcomes[row]?)))
     }
 
-    /// Scripts get the worse of the two things that may happen.
-    fn with_minio(&self, row: usize, outcome: outcome::Outcome) -> outcome::Outcome {
+    /// Scripts get a number for each outage, and the worse of the two things that may happen to MinIO.
+    fn for_scripts(&self, row: usize, outcome: outcome::Outcome) -> outcome::Outcome {
+        let outcome = outcome.with_nominal_seconds();
         let shape = self.given().shape;
         if may_lose_minio(shape, table_events(shape)[row]) && !self.is_broken() {
             return outcome::Outcome { lines: LineOutcome::AllLost, ..outcome };
@@ -75,7 +83,15 @@ impl Table {
 
     pub(super) fn note_beside(&self, row: usize) -> String {
         let shape = self.given().shape;
-        describe_beside_row(shape, table_events(shape)[row])
+        let events = table_events(shape);
+        let outcomes = self.outcomes(0);
+        let conditions_of = |row: usize| Some(describe_conditions(shape, events[row], outcomes[row]?));
+
+        let mut conditions = conditions_of(row);
+        if (0..row).any(|earlier| conditions_of(earlier) == conditions) {
+            conditions = None;
+        }
+        join_sentences([&*conditions.unwrap_or_default(), &describe_beside_row(shape, events[row])])
     }
 
     /// A row that no cluster of this kind has.
@@ -247,7 +263,7 @@ impl SurvivalReport {
         let row = |(row, outcomes): (usize, &Vec<_>)| {
             let [event, pushes, queries, lines] = self.table.row_texts(row);
             let worst: Option<outcome::Outcome> = outcomes.iter().max().copied().flatten();
-            let mut outcome = worst.map(|outcome| self.table.with_minio(row, outcome));
+            let mut outcome = worst.map(|outcome| self.table.for_scripts(row, outcome));
             if let Some(outcome) = &mut outcome
                 && self.table.given().query.has_unread_values()
             {

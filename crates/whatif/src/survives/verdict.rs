@@ -1,16 +1,17 @@
 //! The headline above the table: the worst that an everyday event does.
 
 use ringside_change::judge::sample;
-use ringside_change::outcome::{LineOutcome, Outcome};
+use ringside_change::outcome::{AssumedTime, LineOutcome, Outcome};
 use ringside_cluster::facts::{
     ClaimDeletion, Fact, FindingWords, InstallMethod, LineHarm, Minio, Mode, Recovery,
 };
 use ringside_cluster::shape::ClusterShape;
-use ringside_cluster::shape::omissions::describe_liveness;
+use ringside_cluster::shape::omissions::{describe_folders, describe_liveness};
 use ringside_config::outline::read_outline;
 use ringside_engine::base::text::{
     format_list, is_or_are, join_sentences, plural_without_separators as plural,
 };
+use ringside_engine::internal::{Lifetime, Repair};
 
 use super::table::{Outcomes, Table, Variant};
 use super::words::{count_pods, pod_noun};
@@ -25,6 +26,7 @@ enum Verdict {
     UpgradeLosesUnflushed,
     CrashLosesUnflushed,
     ReplayNeverEnds,
+    MoveLosesAll,
     DiskLosesAll,
     DiskLosesUnflushed,
     LinesUnknown,
@@ -35,15 +37,18 @@ enum Verdict {
 }
 
 impl Verdict {
-    fn of(shape: ClusterShape, outcomes: Outcomes) -> Self {
-        let [Some(upgrade), Some(crash), Some(node_loss), worse_loss, ..] = outcomes else {
+    fn of(outcomes: Outcomes) -> Self {
+        let [Some(upgrade), Some(crash), Some(node_loss), worse_loss, .., drain] = outcomes else {
             return Self::LinesUnknown;
         };
         match (upgrade.lines, node_loss.lines) {
             (LineOutcome::AllLost, _) => Self::UpgradeLosesAll,
             (LineOutcome::UnflushedLost, _) => Self::UpgradeLosesUnflushed,
             _ if crash.loses_lines() => Self::CrashLosesUnflushed,
-            _ if shape.kills_replay() => Self::ReplayNeverEnds,
+            _ if crash.awaits == Some(Repair::FixProbe) => Self::ReplayNeverEnds,
+            (_, LineOutcome::AllLost) if drain.is_some_and(|it| it.lines == LineOutcome::AllLost) => {
+                Self::MoveLosesAll
+            }
             (_, LineOutcome::AllLost) => Self::DiskLosesAll,
             (_, LineOutcome::UnflushedLost) => Self::DiskLosesUnflushed,
             _ if outcomes.iter().flatten().any(|it| it.lines == LineOutcome::Unknown) => Self::LinesUnknown,
@@ -54,38 +59,54 @@ impl Verdict {
         }
     }
 
-    fn headline(self, shape: ClusterShape) -> String {
+    fn premise(self, [upgrade, crash, ..]: Outcomes) -> Option<AssumedTime> {
+        match self {
+            Self::UpgradeLosesUnflushed => upgrade?.rests_on.filter(|time| *time == AssumedTime::Flush),
+            Self::ReplayNeverEnds => crash?.rests_on,
+            _ => None,
+        }
+    }
+
+    /// The headline, without its conditions and its full stop.
+    fn claim(self, shape: ClusterShape) -> String {
         let noun = pod_noun(shape);
         let spare = if shape.is_zone_aware { "a zone".to_owned() } else { format!("one {noun}") };
         match self {
             Self::UpgradeLosesAll if shape.platform == InstallMethod::Compose => {
-                "A new container loses all stored logs.".into()
+                "A new container loses all stored logs".into()
             }
             Self::UpgradeLosesAll if shape.platform == InstallMethod::Process => {
-                "You can lose all stored logs.".into()
+                "You can lose all stored logs".into()
             }
-            Self::UpgradeLosesAll => "Each upgrade loses all stored logs.".into(),
-            Self::UpgradeLosesUnflushed => "Each upgrade loses your recent logs.".into(),
-            Self::CrashLosesUnflushed => "A crash loses your recent logs.".into(),
-            Self::ReplayNeverEnds => format!("After a crash, the {noun} never becomes Ready."),
+            Self::UpgradeLosesAll => "Each upgrade loses all stored logs".into(),
+            Self::UpgradeLosesUnflushed => "Each upgrade loses your recent logs".into(),
+            Self::CrashLosesUnflushed => "A crash loses your recent logs".into(),
+            Self::ReplayNeverEnds => format!("After a crash, the {noun} never becomes Ready"),
+            Self::MoveLosesAll => format!("On another node, the {noun} starts without its stored logs"),
             Self::DiskLosesAll if shape.needs_shared_disk() => {
-                "Queries may lack your stored logs, and a lost disk takes them with it.".into()
+                "Queries may lack your stored logs, and a lost disk takes them with it".into()
             }
-            Self::DiskLosesAll => "Your stored logs survive a restart, but not a lost disk.".into(),
-            Self::DiskLosesUnflushed => "A lost disk takes recent logs with it.".into(),
-            Self::LinesUnknown => "Queries may lack some of your logs.".into(),
-            Self::CrashFailsRequests => "One crash is enough to make requests fail.".into(),
-            Self::UpgradeFailsRequests => format!("You can lose {spare}, but requests fail in upgrades."),
-            Self::SurvivesOne => format!("You can lose {spare}, but not two."),
+            Self::DiskLosesAll => "Your stored logs survive a restart, but not a lost disk".into(),
+            Self::DiskLosesUnflushed => "A lost disk takes recent logs with it".into(),
+            Self::LinesUnknown => "Queries may lack some of your logs".into(),
+            Self::CrashFailsRequests => "One crash is enough to make requests fail".into(),
+            Self::UpgradeFailsRequests => format!("You can lose {spare}, but requests fail in upgrades"),
+            Self::SurvivesOne => format!("You can lose {spare}, but not two"),
             Self::SurvivesMore if shape.is_zone_aware => {
-                "You can lose a zone, and upgrade without an outage.".into()
+                "You can lose a zone, and upgrade without an outage".into()
             }
-            Self::SurvivesMore => format!("You can lose {} at once.", count_pods(shape, 2)),
+            Self::SurvivesMore => format!("You can lose {} at once", count_pods(shape, 2)),
         }
     }
 
     fn reason(self, shape: ClusterShape, outcomes: Outcomes) -> String {
         let reason = match self {
+            Self::UpgradeLosesAll | Self::UpgradeLosesUnflushed | Self::CrashLosesUnflushed
+                if shape.folders().has(Lifetime::Process) =>
+            {
+                describe_folders(shape)
+            }
+            Self::MoveLosesAll => "They are in a folder of its node, and nothing ties the pod to that node.",
             Self::UpgradeLosesAll if shape.platform == InstallMethod::Compose => {
                 "No volume holds Loki’s folder, so the logs go with the container: in each upgrade, and with docker compose down."
             }
@@ -124,7 +145,7 @@ impl Verdict {
                 describe_unflushed_time(shape)
             ),
             Self::ReplayNeverEnds => &format!(
-                "The liveness probe kills it after {}\u{202f}s, before it has replayed its WAL. Remove that probe, or give it more time.",
+                "The liveness probe kills it after {}\u{202f}s, before it is Ready. Remove that probe, or give it more time.",
                 shape.liveness_limit_secs
             ),
             Self::LinesUnknown => "The simulator couldn’t follow the log lines through every event.",
@@ -137,7 +158,7 @@ impl Verdict {
             _ if outcomes.iter().flatten().any(|it| it.lines >= LineOutcome::Dropped) => {
                 "Some events below cost log lines."
             }
-            _ => "The others have copies of recent logs, and clients retry refused pushes.",
+            _ => "The others have copies of recent logs, so none is lost if clients retry refused pushes.",
         };
         reason.to_owned()
     }
@@ -170,9 +191,9 @@ impl Table {
             ];
         }
 
-        let verdict = Verdict::of(shape, self.outcomes(worst));
-        let other = (0..self.variants.len())
-            .find(|index| Verdict::of(self.variants[*index].shape, self.outcomes(*index)) != verdict);
+        let verdict = Verdict::of(self.outcomes(worst));
+        let premise = verdict.premise(self.outcomes(worst));
+        let other = (0..self.variants.len()).find(|index| Verdict::of(self.outcomes(*index)) != verdict);
         let mut condition = query.caveat_condition().to_owned();
         let deciding = other.and_then(|index| self.variants[index].setting.or(self.variants[worst].setting));
         if let Some(name) = deciding.or(self.untried.first().copied())
@@ -197,11 +218,13 @@ impl Table {
             )
         } else if verdict == Verdict::DiskLosesAll && self.may_delete_only_disk() {
             "One disk has the only copy. Charts before 18.3 delete it when the pod is scaled to 0 or uninstalled."
-        } else if verdict == Verdict::UpgradeLosesUnflushed
-            && shape.cuts_flush_short()
-            && shape.platform.is_kubernetes()
-        {
+        } else if premise == Some(AssumedTime::Flush) && shape.platform.is_kubernetes() {
             &describe_short_grace(shape)
+        } else if premise == Some(AssumedTime::Flush) && shape.platform == InstallMethod::Compose {
+            &format!(
+                "The WAL has no volume, and Docker kills Loki after {}\u{202f}s, even while it flushes. Raise stop_grace_period.",
+                shape.grace_secs()
+            )
         } else if verdict == Verdict::UpgradeLosesAll
             && shape.platform == InstallMethod::Process
             && self.has_chunks_in_tmp()
@@ -223,7 +246,15 @@ impl Table {
             );
         }
 
-        let headline = verdict.headline(shape);
+        let headline = match premise {
+            Some(time @ AssumedTime::Flush) => {
+                format!("{}, {}.", verdict.claim(shape), time.describe(shape.flush_secs))
+            }
+            Some(time @ AssumedTime::Replay) => {
+                format!("{}, {}.", verdict.claim(shape), time.describe(shape.replay_secs))
+            }
+            None => format!("{}.", verdict.claim(shape)),
+        };
         let minio = if shape.platform == InstallMethod::Helm { "The chart’s MinIO" } else { "Your MinIO" };
         let [headline, reason] = match shape.minio {
             Minio::Ephemeral => [
@@ -262,7 +293,7 @@ impl Table {
         if shape.restart_lines_with_time() == LineHarm::EarlierHidden {
             sentences.push(format!("Loki has {}\u{202f}s to stop.", shape.grace_secs()));
         }
-        if shape.liveness_limit_secs > 0 && !shape.kills_replay() {
+        if shape.liveness_limit_secs > 0 && Verdict::of(self.outcomes(0)) != Verdict::ReplayNeverEnds {
             sentences.push(describe_liveness(shape));
         }
         if shape.ingesters > 1 && shape.platform.is_kubernetes() {

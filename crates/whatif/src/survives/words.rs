@@ -1,18 +1,19 @@
 //! The words for events, cells and changes.
 
-use std::time::Duration;
-
 use ringside_change::event::Event;
-use ringside_change::judge::{Comeback, JudgedEvent};
-use ringside_change::outcome::{LineOutcome, Outcome, RequestLevel, RequestOutcome};
-use ringside_cluster::facts::{DisruptionBudget, InstallMethod, Minio, Mode, Storage, Unmounted};
+use ringside_change::judge::JudgedEvent;
+use ringside_change::outcome::{
+    AssumedTime, LineOutcome, Outcome, RequestLevel, RequestOutcome, Unsimulated, UntilRepaired,
+};
+use ringside_change::words::describe_until;
+use ringside_cluster::facts::{DisruptionBudget, InstallMethod, Minio, Mode, Storage};
 use ringside_cluster::shape::ClusterShape;
-use ringside_cluster::shape::omissions::CONTAINER_FILES;
 use ringside_engine::base::text::{
     capitalize, format_list, join_sentences, plural_without_separators as plural,
 };
+use ringside_engine::internal::Repair;
 
-use super::notes::{explain_comeback, may_lose_minio};
+use super::notes::{describe_conditions, may_lose_minio};
 use super::remedy::{Recommendation, Remedy};
 use super::table::{Table, table_events};
 use crate::cluster::open::describe_setting;
@@ -39,6 +40,9 @@ impl Cell {
 
     pub(super) fn of(column: Column, event: Event, outcome: Outcome, shape: ClusterShape) -> Self {
         match column {
+            Column::Pushes | Column::Queries if outcome.unsimulated == Some(Unsimulated::OverlappingPods) => {
+                Self::new("warns", "May fail briefly", "· not simulated")
+            }
             Column::Pushes => Self::of_requests(event, outcome.pushes, shape),
             // The query frontend tries again by itself, unless it is in the pod that is down.
             Column::Queries
@@ -52,11 +56,7 @@ impl Cell {
     }
 
     fn of_requests(event: Event, requests: RequestOutcome, shape: ClusterShape) -> Self {
-        let comeback = event.comeback(shape);
         let verb = match requests.level {
-            _ if comeback == Some(Comeback::Overlapping) => {
-                return Self::new("warns", "May fail briefly", "· not simulated");
-            }
             RequestLevel::NoSpare if shape.spare() > Some(0) => {
                 return Self::new("works", "Work", "· no spare");
             }
@@ -68,35 +68,23 @@ impl Cell {
             RequestLevel::Incomplete => {
                 return Self::new("warns", "Lack flushed logs", "· time out if the store hangs");
             }
+            RequestLevel::Unknown => return Self::new("warns", "May fail", "· not simulated"),
             RequestLevel::SomeFail => "Some fail",
             RequestLevel::Fail => "Fail",
         };
-        // How long these faults last is up to the reader, so the run's time would say nothing.
-        let time = Duration::from_secs(requests.failing_seconds);
-        let lasts_until_repair = event.duration() < Some(2 * time);
-        match event {
-            _ if event.ends_in_crash_loop(shape) => Self::new("fails", verb, "until you fix the probe"),
-            _ if comeback == Some(Comeback::ByHand) => Self::new("fails", verb, "until you start it"),
-            _ if comeback == Some(Comeback::OnAnotherNode) => {
-                Self::new("fails", verb, "until a new pod runs")
+        // When a repair comes is up to the reader, so the run's time would say nothing.
+        match requests.until.map(UntilRepaired::repair) {
+            Some(Repair::ReplacePod) if !shape.platform.is_kubernetes() => {
+                Self::new("fails", verb, "until Loki runs elsewhere")
             }
-            _ if comeback == Some(Comeback::WithItsVolume) => {
-                Self::new("fails", verb, "until a pod has a volume")
+            Some(repair) => Self::new("fails", verb, describe_until(repair)),
+            None => {
+                Self::new("fails", &format!("{verb} for {}", format_outage(requests.failing_seconds)), "")
             }
-            Event::NodeLoss if lasts_until_repair && shape.platform.is_kubernetes() => {
-                Self::new("fails", verb, "until you replace the pod")
-            }
-            Event::NodeLoss if lasts_until_repair => Self::new("fails", verb, "until Loki runs elsewhere"),
-            Event::FullDisk if lasts_until_repair => Self::new("fails", verb, "until you free space"),
-            Event::NodeOutage | Event::ZoneOutage if lasts_until_repair => {
-                Self::new("fails", verb, "until it is back")
-            }
-            _ => Self::new("fails", &format!("{verb} for {}", format_outage(requests.failing_seconds)), ""),
         }
     }
 
     fn of_lines(event: Event, outcome: Outcome, shape: ClusterShape) -> Self {
-        let has_one_copy = shape.replica_count() == 1;
         let (tone, text, detail) = match (outcome.lines, event) {
             (LineOutcome::AllLost, Event::Drain) if shape.minio == Minio::Ephemeral => {
                 ("loses", "All lost", "· with MinIO’s pod")
@@ -105,6 +93,9 @@ impl Cell {
                 ("loses", "All of its lines lost", "")
             }
             (LineOutcome::AllLost, _) => ("loses", "All lost", ""),
+            (LineOutcome::UnflushedLost, _) if outcome.rests_on == Some(AssumedTime::Flush) => {
+                ("loses", &*format!("Recent ones lost {}", AssumedTime::Flush.describe(shape.flush_secs)), "")
+            }
             (LineOutcome::UnflushedLost, _) => ("loses", "Recent ones lost", ""),
             (LineOutcome::Dropped, _) => ("fails", "Clients drop some", "after 4–9 min"),
             (LineOutcome::Unknown, _) if shape.needs_shared_disk() => {
@@ -114,19 +105,25 @@ impl Cell {
             (LineOutcome::Hidden, Event::ObjectStoreOutage) => ("warns", "Older ones hidden", "· none lost"),
             (LineOutcome::Hidden, _) => ("warns", "Recent ones hidden", "· none lost"),
             (LineOutcome::NewHidden, _) => ("warns", "Some new ones hidden", "· none lost"),
-            (LineOutcome::Safe, Event::Crash { .. }) if has_one_copy => {
-                ("works", "Safe", "· replayed from the WAL")
+            (LineOutcome::Safe, _) if outcome.pushes.until.is_some() => {
+                ("warns", "Safe while clients retry", "· then they drop some")
             }
-            (LineOutcome::Safe, Event::NodeLoss) if outcome.pushes.has_failures() => {
-                ("warns", "Safe for 4 min", "· then clients drop some")
+            (LineOutcome::Safe, _) if outcome.pushes.has_failures() => (
+                "works",
+                &*format!("Safe if clients retry for {}", format_outage(outcome.pushes.failing_seconds)),
+                "",
+            ),
+            (LineOutcome::Safe, _) if outcome.pushes.level == RequestLevel::Retried => {
+                ("works", "Safe if clients retry", "")
             }
-            (LineOutcome::Safe, _) if outcome.pushes.has_failures() => ("works", "Safe", "· clients retry"),
             (LineOutcome::Safe, Event::NodeLoss | Event::ZoneOutage) => {
                 ("works", "Safe", "· the others have copies")
             }
             (LineOutcome::Safe, _) => ("works", "Safe", ""),
         };
-        Self::new(tone, text, detail)
+        let is_hidden = matches!(outcome.lines, LineOutcome::Hidden | LineOutcome::NewHidden);
+        let needs_retries = is_hidden && outcome.pushes.level >= RequestLevel::Retried;
+        Self::new(tone, text, if needs_retries { "· none lost if clients retry" } else { detail })
     }
 
     pub(crate) fn to_text(&self) -> String {
@@ -146,8 +143,8 @@ impl Table {
         let outcomes =
             self.variants.iter().zip(&self.rows[row]).filter_map(|(it, outcome)| Some((it, (*outcome)?)));
         let harm = |(_, outcome): &(_, Outcome)| match column {
-            Column::Pushes => (outcome.pushes.level as u8, outcome.pushes.failing_seconds),
-            Column::Queries => (outcome.queries.level as u8, outcome.queries.failing_seconds),
+            Column::Pushes => (outcome.pushes.level as u8, outcome.pushes.nominal_seconds()),
+            Column::Queries => (outcome.queries.level as u8, outcome.queries.nominal_seconds()),
             Column::Lines => (outcome.lines as u8, 0),
         };
         let Some(worst) = outcomes.clone().rev().max_by_key(harm) else { return Vec::new() };
@@ -261,11 +258,9 @@ pub(super) fn describe_event(shape: ClusterShape, event: Event) -> String {
 
 /// Why a row has its outcome.
 pub(super) fn explain(&JudgedEvent { event, shape, outcome, .. }: &JudgedEvent) -> String {
+    let conditions = describe_conditions(shape, event, outcome);
     let course = match event {
-        _ if event.ends_in_crash_loop(shape) => {
-            "The liveness probe kills the pod before its replay ends, again and again. This run leaves the probe out."
-        }
-        _ if let Some(comeback) = event.comeback(shape) => explain_comeback(comeback),
+        _ if !conditions.is_empty() => &*conditions,
         _ if !shape.platform.is_kubernetes()
             && let Some(course) = explain_without_kubernetes(shape, event) =>
         {
@@ -281,7 +276,6 @@ pub(super) fn explain(&JudgedEvent { event, shape, outcome, .. }: &JudgedEvent) 
         Event::Drain => {
             "No disruption budget holds the evictions back, so several ingesters can stop at once. They do in this run."
         }
-        Event::Crash { .. } if shape.unmounted() != Unmounted::Nothing => CONTAINER_FILES,
         Event::Crash { .. } if event.takes_every_pod(shape) && shape.platform.is_kubernetes() => {
             "By default, the memberlist Service only lists Ready pods, so each first forms a ring of its own."
         }
@@ -294,7 +288,9 @@ pub(super) fn explain(&JudgedEvent { event, shape, outcome, .. }: &JudgedEvent) 
         Event::Crash { .. } => {
             "A container restarts with its disk, but only answers once it has replayed its WAL."
         }
-        Event::NodeLoss if shape.recovery.is_deployment() => explain_comeback(Comeback::OnAnotherNode),
+        Event::NodeLoss | Event::NodeOutage if shape.recovery.is_deployment() && !shape.is_pinned => {
+            "By default, the Deployment replaces the pod of a silent node after about 6 minutes."
+        }
         Event::NodeLoss => {
             "A silent node refuses nothing, so requests to it time out. A StatefulSet starts no new pod until you delete the \
              node or force the pod’s deletion. Delete its claim too, and have a free node. Here, that takes you 3 minutes."
@@ -321,7 +317,7 @@ pub(super) fn explain(&JudgedEvent { event, shape, outcome, .. }: &JudgedEvent) 
         LineOutcome::AllLost => {
             "All stored logs go with the disk: flushing doesn’t help, because the chunks are also there."
         }
-        LineOutcome::UnflushedLost if event == Event::Upgrade && shape.cuts_flush_short() => {
+        LineOutcome::UnflushedLost if outcome.rests_on == Some(AssumedTime::Flush) => {
             "The grace period ends before the flush does, so Loki is killed with unflushed lines."
         }
         LineOutcome::UnflushedLost => &format!(
@@ -342,7 +338,9 @@ pub(super) fn explain(&JudgedEvent { event, shape, outcome, .. }: &JudgedEvent) 
         LineOutcome::Hidden | LineOutcome::NewHidden => {
             "Some lines have too few copies in reach, so a query can miss them for a while."
         }
-        LineOutcome::Safe if outcome.pushes.has_failures() => "Clients send the refused lines again.",
+        LineOutcome::Safe if outcome.pushes.has_failures() => {
+            "Clients that retry for long enough send the refused lines again."
+        }
         LineOutcome::Safe if outcome.has_failures() => "Too few ingesters are left for queries.",
         LineOutcome::Safe => {
             "Enough ingesters still answer. “No spare” means that one more loss would make requests fail."
@@ -350,9 +348,9 @@ pub(super) fn explain(&JudgedEvent { event, shape, outcome, .. }: &JudgedEvent) 
     };
     let retries = if outcome.pushes.level == RequestLevel::Retried
         && shape.platform.is_kubernetes()
-        && event.comeback(shape).is_none()
+        && shape.has_ingesters_behind_service()
     {
-        "The Service still lists the stopped pod, which Simulate doesn’t show."
+        "The Service still lists the stopped pod."
     } else {
         ""
     };
@@ -463,8 +461,8 @@ impl Recommendation {
             effects.dedup();
 
             let event = describe_event(self.now, run.event);
-            let effects = match run.event.comeback(self.after) {
-                Some(Comeback::WithItsVolume) => "the new pod waits for its volume".to_owned(),
+            let effects = match run.outcome.pushes.until.map(UntilRepaired::repair) {
+                Some(Repair::MoveVolume) => "the new pod waits for its volume".to_owned(),
                 _ => format_list(&effects),
             };
             match rows.iter_mut().find(|(_, other)| *other == effects) {

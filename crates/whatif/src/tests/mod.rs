@@ -1,5 +1,6 @@
 //! Tests of the what-if questions: their numbers, texts, charts and simulator links.
 
+mod agreement;
 mod links;
 mod plan;
 mod snapshots;

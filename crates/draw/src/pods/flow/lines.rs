@@ -22,6 +22,8 @@ pub struct StreamLines {
     /// Each line counts once, however many pods have flushed it.
     pub flushed: i64,
     pub lost: i64,
+    /// Whether the stored lines went too, of which a run only has the latest.
+    pub are_all_lost: bool,
     pub waiting: i64,
     pub dropped: i64,
     /// The lines that last got through after waiting. They did so at the end of the range.

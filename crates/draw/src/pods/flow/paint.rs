@@ -59,7 +59,7 @@ impl FlowPicture {
         let mut painter = FlowPainter { base, flow: self, scale, painted: PaintedFlow::default() };
         painter.paint_store();
         if self.lines.lost > 0 {
-            let loss = format!("{} are lost", format_amount(self.lines.lost));
+            let loss = self.describe_loss();
             painter.base.write_line(&loss, Font { role: Role::Bad, ..NAME });
         }
         rooms.into_iter().for_each(|room| painter.paint_pile(room));

@@ -30,12 +30,23 @@ impl FlowPicture {
             (lines.flushed, "are flushed"),
             (lines.waiting, "wait in the client"),
             (lines.dropped, "may have been dropped by the client"),
-            (lines.lost, "are lost"),
         ] {
             if amount > 0 {
                 text += &format!(" {} {fate}.", format_amount(amount));
             }
         }
+        if lines.lost > 0 {
+            text += &format!(" {}.", self.describe_loss());
+        }
         text
+    }
+
+    pub(super) fn describe_loss(&self) -> String {
+        let amount = if self.lines.are_all_lost {
+            "All earlier logs".to_owned()
+        } else {
+            format_amount(self.lines.lost)
+        };
+        format!("{amount} are lost")
     }
 }

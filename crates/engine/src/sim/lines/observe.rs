@@ -114,6 +114,8 @@ impl Simulation {
         let has_senders = self.has_group(path.has_sender);
         let pods = self.pods.iter().filter(|pod| !pod.foreign && !pod.paused);
         let pods = pods.filter(|pod| !has_senders || (path.has_sender)(pod.target));
+        // Saved runs without a supervisor also count the pods that their Service doesn't list.
+        let pods = pods.filter(|pod| self.world.settings.supervisor.is_none() || self.gets_requests(pod));
         let sends = if has_senders { path.sends } else { path.serves };
         pods.filter_map(|pod| pod.process.as_deref()).filter(|process| sends(process)).collect()
     }

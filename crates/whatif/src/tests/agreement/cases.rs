@@ -1,0 +1,231 @@
+//! Clusters, and the right answer for each event. The answers follow from how Loki, Kubernetes and Docker work.
+
+use ringside_change::event::Event;
+use ringside_change::event::Event::{
+    Drain, FullDisk, NodeLoss, NodeOutage, ObjectStoreOutage, Upgrade, ZoneOutage,
+};
+use ringside_change::outcome::LineOutcome::{AllLost, Dropped, Hidden, Safe, UnflushedLost};
+use ringside_change::outcome::{LineOutcome, Unsimulated};
+use ringside_engine::internal::Repair;
+use ringside_engine::internal::Repair::{
+    FixProbe, FreeSpace, MoveVolume, ReplacePod, RestoreNode, Start, Uncordon,
+};
+use serde_json::{Value, json};
+
+use super::answer::Answer;
+use super::answer::Requests::{Fail, FailUntil, LackLogs, Retry, Work};
+use super::files::Files;
+use crate::cluster::test_clusters::Base;
+
+const CRASH: Event = Event::Crash { pods: 1 };
+const TWO_CRASHES: Event = Event::Crash { pods: 2 };
+const HANG: Event = Event::Hang { secs: 120 };
+
+const HARMLESS: Answer = Answer::new(Work, Work, Safe);
+const LIVENESS_PROBE: &str = "spec.template.spec.containers.0.livenessProbe";
+const MOUNT_PATH: &str = "spec.template.spec.containers.0.volumeMounts.0.mountPath";
+
+pub(super) struct Case {
+    pub(super) name: &'static str,
+    pub(super) files: Files,
+    pub(super) answers: Vec<(Event, Answer)>,
+}
+
+fn case(name: &'static str, files: &Files, answers: &[(Event, Answer)]) -> Case {
+    Case { name, files: files.clone(), answers: answers.to_vec() }
+}
+
+const fn outage(lines: LineOutcome) -> Answer {
+    Answer::new(Fail, Fail, lines)
+}
+
+const fn outage_until(repair: Repair, lines: LineOutcome) -> Answer {
+    Answer::new(FailUntil(repair), FailUntil(repair), lines)
+}
+
+const fn standstill(repair: Repair) -> Answer {
+    outage_until(repair, Dropped).awaiting(repair)
+}
+
+/// It kills after 30 s, which is when the replay ends.
+fn short_probe() -> Value {
+    json!({ "httpGet": { "path": "/ready", "port": 3100 }, "initialDelaySeconds": 10 })
+}
+
+pub(super) fn one_pod() -> Vec<Case> {
+    let values = Files::Values(Base::OnePod.cluster());
+    let manifests = Files::manifests(Base::OnePod);
+    let usual = [
+        (Upgrade, outage(Safe)),
+        (CRASH, outage(Safe)),
+        (NodeLoss, outage_until(ReplacePod, AllLost)),
+        (NodeOutage, outage_until(RestoreNode, Dropped)),
+        (FullDisk, Answer::new(FailUntil(FreeSpace), Work, Dropped)),
+        (HANG, outage(Safe)),
+        (Drain, outage(Safe)),
+    ];
+    let looping = [(Upgrade, standstill(FixProbe)), (CRASH, standstill(FixProbe))];
+    let slow = |files: &Files| files.with_setting("ingester.lifecycler.min_ready_duration", "5m");
+    vec![
+        case("values", &values, &usual),
+        case("manifests", &manifests, &usual),
+        case("Compose", &Files::compose(Base::OnePod), &usual[..6]),
+        case("values with a probe", &values.with("loki.livenessProbe", short_probe()), &looping),
+        case("manifests with a probe", &manifests.with(LIVENESS_PROBE, short_probe()), &looping),
+        case("values with a long wait until Ready", &slow(&values), &[(Upgrade, outage(Dropped))]),
+        case("manifests with a long wait until Ready", &slow(&manifests), &[(Upgrade, outage(Dropped))]),
+    ]
+}
+
+pub(super) fn folders() -> Vec<Case> {
+    let manifests = Files::manifests(Base::OnePod);
+    let empty_dir = manifests.with_volume("emptyDir", json!({}));
+    let host_path = manifests.with_volume("hostPath", json!({ "path": "/srv/loki" }));
+    let container = Files::compose(Base::OnePod).with("volumes", json!(["./loki.yaml:/etc/loki/loki.yaml"]));
+    let with_pod =
+        [(Upgrade, outage(AllLost)), (CRASH, outage(Safe)), (NodeOutage, outage_until(RestoreNode, AllLost))];
+    let with_process = [(CRASH, outage(AllLost)), with_pod[0], with_pod[2]];
+    vec![
+        case("values with an emptyDir", &Files::Values(Base::OnePod.cluster().on_empty_dirs()), &with_pod),
+        case("an emptyDir", &empty_dir, &with_pod),
+        // The new pod has nothing to replay.
+        case("an emptyDir and a probe", &empty_dir.with(LIVENESS_PROBE, short_probe()), &with_pod[..1]),
+        case("no mount", &manifests.with(MOUNT_PATH, "/srv"), &with_process),
+        case(
+            "only the chunks mounted",
+            &manifests.with(MOUNT_PATH, "/data/chunks"),
+            &[(CRASH, outage(UnflushedLost)), (Upgrade, outage(UnflushedLost))],
+        ),
+        case("only the WAL mounted", &manifests.with(MOUNT_PATH, "/data/wal"), &with_process[..2]),
+        case("a hostPath", &host_path, &[(Drain, outage(AllLost)), (CRASH, outage(Safe))]),
+        case(
+            "a hostPath on one node",
+            &host_path.with("spec.template.spec.nodeName", "a"),
+            &[(Drain, standstill(Uncordon)), (Upgrade, outage(Safe))],
+        ),
+        case(
+            "a container's own files",
+            &container,
+            &[(NodeOutage, outage_until(RestoreNode, Dropped)), with_pod[0], with_pod[1]],
+        ),
+        case("a tmpfs", &container.with("tmpfs", json!(["/data"])), &with_process),
+    ]
+}
+
+pub(super) fn supervisors() -> Vec<Case> {
+    let compose = Files::compose(Base::OnePod);
+    let deployment = Files::manifests(Base::OnePod).with("kind", "Deployment");
+    let on_claim = deployment.with_volume("persistentVolumeClaim", json!({ "claimName": "loki" }));
+    let overlapping = Answer::new(Retry, Retry, AllLost).without(Unsimulated::OverlappingPods);
+    vec![
+        case(
+            "no restart policy",
+            &compose.with("restart", "no"),
+            &[(CRASH, standstill(Start)), (NodeOutage, standstill(Start))],
+        ),
+        case(
+            "restarts on failure",
+            &compose.with("restart", "on-failure"),
+            &[(NodeOutage, standstill(Start)), (CRASH, outage(Safe))],
+        ),
+        case(
+            "a Deployment with an emptyDir",
+            &deployment.with_volume("emptyDir", json!({})),
+            &[(NodeOutage, outage(AllLost)), (Upgrade, overlapping), (Drain, outage(AllLost))],
+        ),
+        case(
+            "a Deployment with a claim",
+            &on_claim,
+            &[
+                (Upgrade, outage(Safe).without(Unsimulated::SharedVolume)),
+                (NodeOutage, outage_until(MoveVolume, Dropped)),
+            ],
+        ),
+        case(
+            "a Deployment that is recreated",
+            &on_claim.with("spec.strategy.type", "Recreate"),
+            &[(Upgrade, outage(Safe))],
+        ),
+    ]
+}
+
+pub(super) fn three_pods() -> Vec<Case> {
+    let values = Files::Values(Base::ThreePods.cluster());
+    let manifests = Files::manifests(Base::ThreePods);
+    let empty_dirs = Files::Values(Base::ThreePods.cluster().on_empty_dirs());
+    let flushing = empty_dirs.with_setting("ingester.wal.flush_on_shutdown", true);
+
+    let anywhere = [
+        (TWO_CRASHES, outage(Safe)),
+        (FullDisk, HARMLESS),
+        (ObjectStoreOutage, Answer::new(Work, LackLogs, Hidden)),
+    ];
+    let with_service = [&anywhere[..], &[(Upgrade, HARMLESS), (CRASH, HARMLESS)]].concat();
+    // Clients also reach a write pod for pushes, and a single binary for queries too.
+    let of_write_pods = [
+        (NodeLoss, Answer::new(Retry, Work, Safe)),
+        (HANG, Answer::new(Fail, Work, Safe)),
+        (Drain, HARMLESS),
+    ];
+    let of_single_binaries = [(NodeLoss, Answer::new(Retry, Fail, Safe)), (HANG, outage(Safe))];
+    let stalling = [(Upgrade, HARMLESS.awaiting(FixProbe)), (CRASH, HARMLESS.awaiting(FixProbe))];
+    let losing = [(Upgrade, Answer::new(Work, Work, UnflushedLost))];
+    vec![
+        case("values", &values, &[&with_service[..], &of_write_pods].concat()),
+        case("manifests", &manifests, &[&with_service[..], &of_single_binaries].concat()),
+        case(
+            "Compose",
+            &Files::compose(Base::ThreePods),
+            &[&anywhere[..], &[(CRASH, Answer::new(Retry, Retry, Safe))]].concat(),
+        ),
+        case("values with a probe", &values.with("loki.livenessProbe", short_probe()), &stalling),
+        case("manifests with a probe", &manifests.with(LIVENESS_PROBE, short_probe()), &stalling),
+        case("values with emptyDirs", &empty_dirs, &losing),
+        case("manifests with emptyDirs", &manifests.with_volume("emptyDir", json!({})), &losing),
+        case("a flush on shutdown", &flushing, &[(Upgrade, Answer::new(Work, Work, Hidden))]),
+        case(
+            "a flush without the time for it",
+            &flushing.with("write.terminationGracePeriodSeconds", 10),
+            &losing,
+        ),
+        case(
+            "no WAL",
+            &values.with_setting("ingester.wal.enabled", false),
+            &[(Upgrade, Answer::new(Work, Work, Hidden))],
+        ),
+        case(
+            "one copy, and entries that stay",
+            &values
+                .with("loki.commonConfig.replication_factor", 1)
+                .with_setting("ingester.lifecycler.unregister_on_shutdown", false),
+            &[(Upgrade, outage(Safe)), (CRASH, outage(Safe))],
+        ),
+    ]
+}
+
+pub(super) fn zones() -> Vec<Case> {
+    let values = Files::Values(Base::Zones.cluster());
+    let operated =
+        values.with("rollout_operator.enabled", true).with("ingester.updateStrategy.type", "OnDelete");
+    let usual = [
+        // Kubernetes restarts a pod of every zone at once.
+        (Upgrade, outage(Safe)),
+        (ZoneOutage, HARMLESS),
+        (CRASH, HARMLESS),
+        (NodeLoss, HARMLESS),
+        (FullDisk, HARMLESS),
+        (HANG, HARMLESS),
+        (ObjectStoreOutage, Answer::new(Work, LackLogs, Hidden)),
+    ];
+    vec![
+        case("values", &values, &usual),
+        case("manifests", &Files::manifests(Base::Zones), &usual),
+        case("the rollout operator", &operated, &[(Upgrade, HARMLESS), (Drain, HARMLESS)]),
+        // Without a replay, the pods are back before the query frontend gives up.
+        case(
+            "emptyDirs",
+            &Files::Values(Base::Zones.cluster().on_empty_dirs()),
+            &[(Upgrade, Answer::new(Fail, Retry, UnflushedLost))],
+        ),
+    ]
+}

@@ -1,0 +1,115 @@
+//! Gets each page's outcome for an event, by the way that a reader takes.
+
+use ringside_change::event::Event;
+use ringside_change::judge::JudgedEvent;
+use ringside_change::outcome::{LineOutcome, Outcome};
+use ringside_change::release::to_cluster;
+use ringside_draw::sheet::Tone;
+use ringside_engine::base::time::Instant;
+use ringside_figure::block::{FigureBlock, described};
+use ringside_figure::storyboard::Storyboard;
+use ringside_plan::{Gate, PlanRequest};
+use ringside_simulator::run::branch::Branch;
+use ringside_simulator::share::RunLink;
+
+use super::files::{Files, TAG};
+use crate::WhatIfQuery;
+use crate::cluster::reading::ClusterReading;
+use crate::questions::restart::judge_restart;
+use crate::run_view::RunView;
+
+pub(super) fn read(files: &Files) -> ClusterReading {
+    let rendered = files.render();
+    let texts: Vec<_> = rendered.iter().map(|(name, text)| (*name, &**text)).collect();
+    ClusterReading::of_files(&texts).unwrap()
+}
+
+/// The question as its link opens it.
+fn ask(question: &str, reading: &ClusterReading) -> WhatIfQuery {
+    let mut query = WhatIfQuery::new(question).unwrap();
+    reading.apply(&mut query, &[]).unwrap();
+    assert_eq!(query.cluster.stopped_by, None);
+    WhatIfQuery::from_link(&format!("{question}.html?{}", query.to_query_string())).unwrap()
+}
+
+pub(super) fn table(reading: &ClusterReading, event: Event) -> JudgedEvent {
+    event.judge(ask("survives", reading).shape().deployed()).unwrap()
+}
+
+pub(super) fn restart(reading: &ClusterReading) -> Outcome {
+    judge_restart(&ask("restart", reading)).unwrap()
+}
+
+/// Plays the run that a row of the table links to.
+pub(super) fn simulate(row: &JudgedEvent) -> Outcome {
+    let spec = RunLink::from_query_string(&RunView::new(row, "").link).unwrap().unwrap().scenario;
+    let stretch = spec.steps[0].instant()..=Instant::START + spec.until.0;
+    let mut run = Branch::from_spec("", spec).unwrap();
+    run.advance(*stretch.end(), || true);
+    run.record().outcome(stretch)
+}
+
+/// The event as one step, which an author would write.
+pub(super) fn write_actions(row: &JudgedEvent) -> Option<String> {
+    let pods = to_cluster(row.shape).ingester_names();
+    let pod = &pods[0];
+    let actions = match row.event {
+        Event::Upgrade => return Some("roll out; wait 7m".into()),
+        Event::Crash { pods: 1 } => return Some(format!("kill {pod}; wait 10s; recover {pod}; wait 5m")),
+        Event::Crash { .. } => format!("kill {pod}; kill {0}; wait 10s; recover {pod}; recover {0}", pods[1]),
+        Event::NodeLoss => format!("lose {pod}; lose the disk of {pod}; wait 3m; start {pod}"),
+        Event::NodeOutage => format!("lose {pod}; wait 8m; recover {pod}"),
+        Event::ZoneOutage => "lose zone a; wait 3m; recover zone a".into(),
+        Event::FullDisk => format!("fill the disk of {pod}; wait 5m; free the disk of {pod}"),
+        Event::Hang { secs } => format!("pause {pod}; wait {secs}s; resume {pod}"),
+        Event::ObjectStoreOutage => "stop the object store; wait 1m; start the object store".into(),
+        Event::Drain | Event::RingStoreOutage { .. } | Event::Death { .. } => return None,
+    };
+    Some(actions + "; wait 90s")
+}
+
+pub(super) fn story(reading: &ClusterReading, actions: &str) -> Outcome {
+    let lines = described::write_lines(&reading.to_query_string(), None).unwrap();
+    let block = FigureBlock::parse(&format!("{lines}step: It happens.\ndo: {actions}\n")).unwrap();
+    let step = Storyboard::new(&block, None).unwrap().finish().unwrap().panels.remove(0);
+
+    let outcome = step.outcome;
+    let are_red: Vec<_> = step.verdicts.iter().map(|verdict| verdict.tone == Tone::Fails).collect();
+    assert_eq!(
+        are_red,
+        [outcome.pushes.has_failures(), outcome.queries.has_failures(), outcome.loses_lines()],
+        "{lines}{actions}"
+    );
+    outcome
+}
+
+/// A plan says whether accepted lines are lost, and nothing else about them. `None` for Compose, which it doesn't take.
+pub(super) fn plan(files: &Files) -> Option<Outcome> {
+    if matches!(files, Files::Compose { .. }) {
+        return None;
+    }
+    let (_, old) = files.render().remove(0);
+    let request = PlanRequest { new: old.replace(TAG, "3.5.2"), old, ..PlanRequest::default() };
+    let review = request.review(&Gate::default()).unwrap();
+    let outcome = review.outcome().unwrap_or_else(|| panic!("{}", review.to_text()));
+
+    let json = review.to_json();
+    let has = |key: &str| json["findings"].as_array().unwrap().iter().any(|finding| finding["key"] == key);
+    let is_interrupted =
+        outcome.awaits.is_none() && (outcome.has_failures() || outcome.unsimulated.is_some());
+    assert_eq!(
+        [has("crash-loop"), has("restart-outage")],
+        [outcome.awaits.is_some(), is_interrupted],
+        "{}",
+        review.to_text()
+    );
+
+    let lines = if has("restart-loses-chunks") {
+        LineOutcome::AllLost
+    } else if has("restart-loses-logs") || has("restart-cuts-flush") {
+        LineOutcome::UnflushedLost
+    } else {
+        LineOutcome::Safe
+    };
+    Some(Outcome { lines, ..outcome })
+}
