@@ -18,7 +18,7 @@ use super::outcome::{
 
 const KINDS: [RequestKind; 2] = [RequestKind::Pushes, RequestKind::Queries];
 /// The last queries before a repair succeed in a later try, so their failures end up to this much earlier.
-const RETRY_TIME: Duration = Duration::from_secs(15);
+const MAX_RETRY_TIME: Duration = Duration::from_secs(15);
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Moment {
@@ -28,6 +28,8 @@ pub struct Moment {
     awaits: Option<Repair>,
     rests_on: Option<AssumedTime>,
     unsimulated: Option<Unsimulated>,
+    /// If the level of queries is that of their first tries, for how long the query frontend tries again.
+    pub retry_time: Duration,
 }
 
 /// Each moment holds until the next.
@@ -59,12 +61,17 @@ impl Moment {
         self.requests[kind as usize]
     }
 
-    fn worsen(&mut self, kind: RequestKind, mut level: RequestLevel) {
-        // The run has stopped the old pod, which really serves until the new one does.
+    fn worsen(&mut self, kind: RequestKind, level: RequestLevel) {
+        self.requests[kind as usize] = self.level(kind).max(self.limit(level));
+    }
+
+    /// With overlapping pods, the run has stopped the old one, which really serves until the new one does.
+    fn limit(self, level: RequestLevel) -> RequestLevel {
         if self.unsimulated == Some(Unsimulated::OverlappingPods) {
-            level = level.min(RequestLevel::Retried);
+            level.min(RequestLevel::Retried)
+        } else {
+            level
         }
-        self.requests[kind as usize] = self.level(kind).max(level);
     }
 }
 
@@ -96,6 +103,7 @@ impl Course {
 
     /// Adds failures that were only counted afterwards.
     pub(crate) fn worsen(&mut self, time: Range<Instant>, kind: RequestKind, level: RequestLevel) {
+        let level = self.at(time.start).limit(level);
         for bound in [time.start, time.end] {
             if let Err(index) = self.0.binary_search_by_key(&bound, |(from, _)| *from) {
                 self.0.insert(index, (bound, self.at(bound)));
@@ -139,19 +147,35 @@ impl Course {
 fn sum_up_requests(spans: &[(Range<Instant>, Moment)], kind: RequestKind) -> RequestOutcome {
     let failures =
         || spans.iter().filter(|(_, moment)| moment.level(kind).has_failures()).map(|(time, _)| time);
-    let failing: Duration = failures().map(|time| time.end.since(time.start)).sum();
+
+    let mut failing = Duration::ZERO;
+    let mut outage = Duration::ZERO;
+    let mut retry_time = Duration::ZERO;
+    for (time, moment) in spans {
+        if !moment.level(kind).has_failures() {
+            failing += std::mem::take(&mut outage).saturating_sub(retry_time);
+            continue;
+        }
+        outage += time.end.since(time.start);
+        if kind == RequestKind::Queries {
+            retry_time = moment.retry_time;
+        }
+    }
+    failing += outage;
+
+    let mut level = spans.iter().map(|(_, moment)| moment.level(kind)).max().unwrap_or_default();
+    let is_over = spans.last().is_some_and(|(_, moment)| !moment.level(kind).has_failures());
+    if level.has_failures() && is_over && failing.is_zero() {
+        level = RequestLevel::Retried;
+    }
 
     let mut until = None;
     if let Some(index) = spans.iter().rposition(|(_, moment)| moment.awaits.is_some()) {
         let (waiting, moment) = &spans[index];
-        if failures().any(|time| time.start <= waiting.end && waiting.end <= time.end + RETRY_TIME) {
+        if failures().any(|time| time.start <= waiting.end && waiting.end <= time.end + MAX_RETRY_TIME) {
             let is_last = index + 1 == spans.len();
             until = moment.awaits.map(if is_last { UntilRepaired::Awaited } else { UntilRepaired::Done });
         }
     }
-    RequestOutcome {
-        level: spans.iter().map(|(_, moment)| moment.level(kind)).max().unwrap_or_default(),
-        failing_seconds: (failing + Duration::from_millis(500)).as_secs(),
-        until,
-    }
+    RequestOutcome { level, failing_seconds: (failing + Duration::from_millis(500)).as_secs(), until }
 }

@@ -1,6 +1,6 @@
 //! Simulates a change. Every page that says what a change does gets it from here.
 
-use std::ops::RangeInclusive;
+use std::ops::{Range, RangeInclusive};
 use std::time::Duration;
 
 use ringside_draw::rollout::{MIN_OUTAGE_SHARE, RolloutLanes};
@@ -81,6 +81,9 @@ impl ChangeScript {
     /// Only measures the requests, which is faster.
     pub fn run(&self) -> Result<ChangeRun, SimulationError> {
         let mut run = Driver::new(self, None, &mut |_| {})?.run()?;
+        for period in &run.first_tries.failing {
+            run.course.worsen(self.time_of(period), period.what, RequestLevel::Retried);
+        }
         self.add_failures(run.outcome.failing.clone(), &mut run.course);
         Ok(run)
     }
@@ -107,16 +110,20 @@ impl ChangeScript {
         let sets = self.cluster.options.groups.iter().filter(|group| group.target.has_ingester());
         let is_alone = sets.map(|set| set.count).sum::<usize>() == 1;
 
-        // A moment is the state at the end of its second.
-        let start = Instant::START + self.cluster.until.0 + SECOND;
-        for FailurePeriod { what, from, to, share } in failures {
-            let level = if is_alone || share >= MIN_OUTAGE_SHARE {
-                RequestLevel::Fail
-            } else {
-                RequestLevel::SomeFail
-            };
-            course.worsen(start + from..start + to, what, level);
+        for period in &failures {
+            let do_all_fail = is_alone || period.share >= MIN_OUTAGE_SHARE;
+            course.worsen(
+                self.time_of(period),
+                period.what,
+                if do_all_fail { RequestLevel::Fail } else { RequestLevel::SomeFail },
+            );
         }
+    }
+
+    /// A moment is the state at the end of its second.
+    fn time_of(&self, period: &FailurePeriod) -> Range<Instant> {
+        let start = Instant::START + self.cluster.until.0 + SECOND;
+        start + period.from..start + period.to
     }
 
     /// The run with the stages whose times are known without a simulation.

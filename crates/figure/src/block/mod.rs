@@ -23,6 +23,7 @@ pub use error::BlockError;
 use keys::{KEYS, check_key, check_look, needs_description};
 use ringside_engine::base::go::duration;
 use ringside_engine::base::time::Instant;
+use ringside_engine::internal::Supervisor;
 use ringside_engine::sim::Command;
 use ringside_simulator::share::RunLink;
 use schedule::Script;
@@ -311,6 +312,10 @@ fn resolve(
     };
     if !is_described {
         cluster::apply_settings(attributes, &mut options.shared.scenario)?;
+    }
+    // A story's own cluster runs on Kubernetes. A plain block, and a scenario, stay as they were released.
+    if script.is_strict && attribute("ingesters").is_some() {
+        options.shared.scenario.settings.supervisor.get_or_insert(Supervisor::StatefulSet);
     }
     let schedule = script.schedule(&attribute("do").unwrap_or_default(), &mut options.shared)?;
     for key in ["observer", "follow"] {

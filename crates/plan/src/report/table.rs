@@ -3,7 +3,9 @@
 
 use std::time::Duration;
 
+use ringside_change::outcome::Unsimulated;
 use ringside_change::tolerance::LossImpact;
+use ringside_change::words::describe_until;
 use ringside_cluster::facts::Reason;
 use ringside_config::EffectiveValue;
 use ringside_engine::base::time::DurationStyle;
@@ -159,7 +161,11 @@ fn rollout_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
         RolloutStrategy::Manual => Some("until you delete the pods".to_owned()),
         _ => simulation.map(|run| {
             let run_duration = DurationStyle::Short.format(run.outcome.lasts);
-            if run.outcome.finished { run_duration } else { format!("not done after {run_duration}") }
+            match run.verdict.awaits {
+                Some(repair) => describe_until(repair).to_owned(),
+                None if run.outcome.finished => run_duration,
+                None => format!("not done after {run_duration}"),
+            }
         }),
     };
     let failures = describe_rollout_failures(comparison);
@@ -187,7 +193,13 @@ fn describe_rollout_failures(comparison: &ClusterComparison) -> Vec<String> {
             for (kind, noun) in [(Queries, "queries"), (Pushes, "streams")] {
                 let share = peak_failure_share(comparison, kind);
                 let duration = Duration::from_secs(run.outcome.failure_duration(kind).as_secs());
-                let duration = DurationStyle::Short.format(duration);
+                let duration = match run.verdict.requests(kind).until {
+                    Some(until) => describe_until(until.repair()).to_owned(),
+                    None if run.verdict.unsimulated == Some(Unsimulated::OverlappingPods) => {
+                        "briefly, if at all".to_owned()
+                    }
+                    None => DurationStyle::Short.format(duration),
+                };
                 failures
                     .extend((share > 0.0).then(|| format!("{duration}: {}", describe_share(share, noun))));
             }

@@ -43,7 +43,7 @@ impl ClusterComparison {
         // The pods that stop still have the old settings and disks.
         let shape = ClusterShape {
             flushes_on_shutdown: old.shape.flushes_on_shutdown,
-            has_volumes: old.is_persistent() && !loses_chunks,
+            has_volumes: old.is_persistent(),
             storage: if loses_chunks { Storage::EmptyDir } else { old.shape.storage },
             flush_secs: self.flush_secs(),
             // A run has one grace period, and it matters most to the pods that don't come back to leave the ring.

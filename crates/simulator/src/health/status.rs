@@ -170,6 +170,19 @@ impl RequestHealth {
         !self.level.has_failures() && matches!(self.cause, Some(Cause::Hindered(_) | Cause::Retrying))
     }
 
+    /// Whether requests reach a pod, and fail there for want of ingesters.
+    pub(crate) fn lacks_ingesters(&self) -> bool {
+        self.level.has_failures()
+            && matches!(
+                self.cause,
+                Some(
+                    Cause::IngestersUnavailable { .. }
+                        | Cause::TooFewIngesters { .. }
+                        | Cause::OutdatedCopy { .. }
+                )
+            )
+    }
+
     /// For a `Moment`, which adds the hindrances itself.
     pub(crate) fn level_in_ring(&self) -> RequestLevel {
         match self.level {

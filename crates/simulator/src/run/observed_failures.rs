@@ -57,11 +57,7 @@ pub(super) fn add_observed_failures(
 
 /// A rollout closes its own gaps, so its queries only fail once a gap outlasts the query frontend's tries.
 fn is_still_retried(queries: &RequestHealth, simulation: &Simulation, course: &HealthHistory) -> bool {
-    let lacks_ingesters = matches!(
-        queries.cause,
-        Some(Cause::IngestersUnavailable { .. } | Cause::TooFewIngesters { .. } | Cause::OutdatedCopy { .. })
-    );
-    if !queries.level.has_failures() || !lacks_ingesters || !simulation.is_rollout_in_progress() {
+    if !queries.lacks_ingesters() || !simulation.is_rollout_in_progress() {
         return false;
     }
     let now = simulation.now();

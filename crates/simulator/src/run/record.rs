@@ -14,7 +14,7 @@ use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::lifecycle::RingKind;
 use ringside_engine::dskit::memberlist::MemberState;
 use ringside_engine::dskit::ring::InstanceState;
-use ringside_engine::internal::{RunAction, RunStep, run_steps};
+use ringside_engine::internal::{RunAction, RunStep, retry_window, run_settings, run_steps};
 use ringside_engine::loki::service::ServiceLevel;
 use ringside_engine::sim::{ExitReason, JournalEntry, JournalEvent, Pod, Simulation, StoreKind};
 
@@ -157,7 +157,13 @@ impl RunRecord {
 
     pub(crate) fn to_moment(&self, status: &ServiceStatus, simulation: &Simulation) -> Moment {
         let lines = self.lines.at(simulation.now()).map(|lines| lines.verdict).unwrap_or_default();
-        Moment::new(simulation, status.requests.each_ref().map(RequestHealth::level_in_ring), lines)
+        let mut moment =
+            Moment::new(simulation, status.requests.each_ref().map(RequestHealth::level_in_ring), lines);
+        // In a rollout, the status has already allowed for that time.
+        if status.of(ClientRequest::Query).lacks_ingesters() && !simulation.is_rollout_in_progress() {
+            moment.retry_time = retry_window(run_settings(simulation).query_tries);
+        }
+        moment
     }
 
     /// What the status has said during a stretch that has been simulated.

@@ -4,11 +4,13 @@ use std::time::Duration;
 
 use ringside_change::cluster::Cluster;
 use ringside_change::harm::Harm;
+use ringside_change::outcome::Outcome;
 use ringside_change::tolerance::Rings;
 use ringside_change::upgrade::Upgrade;
+use ringside_change::words::describe_standstill;
 use ringside_cluster::facts::{Judgement, LineHarm, Reason};
 use ringside_cluster::shape::Strategy;
-use ringside_engine::base::text::{capitalize, plural};
+use ringside_engine::base::text::{capitalize, join_sentences, plural};
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::sim::GoDuration;
 use ringside_simulator::setup::from_ring::by_group;
@@ -22,6 +24,7 @@ use super::losses::impact_with;
 /// What a rollout costs the whole cluster.
 struct Cost {
     harm: Harm,
+    outcome: Outcome,
     lasts: Duration,
     /// For how long queries only succeed because the query frontend retries them.
     queries_are_slow: Duration,
@@ -111,9 +114,13 @@ fn judge_requests(cluster: &RealCluster, rings: &Rings) -> Line {
             Some(_) if fails(impact) => format!(" During that restart, {}.", describe_impact(impact)),
             _ => String::new(),
         };
+        let cause = describe_standstill(cost.outcome, &upgrade.from.options);
         return Line {
             answer: format!("it gets stuck after {} of {} pods", batch.len(), cluster.ingesters.len()),
-            detail: format!("{reason}, a restarted pod doesn’t become Ready.{failures}"),
+            detail: join_sentences([
+                &*format!("{reason}, a restarted pod doesn’t become Ready.{failures}"),
+                &cause,
+            ]),
             outlook: Outlook::Breaks,
             fault,
         };
@@ -131,6 +138,9 @@ fn judge_requests(cluster: &RealCluster, rings: &Rings) -> Line {
     } else {
         describe_pace(&upgrade.from)
     };
+    if let Some(part) = cost.outcome.unsimulated {
+        detail = part.explain().to_owned();
+    }
     let duration = describe_estimate(cost.lasts);
     let Some(answer) = failures else {
         if !cost.queries_are_slow.is_zero() {
@@ -192,6 +202,7 @@ fn simulate(cluster: &RealCluster, upgrade: &Upgrade) -> Option<Cost> {
     let first_gap = run.first_tries.failing.first();
     Some(Cost {
         harm,
+        outcome: run.judge(),
         lasts: run.outcome.lasts,
         queries_are_slow: run.slow_queries(),
         first_failure: first_gap.map(|period| period.from + OPENS_AFTER.0.min((period.to - period.from) / 2)),

@@ -7,7 +7,7 @@ use ringside_change::release::to_run;
 use ringside_cluster::facts::ClusterFacts;
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::presets::{DESCRIBED_NAME, EXAMPLE_NAME, MAX_SINGLE_BINARY_PODS, ShapeErrors};
-use ringside_engine::internal::{ChunkStorage, RunSpec};
+use ringside_engine::internal::RunSpec;
 use ringside_engine::sim::{Scenario, ScenarioError};
 use ringside_simulator::setup::own_cluster::{cluster_label, keep_settings};
 
@@ -138,13 +138,11 @@ fn start_cluster(
     let scenario = scenario.map_err(|error| error.to_string())?;
 
     let mut spec = RunSpec::from(scenario);
-    spec.settings = opened_spec.settings;
+    if ![DESCRIBED_NAME, EXAMPLE_NAME].contains(&&*opened_spec.name) {
+        spec.settings = opened_spec.settings;
+    }
     spec.settings.volumes = storage.has_volumes;
     spec.options.ingester.flush_on_shutdown = storage.flushes;
-    if [DESCRIBED_NAME, EXAMPLE_NAME].contains(&&*opened_spec.name) {
-        spec.settings.chunks = ChunkStorage::ObjectStore;
-        spec.settings.omission = None;
-    }
     open_cluster(panel, &spec, None);
     Ok(())
 }
