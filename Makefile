@@ -158,6 +158,9 @@ test-all: test browsers nginx caddy promtool ## `test` with full sweeps, and the
 check: toolchain ## Lints and `test`: run it before a commit
 	@$(MAKE) --no-print-directory lint test
 
+test-agreement: rust ## Holds all pages to the right answer for every cluster and event, of which `test` takes a sample
+	RINGSIDE_SWEEPS=full $(WHOLE_RUN) cargo test --locked --quiet --package ringside-whatif --lib -- tests::agreement::
+
 test-native: test test-proxies test-alerts ## All of `test-all` that needs no browser
 
 test-proxies: rust nginx caddy ## Tests with nginx and Caddy in front of Loki

@@ -76,9 +76,9 @@ fn a_disk_that_is_lost_early_also_takes_the_older_lines() {
 #[test]
 fn the_disk_that_replaces_a_full_one_is_empty() {
     let text = format!(
-        "{ONE_POD}step: x\ndo: fill the disk of loki-0; lose the disk of loki-0; start loki-0\nwait: 2m"
+        "{ONE_POD}step: x\ndo: fill the disk of loki-0; lose the disk of loki-0; start loki-0\nwait: 1m\nstep: y\nwait: 1m"
     );
-    assert_eq!(tones(&text)[0][0], Tone::NoSpare);
+    assert_eq!(tones(&text)[1][0], Tone::NoSpare);
 }
 
 #[test]
@@ -202,4 +202,37 @@ fn a_shared_run_becomes_readable_lines_and_keeps_its_view() {
     let add_later_step =
         |link: &mut RunLink| link.scenario.steps.push(RunStep::new(GoDuration::secs(500), Command::Heal {}));
     assert!(share("ingesters: 4", add_later_step).starts_with("state: s="));
+}
+
+#[test]
+fn a_verdict_covers_its_whole_step() {
+    let steps =
+        "step: a\ndo: roll out\nwait: 5m\nstep: b\ndo: kill loki-0\nstep: c\ndo: start loki-0\nwait: 2m";
+    let panels = tell(&format!("{ONE_POD}{steps}")).unwrap().panels;
+
+    let pushes: Vec<_> = panels.iter().map(|panel| &*panel.verdicts[0].text).collect();
+    assert_eq!(pushes, ["Pushes failed", "Pushes fail", "Pushes work again"]);
+}
+
+#[test]
+fn three_rings_in_memory_are_no_cluster() {
+    assert_eq!(tones("mode: single-binary\nring-store: inmemory\nstep: x\nwait: 1m")[0][0], Tone::Fails);
+}
+
+#[test]
+fn a_pod_with_an_empty_disk_has_nothing_to_replay() {
+    let pushes = |fault| {
+        tones(&format!(
+            "{THREE_PODS}wal-replay: 5m\nstep: x\ndo: {fault} loki-write-0; start loki-write-0\nwait: 1m"
+        ))[0][0]
+    };
+    assert_eq!(["lose the disk of", "kill"].map(pushes), [Tone::Works, Tone::NoSpare]);
+}
+
+#[test]
+fn cards_blame_the_pod_that_is_cut_off_whichever_it_is() {
+    let count = |pod| {
+        draw(&format!("mode: single-binary\nstep: x\ndo: cut {pod}\nwait: 3m")).matches(">UNHEALTHY<").count()
+    };
+    assert_eq!(["loki-0", "loki-2"].map(count), [1, 1]);
 }

@@ -87,7 +87,9 @@ impl LineStatus {
             text = text.then(REPLAY_EXCEPTION);
         }
         if self.has_refused && self.level != LineLevel::Dropped {
-            text = text.then("Clients keep refused lines, and try again for about 4 minutes.");
+            text = text.then(
+                "Alloy and Promtail retry refused lines for about 4 minutes, and some clients for seconds.",
+            );
         }
         text.to_string()
     }

@@ -77,7 +77,7 @@ fn add_span(lines: &mut StreamLines, LineSpan { seconds, outcome }: LineSpan) {
             let has_resent = !lines.resent.is_empty() && lines.resent.end == seconds.start;
             let seconds = if has_resent { lines.resent.start..seconds.end } else { seconds };
             if fate.state == LineState::Lost {
-                lines.are_all_lost |= fate.cause == Some(Cause::ChunksLost);
+                lines.are_all_lost |= fate.cause == Some(Cause::ChunksLost) && lines.flushed == 0;
                 lines.lost += seconds.end - seconds.start;
             } else if fate.copies.is_empty() || fate.copies.iter().any(|copy| is_flushed(copy.place)) {
                 lines.flushed += seconds.end - seconds.start;

@@ -78,7 +78,7 @@ impl Row {
             LineLevel::Unknown => "Log lines unknown",
         };
         let note = match lines.extent() {
-            None if is_retried => Some("clients retry refused ones for minutes".to_owned()),
+            None if is_retried => Some("refused ones need clients that retry".to_owned()),
             None if lines.rests_on_replay => Some("with one exception".to_owned()),
             extent => extent,
         };

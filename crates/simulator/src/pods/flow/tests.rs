@@ -129,7 +129,9 @@ fn in_random_runs_the_drawn_amounts_equal_the_engines_account() {
             ] {
                 assert_eq!(drawn, amount, "{context}: {name}");
                 if amount > 0 && is_shown {
-                    assert!(has_label(&(format_amount(amount) + suffix)), "{context}: {name}");
+                    let is_all = name == "lost" && lines.are_all_lost;
+                    let amount = if is_all { "All earlier logs".to_owned() } else { format_amount(amount) };
+                    assert!(has_label(&(amount + suffix)), "{context}: {name}");
                     seen.insert(name);
                 }
             }
