@@ -31,6 +31,7 @@ mod reference;
 #[cfg(unix)]
 mod release;
 mod terminal;
+mod times;
 
 use std::path::Path;
 use std::process::{Command, Output};

@@ -1,5 +1,7 @@
 //! `FigureSpec`: what a figure starts from, parsed from the attributes of its HTML element.
 
+use ringside_cluster::facts::times::parse_time;
+use ringside_engine::base::go::duration;
 use ringside_engine::base::query;
 use ringside_engine::internal::parse_number;
 use ringside_engine::loki::Labels;
@@ -59,8 +61,11 @@ pub(super) const SHOW_PODS: &str = "pods";
 
 impl FigureSpec {
     pub fn from_attributes(attribute: impl Fn(&str) -> Option<String>) -> Result<Self, FigureOptionsError> {
-        let overrides = ["scenario", "seed", "t", "observer"].map(|name| (name, attribute(name)));
-        let overrides = overrides.iter().filter_map(|(name, value)| Some((*name, value.as_deref()?)));
+        // A link only takes Go's units.
+        let time = [("t", attribute("t").map(|text| parse_time(&text).map_or(text, duration::format)))];
+        let others = ["scenario", "seed", "observer"].map(|name| (name, attribute(name)));
+        let overrides =
+            time.iter().chain(&others).filter_map(|(name, value)| Some((*name, value.as_deref()?)));
         let state = attribute("state").unwrap_or_default();
         // A copied link is usually a full URL.
         let state = state.rsplit_once('?').map_or(&*state, |(_, query)| query);

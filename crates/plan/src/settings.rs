@@ -1,7 +1,9 @@
 //! Optional inputs for a plan that no values file contains, such as the WAL replay time or the chart version.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
+use ringside_cluster::facts::times::parse_time_in;
 use ringside_cluster::version::Version;
 use ringside_engine::base::text::format_list;
 
@@ -42,7 +44,11 @@ impl PlanSettings {
             };
             if let Some((name, max)) = NUMERIC_SETTINGS.into_iter().find(|(name, _)| name == key) {
                 let min = if matches!(name, "streams_per_push" | "ingesters") { 1.0 } else { 0.0 };
-                let number = value.parse().ok().filter(|number| (min..=f64::from(max)).contains(number));
+                let number = match (name, parse_time_in(Duration::from_secs(1), value)) {
+                    ("wal_replay" | "flush", Some(secs)) => Some(secs as f64),
+                    _ => value.parse().ok(),
+                };
+                let number = number.filter(|number| (min..=f64::from(max)).contains(number));
                 let number = number.filter(|number| name == "megabytes" || number.fract() == 0.0);
                 settings.numbers.insert(
                     name,

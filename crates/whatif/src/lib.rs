@@ -298,6 +298,8 @@ impl WhatIfQuery {
 
     /// Validates and sets the value of a parameter. A question about a cluster takes all settings of one.
     pub fn set(&mut self, name: &str, value: &str) -> Result<(), WhatifError> {
+        let number = parameter::time_to_number(name, value);
+        let value = number.as_deref().unwrap_or(value);
         match self.question.knobs.iter().position(|parameter| parameter.name == name) {
             Some(index) => self.set_parameter(index, value)?,
             None if self.takes_further(name) => {

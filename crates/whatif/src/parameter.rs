@@ -1,5 +1,8 @@
 //! The input parameters of what-if questions: their allowed values, suggestions and validation.
 
+use std::time::Duration;
+
+use ringside_cluster::facts::times::{SETTINGS_IN_SECONDS, parse_time_in};
 use ringside_simulator::share::MAX_LINK_BYTES;
 
 use super::WhatifError;
@@ -118,6 +121,17 @@ pub(super) fn parse_daily_volume(text: &str) -> Option<f64> {
         .find_map(|(name, unit)| Some((text.strip_suffix(name)?, unit)))?;
     let bytes = number.trim().parse::<f64>().ok()? * unit;
     (1e8..=1e16).contains(&bytes).then_some(bytes / SECONDS_PER_DAY)
+}
+
+/// The number that a time such as `2m` stands for, if the setting counts seconds or minutes.
+pub(super) fn time_to_number(name: &str, text: &str) -> Option<String> {
+    let unit = match name.strip_prefix("after_").unwrap_or(name) {
+        "down_minutes" => Duration::from_mins(1),
+        "pause" | "pace" | "outage" => Duration::from_secs(1),
+        name if SETTINGS_IN_SECONDS.contains(&name) => Duration::from_secs(1),
+        _ => return None,
+    };
+    Some(parse_time_in(unit, text)?.to_string())
 }
 
 impl Parameter {

@@ -4,6 +4,7 @@
 mod durability;
 mod fact;
 mod outline;
+pub mod times;
 mod written;
 
 pub use durability::{

@@ -4,9 +4,9 @@ use std::ops::RangeInclusive;
 
 use ringside_change::release::{to_cluster, to_run};
 use ringside_change::upgrade::Upgrade;
+use ringside_cluster::facts::times::{SETTINGS_IN_SECONDS, parse_time};
 use ringside_cluster::facts::{ClusterFacts, Fact, FileFacts, Named, SOURCES, SettingError, UNREAD_VALUES};
-use ringside_cluster::shape::ClusterShape;
-use ringside_engine::base::go::duration;
+use ringside_cluster::shape::{ClusterShape};
 use ringside_engine::base::query;
 use ringside_engine::base::text::{format_list, join_sentences};
 use ringside_engine::base::time::Instant;
@@ -34,19 +34,6 @@ const DEFAULTS: [(&str, &str); 12] = [
     ("stream_limit", "5000"),
 ];
 const ALWAYS_WRITTEN: usize = 4;
-
-/// The settings in seconds, which also take a time such as `2m`.
-const TIMES: [&str; 9] = [
-    "heartbeat_timeout",
-    "heartbeat_period",
-    "grace_period",
-    "max_chunk_age",
-    "chunk_idle_period",
-    "readiness_delay",
-    "liveness_limit",
-    "flush_time",
-    "wal_replay",
-];
 
 /// As in What if, so that every block also has a table.
 const RANGES: [(&str, RangeInclusive<usize>); 13] = [
@@ -79,13 +66,13 @@ fn read_settings(block: &FigureBlock) -> Result<Vec<(&'static str, String)>, Blo
             continue;
         };
         let text = entry.value();
-        let value = match (name, parse_switch(&text), duration::parse(&text)) {
+        let value = match (name, parse_switch(&text), parse_time(&text)) {
             (SOURCES, ..) => text.replace(' ', ""),
             ("zones", ..) if text.parse::<i64>().is_err() => {
                 zone_names(&text).map_err(|reason| entry.error(reason))?.len().to_string()
             }
             (_, Some(is_on), _) => is_on.name().to_owned(),
-            (_, _, Ok(time)) if TIMES.contains(&name) => time.as_secs().to_string(),
+            (_, _, Some(time)) if SETTINGS_IN_SECONDS.contains(&name) => time.as_secs().to_string(),
             _ => text,
         };
         if let Some((_, range)) = RANGES.iter().find(|(other, _)| *other == name)

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use ringside_cluster::shape::ClusterShape;
-use ringside_engine::base::go::duration;
+use ringside_cluster::facts::times::{parse_time};
+use ringside_cluster::shape::{ClusterShape};
 use ringside_engine::base::text::plural;
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{RunAction, RunStep};
@@ -105,13 +105,7 @@ impl Schedule {
 }
 
 fn parse_wait(text: &str) -> Result<Duration, String> {
-    let mut text: String = text.trim_start_matches(':').split_whitespace().collect();
-    for (word, unit) in
-        [("minutes", "m"), ("minute", "m"), ("min", "m"), ("seconds", "s"), ("sec", "s"), ("hour", "h")]
-    {
-        text = text.replace(word, unit);
-    }
-    let time = duration::parse(&text).ok();
+    let time = parse_time(text.trim_start_matches(':'));
     time.filter(|time| *time <= MAX_WAIT).ok_or_else(|| "expected a time such as 1m30s, up to 1h".into())
 }
 

@@ -10,6 +10,7 @@ use ringside::doctor::input::unsupported::UnsupportedInput;
 use ringside::sim::experiment::ScenarioReport;
 use ringside::sim::{JournalEvent, Simulation};
 use ringside::simulator::share::MAX_FILE_BYTES;
+use ringside_cluster::facts::times::parse_time;
 use ringside_engine::internal::RunSpec;
 use ringside_simulator::share::run_link::RunLink;
 use serde_json::{Value, json};
@@ -60,7 +61,7 @@ pub(crate) fn parse_setting(text: &str) -> Result<(String, String), String> {
 pub(crate) fn parse_instant(text: &str) -> Result<Duration, String> {
     const MAX_INSTANT: Duration = Duration::from_hours(7 * 24);
 
-    let instant = duration::parse(text).map_err(|error| error.to_string())?;
+    let instant = parse_time(text).ok_or("write a number with a unit, such as 15s, 1m or 1h30m")?;
     if instant > MAX_INSTANT {
         return Err(format!("it may be at most {}", duration::format(MAX_INSTANT)));
     }
