@@ -99,3 +99,93 @@ fn each_error_names_its_file_and_line_and_nothing_is_written() {
         assert!(!folder.join("img").exists());
     }
 }
+
+const PICTURE_AND_TABLE: &str = "```ringside\ningesters: 3\n```\n\n\
+    ```ringside\nmode: single-binary\ningesters: 1\nreplication-factor: 1\nview: survives\n```\n";
+/// What `--out` wrote before tables had a mark.
+const EARLIER_PICTURE: &str = include_str!("../fixtures/figures/earlier.svg");
+const EARLIER_TABLE: &str = include_str!("../fixtures/figures/earlier.md");
+
+#[test]
+fn a_file_that_ringside_did_not_write_is_kept_and_nothing_is_written() {
+    for (name, text) in [
+        ("loki-2.md", "# Our failures\n"),
+        ("loki-2.md", &format!("# Our failures\n\n{EARLIER_TABLE}")),
+        ("loki-2.md", &format!("{EARLIER_TABLE}\nCall the storage team.\n")),
+        (
+            "loki-1.svg",
+            r#"<svg xmlns="http://www.w3.org/2000/svg" width="9" height="9"><title>Ours</title></svg>"#,
+        ),
+    ] {
+        let folder =
+            folder_with("figure-kept", &[("loki.md", PICTURE_AND_TABLE), (&format!("docs/{name}"), text)]);
+        let (status, printed) = run_in(&folder, &["figure", "--out", "docs", "loki.md"], "");
+
+        assert!(status == Some(2) && printed.contains(name), "{printed}");
+        assert_eq!(fs::read_to_string(folder.join("docs").join(name)).unwrap(), text);
+        assert_eq!(fs::read_dir(folder.join("docs")).unwrap().count(), 1);
+    }
+}
+
+#[test]
+fn the_figures_of_this_and_earlier_versions_are_replaced() {
+    let table = EARLIER_TABLE.replace('\n', "\r\n");
+    let files =
+        [("loki.md", PICTURE_AND_TABLE), ("docs/loki-1.svg", EARLIER_PICTURE), ("docs/loki-2.md", &table)];
+    let folder = folder_with("figure-replaced", &files);
+    for flags in [&[][..], &["--inline"], &["--dark"]] {
+        let (status, printed) =
+            run_in(&folder, &[&["figure", "--out", "docs", "loki.md"], flags].concat(), "");
+        assert_eq!(status, Some(0), "{printed}");
+    }
+
+    for (name, earlier) in &files[1..] {
+        assert!(fs::read_to_string(folder.join(name)).unwrap() != *earlier, "{name}");
+    }
+}
+
+#[test]
+#[cfg(unix)]
+fn a_write_that_fails_leaves_the_earlier_figure_whole() {
+    let folder = folder_with(
+        "figure-cut-off",
+        &[("loki.md", PICTURE_AND_TABLE), ("docs/loki-1.svg", EARLIER_PICTURE)],
+    );
+    let with_small_files = r#"trap '' XFSZ; ulimit -f 1; exec "$0" figure --out docs loki.md"#;
+    let output = std::process::Command::new("sh")
+        .args(["-c", with_small_files, env!("CARGO_BIN_EXE_ringside")])
+        .current_dir(&folder)
+        .output()
+        .unwrap();
+
+    assert_eq!(output.status.code(), Some(2));
+    assert!(fs::read_to_string(folder.join("docs/loki-1.svg")).unwrap() == EARLIER_PICTURE);
+    assert_eq!(fs::read_dir(folder.join("docs")).unwrap().count(), 1);
+}
+
+#[test]
+fn no_line_of_a_file_that_is_no_block_is_quoted() {
+    for text in [
+        "password: hunter2",
+        "hunter2:x",
+        "postgres://loki:hunter2@db",
+        "user: loki\nhunter2",
+        "storage:\n  secret: hunter2",
+        "mode: ours\n- hunter2",
+        "keys: [hunter2,\n  other]",
+        "PASSWORD=hunter2",
+        r#"{"password": "hunter2"}"#,
+    ] {
+        let error = draw(text).unwrap_err();
+        assert!(!error.contains("hunter2"), "{error}");
+    }
+}
+
+#[test]
+fn a_file_that_a_block_names_by_mistake_is_not_quoted() {
+    let folder = folder_with("figure-secret", &[("secret.txt", "password: hunter2")]);
+    for block in ["ring: secret.txt", "scenario: secret.txt"] {
+        let (status, printed) = run_in(&folder, &["figure", "-"], block);
+        assert!(status == Some(2) && !printed.contains("hunter2"), "{printed}");
+    }
+}

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use ringside_cluster::endpoints::ring;
-use ringside_cluster::shape::ClusterShape;
+use ringside_cluster::endpoints::ring::{PageError, self};
+use ringside_cluster::shape::{ClusterShape};
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::ring::{Ring, RingConfig};
 use ringside_engine::internal::RunSpec;
@@ -110,7 +110,11 @@ pub(super) fn parse_switch(text: &str) -> Option<bool> {
 
 /// A scenario file with the names, zones, tokens and states of a ring page.
 pub fn scenario_from_ring_page(text: &str) -> Result<String, Box<dyn std::error::Error>> {
-    let page = ring::parse(text)?;
+    let page = match ring::parse(text) {
+        // That error quotes the start of the file, which may be a password.
+        Err(PageError::NotJson { .. }) => return Err("this is not JSON: save the ring page as JSON".into()),
+        page => page?,
+    };
     if page.lacks_tokens() {
         return Err("this ring page has no tokens: save it as JSON, or with ?tokens=true".into());
     }

@@ -22,6 +22,9 @@ pub enum BlockError {
     Missing(&'static str),
     #[error("there is no ringside block. Begin one with the line ```ringside")]
     NoBlock,
+    /// Such a text may be any file, with passwords in it, so its line isn't quoted.
+    #[error("there is no ringside block, so the whole text was read as one. Line {number}: {reason}")]
+    Unfenced { number: usize, reason: String },
 }
 
 impl BlockError {
@@ -44,7 +47,11 @@ impl BlockError {
             Self::Options(FigureOptionsError::Stream(_)) => vec!["stream"],
             Self::Options(FigureOptionsError::Link(LinkError::Value { name, .. })) => vec![name, "state"],
             Self::Options(_) | Self::File(_) => vec!["scenario", "state", "ring", "ingesters"],
-            Self::Simulator(_) | Self::Line { .. } | Self::Missing(_) | Self::NoBlock => Vec::new(),
+            Self::Simulator(_)
+            | Self::Line { .. }
+            | Self::Missing(_)
+            | Self::NoBlock
+            | Self::Unfenced { .. } => Vec::new(),
         }
     }
 }

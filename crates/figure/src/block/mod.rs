@@ -21,7 +21,7 @@ pub mod writer;
 pub use cluster::scenario_from_ring_page;
 pub use error::BlockError;
 use keys::{KEYS, check_key, check_look, needs_description};
-use ringside_engine::base::go::duration;
+use ringside_cluster::facts::times::parse_time;
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::Supervisor;
 use ringside_engine::sim::Command;
@@ -68,8 +68,14 @@ impl FigureBlock {
 
     /// The first `ringside` block of a Markdown page, or lines without a fence.
     pub fn find_in(page: &str) -> Result<Self, BlockError> {
-        let first = markdown::find_blocks(page).into_iter().next().map(|block| block.lines);
-        Self::from_lines(&first.or_else(|| markdown::bare_lines(page)).ok_or(BlockError::NoBlock)?, KEYS)
+        if let Some(block) = markdown::find_blocks(page).first() {
+            return Self::from_lines(&block.lines, KEYS);
+        }
+        let lines = markdown::bare_lines(page).ok_or(BlockError::NoBlock)?;
+        Self::from_lines(&lines, KEYS).map_err(|error| match error {
+            BlockError::Line { number, reason, .. } => BlockError::Unfenced { number, reason },
+            error => error,
+        })
     }
 
     /// Every `ringside` block of a page, with the number of its opening line.
@@ -300,8 +306,7 @@ fn resolve(
     };
     let mut options = match own {
         Some(mut permalink) => {
-            let at =
-                attributes.parse("t", "Enter a time such as 1m30s.", |text| duration::parse(text).ok())?;
+            let at = attributes.parse("t", "Enter a time such as 1m30s.", parse_time)?;
             let seed = attributes.parse("seed", "Enter a whole number.", |text| text.parse().ok())?;
             permalink.at = at.map_or(permalink.at, |at| Instant::START + at);
             permalink.scenario.seed = seed.unwrap_or(permalink.scenario.seed);

@@ -1,6 +1,7 @@
 //! The `figure` command: renders a simulated cluster, a story or the blocks of whole pages as SVG.
 
 mod blocks;
+mod output;
 mod pages;
 
 use std::path::{Path, PathBuf};

@@ -10,6 +10,7 @@ use ringside_figure::block::{BlockError, BlockKind, FigureBlock};
 use ringside_figure::storyboard::Storyboard;
 
 use super::blocks::{Colours, read_named_file, read_table, render, render_table};
+use super::output::{OutputFile, TABLE_MARK};
 use crate::input::{self, InputError};
 use crate::terminal::Progress;
 
@@ -26,29 +27,29 @@ pub(super) fn check(pages: &[String]) -> Result<String, InputError> {
     Ok(format!("No errors in {} of {}.\n", plural(count as u64, "block"), plural(pages.len() as u64, "page")))
 }
 
-/// Writes nothing unless all blocks can be drawn. Returns the files' paths.
+/// Writes nothing unless all blocks can be drawn, and no other file is in the way. Returns the files' paths.
 pub(super) fn write(pages: &[String], folder: &Path, colours: Colours) -> Result<String, InputError> {
     let _progress = Progress::showing("Simulating the clusters");
     let mut files = Vec::new();
     for (name, PageBlock { place, block, file }) in read_pages(pages)? {
+        let path = folder.join(name);
+        let output = OutputFile::claim(&path).map_err(|error| InputError::in_file(&path, error))?;
         let content = if block.kind() == BlockKind::Table {
-            render_table(&block)
+            render_table(&block).map(|table| format!("{table}\n{TABLE_MARK}\n"))
         } else {
             let storyboard = Storyboard::new(&block, file.as_deref()).and_then(Storyboard::finish);
             storyboard
                 .and_then(|mut it| it.paint(None))
                 .map(|picture| render(&picture, colours, Some(&block)))
         };
-        files.push((
-            folder.join(name),
-            content.map_err(|error| InputError::scenario(format!("{place}: {error}")))?,
-        ));
+        let content = content.map_err(|error| InputError::scenario(format!("{place}: {error}")))?;
+        files.push((path, output, content));
     }
 
     fs::create_dir_all(folder).map_err(|error| InputError::in_file(folder, error))?;
     let mut written = String::new();
-    for (path, content) in files {
-        fs::write(&path, content).map_err(|error| InputError::in_file(&path, error))?;
+    for (path, output, content) in files {
+        output.write(&content).map_err(|error| InputError::in_file(&path, error))?;
         written += &format!("{}\n", path.display());
     }
     Ok(written)
