@@ -10,6 +10,9 @@ if [ -z "$address" ]; then
   echo "::error::The submodule has no public remote to download Ringside from. Put ringside on the PATH in an earlier step."
   exit 2
 fi
-curl -fsSL "$address/releases/download/v$version/ringside-installer.sh" |
-  RINGSIDE_UNMANAGED_INSTALL="$RUNNER_TEMP/ringside" sh
+if ! curl -fsSL "$address/releases/download/v$version/ringside-installer.sh" |
+  RINGSIDE_UNMANAGED_INSTALL="$RUNNER_TEMP/ringside" sh; then
+  echo "::error::Couldn't install Ringside v$version from $address. If that has no such release, build it in an earlier step: cargo install --locked --path '$GITHUB_ACTION_PATH' --bin ringside"
+  exit 2
+fi
 echo "$RUNNER_TEMP/ringside" >>"$GITHUB_PATH"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Publishes one part of the release $TAG from target/distrib: `release`, `npm` or `formula`. What is already published
+# Publishes one part of the release $TAG from target/distrib: `release` or `formula`. What is already published
 # is left alone, so a release that failed halfway can be run again.
 set -euo pipefail
 case $1 in
@@ -15,14 +15,6 @@ case $1 in
     fi
     gh release upload "$TAG" --clobber target/distrib/*.*
     gh release edit "$TAG" --draft=false
-    ;;
-  npm)
-    [ -z "$(npm view "ringside-figure@${TAG#v}" version 2>/dev/null)" ] || exit 0
-    registry=$(npm config get registry)
-    registry=${registry%/}
-    # npm reads the variable itself, so the token is in no file.
-    echo "${registry#*:}/:_authToken=\${NPM_TOKEN}" >>.npmrc
-    npm publish --access public ./target/distrib/ringside-figure.tgz
     ;;
   formula)
     cd tap

@@ -1,4 +1,4 @@
-# Runs every lint and test on a pull request, and before the site or a release is published.
+# Runs every lint and test on a pull request, and before a release is published.
 name: ci
 on: [pull_request, workflow_call]
 permissions: { contents: read }
@@ -6,7 +6,8 @@ concurrency: { group: "ci-${{ github.workflow }}-${{ github.ref }}", cancel-in-p
 jobs:
   test:
     name: ${{ matrix.name }}
-    runs-on: ubuntu-latest
+    # Images are pinned in all workflows, because packages change their names from one to the next.
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     strategy:
       fail-fast: false

@@ -1,4 +1,4 @@
-# Builds the site and publishes it on GitHub Pages, once the tests pass.
+# Builds the site and publishes it on GitHub Pages, once `make test` passes. That needs only Rust, and no browsers.
 name: pages
 on:
   push: { branches: [main] }
@@ -7,12 +7,17 @@ permissions: { contents: read }
 concurrency: { group: pages }
 jobs:
   test:
-    uses: ./.github/workflows/ci.yml
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v6
+      - uses: Swatinem/rust-cache@v2
+      - run: make test
 
   publish:
     needs: test
     permissions: { contents: read, pages: write, id-token: write }
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     environment: { name: github-pages, url: "${{ steps.deploy.outputs.page_url }}" }
     steps:
       - uses: actions/checkout@v6

@@ -12,7 +12,7 @@ env:
   DIST_INSTALLER: https://github.com/axodotdev/cargo-dist/releases/download/v0.33.0/cargo-dist-installer.sh
 jobs:
   version:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     outputs:
       tag: ${{ steps.version.outputs.tag }}
     steps:
@@ -34,7 +34,7 @@ jobs:
 
   site:
     needs: version
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v6
       - run: make site-archive package
@@ -55,11 +55,11 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { target: aarch64-apple-darwin, runner: macos-latest }
-          - { target: x86_64-apple-darwin, runner: macos-latest }
+          - { target: aarch64-apple-darwin, runner: macos-15 }
+          - { target: x86_64-apple-darwin, runner: macos-15 }
           - { target: aarch64-unknown-linux-musl, runner: ubuntu-24.04-arm }
-          - { target: x86_64-unknown-linux-musl, runner: ubuntu-latest }
-          - { target: x86_64-pc-windows-msvc, runner: windows-latest }
+          - { target: x86_64-unknown-linux-musl, runner: ubuntu-24.04 }
+          - { target: x86_64-pc-windows-msvc, runner: windows-2025 }
     runs-on: ${{ matrix.runner }}
     env:
       TAG: ${{ needs.version.outputs.tag }}
@@ -92,7 +92,7 @@ jobs:
     needs: [version, site, binary]
     # It also runs if a binary failed. The script decides which ones a release can do without.
     if: ${{ !cancelled() && needs.site.result == 'success' }}
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     env:
       TAG: ${{ needs.version.outputs.tag }}
     steps:
@@ -110,11 +110,10 @@ jobs:
     needs: [test, assemble]
     # Without `!cancelled()`, a failed binary further up would skip this job.
     if: ${{ !cancelled() && github.event_name == 'push' && needs.test.result == 'success' && needs.assemble.result == 'success' }}
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     permissions: { contents: write, packages: write }
     env:
       TAG: ${{ github.ref_name }}
-      HAS_NPM_TOKEN: ${{ secrets.NPM_TOKEN != '' }}
       HAS_HOMEBREW_TAP: ${{ secrets.HOMEBREW_TAP_TOKEN != '' && vars.HOMEBREW_TAP != '' }}
     steps:
       - uses: actions/checkout@v6
@@ -142,15 +141,6 @@ jobs:
           image=$IMAGE_REGISTRY/${GITHUB_REPOSITORY,,}
           docker buildx build --push --platform linux/amd64,linux/arm64 --build-arg BINARY=released \
             --tag "$image:${TAG#v}" --tag "$image:latest" .
-
-      - if: env.HAS_NPM_TOKEN == 'true'
-        uses: actions/setup-node@v6
-        with: { node-version: 22 }
-      - name: Publish the npm package
-        if: env.HAS_NPM_TOKEN == 'true'
-        env:
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
-        run: .github/release/publish.sh npm
 
       - if: env.HAS_HOMEBREW_TAP == 'true'
         uses: actions/checkout@v6

@@ -1,4 +1,4 @@
-//! Tests the scripts of a release. Other scripts stand in for gh, npm and dist.
+//! Tests the scripts of a release. Other scripts stand in for gh and dist.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -20,11 +20,6 @@ create) [ ! -e is-draft ] && echo true >is-draft ;;
 upload) [ "$FAILING" != upload ] && cp target/distrib/ringside.rb uploaded ;;
 edit) echo false >is-draft ;;
 download) cp uploaded target/distrib/ringside.rb ;;
-esac"#;
-const NPM: &str = r#"case $1 in
-view) cat on-npm ;;
-config) echo https://npm.example/ ;;
-publish) [ "$FAILING" != npm ] && [ ! -e on-npm ] && grep -q '^//npm.example/:_auth' .npmrc && echo 1.0.0 >on-npm ;;
 esac"#;
 
 /// Returns the standard output, or the standard error of a script that fails.
@@ -49,21 +44,41 @@ fn shell(folder: &Path, script: &str) -> Result<String, String> {
 fn a_release_that_failed_halfway_is_finished_with_the_files_that_it_published() {
     let folder = empty_folder("release-again");
     write_script(&folder.join("fakes/gh"), GH);
-    write_script(&folder.join("fakes/npm"), NPM);
     shell(
         &folder,
         "mkdir -p target/distrib; echo '## 1.0.0' >CHANGELOG.md; git init --bare tap.git; git clone tap.git tap",
     )
     .unwrap();
-    for (build, failing) in [(1, "upload"), (2, "npm"), (3, "list"), (4, ""), (5, "")] {
+    for (build, failing) in [(1, "upload"), (2, "image"), (3, "list"), (4, ""), (5, "")] {
         fs::write(folder.join("target/distrib/ringside.rb"), format!("build {build}")).unwrap();
         let result = shell(
             &folder,
-            &format!("for part in release npm formula; do FAILING={failing} publish.sh $part; done"),
+            &format!("FAILING={failing} publish.sh release; [ '{failing}' != image ]; publish.sh formula"),
         );
         assert_eq!(result.is_ok(), failing.is_empty(), "{build}: {result:?}");
     }
     assert_eq!(shell(&folder, "git -C tap.git show HEAD:Formula/ringside.rb").unwrap(), "build 2");
+}
+
+#[test]
+fn every_workflow_pins_the_images_of_its_runners() {
+    for file in fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/.github/workflows")).unwrap() {
+        let path = file.unwrap().path();
+        assert!(!fs::read_to_string(&path).unwrap().contains("-latest"), "{}", path.display());
+    }
+}
+
+#[test]
+fn without_a_release_the_action_says_how_to_get_the_binary() {
+    let folder = empty_folder("release-missing");
+    write_script(&folder.join("fakes/curl"), "exit 22");
+    let script = format!(
+        "export GITHUB_ACTION_PATH='{}' GITHUB_SERVER_URL= RUNNER_TEMP=.
+        \"$GITHUB_ACTION_PATH/.github/action/install.sh\" >&2",
+        env!("CARGO_MANIFEST_DIR")
+    );
+
+    assert!(shell(&folder, &script).unwrap_err().contains("cargo install"));
 }
 
 #[test]

@@ -187,17 +187,17 @@ fn with_live_examples(events: Vec<Event<'_>>) -> Vec<Event<'_>> {
 /// The manual's commands use local files, because it can't know the address of its repository.
 fn with_remote_commands(markdown: &str, repository: &str) -> String {
     let markdown = markdown.replace(
-        "cargo install ",
-        &format!("git clone {repository} ringside && cd ringside\ncargo install "),
+        "\ncargo install ",
+        &format!("\ngit clone {repository} ringside && cd ringside\ncargo install "),
     );
-    // Releases and the action only exist there.
-    let Some(name) = repository.strip_prefix("https://github.com/") else { return markdown };
-    markdown
-        .replace(
-            "sh ringside-installer.sh",
-            &format!("curl -fsSL {repository}/releases/latest/download/ringside-installer.sh | sh"),
-        )
-        .replace("uses: ./ringside", &format!("uses: {name}@v{}", env!("CARGO_PKG_VERSION")))
+    // Releases only exist there.
+    if !repository.starts_with("https://github.com/") {
+        return markdown;
+    }
+    markdown.replace(
+        "sh ringside-installer.sh",
+        &format!("curl -fsSL {repository}/releases/latest/download/ringside-installer.sh | sh"),
+    )
 }
 
 fn file_name(page: &str) -> String {
@@ -309,7 +309,7 @@ mod tests {
         for command in [
             "git clone https://github.com/a/b ",
             "curl -fsSL https://github.com/a/b/releases/",
-            "uses: a/b@v",
+            "uses: ./ringside",
         ] {
             assert_eq!(text.matches(command).count(), 1, "{command}");
         }
