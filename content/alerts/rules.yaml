@@ -143,3 +143,15 @@ groups:
         annotations:
           summary: The disk of an ingester is full, although the ring shows it as ACTIVE.
           runbook_url: http://localhost:8080/learn/alerts.html#disk-full
+
+      - alert: LokiRingFlushesFailing
+        # Loki retries a failed flush, so one or two failures do no harm.
+        expr: |
+          increase(loki_ingester_chunks_flush_failures_total[5m]) >= 3
+        # Two of Loki's searches for chunks to flush, which are 30 seconds apart.
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: An ingester has repeatedly failed to write logs to the storage, although the ring shows it as ACTIVE.
+          runbook_url: http://localhost:8080/learn/alerts.html#flushes-failing

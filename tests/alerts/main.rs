@@ -4,6 +4,7 @@
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 mod disk;
+mod flushes;
 mod promtool;
 mod recorded;
 mod scrape;
