@@ -12,7 +12,8 @@ use regex::Regex;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::{Chart, find_charts};
+use super::pages::PageTable;
+use super::{Chart, find_real_charts};
 
 const PROJECT: &str = env!("CARGO_MANIFEST_DIR");
 const ADVICE_FILES: [&str; 4] =
@@ -24,9 +25,10 @@ type AdvisedKeys = BTreeMap<String, BTreeSet<String>>;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct KeyTable {
-    base: Value,
-    setups: BTreeMap<String, Value>,
+pub(super) struct KeyTable {
+    pub(super) base: Value,
+    pub(super) pages: PageTable,
+    pub(super) setups: BTreeMap<String, Value>,
     helm: Vec<Trial>,
     others: BTreeMap<String, Vec<String>>,
 }
@@ -45,7 +47,7 @@ struct Trial {
 }
 
 impl KeyTable {
-    fn read() -> Self {
+    pub(super) fn read() -> Self {
         serde_saphyr::from_str(include_str!("../../fixtures/advised-keys.yaml")).unwrap()
     }
 
@@ -130,13 +132,12 @@ fn every_advised_key_has_a_trial_or_a_reason_for_none() {
 fn every_advised_key_changes_what_helm_renders() {
     let table = KeyTable::read();
     let advised = advised_keys();
-    let mut charts = find_charts();
-    charts.retain(|chart| !chart.folder.starts_with(Path::new(PROJECT).join("tests/fixtures")));
+    let charts = find_real_charts();
     let mut setting_counts = BTreeMap::<String, usize>::new();
     let mut faults = Vec::new();
 
     for chart in &charts {
-        let mut renderer = Renderer::new(chart);
+        let mut renderer = Renderer::new(chart, "helm-advice");
         for trial in table.helm.iter().filter(|trial| trial.applies_to(chart)) {
             let layers = table.layers_before(trial);
             let before = renderer.baseline(&layers);
@@ -204,25 +205,27 @@ fn add_keys(text: &str, keys: &mut AdvisedKeys) {
     }
 }
 
-fn nest(path: &str, value: Value) -> Value {
+pub(super) fn nest(path: &str, value: Value) -> Value {
     path.rsplit('.').fold(value, |inner, key| json!({ key: inner }))
 }
 
 /// The manifests, or Helm's refusal.
 type Rendering = Result<String, String>;
 
-struct Renderer<'a> {
+pub(super) struct Renderer<'a> {
     chart: &'a Chart,
+    /// For the values files. Tests run side by side, so each has its own.
+    folder: &'a str,
     /// By the values, which many trials share.
     baselines: BTreeMap<String, Rendering>,
 }
 
 impl<'a> Renderer<'a> {
-    const fn new(chart: &'a Chart) -> Self {
-        Self { chart, baselines: BTreeMap::new() }
+    pub(super) const fn new(chart: &'a Chart, folder: &'a str) -> Self {
+        Self { chart, folder, baselines: BTreeMap::new() }
     }
 
-    fn baseline(&mut self, layers: &[Value]) -> Rendering {
+    pub(super) fn baseline(&mut self, layers: &[Value]) -> Rendering {
         let values = json!(layers).to_string();
         if let Some(known) = self.baselines.get(&values) {
             return known.clone();
@@ -237,8 +240,8 @@ impl<'a> Renderer<'a> {
         rendering
     }
 
-    fn render(&self, layers: &[Value]) -> Rendering {
-        let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("helm-advice");
+    pub(super) fn render(&self, layers: &[Value]) -> Rendering {
+        let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(self.folder);
         fs::create_dir_all(&folder).unwrap();
 
         let mut helm = Command::new("helm");

@@ -8,6 +8,7 @@
 mod advice;
 mod generator;
 mod manifests;
+mod pages;
 mod steps;
 
 use std::collections::BTreeMap;
@@ -143,6 +144,11 @@ fn find_charts() -> Vec<Chart> {
         charts.push(Chart::read(project.join("tests/fixtures/layered-chart")).unwrap());
     }
     charts
+}
+
+fn find_real_charts() -> Vec<Chart> {
+    let fixtures = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures");
+    find_charts().into_iter().filter(|chart| !chart.folder.starts_with(&fixtures)).collect()
 }
 
 /// Draws again after a refusal, so that strict charts get as many sets as the others.
