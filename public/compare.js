@@ -3,7 +3,7 @@
 import { offerSnippets, preload, withSite } from "./answer-page.js";
 import { all, create, messageOf, one } from "./dom.js";
 import { addFields, withOwnNames } from "./own-names.js";
-import { apply, applyFiles, follow, setPart, settings, state, whenApplied } from "./page-state.js";
+import { apply, applyFiles, follow, revealAnswer, setPart, settings, state, whenApplied } from "./page-state.js";
 import { ask, idle, open } from "./workers.js";
 
 /** @typedef {{html: Record<string, string>, markdown: string, link: string | null, opensSize: boolean, offersCompose: boolean, share: Record<string, string>}} Answer */
@@ -66,7 +66,7 @@ const compute = async () => {
     const counted = await ask(counter, { ...request, first: true });
     if (mine !== turn) return "";
     show(counted);
-    main.classList.remove("old");
+    revealAnswer();
     isSimulating = true;
     const simulator = await workerFor("simulating");
     const table = await ask(simulator, { ...request, table: true });

@@ -46,6 +46,15 @@ const element = (id) => one(document, `#${id}`, HTMLElement);
 const main = element("main");
 const form = one(main, ".settings", HTMLFormElement);
 
+// While `data-awaits` is set, the style sheet hides what belongs to another cluster: the answer, and for "cluster" also the settings.
+const root = document.documentElement;
+export const hasAnswer = () => !root.dataset.awaits;
+/** The answer on the page is that of `state`. */
+export const revealAnswer = () => {
+  main.classList.remove("old");
+  delete root.dataset.awaits;
+};
+
 /** @type {Map<string, string>} */
 const parts = new Map();
 /**
@@ -120,6 +129,7 @@ const show = (isOpening) => {
   }
   shown = readForm();
   revealSettings();
+  if (!hasAnswer()) root.dataset.awaits = "answer";
   element("carried").textContent = state.carried ?? "";
   element("refused").textContent = state.ignored ?? "";
   for (const [id, content] of Object.entries({ ...state.strip, ask: state.ask })) if (typeof content === "string") setPart(id, content);
@@ -163,6 +173,7 @@ const flush = async () => {
 /** @param {Edit[]} edits */
 export const apply = (...edits) => {
   pending.push(...edits);
+  if (edits.some((edit) => "files" in edit)) root.dataset.awaits ??= "answer";
   main.classList.add("old");
   listener.outdate();
   return (applied = applied.then(flush));
@@ -195,10 +206,13 @@ export const keepExample = () =>
 /** @param {typeof listener} page `outdate` drops the answer that is being computed, and `update` computes that of `state`. */
 export const follow = (page) => {
   listener = page;
+  revealAnswer();
   if (main.dataset.cluster && link.size === 1 && link.has("example")) {
     const own = keepExample();
     if (own) element("examples").append(create("a", { href: `survives.html?${own}`, textContent: "Your files" }));
   } else if (link.size || withStorage((storage) => storage.getItem(CLUSTER_KEY))) {
+    root.dataset.awaits = "cluster";
+    document.querySelector("#compare")?.setAttribute("href", "compare.html");
     apply({ open: String(link) });
   }
   preload(start);
@@ -229,6 +243,8 @@ element("ask").addEventListener("keydown", ({ target, key }) => {
 // The next page has to get the last edit.
 document.addEventListener("click", (event) => {
   const anchor = event.target instanceof Element ? event.target.closest("a") : null;
+  // A link in an outdated answer has the earlier settings, and would bring them back.
+  if (anchor?.search && anchor.closest(".old :is(header, #events, #remedy, #guides, #trade, #route, #picture, .notes)")) return event.preventDefault();
   const hasEdits = pending.some((edit) => !("open" in edit) || anchor?.id === "compare");
   if (!anchor || !hasEdits || !event.isTrusted || isEmbedded || event.ctrlKey || event.metaKey) return;
   event.preventDefault();

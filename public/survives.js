@@ -2,7 +2,7 @@
 
 import { offerSnippets, preload } from "./answer-page.js";
 import { messageOf, one } from "./dom.js";
-import { apply, applyFiles, follow, keepExample, setPart, settings, state } from "./page-state.js";
+import { apply, applyFiles, follow, keepExample, revealAnswer, setPart, settings, state } from "./page-state.js";
 import "./playhead.js";
 import { ask, lazyWorker } from "./workers.js";
 
@@ -31,7 +31,7 @@ const update = async () => {
       step = await ask(worker, { ...request, rows: step.rows });
       if (mine !== turn) return;
       for (const [id, content] of Object.entries(step.html)) setPart(id, content);
-      main.classList.remove("old");
+      revealAnswer();
     }
     offerSnippets(step.share);
     element("open-share").removeAttribute("disabled");

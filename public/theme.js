@@ -1,4 +1,4 @@
-// The theme, before a page is painted. A file of its own, so that no page needs an inline script.
+// The theme, and what else must be known before a page is painted. A file of its own, so that no page needs an inline script.
 {
   const THEME = "ringside-theme";
   const root = document.documentElement;
@@ -6,6 +6,16 @@
   // In a frame on another page, the address says how this one looks.
   const address = new URLSearchParams(location.search);
   if (address.get("embed") === "1") root.dataset.embedded = address.get("only") ?? "";
+  // What if is built with an example's answer, which mustn't show for another cluster. page-state.js takes over from here.
+  if (/\/whatif\/[^/]*$/.test(location.pathname)) {
+    const settings = [...address.keys()].filter((key) => !["embed", "theme", "only"].includes(key));
+    try {
+      const isOwn = settings.length ? String(settings) !== "example" : !("embedded" in root.dataset) && sessionStorage.getItem("ringside-cluster");
+      if (isOwn) root.dataset.awaits = "cluster";
+    } catch {
+      // Without storage, the tab has no cluster.
+    }
+  }
   const stored = () => {
     try {
       return localStorage.getItem(THEME);

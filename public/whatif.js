@@ -2,7 +2,7 @@
 // first answer is part of the page.
 
 import { offerSnippets, preload } from "./answer-page.js";
-import { follow, settings, state } from "./page-state.js";
+import { follow, hasAnswer, revealAnswer, settings, state } from "./page-state.js";
 import "./playhead.js";
 import { ask, open } from "./workers.js";
 
@@ -25,8 +25,6 @@ const start = () =>
 /** The latest question. Answers to earlier ones are dropped. */
 let turn = 0;
 let answer;
-/** The old answer stays until the new one is ready, but is marked as old. */
-const dim = (isOld) => main.classList.toggle("old", isOld);
 /** What the page says once it is stopped. */
 let whenStopped;
 
@@ -35,7 +33,7 @@ const compute = async () => {
   const is = () => mine === turn;
   const question = { name, settings: settings() };
   const width = form.clientWidth;
-  dim(true);
+  main.classList.add("old");
   element("progress").textContent = workers ? "" : "Loading the simulator\u2026";
   element("stop").hidden = true;
   const all = await start();
@@ -43,7 +41,7 @@ const compute = async () => {
   let now = await ask(all[0], { ...question, width });
   if (!is()) return;
   if (now.jobs) {
-    whenStopped = "Stopped. The answer is still the one from before your last change.";
+    whenStopped = hasAnswer() ? "Stopped. The answer is still the one from before your last change." : "Stopped. Change something to start again.";
     question.samples = await run(all, question, now, is, async (worker, samples) => {
       const estimate = await ask(worker, { ...question, width, runs: 1, samples });
       if (!is()) return;
@@ -106,7 +104,7 @@ const drawn = (svg) => document.importNode(new DOMParser().parseFromString(svg, 
 
 const show = (now) => {
   answer = now;
-  dim(false);
+  revealAnswer();
   element("headline").textContent = now.headline;
   element("detail").textContent = now.detail;
   element("method").textContent = now.method;
@@ -148,7 +146,7 @@ const update = () => {
   // The page opens with the answer to the usual settings.
   if (!answer && Object.entries(settings()).every(([key, value]) => usual[key] === value)) {
     element("progress").textContent = "";
-    return dim(false);
+    return revealAnswer();
   }
   const computing = compute();
   const mine = turn;

@@ -213,3 +213,56 @@ fn the_files_reach_the_steps_which_ask_for_the_charts_version_if_they_need_it() 
     page.wait_for_text("#detail", "depend on the chart’s version");
     page.wait_for_text("#ask", "helm list");
 }
+
+/// No worker starts until the page calls `finishLoading()`, as with a slow download.
+fn hold_workers(page: &Page) {
+    let script = "const loaded = new Promise(done => window.finishLoading = done);
+        window.Worker = class extends Worker {
+            postMessage(message) { loaded.then(() => super.postMessage(message)); }
+        };";
+    page.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": script }));
+}
+
+/// The parts of an answer that can be seen, and the links with a cluster that can be followed.
+fn visible_answer(page: &Page) -> serde_json::Value {
+    let script = r#"const parts = '#headline, #detail, #events, #remedy, #route, #chart, #open-share, #ask ~ * a';
+        const shown = [...document.querySelectorAll(parts)].filter(it => it.checkVisibility({ visibilityProperty: true }));
+        return shown.map(it => it.id || it.href)"#;
+    page.eval(script, &[])
+}
+
+#[test]
+fn no_other_clusters_answer_shows_while_the_readers_own_is_loading() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    hold_workers(&page);
+    page.navigate("whatif/index.html");
+    assert_ne!(visible_answer(&page), json!([]), "the example needs no worker");
+
+    paste(&page, include_str!("../fixtures/clusters/stack.yaml"));
+    page.wait_until("the example is gone", |page| visible_answer(page) == json!([]));
+    page.eval("finishLoading()", &[]);
+    page.wait_for_text("#headline", "Each upgrade loses all stored logs");
+
+    for name in ["lose-ingesters", "compare", "index"] {
+        page.navigate(&format!("whatif/{name}.html"));
+        assert_eq!(visible_answer(&page), json!([]), "{name}");
+        assert_eq!(page.count("#compare[href*='?']"), 0, "{name}");
+
+        page.eval("finishLoading()", &[]);
+        page.wait_until("the answer", |page| visible_answer(page) != json!([]));
+    }
+    page.wait_for_text("#headline", "Each upgrade loses all stored logs");
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn a_link_hides_the_example_before_the_pages_script_has_loaded() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    page.devtools("Network.enable", json!({}));
+    page.devtools("Network.setBlockedURLs", json!({ "urls": ["*page-state*"] }));
+    page.navigate("whatif/survives.html?ingesters=5");
+
+    assert_eq!(visible_answer(&page), json!([]));
+}
