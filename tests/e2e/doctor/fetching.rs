@@ -8,7 +8,7 @@ use axum::http::header::{ACCEPT, ACCESS_CONTROL_ALLOW_ORIGIN, CONTENT_TYPE};
 use axum::http::{HeaderName, Request, StatusCode};
 use tokio::sync::Notify;
 
-use super::reader::{ClusterPage, from_json, read_capture};
+use super::reader::{ClusterPage, NO_MEMBERLIST, POLLED_PATHS, QUIET_METRICS, from_json, read_capture};
 use crate::server::{Site, listen};
 
 const RING_CAPTURE: &str = "06_killed_after_heartbeat_timeout/loki-1.ring.json.http";
@@ -56,8 +56,10 @@ type MockResponse = (StatusCode, [(HeaderName, &'static str); 2], String);
 fn respond(path: &str, ring: String) -> MockResponse {
     const JSON: &str = "application/json";
     const ANY_ORIGIN: &str = "*";
-    let (status, content_type, allowed_origin, body) = match path {
-        "/ring" | "/slow/ring" => (StatusCode::OK, JSON, ANY_ORIGIN, ring),
+    let (status, content_type, allowed_origin, body) = match path.trim_start_matches("/slow") {
+        "/ring" => (StatusCode::OK, JSON, ANY_ORIGIN, ring),
+        "/metrics" => (StatusCode::OK, "text/plain", ANY_ORIGIN, QUIET_METRICS.to_owned()),
+        "/memberlist" => (StatusCode::OK, "text/plain", ANY_ORIGIN, NO_MEMBERLIST.to_owned()),
         _ => (StatusCode::NOT_FOUND, "text/plain", ANY_ORIGIN, "404 page not found".to_owned()),
     };
     (status, [(CONTENT_TYPE, content_type), (ACCESS_CONTROL_ALLOW_ORIGIN, allowed_origin)], body)
@@ -67,7 +69,6 @@ fn respond(path: &str, ring: String) -> MockResponse {
 fn ring_is_requested_as_json_and_no_other_host_is_contacted() {
     let (site, host) = (Site::start(), MockHost::start());
     let page = ClusterPage::open(&site);
-    page.poll_other_pages(false);
     // The scheme and the path are filled in, and Enter works like the button.
     page.fill("#given", host.address.strip_prefix("http://").unwrap());
     page.press("Enter");
@@ -79,8 +80,9 @@ fn ring_is_requested_as_json_and_no_other_host_is_contacted() {
     let requests_script = "return performance.getEntriesByType('resource').map(entry => entry.name)";
     let mut external_urls = from_json::<Vec<String>>(page.eval(requests_script, &[]));
     external_urls.retain(|url| !url.starts_with(&site.address));
-    assert!(external_urls.iter().all(|url| *url == format!("{}/ring", host.address)), "{external_urls:?}");
-    page.assert_console_is_clean();
+    let polled_urls = POLLED_PATHS.map(|path| format!("{}{path}", host.address));
+    assert!(external_urls.iter().all(|url| polled_urls.contains(url)), "{external_urls:?}");
+    page.assert_only_partition_ring_is_missing();
 }
 
 #[test]
@@ -88,7 +90,6 @@ fn slow_response_shows_a_pending_status_and_the_ui_stays_usable() {
     let (site, host) = (Site::start(), MockHost::start());
     let page = ClusterPage::open(&site);
     page.paste(&read_capture("02_healthy/loki-1.ring.json.http"));
-    page.poll_other_pages(false);
     page.fill("#given", &format!("{}/slow/ring", host.address));
     page.press("Enter");
     let source_selector = |status: &str| format!("[data-testid=source][data-status={status}]");
@@ -100,7 +101,7 @@ fn slow_response_shows_a_pending_status_and_the_ui_stays_usable() {
     assert_eq!(page.instance_states(), ["ACTIVE"; 3]);
     host.slow_response_gate.notify_one();
     page.wait_until("it has answered", |page| page.count(&source_selector("fine")) == 1);
-    page.assert_console_is_clean();
+    page.assert_only_partition_ring_is_missing();
 }
 
 #[test]

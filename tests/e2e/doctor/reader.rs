@@ -20,6 +20,16 @@ use crate::server::Site;
 pub(crate) const WAIT_FOR_PAINT_SCRIPT: &str =
     "return new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() => done())))";
 
+/// What the page asks a watched pod for, by default.
+pub(crate) const POLLED_PATHS: [&str; 4] = ["/ring", "/metrics", "/memberlist", "/partition-ring"];
+/// Loki's `/memberlist` when its ring is in another store.
+pub(crate) const NO_MEMBERLIST: &str = "This instance doesn't use memberlist.";
+/// The `/metrics` of a pod on which nothing has failed.
+pub(crate) const QUIET_METRICS: &str = r#"loki_ingester_chunks_flush_failures_total 0
+loki_ingester_flush_queue_length 0
+loki_request_duration_seconds_count{method="POST",route="loki_api_v1_push",status_code="204",ws="false"} 31
+"#;
+
 /// The route of an example with three healthy ingesters.
 pub(crate) const HEALTHY_EXAMPLE_ROUTE: &str = "#/cluster?sample=three-healthy";
 
@@ -108,22 +118,9 @@ impl ClusterPage {
         self.0.fill(selector, text);
     }
 
-    /// Chooses whether `/memberlist`, `/metrics` and `/partition-ring` are polled too. Most mocks only have a ring.
-    #[track_caller]
-    pub(crate) fn poll_other_pages(&self, is_wanted: bool) {
-        self.wait_until("the options", |page| page.count("#live-others") == 1);
-        self.eval("document.querySelector('#live-others').checked = arguments[0]", &[json!(is_wanted)]);
-    }
-
-    /// Enters an address and starts polling its ring.
+    /// Enters an address and starts polling it.
     #[track_caller]
     pub(crate) fn watch(&self, address: &str) {
-        self.poll_other_pages(false);
-        self.enter_address(address);
-    }
-
-    #[track_caller]
-    fn enter_address(&self, address: &str) {
         self.fill("#given", address);
         self.click("#take");
     }
@@ -133,8 +130,11 @@ impl ClusterPage {
     #[track_caller]
     pub(crate) fn watch_pod(&self, name: &str, address: &str, with_other_pages: bool) {
         self.fill("#live-name", name);
-        self.poll_other_pages(with_other_pages);
-        self.enter_address(address);
+        self.eval(
+            "document.querySelector('#live-others').checked = arguments[0]",
+            &[json!(with_other_pages)],
+        );
+        self.watch(address);
     }
 
     /// Stops the clock by which the page polls and ages its responses. Call this before watching a pod: then
@@ -363,6 +363,16 @@ impl ClusterPage {
         lines.retain(|line| {
             !line.starts_with("INFO") && !network_errors.iter().any(|phrase| line.contains(phrase))
         });
+        assert!(lines.is_empty(), "the console has {lines:#?}");
+    }
+
+    /// Like a Loki without Kafka, the mocks answer `/partition-ring` with 404, which the browser logs. Any other
+    /// message fails.
+    #[track_caller]
+    pub(crate) fn assert_only_partition_ring_is_missing(&self) {
+        let expected = "/partition-ring - Failed to load resource: the server responded with a status of 404";
+        let mut lines = self.take_console_messages();
+        lines.retain(|line| !line.starts_with("INFO") && !line.contains(expected));
         assert!(lines.is_empty(), "the console has {lines:#?}");
     }
 

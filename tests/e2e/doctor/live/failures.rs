@@ -88,11 +88,7 @@ fn a_refused_preflight_has_its_own_reason_and_a_password_is_sent_where_allowed()
     page.retry_source();
     page.wait_for_source_status("fine");
     page.wait_for_verdict("cant-tell");
-    let requests = pod.take_requests();
-    assert!(
-        requests.iter().all(|request| request == "GET /ring" || request == "OPTIONS /ring"),
-        "{requests:?}"
-    );
+    pod.assert_only_polled_with(&["GET", "OPTIONS"]);
     let stored = page
         .eval("return location.href + JSON.stringify(localStorage) + JSON.stringify(sessionStorage)", &[]);
     let stored = stored.as_str().unwrap();

@@ -58,7 +58,7 @@ fn history_is_navigable_by_keyboard_and_marked_as_past() {
     page.wait_until("the timeline has its lanes", |page| {
         page.attributes("[data-testid=canvas-timeline]", "aria-label").concat().contains("3 instances")
     });
-    page.assert_console_is_clean();
+    page.assert_only_partition_ring_is_missing();
 }
 
 #[test]
@@ -105,5 +105,5 @@ fn a_watched_ring_continues_in_the_simulator_with_the_same_names() {
     page.wait_until("both are ACTIVE", |page| {
         page.texts("[data-testid=nodes] tbody tr").iter().all(|row| row.contains("ACTIVE"))
     });
-    page.assert_console_is_clean();
+    page.assert_only_partition_ring_is_missing();
 }

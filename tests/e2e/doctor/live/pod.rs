@@ -17,7 +17,7 @@ use axum::http::{Method, Request, Response, StatusCode};
 use http_body::Frame;
 use serde_json::Value;
 
-use crate::doctor::reader::read_capture;
+use crate::doctor::reader::{NO_MEMBERLIST, POLLED_PATHS, QUIET_METRICS, read_capture};
 use crate::server::listen;
 
 /// How `/ring` responds.
@@ -71,8 +71,8 @@ impl MockPod {
         let behaviour = Arc::new(Mutex::new(PodBehaviour {
             ring_response: RingResponse::Json(ring.to_owned()),
             clock_started_at: None,
-            memberlist: None,
-            metrics: RingResponse::Status(404),
+            memberlist: Some(NO_MEMBERLIST.to_owned()),
+            metrics: RingResponse::Json(QUIET_METRICS.to_owned()),
             config: None,
             cors: CorsPolicy::Origin(origin.trim_end_matches('/').to_owned()),
             required_authorization: None,
@@ -130,6 +130,20 @@ impl MockPod {
 
     pub(crate) fn set_config(&self, config: &str) {
         self.behaviour.lock().unwrap().config = Some(config.to_owned());
+    }
+
+    /// Fails if a request since the last call had another method, or was for a page that isn't polled.
+    #[track_caller]
+    pub(crate) fn assert_only_polled_with(&self, methods: &[&str]) {
+        for request in self.take_requests() {
+            let (method, path) = request.split_once(' ').unwrap();
+            assert!(methods.contains(&method) && POLLED_PATHS.contains(&path), "{request}");
+        }
+    }
+
+    /// Whether the page has asked for this path, since the requests were last taken.
+    pub(crate) fn was_asked_for(&self, path: &str) -> bool {
+        self.requests.lock().unwrap().contains(&format!("GET {path}"))
     }
 
     /// Returns the requests since the last call.

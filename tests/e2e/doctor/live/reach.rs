@@ -64,8 +64,7 @@ fn connect_shows_instructions_and_focuses_the_address_field() {
     page.wait_until("the metrics are asked for", |_| {
         pod.take_requests().iter().any(|it| it == "GET /metrics")
     });
-    // The mock answers that with 404.
-    page.assert_only_network_errors();
+    page.assert_only_partition_ring_is_missing();
 }
 
 /// A running `ringside relay` and its address. The process is killed on drop.
@@ -106,9 +105,8 @@ fn relay_allows_access_with_and_without_headers() {
     page.fill("#live-tenant", "team-a");
     page.watch(&relay.1);
     page.wait_for_source_status("fine");
-    let requests = pod.take_requests();
-    assert!(requests.iter().all(|request| request == "GET /ring"), "{requests:?}");
-    page.assert_console_is_clean();
+    pod.assert_only_polled_with(&["GET"]);
+    page.assert_only_partition_ring_is_missing();
 }
 
 #[test]

@@ -51,7 +51,8 @@ fn memory_does_not_grow_while_a_large_ring_is_polled_for_five_minutes() {
             early_mb = memory_mb();
         }
     }
-    let (late_mb, request_count) = (memory_mb(), pod.take_requests().len());
+    let (late_mb, request_count) =
+        (memory_mb(), pod.take_requests().iter().filter(|it| *it == "GET /ring").count());
     println!(
         "{request_count} pages; wasm memory {early_mb:.0} MB after one minute, {late_mb:.0} MB after five"
     );
@@ -60,5 +61,5 @@ fn memory_does_not_grow_while_a_large_ring_is_polled_for_five_minutes() {
         late_mb <= early_mb * 1.25 + 16.0,
         "{early_mb:.0} MB after one minute, {late_mb:.0} MB after five"
     );
-    page.assert_console_is_clean();
+    page.assert_only_partition_ring_is_missing();
 }

@@ -21,7 +21,7 @@ fn polling_follows_a_captured_cluster_through_a_kill_and_a_restart() {
 
     pod.set_ring(&captured_body("06_killed_before_heartbeat_timeout/loki-1.ring.json.http"));
     pod.take_requests();
-    page.wait_until("it is asked again", |_| !pod.take_requests().is_empty());
+    page.wait_until("it is asked again", |_| pod.was_asked_for("/ring"));
     pod.set_ring(&captured_body("06_killed_after_heartbeat_timeout/loki-1.ring.json.http"));
     page.wait_for_verdict("no-spare");
     page.wait_until("one is UNHEALTHY", |page| page.instance_states().contains(&"UNHEALTHY".to_owned()));
@@ -33,9 +33,8 @@ fn polling_follows_a_captured_cluster_through_a_kill_and_a_restart() {
     page.wait_until("two are left", |page| page.instance_states().len() == 2);
     assert!(page.ring_changes()[0].starts_with("loki-3 "), "{:?}", page.ring_changes());
 
-    let requests = pod.take_requests();
-    assert!(requests.iter().all(|request| request == "GET /ring"), "{requests:?}");
-    page.assert_console_is_clean();
+    pod.assert_only_polled_with(&["GET"]);
+    page.assert_only_partition_ring_is_missing();
 }
 
 #[test]
@@ -61,7 +60,7 @@ fn selection_and_open_sections_survive_updates() {
     page.wait_for_text("#ring-table", "aa");
     page.wait_for_text("#ring-table [aria-pressed=true]", "b");
     assert_eq!(page.eval("return document.querySelector('#closer').open", &[]), true);
-    page.assert_console_is_clean();
+    page.assert_only_partition_ring_is_missing();
 }
 
 #[test]
@@ -90,6 +89,7 @@ fn one_request_is_in_flight_at_a_time_and_none_while_paused_or_on_another_view()
     page.stop_clock();
     page.watch(&pod.address);
     page.wait_for_source_status("fine");
+    page.wait_until("the last page is asked for", |_| pod.was_asked_for("/partition-ring"));
     page.click("[data-testid=source-pause]");
     page.wait_for_source_status("paused");
     pod.take_requests();
@@ -97,7 +97,8 @@ fn one_request_is_in_flight_at_a_time_and_none_while_paused_or_on_another_view()
     page.advance_clock(2);
     assert_eq!(pod.take_requests(), [""; 0], "paused");
     page.click("[data-testid=source-refresh]");
-    page.wait_until("it is asked by hand", |_| pod.take_requests().len() == 1);
+    page.wait_until("it is asked by hand", |_| pod.was_asked_for("/memberlist"));
+    assert_eq!(pod.take_requests(), ["GET /ring", "GET /metrics", "GET /memberlist"]);
 
     pod.set_response(RingResponse::Never);
     page.click("[data-testid=source-pause]");
@@ -114,7 +115,7 @@ fn one_request_is_in_flight_at_a_time_and_none_while_paused_or_on_another_view()
     pod.set_ring(&ring_json(&[("a", "ACTIVE", 1)]));
     std::thread::sleep(Duration::from_millis(1_500));
     assert_eq!(pod.take_requests(), [""; 0], "the page was left");
-    page.assert_console_is_clean();
+    page.assert_only_partition_ring_is_missing();
 }
 
 #[test]
@@ -130,7 +131,7 @@ fn a_ring_that_stops_updating_is_marked_stale() {
     page.wait_for_text("#stage-notice", "11s");
     page.click("[data-testid=source-pause]");
     page.wait_until("it is fresh again", |page| page.texts("#stage-notice").is_empty());
-    page.assert_console_is_clean();
+    page.assert_only_partition_ring_is_missing();
 }
 
 #[test]
@@ -184,6 +185,5 @@ fn a_link_with_addresses_sends_no_request_by_itself() {
     page.click("#ask-all");
     page.wait_for_verdict("cant-tell");
     assert_eq!(page.eval("return document.querySelector('#live-interval').value", &[]), "2");
-    // The mock has no /metrics.
-    page.assert_only_network_errors();
+    page.assert_only_partition_ring_is_missing();
 }
