@@ -71,6 +71,8 @@ enum Step {
         /// Whether the installer has the file's very name, so that a file with another name isn't it.
         is_named: bool,
     },
+    /// It may use a given file, but also any other values.
+    Expression(Unread),
     Unreadable(Unread),
 }
 
@@ -156,7 +158,19 @@ impl Documents {
                     let unmasked = text.get(node.span.clone()).filter(|source| !source.is_empty());
                     let path =
                         unmasked.or(node.text()).unwrap_or_default().trim_matches(['"', '\'']).to_owned();
-                    if installer.tool != Tool::WrapperChart || path != "values.yaml" {
+                    if node.is_template && !node.is_quoted() && !has_file_extension(&path) {
+                        // The text of a template may hold values.
+                        let name = if unmasked.is_some() {
+                            "an expression".to_owned()
+                        } else {
+                            display_value(&path)
+                        };
+                        steps.push(Step::Expression(Unread {
+                            name,
+                            line: Some(node.line),
+                            ..Unread::of_field(field)
+                        }));
+                    } else if installer.tool != Tool::WrapperChart || path != "values.yaml" {
                         steps.push(self.find_file(&path, field, Some(node.line)));
                     }
                 }
@@ -313,7 +327,10 @@ impl Documents {
                     }
                 }
                 Some(index) => steps[index] = Step::File(file),
-                None => steps.push(Step::File(file)),
+                None => {
+                    let index = steps.iter().position(|step| matches!(step, Step::Expression(_)));
+                    steps.insert(index.unwrap_or(steps.len()), Step::File(file));
+                }
             }
         }
     }
@@ -333,7 +350,7 @@ impl Documents {
                     is_complete = is_complete && self.tree.assign(root, &path, value).is_some();
                     continue;
                 }
-                Step::Missing { unread, .. } | Step::Unreadable(unread) => {
+                Step::Missing { unread, .. } | Step::Expression(unread) | Step::Unreadable(unread) => {
                     merged.layering.unread.push(Unread { is_on_top: merged.root.is_some(), ..unread });
                     continue;
                 }

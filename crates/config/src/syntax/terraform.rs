@@ -35,7 +35,8 @@ pub(crate) fn parse(
     text: &str,
     range: Range<usize>,
 ) -> Result<Vec<NodeId>, ConfigError> {
-    let mut parser = Parser { tree, text: &text[..range.end], offset: 0, line: 1, heredoc_count: 0 };
+    let mut parser =
+        Parser { tree, text: &text[..range.end], offset: 0, line: 1, heredoc_count: 0, is_in_layers: false };
     parser.advance(range.start);
     let mut releases = Vec::new();
     while parser.skip_blanks().is_some() {
@@ -62,6 +63,8 @@ struct Parser<'a> {
     offset: usize,
     line: usize,
     heredoc_count: usize,
+    /// Whether this is a release's list of values, and not a list within them.
+    is_in_layers: bool,
 }
 
 fn is_word_char(c: char) -> bool {
@@ -144,7 +147,9 @@ impl<'a> Parser<'a> {
                 blocks.entry(key).or_default().push(NodeRef { node: self.body(depth + 1)?, is_alias: false });
             } else {
                 self.take_while(|c| c == '=' || c == ':');
+                let was_in_layers = std::mem::replace(&mut self.is_in_layers, depth == 0 && key == "values");
                 entries.push(MapEntry::generated(&key, line, self.expression(depth + 1)?));
+                self.is_in_layers = was_in_layers;
             }
         }
         for (key, items) in blocks {
@@ -158,7 +163,11 @@ impl<'a> Parser<'a> {
     fn items(&mut self, depth: usize) -> Result<Vec<NodeRef>, ConfigError> {
         let mut items = Vec::new();
         while self.has_item(depth)? {
-            items.push(NodeRef { node: self.expression(depth + 1)?, is_alias: false });
+            let node = self.expression(depth + 1)?;
+            match &self.tree.node(node).kind {
+                NodeKind::Seq { items: layers, .. } if self.is_in_layers => items.extend(layers),
+                _ => items.push(NodeRef { node, is_alias: false }),
+            }
         }
         Ok(items)
     }
@@ -194,10 +203,21 @@ impl<'a> Parser<'a> {
             let word = self.take_while(is_word_char);
             let arguments = if self.eat("(") { self.items(depth)? } else { Vec::new() };
             match (word, arguments.first()) {
-                ("yamlencode" | "jsonencode" | "file" | "templatefile", Some(first)) => return Ok(first.node),
+                ("flatten" | "concat" | "compact" | "tolist", _) if self.is_in_layers => {
+                    Node::generated(NodeKind::Seq { items: arguments, is_flow: false }, line)
+                }
+                // The quotes tell one file of an unknown name from an expression with any number of layers.
+                ("file" | "templatefile", Some(first))
+                    if let Some(name) = self.tree.node(first.node).text() =>
+                {
+                    let kind = NodeKind::Scalar { text: name.to_owned(), is_plain: false };
+                    Node { kind, ..self.tree.node(first.node).clone() }
+                }
+                ("yamlencode" | "jsonencode", Some(first)) => return Ok(first.node),
                 ("true" | "false" | "null", _) => Node::scalar(word, line),
                 _ if word.starts_with(|c: char| c.is_ascii_digit()) => Node::scalar(word, line),
                 ("", _) => Node::unknown("an expression", line),
+                (_, Some(_)) => Node::unknown(&format!("{word}(…)"), line),
                 _ => Node::unknown(word, line),
             }
         };
