@@ -129,7 +129,7 @@ fn explain_shared_limit(incident: &Incident, configs: &[(&str, &ConfigReport)]) 
             per_distributor_limit / MEGABYTE
         ),
         check: "Do all distributors get the same number of pushes?".to_owned(),
-        fix: "Spread the pushes evenly, or raise limits_config.ingestion_rate_mb.".to_owned(),
+        fix: "Spread the pushes evenly, or raise loki.limits_config.ingestion_rate_mb (without Helm: limits_config.ingestion_rate_mb).".to_owned(),
     })
 }
 

@@ -215,3 +215,28 @@ fn each_line_gets_the_verdict_of_its_own_run() {
         ]
     );
 }
+
+#[test]
+fn a_refused_push_only_means_wait_if_the_log_shows_a_stop() {
+    let error = "rpc error: code = Code(503) desc = Ingester is shutting down";
+    let refusal = log_line(600, &format!("level=warn msg=gRPC err=\"{error}\""));
+    let retry = format!("level=warn msg=\"error sending batch, will retry\" status=500 error=\"{error}\"");
+    let export = format!(
+        "level=info msg=\"Exporting failed. Will retry the request after interval.\" error=\"{error}\""
+    );
+    for log in [error, &refusal, &retry, &export] {
+        let report = analyze_log(log);
+        assert_eq!(report.incidents[0].verdict(), ringside_finding::Verdict::CantTell, "{log}");
+        assert!(report.incidents[0].check.contains("disk"), "{log}");
+    }
+
+    for (pod, seconds, is_explained) in
+        [("loki-write-0", 595, true), ("loki-write-0", 5, false), ("loki-querier-0", 595, false)]
+    {
+        let stop = log_line(seconds, "level=info msg=\"=== received SIGINT/SIGTERM ===\"");
+        let files = [("loki-write-1", refusal.as_bytes()), (pod, stop.as_bytes())];
+        let (report, _) = analyze_in_chunks(&files, usize::MAX);
+        let says_wait = report.incidents.iter().any(|it| it.id == "G22" && it.until.is_some());
+        assert_eq!(says_wait, is_explained, "{pod} {seconds}");
+    }
+}

@@ -11,9 +11,16 @@ use super::process::{ProcessRun, strip_random_suffix};
 use super::{LogAnalysis, ObservedLine};
 use crate::logs::catalogue::{Catalogue, EntryRole, FailureEffect, Rating, RatingRule, RuleCondition};
 use crate::logs::timestamp::{LogTime, NANOS_PER_SEC, is_at_least_apart};
+use crate::rings::facts::role::may_be_ingester;
 
 /// Twice the longest pause between two retries of a client.
 const CLIENT_QUIET_SECS: i64 = 600;
+
+/// An ingester refuses pushes with the same words while it stops and while its disk is full.
+const REFUSED_PUSH_ID: &str = "G22";
+/// The entries that a process only logs while it stops.
+const STOP_IDS: [&str; 4] = ["E28", "F10", "H05", "H06"];
+const STOP_SECS: i64 = 120;
 
 /// The final verdicts on groups of lines, for callers that recorded single lines with an observer.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -48,6 +55,8 @@ pub(crate) fn rate_group(analysis: &LogAnalysis<'_>, group: &LineGroup) -> Group
     let mut rules = catalogue.rules(group.key.entry as usize).enumerate();
     let rule = rules.find(|(rule_index, rule)| context.satisfies(*rule_index, rule));
     let rating = rule.map_or(catalogue.entries[group.canonical_index()].verdict, |(_, rule)| rule.verdict);
+    let is_passing = rule.is_none() && group.entry().id == REFUSED_PUSH_ID && context.is_near_ingester_stop();
+    let rating = if is_passing { Rating::Wait } else { rating };
     let is_over = || {
         group.effect().is_some() && context.is_quiet_after(WINDOW_GAP_SECS)
             || group.has_role(EntryRole::Client) && context.is_quiet_after(CLIENT_QUIET_SECS)
@@ -134,6 +143,17 @@ impl GroupContext<'_, '_> {
     fn is_just_after(&self, event_time: Option<LogTime>, seconds: i64) -> bool {
         is_at_least_apart(event_time, self.group.first_time, -2)
             && self.group.last_time <= event_time.map(|time| time.plus_secs(seconds))
+    }
+
+    /// A rule only sees one process, but a distributor logs what another pod's stop causes.
+    fn is_near_ingester_stop(&self) -> bool {
+        let mut stops =
+            self.analysis.groups.all.iter().filter(|other| STOP_IDS.contains(&&*other.entry().id));
+        stops.any(|stop| {
+            may_be_ingester(&self.analysis.process_of(stop).display_name)
+                && !is_at_least_apart(stop.last_time, self.group.last_time, STOP_SECS)
+                && !is_at_least_apart(self.group.first_time, stop.first_time, STOP_SECS)
+        })
     }
 
     /// Whether the process has started again after the group's last line.
