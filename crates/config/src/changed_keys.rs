@@ -1,4 +1,4 @@
-//! Config keys that Loki versions added or removed, from v2.0 to v3.7. They matter because Loki rejects a
+//! Config keys that Loki versions added or removed, from v2.0 to v4.0. They matter because Loki rejects a
 //! whole config for a single unknown key.
 //!
 //! The keys are in `changed_keys.json`, so that they can be extended without touching Rust; docs/dev/extending.md

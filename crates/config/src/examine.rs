@@ -167,6 +167,10 @@ fn conclude(mut file: ConfigFile<'_>, mut report: ConfigReport, certainty: Certa
                 .findings
                 .insert(0, build_finding(rule, Some(line), &[("folder", &display_value(&folder))]));
         }
+        if let Some(finding) = rules::variables::check(&file, facts) {
+            let index = report.findings.partition_point(|other| other.severity >= finding.severity);
+            report.findings.insert(index, finding);
+        }
         facts.stopped_by = rules::stopping::find(&file, &report);
     }
     if certainty == Certainty::Proven {

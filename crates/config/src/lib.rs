@@ -36,6 +36,8 @@ mod source;
 mod syntax;
 #[doc(hidden)]
 pub mod target;
+#[doc(hidden)]
+pub mod upgrade_loss;
 mod value;
 
 #[cfg(test)]

@@ -15,7 +15,7 @@ use super::release::grouping::{self, Part, PartKind};
 use super::release::installer::Tool;
 use super::release::joined::JoinedFiles;
 use super::release::paths::segments;
-use super::rules::{build_finding, health, text};
+use super::rules::{build_finding, cluster, health, text};
 use super::source::file::ConfigFile;
 use super::source::service::{LokiService, find_services};
 use super::source::startup::Startup;
@@ -257,7 +257,8 @@ fn apply_launchers(files: &[SetupFile], results: Vec<Examined>) -> Setup {
             to_file().map(|link| (link.service, &files[link.launcher].services[..])).collect();
         let Examined { mut report, mut facts } = examined;
         if !readers.is_empty() {
-            let startup = Startup::new(&readers, to_file().any(|link| link.is_guess));
+            let mut startup = Startup::new(&readers, to_file().any(|link| link.is_guess));
+            startup.launcher_text = to_file().next().map(|link| files[link.launcher].text.clone());
             if let Ok(started) = examine_with(&file.text, &startup, Certainty::Proven) {
                 Examined { report, facts } = started;
             }
@@ -284,6 +285,10 @@ fn apply_launchers(files: &[SetupFile], results: Vec<Examined>) -> Setup {
             let is_linked = links.iter().any(|link| link.launcher == index);
             report.effective.retain(|value| !is_linked && value.value != ConfigValue::Unknown);
             facts = read_image(&file.services);
+            report.findings.extend(facts.as_ref().and_then(cluster::check_newer));
+        }
+        if report.may_run(RingUser::Ingester) {
+            report.findings.splice(..0, facts.as_ref().and_then(cluster::check_container));
         }
         report.findings.extend(file.repair.clone());
         report.findings.extend(health::check(&file.services));

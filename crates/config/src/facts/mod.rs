@@ -70,6 +70,31 @@ pub(super) fn find_unwritable_wal(file: &ConfigFile<'_>, facts: &ClusterFacts) -
     facts.files.charts.iter().map(in_chart).collect::<Option<Vec<_>>>()?.pop()
 }
 
+/// Whether the ingesters get `-config.expand-env`, for each chart that fits. Empty if their flags aren't known.
+pub(super) fn read_env_expansion(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Vec<bool> {
+    const DEFAULT_SINCE: Version = Version::new(13, 1, 0);
+
+    let to_deployer = |chart: &ChartId| match file.retired_chart {
+        Some(retired) => Deployer::Retired(retired, chart.version),
+        None => Deployer::Chart(chart.version),
+    };
+    let mut deployers: Vec<_> = facts.files.charts.iter().map(to_deployer).collect();
+    // An image of the user's own may have the flag in its command.
+    let has_command = file.startup.flags.contains_key("config.file") || file.startup.has_all_mounts;
+    if file.startup.launcher_text.is_some() && has_command {
+        deployers.push(Deployer::Other);
+    }
+
+    let expands = |deployer| {
+        let reader = Reader { file, deployer, mode: facts.mode.assumed()? };
+        Some(match reader.flag("config.expand-env").ok()? {
+            Some(flag) => flag.value != "false",
+            None => reader.is_chart_since(DEFAULT_SINCE),
+        })
+    };
+    deployers.into_iter().filter_map(expands).collect()
+}
+
 fn read_configuration(file: &ConfigFile<'_>) -> ClusterFacts {
     let mut reader = Reader { file, deployer: Deployer::Other, mode: Mode::SingleBinary };
     let own_target = file.tree.text_at(file.root, "target");

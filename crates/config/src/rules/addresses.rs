@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use ringside_engine::base::text::{format_list, plural_without_separators};
 use ringside_engine::dskit::settings::{RINGS, RingSection};
 
-use super::{MemberAddress, RuleContext};
+use super::{MemberAddress, RuleContext, key_names};
 use crate::effective::{COMMON_IPV6_SINCE, IPV6_FIELD};
 use crate::value::display_value;
 use crate::{ConfigFinding, ValueOrigin};
@@ -206,7 +206,10 @@ fn check_ipv6_enabled(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     }
     let rule = if inherits.is_none() && context.is_true(COMMON_KEY) { "IPV6-OFF/common" } else { "IPV6-OFF" };
     let key = if listens_on_v6 { BIND_KEY } else { "memberlist.join_members" };
-    let lines: Vec<_> = settings.iter().map(|(key, value)| format!("{key}: {value}")).collect();
+    let lines: Vec<_> = settings
+        .iter()
+        .map(|(key, value)| format!("{}: {value}", key_names::for_file(context.file, key)))
+        .collect();
     // A ring that copies the ingesters' store stops doing so once it has a key of its own.
     let keeps_stores = context.is_explicit(STORE_KEY) || context.uses_memberlist() && !members.is_empty();
     let fix = context.build_fix(settings.iter().map(|(key, value)| context.edit_to_set(key, value)));

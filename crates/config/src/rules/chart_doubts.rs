@@ -4,9 +4,16 @@ use super::RuleContext;
 use super::validate::VALIDATE_YAML_URL;
 use crate::{ConfigFinding, Severity};
 
-/// Ignored values whose loss stops Helm or affects the rings.
-const VITAL_VALUES: [&str; 4] =
-    ["memberlist.join_members", "loki.schema_config", "loki.common", "loki.memberlist"];
+/// Ignored values whose loss stops Helm or affects the rings or the WAL.
+const VITAL_VALUES: [&str; 7] = [
+    "ingester.wal",
+    "write.wal",
+    "singleBinary.wal",
+    "memberlist.join_members",
+    "loki.schema_config",
+    "loki.common",
+    "loki.memberlist",
+];
 
 pub(crate) fn qualify(context: &RuleContext<'_>, findings: &mut [ConfigFinding]) {
     let file = context.file;

@@ -1,14 +1,14 @@
-//! Words the facts of a Helm release: what a restart does to its logs, and which values weren't read.
+//! Words the facts of a cluster: what a restart does to its logs, and which values weren't read.
 
 use ringside_cluster::facts::{
     ASSUMED_FLUSH_SECS, ChunkStore, ClaimDeletion, ClusterFacts, InstallMethod, Judgement, LineHarm, Minio,
-    Mode, Reason,
+    Mode, Newer, Reason,
 };
 use ringside_engine::base::text::{format_list, is_or_are, plural_without_separators};
 use ringside_engine::dskit::ring::push_quorum;
 use ringside_finding::templates::TemplateArgs;
 
-use super::build_finding;
+use super::{build_finding, key_names};
 use crate::facts::storage::TEST_SCHEMA_KEY;
 use crate::source::file::ConfigFile;
 use crate::{ConfigFinding, Severity};
@@ -16,13 +16,11 @@ use crate::{ConfigFinding, Severity};
 const FLUSH_KEY: &str = "ingester.wal.flush_on_shutdown";
 
 pub(crate) fn check(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Vec<ConfigFinding> {
-    let flush_key = match file.retired_chart {
-        Some(chart) => format!("{}.ingester.wal.flush_on_shutdown", chart.settings),
-        None => file.path_for_key(FLUSH_KEY),
-    };
+    let flush_key = key_names::for_file(file, FLUSH_KEY);
     let mut findings =
         if facts.files.charts.is_empty() { Vec::new() } else { check_storage(facts, &flush_key) };
     findings.extend(check_temporary_folder(facts));
+    findings.extend(check_newer(facts));
     findings.extend(check_retired_quorum(file, facts));
     let names: Vec<_> = file.layering.unread.iter().map(|unread| &unread.name).collect();
     if let Some(first) = file.layering.unread.first() {
@@ -59,7 +57,44 @@ pub(crate) fn qualify(file: &ConfigFile<'_>, findings: &mut [ConfigFinding]) {
 /// The findings about the storage of a cluster that manifests describe.
 #[doc(hidden)]
 pub fn check_manifests(facts: &ClusterFacts) -> Vec<ConfigFinding> {
-    check_storage(facts, FLUSH_KEY)
+    let mut findings = check_storage(facts, &key_names::for_any_file(FLUSH_KEY));
+    findings.extend(check_newer(facts));
+    findings
+}
+
+/// It has no line, because the fault lies between the Compose file and the configuration.
+pub(crate) fn check_container(facts: &ClusterFacts) -> Option<ConfigFinding> {
+    let judgement = facts.durability.judge_restart();
+    if facts.platform.as_read()? != InstallMethod::Compose || !judgement.worst().is_loss() {
+        return None;
+    }
+
+    let (rule, best) = match judgement {
+        // Without a schema, the configuration is only an excerpt.
+        Judgement::Depends { .. } if facts.files.schema_periods.is_empty() => return None,
+        Judgement::Depends { best, .. } => ("RESTART-LOSS/container-unknown", best),
+        _ if judgement.worst() == LineHarm::AllLost => ("RESTART-LOSS/container", LineHarm::AllLost),
+        _ => ("RESTART-LOSS/container-wal", LineHarm::UnflushedLost),
+    };
+    let args: &TemplateArgs<'_> = &[
+        ("best", &best.predicate()),
+        ("worst", &judgement.worst().predicate()),
+        ("unless", &describe_condition(&judgement)),
+    ];
+    Some(build_finding(rule, None, args))
+}
+
+const fn describe_condition(judgement: &Judgement) -> &'static str {
+    if matches!(judgement, Judgement::AsRead(_)) { ", unless the unread values prevent it" } else { "" }
+}
+
+pub(crate) fn check_newer(facts: &ClusterFacts) -> Option<ConfigFinding> {
+    let (rule, (major, minor)) = match facts.newer.as_read()? {
+        Newer::Nothing => return None,
+        Newer::Chart => ("VERSION-NEWER", Newer::KNOWN_CHART),
+        Newer::Loki => ("VERSION-NEWER/loki", Newer::KNOWN_LOKI),
+    };
+    Some(build_finding(rule, None, &[("known", &format!("{major}.{minor}"))]))
 }
 
 fn check_storage(facts: &ClusterFacts, flush_key: &str) -> Vec<ConfigFinding> {
@@ -129,13 +164,11 @@ fn check_restart(facts: &ClusterFacts, flush_key: &str) -> Option<ConfigFinding>
         _ => ("RESTART-LOSS", line),
     };
     let pods = if facts.ingesters.as_read() == Some(1) { "the pod" } else { "the ingesters" };
-    let condition =
-        if matches!(judgement, Judgement::AsRead(_)) { ", unless the unread values prevent it" } else { "" };
     let grace_secs = durability.grace_secs.candidates().iter().min().copied().unwrap_or_default();
     let args: &TemplateArgs<'_> = &[
         ("flush", &flush_key),
         ("pods", &pods),
-        ("unless", &condition),
+        ("unless", &describe_condition(&judgement)),
         ("grace", &grace_secs),
         ("assumed", &ASSUMED_FLUSH_SECS),
     ];

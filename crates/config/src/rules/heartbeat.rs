@@ -5,7 +5,7 @@ use std::time::Duration;
 use ringside_engine::base::go::duration;
 use ringside_engine::dskit::settings::RingSection;
 
-use super::{RuleContext, TemplateArgs};
+use super::{RuleContext, TemplateArgs, key_names};
 use crate::{ConfigFinding, ValueOrigin};
 
 const INGESTER_PERIOD_KEY: &str = "ingester.lifecycler.heartbeat_period";
@@ -68,6 +68,7 @@ fn check_timeout_too_short(context: &RuleContext<'_>, ring: &RingSection) -> Opt
         ("period", &period),
         ("timeout", &timeout),
         ("place", &key_to_edit(context, timeout_key)),
+        ("setting", &key_names::for_file(context.file, &key_to_edit(context, timeout_key))),
         ("wanted", &suggested_timeout),
     ];
     Some(context.finding_for(rule, context.key_with_line(timeout_key, period_key), args))

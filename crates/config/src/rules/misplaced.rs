@@ -3,7 +3,7 @@
 use ringside_engine::base::text::format_list;
 use ringside_engine::dskit::settings::{KVSTORE_KEYS, LIFECYCLER, RING, RINGS};
 
-use super::{MAX_KEYS_PER_SECTION, RuleContext, TemplateArgs, build_finding, yaml_scalar};
+use super::{MAX_KEYS_PER_SECTION, RuleContext, TemplateArgs, build_finding, key_names, yaml_scalar};
 use crate::ConfigFinding;
 use crate::edit::diff::Fix;
 use crate::syntax::yaml::{MapEntry, Node};
@@ -82,7 +82,9 @@ pub(super) fn check_entry(
         CorrectLocation::OtherRingsOnly => ("KEY-MISPLACED/others", String::new(), deletion()),
         CorrectLocation::NoRing => ("KEY-MISPLACED/nowhere", String::new(), deletion()),
     };
-    let args: &TemplateArgs<'_> = &[("path", &path), ("name", &name), ("meant", &suggestion)];
+    let is_path = suggestion.contains('.');
+    let meant = if is_path { key_names::for_file(context.file, &suggestion) } else { suggestion.clone() };
+    let args: &TemplateArgs<'_> = &[("path", &path), ("name", &name), ("meant", &meant)];
     let mut finding = build_finding(rule, Some(entry.line), args);
     // Loki would still refuse a block whose own keys don't belong in its new place.
     let children = context.file.tree.node(entry.value.node).entries().iter().take(MAX_KEYS_PER_SECTION);

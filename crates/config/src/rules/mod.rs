@@ -11,17 +11,21 @@ pub(super) mod chart_doubts;
 pub(super) mod cluster;
 pub(super) mod health;
 mod heartbeat;
+mod ignored;
 mod join;
+mod key_names;
 mod keys;
 pub(super) mod misplaced;
 mod modes;
 pub(super) mod peers;
+mod removals;
 mod replication_factor;
 pub(super) mod stopping;
 mod stores;
 mod table;
 pub(super) mod text;
 mod validate;
+pub(super) mod variables;
 mod versions;
 mod zones;
 
@@ -60,7 +64,8 @@ pub(super) struct RuleContext<'a> {
 pub(super) fn check_all(context: &RuleContext<'_>) -> Vec<ConfigFinding> {
     type Check = fn(&RuleContext<'_>, &mut Vec<ConfigFinding>);
     // Whether Loki can read the file at all.
-    const SYNTAX_RULES: [Check; 3] = [keys::check, misplaced::check, versions::check];
+    const SYNTAX_RULES: [Check; 5] =
+        [keys::check, ignored::check, misplaced::check, versions::check, removals::check];
     const VALUE_RULES: [Check; 10] = [
         validate::check_all,
         chart::check,

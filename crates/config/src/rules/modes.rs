@@ -22,12 +22,12 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
 }
 
 fn check_simple_scalable(context: &RuleContext<'_>) -> Option<ConfigFinding> {
+    let severity = match context.file.loki_version {
+        Some(version) if version >= (4, 0) => Act,
+        Some(version) if version >= (3, 8) => Look,
+        _ => Note,
+    };
     if let Some(topology) = context.topology() {
-        let severity = match topology.version {
-            Some(version) if version >= (4, 0) => Act,
-            Some(version) if version >= (3, 8) => Look,
-            _ => Note,
-        };
         let is_explicitly_scalable =
             topology.mode == DeploymentMode::SimpleScalable && topology.mode_line.is_some();
         return is_explicitly_scalable.then(|| ConfigFinding {
@@ -35,9 +35,14 @@ fn check_simple_scalable(context: &RuleContext<'_>) -> Option<ConfigFinding> {
             ..context.finding_for("SCALABLE-GONE", "deploymentMode", &[])
         });
     }
-    let target = context.text("target")?;
+    // Processes that share a configuration each have a target of their own.
+    let of_ingesters = if severity == Act { context.file.startup.ingester_target.as_deref() } else { None };
+    let target = context.text("target").or(of_ingesters)?;
     let target = target.split(',').find(|target| matches!(target.trim(), "read" | "write" | "backend"))?;
-    Some(context.finding_for("SCALABLE-GONE/target", "target", &[("target", &target)]))
+    Some(ConfigFinding {
+        severity,
+        ..context.finding_for("SCALABLE-GONE/target", "target", &[("target", &target)])
+    })
 }
 
 /// Reports values that deploy no pods, such as an unknown mode. Helm reports no error for them.

@@ -122,7 +122,8 @@ fn check_no_store(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let is_consul = context.text(STORE_KEY) == Some("consul") && context.text("target") == Some("all");
     let is_unreplicated = context.replication_factor() == Some(1);
     (is_default && is_consul && is_complete && !context.is_helm()).then(|| {
-        build_finding("STORE-NONE", None, &[])
+        context
+            .finding_for("STORE-NONE", STORE_KEY, &[])
             .with_fix(context.fix_value(COMMON_STORE_KEY, "inmemory").filter(|_| is_unreplicated))
     })
 }

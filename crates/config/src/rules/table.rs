@@ -14,10 +14,13 @@ use ringside_finding::Basis;
 use ringside_finding::templates::{TemplateArgs, entry_id, lookup_arg, parse_table};
 use serde::Deserialize;
 
-use super::RuleContext;
+use super::{RuleContext, key_names};
 use crate::target::RingUser;
 use crate::value::{ConfigValue, parse_bool};
 use crate::{ConfigFinding, ConfigFlavour, Severity, ValueOrigin, helm};
+
+/// The placeholder `{path:KEY}` stands for the place where the reader sets that key of Loki.
+const PATH_PREFIX: &str = "path:";
 
 /// A rule, or one case of a rule. Cases have names such as `TOKENS/many`.
 #[derive(Default, Deserialize)]
@@ -57,7 +60,11 @@ pub(crate) static RULES: LazyLock<Vec<ConfigRule>> =
 /// Builds the finding of the named rule, with `args` filled into its placeholders.
 #[doc(hidden)]
 pub fn build_finding(name: &str, line: Option<usize>, args: &TemplateArgs<'_>) -> ConfigFinding {
-    ConfigRule::by_name(name).to_finding(line, &|placeholder| lookup_arg(args, placeholder))
+    let resolve = |placeholder: &str| match placeholder.strip_prefix(PATH_PREFIX) {
+        Some(key) => Some(key_names::for_any_file(key)),
+        None => lookup_arg(args, placeholder),
+    };
+    ConfigRule::by_name(name).to_finding(line, &resolve)
 }
 
 impl ConfigRule {
@@ -121,6 +128,9 @@ impl RuleContext<'_> {
     pub(super) fn finding_for(&self, name: &str, key: &str, args: &TemplateArgs<'_>) -> ConfigFinding {
         let resolve = |placeholder: &str| match placeholder {
             _ if let Some(text) = lookup_arg(args, placeholder) => Some(text),
+            _ if let Some(key) = placeholder.strip_prefix(PATH_PREFIX) => {
+                Some(key_names::for_file(self.file, key))
+            }
             "key" => Some(key.to_owned()),
             "replicas" => Some(self.topology()?.ingesters_key.to_owned()),
             "value" => Some(self.lookup(key).to_string()),

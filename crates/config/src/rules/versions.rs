@@ -1,5 +1,6 @@
 //! Finds keys that were removed before the Loki version in use, or only added after it.
 
+use ringside_cluster::facts::Newer;
 use ringside_engine::dskit::settings::MEMBERLIST;
 
 use super::{RuleContext, TemplateArgs, build_finding};
@@ -22,7 +23,11 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
         let is_empty = file.explicit_node(path).is_some_and(|node| node.is_map() && !node.is_filled());
         context.is_helm() && !path.contains('.') && is_empty
     };
-    for change in KEY_CHANGES.removed.iter().filter(|change| !is_ahead(change)) {
+    // Files that don't name a newer Loki than the known ones are hardly for one.
+    let newest = file.loki_version.max(Some(Newer::KNOWN_LOKI));
+    let removals =
+        KEY_CHANGES.removed.iter().filter(|change| change.version().map(|it| it.major_minor()) <= newest);
+    for change in removals.clone().filter(|change| !is_ahead(change)) {
         let rule = if file.loki_version.is_some() { "KEY-REMOVED/known" } else { "KEY-REMOVED" };
         let instead = if change.instead.is_empty() { String::new() } else { format!("; {}", change.instead) };
         for path in change.paths().filter(|path| !is_left_out(path)) {
@@ -38,7 +43,7 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
         change.paths().for_each(|path| report("KEY-TOO-NEW", &path, &[("since", &change.release)]));
     }
     if !context.is_helm() {
-        for change in KEY_CHANGES.removed.iter().filter(is_ahead) {
+        for change in removals.clone().filter(is_ahead) {
             findings.extend(change.paths().filter_map(|path| {
                 let args: &TemplateArgs<'_> = &[("key", &path), ("own", &own), ("release", &change.release)];
                 Some(build_finding("KEY-REMOVED/later", Some(file.explicit_entry(&path)?.line), args))

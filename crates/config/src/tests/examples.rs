@@ -33,6 +33,20 @@ pub(super) const EXAMPLES: &[(&str, &str)] = &[
         "RF-REPLICAS",
         "deploymentMode: SimpleScalable\nwrite:\n  replicas: 2\nloki:\n  commonConfig:\n    replication_factor: 5\n",
     ),
+    ("VERSION-NEWER", "# helm.sh/chart: loki-19.0.0\ndeploymentMode: SimpleScalable\n"),
+    (
+        "CHART-REMOVED",
+        "# helm.sh/chart: loki-20.0.0\ndeploymentMode: SimpleScalable\nignoreMinioDeprecation: true\n",
+    ),
+    (
+        "INDEX-REMOVED",
+        "loki:\n  image: {tag: 4.0.0}\n  schemaConfig: {configs: [{store: boltdb-shipper, object_store: s3}]}\n",
+    ),
+    ("STORE-CLIENTS", "# image: grafana/loki:4.0.0\nstorage_config: {aws: {region: a}}\n"),
+    (
+        "ENV-UNEXPANDED",
+        "# helm.sh/chart: loki-6.55.0\nwrite: {extraEnvFrom: [{secretRef: {name: a}}]}\nloki:\n  storage:\n    s3:\n      accessKeyId: ${STORE_ID}\n",
+    ),
     ("RESTART-LOSS", "# helm.sh/chart: loki-6.55.0\ndeploymentMode: Distributed\ningester: {replicas: 3}\n"),
     (
         "CLAIM-DELETED",

@@ -11,7 +11,7 @@ use crate::rules::RULES;
 use crate::{Severity, examine, redact_changed_config};
 
 /// Rules without a fix, because none exists or because it would be a guess.
-pub(super) const RULES_WITHOUT_FIX: [&str; 30] = [
+pub(super) const RULES_WITHOUT_FIX: [&str; 34] = [
     "AUTOFORGET-THREE",
     "CHART-BUCKETS",
     "CHART-OLD",
@@ -25,10 +25,12 @@ pub(super) const RULES_WITHOUT_FIX: [&str; 30] = [
     "CONFIG-PART",
     "CONFIG-TEXT",
     "DOCUMENTS",
+    "ENV-UNEXPANDED",
     "FIRST-LINE",
     "FLAGS-ONLY",
     "HEALTH-HIDES",
     "HEALTH-TOOLS",
+    "INDEX-REMOVED",
     "JOIN-NONE",
     "KEY-TWICE",
     "LIVENESS",
@@ -38,10 +40,12 @@ pub(super) const RULES_WITHOUT_FIX: [&str; 30] = [
     "RESTART-LOSS",
     "SCALABLE-GONE",
     "SCHEMA-NONE",
+    "STORE-CLIENTS",
     "TEXT-REPAIRED",
     "TEXT-TAKEN-OUT",
     "TMP-FOLDER",
     "VALUES-UNREAD",
+    "VERSION-NEWER",
 ];
 
 fn rule_names() -> impl Iterator<Item = &'static str> {

@@ -20,10 +20,12 @@ const CORRECTIONS: [(&str, &str, &str); RULES_WITHOUT_FIX.len()] = [
     ("CONFIG-PART", "join_members: [a]\n", "memberlist:\n  join_members: [a]\n  "),
     ("CONFIG-TEXT", "config: |", "structuredConfig:"),
     ("DOCUMENTS", "foo: 1", ""),
+    ("ENV-UNEXPANDED", "write: {", "write: {extraArgs: [-config.expand-env=true], "),
     ("FIRST-LINE", "memberlist:", "    memberlist:"),
     ("FLAGS-ONLY", "loki -config", "auth_enabled: false\n# loki -config"),
     ("HEALTH-HIDES", "/ready || exit 1\"]", "/metrics\"]\n    entrypoint: loki -target=all"),
     ("HEALTH-TOOLS", "3.6.2", "3.4.2"),
+    ("INDEX-REMOVED", "boltdb-shipper", "tsdb"),
     ("JOIN-NONE", "common:", "common:\n  replication_factor: 1"),
     ("KEY-TWICE", "bind_port: 7947", "advertise_port: 7946"),
     ("LIVENESS", "loki: {", "loki: {livenessProbe: {httpGet: {path: /metrics}}, "),
@@ -33,10 +35,12 @@ const CORRECTIONS: [(&str, &str, &str); RULES_WITHOUT_FIX.len()] = [
     ("RESTART-LOSS", "replicas: 3", "replicas: 3, persistence: {enabled: true}"),
     ("SCALABLE-GONE", "SimpleScalable", "Distributed"),
     ("SCHEMA-NONE", "server:", "schema_config: {}\nserver:"),
+    ("STORE-CLIENTS", "{aws", "{use_thanos_objstore: false, aws"),
     ("TEXT-REPAIRED", "\u{a0}3", " 3 #\u{a0}“three”"),
     ("TEXT-TAKEN-OUT", "<redacted>", "# <redacted>"),
     ("TMP-FOLDER", "/tmp/", "/var/lib/"),
     ("VALUES-UNREAD", "{kind: Secret, name: loki}", ""),
+    ("VERSION-NEWER", "19.0", "18.11"),
 ];
 
 #[test]

@@ -13,6 +13,7 @@ mod setups;
 mod shipped;
 mod simulated;
 mod snapshots;
+mod upgrades;
 mod versions;
 mod wrapped;
 

@@ -53,7 +53,10 @@ fn a_compose_file_alone_asks_for_the_file_that_loki_reads() {
         .replace("services:", "services:\n  a: {image: a, command: --config.file=/p.yaml}");
     assert!(examine(&text).unwrap_err().to_string().contains("/etc/a.yaml"));
     assert_eq!(alone(&text), [("FLAGS-ONLY", Look)]);
-    assert_eq!(findings(&[("a", "services: {a: {image: grafana/loki}}")]), [("FLAGS-ONLY", Note)]);
+    assert_eq!(
+        findings(&[("a", "services: {a: {image: grafana/loki}}")]),
+        [("RESTART-LOSS", Look), ("FLAGS-ONLY", Note)]
+    );
 }
 
 #[test]

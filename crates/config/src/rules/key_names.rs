@@ -1,0 +1,56 @@
+//! Names one of Loki's keys as the reader has to write it. In Helm values, the bare key does nothing.
+
+use ringside_cluster::facts::InstallMethod;
+
+use crate::source::file::ConfigFile;
+use crate::{ConfigFlavour, helm};
+
+/// The sections for which the chart has a value below `loki`.
+const CHART_SECTIONS: [&str; 17] = [
+    "analytics",
+    "auth_enabled",
+    "common",
+    "compactor",
+    "distributor",
+    "frontend",
+    "frontend_worker",
+    "index_gateway",
+    "ingester",
+    "limits_config",
+    "pattern_ingester",
+    "querier",
+    "query_range",
+    "query_scheduler",
+    "ruler",
+    "server",
+    "storage_config",
+];
+
+pub(super) fn for_file(file: &ConfigFile<'_>, key: &str) -> String {
+    let is_embedded = !file.root_path.is_empty() && file.startup.platform != Some(InstallMethod::Compose);
+    match (file.flavour, file.retired_chart) {
+        (_, Some(chart)) => format!("{}.{key}", chart.settings),
+        (ConfigFlavour::Helm, _) if chart_section(key).is_some() || key.starts_with("memberlist.") => {
+            file.path_for_key(key)
+        }
+        (ConfigFlavour::Helm, _) => in_values(key),
+        // A chart may have written it.
+        (ConfigFlavour::Loki, _) if file.is_dump() || is_embedded => for_any_file(key),
+        _ => key.to_owned(),
+    }
+}
+
+pub(super) fn for_any_file(key: &str) -> String {
+    format!("{} (without Helm: {key})", in_values(key))
+}
+
+fn chart_section(key: &str) -> Option<&str> {
+    key.split('.').next().filter(|section| CHART_SECTIONS.contains(section))
+}
+
+fn in_values(key: &str) -> String {
+    match chart_section(key) {
+        Some(section) => format!("loki.{}{}", helm::section_name(section), &key[section.len()..]),
+        None => format!("loki.structuredConfig.{key}"),
+    }
+}
