@@ -1,9 +1,9 @@
-//! Concerns about logs that aren't in object storage yet when their ingesters stop.
+//! Concerns about logs that go with their ingesters, or with their object store.
 
 use std::time::Duration;
 
 use ringside_change::route::step::Wait;
-use ringside_cluster::facts::{Judgement, Reason, flush_ends_in_time};
+use ringside_cluster::facts::{Judgement, Minio, Reason, flush_ends_in_time};
 use ringside_engine::base::text::{capitalize, format_short_list, join_sentences};
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::dskit::ring::push_quorum;
@@ -189,4 +189,22 @@ pub(super) fn flush_cut_short(comparison: &ClusterComparison) -> Option<Concern>
         .with_step("Raise terminationGracePeriodSeconds in an upgrade of its own, and then merge.".into());
     let is_usual = comparison.removed_members.is_empty() && !current.is_persistent();
     Some(concern.usual_if(is_usual, "restart-cuts-flush"))
+}
+
+pub(super) fn minio_removed(comparison: &ClusterComparison) -> Option<Concern> {
+    let before = comparison.old.as_ref()?.facts.minio.as_read()?;
+    let after = comparison.new.facts.minio.as_read()?;
+    if before == Minio::Off || after != Minio::Off {
+        return None;
+    }
+
+    let concern = regression(
+        "minio-removed",
+        "Loki loses any old logs that are still in MinIO",
+        "The new files do without MinIO, and nothing moves its logs to the new store. Its volumes may be deleted with it.",
+    );
+    Some(concern.with_steps(&[
+        "Keep MinIO, and add a schema period in the new store. Stay on chart 19 or earlier, because chart 20 removes MinIO.",
+        "Merge once retention has removed the logs in MinIO, or you have copied its buckets.",
+    ]))
 }

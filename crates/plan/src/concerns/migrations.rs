@@ -56,7 +56,7 @@ pub(super) fn stateful_sets_replaced(comparison: &ClusterComparison) -> Option<C
 
 fn flush_on_shutdown_step() -> String {
     format!(
-        "Set ingester.wal.flush_on_shutdown: true in Loki’s configuration, unless it is set, and let all pods restart. It only applies from a pod’s next start, so if the write pods have no volumes, first {}",
+        "Set loki.ingester.wal.flush_on_shutdown: true (without Helm: ingester.wal.flush_on_shutdown), unless it is set, and let all pods restart. It only applies from a pod’s next start, so if the write pods have no volumes, first {}",
         prepare_shutdown_step()
     )
 }

@@ -11,7 +11,7 @@ pub(super) mod questions;
 pub(super) mod values_alone;
 
 pub(super) use concern::{Concern, open_question, regression};
-use lost_logs::{DRAIN_PROOF, DRAIN_REQUEST, flush_cut_short, unflushed_logs_lost};
+use lost_logs::{DRAIN_PROOF, DRAIN_REQUEST, flush_cut_short, minio_removed, unflushed_logs_lost};
 pub(super) use lost_logs::{describe_removal, describe_removal_from, flush_step};
 use migrations::{stateful_sets_replaced, unsafe_migration_step, zones_mixed};
 pub(super) use outages::pods_unreachable;
@@ -56,6 +56,7 @@ fn estimate_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
     if let Some(first) = found.iter().position(|concern| !comparison.gate.accepts(concern.key)) {
         return found[..=first].to_vec();
     }
+    found.extend(minio_removed(comparison));
     found.extend(kubernetes_hazards(comparison));
     if found.iter().any(|concern| !concern.can_simulate && !comparison.gate.accepts(concern.key)) {
         return found;
@@ -179,7 +180,7 @@ fn old_and_new_pods_split(comparison: &ClusterComparison) -> Option<Concern> {
     let explanation = format!("{} Requests fail until enough pods have restarted.", finding.why);
     let steps: &[&str] = match finding.rule {
         "FILES-LABEL" => &[
-            "Set memberlist.cluster_label_verification_disabled: true, and let all pods restart.",
+            "Set loki.structuredConfig.memberlist.cluster_label_verification_disabled: true (without Helm: under memberlist), and let all pods restart.",
             "Change the label, and let all pods restart.",
             "Remove cluster_label_verification_disabled.",
         ],
