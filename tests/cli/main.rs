@@ -32,6 +32,7 @@ mod reference;
 mod release;
 mod terminal;
 mod times;
+mod upgrade_loss;
 
 use std::path::Path;
 use std::process::{Command, Output};

@@ -142,10 +142,8 @@ impl ClusterSession {
         if let Some(coverage) = self.coverage() {
             wait_for_unasked_pods(&mut diagnosis, coverage);
         }
-        if let Some(survival) = &survival
-            && has_only_files
-        {
-            survival.add_to(&mut diagnosis);
+        if let Some(survival) = &survival {
+            survival.add_to(&mut diagnosis, has_only_files);
         }
         let latest_verdict = diagnosis.verdict;
         let diagnosis = hold.update(diagnosis, requests);

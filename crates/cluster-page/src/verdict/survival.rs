@@ -52,8 +52,12 @@ impl Survival {
         })
     }
 
-    pub(crate) fn add_to(&self, diagnosis: &mut ClusterDiagnosis) {
+    pub(crate) fn add_to(&self, diagnosis: &mut ClusterDiagnosis, has_only_files: bool) {
+        if let Self::Known(Summary { upgrade_loss: Some(loss), .. }) = self {
+            diagnosis.add_upgrade_loss(loss, has_only_files);
+        }
         match self {
+            _ if !has_only_files => {}
             Self::Pending if diagnosis.findings.is_empty() => {
                 diagnosis.add_survival("Simulating your cluster…", "", "", false)
             }

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use ringside_cluster::access::served_configs::UnreadConfig;
 use ringside_cluster::platform::neutralize_commands;
 use ringside_config as config;
+use ringside_config::upgrade_loss::UpgradeLoss;
 use ringside_config::{ConfigFinding, ConfigReport};
 use ringside_engine::base::text::format_short_list;
 use ringside_engine::base::time::WallTime;
@@ -90,6 +91,10 @@ pub(super) fn check_all(
         && let Some(log) = log
     {
         unknown_lines::add_to(&mut diagnosis, log, evidence.log_failures.newest_response_at);
+    }
+    if let Some(mut loss) = UpgradeLoss::of_reports(&config_reports) {
+        loss.is_loki_stopped |= contradictions.iter().any(|it| it.severity == config::Severity::Act);
+        diagnosis.add_upgrade_loss(&loss, is_only_input);
     }
     // If the configurations have different labels, so do the logs.
     let do_labels_differ = contradictions.iter().any(|finding| finding.rule == "FILES-LABEL");

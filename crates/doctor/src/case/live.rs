@@ -7,6 +7,7 @@ use std::sync::Arc;
 use ringside_cluster::access::discovery::LiveAccess;
 use ringside_cluster::command::Environment;
 use ringside_cluster::traffic::DiskState;
+use ringside_config::upgrade_loss::UpgradeLoss;
 use ringside_draw::snapshot::ProcessState;
 use ringside_finding::{Diagnostic, FindingKind, Stage, Step};
 
@@ -113,6 +114,33 @@ impl ClusterDiagnosis {
             self.lead_with(finding);
         } else {
             self.findings.push(finding);
+        }
+    }
+
+    /// Puts the loss above any fix. A Loki that may be failing right now keeps the headline, and the loss ends it.
+    #[doc(hidden)]
+    pub fn add_upgrade_loss(&mut self, loss: &UpgradeLoss, has_only_files: bool) {
+        let diagnostic =
+            Diagnostic::new(FindingKind::Config, Verdict::CantTell, Step::in_words(&loss.advice));
+        let mut finding = diagnostic.into_finding(&Environment::default());
+        finding.state(&loss.what);
+        finding.explain(&loss.why);
+
+        let has_fix = |other: &Finding| {
+            other.verdict == Verdict::Act || other.verdict.needs_attention() && other.steps().next().is_some()
+        };
+        if !self.findings.iter().any(|other| *other != finding && has_fix(other)) {
+            return;
+        }
+
+        self.findings.retain(|other| *other != finding);
+        if has_only_files && !loss.is_loki_stopped {
+            self.lead_with(Finding { verdict: self.verdict, ..finding });
+        } else if let Some(top) = self.findings.first_mut() {
+            top.state("Take care before you deploy a fix.");
+            top.state(&loss.what);
+            self.headline.clone_from(&top.what);
+            self.findings.insert(1, finding);
         }
     }
 

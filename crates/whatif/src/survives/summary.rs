@@ -2,6 +2,7 @@
 
 use ringside_cluster::facts::{ClusterFacts, InstallMethod};
 use ringside_config::setup::read_layers;
+use ringside_config::upgrade_loss::UpgradeLoss;
 use serde::{Deserialize, Serialize};
 
 use super::SURVIVES;
@@ -15,6 +16,8 @@ pub struct Summary {
     pub detail: String,
     /// Whether some event loses lines.
     pub loses_lines: bool,
+    /// Only for manifests, whose volumes the rules for configurations don't see.
+    pub upgrade_loss: Option<UpgradeLoss>,
     /// The table, relative to the site.
     pub link: String,
 }
@@ -35,7 +38,9 @@ impl Summary {
     pub fn of_files(files: &[(&str, &str)]) -> Option<Self> {
         // Only as layers do the files show that a script or an unknown tool changes the values.
         let with_unread = || read_layers(files).ok().filter(|facts| !facts.unread.is_empty());
-        let facts = read_manifests_of(files)
+        let of_manifests = read_manifests_of(files);
+        let upgrade_loss = of_manifests.as_ref().and_then(UpgradeLoss::of_manifests);
+        let facts = of_manifests
             .or_else(|| with_unread().or_else(|| read_as_setup(files)).filter(knows_its_disks))?;
         let mut query = WhatIfQuery::new(SURVIVES.name).ok()?;
         ClusterReading::of_facts(facts).ok()?.apply(&mut query, &[]).ok()?;
@@ -49,6 +54,7 @@ impl Summary {
             headline,
             detail,
             loses_lines: table.rows.iter().flatten().flatten().any(|outcome| outcome.loses_lines()),
+            upgrade_loss,
             link: format!("whatif/survives.html?{}", query.to_query_string()),
         })
     }

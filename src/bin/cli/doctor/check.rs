@@ -8,7 +8,9 @@ use ringside::base::document::Document;
 use ringside::base::go::duration;
 use ringside::doctor::case::{ClusterInputs, DetectedInput, UnusableInput};
 use ringside::doctor::rings::{ClusterDiagnosis, Verdict};
+use ringside_config::upgrade_loss::UpgradeLoss;
 use ringside_doctor::case::live::{add_found_file, log_file_names};
+use ringside_whatif::cluster::reading::read_manifests_of;
 use ringside_whatif::survives::summary::Summary;
 
 use super::live::LiveCluster;
@@ -174,8 +176,12 @@ fn diagnose(files: &[&str], mut snapshot: Snapshot) -> Result<Diagnosed, InputEr
     let sources = if is_of_files { cluster_inputs.config_sources() } else { Vec::new() };
     let sources: Vec<_> =
         sources.into_iter().map(|(name, text)| (name.to_owned(), text.to_owned())).collect();
+    let manifests = read_manifests_of(&cluster_inputs.config_sources());
     let (mut result, report) = cluster_inputs.diagnose_in_full(input::system_now());
     let has_only_configs = !has_processes && report.log.is_none();
+    if let Some(loss) = manifests.as_ref().and_then(UpgradeLoss::of_manifests) {
+        result.situation.add_upgrade_loss(&loss, has_only_configs);
+    }
     if has_only_configs {
         skipped_files.extend(log_names);
         add_survival(&mut result.situation, &sources);

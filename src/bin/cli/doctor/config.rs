@@ -16,6 +16,7 @@ use ringside::doctor::finding::Verdict;
 use ringside::doctor::input::kind;
 use ringside::doctor::input::kind::InputKind;
 use ringside_config::setup::{SetupFile, examine_setup};
+use ringside_config::upgrade_loss::is_upgrade_loss;
 use ringside_whatif::cluster::reading::read_manifests_of;
 use serde::Serialize;
 use serde_json::Value as Json;
@@ -162,7 +163,14 @@ impl ConfigCommand {
             document.paragraph(error.to_string());
             document.blank_line();
         }
+        let mut files = Vec::from_iter(files);
+        files.sort_by_key(|(_, report)| !report.findings.iter().any(is_upgrade_loss));
         if !cross_file_findings.is_empty() {
+            for loss in files.iter().flat_map(|(_, report)| &report.findings).filter(|it| is_upgrade_loss(it))
+            {
+                document.paragraph(format!("{} {}", loss.what, loss.advice));
+                document.blank_line();
+            }
             add_findings(&mut document, "Between the files", "", cross_file_findings);
             document.blank_line();
         }
@@ -232,8 +240,11 @@ fn named_reports(files: &[SetupFile]) -> Vec<(String, ConfigReport)> {
         examine_setup(files).into_iter().map(|report| (report.name, report.examined)).collect();
     // Only the manifests together show the volumes.
     let sources: Vec<_> = files.iter().filter_map(SetupFile::source).collect();
-    if let Some((facts, (_, report))) = read_manifests_of(&sources).zip(reports.first_mut()) {
-        report.findings.extend(ringside_config::check_manifests(&facts));
+    let mut findings =
+        read_manifests_of(&sources).as_ref().map(ringside_config::check_manifests).unwrap_or_default();
+    findings.retain(|finding| reports.iter().all(|(_, report)| !report.findings.contains(finding)));
+    if let Some((_, report)) = reports.first_mut() {
+        report.findings.extend(findings);
         report.findings.sort_by_key(|finding| Verdict::from(finding.severity));
     }
     reports
@@ -253,6 +264,10 @@ fn add_findings(document: &mut Document, subject: &str, name: &str, findings: &[
     let worst = findings.iter().map(|finding| finding.severity).max().unwrap_or_default();
     let counts = verdict_style(worst.into()).span(format!("{}.", format_finding_counts(findings)));
     document.styled([], [Style::Strong.span(format!("{subject}: ")), counts]);
+
+    // Deploying any of the fixes is an upgrade.
+    let mut findings = Vec::from_iter(findings);
+    findings.sort_by_key(|finding| !is_upgrade_loss(finding));
     for finding in findings {
         add_finding(document, name, finding);
     }
@@ -288,6 +303,13 @@ fn shown_fix(finding: &ConfigFinding) -> Option<&Fix> {
 /// `patch` drops the text around a diff, which may say what has to be done first, or when the diff doesn't apply.
 /// Standard error bypasses the pipe.
 fn repeat_advice_for_diffs(files: &[(String, ConfigReport)]) {
+    let findings = files.iter().flat_map(|(_, report)| &report.findings);
+    if findings.clone().any(|finding| shown_fix(finding).is_some()) {
+        for ConfigFinding { rule, what, advice, .. } in findings.filter(|it| is_upgrade_loss(it)) {
+            print_error(&format!("read this before you deploy any diff ({rule}): {what} {advice}"));
+        }
+    }
+
     for (name, report) in files {
         for finding in report.findings.iter().filter(|finding| shown_fix(finding).is_some()) {
             let ConfigFinding { rule, what, advice, .. } = finding;

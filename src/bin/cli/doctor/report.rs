@@ -90,7 +90,7 @@ impl Diagnosed {
         add_contradictions(&mut document, result);
         // With the state of processes at hand, the diagnosis has chosen what matters now.
         if !has_processes {
-            add_other_findings(&mut document, report, *has_only_configs);
+            add_other_findings(&mut document, report, &result.situation, *has_only_configs);
         }
         if !snapshot.is_from_kubernetes {
             add_failed_checks(&mut document, &snapshot.checks);
@@ -150,7 +150,12 @@ fn contradiction_json(
 }
 
 /// Adds what `ringside config` and `ringside decode` find, and the diagnosis leaves out.
-fn add_other_findings(document: &mut Document, report: &InputsReport, has_only_configs: bool) {
+fn add_other_findings(
+    document: &mut Document,
+    report: &InputsReport,
+    diagnosis: &ClusterDiagnosis,
+    has_only_configs: bool,
+) {
     for NamedConfigReport { name, examined } in &report.configs {
         let (problems, notes) = examined
             .findings
@@ -159,6 +164,7 @@ fn add_other_findings(document: &mut Document, report: &InputsReport, has_only_c
         for finding in problems
             .into_iter()
             .filter(|finding| !has_only_configs && Verdict::from(finding.severity) != Verdict::Act)
+            .filter(|finding| diagnosis.findings.iter().all(|shown| shown.what != finding.what))
         {
             let line = finding.line.map_or_else(String::new, |line| format!(":{line}"));
             add_config_finding(document, &format!("{name}{line} "), finding);
