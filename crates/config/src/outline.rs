@@ -3,14 +3,37 @@
 use ringside_cluster::facts::{ChartChoice, ClusterFacts, InstallMethod, Outline, OutlineInstaller};
 use ringside_cluster::version::Version;
 
-use crate::examine::{Certainty, examine_with};
+use crate::examine::{Certainty, Examined, examine_with};
 use crate::helm::constraint::VersionRange;
 use crate::helm::retired;
+use crate::helm::versions::{bundled_loki_version, parse_loki_version};
 use crate::source::startup::Startup;
 use crate::source::wrapper::ChartRef;
+use crate::{ConfigFinding, Severity};
 
 /// It leaves out that some values may be unread.
 pub fn read_outline(outline: &Outline) -> Option<ClusterFacts> {
+    examine_outline(outline)?.facts
+}
+
+/// What `config` would warn of, as far as that shows without the masked texts.
+pub fn list_warnings(outline: &Outline) -> Vec<ConfigFinding> {
+    let mut findings = examine_outline(outline).map(|it| it.report.findings).unwrap_or_default();
+    findings.retain(|finding| finding.severity > Severity::Note);
+    findings
+}
+
+/// That of the image's tag, or else the one that comes with the chart `loki`.
+pub fn loki_version(outline: &Outline) -> Option<(u32, u32)> {
+    let Some(chart) = outline.chart() else { return outline.launcher()?.loki_version };
+    let sections = ["singleBinary", "write", "ingester", "loki"];
+    match sections.iter().find_map(|section| outline.get(&format!("{section}.image.tag"))) {
+        Some(tag) if *tag != "" => parse_loki_version(tag.to_string().trim_matches('"')),
+        _ => bundled_loki_version(chart.version?),
+    }
+}
+
+fn examine_outline(outline: &Outline) -> Option<Examined> {
     let mut startup = Startup { omits_fixes: true, ..Startup::default() };
     match outline.installer.clone() {
         OutlineInstaller::Chart(ChartChoice { name, version, range: [min, max], .. }) => {
@@ -25,7 +48,7 @@ pub fn read_outline(outline: &Outline) -> Option<ClusterFacts> {
             startup.has_all_mounts = launcher.has_all_mounts;
         }
     }
-    examine_with(&format!("{:#}", outline.document), &startup, Certainty::Proven).ok()?.facts
+    examine_with(&format!("{:#}", outline.document), &startup, Certainty::Proven).ok()
 }
 
 /// Takes a version such as `6.55.0`, a chart such as `loki-6.55.0`, or the whole line of `helm list` with it.

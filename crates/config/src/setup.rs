@@ -10,7 +10,6 @@ use ringside_finding::Verdict;
 use super::examine::{
     Certainty, Examined, examine_service_flags, examine_with, syntax_error_report, unknown_config_report,
 };
-use super::facts::outline::is_plain_word;
 use super::release::grouping::{self, Part, PartKind};
 use super::release::installer::Tool;
 use super::release::joined::JoinedFiles;
@@ -167,7 +166,7 @@ impl SetupFile {
     fn compose_name(&self) -> Option<String> {
         let name = *segments(&self.name).last()?;
         let is_compose = self.services.first()?.platform == Some(InstallMethod::Compose);
-        (is_compose && name.contains('.') && is_plain_word(name)).then(|| name.to_owned())
+        (is_compose && name.contains('.') && !name.contains(char::is_control)).then(|| name.to_owned())
     }
 
     /// How many segments at the end of its name agree with `path`. A key of a ConfigMap also counts as a name.
@@ -304,6 +303,9 @@ fn apply_launchers(files: &[SetupFile], results: Vec<Examined>) -> Setup {
     if let Some(facts) = &mut facts {
         if let Some(launcher) = facts.files.outline.as_mut().and_then(Outline::launcher_mut) {
             launcher.compose_files = files.iter().filter_map(SetupFile::compose_name).collect();
+            launcher.given_files =
+                files.iter().filter_map(|file| segments(&file.name).pop()).map(str::to_owned).collect();
+            files.iter().flat_map(|file| &file.services).for_each(|service| service.add_access_to(launcher));
         }
         facts.files.skipped.extend(unmounted.iter().cloned());
         let other_releases =

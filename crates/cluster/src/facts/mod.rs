@@ -12,7 +12,7 @@ pub use durability::{
     Unmounted, Wal, flush_ends_in_time,
 };
 pub use fact::{Fact, Reason};
-pub use outline::{ChartChoice, Launcher, Outline, OutlineInstaller};
+pub use outline::{ChartChoice, Launcher, Outline, OutlineInstaller, ReleaseTool};
 use ringside_engine::sim::{Options, PodGroup, StoreKind, Target};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

@@ -33,6 +33,22 @@ pub struct ChartChoice {
     pub subchart: Option<String>,
     /// Whether a tool applies what Helm renders, so that `helm list` doesn't show it.
     pub is_only_rendered: bool,
+    #[serde(default)]
+    pub tool: ReleaseTool,
+}
+
+/// What deploys a change of a chart's values.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ReleaseTool {
+    /// The files show no other.
+    #[default]
+    Helm,
+    Argo,
+    Flux,
+    Terraform,
+    Helmfile,
+    Kustomize,
+    K3s,
 }
 
 /// What starts a Loki without Helm.
@@ -45,6 +61,14 @@ pub struct Launcher {
     pub target: Option<String>,
     /// The names of its Compose files, without their folders.
     pub compose_files: Vec<String>,
+    /// The names of all files that were given with it, without their folders.
+    #[serde(default)]
+    pub given_files: Vec<String>,
+    /// Each port of its container that has a fixed address on the host, such as `localhost:3200`.
+    #[serde(default)]
+    pub published_ports: Vec<(u16, String)>,
+    #[serde(default)]
+    pub is_for_swarm: bool,
     pub loki_version: Option<(u32, u32)>,
     /// The folders at which it has a volume.
     pub mounts: Vec<String>,

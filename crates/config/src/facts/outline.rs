@@ -1,11 +1,14 @@
 //! Makes the `Outline` of a reader's files.
 
-use ringside_cluster::facts::{ChartChoice, ClusterFacts, Launcher, Outline, OutlineInstaller};
+use ringside_cluster::facts::{ChartChoice, ClusterFacts, Launcher, Outline, OutlineInstaller, ReleaseTool};
 use ringside_engine::base::go::duration;
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 use crate::helm::retired;
+use crate::release::documents::Cursor;
+use crate::release::installer::{Installer, Tool};
 use crate::source::file::ConfigFile;
+use crate::syntax::terraform;
 use crate::syntax::yaml::{NodeId, NodeKind, YamlTree};
 use crate::value::{is_unknown, parse_bool};
 
@@ -122,6 +125,27 @@ pub(super) fn mask(tree: &YamlTree, id: NodeId) -> Option<Value> {
     Masker { tree, remaining_nodes: MAX_NODES }.mask(id, &mut Vec::new())
 }
 
+fn find_tool(file: &ConfigFile<'_>) -> ReleaseTool {
+    if terraform::has_release(file.text) {
+        return ReleaseTool::Terraform;
+    }
+
+    let tool_of = |document: &NodeId| {
+        if file.tree.text_at(*document, "kind") == Some("ApplicationSet") {
+            return Some(ReleaseTool::Argo);
+        }
+        match Installer::read(Cursor::new(&file.tree, *document))?.tool {
+            Tool::Argo => Some(ReleaseTool::Argo),
+            Tool::Flux => Some(ReleaseTool::Flux),
+            Tool::Helmfile => Some(ReleaseTool::Helmfile),
+            Tool::Kustomize => Some(ReleaseTool::Kustomize),
+            Tool::K3s => Some(ReleaseTool::K3s),
+            Tool::WrapperChart => None,
+        }
+    };
+    file.tree.documents.iter().find_map(tool_of).unwrap_or_default()
+}
+
 /// `None` for a part of a configuration, and for what a running Loki prints.
 pub(super) fn make_outline(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Option<Outline> {
     let word = |text: &Option<String>| text.clone().filter(|text| is_plain_word(text));
@@ -140,16 +164,25 @@ pub(super) fn make_outline(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Optio
             range: [file.chart.range.min, file.chart.range.max],
             subchart: word(&file.layering.subchart),
             is_only_rendered: file.layering.is_only_rendered,
+            tool: find_tool(file),
         })
     } else if file.is_partial || file.is_dump() {
         return None;
     } else {
         let startup = &file.startup;
+        if let Some(values) = startup.flags.get("server.http-listen-port") {
+            let port = values.as_ref().and_then(|values| values.last()?.parse::<u16>().ok());
+            let server = json!({ "http_listen_port": port.map_or(MASK.into(), Value::from) });
+            document.as_object_mut()?.insert("server".to_owned(), server);
+        }
         OutlineInstaller::Other(Launcher {
             platform: facts.platform.as_read()?,
             service: word(&startup.ingester_service),
             target: word(&startup.ingester_target),
             compose_files: Vec::new(),
+            given_files: Vec::new(),
+            published_ports: Vec::new(),
+            is_for_swarm: false,
             loki_version: file.loki_version,
             mounts: startup.mounts.iter().filter(|mount| is_plain_word(mount)).cloned().collect(),
             has_all_mounts: startup.has_all_mounts,

@@ -189,12 +189,15 @@ impl Reader<'_> {
         let has_tmp_mount = self.mode == Mode::SingleBinary || self.has_shared_template();
         let lacks_mount = |folder: Read<String>| {
             let Ok(folder) = folder else { return false };
+            if self.deployer == Deployer::Other {
+                return self.file.startup.is_volatile(&folder.value);
+            }
             let is_in_tmp = segments(&folder.value).first() == Some(&"tmp");
             let is_missing = self.volume_under(&folder).is_ok_and(|volume| volume.value == Volume::Missing);
             is_missing && !(is_in_tmp && has_tmp_mount)
         };
 
-        if self.deployer == Deployer::Other || !self.may_write_own_files() {
+        if self.deployer != Deployer::Other && !self.may_write_own_files() {
             Fact::Default(Unmounted::Nothing)
         } else if self.chunks().candidates().contains(&ChunkStore::Ephemeral)
             && lacks_mount(self.chunk_folder())
@@ -385,7 +388,10 @@ impl Reader<'_> {
         let data_path = match self.deployer {
             Deployer::Chart(_) => "/var/loki",
             Deployer::Retired(chart, _) => chart.data_path,
-            Deployer::Other if self.file.startup.mounts.iter().any(|mount| depth_of(mount).is_some()) => {
+            Deployer::Other
+                if self.file.startup.mounts.iter().any(|mount| depth_of(mount).is_some())
+                    && !self.file.startup.is_volatile(&folder.value) =>
+            {
                 return Ok(folder.with(Volume::External));
             }
             Deployer::Other if self.file.startup.is_on_host && depth_of("/tmp").is_none() => {

@@ -1,7 +1,10 @@
 //! Finds what starts Loki in a text: the services of a Compose file, the workloads in manifests, or the commands
 //! of a unit or a script.
 
-use ringside_cluster::facts::{Fact, InstallMethod, Minio, Reason, Recovery};
+use std::net::Ipv4Addr;
+use std::num::NonZeroU16;
+
+use ringside_cluster::facts::{Fact, InstallMethod, Launcher, Minio, Reason, Recovery};
 use ringside_engine::base::go::duration;
 
 use super::flags::{self, Flag};
@@ -38,6 +41,8 @@ pub struct LokiService {
     pub(crate) mounted_config: Option<String>,
     /// The paths in the container at which something is mounted.
     pub(crate) mounts: Vec<String>,
+    /// The folders that lose their files whenever the process ends, apart from the mounts inside them.
+    pub(crate) volatile_folders: Vec<String>,
     /// Whether it is certain that any other folder goes with the container.
     pub(crate) has_all_mounts: bool,
     /// Whether a command starts it without a container.
@@ -53,6 +58,8 @@ pub struct LokiService {
     pub(crate) health_check: Option<HealthCheck>,
     /// Whether its command creates folders or sets their owner.
     prepares_folders: bool,
+    published_ports: Vec<(u16, String)>,
+    is_for_swarm: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -88,6 +95,14 @@ impl LokiService {
     pub(crate) fn config_of_image(&self) -> String {
         let is_old = matches!(self.version, ImageVersion::Known((..3, _)));
         config_of_image(is_old)
+    }
+
+    /// Tells the launcher of this service how commands reach it.
+    pub(crate) fn add_access_to(&self, launcher: &mut Launcher) {
+        if self.hosts.first() == launcher.service.as_ref() {
+            launcher.published_ports.extend(self.published_ports.iter().cloned());
+            launcher.is_for_swarm |= self.is_for_swarm;
+        }
     }
 
     /// False for a step that only prepares Loki's start, and for a service that is turned off.
@@ -235,7 +250,12 @@ impl<'a> ServiceReader<'a> {
         let grace = duration::parse(tree.text_at(node, "stop_grace_period").unwrap_or("10s"));
         service.grace_secs = grace.ok().and_then(|time| time.as_secs().try_into().ok());
 
-        let volumes = self.volumes(node);
+        let ports = tree.items_at(node, "ports").take(MAX_SERVICES);
+        service.published_ports = ports.filter_map(|port| self.published_port(port)).collect();
+        service.is_for_swarm = self.is_for_swarm(node);
+        service.volatile_folders = self.volatile_folders(document, node);
+
+        let volumes = self.volumes(document, node);
         // An image of the user's own may declare volumes.
         service.has_all_mounts = service.version != ImageVersion::Custom
             && tree.get(node, "volumes_from").is_none()
@@ -248,16 +268,62 @@ impl<'a> ServiceReader<'a> {
         Some(service.with_mounts(volumes.into_iter().flatten().chain(configs)))
     }
 
-    /// The source and the target of each. `None` for one without a name, which only some commands keep.
-    fn volumes(self, service: NodeId) -> Vec<Option<(&'a str, &'a str)>> {
-        let tree = self.tree;
-        let on_disk =
-            tree.items_at(service, "volumes").filter(|it| tree.text_at(*it, "type") != Some("tmpfs"));
-        let to_mount = |volume| match self.source_text(volume) {
-            Some(short_form) => split_mount(short_form),
-            None => tree.text_at(volume, "source").zip(tree.text_at(volume, "target")),
+    /// `None` unless the file fixes the port on the host.
+    fn published_port(self, port: NodeId) -> Option<(u16, String)> {
+        let [target, published, host] = match self.source_text(port) {
+            Some(short_form) => {
+                let mut parts = short_form.trim_end_matches("/tcp").rsplitn(3, ':');
+                [parts.next(), parts.next(), parts.next()]
+            }
+            None => ["target", "published", "host_ip"].map(|key| self.tree.text_at(port, key)),
         };
-        on_disk.map(to_mount).collect()
+        let host = match host {
+            None | Some("0.0.0.0") => "localhost".to_owned(),
+            Some(address) => address.parse::<Ipv4Addr>().ok()?.to_string(),
+        };
+        let published: NonZeroU16 = published?.parse().ok()?;
+        Some((target?.parse().ok()?, format!("{host}:{published}")))
+    }
+
+    /// Those that are on a disk.
+    fn volumes(self, document: NodeId, service: NodeId) -> Vec<Option<(&'a str, &'a str)>> {
+        let on_disk = self
+            .tree
+            .items_at(service, "volumes")
+            .filter(|it| self.folder_in_memory(document, *it).is_none());
+        on_disk.map(|volume| self.mount(volume)).collect()
+    }
+
+    /// The source and the target. `None` for a volume without a name, which only some commands keep.
+    fn mount(self, volume: NodeId) -> Option<(&'a str, &'a str)> {
+        match self.source_text(volume) {
+            Some(short_form) => split_mount(short_form),
+            None => self.tree.text_at(volume, "source").zip(self.tree.text_at(volume, "target")),
+        }
+    }
+
+    /// The volume's target, unless it is on a disk.
+    fn folder_in_memory(self, document: NodeId, volume: NodeId) -> Option<&'a str> {
+        let tree = self.tree;
+        if tree.text_at(volume, "type") == Some("tmpfs") {
+            return tree.text_at(volume, "target");
+        }
+        let (name, target) = self.mount(volume)?;
+        let definition = tree.get(tree.get(document, "volumes")?.value.node, name)?.value.node;
+        matches!(tree.text_at(definition, "driver_opts.type")?, "tmpfs" | "ramfs").then_some(target)
+    }
+
+    fn volatile_folders(self, document: NodeId, service: NodeId) -> Vec<String> {
+        let tree = self.tree;
+        let in_tmpfs = tree.texts_at(service, "tmpfs").filter_map(|mount| mount.split(':').next());
+        let in_volumes =
+            tree.items_at(service, "volumes").filter_map(|it| self.folder_in_memory(document, it));
+        let mut folders: Vec<_> = in_tmpfs.chain(in_volumes).take(MAX_SERVICES).map(str::to_owned).collect();
+        // Swarm never restarts a container, but replaces it.
+        if self.is_for_swarm(service) {
+            folders.push("/".to_owned());
+        }
+        folders
     }
 
     fn minio(self, document: NodeId) -> Option<Minio> {
@@ -268,7 +334,7 @@ impl<'a> ServiceReader<'a> {
         };
         let services = tree.node(compose_root(tree, document)?).entries().iter().take(MAX_SERVICES);
         let server = services.map(|entry| entry.value.node).find(is_server)?;
-        Some(if self.volumes(server).iter().any(Option::is_some) {
+        Some(if self.volumes(document, server).iter().any(Option::is_some) {
             Minio::OnClaims
         } else {
             Minio::Ephemeral

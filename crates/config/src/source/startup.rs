@@ -8,6 +8,7 @@ use ringside_cluster::version::Version;
 use super::service::{ImageVersion, LokiService};
 use super::wrapper::ChartRef;
 use crate::release::documents::SourceFile;
+use crate::release::paths::segments;
 use crate::target::RingUser;
 
 #[derive(Debug, Clone, Default)]
@@ -22,6 +23,7 @@ pub(crate) struct Startup {
     pub(crate) ingester_target: Option<String>,
     /// The folders at which all ingesters have a volume.
     pub(crate) mounts: Vec<String>,
+    pub(crate) volatile_folders: Vec<String>,
     pub(crate) has_all_mounts: bool,
     pub(crate) is_on_host: bool,
     pub(crate) platform: Option<InstallMethod>,
@@ -89,6 +91,16 @@ impl Startup {
         startup
     }
 
+    /// Whether even a crash or a stop empties the folder. The innermost mount decides.
+    pub(crate) fn is_volatile(&self, folder: &str) -> bool {
+        let folder = segments(folder);
+        let depth_in = |mounts: &[String]| {
+            let around = mounts.iter().map(|mount| segments(mount)).filter(|mount| folder.starts_with(mount));
+            around.map(|mount| mount.len()).max()
+        };
+        depth_in(&self.volatile_folders) > depth_in(&self.mounts)
+    }
+
     fn add_ingesters(&mut self, services: &[LokiService]) {
         let target_of = |service: &LokiService| service.flag("target").map(|flag| flag.value.clone());
         let mut ingesters: Vec<_> = services.iter().collect();
@@ -116,6 +128,8 @@ impl Startup {
             self.recovery = first.recovery.clone().or(self.recovery.take());
             self.uses_config_of_image = first.uses_config_of_image();
             self.ingester_target = target_of(first);
+            self.volatile_folders
+                .extend(ingesters.iter().flat_map(|service| service.volatile_folders.clone()));
             self.mounts.clone_from(&first.mounts);
             self.mounts.retain(|mount| ingesters.iter().all(|service| service.mounts.contains(mount)));
         }
