@@ -14,6 +14,7 @@ const COMPOSE: &str = "services:
     image: grafana/loki:3.7.6
     command: -config.file=/etc/loki/loki.yaml -config.expand-env
     volumes: [./loki.yaml:/etc/loki/loki.yaml, data:/var/loki]
+    ports: ['3100:3100']
 ";
 
 pub(super) struct Values {

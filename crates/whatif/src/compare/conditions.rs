@@ -6,24 +6,23 @@ use ringside_cluster::facts::{ChunkStore, ClaimDeletion, InstallMethod, Reason, 
 use ringside_config::AUTO_DELETE_KEY;
 use ringside_engine::base::text::join_sentences;
 
-use super::edits::{ValueEdit, to_pastes};
+use super::edits::ValueEdit;
 use super::keys::{retired_chart, service_edits, unready_components};
 use super::model::{Comparison, Metric, Row};
 use super::obstacle::{Mismatch, Obstacle};
 use super::offer::Evidence;
 use super::step_text::{Check, Paste, StepText};
-use super::steps::{MERGE_AND_UPGRADE, NO_RESTART, check_services};
+use super::steps::{NO_RESTART, check_services};
 use super::words::format_ratio;
 use crate::cluster::open::describe_setting;
 
-/// The chart's version is a label in each pod's template.
-const PIN_VERSION: &str = "Give every `helm upgrade` the `--version` that `helm list` shows now. Another chart version \
-    restarts the pods, which deletes any emptyDir with the logs on it. If Flux or Argo CD manages the release, suspend it \
-    until it has the final values.";
-
-const PIN_REVISION: &str = "Name the chart’s exact version in your Application or kustomization, and sync wherever a step \
-     says to upgrade. Another chart version restarts the pods, which deletes any emptyDir with the logs on it. Turn off \
-     automatic syncs until you have the final values.";
+const VOLATILE_FOLDER: &str = "Loki keeps logs in a tmpfs, or in a container that Swarm replaces, so there are no steps. \
+    Don’t stop or update the container before you have saved the logs that you need, because either deletes them.";
+const SWARM: &str =
+    "Your file has settings for Swarm, where Compose’s commands don’t work, so there are no steps.";
+/// Grafana's chart also has old CRDs of the Prometheus operator, which must not replace the cluster's own.
+const ONLY_OPERATOR_CRDS: &str = r#"awk '/^---/ {n++} {crd[n] = crd[n] $0 "\n"}
+  END {for (n in crd) if (crd[n] ~ /group: rollout-operator/) print crd[n]}'"#;
 
 impl Comparison {
     /// It stands above the first step.
@@ -92,7 +91,7 @@ impl Comparison {
             Evidence::NoFiles => "The steps weren’t checked against any files.",
         };
         let docker = if self.shapes[0].platform == InstallMethod::Compose {
-            "The Docker commands haven’t been tried with a Docker engine. Use the port of Loki’s own container, and not that of a proxy."
+            "The Docker commands haven’t been tried with a Docker engine. Requests have to go to Loki’s own container, and not to a proxy."
         } else {
             ""
         };
@@ -159,6 +158,8 @@ impl Comparison {
                     "Ringside can’t tell which folders need a volume, so there are no steps.".into(),
                 );
             }
+            Obstacle::VolatileFolder => return Some(VOLATILE_FOLDER.into()),
+            Obstacle::Swarm => return Some(SWARM.into()),
             Obstacle::OldLoki => {
                 return Some(
                     "Without a way to drain its ingesters, this change can lose logs. The Loki of your retired chart may lack \
@@ -229,7 +230,7 @@ impl Comparison {
     /// The steps that come first, and that aren't simulated.
     pub(super) fn preparations(&self) -> Vec<StepText> {
         let steps = [
-            self.pin_version(),
+            self.first_step(),
             self.repair_ring(),
             self.keep_claims(),
             self.apply_crds(),
@@ -249,28 +250,13 @@ impl Comparison {
         [claims.into_iter().collect(), services]
     }
 
-    fn pin_version(&self) -> Option<StepText> {
-        let (reason, command) = if self.offer.is_only_rendered {
-            (PIN_REVISION, "kubectl get statefulset -n NAMESPACE -L helm.sh/chart,chart")
-        } else {
-            (PIN_VERSION, "helm list -n NAMESPACE")
-        };
-        (self.shapes[0].platform == InstallMethod::Helm).then(|| StepText {
-            pastes: vec![Paste::command(command)],
-            check: Some(Check::new(
-                "`CHART` shows the same version after each upgrade",
-                "stop, and look which pods have restarted",
-            )),
-            ..StepText::new("Pin the version", reason)
-        })
-    }
-
     fn repair_ring(&self) -> Option<StepText> {
         let reason = format!("{} Keep the volumes of pods that are down.", self.inactive.as_ref()?);
         let check = Check::new(
             "`/ring` lists all ingesters as ACTIVE",
-            "`ringside check` and My cluster say what to do",
-        );
+            "`ringside check -n NAMESPACE` and My cluster say what to do",
+        )
+        .with(self.requests().list_ring_states());
         Some(StepText { check: Some(check), ..StepText::new("Repair the ring", reason) })
     }
 
@@ -280,7 +266,7 @@ impl Comparison {
         let check =
             Check::new("this prints no `Delete`", "don’t go on: removing a pod would delete its volume");
         Some(StepText {
-            pastes: to_pastes(&edits, MERGE_AND_UPGRADE, self.offer.subchart.as_deref()),
+            pastes: self.edit_and_deploy(&edits),
             check: Some(
                 check.with("kubectl get statefulset -n NAMESPACE -o yaml | grep -E 'when(Deleted|Scaled):'"),
             ),
@@ -321,13 +307,17 @@ impl Comparison {
     }
 
     fn apply_crds(&self) -> Option<StepText> {
-        let reason = "Apply the two CRDs of `rollout-operator.grafana.com`, which `helm show crds` prints for your chart. An \
+        let reason = "Apply the two CRDs of `rollout-operator.grafana.com`. An \
             upgrade doesn’t install them, and the rollout operator doesn’t start without them.";
         let check =
             Check::new("this lists two", "apply them again").with("kubectl get crd | grep rollout-operator");
-        self.route
-            .adds_operator()
-            .then(|| StepText { check: Some(check), ..StepText::new("Apply the CRDs", reason) })
+        let command =
+            format!("helm show crds {} |\n{ONLY_OPERATOR_CRDS} |\nkubectl apply -f -", self.pinned_chart());
+        self.route.adds_operator().then(|| StepText {
+            pastes: vec![Paste::command(command)],
+            check: Some(check),
+            ..StepText::new("Apply the CRDs", reason)
+        })
     }
 
     pub(super) fn needs_ready_pods_only(&self) -> bool {
@@ -345,7 +335,7 @@ impl Comparison {
         let remedy = if edits.is_empty() { "Turn off their `publishNotReadyAddresses`." } else { NO_RESTART };
         let reason = "Your Services also send requests to pods that aren’t Ready, and those requests fail.";
         self.needs_ready_pods_only().then(|| StepText {
-            pastes: to_pastes(&edits, MERGE_AND_UPGRADE, self.offer.subchart.as_deref()),
+            pastes: self.edit_and_deploy(&edits),
             check: Some(check_services(false)),
             ..StepText::new("Skip unready pods", format!("{reason} {remedy}"))
         })
@@ -358,6 +348,7 @@ impl Comparison {
         };
         let peak = route.steps.iter().map(|step| load(step.after)).fold(0.0, f64::max);
         let mut sentences = Vec::new();
+        let mut pastes = Vec::new();
         if peak > load(route.start) {
             let at_the_end = self.row(Metric::Load).and_then(Row::ratio).unwrap_or(1.0);
             let ratio = if peak > load(route.end()) { peak / load(route.start) } else { at_the_end };
@@ -365,6 +356,7 @@ impl Comparison {
                 "Check that each ingester has memory and disk for {} times the logs.",
                 format_ratio(ratio)
             ));
+            pastes.push(Paste::command("kubectl top pods -n NAMESPACE\nkubectl get pvc -n NAMESPACE"));
         }
         let tenant = self.assumptions.tenant;
         // A tenant that is close to its limit anyway needs no step, unless the route makes that worse.
@@ -373,18 +365,36 @@ impl Comparison {
                 || self.limit.needed_limit > 1.05 * self.limit.needed_limit_at_start)
         {
             sentences.push(advice);
+            pastes.extend(self.raise_stream_limit());
             if self.assumptions.are_streams_assumed {
                 sentences.push("That number of streams is assumed, so give your own.".into());
             }
         }
         if !sentences.is_empty() && route.has(&Action::Recreate) {
             sentences.push(
-                "Make no such change before the step “Start again”, because a restart loses logs.".into(),
+                "Deploy no such change before the step “Start again”, because a restart loses logs.".into(),
             );
         }
         let check = Check::new("the limits leave that much room", "raise them before you go on");
-        (!sentences.is_empty())
-            .then(|| StepText { check: Some(check), ..StepText::new("Make room", sentences.join(" ")) })
+        (!sentences.is_empty()).then(|| StepText {
+            pastes,
+            check: Some(check),
+            ..StepText::new("Make room", sentences.join(" "))
+        })
+    }
+
+    fn raise_stream_limit(&self) -> Vec<Paste> {
+        const KEY: &str = "loki.runtimeConfig.overrides.YOUR_TENANT.max_global_streams_per_user";
+
+        let mut pastes = Vec::new();
+        if self.fits_chart() {
+            pastes = self.edit_values(&[ValueEdit::set(KEY, "YOUR_LIMIT")]);
+        }
+        // Otherwise, the upgrade that starts the pods again deploys it.
+        if !self.route.has(&Action::Recreate) {
+            pastes.push(self.deploy());
+        }
+        pastes
     }
 }
 

@@ -77,7 +77,7 @@ fn list_at<'a>(document: &'a mut Value, key: &str) -> Option<&'a mut Vec<Value>>
     list.as_array_mut()
 }
 
-/// A mapping as an item of a list. An outline's texts are plain words, so only dates and numbers need quotes.
+/// A mapping as an item of a list.
 pub(super) fn format_item(item: &Value) -> String {
     const ORDER: [&str; 5] = ["from", "store", "object_store", "schema", "index"];
 
@@ -87,17 +87,25 @@ pub(super) fn format_item(item: &Value) -> String {
     format!("- {}", lines.join("\n  "))
 }
 
+/// Quotes a text unless every version of YAML reads it as one.
+pub(super) fn format_text(text: &str) -> String {
+    const KEYWORDS: [&str; 9] = ["y", "n", "yes", "no", "on", "off", "true", "false", "null"];
+
+    let is_word = text.starts_with(|c: char| c.is_ascii_alphabetic())
+        && text.chars().all(|c| c.is_ascii_alphanumeric() || "_-".contains(c))
+        && !KEYWORDS.iter().any(|keyword| keyword.eq_ignore_ascii_case(text));
+    let is_hours = text.strip_suffix('h').is_some_and(|count| count.parse::<u32>().is_ok());
+    if is_word || is_hours { text.to_owned() } else { Value::from(text).to_string() }
+}
+
 fn format_entry(key: &str, value: &Value) -> String {
-    let is_word = |text: &str| text.chars().all(|c| c.is_ascii_alphanumeric() || c == '_');
-    let key = if is_word(key) { key.to_owned() } else { Value::from(key).to_string() };
+    let key = format_text(key);
     match value {
         Value::Object(map) => {
             let entries: Vec<_> = map.iter().map(|(key, value)| format_entry(key, value)).collect();
             format!("{key}: {{{}}}", entries.join(", "))
         }
-        Value::String(text) if key != "from" && is_word(text) && parse(text).as_ref() == Some(value) => {
-            format!("{key}: {text}")
-        }
+        Value::String(text) => format!("{key}: {}", format_text(text)),
         _ => format!("{key}: {value}"),
     }
 }
@@ -142,16 +150,13 @@ pub(super) fn to_pastes(edits: &[ValueEdit], place: &str, parent: Option<&str>) 
             }
             ValueEdit::RemoveNamed { list, name } => pastes.push(Paste::yaml(
                 format!("Remove the item with this name from `{}`", full(list)),
-                &format!("name: {name}"),
+                &format!("name: {}", format_text(name)),
             )),
         }
     }
     if !assignments.is_empty() {
         let assignments: Vec<_> = assignments.iter().map(|(key, value)| (&**key, value.as_str())).collect();
-        // The reader acts after the last text, so the edits of lists come first.
         pastes.push(Paste::yaml(place, &format_nested(&assignments, 0)));
-    } else if let Some(last) = pastes.last_mut() {
-        last.place += ". Then apply the change";
     }
     pastes
 }

@@ -2,10 +2,11 @@
 
 use ringside_change::release::{Awareness, Chart, Migration, Mode, Release};
 use ringside_change::route::ChangeRoute;
-use ringside_cluster::facts::DisruptionBudget;
-use ringside_cluster::shape::Strategy;
+use ringside_cluster::facts::{ChunkStore, DisruptionBudget};
+use ringside_cluster::shape::{Strategy};
 use ringside_config::{RETIRED_CHARTS, RetiredChart};
 use ringside_engine::base::text::{format_list, join_sentences};
+use ringside_cluster::shape::{ClusterShape};
 
 use super::edits::ValueEdit;
 use super::model::{Comparison, LONGER_GRACE_SECS, Metric, needs_longer_grace};
@@ -27,7 +28,26 @@ struct Flag(String, &'static [&'static str]);
 
 pub(super) fn changed_values(before: Release, after: Release, context: KeyContext) -> Vec<ValueEdit> {
     let old_values = values(before, context);
-    values(after, context).into_iter().filter(|value| !old_values.contains(value)).collect()
+    let mut edits = values(after, context);
+    edits.retain(|value| !old_values.contains(value));
+
+    let mode = after.shape.mode();
+    let may_delete_by_default =
+        mode == Mode::SingleBinary && !matches!(after.shape.chart, Some(Chart::Community | Chart::Retired));
+    if may_delete_by_default && moves_onto_claim(before.shape, after.shape) {
+        edits.push(ValueEdit::set(auto_delete_key(mode), false));
+    }
+    edits
+}
+
+/// Whether the WAL or the chunks begin to depend on a volume claim.
+pub(super) fn moves_onto_claim(before: ClusterShape, after: ClusterShape) -> bool {
+    !before.has_volumes && after.has_volumes
+        || before.chunks() == ChunkStore::Ephemeral && after.chunks() == ChunkStore::OnVolume
+}
+
+pub(super) fn auto_delete_key(mode: Mode) -> String {
+    format!("{}.persistence.enableStatefulSetAutoDeletePVC", mode.component())
 }
 
 pub(super) fn spare_edits(before: Release, after: Release) -> Vec<ValueEdit> {

@@ -2,6 +2,7 @@
 
 use ringside_cluster::facts::Recovery;
 
+use super::edits::format_text;
 use super::step_text::Paste;
 
 const CLAIM: &str = "apiVersion: v1
@@ -22,6 +23,7 @@ pub(super) const RECREATE: &str = "
     rollingUpdate: null";
 
 pub(super) fn volume_pastes(container: &str, folders: &[String], recovery: Recovery) -> [Paste; 2] {
+    let container = format_text(container);
     let strategy = if recovery.is_deployment() { RECREATE } else { "" };
     let mut workload = format!(
         "spec:{strategy}

@@ -3,9 +3,15 @@
 //! `model` compares the clusters, `offer` and `own_files` choose and check the edits, `steps` and `standalone` word the
 //! steps, and `trade` and `views` lay it out.
 
+#[cfg(test)]
+mod command_tests;
+#[cfg(test)]
+mod compose_tests;
 mod conditions;
+mod deploy;
 mod edits;
 mod keys;
+mod kubectl;
 mod links;
 mod manifests;
 mod model;
@@ -15,6 +21,8 @@ mod own_files;
 #[cfg(test)]
 mod own_files_tests;
 mod requests;
+#[cfg(test)]
+mod result_tests;
 pub(super) mod ring_state;
 mod size;
 mod standalone;

@@ -38,6 +38,10 @@ pub(super) enum Obstacle {
     /// The index type `boltdb` never reaches the chunks' storage.
     LocalIndex,
     UnknownFolders,
+    /// Even a stop of the container deletes logs, so they can't be copied out afterwards.
+    VolatileFolder,
+    /// Compose's commands don't reach its services.
+    Swarm,
 }
 
 /// Why edited files don't give the promised cluster.

@@ -1,5 +1,8 @@
 //! The steps that the reader gets, and what they were checked against.
 
+use ringside_cluster::facts::ReleaseTool;
+use ringside_cluster::version::Version;
+use ringside_config::ConfigFinding;
 use ringside_engine::base::time::WallTime;
 
 use super::edits::ValueEdit;
@@ -18,6 +21,13 @@ pub(super) struct Offer {
     pub(super) chart_name: Option<&'static str>,
     /// Whether Helm has no release, because another tool applies what it renders.
     pub(super) is_only_rendered: bool,
+    pub(super) tool: ReleaseTool,
+    /// The exact version of the release's own chart, which isn't Loki's if that is a subchart.
+    pub(super) chart_version: Option<Version>,
+    /// The port on which Loki listens, or a placeholder.
+    pub(super) port: String,
+    /// What `config` only warns of after the last step.
+    pub(super) new_warnings: Vec<ConfigFinding>,
     /// The name of Loki's container in the reader's manifests.
     pub(super) container: Option<String>,
     /// The folders at which those get a volume.

@@ -3,14 +3,16 @@
 
 use ringside_change::release::{Mode, Release};
 use ringside_change::route::step::Step;
-use ringside_cluster::facts::{ChunkStore, ClusterFacts, Fact, Named, Outline, Reason, Storage, Update};
-use ringside_config::outline::read_outline;
+use ringside_cluster::facts::{
+    ChunkStore, ClusterFacts, Fact, InstallMethod, Named, Outline, Reason, Storage, Update,
+};
+use ringside_config::outline::{loki_version, read_outline};
 use serde_json::Value;
 
 use super::edits::{ValueEdit, parse};
-use super::keys::FACTOR_KEY;
+use super::keys::{FACTOR_KEY, auto_delete_key, moves_onto_claim};
 use super::obstacle::Mismatch;
-use super::storage::{aws_values, leaves_disk, names_bucket, new_period};
+use super::storage::{THANOS_SWITCH, aws_values, keep_old_clients, leaves_disk, names_bucket, new_period};
 
 const OVERRIDES: &str = "loki.structuredConfig";
 /// The chart's values that fill a section of Loki's configuration.
@@ -84,6 +86,12 @@ fn list_scalars<'a>(value: &'a Value, path: &str, scalars: &mut Vec<(String, &'a
             None => list_scalars(value, &path, scalars),
         }
     }
+}
+
+pub(super) fn is_within(folder: &str, parent: &str) -> bool {
+    folder
+        .strip_prefix(parent.trim_end_matches('/'))
+        .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
 impl OwnFiles {
@@ -235,6 +243,9 @@ impl OwnFiles {
         if key.starts_with("loki.storage.") && self.has_own_common_storage() {
             return Vec::new();
         }
+        if key.ends_with(THANOS_SWITCH) && !self.may_have_thanos_switch() {
+            return Vec::new();
+        }
         let mut keys = vec![self.deciding_key(key)];
         if key == FACTOR_KEY {
             keys.extend(OWN_FACTOR_KEYS.into_iter().filter(|key| self.outline.has(key)).map(String::from));
@@ -245,6 +256,7 @@ impl OwnFiles {
     /// Helm replaces a list, so the whole list is printed where it is known.
     pub(super) fn fit_periods(&self, edit: &ValueEdit, list: String, day: &str) -> Vec<ValueEdit> {
         let mut periods = self.facts.files.schema_periods.clone();
+        let mut edits = Vec::new();
         match edit.clone() {
             ValueEdit::Append { item, .. } if periods.is_empty() => {
                 return vec![ValueEdit::Append { list, item }];
@@ -257,14 +269,66 @@ impl OwnFiles {
                     period[key] = value.into();
                 }
             }
-            _ => periods.push(new_period(periods.last(), day)),
+            _ => {
+                let mut period = new_period(periods.last(), day);
+                if period["store"] != "tsdb"
+                    && let Some(schema) = self.tsdb_schema()
+                    && let Some(folders) = self.tsdb_folders()
+                {
+                    period = new_period(None, day);
+                    period["schema"] = schema.into();
+                    edits = folders;
+                }
+                periods.push(period);
+            }
         }
 
-        let mut edits = vec![ValueEdit::set_list(list, &periods)];
+        edits.push(ValueEdit::set_list(list, &periods));
         if self.outline.get("loki.useTestSchema") == Some(&Value::Bool(true)) {
             edits.push(ValueEdit::set("loki.useTestSchema", false));
         }
         edits
+    }
+
+    /// `None` before Loki 2.8, in which TSDB became stable.
+    fn tsdb_schema(&self) -> Option<&'static str> {
+        match loki_version(&self.outline) {
+            Some(version) if version < (2, 8) => None,
+            Some((2, _)) => Some("v12"),
+            _ => Some("v13"),
+        }
+    }
+
+    /// The edits that a first TSDB period needs. `None` if there is no folder for its index that is kept.
+    fn tsdb_folders(&self) -> Option<Vec<ValueEdit>> {
+        let section = match self.outline.launcher() {
+            Some(_) => "storage_config.tsdb_shipper".to_owned(),
+            None if self.has_own_config() => format!("{OVERRIDES}.storage_config.tsdb_shipper"),
+            // The chart sets a `path_prefix`, from which Loki derives the folders.
+            None => return Some(Vec::new()),
+        };
+        let is_kept = |folder: &&str| match self.outline.launcher() {
+            Some(launcher) if launcher.platform == InstallMethod::Process => true,
+            Some(launcher) => launcher.mounts.iter().any(|mount| is_within(folder, mount)),
+            None => is_within(folder, "/var/loki"),
+        };
+        if self.outline.get("common.path_prefix").and_then(Value::as_str).is_some_and(|it| is_kept(&it)) {
+            return Some(Vec::new());
+        }
+
+        let neighbours = [&self.facts.files.chunk_folder, &self.facts.files.wal_folder].into_iter().flatten();
+        let parent = neighbours.filter_map(|folder| Some(folder.rsplit_once('/')?.0)).find(is_kept)?;
+        Some(vec![
+            ValueEdit::set(
+                format!("{section}.active_index_directory"),
+                format!("{parent}/tsdb-shipper-active"),
+            ),
+            ValueEdit::set(format!("{section}.cache_location"), format!("{parent}/tsdb-shipper-cache")),
+        ])
+    }
+
+    pub(super) fn may_have_thanos_switch(&self) -> bool {
+        loki_version(&self.outline).is_none_or(|version| version >= (3, 3))
     }
 
     fn items(&self, list: &str) -> &[Value] {
@@ -310,6 +374,10 @@ impl OwnFiles {
         if gains_volume {
             edits.extend(self.remove_empty_dirs(after.mode().component(), &is_on_mount));
         }
+        let auto_delete = auto_delete_key(after.mode());
+        if moves_onto_claim(before, after) && self.outline.get(&auto_delete) == Some(&Value::Bool(true)) {
+            edits.push(ValueEdit::set(auto_delete, false));
+        }
         // Once single binaries are counted, Helm refuses the chart's default pods of simple scalable mode.
         let is_counted = self.outline.get("singleBinary.replicas").is_some_and(|count| *count != 0);
         if gains_peers && after.mode() == Mode::SingleBinary && !self.is_retired() && !is_counted {
@@ -318,7 +386,12 @@ impl OwnFiles {
             );
         }
         if names_bucket(step) && (self.has_own_config() || self.has_own_common_storage()) {
-            edits.extend(aws_values(&format!("{OVERRIDES}.storage_config")));
+            let section = format!("{OVERRIDES}.storage_config");
+            edits.extend(aws_values(&section));
+            // Unlike the chart's own switch, this one stops a Loki that doesn't have it.
+            if loki_version(&self.outline).is_some() {
+                edits.push(keep_old_clients(&section));
+            }
         }
         edits
     }

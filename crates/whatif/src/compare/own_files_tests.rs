@@ -6,7 +6,7 @@ use crate::WhatIfQuery;
 use crate::cluster::reading::{ClusterReading, set_time};
 use crate::survives::report::SurvivalReport;
 
-const ONE_POD: &str = "# helm.sh/chart: loki-6.55.0
+pub(super) const ONE_POD: &str = "# helm.sh/chart: loki-6.55.0
 deploymentMode: SingleBinary
 singleBinary: {replicas: 1}
 read: {replicas: 0}
@@ -20,14 +20,14 @@ loki:
       - {from: '2023-05-01', store: boltdb-shipper, object_store: filesystem, schema: v12, index: {prefix: old_, period: 24h}}
       - {from: '2025-02-01', store: tsdb, object_store: filesystem, schema: v13, index: {prefix: idx_, period: 24h}}
 ";
-const COMPOSE: &str = "services:
+pub(super) const COMPOSE: &str = "services:
   logs:
     image: grafana/loki:3.5.3
     command: -config.file=/etc/loki/own.yaml
     volumes: [./loki.yaml:/etc/loki/own.yaml:ro, lines:/loki]
 ";
-const IMAGE_ALONE: &str = "services: {loki: {image: 'grafana/loki:3.5.3'}}";
-const CONFIG: &str = "common:
+pub(super) const IMAGE_ALONE: &str = "services: {loki: {image: 'grafana/loki:3.5.3'}}";
+pub(super) const CONFIG: &str = "common:
   path_prefix: /srv/lines
   replication_factor: 1
   ring: {kvstore: {store: inmemory}}
@@ -36,24 +36,24 @@ schema_config:
   configs:
     - {from: '2025-02-01', store: tsdb, object_store: filesystem, schema: v13, index: {prefix: idx_, period: 24h}}
 ";
-const MANIFESTS: &str = include_str!("../../../../tests/fixtures/clusters/manifests.yaml");
-const BUCKET: &str = "after_storage=object-store";
-const THREE: &str = "after_storage=object-store&after_ingesters=3&after_replication_factor=3";
-const VOLUME: &str = "after_volumes=on";
+pub(super) const MANIFESTS: &str = include_str!("../../../../tests/fixtures/clusters/manifests.yaml");
+pub(super) const BUCKET: &str = "after_storage=object-store";
+pub(super) const THREE: &str = "after_storage=object-store&after_ingesters=3&after_replication_factor=3";
+pub(super) const VOLUME: &str = "after_volumes=on";
 
-fn query(files: &[(&str, &str)], change: &str) -> WhatIfQuery {
+pub(super) fn query(files: &[(&str, &str)], change: &str) -> WhatIfQuery {
     let mut query = WhatIfQuery::from_link(&format!("compare.html?{change}")).unwrap();
     ClusterReading::of_files(files).unwrap().apply(&mut query, &[]).unwrap();
     set_time(&mut query, WallTime::parse_rfc3339("2027-03-01T12:00:00Z").unwrap());
     query
 }
 
-fn with_layer(layer: &str, change: &str) -> WhatIfQuery {
+pub(super) fn with_layer(layer: &str, change: &str) -> WhatIfQuery {
     query(&[("values.yaml", ONE_POD), ("own.yaml", layer)], change)
 }
 
 #[track_caller]
-fn assert_steps_have(query: &WhatIfQuery, parts: &[&str]) {
+pub(super) fn assert_steps_have(query: &WhatIfQuery, parts: &[&str]) {
     let text = comparison_steps(query);
     assert!(text.contains("applied the edits"), "{:?} {text}", compare(query).obstacle);
     for part in parts {

@@ -1,8 +1,8 @@
 //! The commands that send a step's requests to an ingester, and the checks that show whether they have worked.
 
-use ringside_cluster::facts::InstallMethod;
+use ringside_cluster::facts::Outline;
 
-use super::step_text::{Caveat, Check, Paste};
+use super::step_text::{Caveat, Check, Paste, StepText};
 
 /// Loki answers a shutdown only after the last chunk is stored, and not at all after its write timeout.
 pub(super) const DRAINED: &str = "the flush answers 204, or this shows `ingester => Terminated`";
@@ -10,60 +10,98 @@ pub(super) const KEEP_RUNNING: &str =
     "keep the pod running. If it logs `failed to flush`, repair the storage";
 const SHUTDOWN_PATH: &str = "/ingester/shutdown?flush=true&delete_ring_tokens=true&terminate=false";
 
-/// Loki's image has no curl, and a forwarded port is open to every website, so requests go through the API server.
-const POD_PROXY: &str = "/api/v1/namespaces/NAMESPACE/pods/POD:3100/proxy";
-
 /// Sends requests to one ingester.
-#[derive(Clone, Copy)]
-pub(super) struct Requests(pub(super) InstallMethod);
+pub(super) enum Requests {
+    /// Loki's image has no curl, and a forwarded port is open to every website, so these go through the API server.
+    ToPod { port: String },
+    /// `program` is curl, or a command that runs it.
+    Direct { program: String, address: String },
+}
+
+/// It is a placeholder if a variable decides.
+pub(super) fn listen_port(outline: Option<&Outline>) -> String {
+    const PARENTS: [&str; 5] = ["loki.structuredConfig.", "loki.config.", "loki.", "config.", ""];
+
+    let stated = PARENTS.iter().find_map(|parent| outline?.get(&format!("{parent}server.http_listen_port")));
+    let port = stated.map_or(Ok(3100), |port| port.to_string().trim_matches('"').parse::<u16>());
+    port.map_or("YOUR_PORT".to_owned(), |port| port.to_string())
+}
+
+fn proxy_path(port: &str, path: &str) -> String {
+    format!("/api/v1/namespaces/NAMESPACE/pods/POD:{port}/proxy{path}")
+}
 
 impl Requests {
-    pub(super) fn post(self, path: &str) -> String {
-        if self.0.is_kubernetes() {
-            format!("kubectl create --raw \"{POD_PROXY}{path}\" -f /dev/null")
-        } else {
-            format!("curl -fsS -X POST \"http://localhost:3100{path}\"")
+    pub(super) fn post(&self, path: &str) -> String {
+        match self {
+            Self::ToPod { port } => {
+                format!("kubectl create --raw \"{}\" -f /dev/null", proxy_path(port, path))
+            }
+            Self::Direct { program, address } => format!("{program} -fsS -X POST \"http://{address}{path}\""),
         }
     }
 
-    pub(super) fn get(self, path: &str) -> String {
-        if self.0.is_kubernetes() {
-            format!("kubectl get --raw \"{POD_PROXY}{path}\"")
-        } else {
-            format!("curl -fsS \"http://localhost:3100{path}\"")
+    pub(super) fn get(&self, path: &str) -> String {
+        match self {
+            Self::ToPod { port } => format!("kubectl get --raw \"{}\"", proxy_path(port, path)),
+            Self::Direct { program, address } => format!("{program} -fsS \"http://{address}{path}\""),
         }
     }
 
-    pub(super) fn read_metrics(self, pattern: &str) -> String {
+    /// The reader has to learn of a blocked port before anything is stopped. `None` without Kubernetes.
+    pub(super) fn try_pod(&self) -> Option<StepText> {
+        let Self::ToPod { port } = self else { return None };
+        let detour = format!(
+            "Many EKS clusters block that port for the API server. Run `kubectl port-forward -n NAMESPACE POD {port}`. \
+             Then use `curl -fsS localhost:{port}/ready`, and likewise for each path after `/proxy`, with `-X POST` in \
+             place of `kubectl create`. Close the port after each step, because any website can send requests to it."
+        );
+        let command = format!("{} --request-timeout=10s", self.get("/ready"));
+        Some(StepText {
+            caveats: vec![Caveat::new("No answer from the pod?", detour)],
+            pastes: vec![Paste::shell("Run for one ingester’s pod", command)],
+            check: Some(Check::new("the pod answers `ready`", "don’t go on until it does")),
+            ..StepText::new(
+                "Reach a pod",
+                "Later steps send requests through the API server, so try that first.",
+            )
+        })
+    }
+
+    pub(super) fn list_ring_states(&self) -> String {
+        format!("{} |\n  grep -oE 'ACTIVE|PENDING|JOINING|LEAVING|UNHEALTHY'", self.get("/ring"))
+    }
+
+    pub(super) fn read_metrics(&self, pattern: &str) -> String {
         format!("{} |\n  grep -E '^loki_{pattern}'", self.get("/metrics"))
     }
 
-    fn flush_counters(self) -> String {
+    fn flush_counters(&self) -> String {
         self.read_metrics("ingester_(flush_queue_length|chunks_flush_failures_total)")
     }
 
     /// It shows the counters first, to compare them with later.
-    pub(super) fn flush(self, place: &str) -> Paste {
+    pub(super) fn flush(&self, place: &str) -> Paste {
         Paste::shell(place, format!("{}\n{}", self.flush_counters(), self.post("/flush")))
     }
 
     /// `/flush` answers before it has begun, and a flush leaves the queue while it is retried.
-    pub(super) fn check_flush(self) -> Check {
+    pub(super) fn check_flush(&self) -> Check {
         let sign = "the queue’s length falls to 0, and the counter of failures is there and hasn’t risen";
         Check::new(sign, "stop here, and repair the storage").with(self.flush_counters())
     }
 
     /// kubectl doesn't print the status, and the answer has no body.
-    pub(super) fn drain(self, place: &str) -> Paste {
+    pub(super) fn drain(&self, place: &str) -> Paste {
         Paste::shell(place, format!("{} && echo 204", self.post(SHUTDOWN_PATH)))
     }
 
-    pub(super) fn check_drain(self) -> Check {
+    pub(super) fn check_drain(&self) -> Check {
         Check::new(DRAINED, KEEP_RUNNING).with(self.get("/services"))
     }
 
     /// The pods are Ready whether or not they have got the setting.
-    pub(super) fn check_ring_settings(self, pods: &str) -> Check {
+    pub(super) fn check_ring_settings(&self, pods: &str) -> Check {
         let filter = "sed -n '/^ingester:/,/^[a-z]/p' | grep -E 'replication_factor|zone_awareness'";
         Check::new(
             format!("all pods are Ready, and this shows the new setting for {pods}"),
@@ -73,7 +111,7 @@ impl Requests {
     }
 
     /// The compactor is the first to call the bucket, after one `compaction_interval`.
-    pub(super) fn check_bucket(self) -> Check {
+    pub(super) fn check_bucket(&self) -> Check {
         let sign = "this shows `status_code=\"200\"` and no other code, 11 minutes after the restart";
         let remedy =
             "fix the bucket or the credentials before that midnight. Loki is Ready even with a wrong bucket";
@@ -90,8 +128,14 @@ pub(super) fn missing_counter() -> Caveat {
 }
 
 pub(super) fn check_old_and_new_lines() -> Check {
+    const QUERIES: &str = r#"for direction in forward backward; do
+  curl -fsSG YOUR_URL/loki/api/v1/query_range -H 'X-Scope-OrgID: YOUR_TENANT' \
+    --data-urlencode 'query={YOUR_LABEL=~".+"}' -d "since=72h&limit=1&direction=$direction"
+done"#;
+
     Check::new(
         "one query returns an old line, from before the first step, and another a new line, pushed just now",
         "keep all remaining volumes and copies until both are returned",
     )
+    .with(QUERIES)
 }

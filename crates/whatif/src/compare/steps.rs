@@ -11,8 +11,9 @@ use ringside_draw::rollout::{StepMark, short_name};
 use ringside_engine::base::text::{join_sentences, plural_without_separators as plural};
 use ringside_engine::base::time::DurationStyle;
 
-use super::edits::{ValueEdit, to_pastes};
-use super::keys::describe_further_edits;
+use super::edits::ValueEdit;
+use super::keys::{describe_further_edits, moves_onto_claim};
+use super::kubectl;
 use super::manifests::volume_pastes;
 use super::model::Comparison;
 use super::offer::{Evidence, StepEdits, UNKNOWN_DAY};
@@ -22,18 +23,15 @@ use super::storage::{StorageContext, describe_copy, describe_new_period, storage
 use super::words::{describe_size, describe_strategy};
 
 pub(super) const NO_RESTART: &str = "With the same chart version, this restarts nothing.";
-pub(super) const MERGE_AND_UPGRADE: &str = "Merge into your values, and upgrade";
 const EACH_INGESTER: &str = "Run for each ingester’s pod";
-const POD: Requests = Requests(InstallMethod::Helm);
 /// Loki exits with status 0 even if this upload fails.
 pub(super) const INDEX_UPLOAD: &str =
     "A pod uploads its index as it exits, so don’t force-delete it, and follow its log.";
 pub(super) const INDEX_PROOF: &str =
     "`finished uploading table` follows `stopping table manager` in the log of each pod that exits";
-const CLIENT_POSITIONS: &str = "Only those that save their position in each file, and only if the file isn’t rotated away \
-    meanwhile. With their charts’ defaults, the OpenTelemetry Collector and Fluent Bit save none, and skip every line from \
-    the pause. So first turn on `presets.logsCollection.storeCheckpoints` for the Collector, or give Fluent Bit’s `tail` \
-    input a `DB` on the node.";
+/// The release may have values that the files don't show, and `helm template` accepts two mounts at one path.
+const LEFTOVER_MOUNTS: &str = "If the edited values still have an emptyDir at or below `/var/loki` in the ingesters’ \
+    `extraVolumeMounts`, remove it before you delete anything.";
 /// Without `horizontal_scaling_mode`, the compactors' ring has one leader (loki pkg/compactor/compactor.go).
 const ONE_COMPACTOR: &str = "Loki’s guide asks for one main compactor. The chart gives all pods the same settings, so leave \
     `compactor.horizontal_scaling_mode` unset, and the compactors’ ring elects one. With `main`, all would compact, and \
@@ -52,6 +50,7 @@ impl Comparison {
     fn describe_step(&self, step: &Step, StepEdits { edits, folder }: &StepEdits) -> StepText {
         let chart = self.shapes[0].assumed_chart();
         let day = &*self.offer.day;
+        let requests = self.requests();
         let context = StorageContext { chart, folder, day };
         let usual_container = if step.before.shape.mode() == Mode::Distributed { "ingester" } else { "loki" };
         let container = self.offer.container.as_deref().unwrap_or(usual_container);
@@ -65,31 +64,30 @@ impl Comparison {
             }
             _ => "",
         };
-        let reason = join_sentences([&*describe_action(step, day), &*further_keys, probe]);
+        let gains_claim = self.fits_chart() && moves_onto_claim(step.before.shape, step.after.shape);
+        let mounts = if gains_claim { LEFTOVER_MOUNTS } else { "" };
+        let reason = join_sentences([&*describe_action(step, day), &*further_keys, mounts, probe]);
         let mut text = StepText {
             caveats: storage_caveats(step, &context, self.offer.evidence == Evidence::Checked),
             cost: describe_cost(step),
-            pastes: request_pastes(step, chart),
-            check: Some(check_step(step, chart)),
+            pastes: request_pastes(step, chart, &requests),
+            check: Some(check_step(step, chart, &requests)),
             ..StepText::new(title(step), reason)
         };
 
-        let place = match step.action {
-            Action::Recreate => "Merge into your values, but don’t upgrade yet",
-            _ => MERGE_AND_UPGRADE,
-        };
-        let subchart = self.offer.subchart.as_deref();
         if step.action != Action::Remove {
-            text.pastes.extend(to_pastes(edits, place, subchart));
+            text.pastes.extend(self.edit_values(edits));
         } else if self.fits_chart() {
             // The step's own edit is where the reader ends, after one upgrade for each pod.
             let shape = step.before.shape;
             let first = ValueEdit::set(format!("{}.replicas", shape.mode().component()), shape.ingesters - 1);
-            text.pastes.extend(to_pastes(
-                &[first],
-                "Once it has flushed, upgrade with one pod less. For the first pod",
-                subchart,
-            ));
+            for paste in self.edit_values(&[first]) {
+                let place = format!(
+                    "Once it has flushed, go on with one pod less. {}. For the first pod",
+                    paste.place
+                );
+                text.pastes.push(Paste { place, ..paste });
+            }
         }
         match step.action {
             Action::Copy(transfer) => describe_copy(step, transfer, container, folder, &mut text),
@@ -100,7 +98,10 @@ impl Comparison {
                     step.before.shape.recovery,
                 ));
             }
-            Action::Halt => text.caveats.push(Caveat::new("Will the clients catch up?", CLIENT_POSITIONS)),
+            Action::Halt => {
+                text.pastes.insert(0, kubectl::stop_clients());
+                text.caveats.extend(kubectl::client_caveats());
+            }
             Action::Flush | Action::PrepareRollout => text.caveats.push(missing_counter()),
             Action::Upgrade(Purpose::AddBucket) if day == UNKNOWN_DAY => {
                 let answer = "A date whose 00:00 UTC is still ahead when the upgrade ends.";
@@ -114,8 +115,55 @@ impl Comparison {
         {
             text.caveats.push(Caveat::new("Which pod compacts?", ONE_COMPACTOR));
         }
+        self.add_commands(step, container, &mut text);
         self.add_waits(step, &mut text);
         text
+    }
+
+    /// Those that follow the step's requests and edits.
+    fn add_commands(&self, step: &Step, container: &str, text: &mut StepText) {
+        let kind = kubectl::workload_kind(step.before.shape.recovery);
+        let workloads = kubectl::name_workloads(step.before);
+        let mut delete = |place: &str, names: &[String], cascade| {
+            text.caveats.push(kubectl::explain_workload(kind));
+            Paste::shell(place, self.if_valid(kubectl::delete_workloads(kind, names, cascade)))
+        };
+        let delete_pod = |place| Paste::shell(place, "kubectl delete pod -n NAMESPACE POD");
+
+        let commands = match step.action {
+            Action::Recreate => vec![
+                delete("Delete the ingesters", &workloads, "foreground"),
+                self.deploy(),
+                kubectl::start_clients(),
+            ],
+            Action::Upgrade(Purpose::Configure) if needs_orphans(step.before, step.after) => {
+                vec![
+                    delete("Delete the StatefulSets, but not their pods", &workloads, "orphan"),
+                    self.deploy(),
+                ]
+            }
+            Action::Upgrade(Purpose::RemoveDrained) | Action::Remove => {
+                let mut commands = vec![kubectl::follow_log(container), self.deploy()];
+                let staying = kubectl::name_workloads(step.after);
+                let leaving: Vec<_> = workloads.into_iter().filter(|name| !staying.contains(name)).collect();
+                if !leaving.is_empty() && !self.deploy_prunes() {
+                    commands.push(delete("Delete the drained ingesters", &leaving, "foreground"));
+                }
+                commands
+            }
+            Action::Upgrade(_) => vec![self.deploy()],
+            Action::Replace(_, Farewell::Drain) => {
+                vec![kubectl::follow_log(container), delete_pod("Once its drain has worked")]
+            }
+            Action::Replace(_, Farewell::Nothing) => vec![delete_pod("Run for a pod when it is its turn")],
+            Action::Flush
+            | Action::PrepareRollout
+            | Action::Drain(_)
+            | Action::Forget(_)
+            | Action::Halt
+            | Action::Copy(_) => Vec::new(),
+        };
+        text.pastes.extend(commands);
     }
 
     fn add_waits(&self, step: &Step, text: &mut StepText) {
@@ -137,7 +185,7 @@ impl Comparison {
 
         let reason = match step.action {
             Action::Upgrade(Purpose::AddBucket) => {
-                text.pauses = vec![self.offer_to_let_expire(), wait_for_day(&self.offer.day)];
+                text.pauses.push(wait_for_day(&self.offer.day));
                 return;
             }
             _ if step.action == Action::Halt || step.before.has_bucket_period => {
@@ -149,6 +197,10 @@ impl Comparison {
             _ => "Queriers need the index first. Stop no other ingester meanwhile.",
         };
         text.pauses.push(Pause::new(format!("Wait {time}"), reason));
+        // Until this flush, Loki has only listed the bucket.
+        if step.action == Action::Flush && step.before.has_bucket_period {
+            text.pauses.push(self.offer_to_let_expire());
+        }
     }
 
     fn offer_to_let_expire(&self) -> Pause {
@@ -182,12 +234,21 @@ impl Comparison {
                  above 0, and no ingester may log `failed to flush`. Otherwise, repair the storage, and keep the pods’ \
                  disks. After a flush, restart no ingester for {time}. {reason}"
             );
-            let commands =
-                format!("{}\n{}", POD.post("/flush"), POD.read_metrics("ingester_chunks_stored_total"));
+            let requests = self.requests();
+            let commands = format!(
+                "{}\n{}",
+                requests.post("/flush"),
+                requests.read_metrics("ingester_chunks_stored_total")
+            );
             text.pastes.push(Paste::shell(EACH_INGESTER, commands));
         }
         Some(text)
     }
+}
+
+/// An upgrade can't change the volumes of a StatefulSet. The pods of a Deployment would stay behind as orphans.
+const fn needs_orphans(before: Release, after: Release) -> bool {
+    before.shape.has_volumes != after.shape.has_volumes && !before.shape.recovery.is_deployment()
 }
 
 fn describe_cost(step: &Step) -> &'static str {
@@ -222,18 +283,23 @@ pub(super) const fn describe_probe_change([now, after]: [ClusterShape; 2]) -> &'
      replays its WAL."
 }
 
-fn request_pastes(step: &Step, chart: Chart) -> Vec<Paste> {
+fn request_pastes(step: &Step, chart: Chart, requests: &Requests) -> Vec<Paste> {
     match step.action {
-        Action::Halt if !can_shut_down(step, chart) => vec![Paste::shell(EACH_INGESTER, POD.post("/flush"))],
-        Action::Halt => vec![POD.drain(EACH_INGESTER)],
-        Action::Remove => vec![POD.drain("Run only for the pod with the highest number")],
-        Action::Drain(_) | Action::Replace(_, Farewell::Drain) => {
-            vec![POD.drain("Run for a pod when it is its turn")]
+        Action::Halt if !can_shut_down(step, chart) => {
+            vec![Paste::shell(EACH_INGESTER, requests.post("/flush"))]
         }
-        Action::Flush => vec![POD.flush(EACH_INGESTER)],
+        Action::Halt => vec![requests.drain(EACH_INGESTER)],
+        Action::Remove => vec![requests.drain("Run only for the pod with the highest number")],
+        Action::Drain(_) | Action::Replace(_, Farewell::Drain) => {
+            vec![requests.drain("Run for a pod when it is its turn")]
+        }
+        Action::Flush if step.before.has_bucket_period => {
+            vec![requests.flush("Run for each ingester’s pod, once new lines have arrived")]
+        }
+        Action::Flush => vec![requests.flush(EACH_INGESTER)],
         Action::PrepareRollout => vec![
-            POD.flush(EACH_INGESTER),
-            Paste::shell("Once that has worked", POD.post("/ingester/prepare_shutdown")),
+            requests.flush(EACH_INGESTER),
+            Paste::shell("Once that has worked", requests.post("/ingester/prepare_shutdown")),
         ],
         _ => Vec::new(),
     }
@@ -246,27 +312,30 @@ pub(super) fn check_services(lists_unready_pods: bool) -> Check {
     Check::new(format!("this {sign} the Service that your clients use"), remedy).with(command)
 }
 
-fn check_step(step: &Step, chart: Chart) -> Check {
+fn check_step(step: &Step, chart: Chart, requests: &Requests) -> Check {
     const STRATEGIES: &str = "kubectl get statefulset -n NAMESPACE -o \\\n  custom-columns=NAME:.metadata.name,TYPE:.spec.updateStrategy.type";
 
+    // In older versions of Loki, a pod that only runs an ingester doesn't serve it.
+    let ring =
+        if step.after.shape.mode() == Mode::Distributed { "a distributor’s `/ring`" } else { "`/ring`" };
     match step.action {
         Action::Halt if !can_shut_down(step, chart) => {
             Check::new("the number of chunks in memory falls to 0, and stays there", KEEP_RUNNING)
-                .with(POD.read_metrics("ingester_memory_chunks"))
+                .with(requests.read_metrics("ingester_memory_chunks"))
         }
-        Action::Halt | Action::Drain(_) => POD.check_drain(),
-        Action::Upgrade(Purpose::SwitchWriters) => POD.check_ring_settings("each pod that takes pushes"),
-        Action::Upgrade(Purpose::SwitchReaders) => POD.check_ring_settings("each pod that runs queries"),
+        Action::Halt | Action::Drain(_) => requests.check_drain(),
+        Action::Upgrade(Purpose::SwitchWriters) => requests.check_ring_settings("each pod that takes pushes"),
+        Action::Upgrade(Purpose::SwitchReaders) => requests.check_ring_settings("each pod that runs queries"),
         Action::Remove | Action::Replace(_, Farewell::Drain) => Check::new(
             format!("{DRAINED}, before the pod goes. Afterwards, {INDEX_PROOF}"),
             format!("stop here, and keep all remaining disks. Before a flush has worked, {KEEP_RUNNING}"),
         )
-        .with(POD.get("/services")),
+        .with(requests.get("/services")),
         Action::Upgrade(Purpose::RemoveDrained) => {
             Check::new(INDEX_PROOF, "stop here, and keep all remaining disks")
         }
-        Action::Flush | Action::PrepareRollout => POD.check_flush(),
-        Action::Upgrade(Purpose::AddBucket) => POD.check_bucket(),
+        Action::Flush | Action::PrepareRollout => requests.check_flush(),
+        Action::Upgrade(Purpose::AddBucket) => requests.check_bucket(),
         Action::Upgrade(Purpose::LeaveDisk) => Check::new(
             "a new query for a day before the new period returns your logs",
             "undo this step. The originals are still on the volume",
@@ -289,15 +358,17 @@ fn check_step(step: &Step, chart: Chart) -> Check {
             .with(STRATEGIES)
         }
         Action::Recreate if step.after.shape.has_volumes => Check::new(
-            "all pods are Ready, each ingester has a claim that is Bound, and `/ring` lists each as ACTIVE",
+            format!(
+                "all pods are Ready, each ingester has a claim that is Bound, and {ring} lists each as ACTIVE"
+            ),
             "stop here, and keep your copy. Without a claim, the new settings had no effect",
         )
-        .with("kubectl get pods,pvc -n NAMESPACE"),
+        .with(format!("kubectl get pods,pvc -n NAMESPACE\n{}", requests.list_ring_states())),
         _ => Check::new(
-            "all pods are Ready, and `/ring` lists each ingester as ACTIVE",
+            format!("all pods are Ready, and {ring} lists each ingester as ACTIVE"),
             "stop here, keep all volumes, and read the log of the pod that isn’t",
         )
-        .with("kubectl get pods -n NAMESPACE"),
+        .with(format!("kubectl get pods -n NAMESPACE\n{}", requests.list_ring_states())),
     }
 }
 
@@ -391,8 +462,8 @@ fn describe_action(step: &Step, day: &str) -> String {
         Action::Upgrade(Purpose::AddBucket) => describe_new_period(day),
         Action::Upgrade(purpose) => describe_upgrade(*purpose, before, after),
         Action::Halt => {
-            "Stop the clients, so that they don’t drop lines. Then make every ingester store what it has. You give up any \
-             line that arrives later. Don’t delete or upgrade a pod yet."
+            "Stop the clients, and expect a gap in their logs unless they save their positions on the node. Then make every \
+             ingester store what it has. You give up any line that arrives later. Don’t delete or upgrade a pod yet."
                 .into()
         }
         Action::Recreate if after.shape.platform == InstallMethod::Manifests => {
@@ -404,13 +475,13 @@ fn describe_action(step: &Step, day: &str) -> String {
         Action::Recreate => {
             let ring = if after.shape.ingesters > before.shape.ingesters { " The ring can’t be `inmemory`." } else { "" };
             format!(
-                "Check the new values with `helm template`.{ring} Then delete each StatefulSet of ingesters with its pods, \
-                 and upgrade. Start the clients once all pods are Ready."
+                "Edit the values first.{ring} Then delete each workload of ingesters with its pods, and deploy. Start the \
+                 clients once all pods are Ready."
             )
         }
         Action::Copy(_) => String::new(),
         Action::Flush if before.has_bucket_period => {
-            "This writes the last old lines from memory to the disk. You may lose old lines that arrive later.".into()
+            "This proves that Loki can write to the bucket, and puts the last old lines on the disk. You may lose old lines that arrive later.".into()
         }
         Action::Flush => "Earlier lines don’t have their copies where queries will expect them, so store them first.".into(),
         Action::PrepareRollout => {
@@ -503,7 +574,7 @@ fn describe_upgrade(purpose: Purpose, before: Release, after: Release) -> String
             plural(after.shape.ingesters, "ingester")
         ),
         Purpose::HoldRestarts => "Make ingesters restart only when you delete them.".into(),
-        Purpose::Configure if before.shape.has_volumes != after.shape.has_volumes => {
+        Purpose::Configure if needs_orphans(before, after) => {
             let effect = if after.shape.has_volumes {
                 "Pause node drains until all pods are replaced: meanwhile, Kubernetes may not recreate one that is lost. An \
                  upgrade can’t change the size later, and from 90\u{202f}% full, an ingester refuses pushes."

@@ -11,6 +11,7 @@ use super::step_text::{Caveat, Check, Paste, Pause, StepText};
 
 /// What stands for a folder that no file names.
 pub(super) const UNKNOWN_FOLDER: &str = "YOUR_CHUNKS";
+pub(super) const THANOS_SWITCH: &str = "use_thanos_objstore";
 const PERIODS_KEY: &str = "loki.schemaConfig.configs";
 const FOLDER_KEY: &str = "loki.storage_config.filesystem.directory";
 
@@ -50,13 +51,23 @@ pub(super) struct StorageContext<'a> {
     pub(super) day: &'a str,
 }
 
-/// It keeps the index and the schema of the last one, whose folders are set up already.
-pub(super) fn new_period(last: Option<&Value>, day: &str) -> Value {
+/// It keeps the index and the schema of `model`.
+pub(super) fn new_period(model: Option<&Value>, day: &str) -> Value {
     let usual = json!({ "store": "tsdb", "schema": "v13", "index": { "prefix": "index_", "period": "24h" } });
-    let mut period = last.filter(|period| period.is_object()).cloned().unwrap_or(usual);
+    let mut period = model.filter(|period| period.is_object()).cloned().unwrap_or(usual);
     period["from"] = day.into();
     period["object_store"] = "s3".into();
     period
+}
+
+/// From Loki 4 on, the keys of `aws_values` only count with this.
+pub(super) fn keep_old_clients(section: &str) -> ValueEdit {
+    ValueEdit::set(format!("{section}.{THANOS_SWITCH}"), false)
+}
+
+/// Loki refuses a key that it doesn't know.
+pub(super) fn explain_thanos_switch() -> Caveat {
+    Caveat::new("Is your Loki older than 3.3?", format!("Leave out `{THANOS_SWITCH}`, or it won’t start."))
 }
 
 /// The bucket in Loki's own keys, below `section`.
@@ -95,6 +106,7 @@ fn bucket_values(mode: Mode, chart: Chart) -> Vec<ValueEdit> {
     if chart != Chart::Retired {
         let values = [
             ("type", "s3"),
+            (THANOS_SWITCH, "false"),
             ("bucketNames.chunks", "YOUR_BUCKET"),
             ("bucketNames.ruler", "YOUR_BUCKET"),
             ("s3.region", "YOUR_REGION"),
@@ -234,11 +246,16 @@ pub(super) fn bucket_caveats(platform: InstallMethod) -> Vec<Caveat> {
         InstallMethod::Compose => "Put them in a file that the service’s `env_file` names.",
         InstallMethod::Process => "Give them to Loki’s process.",
     };
+    let secret = if platform.is_kubernetes() {
+        " Create it with `kubectl create secret generic loki-bucket -n NAMESPACE --from-env-file=YOUR_KEYS`."
+    } else {
+        ""
+    };
     vec![
         Caveat::new(
             "How does Loki log in?",
             format!(
-                "With a role, or with the variables `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. {variables}"
+                "With a role, or with the variables `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. {variables}{secret}"
             ),
         ),
         Caveat::new(
@@ -282,7 +299,7 @@ pub(super) fn storage_caveats(step: &Step, context: &StorageContext<'_>, has_fil
         ));
         caveats.push(Caveat::new(
             "Thanos clients?",
-            "With `use_thanos_objstore`, these keys don’t work. Stop here.",
+            "If your values turn on `use_thanos_objstore`, these keys don’t work. Stop here.",
         ));
     }
     if leaves_disk(step) && context.chart == Chart::Retired {

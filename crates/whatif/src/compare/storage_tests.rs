@@ -219,7 +219,7 @@ fn every_step_has_a_check_and_every_flush_its_command() {
             ["Flush", "Stop and flush", "Drain", "Remove one"].iter().any(|it| step.title.starts_with(it));
 
         assert!(step.check.is_some(), "{step:?}");
-        assert!(!flushes || step.pastes[0].text.contains("-f /dev/null"), "{step:?}");
+        assert!(!flushes || step.pastes.iter().any(|paste| paste.text.contains("-f /dev/null")), "{step:?}");
     }
 }
 

@@ -395,7 +395,7 @@ fn every_disk_is_given_up_only_after_proof_of_a_flush() {
 fn the_operator_gets_its_crds_first_and_is_checked_last() {
     let steps = compare(&query("compare", "zones=3&after_how=zone-after-zone")).step_texts();
 
-    assert!(steps[1].reason.contains("helm show crds"));
+    assert!(steps[1].pastes[0].text.contains("helm show crds"));
     assert!(steps.last().unwrap().to_markdown(0).contains("operator’s pod is ready"));
 }
 

@@ -64,6 +64,9 @@ impl Comparison {
         for [label, now, after] in self.further_changes(Trend::Worse) {
             costs.push(Cost::new("Afterwards", label, format!("From {now} to {after}.")));
         }
+        for warning in &self.offer.new_warnings {
+            costs.push(Cost::new("A new warning", warning.rule, warning.what.replace('`', "")));
+        }
         let setbacks = self.changes.as_ref().map_or(&[][..], |changes| &changes.setbacks);
         for cells in setbacks.chunk_by(|a, b| a.event == b.event) {
             let effects: Vec<_> = cells.iter().map(describe_setback).collect();

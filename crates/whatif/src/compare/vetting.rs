@@ -2,7 +2,10 @@
 
 use ringside_change::release::Chart;
 use ringside_change::route::step::{Action, Purpose, Step};
-use ringside_cluster::facts::{InstallMethod, Newer, Outline, Storage};
+use ringside_cluster::facts::{ChartChoice, InstallMethod, Newer, Outline, Storage, Unmounted};
+use ringside_cluster::version::Version;
+use ringside_config::ConfigFinding;
+use ringside_config::outline::list_warnings;
 
 use super::edits::ValueEdit;
 use super::keys::{
@@ -12,6 +15,7 @@ use super::model::Comparison;
 use super::obstacle::Obstacle;
 use super::offer::{Evidence, Offer, StepEdits};
 use super::own_files::OwnFiles;
+use super::requests::listen_port;
 use super::standalone;
 use super::storage::{StorageContext, UNKNOWN_FOLDER, names_bucket, storage_edits};
 
@@ -34,7 +38,8 @@ impl Comparison {
     }
 
     pub(super) fn with_offer(mut self, outline: Option<&Outline>, day: &str) -> Self {
-        let files = outline.and_then(|outline| OwnFiles::open(outline, self.route.start));
+        let chart = outline.and_then(Outline::chart);
+        let mut files = outline.and_then(|outline| OwnFiles::open(outline, self.route.start));
         self.offer = Offer {
             evidence: match (outline, &files) {
                 (None, _) => Evidence::NoFiles,
@@ -44,29 +49,52 @@ impl Comparison {
             day: day.to_owned(),
             subchart: files.as_ref().and_then(|files| files.outline.chart()?.subchart.clone()),
             chart_name: files.as_ref().and_then(|files| Some(files.facts.files.charts.last()?.name)),
-            is_only_rendered: outline.and_then(Outline::chart).is_some_and(|chart| chart.is_only_rendered),
+            is_only_rendered: chart.is_some_and(|chart| chart.is_only_rendered),
+            tool: chart.map(|chart| chart.tool).unwrap_or_default(),
+            chart_version: files.as_ref().and(chart).and_then(release_version),
+            port: listen_port(outline),
             container: outline.and_then(|outline| outline.launcher()?.service.clone()),
             ..Offer::default()
         };
-        if let Err(obstacle) = self.add_steps(files) {
+        if let Err(obstacle) = self.check_container(outline).and_then(|()| self.add_steps(files.as_mut())) {
             self.obstacle = Some(obstacle);
             self.route.steps.clear();
+        } else if let Some((before, after)) = outline.zip(files)
+            && *before != after.outline
+        {
+            self.offer.new_warnings = list_new_warnings(before, &after.outline);
         }
         self
     }
 
-    fn add_steps(&mut self, mut files: Option<OwnFiles>) -> Result<(), Obstacle> {
+    /// The steps for a container stop it with Compose, and rely on its files being there afterwards.
+    fn check_container(&self, outline: Option<&Outline>) -> Result<(), Obstacle> {
+        let now = self.shapes[0];
+        if now.platform.is_kubernetes() || self.route.steps.is_empty() {
+            Ok(())
+        } else if now.given_unmounted != Unmounted::Nothing && !now.keeps_disks() {
+            Err(Obstacle::VolatileFolder)
+        } else if outline.and_then(Outline::launcher).is_some_and(|launcher| launcher.is_for_swarm) {
+            Err(Obstacle::Swarm)
+        } else {
+            Ok(())
+        }
+    }
+
+    fn add_steps(&mut self, mut files: Option<&mut OwnFiles>) -> Result<(), Obstacle> {
         let [now, after] = self.shapes;
         let adds_bucket = now.storage != Storage::ObjectStore && after.storage == Storage::ObjectStore;
         if self.route.steps.is_empty() {
             return Ok(());
         }
         if adds_bucket {
-            self.check_bucket_keys(files.as_ref())?;
+            self.check_bucket_keys(files.as_deref())?;
         }
         let only_moves_wal = standalone::only_moves_wal(self.shapes);
         let moves_data = self.route.copies_chunks() || now.has_volumes != after.has_volumes;
-        if now.platform.is_kubernetes() && moves_data && files.as_ref().is_some_and(OwnFiles::has_local_index)
+        if now.platform.is_kubernetes()
+            && moves_data
+            && files.as_deref().is_some_and(OwnFiles::has_local_index)
         {
             return Err(Obstacle::LocalIndex);
         }
@@ -84,7 +112,7 @@ impl Comparison {
                 return Err(Obstacle::OldKeys);
             }
             if now.platform == InstallMethod::Manifests && after.ingesters == 1 {
-                let folders = files.as_ref().and_then(standalone::list_unkept_folders);
+                let folders = files.as_deref().and_then(standalone::list_unkept_folders);
                 self.offer.new_mounts = folders.unwrap_or_default();
             }
         }
@@ -156,6 +184,20 @@ impl Comparison {
         edits.extend(storage_edits(step, &StorageContext { chart, folder, day: &self.offer.day }));
         edits
     }
+}
+
+/// A range doesn't say which version runs.
+fn release_version(chart: &ChartChoice) -> Option<Version> {
+    let [oldest, newest] = chart.range;
+    if oldest == newest && chart.subchart.is_none() { chart.version } else { None }
+}
+
+fn list_new_warnings(before: &Outline, after: &Outline) -> Vec<ConfigFinding> {
+    let earlier = list_warnings(before);
+    let mut warnings = list_warnings(after);
+    warnings.retain(|warning| earlier.iter().all(|it| it.rule != warning.rule));
+    warnings.dedup_by_key(|warning| warning.rule);
+    warnings
 }
 
 /// Unread values may move the chunks, so the reader has to look their folder up.
