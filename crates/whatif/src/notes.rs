@@ -23,8 +23,9 @@ pub(super) const REFUSED_LINES: &str = "Promtail and Alloy drop refused lines af
 pub(super) const SKIPPED_WAITS: &str =
     "Long waits are skipped: log lines age, but the clock doesn’t count that time.";
 
-/// `REPLAY_PAGE` in the repository.
-pub(super) const REPLAY_FILE: &str = "docs/accuracy.md#what-a-wal-replay-can-miss";
+pub(super) const ACCURACY_PAGE: &str = "manual/accuracy.html";
+/// The same page in the repository.
+pub(super) const ACCURACY_FILE: &str = "docs/accuracy.md";
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[doc(hidden)]
@@ -49,8 +50,8 @@ pub(super) fn render_replay_exception() -> Markup {
     html! { " " (REPLAY_EXCEPTION) " " a href={ "../" (REPLAY_PAGE) } { "See when that happens." } }
 }
 
-pub(super) fn describe_replay_exception(address: &str) -> String {
-    format!("{REPLAY_EXCEPTION} See {address}.")
+pub(super) fn describe_replay_exception(accuracy_address: &str) -> String {
+    format!("{REPLAY_EXCEPTION} See {accuracy_address}#what-a-wal-replay-can-miss.")
 }
 
 /// For a cluster that only loses lines in a restart because its last flush is cut short.

@@ -5,7 +5,7 @@ use ringside_engine::base::text::capitalize;
 use ringside_engine::internal::format_short_number;
 
 use super::metrics::describe_metric;
-use super::notes::{AnswerNote, REPLAY_FILE, describe_replay_exception, render_replay_exception, text};
+use super::notes::{ACCURACY_FILE, AnswerNote, describe_replay_exception, render_replay_exception, text};
 use super::{DataPoint, WhatIfAnswer, WhatIfQuery};
 
 #[derive(Debug, Clone, Default)]
@@ -39,7 +39,7 @@ impl Supplement {
         if let Some(first) = paragraphs.first_mut()
             && self.rests_on_replay
         {
-            *first += &format!(" {}", describe_replay_exception(REPLAY_FILE));
+            *first += &format!(" {}", describe_replay_exception(ACCURACY_FILE));
         }
         paragraphs
     }

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use ringside_cluster::endpoints::ring::{PageError, self};
-use ringside_cluster::shape::{ClusterShape};
+use ringside_cluster::endpoints::ring::{self, PageError};
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::ring::{Ring, RingConfig};
 use ringside_engine::internal::RunSpec;

@@ -6,7 +6,7 @@ use ringside_change::release::{to_cluster, to_run};
 use ringside_change::upgrade::Upgrade;
 use ringside_cluster::facts::times::{SETTINGS_IN_SECONDS, parse_time};
 use ringside_cluster::facts::{ClusterFacts, Fact, FileFacts, Named, SOURCES, SettingError, UNREAD_VALUES};
-use ringside_cluster::shape::{ClusterShape};
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::query;
 use ringside_engine::base::text::{format_list, join_sentences};
 use ringside_engine::base::time::Instant;

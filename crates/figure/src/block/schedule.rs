@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use ringside_cluster::facts::times::{parse_time};
-use ringside_cluster::shape::{ClusterShape};
+use ringside_cluster::facts::times::parse_time;
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::plural;
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{RunAction, RunStep};

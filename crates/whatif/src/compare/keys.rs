@@ -3,10 +3,10 @@
 use ringside_change::release::{Awareness, Chart, Migration, Mode, Release};
 use ringside_change::route::ChangeRoute;
 use ringside_cluster::facts::{ChunkStore, DisruptionBudget};
-use ringside_cluster::shape::{Strategy};
+use ringside_cluster::shape::ClusterShape;
+use ringside_cluster::shape::Strategy;
 use ringside_config::{RETIRED_CHARTS, RetiredChart};
 use ringside_engine::base::text::{format_list, join_sentences};
-use ringside_cluster::shape::{ClusterShape};
 
 use super::edits::ValueEdit;
 use super::model::{Comparison, LONGER_GRACE_SECS, Metric, needs_longer_grace};

@@ -48,12 +48,11 @@ use ringside_change::release::{Mode, Release};
 use ringside_change::route::ChangeRoute;
 use ringside_cluster::facts::{Chart, Fact, Named};
 use ringside_cluster::shape::ClusterShape;
-use ringside_simulator::health::lines::REPLAY_PAGE;
 use serde_json::{Value, json};
 
 use super::counting::multi_stream_pushes::STREAMS_PER_PUSH;
 use super::counting::zone_sizes::ZONES;
-use super::notes::{REPLAY_FILE, text};
+use super::notes::{ACCURACY_FILE, ACCURACY_PAGE, text};
 use super::parameter::{
     CHART, DOWN_MINUTES, FACTOR, FLUSH_ON_SHUTDOWN, HEARTBEAT_TIMEOUT, HOW, INGEST_RATE_MB, MODE, PER_DAY,
     PLATFORM, STORAGE, STREAM_LIMIT, STREAMS, UNREADY_PODS, VOLUMES, ZONE_PERCENT,
@@ -214,7 +213,7 @@ pub(super) fn to_web_json(
     let answer = to_answer(&comparison);
     let releases = comparison.shapes.map(|shape| Release::new(shape.in_mode(Mode::Distributed)));
     let share = answer.share_snippets(query);
-    let markdown = views::markdown(&comparison, &format!("{SITE_PLACEHOLDER}{REPLAY_PAGE}"));
+    let markdown = views::markdown(&comparison, &format!("{SITE_PLACEHOLDER}{ACCURACY_PAGE}"));
     let [now, after] = ["", "after_"].map(|prefix| query.to_survival(prefix));
     json!({
         "html": {
@@ -258,7 +257,7 @@ fn link_to_table(query: &WhatIfQuery, [now, after]: [ClusterShape; 2]) -> String
 pub fn comparison_as_markdown(query: &WhatIfQuery) -> Option<String> {
     query
         .is_comparison()
-        .then(|| views::markdown(&compare(query).simulated(&mut |_| {}).with_changes(), REPLAY_FILE))
+        .then(|| views::markdown(&compare(query).simulated(&mut |_| {}).with_changes(), ACCURACY_FILE))
 }
 
 /// `None` unless the query is a comparison.

@@ -541,7 +541,7 @@ fn comparisons_match_their_snapshots() {
     ];
     // The moves off a disk also have the changes of the table, which take long for large clusters.
     let markdown = |(name, settings)| {
-        (name, views::markdown(&compare(&query("compare", settings)).simulated(&mut |_| {}), REPLAY_FILE))
+        (name, views::markdown(&compare(&query("compare", settings)).simulated(&mut |_| {}), ACCURACY_FILE))
     };
     assert_snapshots("whatif/compare", cases.map(markdown));
 }
@@ -630,7 +630,7 @@ fn a_comparison_names_the_replays_exception_once_unless_both_clusters_flush_on_s
     ] {
         let comparison = compare(&query("compare", settings));
 
-        for text in [views::markdown(&comparison, REPLAY_FILE), views::assumptions(&comparison).0] {
+        for text in [views::markdown(&comparison, ACCURACY_FILE), views::assumptions(&comparison).0] {
             assert_eq!(text.matches("#what-a-wal-replay-can-miss").count(), count, "{settings}: {text}");
         }
     }

@@ -174,8 +174,8 @@ pub(super) fn watch_link(comparison: &Comparison, run: &RecordedRun) -> Option<S
     Some(Permalink::without_instant(&RunLink::to_pods(spec).to_long_query_string()?))
 }
 
-/// `replay_address` is where the manual explains what a WAL replay can miss.
-pub(super) fn markdown(comparison: &Comparison, replay_address: &str) -> String {
+/// `accuracy_address` is where the manual explains what a WAL replay can miss.
+pub(super) fn markdown(comparison: &Comparison, accuracy_address: &str) -> String {
     let mut text = format!("**{}** {}\n\n", comparison.headline(), comparison.detail());
     if comparison.changes.is_some() || comparison.has_steps() {
         text += &comparison.trade_to_markdown();
@@ -186,7 +186,7 @@ pub(super) fn markdown(comparison: &Comparison, replay_address: &str) -> String 
     }
 
     let replay = if comparison.rests_on_replay() {
-        format!("{REPLAYED} {}", describe_replay_exception(replay_address))
+        format!("{REPLAYED} {}", describe_replay_exception(accuracy_address))
     } else {
         String::new()
     };

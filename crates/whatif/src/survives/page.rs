@@ -7,7 +7,6 @@ use ringside_change::release::to_cluster;
 use ringside_cluster::facts::{FindingWords, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::plural_without_separators as plural;
-use ringside_simulator::health::lines::REPLAY_PAGE;
 use ringside_simulator::pods::ingester_cards;
 use serde_json::{Map, Value, json};
 
@@ -17,7 +16,7 @@ use super::report::SurvivalReport;
 use super::table::{ROW_COUNT, Table, table_events};
 use super::words::{NO_REMEDY, count_pods, describe_event, explain, explain_absence};
 use crate::cluster::page::comparison_query;
-use crate::notes::{describe_unflushed_time, render_replay_exception, text};
+use crate::notes::{ACCURACY_PAGE, describe_unflushed_time, render_replay_exception, text};
 use crate::run_view::cards::MAX_CARDS;
 use crate::run_view::{Column, RunView, render_now_and_after};
 use crate::{SITE_PLACEHOLDER, WhatIfQuery, WhatifError};
@@ -78,11 +77,11 @@ fn finish(query: &WhatIfQuery, table: Table) -> Result<Value, WhatifError> {
     let report = SurvivalReport::finish(table);
     let mut share = json!(report.to_answer().share_snippets(query));
     let link = share["link"].as_str().unwrap_or_default();
-    let replay_address = format!("{SITE_PLACEHOLDER}{REPLAY_PAGE}");
-    let markdown = report.to_markdown_with(&replay_address, None);
+    let accuracy_address = format!("{SITE_PLACEHOLDER}{ACCURACY_PAGE}");
+    let markdown = report.to_markdown_with(&accuracy_address, None);
     share["markdown"] = format!("{markdown}\n[Open this table in Ringside]({link})\n").into();
     let mut table = report.table_to_json();
-    table["markdown"] = report.table_to_markdown_with(&replay_address).into();
+    table["markdown"] = report.table_to_markdown_with(&accuracy_address).into();
     let remedy = match report.recommendation? {
         Some(best) => render_remedy(&best)?,
         None if report.table.is_broken() => render_waiting_remedy(&report.table),

@@ -14,7 +14,7 @@ use super::table::{Outcomes, ROW_COUNT, Table, table_events};
 use super::words::{Cell, NO_REMEDY};
 use crate::cluster::open::{OpenQuestion, Outcome, ask, describe_setting};
 use crate::cluster::strip::describe_facts;
-use crate::notes::{REPLAY_FILE, describe_replay_exception, markdown_table};
+use crate::notes::{ACCURACY_FILE, describe_replay_exception, markdown_table};
 use crate::questions::store_outage::FAILURE_TIME_METRICS;
 use crate::run_view::Column;
 use crate::{ChartUnit, DataPoint, Estimate, WhatIfAnswer, WhatIfQuery};
@@ -100,15 +100,16 @@ impl Table {
         table_events(shape)[row] == Event::Drain && !shape.platform.is_kubernetes()
     }
 
-    /// What the table assumes. `replay_address` leads to the manual.
-    fn describe_method(&self, replay_address: &str) -> String {
+    /// What the table assumes. `accuracy_address` leads to the manual.
+    fn describe_method(&self, accuracy_address: &str) -> String {
         let shape = self.given().shape;
         let times = format!(
-            "Assumes {} s to flush, {} s to replay the WAL, and clients that retry like Alloy or Promtail.",
+            "Assumes {} s to flush, {} s to replay the WAL, and clients that retry like Alloy or Promtail. \
+             Others give up sooner: see {accuracy_address}#which-clients-retry.",
             shape.flush_secs, shape.replay_secs
         );
         let exception =
-            if self.rests_on_replay() { describe_replay_exception(replay_address) } else { String::new() };
+            if self.rests_on_replay() { describe_replay_exception(accuracy_address) } else { String::new() };
         join_sentences([&*times, &*self.describe_limits(), &*exception])
     }
 
@@ -174,7 +175,7 @@ impl SurvivalReport {
         WhatIfAnswer {
             headline,
             detail,
-            method: table.describe_method(REPLAY_FILE),
+            method: table.describe_method(ACCURACY_FILE),
             axis: "event",
             axis_words: "event",
             points: points.collect(),
@@ -187,20 +188,20 @@ impl SurvivalReport {
     }
 
     pub fn to_markdown(&self) -> String {
-        self.to_markdown_with(REPLAY_FILE, None)
+        self.to_markdown_with(ACCURACY_FILE, None)
     }
 
     /// Takes the flags with which the command line got this cluster, so that the next command can have them too.
     pub fn to_markdown_for_flags(&self, flags: &str) -> String {
-        self.to_markdown_with(REPLAY_FILE, Some(flags))
+        self.to_markdown_with(ACCURACY_FILE, Some(flags))
     }
 
     /// The table without its recommendation, for the reader's own docs.
     pub fn table_to_markdown(&self) -> String {
-        self.table_to_markdown_with(REPLAY_FILE)
+        self.table_to_markdown_with(ACCURACY_FILE)
     }
 
-    pub(super) fn table_to_markdown_with(&self, replay_address: &str) -> String {
+    pub(super) fn table_to_markdown_with(&self, accuracy_address: &str) -> String {
         let WhatIfAnswer { headline, detail, .. } = self.to_answer();
         let text = format!("**{headline}** {detail}\n\n{}\n", describe_facts(&self.table.given().query));
         if !self.table.is_complete() {
@@ -213,7 +214,11 @@ impl SurvivalReport {
             .filter(|(_, note)| !note.is_empty())
             .map(|(title, note)| format!("*{title}:* {note}\n\n"))
             .collect();
-        format!("{text}\n{}\n{notes}{}\n", markdown_table(&rows), self.table.describe_method(replay_address))
+        format!(
+            "{text}\n{}\n{notes}{}\n",
+            markdown_table(&rows),
+            self.table.describe_method(accuracy_address)
+        )
     }
 
     /// The same as plain texts, from which a page makes HTML.
@@ -229,8 +234,8 @@ impl SurvivalReport {
         rows
     }
 
-    pub(super) fn to_markdown_with(&self, replay_address: &str, flags: Option<&str>) -> String {
-        let mut text = self.table_to_markdown_with(replay_address);
+    pub(super) fn to_markdown_with(&self, accuracy_address: &str, flags: Option<&str>) -> String {
+        let mut text = self.table_to_markdown_with(accuracy_address);
         if !self.table.is_complete() {
             return text;
         }

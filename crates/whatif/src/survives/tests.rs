@@ -4,7 +4,6 @@ use ringside_change::event::Event;
 use ringside_change::outcome::{LineOutcome, Outcome, RequestLevel, RequestOutcome};
 use ringside_engine::base::prng::Prng;
 use ringside_engine::base::time::Instant;
-use ringside_simulator::health::lines::REPLAY_PAGE;
 use ringside_simulator::share::RunLink;
 use ringside_testing::sweep;
 use serde_json::{Value, json};
@@ -15,7 +14,7 @@ use super::table::{Table, judge_if_possible, table_events};
 use crate::cluster::examples::EXAMPLES;
 use crate::cluster::reading::ClusterReading;
 use crate::compare::comparison_route;
-use crate::notes::REPLAY_FILE;
+use crate::notes::{ACCURACY_FILE, ACCURACY_PAGE};
 use crate::run_view::cards::render_linked_cards;
 use crate::run_view::{Column, RunView};
 use crate::{SITE_PLACEHOLDER, WhatIfQuery, respond};
@@ -278,7 +277,8 @@ fn the_page_gets_the_table_of_the_command_line_one_row_at_a_time() {
         assert_eq!(step["rows"].as_array().map(Vec::len), count);
     }
 
-    let expected = REPORTS[0].to_markdown().replace(REPLAY_FILE, &format!("{SITE_PLACEHOLDER}{REPLAY_PAGE}"));
+    let expected =
+        REPORTS[0].to_markdown().replace(ACCURACY_FILE, &format!("{SITE_PLACEHOLDER}{ACCURACY_PAGE}"));
     assert!(step["share"]["markdown"].as_str().unwrap().starts_with(&expected));
 }
 
