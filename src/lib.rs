@@ -24,6 +24,7 @@
 mod compat;
 #[cfg(feature = "web")]
 pub mod web;
+pub mod whatif;
 
 #[doc(hidden)]
 pub use compat::{diagnose, lab};
@@ -43,5 +44,3 @@ pub use ringside_figure as figure;
 pub use ringside_plan as plan;
 #[doc(inline)]
 pub use ringside_simulator as simulator;
-#[doc(inline)]
-pub use ringside_whatif as whatif;

@@ -7,6 +7,7 @@
 mod api;
 #[allow(clippy::too_many_lines, reason = "it is one generated list")]
 mod api_0_2;
+mod worker;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -220,6 +220,10 @@ impl Collector {
         let (mut items, mut exported) = (PublicItems::new(), BTreeSet::new());
         while let Some((module, path)) = reachable.pop() {
             for name in self.names_by_module.get(&module).into_iter().flatten() {
+                // The items of that crate are already listed under this module.
+                if *name == format!("{}::*", module.replace("crate::", "ringside_")) {
+                    continue;
+                }
                 if let Some(source) = name.strip_suffix("::*").filter(|source| source.starts_with("in_")) {
                     reachable.push((format!("crate::compat::{source}"), path.clone()));
                 } else {

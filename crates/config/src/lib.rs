@@ -24,6 +24,8 @@ mod helm;
 mod kafka;
 mod keys;
 #[doc(hidden)]
+pub mod manifests;
+#[doc(hidden)]
 pub mod outline;
 #[doc(hidden)]
 pub mod release;

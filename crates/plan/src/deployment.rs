@@ -10,6 +10,10 @@ use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_cluster::version::Version;
 use ringside_config as config;
 use ringside_config::examine::{Examined, examine_without_fixes};
+use ringside_config::manifests::installation::Installation;
+pub(super) use ringside_config::manifests::settings::{
+    HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, STORE_KEY, ZONE_AWARENESS_KEY,
+};
 use ringside_config::setup::read_layers;
 use ringside_config::{
     ChartValues, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, EffectiveValue, RequestPath,
@@ -21,13 +25,8 @@ use ringside_engine::internal::sort;
 use ringside_engine::sim::{Options, PodGroup, Target};
 
 use super::PlanError;
-use super::kubernetes::installation::Installation;
 
 pub(super) const REPLICATION_FACTOR_KEY: &str = "ingester.lifecycler.ring.replication_factor";
-pub(super) const ZONE_AWARENESS_KEY: &str = "ingester.lifecycler.ring.zone_awareness_enabled";
-pub(super) const HEARTBEAT_TIMEOUT_KEY: &str = "ingester.lifecycler.ring.heartbeat_timeout";
-pub(super) const STORE_KEY: &str = "ingester.lifecycler.ring.kvstore.store";
-pub(super) const HEARTBEAT_PERIOD_KEY: &str = "ingester.lifecycler.heartbeat_period";
 
 /// The settings without which the ring isn't known.
 pub(super) const RING_KEYS: [&str; 4] =

@@ -37,8 +37,7 @@ use context::PlanContext;
 use deployment::DeployedCluster;
 pub use gate::{FailOn, Gate};
 pub use kubernetes::chart::{HelmInput, MissingInput, ValuesLayer};
-pub use kubernetes::installation::MAX_MANIFEST_BYTES;
-use kubernetes::installation::read_installations;
+use kubernetes::cluster::into_cluster;
 pub use patch::PatchError;
 use patch::Patched;
 pub use remedy::Remedy;
@@ -53,6 +52,8 @@ use ringside_cluster::endpoints::ring;
 use ringside_cluster::endpoints::ring::PageError;
 use ringside_cluster::version::Version;
 use ringside_config::examine::{Examined, examine_for_chart};
+pub use ringside_config::manifests::installation::MAX_MANIFEST_BYTES;
+use ringside_config::manifests::installation::{MAX_WORKLOADS, ManifestError, read_installations};
 use ringside_config::{BlindSpot, ConfigError, ConfigFlavour};
 use ringside_engine::sim::OptionsError;
 use ringside_simulator::share::LinkError;
@@ -121,6 +122,17 @@ pub enum PlanError {
 }
 
 impl PlanError {
+    fn of_manifests(error: ManifestError) -> Self {
+        match error {
+            ManifestError::Old(cause) => Self::Old(cause),
+            ManifestError::New(cause) => Self::New(cause),
+            ManifestError::TooManyWorkloads(side) => {
+                Self::above_limit(side, &format!("{MAX_WORKLOADS} workloads"))
+            }
+            ManifestError::Kinds { old, new } => Self::Kinds { old, new },
+        }
+    }
+
     fn above_limit(name: &'static str, limit: &str) -> Self {
         Self::Value { name, value: format!("more than {limit}"), allowed: format!("at most {limit}") }
     }
@@ -218,8 +230,8 @@ impl PlanRequest {
         let page =
             self.ring.as_deref().filter(|ring| !ring.trim().is_empty()).map(ring::parse).transpose()?;
         let ingesters = settings.count("ingesters").or(page.as_ref().map(|page| page.desc.ingesters.len()));
-        let (old, new) = match read_installations(&before, &after)? {
-            Some((old, new)) => (old.map(|old| old.into_cluster(ingesters)), new.into_cluster(ingesters)),
+        let (old, new) = match read_installations(&before, &after).map_err(PlanError::of_manifests)? {
+            Some((old, new)) => (old.map(|old| into_cluster(old, ingesters)), into_cluster(new, ingesters)),
             None => {
                 let (old, new) = examine_both(&before, &after, &settings)?;
                 let estimate = |text, report| DeployedCluster::estimate(text, report, ingesters);

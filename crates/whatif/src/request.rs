@@ -25,7 +25,6 @@ use ringside_draw::scene::Scene;
 use ringside_draw::svg;
 use ringside_draw::svg::SvgColours;
 use ringside_engine::base::time::WallTime;
-use ringside_plan as plan;
 use ringside_simulator::share::Permalink;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -79,12 +78,8 @@ struct WorkerRequest {
     now: Option<u32>,
 }
 
-/// Handles a JSON request from the web UI. A request with a `plan` field asks about a change to a Helm values
-/// file, and is forwarded to `plan::respond`.
+/// Handles a JSON request from the web UI.
 pub fn respond(request: &str) -> String {
-    if serde_json::from_str::<Value>(request).is_ok_and(|json| json.get("plan").is_some()) {
-        return plan::respond(request);
-    }
     respond_with_progress(request, &mut |_| {})
 }
 

@@ -20,8 +20,8 @@ use generator::ValueSet;
 use manifests::Facts;
 use ringside_cluster::facts::ClusterFacts;
 use ringside_cluster::shape::ClusterShape;
+use ringside_config::manifests::description::read_manifests;
 use ringside_config::setup::read_layers;
-use ringside_plan::kubernetes::description::read_manifests;
 use ringside_testing::sweep;
 use serde::Deserialize;
 

@@ -2,14 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use ringside_config::manifests::installation::Installation;
+use ringside_config::manifests::object::{ObjectId, is_workload_kind};
+use ringside_config::manifests::yaml::Node;
 use ringside_config::{ConfigChange, diff_configs};
 use ringside_engine::base::redact::redact;
 use ringside_engine::internal::sort;
 use ringside_engine::sim::Target;
-
-use super::installation::Installation;
-use super::object::{ObjectId, is_workload_kind};
-use super::yaml::Node;
 
 const MAX_CHANGES: usize = 1_000;
 /// The only fields whose values are shown. Arguments, variables and annotations may hold credentials.

@@ -4,12 +4,11 @@
 use std::collections::BTreeSet;
 
 use ringside_config::ConfigError;
+use ringside_config::manifests::object::{ObjectId, file_content};
+use ringside_config::manifests::yaml::{Node, parse_documents};
 use ringside_config::release::installer::{
     Installer, Layer, ObjectSource, Tool, Yaml, is_loki, read_oci_repository,
 };
-
-use super::object::{ObjectId, file_content};
-use super::yaml::{Node, parse_documents};
 
 /// One side of a change, as arguments for Helm.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -51,38 +50,6 @@ pub enum MissingInput {
     Values(String),
     /// This field patches what Helm renders.
     Patches(&'static str),
-}
-
-impl<'a> Yaml<'a> for &'a Node {
-    type Handle = Self;
-
-    fn handle(self) -> Self {
-        self
-    }
-
-    fn at(self, path: &str) -> Self {
-        Node::at(self, path)
-    }
-
-    fn text(self) -> Option<&'a str> {
-        Node::text(self)
-    }
-
-    fn list(self) -> Vec<Self> {
-        self.items().iter().collect()
-    }
-
-    fn pairs(self) -> Vec<(&'a str, Self)> {
-        self.entries().collect()
-    }
-
-    fn is_null(self) -> bool {
-        Node::is_null(self)
-    }
-
-    fn is_template(self) -> bool {
-        false
-    }
 }
 
 fn to_document(node: &Node) -> String {

@@ -1,12 +1,12 @@
 //! Estimates from values what Kubernetes will do. From here on, values take the same way as manifests.
 
 use ringside_cluster::version::Version;
+use ringside_config::manifests::installation::Installation;
+use ringside_config::manifests::object::ObjectId;
 use ringside_config::{CHART_KEY, ChartValues, ConfigChange, find_component};
 use ringside_engine::sim::Target;
 
 use super::hazard::{Hazard, Question, Refusal, UnknownRing};
-use super::installation::Installation;
-use super::object::ObjectId;
 use super::storage::{estimate_chunks_in_pod, estimate_deleted_claim};
 use super::transition::Transition;
 use super::validation::{check_object, check_values};

@@ -1,8 +1,8 @@
 //! What can go wrong between two installations, as data.
 
+use ringside_config::manifests::installation::RingProblem;
+use ringside_config::manifests::object::ObjectId;
 use ringside_engine::sim::Target;
-
-use super::object::ObjectId;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Hazard {
@@ -57,9 +57,7 @@ pub(super) enum Hazard {
 /// Why the ring can't be simulated.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum UnknownRing {
-    UnreadableConfig(ObjectId),
-    /// Two workloads belong to different installations, or disagree about the ring.
-    SeveralRings(ObjectId, ObjectId),
+    Settings(RingProblem),
     NoIngesters,
     /// The manifests have two different objects with this identity.
     Repeated(ObjectId),

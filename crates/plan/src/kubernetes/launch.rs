@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use super::installation::read_installations;
-use super::object::file_content;
-use super::settings::locate_config;
-use super::workload::command_words;
+use ringside_config::manifests::installation::read_installations;
+use ringside_config::manifests::object::file_content;
+use ringside_config::manifests::settings::locate_config;
+use ringside_config::manifests::workload::command_words;
 
 #[derive(Debug)]
 pub struct Launch {

@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 
 use ringside_config::ConfigError;
+use ringside_config::manifests::installation::{Installation, read_installations};
+use ringside_config::manifests::workload::Workload;
+use ringside_config::manifests::yaml::{Node, parse_documents};
 use serde_json::Value;
 
 use super::hazard::{Hazard, Refusal};
-use super::installation::{Installation, read_installations};
 use super::transition::Transition;
-use super::workload::Workload;
-use super::yaml::{Node, parse_documents};
 use crate::values::facts::Effect;
 
 /// What differs between the two renderings.

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use ringside_config::manifests::object::{ObjectId, hook_events, is_workload_kind};
+use ringside_config::manifests::workload::command_words;
+use ringside_config::manifests::yaml::Node;
+
 use super::hazard::Refusal;
-use super::object::{ObjectId, hook_events, is_workload_kind};
-use super::workload::command_words;
-use super::yaml::Node;
 
 /// Why `new` can't be applied over `old`, if it can't. `old` is null for an object that is created.
 pub(super) fn find_refusal(id: &ObjectId, old: &Node, new: &Node) -> Option<Refusal> {

@@ -1,12 +1,12 @@
 //! Finds the changes that delete a volume claim, or the only copy of the chunks.
 
 use ringside_cluster::facts::{ChunkStore, Judgement, LineHarm};
+use ringside_config::manifests::installation::Installation;
+use ringside_config::manifests::object::ObjectId;
+use ringside_config::manifests::workload::Workload;
 use ringside_engine::sim::{PodGroup, Target};
 
 use super::hazard::Hazard;
-use super::installation::Installation;
-use super::object::ObjectId;
-use super::workload::Workload;
 use crate::deployment::DeployedCluster;
 
 /// The single binaries' claims, by the manifests.

@@ -396,8 +396,8 @@ fn planted_secrets_reach_no_output_and_no_link() {
 fn a_list_and_a_configuration_in_a_secret_are_read() {
     let secret = edit(CONFIG, &[("ConfigMap", "Secret"), ("\ndata:", "\nstringData:")]);
     let workloads = edit(&[READER, WRITER].concat(), &[("configMap: {name:", "secret: {secretName:")]);
-    let items = super::yaml::parse_documents(&(secret + &workloads)).unwrap();
-    let items: Vec<_> = items.iter().map(super::yaml::Node::to_yaml).collect();
+    let items = ringside_config::manifests::yaml::parse_documents(&(secret + &workloads)).unwrap();
+    let items: Vec<_> = items.iter().map(ringside_config::manifests::yaml::Node::to_yaml).collect();
     let list = format!("apiVersion: v1\nkind: List\nitems: [{}]\n", items.join(", "));
     assert_plan(&request(&list, &edit(&list, &[("one", "two")])), PlanVerdict::Safe, "one at a time");
 }

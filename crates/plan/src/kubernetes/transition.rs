@@ -3,19 +3,19 @@
 use std::collections::BTreeSet;
 
 use ringside_cluster::facts::Update;
+use ringside_config::manifests::installation::{Installation, proxies};
+use ringside_config::manifests::object::{ObjectId, hook_events, is_workload_kind};
+use ringside_config::manifests::settings::{is_risky_setting, locate_config};
+use ringside_config::manifests::workload::{Replicas, UpdateStrategy, Workload, has_frontend};
+use ringside_config::manifests::yaml::Node;
 use ringside_config::{ConfigChange, ConfigValue};
 use ringside_engine::sim::Target;
 
 use super::changes::{config_changes, have_same_content, object_changes};
 use super::hazard::{Hazard, Question, UnknownRing};
-use super::installation::Installation;
-use super::object::{ObjectId, hook_events, is_workload_kind};
 use super::refusals::{adds_claim, find_refusal, orphaning_command, triggers_recreate_job};
-use super::settings::{is_risky_setting, locate_config};
 use super::storage::deleted_claim;
 use super::validation::check_object;
-use super::workload::{Replicas, UpdateStrategy, Workload, has_frontend};
-use super::yaml::Node;
 use crate::deployment::RING_KEYS;
 
 /// The kinds that neither restart a pod nor carry a push or a query, and those that are read elsewhere.
@@ -138,18 +138,6 @@ impl Transition {
             matches!(hazard, Hazard::ChunksInPod { .. } | Hazard::ClaimDeleted { has_chunks: true, .. })
         })
     }
-}
-
-/// The proxies that may stand before Loki, such as the chart's gateway.
-pub(super) fn proxies(installation: &Installation) -> Vec<&Workload> {
-    const IMAGES: [&str; 5] = ["nginx", "envoy", "haproxy", "caddy", "gateway"];
-
-    let is_proxy = |workload: &&Workload| {
-        workload.loki.is_none()
-            && workload.pod_count() > 0
-            && workload.images.iter().any(|image| IMAGES.iter().any(|name| image.contains(name)))
-    };
-    installation.workloads.values().filter(is_proxy).collect()
 }
 
 impl<'a> Sides<'a> {
@@ -310,7 +298,13 @@ impl<'a> Sides<'a> {
         let zone = |set| self.new.setting_of(set, "ingester.lifecycler.availability_zone");
         let hides_zones = awareness.len() > 1 && !is_migrating
             || awareness.contains(&true) && self.new.ingesters().any(|set| zone(set) == unknown);
-        let problem = self.new.ring_problem.as_ref().or(self.old.ring_problem.as_ref()).cloned();
+        let problem = self
+            .new
+            .ring_problem
+            .as_ref()
+            .or(self.old.ring_problem.as_ref())
+            .cloned()
+            .map(UnknownRing::Settings);
         problem.or(variable.map(UnknownRing::Variable)).or(hides_zones.then_some(UnknownRing::UnknownZones))
     }
 

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use ringside_config::manifests::object::ObjectId;
+use ringside_config::manifests::workload::read_volumes;
+use ringside_config::manifests::yaml::Node;
 use ringside_config::{ChartValues, ConfigChange};
 
 use super::hazard::{Flaw, Hazard};
-use super::object::ObjectId;
-use super::workload::read_volumes;
-use super::yaml::Node;
 
 const RESOURCES: [&str; 3] = ["memory", "cpu", "ephemeral-storage"];
 

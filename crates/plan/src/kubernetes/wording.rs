@@ -1,11 +1,12 @@
 //! Words the hazards of a transition.
 
 use ringside_config::AUTO_DELETE_KEY;
+use ringside_config::manifests::installation::RingProblem;
+use ringside_config::manifests::object::ObjectId;
 use ringside_engine::base::text::format_short_list;
 use ringside_engine::sim::Target;
 
 use super::hazard::{Flaw, Hazard, Question, Refusal, UnknownRing};
-use super::object::ObjectId;
 use super::transition::Transition;
 use crate::concerns::{Concern, OPERATOR_CRDS_KEY, describe_removal, open_question, regression};
 use crate::step::Step;
@@ -170,12 +171,12 @@ fn describe_flaw(flaw: Flaw) -> String {
 /// Words a question that leaves the ring itself unknown.
 fn describe_unknown_ring(question: &UnknownRing) -> Concern {
     match question {
-        UnknownRing::UnreadableConfig(id) => open_question(
+        UnknownRing::Settings(RingProblem::UnreadableConfig(id)) => open_question(
             "unread-config",
             format!("the configuration of {id} isn’t in the manifests, or can’t be read"),
             "Add the ConfigMap or Secret that holds the file of -config.file to both sides.",
         ),
-        UnknownRing::SeveralRings(first, second) => open_question(
+        UnknownRing::Settings(RingProblem::SeveralRings(first, second)) => open_question(
             "several-rings",
             format!("{first} and {second} don’t share one ring’s settings"),
             "They differ in their namespace, or in the ring’s store, label, members, replication factor or timeout. \

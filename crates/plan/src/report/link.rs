@@ -1,12 +1,12 @@
 //! Encodes a plan request as a link, with secrets redacted.
 
+use ringside_config::manifests::object::mentions_workload;
 use ringside_config::setup::read_layers;
 use ringside_config::{diff_configs, examine_without_fixes, redact_changed_config};
 use ringside_simulator::share::{LinkError, MAX_LINK_BYTES, pack, unpack};
 use serde_json::Value;
 
 use crate::PlanRequest;
-use crate::kubernetes::object::mentions_workload;
 
 impl PlanRequest {
     /// Encodes the request as the fragment of a URL, after the `#`. `None` if the link would be too long, or

@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 
 use ringside_cluster::version::Version;
+use ringside_config::manifests::settings::is_risky_setting;
 use ringside_config::{CHART_KEY, ChartValues, ConfigChange, ConfigFlavour, DeploymentMode, known_component};
 use ringside_engine::sim::Target;
 
 use super::facts::{AUTOSCALERS, Effect, FACTS, IMAGE_TAG_KEY, Layout, SWITCHES, key_and_sections};
 use crate::deployment::DeployedCluster;
-use crate::kubernetes::settings::is_risky_setting;
 
 /// The keys that the chart either copies into a pod template or ignores.
 const POD_FIELDS: [&str; 8] = [

@@ -7,6 +7,7 @@ use ringside_cluster::endpoints::ring::RingPage;
 use ringside_cluster::facts::{
     ClusterFacts, Fact, FindingWords, InstallMethod, Outline, OutlineInstaller, Reason,
 };
+use ringside_config::manifests::description::read_manifests;
 use ringside_config::outline::{parse_chart, read_outline};
 use ringside_config::release::grouping::Part;
 use ringside_config::setup::{LayersError, SetupFile, read_layers, read_setup};
@@ -16,7 +17,6 @@ use ringside_engine::base::text::{
 };
 use ringside_engine::base::time::WallTime;
 use ringside_engine::internal::CollectTree;
-use ringside_plan::kubernetes::description::read_manifests;
 use serde_json::{Map, Value, json};
 
 use super::Settings;

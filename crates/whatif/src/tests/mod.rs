@@ -2,7 +2,6 @@
 
 mod agreement;
 mod links;
-mod plan;
 mod snapshots;
 mod spread;
 mod zones;

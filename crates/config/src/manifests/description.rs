@@ -6,21 +6,18 @@ use ringside_cluster::facts::{
     Recovery, StoppingFinding, Unmounted, Update, Wal, probe_limit_secs,
 };
 use ringside_cluster::version::Version;
-use ringside_config::examine::examine_without_fixes;
-use ringside_config::{ConfigReport, ConfigValue, EffectiveValue, RETIRED_CHARTS, ValueOrigin};
 use ringside_engine::base::go::duration;
 use ringside_engine::sim::{StoreKind, Target};
 use serde_json::json;
 
-use super::hazard::UnknownRing;
-use super::installation::{IMAGE_CONFIG_NAME, Installation, read_installations};
+use super::installation::{IMAGE_CONFIG_NAME, Installation, RingProblem, proxies, read_installations};
 use super::object::{ObjectId, file_content, mentions_workload};
-use super::transition::proxies;
+use super::settings::{HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, STORE_KEY, ZONE_AWARENESS_KEY};
 use super::workload::{Replicas, UpdateStrategy, Workload, read_volumes};
 use super::yaml::Node;
-use crate::deployment::{
-    HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, REPLICATION_FACTOR_KEY, STORE_KEY, ZONE_AWARENESS_KEY,
-};
+use crate::FACTOR_KEY;
+use crate::examine::examine_without_fixes;
+use crate::{ConfigReport, ConfigValue, EffectiveValue, RETIRED_CHARTS, ValueOrigin};
 
 /// Takes names and texts. One that has no manifests may be Loki's configuration, from which Kustomize makes a ConfigMap.
 /// `None` unless they run ingesters whose configuration is there.
@@ -87,7 +84,7 @@ fn from_report<T>(report: &ConfigReport, key: &str, convert: fn(&ConfigValue) ->
 
 impl Installation {
     /// `report` is that of the ingesters. Where their workloads differ, the worst counts.
-    pub(super) fn describe(&self, report: &ConfigReport) -> Option<ClusterFacts> {
+    pub fn describe(&self, report: &ConfigReport) -> Option<ClusterFacts> {
         let main = self.ingesters().next()?;
         let secs = |value: &ConfigValue| value.as_duration()?.as_secs().try_into().ok();
         let parse_secs = |text: &str| duration::parse(text).ok()?.as_secs().try_into().ok();
@@ -115,9 +112,7 @@ impl Installation {
             other_pods: OTHER_TARGETS.map(|target| {
                 count_pods(self.running(|_| true).filter(move |it| it.main_target() == Some(target)))
             }),
-            replication_factor: from_report(report, REPLICATION_FACTOR_KEY, |it| {
-                it.as_int()?.try_into().ok()
-            }),
+            replication_factor: from_report(report, FACTOR_KEY, |it| it.as_int()?.try_into().ok()),
             ring_store: from_report(report, STORE_KEY, |it| StoreKind::named(it.as_text()?)),
             durability: self.durability(main, report),
             unmounted: stated(self.unmounted(main)),
@@ -160,7 +155,7 @@ impl Installation {
             ..ClusterFacts::BLANK
         };
         if facts.replication_factor.known().is_none() {
-            facts.replication_factor = unreadable(REPLICATION_FACTOR_KEY, vec![1, 2, 3]);
+            facts.replication_factor = unreadable(FACTOR_KEY, vec![1, 2, 3]);
         }
         if self.plain_update() == Update::Operator {
             facts.zone_percent = stated(self.ingesters().map(percent).max().unwrap_or(0).clamp(1, 100));
@@ -179,7 +174,7 @@ impl Installation {
     }
 
     /// Such a hook makes an ingester flush and leave the ring.
-    pub(super) fn has_shutdown_hook(&self) -> bool {
+    pub fn has_shutdown_hook(&self) -> bool {
         self.ingesters().flat_map(|set| &set.loki).all(|loki| loki.has_shutdown_hook)
     }
 
@@ -188,14 +183,14 @@ impl Installation {
     }
 
     /// A field of the ingesters' workloads, with the line that sets it.
-    pub(super) fn field(&self, path: &str, value: ConfigValue) -> EffectiveValue {
+    pub fn field(&self, path: &str, value: ConfigValue) -> EffectiveValue {
         let line = self.ingesters().map(|set| self.object(&set.id).at(path).line).find(|line| *line > 0);
         let origin = line.map_or(ValueOrigin::Default, |line| ValueOrigin::Given { line });
         EffectiveValue { key: path.to_owned(), value, origin, note: String::new() }
     }
 
     /// The ingesters' settings. It has no fixes, which would quote the file.
-    pub(super) fn to_report(&self) -> ConfigReport {
+    pub fn to_report(&self) -> ConfigReport {
         let mut report = self.report.clone();
         report.findings.iter_mut().for_each(|finding| finding.fix = None);
         // Zone awareness is a setting of the ring's clients, and the chart only gives it to them.
@@ -214,7 +209,7 @@ impl Installation {
     }
 
     /// Leaves out partitions and limits.
-    pub(super) fn plain_update(&self) -> Update {
+    pub fn plain_update(&self) -> Update {
         let group = |set: &Workload| self.object(&set.id).at("metadata.labels.rollout-group").text();
         let groups = || self.ingesters().filter(|set| set.zone().is_some()).map(group);
         let is_on_delete = self.ingesters().all(|set| set.strategy == UpdateStrategy::OnDelete);
@@ -259,7 +254,7 @@ impl Installation {
         }
     }
 
-    pub(super) fn mode(&self) -> Mode {
+    pub fn mode(&self) -> Mode {
         let is_all = |target| self.ingesters().all(|set| set.main_target() == Some(target));
         if is_all(Target::All) {
             Mode::SingleBinary
@@ -430,7 +425,7 @@ impl Installation {
         Some(outline)
     }
 
-    pub(super) fn claim_deletion(&self, set: &Workload) -> ClaimDeletion {
+    pub fn claim_deletion(&self, set: &Workload) -> ClaimDeletion {
         let spec = self.object(&set.id).get("spec");
         let has_claims = !spec.get("volumeClaimTemplates").items().is_empty();
         let deletes =
@@ -474,8 +469,8 @@ impl Installation {
             .then(|| "the patches of a kustomization".to_owned());
         let repeated = self.repeated.as_ref().map(|id| format!("a second manifest of the {id}"));
         let ring = self.ring_problem.as_ref().map(|problem| match problem {
-            UnknownRing::SeveralRings(_, other) => format!("the {other}, which has another ring"),
-            _ => "the configuration of some pods".to_owned(),
+            RingProblem::SeveralRings(_, other) => format!("the {other}, which has another ring"),
+            RingProblem::UnreadableConfig(_) => "the configuration of some pods".to_owned(),
         });
         [patches, repeated, ring].into_iter().flatten().collect()
     }
@@ -486,7 +481,7 @@ impl Installation {
         Some(StoppingFinding { rule: "PODS-NONE".to_owned(), words: FindingWords { what, explanation } })
     }
 
-    pub(crate) fn describe_missing_role(&self) -> Option<&'static str> {
+    pub fn describe_missing_role(&self) -> Option<&'static str> {
         if self.is_scaled_to_zero(Target::has_distributor) {
             Some("No pod takes pushes.")
         } else {

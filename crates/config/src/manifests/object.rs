@@ -5,26 +5,26 @@ use std::fmt;
 
 use base64::Engine as _;
 use ringside_cluster::platform::safe_name_or;
-use ringside_config::ConfigError;
 
 use super::yaml::{Node, parse_until};
+use crate::ConfigError;
 
 /// What makes two manifests describe the same object.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct ObjectId {
-    pub(super) name: String,
-    pub(super) kind: String,
-    pub(super) namespace: String,
+pub struct ObjectId {
+    pub name: String,
+    pub kind: String,
+    pub namespace: String,
 }
 
 impl ObjectId {
     /// Another object in the same namespace.
-    pub(super) fn sibling(&self, kind: &str, name: &str) -> Self {
+    pub fn sibling(&self, kind: &str, name: &str) -> Self {
         Self { name: name.to_owned(), kind: kind.to_owned(), namespace: self.namespace.clone() }
     }
 
     /// The name, or a placeholder if it isn't safe to print in a command.
-    pub(super) fn safe_name(&self) -> &str {
+    pub fn safe_name(&self) -> &str {
         safe_name_or(&self.name, "NAME")
     }
 }
@@ -36,14 +36,14 @@ impl fmt::Display for ObjectId {
     }
 }
 
-pub(super) type Objects = BTreeMap<ObjectId, Node>;
+pub type Objects = BTreeMap<ObjectId, Node>;
 
-pub(super) fn is_workload_kind(kind: &str) -> bool {
+pub fn is_workload_kind(kind: &str) -> bool {
     matches!(kind, "StatefulSet" | "Deployment" | "DaemonSet")
 }
 
 /// Whether `text` may hold a workload. This spares values files a parser that doesn't know templates.
-pub(crate) fn mentions_workload(text: &str) -> bool {
+pub fn mentions_workload(text: &str) -> bool {
     let is_sign = |line: &str| {
         line.starts_with("apiVersion:") && line.contains("apps/v1") || line.trim_end() == "kind: List"
     };
@@ -52,7 +52,7 @@ pub(crate) fn mentions_workload(text: &str) -> bool {
 
 /// Parses a stream of manifests, and unpacks its `List`s. `None` as soon as there are more than
 /// `max_workloads`.
-pub(super) fn parse_manifests(text: &str, max_workloads: usize) -> Result<Option<Vec<Node>>, ConfigError> {
+pub fn parse_manifests(text: &str, max_workloads: usize) -> Result<Option<Vec<Node>>, ConfigError> {
     let mut workload_count = 0;
     let documents = parse_until(&without_helm_output(text), &mut |entries| {
         // A reference to a workload also has its kind, but no metadata.
@@ -82,14 +82,14 @@ fn without_helm_output(text: &str) -> String {
 }
 
 /// The namespace of the first workload that names one.
-pub(super) fn first_namespace(documents: &[Node]) -> Option<String> {
+pub fn first_namespace(documents: &[Node]) -> Option<String> {
     let workloads = documents.iter().filter(|document| is_workload_kind(document.text_at("kind")));
     workloads.filter_map(|document| document.at("metadata.namespace").text()).next().map(str::to_owned)
 }
 
 /// Indexes the documents, without what the API server adds to them. Documents that aren't objects get the kind
 /// `Document`. Also returns an object of which there are two different manifests.
-pub(super) fn index(documents: Vec<Node>, default_namespace: &str) -> (Objects, Option<ObjectId>) {
+pub fn index(documents: Vec<Node>, default_namespace: &str) -> (Objects, Option<ObjectId>) {
     let mut objects = Objects::new();
     let mut unnamed_count = 0;
     let mut repeated = None;
@@ -118,14 +118,14 @@ pub(super) fn index(documents: Vec<Node>, default_namespace: &str) -> (Objects, 
 }
 
 /// The events at which Helm or Argo CD runs this object as a hook; empty for an ordinary object.
-pub(super) fn hook_events(object: &Node) -> &str {
+pub fn hook_events(object: &Node) -> &str {
     let annotations = object.at("metadata.annotations");
     let mut values = ["helm.sh/hook", "argocd.argoproj.io/hook"].into_iter();
     values.find_map(|key| annotations.get(key).text()).unwrap_or_default()
 }
 
 /// The text of one key of a ConfigMap or Secret, and the node that holds it.
-pub(super) fn file_content<'a>(id: &ObjectId, object: &'a Node, key: &str) -> Option<(String, &'a Node)> {
+pub fn file_content<'a>(id: &ObjectId, object: &'a Node, key: &str) -> Option<(String, &'a Node)> {
     let (plain, data) = (object.get("stringData").get(key), object.get("data").get(key));
     match (plain.text(), data.text()) {
         (Some(text), _) => Some((text.to_owned(), plain)),

@@ -10,31 +10,31 @@ use super::object::ObjectId;
 use super::yaml::Node;
 
 /// The zone that the chart gives to ingesters that aren't spread over zones.
-pub(super) const DEFAULT_ZONE: &str = "zone-default";
+pub const DEFAULT_ZONE: &str = "zone-default";
 
-pub(super) type Labels = BTreeMap<String, String>;
+pub type Labels = BTreeMap<String, String>;
 
 #[derive(Debug, Clone)]
-pub(super) struct Workload {
-    pub(super) id: ObjectId,
+pub struct Workload {
+    pub id: ObjectId,
     /// The labels of its pods.
-    pub(super) labels: Labels,
-    pub(super) replicas: Replicas,
-    pub(super) autoscaler: Option<Autoscaler>,
-    pub(super) strategy: UpdateStrategy,
-    pub(super) grace_seconds: u64,
+    pub labels: Labels,
+    pub replicas: Replicas,
+    pub autoscaler: Option<Autoscaler>,
+    pub strategy: UpdateStrategy,
+    pub grace_seconds: u64,
     /// How many pods the rollout operator restarts at once; `None` if the pods are in no rollout group.
-    pub(super) operator_batch: Option<usize>,
+    pub operator_batch: Option<usize>,
     /// The last part of each container's image repository, such as `memcached`.
-    pub(super) images: BTreeSet<String>,
+    pub images: BTreeSet<String>,
     /// The ConfigMaps, Secrets, claims and the ServiceAccount that its pods need.
-    pub(super) references: BTreeSet<ObjectId>,
-    pub(super) loki: Option<LokiContainer>,
+    pub references: BTreeSet<ObjectId>,
+    pub loki: Option<LokiContainer>,
 }
 
 /// `spec.replicas`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Replicas {
+pub enum Replicas {
     Fixed(usize),
     /// Left to an autoscaler, or to the default of 1.
     Unset,
@@ -43,13 +43,13 @@ pub(super) enum Replicas {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Autoscaler {
-    pub(super) min: usize,
-    pub(super) max: usize,
+pub struct Autoscaler {
+    pub min: usize,
+    pub max: usize,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum UpdateStrategy {
+pub enum UpdateStrategy {
     /// `at_once` pods are unavailable at a time. The pods with ordinals below `partition` aren't updated.
     Rolling {
         at_once: usize,
@@ -61,22 +61,22 @@ pub(super) enum UpdateStrategy {
 
 /// The container that runs Loki.
 #[derive(Debug, Clone, Default)]
-pub(super) struct LokiContainer {
+pub struct LokiContainer {
     /// Its flags, without the leading dashes.
-    pub(super) flags: BTreeMap<String, String>,
+    pub flags: BTreeMap<String, String>,
     /// The known values of `-target`. Others, such as `bloom-gateway`, play no part in pushes and queries.
-    pub(super) targets: Vec<Target>,
-    pub(super) version: Option<(u32, u32)>,
+    pub targets: Vec<Target>,
+    pub version: Option<(u32, u32)>,
     /// Whether a `preStop` hook makes the ingester flush and leave the ring.
-    pub(super) has_shutdown_hook: bool,
+    pub has_shutdown_hook: bool,
     /// The pod's volumes by name. A claim template is only there with its name.
     volumes: BTreeMap<String, Node>,
     /// `None` for an excerpt.
-    pub(super) container: Option<Node>,
+    pub container: Option<Node>,
 }
 
 impl Workload {
-    pub(super) fn read(id: &ObjectId, object: &Node, autoscaler: Option<Autoscaler>) -> Self {
+    pub fn read(id: &ObjectId, object: &Node, autoscaler: Option<Autoscaler>) -> Self {
         let (spec, pod) = (object.get("spec"), object.at("spec.template.spec"));
         let replicas = match spec.get("replicas") {
             _ if id.kind == "DaemonSet" => Replicas::Unknown,
@@ -109,7 +109,7 @@ impl Workload {
     }
 
     /// The number of pods. With an autoscaler, it is the fewest that there may be.
-    pub(super) fn pod_count(&self) -> usize {
+    pub fn pod_count(&self) -> usize {
         match (self.replicas, self.autoscaler) {
             // An autoscaler leaves a workload without pods alone.
             (Replicas::Fixed(0), _) => 0,
@@ -120,27 +120,27 @@ impl Workload {
     }
 
     /// The most pods that there may be.
-    pub(super) fn max_pod_count(&self) -> usize {
+    pub fn max_pod_count(&self) -> usize {
         self.autoscaler.filter(|_| self.pod_count() > 0).map_or(self.pod_count(), |autoscaler| autoscaler.max)
     }
 
     /// Whether it has pods, and one of their targets satisfies `is_wanted`.
-    pub(super) fn runs(&self, is_wanted: impl Fn(Target) -> bool) -> bool {
+    pub fn runs(&self, is_wanted: impl Fn(Target) -> bool) -> bool {
         self.pod_count() > 0
             && self.loki.iter().flat_map(|loki| &loki.targets).any(|target| is_wanted(*target))
     }
 
-    pub(super) fn flag(&self, name: &str) -> Option<&str> {
+    pub fn flag(&self, name: &str) -> Option<&str> {
         self.loki.as_ref()?.flags.get(name).map(String::as_str)
     }
 
     /// The ingester's zone, if a flag names one.
-    pub(super) fn zone(&self) -> Option<&str> {
+    pub fn zone(&self) -> Option<&str> {
         self.flag("ingester.availability-zone").filter(|zone| !zone.is_empty() && *zone != DEFAULT_ZONE)
     }
 
     /// The one target that stands for the workload in a simulation.
-    pub(super) fn main_target(&self) -> Option<Target> {
+    pub fn main_target(&self) -> Option<Target> {
         let targets = &self.loki.as_ref()?.targets;
         let roles = [Target::has_ingester, Target::has_distributor, Target::has_querier];
         match roles.map(|has_role| targets.iter().copied().any(has_role)) {
@@ -152,7 +152,7 @@ impl Workload {
     }
 
     /// How many of its pods are down at once when its template changes, without the rollout operator.
-    pub(super) fn down_at_once(&self) -> usize {
+    pub fn down_at_once(&self) -> usize {
         match self.strategy {
             UpdateStrategy::Rolling { at_once, partition } => {
                 at_once.min(self.pod_count().saturating_sub(partition))
@@ -235,25 +235,25 @@ impl LokiContainer {
         Some((volume, if rest.is_empty() { mount.text_at("subPath") } else { rest }))
     }
 
-    pub(super) fn is_read_only_at(&self, path: &str) -> bool {
+    pub fn is_read_only_at(&self, path: &str) -> bool {
         let has_read_only_root =
             |container: &Node| container.text_at("securityContext.readOnlyRootFilesystem") == "true";
         self.container.as_ref().is_some_and(has_read_only_root) && self.volume_of(path).is_none()
     }
 
     /// Whether Loki writes `path` among the container's own files.
-    pub(super) fn is_unmounted_at(&self, path: &str) -> bool {
+    pub fn is_unmounted_at(&self, path: &str) -> bool {
         let is_mounted = self.mount_paths().any(|mount| Path::new(path).starts_with(mount));
         self.container.is_some() && !is_mounted && !self.is_read_only_at(path)
     }
 
-    pub(super) fn mount_paths(&self) -> impl Iterator<Item = &str> {
+    pub fn mount_paths(&self) -> impl Iterator<Item = &str> {
         let mounts = self.container.iter().flat_map(|container| container.get("volumeMounts").items());
         mounts.filter_map(|mount| mount.get("mountPath").text())
     }
 
     /// The objects and keys that may provide the file at `path`.
-    pub(super) fn file_sources(&self, id: &ObjectId, path: &str) -> Option<Vec<(ObjectId, String)>> {
+    pub fn file_sources(&self, id: &ObjectId, path: &str) -> Option<Vec<(ObjectId, String)>> {
         let (volume, file) = self.volume_of(path)?;
         let with_key = |(id, source): (ObjectId, &Node)| {
             let renamed = source.get("items").items().iter().find(|item| item.text_at("path") == file);
@@ -263,7 +263,7 @@ impl LokiContainer {
     }
 
     /// Identifies the volume that keeps `path` when the pod is deleted; `None` if there is none.
-    pub(super) fn persistent_volume(&self, path: &str) -> Option<&Node> {
+    pub fn persistent_volume(&self, path: &str) -> Option<&Node> {
         let (volume, _) = self.volume_of(path)?;
         match volume.entries().find(|(key, _)| *key != "name") {
             None => volume.text().map(|_| volume),
@@ -287,7 +287,7 @@ fn image_name(container: &Node) -> &str {
 }
 
 /// The words of a container's command and arguments. A shell's `-c` has several in one argument.
-pub(super) fn command_words(container: &Node) -> impl Iterator<Item = &str> {
+pub fn command_words(container: &Node) -> impl Iterator<Item = &str> {
     let arguments = container.get("command").items().iter().chain(container.get("args").items());
     arguments.filter_map(Node::text).flat_map(str::split_whitespace)
 }
@@ -305,7 +305,7 @@ fn read_flags(container: &Node) -> BTreeMap<String, String> {
     flags
 }
 
-pub(super) fn read_labels(node: &Node) -> Labels {
+pub fn read_labels(node: &Node) -> Labels {
     node.entries()
         .map(|(key, value)| (key.to_owned(), value.text().unwrap_or_default().to_owned()))
         .collect_tree()
@@ -340,12 +340,12 @@ fn read_references(id: &ObjectId, pod: &Node) -> BTreeSet<ObjectId> {
     named.chain(volumes.iter().flat_map(|volume| file_objects(id, volume)).map(|(id, _)| id)).collect_tree()
 }
 
-pub(super) fn read_volumes(spec: &Node) -> impl Iterator<Item = (&str, &Node)> {
+pub fn read_volumes(spec: &Node) -> impl Iterator<Item = (&str, &Node)> {
     let claims = spec.get("volumeClaimTemplates").items().iter().map(|claim| claim.at("metadata.name"));
     let volumes = spec.at("template.spec.volumes").items().iter().chain(claims);
     volumes.map(|volume| (volume.text().unwrap_or(volume.text_at("name")), volume))
 }
 
-pub(super) fn has_frontend(target: Target) -> bool {
+pub fn has_frontend(target: Target) -> bool {
     matches!(target, Target::All | Target::Read | Target::QueryFrontend)
 }

@@ -3,29 +3,28 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use ringside_config::{ConfigError, ConfigReport, ConfigValue, config_of_image};
+use ringside_cluster::platform::safe_name_or;
 use ringside_engine::base::text::plural_without_separators;
 use ringside_engine::internal::CollectTree;
 use ringside_engine::internal::sort;
-use ringside_engine::sim::Target;
+use ringside_engine::sim::{PodGroup, Target};
 use serde_json::json;
 
-use super::hazard::UnknownRing;
 use super::object::{self, ObjectId, Objects};
-use super::settings::{ConfigFile, FileId, apply_flags, locate_config, unknown_report};
-use super::workload::{Autoscaler, Labels, Workload, read_labels};
+use super::settings::{ConfigFile, FileId, ZONE_AWARENESS_KEY, apply_flags, locate_config, unknown_report};
+use super::workload::{Autoscaler, DEFAULT_ZONE, Labels, Workload, read_labels};
 use super::yaml::{Node, parse_documents};
-use crate::PlanError;
+use crate::{ConfigError, ConfigReport, ConfigValue, config_of_image};
 
 /// The maximum size of one side's manifests, in bytes.
 pub const MAX_MANIFEST_BYTES: usize = 32 << 20;
 /// Every Service is matched against every workload, so one of the two numbers must be bounded.
-const MAX_WORKLOADS: usize = 2_000;
+pub const MAX_WORKLOADS: usize = 2_000;
 /// More workloads than this don't share one ring in any real installation.
 const MAX_RING_WORKLOADS: usize = 32;
 
 /// No real object can have this name.
-pub(super) const IMAGE_CONFIG_NAME: &str = "the image";
+pub const IMAGE_CONFIG_NAME: &str = "the image";
 
 /// The settings on which all processes of one ring must agree.
 const SHARED_KEYS: [&str; 4] = [
@@ -36,32 +35,53 @@ const SHARED_KEYS: [&str; 4] = [
 ];
 
 #[derive(Debug)]
-pub(crate) struct Installation {
-    pub(super) objects: Objects,
+pub struct Installation {
+    pub objects: Objects,
     /// An object of which there are two different manifests.
-    pub(super) repeated: Option<ObjectId>,
-    pub(super) workloads: BTreeMap<ObjectId, Workload>,
-    pub(super) services: BTreeMap<ObjectId, Service>,
+    pub repeated: Option<ObjectId>,
+    pub workloads: BTreeMap<ObjectId, Workload>,
+    pub services: BTreeMap<ObjectId, Service>,
     /// The ingesters' configuration; `None` if it isn't in the manifests or can't be read.
-    pub(super) config: Option<(FileId, ConfigFile)>,
+    pub config: Option<(FileId, ConfigFile)>,
     /// The ingesters' settings: their configuration, overridden by their flags.
-    pub(super) report: ConfigReport,
+    pub report: ConfigReport,
     /// The same for each workload that uses the ring.
     ring_reports: BTreeMap<ObjectId, ConfigReport>,
-    pub(super) ring_problem: Option<UnknownRing>,
+    pub ring_problem: Option<RingProblem>,
 }
 
 #[derive(Debug, Clone)]
-pub(super) struct Service {
-    pub(super) selector: Labels,
-    pub(super) is_headless: bool,
-    pub(super) publishes_unready: bool,
+pub struct Service {
+    pub selector: Labels,
+    pub is_headless: bool,
+    pub publishes_unready: bool,
     /// The workloads with pods that it selects.
-    pub(super) backends: Vec<ObjectId>,
+    pub backends: Vec<ObjectId>,
+}
+
+/// Why the workloads don't make one known ring.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum RingProblem {
+    UnreadableConfig(ObjectId),
+    /// Two workloads belong to different installations, or disagree about the ring.
+    SeveralRings(ObjectId, ObjectId),
+}
+
+#[derive(Debug)]
+pub enum ManifestError {
+    Old(ConfigError),
+    New(ConfigError),
+    /// On the side with this name.
+    TooManyWorkloads(&'static str),
+    /// Only one side has manifests.
+    Kinds {
+        old: String,
+        new: String,
+    },
 }
 
 impl Service {
-    pub(super) fn selects(&self, workload: &Workload) -> bool {
+    pub fn selects(&self, workload: &Workload) -> bool {
         !self.selector.is_empty()
             && self.selector.iter().all(|(key, value)| workload.labels.get(key) == Some(value))
     }
@@ -69,20 +89,20 @@ impl Service {
 
 /// Reads the installations before and after a change; `None` unless one of the texts runs Loki in a workload.
 /// An empty old text gives no old installation.
-pub(crate) fn read_installations(
+pub fn read_installations(
     old: &str,
     new: &str,
-) -> Result<Option<(Option<Installation>, Installation)>, PlanError> {
+) -> Result<Option<(Option<Installation>, Installation)>, ManifestError> {
     // The chart always renders this Service, so nothing was left out, even if no pod runs Loki.
     let is_whole =
         new.lines().any(|line| line.starts_with("# Source: ") && line.ends_with("/service-memberlist.yaml"));
     if !is_whole && !object::mentions_workload(old) && !object::mentions_workload(new) {
         return Ok(None);
     }
-    let old_documents = object::parse_manifests(old, MAX_WORKLOADS).map_err(PlanError::Old)?;
-    let old_documents = old_documents.ok_or_else(|| too_many_workloads("old"))?;
-    let new_documents = object::parse_manifests(new, MAX_WORKLOADS).map_err(PlanError::New)?;
-    let new_documents = new_documents.ok_or_else(|| too_many_workloads("new"))?;
+    let old_documents = object::parse_manifests(old, MAX_WORKLOADS).map_err(ManifestError::Old)?;
+    let old_documents = old_documents.ok_or(ManifestError::TooManyWorkloads("old"))?;
+    let new_documents = object::parse_manifests(new, MAX_WORKLOADS).map_err(ManifestError::New)?;
+    let new_documents = new_documents.ok_or(ManifestError::TooManyWorkloads("new"))?;
     // An object without a namespace lands in that of the release.
     let namespaces = [&old_documents, &new_documents].map(|documents| object::first_namespace(documents));
     let index = |documents, own: usize| {
@@ -91,7 +111,7 @@ pub(crate) fn read_installations(
     };
     let before = Installation::new(index(old_documents, 0), "old")?;
     let after = Installation::new(index(new_documents, 1), "new")?;
-    let kinds = |old: &str, new: &str| PlanError::Kinds { old: old.to_owned(), new: new.to_owned() };
+    let kinds = |old: &str, new: &str| ManifestError::Kinds { old: old.to_owned(), new: new.to_owned() };
     let (manifests, other) = ("a set of Kubernetes manifests that runs Loki", "something else");
     match (before.runs_loki(), after.runs_loki() || is_whole) {
         (false, false) => Ok(None),
@@ -104,12 +124,11 @@ pub(crate) fn read_installations(
     }
 }
 
-fn too_many_workloads(side: &'static str) -> PlanError {
-    PlanError::above_limit(side, &format!("{MAX_WORKLOADS} workloads"))
-}
-
 impl Installation {
-    fn new((objects, repeated): (Objects, Option<ObjectId>), side: &'static str) -> Result<Self, PlanError> {
+    fn new(
+        (objects, repeated): (Objects, Option<ObjectId>),
+        side: &'static str,
+    ) -> Result<Self, ManifestError> {
         let autoscalers: BTreeMap<_, _> = objects.iter().filter_map(read_autoscaler).collect_tree();
         let workloads = objects.iter().filter(|(id, _)| object::is_workload_kind(&id.kind));
         let workloads: BTreeMap<_, _> = workloads
@@ -117,7 +136,7 @@ impl Installation {
             .collect_tree();
         // The parser's count misses aliases, and workloads without metadata.
         if workloads.len() > MAX_WORKLOADS {
-            return Err(too_many_workloads(side));
+            return Err(ManifestError::TooManyWorkloads(side));
         }
         let services = objects.iter().filter(|(id, _)| id.kind == "Service");
         let services =
@@ -128,11 +147,11 @@ impl Installation {
             workloads,
             services,
             config: None,
-            report: unknown_report().map_err(PlanError::New)?,
+            report: unknown_report().map_err(ManifestError::New)?,
             ring_reports: BTreeMap::new(),
             ring_problem: None,
         };
-        installation.read_settings().map_err(PlanError::New)?;
+        installation.read_settings().map_err(ManifestError::New)?;
         Ok(installation)
     }
 
@@ -156,7 +175,7 @@ impl Installation {
                     files.entry(id.clone()).or_insert_with(|| ConfigFile::read(&id, &self.objects, version));
                 Some((id, file.clone()?))
             });
-            problems.extend(file.is_none().then(|| UnknownRing::UnreadableConfig(workload.id.clone())));
+            problems.extend(file.is_none().then(|| RingProblem::UnreadableConfig(workload.id.clone())));
             let report = file.as_ref().map(|(_, file)| apply_flags(file.report.clone(), workload));
             let report = report.map_or_else(unknown_report, Ok)?;
             if index == 0 {
@@ -164,7 +183,7 @@ impl Installation {
             } else if index + 1 == MAX_RING_WORKLOADS
                 || !share_ring((main, &self.report), (workload, &report))
             {
-                problems.push(UnknownRing::SeveralRings(main.id.clone(), workload.id.clone()));
+                problems.push(RingProblem::SeveralRings(main.id.clone(), workload.id.clone()));
             }
             self.ring_reports.insert(workload.id.clone(), report);
         }
@@ -173,7 +192,7 @@ impl Installation {
     }
 
     /// Gives the only workload the configuration in Grafana's image, unless a mount replaces that.
-    pub(super) fn use_config_of_image(&mut self) -> Option<()> {
+    pub fn use_config_of_image(&mut self) -> Option<()> {
         const PATH: &str = "/etc/loki/local-config.yaml";
 
         let [set] = self.running(|_| true).collect::<Vec<_>>()[..] else { return None };
@@ -204,40 +223,40 @@ impl Installation {
     }
 
     /// The workloads with pods of a target that satisfies `has_role`.
-    pub(super) fn running(&self, has_role: fn(Target) -> bool) -> impl Iterator<Item = &Workload> + Clone {
+    pub fn running(&self, has_role: fn(Target) -> bool) -> impl Iterator<Item = &Workload> + Clone {
         self.workloads.values().filter(move |workload| workload.runs(has_role))
     }
 
-    pub(super) fn has(&self, has_role: fn(Target) -> bool) -> bool {
+    pub fn has(&self, has_role: fn(Target) -> bool) -> bool {
         self.running(has_role).next().is_some()
     }
 
     /// Whether there are workloads for this role, but none of them has a pod.
-    pub(super) fn is_scaled_to_zero(&self, has_role: fn(Target) -> bool) -> bool {
+    pub fn is_scaled_to_zero(&self, has_role: fn(Target) -> bool) -> bool {
         !self.has(has_role) && self.workloads.values().filter_map(Workload::main_target).any(has_role)
     }
 
     /// Null if there is no such object.
-    pub(super) fn object(&self, id: &ObjectId) -> &Node {
+    pub fn object(&self, id: &ObjectId) -> &Node {
         self.objects.get(id).unwrap_or(Node::null())
     }
 
-    pub(super) fn ingesters(&self) -> impl Iterator<Item = &Workload> + Clone {
+    pub fn ingesters(&self) -> impl Iterator<Item = &Workload> + Clone {
         self.running(Target::has_ingester)
     }
 
     /// Whether the ingesters are spread over workloads in different zones.
-    pub(super) fn has_zones(&self) -> bool {
+    pub fn has_zones(&self) -> bool {
         self.ingesters().filter_map(Workload::zone).collect_tree::<BTreeSet<_>>().len() > 1
     }
 
     /// A value at a dotted path of the ingesters' configuration file.
-    pub(super) fn config_at(&self, path: &str) -> &Node {
+    pub fn config_at(&self, path: &str) -> &Node {
         self.config.as_ref().map_or(Node::null(), |(_, file)| file.root.at(path))
     }
 
     /// The Service with ingesters that `join_members` names.
-    pub(super) fn gossip_service(&self) -> Option<&Service> {
+    pub fn gossip_service(&self) -> Option<&Service> {
         let members = self.config_at("memberlist.join_members").items().iter().filter_map(Node::text);
         let names: BTreeSet<_> = members.flat_map(|member| member.split(['+', '.', ':'])).collect_tree();
         let mut named = self.services.iter().filter(|(id, _)| names.contains(&*id.name)).map(|(_, it)| it);
@@ -245,22 +264,22 @@ impl Installation {
     }
 
     /// Whether a boolean setting is on for some workload of a role, by its flag or else in the configuration.
-    pub(super) fn is_on(&self, has_role: fn(Target) -> bool, (flag, path): (&str, &str)) -> bool {
+    pub fn is_on(&self, has_role: fn(Target) -> bool, (flag, path): (&str, &str)) -> bool {
         let configured = self.config_at(path).text();
         self.running(has_role)
             .any(|pods| pods.flag(flag).or(configured).is_some_and(|value| value != "false"))
     }
 
-    pub(super) fn setting_of(&self, workload: &Workload, key: &str) -> Option<&ConfigValue> {
+    pub fn setting_of(&self, workload: &Workload, key: &str) -> Option<&ConfigValue> {
         self.ring_reports.get(&workload.id)?.value(key)
     }
 
     /// Identifies the volume that keeps the workload's WAL when a pod is deleted; `None` if there is none.
-    pub(super) fn wal_volume<'a>(&self, workload: &'a Workload) -> Option<&'a Node> {
+    pub fn wal_volume<'a>(&self, workload: &'a Workload) -> Option<&'a Node> {
         workload.loki.as_ref()?.persistent_volume(&self.wal_path(workload)?)
     }
 
-    pub(super) fn wal_path(&self, workload: &Workload) -> Option<String> {
+    pub fn wal_path(&self, workload: &Workload) -> Option<String> {
         let prefix = workload.flag("common.path-prefix").or(self.config_at("common.path_prefix").text());
         let under_prefix = || Some(format!("{}/wal", prefix?));
         let configured = workload.flag("ingester.wal-dir").or(self.config_at("ingester.wal.dir").text());
@@ -272,12 +291,12 @@ impl Installation {
     }
 
     /// Whether any chunks are on a pod's disk. A later period doesn't move them, and may not even have begun.
-    pub(super) fn uses_filesystem(&self) -> bool {
+    pub fn uses_filesystem(&self) -> bool {
         let periods = self.config_at("schema_config.configs").items();
         periods.iter().any(|period| period.text_at("object_store") == "filesystem")
     }
 
-    pub(super) fn chunk_folder(&self) -> Option<&str> {
+    pub fn chunk_folder(&self) -> Option<&str> {
         let paths = [
             "storage_config.filesystem.directory",
             "common.storage.filesystem.chunks_directory",
@@ -288,7 +307,7 @@ impl Installation {
     }
 
     /// Whether the workload keeps its chunks in a folder that is deleted with the pod.
-    pub(super) fn stores_chunks_in_pod(&self, workload: &Workload) -> bool {
+    pub fn stores_chunks_in_pod(&self, workload: &Workload) -> bool {
         let folder = self.chunk_folder();
         self.uses_filesystem()
             && folder
@@ -297,14 +316,43 @@ impl Installation {
     }
 
     /// Whether the rollout operator deletes this workload's pods.
-    pub(super) fn is_run_by_operator(&self, workload: &Workload) -> bool {
+    pub fn is_run_by_operator(&self, workload: &Workload) -> bool {
         let is_operator =
             |other: &Workload| other.pod_count() > 0 && other.images.contains("rollout-operator");
         workload.operator_batch.is_some() && self.workloads.values().any(is_operator)
     }
 
+    pub fn has_fixed_size(&self) -> bool {
+        self.ingesters().all(|set| set.pod_count() == set.max_pod_count())
+    }
+
+    pub fn publishes_unready_peers(&self) -> bool {
+        self.gossip_service().is_none_or(|service| service.publishes_unready)
+    }
+
+    pub fn is_zone_aware(&self, workload: &Workload) -> bool {
+        self.setting_of(workload, ZONE_AWARENESS_KEY) == Some(&ConfigValue::Bool(true))
+    }
+
+    /// A group for each workload that uses the ring.
+    pub fn pod_groups(&self) -> Vec<PodGroup> {
+        let has_zones = self.has_zones();
+        let clients = self.running(|target| target.has_distributor() || target.has_querier());
+        let mut groups: Vec<PodGroup> = Vec::new();
+        for workload in self.ingesters().chain(clients) {
+            let (name, count) = (workload.id.safe_name().to_owned(), workload.pod_count());
+            // Names only repeat across roles, and across namespaces or kinds, which is a hazard of its own.
+            let is_new = groups.iter().all(|other| other.name != name);
+            let Some(target) = workload.main_target().filter(|_| is_new) else { continue };
+            let zone = safe_name_or(workload.zone().unwrap_or(DEFAULT_ZONE), DEFAULT_ZONE);
+            let zones = (has_zones && target.has_ingester()).then(|| zone.to_owned()).into_iter().collect();
+            groups.push(PodGroup { name, target, count, zones, ..PodGroup::default() });
+        }
+        groups
+    }
+
     /// Such as `loki-18.11.0 · 41 objects`.
-    pub(crate) fn summary(&self) -> String {
+    pub fn summary(&self) -> String {
         let labels = self.ingesters().map(|set| self.object(&set.id).at("metadata.labels"));
         let is_plain = |text: &&str| {
             text.len() < 64 && text.chars().all(|c| c.is_ascii_alphanumeric() || "-._".contains(c))
@@ -315,10 +363,7 @@ impl Installation {
     }
 
     /// The first labels of all host names in the files that `workloads` mount, such as `loki-write`.
-    pub(super) fn names_mentioned_by<'a>(
-        &self,
-        workloads: impl Iterator<Item = &'a Workload>,
-    ) -> BTreeSet<String> {
+    pub fn names_mentioned_by<'a>(&self, workloads: impl Iterator<Item = &'a Workload>) -> BTreeSet<String> {
         let ids: BTreeSet<_> = workloads.flat_map(|workload| &workload.references).collect();
         let mut names = BTreeSet::new();
         for (id, object) in ids.into_iter().filter_map(|id| self.objects.get_key_value(id)) {
@@ -333,6 +378,18 @@ impl Installation {
         }
         names
     }
+}
+
+/// The proxies that may stand before Loki, such as the chart's gateway.
+pub fn proxies(installation: &Installation) -> Vec<&Workload> {
+    const IMAGES: [&str; 5] = ["nginx", "envoy", "haproxy", "caddy", "gateway"];
+
+    let is_proxy = |workload: &&Workload| {
+        workload.loki.is_none()
+            && workload.pod_count() > 0
+            && workload.images.iter().any(|image| IMAGES.iter().any(|name| image.contains(name)))
+    };
+    installation.workloads.values().filter(is_proxy).collect()
 }
 
 fn share_ring(first: (&Workload, &ConfigReport), second: (&Workload, &ConfigReport)) -> bool {

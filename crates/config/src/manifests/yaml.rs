@@ -6,7 +6,9 @@
 use std::collections::BTreeMap;
 
 use granit_parser::{Event, Options, Parser, ScalarStyle};
-use ringside_config::{ConfigError, MAX_DEPTH};
+
+use crate::release::installer::Yaml;
+use crate::{ConfigError, MAX_DEPTH};
 
 /// The maximum weight of all documents with their aliases expanded. A node weighs 1, plus 1 for every 16
 /// bytes of its text. 32 MiB of real manifests weigh about half of this.
@@ -14,9 +16,9 @@ const MAX_WEIGHT: usize = 8_000_000;
 
 /// A YAML value. Equality ignores lines, quoting and the order of keys.
 #[derive(Debug, Clone)]
-pub(super) struct Node {
+pub struct Node {
     /// The 1-based line on which the value starts.
-    pub(super) line: usize,
+    pub line: usize,
     content: Content,
 }
 
@@ -30,7 +32,7 @@ enum Content {
 }
 
 /// The entries of a mapping while it is being read.
-pub(super) type Entries = BTreeMap<String, Node>;
+pub type Entries = BTreeMap<String, Node>;
 
 fn index_of(entries: &[(String, Node)], key: &str) -> Option<usize> {
     entries.binary_search_by(|(other, _)| other.as_str().cmp(key)).ok()
@@ -51,12 +53,12 @@ impl PartialEq for Node {
 }
 
 impl Node {
-    pub(super) fn null() -> &'static Self {
+    pub fn null() -> &'static Self {
         &NULL
     }
 
     /// The value of `key`; null if there is none.
-    pub(super) fn get(&self, key: &str) -> &Self {
+    pub fn get(&self, key: &str) -> &Self {
         match &self.content {
             Content::Map(entries) => index_of(entries, key).map_or(&NULL, |index| &entries[index].1),
             _ => &NULL,
@@ -64,11 +66,11 @@ impl Node {
     }
 
     /// The value at a dotted path; null if there is none.
-    pub(super) fn at(&self, path: &str) -> &Self {
+    pub fn at(&self, path: &str) -> &Self {
         path.split('.').fold(self, Self::get)
     }
 
-    pub(super) fn text(&self) -> Option<&str> {
+    pub fn text(&self) -> Option<&str> {
         match &self.content {
             Content::Scalar(text, _) => Some(text),
             _ => None,
@@ -76,35 +78,35 @@ impl Node {
     }
 
     /// The text at a dotted path; empty if there is none.
-    pub(super) fn text_at(&self, path: &str) -> &str {
+    pub fn text_at(&self, path: &str) -> &str {
         self.at(path).text().unwrap_or_default()
     }
 
-    pub(super) fn count(&self) -> Option<usize> {
+    pub fn count(&self) -> Option<usize> {
         self.text()?.parse().ok()
     }
 
-    pub(super) fn is_null(&self) -> bool {
+    pub fn is_null(&self) -> bool {
         matches!(self.content, Content::Null)
     }
 
-    pub(super) fn is_map(&self) -> bool {
+    pub fn is_map(&self) -> bool {
         matches!(self.content, Content::Map(_))
     }
 
     /// Whether this is a `|` block, whose lines are lines of the file.
-    pub(super) fn is_literal_block(&self) -> bool {
+    pub fn is_literal_block(&self) -> bool {
         matches!(self.content, Content::Scalar(_, ScalarStyle::Literal))
     }
 
-    pub(super) fn items(&self) -> &[Self] {
+    pub fn items(&self) -> &[Self] {
         match &self.content {
             Content::List(items) => items,
             _ => &[],
         }
     }
 
-    pub(super) fn entries(&self) -> impl Iterator<Item = (&str, &Self)> {
+    pub fn entries(&self) -> impl Iterator<Item = (&str, &Self)> {
         let entries = match &self.content {
             Content::Map(entries) => Some(entries),
             _ => None,
@@ -113,7 +115,7 @@ impl Node {
     }
 
     /// Removes the value at a dotted path, and returns it.
-    pub(super) fn take(&mut self, path: &str) -> Option<Self> {
+    pub fn take(&mut self, path: &str) -> Option<Self> {
         let Content::Map(entries) = &mut self.content else { return None };
         let (key, rest) = path.split_once('.').unwrap_or((path, ""));
         let index = index_of(entries, key)?;
@@ -124,7 +126,7 @@ impl Node {
         1 + self.entries().map(|(_, value)| value).chain(self.items()).map(Self::depth).max().unwrap_or(0)
     }
 
-    pub(super) fn into_items(self) -> Vec<Self> {
+    pub fn into_items(self) -> Vec<Self> {
         match self.content {
             Content::List(items) => items,
             _ => Vec::new(),
@@ -132,7 +134,7 @@ impl Node {
     }
 
     /// Removes the keys whose values are null or empty collections. To the API server, they are absent.
-    pub(super) fn prune(&mut self) {
+    pub fn prune(&mut self) {
         match &mut self.content {
             Content::List(items) => items.iter_mut().for_each(Self::prune),
             Content::Map(entries) => entries.retain_mut(|(_, value)| {
@@ -144,7 +146,7 @@ impl Node {
     }
 
     /// The value as one line of YAML, in which numbers and booleans keep their types.
-    pub(super) fn to_yaml(&self) -> String {
+    pub fn to_yaml(&self) -> String {
         let quote = |text: &str| serde_json::Value::from(text).to_string();
         let is_word = |text: &str| {
             text.chars().all(|c| c.is_ascii_alphanumeric() || "._+-".contains(c))
@@ -166,13 +168,45 @@ impl Node {
     }
 }
 
+impl<'a> Yaml<'a> for &'a Node {
+    type Handle = Self;
+
+    fn handle(self) -> Self {
+        self
+    }
+
+    fn at(self, path: &str) -> Self {
+        Node::at(self, path)
+    }
+
+    fn text(self) -> Option<&'a str> {
+        Node::text(self)
+    }
+
+    fn list(self) -> Vec<Self> {
+        self.items().iter().collect()
+    }
+
+    fn pairs(self) -> Vec<(&'a str, Self)> {
+        self.entries().collect()
+    }
+
+    fn is_null(self) -> bool {
+        Node::is_null(self)
+    }
+
+    fn is_template(self) -> bool {
+        false
+    }
+}
+
 /// Parses all documents of `text`, and leaves out the empty ones.
-pub(super) fn parse_documents(text: &str) -> Result<Vec<Node>, ConfigError> {
+pub fn parse_documents(text: &str) -> Result<Vec<Node>, ConfigError> {
     parse_until(text, &mut |_| false)
 }
 
 /// Like `parse_documents`, but stops at the first mapping, at any depth, for which `is_enough` holds.
-pub(super) fn parse_until(
+pub fn parse_until(
     text: &str,
     is_enough: &mut dyn FnMut(&Entries) -> bool,
 ) -> Result<Vec<Node>, ConfigError> {

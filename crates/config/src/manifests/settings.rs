@@ -1,20 +1,24 @@
 //! The settings with which a workload runs Loki: its configuration file, and the flags that override it.
 
-use ringside_config::{
-    ConfigChange, ConfigError, ConfigFlavour, ConfigReport, ConfigValue, MAX_BYTES, ValueOrigin, examine,
-};
-
 use super::object::{ObjectId, Objects, file_content};
 use super::workload::Workload;
 use super::yaml::{Node, parse_documents};
+use crate::{
+    ConfigChange, ConfigError, ConfigFlavour, ConfigReport, ConfigValue, MAX_BYTES, ValueOrigin, examine,
+};
+
+pub const ZONE_AWARENESS_KEY: &str = "ingester.lifecycler.ring.zone_awareness_enabled";
+pub const HEARTBEAT_TIMEOUT_KEY: &str = "ingester.lifecycler.ring.heartbeat_timeout";
+pub const STORE_KEY: &str = "ingester.lifecycler.ring.kvstore.store";
+pub const HEARTBEAT_PERIOD_KEY: &str = "ingester.lifecycler.heartbeat_period";
 
 /// Loki's configuration file, as found in a ConfigMap or Secret.
 #[derive(Debug, Clone)]
-pub(super) struct ConfigFile {
-    pub(super) text: String,
-    pub(super) root: Node,
+pub struct ConfigFile {
+    pub text: String,
+    pub root: Node,
     /// Its lines are those of the manifests.
-    pub(super) report: ConfigReport,
+    pub report: ConfigReport,
     /// The line of the manifests on which it starts.
     first_line: usize,
     /// Whether its lines are lines of the manifests, which they aren't if it is quoted or encoded.
@@ -22,10 +26,10 @@ pub(super) struct ConfigFile {
 }
 
 /// An object and one of its keys.
-pub(super) type FileId = (ObjectId, String);
+pub type FileId = (ObjectId, String);
 
 /// Finds the file that `-config.file` names. An excerpt, which has no flags, gets the usual key.
-pub(super) fn locate_config(workload: &Workload, objects: &Objects) -> Option<FileId> {
+pub fn locate_config(workload: &Workload, objects: &Objects) -> Option<FileId> {
     let has_key = |(id, key): &FileId| {
         let object = objects.get(id).unwrap_or(Node::null());
         ["data", "stringData"].iter().any(|field| !object.get(field).get(key).is_null())
@@ -41,7 +45,7 @@ pub(super) fn locate_config(workload: &Workload, objects: &Objects) -> Option<Fi
 
 impl ConfigFile {
     /// `None` if the file isn't Loki's configuration, or can't be parsed.
-    pub(super) fn read((id, key): &FileId, objects: &Objects, version: Option<(u32, u32)>) -> Option<Self> {
+    pub fn read((id, key): &FileId, objects: &Objects, version: Option<(u32, u32)>) -> Option<Self> {
         let (text, node) =
             file_content(id, objects.get(id)?, key).filter(|(text, _)| text.len() <= MAX_BYTES)?;
         let is_verbatim = node.is_literal_block() && node.text() == Some(&text);
@@ -66,7 +70,7 @@ impl ConfigFile {
         Some(Self { report, ..file })
     }
 
-    pub(super) fn manifest_line(&self, line: usize) -> usize {
+    pub fn manifest_line(&self, line: usize) -> usize {
         if self.is_verbatim { self.first_line + line.saturating_sub(1) } else { self.first_line }
     }
 }
@@ -80,7 +84,7 @@ fn without_variable_braces(text: &str) -> String {
 }
 
 /// The report for a configuration that isn't available: every value is unknown.
-pub(super) fn unknown_report() -> Result<ConfigReport, ConfigError> {
+pub fn unknown_report() -> Result<ConfigReport, ConfigError> {
     let mut report = examine("common: {}\n")?;
     report.findings.clear();
     report.effective.iter_mut().for_each(|value| value.value = ConfigValue::Unknown);
@@ -88,7 +92,7 @@ pub(super) fn unknown_report() -> Result<ConfigReport, ConfigError> {
 }
 
 /// Overrides the values of `report` with the workload's flags.
-pub(super) fn apply_flags(mut report: ConfigReport, workload: &Workload) -> ConfigReport {
+pub fn apply_flags(mut report: ConfigReport, workload: &Workload) -> ConfigReport {
     let flags = workload.loki.iter().flat_map(|loki| &loki.flags).filter(|(name, _)| *name != "config.file");
     // Kubernetes replaces `$(NAME)`, so to the doctor it is a template like `${NAME}`.
     let flags = flags
@@ -107,7 +111,7 @@ pub(super) fn apply_flags(mut report: ConfigReport, workload: &Workload) -> Conf
 }
 
 /// Whether `change`, of the setting `key` of Loki's configuration, decides where logs are or how Loki is reached.
-pub(crate) fn is_risky_setting(key: &str, change: &ConfigChange) -> bool {
+pub fn is_risky_setting(key: &str, change: &ConfigChange) -> bool {
     const LOCATIONS: [&str; 11] = [
         "account_name",
         "bucket_name",

@@ -1,0 +1,8 @@
+//! Reads rendered manifests: `installation` is a Loki as Kubernetes gets it, and `description` gives its facts.
+
+pub mod description;
+pub mod installation;
+pub mod object;
+pub mod settings;
+pub mod workload;
+pub mod yaml;
