@@ -13,7 +13,7 @@ use ringside_engine::internal::sort;
 use ringside_finding::templates::TemplateArgs;
 
 use super::edit::YamlEditor;
-use super::facts::{apply_common_ring, find_unwritable_wal, read_facts};
+use super::facts::{apply_common_ring, find_unwritable, read_facts};
 use super::helm::versions;
 use super::rules::build_finding;
 use super::source::file::ConfigFile;
@@ -161,11 +161,10 @@ fn conclude(mut file: ConfigFile<'_>, mut report: ConfigReport, certainty: Certa
     // What stops Loki in the values that were read still replaces an answer, which then names its condition.
     if let Some(facts) = &mut facts {
         apply_common_ring(facts, &report);
-        if let Some((folder, line)) = find_unwritable_wal(&file, facts) {
-            let rule = if facts.files.has_chart_volume { "READ-ONLY/elsewhere" } else { "READ-ONLY" };
+        if let Some(folder) = find_unwritable(&file, facts) {
             report
                 .findings
-                .insert(0, build_finding(rule, Some(line), &[("folder", &display_value(&folder))]));
+                .insert(0, rules::cluster::report_unwritable(&folder, &facts.files, file.retired_chart));
         }
         if let Some(finding) = rules::variables::check(&file, facts) {
             let index = report.findings.partition_point(|other| other.severity >= finding.severity);

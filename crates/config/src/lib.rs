@@ -25,8 +25,11 @@ mod kafka;
 mod keys;
 #[doc(hidden)]
 pub mod manifests;
+mod minio;
+mod mounts;
 #[doc(hidden)]
 pub mod outline;
+mod pod_spec;
 #[doc(hidden)]
 pub mod release;
 mod request_path;

@@ -7,6 +7,7 @@ use crate::examine::{Certainty, Examined, examine_with};
 use crate::helm::constraint::VersionRange;
 use crate::helm::retired;
 use crate::helm::versions::{bundled_loki_version, parse_loki_version};
+use crate::mounts::{Mount, Mounts, Root, Volume};
 use crate::source::startup::Startup;
 use crate::source::wrapper::ChartRef;
 use crate::{ConfigFinding, Severity};
@@ -44,7 +45,11 @@ fn examine_outline(outline: &Outline) -> Option<Examined> {
             startup.ingester_target = launcher.target;
             startup.platform = Some(launcher.platform);
             startup.version = launcher.loki_version;
-            startup.mounts = launcher.mounts;
+            startup.mounts = vec![Mounts {
+                list: launcher.mounts.iter().map(|path| Mount::new(path, Volume::Persistent)).collect(),
+                root: if launcher.has_all_mounts { Root::Container } else { Root::Unknown },
+                working_dir: String::new(),
+            }];
             startup.has_all_mounts = launcher.has_all_mounts;
         }
     }

@@ -70,16 +70,6 @@ pub enum Minio {
     Ephemeral,
 }
 
-/// What is among the container's own files, from the least risk. Kubernetes deletes those whenever it restarts the
-/// container, while an emptyDir lasts as long as its pod.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Unmounted {
-    Nothing,
-    Wal,
-    /// With them, a WAL without a volume also counts as unmounted.
-    Chunks,
-}
-
 /// The worst that happens to accepted log lines, from the mildest.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum LineHarm {

@@ -3,20 +3,22 @@
 
 mod durability;
 mod fact;
+mod lifetimes;
 mod outline;
 pub mod times;
 mod written;
 
 pub use durability::{
-    ASSUMED_FLUSH_SECS, ChunkStore, Durability, Judgement, LineHarm, MAX_GRACE_SECS, Minio, Storage,
-    Unmounted, Wal, flush_ends_in_time,
+    ASSUMED_FLUSH_SECS, ChunkStore, Durability, Judgement, LineHarm, MAX_GRACE_SECS, Minio, Storage, Wal,
+    flush_ends_in_time,
 };
 pub use fact::{Fact, Reason};
 pub use outline::{ChartChoice, Launcher, Outline, OutlineInstaller, ReleaseTool};
+use ringside_engine::internal::Lifetime;
 use ringside_engine::sim::{Options, PodGroup, StoreKind, Target};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-pub use written::{Named, SOURCES, SettingError, UNREAD_VALUES};
+pub use written::{Named, SOURCES, SettingError, UNMOUNTED, UNREAD_VALUES};
 
 use super::version::Version;
 
@@ -61,7 +63,11 @@ pub struct ClusterFacts {
     pub replication_factor: Fact<usize>,
     pub ring_store: Fact<StoreKind>,
     pub durability: Durability,
-    pub unmounted: Fact<Unmounted>,
+    /// `durability` overrides a lifetime that contradicts it.
+    pub wal_lifetime: Fact<Lifetime>,
+    pub chunk_lifetime: Fact<Lifetime>,
+    /// Whether an ingester can only run on its own node.
+    pub is_pinned: Fact<bool>,
     pub minio: Fact<Minio>,
     pub claim_deletion: Fact<ClaimDeletion>,
     pub disruption_budget: Fact<DisruptionBudget>,
@@ -363,7 +369,9 @@ impl ClusterFacts {
             flush_on_shutdown: Fact::ABSENT,
             grace_secs: Fact::ABSENT,
         },
-        unmounted: Fact::Default(Unmounted::Nothing),
+        wal_lifetime: Fact::ABSENT,
+        chunk_lifetime: Fact::ABSENT,
+        is_pinned: Fact::Default(false),
         minio: Fact::Default(Minio::Off),
         claim_deletion: Fact::ABSENT,
         disruption_budget: Fact::ABSENT,
@@ -436,6 +444,7 @@ impl ClusterFacts {
         let mut json: Value = Self::NAMES.iter().map(|name| (*name, to_json(&self.get(name)))).collect();
         json["wal"] = to_json(&wal);
         json["chunks"] = to_json(&chunks);
+        json[UNMOUNTED] = to_json(&self.write_unmounted());
         json["update"] = to_json(&update);
         json["flush_on_shutdown"] = to_json(&self.durability.flush_on_shutdown);
         json["unready_pods"] = to_json(&self.lists_unready_pods);

@@ -3,17 +3,20 @@
 
 use ringside_engine::base::query;
 use ringside_engine::base::text::format_list;
+use ringside_engine::internal::Lifetime;
 use ringside_engine::sim::StoreKind;
 
 use super::fact::distinct;
 use super::{
     Chart, ClaimDeletion, ClusterFacts, DisruptionBudget, Fact, FindingWords, InstallMethod, Minio, Mode,
-    Newer, Reason, Recovery, StoppingFinding, Storage, Unmounted, Update,
+    Newer, Reason, Recovery, StoppingFinding, Storage, Update,
 };
 
 /// The setting that says how the others are known, such as `zones,volumes:off:on,unread-values`. A name alone is a
 /// default. With a colon it is unknown, and its candidates follow.
 pub const SOURCES: &str = "facts";
+/// A released setting, which stands for some pairs of lifetimes.
+pub const UNMOUNTED: &str = "unmounted";
 pub const UNREAD_VALUES: &str = "unread-values";
 const STOPPED_BY: &str = "stopped-by:";
 const MAX_SOURCES: usize = 64;
@@ -67,7 +70,7 @@ names! {
     Newer { Self::Nothing => "nothing", Self::Chart => "chart", Self::Loki => "loki" }
     DisruptionBudget { Self::Loose => "none", Self::OneAtATime => "one", Self::Blocks => "zero" }
     Storage { Self::ObjectStore => "object-store", Self::Filesystem => "filesystem", Self::OwnVolume => "own-volume", Self::EmptyDir => "empty-dir" }
-    Unmounted { Self::Nothing => "nothing", Self::Wal => "wal", Self::Chunks => "chunks" }
+    Lifetime { Self::Process => "process", Self::Container => "container", Self::Pod => "pod", Self::Node => "node", Self::Claim => "claim" }
     Minio { Self::Off => "off", Self::OnClaims => "volume", Self::Ephemeral => "empty-dir" }
     Update { Self::Rolling => "one-in-each-zone", Self::Operator => "zone-after-zone", Self::OneAtATime => "one-at-a-time" }
     StoreKind { Self::Memberlist => "memberlist", Self::Consul => "consul", Self::Etcd => "etcd", Self::Inmemory => "inmemory" }
@@ -111,9 +114,27 @@ impl Written for usize {
 trait Field {
     fn write(&self) -> Fact<String>;
     fn parse(&mut self, texts: Fact<&str>) -> Result<(), String>;
+    fn assume(&mut self, index: usize);
+    fn state_only_candidate(&mut self);
 }
 
 impl<T: Written> Field for Fact<T> {
+    fn assume(&mut self, index: usize) {
+        if let Self::Unknown(_, candidates) = self
+            && let Some(leading) = candidates.get_mut(..=index)
+        {
+            leading.rotate_right(1);
+        }
+    }
+
+    fn state_only_candidate(&mut self) {
+        if let Self::Unknown(Reason::Chart | Reason::NotInFiles | Reason::Key(_), candidates) = self
+            && let [value] = &candidates[..]
+        {
+            *self = Self::Stated(value.clone(), None);
+        }
+    }
+
     fn write(&self) -> Fact<String> {
         self.map(&T::write)
     }
@@ -187,7 +208,9 @@ settings! {
     "unregister_on_shutdown" => unregisters,
     "wal" => durability.has_wal,
     "grace_period" => durability.grace_secs,
-    "unmounted" => unmounted,
+    "wal_lifetime" => wal_lifetime,
+    "chunk_lifetime" => chunk_lifetime,
+    "pinned" => is_pinned,
     "minio" => minio,
     "claims" => claim_deletion,
     "disruption_budget" => disruption_budget,
@@ -214,7 +237,7 @@ settings! {
 
 impl ClusterFacts {
     pub fn is_setting(name: &str) -> bool {
-        name == SOURCES || Self::NAMES.contains(&name)
+        matches!(name, SOURCES | UNMOUNTED) || Self::NAMES.contains(&name)
     }
 
     /// Whether leaving a setting out means the same as this value.
@@ -230,6 +253,22 @@ impl ClusterFacts {
     pub fn put(&mut self, name: &str, fact: Fact<&str>) {
         if let Some(field) = self.field_mut(name) {
             let _ = field.parse(fact);
+        }
+    }
+
+    /// Makes a run take this candidate of an unknown setting.
+    pub fn assume(&mut self, name: &str, index: usize) {
+        if let Some(field) = self.field_mut(name) {
+            field.assume(index);
+        }
+    }
+
+    /// Equal candidates leave nothing open.
+    pub fn state_only_candidates(&mut self) {
+        for name in Self::NAMES {
+            if let Some(field) = self.field_mut(name) {
+                field.state_only_candidate();
+            }
         }
     }
 
@@ -254,10 +293,16 @@ impl ClusterFacts {
 
     /// The settings that aren't implied, and then their sources.
     pub fn write(&self) -> Vec<(&'static str, String)> {
+        let unmounted = self.as_unmounted();
         let mut settings = Vec::new();
         let mut sources = Vec::new();
         for &name in Self::NAMES {
-            let fact = self.get(name);
+            let fact = match name {
+                "wal_lifetime" | "chunk_lifetime" if unmounted.is_some() => continue,
+                "wal_lifetime" if self.given_wal_lifetime().is_none() => continue,
+                "chunk_lifetime" if self.given_chunk_lifetime().is_none() => continue,
+                _ => self.get(name),
+            };
             let value = fact.assumed().unwrap_or_default();
             let is_implied = Self::is_implied(name, &value);
             match fact {
@@ -276,6 +321,7 @@ impl ClusterFacts {
                 _ => settings.push((name, value)),
             }
         }
+        settings.extend(unmounted.map(|value| (UNMOUNTED, value.to_owned())));
         sources.extend(self.unread.first().map(|_| UNREAD_VALUES.to_owned()));
         sources.extend(self.stopped_by.as_ref().map(|finding| format!("{STOPPED_BY}{}", finding.rule)));
 
@@ -297,6 +343,11 @@ impl ClusterFacts {
             }
         }
 
+        let unmounted = lookup(UNMOUNTED);
+        if !Self::is_implied(UNMOUNTED, unmounted) && cluster.read_unmounted(unmounted).is_none() {
+            return Err(invalid(UNMOUNTED, unmounted, "nothing, wal and chunks".into()));
+        }
+
         for (index, item) in lookup(SOURCES).split(',').filter(|item| !item.is_empty()).enumerate() {
             if index >= MAX_SOURCES || cluster.read_source(item, lookup).is_none() {
                 return Err(invalid(
@@ -313,6 +364,7 @@ impl ClusterFacts {
         let is_unset = |name| lookup(name).is_empty();
         match item {
             UNREAD_VALUES => self.unread.push("some values".to_owned()),
+            _ if item.split(':').next() == Some(UNMOUNTED) => {}
             "own-strategy" => return self.read_source("how:", lookup),
             "unreadable-grace" => return self.read_source("grace_period:", lookup),
             _ if let Some(rule) = item.strip_prefix(STOPPED_BY) => self.stopped_by = Some(stopped_by(rule)?),

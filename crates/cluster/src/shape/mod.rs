@@ -10,8 +10,8 @@ use ringside_engine::sim::{LifecyclerOptions, StoreKind};
 
 use crate::facts::{
     ASSUMED_FLUSH_SECS, Chart, ChunkStore, ClaimDeletion, ClusterFacts, DisruptionBudget, Fact,
-    InstallMethod, LineHarm, MAX_GRACE_SECS, Minio, Mode, Newer, OTHER_TARGETS, Recovery, Storage, Unmounted,
-    Update, Wal, flush_ends_in_time,
+    InstallMethod, LineHarm, MAX_GRACE_SECS, Minio, Mode, Newer, OTHER_TARGETS, Recovery, Storage, Update,
+    Wal, flush_ends_in_time,
 };
 
 /// Zones are named after the letters of the alphabet.
@@ -37,8 +37,9 @@ pub struct ClusterShape {
     pub has_volumes: bool,
     pub storage: Storage,
     pub flushes_on_shutdown: bool,
-    /// A volume or a bucket overrides it: see `unmounted`.
-    pub given_unmounted: Unmounted,
+    /// `has_volumes` and `storage` override these two: see `folders`.
+    pub given_wal_lifetime: Option<Lifetime>,
+    pub given_chunk_lifetime: Option<Lifetime>,
     /// Whether an ingester can only run on its own node.
     pub is_pinned: bool,
     pub minio: Minio,
@@ -83,7 +84,8 @@ impl ClusterShape {
             has_volumes: true,
             storage: Storage::ObjectStore,
             flushes_on_shutdown: false,
-            given_unmounted: Unmounted::Nothing,
+            given_wal_lifetime: None,
+            given_chunk_lifetime: None,
             is_pinned: false,
             minio: Minio::Off,
             claim_deletion: None,
@@ -135,8 +137,9 @@ impl ClusterShape {
             has_volumes: durability.has_volumes.assumed().unwrap_or(usual.has_volumes),
             storage: durability.storage.assumed().unwrap_or(usual.storage),
             flushes_on_shutdown: durability.flush_on_shutdown.assumed().unwrap_or(usual.flushes_on_shutdown),
-            given_unmounted: facts.unmounted.assumed().unwrap_or(usual.given_unmounted),
-            is_pinned: usual.is_pinned,
+            given_wal_lifetime: facts.given_wal_lifetime(),
+            given_chunk_lifetime: facts.given_chunk_lifetime(),
+            is_pinned: facts.is_pinned.assumed().unwrap_or(usual.is_pinned),
             minio: facts.minio.assumed().unwrap_or(usual.minio),
             claim_deletion: facts.claim_deletion.assumed(),
             given_budget: facts.disruption_budget.assumed(),
@@ -174,23 +177,19 @@ impl ClusterShape {
     }
 
     pub fn folders(self) -> Folders {
-        let ephemeral = |is_unmounted| {
-            if is_unmounted || self.platform == InstallMethod::Compose {
-                Lifetime::Container
-            } else {
-                Lifetime::Pod
-            }
+        let settle = |given: Option<Lifetime>, is_persistent| match given {
+            Some(lifetime) if lifetime.is_persistent() == is_persistent => lifetime,
+            _ => self.platform.usual_lifetime(is_persistent),
+        };
+        let given_for_chunks = match self.storage {
+            Storage::Filesystem => self.given_chunk_lifetime.or(self.given_wal_lifetime),
+            _ => self.given_chunk_lifetime,
         };
         Folders {
-            wal: if self.has_volumes {
-                Lifetime::Claim
-            } else {
-                ephemeral(self.unmounted() >= Unmounted::Wal)
-            },
+            wal: settle(self.given_wal_lifetime, self.has_volumes),
             chunks: match self.chunks() {
                 ChunkStore::ObjectStore => None,
-                ChunkStore::OnVolume => Some(Lifetime::Claim),
-                ChunkStore::Ephemeral => Some(ephemeral(self.unmounted() == Unmounted::Chunks)),
+                store => Some(settle(given_for_chunks, store == ChunkStore::OnVolume)),
             },
         }
     }
@@ -205,23 +204,8 @@ impl ClusterShape {
         self.has_volumes && self.chunks() != ChunkStore::Ephemeral
     }
 
-    /// What a crash deletes. Docker restarts a container with its files.
-    pub fn unmounted(self) -> Unmounted {
-        match self.given_unmounted {
-            _ if !self.platform.is_kubernetes() => Unmounted::Nothing,
-            Unmounted::Chunks if self.chunks() == ChunkStore::Ephemeral => Unmounted::Chunks,
-            Unmounted::Chunks | Unmounted::Wal if self.has_wal && !self.has_volumes => Unmounted::Wal,
-            _ => Unmounted::Nothing,
-        }
-    }
-
     pub fn replays_after_crash(self) -> bool {
         self.has_wal && !self.crash_ends(self.folders().wal)
-    }
-
-    /// Whether a new pod can't start without the volume of the old one.
-    pub fn needs_its_volume(self) -> bool {
-        self.has_volumes || self.chunks() == ChunkStore::OnVolume
     }
 
     /// Whether clients only reach an ingester's pod once it is Ready.

@@ -7,6 +7,7 @@ pub(super) mod outline;
 mod pods;
 mod probes;
 pub(super) mod storage;
+mod volumes;
 
 use lookup::{Deployer, Read, Reader, parse_count, to_fact};
 use ringside_cluster::facts::{
@@ -16,6 +17,7 @@ use ringside_cluster::version::Version;
 use ringside_engine::base::go::duration;
 use ringside_engine::dskit::ring::push_quorum;
 use ringside_engine::sim::{StoreKind, Target};
+use storage::{StorageFacts, UnwritableFolder};
 
 use super::helm::{self, retired, versions};
 use super::scenario::list_groups;
@@ -60,12 +62,19 @@ pub(super) fn apply_common_ring(facts: &mut ClusterFacts, report: &ConfigReport)
     }
 }
 
-/// The WAL's folder and its line, if no chart that fits lets Loki write there.
-pub(super) fn find_unwritable_wal(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Option<(String, usize)> {
+/// A folder to which Loki can't write, with any chart that fits.
+pub(super) fn find_unwritable(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Option<UnwritableFolder> {
+    if facts.files.charts.is_empty() {
+        return read_storage(file).unwritable;
+    }
     let mode = facts.mode.as_read()?;
     let in_chart = |chart: &ChartId| {
-        let reader = Reader { file, deployer: Deployer::Chart(chart.version), mode };
-        if chart.is_retired { None } else { reader.unwritable_wal_folder() }
+        let deployer = if chart.is_retired {
+            Deployer::Retired(file.retired_chart?, chart.version)
+        } else {
+            Deployer::Chart(chart.version)
+        };
+        Reader { file, deployer, mode }.storage().unwritable
     };
     facts.files.charts.iter().map(in_chart).collect::<Option<Vec<_>>>()?.pop()
 }
@@ -93,6 +102,11 @@ pub(super) fn read_env_expansion(file: &ConfigFile<'_>, facts: &ClusterFacts) ->
         })
     };
     deployers.into_iter().filter_map(expands).collect()
+}
+
+/// For Loki's own configuration, with the flags and the mounts of its `startup`.
+pub(super) fn read_storage(file: &ConfigFile<'_>) -> StorageFacts {
+    Reader { file, deployer: Deployer::Other, mode: Mode::SingleBinary }.storage()
 }
 
 fn read_configuration(file: &ConfigFile<'_>) -> ClusterFacts {
@@ -237,6 +251,7 @@ impl Reader<'_> {
             (Some(pods), _) => self.disruption_budget(pods),
             (None, reason) => Err(reason.cloned().unwrap_or(Reason::NotInFiles)),
         };
+        let storage = self.storage();
         ClusterFacts {
             platform: self.platform(),
             recovery: self.recovery(),
@@ -251,9 +266,11 @@ impl Reader<'_> {
             ingesters,
             zones: to_fact(self.zones(), &[0, 3]),
             replication_factor: to_fact(self.replication_factor(), &[1, 2, 3]),
-            durability: self.durability(),
-            unmounted: self.unmounted(),
-            minio: self.minio(),
+            durability: self.durability(&storage),
+            wal_lifetime: storage.wal_lifetime,
+            chunk_lifetime: storage.chunk_lifetime,
+            is_pinned: self.is_pinned(),
+            minio: storage.minio,
             claim_deletion: to_fact(self.claim_deletion(), &deletions),
             update: update.clone(),
             zone_percent: to_fact(self.zone_percent(), &[]),
@@ -277,7 +294,7 @@ impl Reader<'_> {
                 layers: self.file.layering.files.clone(),
                 skipped: self.file.layering.skipped.clone(),
                 groups: topology.map(list_groups).unwrap_or_default(),
-                has_old_chunks_on_disk: self.has_old_chunks_on_disk(),
+                has_old_chunks_on_disk: storage.has_old_chunks_on_disk,
                 ..self.storage_details()
             },
             ..ClusterFacts::BLANK

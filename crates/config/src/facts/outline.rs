@@ -5,6 +5,7 @@ use ringside_engine::base::go::duration;
 use serde_json::{Map, Value, json};
 
 use crate::helm::retired;
+use crate::pod_spec::{HOSTNAME_LABEL, is_local_storage};
 use crate::release::documents::Cursor;
 use crate::release::installer::{Installer, Tool};
 use crate::source::file::ConfigFile;
@@ -108,6 +109,8 @@ fn mask_scalar(text: &str, is_plain: bool, keys: &[String]) -> Value {
     let is_amount = text.parse::<f64>().is_ok() || duration::parse(text).is_ok();
 
     let is_kept = KEPT_KEYS.contains(&key)
+        || key.starts_with("storageClass") && is_local_storage(text)
+        || matches!(key, "key" | "operator") && matches!(text, HOSTNAME_LABEL | "metadata.name" | "In")
         || key == "name" && is_below(&VOLUME_LISTS)
         || key.is_empty() && is_below(&["extraArgs"]) && KEPT_FLAGS.iter().any(|flag| text.starts_with(flag))
         || is_amount && !key.is_empty() && (is_limit || !may_be_secret);
@@ -184,7 +187,7 @@ pub(super) fn make_outline(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Optio
             published_ports: Vec::new(),
             is_for_swarm: false,
             loki_version: file.loki_version,
-            mounts: startup.mounts.iter().filter(|mount| is_plain_word(mount)).cloned().collect(),
+            mounts: startup.kept_paths().filter(|path| is_plain_word(path)).map(str::to_owned).collect(),
             has_all_mounts: startup.has_all_mounts,
             uses_config_of_image: startup.uses_config_of_image,
             has_config_built_in: startup.has_config_built_in,

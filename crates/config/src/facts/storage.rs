@@ -1,15 +1,16 @@
-//! Reads where the WAL and the chunks really are: in which folder, and on which volume.
+//! Reads where the WAL and the chunks really are: in which folder, and for how long. It does so for
+//! values, manifests and Compose files alike.
 
-use ringside_cluster::facts::{
-    ChunkStore, ClaimDeletion, Durability, Fact, FileFacts, Minio, Mode, Reason, Unmounted, Wal,
-};
+use ringside_cluster::facts::{ChunkStore, Durability, Fact, FileFacts, Minio, Mode, Reason, Wal};
 use ringside_cluster::version::Version;
+use ringside_engine::internal::Lifetime;
 use serde_json::{Value, json};
 
 use super::lookup::{Deployer, Entry, Located, Read, Reader, to_fact, unreadable};
 use super::outline::{MASK, is_plain_word, mask};
 use crate::helm::OBJECT_STORES;
-use crate::release::paths::segments;
+use crate::minio::{find_used, host_of};
+use crate::mounts::{by_risk, is_inside};
 use crate::syntax::yaml::NodeId;
 use crate::value::parse_bool;
 
@@ -17,39 +18,73 @@ use crate::value::parse_bool;
 pub const AUTO_DELETE_KEY: &str = "singleBinary.persistence.enableStatefulSetAutoDeletePVC";
 pub(crate) const TEST_SCHEMA_KEY: &str = "loki.useTestSchema";
 const FILESYSTEM: &str = "filesystem";
+const THANOS_FOLDER_KEYS: [&str; 2] =
+    ["storage_config.object_store.filesystem.dir", "common.storage.object_store.filesystem.dir"];
 const CHUNK_FOLDER_KEYS: [&str; 2] =
     ["storage_config.filesystem.directory", "common.storage.filesystem.chunks_directory"];
 
-/// From this chart version on, either of the two keys for persistence turns it on.
-const EITHER_SWITCH_SINCE: Version = Version::new(13, 0, 0);
-/// Before this chart version, a single binary without persistence has nothing mounted at /var/loki.
-const EMPTY_DIR_SINCE: Version = Version::new(8, 0, 0);
-const AUTO_DELETE_SINCE: Version = Version::new(4, 4, 1);
-/// From this chart version on, a single binary's claim is kept by default.
-const CLAIM_KEPT_SINCE: Version = Version::new(18, 3, 0);
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Volume {
-    /// The folder is among the files of the container.
-    Missing,
-    Ephemeral,
-    /// The StatefulSet has a template for it.
-    Claimed,
-    /// A claim of the user's own, or a folder on the node or on a server.
-    External,
+/// Where one set of ingesters keeps its logs.
+#[derive(Debug, Clone)]
+pub(crate) struct StorageFacts {
+    pub(crate) wal: Fact<Wal>,
+    pub(crate) chunks: Fact<ChunkStore>,
+    pub(crate) wal_lifetime: Fact<Lifetime>,
+    pub(crate) chunk_lifetime: Fact<Lifetime>,
+    pub(crate) minio: Fact<Minio>,
+    pub(crate) wal_folder: Option<String>,
+    pub(crate) chunk_folder: Option<String>,
+    pub(crate) has_old_chunks_on_disk: bool,
+    pub(crate) unwritable: Option<UnwritableFolder>,
 }
 
-impl Volume {
-    const fn is_persistent(self) -> bool {
-        matches!(self, Self::Claimed | Self::External)
+#[derive(Debug, Clone)]
+pub(crate) struct UnwritableFolder {
+    /// `WAL` or `chunks`.
+    pub(crate) content: &'static str,
+    pub(crate) path: String,
+    pub(crate) line: Option<usize>,
+}
+
+impl<'a> Reader<'a> {
+    pub(super) fn storage(self) -> StorageFacts {
+        let wal = to_fact(self.wal(), &[Wal::Persistent, Wal::Ephemeral]);
+        let chunks = self.chunks();
+        let wal_folder =
+            if wal.known() == Some(Wal::Off) { Err(Reason::NotInFiles) } else { self.wal_folder() };
+        let chunk_folder = if chunks.known() == Some(ChunkStore::ObjectStore) {
+            Err(Reason::NotInFiles)
+        } else {
+            self.chunk_folder()
+        };
+
+        let lifetime = |folder: &Read<String>| {
+            let found = self.lifetime_of(&folder.clone()?)?;
+            Ok(found.with(found.value.ok_or(Reason::NotInFiles)?))
+        };
+        let mut unwritable = None;
+        if wal.known().is_some() {
+            unwritable = self.find_unwritable("WAL", &wal_folder);
+        }
+        if chunks.known().is_some() && unwritable.is_none() {
+            unwritable = self.find_unwritable("chunks", &chunk_folder);
+        }
+        StorageFacts {
+            wal_lifetime: to_fact(lifetime(&wal_folder), &[]),
+            chunk_lifetime: to_fact(lifetime(&chunk_folder), &[]),
+            minio: self.minio(&chunks),
+            wal_folder: self.wal_folder().ok().map(|folder| folder.value),
+            chunk_folder: chunk_folder.ok().map(|folder| folder.value),
+            has_old_chunks_on_disk: self.has_old_chunks_on_disk(),
+            wal,
+            chunks,
+            unwritable,
+        }
     }
-}
 
-impl Reader<'_> {
-    pub(super) fn durability(self) -> Durability {
+    pub(super) fn durability(self, storage: &StorageFacts) -> Durability {
         Durability::new(
-            &to_fact(self.wal(), &[Wal::Persistent, Wal::Ephemeral]),
-            &self.chunks(),
+            &storage.wal,
+            &storage.chunks,
             to_fact(self.flush_on_shutdown(), &[true, false]),
             to_fact(self.grace_secs(), &[]),
         )
@@ -59,18 +94,13 @@ impl Reader<'_> {
     pub(super) fn storage_details(self) -> FileFacts {
         let to_folder = |folder: Read<String>| Some(folder.ok()?.value).filter(|path| is_plain_word(path));
         let is_on_or_unknown = |switch: Read<bool>| switch.map_or(true, |switch| switch.value);
-        let has_thanos_setting = matches!(
-            self.setting("storage_config.use_thanos_objstore"),
-            Ok(Some(text)) if parse_bool(&text.value) != Some(false)
-        );
         FileFacts {
             chunk_folder: to_folder(self.chunk_folder()),
             wal_folder: to_folder(self.wal_folder()),
             schema_periods: self.whole_periods().unwrap_or_default(),
-            uses_thanos_clients: has_thanos_setting
+            uses_thanos_clients: self.has_thanos_setting()
                 || is_on_or_unknown(self.switch("loki.storage.use_thanos_objstore", false)),
-            has_chart_volume: self.deployer != Deployer::Other
-                && self.data_volume().is_ok_and(|volume| volume.value == Volume::Claimed),
+            has_chart_volume: self.has_claim_template() == Ok(true),
             ..FileFacts::default()
         }
     }
@@ -112,17 +142,17 @@ impl Reader<'_> {
         ])
     }
 
-    pub(super) fn minio(self) -> Fact<Minio> {
-        let has_subchart = match self.deployer {
+    fn minio(self, chunks: &Fact<ChunkStore>) -> Fact<Minio> {
+        let may_have_one = match self.deployer {
             Deployer::Chart(_) => true,
             Deployer::Retired(chart, _) => chart.mode == Mode::SimpleScalable,
-            Deployer::Other => self.file.startup.minio.is_some(),
+            Deployer::Other => !self.file.startup.minio_servers.is_empty(),
         };
-        if !has_subchart || self.chunks().candidates().iter().all(|store| *store != ChunkStore::ObjectStore) {
+        if !may_have_one || !chunks.candidates().contains(&ChunkStore::ObjectStore) {
             return Fact::Default(Minio::Off);
         }
-        if let Some(minio) = self.file.startup.minio {
-            return Fact::Stated(minio, None);
+        if self.deployer == Deployer::Other {
+            return find_used(&self.file.startup.minio_servers, self.s3_hosts());
         }
 
         let has_claims = self.switch("minio.persistence.enabled", true);
@@ -159,8 +189,8 @@ impl Reader<'_> {
         if matches!(self.deployer, Deployer::Retired(chart, version) if version < chart.described_since) {
             return Err(unreadable("the defaults of so old a chart"));
         }
-        let volume = self.volume_under(&self.wal_folder()?)?;
-        Ok(volume.with(if volume.value.is_persistent() { Wal::Persistent } else { Wal::Ephemeral }))
+        let is_kept = self.is_kept(&self.wal_folder()?)?;
+        Ok(is_kept.with(if is_kept.value { Wal::Persistent } else { Wal::Ephemeral }))
     }
 
     fn wal_folder(self) -> Read<String> {
@@ -173,63 +203,17 @@ impl Reader<'_> {
         })
     }
 
-    /// The chart makes the container's own files read-only, and mounts an emptyDir at /tmp in most modes.
-    pub(super) fn unwritable_wal_folder(self) -> Option<(String, usize)> {
-        let folder = self.wal_folder().ok()?;
-        let volume = self.volume_under(&folder).ok()?;
-        let is_unwritable = !self.may_write_own_files()
-            && self.wal().ok()?.value != Wal::Off
-            && volume.value == Volume::Missing
-            && segments(&folder.value).first() != Some(&"tmp");
-        is_unwritable.then_some((folder.value, volume.line?))
-    }
-
-    /// Only a container that may write its own files can keep logs there.
-    pub(super) fn unmounted(self) -> Fact<Unmounted> {
-        let has_tmp_mount = self.mode == Mode::SingleBinary || self.has_shared_template();
-        let lacks_mount = |folder: Read<String>| {
-            let Ok(folder) = folder else { return false };
-            if self.deployer == Deployer::Other {
-                return self.file.startup.is_volatile(&folder.value);
-            }
-            let is_in_tmp = segments(&folder.value).first() == Some(&"tmp");
-            let is_missing = self.volume_under(&folder).is_ok_and(|volume| volume.value == Volume::Missing);
-            is_missing && !(is_in_tmp && has_tmp_mount)
-        };
-
-        if self.deployer != Deployer::Other && !self.may_write_own_files() {
-            Fact::Default(Unmounted::Nothing)
-        } else if self.chunks().candidates().contains(&ChunkStore::Ephemeral)
-            && lacks_mount(self.chunk_folder())
-        {
-            Fact::Stated(Unmounted::Chunks, None)
-        } else if lacks_mount(self.wal_folder()) {
-            Fact::Stated(Unmounted::Wal, None)
-        } else {
-            Fact::Default(Unmounted::Nothing)
-        }
-    }
-
-    fn may_write_own_files(self) -> bool {
-        let is_read_only = |context: &str, by_default| {
-            self.switch(&format!("{context}.readOnlyRootFilesystem"), by_default).is_ok_and(|it| it.value)
-        };
-        let own_contexts = [&self.pod_key("containerSecurityContext"), "defaults.containerSecurityContext"];
-        match own_contexts.into_iter().find(|key| self.is_set(key)) {
-            // The shared template takes the first context, and merges none.
-            Some(context) if self.has_shared_template() => !is_read_only(context, false),
-            Some(context) if !is_read_only(context, true) => true,
-            _ => !is_read_only("loki.containerSecurityContext", true),
-        }
+    fn find_unwritable(self, content: &'static str, folder: &Read<String>) -> Option<UnwritableFolder> {
+        let folder = folder.as_ref().ok()?;
+        let Located { value: None, line } = self.lifetime_of(folder).ok()? else { return None };
+        // No chart's own defaults are unwritable, so without a line some default isn't known.
+        let is_certain = line.is_some() || self.deployer == Deployer::Other;
+        is_certain.then(|| UnwritableFolder { content, path: folder.value.clone(), line })
     }
 
     fn chunks(self) -> Fact<ChunkStore> {
-        let on_disk = self.chunk_folder().and_then(|folder| self.volume_under(&folder)).map(|volume| {
-            volume.with(if volume.value.is_persistent() {
-                ChunkStore::OnVolume
-            } else {
-                ChunkStore::Ephemeral
-            })
+        let on_disk = self.chunk_folder().and_then(|folder| self.is_kept(&folder)).map(|is_kept| {
+            is_kept.with(if is_kept.value { ChunkStore::OnVolume } else { ChunkStore::Ephemeral })
         });
         let on_disk = to_fact(on_disk, &[ChunkStore::OnVolume, ChunkStore::Ephemeral]);
         let periods = self.schema_periods().unwrap_or_default();
@@ -283,6 +267,7 @@ impl Reader<'_> {
                 self.switch("loki.storage.use_thanos_objstore", false),
                 Ok(Located { value: false, .. })
             )
+            && self.chunk_folder().is_err()
             && CHUNK_FOLDER_KEYS.iter().all(|key| matches!(self.setting(key), Ok(None)))
     }
 
@@ -303,13 +288,71 @@ impl Reader<'_> {
             && self.switch("loki.useTestSchema", false)?.value)
     }
 
-    pub(super) fn has_old_chunks_on_disk(self) -> bool {
+    fn has_old_chunks_on_disk(self) -> bool {
         let periods = self.schema_periods().unwrap_or_default();
-        periods
+        periods.iter().rev().skip(1).any(|period| self.is_on_disk(*period))
+    }
+
+    fn is_on_disk(self, period: NodeId) -> bool {
+        let kind = self.named_store(period).map(|(kind, _)| kind);
+        kind.or(self.file.tree.text_at(period, "object_store")) == Some(FILESYSTEM)
+    }
+
+    /// The kind and the settings of the period's store, if the configuration defines it under a name.
+    fn named_store(self, period: NodeId) -> Option<(&'a str, NodeId)> {
+        let tree = &self.file.tree;
+        let name = tree.text_at(period, "object_store")?;
+        let key = if self.has_thanos_setting() {
+            "storage_config.object_store.named_stores"
+        } else {
+            "storage_config.named_stores"
+        };
+        let Ok(Entry::Found(kinds)) = self.setting_entry(key) else { return None };
+        self.node(kinds)
+            .entries()
             .iter()
-            .rev()
-            .skip(1)
-            .any(|period| self.file.tree.text_at(*period, "object_store") == Some(FILESYSTEM))
+            .find_map(|kind| Some((&*kind.key, tree.get(kind.value.node, name)?.value.node)))
+    }
+
+    fn has_thanos_setting(self) -> bool {
+        matches!(self.setting("storage_config.use_thanos_objstore"), Ok(Some(text)) if parse_bool(&text.value) != Some(false))
+    }
+
+    fn store_setting(self, store: NodeId, key: &str) -> Result<Option<Located<String>>, Reason> {
+        let Entry::Found(id) = self.entry_below(store, key)? else { return Ok(None) };
+        let node = self.node(id);
+        Ok(node.text().map(|text| Located { value: text.to_owned(), line: Some(node.line) }))
+    }
+
+    /// The hosts to which Loki sends requests for S3. There are none for AWS's own endpoints.
+    fn s3_hosts(self) -> Result<Vec<String>, Reason> {
+        const SECTIONS: [&str; 4] = [
+            "storage_config.aws",
+            "common.storage.s3",
+            "storage_config.object_store.s3",
+            "common.storage.object_store.s3",
+        ];
+
+        let mut stores = vec![[self.flag("s3.endpoint"), self.flag("s3.url")]];
+        stores.extend(
+            SECTIONS.map(|section| ["endpoint", "s3"].map(|key| self.setting(&format!("{section}.{key}")))),
+        );
+        let named = self.schema_periods()?.into_iter().filter_map(|period| self.named_store(period));
+        stores.extend(named.map(|(_, store)| ["endpoint", "s3"].map(|key| self.store_setting(store, key))));
+
+        let mut hosts = Vec::new();
+        for [endpoint, url] in stores {
+            if let Some(endpoint) = endpoint?.filter(|endpoint| !endpoint.value.is_empty()) {
+                hosts.push(host_of(&endpoint.value).to_owned());
+            } else if let Some(url) = url? {
+                // Without a dot or a port, the host of a URL is a region.
+                let host = host_of(&url.value);
+                if host.contains('.') || url.value.contains(&format!("{host}:")) {
+                    hosts.push(host.to_owned());
+                }
+            }
+        }
+        Ok(hosts)
     }
 
     /// The schema decides that, and not the chart's type of storage.
@@ -330,8 +373,13 @@ impl Reader<'_> {
             _ => self.text("loki.storage.type", "s3")?,
         };
         match store.value {
+            _ if let Some((kind, _)) = period.and_then(|it| self.named_store(it)) => {
+                Ok(store.with(kind == FILESYSTEM))
+            }
             FILESYSTEM | "local" => Ok(store.with(true)),
-            name if OBJECT_STORES.contains(&name) || matches!(name, "aws" | "cassandra") => {
+            name if OBJECT_STORES.contains(&name)
+                || matches!(name, "aws" | "aws-dynamo" | "bigtable" | "cassandra" | "gcp") =>
+            {
                 Ok(store.with(false))
             }
             // It is a named store, or a shared link has masked it.
@@ -353,19 +401,34 @@ impl Reader<'_> {
             || self.switch("minio.enabled", false)?.value)
     }
 
+    /// Each period may have a folder of its own. The one at the greatest risk counts.
     fn chunk_folder(self) -> Read<String> {
+        let key = if self.has_thanos_setting() { "dir" } else { "directory" };
+        let periods =
+            self.schema_periods().unwrap_or_default().into_iter().rev().filter(|it| self.is_on_disk(*it));
+        let folders = periods.map(|period| match self.named_store(period) {
+            Some((_, store)) => self.store_setting(store, key)?.ok_or_else(|| unreadable("a named store")),
+            None => self.default_chunk_folder(),
+        });
+        let risk = |folder: &Read<String>| {
+            by_risk(&to_fact(folder.clone().and_then(|it| self.lifetime_of(&it)), &[]))
+        };
+        folders.min_by_key(risk).unwrap_or_else(|| self.default_chunk_folder())
+    }
+
+    fn default_chunk_folder(self) -> Read<String> {
         if self.switch("loki.storage.use_thanos_objstore", false)?.value {
             return Err(unreadable("loki.storage.use_thanos_objstore"));
         }
-        for key in CHUNK_FOLDER_KEYS {
+        let keys: &[_] = match self.deployer {
+            Deployer::Other if self.has_thanos_setting() => &[THANOS_FOLDER_KEYS, CHUNK_FOLDER_KEYS],
+            Deployer::Other => &[CHUNK_FOLDER_KEYS, THANOS_FOLDER_KEYS],
+            _ => &[CHUNK_FOLDER_KEYS],
+        };
+        for key in keys.as_flattened() {
             if let Some(folder) = self.setting(key)? {
                 return Ok(folder);
             }
-        }
-        if self.deployer == Deployer::Other
-            && let Some(folder) = self.setting("storage_config.object_store.filesystem.dir")?
-        {
-            return Ok(folder);
         }
         // With another type, the chart gives Loki no folder.
         let is_local = !self.has_object_store()?;
@@ -379,176 +442,30 @@ impl Reader<'_> {
         Ok(folder.with(folder.value.to_owned()))
     }
 
-    /// The volume of the innermost mount around a folder.
-    fn volume_under(self, folder: &Located<String>) -> Read<Volume> {
-        let depth_of = |mount: &str| {
-            let mount = segments(mount);
-            segments(&folder.value).starts_with(&mount).then_some(mount.len())
-        };
-        let data_path = match self.deployer {
-            Deployer::Chart(_) => "/var/loki",
-            Deployer::Retired(chart, _) => chart.data_path,
-            Deployer::Other
-                if self.file.startup.mounts.iter().any(|mount| depth_of(mount).is_some())
-                    && !self.file.startup.is_volatile(&folder.value) =>
-            {
-                return Ok(folder.with(Volume::External));
-            }
-            Deployer::Other if self.file.startup.is_on_host && depth_of("/tmp").is_none() => {
-                return Ok(folder.with(Volume::External));
-            }
-            Deployer::Other if self.file.startup.has_all_mounts => return Ok(folder.with(Volume::Missing)),
-            Deployer::Other => return Err(Reason::NotInFiles),
-        };
-
-        if folder.line.is_some() && !folder.value.starts_with('/') {
+    /// `None` if Loki can't write there. Where the ingesters differ, the worst counts.
+    fn lifetime_of(self, folder: &Located<String>) -> Read<Option<Lifetime>> {
+        let mut line = folder.line;
+        let lifetime = if self.deployer == Deployer::Other {
+            let lifetimes = self.file.startup.mounts.iter().map(|mounts| mounts.lifetime_of(&folder.value));
+            lifetimes.min_by_key(by_risk).unwrap_or(Fact::ABSENT)
+        } else if folder.line.is_some() && !folder.value.starts_with('/') {
             return Err(unreadable("a relative or masked folder"));
-        }
-
-        let mut innermost = None;
-        let mut max_depth = depth_of(data_path);
-        for mount in self.pod_list("extraVolumeMounts")? {
-            let path = self.file.tree.node_at(mount, "mountPath").and_then(|node| node.literal());
-            let depth = depth_of(path.ok_or_else(|| Reason::Key(self.pod_key("extraVolumeMounts")))?);
-            if depth.is_some() && depth >= max_depth {
-                innermost = self.file.tree.text_at(mount, "name");
-                max_depth = depth;
-            }
-        }
-        match innermost {
-            Some(name) => self.named_volume(name),
-            None if max_depth.is_some() => self.data_volume(),
-            None => Ok(folder.with(Volume::Missing)),
-        }
-    }
-
-    fn named_volume(self, name: &str) -> Read<Volume> {
-        let find = |key| -> Result<_, Reason> {
-            let is_named = |item: &NodeId| {
-                ["name", "metadata.name"].iter().any(|path| self.file.tree.text_at(*item, path) == Some(name))
-            };
-            Ok(self.pod_list(key)?.into_iter().find(is_named))
-        };
-        if let Some(volume) = find("extraVolumes")? {
-            return self.volume_source(volume, "extraVolumes");
-        }
-        let is_claim = find("persistence.claims")?.or(find("extraVolumeClaimTemplates")?).is_some();
-        match name {
-            _ if is_claim => self.data_volume(),
-            "data" | "storage" => self.data_volume(),
-            _ => Err(Reason::Key(self.pod_key("extraVolumeMounts"))),
-        }
-    }
-
-    fn volume_source(self, volume: NodeId, key: &str) -> Read<Volume> {
-        let has_any = |kinds: &[&str]| {
-            kinds
-                .iter()
-                .any(|kind| self.file.tree.node_at(volume, kind).is_some_and(|source| !source.is_null()))
-        };
-        let value = if has_any(&["persistentVolumeClaim", "hostPath", "nfs"]) {
-            Volume::External
-        } else if has_any(&["emptyDir", "ephemeral"]) {
-            Volume::Ephemeral
         } else {
-            return Err(Reason::Key(self.pod_key(key)));
-        };
-        Ok(Located { value, line: Some(self.node(volume).line) })
-    }
-
-    fn is_persistence_on(self) -> Read<bool> {
-        let switch = |key, default| self.switch(&self.pod_key(key), default);
-        let (key, other_key, since) = match self.mode {
-            Mode::SimpleScalable => {
-                ("persistence.volumeClaimsEnabled", "persistence.enabled", Version::new(5, 26, 0))
+            // There, the chart's persistence decides, and not the folder's name.
+            if is_inside(&folder.value, self.data_path()) {
+                line = self.line_that_unmounts_data();
             }
-            _ => ("persistence.enabled", "persistence.volumeClaimsEnabled", Version::new(3, 4, 3)),
+            self.chart_mounts()?.lifetime_of(&folder.value)
         };
-        let is_on = match self.deployer {
-            Deployer::Retired(..) if self.mode != Mode::SimpleScalable => switch(key, false)?,
-            _ if self.is_chart_since(since) => switch(key, self.mode != Mode::Distributed)?,
-            _ => Located::default(true),
-        };
-        if is_on.value || !self.has_shared_template() || !switch(other_key, false)?.value {
-            Ok(is_on)
-        } else if self.is_chart_since(EITHER_SWITCH_SINCE) {
-            switch(other_key, false)
-        } else {
-            Err(Reason::Key(self.pod_key(other_key)))
+        match lifetime {
+            Fact::Stated(value, line) => Ok(Located { value, line }),
+            Fact::Default(value) => Ok(Located { value, line }),
+            Fact::Unknown(reason, _) => Err(reason),
         }
     }
 
-    /// The volume that the chart itself mounts.
-    fn data_volume(self) -> Read<Volume> {
-        let key = |name: &str| self.pod_key(&format!("persistence.{name}"));
-        let is_on = self.is_persistence_on()?;
-        let in_memory = self.switch(&key("inMemory"), false)?;
-        let is_memory_read = if self.is_chart_since(EITHER_SWITCH_SINCE) {
-            !is_on.value
-        } else {
-            self.mode == Mode::Distributed || self.has_shared_template()
-        };
-        if in_memory.value && is_memory_read {
-            return Ok(in_memory.with(Volume::Ephemeral));
-        }
-        if !is_on.value {
-            let lacks_mount = self.mode == Mode::SingleBinary
-                && matches!(self.deployer, Deployer::Chart(version) if version < EMPTY_DIR_SINCE);
-            let has_parameters = self.mode == Mode::SimpleScalable || self.has_shared_template();
-            return match self.entry(&key("dataVolumeParameters"))? {
-                Entry::Found(source) if has_parameters && self.node(source).is_filled() => {
-                    self.volume_source(source, "persistence.dataVolumeParameters")
-                }
-                _ if lacks_mount => Ok(is_on.with(Volume::Missing)),
-                _ => Ok(is_on.with(Volume::Ephemeral)),
-            };
-        }
-
-        let kind = self.text(&self.pod_key("kind"), "StatefulSet")?;
-        let claim_type = self.text(&key("type"), "pvc")?;
-        let claims = self.pod_list("persistence.claims")?;
-        let lacks_claim = self.mode == Mode::Distributed
-            && !claims.is_empty()
-            && claims.iter().all(|claim| self.file.tree.text_at(*claim, "name") != Some("data"));
-        match self.deployer {
-            Deployer::Retired(..) if self.mode == Mode::Distributed && kind.value == "Deployment" => {
-                Ok(kind.with(Volume::Ephemeral))
-            }
-            _ if self.has_shared_template() && claim_type.value == "ephemeral" => {
-                Ok(claim_type.with(Volume::Ephemeral))
-            }
-            _ if self.has_shared_template() && kind.value != "StatefulSet" => {
-                Err(Reason::Key(self.pod_key("kind")))
-            }
-            _ if lacks_claim => Err(Reason::Key(key("claims"))),
-            _ => Ok(is_on.with(Volume::Claimed)),
-        }
-    }
-
-    pub(super) fn claim_deletion(self) -> Read<ClaimDeletion> {
-        let has_key = match self.deployer {
-            Deployer::Chart(version) => version >= AUTO_DELETE_SINCE,
-            Deployer::Retired(chart, version) => {
-                chart.mode == Mode::Distributed && version >= Version::new(0, 74, 4)
-            }
-            Deployer::Other => return Err(Reason::NotInFiles),
-        };
-        let by_default = self.mode == Mode::SingleBinary && !self.is_chart_since(CLAIM_KEPT_SINCE);
-        let is_on = self.switch(&self.pod_key("persistence.enableStatefulSetAutoDeletePVC"), by_default)?;
-        if !has_key || !is_on.value || self.data_volume()?.value != Volume::Claimed {
-            return Ok(is_on.with(ClaimDeletion::default()));
-        }
-
-        let (has_policy_keys, default) = match self.mode {
-            Mode::Distributed => (true, "Retain"),
-            Mode::SimpleScalable => (self.is_chart_since(Version::new(11, 5, 1)), "Delete"),
-            Mode::SingleBinary => (self.is_chart_since(Version::new(6, 42, 0)), "Delete"),
-        };
-        let deletes =
-            |key| self.text(&self.pod_key(key), default).map(|it| !has_policy_keys || it.value == "Delete");
-        Ok(is_on.with(ClaimDeletion {
-            when_deleted: deletes("persistence.whenDeleted")?,
-            when_scaled: deletes("persistence.whenScaled")?,
-        }))
+    fn is_kept(self, folder: &Located<String>) -> Read<bool> {
+        let lifetime = self.lifetime_of(folder)?;
+        Ok(lifetime.with(lifetime.value.is_some_and(Lifetime::is_persistent)))
     }
 }

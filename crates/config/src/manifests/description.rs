@@ -2,8 +2,8 @@
 
 use ringside_cluster::facts::{
     ChartId, ChunkStore, ClaimDeletion, ClusterFacts, DisruptionBudget, Durability, Fact, FileFacts,
-    FindingWords, InstallMethod, Minio, Mode, Named, Newer, OTHER_TARGETS, Outline, OutlineInstaller, Reason,
-    Recovery, StoppingFinding, Unmounted, Update, Wal, probe_limit_secs,
+    FindingWords, InstallMethod, Mode, Named, Newer, OTHER_TARGETS, Outline, OutlineInstaller, Reason,
+    Recovery, StoppingFinding, Update, probe_limit_secs,
 };
 use ringside_cluster::version::Version;
 use ringside_engine::base::go::duration;
@@ -13,11 +13,13 @@ use serde_json::json;
 use super::installation::{IMAGE_CONFIG_NAME, Installation, RingProblem, proxies, read_installations};
 use super::object::{ObjectId, file_content, mentions_workload};
 use super::settings::{HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, STORE_KEY, ZONE_AWARENESS_KEY};
-use super::workload::{Replicas, UpdateStrategy, Workload, read_volumes};
+use super::workload::{Replicas, UpdateStrategy, Workload};
 use super::yaml::Node;
-use crate::FACTOR_KEY;
 use crate::examine::examine_without_fixes;
-use crate::{ConfigReport, ConfigValue, EffectiveValue, RETIRED_CHARTS, ValueOrigin};
+use crate::mounts::by_risk;
+use crate::rules::cluster::report_unwritable;
+use crate::rules::stopping::summarize;
+use crate::{ConfigReport, ConfigValue, EffectiveValue, FACTOR_KEY, RETIRED_CHARTS, ValueOrigin};
 
 /// Takes names and texts. One that has no manifests may be Loki's configuration, from which Kustomize makes a ConfigMap.
 /// `None` unless they run ingesters whose configuration is there.
@@ -50,7 +52,9 @@ pub fn read_manifests(files: &[(&str, &str)]) -> Option<ClusterFacts> {
     let unused = installation.list_unused();
     let stopped_by = installation.find_missing_role();
     let mut facts = installation.describe(&installation.to_report())?;
-    facts.stopped_by = stopped_by.or_else(|| installation.find_unwritable_wal(&facts));
+    let unwritable = installation.storage.values().find_map(|storage| storage.unwritable.as_ref());
+    facts.stopped_by =
+        stopped_by.or_else(|| Some(summarize(&report_unwritable(unwritable?, &facts.files, None))));
     facts.files.outline = installation.outline(&facts);
     for name in unused.into_iter().chain(others.into_iter().map(|(name, _)| name.to_owned())) {
         facts.add_unread(name, true);
@@ -62,12 +66,13 @@ fn stated<T>(value: T) -> Fact<T> {
     Fact::Stated(value, None)
 }
 
-fn unreadable<T>(what: &str, candidates: Vec<T>) -> Fact<T> {
-    Fact::Unknown(Reason::Key(what.to_owned()), candidates)
+/// The configuration's lines aren't those of the manifests.
+fn without_line<T: Clone + PartialEq>(fact: &Fact<T>) -> Fact<T> {
+    fact.known().map_or_else(|| fact.clone(), stated)
 }
 
-fn has_variable(text: &str) -> bool {
-    text.contains(['$', '{'])
+fn unreadable<T>(what: &str, candidates: Vec<T>) -> Fact<T> {
+    Fact::Unknown(Reason::Key(what.to_owned()), candidates)
 }
 
 fn is_on(report: &ConfigReport, key: &str, by_default: bool) -> bool {
@@ -91,6 +96,15 @@ impl Installation {
         let update = self.update();
         let chart = self.chart(main);
         let percent = |set: &Workload| set.operator_batch.unwrap_or(1).saturating_mul(100) / set.pod_count();
+        let worst_wal = self.storage.values().min_by_key(|it| by_risk(&it.wal_lifetime.map(&Some)))?;
+        let worst_chunks = self.storage.values().min_by_key(|it| by_risk(&it.chunk_lifetime.map(&Some)))?;
+        // Loki doesn't start without a schema, so this is an excerpt. The questions treat the default as unknown.
+        let chunks = if self.config_at("schema_config.configs").items().is_empty() {
+            Fact::Default(ChunkStore::ObjectStore)
+        } else {
+            without_line(&worst_chunks.chunks)
+        };
+        let flushes = self.has_shutdown_hook() || is_on(report, "ingester.wal.flush_on_shutdown", false);
 
         let mut facts = ClusterFacts {
             platform: stated(if chart.is_some() { InstallMethod::Helm } else { InstallMethod::Manifests }),
@@ -114,9 +128,16 @@ impl Installation {
             }),
             replication_factor: from_report(report, FACTOR_KEY, |it| it.as_int()?.try_into().ok()),
             ring_store: from_report(report, STORE_KEY, |it| StoreKind::named(it.as_text()?)),
-            durability: self.durability(main, report),
-            unmounted: stated(self.unmounted(main)),
-            minio: stated(self.minio()),
+            durability: Durability::new(
+                &without_line(&worst_wal.wal),
+                &chunks,
+                stated(flushes),
+                stated(self.grace_secs() as usize),
+            ),
+            wal_lifetime: without_line(&worst_wal.wal_lifetime),
+            chunk_lifetime: without_line(&worst_chunks.chunk_lifetime),
+            is_pinned: stated(self.is_pinned()),
+            minio: without_line(&worst_chunks.minio),
             claim_deletion: stated(self.claim_deletion(main)),
             is_manual: update.map(&|update| update == Update::OneAtATime),
             update,
@@ -150,6 +171,7 @@ impl Installation {
                 charts: Vec::from_iter(chart),
                 workloads: self.ingesters().map(|set| set.id.to_string()).collect(),
                 groups: self.pod_groups(),
+                has_old_chunks_on_disk: worst_chunks.has_old_chunks_on_disk,
                 ..FileFacts::default()
             },
             ..ClusterFacts::BLANK
@@ -293,94 +315,6 @@ impl Installation {
         }
     }
 
-    fn named_wal_folder(&self, set: &Workload) -> Option<String> {
-        match self.text_of(set, ("ingester.wal-dir", "ingester.wal.dir")) {
-            Some(folder) => Some(folder.to_owned()),
-            None => Some(format!("{}/wal", self.text_of(set, ("common.path-prefix", "common.path_prefix"))?)),
-        }
-    }
-
-    fn find_unwritable_wal(&self, facts: &ClusterFacts) -> Option<StoppingFinding> {
-        let set = self.ingesters().next()?;
-        let folder = self.named_wal_folder(set)?;
-        let is_unwritable = facts.durability.wal().known() == Some(Wal::Ephemeral)
-            && folder.starts_with('/')
-            && set.loki.as_ref()?.is_read_only_at(&folder);
-        let words = FindingWords {
-            what: "Loki can’t start: it can’t write its WAL.".to_owned(),
-            explanation: "The container’s own files are read-only. Mount a volume at the WAL’s folder."
-                .to_owned(),
-        };
-        is_unwritable.then(|| StoppingFinding { rule: "READ-ONLY".to_owned(), words })
-    }
-
-    fn durability(&self, main: &Workload, report: &ConfigReport) -> Durability {
-        let wal = if !is_on(report, "ingester.wal.enabled", true) {
-            stated(Wal::Off)
-        } else if self.ingesters().all(|set| self.wal_volume(set).is_some()) {
-            stated(Wal::Persistent)
-        } else if self.named_wal_folder(main).is_some_and(|folder| has_variable(&folder)) {
-            unreadable("the WAL’s folder", vec![Wal::Persistent, Wal::Ephemeral])
-        } else {
-            stated(Wal::Ephemeral)
-        };
-        let flushes = self.has_shutdown_hook() || is_on(report, "ingester.wal.flush_on_shutdown", false);
-        Durability::new(&wal, &self.chunks(), stated(flushes), stated(self.grace_secs() as usize))
-    }
-
-    fn chunks(&self) -> Fact<ChunkStore> {
-        let periods = self.config_at("schema_config.configs").items();
-        let on_disk = [ChunkStore::OnVolume, ChunkStore::Ephemeral];
-        let has_folder = self.chunk_folder().is_some_and(|folder| !has_variable(folder));
-        if periods.iter().any(|period| has_variable(period.text_at("object_store"))) {
-            unreadable("the schema’s object_store", [&[ChunkStore::ObjectStore][..], &on_disk].concat())
-        } else if periods.is_empty() {
-            Fact::Default(ChunkStore::ObjectStore)
-        } else if !self.uses_filesystem() {
-            stated(ChunkStore::ObjectStore)
-        } else if has_folder && self.ingesters().any(|set| self.stores_chunks_in_pod(set)) {
-            stated(ChunkStore::Ephemeral)
-        } else if periods.last().is_some_and(|period| period.text_at("object_store") != "filesystem") {
-            // Only earlier periods are on a disk, so the questions treat the storage as unknown.
-            Fact::Default(ChunkStore::ObjectStore)
-        } else if has_folder {
-            stated(ChunkStore::OnVolume)
-        } else {
-            unreadable("the chunks’ folder", on_disk.into())
-        }
-    }
-
-    fn unmounted(&self, set: &Workload) -> Unmounted {
-        let lacks_mount = |folder: Option<&str>| match (folder, &set.loki) {
-            (Some(folder), Some(loki)) => !has_variable(folder) && loki.is_unmounted_at(folder),
-            _ => false,
-        };
-        if self.uses_filesystem() && lacks_mount(self.chunk_folder()) {
-            Unmounted::Chunks
-        } else if lacks_mount(self.wal_path(set).as_deref()) {
-            Unmounted::Wal
-        } else {
-            Unmounted::Nothing
-        }
-    }
-
-    fn minio(&self) -> Minio {
-        let is_server = |workload: &&Workload| workload.pod_count() > 0 && workload.images.contains("minio");
-        let Some(server) = self.workloads.values().find(is_server) else { return Minio::Off };
-        if !self.chunks().candidates().contains(&ChunkStore::ObjectStore) {
-            return Minio::Off;
-        }
-        let is_persistent = |volume: &Node| {
-            volume.text().is_some()
-                || ["persistentVolumeClaim", "hostPath", "nfs"].iter().any(|it| !volume.get(it).is_null())
-        };
-        if read_volumes(self.object(&server.id).get("spec")).any(|(_, volume)| is_persistent(volume)) {
-            Minio::OnClaims
-        } else {
-            Minio::Ephemeral
-        }
-    }
-
     fn disruption_budget(&self, set: &Workload) -> Fact<DisruptionBudget> {
         let selects = |spec: &&Node| is_selected(set, spec.get("selector"));
         let budgets = self.objects.iter().filter(|(id, _)| id.kind == "PodDisruptionBudget");
@@ -404,7 +338,8 @@ impl Installation {
         if let OutlineInstaller::Other(launcher) = &mut outline.installer {
             launcher.platform = InstallMethod::Manifests;
             launcher.uses_config_of_image = id.name == IMAGE_CONFIG_NAME;
-            let loki = self.ingesters().next()?.loki.as_ref()?;
+            let set = self.ingesters().next()?;
+            let loki = set.loki.as_ref()?;
             let is_label = |name: &String| name.chars().all(|c| c.is_ascii_alphanumeric() || c == '-');
             launcher.service = loki
                 .container
@@ -413,13 +348,9 @@ impl Installation {
                 .map(str::to_owned)
                 .filter(is_label);
             launcher.loki_version = loki.version;
-            let is_kept = |path: &str| loki.persistent_volume(path).is_some();
-            // An outline can't say that an emptyDir lies inside a volume.
-            let is_kept_whole =
-                |outer: &&str| loki.mount_paths().filter(|it| it.starts_with(outer)).all(is_kept);
-            launcher.mounts.extend(loki.mount_paths().filter(is_kept_whole).map(str::to_owned));
+            launcher.mounts.extend(self.mounts(set).kept_paths().map(str::to_owned));
             if facts.durability.chunks().known() == Some(ChunkStore::OnVolume) {
-                launcher.mounts.extend(self.chunk_folder().map(str::to_owned));
+                launcher.mounts.extend(self.storage.get(&set.id)?.chunk_folder.clone());
             }
         }
         Some(outline)

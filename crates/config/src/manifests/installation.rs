@@ -1,7 +1,6 @@
 //! `Installation`: the workloads, Services and Loki settings that a set of manifests deploys.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
 
 use ringside_cluster::platform::safe_name_or;
 use ringside_engine::base::text::plural_without_separators;
@@ -14,6 +13,7 @@ use super::object::{self, ObjectId, Objects};
 use super::settings::{ConfigFile, FileId, ZONE_AWARENESS_KEY, apply_flags, locate_config, unknown_report};
 use super::workload::{Autoscaler, DEFAULT_ZONE, Labels, Workload, read_labels};
 use super::yaml::{Node, parse_documents};
+use crate::facts::storage::StorageFacts;
 use crate::{ConfigError, ConfigReport, ConfigValue, config_of_image};
 
 /// The maximum size of one side's manifests, in bytes.
@@ -21,7 +21,7 @@ pub const MAX_MANIFEST_BYTES: usize = 32 << 20;
 /// Every Service is matched against every workload, so one of the two numbers must be bounded.
 pub const MAX_WORKLOADS: usize = 2_000;
 /// More workloads than this don't share one ring in any real installation.
-const MAX_RING_WORKLOADS: usize = 32;
+pub(super) const MAX_RING_WORKLOADS: usize = 32;
 
 /// No real object can have this name.
 pub const IMAGE_CONFIG_NAME: &str = "the image";
@@ -47,6 +47,8 @@ pub struct Installation {
     pub report: ConfigReport,
     /// The same for each workload that uses the ring.
     ring_reports: BTreeMap<ObjectId, ConfigReport>,
+    /// Of each workload with ingesters.
+    pub(super) storage: BTreeMap<ObjectId, StorageFacts>,
     pub ring_problem: Option<RingProblem>,
 }
 
@@ -149,9 +151,11 @@ impl Installation {
             config: None,
             report: unknown_report().map_err(ManifestError::New)?,
             ring_reports: BTreeMap::new(),
+            storage: BTreeMap::new(),
             ring_problem: None,
         };
         installation.read_settings().map_err(ManifestError::New)?;
+        installation.storage = installation.read_storage();
         Ok(installation)
     }
 
@@ -215,6 +219,7 @@ impl Installation {
         self.ring_reports.insert(set.id, self.report.clone());
         self.config = Some((id, file));
         self.ring_problem = None;
+        self.storage = self.read_storage();
         Some(())
     }
 
@@ -272,47 +277,6 @@ impl Installation {
 
     pub fn setting_of(&self, workload: &Workload, key: &str) -> Option<&ConfigValue> {
         self.ring_reports.get(&workload.id)?.value(key)
-    }
-
-    /// Identifies the volume that keeps the workload's WAL when a pod is deleted; `None` if there is none.
-    pub fn wal_volume<'a>(&self, workload: &'a Workload) -> Option<&'a Node> {
-        workload.loki.as_ref()?.persistent_volume(&self.wal_path(workload)?)
-    }
-
-    pub fn wal_path(&self, workload: &Workload) -> Option<String> {
-        let prefix = workload.flag("common.path-prefix").or(self.config_at("common.path_prefix").text());
-        let under_prefix = || Some(format!("{}/wal", prefix?));
-        let configured = workload.flag("ingester.wal-dir").or(self.config_at("ingester.wal.dir").text());
-        let folder = configured.map(str::to_owned).or_else(under_prefix).unwrap_or_else(|| "wal".to_owned());
-        let loki = workload.loki.as_ref()?;
-        // The image's working directory is the root.
-        let start = loki.container.as_ref().and_then(|it| it.get("workingDir").text()).unwrap_or("/");
-        Path::new(start).join(folder).to_str().map(str::to_owned)
-    }
-
-    /// Whether any chunks are on a pod's disk. A later period doesn't move them, and may not even have begun.
-    pub fn uses_filesystem(&self) -> bool {
-        let periods = self.config_at("schema_config.configs").items();
-        periods.iter().any(|period| period.text_at("object_store") == "filesystem")
-    }
-
-    pub fn chunk_folder(&self) -> Option<&str> {
-        let paths = [
-            "storage_config.filesystem.directory",
-            "common.storage.filesystem.chunks_directory",
-            "storage_config.object_store.filesystem.dir",
-            "common.storage.object_store.filesystem.dir",
-        ];
-        paths.into_iter().find_map(|path| self.config_at(path).text())
-    }
-
-    /// Whether the workload keeps its chunks in a folder that is deleted with the pod.
-    pub fn stores_chunks_in_pod(&self, workload: &Workload) -> bool {
-        let folder = self.chunk_folder();
-        self.uses_filesystem()
-            && folder
-                .zip(workload.loki.as_ref())
-                .is_some_and(|(folder, loki)| loki.persistent_volume(folder).is_none())
     }
 
     /// Whether the rollout operator deletes this workload's pods.

@@ -4,5 +4,7 @@ pub mod description;
 pub mod installation;
 pub mod object;
 pub mod settings;
+mod storage;
+mod volumes;
 pub mod workload;
 pub mod yaml;

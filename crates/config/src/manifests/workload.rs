@@ -235,23 +235,6 @@ impl LokiContainer {
         Some((volume, if rest.is_empty() { mount.text_at("subPath") } else { rest }))
     }
 
-    pub fn is_read_only_at(&self, path: &str) -> bool {
-        let has_read_only_root =
-            |container: &Node| container.text_at("securityContext.readOnlyRootFilesystem") == "true";
-        self.container.as_ref().is_some_and(has_read_only_root) && self.volume_of(path).is_none()
-    }
-
-    /// Whether Loki writes `path` among the container's own files.
-    pub fn is_unmounted_at(&self, path: &str) -> bool {
-        let is_mounted = self.mount_paths().any(|mount| Path::new(path).starts_with(mount));
-        self.container.is_some() && !is_mounted && !self.is_read_only_at(path)
-    }
-
-    pub fn mount_paths(&self) -> impl Iterator<Item = &str> {
-        let mounts = self.container.iter().flat_map(|container| container.get("volumeMounts").items());
-        mounts.filter_map(|mount| mount.get("mountPath").text())
-    }
-
     /// The objects and keys that may provide the file at `path`.
     pub fn file_sources(&self, id: &ObjectId, path: &str) -> Option<Vec<(ObjectId, String)>> {
         let (volume, file) = self.volume_of(path)?;
@@ -262,16 +245,10 @@ impl LokiContainer {
         Some(file_objects(id, volume).map(with_key).collect())
     }
 
-    /// Identifies the volume that keeps `path` when the pod is deleted; `None` if there is none.
-    pub fn persistent_volume(&self, path: &str) -> Option<&Node> {
+    /// Identifies the volume around `path`: by its source, or by the name of its claim template.
+    pub(super) fn volume_source(&self, path: &str) -> Option<&Node> {
         let (volume, _) = self.volume_of(path)?;
-        match volume.entries().find(|(key, _)| *key != "name") {
-            None => volume.text().map(|_| volume),
-            Some(("emptyDir" | "ephemeral" | "downwardAPI" | "configMap" | "secret" | "projected", _)) => {
-                None
-            }
-            Some((_, source)) => Some(source),
-        }
+        Some(volume.entries().find(|(key, _)| *key != "name").map_or(volume, |(_, source)| source))
     }
 }
 
@@ -281,7 +258,7 @@ fn parse_targets(list: &str) -> Vec<Target> {
 }
 
 /// The last part of the image's repository, such as `loki`.
-fn image_name(container: &Node) -> &str {
+pub(super) fn image_name(container: &Node) -> &str {
     let repository = container.text_at("image").split('@').next().unwrap_or_default();
     repository.rsplit('/').next().and_then(|name| name.split(':').next()).unwrap_or_default()
 }

@@ -1,16 +1,18 @@
 //! Words the facts of a cluster: what a restart does to its logs, and which values weren't read.
 
 use ringside_cluster::facts::{
-    ASSUMED_FLUSH_SECS, ChunkStore, ClaimDeletion, ClusterFacts, InstallMethod, Judgement, LineHarm, Minio,
-    Mode, Newer, Reason,
+    ASSUMED_FLUSH_SECS, ChunkStore, ClaimDeletion, ClusterFacts, FileFacts, InstallMethod, Judgement,
+    LineHarm, Minio, Mode, Newer, Reason,
 };
 use ringside_engine::base::text::{format_list, is_or_are, plural_without_separators};
 use ringside_engine::dskit::ring::push_quorum;
 use ringside_finding::templates::TemplateArgs;
 
 use super::{build_finding, key_names};
-use crate::facts::storage::TEST_SCHEMA_KEY;
+use crate::facts::storage::{TEST_SCHEMA_KEY, UnwritableFolder};
+use crate::helm::retired::RetiredChart;
 use crate::source::file::ConfigFile;
+use crate::value::display_value;
 use crate::{ConfigFinding, Severity};
 
 const FLUSH_KEY: &str = "ingester.wal.flush_on_shutdown";
@@ -118,6 +120,26 @@ fn check_temporary_folder(facts: &ClusterFacts) -> Option<ConfigFinding> {
         && facts.durability.chunks().candidates().contains(&ChunkStore::Ephemeral);
     (is_in_doubt && folder.starts_with("/tmp/"))
         .then(|| build_finding("TMP-FOLDER", None, &[("folder", folder)]))
+}
+
+pub(crate) fn report_unwritable(
+    folder: &UnwritableFolder,
+    files: &FileFacts,
+    retired: Option<&RetiredChart>,
+) -> ConfigFinding {
+    let rule = if files.charts.is_empty() || !files.workloads.is_empty() {
+        "READ-ONLY/container"
+    } else if files.has_chart_volume {
+        "READ-ONLY/elsewhere"
+    } else {
+        "READ-ONLY"
+    };
+    let args: &TemplateArgs<'_> = &[
+        ("content", &folder.content),
+        ("folder", &display_value(&folder.path)),
+        ("data", &retired.map_or("/var/loki", |chart| chart.data_path)),
+    ];
+    build_finding(rule, folder.line, args)
 }
 
 fn check_chunks(facts: &ClusterFacts) -> Option<ConfigFinding> {

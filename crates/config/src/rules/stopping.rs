@@ -53,7 +53,7 @@ pub(crate) fn find(file: &ConfigFile<'_>, report: &ConfigReport) -> Option<Stopp
     report.findings.iter().find(stops).map(summarize)
 }
 
-fn summarize(finding: &ConfigFinding) -> StoppingFinding {
+pub(crate) fn summarize(finding: &ConfigFinding) -> StoppingFinding {
     let explanation = join_sentences([&*finding.why, &*finding.advice]);
     StoppingFinding {
         rule: finding.rule.to_owned(),

@@ -4,11 +4,13 @@
 use std::net::Ipv4Addr;
 use std::num::NonZeroU16;
 
-use ringside_cluster::facts::{Fact, InstallMethod, Launcher, Minio, Reason, Recovery};
+use ringside_cluster::facts::{Fact, InstallMethod, Launcher, Reason, Recovery};
 use ringside_engine::base::go::duration;
 
 use super::flags::{self, Flag};
 use crate::helm::versions::parse_loki_version;
+use crate::minio::MinioServer;
+use crate::mounts::{MAX_MOUNTS, Mount, Mounts, Root, Volume, has_variable};
 use crate::syntax::error::MAX_BYTES;
 use crate::syntax::yaml::{NodeId, YamlTree};
 
@@ -39,22 +41,15 @@ pub struct LokiService {
     pub(crate) replicas: Option<usize>,
     /// The file on the host that is mounted as its configuration.
     pub(crate) mounted_config: Option<String>,
-    /// The paths in the container at which something is mounted.
-    pub(crate) mounts: Vec<String>,
-    /// The folders that lose their files whenever the process ends, apart from the mounts inside them.
-    pub(crate) volatile_folders: Vec<String>,
-    /// Whether it is certain that any other folder goes with the container.
-    pub(crate) has_all_mounts: bool,
-    /// Whether a command starts it without a container.
-    pub(crate) is_on_host: bool,
+    pub(crate) mounts: Mounts,
     /// `None` until it is known what starts it.
     pub(crate) platform: Option<InstallMethod>,
     /// `None` if its file has no restart policy.
     pub(crate) recovery: Option<Fact<Recovery>>,
     /// Its `stop_grace_period`.
     pub(crate) grace_secs: Option<usize>,
-    /// The MinIO in the same Compose file.
-    pub(crate) minio: Option<Minio>,
+    /// Those in the same Compose file.
+    pub(crate) minio_servers: Vec<MinioServer>,
     pub(crate) health_check: Option<HealthCheck>,
     /// Whether its command creates folders or sets their owner.
     prepares_folders: bool,
@@ -116,16 +111,14 @@ impl LokiService {
     }
 
     /// Takes pairs of a source on the host and a target in the container.
-    fn with_mounts<'a>(self, mounts: impl Iterator<Item = (&'a str, &'a str)>) -> Self {
-        let mounts: Vec<_> = mounts.collect();
-        let covering = mounts.iter().filter_map(|(source, target)| {
+    fn with_mounted_config<'a>(self, mounts: impl Iterator<Item = (&'a str, &'a str)>) -> Self {
+        let covering = mounts.filter_map(|(source, target)| {
             let rest = self.config_path().strip_prefix(target.trim_end_matches('/'))?;
             (rest.is_empty() || rest.starts_with('/')).then_some((source, rest))
         });
         let innermost = covering.min_by_key(|(_, rest)| rest.len());
         let mounted_config = innermost.map(|(source, rest)| [source.trim_end_matches('/'), rest].concat());
-        let mounts = mounts.iter().take(MAX_SERVICES).map(|(_, target)| (*target).to_owned()).collect();
-        Self { mounted_config, mounts, ..self }
+        Self { mounted_config, ..self }
     }
 }
 
@@ -174,7 +167,7 @@ pub fn find_services(text: &str) -> Vec<LokiService> {
     if !is_complete {
         for service in &mut services {
             service.replicas = None;
-            service.has_all_mounts = false;
+            service.mounts.root = Root::Unknown;
             service.recovery.get_or_insert_with(unknown_recovery);
         }
     }
@@ -233,19 +226,22 @@ impl<'a> ServiceReader<'a> {
     fn compose_services(self, document: NodeId) -> impl Iterator<Item = LokiService> {
         let root = compose_root(self.tree, document);
         let entries = root.into_iter().flat_map(move |root| self.tree.node(root).entries());
-        entries.filter_map(move |entry| self.compose_service(document, &entry.key, entry.value.node))
+        let first_entries = entries.clone().take(MAX_SERVICES);
+        let servers: Vec<_> =
+            first_entries.filter_map(|it| self.minio_server(document, &it.key, it.value.node)).collect();
+        let services =
+            entries.filter_map(move |entry| self.compose_service(document, &entry.key, entry.value.node));
+        services.map(move |service| LokiService { minio_servers: servers.clone(), ..service })
     }
 
     fn compose_service(self, document: NodeId, name: &str, node: NodeId) -> Option<LokiService> {
         let tree = self.tree;
         let mut service = self.container(name, node, ["entrypoint", "command"])?;
-        let aliases = ["container_name", "hostname"].into_iter().filter_map(|key| tree.text_at(node, key));
-        service.hosts = [name].into_iter().chain(aliases).map(str::to_owned).collect();
+        service.hosts = self.hosts(name, node);
         service.replicas = self.replicas(node, &["deploy.replicas", "scale"]);
         service.health_check = self.health_check(node);
 
         service.platform = Some(InstallMethod::Compose);
-        service.minio = self.minio(document);
         service.recovery = self.recovery(node);
         let grace = duration::parse(tree.text_at(node, "stop_grace_period").unwrap_or("10s"));
         service.grace_secs = grace.ok().and_then(|time| time.as_secs().try_into().ok());
@@ -253,19 +249,20 @@ impl<'a> ServiceReader<'a> {
         let ports = tree.items_at(node, "ports").take(MAX_SERVICES);
         service.published_ports = ports.filter_map(|port| self.published_port(port)).collect();
         service.is_for_swarm = self.is_for_swarm(node);
-        service.volatile_folders = self.volatile_folders(document, node);
 
-        let volumes = self.volumes(document, node);
-        // An image of the user's own may declare volumes.
-        service.has_all_mounts = service.version != ImageVersion::Custom
-            && tree.get(node, "volumes_from").is_none()
-            && volumes.iter().all(|volume| volume.is_some_and(|(_, target)| !target.contains('$')));
+        service.mounts = self.mounts(document, node);
+        let volumes =
+            || tree.items_at(node, "volumes").filter(|it| tree.text_at(*it, "type") != Some("tmpfs"));
+        // An image of the user's own may declare volumes, and only some commands keep one without a name.
+        if service.version == ImageVersion::Custom || volumes().any(|volume| self.mount(volume).is_none()) {
+            service.mounts.root = Root::Unknown;
+        }
         let configs = tree.items_at(node, "configs").take(MAX_SERVICES).filter_map(|config| {
             let name = tree.text_at(config, "source")?;
             let definition = tree.get(tree.get(document, "configs")?.value.node, name)?.value.node;
             Some((tree.text_at(definition, "file").unwrap_or(name), tree.text_at(config, "target")?))
         });
-        Some(service.with_mounts(volumes.into_iter().flatten().chain(configs)))
+        Some(service.with_mounted_config(volumes().filter_map(|volume| self.mount(volume)).chain(configs)))
     }
 
     /// `None` unless the file fixes the port on the host.
@@ -285,16 +282,7 @@ impl<'a> ServiceReader<'a> {
         Some((target?.parse().ok()?, format!("{host}:{published}")))
     }
 
-    /// Those that are on a disk.
-    fn volumes(self, document: NodeId, service: NodeId) -> Vec<Option<(&'a str, &'a str)>> {
-        let on_disk = self
-            .tree
-            .items_at(service, "volumes")
-            .filter(|it| self.folder_in_memory(document, *it).is_none());
-        on_disk.map(|volume| self.mount(volume)).collect()
-    }
-
-    /// The source and the target. `None` for a volume without a name, which only some commands keep.
+    /// The source and the target. `None` for a volume without a name.
     fn mount(self, volume: NodeId) -> Option<(&'a str, &'a str)> {
         match self.source_text(volume) {
             Some(short_form) => split_mount(short_form),
@@ -302,43 +290,82 @@ impl<'a> ServiceReader<'a> {
         }
     }
 
-    /// The volume's target, unless it is on a disk.
-    fn folder_in_memory(self, document: NodeId, volume: NodeId) -> Option<&'a str> {
+    fn mounts(self, document: NodeId, service: NodeId) -> Mounts {
+        let tree = self.tree;
+        let in_memory = tree.texts_at(service, "tmpfs").map(to_tmpfs);
+        let volumes = tree.items_at(service, "volumes").filter_map(|volume| self.volume(document, volume));
+        let list: Vec<_> = in_memory.chain(volumes).take(MAX_MOUNTS + 1).collect();
+        if list.len() > MAX_MOUNTS {
+            return Mounts::default();
+        }
+
+        let root =
+            if tree.get(service, "volumes_from").is_some() || list.iter().any(|it| has_variable(&it.path)) {
+                Root::Unknown
+            } else if tree.text_at(service, "read_only") == Some("true") {
+                Root::ReadOnly
+            } else if self.is_for_swarm(service) {
+                Root::SwarmTask
+            } else {
+                Root::Container
+            };
+        let working_dir =
+            tree.get(service, "working_dir").and_then(|entry| self.source_text(entry.value.node));
+        Mounts { list, root, working_dir: working_dir.unwrap_or_default().to_owned() }
+    }
+
+    fn volume(self, document: NodeId, volume: NodeId) -> Option<Mount> {
         let tree = self.tree;
         if tree.text_at(volume, "type") == Some("tmpfs") {
-            return tree.text_at(volume, "target");
+            return tree.text_at(volume, "target").map(to_tmpfs);
         }
-        let (name, target) = self.mount(volume)?;
-        let definition = tree.get(tree.get(document, "volumes")?.value.node, name)?.value.node;
-        matches!(tree.text_at(definition, "driver_opts.type")?, "tmpfs" | "ramfs").then_some(target)
-    }
 
-    fn volatile_folders(self, document: NodeId, service: NodeId) -> Vec<String> {
-        let tree = self.tree;
-        let in_tmpfs = tree.texts_at(service, "tmpfs").filter_map(|mount| mount.split(':').next());
-        let in_volumes =
-            tree.items_at(service, "volumes").filter_map(|it| self.folder_in_memory(document, it));
-        let mut folders: Vec<_> = in_tmpfs.chain(in_volumes).take(MAX_SERVICES).map(str::to_owned).collect();
-        // Swarm never restarts a container, but replaces it.
-        if self.is_for_swarm(service) {
-            folders.push("/".to_owned());
-        }
-        folders
-    }
-
-    fn minio(self, document: NodeId) -> Option<Minio> {
-        let tree = self.tree;
-        let is_server = |service: &NodeId| {
-            let repository = tree.text_at(*service, "image").and_then(|image| image.split([':', '@']).next());
-            repository.is_some_and(|repository| repository.ends_with("/minio"))
+        let (source, target) = self.mount(volume)?;
+        let options = self.source_text(volume).and_then(|text| text.rsplit(':').next()).unwrap_or_default();
+        let is_read_only =
+            options.split(',').any(|it| it == "ro") || tree.text_at(volume, "read_only") == Some("true");
+        let definition = tree.get(document, "volumes").and_then(|all| tree.get(all.value.node, source));
+        let kind = match definition.and_then(|entry| tree.text_at(entry.value.node, "driver_opts.type")) {
+            _ if is_read_only => Volume::ReadOnly,
+            Some("tmpfs" | "ramfs") => Volume::Tmpfs,
+            _ => Volume::Persistent,
         };
-        let services = tree.node(compose_root(tree, document)?).entries().iter().take(MAX_SERVICES);
-        let server = services.map(|entry| entry.value.node).find(is_server)?;
-        Some(if self.volumes(document, server).iter().any(Option::is_some) {
-            Minio::OnClaims
-        } else {
-            Minio::Ephemeral
-        })
+        Some(Mount::new(target, kind))
+    }
+
+    /// The names under which the other containers reach a service.
+    fn hosts(self, name: &str, service: NodeId) -> Vec<String> {
+        let aliases =
+            ["container_name", "hostname"].into_iter().filter_map(|key| self.tree.text_at(service, key));
+        [name].into_iter().chain(aliases).map(str::to_owned).collect()
+    }
+
+    /// The parts of a container's command, each with its line.
+    fn command(self, node: NodeId, keys: [&str; 2]) -> Vec<(&'a str, usize)> {
+        let tree = self.tree;
+        let parts = keys.into_iter().flat_map(|key| {
+            tree.items_at(node, key).chain(tree.get(node, key).map(|entry| entry.value.node))
+        });
+        parts.filter_map(|part| Some((self.source_text(part)?, tree.node(part).line))).collect()
+    }
+
+    fn minio_server(self, document: NodeId, name: &str, service: NodeId) -> Option<MinioServer> {
+        let tree = self.tree;
+        let image = tree.text_at(service, "image")?.rsplit('/').next()?;
+        let command: Vec<_> =
+            self.command(service, ["entrypoint", "command"]).into_iter().map(|(part, _)| part).collect();
+        // The image also has the client, with which other services create buckets.
+        let has_word =
+            |word| command.iter().flat_map(|part| part.split([' ', '/', '"'])).any(|it| it == word);
+        if image.split([':', '@']).next() != Some("minio") || has_word("mc") && !has_word("server") {
+            return None;
+        }
+
+        let networks = tree.node_at(service, "networks").into_iter().flat_map(|node| node.entries());
+        let aliases = networks.flat_map(|network| tree.texts_at(network.value.node, "aliases"));
+        let mut hosts = self.hosts(name, service);
+        hosts.extend(aliases.take(MAX_SERVICES).map(str::to_owned));
+        Some(MinioServer::new(hosts, &command, &self.mounts(document, service)))
     }
 
     fn workload(self, object: NodeId) -> Option<LokiService> {
@@ -362,11 +389,7 @@ impl<'a> ServiceReader<'a> {
             None if name != "loki" => return None,
             _ => ImageVersion::Custom,
         };
-        let parts = command_keys.into_iter().flat_map(|key| {
-            tree.items_at(node, key).chain(tree.get(node, key).map(|entry| entry.value.node))
-        });
-        let parts: Vec<_> =
-            parts.filter_map(|part| Some((self.source_text(part)?, tree.node(part).line))).collect();
+        let parts = self.command(node, command_keys);
         let prepares_folders =
             parts.iter().any(|(part, _)| ["chown", "chmod", "mkdir"].iter().any(|tool| part.contains(tool)));
         Some(LokiService {
@@ -437,6 +460,7 @@ impl<'a> ServiceReader<'a> {
 
 fn find_commands(text: &str) -> Vec<LokiService> {
     let lines: Vec<_> = flags::uncommented_lines(text).collect();
+    let working_dir = lines.iter().find_map(|(line, _)| line.trim().strip_prefix("WorkingDirectory="));
     let commands = lines.split_inclusive(|(line, _)| !line.trim_end().ends_with('\\'));
     let services = commands.filter_map(|command| {
         let words = command.iter().flat_map(|(line, _)| line.split([' ', '\t', '=', '"', '\'']));
@@ -451,8 +475,17 @@ fn find_commands(text: &str) -> Vec<LokiService> {
         let service = LokiService { version, flags, platform, replicas: Some(1), ..LokiService::default() };
         service.flag("config.file")?;
         let has_container = words.clone().any(|word| word.ends_with("docker") || word.ends_with("podman"));
-        let is_on_host = version == ImageVersion::Custom && !has_container;
-        Some(LokiService { is_on_host, ..service.with_mounts(words.filter_map(split_mount)) })
+        let root =
+            if version == ImageVersion::Custom && !has_container { Root::Machine } else { Root::Unknown };
+        let volumes =
+            words.clone().filter_map(split_mount).map(|(_, target)| Mount::new(target, Volume::Persistent));
+        let in_memory = words.clone().zip(words.clone().skip(1)).filter(|(option, _)| *option == "--tmpfs");
+        let list = volumes.chain(in_memory.map(|(_, mount)| to_tmpfs(mount))).take(MAX_MOUNTS).collect();
+        let mut mounts = Mounts { list, root, ..Mounts::default() };
+        if let (Root::Machine, Some(folder)) = (root, working_dir) {
+            mounts.working_dir = folder.to_owned();
+        }
+        Some(LokiService { mounts, ..service.with_mounted_config(words.filter_map(split_mount)) })
     });
     services.take(MAX_SERVICES).collect()
 }
@@ -473,6 +506,11 @@ fn loki_version(word: &str) -> Option<ImageVersion> {
         _ if is_official => ImageVersion::Floating,
         _ => ImageVersion::Custom,
     })
+}
+
+/// Takes a path, which may have options after a colon.
+fn to_tmpfs(mount: &str) -> Mount {
+    Mount::new(mount.split_once(':').map_or(mount, |(path, _)| path), Volume::Tmpfs)
 }
 
 /// Splits `./loki.yaml:/etc/loki.yaml:ro`. The source may have a colon itself, after the letter of a drive.

@@ -2,13 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ringside_cluster::facts::{Fact, InstallMethod, Minio, Recovery};
+use ringside_cluster::facts::{Fact, InstallMethod, Recovery};
 use ringside_cluster::version::Version;
 
 use super::service::{ImageVersion, LokiService};
 use super::wrapper::ChartRef;
+use crate::minio::MinioServer;
+use crate::mounts::{MAX_MOUNTS, Mounts, Root, Volume};
 use crate::release::documents::SourceFile;
-use crate::release::paths::segments;
 use crate::target::RingUser;
 
 #[derive(Debug, Clone, Default)]
@@ -21,17 +22,15 @@ pub(crate) struct Startup {
     /// How many of those run an ingester, and with which `-target`.
     pub(crate) ingester_count: Option<usize>,
     pub(crate) ingester_target: Option<String>,
-    /// The folders at which all ingesters have a volume.
-    pub(crate) mounts: Vec<String>,
-    pub(crate) volatile_folders: Vec<String>,
+    /// Those of each service with ingesters.
+    pub(crate) mounts: Vec<Mounts>,
     pub(crate) has_all_mounts: bool,
-    pub(crate) is_on_host: bool,
     pub(crate) platform: Option<InstallMethod>,
     /// The first of them in a Compose file.
     pub(crate) ingester_service: Option<String>,
     pub(crate) recovery: Option<Fact<Recovery>>,
     pub(crate) grace_secs: Option<usize>,
-    pub(crate) minio: Option<Minio>,
+    pub(crate) minio_servers: Vec<MinioServer>,
     pub(crate) uses_config_of_image: bool,
     pub(crate) has_config_built_in: bool,
     /// The names of their containers.
@@ -91,16 +90,6 @@ impl Startup {
         startup
     }
 
-    /// Whether even a crash or a stop empties the folder. The innermost mount decides.
-    pub(crate) fn is_volatile(&self, folder: &str) -> bool {
-        let folder = segments(folder);
-        let depth_in = |mounts: &[String]| {
-            let around = mounts.iter().map(|mount| segments(mount)).filter(|mount| folder.starts_with(mount));
-            around.map(|mount| mount.len()).max()
-        };
-        depth_in(&self.volatile_folders) > depth_in(&self.mounts)
-    }
-
     fn add_ingesters(&mut self, services: &[LokiService]) {
         let target_of = |service: &LokiService| service.flag("target").map(|flag| flag.value.clone());
         let mut ingesters: Vec<_> = services.iter().collect();
@@ -115,23 +104,46 @@ impl Startup {
             let is_same_file = self.platform.is_none()
                 || self.has_all_mounts
                     && self.ingester_service.as_ref() == first.hosts.first()
-                    && self.mounts.iter().all(|it| first.mounts.contains(it));
-            self.has_all_mounts = is_same_file && ingesters.iter().all(|service| service.has_all_mounts);
+                    && self
+                        .mounts
+                        .iter()
+                        .take(1)
+                        .flat_map(|it| &it.list)
+                        .all(|it| first.mounts.list.contains(it));
+            self.has_all_mounts = is_same_file
+                && ingesters.iter().all(|it| !matches!(it.mounts.root, Root::Unknown | Root::Machine));
             self.has_config_built_in = (self.platform.is_none() || self.has_config_built_in)
                 && first.version == ImageVersion::Custom
                 && first.mounted_config.is_none();
-            self.is_on_host = first.is_on_host;
             self.platform = first.platform;
             self.ingester_service = first.hosts.first().cloned();
             self.grace_secs = first.grace_secs;
-            self.minio = first.minio;
+            self.minio_servers.clone_from(&first.minio_servers);
             self.recovery = first.recovery.clone().or(self.recovery.take());
             self.uses_config_of_image = first.uses_config_of_image();
             self.ingester_target = target_of(first);
-            self.volatile_folders
-                .extend(ingesters.iter().flat_map(|service| service.volatile_folders.clone()));
-            self.mounts.clone_from(&first.mounts);
-            self.mounts.retain(|mount| ingesters.iter().all(|service| service.mounts.contains(mount)));
+            self.replace_mounts(&ingesters, is_same_file);
         }
+    }
+
+    fn replace_mounts(&mut self, ingesters: &[&LokiService], is_same_file: bool) {
+        // If the second file only adds to the first, a tmpfs of that is still there.
+        let mut in_memory = self.mounts.pop().unwrap_or_default().list;
+        in_memory.retain(|mount| mount.volume.known() == Some(Volume::Tmpfs));
+        in_memory.truncate(MAX_MOUNTS);
+
+        self.mounts = ingesters.iter().map(|service| service.mounts.clone()).collect();
+        for mounts in &mut self.mounts {
+            if !is_same_file && mounts.root != Root::Machine {
+                mounts.list.splice(..0, in_memory.clone());
+                mounts.root = Root::Unknown;
+            }
+        }
+    }
+
+    /// The folders at which all ingesters have a volume.
+    pub(crate) fn kept_paths(&self) -> impl Iterator<Item = &str> {
+        let of_first = self.mounts.first().into_iter().flat_map(Mounts::kept_paths);
+        of_first.filter(|path| self.mounts.iter().all(|mounts| mounts.keeps(path)))
     }
 }

@@ -1,6 +1,6 @@
 //! The keys of a block, and what was probably meant by another.
 
-use ringside_cluster::facts::{ClusterFacts, SOURCES};
+use ringside_cluster::facts::{ClusterFacts, SOURCES, UNMOUNTED};
 
 use super::error::BlockError;
 use super::syntax::Entry;
@@ -16,7 +16,7 @@ pub(super) fn to_key(name: &str) -> String {
 }
 
 fn cluster_keys() -> impl Iterator<Item = String> {
-    ClusterFacts::NAMES.iter().chain(&[SOURCES]).map(|name| to_key(name))
+    ClusterFacts::NAMES.iter().chain(&[UNMOUNTED, SOURCES]).map(|name| to_key(name))
 }
 
 /// Whether it is a cluster line that plain blocks don't have.

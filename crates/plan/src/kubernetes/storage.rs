@@ -18,7 +18,7 @@ pub(super) fn deleted_claim(old: &Installation, new: &Installation) -> Option<Ha
         None => old.claim_deletion(before).when_deleted,
     };
     let set = old.running(|target| target == Target::All).find(loses_claim)?;
-    Some(Hazard::ClaimDeleted { id: set.id.clone(), has_chunks: old.uses_filesystem() })
+    Some(Hazard::ClaimDeleted { id: set.id.clone(), has_chunks: old.has_chunks_on_disk(set) })
 }
 
 /// The same by the values. A claim that may be deleted counts.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use ringside_cluster::facts::ChunkStore;
 use ringside_cluster::facts::Update;
 use ringside_config::manifests::installation::{Installation, proxies};
 use ringside_config::manifests::object::{ObjectId, hook_events, is_workload_kind};
@@ -356,9 +357,9 @@ impl<'a> Sides<'a> {
         }
         for (before, after) in self.updated_ingesters() {
             let id = || after.id.clone();
-            let was_in_pod = self.old.stores_chunks_in_pod(before);
+            let was_in_pod = self.old.chunk_store(before) == Some(ChunkStore::Ephemeral);
             let volumes = self.old.wal_volume(before).zip(self.new.wal_volume(after));
-            if was_in_pod || self.new.stores_chunks_in_pod(after) {
+            if was_in_pod || self.new.chunk_store(after) == Some(ChunkStore::Ephemeral) {
                 hazards.push(Hazard::ChunksInPod { id: id(), is_new: !was_in_pod });
             } else if volumes.is_some_and(|(old, new)| old != new) {
                 hazards.push(Hazard::Open(Question::OtherVolume(id())));

@@ -17,6 +17,8 @@ pub mod reading;
 #[cfg(test)]
 mod recovery_tests;
 pub mod settings;
+#[cfg(test)]
+mod storage_tests;
 pub mod strip;
 #[cfg(test)]
 pub(crate) mod test_clusters;

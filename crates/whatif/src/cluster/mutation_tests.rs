@@ -55,7 +55,11 @@ const IRRELEVANT: &[(&[&str], &[&str], &str)] = &[
     (&["store"], &["ring_store"], "it asks about Consul or etcd, and gives Consul to a cluster with neither"),
     (&["store"], &["storage", "unready_pods"], "no disk is lost, and no pod hangs"),
     (&["plan"], &["recovery"], "it loses no node, and reads the update strategy itself"),
-    (&["plan"], &["unmounted"], "an upgrade deletes an emptyDir just as it does the container's own files"),
+    (
+        &["plan"],
+        &["wal_lifetime", "chunk_lifetime"],
+        "an upgrade deletes an emptyDir just as it does the container's own files",
+    ),
     (&["plan"], &["storage", "claims", "minio"], "a new image keeps every volume claim"),
     (
         &["My cluster"],
@@ -79,7 +83,7 @@ fn is_irrelevant(base: Base, page: &str, setting: &str) -> bool {
         return true;
     }
     // The table has the only drain, and the only lost node that could hold a gateway.
-    if matches!(setting, "gateway" | "disruption_budget") && page != "survives" {
+    if matches!(setting, "gateway" | "disruption_budget" | "pinned") && page != "survives" {
         return true;
     }
     // Its test sets the image's tag itself.

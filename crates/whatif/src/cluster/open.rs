@@ -3,8 +3,10 @@
 use maud::{Markup, html};
 use ringside_change::judge::Prognosis;
 use ringside_cluster::facts::{
-    ClusterFacts, Fact, FindingWords, InstallMethod, LineHarm, Newer, Outline, UNREAD_VALUES,
+    ChunkStore, ClusterFacts, Fact, FindingWords, InstallMethod, LineHarm, Named, Newer, Outline, Storage,
+    UNREAD_VALUES,
 };
+use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::omissions::{
     describe_claims, describe_lone_pods, describe_newer, describe_risks,
 };
@@ -55,6 +57,8 @@ pub(crate) fn describe_setting(name: &str, value: &str) -> String {
         ("unready_pods", _) => "requests only to Ready pods".into(),
         ("recovery", "in-place") => "a restart policy".into(),
         ("recovery", "by-hand") => "no restart policy".into(),
+        ("pinned", "on") => "pods that are tied to their nodes".into(),
+        ("pinned", _) => "pods that can move".into(),
         ("storage", "object-store") => "an object store".into(),
         ("storage", "empty-dir") => "chunks on an emptyDir".into(),
         ("storage", "own-volume") => "chunks on a volume of their own".into(),
@@ -65,11 +69,22 @@ pub(crate) fn describe_setting(name: &str, value: &str) -> String {
     }
 }
 
+/// Outside Kubernetes there is no emptyDir, and a folder in /tmp is "filesystem storage" too.
+pub(crate) fn describe_choice(name: &str, value: &str, shape: ClusterShape) -> String {
+    match Storage::named(value).map(|storage| storage.chunks(shape.has_volumes)) {
+        _ if name != "storage" || shape.platform.is_kubernetes() => describe_setting(name, value),
+        Some(ChunkStore::OnVolume) => "chunks in a folder that is kept".into(),
+        Some(ChunkStore::Ephemeral) => "chunks in a folder that isn’t kept".into(),
+        _ => describe_setting(name, value),
+    }
+}
+
 /// For example, `the number of zones`.
 pub(crate) fn name_setting(name: &str) -> String {
     match name {
         "ingesters" | "zones" => format!("the number of {name}"),
         "unready_pods" => "the Services’ setting for unready pods".into(),
+        "pinned" => "the pods’ ties to their nodes".into(),
         "how" => "the update strategy".into(),
         _ => format!("the {}", name.replace('_', " ")),
     }
@@ -109,6 +124,10 @@ pub(crate) fn ask(name: &str, platform: InstallMethod) -> String {
         "flush_on_shutdown" => "Does Loki flush on shutdown?".into(),
         "unready_pods" => "Where do your Services send requests?".into(),
         "recovery" => "Does Loki’s container have a restart policy?".into(),
+        "pinned" => "Are the ingesters tied to their nodes?".into(),
+        "storage" if platform == InstallMethod::Process => {
+            "Where are the chunks stored? A folder in /tmp often isn’t kept when the machine restarts.".into()
+        }
         "storage" => "Where are the chunks stored?".into(),
         _ => format!("What is {}?", name_setting(name)),
     }
@@ -143,7 +162,7 @@ impl WhatIfQuery {
             let outcomes = prognoses.into_iter().map(|(value, prognosis)| Outcome {
                 text: format!(
                     "With {}, {}.",
-                    describe_setting(name, &value),
+                    describe_choice(name, &value, self.shape()),
                     describe_prognosis(name, prognosis)
                 ),
                 value,
@@ -153,7 +172,7 @@ impl WhatIfQuery {
                 text: format!(
                     "{} Until you say, this answer assumes {}.",
                     ask(name, self.shape().platform),
-                    describe_setting(name, assumed)
+                    describe_choice(name, assumed, self.shape())
                 ),
                 outcomes: outcomes.collect(),
             })
@@ -177,7 +196,7 @@ impl WhatIfQuery {
                 p { (join_sentences(outcomes.iter().map(|outcome| &*outcome.text))) }
                 p class="row" {
                     @for value in outcomes.iter().map(|it| &*it.value).chain(outcomes.is_empty().then(|| self.text_value(setting))) {
-                        button type="button" name=(setting) value=(value) { (capitalize(&describe_setting(setting, value))) }
+                        button type="button" name=(setting) value=(value) { (capitalize(&describe_choice(setting, value, self.shape()))) }
                     }
                 }
             }
@@ -269,7 +288,7 @@ impl WhatIfQuery {
     pub(crate) fn condition(&self) -> String {
         match (self.caveat_condition(), self.open_questions().first()) {
             ("", Some(OpenQuestion { setting, .. })) => {
-                format!("Assuming {}: ", describe_setting(setting, self.text_value(setting)))
+                format!("Assuming {}: ", describe_choice(setting, self.text_value(setting), self.shape()))
             }
             (condition, _) => condition.to_owned(),
         }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use ringside_cluster::endpoints::ring;
 use ringside_cluster::endpoints::ring::RingPage;
 use ringside_cluster::facts::{
-    ClusterFacts, Fact, FindingWords, InstallMethod, Outline, OutlineInstaller, Reason,
+    ClusterFacts, Fact, FindingWords, InstallMethod, Minio, Outline, OutlineInstaller, Reason,
 };
 use ringside_config::manifests::description::read_manifests;
 use ringside_config::outline::{parse_chart, read_outline};
@@ -112,7 +112,7 @@ impl ClusterReading {
         let cluster = assume_worst(&facts);
         Ok(Self {
             settings: to_settings(&cluster),
-            note: describe_facts(&cluster),
+            note: join_sentences([&*describe_facts(&cluster), &*describe_unknown_minio(&facts)]),
             facts: Some(facts),
             ring: None,
         })
@@ -222,6 +222,18 @@ pub(crate) fn read_cluster(text: &str) -> Result<Value, ReadingError> {
         reading.settings.iter().map(|(name, value)| (name.clone(), number_or_string(value))).collect_tree();
     let note = join_sentences([&*reading.note, &*query.describe_sources()]);
     Ok(json!({ "settings": settings, "note": note, "ring": reading.ring, "unknown": query.open_questions() }))
+}
+
+/// No question asks for it, and the answer takes the worst.
+fn describe_unknown_minio(facts: &ClusterFacts) -> String {
+    match &facts.minio {
+        Fact::Unknown(reason, candidates)
+            if candidates.len() > 1 && candidates.contains(&Minio::Ephemeral) =>
+        {
+            format!("The chunks are taken to be in a MinIO without a volume, but {reason}.")
+        }
+        _ => String::new(),
+    }
 }
 
 fn describe_facts(facts: &ClusterFacts) -> String {

@@ -4,6 +4,7 @@ use ringside_change::judge::Prognosis;
 use ringside_cluster::facts::{ChunkStore, ClusterFacts, Fact, Minio, Named, Reason, Storage, Update};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::internal::CollectTree;
+use ringside_engine::sim::StoreKind;
 
 use super::Settings;
 use crate::parameter::MAX_STREAMS;
@@ -16,15 +17,9 @@ const QUORUM_RULES: [&str; 3] = ["RF-REPLICAS", "ZONES-FEW", "INMEMORY"];
 pub fn assume_worst(facts: &ClusterFacts) -> ClusterFacts {
     let mut cluster = facts.clone();
     prepare_storage(&mut cluster);
-    // Equal candidates leave nothing open.
-    for name in ClusterFacts::NAMES.iter().filter(|name| **name != "grace_period") {
-        if let Fact::Unknown(Reason::Chart | Reason::NotInFiles | Reason::Key(_), candidates) =
-            cluster.get(name)
-            && let [value] = &candidates[..]
-        {
-            cluster.put(name, Fact::Stated(value, None));
-        }
-    }
+    cluster.state_only_candidates();
+    // With one candidate, the grace period of another mode couldn't be read.
+    cluster.durability.grace_secs.clone_from(&facts.durability.grace_secs);
     prepare_pods(&mut cluster);
     prepare_times(&mut cluster);
     drop_unaskable(&mut cluster);
@@ -124,24 +119,30 @@ fn prepare_times(cluster: &mut ClusterFacts) {
         cluster.durability.grace_secs = Fact::ABSENT;
     }
 
-    // The reader isn't asked for what only changes a few seconds.
-    for name in [
-        "ring_store",
-        "heartbeat_period",
-        "max_chunk_age",
-        "chunk_idle_period",
-        "readiness_delay",
-        "liveness_limit",
+    let blank = ClusterFacts::BLANK;
+    for (fact, usual) in [
+        (&mut cluster.heartbeat_period_secs, &blank.heartbeat_period_secs),
+        (&mut cluster.max_chunk_age_secs, &blank.max_chunk_age_secs),
+        (&mut cluster.chunk_idle_secs, &blank.chunk_idle_secs),
+        (&mut cluster.readiness_delay_secs, &blank.readiness_delay_secs),
+        (&mut cluster.liveness_limit_secs, &blank.liveness_limit_secs),
     ] {
-        let usual = ClusterFacts::BLANK.get(name).assumed().unwrap_or_default();
-        let Fact::Unknown(reason, candidates) = cluster.get(name) else { continue };
-        let longest = candidates.iter().max_by_key(|value| (value.len(), *value));
-        match (reason, longest) {
-            (Reason::UnreadValues, _) => {}
-            (reason @ Reason::Key(_), None) => cluster.put(name, Fact::Unknown(reason, vec![&usual])),
-            (_, longest) => cluster.put(name, Fact::Default(longest.unwrap_or(&usual))),
-        }
+        let longest = fact.candidates().iter().max().copied();
+        assume_without_asking(fact, longest, usual);
     }
+    let stores = cluster.ring_store.candidates();
+    let store = stores.iter().find(|store| **store == StoreKind::Memberlist).or(stores.first()).copied();
+    assume_without_asking(&mut cluster.ring_store, store, &blank.ring_store);
+}
+
+/// The reader isn't asked for what only changes a few seconds.
+fn assume_without_asking<T: Clone + PartialEq>(fact: &mut Fact<T>, candidate: Option<T>, usual: &Fact<T>) {
+    *fact = match (fact.reason(), candidate) {
+        (None | Some(Reason::UnreadValues), _) => return,
+        (_, Some(value)) => Fact::Default(value),
+        (Some(reason @ Reason::Key(_)), None) => Fact::Unknown(reason.clone(), usual.candidates().to_vec()),
+        (_, None) => usual.clone(),
+    };
 }
 
 /// No page has a field for these. Those that can lose logs get their worst value, or another fact stands for them.
@@ -152,8 +153,10 @@ fn drop_unaskable(cluster: &mut ClusterFacts) {
 
     let worst_minio = cluster.minio.candidates().iter().max().copied();
     keep_if_read(&mut cluster.minio, worst_minio.map_or(Fact::ABSENT, Fact::Default));
-    let worst_mounts = cluster.unmounted.candidates().iter().max().copied();
-    keep_if_read(&mut cluster.unmounted, worst_mounts.map_or(Fact::ABSENT, Fact::Default));
+    let shortest_wal = cluster.given_wal_lifetime();
+    keep_if_read(&mut cluster.wal_lifetime, shortest_wal.map_or(Fact::ABSENT, Fact::Default));
+    let shortest_chunks = cluster.given_chunk_lifetime();
+    keep_if_read(&mut cluster.chunk_lifetime, shortest_chunks.map_or(Fact::ABSENT, Fact::Default));
     keep_if_read(&mut cluster.chart, Fact::ABSENT);
     // Helm values that leave it open also leave their update strategy open, which is named.
     if !cluster.files.charts.is_empty() {
@@ -186,11 +189,8 @@ fn choose_worst(cluster: &ClusterFacts) -> ClusterFacts {
     let combination = |mut index: usize| {
         let mut combined = cluster.clone();
         for (name, candidates) in &unknown {
-            let mut ordered: Vec<_> = candidates.iter().map(String::as_str).collect();
-            ordered[..=index % candidates.len()].rotate_right(1);
+            combined.assume(name, index % candidates.len());
             index /= candidates.len();
-            let reason = cluster.get(name).reason().cloned().unwrap_or(Reason::NotInFiles);
-            combined.put(name, Fact::Unknown(reason, ordered));
         }
         combined
     };

@@ -108,7 +108,14 @@ impl Base {
                 add("storage", &in_bucket, usual.clone());
                 let writable =
                     without_volumes.with("loki.containerSecurityContext.readOnlyRootFilesystem", false);
-                add("unmounted", &writable, writable.with_pods("extraVolumeMounts", json!([])));
+                add("wal_lifetime", &writable, writable.with_pods("extraVolumeMounts", json!([])));
+                let on_disk = writable.with_store("filesystem");
+                add(
+                    "chunk_lifetime",
+                    &on_disk,
+                    on_disk.with("loki.storage.filesystem.chunks_directory", "/loki/chunks"),
+                );
+                add("pinned", &usual, usual.with_pods("persistence.storageClass", "local-path"));
                 let movable = newest.with_pods("persistence.enabled", false);
                 add("recovery", &movable, movable.with_pods("kind", "Deployment"));
                 add(

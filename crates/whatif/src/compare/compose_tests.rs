@@ -11,18 +11,21 @@ fn image_with(lines: &str, change: &str) -> WhatIfQuery {
 
 #[test]
 fn no_step_stops_a_container_whose_logs_go_with_it() {
-    for (lines, unmounted) in [
-        ("tmpfs: /loki", "chunks"),
-        ("tmpfs: ['/run', '/loki:size=1g']", "chunks"),
-        ("volumes: [{type: tmpfs, target: /loki}]", "chunks"),
-        ("volumes: ['data:/loki']\nvolumes: {data: {driver_opts: {type: tmpfs, device: tmpfs}}}", "chunks"),
-        ("volumes: ['data:/loki']\n    tmpfs: /loki/wal", "wal"),
-        ("deploy: {placement: {constraints: [node.role == manager]}}", "chunks"),
+    for (lines, setting) in [
+        ("tmpfs: /loki", "chunk_lifetime"),
+        ("tmpfs: ['/run', '/loki:size=1g']", "chunk_lifetime"),
+        ("volumes: [{type: tmpfs, target: /loki}]", "chunk_lifetime"),
+        (
+            "volumes: ['data:/loki']\nvolumes: {data: {driver_opts: {type: tmpfs, device: tmpfs}}}",
+            "chunk_lifetime",
+        ),
+        ("volumes: ['data:/loki']\n    tmpfs: /loki/wal", "wal_lifetime"),
+        ("deploy: {placement: {constraints: [node.role == manager]}}", "chunk_lifetime"),
     ] {
         for change in [VOLUME, BUCKET] {
             let query = image_with(lines, change);
 
-            assert_eq!(query.cluster.get("unmounted").candidates(), [unmounted], "{lines}");
+            assert_eq!(query.cluster.get(setting).candidates(), ["process"], "{lines}");
             assert_eq!(comparison_steps(&query), "", "{lines}");
             assert!(compare(&query).describe_obstacle().unwrap().contains("Don’t stop"), "{lines}");
         }

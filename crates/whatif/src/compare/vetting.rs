@@ -2,10 +2,11 @@
 
 use ringside_change::release::Chart;
 use ringside_change::route::step::{Action, Purpose, Step};
-use ringside_cluster::facts::{ChartChoice, InstallMethod, Newer, Outline, Storage, Unmounted};
+use ringside_cluster::facts::{ChartChoice, InstallMethod, Newer, Outline, Storage};
 use ringside_cluster::version::Version;
 use ringside_config::ConfigFinding;
 use ringside_config::outline::list_warnings;
+use ringside_engine::internal::Lifetime;
 
 use super::edits::ValueEdit;
 use super::keys::{
@@ -72,7 +73,7 @@ impl Comparison {
         let now = self.shapes[0];
         if now.platform.is_kubernetes() || self.route.steps.is_empty() {
             Ok(())
-        } else if now.given_unmounted != Unmounted::Nothing && !now.keeps_disks() {
+        } else if now.folders().has(Lifetime::Process) {
             Err(Obstacle::VolatileFolder)
         } else if outline.and_then(Outline::launcher).is_some_and(|launcher| launcher.is_for_swarm) {
             Err(Obstacle::Swarm)

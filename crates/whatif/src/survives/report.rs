@@ -12,7 +12,7 @@ use super::notes::{Guide, describe_beside_row, describe_conditions, list_guides,
 use super::remedy::Recommendation;
 use super::table::{Outcomes, ROW_COUNT, Table, table_events};
 use super::words::{Cell, NO_REMEDY};
-use crate::cluster::open::{OpenQuestion, Outcome, ask, describe_setting};
+use crate::cluster::open::{OpenQuestion, Outcome, ask, describe_choice};
 use crate::cluster::strip::describe_facts;
 use crate::notes::{ACCURACY_FILE, describe_replay_exception, markdown_table};
 use crate::questions::store_outage::FAILURE_TIME_METRICS;
@@ -52,7 +52,7 @@ impl Table {
             let answer = match (setting, variant.shape.platform, variant.shape.has_volumes) {
                 ("volumes", InstallMethod::Process, true) => "It is kept".to_owned(),
                 ("volumes", InstallMethod::Process, false) => "It isn’t kept".to_owned(),
-                _ => capitalize(&describe_setting(setting, &value)),
+                _ => capitalize(&describe_choice(setting, &value, variant.shape)),
             };
             Outcome { value, text: format!("{answer}?") }
         });

@@ -16,7 +16,7 @@ use ringside_engine::internal::Repair;
 use super::notes::{describe_conditions, may_lose_minio};
 use super::remedy::{Recommendation, Remedy};
 use super::table::{Table, table_events};
-use crate::cluster::open::describe_setting;
+use crate::cluster::open::describe_choice;
 use crate::notes::{REFUSED_LINES, describe_unflushed_time, format_outage};
 use crate::run_view::Column;
 
@@ -176,7 +176,7 @@ impl Table {
                     ("flush_on_shutdown", _) => "without a flush".into(),
                     ("unready_pods", "on") => "if sent to all pods".into(),
                     ("unready_pods", _) => "if only to Ready ones".into(),
-                    (_, value) => format!("with {}", describe_setting(name, value)),
+                    (_, value) => format!("with {}", describe_choice(name, value, self.given().shape)),
                 });
             }
         }

@@ -1,0 +1,72 @@
+//! The parts of a pod's spec that Helm values and manifests write alike: volumes, and ties to a node.
+
+use crate::mounts::Volume;
+use crate::release::installer::Yaml;
+
+pub(crate) const HOSTNAME_LABEL: &str = "kubernetes.io/hostname";
+
+/// `None` for a source that may or may not outlast its pod, such as an inline CSI volume.
+pub(crate) fn read_volume<'a>(volume: impl Yaml<'a>) -> Option<Volume> {
+    let is_source =
+        |(key, source): &(&str, _)| !matches!(*key, "name" | "emptyDir") && !Yaml::is_null(*source);
+    match volume.pairs().into_iter().find(is_source).map(|(kind, _)| kind) {
+        _ if volume.is_template() => None,
+        // Kubernetes makes an emptyDir of a volume without a source.
+        None | Some("ephemeral") => Some(Volume::EmptyDir),
+        Some("hostPath") => Some(Volume::HostPath),
+        Some("configMap" | "downwardAPI" | "image" | "projected" | "secret") => Some(Volume::ReadOnly),
+        Some(
+            "persistentVolumeClaim"
+            | "awsElasticBlockStore"
+            | "azureDisk"
+            | "azureFile"
+            | "cephfs"
+            | "cinder"
+            | "fc"
+            | "gcePersistentDisk"
+            | "glusterfs"
+            | "iscsi"
+            | "nfs"
+            | "portworxVolume"
+            | "rbd"
+            | "vsphereVolume",
+        ) => Some(Volume::Persistent),
+        Some(_) => None,
+    }
+}
+
+pub(crate) fn selects_one_node<'a>(node_selector: impl Yaml<'a>) -> bool {
+    node_selector.pairs().into_iter().any(|(label, value)| label == HOSTNAME_LABEL && !value.is_null())
+}
+
+pub(crate) fn requires_one_node<'a, Y: Yaml<'a>>(affinity: Y) -> bool {
+    let names_one = |requirement: Y| {
+        matches!(requirement.at("key").text(), Some(HOSTNAME_LABEL | "metadata.name"))
+            && requirement.at("operator").text() == Some("In")
+            && requirement.at("values").list().len() == 1
+    };
+    // Several terms are alternatives.
+    let terms = affinity.at("nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms");
+    let [term] = terms.list()[..] else { return false };
+    ["matchExpressions", "matchFields"].iter().flat_map(|key| term.at(key).list()).any(names_one)
+}
+
+/// Whether a storage class or a provisioner has a name that is usual for volumes on one node's disk.
+pub(crate) fn is_local_storage(name: &str) -> bool {
+    const PARTS: [&str; 12] = [
+        "directpv",
+        "hostpath",
+        "local-disk",
+        "local-nvme",
+        "local-path",
+        "local-ssd",
+        "local-storage",
+        "localpv",
+        "lvmpv",
+        "openebs.io/local",
+        "topolvm",
+        "zfspv",
+    ];
+
+    name == "local" || PARTS.iter().any(|part| name.contains(part))
+}
