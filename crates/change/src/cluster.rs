@@ -46,12 +46,12 @@ impl PodSet {
 }
 
 impl Cluster {
-    /// The one way from a description to a run. `options` has the pods, and the settings that no description has.
+    /// The one way from a description to a run. `options` has the pods.
     pub fn of(shape: ClusterShape, mut options: Options) -> Self {
         let mut settings = shape.configure(&mut options);
         // The query frontend of a single process stops with it.
         if options.groups.iter().map(|group| group.count).sum::<usize>() > 1 {
-            settings.query_tries = DEFAULT_TRIES;
+            settings.query_tries = shape.tuning.query_tries();
         }
         settings.waits_for_ready = shape.waits_for_ready();
         // Nothing says where a real cluster's timers stand.

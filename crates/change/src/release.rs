@@ -113,11 +113,7 @@ impl Release {
         let sets = [self.ingester_sets(), self.client_sets(client_count)].concat();
         let mut options =
             Options { groups: sets.iter().map(|set| set.group.clone()).collect(), ..Options::default() };
-        options.lifecycler.persist_tokens = true;
         options.deployment.restart_backoff = GoDuration::ZERO;
-        // By default, the chart's memberlist Service lists no pod before it is Ready. In the other modes, some always is.
-        options.dns.publish_not_ready_addresses =
-            !self.shape.platform.is_kubernetes() || self.shape.mode() != Mode::SingleBinary;
 
         let mut cluster = Cluster { sets, ..Cluster::of(self.shape, options) };
         if self.is_manual {

@@ -66,6 +66,12 @@ pub(super) fn resolve(file: &ConfigFile<'_>) -> (Vec<EffectiveValue>, Vec<Invali
     (resolver.values, resolver.invalid_values)
 }
 
+/// The default in the file's version of Loki, if that has changed since.
+pub(super) fn former_default(file: &ConfigFile<'_>, key: &str) -> Option<&'static str> {
+    let former = FORMER_DEFAULTS.iter().find(|(other, until, _)| *other == key && file.predates(*until));
+    former.map(|(.., default)| *default)
+}
+
 fn display_rank(key: &str) -> usize {
     const SECTION_ORDER: [&str; 7] =
         ["deploymentMode", "common", "memberlist", "target", "ingester", "distributor", "compactor"];
@@ -159,11 +165,11 @@ impl ValueResolver<'_, '_> {
         for setting in settings {
             let key = format!("{prefix}{}", setting.name);
             let (value, origin) = self.explicit_value(&key, setting.kind).unwrap_or_else(|| {
-                let former =
-                    FORMER_DEFAULTS.iter().find(|(it, until, _)| *it == key && self.file.predates(*until));
                 let (default, origin) = match self.chart_default(&key) {
                     Some(default) => (default, ValueOrigin::chart()),
-                    None => (former.map_or(setting.default, |(.., default)| default), ValueOrigin::Default),
+                    None => {
+                        (former_default(self.file, &key).unwrap_or(setting.default), ValueOrigin::Default)
+                    }
                 };
                 (ConfigValue::from_default(&Setting { default, ..*setting }), origin)
             });

@@ -24,6 +24,8 @@ mod helm;
 mod kafka;
 mod keys;
 #[doc(hidden)]
+pub mod layout;
+#[doc(hidden)]
 pub mod manifests;
 mod minio;
 mod mounts;
@@ -32,6 +34,8 @@ pub mod outline;
 mod pod_spec;
 #[doc(hidden)]
 pub mod release;
+#[doc(hidden)]
+pub mod reported;
 mod request_path;
 mod rules;
 mod scenario;

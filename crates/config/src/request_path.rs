@@ -1,16 +1,12 @@
-//! Reads the settings of what stands between a client and the ingesters: the Services, the pods behind them,
-//! and the query frontend's retries.
+//! Reads the settings of what stands between a client and the ingesters: the Services, and the pods behind them.
 
 use ringside_cluster::version::Version;
-use ringside_engine::internal::DEFAULT_TRIES;
 use ringside_engine::sim::Target;
 
 use super::source::file::ConfigFile;
 use super::value::parse_bool;
 use super::{ComponentReplicas, ConfigReport, Topology};
 
-/// From this chart version on, the default image is Loki 3.
-const LOKI_3_SINCE: Version = Version::new(6, 0, 0);
 /// From this chart version on, all Services have `publishNotReadyAddresses: true`. Of those that clients use,
 /// only the query frontend's had it before.
 const UNREADY_PUBLISHED_SINCE: Version = Version::new(8, 1, 1);
@@ -24,8 +20,6 @@ const DEPLOYMENT_STRATEGY_SINCE: Version = Version::new(17, 1, 0);
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[doc(hidden)]
 pub struct RequestPath {
-    /// How often a query is tried with a wait in between; 1 if it isn't retried, or if that is unknown.
-    pub query_tries: u8,
     /// Empty for a plain configuration, which doesn't say how it is deployed.
     pub components: Vec<ServingComponent>,
 }
@@ -52,25 +46,8 @@ impl RequestPath {
         let topology = report.topology.as_ref();
         let components =
             topology.map_or_else(Vec::new, |topology| serving_components(file.as_ref(), topology));
-        let has_frontend = topology.is_none()
-            || components
-                .iter()
-                .any(|pods| matches!(pods.target, Target::All | Target::Read | Target::QueryFrontend));
-        let query_tries = file.filter(|_| has_frontend).and_then(|file| query_tries(&file, topology));
-        Self { query_tries: query_tries.unwrap_or(1).max(1), components }
+        Self { components }
     }
-}
-
-fn query_tries(file: &ConfigFile<'_>, topology: Option<&Topology>) -> Option<u8> {
-    let chart_version = topology.and_then(|topology| Version::parse(&topology.updates.release));
-    let chart_has_loki_3 = chart_version.is_none_or(|version| version >= LOKI_3_SINCE);
-    let waits_between_tries = file.loki_version.map_or(chart_has_loki_3, |version| version >= (3, 0));
-    // A flag may apply to only some of the pods.
-    if !waits_between_tries || file.text.contains("querier.max-retries-per-request") {
-        return None;
-    }
-    let node = file.explicit_node("query_range.max_retries");
-    node.map_or(Some(DEFAULT_TRIES), |node| node.literal()?.parse().ok())
 }
 
 /// Whether the Service of these pods sends them requests before they are ready, unless the values say otherwise.
@@ -113,30 +90,14 @@ mod tests {
     use super::*;
     use crate::examine;
 
-    fn read(chart: &str, loki_values: &str, distributor_values: &str) -> RequestPath {
+    fn distributor(chart: &str, values: &str) -> ServingComponent {
         let text = format!(
             "# helm.sh/chart: loki-{chart}\ndeploymentMode: Distributed\n\
-             loki: {{storage: {{type: s3}}, {loki_values}}}\ningester: {{replicas: 3}}\n\
-             distributor: {{replicas: 1, {distributor_values}}}\nqueryFrontend: {{replicas: 2}}\n"
+             loki: {{storage: {{type: s3}}}}\ningester: {{replicas: 3}}\n\
+             distributor: {{replicas: 1, {values}}}\nqueryFrontend: {{replicas: 2}}\n"
         );
-        RequestPath::read(&text, &examine(&text).unwrap())
-    }
-
-    fn distributor(chart: &str, values: &str) -> ServingComponent {
-        read(chart, "", values).components.into_iter().find(|pods| pods.name == "distributor").unwrap()
-    }
-
-    #[test]
-    fn retries_only_count_if_they_are_known_to_wait() {
-        for (values, tries) in [
-            ("", 5),
-            ("query_range: {max_retries: 3}", 3),
-            ("structuredConfig: {query_range: {max_retries: 0}}", 1),
-            ("query_range: {max_retries: \"${TRIES}\"}", 1),
-            ("image: {tag: 2.9.4}", 1),
-        ] {
-            assert_eq!(read("18.11.0", values, "").query_tries, tries, "{values}");
-        }
+        let path = RequestPath::read(&text, &examine(&text).unwrap());
+        path.components.into_iter().find(|pods| pods.name == "distributor").unwrap()
     }
 
     #[test]

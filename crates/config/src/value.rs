@@ -114,7 +114,7 @@ impl ConfigValue {
 }
 
 /// Parses a whole number in the forms that Loki takes, such as `1_000`, `3.0` and `0x10`.
-fn parse_int(text: &str) -> Option<i64> {
+pub(super) fn parse_int(text: &str) -> Option<i64> {
     let digits = text.strip_suffix(".0").unwrap_or(text).replace('_', "");
     match digits.strip_prefix("0x") {
         _ if text.starts_with('_') => None,

@@ -8,12 +8,13 @@ use ringside_change::tolerance::{RingMember, Rings};
 use ringside_cluster::facts::{Chart, ClusterFacts, Durability, Fact, Judgement, Mode, Reason, Update, Wal};
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_cluster::version::Version;
-use ringside_config as config;
 use ringside_config::examine::{Examined, examine_without_fixes};
+use ringside_config::layout::Layout;
 use ringside_config::manifests::installation::Installation;
 pub(super) use ringside_config::manifests::settings::{
     HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, STORE_KEY, ZONE_AWARENESS_KEY,
 };
+use ringside_config::reported;
 use ringside_config::setup::read_layers;
 use ringside_config::{
     ChartValues, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, EffectiveValue, RequestPath,
@@ -72,12 +73,15 @@ impl DeployedCluster {
         Examined { report, facts }: Examined,
         ingesters: Option<usize>,
     ) -> Result<Self, PlanError> {
-        let options = config::build_scenario(&report)?.scenario.options;
         let topology = report.topology.as_ref();
-        let mut facts = facts.filter(|facts| !facts.files.charts.is_empty()).unwrap_or(ClusterFacts::BLANK);
-        let mut shape = settle(&facts, &options);
+        let mut facts = facts.unwrap_or(ClusterFacts::BLANK);
+        if facts.files.charts.is_empty() {
+            facts = ClusterFacts { tuning: facts.tuning, ..ClusterFacts::BLANK };
+        }
+        let mut shape = settle(&facts, &report);
 
-        facts.files.groups = options.groups;
+        facts.files.groups = Layout::of(&report, shape.replication_factor).groups;
+        shape.options(facts.files.groups.clone()).check()?;
         if let Some(topology) = topology {
             facts.files.groups.retain(|it| topology.ingesters != Some(0) || !it.target.has_ingester());
             let is_deployed = |mode: &Mode| topology.ingesters_key.starts_with(mode.component());
@@ -134,22 +138,15 @@ impl DeployedCluster {
         }
     }
 
-    /// The settings of a run, including those of memberlist and the lifecycler, which no description has.
     pub(super) fn options(&self) -> Options {
-        let built = config::build_scenario(&self.report).map(|built| built.scenario.options);
-        let mut options = Options { groups: self.facts.files.groups.clone(), ..built.unwrap_or_default() };
-        if let Some(installation) = &self.installation {
-            options.dns.publish_not_ready_addresses = installation.publishes_unready_peers();
-        }
-        self.shape.configure(&mut options);
-        options
+        self.shape.options(self.facts.files.groups.clone())
     }
 
     /// The run of the ingesters in `sets`. The other rings, and more than one distributor or querier, would only slow it down.
     pub(super) fn to_cluster(&self, shape: ClusterShape, sets: Vec<PodGroup>) -> Cluster {
-        let mut options = self.options();
+        let mut options = Options { groups: sets, ..Options::default() };
         options.lifecycler.rings.clear();
-        for group in std::mem::replace(&mut options.groups, sets) {
+        for group in self.facts.files.groups.iter().cloned() {
             // During a migration to zones, distributors become zone-aware before queriers do.
             let zone_awareness_enabled = match group.target {
                 Target::Distributor => self.migration.map(|migration| migration.pushes),
@@ -405,17 +402,9 @@ pub(super) fn resize_members(members: &[RingMember], old_count: usize, new_count
     resized
 }
 
-/// `options` are those of the one chart version that a plan assumes, and decide where the charts differ.
-pub(super) fn settle(facts: &ClusterFacts, options: &Options) -> ClusterShape {
+/// `report` is for the one chart version that a plan assumes, and decides where the charts differ.
+pub(super) fn settle(facts: &ClusterFacts, report: &ConfigReport) -> ClusterShape {
     let mut settled = facts.clone();
-    settled.update_from(options);
-    let durability = &mut settled.durability;
-    if facts.durability.flush_on_shutdown.as_read().is_some() {
-        durability.flush_on_shutdown = facts.durability.flush_on_shutdown.clone();
-    }
-    if durability.grace_secs.as_read().is_none() {
-        durability.grace_secs.update(options.deployment.termination_grace_period.0.as_secs() as usize);
-    }
     // A first probe without a delay comes too early, and the pod waits for a later one.
     if matches!(settled.readiness_delay_secs.as_read(), None | Some(0)) {
         settled.readiness_delay_secs = ClusterFacts::BLANK.readiness_delay_secs;
@@ -424,13 +413,7 @@ pub(super) fn settle(facts: &ClusterFacts, options: &Options) -> ClusterShape {
     let update = facts.update.candidates().last().copied().unwrap_or(Update::Rolling);
     settled.update.update(update);
 
-    ClusterShape {
-        zones: 1,
-        is_zone_aware: options.zone_awareness_enabled,
-        is_updated_by_hand: update == Update::OneAtATime,
-        given_unregister: Some(options.lifecycler.unregister_on_shutdown),
-        ..ClusterShape::settle(&settled)
-    }
+    ClusterShape { is_updated_by_hand: update == Update::OneAtATime, ..reported::settle(&settled, report) }
 }
 
 pub(super) fn is_excerpt(cluster: &DeployedCluster) -> bool {

@@ -6,6 +6,7 @@ mod fact;
 mod lifetimes;
 mod outline;
 pub mod times;
+pub mod tuning;
 mod written;
 
 pub use durability::{
@@ -18,7 +19,8 @@ use ringside_engine::internal::Lifetime;
 use ringside_engine::sim::{Options, PodGroup, StoreKind, Target};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-pub use written::{Named, SOURCES, SettingError, UNMOUNTED, UNREAD_VALUES};
+use tuning::Tuning;
+pub use written::{Named, SOURCES, SettingError, UNREAD_VALUES};
 
 use super::version::Version;
 
@@ -91,6 +93,7 @@ pub struct ClusterFacts {
     pub liveness_limit_secs: Fact<usize>,
     pub flush_secs: Fact<usize>,
     pub replay_secs: Fact<usize>,
+    pub tuning: Tuning,
     /// The names of the files, Secrets, patches and releases that may also decide, but weren't used.
     pub unread: Vec<String>,
     pub stopped_by: Option<StoppingFinding>,
@@ -390,6 +393,7 @@ impl ClusterFacts {
         liveness_limit_secs: Fact::Default(0),
         flush_secs: Fact::Default(ASSUMED_FLUSH_SECS as usize),
         replay_secs: Fact::Default(30),
+        tuning: Tuning::USUAL,
         unread: Vec::new(),
         stopped_by: None,
         files: FileFacts {
@@ -408,7 +412,7 @@ impl ClusterFacts {
         },
     };
 
-    /// Takes what a run, or a running ingester, has.
+    /// Takes what a run has.
     pub fn update_from(&mut self, options: &Options) {
         self.replication_factor.update(options.replication_factor);
         self.ring_store.update(options.store);
@@ -444,7 +448,7 @@ impl ClusterFacts {
         let mut json: Value = Self::NAMES.iter().map(|name| (*name, to_json(&self.get(name)))).collect();
         json["wal"] = to_json(&wal);
         json["chunks"] = to_json(&chunks);
-        json[UNMOUNTED] = to_json(&self.write_unmounted());
+        json[written::UNMOUNTED] = to_json(&self.write_unmounted());
         json["update"] = to_json(&update);
         json["flush_on_shutdown"] = to_json(&self.durability.flush_on_shutdown);
         json["unready_pods"] = to_json(&self.lists_unready_pods);

@@ -7,6 +7,7 @@ use ringside_engine::internal::Lifetime;
 use ringside_engine::sim::StoreKind;
 
 use super::fact::distinct;
+use super::tuning::Tuning;
 use super::{
     Chart, ClaimDeletion, ClusterFacts, DisruptionBudget, Fact, FindingWords, InstallMethod, Minio, Mode,
     Newer, Reason, Recovery, StoppingFinding, Storage, Update,
@@ -16,7 +17,7 @@ use super::{
 /// default. With a colon it is unknown, and its candidates follow.
 pub const SOURCES: &str = "facts";
 /// A released setting, which stands for some pairs of lifetimes.
-pub const UNMOUNTED: &str = "unmounted";
+pub(super) const UNMOUNTED: &str = "unmounted";
 pub const UNREAD_VALUES: &str = "unread-values";
 const STOPPED_BY: &str = "stopped-by:";
 const MAX_SOURCES: usize = 64;
@@ -175,6 +176,7 @@ macro_rules! settings {
             /// Allows for `other` as well. Where the two differ, `reason` is why the fact is unknown.
             pub fn widen(&mut self, other: &Self, reason: &Reason) {
                 self.files.widen(&other.files);
+                self.tuning.widen(&other.tuning);
                 $(self.$($field).+$([$index])?.widen(&other.$($field).+$([$index])?, reason);)*
             }
 
@@ -236,8 +238,13 @@ settings! {
 }
 
 impl ClusterFacts {
+    /// All that the written form can have.
+    pub fn written_names() -> impl Iterator<Item = &'static str> {
+        Self::NAMES.iter().copied().chain(Tuning::names()).chain([UNMOUNTED, SOURCES])
+    }
+
     pub fn is_setting(name: &str) -> bool {
-        matches!(name, SOURCES | UNMOUNTED) || Self::NAMES.contains(&name)
+        Self::written_names().any(|other| other == name)
     }
 
     /// Whether leaving a setting out means the same as this value.
@@ -322,6 +329,7 @@ impl ClusterFacts {
             }
         }
         settings.extend(unmounted.map(|value| (UNMOUNTED, value.to_owned())));
+        settings.extend(self.tuning.write());
         sources.extend(self.unread.first().map(|_| UNREAD_VALUES.to_owned()));
         sources.extend(self.stopped_by.as_ref().map(|finding| format!("{STOPPED_BY}{}", finding.rule)));
 
@@ -342,6 +350,8 @@ impl ClusterFacts {
                 field.parse(Fact::Stated(value, None)).map_err(|allowed| invalid(name, value, allowed))?;
             }
         }
+        cluster.tuning =
+            Tuning::read(lookup).map_err(|(name, allowed)| invalid(name, lookup(name), allowed.into()))?;
 
         let unmounted = lookup(UNMOUNTED);
         if !Self::is_implied(UNMOUNTED, unmounted) && cluster.read_unmounted(unmounted).is_none() {
@@ -463,6 +473,8 @@ mod tests {
         for text in [
             "mode=%3Cb%3E",
             "ingesters=-1",
+            "rejoin_interval=secret",
+            "other_settings=secret",
             "facts=secret",
             "facts=volumes:maybe",
             "facts=stopped-by:%3Cb%3E",

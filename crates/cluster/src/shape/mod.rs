@@ -6,8 +6,9 @@ mod run;
 
 use ringside_engine::dskit::ring::{push_quorum, query_quorum, query_spare_zones};
 use ringside_engine::internal::{Folders, Lifetime};
-use ringside_engine::sim::{LifecyclerOptions, StoreKind};
+use ringside_engine::sim::StoreKind;
 
+use crate::facts::tuning::{Tunable, Tuning};
 use crate::facts::{
     ASSUMED_FLUSH_SECS, Chart, ChunkStore, ClaimDeletion, ClusterFacts, DisruptionBudget, Fact,
     InstallMethod, LineHarm, MAX_GRACE_SECS, Minio, Mode, Newer, OTHER_TARGETS, Recovery, Storage, Update,
@@ -62,6 +63,8 @@ pub struct ClusterShape {
     pub liveness_limit_secs: u64,
     pub flush_secs: u64,
     pub replay_secs: u64,
+    /// What differs from `usual_tuning`.
+    pub tuning: Tuning,
     pub has_unread_values: bool,
 }
 
@@ -105,6 +108,7 @@ impl ClusterShape {
             liveness_limit_secs: 0,
             flush_secs: ASSUMED_FLUSH_SECS,
             replay_secs: 30,
+            tuning: Tuning::USUAL,
             has_unread_values: false,
         }
     }
@@ -159,8 +163,10 @@ impl ClusterShape {
             liveness_limit_secs: secs(&facts.liveness_limit_secs, usual.liveness_limit_secs),
             flush_secs: secs(&facts.flush_secs, usual.flush_secs).min(MAX_WAIT_SECS),
             replay_secs: secs(&facts.replay_secs, usual.replay_secs).min(MAX_WAIT_SECS),
+            tuning: facts.tuning,
             has_unread_values: !facts.unread.is_empty(),
         };
+        shape.tuning = shape.tuning.without(&shape.usual_tuning());
         // Only Kubernetes has Deployments, and it always restarts a container.
         if shape.recovery.is_deployment() != shape.platform.is_kubernetes() {
             shape.recovery = usual.recovery;
@@ -358,7 +364,9 @@ impl ClusterShape {
 
     /// Whether a pod that replays its WAL is killed before it is Ready, again and again.
     pub fn kills_replay(self) -> bool {
-        let ready_after = self.replay_secs + LifecyclerOptions::default().min_ready_duration.0.as_secs();
+        let waits = [Tunable::JoinAfter, Tunable::ObservePeriod, Tunable::MinReadyDuration];
+        let wait_millis: u32 = waits.map(|wait| self.tuning.number(wait)).iter().sum();
+        let ready_after = self.replay_secs + u64::from(wait_millis / 1_000);
         self.replays_after_crash() && (1..=ready_after).contains(&self.liveness_limit_secs)
     }
 

@@ -113,7 +113,12 @@ pub fn describe_claims(shape: ClusterShape) -> &'static str {
 /// What a run of this cluster leaves out.
 pub fn describe_omissions(shape: ClusterShape) -> String {
     let sharing = if shape.needs_shared_disk() { SHARED_DISK } else { "" };
-    join_sentences([describe_minio(shape), sharing, &describe_newer(shape)])
+    join_sentences([
+        describe_minio(shape),
+        sharing,
+        &describe_newer(shape),
+        &shape.tuning.describe_omissions(),
+    ])
 }
 
 const fn describe_minio(shape: ClusterShape) -> &'static str {

@@ -3,15 +3,18 @@
 use std::time::Duration;
 
 use ringside_engine::internal::{ChunkStorage, Omission, RunSettings, Supervisor};
-use ringside_engine::sim::{GoDuration, Options};
+use ringside_engine::sim::{GoDuration, Options, PodGroup};
 
 use super::ClusterShape;
-use crate::facts::{MAX_GRACE_SECS, Recovery, Storage};
+use crate::facts::tuning::{Tunable, Tuned, Tuning};
+use crate::facts::{Chart, MAX_GRACE_SECS, Mode, Recovery, Storage};
 
 impl ClusterShape {
     /// Gives a run the settings of this cluster. `options` has the run's pods.
     pub fn configure(self, options: &mut Options) -> RunSettings {
-        // A running cluster's own times may have fractions of a second.
+        self.tuning.or(&self.usual_tuning()).apply(options);
+
+        // The tuning has given them their fractions of a second.
         let set = |time: &mut GoDuration, secs| {
             if time.0.as_secs() != secs {
                 *time = GoDuration::secs(secs);
@@ -50,6 +53,34 @@ impl ClusterShape {
             omission: self.has_unread_values.then_some(Omission::UnreadValues),
             ..RunSettings::default()
         }
+    }
+
+    /// The options of a run with these pods.
+    pub fn options(self, groups: Vec<PodGroup>) -> Options {
+        let mut options = Options { groups, ..Options::default() };
+        self.configure(&mut options);
+        options
+    }
+
+    /// The defaults that depend on how Loki is installed.
+    pub(super) fn usual_tuning(self) -> Tuning {
+        let is_on_kubernetes = self.platform.is_kubernetes();
+        let is_community = is_on_kubernetes && self.chart == Some(Chart::Community);
+        // A chart's memberlist Service lists no pod before it is Ready. That matters most to single binaries, because
+        // in the other modes some pod nearly always is.
+        let hides_unready_peers =
+            is_on_kubernetes && (self.chart.is_some() || self.mode() == Mode::SingleBinary);
+
+        let mut usual = Tuning::USUAL;
+        usual.set(
+            Tunable::RejoinInterval,
+            Tuned::time(Duration::from_secs(if is_community { 90 } else { 0 })),
+        );
+        usual.set(Tunable::AbortIfClusterJoinFails, Tuned::switch(is_community));
+        usual.set(Tunable::PublishNotReadyAddresses, Tuned::switch(!hides_unready_peers));
+        // Unlike in Loki, so that a stream has the same ingesters before and after an event.
+        usual.set(Tunable::PersistTokens, Tuned::switch(true));
+        usual
     }
 
     const fn supervisor(self) -> Supervisor {

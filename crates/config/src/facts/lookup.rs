@@ -273,7 +273,11 @@ impl<'a> Reader<'a> {
                     entry => Ok(entry),
                 }
             }
-            (_, Some(path)) => self.entry(&format!("{path}.{rest}")),
+            (_, Some(path)) => match self.entry(&format!("{path}.{rest}"))? {
+                // That value replaces the chart's own section.
+                Entry::Missing if path == "loki.memberlistConfig" => Ok(Entry::Removed(0)),
+                entry => Ok(entry),
+            },
             (_, None) => Ok(Entry::Missing),
         }
     }
@@ -282,8 +286,12 @@ impl<'a> Reader<'a> {
     fn section_path(self, section: &str) -> Option<String> {
         match self.deployer {
             Deployer::Chart(version) => {
-                let name =
-                    if section == "schema_config" { "schemaConfig" } else { helm::section_name(section) };
+                let name = match section {
+                    "schema_config" => "schemaConfig",
+                    "memberlist" if self.is_set("loki.memberlistConfig") => "memberlistConfig",
+                    "memberlist" => "extraMemberlistConfig",
+                    _ => helm::section_name(section),
+                };
                 let path = format!("loki.{name}");
                 versions::first_ignored_value(version, |value| value == path).is_none().then_some(path)
             }

@@ -7,6 +7,7 @@ pub(super) mod outline;
 mod pods;
 mod probes;
 pub(super) mod storage;
+mod tuning;
 mod volumes;
 
 use lookup::{Deployer, Read, Reader, parse_count, to_fact};
@@ -20,7 +21,7 @@ use ringside_engine::sim::{StoreKind, Target};
 use storage::{StorageFacts, UnwritableFolder};
 
 use super::helm::{self, retired, versions};
-use super::scenario::list_groups;
+use super::layout::list_groups;
 use super::source::file::ConfigFile;
 use super::syntax::yaml::Subtree;
 use super::{ConfigFlavour, ConfigReport, ConfigValue, FACTOR_KEY, Topology, ValueOrigin, keys};
@@ -289,6 +290,7 @@ impl Reader<'_> {
             other_pods: OTHER_TARGETS.map(|target| count_pods(topology, target)),
             stream_limit: to_fact(self.parsed_setting(&[LIMIT_KEY], parse_count, 5_000), &[]),
             lists_unready_pods: to_fact(self.lists_unready_pods(), &[true, false]),
+            tuning: self.tuning(topology),
             files: FileFacts {
                 charts: Vec::from_iter(chart),
                 layers: self.file.layering.files.clone(),

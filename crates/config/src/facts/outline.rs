@@ -1,13 +1,16 @@
 //! Makes the `Outline` of a reader's files.
 
+use ringside_cluster::facts::tuning::Tunable;
 use ringside_cluster::facts::{ChartChoice, ClusterFacts, Launcher, Outline, OutlineInstaller, ReleaseTool};
 use ringside_engine::base::go::duration;
 use serde_json::{Map, Value, json};
 
 use crate::helm::retired;
+use crate::keys::flag_name;
 use crate::pod_spec::{HOSTNAME_LABEL, is_local_storage};
 use crate::release::documents::Cursor;
 use crate::release::installer::{Installer, Tool};
+use crate::reported::RETRIES_FLAG;
 use crate::source::file::ConfigFile;
 use crate::syntax::terraform;
 use crate::syntax::yaml::{NodeId, NodeKind, YamlTree};
@@ -20,7 +23,7 @@ const MAX_NODES: usize = 20_000;
 const MAX_DEPTH: usize = 32;
 
 /// The keys whose texts decide a fact, or are printed in a step.
-const KEPT_KEYS: [&str; 28] = [
+const KEPT_KEYS: [&str; 29] = [
     "active_index_directory",
     "cache_location",
     "chunks_directory",
@@ -46,6 +49,7 @@ const KEPT_KEYS: [&str; 28] = [
     "store",
     "tag",
     "target",
+    "tokens_file_path",
     "type",
     "whenDeleted",
     "whenScaled",
@@ -99,13 +103,18 @@ impl Masker<'_> {
     }
 }
 
+fn is_tuning_flag(argument: &str) -> bool {
+    let name = argument.trim_start_matches('-').split('=').next().unwrap_or_default();
+    name == RETRIES_FLAG || Tunable::ALL.iter().any(|setting| flag_name(setting.row().key) == name)
+}
+
 fn mask_scalar(text: &str, is_plain: bool, keys: &[String]) -> Value {
     let key = keys.last().map_or("", String::as_str);
     let is_below = |names: &[&str]| keys.iter().any(|key| names.contains(&&**key));
     let may_be_secret = ["auth", "cred", "env", "id", "key", "pass", "secret", "token", "user", "value"]
         .iter()
         .any(|word| key.to_lowercase().contains(word));
-    let is_limit = key.ends_with("_per_user") || key.ends_with("_idle_period");
+    let is_limit = key.ends_with("_per_user") || key.ends_with("_idle_period") || key == "num_tokens";
     let is_amount = text.parse::<f64>().is_ok() || duration::parse(text).is_ok();
 
     let is_kept = KEPT_KEYS.contains(&key)
@@ -113,6 +122,7 @@ fn mask_scalar(text: &str, is_plain: bool, keys: &[String]) -> Value {
         || matches!(key, "key" | "operator") && matches!(text, HOSTNAME_LABEL | "metadata.name" | "In")
         || key == "name" && is_below(&VOLUME_LISTS)
         || key.is_empty() && is_below(&["extraArgs"]) && KEPT_FLAGS.iter().any(|flag| text.starts_with(flag))
+        || key.is_empty() && is_below(&["extraArgs"]) && is_tuning_flag(text)
         || is_amount && !key.is_empty() && (is_limit || !may_be_secret);
     match parse_bool(text) {
         Some(is_on) if is_plain => is_on.into(),

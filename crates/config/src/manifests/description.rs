@@ -167,6 +167,7 @@ impl Installation {
                 parse_secs,
                 1_800,
             ),
+            tuning: self.tuning(report),
             files: FileFacts {
                 charts: Vec::from_iter(chart),
                 workloads: self.ingesters().map(|set| set.id.to_string()).collect(),

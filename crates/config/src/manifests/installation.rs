@@ -290,10 +290,6 @@ impl Installation {
         self.ingesters().all(|set| set.pod_count() == set.max_pod_count())
     }
 
-    pub fn publishes_unready_peers(&self) -> bool {
-        self.gossip_service().is_none_or(|service| service.publishes_unready)
-    }
-
     pub fn is_zone_aware(&self, workload: &Workload) -> bool {
         self.setting_of(workload, ZONE_AWARENESS_KEY) == Some(&ConfigValue::Bool(true))
     }

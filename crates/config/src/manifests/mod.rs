@@ -5,6 +5,7 @@ pub mod installation;
 pub mod object;
 pub mod settings;
 mod storage;
+mod tuning;
 mod volumes;
 pub mod workload;
 pub mod yaml;

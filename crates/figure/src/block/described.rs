@@ -5,9 +5,7 @@ use std::ops::RangeInclusive;
 use ringside_change::release::{to_cluster, to_run};
 use ringside_change::upgrade::Upgrade;
 use ringside_cluster::facts::times::{SETTINGS_IN_SECONDS, parse_time};
-use ringside_cluster::facts::{
-    ClusterFacts, Fact, FileFacts, Named, SOURCES, SettingError, UNMOUNTED, UNREAD_VALUES,
-};
+use ringside_cluster::facts::{ClusterFacts, Fact, FileFacts, Named, SOURCES, SettingError, UNREAD_VALUES};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::query;
 use ringside_engine::base::text::{format_list, join_sentences};
@@ -57,7 +55,7 @@ const RANGES: [(&str, RangeInclusive<usize>); 13] = [
 /// The block's cluster in the written form.
 fn read_settings(block: &FigureBlock) -> Result<Vec<(&'static str, String)>, BlockError> {
     let mut settings = Vec::new();
-    for &name in ClusterFacts::NAMES.iter().chain(&[UNMOUNTED, SOURCES]) {
+    for name in ClusterFacts::written_names() {
         let Some(entry) = block.entry(&to_key(name)) else {
             settings.extend(
                 DEFAULTS

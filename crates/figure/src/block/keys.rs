@@ -1,6 +1,6 @@
 //! The keys of a block, and what was probably meant by another.
 
-use ringside_cluster::facts::{ClusterFacts, SOURCES, UNMOUNTED};
+use ringside_cluster::facts::ClusterFacts;
 
 use super::error::BlockError;
 use super::syntax::Entry;
@@ -16,7 +16,7 @@ pub(super) fn to_key(name: &str) -> String {
 }
 
 fn cluster_keys() -> impl Iterator<Item = String> {
-    ClusterFacts::NAMES.iter().chain(&[UNMOUNTED, SOURCES]).map(|name| to_key(name))
+    ClusterFacts::written_names().map(to_key)
 }
 
 /// Whether it is a cluster line that plain blocks don't have.
@@ -42,6 +42,7 @@ pub(super) fn check_key(entry: &Entry, keys: &str) -> Result<(), BlockError> {
         "replicas" | "pods" | "write" => Some("ingesters"),
         "rf" | "factor" | "replication" => Some("replication-factor"),
         "persistence" => Some("volumes"),
+        "max-retries" | "max_retries" => Some("query-tries"),
         "deploymentmode" => Some("mode"),
         _ => known
             .iter()

@@ -3,8 +3,8 @@
 use ringside_cluster::facts::{ClusterFacts, Fact, Update};
 use ringside_cluster::shape::ClusterShape;
 use ringside_config::manifests::installation::Installation;
-use ringside_config::manifests::workload::{Workload, has_frontend};
-use ringside_config::{ConfigValue, RequestPath, ServingComponent, ZoneMigration, build_scenario};
+use ringside_config::manifests::workload::Workload;
+use ringside_config::{ConfigValue, RequestPath, ServingComponent, ZoneMigration};
 use ringside_engine::sim::Target;
 
 use crate::PlanError;
@@ -30,23 +30,22 @@ pub(crate) fn into_cluster(
     let is_unzoned = |set: &&Workload| set.zone().is_none() && set.main_target() == Some(Target::Ingester);
     let name = if installation.plain_update() == Update::Rolling { "RollingUpdate" } else { "OnDelete" };
     let report = installation.to_report();
-    let mut options = build_scenario(&report)?.scenario.options;
-    options.groups = installation.pod_groups();
-    options.lifecycler.unregister_on_shutdown |= installation.has_shutdown_hook();
-    if !options.groups.is_empty() {
-        options.check()?;
-    }
-
     let mut facts = installation.describe(&report).unwrap_or(ClusterFacts::BLANK);
-    facts.files.groups.clone_from(&options.groups);
+    facts.files.groups = installation.pod_groups();
     // A strategy that the description can't name is a hazard of its own.
     let mut planned = facts.clone();
     planned.update = Fact::Stated(installation.plain_update(), None);
-    let shape = ClusterShape {
+    let mut shape = ClusterShape {
         given_mode: installation.mode(),
         zones: if installation.has_zones() { installation.ingesters().count().max(2) } else { 1 },
-        ..settle(&planned, &options)
+        ..settle(&planned, &report)
     };
+    if installation.has_shutdown_hook() {
+        shape.given_unregister = Some(true);
+    }
+    if !facts.files.groups.is_empty() {
+        shape.options(facts.files.groups.clone()).check()?;
+    }
 
     let mut cluster = DeployedCluster {
         text: String::new(),
@@ -85,9 +84,5 @@ fn to_request_path(installation: &Installation) -> RequestPath {
             waits_for_successor: workloads().all(|workload| workload.down_at_once() == 0),
         })
     };
-    let has_retry_flag =
-        installation.workloads.values().any(|pods| pods.flag("querier.max-retries-per-request").is_some());
-    let file = installation.config.as_ref().filter(|_| installation.has(has_frontend) && !has_retry_flag);
-    let query_tries = file.map_or(1, |(_, file)| RequestPath::read(&file.text, &file.report).query_tries);
-    RequestPath { query_tries, components: SERVING_TARGETS.into_iter().filter_map(to_component).collect() }
+    RequestPath { components: SERVING_TARGETS.into_iter().filter_map(to_component).collect() }
 }

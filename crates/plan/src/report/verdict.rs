@@ -175,7 +175,8 @@ fn ineffective_store_note(comparison: &ClusterComparison) -> Option<String> {
 
 /// What can cost logs or keep a pod down, and no rollout shows.
 fn risk_note(cluster: &DeployedCluster) -> String {
-    let Some(facts) = cluster.description() else { return String::new() };
+    let untuned = cluster.shape.tuning.describe_omissions();
+    let Some(facts) = cluster.description() else { return untuned };
     let minio = match facts.minio.as_read() {
         Some(Minio::Ephemeral) => "MinIO has no volume, so a restart of its pod loses all stored logs.",
         _ => "",
@@ -187,6 +188,7 @@ fn risk_note(cluster: &DeployedCluster) -> String {
         &describe_liveness(shape),
         &describe_lone_pods(shape, &counted),
         &describe_newer(shape),
+        &untuned,
     ])
 }
 

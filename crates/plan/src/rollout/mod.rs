@@ -62,7 +62,7 @@ impl ClusterComparison {
         // The query frontend of a single binary stops with its ingester.
         let keeps_frontend = new.facts.files.groups.iter().any(|group| !group.target.has_ingester())
             || count_before.min(count_after) > 1;
-        let tries = old.request_path.query_tries.min(new.request_path.query_tries);
+        let tries = old.shape.tuning.query_tries().min(new.shape.tuning.query_tries());
         from.settings.query_tries = if keeps_frontend { tries } else { 1 };
 
         let mut to = from.clone();

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use ringside_change::cluster::Cluster;
 use ringside_change::tolerance::{RingMember, Rings};
+use ringside_cluster::facts::tuning::{Tunable, Tuned};
 use ringside_cluster::facts::{ClusterFacts, Fact, Judgement, Reason};
 use ringside_cluster::shape::omissions::describe_risks;
 use ringside_cluster::shape::{ClusterShape, Strategy};
@@ -36,18 +37,17 @@ const MAX_FAULT_TIME: Duration = Duration::from_secs(3_600);
 pub struct RealCluster {
     pub ingesters: Vec<RealIngester>,
     pub facts: ClusterFacts,
-    pub(super) tuning: Tuning,
+    pub(super) source: SettingsSource,
     /// What a restart does to log lines. The facts lose their reasons on the way to a worker.
     pub(super) restart_lines: Judgement,
 }
 
-/// The settings of memberlist and of the lifecycler that no description has.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) enum Tuning {
+/// Where the settings come from that a ring doesn't show.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum SettingsSource {
     Defaults,
-    /// Holds numbers and switches, but no text from a configuration, because it ends up in links.
-    Config(Box<Options>),
-    /// The simulator can't run the cluster's own settings, so it has the defaults.
+    Config,
+    /// The simulator can't run the cluster's own heartbeats, so it has the defaults.
     Rejected,
 }
 
@@ -110,12 +110,7 @@ impl RealCluster {
 
     /// The settings of a run, without its pods.
     pub(super) fn options(&self) -> Options {
-        let mut options = match &self.tuning {
-            Tuning::Config(options) => (**options).clone(),
-            Tuning::Defaults | Tuning::Rejected => Options::default(),
-        };
-        self.shape().configure(&mut options);
-        options
+        self.shape().options(Vec::new())
     }
 
     /// Whether the pods are laid out as the Helm chart does it for zones, and nothing contradicts its flags.
@@ -195,13 +190,14 @@ impl RealCluster {
             (options.ingester.wal, &*replay),
             (options.ingester.flush_on_shutdown || !options.ingester.wal, &*flush),
             (
-                matches!(self.tuning, Tuning::Config(_)) && !options.lifecycler.persist_tokens,
+                self.source == SettingsSource::Config
+                    && self.facts.tuning.get(Tunable::PersistTokens) != Tuned::switch(true),
                 "the same tokens after a restart",
             ),
-            (self.tuning == Tuning::Defaults, "Loki’s defaults for the rest"),
+            (self.source == SettingsSource::Defaults, "Loki’s defaults for the rest"),
             (
-                self.tuning == Tuning::Rejected,
-                "Loki’s defaults for the rest, because the simulator can’t run your settings",
+                self.source == SettingsSource::Rejected,
+                "Loki’s default heartbeats, because the simulator can’t run your settings",
             ),
         ];
         let assumed: Vec<_> =
@@ -229,7 +225,7 @@ impl RealCluster {
 
     /// Whether a configuration would replace some assumptions.
     pub fn lacks_config(&self) -> bool {
-        self.tuning == Tuning::Defaults
+        self.source == SettingsSource::Defaults
     }
 
     pub(super) fn to_cluster(&self, strategy: Strategy) -> Cluster {
@@ -241,6 +237,8 @@ impl RealCluster {
         let copy = scenario_from_ingesters(&ingesters, self.options());
         let mut cluster =
             Cluster::of(ClusterShape { strategy, ..self.shape() }, copy.scenario.options.clone());
+        // The real ring has the tokens.
+        cluster.options.lifecycler = copy.scenario.options.lifecycler;
         // A pod that is LEAVING in the real ring must stay so.
         cluster.options.deployment.termination_grace_period =
             copy.scenario.options.deployment.termination_grace_period;
@@ -255,7 +253,7 @@ impl RealCluster {
         if fault.commands.iter().any(|command| matches!(command, Command::Rollout { .. })) {
             sort::by_key(&mut ingesters, |ingester| !ingester.is_lost());
         }
-        let options = Cluster::of(self.shape(), self.options()).options;
+        let options = Cluster::of(self.shape(), Options::default()).options;
         let ScenarioAt { mut scenario, at } = scenario_from_ingesters(&ingesters, options);
         let fault_at = at + LEAD_TIME;
         let to_step = |command: &Command| TimedCommand {
@@ -273,8 +271,8 @@ impl RealCluster {
 
     /// What belongs to [`Self::scenario`], and a `Scenario` can't hold.
     pub fn run_settings(&self) -> RunSettings {
-        self.shape()
-            .configure(&mut scenario_from_ingesters(&self.ingesters, Options::default()).scenario.options)
+        let copy = scenario_from_ingesters(&self.ingesters, Options::default());
+        Cluster::of(self.shape(), copy.scenario.options).settings
     }
 
     /// [`Self::scenario`] with all names replaced. `None` if the simulator can't run it.

@@ -1,12 +1,15 @@
 //! Describes a running cluster from its files and its configurations.
 
+use ringside_cluster::facts::tuning::{Tunable, Tuned};
 use ringside_cluster::facts::{ClusterFacts, Durability, Fact};
+use ringside_cluster::shape::ClusterShape;
+use ringside_config::reported::{read_tuning, update_facts};
 use ringside_config::target::RingUser;
-use ringside_config::{ConfigFlavour, ConfigReport, ConfigValue, KafkaUse, ValueOrigin, build_scenario};
+use ringside_config::{ConfigFlavour, ConfigReport, ConfigValue, KafkaUse, ValueOrigin};
 use ringside_engine::dskit::ring::RingConfig;
-use ringside_engine::sim::{GoDuration, MemberlistOptions, Options};
+use ringside_engine::sim::PodGroup;
 
-use super::cluster::{RealCluster, Tuning, known_if};
+use super::cluster::{RealCluster, SettingsSource, known_if};
 
 /// Which settings of a ring were read somewhere. The others are defaults.
 #[derive(Debug, Clone, Copy, Default)]
@@ -35,22 +38,12 @@ impl RealCluster {
         });
         // Every process shows the ingester's settings, but only ingesters have the flags that override them.
         let config = candidates.min_by_key(|config| !config.may_run(RingUser::Ingester));
-        let mut tuning = config.map_or(Tuning::Defaults, |config| read_tuning(config, ring));
 
         let mut cluster = facts
             .cloned()
             .unwrap_or(ClusterFacts { durability: Durability::unknown(), ..ClusterFacts::BLANK });
-        if let (Some(config), Tuning::Config(options)) = (config, &tuning)
-            && config.may_run(RingUser::Ingester)
-        {
-            // What an ingester runs with counts more than its values.
-            if config.is_of_dump() || facts.is_none() {
-                cluster.durability.flush_on_shutdown = Fact::ABSENT;
-                cluster.update_from(options);
-            }
-            if is_set(config, "ingester.lifecycler.unregister_on_shutdown") {
-                cluster.unregisters = Fact::Stated(options.lifecycler.unregister_on_shutdown, None);
-            }
+        if let Some(config) = config {
+            take_settings(&mut cluster, config, facts.is_some());
         }
 
         // With zones, the Helm chart passes zone awareness as a flag, so a file without it proves nothing.
@@ -61,14 +54,18 @@ impl RealCluster {
         cluster.zone_awareness = known_if(is_awareness_known, ring.zone_awareness_enabled);
         cluster.replication_factor = known_if(known.replication_factor, ring.replication_factor);
         cluster.heartbeat_timeout_secs = Fact::Stated(ring.heartbeat_timeout.as_secs() as usize, None);
-        if tuning == Tuning::Rejected || ring.heartbeat_timeout.as_secs() > u32::MAX.into() {
-            tuning = Tuning::Rejected;
+        cluster.tuning.set(Tunable::ExactHeartbeatTimeout, Tuned::time(ring.heartbeat_timeout));
+
+        let mut source = if config.is_some() { SettingsSource::Config } else { SettingsSource::Defaults };
+        let options = ClusterShape::settle(&cluster).options(vec![PodGroup::default()]);
+        if options.check().is_err() || ring.heartbeat_timeout.as_secs() > u32::MAX.into() {
+            source = SettingsSource::Rejected;
             cluster.heartbeat_timeout_secs = Fact::ABSENT;
             cluster.heartbeat_period_secs = ClusterFacts::BLANK.heartbeat_period_secs;
         }
 
         let restart_lines = cluster.durability.judge_restart();
-        Some(Self { ingesters: Vec::new(), facts: cluster, tuning, restart_lines })
+        Some(Self { ingesters: Vec::new(), facts: cluster, source, restart_lines })
     }
 }
 
@@ -78,26 +75,24 @@ fn is_set(config: &ConfigReport, key: &str) -> bool {
     })
 }
 
-/// Copies the settings that matter to a cluster whose pods have already found each other.
-fn read_tuning(config: &ConfigReport, ring: &RingConfig) -> Tuning {
-    let Ok(configured) = build_scenario(config).map(|built| built.scenario.options) else {
-        return Tuning::Rejected;
-    };
-    let defaults = Options::default();
-    let mut options = Options {
-        store: configured.store,
-        memberlist: MemberlistOptions {
-            join_members: defaults.memberlist.join_members.clone(),
-            cluster_label: String::new(),
-            // This needs the zone of every pod, and the ring only has those of the ingesters.
-            zone_aware_routing: false,
-            ..configured.memberlist
-        },
-        lifecycler: configured.lifecycler,
-        ingester: configured.ingester,
-        deployment: configured.deployment,
-        ..defaults
-    };
-    options.lifecycler.heartbeat_timeout = GoDuration(ring.heartbeat_timeout);
-    if options.check().is_ok() { Tuning::Config(Box::new(options)) } else { Tuning::Rejected }
+fn take_settings(cluster: &mut ClusterFacts, config: &ConfigReport, has_files: bool) {
+    const UNREGISTER_KEY: &str = "ingester.lifecycler.unregister_on_shutdown";
+
+    cluster.tuning = cluster.tuning.or(&read_tuning(config));
+    if !config.may_run(RingUser::Ingester) {
+        return;
+    }
+    // What an ingester runs with counts more than its values. It doesn't show the Services or the frontend.
+    if config.is_of_dump() || !has_files {
+        let of_files = std::mem::replace(&mut cluster.tuning, read_tuning(config));
+        for setting in [Tunable::PublishNotReadyAddresses, Tunable::QueryTries] {
+            cluster.tuning.set(setting, of_files.get(setting));
+        }
+        cluster.durability.flush_on_shutdown = Fact::ABSENT;
+        update_facts(cluster, config);
+    }
+    if is_set(config, UNREGISTER_KEY) {
+        cluster.unregisters =
+            Fact::Stated(config.value(UNREGISTER_KEY) != Some(&ConfigValue::Bool(false)), None);
+    }
 }

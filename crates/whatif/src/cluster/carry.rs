@@ -1,6 +1,6 @@
 //! Takes a cluster from one question to another. Simulate reads the same settings (`browser/handover.rs`).
 
-use ringside_cluster::facts::{ClusterFacts, Named, SOURCES, UNMOUNTED};
+use ringside_cluster::facts::{ClusterFacts, Named};
 use ringside_engine::base::query;
 use ringside_engine::internal::CollectTree;
 
@@ -15,7 +15,7 @@ pub(super) const WORKLOAD_SETTINGS: [&str; 3] = ["megabytes", "per_day", "stream
 fn further_settings() -> impl Iterator<Item = &'static str> {
     let is_further =
         |name: &&str| !matches!(*name, "ingesters" | "zones" | "zone_awareness" | "replication_factor");
-    ClusterFacts::NAMES.iter().copied().filter(is_further).chain([UNMOUNTED, SOURCES])
+    ClusterFacts::written_names().filter(is_further)
 }
 
 /// The main numbers of a cluster, in words, by whether a question could take them.

@@ -2,6 +2,7 @@
 
 use maud::{Markup, html};
 use ringside_change::judge::Prognosis;
+use ringside_cluster::facts::tuning::{Tunable, Tuned};
 use ringside_cluster::facts::{
     ChunkStore, ClusterFacts, Fact, FindingWords, InstallMethod, LineHarm, Named, Newer, Outline, Storage,
     UNREAD_VALUES,
@@ -268,10 +269,19 @@ impl WhatIfQuery {
         if is_alone && !has_own_field && self.cluster.durability.storage == Fact::ABSENT {
             sentences.push("The chunks are taken to be in an object store.");
         }
+        if !self.is_survival() && shape.tuning.get(Tunable::NumTokens) != Tuned::Usual {
+            sentences.push(
+                "Shares of a random ring are counted with 128 tokens each, and not with your num_tokens.",
+            );
+        }
 
         // The table's headline has the other risks.
         let risks = if self.is_survival() {
-            join_sentences([describe_claims(shape), &describe_newer(shape)])
+            join_sentences([
+                describe_claims(shape),
+                &describe_newer(shape),
+                &shape.tuning.describe_omissions(),
+            ])
         } else {
             describe_risks(shape)
         };

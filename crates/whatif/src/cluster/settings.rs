@@ -28,6 +28,8 @@ pub fn assume_worst(facts: &ClusterFacts) -> ClusterFacts {
     if ClusterShape::settle(&worst).deployed().spare().is_none() {
         worst.stopped_by.take_if(|finding| QUORUM_RULES.contains(&&*finding.rule));
     }
+    // What the chart implies needs no room in a link.
+    worst.tuning = ClusterShape::settle(&worst).tuning;
     worst
 }
 
