@@ -5,18 +5,18 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use ringside_browser::handover::open_in_simulator;
-use ringside_cluster::shape::ClusterShape;
-use ringside_config as config;
-use ringside_config::{ConfigFinding, ConfigScenario, EffectiveValue, Severity, ValueOrigin};
+use ringside_cluster::facts::ClusterFacts;
+use ringside_config::{ConfigFinding, EffectiveValue, Severity, ValueOrigin};
 use ringside_doctor::case::report::{NamedConfigReport, describe_origin};
 use ringside_engine::base::text::plural;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::RunSettings;
 use ringside_finding::FindingKind;
 use ringside_simulator::setup::from_ring::ScenarioAt;
+use ringside_whatif::cluster::run::DescribedRun;
 use ringside_whatif::cluster::settings::assume_worst;
 
 use super::diagnosis::DiagnosisMemo;
+use super::survival::Survival;
 use crate::session::ClusterSession;
 use crate::widgets::findings::{FindingItem, config_verdict, rule_link, scenario_link};
 use crate::widgets::fold::Fold;
@@ -47,7 +47,6 @@ fn ConfigSection(
     has_headline: bool,
 ) -> impl IntoView {
     let NamedConfigReport { name, examined: report } = part;
-    let run = config::build_scenario(&report).map_err(|error| error.to_string());
     let (notes, problems) =
         report.findings.into_iter().partition::<Vec<_>, _>(|finding| finding.severity == Severity::Note);
     let count = match (problems.len(), notes.len()) {
@@ -67,7 +66,7 @@ fn ConfigSection(
     view! {
         <Fold title=format!("What {name} says: {count}") open=is_open attr:data-testid="config-part">
             <p class="note">{report.flavour.title()}</p>
-            <RunInSimulator run />
+            <RunInSimulator />
             <ul class="findings" data-testid="config-findings">{problems}</ul>
             {notes}
             <EffectiveValues values=report.effective index />
@@ -112,41 +111,43 @@ fn DiffView(diff: String) -> impl IntoView {
     }
 }
 
-/// Lists assumptions and omissions, and offers to run the described cluster in the simulator.
+/// Offers the run that Simulate has for the same files.
 #[component]
-fn RunInSimulator(run: Result<ConfigScenario, String>) -> impl IntoView {
-    match run {
-        Err(reason) => {
-            view! { <p class="note">{format!("The simulator can’t run this: {reason}.")}</p> }.into_any()
-        }
-        Ok(ConfigScenario { scenario, assumed: assumptions, left_out: omissions }) => {
-            let titled_list = move |title: &'static str, items: Vec<String>| {
-                (!items.is_empty()).then(|| view! {
-                    <p class="label">{title}</p>
-                    <ul class="doctor-told">{items.into_iter().map(|item| view! { <li>{item}</li> }).collect_view()}</ul>
-                })
-            };
-            // The configuration's own run knows nothing of volumes and storage.
-            let facts = expect_context::<ClusterSession>().facts;
-            let open = move |_| {
-                let shape = facts.get_untracked().map(|facts| ClusterShape::settle(&assume_worst(&facts)));
-                let settings =
-                    shape.map_or_else(RunSettings::default, |it| it.configure(&mut scenario.options.clone()));
-                open_in_simulator(&ScenarioAt { scenario: scenario.clone(), at: Instant::START }, settings);
-            };
-            view! {
-                <div class="doctor-run">
-                    <button type="button" data-testid="run-it" on:click=open>"Run it in the simulator"</button>
-                    {(!assumptions.is_empty() || !omissions.is_empty()).then(|| view! {
-                        <Fold title="What that assumes">
-                            {titled_list("Assumed, as the configuration doesn’t say", assumptions)}
-                            {titled_list("Left out, as the simulator doesn’t model it", omissions)}
-                        </Fold>
-                    })}
-                </div>
+fn RunInSimulator() -> impl IntoView {
+    let facts = expect_context::<ClusterSession>().facts;
+    let survival = expect_context::<DiagnosisMemo>().select(|result| result.survival.clone());
+    let run = Memo::new(move |_| {
+        // Only the table's worker reads the pods in manifests.
+        let cluster = match survival.get().flatten() {
+            Some(Survival::Known(summary)) => ClusterFacts::try_from(summary.cluster).ok()?,
+            Some(Survival::Pending) => return None,
+            None => assume_worst(&facts.get()?),
+        };
+        Some(DescribedRun::of(&cluster).map_err(|error| error.to_string()))
+    });
+    move || {
+        Some(match run.get()? {
+            Ok(run) => run_button(run).into_any(),
+            Err(reason) => {
+                view! { <p class="note">{format!("The simulator can’t run this: {reason}.")}</p> }.into_any()
             }
-            .into_any()
-        }
+        })
+    }
+}
+
+fn run_button(DescribedRun { spec, assumptions }: DescribedRun) -> impl IntoView {
+    let open =
+        move |_| open_in_simulator(&ScenarioAt { scenario: spec.base(), at: Instant::START }, spec.settings);
+    view! {
+        <div class="doctor-run">
+            <button type="button" data-testid="run-it" on:click=open>"Run it in the simulator"</button>
+            {(!assumptions.is_empty()).then(|| view! {
+                <Fold title="What that assumes">
+                    <p class="label">"Assumed, as the files don’t say"</p>
+                    <ul class="doctor-told">{assumptions.into_iter().map(|item| view! { <li>{item}</li> }).collect_view()}</ul>
+                </Fold>
+            })}
+        </div>
     }
 }
 

@@ -17,6 +17,7 @@ mod line_text;
 mod losses;
 mod outlook;
 pub mod overview;
+mod split;
 #[doc(hidden)]
 pub mod summary;
 

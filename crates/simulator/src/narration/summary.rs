@@ -14,6 +14,7 @@ use ringside_engine::internal::{ChunkStorage, Omission, Repair, capitalize_ascii
 use ringside_engine::loki::service::Availability;
 use ringside_engine::sim::{Simulation, Target};
 
+use super::split::explain_lasting_split;
 use crate::health::lines::{LineStatus, REPLAY_EXCEPTION};
 use crate::health::reasons::LACKING_FLUSHED_LOGS;
 use crate::health::status::{Cause, ClientRequest, ServiceStatus};
@@ -81,6 +82,7 @@ impl<'a> Stretch<'a> {
     /// The sentences that qualify the verdicts.
     pub fn notes(&self) -> Vec<String> {
         let mut notes = vec![describe_standstill(self.outcome, &self.run.simulation().world.options)];
+        notes.extend(explain_lasting_split(self.run.simulation()).map(str::to_owned));
         notes.extend(self.outcome.unsimulated.map(|part| part.explain().to_owned()));
         if let Some(lines) = self.run.line_status() {
             let exception = lines.rests_on_replay.then_some(REPLAY_EXCEPTION);

@@ -16,6 +16,7 @@ pub mod page;
 pub mod reading;
 #[cfg(test)]
 mod recovery_tests;
+pub mod run;
 pub mod settings;
 #[cfg(test)]
 mod storage_tests;

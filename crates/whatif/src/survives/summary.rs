@@ -20,6 +20,8 @@ pub struct Summary {
     pub upgrade_loss: Option<UpgradeLoss>,
     /// The table, relative to the site.
     pub link: String,
+    /// Its cluster, in the written form.
+    pub cluster: String,
 }
 
 /// A configuration alone only says something about its disks if it keeps all logs in /tmp.
@@ -56,6 +58,7 @@ impl Summary {
             loses_lines: table.rows.iter().flatten().flatten().any(|outcome| outcome.loses_lines()),
             upgrade_loss,
             link: format!("whatif/survives.html?{}", query.to_query_string()),
+            cluster: query.cluster.into(),
         })
     }
 }
