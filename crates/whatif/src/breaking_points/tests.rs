@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::time::Duration;
 
+use ringside_change::cluster::Cluster;
 use ringside_cluster::facts::{ClusterFacts, Fact};
 use ringside_cluster::shape::Strategy;
 use ringside_config::setup::read_layers;
@@ -99,17 +100,9 @@ pub(crate) fn restart_harm(
 }
 
 /// What the card simulates and says, for a healthy ring.
-pub(crate) fn describe_card_input(ingesters: usize, zones: usize, settings: RealCluster) -> String {
+pub(crate) fn card_input(ingesters: usize, zones: usize, settings: RealCluster) -> (Cluster, String) {
     let cluster = healthy_cluster(ingesters, zones, settings);
-    let strategy = strategy_of(&cluster);
-    format!(
-        "{:?}",
-        (
-            cluster.to_cluster(strategy),
-            &cluster.restart_lines,
-            cluster.scenario(&Fault::default()).scenario.about
-        )
-    )
+    (cluster.to_cluster(cluster.shape().strategy), cluster.scenario(&Fault::default()).scenario.about)
 }
 
 fn settings(config: &str) -> Option<RealCluster> {

@@ -1,18 +1,23 @@
 //! Changes one setting at a time. Each page has to use it, name it, or have a reason not to.
+//! `tests/agreement/tuning.rs` walks the engine's own settings.
 
-use ringside_change::release::to_cluster;
+use ringside_change::event::Event;
 use ringside_cluster::facts::ClusterFacts;
 use ringside_config::setup::{SetupFile, read_setup};
+use ringside_engine::base::time::Instant;
 use ringside_plan::PlanRequest;
+use ringside_simulator::share::RunLink;
 use ringside_testing::sweep;
 
 use super::agreement_tests::run_in_simulate;
 use super::test_clusters::{Base, TestCluster};
-use crate::all_questions;
-use crate::breaking_points::tests::{describe_card_input, read_settings};
+use crate::breaking_points::tests::{card_input, read_settings};
 use crate::compare::{Depth, comparison_route, to_web_json};
+use crate::run_view::RunView;
 use crate::supplement::Supplement;
 use crate::survives::report::SurvivalReport;
+use crate::survives::words::explain;
+use crate::{JobKind, WhatIfJob, all_questions};
 
 /// Pages, the settings that can't matter to them, and why. An empty list stands for all.
 const IRRELEVANT: &[(&[&str], &[&str], &str)] = &[
@@ -38,7 +43,7 @@ const IRRELEVANT: &[(&[&str], &[&str], &str)] = &[
         "they say whether unflushed lines are lost, and not how old those are",
     ),
     (
-        &["Simulate"],
+        &["Simulate", "restart"],
         &["max_chunk_age"],
         "a simulated chunk is flushed when it has been idle, which is sooner",
     ),
@@ -53,8 +58,12 @@ const IRRELEVANT: &[(&[&str], &[&str], &str)] = &[
         "they have no rollout",
     ),
     (&["store"], &["ring_store"], "it asks about Consul or etcd, and gives Consul to a cluster with neither"),
-    (&["store"], &["storage", "unready_pods"], "no disk is lost, and no pod hangs"),
-    (&["plan"], &["recovery"], "it loses no node, and reads the update strategy itself"),
+    (
+        &["store"],
+        &["storage", "volumes", "pinned", "unready_pods"],
+        "no disk is lost, and no pod moves or hangs",
+    ),
+    (&["plan"], &["recovery", "pinned"], "it loses no node, and reads the update strategy itself"),
     (
         &["plan"],
         &["wal_lifetime", "chunk_lifetime"],
@@ -77,9 +86,50 @@ const IRRELEVANT: &[(&[&str], &[&str], &str)] = &[
     ),
 ];
 
+/// The words by which a page may name a setting that changes none of its results.
+const NAMED_BY: &[(&[&str], &[&str])] = &[
+    (&["newer"], &["is newer than"]),
+    (&["minio"], &["MinIO"]),
+    (&["claims"], &["volume claim"]),
+    (&["gateway"], &["gateway pod"]),
+    (&["liveness_limit"], &["A probe kills"]),
+    (&["wal_lifetime", "chunk_lifetime"], &["without a mount"]),
+    (&["recovery"], &["Your Deployment"]),
+    (&["wal"], &["The WAL is off"]),
+    (&["how", "zone_percent"], &["rollout operator"]),
+    (&["manual_updates"], &["restarts no ingester"]),
+    (
+        &["read", "backend", "distributor", "querier", "query_frontend", "query_scheduler", "index_gateway"],
+        &["pod is away"],
+    ),
+];
+
+#[derive(Clone)]
+struct Output {
+    /// What a page answers, or the run that it plays.
+    results: String,
+    footnotes: String,
+}
+
+impl Output {
+    fn sentences_about(&self, setting: &str) -> Vec<&str> {
+        let words =
+            NAMED_BY.iter().filter(|(names, _)| names.contains(&setting)).flat_map(|(_, words)| *words);
+        self.footnotes.split('.').filter(|sentence| words.clone().any(|it| sentence.contains(it))).collect()
+    }
+}
+
 fn is_irrelevant(base: Base, page: &str, setting: &str) -> bool {
     // While the only pod restarts, no other could take its requests.
     if (base, page, setting) == (Base::OnePod, "plan", "unready_pods") {
+        return true;
+    }
+    // No other pod reads its heartbeats.
+    if (base, page, setting) == (Base::OnePod, "survives", "heartbeat_timeout") {
+        return true;
+    }
+    // Clients reach distributors and query frontends, and no row stops one of those.
+    if (base, page, setting) == (Base::Zones, "survives", "unready_pods") {
         return true;
     }
     // The table has the only drain, and the only lost node that could hold a gateway.
@@ -98,31 +148,49 @@ fn pages() -> Vec<&'static str> {
     all_questions().map(|question| question.name).chain(["plan", "My cluster", "Simulate"]).collect()
 }
 
-/// What a page says or simulates, without the places that only repeat its settings.
-fn render(page: &str, cluster: &TestCluster) -> String {
+/// `None` if the page says that it can't take this cluster.
+fn render(page: &str, cluster: &TestCluster) -> Option<Output> {
     let values = cluster.text();
     match page {
         "plan" => {
             let [old, new] = ["3.5.1", "3.5.2"].map(|tag| cluster.with("loki.image.tag", tag).text());
             let mut plan = PlanRequest { old, new, ..PlanRequest::default() }.plan().unwrap();
             plan.rows.iter_mut().for_each(|row| row.line = None);
-            format!("{:?}", (plan.headline, plan.reason, plan.rows, plan.rollout))
+            Some(Output {
+                results: format!("{:?}", (plan.headline, plan.rows, plan.rollout)),
+                footnotes: plan.reason,
+            })
         }
         "My cluster" => {
             let setup = read_setup(&[SetupFile::read("values.yaml", &values).unwrap()]);
             let settings = read_settings(&[&setup.reports[0].examined], setup.facts.as_ref()).unwrap();
             let shape = cluster.query("survives").unwrap().shape();
-            describe_card_input(shape.ingesters, shape.aware_zones(), settings)
+            let (run, footnotes) = card_input(shape.ingesters, shape.aware_zones(), settings);
+            Some(Output { results: format!("{run:?}"), footnotes })
         }
-        "Simulate" => format!("{:?}", run_in_simulate(&values)),
+        "Simulate" => {
+            let run = run_in_simulate(&values);
+            Some(Output {
+                results: format!("{:?}", (&run.options, run.settings)),
+                footnotes: run.about.clone(),
+            })
+        }
         question => render_question(question, cluster),
     }
 }
 
-fn render_question(question: &str, cluster: &TestCluster) -> String {
-    // A refusal names what the question can't take.
-    let Some(query) = cluster.query(question) else { return cluster.text() };
-    let answer = if query.is_comparison() {
+/// A restart's job also holds the description itself.
+fn describe_run(job: &WhatIfJob) -> String {
+    match &job.kind {
+        JobKind::RollingRestart(plan) => format!("{:?}", plan.cluster),
+        other => format!("{other:?}"),
+    }
+}
+
+fn render_question(question: &str, cluster: &TestCluster) -> Option<Output> {
+    let query = cluster.query(question)?;
+    let mut footnotes = query.describe_caveats();
+    let results = if query.is_comparison() {
         let query = query.with(&[("after_heartbeat_timeout", "90")]);
         let html = &to_web_json(&query, Depth::Counts, &mut |_| {})["html"];
         format!(
@@ -139,13 +207,31 @@ fn render_question(question: &str, cluster: &TestCluster) -> String {
         let report = SurvivalReport::of(&query).unwrap();
         let mut table = serde_json::json!({});
         report.extend_json(&mut table);
-        format!("{:?} {} {:?}", report.to_answer(), table["table"], to_cluster(query.shape()))
+        for row in table["table"].as_array_mut().unwrap() {
+            footnotes += row["note"].take().as_str().unwrap();
+        }
+        let answer = report.to_answer();
+        footnotes.extend([answer.headline, answer.detail]);
+        table["table"].to_string()
     } else if query.runs > 0 && question != "add-ingesters" {
-        format!("{:?} {:?}", query.jobs().unwrap(), Supplement::of(&query).notes)
+        let runs: Vec<_> = query.jobs().unwrap().iter().map(describe_run).collect();
+        format!("{runs:?} {:?}", Supplement::of(&query).notes)
     } else {
         format!("{:?} {:?}", query.answer().unwrap(), Supplement::of(&query).notes)
     };
-    answer + &query.describe_caveats()
+    Some(Output { results, footnotes })
+}
+
+/// What the reader gets by opening rows of the table: their words, and what happens in their runs.
+fn open_rows(cluster: &TestCluster) -> [(String, u64); 2] {
+    let shape = cluster.query("survives").unwrap().shape().deployed();
+    [Event::Upgrade, Event::NodeLoss].map(|event| {
+        let row = event.judge(shape).unwrap();
+        let spec = RunLink::from_query_string(&RunView::new(&row, "").link).unwrap().unwrap().scenario;
+        let mut simulation = spec.start().unwrap();
+        simulation.run_until(Instant::START + spec.until.0);
+        (explain(&row), simulation.event_count())
+    })
 }
 
 fn assert_all_are_used(base: Base, one_in: usize) {
@@ -158,10 +244,15 @@ fn assert_all_are_used(base: Base, one_in: usize) {
             if is_irrelevant(base, page, setting) {
                 continue;
             }
-            let [before, after] = [before, after].map(|cluster| {
-                rendered.entry(cluster.text()).or_insert_with(|| render(page, &cluster)).clone()
+            let changes_a_row = || page == "survives" && open_rows(&before) != open_rows(&after);
+            let [before, after] = [&before, &after].map(|cluster| {
+                rendered.entry(cluster.text()).or_insert_with(|| render(page, cluster)).clone()
             });
-            if before == after {
+            if let (Some(before), Some(after)) = (before, after)
+                && before.results == after.results
+                && before.sentences_about(setting) == after.sentences_about(setting)
+                && !changes_a_row()
+            {
                 dropped.push(format!("{page}: {setting}"));
             }
         }

@@ -201,7 +201,7 @@ impl TestCluster {
     }
 
     /// `None` if the question says that it can't take this cluster.
-    pub(super) fn query(&self, question: &str) -> Option<WhatIfQuery> {
+    pub(crate) fn query(&self, question: &str) -> Option<WhatIfQuery> {
         let mut query = WhatIfQuery::new(question).unwrap();
         query.runs = query.runs.min(1);
         let reading = ClusterReading::of_files(&[("values.yaml", &self.text())]).unwrap();

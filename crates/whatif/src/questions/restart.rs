@@ -277,7 +277,7 @@ const fn replacement_secs(shape: ClusterShape) -> u64 {
 #[derive(Debug)]
 pub(crate) struct RestartPlan {
     shape: ClusterShape,
-    cluster: Cluster,
+    pub(crate) cluster: Cluster,
     /// Seconds from one restart to the next; `None` if each restart waits until the previous pod is Ready.
     interval_secs: Option<u64>,
     /// For how many seconds a pod is down.

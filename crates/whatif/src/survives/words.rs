@@ -257,7 +257,7 @@ pub(super) fn describe_event(shape: ClusterShape, event: Event) -> String {
 }
 
 /// Why a row has its outcome.
-pub(super) fn explain(&JudgedEvent { event, shape, outcome, .. }: &JudgedEvent) -> String {
+pub(crate) fn explain(&JudgedEvent { event, shape, outcome, .. }: &JudgedEvent) -> String {
     let conditions = describe_conditions(shape, event, outcome);
     let course = match event {
         _ if !conditions.is_empty() => &*conditions,

@@ -4,6 +4,7 @@ mod answer;
 mod cases;
 mod files;
 mod pages;
+mod tuning;
 
 use answer::{Answer, Requests};
 use cases::Case;
