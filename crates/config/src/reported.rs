@@ -9,6 +9,7 @@ use ringside_engine::sim::{Options, StoreKind};
 use crate::value::{ConfigValue, parse_bool, parse_int};
 use crate::{ConfigReport, FACTOR_KEY, ValueOrigin};
 
+pub(crate) const TIMEOUT_FLAG: &str = "ingester.client.timeout";
 pub(crate) const RETRIES_FLAG: &str = "querier.max-retries-per-request";
 /// An older query frontend tries again at once, which bridges no gap.
 pub(crate) const RETRIES_WAIT_SINCE: (u32, u32) = (3, 0);
@@ -42,7 +43,7 @@ fn has_tokens_file(report: &ConfigReport) -> bool {
     report.value(TOKENS_FILE_KEY).is_some_and(|path| !path.is_empty())
 }
 
-/// A report has nothing about the query frontend's retries.
+/// A report has neither the query frontend's retries nor the distributors' timeout.
 pub fn read_tuning(report: &ConfigReport) -> Tuning {
     Tuning::from_fn(&|setting| {
         let Some(effective) = report.get(setting.row().key) else { return Tuned::Usual };

@@ -10,7 +10,7 @@ use crate::keys::flag_name;
 use crate::pod_spec::{HOSTNAME_LABEL, is_local_storage};
 use crate::release::documents::Cursor;
 use crate::release::installer::{Installer, Tool};
-use crate::reported::RETRIES_FLAG;
+use crate::reported::{RETRIES_FLAG, TIMEOUT_FLAG};
 use crate::source::file::ConfigFile;
 use crate::syntax::terraform;
 use crate::syntax::yaml::{NodeId, NodeKind, YamlTree};
@@ -105,7 +105,8 @@ impl Masker<'_> {
 
 fn is_tuning_flag(argument: &str) -> bool {
     let name = argument.trim_start_matches('-').split('=').next().unwrap_or_default();
-    name == RETRIES_FLAG || Tunable::ALL.iter().any(|setting| flag_name(setting.row().key) == name)
+    matches!(name, RETRIES_FLAG | TIMEOUT_FLAG)
+        || Tunable::ALL.iter().any(|setting| flag_name(setting.row().key) == name)
 }
 
 fn mask_scalar(text: &str, is_plain: bool, keys: &[String]) -> Value {

@@ -8,7 +8,7 @@ use ringside_engine::sim::Target;
 use super::lookup::{Deployer, Reader};
 use crate::Topology;
 use crate::effective::former_default;
-use crate::reported::{RETRIES_FLAG, RETRIES_WAIT_SINCE, TOKENS_FILE_KEY, parse_tuned};
+use crate::reported::{RETRIES_FLAG, RETRIES_WAIT_SINCE, TIMEOUT_FLAG, TOKENS_FILE_KEY, parse_tuned};
 
 /// From this chart version on, the default image is Loki 3.
 const LOKI_3_SINCE: Version = Version::new(6, 0, 0);
@@ -42,7 +42,8 @@ impl Reader<'_> {
             Tunable::PublishNotReadyAddresses => return Ok(Tuned::switch(self.switch(key, false)?.value)),
             Tunable::PersistTokens if self.has_tokens_file()? => return Ok(Tuned::switch(true)),
             Tunable::QueryTries if self.retries_at_once() => return Ok(Tuned::To(1)),
-            Tunable::QueryTries if self.has_retries_flag() => return Ok(Tuned::Unread),
+            Tunable::QueryTries if self.has_flag(RETRIES_FLAG) => return Ok(Tuned::Unread),
+            Tunable::RemoteTimeout if self.has_flag(TIMEOUT_FLAG) => return Ok(Tuned::Unread),
             Tunable::ExactHeartbeatPeriod => {
                 self.setting(key)?.or(self.setting("common.ring.heartbeat_period")?)
             }
@@ -73,8 +74,8 @@ impl Reader<'_> {
     }
 
     /// It may apply to only some of the pods.
-    fn has_retries_flag(self) -> bool {
+    fn has_flag(self, name: &str) -> bool {
         let file = self.file;
-        file.flags.contains(RETRIES_FLAG) || file.startup.flags.contains_key(RETRIES_FLAG)
+        file.flags.contains(name) || file.startup.flags.contains_key(name)
     }
 }

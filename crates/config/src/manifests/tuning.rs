@@ -1,11 +1,12 @@
 //! Reads a cluster's `Tuning` from its manifests.
 
 use ringside_cluster::facts::tuning::{Tunable, Tuned, Tuning};
+use ringside_engine::sim::Target;
 
 use super::installation::Installation;
-use super::workload::has_frontend;
+use super::workload::{Workload, has_frontend};
 use crate::ConfigReport;
-use crate::reported::{RETRIES_FLAG, RETRIES_WAIT_SINCE, parse_tuned, read_tuning};
+use crate::reported::{RETRIES_FLAG, RETRIES_WAIT_SINCE, TIMEOUT_FLAG, parse_tuned, read_tuning};
 
 impl Installation {
     /// `report` is that of the ingesters.
@@ -15,6 +16,10 @@ impl Installation {
             tuning.set(Tunable::PublishNotReadyAddresses, Tuned::switch(service.publishes_unready));
         }
         tuning.set(Tunable::QueryTries, self.query_tries());
+        if let Some(distributors) = self.running(Target::has_distributor).next() {
+            tuning
+                .set(Tunable::RemoteTimeout, self.tuned(distributors, Tunable::RemoteTimeout, TIMEOUT_FLAG));
+        }
         tuning
     }
 
@@ -24,9 +29,11 @@ impl Installation {
         if version.is_some_and(|version| version < RETRIES_WAIT_SINCE) {
             return Tuned::To(1);
         }
+        self.tuned(frontend, Tunable::QueryTries, RETRIES_FLAG)
+    }
 
-        let setting = Tunable::QueryTries;
-        let text = frontend.flag(RETRIES_FLAG).or(self.config_at(setting.row().key).text());
+    fn tuned(&self, workload: &Workload, setting: Tunable, flag: &str) -> Tuned {
+        let text = workload.flag(flag).or(self.config_at(setting.row().key).text());
         text.map_or(Tuned::Usual, |text| parse_tuned(setting, text))
     }
 }

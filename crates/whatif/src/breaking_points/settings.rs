@@ -82,10 +82,10 @@ fn take_settings(cluster: &mut ClusterFacts, config: &ConfigReport, has_files: b
     if !config.may_run(RingUser::Ingester) {
         return;
     }
-    // What an ingester runs with counts more than its values. It doesn't show the Services or the frontend.
+    // What an ingester runs with counts more than its values. Its report lacks what other pods decide.
     if config.is_of_dump() || !has_files {
         let of_files = std::mem::replace(&mut cluster.tuning, read_tuning(config));
-        for setting in [Tunable::PublishNotReadyAddresses, Tunable::QueryTries] {
+        for setting in [Tunable::PublishNotReadyAddresses, Tunable::QueryTries, Tunable::RemoteTimeout] {
             cluster.tuning.set(setting, of_files.get(setting));
         }
         cluster.durability.flush_on_shutdown = Fact::ABSENT;

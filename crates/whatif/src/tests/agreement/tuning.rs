@@ -129,7 +129,7 @@ fn every_setting_of_the_engine_goes_from_each_kind_of_file_into_each_run() {
         let (_, text) = files.render().pop().unwrap();
         let mut runs = vec![("a block", run_of(&reading).options.clone())];
         if matches!(files, Files::Compose { .. }) {
-            let settings = read_settings(&[&examine(&text).unwrap()], None).unwrap();
+            let settings = read_settings(&[&examine(&text).unwrap()], reading.facts.as_ref()).unwrap();
             let mut card = card_input(3, 0, settings).0.options;
             // A real ring brings its own tokens.
             card.lifecycler.num_tokens = runs[0].1.lifecycler.num_tokens;
