@@ -8,6 +8,7 @@ mod compat;
 pub mod input;
 pub mod logs;
 pub mod rings;
+mod role;
 
 #[doc(inline)]
 pub use ringside_config as config;

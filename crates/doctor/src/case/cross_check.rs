@@ -17,7 +17,7 @@ use ringside_engine::dskit::ring::{DisplayedState, InstanceState, push_quorum, q
 use ringside_finding::templates::TemplateArgs;
 
 use crate::logs::{LogEventKind, LogReport, cluster_label, strip_random_suffix};
-use crate::rings::facts::role;
+use crate::role;
 
 /// The facts from a log that the cross-checks need.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]

@@ -8,9 +8,9 @@ use ringside_finding::{Diagnostic, FORGET_COST, FindingKind as Kind, Step, Verdi
 use crate::logs::{CauseKind, Incident};
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::facts::recent_logs::unix_secs;
-use crate::rings::facts::role;
 use crate::rings::wording::{fetch_all_rings_step, format_names, not_responding_text};
 use crate::rings::{Check, Readiness};
+use crate::role;
 
 pub(super) const CHECKS: &[Check] =
     &[missing_component, missing_service, hung_component, stalled, listed_as_down];

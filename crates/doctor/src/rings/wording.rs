@@ -13,8 +13,8 @@ use ringside_finding::{FORGET_COST, Step};
 use crate::rings::ProcessEvidence;
 use crate::rings::facts::instances::InstanceEvidence;
 use crate::rings::facts::process_outcome::RequestOutcome;
-use crate::rings::facts::role;
 use crate::rings::facts::view::is_machine_address;
+use crate::role;
 
 /// The maximum number of names in one sentence.
 pub(super) const MAX_NAMES: usize = 4;

@@ -11,7 +11,7 @@ use super::process::{ProcessRun, strip_random_suffix};
 use super::{LogAnalysis, ObservedLine};
 use crate::logs::catalogue::{Catalogue, EntryRole, FailureEffect, Rating, RatingRule, RuleCondition};
 use crate::logs::timestamp::{LogTime, NANOS_PER_SEC, is_at_least_apart};
-use crate::rings::facts::role::may_be_ingester;
+use crate::role::may_be_ingester;
 
 /// Twice the longest pause between two retries of a client.
 const CLIENT_QUIET_SECS: i64 = 600;

@@ -19,9 +19,9 @@ use ringside_engine::base::redact::redact;
 use ringside_engine::base::time::WallTime;
 use serde::de::IgnoredAny;
 
-use super::role;
 use crate::input::excerpt::Excerpt;
 use crate::input::file::is_named_like_log;
+use crate::role;
 
 /// The command that printed a paste is looked for in this many lines at its top.
 const MAX_PROMPT_LINES: usize = 5;

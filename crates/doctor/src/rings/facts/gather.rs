@@ -23,9 +23,9 @@ use ringside_config::{ConfigReport, ConfigValue, FACTOR_KEY};
 use ringside_engine::base::redact::redact;
 use ringside_engine::base::time::WallTime;
 
-use super::role;
 use crate::rings::heartbeats::history;
 use crate::rings::{ProcessEvidence, RingAssumptions};
+use crate::role;
 
 /// The maximum number of responses that are read from one pasted text. Real pastes have fewer.
 const MAX_PAGES_PER_PASTE: usize = 500;

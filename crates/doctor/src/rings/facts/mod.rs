@@ -9,5 +9,4 @@ pub(super) mod names;
 pub(crate) mod overview;
 pub(super) mod process_outcome;
 pub(crate) mod recent_logs;
-pub(crate) mod role;
 pub(super) mod view;

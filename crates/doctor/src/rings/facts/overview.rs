@@ -14,15 +14,16 @@ use ringside_engine::dskit::ring::{InstanceState, RingConfig};
 use ringside_engine::loki::service::Availability;
 
 use super::background::{Background, PodCensus};
+use super::instances;
 use super::instances::{DownEvidence, InstanceEvidence};
 use super::process_outcome::{RequestOutcome, outcome_if};
 use super::recent_logs::RecentLogFailures;
 use super::view::{self, ProcessView};
-use super::{instances, role};
 use crate::rings::heartbeats::clock;
 use crate::rings::heartbeats::clock::ClockSkew;
 use crate::rings::wording::{describe_requests, format_names, push_failure_text};
 use crate::rings::{LogReport, ProcessEvidence, Readiness, RingAssumptions, detect_environment, wording};
+use crate::role;
 
 const MAX_HOSTS_IN_COMMAND: usize = 12;
 

@@ -9,8 +9,8 @@ use ringside_cluster::endpoints::ring::RingPage;
 use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::{DisplayedState, InstanceDesc};
 
-use super::role;
 use crate::rings::ProcessEvidence;
+use crate::role;
 
 /// The ingester ring as one process shows it.
 pub(crate) struct ProcessView<'w> {

@@ -10,12 +10,12 @@ use ringside_finding::{Diagnostic, FindingKind as Kind, RESTART_COST, Step, Verd
 
 use crate::rings::facts::instances::{DownEvidence, InstanceEvidence};
 use crate::rings::facts::overview::ClusterEvidence;
-use crate::rings::facts::role;
 use crate::rings::facts::view::ProcessView;
 use crate::rings::wording::{
     KEEP_ENTRY_WARNING, agree, fetch_command, format_names, format_secs, not_responding_text,
 };
 use crate::rings::{Check, Readiness};
+use crate::role;
 
 pub(crate) const CHECKS: &[Check] = &[short_timeout, missing_heartbeats, hung_processes];
 

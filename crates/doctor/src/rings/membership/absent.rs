@@ -7,12 +7,12 @@ use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
 use crate::rings::facts::instances::find_instance;
 use crate::rings::facts::names::PodNames;
 use crate::rings::facts::overview::ClusterEvidence;
-use crate::rings::facts::role;
 use crate::rings::facts::view::{instance_id_of, machine_ip};
 use crate::rings::pods::next_step::{grpc_port, grpc_port_step, step_for_pod};
 use crate::rings::pods::reasons::{down_reason, explain_status};
 use crate::rings::wording::{KEEP_ENTRY_WARNING, agree, format_names};
 use crate::rings::{Check, Readiness};
+use crate::role;
 
 pub(crate) const CHECKS: &[Check] = &[running_without_entry, wrong_address, closed_grpc_port];
 

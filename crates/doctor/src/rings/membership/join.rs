@@ -11,11 +11,12 @@ use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, IncidentSection
 use crate::input::excerpt::{Excerpt, RingStates};
 use crate::logs::catalogue::{Catalogue, EntryRole, LifecycleMark};
 use crate::logs::{Incident, LogReport};
+use crate::rings::facts::gather;
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::facts::recent_logs::unix_secs;
 use crate::rings::facts::view::ProcessView;
-use crate::rings::facts::{gather, role};
 use crate::rings::wording::agree;
+use crate::role;
 
 /// Whether the incident is a failed attempt to join, or a join that may have reached only the pod itself, and the
 /// log doesn't show how that ended.

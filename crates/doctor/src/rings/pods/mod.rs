@@ -12,10 +12,10 @@ use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
 
 use crate::rings::ProcessEvidence;
 use crate::rings::facts::overview::ClusterEvidence;
-use crate::rings::facts::role;
 use crate::rings::pods::next_step::{command_for, progress_step, step_for_pod};
 use crate::rings::pods::reasons::{down_reason, explain_status};
 use crate::rings::wording::{agree, fetch_all_rings_step, format_names};
+use crate::role;
 
 const NEEDS_RING_PAGES_NOTE: &str = "Only ring pages show whether pushes and queries work.";
 

@@ -10,8 +10,8 @@ use super::reasons::{self, CauseLocation, PodReason};
 use crate::rings::ProcessEvidence;
 use crate::rings::facts::instances::{InstanceEvidence, find_instance};
 use crate::rings::facts::overview::ClusterEvidence;
-use crate::rings::facts::role;
 use crate::rings::wording::fetch_all_rings_step;
+use crate::role;
 
 /// The step that shows why a pod is down or has restarted, beyond its status in Kubernetes. `None` if the pod
 /// is running and hasn't restarted.

@@ -14,7 +14,6 @@ use super::undecided;
 use crate::rings::facts::instances::InstanceEvidence;
 use crate::rings::facts::overview::{ClusterEvidence, WorstOutcome};
 use crate::rings::facts::recent_logs::{EarlierFailure, FailingRequests, RecentLogFailures};
-use crate::rings::facts::role;
 use crate::rings::heartbeats::clock::Isolation;
 use crate::rings::membership::transient;
 use crate::rings::pods::next_step::{progress_step, step_for_lost_instance};
@@ -24,6 +23,7 @@ use crate::rings::wording::{
     describe_states, fetch_all_rings_step, format_names, not_responding_text, requests_at_risk,
     with_forget_cost,
 };
+use crate::role;
 
 /// If no ingester is lost and there is a `cause`, the effect on requests is added to that instead.
 pub(crate) fn check<'a>(

@@ -14,7 +14,6 @@ use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
 use crate::rings::facts::instances::InstanceEvidence;
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::facts::process_outcome::RequestOutcome;
-use crate::rings::facts::role::workload_of;
 use crate::rings::pods::next_step::step_for_lost_instance;
 use crate::rings::requests::assessment::are_all_stopping;
 use crate::rings::wording::{
@@ -22,6 +21,7 @@ use crate::rings::wording::{
     fetch_all_rings_step, fetch_command, format_names, format_secs, not_responding_text, staleness_caveat,
     with_forget_cost,
 };
+use crate::role::workload_of;
 
 pub(super) fn single_ingester<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
     let ([instance], false) = (&evidence.instances[..], evidence.assumptions.is_factor_known) else {
