@@ -9,7 +9,7 @@ use ringside_change::release::to_cluster;
 use ringside_change::stage::{Stage, StageEnd};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::RunSpec;
+use ringside_engine::internal::{Lifetime, RunSpec, Supervisor};
 use ringside_engine::sim::{Command, GoDuration, Scenario};
 use ringside_simulator::share::RunLink;
 use serde_json::{Value, json};
@@ -114,10 +114,20 @@ pub(super) fn first_failure_link(
     scenario_link(spec, at_secs)
 }
 
+/// Programs read these links with the released `Permalink`, which only takes version 1. That version implies a
+/// StatefulSet with claims, so a link needn't say it.
+fn prefer_version_1(spec: RunSpec) -> RunSpec {
+    let mut plain = spec.clone();
+    plain.settings.folders.take_if(|folders| folders.wal == Lifetime::Claim);
+    plain.settings.supervisor.take_if(|supervisor| *supervisor == Supervisor::StatefulSet);
+    plain.settings.skips_empty_wal = false;
+    if plain.version() == 1 { plain } else { spec }
+}
+
 /// The query string of a link that opens `scenario` at `seconds` after its start.
 pub(super) fn scenario_link(scenario: RunSpec, seconds: u64) -> Option<String> {
     let at = Instant::START + Duration::from_secs(seconds);
-    RunLink { at, ..RunLink::to_pods(scenario) }
+    RunLink { at, ..RunLink::to_pods(prefer_version_1(scenario)) }
         .to_query_string()
         .ok()
         .filter(|link| link.len() <= MAX_LINK_LEN)

@@ -69,6 +69,7 @@ fn no_setting_in_a_sentence_adds_a_fault() {
     for section in PAGES.split("\n##") {
         let base = if section.starts_with("# Single process") { SINGLE_PROCESS } else { VALID_CONFIG };
         for snippet in section.lines().filter_map(inline_settings) {
+            let base = if snippet.get("loki").is_some() { HELM_VALUES } else { base };
             assert_eq!(new_faults(base, &snippet), [""; 0], "{snippet}");
             count += 1;
         }

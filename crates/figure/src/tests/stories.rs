@@ -231,8 +231,11 @@ fn a_pod_with_an_empty_disk_has_nothing_to_replay() {
 
 #[test]
 fn cards_blame_the_pod_that_is_cut_off_whichever_it_is() {
-    let count = |pod| {
-        draw(&format!("mode: single-binary\nstep: x\ndo: cut {pod}\nwait: 3m")).matches(">UNHEALTHY<").count()
+    let blamed = |pod| -> Vec<_> {
+        let svg = draw(&format!("mode: single-binary\nstep: x\ndo: cut {pod}\nwait: 3m"));
+        let cards = svg.split(">ingester ").skip(1).take(3);
+        cards.map(|card| card.starts_with("UNHEALTHY")).collect()
     };
-    assert_eq!(["loki-0", "loki-2"].map(count), [1, 1]);
+    assert_eq!(blamed("loki-0"), [true, false, false]);
+    assert_eq!(blamed("loki-2"), [false, false, true]);
 }
