@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ringside_change::outcome::Unsimulated;
+use ringside_change::outcome::{LineOutcome, Unsimulated};
 use ringside_change::tolerance::LossImpact;
 use ringside_change::words::{describe_until, explain_repair};
 use ringside_cluster::platform::safe_name_or;
@@ -69,7 +69,9 @@ pub(super) fn requests_interrupted(comparison: &ClusterComparison) -> Option<Con
     };
     // A single ingester can't be restarted without an outage.
     let is_unavoidable = comparison.ingester_counts == (1, 1);
-    let explanation = join_sentences([&*comparison.restart_reason(), &*format!("{cause}{extra_note}")]);
+    let dropped = comparison.simulation.as_ref().map_or("", describe_dropped_lines);
+    let explanation =
+        join_sentences([&*comparison.restart_reason(), &*format!("{cause}{extra_note}"), dropped]);
     let concern = Concern {
         is_unavoidable,
         steps: removed_set.map_or_else(Vec::new, |set| {
@@ -95,6 +97,14 @@ fn crash_loop(run: &SimulatedUpgrade) -> Option<Concern> {
     }
     let step = "Remove the liveness probe, or give it more time than your longest WAL replay.";
     Some(regression("crash-loop", summary, explain_repair(repair)).with_steps(&[step, "Merge."]))
+}
+
+fn describe_dropped_lines(run: &SimulatedUpgrade) -> &'static str {
+    if run.verdict.lines == LineOutcome::Dropped {
+        "Clients drop some log lines after 4 to 9 minutes."
+    } else {
+        ""
+    }
 }
 
 /// A Deployment starts the successor of the only pod first. `failures` are those of stopping that pod first.

@@ -10,6 +10,7 @@ use ringside_change::cluster::POD_REPLACEMENT;
 use ringside_change::upgrade::{MAX_PODS_PER_SET, Upgrade};
 use ringside_cluster::facts::{Judgement, LineHarm, Storage};
 use ringside_cluster::shape::{ClusterShape, Strategy};
+use ringside_engine::internal::CLIENT_PATIENCE_SECS;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
 use ringside_engine::sim::{GoDuration, PodGroup};
 
@@ -93,9 +94,15 @@ impl ClusterComparison {
         let until = start + run.outcome.lasts + Duration::from_secs(30);
         let simulator_link = link_with_clients(script.opening(), "the upgrade", start + link_offset, until)
             .filter(|link| link.len() <= MAX_LINK_LEN);
+
+        let mut verdict = run.judge();
+        // Following the lines takes a second run, and only a long outage can outlast the clients.
+        if verdict.pushes.failing_seconds > CLIENT_PATIENCE_SECS as u64 {
+            verdict.lines = upgrade.sample().script().record(&mut |_| {}).ok()?.run.judge().lines;
+        }
         Some(SimulatedUpgrade {
             slow_queries: run.slow_queries(),
-            verdict: run.judge(),
+            verdict,
             outcome: run.outcome,
             simulator_link,
             upgrade,

@@ -45,9 +45,7 @@ fn find_wrong_pages(files: &Files, event: Event, right: Answer) -> Vec<String> {
     if event == Event::Upgrade {
         check("restart", pages::restart(&reading), right);
         if let Some(outcome) = pages::plan(files) {
-            let loss =
-                if right.lines >= LineOutcome::UnflushedLost { right.lines } else { LineOutcome::Safe };
-            check("plan", outcome, Answer { lines: loss, ..right });
+            check("plan", outcome, right);
         }
     }
     wrong
