@@ -115,12 +115,13 @@ pub(super) fn first_failure_link(
 }
 
 /// Programs read these links with the released `Permalink`, which only takes version 1. That version implies a
-/// StatefulSet with claims, so a link needn't say it.
+/// StatefulSet with claims, on which neither an empty WAL nor the index's timers matter.
 fn prefer_version_1(spec: RunSpec) -> RunSpec {
     let mut plain = spec.clone();
     plain.settings.folders.take_if(|folders| folders.wal == Lifetime::Claim);
     plain.settings.supervisor.take_if(|supervisor| *supervisor == Supervisor::StatefulSet);
     plain.settings.skips_empty_wal = false;
+    plain.settings.index.worst_case = false;
     if plain.version() == 1 { plain } else { spec }
 }
 
