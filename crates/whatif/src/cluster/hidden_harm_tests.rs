@@ -232,7 +232,7 @@ fn the_table_and_the_questions_lose_the_lines_that_a_short_grace_period_cuts_off
     let restart = query("restart", &values);
     let linked = WhatIfQuery::from_link(&format!("restart.html?{}", restart.to_query_string())).unwrap();
 
-    assert!(text.starts_with("**Each upgrade loses your recent logs.**"), "{text}");
+    assert!(text.starts_with("**Each upgrade loses your recent logs, if a flush takes 30"), "{text}");
     assert!(text.contains("terminationGracePeriodSeconds"), "{text}");
     assert!(headline(&linked).contains("All unflushed logs are lost"), "{}", headline(&linked));
 }
@@ -253,7 +253,7 @@ fn every_advice_to_raise_the_grace_period_waits_for_the_flush_and_its_index() {
 #[test]
 fn a_flush_that_fits_into_the_grace_period_only_hides_lines() {
     let mut query = query("survives", &edited("short-grace.yaml", "Seconds: 1", "Seconds: 20"));
-    assert_eq!(upgrade_row(&query).1, "Recent ones lost");
+    assert_eq!(upgrade_row(&query).1, "Recent ones lost if a flush takes 30\u{202f}s");
 
     query.set("flush_time", "5").unwrap();
     assert_eq!(upgrade_row(&query).1, "Recent ones hidden");

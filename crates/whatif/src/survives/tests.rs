@@ -231,7 +231,10 @@ fn an_unknown_fact_is_asked_for_with_both_outcomes_and_the_worse_verdict() {
 
     assert_eq!(report.open_question().unwrap().setting, "volumes");
     assert!(text.starts_with("**Assuming no volumes: Each upgrade loses all stored logs."), "{text}");
-    assert!(text.contains("All lost with no volumes; Safe with volumes"), "{text}");
+    assert!(
+        text.contains("All lost with no volumes; Safe if clients retry for about 40\u{202f}s with volumes"),
+        "{text}"
+    );
 }
 
 #[test]

@@ -145,6 +145,8 @@ impl Table {
         let harm = |(_, outcome): &(_, Outcome)| match column {
             Column::Pushes => (outcome.pushes.level as u8, outcome.pushes.nominal_seconds()),
             Column::Queries => (outcome.queries.level as u8, outcome.queries.nominal_seconds()),
+            // That cell says for how long clients have to retry.
+            Column::Lines if outcome.lines == LineOutcome::Safe => (0, outcome.pushes.nominal_seconds()),
             Column::Lines => (outcome.lines as u8, 0),
         };
         let Some(worst) = outcomes.clone().rev().max_by_key(harm) else { return Vec::new() };
