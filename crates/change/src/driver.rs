@@ -204,7 +204,8 @@ impl<'a> Driver<'a> {
         let outcome = to_outcome(failures.after_retries);
         let first_tries = to_outcome(failures.first_tries);
         let begun_at = Instant::START + self.spec.until.0;
-        let stretch = begun_at..=begun_at + self.with_skips(self.clock);
+        // The last moment holds for a second, like all others.
+        let stretch = begun_at..=begun_at + self.with_skips(self.clock) + SECOND;
         self.spec.until.0 += self.clock + GOSSIP_TIME;
         Ok(ChangeRun { outcome, first_tries, stage_starts, spec: self.spec, course: self.course, stretch })
     }

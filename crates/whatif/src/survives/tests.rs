@@ -54,6 +54,14 @@ fn the_examples_have_their_tables() {
 }
 
 #[test]
+fn no_query_is_retried_while_every_single_binary_is_down() {
+    let settings = "mode=single-binary&ingesters=2&replication_factor=1&unready_pods=on&wal_replay=1";
+    let Outcome { pushes, queries, .. } = outcome(settings, Event::Crash { pods: 2 });
+
+    assert_eq!((queries.level, queries.failing_seconds), (RequestLevel::Fail, pushes.failing_seconds));
+}
+
+#[test]
 fn the_readme_has_the_first_rows_for_one_pod() {
     for row in REPORTS[0].to_markdown().lines().filter(|line| line.starts_with('|')).take(5) {
         let words: Vec<_> = row.split_ascii_whitespace().collect();

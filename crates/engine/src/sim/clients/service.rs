@@ -137,19 +137,26 @@ impl Simulation {
         }
     }
 
+    /// A read pod or a single binary takes its query frontend with it. Saved runs without a supervisor keep it.
+    pub(crate) fn has_frontend(&self) -> bool {
+        let takes_queries = |pod: &Pod| {
+            self.gets_requests(pod) && pod.process.as_deref().is_some_and(Process::accepts_queries)
+        };
+        self.world.settings.supervisor.is_none()
+            || self.has_group(|target| target == Target::Querier)
+            || self.pods.iter().any(takes_queries)
+    }
+
     /// Fails a request that no pod can take, unless the simulated cluster has no pods for its kind at all.
     fn refuse(&mut self, request: &Request) {
         const NO_QUERIER: &str = "no querier is running";
 
-        // A read pod or a single binary takes its query frontend with it. Saved runs without a supervisor keep it.
-        let keeps_frontend =
-            self.world.settings.supervisor.is_none() || self.has_group(|target| target == Target::Querier);
         let is_missed = |has_job| self.have_clients_begun() && self.has_group(has_job);
         match request {
             Request::Push(_) if is_missed(Target::has_distributor) => {
                 self.world.fail_at_client(request, "no distributor is running");
             }
-            Request::Query { failed_tries } if self.world.settings.query_tries > 1 && keeps_frontend => {
+            Request::Query { failed_tries } if self.world.settings.query_tries > 1 && self.has_frontend() => {
                 self.world.end_query_try(*failed_tries, Some(NO_QUERIER));
             }
             Request::Query { .. } if is_missed(Target::has_querier) => {

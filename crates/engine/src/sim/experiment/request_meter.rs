@@ -25,6 +25,8 @@ pub struct RequestMeter {
     start: Instant,
     pushes: Vec<RequestCounts>,
     queries: Vec<RequestCounts>,
+    /// For each second, whether a query frontend ran at its start and its end.
+    had_frontend: Vec<bool>,
 }
 
 /// Periods in chronological order, counted from the start of the measurement.
@@ -48,6 +50,7 @@ impl RequestMeter {
             start: Instant::START + start,
             pushes: Vec::new(),
             queries: Vec::new(),
+            had_frontend: Vec::new(),
         })
     }
 
@@ -55,7 +58,9 @@ impl RequestMeter {
         if self.pushes.is_empty() {
             self.simulation.run_until(self.start);
         }
+        let had_frontend = self.simulation.has_frontend();
         let totals = count_second(&mut self.simulation);
+        self.had_frontend.push(had_frontend && self.simulation.has_frontend());
         self.pushes.push(RequestCounts::new(totals.pushes_failed, totals.pushes_ok));
         self.queries.push(RequestCounts::new(totals.queries_failed, totals.queries_ok));
     }
@@ -99,10 +104,15 @@ impl RequestMeter {
         // A query fails for good this much later than its first try.
         let delay = Duration::from_secs(retry_window(self.query_tries).as_secs());
         simulation.run_until(self.start + delay);
-        let seconds = (0..length.as_secs()).map(|_| {
-            let failed = count_second(&mut simulation).queries_failed;
-            RequestCounts::new(failed, u64::from(QUERIES_PER_SECOND).saturating_sub(failed))
-        });
+        let seconds =
+            self.queries.iter().take(length.as_secs() as usize).enumerate().map(|(second, first_tries)| {
+                let failed = count_second(&mut simulation).queries_failed;
+                // Nothing tries again unless a frontend outlasts the delay.
+                if !self.had_frontend[second..].iter().take(delay.as_secs() as usize + 1).all(|had| *had) {
+                    return *first_tries;
+                }
+                RequestCounts::new(failed, u64::from(QUERIES_PER_SECOND).saturating_sub(failed))
+            });
         Ok(failure_periods(RequestKind::Queries, seconds))
     }
 }
