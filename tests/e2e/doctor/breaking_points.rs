@@ -1,6 +1,6 @@
 //! Tests that the card "How much can it lose?" leads from a pasted ring to the simulator.
 
-use ringside::simulator::share::Permalink;
+use ringside_simulator::share::RunLink;
 use serde_json::json;
 
 use super::reader::ClusterPage;
@@ -27,8 +27,7 @@ fn a_pasted_ring_loses_a_zone_in_the_simulator_and_is_shared_without_names() {
     page.select_option("#breaking-shared", "1");
     page.wait_until("the link loses a zone", |page| {
         let link = page.attribute("#breaking-link", "href");
-        let shared =
-            Permalink::from_query_string(link.split_once('?').unwrap().1).unwrap().unwrap().to_file();
+        let shared = RunLink::from_query_string(link.split_once('?').unwrap().1).unwrap().unwrap().to_file();
         assert!(!shared.contains("acme"), "{shared}");
         shared.contains("zone:zone-a")
     });

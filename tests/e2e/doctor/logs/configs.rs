@@ -36,7 +36,9 @@ fn a_configuration_shows_its_fix_and_runs_in_the_simulator() {
     page.click("[data-testid=run-it]");
     page.wait_until("the laboratory", |page| page.location_hash().starts_with("#/simulate"));
     page.show_pods();
-    page.wait_until("its cluster", |page| page.texts("[data-testid=nodes] tbody th") == ["loki-0"]);
+    page.wait_until("the pods that What if assumes", |page| {
+        page.texts("[data-testid=nodes] tbody th") == ["loki-0", "loki-1", "loki-2"]
+    });
     page.assert_console_is_clean();
 }
 
