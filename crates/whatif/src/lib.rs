@@ -109,7 +109,7 @@ enum JobKind {
     Scenario(Box<questions::store_outage::ScenarioJob>),
     RollingRestart(Box<questions::restart::RestartPlan>),
     GossipSpread { nodes: usize },
-    Growth([ClusterShape; 2]),
+    Growth(Box<[ClusterShape; 2]>),
     Load(load::uneven::LoadModel),
 }
 

@@ -38,9 +38,9 @@ pub(crate) static ADD_INGESTERS: Question = Question {
         let [count, zones, factor] =
             ["ingesters", ZONES.name, "replication_factor"].map(|name| query.number_value(name));
         let job = |added| WhatIfJob {
-            kind: JobKind::Growth(
+            kind: JobKind::Growth(Box::new(
                 [count, count + added].map(|count| ClusterShape::replicated(count, zones, factor)),
-            ),
+            )),
         };
         Ok((1..=MAX_ADDED_INGESTERS).map(job).collect())
     },
