@@ -110,7 +110,7 @@ enum JobKind {
     RollingRestart(Box<questions::restart::RestartPlan>),
     GossipSpread { nodes: usize },
     Growth(Box<[ClusterShape; 2]>),
-    Load(load::uneven::LoadModel),
+    Load(Box<load::uneven::LoadModel>),
 }
 
 /// The answer to a question: a summary in prose, and the data points behind it.

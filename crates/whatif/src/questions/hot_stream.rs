@@ -57,7 +57,10 @@ pub(crate) static HOT_STREAM: Question = Question {
     create_jobs: |query| {
         let model = read_model(query)?;
         let job = |shards: &String| WhatIfJob {
-            kind: JobKind::Load(LoadModel { shard_count: shards.parse().unwrap_or(1), ..model.clone() }),
+            kind: JobKind::Load(Box::new(LoadModel {
+                shard_count: shards.parse().unwrap_or(1),
+                ..model.clone()
+            })),
         };
         Ok(query.axis_through("shards", model.shard_count).0.iter().map(job).collect())
     },
