@@ -254,6 +254,14 @@ impl ClusterComparison {
         Some(durability.judge_restart_with(self.flush_secs()))
     }
 
+    /// Whether restarted ingesters come back empty after they have flushed. Queriers then only find those logs
+    /// after their next download of the index (`resync_interval`, 5 minutes by default).
+    pub(super) fn hides_flushed_logs(&self) -> bool {
+        self.restarts_pods()
+            && self.judge_lines().is_some_and(|it| it.worst() == LineHarm::EarlierHidden)
+            && !self.transition.loses_chunks()
+    }
+
     /// Whether a restarting ingester loses its volume, and with it the logs that aren't in object storage
     /// yet.
     pub(super) fn loses_volumes(&self) -> bool {

@@ -96,7 +96,8 @@ fn crash_loop(run: &SimulatedUpgrade) -> Option<Concern> {
         summary += &format!(", {}", time.describe_for(&run.upgrade.from.options));
     }
     let step = "Remove the liveness probe, or give it more time than your longest WAL replay.";
-    Some(regression("crash-loop", summary, explain_repair(repair)).with_steps(&[step, "Merge."]))
+    let explanation = join_sentences([explain_repair(repair), describe_dropped_lines(run)]);
+    Some(regression("crash-loop", summary, explanation).with_steps(&[step, "Merge."]))
 }
 
 fn describe_dropped_lines(run: &SimulatedUpgrade) -> &'static str {

@@ -1,7 +1,6 @@
 //! Words what users notice of a rollout besides the requests that fail in the ring: pods that don't accept
 //! requests, slow queries, and queries that lack recent logs.
 
-use ringside_cluster::facts::LineHarm;
 use ringside_engine::base::text::{format_list, join_sentences};
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
@@ -58,7 +57,7 @@ pub(crate) fn describe_side_effects(comparison: &ClusterComparison) -> String {
             DurationStyle::Words.format(time)
         )
     });
-    let missing_logs_note = if hides_flushed_logs(comparison) {
+    let missing_logs_note = if comparison.hides_flushed_logs() {
         "The ingesters have no volumes. For about 5 minutes after a restart, queries can succeed but omit earlier logs, until the new index is downloaded."
     } else {
         ""
@@ -83,12 +82,4 @@ pub(crate) fn describe_client_retries(comparison: &ClusterComparison) -> String 
             format_list(names)
         ),
     }
-}
-
-/// Whether restarted ingesters come back empty after they have flushed. Queriers then only find those logs
-/// after their next download of the index (`resync_interval`, 5 minutes by default).
-fn hides_flushed_logs(comparison: &ClusterComparison) -> bool {
-    comparison.restarts_pods()
-        && comparison.judge_lines().is_some_and(|it| it.worst() == LineHarm::EarlierHidden)
-        && !comparison.transition.loses_chunks()
 }

@@ -7,6 +7,7 @@ pub(super) mod service_gaps;
 use std::time::Duration;
 
 use ringside_change::cluster::POD_REPLACEMENT;
+use ringside_change::outcome::LineOutcome;
 use ringside_change::upgrade::{MAX_PODS_PER_SET, Upgrade};
 use ringside_cluster::facts::{Judgement, LineHarm, Storage};
 use ringside_cluster::shape::{ClusterShape, Strategy};
@@ -97,8 +98,10 @@ impl ClusterComparison {
 
         let mut verdict = run.judge();
         // Following the lines takes a second run, and only a long outage can outlast the clients.
-        if verdict.pushes.failing_seconds > CLIENT_PATIENCE_SECS as u64 {
+        if verdict.pushes.until.is_some() || verdict.pushes.failing_seconds > CLIENT_PATIENCE_SECS as u64 {
             verdict.lines = upgrade.sample().script().record(&mut |_| {}).ok()?.run.judge().lines;
+        } else if self.hides_flushed_logs() {
+            verdict.lines = LineOutcome::Hidden;
         }
         Some(SimulatedUpgrade {
             slow_queries: run.slow_queries(),

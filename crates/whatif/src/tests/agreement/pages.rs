@@ -108,8 +108,8 @@ pub(super) fn plan(files: &Files) -> Option<Outcome> {
         LineOutcome::AllLost
     } else if has("restart-loses-logs") || has("restart-cuts-flush") {
         LineOutcome::UnflushedLost
-    } else if outcome.lines == LineOutcome::Dropped {
-        LineOutcome::Dropped
+    } else if matches!(outcome.lines, LineOutcome::Dropped | LineOutcome::Hidden) {
+        outcome.lines
     } else {
         LineOutcome::Safe
     };
