@@ -9,6 +9,9 @@ use crate::Severity;
 const PAGES: &str = include_str!("../../../../content/errors.md");
 const HELM_VALUES: &str = include_str!("../../../../content/values.yaml");
 const SINGLE_PROCESS: &str = "common: {replication_factor: 1, ring: {kvstore: {store: inmemory}}}";
+const ONE_POD_VALUES: &str = include_str!("../../../../tests/fixtures/clusters/one-pod.yaml");
+/// The advice for one process, and the paragraphs that it includes.
+const SINGLE_SECTIONS: [&str; 4] = ["# Single process", "# loopback", "# one copy", "# no gossip"];
 
 fn parse(yaml: &str) -> Value {
     serde_saphyr::from_str(yaml).unwrap_or_else(|error| panic!("{error}\n{yaml}"))
@@ -31,6 +34,23 @@ fn new_faults(base: &str, snippet: &Value) -> Vec<&'static str> {
     let mut faults = triggered_rules(&format!("{config:#}"), Severity::Look);
     faults.retain(|rule| !known.contains(rule));
     faults
+}
+
+/// The first of three rollouts turns the label's check off on purpose, and the last turns it back on.
+fn expected_faults(snippet: &Value) -> &'static [&'static str] {
+    let memberlist = snippet.pointer("/loki/extraMemberlistConfig").unwrap_or(&snippet["memberlist"]);
+    if memberlist["cluster_label_verification_disabled"] == true { &["LABEL-UNCHECKED"] } else { &[] }
+}
+
+/// A section, and the shared paragraphs that it names as `{=title}`.
+fn with_includes(section: &str) -> String {
+    let mut text = section.to_owned();
+    for (title, body) in PAGES.split("\n##").filter_map(|part| part.strip_prefix("# ")?.split_once('\n')) {
+        if section.contains(&format!("{{={title}}}")) {
+            text += body;
+        }
+    }
+    text
 }
 
 /// Combines a paragraph's code spans of the form `section.key: value`.
@@ -56,10 +76,7 @@ fn no_block_of_yaml_adds_a_fault() {
     for snippet in snippets {
         let is_for_helm = snippet.pointer("/memberlist/service").is_some();
         let base = if is_for_helm { HELM_VALUES } else { VALID_CONFIG };
-        // The first of three rollouts turns this check off on purpose, and the last turns it back on.
-        let is_temporary = snippet.pointer("/memberlist/cluster_label_verification_disabled").is_some();
-        let expected: &[&str] = if is_temporary { &["LABEL-UNCHECKED"] } else { &[] };
-        assert_eq!(new_faults(base, &snippet), expected, "{snippet}");
+        assert_eq!(new_faults(base, &snippet), expected_faults(&snippet), "{snippet}");
     }
 }
 
@@ -67,10 +84,16 @@ fn no_block_of_yaml_adds_a_fault() {
 fn no_setting_in_a_sentence_adds_a_fault() {
     let mut count = 0;
     for section in PAGES.split("\n##") {
-        let base = if section.starts_with("# Single process") { SINGLE_PROCESS } else { VALID_CONFIG };
-        for snippet in section.lines().filter_map(inline_settings) {
-            let base = if snippet.get("loki").is_some() { HELM_VALUES } else { base };
-            assert_eq!(new_faults(base, &snippet), [""; 0], "{snippet}");
+        let is_single = SINGLE_SECTIONS.iter().any(|title| section.starts_with(title));
+        let config = if is_single { SINGLE_PROCESS } else { VALID_CONFIG };
+        let values = if is_single { ONE_POD_VALUES } else { HELM_VALUES };
+        for snippet in with_includes(section)
+            .lines()
+            .flat_map(|line| line.split("Without Helm"))
+            .filter_map(inline_settings)
+        {
+            let base = if snippet.get("loki").is_some() { values } else { config };
+            assert_eq!(new_faults(base, &snippet), expected_faults(&snippet), "{snippet}");
             count += 1;
         }
     }
