@@ -116,7 +116,7 @@ fn follow_steps(chart: &Chart, seed: u64, folder: &Path) -> Result<Followed, Str
 fn expected_counts(charts: &[Chart], seeds: Range<u64>) -> Option<BTreeMap<Followed, usize>> {
     let labels: Vec<_> = charts.iter().map(Chart::label).collect();
     let [as_promised, no_steps, by_hand] = match (&*labels.join(" "), seeds.start, seeds.end) {
-        (STAND_IN, 0, SAMPLE_COUNT) => [19, 18, 3],
+        (STAND_IN, 0, SAMPLE_COUNT) => [20, 19, 1],
         (STAND_IN, 0, SET_COUNT) => [123, 64, 13],
         (REAL_CHARTS, 0, SAMPLE_COUNT) => [20, 16, 4],
         (REAL_CHARTS, 0, SET_COUNT) => [121, 45, 34],

@@ -160,6 +160,13 @@ impl<'a> Reader<'a> {
             has_claims.map(|is_on| is_on.with(if is_on.value { Minio::OnClaims } else { Minio::Ephemeral }));
         let disks = to_fact(disks, &[Minio::OnClaims, Minio::Ephemeral]);
         match self.switch("minio.enabled", false) {
+            // The chart puts MinIO's address into that section.
+            Ok(Located { value: true, .. })
+                if matches!(self.entry("loki.commonConfig"), Ok(Entry::Removed(_))) =>
+            {
+                let reason = Reason::Key("the object store’s address".to_owned());
+                Fact::Unknown(reason, [&[Minio::Off], disks.candidates()].concat())
+            }
             Ok(Located { value: true, .. }) => disks,
             Ok(_) => Fact::Default(Minio::Off),
             Err(reason) => Fact::Unknown(reason, [&[Minio::Off], disks.candidates()].concat()),
