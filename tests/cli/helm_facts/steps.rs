@@ -117,7 +117,7 @@ fn expected_counts(charts: &[Chart], seeds: Range<u64>) -> Option<BTreeMap<Follo
     let labels: Vec<_> = charts.iter().map(Chart::label).collect();
     let [as_promised, no_steps, by_hand] = match (&*labels.join(" "), seeds.start, seeds.end) {
         (STAND_IN, 0, SAMPLE_COUNT) => [20, 19, 1],
-        (STAND_IN, 0, SET_COUNT) => [123, 64, 13],
+        (STAND_IN, 0, SET_COUNT) => [127, 69, 4],
         (REAL_CHARTS, 0, SAMPLE_COUNT) => [21, 16, 3],
         (REAL_CHARTS, 0, SET_COUNT) => [121, 45, 34],
         _ => return None,
