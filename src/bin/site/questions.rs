@@ -4,7 +4,7 @@ use maud::{Markup, html};
 
 pub(crate) const FRONT_TITLE: &str = "What your cluster survives";
 
-/// Each with its short title. Only the first two are in the menu: a row, a fact or an essay leads to the others.
+/// Each with its short title. Only the first is in the menu: a row, a fact or an essay leads to the others.
 const QUESTIONS: [(&str, &str); 12] = [
     ("compare", "Change it"),
     (PLAN, "Before you merge"),
@@ -33,7 +33,7 @@ pub(crate) fn short_title(name: &str) -> &'static str {
 /// `current` is empty for the table. `comparison` has the cluster with which "Change it" opens.
 pub(crate) fn render_menu(current: &str, comparison: Option<&str>) -> Markup {
     let mark = |name| (name == current).then_some("page");
-    let is_in_menu = matches!(current, "" | "compare" | PLAN);
+    let is_in_menu = matches!(current, "" | "compare");
     let change_link = comparison.map_or("compare.html".to_owned(), |query| format!("compare.html?{query}"));
     html! {
         div class="crumbs" {
@@ -41,8 +41,8 @@ pub(crate) fn render_menu(current: &str, comparison: Option<&str>) -> Markup {
             nav id="others" aria-label="What if" {
                 a href="index.html" aria-current=[mark("")] { "What you survive" }
                 a id=[comparison.and(Some("compare"))] href=(change_link) aria-current=[mark("compare")] { (short_title("compare")) }
-                a href="plan.html" aria-current=[mark(PLAN)] { (short_title(PLAN)) }
-                @if !is_in_menu { strong aria-current="page" { (short_title(current)) } }
+                @if !is_in_menu { strong class=[(current == PLAN).then_some("below")] aria-current="page" { (short_title(current)) } }
+                @if current == "compare" { strong class="below" id="steps-crumb" aria-current="page" hidden { "The steps" } }
             }
             // A plan has its own buttons, because its link holds the user's files.
             @if current != PLAN { button type="button" class="line" id="open-share" { "Share…" } }

@@ -153,6 +153,6 @@ mod tests {
         }
         assert!(!page.contains("waiting"));
         let linked = questions::names().filter(|name| page.contains(&format!("href=\"{name}.html")));
-        assert_eq!(linked.collect::<Vec<_>>(), ["compare", "plan"]);
+        assert_eq!(linked.collect::<Vec<_>>(), ["compare"]);
     }
 }
