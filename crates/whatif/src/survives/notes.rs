@@ -16,7 +16,7 @@ pub(super) struct Guide {
     pub(super) titles: &'static [(&'static str, &'static str)],
 }
 
-const LEAVE_MINIO: Guide = Guide {
+pub(super) const LEAVE_MINIO: Guide = Guide {
     reason: "All stored logs depend on the chart’s MinIO, which is deprecated. Keep both stores until the old logs have expired.",
     titles: &[(
         "Migrate to external object storage",
@@ -37,7 +37,8 @@ const LEAVE_SIMPLE_SCALABLE: Guide = Guide {
     ],
 };
 
-pub(super) fn list_guides(shape: ClusterShape) -> Vec<Guide> {
+/// Leaves out the one that is recommended anyway.
+pub(super) fn list_guides(shape: ClusterShape, recommended: Option<(&str, &str)>) -> Vec<Guide> {
     let mut guides = Vec::new();
     if shape.minio != Minio::Off && shape.platform == InstallMethod::Helm {
         guides.push(LEAVE_MINIO);
@@ -45,6 +46,7 @@ pub(super) fn list_guides(shape: ClusterShape) -> Vec<Guide> {
     if shape.mode() == Mode::SimpleScalable {
         guides.push(LEAVE_SIMPLE_SCALABLE);
     }
+    guides.retain(|guide| Some(guide.titles[0]) != recommended);
     guides
 }
 

@@ -43,7 +43,7 @@ pub(crate) fn take_step(
                 html! { (table.describe_limits()) @if table.rests_on_replay() { (render_replay_exception()) } },
             );
             set("remedy", render_waiting_remedy(&table));
-            set("guides", render_guides(shape));
+            set("guides", render_guides(shape, None));
         }
         Some(rows) if rows.len() < ROW_COUNT && !table.is_broken() => {
             let row = rows.len();
@@ -82,6 +82,7 @@ fn finish(query: &WhatIfQuery, table: Table) -> Result<Value, WhatifError> {
     share["markdown"] = format!("{markdown}\n[Open this table in Ringside]({link})\n").into();
     let mut table = report.table_to_json();
     table["markdown"] = report.table_to_markdown_with(&accuracy_address).into();
+    let guides = render_guides(report.table.given().shape, report.recommended_guide());
     let remedy = match report.recommendation? {
         Some(best) => render_remedy(&best)?,
         None if report.table.is_broken() => render_waiting_remedy(&report.table),
@@ -93,14 +94,14 @@ fn finish(query: &WhatIfQuery, table: Table) -> Result<Value, WhatifError> {
                 } @else {
                     p { "Those are a volume and an object store." }
                 }
-                a class="button" href={ "compare.html?" (comparison_query(query)) } { "Compare with another cluster" }
+                a class="button" href={ "compare.html?" (comparison_query(query)) } { "See other changes" }
             }
         },
     };
-    Ok(json!({ "html": { "remedy": remedy.0 }, "share": share, "table": table }))
+    Ok(json!({ "html": { "remedy": remedy.0, "guides": guides.0 }, "share": share, "table": table }))
 }
 
-fn render_emblems(shape: ClusterShape) -> Markup {
+pub(super) fn render_emblems(shape: ClusterShape) -> Markup {
     let sample = sample(shape);
     let cards =
         to_cluster(sample).to_spec().start().map(|run| ingester_cards(&run, None)).unwrap_or_default();
@@ -121,9 +122,9 @@ fn render_emblems(shape: ClusterShape) -> Markup {
     }
 }
 
-fn render_guides(shape: ClusterShape) -> Markup {
+fn render_guides(shape: ClusterShape, recommended: Option<(&str, &str)>) -> Markup {
     html! {
-        @for Guide { reason, titles } in list_guides(shape) {
+        @for Guide { reason, titles } in list_guides(shape, recommended) {
             p { (reason) @for (title, address) in titles { " " a href=(address) rel="noreferrer" { (title) } } }
         }
     }
@@ -224,6 +225,7 @@ fn render_remedy(best: &Recommendation) -> Result<Markup, WhatifError> {
     let column = best.main_gain.column;
     let Some(after) = &best.runs[best.main_gain.row] else { return Ok(html! {}) };
     let now = after.event.judge(best.now)?;
+    let before = best.before[best.main_gain.row].unwrap_or(now.outcome);
     Ok(html! {
         div {
             p { "The change that helps most" }
@@ -232,14 +234,18 @@ fn render_remedy(best: &Recommendation) -> Result<Markup, WhatifError> {
             @if let Some(obstacle) = &best.obstacle {
                 p { (text(obstacle)) }
             }
-            a class="button primary" href={ "compare.html?" (best.comparison) "#change" } {
-                @if best.obstacle.is_some() { "See what changes" } @else { "See the steps" }
+            @if let Some((_, address)) = best.guide() {
+                a class="button primary" href=(address) rel="noreferrer" { "Read the guide" }
+            } @else {
+                a class="button primary" href={ "compare.html?" (best.comparison) "#change" } {
+                    @if best.obstacle.is_some() { "See what changes" } @else { "See the steps" }
+                }
             }
         }
         figure {
-            figcaption { (column.title()) ", if " (describe_event(best.now, after.event)) }
-            @if column == Column::Lines && now.outcome.loses_lines() {
-                (render_lines_by_age([now.outcome.lines, after.outcome.lines], after.shape))
+            figcaption { (column.title()) ", if " (describe_event(best.now, after.event)) @if best.guide().is_some() { ", and that takes MinIO" } }
+            @if column == Column::Lines && before.loses_lines() {
+                (render_lines_by_age([before.lines, after.outcome.lines], after.shape))
             } @else {
                 (render_now_and_after(column, [&now, after]))
             }

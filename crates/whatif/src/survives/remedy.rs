@@ -3,12 +3,14 @@
 use ringside_change::event::Event;
 use ringside_change::judge::JudgedEvent;
 use ringside_change::outcome::{LineOutcome, RequestLevel};
-use ringside_cluster::facts::{DisruptionBudget, Named, Storage, Update};
+use ringside_cluster::facts::{DisruptionBudget, Minio, Named, Storage, Update};
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_config::outline::read_outline;
 use ringside_engine::base::query;
+use ringside_engine::internal::sort;
 use ringside_engine::sim::SimulationError;
 
+use super::notes::may_lose_minio;
 use super::table::{Outcomes, Table, Variant, judge_all, table_events};
 use crate::WhatIfQuery;
 use crate::cluster::page::comparison_query;
@@ -19,6 +21,7 @@ use crate::run_view::Column;
 pub(super) enum Remedy {
     Volumes,
     ObjectStore,
+    LeaveMinio,
     FlushOnShutdown,
     ReadyPodsOnly,
     ZoneAfterZone,
@@ -63,9 +66,10 @@ pub(super) struct Recommendation {
 }
 
 impl Remedy {
-    const ALL: [Self; 7] = [
+    pub(super) const ALL: [Self; 8] = [
         Self::Volumes,
         Self::ObjectStore,
+        Self::LeaveMinio,
         Self::FlushOnShutdown,
         Self::ReadyPodsOnly,
         Self::ZoneAfterZone,
@@ -74,11 +78,12 @@ impl Remedy {
     ];
 
     /// Empty if the cluster has it already, or can't have it.
-    fn settings(self, shape: ClusterShape) -> Vec<(&'static str, &'static str)> {
+    pub(super) fn settings(self, shape: ClusterShape) -> Vec<(&'static str, &'static str)> {
         let has_object_store = shape.storage == Storage::ObjectStore;
         match self {
             Self::Volumes if shape.has_wal && !shape.has_volumes => vec![("volumes", "on")],
             Self::ObjectStore if !has_object_store => vec![("storage", Storage::ObjectStore.name())],
+            Self::LeaveMinio if shape.minio != Minio::Off => vec![("minio", Minio::Off.name())],
             _ if !shape.platform.is_kubernetes() => Vec::new(),
             Self::DisruptionBudget
                 if shape.spare() > Some(0) && shape.budget() == DisruptionBudget::Loose =>
@@ -107,10 +112,22 @@ impl Remedy {
 
 impl Table {
     pub(super) fn recommend(&self) -> Result<Option<Recommendation>, SimulationError> {
+        let Some(mut best) = self.rank_remedies()?.into_iter().next() else { return Ok(None) };
+        let query = &self.given().query;
+        if let Ok(mut comparison) = WhatIfQuery::from_link(&format!("compare.html?{}", best.comparison)) {
+            comparison.outline.clone_from(&query.outline);
+            comparison.now = query.now;
+            best.obstacle = describe_obstacle(&comparison);
+        }
+        Ok(Some(best))
+    }
+
+    /// Those that gain more than they cost, the best first.
+    pub(super) fn rank_remedies(&self) -> Result<Vec<Recommendation>, SimulationError> {
         let worst = self.worst_variant();
         let Variant { query, shape: now, .. } = &self.variants[worst];
-        let before = self.outcomes(worst);
         let events = table_events(self.given().shape);
+        let before = with_minio_lost(*now, &events, self.outcomes(worst));
         let facts = query.outline.as_deref().and_then(read_outline);
         let has_unused_volume = facts.as_ref().is_some_and(|facts| facts.files.has_chart_volume);
         // The table counts the old logs that are still on the disk.
@@ -127,6 +144,7 @@ impl Table {
             let after = Variant::new(query.with(&settings), None).shape.completed_from(*now);
             let runs = judge_all(after, events)?;
             let outcomes: Outcomes = std::array::from_fn(|row| Some(runs[row].as_ref()?.outcome));
+            let outcomes = with_minio_lost(after, &events, outcomes);
             let gains = find_worse_cells(&events, &before, &outcomes);
             let setbacks = find_worse_cells(&events, &outcomes, &before);
             let Some(&main_gain) = gains.iter().min_by_key(|gain| gain.rank) else { continue };
@@ -136,7 +154,10 @@ impl Table {
 
             let flags = settings.iter().map(|(name, value)| format!(" --set after_{name}={value}"));
             let mut comparison = comparison_query(query);
-            comparison.extend(settings.iter().map(|pair| format!("&after_{}", query::encode([*pair]))));
+            // It has a guide in place of steps.
+            if remedy != Remedy::LeaveMinio {
+                comparison.extend(settings.iter().map(|pair| format!("&after_{}", query::encode([*pair]))));
+            }
             let adds_pods = after.ingesters > now.ingesters;
             let order = (main_gain.rank, adds_pods, outcomes.map(|outcome| Some(outcome?.lines)), outcomes);
             candidates.push((
@@ -156,16 +177,21 @@ impl Table {
                 },
             ));
         }
-        let Some((_, mut best)) = candidates.into_iter().min_by_key(|(order, _)| *order) else {
-            return Ok(None);
-        };
-        if let Ok(mut comparison) = WhatIfQuery::from_link(&format!("compare.html?{}", best.comparison)) {
-            comparison.outline.clone_from(&query.outline);
-            comparison.now = query.now;
-            best.obstacle = describe_obstacle(&comparison);
-        }
-        Ok(Some(best))
+        sort::by_key(&mut candidates, |(order, _)| *order);
+        Ok(candidates.into_iter().map(|(_, candidate)| candidate).collect())
     }
+}
+
+/// No run has MinIO's node, so its loss is added as the table shows it.
+fn with_minio_lost(shape: ClusterShape, events: &[Event], mut outcomes: Outcomes) -> Outcomes {
+    for (event, outcome) in events.iter().zip(&mut outcomes) {
+        if let Some(outcome) = outcome
+            && may_lose_minio(shape, *event)
+        {
+            outcome.lines = LineOutcome::AllLost;
+        }
+    }
+    outcomes
 }
 
 /// The cells in which `first` is clearly worse than `second`. An event that can't happen does no harm.

@@ -155,6 +155,10 @@ impl SurvivalReport {
         self.table.open_question()
     }
 
+    pub(super) fn recommended_guide(&self) -> Option<(&'static str, &'static str)> {
+        self.recommendation.as_ref().ok()?.as_ref()?.guide()
+    }
+
     pub fn to_answer(&self) -> WhatIfAnswer {
         let table = &self.table;
         let [headline, detail] = match &self.recommendation {
@@ -240,7 +244,7 @@ impl SurvivalReport {
             return text;
         }
         text.push('\n');
-        for Guide { reason, titles } in list_guides(self.table.given().shape) {
+        for Guide { reason, titles } in list_guides(self.table.given().shape, self.recommended_guide()) {
             let links: Vec<_> =
                 titles.iter().map(|(title, address)| format!("[{title}]({address})")).collect();
             text += &format!("{reason} See {}.\n\n", links.join(" or "));
@@ -249,6 +253,9 @@ impl SurvivalReport {
             Ok(Some(best)) => {
                 let cost = join_sentences([best.describe_cost(), &*best.describe_setbacks()]);
                 text += &format!("**The change that helps most: {}.** {cost}\n\n", best.title());
+                if let Some((title, address)) = best.guide() {
+                    return text + &format!("For the steps, see [{title}]({address}).\n");
+                }
                 if let Some(obstacle) = &best.obstacle {
                     return text + obstacle + "\n";
                 }

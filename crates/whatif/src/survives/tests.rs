@@ -195,6 +195,21 @@ fn a_lost_node_may_take_minio_or_the_only_gateway() {
 }
 
 #[test]
+fn leaving_minio_is_recommended_unless_each_upgrade_loses_logs() {
+    let cluster = "ingesters=3&storage=object-store&minio=volume&unready_pods=off";
+    let text = report(cluster).to_markdown();
+
+    assert!(text.contains("helps most: Move from MinIO"), "{text}");
+    assert_eq!(text.matches("Migrate to external object storage").count(), 1);
+    assert!(!text.contains("ringside whatif"));
+
+    let text = report(&format!("{cluster}&volumes=off")).to_markdown();
+
+    assert!(text.contains("helps most: Give the write pods volumes"), "{text}");
+    assert!(text.contains("Migrate to external object storage"));
+}
+
+#[test]
 fn values_without_a_version_get_the_question_that_helm_list_answers() {
     let report =
         table_of(&[("values.yaml", include_str!("../../../../tests/fixtures/clusters/one-pod.yaml"))]);

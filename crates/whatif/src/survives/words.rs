@@ -13,7 +13,7 @@ use ringside_engine::base::text::{
 };
 use ringside_engine::internal::Repair;
 
-use super::notes::{describe_conditions, may_lose_minio};
+use super::notes::{LEAVE_MINIO, describe_conditions, may_lose_minio};
 use super::remedy::{Recommendation, Remedy};
 use super::table::{Table, table_events};
 use crate::cluster::open::describe_choice;
@@ -400,6 +400,7 @@ impl Recommendation {
             Remedy::Volumes if self.now.ingesters == 1 => format!("Give the {noun} a volume"),
             Remedy::Volumes => format!("Give the {noun}s volumes"),
             Remedy::ObjectStore => "Keep the chunks in an object store".into(),
+            Remedy::LeaveMinio => "Move from MinIO to an external object store".into(),
             Remedy::FlushOnShutdown => "Flush on shutdown".into(),
             Remedy::ReadyPodsOnly => "Send requests only to Ready pods".into(),
             Remedy::ZoneAfterZone => "Restart one zone at a time".into(),
@@ -437,6 +438,12 @@ impl Recommendation {
             Remedy::ObjectStore => {
                 "You need a bucket, but no more pods. Earlier logs don’t move by themselves, so read the steps first."
             }
+            Remedy::LeaveMinio if self.now.platform == InstallMethod::Helm => {
+                "The chart’s MinIO is deprecated. You need a bucket, and both stores until the old logs have expired."
+            }
+            Remedy::LeaveMinio => {
+                "You need a bucket, and both stores until the old logs have expired. The guide is written for Helm."
+            }
             Remedy::FlushOnShutdown => {
                 "Each pod takes longer to stop, and needs a grace period that is long enough."
             }
@@ -450,6 +457,11 @@ impl Recommendation {
                 "You need at least three nodes, with memory and disks for three copies of each recent line."
             }
         }
+    }
+
+    /// The title and the address of Loki's own guide, if that takes the place of steps.
+    pub(super) fn guide(&self) -> Option<(&'static str, &'static str)> {
+        (self.remedy == Remedy::LeaveMinio).then_some(LEAVE_MINIO.titles[0])
     }
 
     /// Names each cell that gets worse.
