@@ -5,7 +5,8 @@ import { all, one } from "./dom.js";
 const main = one(document, "main", HTMLElement);
 export const isEmbedded = "embedded" in document.documentElement.dataset;
 
-const card = one(main, ".settings", HTMLFormElement);
+// Before you merge has none.
+const card = main.querySelector("form.settings") ? one(main, ".settings", HTMLFormElement) : document.createElement("form");
 const more = card.querySelector("#more");
 /** @param {boolean} isOpen */
 const showMore = (isOpen) => more && Object.assign(more, { ariaExpanded: String(isOpen), textContent: isOpen ? "Less" : "More" });

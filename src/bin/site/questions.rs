@@ -44,8 +44,7 @@ pub(crate) fn render_menu(current: &str, comparison: Option<&str>) -> Markup {
                 @if !is_in_menu { strong class=[(current == PLAN).then_some("below")] aria-current="page" { (short_title(current)) } }
                 @if current == "compare" { strong class="below" id="steps-crumb" aria-current="page" hidden { "The steps" } }
             }
-            // A plan has its own buttons, because its link holds the user's files.
-            @if current != PLAN { button type="button" class="line" id="open-share" { "Share…" } }
+            button type="button" class="line" id="open-share" { "Share…" }
         }
     }
 }

@@ -235,9 +235,9 @@ impl PageState {
         }
     }
 
-    /// The table opens with one pod on its own disk, which must not complete another cluster.
+    /// The table and Change it open with one pod on its own disk, which must not complete another cluster.
     fn leave_example(&mut self) {
-        if self.blank.is_survival() {
+        if self.blank.is_survival() || self.blank.is_comparison() {
             self.settings = decode(&self.blank.to_query_string());
         }
     }
