@@ -8,6 +8,7 @@ mod cache_busting;
 mod compare;
 mod editor;
 mod fields;
+mod files_bar;
 mod hashed;
 mod learn;
 mod pack;

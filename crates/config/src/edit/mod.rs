@@ -4,6 +4,9 @@ pub(crate) mod changes;
 pub(super) mod diff;
 pub(super) mod mask;
 pub mod redact;
+mod secret_lines;
+pub mod secrets;
+pub mod trim;
 
 use std::ops::Range;
 

@@ -206,7 +206,7 @@ fn resolve_extends(tree: &mut YamlTree) -> Option<()> {
 }
 
 /// The mapping of services, if the document is a Compose file. The first format had them at the top.
-pub(super) fn compose_root(tree: &YamlTree, document: NodeId) -> Option<NodeId> {
+pub(crate) fn compose_root(tree: &YamlTree, document: NodeId) -> Option<NodeId> {
     if tree.text_at(document, "loki.image").is_some() {
         return Some(document);
     }
