@@ -7,7 +7,7 @@
 //! If a value is unknown (it is a template, a flag on only some pods, or a key of another Loki version), the
 //! rules that need it are skipped. Unlike Loki, this module parses as much of an invalid file as it can.
 //!
-//! Start at `setup.rs`, which reads a set of files, or at `examine.rs` for a single one.
+//! `finder/` chooses the files. Start at `setup.rs`, which reads them, or at `examine.rs` for a single one.
 
 mod assumed_version;
 #[doc(hidden)]
@@ -20,6 +20,8 @@ mod effective;
 #[doc(hidden)]
 pub mod examine;
 mod facts;
+#[doc(hidden)]
+pub mod finder;
 mod helm;
 mod kafka;
 mod keys;

@@ -16,7 +16,7 @@ use super::release::joined::JoinedFiles;
 use super::release::paths::segments;
 use super::rules::{build_finding, cluster, health, text};
 use super::source::file::ConfigFile;
-use super::source::service::{LokiService, find_services};
+use super::source::service::{LokiService, find_compose_error, find_services};
 use super::source::startup::Startup;
 use super::source::wrapper::find_loki_version;
 use super::syntax::repair::{self, Repair};
@@ -36,6 +36,8 @@ enum Role {
     LokiConfig,
     /// It starts Loki, whose configuration is elsewhere.
     Launcher,
+    /// It has flags of Loki, but no reader knows the rest of it.
+    Flags,
     /// The configuration of Promtail or a similar client, which shares the section `server` with Loki's.
     ClientConfig,
     /// It belongs to a Helm release, but has no values.
@@ -63,6 +65,12 @@ impl SetupFile {
     pub fn read(name: &str, text: &str) -> Result<Self, ConfigError> {
         let services = find_services(text);
         let result = examine_with(text, &Startup::default(), Certainty::Proven);
+        let parsed = ConfigFile::parse(text);
+        if parsed.is_err()
+            && let Some(error) = find_compose_error(text)
+        {
+            return Err(error);
+        }
         let part = Part::read(text);
         if let (Err(error), Some(Part { kind, .. })) = (&result, &part)
             && *kind != PartKind::Values
@@ -84,7 +92,6 @@ impl SetupFile {
                 ..Self::without_settings(name, report)
             });
         }
-        let parsed = ConfigFile::parse(text);
         let own_role = match (&parsed, result.as_ref().map(|examined| &examined.report)) {
             (Ok(file), _) if file.chart_values.is_some() => Role::Other,
             (Ok(file), _) if file.is_for_client() => Role::ClientConfig,
@@ -95,6 +102,7 @@ impl SetupFile {
                 return Err(error.clone());
             }
             (Err(_), Ok(report)) if report.place.is_empty() && !services.is_empty() => Role::Launcher,
+            (Err(_), Ok(report)) if report.findings.iter().any(|it| it.rule == "FLAGS-ONLY") => Role::Flags,
             (_, Ok(report)) if report.flavour == ConfigFlavour::Loki => Role::LokiConfig,
             _ => Role::Other,
         };
@@ -249,6 +257,7 @@ fn apply_launchers(files: &[SetupFile], results: Vec<Examined>) -> Setup {
             && report.findings.iter().any(|it| it.rule == "VALUES-UNREAD" && it.severity > Severity::Note)
     };
     let unused: Vec<_> = (0..files.len()).filter(is_unused).collect();
+    let has_config = files.iter().any(|file| file.role == Role::LokiConfig);
     let has_loki = files.iter().any(|file| file.role != Role::ClientConfig);
     let reports = files.iter().zip(results).enumerate().map(|(index, (file, examined))| {
         let to_file = || links.iter().filter(|link| link.config == index);
@@ -275,6 +284,10 @@ fn apply_launchers(files: &[SetupFile], results: Vec<Examined>) -> Setup {
             report = unknown_config_report().unwrap_or(report);
             report.findings = vec![build_finding("OTHER-PRODUCT/client", None, &[])];
             report.effective.clear();
+            facts = None;
+        } else if file.role == Role::Flags && has_config {
+            report.findings.retain(|finding| finding.rule != "FLAGS-ONLY");
+            report.effective.retain(|value| value.is_explicit());
             facts = None;
         } else if file.role == Role::Launcher {
             let mut services: Vec<_> = file.services.iter().collect();
@@ -308,6 +321,14 @@ fn apply_launchers(files: &[SetupFile], results: Vec<Examined>) -> Setup {
             files.iter().flat_map(|file| &file.services).for_each(|service| service.add_access_to(launcher));
         }
         facts.files.skipped.extend(unmounted.iter().cloned());
+        let with_flags = files.iter().filter(|file| file.role == Role::Flags && has_config);
+        let of_services =
+            files.iter().flat_map(|file| &file.services).flat_map(|service| service.unread.clone());
+        for name in with_flags.map(|file| display_value(&file.name)).chain(of_services).take(MAX_LINKS) {
+            if !facts.unread.contains(&name) {
+                facts.add_unread(name, true);
+            }
+        }
         let other_releases =
             all_facts.filter(|(.., other)| !other.files.charts.is_empty()).map(|(index, ..)| index);
         for index in other_releases.chain(unused).take(MAX_LINKS) {
@@ -373,6 +394,7 @@ pub fn read_layers(files: &[(&str, &str)]) -> Result<ClusterFacts, LayersError> 
         let mut used = Vec::new();
         let mut skipped = Vec::new();
         let mut dockerfiles = Vec::new();
+        let mut of_other_tools = Vec::new();
         for (name, text) in files {
             match SetupFile::read(name, text) {
                 Ok(file)
@@ -386,12 +408,16 @@ pub fn read_layers(files: &[(&str, &str)]) -> Result<ClusterFacts, LayersError> 
                 Err(_) if files.len() > 1 && has_instruction(text, "FROM ") => {
                     dockerfiles.push((*name, *text))
                 }
+                Err(ConfigError::Named { .. }) if files.len() > 1 => of_other_tools.push(display_value(name)),
                 Err(cause) => return Err(in_file(name, cause)),
             }
         }
         let mut facts = apply_launchers(&used, used.iter().map(|file| file.alone.clone()).collect()).facts;
         if let Some(facts) = &mut facts {
             facts.files.skipped.extend(skipped);
+            for name in of_other_tools {
+                facts.add_unread(name, true);
+            }
             for (name, text) in dockerfiles {
                 add_dockerfile(facts, name, text);
             }
@@ -462,7 +488,7 @@ fn find_config(files: &[SetupFile], launcher: usize, service: &LokiService) -> O
             Role::LokiConfig => 1,
             // Both are often called config.yaml, so only the whole path shows that the wrong one is mounted.
             Role::ClientConfig => path.len(),
-            Role::Launcher | Role::ReleaseFile | Role::Other => return None,
+            Role::Launcher | Role::Flags | Role::ReleaseFile | Role::Other => return None,
         };
         let likeness = file.likeness(&path);
         (likeness >= min_likeness).then_some((likeness, index))

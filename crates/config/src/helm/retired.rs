@@ -3,6 +3,9 @@
 use ringside_cluster::facts::Mode;
 use ringside_cluster::version::Version;
 
+use super::versions::parse_loki_version;
+use crate::syntax::yaml::Subtree;
+
 #[derive(Debug, PartialEq, Eq)]
 #[doc(hidden)]
 pub struct RetiredChart {
@@ -10,6 +13,8 @@ pub struct RetiredChart {
     /// Earlier versions have other defaults, and may have no WAL.
     pub(crate) described_since: Version,
     pub(crate) last_version: Version,
+    /// What the last version runs unless the values set an image.
+    pub(crate) loki_version: (u32, u32),
     pub mode: Mode,
     /// What the keys for the ingesters' pods begin with.
     pub pods: &'static str,
@@ -33,6 +38,7 @@ pub(crate) const LOKI_2: RetiredChart = RetiredChart {
     name: "loki 2",
     described_since: Version::new(2, 8, 0),
     last_version: Version::new(2, 16, 0),
+    loki_version: (2, 6),
     mode: Mode::SingleBinary,
     pods: "",
     replicas: 1,
@@ -63,6 +69,7 @@ pub(crate) const DISTRIBUTED: RetiredChart = RetiredChart {
     name: "loki-distributed",
     described_since: Version::new(0, 43, 0),
     last_version: Version::new(0, 80, 6),
+    loki_version: (2, 9),
     mode: Mode::Distributed,
     pods: "ingester.",
     replicas: 1,
@@ -83,6 +90,7 @@ const SIMPLE_SCALABLE: RetiredChart = RetiredChart {
     name: "loki-simple-scalable",
     described_since: Version::new(1, 0, 0),
     last_version: Version::new(1, 8, 11),
+    loki_version: (2, 6),
     mode: Mode::SimpleScalable,
     pods: "write.",
     replicas: 3,
@@ -99,6 +107,18 @@ const SIMPLE_SCALABLE: RetiredChart = RetiredChart {
 /// Those with names of their own.
 #[doc(hidden)]
 pub const RETIRED_CHARTS: [&RetiredChart; 3] = [&DISTRIBUTED, &STACK, &SIMPLE_SCALABLE];
+
+impl RetiredChart {
+    /// `None` if the values set an image without a plain version.
+    pub(crate) fn find_loki_version(&self, values: Subtree<'_>) -> Option<(u32, u32)> {
+        let mut tags =
+            [self.pods, "loki."].into_iter().filter_map(|it| values.node_at(&format!("{it}image.tag")));
+        match tags.find(|tag| tag.is_filled()) {
+            Some(tag) => parse_loki_version(tag.literal()?),
+            None => Some(self.loki_version),
+        }
+    }
+}
 
 pub(crate) fn find(name: &str, version: Option<Version>) -> Option<&'static RetiredChart> {
     if name == "loki" && version.is_some_and(|version| version < Version::new(3, 0, 0)) {

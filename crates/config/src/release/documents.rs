@@ -72,10 +72,10 @@ impl<'a> Yaml<'a> for Cursor<'a> {
     }
 }
 
-pub(super) type TreeInstaller = Installer<Option<NodeId>>;
+pub(crate) type TreeInstaller = Installer<Option<NodeId>>;
 
 /// What the Chart.yaml of a chart says that doesn't depend on Loki's.
-pub(super) enum OwnChart {
+pub(crate) enum OwnChart {
     /// A copy of one of Loki's charts.
     Copied(ChartRef),
     /// Only its templates know what its values mean.
@@ -94,7 +94,7 @@ pub(crate) struct Documents {
     /// The first syntax error in YAML that is embedded in a string.
     pub(crate) embedded_error: Option<ConfigError>,
     /// Each with the name of its file.
-    pub(super) installers: Vec<(String, TreeInstaller)>,
+    pub(crate) installers: Vec<(String, TreeInstaller)>,
     pub(super) values_files: Vec<ValuesFile>,
     /// The documents that are neither values nor an installer.
     pub(super) others: Vec<NodeId>,
@@ -170,11 +170,11 @@ impl Documents {
         Ok(())
     }
 
-    pub(super) fn all(&self) -> impl DoubleEndedIterator<Item = Cursor<'_>> {
+    pub(crate) fn all(&self) -> impl DoubleEndedIterator<Item = Cursor<'_>> {
         self.tree.documents.iter().map(|root| Cursor::new(&self.tree, *root))
     }
 
-    pub(super) fn own_chart(&self) -> Option<OwnChart> {
+    pub(crate) fn own_chart(&self) -> Option<OwnChart> {
         let is_chart = |document: &Cursor<'_>| {
             matches!(document.at("apiVersion").text(), Some("v1" | "v2")) && document.at("kind").is_null()
         };

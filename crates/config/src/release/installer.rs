@@ -5,7 +5,7 @@ use crate::syntax::merge::Nulls;
 use crate::value::display_value;
 
 /// The fields of a kustomization that change what Helm renders.
-pub(super) const PATCH_FIELDS: [&str; 7] = [
+pub(crate) const PATCH_FIELDS: [&str; 7] = [
     "patches",
     "patchesStrategicMerge",
     "patchesJson6902",

@@ -211,6 +211,7 @@ impl<'a> ConfigFile<'a> {
     }
 
     fn read_retired_settings(&mut self, chart: &RetiredChart) {
+        self.loki_version = chart.find_loki_version(self.values());
         let own_config = if chart.sections.is_empty() { None } else { self.entry_at("loki.config") };
         let own_config =
             own_config.map(|entry| entry.value.node).filter(|id| self.tree.node(*id).is_filled());

@@ -2,8 +2,10 @@
 //! command-line flags and in Docker Compose files.
 
 pub(super) mod blind_spots;
+pub(super) mod compose_keys;
 pub(super) mod file;
 pub(super) mod flags;
+pub(super) mod helm_command;
 pub(super) mod helm_set;
 pub(super) mod product;
 pub(super) mod recognise;

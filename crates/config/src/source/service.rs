@@ -7,12 +7,16 @@ use std::num::NonZeroU16;
 use ringside_cluster::facts::{Fact, InstallMethod, Launcher, Reason, Recovery};
 use ringside_engine::base::go::duration;
 
+use super::compose_keys;
 use super::flags::{self, Flag};
+use crate::ConfigError;
 use crate::helm::versions::parse_loki_version;
 use crate::minio::MinioServer;
 use crate::mounts::{MAX_MOUNTS, Mount, Mounts, Root, Volume, has_variable};
 use crate::syntax::error::MAX_BYTES;
+use crate::syntax::template_mask::is_template;
 use crate::syntax::yaml::{NodeId, YamlTree};
+use crate::target::RingUser;
 
 /// With aliases, a small text can repeat a large service many times.
 const MAX_SERVICES: usize = 64;
@@ -51,6 +55,10 @@ pub struct LokiService {
     /// Those in the same Compose file.
     pub(crate) minio_servers: Vec<MinioServer>,
     pub(crate) health_check: Option<HealthCheck>,
+    /// What its Compose service has that may matter, and isn't read.
+    pub(crate) unread: Vec<String>,
+    /// Whether Compose would merge its mounts with those of a service that it extends.
+    pub(crate) needs_merging: bool,
     /// Whether its command creates folders or sets their owner.
     prepares_folders: bool,
     published_ports: Vec<(u16, String)>,
@@ -83,7 +91,16 @@ impl LokiService {
         !self.hosts.is_empty()
             && self.version != ImageVersion::Custom
             && self.mounted_config.is_none()
-            && self.config_path() == IMAGE_CONFIG_PATH
+            && self.has_usual_config_path()
+    }
+
+    pub(crate) fn has_usual_config_path(&self) -> bool {
+        self.config_path() == IMAGE_CONFIG_PATH
+    }
+
+    pub(crate) fn has_ingester(&self) -> bool {
+        self.flag("target")
+            .is_none_or(|target| has_variable(&target.value) || RingUser::Ingester.is_in(&target.value))
     }
 
     /// The settings of the file in Grafana's image.
@@ -101,7 +118,7 @@ impl LokiService {
     }
 
     /// False for a step that only prepares Loki's start, and for a service that is turned off.
-    fn keeps_running(&self) -> bool {
+    pub(crate) fn keeps_running(&self) -> bool {
         let is_preparation = match self.flags.iter().filter(|flag| flag.name == "config.file").count() {
             0 => self.prepares_folders,
             1 => self.flag("verify-config").is_some_and(|flag| flag.value != "false"),
@@ -172,6 +189,13 @@ pub fn find_services(text: &str) -> Vec<LokiService> {
         }
     }
     services
+}
+
+/// Why a text that is meant as a Compose file with Loki can't be parsed.
+pub(crate) fn find_compose_error(text: &str) -> Option<ConfigError> {
+    let is_compose = text.contains(OFFICIAL_IMAGE) && text.lines().any(|line| line.trim_end() == "services:");
+    let is_wrapped = || is_template(text) || ["```", "#!/", "~~~"].iter().any(|mark| text.contains(mark));
+    if is_compose && !is_wrapped() { YamlTree::parse(text, 0..text.len()).err() } else { None }
 }
 
 fn unknown_recovery() -> Fact<Recovery> {
@@ -249,6 +273,15 @@ impl<'a> ServiceReader<'a> {
         let ports = tree.items_at(node, "ports").take(MAX_SERVICES);
         service.published_ports = ports.filter_map(|port| self.published_port(port)).collect();
         service.is_for_swarm = self.is_for_swarm(node);
+
+        service.unread = compose_keys::list_unread(tree, node);
+        let is_repeated =
+            |key: &&str| tree.with_merged(node).filter(|map| tree.own_entry(*map, key).is_some()).count() > 1;
+        service.needs_merging = tree.get(node, "extends").is_some()
+            && ["volumes", "tmpfs", "configs", "deploy"].iter().any(is_repeated);
+        if service.needs_merging {
+            service.unread.push("the service that Loki’s extends".to_owned());
+        }
 
         service.mounts = self.mounts(document, node);
         let volumes =

@@ -1,0 +1,144 @@
+//! What the reader has to add before files can be read.
+
+use ringside_cluster::command::quote;
+use ringside_engine::base::redact::redact;
+
+use super::file::File;
+use super::paths::{file_name, folder_of, join};
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum FileQuestion {
+    Missing {
+        path: String,
+        named_by: String,
+        line: Option<usize>,
+        need: Need,
+    },
+    /// Only Compose knows the result. `files` are those that it wouldn't find by itself.
+    Merge {
+        path: String,
+        files: Vec<String>,
+        reason: MergeReason,
+    },
+    /// Only Helm knows what the templates of this Chart.yaml deploy.
+    Render {
+        path: String,
+    },
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Need {
+    Mounted,
+    /// A command names it, or an image of the user's own has it.
+    Config,
+    Values,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum MergeReason {
+    Override,
+    Extends,
+    Include,
+    Profiles,
+    Variable,
+}
+
+impl FileQuestion {
+    pub(super) fn missing(file: &File, path: &str, need: Need) -> Self {
+        const MAX_CHARS: usize = 200;
+
+        let line = file.line_of(path).or_else(|| file.line_of(folder_of(path).strip_suffix('/')?));
+        // An address may have a password or a token.
+        let name = match path.split_once("://") {
+            Some((_, address)) => file_name(address.split('?').next().unwrap_or_default()).to_owned(),
+            None => join("", path),
+        };
+        let path = redact(&name).chars().take(MAX_CHARS).collect();
+        Self::Missing { path, named_by: file.path.clone(), line, need }
+    }
+
+    /// The file that is missing, or can't be read as it is.
+    pub fn path(&self) -> &str {
+        match self {
+            Self::Missing { path, .. } | Self::Merge { path, .. } | Self::Render { path } => path,
+        }
+    }
+
+    /// Text between backticks is code.
+    pub fn headline(&self) -> String {
+        match self {
+            Self::Missing { path, named_by, need, .. } => {
+                format!("{} {} {path}: add that file.", file_name(named_by), need.verb())
+            }
+            Self::Merge { .. } => "This needs merging: add the output of `docker compose config`.".to_owned(),
+            Self::Render { .. } => "This chart is your own: add the output of `helm template`.".to_owned(),
+        }
+    }
+
+    pub fn detail(&self) -> String {
+        match self {
+            Self::Missing { .. } => "It says where Loki keeps your logs, so the answer depends on it.".to_owned(),
+            Self::Merge { path, reason, .. } => format!(
+                "{} {}. Run the command in its folder, with the options that you give Compose.",
+                file_name(path),
+                reason.predicate()
+            ),
+            Self::Render { .. } => {
+                "Only its templates know what its values mean. Run the command in the chart’s folder, with your values."
+                    .to_owned()
+            }
+        }
+    }
+
+    /// For the row of `path` in a list of files.
+    pub fn status(&self) -> String {
+        match self {
+            Self::Missing { named_by, line, need, .. } => {
+                let line = line.map(|line| format!("line {line} of ")).unwrap_or_default();
+                format!("Missing: {line}{} {} it", file_name(named_by), need.verb())
+            }
+            Self::Merge { reason, .. } => format!("Not merged: it {}", reason.predicate()),
+            Self::Render { .. } => "Not read: only Helm can render its templates".to_owned(),
+        }
+    }
+
+    /// It runs in the folder of `path`, and prints what is needed.
+    pub fn command(&self) -> Option<String> {
+        match self {
+            Self::Missing { .. } => None,
+            Self::Merge { files, reason, .. } => {
+                let mut command = "docker compose".to_owned();
+                for file in files {
+                    command.extend([" -f ", &quote(file)]);
+                }
+                if *reason == MergeReason::Profiles {
+                    command += " --profile PROFILE";
+                }
+                Some(command + " config")
+            }
+            Self::Render { .. } => Some("helm template .".to_owned()),
+        }
+    }
+}
+
+impl Need {
+    const fn verb(self) -> &'static str {
+        match self {
+            Self::Mounted => "mounts",
+            Self::Config => "starts Loki with",
+            Self::Values => "takes values from",
+        }
+    }
+}
+
+impl MergeReason {
+    const fn predicate(self) -> &'static str {
+        match self {
+            Self::Override => "changes Loki’s service",
+            Self::Extends => "builds Loki’s service from another",
+            Self::Include => "includes other files",
+            Self::Profiles => "has a Loki for each profile",
+            Self::Variable => "chooses Loki’s configuration with a variable",
+        }
+    }
+}

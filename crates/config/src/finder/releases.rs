@@ -1,0 +1,249 @@
+//! Follows a file that installs Loki's chart to its values.
+
+use std::rc::Rc;
+
+use super::file::{File, Kind};
+use super::index::Index;
+use super::installation::{FileRole, Installation, MAX_INSTALLATIONS};
+use super::kustomize::{Chain, Overlays};
+use super::paths::{ancestors, closeness, file_name, folder_of, to_pattern};
+use super::question::{FileQuestion, Need};
+use crate::release::documents::{Cursor, OwnChart};
+use crate::release::installer::{Layer, ObjectSource, Tool, Yaml, is_loki};
+
+/// The reader names further ones as unread.
+const MAX_LAYERS: usize = 32;
+
+/// The installations that one release may stand for. A path with a variable makes one for each environment.
+pub(super) struct Release<'a> {
+    index: &'a Index<'a>,
+    file: &'a File,
+    pub(super) variants: Vec<Installation>,
+    pub(super) has_values: bool,
+    first_missing: Option<FileQuestion>,
+}
+
+pub(super) fn follow(index: &Index<'_>, overlays: &Overlays, file: &Rc<File>) -> Vec<Installation> {
+    let mut found = Vec::new();
+    for chain in overlays.chains(file) {
+        let mut release = Release::new(index, file);
+        release.add_layers(overlays, &chain);
+        for variant in &mut release.variants {
+            chain.add_patches(index, variant);
+        }
+        found.extend(release.finish());
+    }
+    found
+}
+
+/// Nothing says which of the further values beside a wrapper chart are used, so each makes an installation.
+pub(super) fn follow_wrapper(index: &Index<'_>, chart: &File) -> Vec<Installation> {
+    let mut base = Installation::of(chart, FileRole::Runs);
+    add_chart(index, chart, &mut base);
+
+    let is_overlay = |file: &&Rc<File>| {
+        !file.is_named() && file.path.starts_with(folder_of(&chart.path)) && !base.has(&file.path)
+    };
+    let overlays = index.of_kind(Kind::Values).filter(is_overlay).take(MAX_INSTALLATIONS);
+    let mut found: Vec<_> = overlays.map(|file| base.clone().with(file, FileRole::LOOSE_VALUES)).collect();
+    if base.files.len() > 1 {
+        found.insert(0, base);
+    } else if found.is_empty() {
+        found.push(base.asking(FileQuestion::missing(chart, "values.yaml", Need::Values)));
+    }
+    found
+}
+
+pub(super) fn ask_to_render(index: &Index<'_>, template: &File) -> Option<Installation> {
+    let chart = ancestors(&template.path).find_map(|folder| index.get(folder, "Chart.yaml"))?;
+    let mut installation = Installation::default();
+    add_chart(index, &chart, &mut installation);
+    installation.question.is_some().then_some(installation)
+}
+
+/// Adds a chart that is in the repository, with its own values.
+pub(super) fn add_chart(index: &Index<'_>, chart: &File, installation: &mut Installation) {
+    installation.add(chart, FileRole::Runs);
+    let requirements = index.beside(chart, "requirements.yaml").filter(|it| it.kind() == Kind::WrapperChart);
+    let subchart = index.beside(chart, "charts/loki/Chart.yaml");
+    let is_unknown = |file: &File| matches!(file.documents().own_chart(), Some(OwnChart::Unknown { .. }));
+    if let Some(requirements) = requirements {
+        installation.add(&requirements, FileRole::Runs);
+    } else if is_unknown(chart) || subchart.is_some_and(|it| is_unknown(&it)) {
+        installation.question = Some(FileQuestion::Render { path: chart.path.clone() });
+    }
+    if let Some(values) = index.beside(chart, "values.yaml") {
+        installation.add(&values, FileRole::values_of(chart));
+    }
+}
+
+impl<'a> Release<'a> {
+    pub(super) fn new(index: &'a Index<'a>, file: &'a File) -> Self {
+        let variants = vec![Installation::of(file, FileRole::Runs)];
+        Self { index, file, variants, has_values: false, first_missing: None }
+    }
+
+    /// With some values, there is an answer, which names the others as unread.
+    pub(super) fn finish(self) -> Vec<Installation> {
+        match self.first_missing {
+            Some(question) if !self.has_values => {
+                self.variants.into_iter().map(|it| it.asking(question.clone())).collect()
+            }
+            _ => self.variants,
+        }
+    }
+
+    fn add_layers(&mut self, overlays: &Overlays, chain: &Chain) {
+        let file = self.file;
+        let documents = file.documents();
+        let Some((_, installer)) = documents.installers.first() else {
+            return self.add_files_of_other_tool();
+        };
+
+        let sources = file
+            .objects()
+            .into_iter()
+            .flat_map(|it| [it.at("spec.sources").list(), vec![it.at("spec.source")]]);
+        let mut folders = sources.flatten().filter_map(|source| source.at("path").text());
+        let folder = match &installer.chart {
+            Some(chart) if installer.repository.is_none() && chart.contains('/') => Some(chart.as_str()),
+            Some(_) => None,
+            None => folders.find(|folder| is_loki(folder)),
+        };
+        let chart = folder.and_then(|folder| self.add_local_chart(folder));
+
+        for layer in installer.layers.iter().take(MAX_LAYERS) {
+            match layer {
+                Layer::File { path: Some(node), .. } => {
+                    let path = file.source_of(Cursor::new(&documents.tree, *node)).unwrap_or_default();
+                    let exact = match &chart {
+                        Some(chart) if installer.tool == Tool::Argo && !path.starts_with(['$', '/']) => {
+                            self.index.beside(chart, path)
+                        }
+                        _ if installer.tool == Tool::Argo || path.starts_with(['$', '{']) => {
+                            self.index.around(file, path)
+                        }
+                        _ => self.index.beside(file, path),
+                    };
+                    self.add_values(path, exact);
+                }
+                Layer::Object(source) if source.target_path.is_none() => {
+                    self.add_object(overlays, chain, source)
+                }
+                Layer::Inline { .. } | Layer::Set { .. } => self.has_values = true,
+                _ => {}
+            }
+        }
+        self.add_version(overlays, chain);
+    }
+
+    /// Flux may have the chart's version in another file.
+    fn add_version(&mut self, overlays: &Overlays, chain: &Chain) {
+        let file = self.file;
+        let mut names = file.objects().into_iter().filter_map(|it| it.at("spec.chartRef.name").text());
+        if let Some(name) = names.find(|name| is_loki(name)) {
+            self.add_one_of(
+                &overlays.find_object(self.index, chain, "OCIRepository", name),
+                &FileRole::Supports,
+            );
+        }
+    }
+
+    pub(super) fn add_local_chart(&mut self, folder: &str) -> Option<Rc<File>> {
+        let chart = self.index.around(self.file, &format!("{folder}/Chart.yaml"))?;
+        for variant in &mut self.variants {
+            add_chart(self.index, &chart, variant);
+        }
+        self.has_values = true;
+        Some(chart)
+    }
+
+    /// The file may install other charts too, so only values that look like Loki's count.
+    fn add_files_of_other_tool(&mut self) {
+        let file = self.file;
+        let tree = &file.documents().tree;
+        let lists = tree
+            .all_entries()
+            .filter(|entry| matches!(&*entry.key, "valueFiles" | "values_files" | "valuesFiles"));
+        let items = lists.flat_map(|entry| Cursor::new(tree, entry.value.node).list());
+        for path in items.filter_map(|item| file.source_of(item)).take(MAX_LAYERS) {
+            match self.index.around(file, path) {
+                Some(values) if values.kind() != Kind::Values => {}
+                Some(values) => self.add_values(path, Some(values)),
+                None => self.add_guesses(path),
+            }
+        }
+        if !self.has_values && !file.mentions("loki:") {
+            self.add_guesses("*");
+        }
+    }
+
+    pub(super) fn add_values(&mut self, path: &str, exact: Option<Rc<File>>) {
+        if let Some(values) = exact {
+            self.has_values = true;
+            return self.add_one_of(&[values], &FileRole::values_of(self.file));
+        }
+        // Terraform also takes an expression, or the values themselves.
+        let is_path = !to_pattern(path).contains([' ', '\n', '"']) && file_name(path).contains('.');
+        if !is_path {
+            self.has_values = true;
+            return;
+        }
+        if to_pattern(path).trim_start_matches("*/").contains('*') || self.file.kind() == Kind::HelmScript {
+            self.add_guesses(path);
+        }
+        self.first_missing.get_or_insert_with(|| FileQuestion::missing(self.file, path, Need::Values));
+    }
+
+    fn add_guesses(&mut self, path: &str) {
+        let mut guesses = self.index.matching(self.file, path, Kind::Values);
+        guesses.retain(|guess| !self.variants[0].has(&guess.path));
+        self.has_values |= !guesses.is_empty();
+        self.add_one_of(&guesses, &FileRole::LOOSE_VALUES);
+    }
+
+    fn add_object(
+        &mut self,
+        overlays: &Overlays,
+        chain: &Chain,
+        ObjectSource { kind, name, key, .. }: &ObjectSource,
+    ) {
+        if let Some((kustomization, path)) = chain.find_generator(name, key) {
+            for variant in &mut self.variants {
+                variant.add(kustomization, FileRole::Supports);
+            }
+            return self.add_values(path, self.index.beside(kustomization, path));
+        }
+
+        let objects = overlays.find_object(self.index, chain, kind, name);
+        self.has_values |= !objects.is_empty();
+        self.add_one_of(&objects, &FileRole::values_of(self.file));
+        self.first_missing.get_or_insert_with(|| {
+            FileQuestion::missing(self.file, &format!("the {kind} {name}"), Need::Values)
+        });
+    }
+
+    fn add_one_of(&mut self, files: &[Rc<File>], role: &FileRole) {
+        if self.variants.len() == 1 {
+            self.variants = self.variants.remove(0).with_each(files, role);
+            return;
+        }
+
+        // The environments are known, and a guessed file only goes to the one that it resembles most.
+        for file in files {
+            let score =
+                |it: &Installation| it.files[1..].iter().map(|own| closeness(&own.path, &file.path)).max();
+            let best = self.variants.iter().map(score).max();
+            let mut closest: Vec<_> = self.variants.iter_mut().collect();
+            if files.len() > 1 || *role == FileRole::LOOSE_VALUES {
+                closest.retain(|variant| Some(score(variant)) == best);
+                if closest.len() > 1 {
+                    continue;
+                }
+            }
+            for variant in closest {
+                variant.add(file, role.clone());
+            }
+        }
+    }
+}
