@@ -17,6 +17,7 @@ use ringside::doctor::input::unsupported::UnsupportedInput;
 use ringside::doctor::input::{archive, kind, unsupported};
 use ringside::doctor::rings::RingAssumptions;
 use ringside::dskit::ring::Ring;
+use walkdir::WalkDir;
 
 pub(crate) use crate::clock::system_now;
 use crate::terminal::{self, ProgressReader};
@@ -43,6 +44,8 @@ pub(crate) struct RingSettingsArgs {
 pub(crate) enum InputError {
     #[error("{0}")]
     Scenario(String),
+    #[error(transparent)]
+    Files(#[from] crate::files::OpenFiles),
     #[error(transparent)]
     Relay(#[from] crate::relay::RelayError),
     #[error(transparent)]
@@ -115,26 +118,20 @@ impl RingSettingsArgs {
     }
 }
 
-/// Lists the files in a folder recursively, up to `MAX_DEPTH` levels deep, sorted by name.
+/// How deep saved rings and logs may lie in a folder.
+pub(crate) const MAX_DEPTH: usize = 4;
+
+/// Lists the regular files in a folder, sorted by name. Kubernetes keeps logs behind links, so those are followed.
 pub(crate) fn list_files(folder: &Path) -> Result<Vec<PathBuf>, InputError> {
-    const MAX_DEPTH: usize = 4;
-
-    fn collect_files(folder: &Path, depth: usize, files: &mut Vec<PathBuf>) -> std::io::Result<()> {
-        let entries = std::fs::read_dir(folder)?.map(|entry| Ok(entry?.path()));
-        let mut paths = entries.collect::<std::io::Result<Vec<PathBuf>>>()?;
-        paths.sort();
-        for path in paths {
-            if !path.is_dir() {
-                files.push(path);
-            } else if depth < MAX_DEPTH {
-                collect_files(&path, depth + 1, files)?;
-            }
-        }
-        Ok(())
-    }
-
     let mut files = Vec::new();
-    collect_files(folder, 1, &mut files).map_err(|error| InputError::in_file(folder, error))?;
+    for entry in WalkDir::new(folder).follow_links(true).max_depth(MAX_DEPTH).sort_by_file_name() {
+        match entry {
+            Ok(entry) if entry.file_type().is_file() => files.push(entry.into_path()),
+            Ok(_) => {}
+            Err(error) if error.path().is_some_and(Path::is_symlink) => {}
+            Err(error) => return Err(InputError::in_file(folder, error)),
+        }
+    }
     Ok(files)
 }
 

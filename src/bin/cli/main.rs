@@ -7,6 +7,7 @@ mod chart_facts;
 mod clock;
 mod doctor;
 mod figure;
+mod files;
 #[path = "../site/hashed.rs"]
 mod hashed;
 mod input;
@@ -124,6 +125,9 @@ fn main() -> ExitCode {
         Ok(CommandOutcome::Unknown) => 3,
         Err(error) => {
             terminal::print_error(&error.to_string());
+            if let InputError::Files(open) = error {
+                open.print_commands();
+            }
             2
         }
     })

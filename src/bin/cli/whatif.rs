@@ -7,7 +7,6 @@ use clap::Args;
 use ringside::base::document::Document;
 use ringside::base::text::join_sentences;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
-use ringside::doctor::config::MAX_BYTES;
 use ringside::doctor::input::unsupported::UnsupportedInput;
 use ringside::whatif::{QUESTIONS, Question, Samples, WhatIfQuery, WhatifError};
 use ringside_cluster::command::quote;
@@ -18,6 +17,7 @@ use ringside_whatif::supplement::{AnswerTable, Supplement};
 use ringside_whatif::survives::report::SurvivalReport;
 
 use crate::clock::system_now;
+use crate::files::{ClusterFiles, Usage};
 use crate::input::{self, InputError};
 use crate::simulator::run::parse_setting;
 use crate::terminal::Progress;
@@ -35,8 +35,8 @@ pub(crate) struct WhatifCommand {
     /// Change a setting of the question; repeatable
     #[arg(long = "set", value_name = "KEY=VALUE", value_parser = parse_setting)]
     settings: Vec<(String, String)>,
-    /// Start from the cluster in these Helm values, or in the file that installs them; repeatable, and later files win
-    #[arg(short = 'f', long = "values", value_name = "FILE", requires = "question")]
+    /// Start from the cluster in this folder, or in these Helm values, manifests or Compose files; repeatable, and later files win
+    #[arg(short = 'f', long = "values", value_name = "FILE|DIR", requires = "question")]
     values: Vec<PathBuf>,
     /// Start from this ring, saved from /ring as JSON; for lose-ingesters and compare
     #[arg(long, value_name = "PAGE", requires = "question")]
@@ -149,23 +149,26 @@ impl WhatifCommand {
             return report.to_markdown();
         }
         let files = self.values.iter().map(|path| format!("-f {}", quote(&path.to_string_lossy())));
-        let settings =
-            self.settings.iter().map(|(name, value)| format!("--set {}", quote(&format!("{name}={value}"))));
-        report.to_markdown_for_flags(&files.chain(settings).collect::<Vec<_>>().join(" "))
+        report.to_markdown_for_flags(&files.chain(self.setting_flags()).collect::<Vec<_>>().join(" "))
+    }
+
+    fn setting_flags(&self) -> impl Iterator<Item = String> {
+        self.settings.iter().map(|(name, value)| format!("--set {}", quote(&format!("{name}={value}"))))
     }
 
     fn read_values(&self, query: &mut WhatIfQuery) -> Result<Option<ClusterReading>, InputError> {
         if self.values.is_empty() {
             return Ok(None);
         }
-        let read = |path: &PathBuf| Ok((input::display_name(path), input::read(path, MAX_BYTES)?));
-        let files = self.values.iter().map(read).collect::<Result<Vec<_>, InputError>>()?;
-        let files: Vec<_> = files.iter().map(|(name, text)| (&**name, &**text)).collect();
-        let mut reading = ClusterReading::of_files(&files).map_err(InputError::scenario)?;
+        let files = ClusterFiles::read(&self.values)?;
+        let mut words = vec![format!("whatif {}", quote(self.question.as_deref().unwrap_or_default()))];
+        words.extend(self.setting_flags());
+        let mut reading = files.read_cluster(Usage { command: &words.join(" "), flag: Some("-f") })?;
         if let Some((_, chart)) = self.settings.iter().rfind(|(name, _)| name == CHART_VERSION) {
             reading = reading.with_chart(chart).map_err(InputError::scenario)?;
         }
         reading.apply(query, &self.cluster_settings()).map_err(InputError::scenario)?;
+        reading.note = join_sentences([&*files.describe(), &reading.note]);
         Ok(Some(reading))
     }
 

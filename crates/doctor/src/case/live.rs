@@ -97,6 +97,22 @@ impl ClusterDiagnosis {
         }
     }
 
+    /// For files that give no answer until the user has chosen among them, or added one.
+    #[doc(hidden)]
+    pub fn ask_for_files(&mut self, headline: &str, detail: &str) {
+        let diagnostic = Diagnostic::new(FindingKind::Unread, Verdict::CantTell, Step::in_words(""));
+        let mut finding = diagnostic.into_finding(&Environment::default());
+        finding.state(headline);
+        finding.explain(detail);
+        self.rests_on = "Based on the files. They don’t show whether Loki is healthy right now.".to_owned();
+
+        if self.verdict == Verdict::Act {
+            self.findings.push(finding);
+        } else {
+            self.lead_with(finding);
+        }
+    }
+
     /// Adds what a cluster survives to the diagnosis of its files alone. That leads, unless a finding matters more.
     /// The verdict stays, because a risk isn't a fault.
     #[doc(hidden)]

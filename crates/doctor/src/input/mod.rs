@@ -8,5 +8,7 @@ pub mod kind;
 #[cfg(test)]
 mod release_tests;
 #[doc(hidden)]
+pub mod saved;
+#[doc(hidden)]
 pub mod sections;
 pub mod unsupported;

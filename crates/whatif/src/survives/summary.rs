@@ -1,6 +1,6 @@
-//! The table's headline for the places that get values, but show no table: the home page, My cluster and `check`.
+//! The table's headline for the commands that get files, but show no table: `check` and `config`.
 
-use ringside_cluster::facts::{ClusterFacts, InstallMethod};
+use ringside_cluster::facts::{ClusterFacts, Fact};
 use ringside_config::setup::read_layers;
 use ringside_config::upgrade_loss::UpgradeLoss;
 use serde::{Deserialize, Serialize};
@@ -14,6 +14,8 @@ use crate::cluster::reading::{ClusterReading, read_as_setup, read_manifests_of};
 pub struct Summary {
     pub headline: String,
     pub detail: String,
+    /// What the table asks first.
+    pub question: Option<String>,
     /// Whether some event loses lines.
     pub loses_lines: bool,
     /// Only for manifests, whose volumes the rules for configurations don't see.
@@ -24,26 +26,20 @@ pub struct Summary {
     pub cluster: String,
 }
 
-/// A configuration alone only says something about its disks if it keeps all logs in /tmp.
-fn knows_its_disks(facts: &ClusterFacts) -> bool {
-    let is_in_tmp = facts.files.chunk_folder.as_ref().is_some_and(|folder| folder.starts_with("/tmp/"));
-    let is_alone = facts.ingesters.known() == Some(1);
-    match facts.platform.as_read() {
-        Some(InstallMethod::Compose) => is_alone && facts.durability.chunks().as_read().is_some(),
-        Some(InstallMethod::Process) => is_alone && is_in_tmp,
-        _ => !facts.files.charts.is_empty(),
-    }
+/// An excerpt of a configuration says nothing about where the logs are.
+fn knows_its_storage(facts: &ClusterFacts) -> bool {
+    !facts.files.charts.is_empty()
+        || facts.durability.storage != Fact::ABSENT
+        || facts.files.has_old_chunks_on_disk
 }
 
 impl Summary {
-    /// Takes names and texts, which needn't be layers of one release. `None` unless they show where the logs are.
+    /// Takes the names and texts of one installation. `None` unless they show where the logs are.
     pub fn of_files(files: &[(&str, &str)]) -> Option<Self> {
-        // Only as layers do the files show that a script or an unknown tool changes the values.
-        let with_unread = || read_layers(files).ok().filter(|facts| !facts.unread.is_empty());
         let of_manifests = read_manifests_of(files);
         let upgrade_loss = of_manifests.as_ref().and_then(UpgradeLoss::of_manifests);
         let facts = of_manifests
-            .or_else(|| with_unread().or_else(|| read_as_setup(files)).filter(knows_its_disks))?;
+            .or_else(|| read_layers(files).ok().or_else(|| read_as_setup(files)).filter(knows_its_storage))?;
         let mut query = WhatIfQuery::new(SURVIVES.name).ok()?;
         ClusterReading::of_facts(facts).ok()?.apply(&mut query, &[]).ok()?;
 
@@ -55,6 +51,7 @@ impl Summary {
         Some(Self {
             headline,
             detail,
+            question: table.open_question().map(|question| question.text),
             loses_lines: table.rows.iter().flatten().flatten().any(|outcome| outcome.loses_lines()),
             upgrade_loss,
             link: format!("whatif/survives.html?{}", query.to_query_string()),

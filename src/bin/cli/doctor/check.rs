@@ -6,13 +6,14 @@ use std::time::Duration;
 use clap::Args;
 use ringside::base::document::Document;
 use ringside::base::go::duration;
-use ringside::doctor::case::{ClusterInputs, DetectedInput, UnusableInput};
-use ringside::doctor::rings::{ClusterDiagnosis, Verdict};
+use ringside::base::text::join_sentences;
+use ringside::doctor::rings::ClusterDiagnosis;
 use ringside_config::upgrade_loss::UpgradeLoss;
-use ringside_doctor::case::live::{add_found_file, log_file_names};
+use ringside_doctor::case::live::log_file_names;
 use ringside_whatif::cluster::reading::read_manifests_of;
 use ringside_whatif::survives::summary::Summary;
 
+use super::gather::CheckInputs;
 use super::live::LiveCluster;
 use super::report::{Diagnosed, format_all};
 use super::second_look::wait_if_passing;
@@ -29,7 +30,7 @@ const WAIT_INTERVAL: Duration = Duration::from_secs(3);
 /// configurations.
 #[derive(Args)]
 pub(crate) struct CheckCommand {
-    /// Saved responses of /ring (with or without HTTP headers), logs, configurations, folders and archives of these, the output of
+    /// A repository, saved responses of /ring (with or without HTTP headers), logs, configurations, folders and archives of these, the output of
     /// `kubectl cluster-info dump`, addresses such as loki-0:3100, or `-` for standard input
     #[arg(value_name = "FILE|DIR|URL", required_unless_present = "kubernetes")]
     inputs: Vec<String>,
@@ -49,15 +50,6 @@ pub(crate) struct CheckCommand {
     kubernetes: KubernetesArgs,
     #[command(flatten)]
     http: HttpArgs,
-}
-
-/// Everything that was read from the command's inputs.
-#[derive(Default)]
-struct CheckInputs {
-    cluster_inputs: ClusterInputs<'static>,
-    /// Files in folders and archives that are not endpoint responses, logs or configurations.
-    skipped_files: Vec<String>,
-    unusable_inputs: Vec<InputError>,
 }
 
 impl CheckCommand {
@@ -154,37 +146,37 @@ fn diagnose(files: &[&str], mut snapshot: Snapshot) -> Result<Diagnosed, InputEr
     }
     for (name, text) in &snapshot.files {
         if let Err(error) = inputs.cluster_inputs.add_input(name, text.as_bytes()) {
-            inputs.unusable_inputs.push(InputError::unusable(name, error));
+            inputs.unusable.push(InputError::unusable(name, error));
         }
     }
-    for path in files.iter().map(Path::new) {
-        if path.is_dir() {
-            for path in input::list_files(path)? {
-                inputs.add_file(&path, false)?;
-            }
-        } else {
-            inputs.add_file(path, true)?;
-        }
-    }
-    let CheckInputs { cluster_inputs, mut skipped_files, unusable_inputs: mut unusable } = inputs;
-    if cluster_inputs.is_empty() && !unusable.is_empty() {
+    inputs.add_paths(&files.iter().map(Path::new).collect::<Vec<_>>())?;
+    let CheckInputs { cluster_inputs, mut skipped_files, mut unusable, installation, open, note } = inputs;
+    if cluster_inputs.is_empty() && open.is_none() && !unusable.is_empty() {
         return Err(unusable.swap_remove(0));
     }
     let log_names = log_file_names(&cluster_inputs);
     let has_processes = !cluster_inputs.witnesses.is_empty();
     let is_of_files = !has_processes && snapshot.files.is_empty() && snapshot.obstacle.is_none();
-    let sources = if is_of_files { cluster_inputs.config_sources() } else { Vec::new() };
+    let sources = match &installation {
+        Some(installation) if is_of_files => installation.texts(),
+        _ => cluster_inputs.config_sources(),
+    };
+    let manifests = read_manifests_of(&sources);
     let sources: Vec<_> =
         sources.into_iter().map(|(name, text)| (name.to_owned(), text.to_owned())).collect();
-    let manifests = read_manifests_of(&cluster_inputs.config_sources());
     let (mut result, report) = cluster_inputs.diagnose_in_full(input::system_now());
     let has_only_configs = !has_processes && report.log.is_none();
     if let Some(loss) = manifests.as_ref().and_then(UpgradeLoss::of_manifests) {
         result.situation.add_upgrade_loss(&loss, has_only_configs);
     }
+    let mut survival = None;
     if has_only_configs {
         skipped_files.extend(log_names);
-        add_survival(&mut result.situation, &sources);
+        match &open {
+            _ if !is_of_files => {}
+            Some(open) => result.situation.ask_for_files(&open.headline, &open.detail),
+            None => survival = add_survival(&mut result.situation, &sources),
+        }
     }
     if let Some(obstacle) = &snapshot.obstacle {
         result.situation.add_obstacle(&obstacle.headline, &obstacle.step);
@@ -192,38 +184,28 @@ fn diagnose(files: &[&str], mut snapshot: Snapshot) -> Result<Diagnosed, InputEr
     if let Some(verdict) = result.situation.ring_verdict().filter(|_| snapshot.is_from_kubernetes) {
         snapshot.mark_ring(verdict);
     }
-    Ok(Diagnosed { result, report, has_only_configs, has_processes, skipped_files, unusable, snapshot })
+    Ok(Diagnosed {
+        result,
+        report,
+        has_only_configs,
+        has_processes,
+        skipped_files,
+        unusable,
+        snapshot,
+        survival,
+        open,
+        note,
+    })
 }
 
-fn add_survival(diagnosis: &mut ClusterDiagnosis, sources: &[(String, String)]) {
+/// Returns the table's headline.
+fn add_survival(diagnosis: &mut ClusterDiagnosis, sources: &[(String, String)]) -> Option<String> {
     const STEP: &str =
         "To see what each event does, give the same files to `ringside whatif survives -f FILE`";
 
     let files: Vec<_> = sources.iter().map(|(name, text)| (&**name, &**text)).collect();
-    if diagnosis.verdict != Verdict::Act
-        && let Some(Summary { headline, detail, loses_lines, .. }) = Summary::of_files(&files)
-    {
-        diagnosis.add_survival(&headline, &detail, STEP, loses_lines);
-    }
-}
-
-impl CheckInputs {
-    /// Adds a file. `is_explicit` means that it was named on the command line, so it is reported as an error
-    /// if it is unusable. Unusable files from a folder are only skipped.
-    fn add_file(&mut self, path: &Path, is_explicit: bool) -> Result<(), InputError> {
-        let name = input::display_name(path);
-        let add = if is_explicit { ClusterInputs::add_input } else { add_found_file };
-        match add(&mut self.cluster_inputs, &name, input::open(path)?) {
-            Ok(DetectedInput::One(_)) => {}
-            Ok(DetectedInput::Archive { passed_over: skipped_files }) => {
-                self.skipped_files.extend(skipped_files)
-            }
-            Err(error @ UnusableInput::Read(_)) => return Err(InputError::unusable(name, error)),
-            Err(error) if is_explicit || matches!(error, UnusableInput::Archive(_)) => {
-                self.unusable_inputs.push(InputError::unusable(name, error))
-            }
-            Err(_) => self.skipped_files.push(name),
-        }
-        Ok(())
-    }
+    let Summary { headline, detail, loses_lines, question, .. } = Summary::of_files(&files)?;
+    let detail = join_sentences([&*detail, &question.unwrap_or_default()]);
+    diagnosis.add_survival(&headline, &detail, STEP, loses_lines);
+    Some(headline)
 }

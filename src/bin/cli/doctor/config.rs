@@ -1,7 +1,8 @@
 //! `ringside config`: checks Loki configuration files and prints the findings and effective values.
 
+use std::collections::BTreeMap;
 use std::io::{self, IsTerminal as _};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::Args;
 use ringside::base::document::{Document, Style};
@@ -15,22 +16,26 @@ use ringside::doctor::config::{
 use ringside::doctor::finding::Verdict;
 use ringside::doctor::input::kind;
 use ringside::doctor::input::kind::InputKind;
+use ringside_config::finder::{FileQuestion, FileRole, Installation, UsedFile};
 use ringside_config::setup::{SetupFile, examine_setup};
 use ringside_config::upgrade_loss::is_upgrade_loss;
 use ringside_whatif::cluster::reading::read_manifests_of;
+use ringside_whatif::survives::summary::Summary;
 use serde::Serialize;
 use serde_json::Value as Json;
 
 use super::blocks::{add_row, add_scenario, add_title, row_prefix, verdict_style};
 use crate::CommandOutcome;
+use crate::files::walk::Walk;
+use crate::files::{ClusterFiles, OpenFiles, Usage};
 use crate::input::{self, InputError};
 use crate::terminal::{format_table, json_line, print_error};
 
 /// Check a Loki configuration: what is wrong, why, and how to fix it.
 #[derive(Args)]
 pub(crate) struct ConfigCommand {
-    /// Loki's configuration, the output of /config, or values of its Helm chart; `-` reads standard input
-    #[arg(value_name = "FILE", required = true)]
+    /// A folder, Loki's configuration, the output of /config, or values of its Helm chart; `-` reads standard input
+    #[arg(value_name = "FILE|DIR", required = true)]
     paths: Vec<PathBuf>,
     /// Print one JSON object
     #[arg(long)]
@@ -39,6 +44,8 @@ pub(crate) struct ConfigCommand {
     #[arg(long)]
     all: bool,
 }
+
+const USAGE: Usage<'_> = Usage { command: "config", flag: None };
 
 /// The maximum number of rows in the table of values, chosen so that it fits on a screen together with the
 /// findings.
@@ -81,41 +88,59 @@ struct ValueJson<'a> {
 
 impl ConfigCommand {
     pub(crate) fn run(&self) -> Result<(Document, CommandOutcome), InputError> {
+        let mut walk = Walk::default();
+        let mut originals = BTreeMap::new();
+        for path in &self.paths {
+            if path.is_dir() {
+                walk.add_folder(path)?;
+            } else {
+                let (text, bytes) = input::read_with_bytes(path, MAX_BYTES)?;
+                walk.add_named(path, text);
+                originals.insert(input::display_name(path), bytes);
+            }
+        }
+        let found = ClusterFiles::find(walk);
+        let (installation, open) = match (found.choose(USAGE), &found.found.installations[..]) {
+            (Ok(installation), _) => (installation, None),
+            // What starts Loki may have findings of its own.
+            (Err(open), [only @ Installation { question: Some(FileQuestion::Missing { .. }), .. }]) => {
+                (only, Some(open))
+            }
+            (Err(open), _) => return Err(open.into()),
+        };
+
+        let is_alone = installation.files.len() == 1;
         let mut files = Vec::new();
         let mut errors = Vec::new();
         let mut skipped = Vec::new();
-        for path in &self.paths {
-            let (text, bytes) = input::read_with_bytes(path, MAX_BYTES)?;
-            match SetupFile::read(&input::display_name(path), &text) {
+        for UsedFile { path: name, text, role } in &installation.files {
+            match SetupFile::read(name, text) {
                 // Alone, a file that only names its configuration leaves nothing to check.
                 Ok(file)
-                    if self.paths.len() == 1
-                        && file.needs_config()
-                        && let Err(error @ ConfigError::Named { .. }) = config::examine(&text) =>
+                    if is_alone
+                        && (file.needs_config() || file.needs_values())
+                        && let Err(error) = config::examine(text)
+                        && (file.needs_values() || matches!(error, ConfigError::Named { .. })) =>
                 {
-                    return Err(InputError::unusable(input::display_name(path), error));
+                    return Err(open.map_or_else(|| InputError::unusable(name, error), InputError::from));
                 }
-                Ok(file)
-                    if self.paths.len() == 1
-                        && file.needs_values()
-                        && let Err(error) = config::examine(&text) =>
-                {
-                    return Err(InputError::unusable(input::display_name(path), error));
+                Ok(file) => {
+                    files.push(file.decoded_from(originals.get(name).map_or(text.as_bytes(), Vec::as_slice)))
                 }
-                Ok(file) => files.push(file.decoded_from(&bytes)),
-                Err(error) if error.is_harmless() => {
-                    skipped.push(InputError::unusable(input::display_name(path), error))
-                }
+                // Such a file only counts together with the others.
+                Err(ConfigError::Wrapped { .. } | ConfigError::Other { .. } | ConfigError::Named { .. })
+                    if !found.is_named(name) && !matches!(role, FileRole::Config { .. }) && !is_alone => {}
+                Err(_) if !found.is_named(name) && *role == FileRole::Supports => {}
+                Err(error) if error.is_harmless() => skipped.push(InputError::unusable(name, error)),
                 Err(error) => {
-                    let name = input::display_name(path);
                     let is_page = kind::detect(text.as_bytes(), true) == InputKind::Page;
                     // The only input is an endpoint response, so diagnose it as `ringside check` would
                     // instead of failing.
-                    if is_page && self.paths.len() == 1 && !self.json {
-                        return super::report::report_for_page(&name, &text);
+                    if is_page && is_alone && !self.json {
+                        return super::report::report_for_page(name, text);
                     }
                     let error = InputError::unusable(name, error);
-                    errors.push(input::wrong_command_or(path, &text, Ok(InputKind::Config), error));
+                    errors.push(input::wrong_command_or(Path::new(name), text, Ok(InputKind::Config), error));
                 }
             }
         }
@@ -147,7 +172,9 @@ impl ConfigCommand {
                 repeat_advice_for_diffs(&files);
             }
             errors.append(&mut skipped);
-            self.format_report(&files, &cross_file_findings, &errors)
+            let mut document = introduce(installation, open, &found.describe());
+            document.append(self.format_report(&files, &cross_file_findings, &errors));
+            document
         };
         Ok((text, outcome))
     }
@@ -163,7 +190,7 @@ impl ConfigCommand {
             document.paragraph(error.to_string());
             document.blank_line();
         }
-        let mut files = Vec::from_iter(files);
+        let mut files: Vec<_> = files.iter().collect();
         files.sort_by_key(|(_, report)| !report.findings.iter().any(is_upgrade_loss));
         if !cross_file_findings.is_empty() {
             for loss in files.iter().flat_map(|(_, report)| &report.findings).filter(|it| is_upgrade_loss(it))
@@ -225,6 +252,22 @@ impl ConfigCommand {
     }
 }
 
+/// Starts with the table's headline, or with what that needs.
+fn introduce(installation: &Installation, open: Option<OpenFiles>, note: &str) -> Document {
+    let mut document = Document::default();
+    let headline =
+        open.map(|open| open.headline).or_else(|| Some(Summary::of_files(&installation.texts())?.headline));
+    if let Some(headline) = headline {
+        document.heading(headline);
+        document.blank_line();
+    }
+    if !note.is_empty() {
+        document.paragraph(note);
+        document.blank_line();
+    }
+    document
+}
+
 /// Checks one configuration. Other commands call this when the user passes them one by mistake.
 pub(crate) fn report_for_config(name: &str, text: &str) -> Result<(Document, CommandOutcome), InputError> {
     let file = SetupFile::read(name, text).map_err(|error| InputError::unusable(name, error))?;
@@ -266,7 +309,7 @@ fn add_findings(document: &mut Document, subject: &str, name: &str, findings: &[
     document.styled([], [Style::Strong.span(format!("{subject}: ")), counts]);
 
     // Deploying any of the fixes is an upgrade.
-    let mut findings = Vec::from_iter(findings);
+    let mut findings: Vec<_> = findings.iter().collect();
     findings.sort_by_key(|finding| !is_upgrade_loss(finding));
     for finding in findings {
         add_finding(document, name, finding);

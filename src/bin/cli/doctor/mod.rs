@@ -4,6 +4,7 @@ mod blocks;
 pub(crate) mod check;
 pub(crate) mod config;
 pub(crate) mod decode;
+mod gather;
 mod live;
 pub(crate) mod owner;
 mod report;

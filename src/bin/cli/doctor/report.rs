@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 
 use super::blocks::{add_advice, add_scenario, join_reports, verdict_style};
 use crate::CommandOutcome;
+use crate::files::OpenFiles;
 use crate::input::{self, InputError};
 use crate::remote::Snapshot;
 use crate::terminal::check_list::{CheckLine, CheckStatus, format_check_list};
@@ -27,6 +28,11 @@ pub(crate) struct Diagnosed {
     pub(crate) unusable: Vec<InputError>,
     /// Empty unless a running cluster was read.
     pub(crate) snapshot: Snapshot,
+    /// The table's headline, if there are only files.
+    pub(crate) survival: Option<String>,
+    pub(crate) open: Option<OpenFiles>,
+    /// Says which files were used.
+    pub(crate) note: String,
 }
 
 /// Formats the diagnosis of each Loki. In JSON, the most urgent one holds the others.
@@ -67,6 +73,12 @@ impl Diagnosed {
         output["compared"] = self.result.together.iter().map(contradiction_json).collect();
         let config_findings = self.report.configs.iter().flat_map(|config| &config.examined.findings);
         output["configuration"] = config_findings.map(contradiction_json).collect();
+        if let Some(headline) = &self.survival {
+            output["survival"] = json!(headline);
+        }
+        if let Some(open) = &self.open {
+            output["commands"] = open.commands.iter().map(|(_, command)| command.as_str()).collect();
+        }
         if !self.snapshot.checks.is_empty() {
             output["checks"] = json!(self.snapshot.checks);
             output["missing_role"] = json!(self.snapshot.missing_role);
@@ -79,14 +91,24 @@ impl Diagnosed {
     }
 
     fn to_document(&self) -> Document {
-        let Self { result, report, has_only_configs, has_processes, skipped_files, unusable, snapshot } =
-            self;
+        let Self {
+            result, report, has_only_configs, has_processes, skipped_files, unusable, snapshot, ..
+        } = self;
         let mut document = Document::default();
         if snapshot.is_from_kubernetes {
             document.append(format_check_list(&snapshot.checks));
             document.blank_line();
         }
+        if let Some(headline) = &self.survival
+            && *headline != result.situation.headline
+        {
+            document.heading(headline);
+            document.blank_line();
+        }
         document.append(format_diagnosis(&result.situation));
+        if !self.note.is_empty() {
+            document.paragraph(&self.note);
+        }
         add_contradictions(&mut document, result);
         // With the state of processes at hand, the diagnosis has chosen what matters now.
         if !has_processes {
@@ -103,6 +125,15 @@ impl Diagnosed {
         }
         for error in unusable {
             document.item("Not used: ", error.to_string());
+        }
+        if let Some(open) = &self.open
+            && !open.commands.is_empty()
+        {
+            if !has_only_configs {
+                document.blank_line();
+                document.paragraph(open.to_string());
+            }
+            open.add_commands_to(&mut document);
         }
         if let Some(manifest) = &snapshot.missing_role {
             document.blank_line();

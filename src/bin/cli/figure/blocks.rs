@@ -3,7 +3,6 @@
 use std::path::{Path, PathBuf};
 
 use ringside::base::go::strconv;
-use ringside::doctor::config::MAX_BYTES;
 use ringside::draw::palette;
 use ringside::draw::svg::{self, SvgColours};
 use ringside::simulator::share::MAX_FILE_BYTES;
@@ -11,10 +10,11 @@ use ringside::whatif::WhatIfQuery;
 use ringside_draw::adaptive_svg::render_adaptive_svg;
 use ringside_figure::block::{BlockError, FigureBlock, described, scenario_from_ring_page};
 use ringside_simulator::share::outage_picture::Picture;
-use ringside_whatif::cluster::reading::ClusterReading;
 use ringside_whatif::survives::report::SurvivalReport;
 
+use crate::files::{ClusterFiles, Usage};
 use crate::input::{self, InputError};
+use crate::terminal::print_notice;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Colours {
@@ -45,10 +45,13 @@ pub(super) fn read_named_file(page: &Path, block: &FigureBlock) -> Result<Option
 }
 
 pub(super) fn block_of_values(paths: &[PathBuf], view: &str) -> Result<String, InputError> {
-    let read = |path: &PathBuf| Ok((input::display_name(path), input::read(path, MAX_BYTES)?));
-    let files = paths.iter().map(read).collect::<Result<Vec<_>, InputError>>()?;
-    let files: Vec<_> = files.iter().map(|(name, text)| (&**name, &**text)).collect();
-    let reading = ClusterReading::of_files(&files).map_err(InputError::scenario)?;
+    let files = ClusterFiles::read(paths)?;
+    let reading = files.read_cluster(Usage { command: "figure", flag: Some("-f") })?;
+    // Standard output is the picture.
+    let note = files.describe();
+    if !note.is_empty() {
+        print_notice(&note);
+    }
     if let Some(finding) = reading.finding() {
         return Err(InputError::scenario(format!("{} {}", finding.what, finding.explanation)));
     }

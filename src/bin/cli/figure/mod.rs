@@ -36,8 +36,8 @@ pub(crate) struct FigureCommand {
     /// --out or --check, any number of pages.
     #[arg(required_unless_present = "values")]
     scenario: Vec<String>,
-    /// Draw the pods of the cluster in these Helm values or manifests; repeatable, and later files win.
-    #[arg(short = 'f', long = "values", value_name = "FILE", conflicts_with_all = ["scenario", "out", "check"])]
+    /// Draw the pods of the cluster in this folder or these files; repeatable, and later files win.
+    #[arg(short = 'f', long = "values", value_name = "FILE|DIR", conflicts_with_all = ["scenario", "out", "check"])]
     values: Vec<PathBuf>,
     /// With -f, print the block instead of its picture.
     #[arg(long, conflicts_with = "scenario")]

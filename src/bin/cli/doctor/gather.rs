@@ -1,0 +1,184 @@
+//! Gathers the inputs of `check` from files and folders. In a project, only Loki's own files and output are evidence.
+
+use std::io::Read;
+use std::path::{Path, PathBuf};
+
+use ringside::doctor::case::{ClusterInputs, DetectedInput, UnusableInput};
+use ringside::doctor::input::archive;
+use ringside::doctor::input::kind::{self, DETECTION_BYTES, InputKind};
+use ringside_config::finder::{FileQuestion, FileRole, Installation, Origin, is_candidate, is_sample};
+use ringside_doctor::case::live::add_found_file;
+use ringside_doctor::input::saved::{SNIFF_BYTES, is_document_or_code, is_output_of_loki, may_be_output};
+
+use crate::files::walk::{Walk, to_name};
+use crate::files::{ClusterFiles, OpenFiles, Usage};
+use crate::input::{self, InputError, MAX_DEPTH};
+
+const USAGE: Usage<'_> = Usage { command: "check", flag: None };
+
+#[derive(Default)]
+pub(super) struct CheckInputs {
+    pub(super) cluster_inputs: ClusterInputs<'static>,
+    /// Files in folders and archives that are not endpoint responses, logs or configurations.
+    pub(super) skipped_files: Vec<String>,
+    pub(super) unusable: Vec<InputError>,
+    /// `None` unless the files describe one Loki completely.
+    pub(super) installation: Option<Installation>,
+    pub(super) open: Option<OpenFiles>,
+    /// Says which files were used.
+    pub(super) note: String,
+}
+
+fn read_start(reader: &mut dyn Read, path: &Path, length: usize) -> Result<Vec<u8>, InputError> {
+    let mut bytes = Vec::new();
+    reader.take(length as u64).read_to_end(&mut bytes).map_err(|error| InputError::in_file(path, error))?;
+    Ok(bytes)
+}
+
+fn is_config(bytes: &[u8]) -> bool {
+    kind::detect(bytes, true) == InputKind::Config
+}
+
+impl CheckInputs {
+    pub(super) fn add_paths(&mut self, paths: &[&Path]) -> Result<(), InputError> {
+        let mut walk = Walk::default();
+        let mut folders = Vec::new();
+        let mut named = Vec::new();
+        for &path in paths {
+            if path.is_dir() {
+                walk.add_folder(path)?;
+                folders.push(path);
+                continue;
+            }
+            let name = input::display_name(path);
+            let mut reader = input::open(path)?;
+            let start = read_start(&mut reader, path, DETECTION_BYTES)?;
+            let is_plain = start.len() < DETECTION_BYTES && !archive::is_archive(&start);
+            if is_plain && (is_config(&start) || is_candidate(&name) && !may_be_output(&name)) {
+                walk.add_named(
+                    path,
+                    String::from_utf8_lossy(&archive::decode_text(&start, DETECTION_BYTES)).into_owned(),
+                );
+                named.push((name, start));
+            } else {
+                self.add(name, start.chain(reader), Origin::Named)?;
+            }
+        }
+
+        let files = ClusterFiles::find(walk);
+        let mut has_project = false;
+        for folder in &folders {
+            has_project |= self.add_folder(folder, &files)? == Folder::Project;
+        }
+        if has_project || folders.is_empty() && !named.is_empty() {
+            return self.add_setup(&files, named);
+        }
+        named.into_iter().try_for_each(|(name, bytes)| self.add(name, &*bytes, Origin::Named))
+    }
+
+    /// Adds all but the files that set up a project's Loki.
+    fn add_folder(&mut self, folder: &Path, files: &ClusterFiles) -> Result<Folder, InputError> {
+        let installations = &files.found.installations;
+        let outputs = find_outputs(folder, &files.walk.paths);
+        let mut own_files =
+            installations.iter().flat_map(|it| &it.files).filter(|file| !files.is_named(&file.path));
+        let has_setup = own_files.clone().next().is_some();
+        let is_repository = folder.join(".git").exists();
+        let is_deployed = is_repository || own_files.any(|file| file.role == FileRole::Runs);
+        let kind =
+            if is_deployed || has_setup && outputs.is_empty() { Folder::Project } else { Folder::Saved };
+
+        let mut paths = if kind == Folder::Saved { input::list_files(folder)? } else { outputs };
+        if kind == Folder::Project && !is_repository {
+            // What was saved with a ring, or beside a lone configuration, is about the same incident.
+            let mut places: Vec<_> =
+                paths.iter().filter_map(|path| Some(path.parent()?.to_owned())).collect();
+            places.extend((!is_deployed).then(|| folder.to_owned()));
+            places.sort();
+            let is_beside =
+                |path: &Path| places.binary_search_by(|place| Some(&**place).cmp(&path.parent())).is_ok();
+            paths = files
+                .walk
+                .paths
+                .iter()
+                .filter(|path| is_beside(path) && may_be_output(&to_name(path)))
+                .cloned()
+                .collect();
+            paths.retain(|path| !installations.iter().any(|it| it.has(&to_name(path))));
+        }
+
+        for path in paths {
+            let name = input::display_name(&path);
+            if is_document_or_code(&name) {
+                self.skipped_files.push(name);
+            } else {
+                self.add(name, input::open(&path)?, Origin::Folder)?;
+            }
+        }
+        Ok(kind)
+    }
+
+    /// `named` has the names and the bytes of the user's own choice.
+    fn add_setup(&mut self, files: &ClusterFiles, named: Vec<(String, Vec<u8>)>) -> Result<(), InputError> {
+        match files.choose(USAGE) {
+            Ok(installation) => {
+                self.installation = Some(installation.clone());
+                self.note = files.describe();
+            }
+            Err(open) => self.open = Some(open),
+        }
+        let [installation] = &files.found.installations[..] else { return Ok(()) };
+        // Unmerged files describe a cluster that doesn't exist.
+        if matches!(installation.question, Some(FileQuestion::Merge { .. } | FileQuestion::Render { .. })) {
+            return Ok(());
+        }
+
+        for (name, bytes) in named {
+            let is_script =
+                installation.files.iter().any(|file| file.path == name && file.role == FileRole::Runs);
+            if !is_script || is_config(&bytes) {
+                self.add(name, &*bytes, Origin::Named)?;
+            }
+        }
+        for file in installation.files.iter().filter(|file| !files.is_named(&file.path)) {
+            if matches!(file.role, FileRole::Config { .. }) || is_config(file.text.as_bytes()) {
+                self.add(file.path.clone(), file.text.as_bytes(), Origin::Folder)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// An unusable file is reported if the user named it. One from a folder is only skipped.
+    fn add(&mut self, name: String, content: impl Read, origin: Origin) -> Result<(), InputError> {
+        let add = if origin == Origin::Named { ClusterInputs::add_input } else { add_found_file };
+        match add(&mut self.cluster_inputs, &name, content) {
+            Ok(DetectedInput::One(_)) => {}
+            Ok(DetectedInput::Archive { passed_over }) => self.skipped_files.extend(passed_over),
+            Err(error @ UnusableInput::Read(_)) => return Err(InputError::unusable(name, error)),
+            Err(error) if origin == Origin::Named || matches!(error, UnusableInput::Archive(_)) => {
+                self.unusable.push(InputError::unusable(name, error));
+            }
+            Err(_) => self.skipped_files.push(name),
+        }
+        Ok(())
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Folder {
+    Project,
+    /// It holds what was saved from a running cluster.
+    Saved,
+}
+
+fn find_outputs(folder: &Path, paths: &[PathBuf]) -> Vec<PathBuf> {
+    let is_output = |path: &Path| {
+        let name = to_name(path.strip_prefix(folder).ok()?);
+        if name.matches('/').count() >= MAX_DEPTH || !may_be_output(&name) || is_sample(&name) {
+            return None;
+        }
+        let start = read_start(&mut std::fs::File::open(path).ok()?, path, SNIFF_BYTES).ok()?;
+        Some(is_output_of_loki(&name, &start))
+    };
+    paths.iter().filter(|path| is_output(path) == Some(true)).cloned().collect()
+}

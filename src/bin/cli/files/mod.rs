@@ -1,0 +1,193 @@
+//! Turns the files and folders of a command line into the files of one Loki, or into a question.
+
+pub(crate) mod walk;
+
+use std::path::{Path, PathBuf};
+
+use ringside::base::document::Document;
+use ringside::base::text::{format_list, format_short_list, join_sentences, plural};
+use ringside::doctor::config::MAX_BYTES;
+use ringside_cluster::command::quote;
+use ringside_config::finder::{self, FileQuestion, FileRole, Found, Installation, MAX_INSTALLATIONS, Origin};
+use ringside_whatif::cluster::reading::ClusterReading;
+
+use self::walk::Walk;
+use crate::input::{self, InputError};
+use crate::terminal::print_notice;
+
+const MAX_LISTED: usize = 5;
+
+/// How to give files to the command that is running.
+#[derive(Clone, Copy)]
+pub(crate) struct Usage<'a> {
+    pub(crate) command: &'a str,
+    /// It comes before each file.
+    pub(crate) flag: Option<&'a str>,
+}
+
+/// What the user has to settle first.
+#[derive(Debug, thiserror::Error)]
+#[error("{headline} {detail}")]
+pub(crate) struct OpenFiles {
+    pub(crate) headline: String,
+    pub(crate) detail: String,
+    /// Each with its label, which may be empty.
+    pub(crate) commands: Vec<(String, String)>,
+}
+
+pub(crate) struct ClusterFiles {
+    pub(crate) found: Found,
+    pub(crate) walk: Walk,
+    named: Vec<String>,
+}
+
+impl Usage<'_> {
+    fn with<'p>(self, paths: impl Iterator<Item = &'p str>) -> String {
+        let mut words = vec![format!("ringside {}", self.command)];
+        for path in paths {
+            words.extend(self.flag.map(str::to_owned));
+            let is_like_flag = path.starts_with('-') && path != "-";
+            words.push(quote(&if is_like_flag { format!("./{path}") } else { path.to_owned() }).to_string());
+        }
+        words.join(" ")
+    }
+}
+
+impl OpenFiles {
+    pub(crate) fn print_commands(&self) {
+        for (label, command) in &self.commands {
+            print_notice("");
+            if !label.is_empty() {
+                print_notice(label);
+            }
+            print_notice(&format!("  {command}"));
+        }
+    }
+
+    pub(crate) fn add_commands_to(&self, document: &mut Document) {
+        for (label, command) in &self.commands {
+            document.blank_line();
+            if !label.is_empty() {
+                document.heading(label);
+            }
+            document.command(2, command);
+        }
+    }
+}
+
+impl ClusterFiles {
+    pub(crate) fn read(paths: &[PathBuf]) -> Result<Self, InputError> {
+        let mut walk = Walk::default();
+        for path in paths {
+            if path.is_dir() {
+                walk.add_folder(path)?;
+            } else {
+                walk.add_named(path, input::read(path, MAX_BYTES)?);
+            }
+        }
+        Ok(Self::find(walk))
+    }
+
+    pub(crate) fn find(mut walk: Walk) -> Self {
+        let sources = std::mem::take(&mut walk.sources);
+        let named = sources
+            .iter()
+            .filter(|file| file.origin == Origin::Named)
+            .map(|file| file.path.clone())
+            .collect();
+        Self { found: finder::find_with(sources, &|path| walk.load(path)), walk, named }
+    }
+
+    pub(crate) fn is_named(&self, path: &str) -> bool {
+        self.named.iter().any(|name| name == path)
+    }
+
+    /// The only installation, if its files are complete.
+    pub(crate) fn choose(&self, usage: Usage<'_>) -> Result<&Installation, OpenFiles> {
+        match &self.found.installations[..] {
+            [] => Err(OpenFiles {
+                headline: "No file here sets up Loki.".to_owned(),
+                detail: join_sentences([
+                    "Ringside looks for Compose files, manifests, Helm values and Loki’s configuration. If yours are \
+                     generated, give the result.",
+                    &self.describe_others(),
+                ]),
+                commands: Vec::new(),
+            }),
+            [only] => match &only.question {
+                None => Ok(only),
+                Some(question) => Err(OpenFiles {
+                    headline: question.headline(),
+                    detail: join_sentences([&*question.detail(), &self.describe_others()]),
+                    commands: vec![(String::new(), command_for(only, usage))],
+                }),
+            },
+            all => {
+                let bound = if all.len() < MAX_INSTALLATIONS { "" } else { "at least " };
+                Err(OpenFiles {
+                    headline: "Which Loki do you mean?".to_owned(),
+                    detail: format!("These files describe {bound}{} installations.", all.len()),
+                    commands: all.iter().map(|it| (label(it), command_for(it, usage))).collect(),
+                })
+            }
+        }
+    }
+
+    pub(crate) fn read_cluster(&self, usage: Usage<'_>) -> Result<ClusterReading, InputError> {
+        ClusterReading::of_files(&self.choose(usage)?.texts()).map_err(InputError::scenario)
+    }
+
+    /// Which files were used. Empty if the user named them all.
+    pub(crate) fn describe(&self) -> String {
+        let [installation] = &self.found.installations[..] else { return String::new() };
+        if installation.files.iter().all(|file| self.is_named(&file.path)) {
+            return String::new();
+        }
+
+        let used = installation.files.iter().map(|file| match &file.role {
+            FileRole::Supports => file.path.clone(),
+            role => format!("{} ({role})", file.path),
+        });
+        let used = format!("Used: {}.", format_list(&used.collect::<Vec<_>>()));
+        let skipped =
+            match self.walk.paths.len().saturating_sub(installation.files.len() + self.found.unused.len()) {
+                0 => String::new(),
+                count => format!("Skipped {}.", plural(count as u64, "other file")),
+            };
+        join_sentences([&*used, &self.describe_others(), &skipped])
+    }
+
+    fn describe_others(&self) -> String {
+        let list = |label: &str, names: &[String]| match names {
+            [] => String::new(),
+            names => format!("{label}: {}.", format_short_list(names, MAX_LISTED)),
+        };
+        join_sentences([
+            &*list("Also about Loki, but not used", &self.found.unused),
+            &list("Not read", &self.walk.unread),
+        ])
+    }
+}
+
+fn label(installation: &Installation) -> String {
+    match &installation.question {
+        Some(question @ FileQuestion::Missing { .. }) => {
+            format!("{} (it needs {})", installation.name, question.path())
+        }
+        _ => installation.name.clone(),
+    }
+}
+
+fn command_for(installation: &Installation, usage: Usage<'_>) -> String {
+    let stdin = input::display_name(Path::new("-"));
+    let paths = installation.files.iter().map(|file| if file.path == stdin { "-" } else { &file.path });
+    let Some(question) = &installation.question else { return usage.with(paths) };
+    let Some(producer) = question.command() else { return usage.with(paths.chain(["FILE"])) };
+
+    // An override may mount another configuration, so the output decides which is read.
+    let consumer = usage.with(["-"].into_iter());
+    match question.path().rsplit_once('/') {
+        Some((folder, _)) => format!("(cd -- {} && {producer} | {consumer})", quote(folder)),
+        None => format!("{producer} | {consumer}"),
+    }
+}

@@ -1,0 +1,117 @@
+//! Reads folders, and the files that other files name. It only opens regular files, and stays in the repository.
+
+use std::fs;
+use std::io::{self, Read as _};
+use std::path::{MAIN_SEPARATOR, Path, PathBuf};
+
+use ringside::doctor::input::archive;
+use ringside_config::finder::{
+    MAX_ENTRIES, MAX_FILE_BYTES, MAX_TOTAL_BYTES, Origin, SKIPPED_FOLDERS, SourceFile, is_candidate,
+};
+use walkdir::{DirEntry, WalkDir};
+
+use crate::input::InputError;
+
+#[derive(Default)]
+pub(crate) struct Walk {
+    pub(crate) sources: Vec<SourceFile>,
+    /// Every regular file that was seen.
+    pub(crate) paths: Vec<PathBuf>,
+    /// Each with its reason.
+    pub(crate) unread: Vec<String>,
+    boundaries: Vec<PathBuf>,
+    byte_count: usize,
+}
+
+pub(crate) fn to_name(path: &Path) -> String {
+    path.strip_prefix(".").unwrap_or(path).to_string_lossy().replace(MAIN_SEPARATOR, "/")
+}
+
+fn is_skipped(entry: &DirEntry) -> bool {
+    entry.depth() > 0
+        && entry.file_type().is_dir()
+        && SKIPPED_FOLDERS.iter().any(|name| entry.file_name() == *name)
+}
+
+impl Walk {
+    /// Lets names lead to this folder's repository or, without one, to the folder itself.
+    fn allow(&mut self, folder: &Path) {
+        let Ok(folder) = Path::new(".").join(folder).canonicalize() else { return };
+        let repository = folder.ancestors().find(|folder| folder.join(".git").exists());
+        self.boundaries.push(repository.unwrap_or(&folder).to_owned());
+    }
+
+    fn is_allowed(&self, path: &Path) -> bool {
+        path.canonicalize()
+            .is_ok_and(|path| self.boundaries.iter().any(|it| path.starts_with(it)) && path.is_file())
+    }
+
+    pub(crate) fn add_named(&mut self, path: &Path, text: String) {
+        self.allow(path.parent().unwrap_or(path));
+        self.sources.push(SourceFile {
+            path: crate::input::display_name(path).replace(MAIN_SEPARATOR, "/"),
+            text,
+            origin: Origin::Named,
+        });
+    }
+
+    pub(crate) fn add_folder(&mut self, folder: &Path) -> Result<(), InputError> {
+        self.allow(folder);
+        let mut buffer = Vec::new();
+        let entries = WalkDir::new(folder).sort_by(|a, b| a.path().as_os_str().cmp(b.path().as_os_str()));
+        for (count, entry) in entries.into_iter().filter_entry(|entry| !is_skipped(entry)).enumerate() {
+            if count > MAX_ENTRIES || self.byte_count > MAX_TOTAL_BYTES {
+                let limits =
+                    format!("{MAX_ENTRIES} files, or {} MiB of YAML and scripts", MAX_TOTAL_BYTES >> 20);
+                return Err(InputError::in_file(
+                    folder,
+                    format!("it has more than {limits}: give the folder with Loki’s files"),
+                ));
+            }
+            match entry {
+                Ok(entry) if entry.file_type().is_dir() => {}
+                Ok(entry) => self.add_entry(entry, &mut buffer),
+                Err(error) if error.depth() == 0 => return Err(InputError::scenario(error)),
+                Err(error) => {
+                    let name = to_name(error.path().unwrap_or(folder));
+                    self.unread.push(format!("{name} ({})", io::Error::from(error).kind()));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn add_entry(&mut self, entry: DirEntry, buffer: &mut Vec<u8>) {
+        let is_regular = entry.file_type().is_file();
+        if is_candidate(&entry.file_name().to_string_lossy()) {
+            let path = to_name(entry.path());
+            if !is_regular && !self.is_allowed(entry.path()) {
+                return self.unread.push(format!("{path} (not a regular file of this folder)"));
+            }
+            match read_text(entry.path(), buffer) {
+                Ok(text) => {
+                    self.byte_count += text.len();
+                    self.sources.push(SourceFile { path, text, origin: Origin::Folder });
+                }
+                Err(error) => self.unread.push(format!("{path} ({error})")),
+            }
+        }
+        if is_regular {
+            self.paths.push(entry.into_path());
+        }
+    }
+
+    pub(super) fn load(&self, name: &str) -> Option<String> {
+        let path = Path::new(name);
+        if self.is_allowed(path) { read_text(path, &mut Vec::new()).ok() } else { None }
+    }
+}
+
+fn read_text(path: &Path, buffer: &mut Vec<u8>) -> io::Result<String> {
+    buffer.clear();
+    fs::File::open(path)?.take(MAX_FILE_BYTES as u64 + 1).read_to_end(buffer)?;
+    if buffer.len() > MAX_FILE_BYTES {
+        return Err(io::Error::other(format!("more than {} MiB", MAX_FILE_BYTES >> 20)));
+    }
+    Ok(String::from_utf8_lossy(&archive::decode_text(buffer, MAX_FILE_BYTES)).into_owned())
+}
