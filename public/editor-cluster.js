@@ -1,13 +1,12 @@
 // "Use my cluster" on the Embed page. What if's worker reads the files, and asks what they leave open.
 
 import { messageOf, one } from "./dom.js";
-import { readFile } from "./read-file.js";
+import { acceptFiles, advance, BLANK_STATE, TABLE } from "./file-box.js";
+import { isFromFiles, load, loadTab } from "./tab-files.js";
 import { ask, lazyWorker } from "./workers.js";
 
+/** @typedef {import("./page-state.js").Edit} Edit */
 /** @typedef {{markdown: string, headline: string, facts: string, rows: string[][]}} Table */
-
-// What if and Simulate keep the tab's cluster there (page-state.js).
-const CLUSTER_KEY = "ringside-cluster";
 
 const whatIf = lazyWorker();
 
@@ -31,30 +30,21 @@ export const computeTable = async (settings, isOutdated, files) => {
   return { table: step.table, question };
 };
 
-const carriedCluster = () => {
-  try {
-    return sessionStorage.getItem(CLUSTER_KEY) ?? "";
-  } catch {
-    return "";
-  }
-};
+const podNames = () => (isFromFiles() && loadTab()?.names) || undefined;
 
 /**
  * @param {{clusterLines(settings: string, names?: string): string}} program
  * @param {(lines: string) => void} useCluster
+ * @returns {string} The lines of the cluster in the tab's files, if it has any.
  */
 export const offerOwnCluster = (program, useCluster) => {
   const toggle = one(document, "#use-mine", HTMLButtonElement);
   const form = one(document, "#mine", HTMLElement);
   const values = one(form, "#values", HTMLTextAreaElement);
-  const picker = one(form, "[type=file]", HTMLInputElement);
   const refusal = one(form, ".error", HTMLElement);
   const note = one(document, "#read", HTMLElement);
   const question = one(document, "#ask", HTMLElement);
-  const blank = { name: "survives", settings: "", cluster: "", isExample: true };
-  let state = blank;
-  /** @type {string | undefined} */
-  let names;
+  let state = BLANK_STATE;
 
   /** @param {boolean} isOpen */
   const show = (isOpen) => {
@@ -63,21 +53,22 @@ export const offerOwnCluster = (program, useCluster) => {
     (isOpen ? values : toggle).focus();
   };
 
-  /** @param {{name: string, value: string} | {files: object[]} | {open: string}} edit */
-  const apply = async (edit) => {
-    const isAnswer = "name" in edit;
+  /** @param {Edit | Promise<Edit>} pending */
+  const apply = async (pending) => {
     refusal.textContent = question.textContent = "";
     note.textContent = "Reading…";
     try {
-      const from = isAnswer ? state : { ...blank, cluster: "open" in edit ? carriedCluster() : "" };
-      const next = await ask(await whatIf(), { state: from, edits: [edit] });
+      const edit = await pending;
+      const next = await advance("name" in edit ? state : BLANK_STATE, [edit]);
       if (next.unreadable) throw new Error(next.unreadable);
+      // The table's page asks about files. The block is in the address, so Back leads to it.
+      if ("change" in edit && loadTab()?.isAsking) return location.assign(TABLE);
+      values.value = "";
       if (next.finding) throw new Error(`${next.finding.what} ${next.finding.explanation}`);
       state = next;
-      if (!isAnswer) names = next.names ?? undefined;
-      useCluster(program.clusterLines(state.settings, names));
+      useCluster(program.clusterLines(state.settings, podNames()));
       show(false);
-      note.textContent = next.note;
+      note.textContent = next.note ?? "";
 
       const result = await computeTable(state.settings, () => state !== next, next.files);
       // The worker has escaped all text in it.
@@ -89,31 +80,20 @@ export const offerOwnCluster = (program, useCluster) => {
     }
   };
 
-  const read = async () => {
-    const chosen = await Promise.all([...(picker.files ?? [])].map(readFile));
-    picker.value = "";
-    await apply({ files: chosen.length ? chosen : [{ text: values.value }] });
-  };
-
-  if (new URLSearchParams(carriedCluster()).get("from") === "what-if") {
-    const lines = program.clusterLines(carriedCluster()).split("\n").slice(0, 4);
+  if (new URLSearchParams(load("cluster")).get("from") === "what-if") {
+    const lines = program.clusterLines(load("cluster")).split("\n").slice(0, 4);
     one(form, "#carried small", HTMLElement).textContent = lines.join(" · ");
     one(form, "#carried", HTMLElement).hidden = false;
   }
   toggle.disabled = false;
   toggle.addEventListener("click", () => show(toggle.ariaExpanded !== "true"));
-  values.addEventListener("input", (event) => event instanceof InputEvent && event.inputType === "insertFromPaste" && read());
-  picker.addEventListener("change", read);
-  form.addEventListener("click", ({ target }) => {
-    if (!(target instanceof HTMLButtonElement)) return;
-    if (target.value === "read") read();
-    else if (target.value === "choose") picker.click();
-    else apply({ open: "" });
-  });
+  acceptFiles(form, (addition) => apply(Promise.resolve(addition).then((files) => ({ change: { ...files, startsOver: true } }))));
+  one(form, "[value=carried]", HTMLElement).addEventListener("click", () => apply({ open: "" }));
   question.addEventListener("click", ({ target }) => {
     if (target instanceof HTMLButtonElement) apply({ name: target.name, value: question.querySelector("input")?.value ?? target.value });
   });
   question.addEventListener("keydown", ({ target, key }) => {
     if (target instanceof HTMLInputElement && key === "Enter") question.querySelector("button")?.click();
   });
+  return isFromFiles() && !loadTab()?.finding ? program.clusterLines(load("cluster"), podNames()) : "";
 };

@@ -168,5 +168,5 @@ for (const link of templates) {
 }
 element("panes").addEventListener("click", ({ target }) => target instanceof HTMLButtonElement && showPane(target.value));
 addEventListener("hashchange", openAddress);
-offerOwnCluster(program, useCluster);
+cluster = offerOwnCluster(program, useCluster);
 openAddress();

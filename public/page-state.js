@@ -3,8 +3,8 @@
 
 import { isEmbedded, preload, revealSettings } from "./answer-page.js";
 import { create, messageOf, one } from "./dom.js";
-import { readFile } from "./read-file.js";
-import { ask, lazyWorker } from "./workers.js";
+import { advance, startReader } from "./file-box.js";
+import { load, loadTab, store } from "./tab-files.js";
 
 /**
  * @typedef {object} State
@@ -14,32 +14,18 @@ import { ask, lazyWorker } from "./workers.js";
  * @property {string} [comparison] The settings with which Compare starts from here.
  * @property {boolean} isExample
  * @property {unknown} [ring]
- * @property {unknown} [finding] The words of a finding that stops Loki.
+ * @property {{what: string, explanation: string} | null} [finding] The words of a finding that stops Loki.
  * @property {unknown} [outline] What the steps need of the last files, without their secrets.
  * @property {unknown} [files] The same, if this cluster comes from them.
  * @property {string} [carried] Where the settings came from.
  * @property {string | null} [ask] The HTML of an open question, unless the answer brings that.
  * @property {Record<string, string>} [strip] The HTML of the facts, by ID.
- * @property {string | null} [maskedValues] The values that the last edit has read, without names and secrets.
- * @property {string | null} [givenChart] The chart that the last edit has named for them.
+ * @property {"example" | "files" | "link" | "simulate"} [whose] Where the cluster is from.
+ * @property {string} [note] What was read from the files.
  * @property {string} [ignored] What the link has and the question doesn't.
  * @property {string | null} [unreadable] Why the files of the last edit couldn't be read.
  */
-/** @typedef {{open: string} | {name: string, value: string} | {undo: true} | {files: {name?: string, text: string}[], side: string}} Edit */
-
-// Simulate has the same entry (crates/browser/src/handover.rs). Without storage, and in an iframe, each page has its own numbers.
-const CLUSTER_KEY = "ringside-cluster";
-// Before you merge starts from it (upgrade.js).
-const VALUES_KEY = "ringside-values";
-const OUTLINE_KEY = "ringside-outline";
-/** @param {(storage: Storage) => string | null | void} use */
-const withStorage = (use) => {
-  try {
-    return (!isEmbedded && use(sessionStorage)) || "";
-  } catch {
-    return "";
-  }
-};
+/** @typedef {{open: string} | {name: string, value: string} | {undo: true} | {change: import("./file-box.js").Change}} Edit */
 
 /** @param {string} id */
 const element = (id) => one(document, `#${id}`, HTMLElement);
@@ -55,8 +41,8 @@ export const revealAnswer = () => {
   delete root.dataset.awaits;
 };
 
-/** @type {Map<string, string>} */
-const parts = new Map();
+/** @type {WeakMap<Element, string>} */
+const parts = new WeakMap();
 /**
  * Gives an element new content. If that takes the focused element away, the focus goes to the answer.
  * @param {string} id
@@ -65,9 +51,9 @@ const parts = new Map();
  */
 export const setPart = (id, content) => {
   const part = document.getElementById(id);
-  if (!part || (parts.get(id) ?? part.innerHTML) === content) return false;
+  if (!part || (parts.get(part) ?? part.innerHTML) === content) return false;
   const hasFocus = part !== document.activeElement && part.contains(document.activeElement);
-  parts.set(id, content);
+  parts.set(part, content);
   part.innerHTML = content;
   if (hasFocus) (document.querySelector("#headline[tabindex]") instanceof HTMLElement ? element("headline") : main).focus({ preventScroll: true });
   return true;
@@ -116,8 +102,18 @@ export const settings = () => Object.fromEntries(new URLSearchParams(state.setti
 link.forEach((value, name) => value && fill(name, value));
 let shown = readForm();
 
-/** It never simulates, so an edit doesn't wait for a run. */
-const start = lazyWorker();
+/** Whether a question about the tab's files takes the place of the answer. */
+let isAsking = false;
+/** The tab's files, if the page is about them. */
+export const ownFiles = () => (isAsking || state.whose === "files" ? loadTab() : null);
+
+const showQuestion = () => {
+  history.replaceState(null, "", location.pathname);
+  document.querySelector("#compare")?.setAttribute("href", "compare.html");
+  main.ariaBusy = null;
+  main.dispatchEvent(new Event("state"));
+  revealAnswer();
+};
 
 /** @param {boolean} isOpening */
 const show = (isOpening) => {
@@ -133,6 +129,7 @@ const show = (isOpening) => {
   element("carried").textContent = state.carried ?? "";
   element("refused").textContent = state.ignored ?? "";
   for (const [id, content] of Object.entries({ ...state.strip, ask: state.ask })) if (typeof content === "string") setPart(id, content);
+  main.dispatchEvent(new Event("state"));
   document.querySelector("#compare")?.setAttribute("href", `compare.html?${state.comparison}`);
   try {
     history.replaceState(null, "", `?${new URLSearchParams([...looks, ...values])}${location.hash}`);
@@ -150,19 +147,14 @@ let listener = { outdate() {}, update() {} };
 const flush = async () => {
   if (!pending.length) return;
   try {
-    const ready = await start();
+    await startReader();
     const edits = [...pending];
-    const cluster = withStorage((storage) => storage.getItem(CLUSTER_KEY)) || (edits.some((edit) => "open" in edit) ? "" : state.cluster);
-    const outline = state.outline ?? JSON.parse(withStorage((storage) => storage.getItem(OUTLINE_KEY)) || "null");
-    state = await ask(ready, { state: { ...state, cluster, outline }, edits });
-    withStorage((storage) => storage.setItem(OUTLINE_KEY, JSON.stringify(state.outline)));
+    state = await advance(state, edits);
     pending.splice(0, edits.length);
-    if (state.cluster) withStorage((storage) => storage.setItem(CLUSTER_KEY, state.cluster));
-    const { maskedValues, givenChart } = state;
-    if (typeof maskedValues === "string") withStorage((storage) => storage.setItem(VALUES_KEY, maskedValues));
-    const values = withStorage((storage) => storage.getItem(VALUES_KEY));
-    if (givenChart && values) withStorage((storage) => storage.setItem(VALUES_KEY, `# helm.sh/chart: ${givenChart}\n${values}`));
-    if (pending.length) return;
+    const hasNewFiles = edits.some((edit) => "change" in edit) && !state.unreadable;
+    if (hasNewFiles) isAsking = Boolean(loadTab()?.isAsking);
+    if (pending.length || (hasNewFiles && !loadTab())) return;
+    if (isAsking) return showQuestion();
     show(edits.some((edit) => "open" in edit));
     listener.update();
   } catch (error) {
@@ -173,35 +165,18 @@ const flush = async () => {
 /** @param {Edit[]} edits */
 export const apply = (...edits) => {
   pending.push(...edits);
-  if (edits.some((edit) => "files" in edit)) root.dataset.awaits ??= "answer";
+  if (edits.some((edit) => "change" in edit)) root.dataset.awaits ??= "answer";
   main.classList.add("old");
   listener.outdate();
   return (applied = applied.then(flush));
 };
 
-/**
- * Reads the chosen files, and then the text. Returns why that failed, or an empty text.
- * @param {HTMLInputElement} picker
- * @param {string} text
- * @param {string} side
- */
-export const applyFiles = async (picker, text, side) => {
-  try {
-    const chosen = await Promise.all([...(picker.files ?? [])].map(readFile));
-    await apply({ files: chosen.length && !text.trim() ? chosen : [...chosen, { text }], side });
-    return state.unreadable ?? "";
-  } catch (error) {
-    return messageOf(error);
-  }
-};
-
 /** Makes the page's example the cluster of the tab, which needs no worker. The reader's own values stay one click away. */
-export const keepExample = () =>
-  withStorage((storage) => {
-    const own = new URLSearchParams(storage.getItem(CLUSTER_KEY) ?? "").get("as_read");
-    storage.setItem(CLUSTER_KEY, own ? `${state.cluster}&as_read=${encodeURIComponent(own)}` : state.cluster);
-    return own;
-  });
+export const keepExample = () => {
+  const own = new URLSearchParams(load("cluster")).get("as_read");
+  store("cluster", own ? `${state.cluster}&as_read=${encodeURIComponent(own)}` : state.cluster);
+  return own;
+};
 
 /** @param {typeof listener} page `outdate` drops the answer that is being computed, and `update` computes that of `state`. */
 export const follow = (page) => {
@@ -210,12 +185,16 @@ export const follow = (page) => {
   if (main.dataset.cluster && link.size === 1 && link.has("example")) {
     const own = keepExample();
     if (own) element("examples").append(create("a", { href: `survives.html?${own}`, textContent: "Your files" }));
-  } else if (link.size || withStorage((storage) => storage.getItem(CLUSTER_KEY))) {
+  } else if (!link.size && !load("cluster") && loadTab()?.isAsking && document.querySelector("#files-bar")) {
+    isAsking = true;
+    state.cluster = "";
+    showQuestion();
+  } else if (link.size || load("cluster")) {
     root.dataset.awaits = "cluster";
     document.querySelector("#compare")?.setAttribute("href", "compare.html");
     apply({ open: String(link) });
   }
-  preload(start);
+  preload(startReader);
 };
 
 main.addEventListener("input", ({ target }) => {
@@ -244,7 +223,7 @@ element("ask").addEventListener("keydown", ({ target, key }) => {
 document.addEventListener("click", (event) => {
   const anchor = event.target instanceof Element ? event.target.closest("a") : null;
   // A link in an outdated answer has the earlier settings, and would bring them back.
-  if (anchor?.search && anchor.closest(".old :is(header, #events, #remedy, #guides, #trade, #route, #picture, .notes)")) return event.preventDefault();
+  if (anchor?.search && anchor.closest(".old :is(header, #events, #remedy, #guides, #findings, #trade, #route, #picture, .notes)")) return event.preventDefault();
   const hasEdits = pending.some((edit) => !("open" in edit) || anchor?.id === "compare");
   if (!anchor || !hasEdits || !event.isTrusted || isEmbedded || event.ctrlKey || event.metaKey) return;
   event.preventDefault();

@@ -13,7 +13,28 @@
   };
 
   window.ringsideAskRunner = async (request) => (await import("./workers.js")).askRunner(request);
-  window.ringsideAskWhatIf = async (request) => (await import("./workers.js")).askWhatIf(request);
+
+  /** Makes files the tab's cluster, and opens their table. Returns why that failed, or an empty text. */
+  const openTable = async (read, keepsPage) => {
+    try {
+      const box = await import("./file-box.js");
+      // This page doesn't list the tab's earlier files, so they must not complete these.
+      const address = await box.handOver({ ...(await read(box)), startsOver: true });
+      if (keepsPage && window.open(address)) return "";
+      // Back must not lead to an address that opens the table again.
+      if (/[?&]sample=/.test(location.hash)) location.replace(address);
+      else location.assign(address);
+      await new Promise((done) => addEventListener("pageshow", done, { once: true }));
+      return "";
+    } catch (error) {
+      return error.message.replace(/^these/, "These");
+    }
+  };
+  window.ringsideOpenTable = (addition, keepsPage) => openTable(() => JSON.parse(addition), keepsPage);
+  window.ringsideOpenFolder = ({ items }) => {
+    const entries = [...items].flatMap((item) => item.webkitGetAsEntry() ?? []);
+    if (entries.some((entry) => entry.isDirectory)) return openTable((box) => box.readDropped(entries));
+  };
 
   let home;
   const start = (module) => (module.started ??= open(module).catch((error) => reopen(module, error)));
@@ -155,6 +176,21 @@
     document.querySelector(".skip").addEventListener("click", (event) => {
       event.preventDefault();
       element(isHome() ? "home" : "main")?.focus();
+    });
+    home.addEventListener("dragover", (event) => event.dataTransfer.types.includes("Files") && event.preventDefault());
+    home.addEventListener("drop", async (event) => {
+      if (!event.dataTransfer.files.length) return;
+      event.preventDefault();
+      // The event's own list is emptied when it ends.
+      const kept = new DataTransfer();
+      for (const file of event.dataTransfer.files) kept.items.add(file);
+      const checkFiles = () => void dispatchEvent(new CustomEvent("check-files", { detail: kept.files }));
+      const opening = window.ringsideOpenFolder(event.dataTransfer) ?? start(MODULES.cluster).then(checkFiles, (error) => error.message);
+      const [status, refusal] = ["home-status", "home-refused"].map(element);
+      status.textContent = "Reading\u2026";
+      status.scrollIntoView({ block: "nearest" });
+      refusal.textContent = (await opening) ?? "";
+      status.textContent = "";
     });
     home.addEventListener("input", () => element("home-results").replaceChildren());
     home.querySelector("textarea").addEventListener("keydown", (event) => {

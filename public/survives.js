@@ -2,7 +2,8 @@
 
 import { offerSnippets, preload } from "./answer-page.js";
 import { messageOf, one } from "./dom.js";
-import { apply, applyFiles, follow, keepExample, revealAnswer, setPart, settings, state } from "./page-state.js";
+import "./files-bar.js";
+import { apply, follow, keepExample, ownFiles, revealAnswer, setPart, settings, state } from "./page-state.js";
 import "./playhead.js";
 import { ask, lazyWorker } from "./workers.js";
 
@@ -23,6 +24,9 @@ const outdate = () => {
 const update = async () => {
   const mine = turn;
   const request = { name: "survives", settings: settings(), finding: state.finding, files: state.files };
+  const whose = element("files-bar").dataset.whose;
+  setPart("table-title", `What ${whose === "files" ? "your cluster" : whose === "example" ? "this example" : "this cluster"} survives`);
+  setPart("first-fix", "");
   try {
     const worker = await simulator();
     /** @type {{html: Record<string, string>, rows?: unknown[], share?: Record<string, string>}} */
@@ -33,7 +37,7 @@ const update = async () => {
       for (const [id, content] of Object.entries(step.html)) setPart(id, content);
       revealAnswer();
     }
-    offerSnippets(step.share);
+    offerSnippets({ ...step.share, markdown: step.share.markdown + (ownFiles()?.markdown ?? "") });
     element("open-share").removeAttribute("disabled");
   } catch (error) {
     if (mine === turn) element("refused").textContent = messageOf(error);
@@ -41,43 +45,11 @@ const update = async () => {
   if (mine === turn) main.ariaBusy = null;
 };
 
-const paste = element("paste");
-const text = one(paste, "textarea", HTMLTextAreaElement);
-const picker = one(paste, "[type=file]", HTMLInputElement);
-/** @param {boolean} isOpen */
-const showPaste = (isOpen) => {
-  paste.hidden = !isOpen;
-  (isOpen ? text : element("open-source")).focus();
-};
-
-const read = async () => {
-  const refusal = await applyFiles(picker, text.value, "now");
-  one(paste, ".error", HTMLElement).textContent = refusal;
-  picker.value = "";
-  if (!refusal) showPaste(false);
-};
-
-element("open-source").addEventListener("click", () => {
-  showPaste(true);
-  text.select();
-});
-text.addEventListener("input", (event) => event instanceof InputEvent && event.inputType === "insertFromPaste" && read());
-picker.addEventListener("change", () => {
-  text.value = "";
-  read();
-});
-paste.addEventListener("click", ({ target }) => {
-  if (!(target instanceof HTMLButtonElement)) return;
-  if (target.value === "read") read();
-  else if (target.value === "choose") picker.click();
-  else showPaste(false);
-});
-
 const fold = element("fact-cluster");
 fold.addEventListener("click", () => (fold.ariaExpanded = String(fold.ariaExpanded !== "true")));
 element("undo-facts").addEventListener("click", () => apply({ undo: true }));
 element("remedy").addEventListener("click", ({ target }) => target instanceof HTMLButtonElement && apply({ name: target.name, value: target.value }));
-main.addEventListener("click", ({ target }) => target instanceof Element && target.closest("a.further, .further a") && state.isExample && !turn && keepExample());
+main.addEventListener("click", ({ target }) => target instanceof Element && target.closest("a.further, .further a, #compare, #remedy a") && state.isExample && !turn && keepExample());
 
 // The search links to single rows.
 const openLinkedRow = () => document.getElementById(location.hash.slice(1))?.querySelector(":scope > [name=event]")?.setAttribute("open", "");

@@ -9,6 +9,9 @@
  * @property {string} chart
  * @property {boolean} isExample
  * @property {boolean} isAsking Whether a question takes the place of the answer.
+ * @property {string | null} hint What to paste as its answer.
+ * @property {string | null} names The pattern of the ingesters' names.
+ * @property {unknown} finding The words of one that stops Loki.
  * @property {Record<string, string>} html The list of files and the findings, by ID.
  * @property {string} markdown The findings.
  */
@@ -43,6 +46,9 @@ export const store = (entry, text) => {
     // This page still has it.
   }
 };
+
+/** @param {Entry} entry */
+export const isStored = (entry) => !unstored.has(entry);
 
 /** @returns {TabFiles | null} */
 export const loadTab = () => JSON.parse(load("files") || "null");

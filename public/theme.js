@@ -10,7 +10,7 @@
   if (/\/whatif\/[^/]*$/.test(location.pathname)) {
     const settings = [...address.keys()].filter((key) => !["embed", "theme", "only"].includes(key));
     try {
-      const isOwn = settings.length ? String(settings) !== "example" : !("embedded" in root.dataset) && sessionStorage.getItem("ringside-cluster");
+      const isOwn = settings.length ? String(settings) !== "example" : !("embedded" in root.dataset) && ["cluster", "files"].some((entry) => sessionStorage.getItem(`ringside-${entry}`));
       if (isOwn) root.dataset.awaits = "cluster";
     } catch {
       // Without storage, the tab has no cluster.

@@ -88,8 +88,3 @@ export const ask = (worker, request, showProgress) => {
 const runner = lazyWorker("runner");
 /** @param {string} request JSON, like the response (crates/cluster-page/src/runner.rs). */
 export const askRunner = async (request) => JSON.stringify(await ask(await runner(), JSON.parse(request)));
-
-const whatIf = lazyWorker("whatif");
-
-/** @param {string} request JSON, like the response (crates/whatif/src/request.rs). */
-export const askWhatIf = async (request) => JSON.stringify(await ask(await whatIf(), JSON.parse(request)));

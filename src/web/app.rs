@@ -41,6 +41,10 @@ pub(super) fn ClusterApp() -> impl IntoView {
     provide_context(session);
     // start.js dispatches `check` when text is submitted on the home page.
     listen_on_window(Custom::<web_sys::Event>::new("check"), move |_| submit_home_paste(session));
+    listen_on_window(Custom::<web_sys::CustomEvent>::new("check-files"), move |event| {
+        session.add_files(event.detail().unchecked_ref());
+        browser::navigate("/cluster");
+    });
     router(page, [Route::Cluster, Route::Unknown], |route| match route {
         Route::Cluster => view! { <ClusterPage /> }.into_any(),
         _ => view! {

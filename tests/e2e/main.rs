@@ -8,6 +8,7 @@
 mod doctor;
 mod drill;
 mod figure;
+mod files;
 mod page;
 mod page_helpers;
 mod plan;

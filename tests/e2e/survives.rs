@@ -45,24 +45,12 @@ fn three_actions_lead_from_the_home_page_to_the_table_and_one_more_to_the_steps(
 }
 
 #[test]
-fn values_that_are_pasted_on_the_home_page_also_lead_to_the_table() {
-    let site = Site::start();
-    let page = Page::open(&site.address, Screen::DESKTOP);
-    let script = "const field = document.querySelector('#home-paste'); field.value = arguments[0]; field.form.requestSubmit()";
-    page.eval(script, &[include_str!("../fixtures/clusters/stack.yaml").into()]);
-    page.wait_for_text("#verdict-headline", "Each upgrade loses all stored logs");
-    page.click("#values-survive");
-    page.wait_for_text("#headline", "Each upgrade loses all stored logs");
-    assert_eq!(page.text("#refused"), "");
-}
-
-#[test]
 fn a_lone_disk_is_the_headline_on_the_home_page_too() {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
     let script = "const field = document.querySelector('#home-paste'); field.value = arguments[0]; field.form.requestSubmit()";
     page.eval(script, &[include_str!("../fixtures/clusters/one-pod.yaml").into()]);
-    page.wait_for_text("#verdict-headline", "but not a lost disk");
+    page.wait_for_text("#headline", "but not a lost disk");
     assert!(!page.text("main").contains("No ring page"));
     page.assert_console_is_clean();
 }
@@ -103,9 +91,6 @@ fn a_paste_and_an_answer_leave_the_rows_in_place_and_both_reach_the_plan() {
     let row_top = || page.eval("return document.querySelector('#event-2').offsetTop", &[]);
     let first_top = row_top();
 
-    page.click("#open-source");
-    assert_eq!(row_top(), first_top);
-    page.click("#paste [value=cancel]");
     paste(&page, values);
     page.wait_for_text("#detail", "Charts before 18.3");
     assert_eq!(row_top(), first_top);

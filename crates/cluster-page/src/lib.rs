@@ -1,6 +1,6 @@
 //! The My cluster page. The inputs are chips at the top. Below them is the answer: the verdict, the first
-//! step and the reason. Beside it is the ring, and everything else is folded. Without a ring, what the logs and
-//! configurations say takes its place.
+//! step and the reason. Beside it is the ring, and everything else is folded. Without a ring, what the logs
+//! say takes its place. A cluster's files alone open the table of What if.
 //!
 //! Rings and logs are large, so the session keeps them outside Leptos' signals. Start at `session.rs`.
 
@@ -28,6 +28,7 @@ use input::chips::InputList;
 use input::field::InputForm;
 use input::link::UrlState;
 pub use input::link::is_cluster_route;
+use input::table::TableButton;
 use leptos::ev;
 use leptos::prelude::*;
 use live::changes::Changes;
@@ -49,7 +50,6 @@ use ringside_cluster::settings::RingSettings;
 use ringside_components::page::listen_on_window;
 pub use session::ClusterSession;
 use session::TrackedSource;
-use verdict::configurations::ConfigReports;
 use verdict::diagnosis::{DiagnosisMemo, describe_settings};
 use verdict::reasons::{Basis, OtherFindings, Reason};
 use verdict::status::RestartAdvice;
@@ -192,6 +192,7 @@ fn FullView() -> impl IntoView {
                     <OtherFindings />
                     <SourceFailures />
                     <div class="row wrap">
+                        <TableButton />
                         <ReportButtons />
                         <Show when=move || has_ring.get()><SaveRecordingButton /></Show>
                     </div>
@@ -209,7 +210,6 @@ fn FullView() -> impl IntoView {
                     <Show when=move || can_predict.get()><BreakingPoints /></Show>
                     <Partitions />
                     <LogSection />
-                    <ConfigReports />
                     <Disagreements />
                     <Show when=move || has_sources.get()><SettingsForm /></Show>
                 </div>

@@ -48,6 +48,9 @@ use crate::live::extra_pages::ExtraPages;
 /// The name of the followed cluster's configuration: that of the file in Loki's Helm chart.
 const FOLLOWED_CONFIG_NAME: &str = "config.yaml";
 
+/// The name of pasted text; every paste but the first also gets a number.
+pub(super) const PASTE_NAME: &str = "your paste";
+
 /// A process that is polled, or whose endpoint responses were pasted or dropped.
 pub(super) struct TrackedSource {
     pub(super) id: u32,
@@ -311,6 +314,13 @@ impl ClusterSession {
 
     pub(super) fn with_followed<T>(self, read: impl FnOnce(&FollowedCluster) -> T) -> Option<T> {
         self.followed.with(|cluster| cluster.as_ref().map(read))
+    }
+
+    /// The configuration of the followed cluster, or of the first relayed process.
+    pub(super) fn running_config(self) -> Option<String> {
+        let followed = self.with_followed(|cluster| cluster.config().map(str::to_owned)).flatten();
+        let relayed = self.watched_configs.read();
+        followed.or_else(|| Some(relayed.iter().find(|(name, _)| is_named_like_dump(name))?.1.clone()))
     }
 
     pub(super) fn is_following(self) -> bool {

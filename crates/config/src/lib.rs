@@ -184,6 +184,20 @@ impl EffectiveValue {
         }
     }
 
+    #[doc(hidden)]
+    pub fn describe_origin(&self) -> String {
+        let origin = match &self.origin {
+            ValueOrigin::Given { line } => format!("line {line}"),
+            ValueOrigin::Default => "default".to_owned(),
+            ValueOrigin::Derived { from, line: Some(line) } => format!("{from}, line {line}"),
+            ValueOrigin::Derived { from, line: None } => from.clone(),
+        };
+        match self.note.as_str() {
+            "" => origin,
+            note => format!("{origin} ({note})"),
+        }
+    }
+
     /// Whether Loki would use the same value without any configuration.
     pub fn is_default(&self) -> bool {
         let default = settings::find(&self.key).map(ConfigValue::from_default);

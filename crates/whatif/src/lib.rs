@@ -18,6 +18,7 @@ mod compat;
 mod counting;
 mod example_runs;
 mod failure_sample;
+mod files;
 mod load;
 mod metrics;
 pub(crate) mod notes;

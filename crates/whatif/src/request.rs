@@ -13,6 +13,7 @@
 //! | `{"read"}`: a ring, Helm values or a configuration | `{"settings", "note", "unknown", "ring"}`: the cluster in it |
 //! | `{"summarize"}`: a list of names and texts | the table's headline for them, or null |
 //! | `{"state", "edits"}` | the page's next state |
+//! | `{"candidates"}`: the paths in a folder | which of them to read, and the limits |
 //! | an invalid request | `{"error"}` |
 
 use std::sync::Arc;
@@ -33,6 +34,7 @@ use super::chart::BarChart;
 use super::chart::heat_map::HeatMap;
 use super::cluster::{page, reading};
 use super::compare::{self, Depth};
+use super::files::folder::select_candidates;
 use super::output::QueryJson;
 use super::run_view::cards::render_linked_cards;
 use super::supplement::{AnswerTable, Supplement};
@@ -96,6 +98,7 @@ pub fn respond_with_progress(request: &str, report_progress: &mut dyn FnMut(Dura
                 files.iter().filter_map(|file| file[0].as_str().zip(file[1].as_str())).collect();
             Ok(json!(Summary::of_files(&files)))
         }
+        None if let Some(paths) = json["candidates"].as_array() => Ok(select_candidates(paths)),
         None if let Some(link) = json["cards"].as_str() => {
             let cards = render_linked_cards(link, json["at"].as_i64().unwrap_or_default());
             cards.map(|cards| json!({ "html": cards.0 })).map_err(|error| error.to_string())

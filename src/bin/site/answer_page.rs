@@ -13,7 +13,7 @@ pub(crate) fn ask(request: &Value) -> Value {
 pub(crate) fn share_dialog(snippets: &Value) -> Markup {
     let forms = [
         ("link", "Link"),
-        ("markdown", "As Markdown, with the facts, but none of your text"),
+        ("markdown", "As Markdown, for a ticket or a pull request"),
         ("frame", "In an iframe, for handbooks and wikis"),
         ("element", "As an element, for your own HTML"),
         ("picture", "As a picture with a link, in Markdown; save the SVG beside your text"),

@@ -4,6 +4,7 @@ use std::path::Path;
 
 use maud::{Markup, PreEscaped, html};
 
+use crate::files_bar::file_buttons;
 use crate::learn::page_layout::{PageHead, PageLayout, Section, SiteAddresses};
 use crate::pack::{self, SiteError};
 
@@ -138,14 +139,10 @@ fn render_source() -> Markup {
                     p { strong { "From What if" } small {} }
                     button type="button" value="carried" { "Use this one" }
                 }
-                textarea id="values" rows="3" spellcheck="false" aria-label="Helm values" placeholder="Paste Helm values, manifests, or Loki’s configuration" {}
-                p class="row" {
-                    button type="button" value="read" { "Read the text" }
-                    button type="button" value="choose" { "Choose files" }
-                    input type="file" multiple hidden;
-                }
+                textarea id="values" rows="3" spellcheck="false" aria-label="Helm values" placeholder="Paste Helm values, manifests, a Compose file or Loki’s configuration" {}
+                (file_buttons())
                 p class="error" role="alert" {}
-                p class="note" { "Steps that you wrote stay as they are. What you paste stays in your browser." }
+                p class="note" { "Steps that you wrote stay as they are." }
             }
             p id="read" class="note" role="status" {}
             div id="ask" class="ask" aria-live="polite" {}

@@ -8,6 +8,7 @@ use serde_json::{Map, Value, json};
 
 use crate::answer_page::{ask, share_dialog};
 use crate::fields::{fact, field};
+use crate::files_bar::files_bar;
 use crate::learn::page_layout::{PageHead, PageLayout};
 use crate::questions;
 
@@ -27,13 +28,7 @@ pub(crate) fn build_page(layout: &PageLayout, example: &Example) -> Result<Strin
         {
             section {
                 (questions::render_menu("", state["comparison"].as_str()))
-                div class="chooser" {
-                    strong { "Your cluster" }
-                    div class="choices" id="examples" { (part("examples")) }
-                    button type="button" id="open-source" { "Paste your files" }
-                    button type="button" class="line" id="undo-facts" {}
-                }
-                (paste_field())
+                (files_bar(part("examples").0, &html! { button type="button" class="line" id="undo-facts" {} }))
                 form id="knobs" class="settings facts" {
                     button type="button" class="line" id="fact-cluster" aria-expanded="false" { (part("fact-cluster")) }
                     @for StripFact { label, settings, meaning } in STRIP_FACTS {
@@ -59,7 +54,7 @@ pub(crate) fn build_page(layout: &PageLayout, example: &Example) -> Result<Strin
                 div class="ask" id="ask" aria-live="polite" {}
                 div id="events" {
                     div class="heads" {
-                        h2 { (questions::FRONT_TITLE) }
+                        h2 id="table-title" { "What this example survives" }
                         @for title in ["Pushes", "Queries", "Log lines"] { span aria-hidden="true" { (title) } }
                     }
                     @for id in (0..).map(|row| format!("event-{row}")).take_while(|id| parts.contains_key(id)) { div id=(id) { (part(&id)) } }
@@ -75,6 +70,7 @@ pub(crate) fn build_page(layout: &PageLayout, example: &Example) -> Result<Strin
                 }
                 section id="remedy" { (part("remedy")) }
                 div id="guides" { (part("guides")) }
+                section id="findings" {}
                 a class="button" id="whole" href="index.html" { "Open in Ringside" }
             }
             (share_dialog(&share))
@@ -84,7 +80,7 @@ pub(crate) fn build_page(layout: &PageLayout, example: &Example) -> Result<Strin
         file: &format!("{}.html", example.page),
         title: &format!("What your Loki cluster survives: {}", example.title.to_lowercase()),
         description: "What an upgrade, a crash or a lost disk does to your Loki and its logs, and what to change first: from your Helm values.",
-        assets: &["survives.css", "survives.js"],
+        assets: &["compare.css", "survives.css", "files.css", "survives.js"],
     };
     Ok(layout.render_page(&head, &main_html))
 }
@@ -112,23 +108,6 @@ fn time_field(query: &WhatIfQuery, name: &str) -> Markup {
         @for (parameter, value) in query.settings().filter(|(parameter, _)| parameter.name == name) {
             @if let AllowedValues::Number(min, max) = parameter.choice {
                 input type="number" form="knobs" name=(name) aria-label=(parameter.label) value=(value) min=(min) max=(max) required;
-            }
-        }
-    }
-}
-
-fn paste_field() -> Markup {
-    html! {
-        div id="paste" hidden {
-            textarea rows="6" spellcheck="false" aria-label="Helm values, a Compose file or Loki’s configuration"
-                placeholder="# Paste values.yaml, a HelmRelease, or the output of: helm get manifest loki -n loki\n# With Compose, choose its file together with Loki’s configuration." {}
-            p class="error" role="alert" {}
-            p class="row" {
-                button type="button" value="read" { "Read the text" }
-                button type="button" value="choose" { "Choose files" }
-                input type="file" multiple hidden;
-                button type="button" class="line" value="cancel" { "Cancel" }
-                span { "Your files stay in this browser." }
             }
         }
     }

@@ -13,13 +13,10 @@ use web_sys::{Blob, FileList};
 
 use super::saved_pages::SavedPages;
 use crate::logs::reader;
-use crate::session::{ClusterSession, FileContent, InputFile, ReadFailure, TrackedSource};
+use crate::session::{ClusterSession, FileContent, InputFile, PASTE_NAME, ReadFailure, TrackedSource};
 
 /// The maximum number of logs and configurations, counted together.
 const MAX_INPUT_FILES: usize = 200;
-
-/// The name of pasted text; every paste but the first also gets a number.
-const PASTE_NAME: &str = "your paste";
 
 impl ClusterSession {
     pub fn add_text(self, text: &str) {
@@ -48,7 +45,7 @@ impl ClusterSession {
         }
     }
 
-    pub(crate) fn add_files(self, files: &FileList) {
+    pub fn add_files(self, files: &FileList) {
         let files = (0..files.length()).filter_map(|index| files.get(index));
         self.add_inputs(files.map(|file| (file.name(), file.into())).collect(), false);
     }
@@ -92,6 +89,7 @@ impl ClusterSession {
                 self.select_majority_ring();
             }
             self.read_logs();
+            self.open_table_for_files_alone().await;
             self.opening_count.update(|count| *count -= 1);
             // Text can be pasted, and files dropped, far below the verdict.
             request_animation_frame(|| browser::scroll_up_to("verdict"));

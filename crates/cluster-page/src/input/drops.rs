@@ -8,6 +8,7 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 
 use super::field::{self, FIELD_ID};
+use super::table::open_folder;
 use crate::session::ClusterSession;
 
 /// Accepts dropped files for the lifetime of the reactive owner. `is_dragging` is true while files are
@@ -29,7 +30,10 @@ pub(crate) fn accept_drops(session: ClusterSession, is_dragging: RwSignal<bool>)
         is_dragging.set(false);
         if drag_has_files(&event) {
             event.prevent_default();
-            if let Some(files) = event.data_transfer().and_then(|data| data.files()) {
+            let Some(dropped) = event.data_transfer() else { return };
+            if let Some(opening) = open_folder(&dropped) {
+                session.report_refusal(opening);
+            } else if let Some(files) = dropped.files() {
                 session.add_files(&files);
             }
         }

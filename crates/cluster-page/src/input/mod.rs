@@ -9,3 +9,4 @@ pub(super) mod field;
 pub(super) mod link;
 pub(super) mod ring_pages;
 pub(super) mod saved_pages;
+pub(super) mod table;

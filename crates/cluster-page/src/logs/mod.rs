@@ -235,7 +235,7 @@ fn kind_list(kinds: Vec<RelatedLines>) -> impl IntoView {
             </li>
         }
     };
-    view! { <ul class="doctor-told">{kinds.into_iter().map(item).collect_view()}</ul> }
+    view! { <ul class="copies">{kinds.into_iter().map(item).collect_view()}</ul> }
 }
 
 fn evidence_row(evidence: &EvidenceLine) -> impl IntoView + use<> {

@@ -21,7 +21,6 @@ use ringside_engine::base::go::duration;
 use ringside_engine::dskit::ring::DisplayedState;
 use ringside_finding::FindingKind;
 
-use super::survival::Survival;
 use crate::live::hold::VerdictHold;
 use crate::session::{
     ClusterSession, FileContent, InputFile, LogReadState, may_be_unrelated, split_followed,
@@ -45,7 +44,6 @@ pub(crate) struct PageDiagnosis {
     /// Whether the latest responses look better than `diagnosis`, but haven't done so for long.
     pub(crate) is_held: bool,
     pub(crate) watches_only_rings: bool,
-    pub(crate) survival: Option<Survival>,
 }
 
 impl PageDiagnosis {
@@ -64,13 +62,12 @@ impl DiagnosisMemo {
             matches!(session.log_state.get(), LogReadState::Cancelled | LogReadState::Failed(_))
         });
         let hold = VerdictHold::new(session);
-        let survival = Survival::watch(session);
         Self(Memo::new(move |_| {
             // Wait until all files are open, because a subset of them could lead to the opposite verdict.
             if session.opening_count.get() > 0 {
                 None
             } else {
-                session.diagnose(have_logs_stopped.get(), hold, survival.get())
+                session.diagnose(have_logs_stopped.get(), hold)
             }
         }))
     }
@@ -99,7 +96,6 @@ impl ClusterSession {
         self,
         have_logs_stopped: bool,
         hold: VerdictHold,
-        survival: Option<Survival>,
     ) -> Option<PageDiagnosis> {
         let (log_report, configs) = (self.log_report.get(), self.configs.get());
         let (mut evidence, mut census) = (self.collect_evidence(), self.saved_pages.read().census.clone());
@@ -136,14 +132,10 @@ impl ClusterSession {
         let full_disks = inputs.full_disks();
         let has_wrong_clock = inputs.witnesses.len() > 1 && rings::has_wrong_clock(&inputs.witnesses);
         let skips_logs = inputs.skips_logs();
-        let has_only_files = inputs.has_only_configs() || skips_logs;
         let result = inputs.diagnose_with(&assumptions, browser::wall_clock());
         let (mut diagnosis, contradictions) = (result.situation, result.together);
         if let Some(coverage) = self.coverage() {
             wait_for_unasked_pods(&mut diagnosis, coverage);
-        }
-        if let Some(survival) = &survival {
-            survival.add_to(&mut diagnosis, has_only_files);
         }
         let latest_verdict = diagnosis.verdict;
         let diagnosis = hold.update(diagnosis, requests);
@@ -151,7 +143,6 @@ impl ClusterSession {
             is_held: diagnosis.verdict.is_more_urgent_than(latest_verdict),
             diagnosis,
             watches_only_rings,
-            survival,
             contradictions,
             assumptions: self.with_factor_to_draw(assumptions),
             process_states,

@@ -1,12 +1,10 @@
 //! The diagnosis at the top of the page: the verdict as a badge and a headline, what users meet, the first
 //! step, and what to avoid meanwhile.
 
-pub(super) mod configurations;
 pub(super) mod diagnosis;
 mod pending;
 pub(super) mod reasons;
 pub(super) mod status;
-mod survival;
 
 use std::sync::Arc;
 
@@ -23,7 +21,6 @@ use ringside_engine::base::text::format_short_list;
 use ringside_engine::base::time::WallTime;
 use ringside_finding::FindingKind;
 use status::StatusRows;
-use survival::Survival;
 
 use super::live::pods::ClusterGaps;
 use super::session::ClusterSession;
@@ -80,7 +77,6 @@ pub(super) fn DiagnosisSummary() -> impl IntoView {
 fn verdict_title(result: &PageDiagnosis) -> &'static str {
     match result.diagnosis.verdict {
         _ if healthy_lead(&result.diagnosis).is_some() => "Partly checked",
-        _ if result.diagnosis.is_about_survival() => "From your files",
         Verdict::Healthy if result.watches_only_rings => "Ring healthy",
         verdict => verdict.title(),
     }
@@ -114,8 +110,6 @@ fn VerdictDetails() -> impl IntoView {
         let follow_up = cluster_diagnosis.follow_up().map(|(label, fix)| (label, fix.to_owned()));
         (cluster_diagnosis.first.clone(), follow_up, cluster_diagnosis.avoid.clone())
     });
-    let survival = diagnosis
-        .select(|result| Some((result.survival.clone()?, result.has_headline_from(FindingKind::Survival))));
     let looks_healthy = diagnosis.select(|result| healthy_lead(&result.diagnosis).is_some());
     let steps = move || next_steps.get().map(|(first, then, avoid)| view! { <NextSteps first then avoid /> });
     view! {
@@ -125,23 +119,11 @@ fn VerdictDetails() -> impl IntoView {
         {move || quote.get().filter(|quote| !quote.is_empty()).map(|quote| view! {
             <p class="mono" id="verdict-quote">{quote}</p>
         })}
-        {move || survival.get().flatten().and_then(survival_view)}
         {(!expect_context::<ClusterSession>().page.is_embedded).then(StatusRows)}
         <Show when=move || looks_healthy.get() == Some(true) fallback=move || steps>
             <Fold id="to-be-sure" title="To be sure, read every ingester">{steps}</Fold>
         </Show>
     }
-}
-
-/// The table's headline, unless that `leads` already, and the way to the table.
-fn survival_view((survival, leads): (Survival, bool)) -> Option<impl IntoView> {
-    let Survival::Known(summary) = survival else { return None };
-    Some(view! {
-        {(!leads).then(|| view! { <p id="verdict-survival">{summary.headline}</p> })}
-        <p class="row wrap">
-            <a class="button" class:primary=leads id="values-survive" href=summary.link>"See what this cluster survives"</a>
-        </p>
-    })
 }
 
 /// A line that says which pods' logs show the problem, and since when.

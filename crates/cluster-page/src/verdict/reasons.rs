@@ -86,11 +86,7 @@ fn other_findings(result: &PageDiagnosis) -> Vec<Finding> {
         },
         ..finding.clone()
     };
-    // If only configurations have findings, their own sections are right beside the verdict.
-    let is_only_about_configs = (diagnosis.findings.iter())
-        .all(|finding| matches!(finding.kind(), FindingKind::Config | FindingKind::Rule(_)));
-    let is_listed = |finding: &&Finding| !is_only_about_configs || finding.kind() != FindingKind::Config;
-    diagnosis.findings.iter().skip(1).filter(is_listed).map(without_repetition).collect()
+    diagnosis.findings.iter().skip(1).map(without_repetition).collect()
 }
 
 /// The contradictions that aren't findings of the diagnosis as well.

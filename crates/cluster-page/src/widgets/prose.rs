@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use ringside_components::page::PageContext;
 use ringside_engine::base::markdown::{TextSpan, parse_spans};
-use ringside_finding::prose::{Passage, parse_sources, split_into_passages};
+use ringside_finding::prose::{Passage, split_into_passages};
 
 /// Renders a sentence, with text between backticks as code.
 pub(crate) fn render_text(text: &str) -> impl IntoView + use<> {
@@ -27,15 +27,6 @@ pub(crate) fn labelled_text(heading: &'static str, text: &str) -> Option<impl In
     };
     (!text.is_empty())
         .then(|| split_into_passages(text).into_iter().enumerate().map(render_passage).collect_view())
-}
-
-/// Renders a list of references: links, and locations in source code.
-pub(crate) fn source_list(references: &str) -> impl IntoView + use<> {
-    let render_span = |span: TextSpan<'_>| match span {
-        TextSpan::Code(link) => view! { <li>{external_link(link)}</li> }.into_any(),
-        TextSpan::Words(location) => view! { <li class="soft">{location.to_owned()}</li> }.into_any(),
-    };
-    view! { <ul class="doctor-links">{parse_sources(references).into_iter().map(render_span).collect_view()}</ul> }
 }
 
 /// Renders an `https://` URL as a link, and anything else as text.

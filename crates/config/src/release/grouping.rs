@@ -100,6 +100,10 @@ impl Part {
         (!paths.is_empty()).then_some(Self { kind: PartKind::Accessory, extent: Extent::Partial, paths })
     }
 
+    pub const fn is_installer(&self) -> bool {
+        matches!(self.kind, PartKind::Installer(_))
+    }
+
     /// Whether it has values or installs a chart.
     pub fn is_of_helm(&self) -> bool {
         matches!(self.kind, PartKind::Installer(_) | PartKind::Values)
@@ -111,7 +115,7 @@ impl Part {
     }
 
     /// Whether it has values, but too few to be a cluster of its own.
-    pub(crate) fn is_overlay(&self) -> bool {
+    pub fn is_overlay(&self) -> bool {
         self.kind == PartKind::Values && self.extent == Extent::Partial
     }
 }

@@ -16,7 +16,6 @@ pub mod page;
 pub mod reading;
 #[cfg(test)]
 mod recovery_tests;
-pub mod run;
 pub mod settings;
 #[cfg(test)]
 mod storage_tests;

@@ -4,19 +4,19 @@
 use std::sync::Arc;
 
 use ringside_cluster::facts::{ClusterFacts, Outline};
-use ringside_config::redact_changed_config;
-use ringside_config::release::grouping::layer_rank;
 use ringside_engine::base::query;
 use ringside_engine::base::text::join_sentences;
-use ringside_engine::internal::sort;
 use serde_json::{Value, json};
 
 use super::Settings;
 use super::carry::{Arrival, WORKLOAD_SETTINGS, decode, number, update_cluster, value};
+use super::examples::EXAMPLES;
 use super::open::CHART_VERSION;
-use super::reading::{ClusterReading, PASTED_NAME, ReadingError, restore_indent};
+use super::reading::{ClusterReading, ReadingError};
 use super::strip::{AS_READ, UNEDITED, render_strip};
 use crate::compare::{COMPARE, SPARES};
+use crate::files::tab::TabFiles;
+use crate::files::view::{has_findings, to_stored};
 use crate::{WhatIfQuery, WhatifError};
 
 /// The settings that each of the two clusters of a comparison has. Those of the second start with `after_`.
@@ -44,16 +44,8 @@ enum Edit<'a> {
     },
     /// After becomes the same as Now, or the facts become what they were.
     Undo,
-    Read {
-        files: Vec<(&'a str, &'a str)>,
-        side: Side,
-    },
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Side {
-    Now,
-    After,
+    /// The tab's files change.
+    Files(&'a Value),
 }
 
 struct PageState {
@@ -74,12 +66,8 @@ struct PageState {
     finding: Value,
     /// What the steps need of the files that were read last.
     outline: Option<Outline>,
-    /// The values that were just read, with names and secrets masked, for Before you merge.
-    masked_values: Option<String>,
-    /// The chart that was just given for them, such as `loki-6.55.0`.
-    given_chart: Option<String>,
-    /// The pattern of the ingesters' names in the files that were just read, for the Embed page.
-    names: Option<String>,
+    /// What the tab stores of its files, if an edit has changed that.
+    changed_tab: Option<Value>,
     /// What a link has and the question doesn't.
     ignored: String,
 }
@@ -94,13 +82,8 @@ fn encode(settings: &Settings) -> String {
 
 impl<'a> Edit<'a> {
     fn from_json(edit: &'a Value) -> Self {
-        if let Some(files) = edit["files"].as_array() {
-            let files =
-                files.iter().map(|file| (file["name"].as_str().unwrap_or(PASTED_NAME), text(&file["text"])));
-            Self::Read {
-                files: files.collect(),
-                side: if edit["side"] == "after" { Side::After } else { Side::Now },
-            }
+        if let Some(change) = edit.get("change") {
+            Self::Files(change)
         } else if let Some(name) = edit["name"].as_str() {
             Self::Set { name, value: text(&edit["value"]) }
         } else {
@@ -121,9 +104,7 @@ pub(crate) fn apply(state: &Value, edits: &[Value]) -> Result<Value, WhatifError
         ring: state["ring"].clone(),
         finding: state["finding"].clone(),
         outline: serde_json::from_value(state["outline"].clone()).ok(),
-        masked_values: None,
-        given_chart: None,
-        names: None,
+        changed_tab: None,
         ignored: String::new(),
     };
     let mut unreadable = None;
@@ -131,7 +112,7 @@ pub(crate) fn apply(state: &Value, edits: &[Value]) -> Result<Value, WhatifError
         match Edit::from_json(edit) {
             Edit::Open(link) => page.open(link),
             Edit::Set { name: CHART_VERSION, value } => {
-                unreadable = page.use_chart(value).err().map(|error| error.to_string())
+                unreadable = page.use_chart(page.tab(state), value).err().map(|error| error.to_string())
             }
             Edit::Set { name, value } => page.edit(name, value),
             Edit::Undo if page.blank.is_survival() => {
@@ -139,20 +120,22 @@ pub(crate) fn apply(state: &Value, edits: &[Value]) -> Result<Value, WhatifError
                 page.open(&unedited);
             }
             Edit::Undo => page.undo(),
-            Edit::Read { files, side } => {
-                unreadable = page.read(files, side).err().map(|error| error.to_string())
+            Edit::Files(change) => {
+                unreadable = page.change_files(page.tab(state), change).err().map(|error| error.to_string())
             }
         }
     }
 
     let (mut query, _) = page.to_query();
-    query.finding = serde_json::from_value(page.finding.clone()).ok();
     // An example or another's link has nothing to do with the reader's files.
     let is_own = page.cluster.get(AS_READ).is_some_and(|read| Some(read) == page.cluster.get(UNEDITED));
     if is_own {
         query.outline = page.outline.clone().map(Arc::new);
+        page.recall_reading(&state["tab"]);
     }
-    Ok(json!({
+    query.finding = serde_json::from_value(page.finding.clone()).ok();
+    let mut next = json!({
+        "whose": if is_own { "files" } else { page.name_other_source() },
         "outline": page.outline,
         "files": query.outline.as_deref(),
         "name": query.question.name,
@@ -167,16 +150,27 @@ pub(crate) fn apply(state: &Value, edits: &[Value]) -> Result<Value, WhatifError
         // The table asks by itself, once it knows which facts matter.
         "ask": (!query.is_survival()).then(|| query.render_open_question().0),
         "strip": render_strip(&query, &page.cluster),
-        "maskedValues": page.masked_values,
-        "givenChart": page.given_chart,
-        "names": page.names,
         "ignored": page.ignored,
         "unreadable": unreadable,
         "comparison": start_comparison(page.cluster, &page.settings),
-    }))
+    });
+    if let Some(tab) = page.changed_tab {
+        next["tab"] = tab;
+    }
+    Ok(next)
 }
 
 impl PageState {
+    fn name_other_source(&self) -> &'static str {
+        let is_example = |link: &str| EXAMPLES.iter().any(|example| decode(example.settings) == decode(link));
+        match self.cluster.get(UNEDITED) {
+            Some(link) if is_example(link) => "example",
+            None if value(&self.cluster, "from") == "simulate" => "simulate",
+            None if self.is_example => "example",
+            _ => "link",
+        }
+    }
+
     fn set(&mut self, name: &str, value: &str) {
         self.settings.insert(name.to_owned(), value.to_owned());
     }
@@ -331,38 +325,40 @@ impl PageState {
         self.set("ingesters", &total.to_string());
     }
 
-    fn read(&mut self, mut files: Vec<(&str, &str)>, side: Side) -> Result<(), ReadingError> {
-        sort::by_key(&mut files, |(name, _)| layer_rank(name));
-        let texts: Vec<_> = files.iter().map(|(_, text)| restore_indent(text)).collect();
-        let files: Vec<_> = files.iter().zip(&texts).map(|((name, _), text)| (*name, &**text)).collect();
-        let reading = ClusterReading::of_files(&files)?;
-        match side {
-            Side::Now => self.take_as_now(&reading),
-            Side::After => self.take_as_after(&reading)?,
+    fn tab(&self, state: &Value) -> TabFiles {
+        TabFiles::from_json(self.changed_tab.as_ref().unwrap_or(&state["tab"]))
+    }
+
+    /// The files may have been read on another page, and no address has these words.
+    fn recall_reading(&mut self, stored: &Value) {
+        let tab = self.changed_tab.as_ref().unwrap_or(stored);
+        if tab.is_object() {
+            text(&tab["note"]).clone_into(&mut self.note);
+            self.finding = tab["finding"].clone();
         }
-        if side == Side::Now {
-            self.names = reading.facts.as_ref().and_then(|facts| facts.files.name_pattern());
-            // Manifests can have credentials anywhere.
-            let is_values = reading.facts.as_ref().is_some_and(|facts| facts.files.workloads.is_empty());
-            self.masked_values = Some(match files[..] {
-                [(_, text)] if is_values => redact_changed_config(text, &[]).unwrap_or_default(),
-                _ => String::new(),
-            });
-        }
-        self.arrival.clear();
-        self.note = match reading.finding() {
-            // The facts, and with them the rule, are only those of Now.
-            Some(finding) if side == Side::After => {
-                join_sentences([&*finding.what, &*finding.explanation, &*reading.note])
-            }
-            _ => reading.note.clone(),
+    }
+
+    /// Files that can't be read leave everything as it was.
+    fn change_files(&mut self, mut tab: TabFiles, change: &Value) -> Result<(), ReadingError> {
+        tab.apply(change)?;
+        let reading = match tab.read() {
+            Some(Err(error)) if change["add"].is_array() && !has_findings(&tab, &error) => return Err(error),
+            reading => reading,
         };
-        self.keep_cluster();
+        self.arrival.clear();
+        if let Some(Ok(reading)) = &reading {
+            self.take_as_now(reading);
+            self.keep_cluster();
+        } else {
+            self.cluster.clear();
+            self.outline = None;
+        }
+        self.changed_tab = Some(to_stored(tab, reading.as_ref()));
         Ok(())
     }
 
     /// What the reader has changed under After stays.
-    fn use_chart(&mut self, chart: &str) -> Result<(), ReadingError> {
+    fn use_chart(&mut self, mut tab: TabFiles, chart: &str) -> Result<(), ReadingError> {
         let reading = ClusterReading::of_outline(self.outline.clone().ok_or(ReadingError::NoValues)?, chart)?;
         let mut changes = self.settings.clone();
         changes.retain(|name, after| {
@@ -372,15 +368,17 @@ impl PageState {
         self.take_as_now(&reading);
         self.settings.extend(changes);
         let choice = reading.outline().and_then(Outline::chart);
-        self.given_chart =
+        let label =
             choice.and_then(|it| Some(format!("{}-{}", it.name.as_deref().unwrap_or("loki"), it.version?)));
-        self.note.clone_from(&reading.note);
+        tab.chart = label.unwrap_or_default();
         self.keep_cluster();
+        self.changed_tab = Some(to_stored(tab, Some(&Ok(reading))));
         Ok(())
     }
 
     fn take_as_now(&mut self, reading: &ClusterReading) {
         self.outline = reading.outline().cloned();
+        self.note.clone_from(&reading.note);
         if self.is_example {
             self.leave_example();
         }
@@ -398,25 +396,6 @@ impl PageState {
             self.finding = json!(reading.finding());
         }
         self.undo();
-    }
-
-    fn take_as_after(&mut self, reading: &ClusterReading) -> Result<(), ReadingError> {
-        if let Some(mode) = reading.settings.get("mode") {
-            if !self.is_example && mode != value(&self.settings, "mode") {
-                return Err(ReadingError::OtherMode);
-            }
-            self.set("mode", mode);
-        }
-        for name in PAIRED {
-            // A file can't show a change of what isn't known now.
-            if value(&self.settings, name) == "unknown" {
-                continue;
-            }
-            self.settings
-                .extend(reading.settings.get(name).map(|value| (format!("after_{name}"), value.clone())));
-        }
-        self.is_example = false;
-        Ok(())
     }
 }
 

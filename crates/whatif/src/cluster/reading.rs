@@ -39,11 +39,6 @@ pub enum ReadingError {
     NoIngesters,
     #[error("this question can’t take {}", .0.join(" or "))]
     Refused(Vec<String>),
-    #[error(
-        "These values have another deployment mode than Now. A change of mode replaces the ingesters, and can delete their \
-         volumes, so check it in Before you merge."
-    )]
-    OtherMode,
     #[error("That isn’t a chart’s version. Give what helm list shows under CHART, such as loki-6.55.0.")]
     ChartVersion,
     #[error("A chart’s version needs Helm values that Ringside can read with it.")]
@@ -300,7 +295,7 @@ fn describe_facts(facts: &ClusterFacts) -> String {
 }
 
 /// Gives the first line the indent that a selection with the mouse leaves out.
-pub(super) fn restore_indent(text: &str) -> String {
+pub(crate) fn restore_indent(text: &str) -> String {
     let lines: Vec<_> = text.lines().collect();
     let has_value =
         |line: &str| line.split_once(": ").is_some_and(|(_, value)| value.starts_with(char::is_alphanumeric));

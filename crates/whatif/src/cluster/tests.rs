@@ -13,7 +13,7 @@ fn open(name: &str, link: &str, cluster: &Value) -> Value {
 
 fn with_files(names: &[&str]) -> Value {
     let files: Value = names.iter().map(|name| json!({ "name": name, "text": fixture(name) })).collect();
-    page::apply(&open("compare", "", &Value::Null), &[json!({ "files": files })]).unwrap()
+    page::apply(&open("compare", "", &Value::Null), &[json!({ "change": { "add": files } })]).unwrap()
 }
 
 fn edit(state: &Value, name: &str, value: &str) -> Value {
@@ -63,7 +63,7 @@ fn the_base_comes_first_however_files_are_picked() {
 fn files_that_cannot_be_read_change_nothing() {
     let before = with_files(&["own-claim.yaml"]);
     let after =
-        page::apply(&before, &[json!({ "files": [{ "name": "a.yaml", "text": "loki: [" }] })]).unwrap();
+        page::apply(&before, &[json!({ "change": { "add": [{ "name": "a.yaml", "text": "loki: [" }] } })]).unwrap();
 
     assert_has(&after["unreadable"], "a.yaml");
     assert_eq!(after["settings"], before["settings"]);

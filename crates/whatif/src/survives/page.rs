@@ -1,6 +1,7 @@
 //! The table on its page. Each request does one step, so that rows fill in as they finish.
 
 use maud::{Markup, PreEscaped, html};
+use ringside_change::event::Event;
 use ringside_change::judge::{JudgedEvent, sample};
 use ringside_change::outcome::{LineOutcome, Outcome};
 use ringside_change::release::to_cluster;
@@ -83,6 +84,7 @@ fn finish(query: &WhatIfQuery, table: Table) -> Result<Value, WhatifError> {
     let mut table = report.table_to_json();
     table["markdown"] = report.table_to_markdown_with(&accuracy_address).into();
     let guides = render_guides(report.table.given().shape, report.recommended_guide());
+    let first_fix = report.recommendation.iter().flatten().find_map(render_first_fix).unwrap_or_default();
     let remedy = match report.recommendation? {
         Some(best) => render_remedy(&best)?,
         None if report.table.is_broken() => render_waiting_remedy(&report.table),
@@ -98,7 +100,14 @@ fn finish(query: &WhatIfQuery, table: Table) -> Result<Value, WhatifError> {
             }
         },
     };
-    Ok(json!({ "html": { "remedy": remedy.0, "guides": guides.0 }, "share": share, "table": table }))
+    Ok(json!({ "html": { "remedy": remedy.0, "guides": guides.0, "first-fix": first_fix.0 }, "share": share, "table": table }))
+}
+
+/// What comes before the fixes for findings. `None` unless it keeps an upgrade from losing lines.
+fn render_first_fix(best: &Recommendation) -> Option<Markup> {
+    let row = table_events(best.now).iter().position(|event| *event == Event::Upgrade)?;
+    let helps = best.before[row]?.loses_lines() && !best.runs[row].as_ref()?.outcome.loses_lines();
+    helps.then(|| html! { a href={ "compare.html?" (best.comparison) "#change" } { (best.title()) } " first." })
 }
 
 pub(super) fn render_emblems(shape: ClusterShape) -> Markup {

@@ -66,7 +66,7 @@ fn pods_come_and_go_and_a_cluster_that_cannot_be_read_has_no_verdict() {
     page.wait_until("the new ring", |page| page.instance_states().len() == 4);
     let changes = page.texts("[data-testid=change]").concat();
     assert!(changes.contains("loki-0pod deleted") && changes.contains("loki-4pod created"), "{changes}");
-    assert_eq!(page.count("[data-testid=config-part]"), 1);
+    assert_eq!(page.count("#values-survive"), 1);
 
     *pods.lock().unwrap() = None;
     page.wait_for_text("#contact-reason", "Your login has expired.");

@@ -1,46 +1,11 @@
-//! Tests configs and ring pages, alone and together.
+//! Tests configs, logs and ring pages together.
 
-use super::{FAST_JOIN_LOG, FAULTY_CONFIG};
+use super::FAST_JOIN_LOG;
 use crate::doctor::reader::{ClusterPage, read_capture};
 use crate::server::Site;
 
 const SINGLE_INGESTER_CAPTURE: &str = "05_single_rf3/loki-1.ring.json.http";
 const HEALTHY_CAPTURE: &str = "02_healthy/loki-1.ring.json.http";
-
-#[test]
-fn a_configuration_shows_its_fix_and_runs_in_the_simulator() {
-    let site = Site::start();
-    let page = ClusterPage::open_empty(&site);
-    page.paste(FAULTY_CONFIG);
-    page.wait_for_verdict("act");
-    assert_eq!(page.input_kinds(), ["config"]);
-    let are_visible_script = "return [...document.querySelectorAll('[data-testid=finding] :is(h3, .diff)')]
-        .every(it => it.checkVisibility())";
-    assert_eq!(page.eval(are_visible_script, &[]), true, "no finding is collapsed");
-    let finding_selector = "[data-finding=HEARTBEAT-TIMEOUT]";
-    page.wait_for_text(finding_selector, "12");
-    assert_eq!(page.texts(&format!("{finding_selector} .minus")), ["-    heartbeat_timeout: 1m\n"]);
-    assert_eq!(page.texts(&format!("{finding_selector} .plus")), ["+    heartbeat_timeout: 4m0s\n"]);
-
-    page.click("[data-testid=config-part] .fold:has([data-testid=values-filter]) > summary");
-    page.wait_for_any_text("[data-testid=value]");
-    let rows = page.texts("[data-testid=value]");
-    assert!(
-        rows.iter().any(|row| row.contains("common.replication_factor") && row.contains("line 6")),
-        "{rows:?}"
-    );
-    page.select_option("[data-testid=values-filter]", "all");
-    page.wait_until("all values", |page| page.texts("[data-testid=value]").len() > rows.len());
-
-    page.wait_for_any_text("[data-testid=config-part] .doctor-told li");
-    page.click("[data-testid=run-it]");
-    page.wait_until("the laboratory", |page| page.location_hash().starts_with("#/simulate"));
-    page.show_pods();
-    page.wait_until("the pods that What if assumes", |page| {
-        page.texts("[data-testid=nodes] tbody th") == ["loki-0", "loki-1", "loki-2"]
-    });
-    page.assert_console_is_clean();
-}
 
 #[test]
 fn a_ring_that_contradicts_the_configuration_is_reported() {

@@ -35,7 +35,7 @@ fn axe_finds_no_violation_in_a_report_of_all_parts() {
             ("other.log", b"level=error msg=\"nobody knows this\""),
         ]);
         page.wait_until("all parts", |page| {
-            page.texts("#unknown, #ring-table, [data-testid=config-part]").len() == 3
+            page.texts("#unknown, #ring-table, #values-survive").len() == 3
         });
         assert_no_violation(&page, &format!("{screen:?}"));
     }
@@ -53,7 +53,6 @@ fn every_sort_of_report_fits_every_screen() {
     page.paste(DEAD_JOIN_LIST_LOG);
     page.wait_for_verdict("act");
     check_layout(&page, "act");
-    page.click("#start-over");
     page.paste(FAULTY_CONFIG);
     page.wait_for_verdict("act");
     check_layout(&page, "config");

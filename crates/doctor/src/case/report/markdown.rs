@@ -102,16 +102,7 @@ fn write_config(out: &mut String, config: &NamedConfigReport) {
 
 /// Describes where an effective value comes from, such as `line 12` or `default`.
 pub fn describe_origin(value: &EffectiveValue) -> String {
-    let origin = match &value.origin {
-        ValueOrigin::Given { line } => format!("line {line}"),
-        ValueOrigin::Default => "default".to_owned(),
-        ValueOrigin::Derived { from, line: Some(line) } => format!("{from}, line {line}"),
-        ValueOrigin::Derived { from, line: None } => from.clone(),
-    };
-    match value.note.as_str() {
-        "" => origin,
-        note => format!("{origin} ({note})"),
-    }
+    value.describe_origin()
 }
 
 #[cfg(test)]

@@ -20,7 +20,6 @@ use super::files::{Files, TAG};
 use super::pages;
 use crate::breaking_points::tests::{card_input, read_settings};
 use crate::cluster::reading::ClusterReading;
-use crate::cluster::run::DescribedRun;
 use crate::cluster::settings::assume_worst;
 use crate::cluster::test_clusters::Base;
 
@@ -257,7 +256,7 @@ fn a_split_heals_with_a_rejoin_interval_and_a_story_says_why_it_stays_without() 
 fn one_container_stays_one_pod() {
     let text = "services:\n  loki:\n    image: grafana/loki:3.5.0\n    command: -config.file=/etc/loki/local-config.yaml\n";
     let setup = read_setup(&[SetupFile::read("compose.yaml", text).unwrap()]);
-    let run = DescribedRun::of(&assume_worst(&setup.facts.unwrap())).unwrap().spec;
+    let run = to_run(ClusterShape::settle(&assume_worst(&setup.facts.unwrap())));
     let released = build_scenario(&setup.reports[0].examined).unwrap().scenario;
 
     assert_eq!(run, run_of_text(text));

@@ -1,0 +1,228 @@
+//! The files that a tab keeps, and what a paste, a folder or a click does to them.
+
+use ringside_config::edit::secrets::mask_secrets;
+use ringside_config::edit::trim::keep_lokis_parts;
+use ringside_config::finder::{FileQuestion, Installation, Origin, SourceFile, find};
+use ringside_config::release::grouping::layer_rank;
+use ringside_config::setup::LayersError;
+use ringside_engine::internal::sort;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::replacement::FileKind;
+use crate::cluster::reading::{ClusterReading, ReadingError, restore_indent};
+
+const PASTE_NAME: &str = "Your paste";
+/// Of the files that don't set up Loki, the list names this many.
+const MAX_LISTED: usize = 100;
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct TabFiles {
+    pub(super) installations: Vec<KeptInstallation>,
+    /// `None` until the reader has picked one of several.
+    pub(super) chosen: Option<usize>,
+    /// Loki's files that nothing mounts or names.
+    pub(super) unused: Vec<String>,
+    /// Those that were too large, or couldn't be opened.
+    pub(super) unopened: Vec<String>,
+    pub(super) others: Vec<String>,
+    pub(super) other_count: usize,
+    /// As the reader gave it, such as `loki-6.55.0`.
+    pub(crate) chart: String,
+    pub(super) is_example: bool,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct KeptInstallation {
+    pub(super) name: String,
+    pub(super) files: Vec<KeptFile>,
+    pub(super) question: Option<KeptQuestion>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct KeptFile {
+    pub(super) name: String,
+    pub(super) text: String,
+    /// Why it is used.
+    pub(super) reason: String,
+}
+
+/// The words of a [`FileQuestion`].
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct KeptQuestion {
+    pub(super) headline: String,
+    pub(super) detail: String,
+    pub(super) command: Option<String>,
+    pub(super) path: String,
+    pub(super) status: String,
+    is_missing: bool,
+}
+
+impl KeptInstallation {
+    fn new(found: Installation) -> Self {
+        let question = found.question.map(|question| KeptQuestion {
+            headline: question.headline(),
+            detail: question.detail(),
+            command: question.command(),
+            path: question.path().to_owned(),
+            status: question.status(),
+            is_missing: matches!(question, FileQuestion::Missing { .. }),
+        });
+        let files = found.files.into_iter();
+        let files = files.map(|file| KeptFile { reason: file.role.to_string(), name: file.path, text: file.text });
+        Self { name: found.name, files: files.collect(), question }
+    }
+
+    pub(super) fn texts(&self) -> Vec<(&str, &str)> {
+        self.files.iter().map(|file| (&*file.name, &*file.text)).collect()
+    }
+}
+
+fn items(list: &Value) -> &[Value] {
+    list.as_array().map_or(&[], Vec::as_slice)
+}
+
+fn names(list: &Value) -> Vec<String> {
+    items(list).iter().filter_map(Value::as_str).map(str::to_owned).collect()
+}
+
+impl TabFiles {
+    pub(crate) fn from_json(tab: &Value) -> Self {
+        serde_json::from_value(tab.clone()).unwrap_or_default()
+    }
+
+    pub(super) fn current(&self) -> Option<&KeptInstallation> {
+        self.installations.get(self.chosen?)
+    }
+
+    /// `None` without files, and while a question is open.
+    pub(crate) fn read(&self) -> Option<Result<ClusterReading, ReadingError>> {
+        let installation = self.current()?;
+        installation.question.is_none().then(|| ClusterReading::of_files(&installation.texts()))
+    }
+
+    /// `public/file-box.js` has the forms of a change.
+    pub(crate) fn apply(&mut self, change: &Value) -> Result<(), ReadingError> {
+        self.chart.clear();
+        if let Some(index) = change["choose"].as_str() {
+            self.chosen = index.parse().ok().filter(|index| *index < self.installations.len());
+        } else if let Some(name) = change["remove"].as_str() {
+            let mut files = self.take_current();
+            files.retain(|file| file.path != name);
+            self.insert(&files);
+        } else if change["add"].is_array() {
+            self.add(change)?;
+        } else {
+            *self = Self::default();
+        }
+        Ok(())
+    }
+
+    fn add(&mut self, change: &Value) -> Result<(), ReadingError> {
+        let origin = if change["isFolder"] == true { Origin::Folder } else { Origin::Named };
+        let is_example = change["isExample"] == true;
+        let to_source = |file: &Value| SourceFile {
+            path: file["name"].as_str().unwrap_or_default().to_owned(),
+            text: restore_indent(file["text"].as_str().unwrap_or_default()),
+            origin,
+        };
+        let mut added: Vec<_> = items(&change["add"]).iter().map(to_source).collect();
+        sort::by_key(&mut added, |file| layer_rank(&file.path));
+
+        let starts_over = origin == Origin::Folder || is_example || self.is_example || change["startsOver"] == true;
+        let mut files = if starts_over { Vec::new() } else { self.take_companions(&added)? };
+        if files.is_empty() {
+            let others = names(&change["others"]);
+            let unopened = names(&change["unopened"]);
+            *self = Self { other_count: others.len(), others, unopened, is_example, ..Self::default() };
+        }
+        for mut file in added {
+            if file.path.is_empty() {
+                file.path = name_paste(&files);
+            }
+            files.push(file);
+        }
+
+        self.insert(&files);
+        if self.installations.is_empty() { Err(LayersError::NoLoki.into()) } else { Ok(()) }
+    }
+
+    /// The files of the chosen installation that the added ones don't replace.
+    fn take_companions(&mut self, added: &[SourceFile]) -> Result<Vec<SourceFile>, ReadingError> {
+        let question = self.current().and_then(|it| it.question.as_ref());
+        let is_wanted = question.is_some_and(|it| it.is_missing);
+        let kinds: Vec<_> = added.iter().map(|file| FileKind::of(&file.path, &file.text)).collect();
+        // A ring replaces everything, and a text that can't be read must not vanish among the other files.
+        if let ([file], [FileKind::Addition], None) = (added, &kinds[..], question)
+            && file.path.is_empty()
+            && !file.text.contains("apiVersion")
+        {
+            ClusterReading::of_files(&[(PASTE_NAME, &file.text)])?;
+            return Ok(Vec::new());
+        }
+
+        let mut files = self.take_current();
+        files.retain(|file| {
+            let earlier = FileKind::of(&file.path, &file.text);
+            added.iter().zip(&kinds).all(|(new, kind)| new.path != file.path && kind.keeps(earlier, is_wanted))
+        });
+        Ok(files)
+    }
+
+    fn take_current(&mut self) -> Vec<SourceFile> {
+        let Some(index) = self.chosen.take().filter(|index| *index < self.installations.len()) else {
+            return Vec::new();
+        };
+        let files = self.installations.remove(index).files.into_iter();
+        files.map(|file| SourceFile { path: file.name, text: file.text, origin: Origin::Named }).collect()
+    }
+
+    fn insert(&mut self, files: &[SourceFile]) {
+        if files.is_empty() {
+            return;
+        }
+        let found = find(files);
+        let used: Vec<_> = found.installations.iter().flat_map(|it| &it.files).collect();
+        for file in files {
+            let is_used = used.iter().any(|it| it.path == file.path || it.text == file.text);
+            if !is_used && !found.unused.contains(&file.path) {
+                self.other_count += 1;
+                self.others.push(file.path.clone());
+            }
+        }
+        self.others.truncate(MAX_LISTED);
+        self.unused.extend(found.unused);
+
+        self.chosen = (found.installations.len() == 1).then_some(self.installations.len());
+        self.installations.extend(found.installations.into_iter().map(KeptInstallation::new));
+    }
+
+    /// Leaves what may be stored: Loki's parts of the files, with secrets masked.
+    pub(super) fn mask(&mut self) {
+        for installation in &mut self.installations {
+            for file in &mut installation.files {
+                file.text = mask_secrets(&keep_lokis_parts(&file.text));
+            }
+            let all: String = installation.files.iter().map(|file| &*file.text).collect();
+            for file in installation.files.iter_mut().filter(|file| file.name.ends_with(".env")) {
+                file.text = keep_used_variables(&file.text, &all);
+            }
+        }
+    }
+}
+
+fn name_paste(files: &[SourceFile]) -> String {
+    let numbered = (2..).map(|number| format!("{PASTE_NAME} {number}"));
+    let mut names = std::iter::once(PASTE_NAME.to_owned()).chain(numbered);
+    names.find(|name| files.iter().all(|file| file.path != *name)).unwrap_or_default()
+}
+
+/// All services of a project share its `.env`.
+fn keep_used_variables(variables: &str, users: &str) -> String {
+    let is_used = |(name, _): (&str, &str)| {
+        name.starts_with("COMPOSE_") || ["$", "${"].iter().any(|sign| users.contains(&[sign, name].concat()))
+    };
+    let lines = variables.split_inclusive('\n');
+    lines.map(|line| if line.split_once('=').is_some_and(is_used) { line } else { "\n" }).collect()
+}
