@@ -62,12 +62,13 @@ fn files_and_archives_get_the_same_answer_as_in_the_terminal() {
         healthy_with("empty.txt", b""),
         healthy_with("pods.txt", crashing.as_bytes()),
         healthy_with("broken.yaml", b"memberlist:\n\tjoin_members: [a]\n"),
+        healthy_with("loki.yaml", &fs::read(fixture("whole-cases/config-two-mistakes/loki.yaml")).unwrap()),
         healthy_with("cut.json", b"{\"shards\":["),
         healthy_with("cut.tar.gz", &fs::read(archive("two-killed")).unwrap()[..9_000]),
         healthy_with("words.log", b"just words\n"),
     ];
     cases.extend(
-        ["config-two-mistakes", "kafka-and-ring", "own-step", "pending", "scale-down-85s"].map(folder),
+        ["kafka-and-ring", "own-step", "pending", "scale-down-85s"].map(folder),
     );
     cases.extend(
         ["fresh-install", "no-backend", "no-read-pods", "two-killed"].map(|name| vec![archive(name)]),
