@@ -7,6 +7,8 @@ use ringside_engine::base::redact::{redact, split_user_info};
 use crate::FLAGS_COMMENT;
 
 pub(super) const MASK: &str = "REDACTED";
+/// The mask alone on a line would be reported as text that the reader took out.
+pub(super) const MASKED_LINE: &str = "REDACTED_LINE";
 
 /// The readers take a chart's version, flags and the names of templates from these.
 const READ_COMMENTS: [&str; 4] = ["# helm.sh/chart", "# Source: ", FLAGS_COMMENT, "#!"];
@@ -17,7 +19,7 @@ pub(super) fn is_secret_name(name: &str) -> bool {
                            connectionstring webhook encryptioncontext";
     const ENDINGS: &str = "key pass pwd auth dsn salt license rootuser";
     const PLAIN_ENDINGS: &str = "name file path dir ref type enabled secrets numtokens topologykey valueskey \
-                                 labelkey proxypass bypass";
+                                 labelkey namespace proxypass bypass";
 
     let last = name.rsplit('.').next().unwrap_or(name);
     let word = last.to_ascii_lowercase().replace(['-', '_'], "");
@@ -39,7 +41,7 @@ pub(super) fn reveals_nothing(value: &str) -> bool {
         None => false,
     };
     let is_action = value.starts_with("{{") && value.ends_with("}}") && !value.contains(['"', '\'']);
-    is_variable || is_action || matches!(value, "" | "true" | "false" | "null" | "~" | MASK)
+    is_variable || is_action || matches!(value, "" | "true" | "false" | "null" | "~" | MASK | MASKED_LINE)
 }
 
 fn is_in_name(c: char) -> bool {
@@ -72,7 +74,7 @@ pub(super) fn mask_lines(text: &str) -> String {
 
         match following {
             _ if content.is_empty() => masked += code,
-            Following::Block(least) if indent.len() >= least => masked.extend([indent, MASK]),
+            Following::Block(least) if indent.len() >= least => masked.extend([indent, MASKED_LINE]),
             Following::Argument if content.starts_with("- ") && !content.starts_with("- -") => {
                 masked.extend([indent, "- ", MASK]);
                 following = Following::Anything;
@@ -202,7 +204,7 @@ fn mask_words(line: &str) -> String {
             masked += if reveals_nothing(word) { word } else { MASK };
         } else if word.contains("://") {
             secret_count = if logs_in_to_minio { 2 } else { 0 };
-            masked += &mask_address(word);
+            masked += &mask_address(word, word.contains("hook") || line.contains("alertmanager_url"));
         } else {
             secret_count += usize::from(word == "Bearer" || calls_curl && matches!(word, "-u" | "--user"));
             masked += word;
@@ -212,13 +214,13 @@ fn mask_words(line: &str) -> String {
     masked
 }
 
-fn mask_address(word: &str) -> String {
+fn mask_address(word: &str, is_webhook: bool) -> String {
     let redacted = redact(word);
     let Some((scheme, address)) = redacted.split_once("://") else { return redacted.into_owned() };
     let has_lost_user = redacted.matches('@').count() < word.matches('@').count();
     match address.split_once('/') {
         // A webhook has its token in the path.
-        Some((host, path)) if address.contains("hook") => {
+        Some((host, path)) if is_webhook && !path.is_empty() => {
             let brackets = &path[path.trim_end_matches(['}', ']']).len()..];
             format!("{scheme}://{host}/{MASK}{brackets}")
         }

@@ -11,7 +11,7 @@ use serde_json::Value;
 use super::Edit;
 use super::changes::has_secret_keys;
 use super::diff::apply_edits;
-use super::secret_lines::{MASK, is_secret_name, mask_lines, reveals_nothing};
+use super::secret_lines::{MASK, MASKED_LINE, is_secret_name, mask_lines, reveals_nothing};
 use crate::source::recognise::opens_section;
 use crate::source::wrapper::{block_range, expand_embedded_yaml};
 use crate::syntax::yaml::{Node, NodeId, YamlTree};
@@ -127,6 +127,7 @@ impl Masker<'_> {
                 Value::from(mask_nested(value, self.nesting + 1)).to_string()
             }
             _ if content == Content::Plain || reveals_nothing(source.trim_matches(['"', '\''])) => return,
+            _ if is_block => MASKED_LINE.to_owned(),
             _ => MASK.to_owned(),
         };
         if source.starts_with('"') && !replacement.starts_with('"') {
