@@ -42,7 +42,10 @@ impl FileBox {
     }
 
     fn submit(&self, page: &Page, text: &str) {
-        page.eval("document.querySelector(arguments[0]).value = arguments[1]", &[self.field.into(), text.into()]);
+        page.eval(
+            "document.querySelector(arguments[0]).value = arguments[1]",
+            &[self.field.into(), text.into()],
+        );
         page.click(self.button);
     }
 }
@@ -192,7 +195,8 @@ fn the_link_to_the_example_with_mistakes_shows_its_fixes_and_values() {
     page.wait_for_text("[data-finding=HEARTBEAT-TIMEOUT] ins", "heartbeat_timeout: 4m0s");
     assert_eq!(page.text("#whose"), "An example, not your cluster");
 
-    let has_defaults = || page.eval("return document.querySelector('#effective .default').checkVisibility()", &[]);
+    let has_defaults =
+        || page.eval("return document.querySelector('#effective .default').checkVisibility()", &[]);
     page.click("#effective summary");
     page.wait_for_text("#effective", "common.replication_factor, line 6");
     assert_eq!(has_defaults(), false);

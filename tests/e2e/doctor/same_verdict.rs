@@ -67,9 +67,7 @@ fn files_and_archives_get_the_same_answer_as_in_the_terminal() {
         healthy_with("cut.tar.gz", &fs::read(archive("two-killed")).unwrap()[..9_000]),
         healthy_with("words.log", b"just words\n"),
     ];
-    cases.extend(
-        ["kafka-and-ring", "own-step", "pending", "scale-down-85s"].map(folder),
-    );
+    cases.extend(["kafka-and-ring", "own-step", "pending", "scale-down-85s"].map(folder));
     cases.extend(
         ["fresh-install", "no-backend", "no-read-pods", "two-killed"].map(|name| vec![archive(name)]),
     );

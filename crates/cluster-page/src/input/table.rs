@@ -29,9 +29,7 @@ impl ClusterSession {
     /// The user's own files, or else what the watched cluster runs.
     fn cluster_files(self) -> Vec<Value> {
         let setup = self.setup_files.read();
-        let to_json = |(name, text): (&str, &str)| {
-            json!({ "name": (!name.starts_with(PASTE_NAME)).then_some(name), "text": text })
-        };
+        let to_json = |(name, text): (&str, &str)| json!({ "name": (!name.starts_with(PASTE_NAME)).then_some(name), "text": text });
         // The table can't leave out a file with a syntax error.
         let own: Option<Vec<_>> = setup.iter().map(|file| file.source().map(to_json)).collect();
         if !setup.is_empty() {

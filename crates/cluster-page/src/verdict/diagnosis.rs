@@ -92,11 +92,7 @@ impl DiagnosisMemo {
 }
 
 impl ClusterSession {
-    fn diagnose(
-        self,
-        have_logs_stopped: bool,
-        hold: VerdictHold,
-    ) -> Option<PageDiagnosis> {
+    fn diagnose(self, have_logs_stopped: bool, hold: VerdictHold) -> Option<PageDiagnosis> {
         let (log_report, configs) = (self.log_report.get(), self.configs.get());
         let (mut evidence, mut census) = (self.collect_evidence(), self.saved_pages.read().census.clone());
         self.add_followed_evidence(&mut evidence, &mut census);

@@ -91,7 +91,8 @@ pub(super) fn mask_lines(text: &str) -> String {
 
 fn predict(line: &str) -> Following {
     let words: Vec<_> = line.split(|c| !is_in_name(c)).filter(|word| !matches!(*word, "" | "-")).collect();
-    let opens_block = line.trim_end().trim_end_matches(['-', '+']).ends_with(['|', '>']) || line.contains("= <<");
+    let opens_block =
+        line.trim_end().trim_end_matches(['-', '+']).ends_with(['|', '>']) || line.contains("= <<");
     match words[..] {
         ["name", .., name] if is_secret_name(name) => Following::Value,
         [flag] if flag.starts_with('-') && is_secret_name(flag) => Following::Argument,
@@ -155,7 +156,9 @@ fn find_value(before: &str, name: &str, after: &str) -> Option<Range<usize>> {
         (":", value) if is_name_quoted || value.starts_with([' ', '\t']) => value.trim_start(),
         (",", value) if name.starts_with('-') => value.trim_start(),
         ("-", _) => return None,
-        _ if unquoted.starts_with(' ') && (name.starts_with('-') || before == "ENV ") => unquoted.trim_start(),
+        _ if unquoted.starts_with(' ') && (name.starts_with('-') || before == "ENV ") => {
+            unquoted.trim_start()
+        }
         _ => return None,
     };
     let start = after.len() - value.len();
@@ -185,7 +188,8 @@ fn find_value(before: &str, name: &str, after: &str) -> Option<Range<usize>> {
     let length = value[variable_length..].find(ends).map_or(value.len(), |end| variable_length + end);
     let value = value[..length].split("\\n").next()?.trim_end();
     // Terraform's expressions only refer to a secret.
-    let is_expression = unquoted.starts_with(' ') && unquoted.trim_start().starts_with('=') && value.contains(['.', '(']);
+    let is_expression =
+        unquoted.starts_with(' ') && unquoted.trim_start().starts_with('=') && value.contains(['.', '(']);
     (!is_expression).then_some(start..start + value.len())
 }
 

@@ -22,11 +22,13 @@ pub fn keep_lokis_parts(text: &str) -> String {
     let mut others = Vec::new();
     for &document in &tree.documents {
         if let Some(services) = compose_root(&tree, document) {
-            others.extend(tree.node(services).entries().iter().filter(|it| is_other_service(&tree, it, text)));
+            others
+                .extend(tree.node(services).entries().iter().filter(|it| is_other_service(&tree, it, text)));
             continue;
         }
         for path in VALUES_PATHS {
-            others.extend(OTHER_CHARTS.split(' ').filter_map(|it| tree.find(document, &format!("{path}{it}"))));
+            others
+                .extend(OTHER_CHARTS.split(' ').filter_map(|it| tree.find(document, &format!("{path}{it}"))));
         }
     }
 
@@ -48,7 +50,8 @@ fn line_breaks(text: &str) -> String {
 
 fn is_other_service(tree: &YamlTree, service: &MapEntry, text: &str) -> bool {
     let name = &service.key;
-    let is_extended = text.contains(&format!("service: {name}")) || text.contains(&format!("extends: {name}"));
+    let is_extended =
+        text.contains(&format!("service: {name}")) || text.contains(&format!("extends: {name}"));
     let runs_other = match tree.node_at(service.value.node, "image") {
         Some(image) => !mentions_loki(text.get(image.span.clone()).unwrap_or_default()),
         // Without either, it may add to Loki's service in another file.
@@ -104,7 +107,9 @@ fn without_other_objects(text: &str) -> String {
     let documents = text.split(SEPARATOR).map(|document| {
         let tree = YamlTree::parse(document, 0..document.len()).unwrap_or_default();
         match tree.documents[..] {
-            [root] if !mentions_loki(document) && is_other_object(&tree, root, &of_loki) => line_breaks(document),
+            [root] if !mentions_loki(document) && is_other_object(&tree, root, &of_loki) => {
+                line_breaks(document)
+            }
             _ => document.to_owned(),
         }
     });
@@ -115,7 +120,9 @@ fn without_other_objects(text: &str) -> String {
 fn is_other_object(tree: &YamlTree, object: NodeId, of_loki: &str) -> bool {
     match tree.text_at(object, "kind") {
         Some("Deployment" | "StatefulSet" | "DaemonSet" | "Job" | "CronJob" | "Pod") => true,
-        Some("ConfigMap" | "Secret") => tree.text_at(object, "metadata.name").is_some_and(|it| !of_loki.contains(it)),
+        Some("ConfigMap" | "Secret") => {
+            tree.text_at(object, "metadata.name").is_some_and(|it| !of_loki.contains(it))
+        }
         _ => false,
     }
 }

@@ -172,7 +172,8 @@ impl Restarter {
 
 pub(super) fn run_in_simulate(values: &str) -> RunSpec {
     let state =
-        page::apply(&json!({ "name": "survives" }), &[json!({ "change": { "add": [{ "text": values }] } })]).unwrap();
+        page::apply(&json!({ "name": "survives" }), &[json!({ "change": { "add": [{ "text": values }] } })])
+            .unwrap();
     let carried = ClusterFacts::try_from(state["cluster"].as_str().unwrap().to_owned()).unwrap();
     to_run(ClusterShape::settle(&carried))
 }

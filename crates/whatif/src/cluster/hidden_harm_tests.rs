@@ -123,8 +123,9 @@ fn the_json_of_a_cluster_that_does_not_work_has_every_row_with_failing_outcomes(
 
 #[test]
 fn the_page_shows_the_finding_and_its_link_only_names_the_rule() {
-    let paste =
-        |state: &Value, name| page::apply(state, &[json!({ "change": { "add": [{ "text": fixture(name) }] } })]).unwrap();
+    let paste = |state: &Value, name| {
+        page::apply(state, &[json!({ "change": { "add": [{ "text": fixture(name) }] } })]).unwrap()
+    };
     let first_step = |state: &Value| {
         let settings = super::carry::decode(state["settings"].as_str().unwrap());
         let request = json!({ "name": "survives", "settings": settings, "finding": state["finding"] });

@@ -347,6 +347,11 @@ impl PageState {
         };
         self.arrival.clear();
         if let Some(Ok(reading)) = &reading {
+            // A ring only gives some numbers, but files must get nothing from the earlier cluster.
+            if reading.facts.is_some() {
+                self.cluster.clear();
+                self.leave_example();
+            }
             self.take_as_now(reading);
             self.keep_cluster();
         } else {

@@ -63,7 +63,8 @@ fn the_base_comes_first_however_files_are_picked() {
 fn files_that_cannot_be_read_change_nothing() {
     let before = with_files(&["own-claim.yaml"]);
     let after =
-        page::apply(&before, &[json!({ "change": { "add": [{ "name": "a.yaml", "text": "loki: [" }] } })]).unwrap();
+        page::apply(&before, &[json!({ "change": { "add": [{ "name": "a.yaml", "text": "loki: [" }] } })])
+            .unwrap();
 
     assert_has(&after["unreadable"], "a.yaml");
     assert_eq!(after["settings"], before["settings"]);

@@ -5,11 +5,11 @@ use ringside_cluster::facts::ClusterFacts;
 use ringside_config::setup::{SetupFile, examine_setup};
 use ringside_config::upgrade_loss::is_upgrade_loss;
 use ringside_config::{ConfigFinding, NamedConfigReport, Severity, ValueOrigin, check_manifests};
+use ringside_engine::base::markdown::TextSpan;
 use ringside_engine::base::text::plural_without_separators as plural;
 use ringside_engine::internal::sort;
 use ringside_finding::Verdict;
 use ringside_finding::prose::parse_sources;
-use ringside_engine::base::markdown::TextSpan;
 
 use super::tab::TabFiles;
 use crate::notes::text;
@@ -31,9 +31,11 @@ struct Card {
 
 fn examine(tab: &TabFiles) -> Vec<NamedConfigReport> {
     // At the end, it leaves the lines their numbers.
-    let label = if tab.chart.is_empty() { String::new() } else { format!("\n# helm.sh/chart: {}\n", tab.chart) };
+    let label =
+        if tab.chart.is_empty() { String::new() } else { format!("\n# helm.sh/chart: {}\n", tab.chart) };
     let files = tab.current().into_iter().flat_map(|installation| &installation.files);
-    let files: Vec<_> = files.filter_map(|it| SetupFile::read(&it.name, &[&*it.text, &label].concat()).ok()).collect();
+    let files: Vec<_> =
+        files.filter_map(|it| SetupFile::read(&it.name, &[&*it.text, &label].concat()).ok()).collect();
     examine_setup(&files)
 }
 
@@ -48,7 +50,10 @@ impl Findings {
         let of_manifests = facts.filter(|facts| !facts.files.workloads.is_empty()).map(check_manifests);
         for finding in of_manifests.unwrap_or_default() {
             if cards.iter().all(|card| card.finding.rule != finding.rule) {
-                cards.push(Card { file: "Your manifests".to_owned(), finding: ConfigFinding { line: None, ..finding } });
+                cards.push(Card {
+                    file: "Your manifests".to_owned(),
+                    finding: ConfigFinding { line: None, ..finding },
+                });
             }
         }
         sort::by_key(&mut cards, |card| Verdict::from(card.finding.severity));

@@ -70,7 +70,8 @@ impl KeptInstallation {
             is_missing: matches!(question, FileQuestion::Missing { .. }),
         });
         let files = found.files.into_iter();
-        let files = files.map(|file| KeptFile { reason: file.role.to_string(), name: file.path, text: file.text });
+        let files =
+            files.map(|file| KeptFile { reason: file.role.to_string(), name: file.path, text: file.text });
         Self { name: found.name, files: files.collect(), question }
     }
 
@@ -130,7 +131,8 @@ impl TabFiles {
         let mut added: Vec<_> = items(&change["add"]).iter().map(to_source).collect();
         sort::by_key(&mut added, |file| layer_rank(&file.path));
 
-        let starts_over = origin == Origin::Folder || is_example || self.is_example || change["startsOver"] == true;
+        let starts_over =
+            origin == Origin::Folder || is_example || self.is_example || change["startsOver"] == true;
         let mut files = if starts_over { Vec::new() } else { self.take_companions(&added)? };
         if files.is_empty() {
             let others = names(&change["others"]);
@@ -165,7 +167,10 @@ impl TabFiles {
         let mut files = self.take_current();
         files.retain(|file| {
             let earlier = FileKind::of(&file.path, &file.text);
-            added.iter().zip(&kinds).all(|(new, kind)| new.path != file.path && kind.keeps(earlier, is_wanted))
+            added
+                .iter()
+                .zip(&kinds)
+                .all(|(new, kind)| new.path != file.path && kind.keeps(earlier, is_wanted))
         });
         Ok(files)
     }

@@ -71,7 +71,8 @@ fn a_text_that_cannot_be_read_changes_nothing() {
 #[test]
 fn the_output_of_compose_replaces_the_files_that_it_merges() {
     let changes = "services:\n  loki:\n    volumes: [data:/loki]\n";
-    let both = folder(&[("compose.yaml", COMPOSE), ("compose.override.yaml", changes), ("conf/loki.yaml", CONFIG)]);
+    let both =
+        folder(&[("compose.yaml", COMPOSE), ("compose.override.yaml", changes), ("conf/loki.yaml", CONFIG)]);
     assert_shows(&after(std::slice::from_ref(&both)), "file-command", "docker compose");
 
     let merged = COMPOSE.replace("- ./conf", "- data:/loki\n      - /srv/conf");
@@ -94,7 +95,8 @@ fn findings_come_worst_first_below_the_warning_and_without_what_the_table_says()
     let state = after(&[project()]);
 
     for text in [&state["tab"]["markdown"], &state["tab"]["html"]["findings"]].map(Value::to_string) {
-        let places = ["Deploying a fix", "HEALTH-TOOLS", "HEARTBEAT-TIMEOUT"].map(|it| text.find(it).unwrap());
+        let places =
+            ["Deploying a fix", "HEALTH-TOOLS", "HEARTBEAT-TIMEOUT"].map(|it| text.find(it).unwrap());
         assert!(places.is_sorted() && !text.contains("RESTART-LOSS"), "{text}");
     }
 }
@@ -114,7 +116,8 @@ fn no_secret_and_no_markup_of_the_files_is_in_the_state() {
 #[test]
 fn what_the_tab_keeps_describes_the_same_cluster() {
     let read = |text: &str| ClusterReading::of_files(&[("a", text)]).ok().map(|it| it.to_query_string());
-    for entry in fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/fixtures/clusters")).unwrap() {
+    for entry in fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/fixtures/clusters")).unwrap()
+    {
         let text = fs::read_to_string(entry.unwrap().path()).unwrap();
 
         assert_eq!(read(&mask_secrets(&keep_lokis_parts(&text))), read(&text), "{text}");

@@ -45,6 +45,10 @@ pub(crate) fn to_stored(mut tab: TabFiles, reading: Option<&Result<ClusterReadin
         None => format!("Paste {}, or drop the whole folder.", question.path),
     });
 
+    // No other page has a use for a pasted ring.
+    if cluster.is_some() && facts.is_none() {
+        tab.installations.iter_mut().for_each(|installation| installation.files.clear());
+    }
     tab.mask();
     let mut stored = json!(tab);
     stored["isAsking"] = (!question.0.is_empty()).into();

@@ -100,14 +100,18 @@ fn finish(query: &WhatIfQuery, table: Table) -> Result<Value, WhatifError> {
             }
         },
     };
-    Ok(json!({ "html": { "remedy": remedy.0, "guides": guides.0, "first-fix": first_fix.0 }, "share": share, "table": table }))
+    Ok(
+        json!({ "html": { "remedy": remedy.0, "guides": guides.0, "first-fix": first_fix.0 }, "share": share, "table": table }),
+    )
 }
 
 /// What comes before the fixes for findings. `None` unless it keeps an upgrade from losing lines.
 fn render_first_fix(best: &Recommendation) -> Option<Markup> {
     let row = table_events(best.now).iter().position(|event| *event == Event::Upgrade)?;
     let helps = best.before[row]?.loses_lines() && !best.runs[row].as_ref()?.outcome.loses_lines();
-    helps.then(|| html! { a href={ "compare.html?" (best.comparison) "#change" } { (best.title()) } " first." })
+    helps.then(
+        || html! { a href={ "compare.html?" (best.comparison) "#change" } { (best.title()) } " first." },
+    )
 }
 
 pub(super) fn render_emblems(shape: ClusterShape) -> Markup {

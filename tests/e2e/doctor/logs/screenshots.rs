@@ -34,9 +34,7 @@ fn axe_finds_no_violation_in_a_report_of_all_parts() {
             ("ring.json", ring.as_bytes()),
             ("other.log", b"level=error msg=\"nobody knows this\""),
         ]);
-        page.wait_until("all parts", |page| {
-            page.texts("#unknown, #ring-table, #values-survive").len() == 3
-        });
+        page.wait_until("all parts", |page| page.texts("#unknown, #ring-table, #values-survive").len() == 3);
         assert_no_violation(&page, &format!("{screen:?}"));
     }
 }
