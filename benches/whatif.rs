@@ -10,6 +10,11 @@ use ringside::whatif::{WhatIfQuery, respond};
 use ringside_whatif::cluster::examples::EXAMPLES;
 use serde_json::{Value, json};
 
+/// A thread keeps the runs of its tables, so each measurement gets a new one.
+fn afresh<T>(work: impl FnOnce() -> T + Send) {
+    std::thread::scope(|scope| drop(scope.spawn(|| drop(std::hint::black_box(work())))));
+}
+
 fn build_query(name: &str, settings: &[(&str, &str)]) -> WhatIfQuery {
     let mut query = WhatIfQuery::new(name).unwrap();
     settings.iter().for_each(|(name, value)| query.set(name, value).unwrap());
@@ -43,7 +48,7 @@ fn bench_answers(c: &mut Criterion) {
         let request = format!(
             r#"{{"name": "compare", "settings": {{"ingesters": {now}, "after_ingesters": {after}}}, "first": {is_first}}}"#
         );
-        group.bench_function(name, |b| b.iter(|| respond(&request)));
+        group.bench_function(name, |b| b.iter(|| afresh(|| respond(&request))));
     }
     for (name, settings) in [
         ("from 30 to 3", "after_ingesters=3"),
@@ -52,7 +57,7 @@ fn bench_answers(c: &mut Criterion) {
         ("30 go from 1 copy to 3", "replication_factor=1&after_replication_factor=3"),
     ] {
         let query = WhatIfQuery::from_link(&format!("compare.html?ingesters=30&{settings}")).unwrap();
-        group.bench_function(format!("route: {name}"), |b| b.iter(|| query.answer()));
+        group.bench_function(format!("route: {name}"), |b| b.iter(|| afresh(|| query.answer())));
     }
     group.finish();
 }
@@ -62,7 +67,7 @@ fn bench_tables(c: &mut Criterion) {
     let mut group = c.benchmark_group("What a cluster survives");
     group.sample_size(10);
     let route = r#"{"name": "compare", "settings": {"ingesters": 6, "after_ingesters": 3}}"#;
-    group.bench_function("the route from 6 to 3", |b| b.iter(|| respond(route)));
+    group.bench_function("the route from 6 to 3", |b| b.iter(|| afresh(|| respond(route))));
     let examples = EXAMPLES.map(|example| (example.title, example.settings));
     let largest = [
         ("9 write pods", "ingesters=9&flush_on_shutdown=on&unready_pods=on"),
@@ -76,7 +81,7 @@ fn bench_tables(c: &mut Criterion) {
         };
         for (part, step_count) in [("table", 8), ("table and best change", 9)] {
             group.bench_function(format!("{name}: {part}"), |b| {
-                b.iter(|| (0..step_count).fold(Value::Null, take_step))
+                b.iter(|| afresh(|| (0..step_count).fold(Value::Null, take_step)))
             });
         }
     }

@@ -100,13 +100,17 @@ pub(super) fn examine_with(
                 clear_fixes(&mut report);
             }
             verify_fixes(text, startup, &mut report);
-            if let Some(finding) = check_other_chart_versions(&mut file, &report) {
+            if !startup.omits_other_charts
+                && let Some(finding) = check_other_chart_versions(&mut file, &report)
+            {
                 let index = report.findings.partition_point(|existing| existing.severity >= finding.severity);
                 report.findings.insert(index, finding);
             }
             return Ok(conclude(file, report, certainty));
         }
         Err(ConfigError::TooLarge { bytes }) => return Err(ConfigError::TooLarge { bytes }),
+        // A configuration within another chart's values may be for any of its programs.
+        Err(error @ ConfigError::OldChart { .. }) => return Err(error),
         Err(error) if startup.files.len() > 1 => return Err(error),
         Err(error) => error,
     };

@@ -35,7 +35,7 @@ pub fn loki_version(outline: &Outline) -> Option<(u32, u32)> {
 }
 
 fn examine_outline(outline: &Outline) -> Option<Examined> {
-    let mut startup = Startup { omits_fixes: true, ..Startup::default() };
+    let mut startup = Startup { omits_fixes: true, omits_other_charts: true, ..Startup::default() };
     match outline.installer.clone() {
         OutlineInstaller::Chart(ChartChoice { name, version, range: [min, max], .. }) => {
             startup.chart = Some(ChartRef { name, version, range: VersionRange { min, max } });

@@ -91,8 +91,8 @@ impl<'a> Reader<'a> {
     /// The full key of a value for the ingesters' pods.
     pub(super) fn pod_key(self, key: &str) -> String {
         match self.deployer {
-            Deployer::Retired(chart, _) => format!("{}{key}", chart.pods),
-            _ => format!("{}.{key}", self.mode.component()),
+            Deployer::Retired(chart, _) => [chart.pods, key].concat(),
+            _ => [self.mode.component(), key].join("."),
         }
     }
 
@@ -163,7 +163,8 @@ impl<'a> Reader<'a> {
             &[]
         };
         let mut items = Vec::new();
-        for path in shared.iter().map(|section| format!("{section}.{key}")).chain([self.pod_key(key)]) {
+        let present = shared.iter().filter(|section| !matches!(self.entry(section), Ok(Entry::Missing)));
+        for path in present.map(|section| format!("{section}.{key}")).chain([self.pod_key(key)]) {
             if let Entry::Found(list) = self.entry(&path)? {
                 items.extend(self.node(list).items().iter().map(|item| item.node));
             }
@@ -249,8 +250,10 @@ impl<'a> Reader<'a> {
             Deployer::Retired(chart, _) => chart.settings,
         };
         self.check_config_is_in_values()?;
-        let entry = self.entry(&format!("{free_form}.{key}"));
-        if self.is_set(free_form) && !matches!(entry, Ok(Entry::Missing)) {
+        if self.is_set(free_form)
+            && let entry = self.entry(&format!("{free_form}.{key}"))
+            && !matches!(entry, Ok(Entry::Missing))
+        {
             return match (entry, self.deployer) {
                 // Helm may pass such a null on. Loki then takes zero for all below it, and not its defaults.
                 (Ok(Entry::Removed(_)), Deployer::Chart(_)) => {

@@ -49,6 +49,8 @@ pub(crate) struct Startup {
     pub(crate) chart_version: Option<Version>,
     /// Whether the caller has no use for fixes. Verifying each takes as long as the whole check.
     pub(crate) omits_fixes: bool,
+    /// Whether it has no use for the finding that another chart version would differ, for which each is checked.
+    pub(crate) omits_other_charts: bool,
 }
 
 impl Startup {

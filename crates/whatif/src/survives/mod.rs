@@ -7,6 +7,7 @@ pub(crate) mod notes;
 pub(super) mod page;
 mod remedy;
 pub mod report;
+mod runs;
 pub mod summary;
 mod table;
 #[cfg(test)]

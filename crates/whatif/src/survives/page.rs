@@ -14,6 +14,7 @@ use serde_json::{Map, Value, json};
 use super::notes::{Guide, list_guides, list_questions};
 use super::remedy::Recommendation;
 use super::report::SurvivalReport;
+use super::runs;
 use super::table::{ROW_COUNT, Table, table_events};
 use super::words::{NO_REMEDY, count_pods, describe_event, explain, explain_absence};
 use crate::cluster::page::comparison_query;
@@ -49,7 +50,7 @@ pub(crate) fn take_step(
         Some(rows) if rows.len() < ROW_COUNT && !table.is_broken() => {
             let row = rows.len();
             table.rows = rows;
-            let run = table.add_row()?;
+            let run = table.add_row()?.map(|(event, shape)| runs::judge(event, shape)).transpose()?;
             set(&format!("event-{row}"), render_row(&table, row, run.as_ref()));
         }
         Some(rows) => {
@@ -237,7 +238,7 @@ fn render_waiting_remedy(table: &Table) -> Markup {
 fn render_remedy(best: &Recommendation) -> Result<Markup, WhatifError> {
     let column = best.main_gain.column;
     let Some(after) = &best.runs[best.main_gain.row] else { return Ok(html! {}) };
-    let now = after.event.judge(best.now)?;
+    let now = runs::judge_alike(after.event, best.now)?;
     let before = best.before[best.main_gain.row].unwrap_or(now.outcome);
     Ok(html! {
         div {

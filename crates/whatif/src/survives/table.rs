@@ -7,6 +7,7 @@ use ringside_cluster::facts::{DisruptionBudget, Fact, Named, Reason, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::sim::SimulationError;
 
+use super::runs;
 use crate::WhatIfQuery;
 use crate::cluster::settings::list_unknown;
 
@@ -66,20 +67,14 @@ pub(super) fn judge_if_possible(
     shape: ClusterShape,
     event: Event,
 ) -> Result<Option<JudgedEvent>, SimulationError> {
-    is_possible(shape, event).then(|| event.judge(shape)).transpose()
+    is_possible(shape, event).then(|| runs::judge_alike(event, shape)).transpose()
 }
 
 pub(super) fn judge_all(
     shape: ClusterShape,
     events: [Event; ROW_COUNT],
 ) -> Result<Vec<Option<JudgedEvent>>, SimulationError> {
-    let mut runs: Vec<Option<JudgedEvent>> = Vec::new();
-    for event in events {
-        let is_drain = event == Event::Drain && is_possible(shape, event);
-        let known = if is_drain { runs.iter().flatten().find_map(JudgedEvent::to_drain) } else { None };
-        runs.push(if known.is_some() { known } else { judge_if_possible(shape, event)? });
-    }
-    Ok(runs)
+    events.into_iter().map(|event| judge_if_possible(shape, event)).collect()
 }
 
 impl Variant {
@@ -166,13 +161,13 @@ impl Table {
         self.rows.len() >= ROW_COUNT
     }
 
-    /// Returns the run with the worst outcome.
-    pub(super) fn add_row(&mut self) -> Result<Option<JudgedEvent>, SimulationError> {
+    /// Returns the event, and the cluster for which its outcome is worst.
+    pub(super) fn add_row(&mut self) -> Result<Option<(Event, ClusterShape)>, SimulationError> {
         let event = table_events(self.given().shape)[self.rows.len()];
         let runs: Vec<_> =
             self.variants.iter().map(|it| judge_if_possible(it.shape, event)).collect::<Result<_, _>>()?;
         self.rows.push(runs.iter().map(|run| Some(run.as_ref()?.outcome)).collect());
-        Ok(runs.into_iter().flatten().rev().max_by_key(|run| run.outcome))
+        Ok(runs.into_iter().flatten().rev().max_by_key(|run| run.outcome).map(|run| (event, run.shape)))
     }
 
     pub(super) fn outcomes(&self, variant: usize) -> Outcomes {

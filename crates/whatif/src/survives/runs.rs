@@ -1,0 +1,93 @@
+//! Shares runs between the rows, variants and candidates of tables. A run is a pure function of its event and its
+//! cluster, so a worker keeps the latest ones from one request to the next.
+
+use std::cell::RefCell;
+
+use ringside_change::event::Event;
+use ringside_change::judge::JudgedEvent;
+use ringside_cluster::shape::{ClusterShape, Strategy};
+use ringside_engine::sim::SimulationError;
+
+/// Enough for a table with all its variants and candidates.
+const MAX_RUNS: usize = 128;
+
+thread_local! {
+    static RUNS: RefCell<Vec<JudgedEvent>> = const { RefCell::new(Vec::new()) };
+}
+
+fn find(event: Event, test: &dyn Fn(ClusterShape) -> bool) -> Option<JudgedEvent> {
+    RUNS.with_borrow(|runs| runs.iter().find(|run| run.event == event && test(run.shape)).cloned())
+}
+
+pub(super) fn judge(event: Event, shape: ClusterShape) -> Result<JudgedEvent, SimulationError> {
+    if let Some(run) = find(event, &|other| other == shape) {
+        return Ok(run);
+    }
+
+    let run = event.judge(shape)?;
+    RUNS.with_borrow_mut(|runs| {
+        if runs.len() == MAX_RUNS {
+            runs.remove(0);
+        }
+        runs.push(run.clone());
+    });
+    Ok(run)
+}
+
+/// Its outcome is that of `judge`. But its run may have other settings, so no link may lead to it.
+pub(super) fn judge_alike(event: Event, shape: ClusterShape) -> Result<JudgedEvent, SimulationError> {
+    let wanted = without_irrelevant(event, shape);
+    let mut known = find(event, &|other| without_irrelevant(event, other) == wanted);
+    if known.is_none() && event == Event::Drain {
+        known = find(Event::Upgrade, &|other| other == shape).and_then(|upgrade| upgrade.to_drain());
+    }
+    match known {
+        Some(run) => Ok(JudgedEvent { shape, ..run }),
+        None => judge(event, shape),
+    }
+}
+
+/// Only an upgrade follows the strategy, only a drain the budget, and no other event shuts down a running ingester.
+fn without_irrelevant(event: Event, mut shape: ClusterShape) -> ClusterShape {
+    if event != Event::Upgrade {
+        shape.strategy = Strategy::Rolling;
+    }
+    if event != Event::Drain {
+        shape.given_budget = None;
+    }
+    if !matches!(event, Event::Upgrade | Event::Drain) {
+        shape.flushes_on_shutdown = false;
+    }
+    shape
+}
+
+#[cfg(test)]
+mod tests {
+    use ringside_testing::sweep;
+
+    use super::*;
+    use crate::WhatIfQuery;
+    use crate::survives::table::table_events;
+
+    #[test]
+    fn a_shared_run_has_the_outcome_of_a_run_of_its_own() {
+        let clusters = [
+            "ingesters=1&replication_factor=1&mode=single-binary&volumes=on",
+            "ingesters=1&replication_factor=1&mode=single-binary&volumes=off",
+            "ingesters=3&volumes=off",
+            "ingesters=3&zones=3&mode=distributed&volumes=on&how=operator",
+            "ingesters=6&zones=3&mode=distributed&volumes=off&how=operator",
+        ];
+        let cases = clusters.into_iter().flat_map(|settings| {
+            let link = format!("survives.html?{settings}&storage=object-store&flush_on_shutdown=on");
+            let shape = WhatIfQuery::from_link(&link).unwrap().shape().deployed();
+            table_events(shape).map(|event| (settings, shape, event))
+        });
+
+        for (settings, shape, event) in sweep::one_in(3, cases) {
+            judge(event, without_irrelevant(event, shape)).unwrap();
+            let shared = judge_alike(event, shape).unwrap();
+            assert_eq!(shared.outcome, event.judge(shape).unwrap().outcome, "{event:?} with {settings}");
+        }
+    }
+}
