@@ -279,7 +279,7 @@ soak: page chromium ## Watch a large ring and simulate a cluster for five minute
 	cargo test --locked --test e2e five_minutes -- --ignored --nocapture
 
 bench: toolchain ## Native benchmarks
-	cargo bench --locked --features bench --bench engine --bench simulation --bench doctor --bench whatif
+	cargo bench --locked --features bench --bench engine --bench simulation --bench doctor --bench whatif --bench repository
 
 bench-web: export CHROMEDRIVER := chromedriver
 bench-web: page chromium ## Benchmarks in headless Chromium

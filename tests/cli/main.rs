@@ -30,6 +30,7 @@ mod proof;
 mod reference;
 #[cfg(unix)]
 mod release;
+mod repository;
 mod terminal;
 mod times;
 mod upgrade_loss;

@@ -90,6 +90,8 @@ pub use scenario::{ConfigScenario, build_scenario};
 #[doc(hidden)]
 pub use source::blind_spots::{BlindSpot, ChartValues};
 pub use source::flags::FLAGS_COMMENT;
+#[doc(hidden)]
+pub use source::other_tool::is_of_other_tool;
 pub use source::product::Product;
 #[doc(hidden)]
 pub use source::recognise::{has_known_section, is_loki_value};

@@ -8,7 +8,8 @@ use ringside_engine::internal::sort;
 use ringside_finding::Verdict;
 
 use super::examine::{
-    Certainty, Examined, examine_service_flags, examine_with, syntax_error_report, unknown_config_report,
+    Certainty, Examined, examine, examine_service_flags, examine_with, syntax_error_report,
+    unknown_config_report,
 };
 use super::release::grouping::{self, Part, PartKind};
 use super::release::installer::Tool;
@@ -16,6 +17,7 @@ use super::release::joined::JoinedFiles;
 use super::release::paths::segments;
 use super::rules::{build_finding, cluster, health, text};
 use super::source::file::ConfigFile;
+use super::source::other_tool::{is_of_other_tool, only_copies_files};
 use super::source::service::{LokiService, find_compose_error, find_services};
 use super::source::startup::Startup;
 use super::source::wrapper::find_loki_version;
@@ -36,8 +38,8 @@ enum Role {
     LokiConfig,
     /// It starts Loki, whose configuration is elsewhere.
     Launcher,
-    /// It has flags of Loki, but no reader knows the rest of it.
-    Flags,
+    /// It has flags or an image of Loki, but no reader knows the rest of it.
+    OtherTool,
     /// The configuration of Promtail or a similar client, which shares the section `server` with Loki's.
     ClientConfig,
     /// It belongs to a Helm release, but has no values.
@@ -92,6 +94,23 @@ impl SetupFile {
                 ..Self::without_settings(name, report)
             });
         }
+        if let Err(error) = &result
+            && services.is_empty()
+            && is_of_other_tool(text)
+        {
+            let findings = match error {
+                ConfigError::Named { path, line } => {
+                    vec![build_finding("FLAGS-ONLY/file", Some(*line), &[("path", path)])]
+                }
+                _ => vec![build_finding("FLAGS-ONLY", None, &[])],
+            };
+            let report = ConfigReport { findings, effective: Vec::new(), ..unknown_config_report()? };
+            return Ok(Self {
+                text: text.to_owned(),
+                role: Role::OtherTool,
+                ..Self::without_settings(name, report)
+            });
+        }
         let own_role = match (&parsed, result.as_ref().map(|examined| &examined.report)) {
             (Ok(file), _) if file.chart_values.is_some() => Role::Other,
             (Ok(file), _) if file.is_for_client() => Role::ClientConfig,
@@ -102,7 +121,9 @@ impl SetupFile {
                 return Err(error.clone());
             }
             (Err(_), Ok(report)) if report.place.is_empty() && !services.is_empty() => Role::Launcher,
-            (Err(_), Ok(report)) if report.findings.iter().any(|it| it.rule == "FLAGS-ONLY") => Role::Flags,
+            (Err(_), Ok(report)) if report.findings.iter().any(|it| it.rule == "FLAGS-ONLY") => {
+                Role::OtherTool
+            }
             (_, Ok(report)) if report.flavour == ConfigFlavour::Loki => Role::LokiConfig,
             _ => Role::Other,
         };
@@ -153,7 +174,8 @@ impl SetupFile {
 
     /// Whether it starts Loki with a configuration that is in another file.
     pub fn needs_config(&self) -> bool {
-        self.role == Role::Launcher && !self.services.iter().all(LokiService::uses_config_of_image)
+        self.role == Role::OtherTool
+            || self.role == Role::Launcher && !self.services.iter().all(LokiService::uses_config_of_image)
     }
 
     /// Whether it only belongs to a Helm release whose values are in other files.
@@ -258,6 +280,8 @@ fn apply_launchers(files: &[SetupFile], results: Vec<Examined>) -> Setup {
     };
     let unused: Vec<_> = (0..files.len()).filter(is_unused).collect();
     let has_config = files.iter().any(|file| file.role == Role::LokiConfig);
+    let of_other_tools = || files.iter().filter(|file| file.role == Role::OtherTool && has_config);
+    let version = of_other_tools().find_map(|file| find_loki_version(&file.text));
     let has_loki = files.iter().any(|file| file.role != Role::ClientConfig);
     let reports = files.iter().zip(results).enumerate().map(|(index, (file, examined))| {
         let to_file = || links.iter().filter(|link| link.config == index);
@@ -266,6 +290,7 @@ fn apply_launchers(files: &[SetupFile], results: Vec<Examined>) -> Setup {
         let Examined { mut report, mut facts } = examined;
         if !readers.is_empty() {
             let mut startup = Startup::new(&readers, to_file().any(|link| link.is_guess));
+            startup.version = startup.version.or(version);
             startup.launcher_text = to_file().next().map(|link| files[link.launcher].text.clone());
             if let Ok(started) = examine_with(&file.text, &startup, Certainty::Proven) {
                 Examined { report, facts } = started;
@@ -280,12 +305,18 @@ fn apply_launchers(files: &[SetupFile], results: Vec<Examined>) -> Setup {
             if startup.is_guess {
                 qualify_added_findings(&mut report, file.report());
             }
+        } else if file.role == Role::LokiConfig && version.is_some() {
+            if let Ok(known) =
+                examine_with(&file.text, &Startup { version, ..Startup::default() }, Certainty::Proven)
+            {
+                Examined { report, facts } = known;
+            }
         } else if file.role == Role::ClientConfig && has_loki {
             report = unknown_config_report().unwrap_or(report);
             report.findings = vec![build_finding("OTHER-PRODUCT/client", None, &[])];
             report.effective.clear();
             facts = None;
-        } else if file.role == Role::Flags && has_config {
+        } else if file.role == Role::OtherTool && has_config {
             report.findings.retain(|finding| finding.rule != "FLAGS-ONLY");
             report.effective.retain(|value| value.is_explicit());
             facts = None;
@@ -321,7 +352,7 @@ fn apply_launchers(files: &[SetupFile], results: Vec<Examined>) -> Setup {
             files.iter().flat_map(|file| &file.services).for_each(|service| service.add_access_to(launcher));
         }
         facts.files.skipped.extend(unmounted.iter().cloned());
-        let with_flags = files.iter().filter(|file| file.role == Role::Flags && has_config);
+        let with_flags = of_other_tools().filter(|file| !only_copies_files(&file.text));
         let of_services =
             files.iter().flat_map(|file| &file.services).flat_map(|service| service.unread.clone());
         for name in with_flags.map(|file| display_value(&file.name)).chain(of_services).take(MAX_LINKS) {
@@ -393,7 +424,6 @@ pub fn read_layers(files: &[(&str, &str)]) -> Result<ClusterFacts, LayersError> 
     } else {
         let mut used = Vec::new();
         let mut skipped = Vec::new();
-        let mut dockerfiles = Vec::new();
         let mut of_other_tools = Vec::new();
         for (name, text) in files {
             match SetupFile::read(name, text) {
@@ -403,12 +433,22 @@ pub fn read_layers(files: &[(&str, &str)]) -> Result<ClusterFacts, LayersError> 
                 {
                     return Err(in_file(name, cause));
                 }
+                Ok(file)
+                    if files.len() == 1
+                        && file.role == Role::OtherTool
+                        && let Err(cause) = examine(text) =>
+                {
+                    return Err(in_file(name, cause));
+                }
                 Ok(file) => used.push(file),
                 Err(cause) if files.len() > 1 && cause.is_harmless() => skipped.push(display_value(name)),
-                Err(_) if files.len() > 1 && has_instruction(text, "FROM ") => {
-                    dockerfiles.push((*name, *text))
+
+                Err(cause)
+                    if files.len() > 1
+                        && (matches!(cause, ConfigError::Named { .. }) || text.contains("FROM ")) =>
+                {
+                    of_other_tools.push(display_value(name))
                 }
-                Err(ConfigError::Named { .. }) if files.len() > 1 => of_other_tools.push(display_value(name)),
                 Err(cause) => return Err(in_file(name, cause)),
             }
         }
@@ -418,30 +458,10 @@ pub fn read_layers(files: &[(&str, &str)]) -> Result<ClusterFacts, LayersError> 
             for name in of_other_tools {
                 facts.add_unread(name, true);
             }
-            for (name, text) in dockerfiles {
-                add_dockerfile(facts, name, text);
-            }
         }
         facts
     };
     facts.ok_or(LayersError::NoLoki)
-}
-
-fn has_instruction(dockerfile: &str, instruction: &str) -> bool {
-    dockerfile.lines().any(|line| line.starts_with(instruction))
-}
-
-/// It only gives Loki's version, so one that may also change the command or the folders counts as unread.
-fn add_dockerfile(facts: &mut ClusterFacts, name: &str, text: &str) {
-    let version = find_loki_version(text);
-    if let Some(launcher) = facts.files.outline.as_mut().and_then(Outline::launcher_mut) {
-        launcher.loki_version = launcher.loki_version.or(version);
-    }
-    if ["CMD", "ENTRYPOINT", "RUN", "VOLUME", "WORKDIR"].iter().any(|it| has_instruction(text, it)) {
-        facts.add_unread(display_value(name), true);
-    } else if version.is_none() {
-        facts.files.skipped.push(display_value(name));
-    }
 }
 
 /// What only a guessed link makes urgent isn't proven.
@@ -488,7 +508,7 @@ fn find_config(files: &[SetupFile], launcher: usize, service: &LokiService) -> O
             Role::LokiConfig => 1,
             // Both are often called config.yaml, so only the whole path shows that the wrong one is mounted.
             Role::ClientConfig => path.len(),
-            Role::Launcher | Role::Flags | Role::ReleaseFile | Role::Other => return None,
+            Role::Launcher | Role::OtherTool | Role::ReleaseFile | Role::Other => return None,
         };
         let likeness = file.likeness(&path);
         (likeness >= min_likeness).then_some((likeness, index))

@@ -10,6 +10,7 @@ use crate::release::documents::{self, Cursor, Documents};
 use crate::release::installer::{Tool, Yaml, is_loki};
 use crate::source::file::ConfigFile;
 use crate::source::helm_command::find_installs;
+use crate::source::other_tool::is_of_other_tool;
 use crate::source::recognise::is_chart_values;
 use crate::source::service::{LokiService, find_compose_error, find_services};
 use crate::{ConfigFlavour, RETIRED_CHARTS};
@@ -159,7 +160,7 @@ impl File {
                 None => {}
             }
         }
-        if !self.mentions_any(&["image", "build", "config.file", "services"]) {
+        if !self.mentions_any(&["image", "build", "config.file", "services", "FROM "]) {
             return None;
         }
 
@@ -178,7 +179,7 @@ impl File {
             Some(InstallMethod::Process) if self.is_script() && !self.mentions("FROM ") => {
                 Some(Kind::Command)
             }
-            _ if has_image && self.mentions("-config.file") && !self.has_config() => Some(Kind::UnknownTool),
+            _ if is_of_other_tool(&self.text) => Some(Kind::UnknownTool),
             _ => None,
         }
     }
@@ -189,7 +190,7 @@ impl File {
         let mut charts = tree.all_entries().filter(|entry| matches!(&*entry.key, "chart" | "chart_ref"));
         // A rendered object has a label such as `chart: loki-2.16.0`.
         let is_chart = |name: &str| is_loki(name) && !name.ends_with(|c: char| c.is_ascii_digit());
-        self.mentions("value") && charts.any(|entry| tree.node(entry.value.node).text().is_some_and(is_chart))
+        charts.any(|entry| tree.node(entry.value.node).text().is_some_and(is_chart))
     }
 
     fn kind_of_settings(&self) -> Kind {

@@ -48,17 +48,25 @@ impl<'a> Index<'a> {
         path.strip_prefix(&self.common_folder).is_some_and(is_sample)
     }
 
-    /// A copy of Loki's chart comes with templates, subcharts and values for its own tests.
+    /// A copy of Loki's chart comes with templates, subcharts and sample values.
     fn is_inside_chart(&self, file: &File) -> bool {
+        const SHIPPED: [&str; 8] = [
+            "templates/",
+            "ci/",
+            "scenarios/",
+            "tests/",
+            "docs/",
+            "distributed-values.",
+            "simple-scalable-values.",
+            "single-binary-values.",
+        ];
+
         let is_around = |folder: &str| {
             let Some(chart) = self.get(folder, "Chart.yaml") else { return false };
             let rest = &file.path[folder.len()..];
             let is_copy = matches!(chart.documents().own_chart(), Some(OwnChart::Copied(_)));
             (is_copy || chart.kind() == Kind::WrapperChart) && rest.starts_with("charts/")
-                || is_copy
-                    && ["templates/", "ci/", "scenarios/", "tests/", "docs/"]
-                        .iter()
-                        .any(|it| rest.starts_with(it))
+                || is_copy && SHIPPED.iter().any(|it| rest.starts_with(it))
         };
         !file.is_named() && ancestors(&file.path).any(is_around)
     }

@@ -5,6 +5,7 @@ use super::index::Index;
 use super::installation::{FileRole, Installation, UsedFile};
 use super::paths::file_name;
 use super::question::{FileQuestion, MergeReason};
+use crate::manifests::object::mentions_workload;
 use crate::source::file::ConfigFile;
 use crate::source::recognise::has_known_section;
 
@@ -35,6 +36,13 @@ pub(super) fn prepare(mut files: Vec<SourceFile>) -> Vec<SourceFile> {
         |file: &SourceFile| is_paste(file) && ["name", "services"].iter().all(|key| has_key(file, key));
     if files.iter().any(is_merged) {
         files.retain(|file| is_merged(file) || !has_key(file, "services"));
+    }
+    // So does that of Helm.
+    let is_rendered = |file: &SourceFile| {
+        is_paste(file) && file.text.contains("# Source: ") && mentions_workload(&file.text)
+    };
+    if files.iter().any(|file| file_name(&file.path) == "Chart.yaml") && files.iter().any(is_rendered) {
+        files.retain(is_rendered);
     }
     files
 }
@@ -116,7 +124,11 @@ fn add_stand_ins(installation: &mut Installation, named: &[&File]) {
 
         let asks_for_file = matches!(
             installation.question,
-            Some(FileQuestion::Missing { .. } | FileQuestion::Merge { reason: MergeReason::Variable, .. })
+            Some(
+                FileQuestion::Missing { .. }
+                    | FileQuestion::Manifest { .. }
+                    | FileQuestion::Merge { reason: MergeReason::Variable, .. }
+            )
         );
         if asks_for_file
             && (matches!(role, FileRole::Config { .. } | FileRole::Values { .. }) || file.has_config())

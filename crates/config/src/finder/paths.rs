@@ -21,10 +21,18 @@ pub fn is_candidate(path: &str) -> bool {
     let name = file_name(path).to_ascii_lowercase();
     let plain = without_template_suffix(&name);
     match plain.rsplit_once('.').map(|(_, extension)| extension) {
-        Some("yaml" | "yml" | "tf" | "sh" | "bash" | "service" | "mk" | "dockerfile") => true,
+        Some("yaml" | "yml" | "tf" | "sh" | "bash" | "service" | "mk" | "hcl" | "nomad" | "dockerfile") => {
+            true
+        }
         Some("json" | "conf" | "cfg") => ["loki", "compose", "values"].iter().any(|word| name.contains(word)),
         Some(_) => name.starts_with("dockerfile"),
-        None => plain != name || matches!(plain, "dockerfile" | "containerfile" | "makefile" | "justfile"),
+        None => {
+            plain != name
+                || matches!(
+                    plain,
+                    "dockerfile" | "containerfile" | "makefile" | "justfile" | "deploy" | "install"
+                )
+        }
     }
 }
 

@@ -24,6 +24,10 @@ pub enum FileQuestion {
     Render {
         path: String,
     },
+    /// This file installs the chart without values that can be read.
+    Manifest {
+        path: String,
+    },
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -60,7 +64,10 @@ impl FileQuestion {
     /// The file that is missing, or can't be read as it is.
     pub fn path(&self) -> &str {
         match self {
-            Self::Missing { path, .. } | Self::Merge { path, .. } | Self::Render { path } => path,
+            Self::Missing { path, .. }
+            | Self::Merge { path, .. }
+            | Self::Render { path }
+            | Self::Manifest { path } => path,
         }
     }
 
@@ -71,6 +78,9 @@ impl FileQuestion {
                 format!("{} {} {path}: add that file.", file_name(named_by), need.verb())
             }
             Self::Merge { .. } => "This needs merging: add the output of `docker compose config`.".to_owned(),
+            Self::Manifest { .. } => {
+                "The release’s values aren’t here: add the output of `helm get manifest`.".to_owned()
+            }
             Self::Render { .. } => "This chart is your own: add the output of `helm template`.".to_owned(),
         }
     }
@@ -83,7 +93,8 @@ impl FileQuestion {
                 file_name(path),
                 reason.predicate()
             ),
-            Self::Render { .. } => {
+Self::Manifest { path } => format!("{} installs Loki’s chart, but has no values that Ringside can read.", file_name(path)),
+Self::Render { .. } => {
                 "Only its templates know what its values mean. Run the command in the chart’s folder, with your values."
                     .to_owned()
             }
@@ -98,6 +109,7 @@ impl FileQuestion {
                 format!("Missing: {line}{} {} it", file_name(named_by), need.verb())
             }
             Self::Merge { reason, .. } => format!("Not merged: it {}", reason.predicate()),
+            Self::Manifest { .. } => "Not enough: it has no values for Loki".to_owned(),
             Self::Render { .. } => "Not read: only Helm can render its templates".to_owned(),
         }
     }
@@ -116,6 +128,7 @@ impl FileQuestion {
                 }
                 Some(command + " config")
             }
+            Self::Manifest { .. } => Some("helm get manifest RELEASE -n NAMESPACE".to_owned()),
             Self::Render { .. } => Some("helm template .".to_owned()),
         }
     }

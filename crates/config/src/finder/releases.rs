@@ -10,6 +10,7 @@ use super::paths::{ancestors, closeness, file_name, folder_of, to_pattern};
 use super::question::{FileQuestion, Need};
 use crate::release::documents::{Cursor, OwnChart};
 use crate::release::installer::{Layer, ObjectSource, Tool, Yaml, is_loki};
+use crate::source::file::ConfigFile;
 
 /// The reader names further ones as unread.
 const MAX_LAYERS: usize = 32;
@@ -30,6 +31,13 @@ pub(super) fn follow(index: &Index<'_>, overlays: &Overlays, file: &Rc<File>) ->
         release.add_layers(overlays, &chain);
         for variant in &mut release.variants {
             chain.add_patches(index, variant);
+        }
+        if !file.is_named()
+            && !release.has_values
+            && ConfigFile::parse(&file.text).is_err()
+            && release.variants[0].files.len() == 1
+        {
+            release.first_missing.get_or_insert(FileQuestion::Manifest { path: file.path.clone() });
         }
         found.extend(release.finish());
     }

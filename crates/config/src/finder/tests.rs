@@ -1,1 +1,224 @@
-//! Tests.
+//! Each case is a small repository.
+
+use super::*;
+
+const CONFIG: &str = "auth_enabled: false\ncommon: {path_prefix: /loki}\nschema_config: {configs: []}\n";
+const COMPOSE: &str = "services:
+  loki:
+    image: grafana/loki:3.7.6
+    command: -config.file=/etc/loki/loki.yaml
+    volumes: [./conf/loki.yaml:/etc/loki/loki.yaml]
+";
+const VALUES: &str = "deploymentMode: SingleBinary\nloki:\n  useTestSchema: true\n";
+const OVERLAY: &str = "singleBinary: {replicas: 3}\n";
+const WORKLOAD: &str = "apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: loki}
+spec:
+  template:
+    spec:
+      containers:
+        - {name: loki, image: 'grafana/loki:3.7.6', args: [-config.file=/conf/loki.yaml], volumeMounts: [{name: c, mountPath: /conf}]}
+      volumes: [{name: c, configMap: {name: settings}}]
+";
+const CONFIG_MAP: &str = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\ndata:\n  loki.yaml: |\n    auth_enabled: false\n";
+const RELEASE: &str = "kind: HelmRelease\nmetadata: {name: loki}\nspec:\n  chart: {spec: {chart: loki}}\n";
+const WRAPPER: &str = "apiVersion: v2\nname: logs\ndependencies: [{name: loki, version: 6.55.0}]\n";
+
+fn sources(files: &[(&str, &str)], origin: Origin) -> Vec<SourceFile> {
+    files.iter().map(|&(path, text)| SourceFile { path: path.into(), text: text.into(), origin }).collect()
+}
+
+/// For each installation, its paths and then its question.
+fn describe(found: &Found) -> Vec<String> {
+    let describe = |installation: &Installation| {
+        let mut words: Vec<_> = installation.files.iter().map(|file| file.path.clone()).collect();
+        words.extend(
+            installation.question.iter().map(|it| format!("? {}", it.command().unwrap_or(it.path().into()))),
+        );
+        words.join(" ")
+    };
+    found.installations.iter().map(describe).collect()
+}
+
+fn in_folder(files: &[(&str, &str)]) -> Vec<String> {
+    describe(&find(&sources(files, Origin::Folder)))
+}
+
+fn named(files: &[(&str, &str)]) -> Vec<String> {
+    describe(&find(&sources(files, Origin::Named)))
+}
+
+#[test]
+fn a_compose_file_leads_to_the_configuration_that_it_mounts_and_to_no_other() {
+    let promtail = "server: {}\nclients: [{url: 'http://loki:3100/loki/api/v1/push'}]\n";
+    let files = [
+        ("compose.yaml", COMPOSE),
+        ("conf/loki.yaml", CONFIG),
+        ("loki.yaml", CONFIG),
+        ("loki/promtail.yaml", promtail),
+    ];
+    let found = find(&sources(&files, Origin::Folder));
+    assert_eq!(describe(&found), ["compose.yaml conf/loki.yaml"]);
+    assert_eq!(found.unused, ["loki.yaml"]);
+}
+
+#[test]
+fn a_missing_file_is_asked_for_and_never_taken_from_another_environment() {
+    let files =
+        [("prod/compose.yaml", COMPOSE), ("stage/compose.yaml", COMPOSE), ("stage/conf/loki.yaml", CONFIG)];
+    assert_eq!(
+        in_folder(&files),
+        ["prod/compose.yaml ? conf/loki.yaml", "stage/compose.yaml stage/conf/loki.yaml"]
+    );
+
+    let files = [("prod/loki.yaml", WORKLOAD), ("stage/loki.yaml", WORKLOAD), ("stage/map.yaml", CONFIG_MAP)];
+    assert_eq!(
+        in_folder(&files),
+        ["prod/loki.yaml ? the ConfigMap settings", "stage/loki.yaml stage/map.yaml"]
+    );
+}
+
+#[test]
+fn a_pasted_configuration_takes_the_place_of_the_missing_file() {
+    assert_eq!(named(&[("first", COMPOSE)]), ["first ? conf/loki.yaml"]);
+    assert_eq!(named(&[("first", COMPOSE), ("second", CONFIG)]), ["first second"]);
+
+    let found = find(&sources(&[("both", &[COMPOSE, CONFIG].concat())], Origin::Named));
+    assert_eq!(found.installations[0].texts(), [("both", &*format!("{COMPOSE}---\n{CONFIG}"))]);
+}
+
+#[test]
+fn where_compose_would_merge_or_choose_its_output_is_asked_for() {
+    let pin = "services:\n  loki:\n    image: grafana/loki:3.5.5\n";
+    let with = |name, text| in_folder(&[("compose.yaml", COMPOSE), ("conf/loki.yaml", CONFIG), (name, text)]);
+    assert_eq!(
+        with("compose.override.yaml", pin),
+        ["compose.yaml conf/loki.yaml compose.override.yaml ? docker compose config"]
+    );
+    assert!(with("prod.yaml", pin)[1].ends_with("? docker compose -f compose.yaml -f prod.yaml config"));
+    assert_eq!(
+        with("compose.override.yaml", "services:\n  web: {ports: [80]}\n"),
+        ["compose.yaml conf/loki.yaml"]
+    );
+
+    for text in [
+        format!("{COMPOSE}    extends: base\n  base: {{image: busybox, volumes: ['data:/loki']}}\n"),
+        format!("{COMPOSE}    profiles: [a]\n  other: {{image: grafana/loki, profiles: [b]}}\n"),
+        COMPOSE.replace("conf/loki.yaml", "conf/${STAGE}.yaml"),
+        "include: [logs.yaml]\n".to_owned(),
+    ] {
+        assert!(named(&[("compose.yaml", &text)])[0].contains("? docker compose"), "{text}");
+    }
+}
+
+#[test]
+fn the_merged_output_replaces_the_compose_files_and_keeps_the_configuration() {
+    let merged = format!("name: logs\n{}", COMPOSE.replace("./conf", "/srv/logs/conf"));
+    let files = [
+        ("compose.yaml", COMPOSE),
+        ("compose.override.yaml", COMPOSE),
+        ("conf/loki.yaml", CONFIG),
+        ("pasted", &merged),
+    ];
+    assert_eq!(named(&files), ["conf/loki.yaml pasted"]);
+}
+
+#[test]
+fn each_overlay_of_values_makes_an_installation_with_its_base() {
+    let files = [("values-prod.yaml", OVERLAY), ("values-stage.yaml", OVERLAY), ("values.yaml", VALUES)];
+    assert_eq!(
+        in_folder(&files),
+        ["values.yaml values-prod.yaml", "values.yaml values-stage.yaml", "values.yaml"]
+    );
+    assert_eq!(named(&files), ["values-prod.yaml values-stage.yaml values.yaml"]);
+}
+
+#[test]
+fn a_path_with_a_variable_makes_an_installation_for_each_environment() {
+    let helmfile = "releases:\n- name: loki\n  chart: grafana/loki\n  values: [loki.yaml, 'env/{{ .Environment.Name }}.yaml']\n";
+    let files = [
+        ("env/prod.yaml", OVERLAY),
+        ("env/stage.yaml", OVERLAY),
+        ("helmfile.yaml", helmfile),
+        ("loki.yaml", VALUES),
+    ];
+    assert_eq!(
+        in_folder(&files),
+        ["helmfile.yaml loki.yaml env/prod.yaml", "helmfile.yaml loki.yaml env/stage.yaml"]
+    );
+}
+
+#[test]
+fn kustomize_overlays_keep_their_patches_apart_and_a_loop_of_them_ends() {
+    let overlay = "resources: [../base]\npatches: [{path: patch.yaml}]\n";
+    let files = [
+        ("base/kustomization.yaml", "resources: [release.yaml, ../prod]\n"),
+        ("base/release.yaml", &format!("{RELEASE}  values: {{deploymentMode: SingleBinary}}\n")),
+        ("prod/kustomization.yaml", overlay),
+        ("prod/patch.yaml", RELEASE),
+        ("stage/kustomization.yaml", overlay),
+        ("stage/patch.yaml", RELEASE),
+    ];
+    let expected =
+        ["prod", "stage"].map(|it| format!("base/release.yaml {it}/kustomization.yaml {it}/patch.yaml"));
+    assert_eq!(in_folder(&files), expected);
+}
+
+#[test]
+fn a_generated_config_map_leads_to_its_file() {
+    let kustomization =
+        "resources: [set.yaml]\nconfigMapGenerator: [{name: settings, files: [loki.yaml=own.yaml]}]\n";
+    let files = [("kustomization.yaml", kustomization), ("own.yaml", CONFIG), ("set.yaml", WORKLOAD)];
+    assert_eq!(in_folder(&files), ["set.yaml own.yaml"]);
+}
+
+#[test]
+fn an_application_leads_to_its_wrapper_chart_and_its_values() {
+    let application =
+        "kind: Application\nspec:\n  source: {path: charts/loki, helm: {valueFiles: [prod.yaml]}}\n";
+    let values = "loki:\n  singleBinary: {replicas: 1}\n";
+    let files = [
+        ("apps/a.yaml", application),
+        ("charts/loki/Chart.yaml", WRAPPER),
+        ("charts/loki/prod.yaml", values),
+        ("charts/loki/values.yaml", values),
+    ];
+    assert_eq!(
+        in_folder(&files),
+        ["apps/a.yaml charts/loki/Chart.yaml charts/loki/values.yaml charts/loki/prod.yaml"]
+    );
+}
+
+#[test]
+fn of_a_script_only_the_command_for_loki_counts() {
+    let script = "helm install -n loki agent grafana/alloy --set a=b\nhelm upgrade --install loki grafana/loki \\\n  -f values.yaml\n";
+    let found = find(&sources(&[("bin/up.sh", script), ("values.yaml", VALUES)], Origin::Folder));
+    assert_eq!(describe(&found), ["bin/up.sh values.yaml"]);
+    assert!(!found.installations[0].files[0].text.contains("--set"));
+}
+
+#[test]
+fn a_chart_of_ones_own_and_a_release_without_values_ask_for_their_manifests() {
+    let template = WORKLOAD.replace("3.7.6", "{{ .Values.tag }}");
+    let files = [("logs/Chart.yaml", "apiVersion: v2\nname: logs\n"), ("logs/templates/set.yaml", &template)];
+    assert_eq!(in_folder(&files), ["logs/Chart.yaml ? helm template ."]);
+    assert_eq!(
+        in_folder(&[("release.yaml", RELEASE)]),
+        ["release.yaml ? helm get manifest RELEASE -n NAMESPACE"]
+    );
+}
+
+#[test]
+fn examples_only_count_if_there_is_nothing_else() {
+    let chart = "apiVersion: v2\nname: loki\nversion: 6.55.0\nhome: https://grafana.github.io\n";
+    let files = [
+        ("docs/values.yaml", VALUES),
+        ("loki/Chart.yaml", chart),
+        ("loki/ci/test.yaml", VALUES),
+        ("loki/single-binary-values.yaml", VALUES),
+        ("loki/values.yaml", VALUES),
+    ];
+    assert_eq!(in_folder(&files), ["loki/Chart.yaml loki/values.yaml"]);
+    assert_eq!(in_folder(&files[..1]), ["docs/values.yaml"]);
+}

@@ -7,6 +7,7 @@ pub(super) mod file;
 pub(super) mod flags;
 pub(super) mod helm_command;
 pub(super) mod helm_set;
+pub(super) mod other_tool;
 pub(super) mod product;
 pub(super) mod recognise;
 pub(super) mod service;

@@ -124,6 +124,7 @@ pub fn identify(prefix: &[u8], is_whole: bool) -> Result<InputKind, UnsupportedI
         Err(_) => {
             config::has_known_section(text)
                 || !config::find_services(text).is_empty()
+                || config::is_of_other_tool(text)
                 || Part::read(text).is_some()
         }
     });

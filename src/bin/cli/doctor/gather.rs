@@ -129,7 +129,7 @@ impl CheckInputs {
         }
         let [installation] = &files.found.installations[..] else { return Ok(()) };
         // Unmerged files describe a cluster that doesn't exist.
-        if matches!(installation.question, Some(FileQuestion::Merge { .. } | FileQuestion::Render { .. })) {
+        if !matches!(installation.question, None | Some(FileQuestion::Missing { .. })) {
             return Ok(());
         }
 

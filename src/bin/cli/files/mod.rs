@@ -106,10 +106,10 @@ impl ClusterFiles {
     pub(crate) fn choose(&self, usage: Usage<'_>) -> Result<&Installation, OpenFiles> {
         match &self.found.installations[..] {
             [] => Err(OpenFiles {
-                headline: "No file here sets up Loki.".to_owned(),
+                headline: "No file that Ringside can read sets up Loki here.".to_owned(),
                 detail: join_sentences([
-                    "Ringside looks for Compose files, manifests, Helm values and Loki’s configuration. If yours are \
-                     generated, give the result.",
+                    "It looks for Compose files, manifests, Helm values and Loki’s configuration. If a tool \
+                     generates yours, give its output, or that of `helm get manifest`.",
                     &self.describe_others(),
                 ]),
                 commands: Vec::new(),

@@ -1,0 +1,176 @@
+//! `check`, `config`, `whatif` and `figure` on a project's folder.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use crate::command;
+
+const COMMANDS: [&str; 3] = ["whatif survives -f", "check", "config"];
+const LOSS: &str = "A new container loses all stored logs.";
+const SECRET: &str = "planted-5ecret";
+const COMPOSE: &str = "services:
+  loki:
+    image: grafana/loki:3.7.6
+    restart: always
+    command: -config.file=/etc/loki/loki.yaml
+    environment: {TOKEN: planted-5ecret}
+    volumes:
+      - ./conf/loki.yaml:/etc/loki/loki.yaml
+";
+const LOG_LINE: &str = "level=error ts=2026-01-01T10:00:00Z caller=push.go:1 msg=failed err=\"too many unhealthy instances in the ring\"\n";
+
+fn config() -> String {
+    ringside_config::config_of_image(false)
+}
+
+fn project(name: &str, files: &[(&str, &str)]) -> PathBuf {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("repositories").join(name);
+    let _ = fs::remove_dir_all(&folder);
+    fs::create_dir_all(folder.join(".git")).unwrap();
+    for (path, text) in files {
+        let path = folder.join(path);
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        fs::write(path, text).unwrap();
+    }
+    folder
+}
+
+/// Both streams, which never have the secret.
+fn run(folder: &Path, line: &str) -> String {
+    let output = command::run(folder, &line.split(' ').collect::<Vec<_>>(), "");
+    let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    assert!(!text.contains(SECRET), "{text}");
+    text
+}
+
+fn assert_all_say(folder: &Path, input: &str, expected: &[&str]) {
+    for command in COMMANDS {
+        let text = run(folder, &format!("{command} {input}"));
+        assert!(expected.iter().all(|part| text.contains(part)), "{command} {input}:\n{text}");
+    }
+}
+
+#[test]
+fn a_folder_and_its_compose_file_give_every_command_the_same_headline() {
+    let folder =
+        project("plain", &[("compose.yaml", COMPOSE), ("conf/loki.yaml", &config()), (".env", SECRET)]);
+    for input in [".", "compose.yaml"] {
+        assert_all_say(&folder, input, &[LOSS, "conf/loki.yaml (compose.yaml mounts it)"]);
+    }
+    assert!(run(&folder, "figure --block -f .").contains("platform: compose"));
+}
+
+#[test]
+fn documents_code_and_other_programs_are_no_evidence_unless_they_are_named() {
+    let config = config();
+    let mut files =
+        vec![("compose.yaml", COMPOSE), ("conf/loki.yaml", &config), ("app.yaml", "server:\n\tport: 1\n")];
+    files.extend(["NOTES.md", "src/main.go", "tempo.log", "testdata/a.log"].map(|name| (name, LOG_LINE)));
+    let folder = project("noise", &files);
+
+    let text = run(&folder, "check .");
+    assert!(text.contains(LOSS) && !text.contains("ACT NOW"), "{text}");
+    assert!(run(&folder, "check NOTES.md").contains("ACT NOW"));
+    fs::write(folder.join("loki.log"), LOG_LINE).unwrap();
+    assert!(run(&folder, "check .").contains("ACT NOW"));
+}
+
+#[test]
+fn each_of_several_installations_gets_a_command_that_answers_for_it() {
+    let kept = format!("{COMPOSE}      - data:/loki\n");
+    let config = config();
+    let files = [
+        ("local/compose.yaml", COMPOSE),
+        ("local/conf/loki.yaml", &config),
+        ("prod/compose.yaml", &kept),
+        ("prod/conf/loki.yaml", &config),
+    ];
+    let folder = project("several", &files);
+
+    for command in COMMANDS {
+        let list = run(&folder, &format!("{command} ."));
+        let lines = list.lines().filter_map(|line| line.strip_prefix("  ringside "));
+        let losses: Vec<_> = lines.map(|line| run(&folder, line).contains(LOSS)).collect();
+        assert_eq!(losses, [true, false], "{list}");
+    }
+}
+
+#[test]
+fn a_name_that_leads_out_of_the_repository_is_asked_for() {
+    project("outside", &[("loki.yaml", &config())]);
+    let folder = project("inside", &[("compose.yaml", &COMPOSE.replace("./conf", "../outside"))]);
+    assert_all_say(&folder, ".", &["compose.yaml mounts ../outside/loki.yaml: add that file."]);
+}
+
+#[cfg(unix)]
+#[test]
+fn a_loop_of_links_a_pipe_a_huge_file_and_a_link_to_the_outside_do_no_harm() {
+    use std::os::unix::fs::symlink;
+
+    let other = project("elsewhere", &[("compose.yaml", COMPOSE)]);
+    let folder = project("odd", &[("compose.yaml", COMPOSE), ("conf/loki.yaml", &config())]);
+    symlink("..", folder.join("conf/loop")).unwrap();
+    symlink(other.join("compose.yaml"), folder.join("linked.yaml")).unwrap();
+    fs::File::create(folder.join("huge.yaml")).unwrap().set_len(1 << 30).unwrap();
+    std::process::Command::new("mkfifo")
+        .current_dir(&folder)
+        .args(["pipe.yaml", "pipe.log"])
+        .status()
+        .unwrap();
+
+    assert_all_say(
+        &folder,
+        ".",
+        &[LOSS, "huge.yaml (more than 2 MiB)", "linked.yaml (not", "pipe.yaml (not"],
+    );
+    fs::remove_dir_all(folder).unwrap();
+}
+
+#[test]
+fn what_is_not_read_of_a_compose_file_is_named() {
+    for (name, text, expected) in [
+        ("compose.yaml", COMPOSE.replace("  ", "\t"), "YAML doesn’t allow tabs"),
+        ("compose.yaml", format!("{COMPOSE}    stop_signal: SIGKILL\n"), "If the unread"),
+        (
+            "compose.override.yaml",
+            "services:\n  loki: {ports: [3100]}\n".into(),
+            "docker compose config | ringside",
+        ),
+    ] {
+        let folder =
+            project("unread", &[("compose.yaml", COMPOSE), ("conf/loki.yaml", &config()), (name, &text)]);
+        assert_all_say(&folder, ".", &[expected]);
+    }
+}
+
+#[test]
+fn a_lone_configuration_gets_the_tables_headline_and_an_unknown_tool_does_not_displace_it() {
+    let task = "- docker_container:\n    image: grafana/loki:3.7.6\n    command:\n    - -config.file=/l.yaml\n    - -common.path-prefix=/loki\n";
+    let folder = project("alone", &[("loki.yaml", &config()), ("tasks.yaml", task)]);
+    assert_all_say(&folder, "loki.yaml", &["You can lose all stored logs."]);
+
+    let text = run(&folder, "whatif survives -f tasks.yaml -f loki.yaml");
+    assert!(
+        text.contains("Not read: tasks.yaml") && text.contains("You can lose all stored logs."),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_dockerfile_and_a_retired_chart_say_which_loki_runs() {
+    let old = format!("{}compactor: {{shared_store: filesystem}}\n", config());
+    let stack = "loki:\n  config:\n    compactor: {shared_store: s3}\npromtail: {enabled: true}\n";
+    let newer = stack.replace("  config", "  image: {tag: 3.1.0}\n  config");
+    let files = [
+        ("a/Dockerfile", "FROM grafana/loki:2.9.0\n"),
+        ("a/loki.yaml", &old),
+        ("b/values.yaml", stack),
+        ("c/values.yaml", &newer),
+    ];
+    let folder = project("versions", &files);
+
+    for (input, is_refused) in [("a", false), ("b", false), ("c", true)] {
+        let text = run(&folder, &format!("check {input}"));
+        assert_eq!(text.contains("shared_store"), is_refused, "{text}");
+    }
+}
