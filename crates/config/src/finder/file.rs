@@ -175,7 +175,9 @@ impl File {
             Some(InstallMethod::Compose) if self.mentions("services") || self.path.contains("compose") => {
                 Some(Kind::Compose)
             }
-            Some(InstallMethod::Manifests) => Some(Kind::Workload),
+            // A list of running pods is evidence, and deploys nothing.
+Some(InstallMethod::Manifests) if self.mentions("containerStatuses") => None,
+Some(InstallMethod::Manifests) => Some(Kind::Workload),
             Some(InstallMethod::Process) if self.is_script() && !self.mentions("FROM ") => {
                 Some(Kind::Command)
             }

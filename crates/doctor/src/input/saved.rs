@@ -33,7 +33,7 @@ pub fn is_document_or_code(path: &str) -> bool {
 /// Whether its name fits a log or a response.
 pub fn may_be_output(path: &str) -> bool {
     let (stem, extension) = split_name(path);
-    extension.is_none_or(|it| is_in(OUTPUTS, it) || it.parse::<u32>().is_ok())
+    extension.is_none_or(|it| is_in(OUTPUTS, it) || it.parse::<u32>().is_ok() || stem.ends_with("pods"))
         && !is_document_or_code(path)
         && !OTHER_PROGRAMS.iter().any(|name| stem.contains(name))
 }

@@ -1,6 +1,6 @@
 //! The table's headline for the commands that get files, but show no table: `check` and `config`.
 
-use ringside_cluster::facts::{ClusterFacts, Fact};
+use ringside_cluster::facts::{ClusterFacts, InstallMethod};
 use ringside_config::setup::read_layers;
 use ringside_config::upgrade_loss::UpgradeLoss;
 use serde::{Deserialize, Serialize};
@@ -26,11 +26,12 @@ pub struct Summary {
     pub cluster: String,
 }
 
-/// An excerpt of a configuration says nothing about where the logs are.
+/// An excerpt doesn't say where the logs are, and a ConfigMap says nothing about its pods.
 fn knows_its_storage(facts: &ClusterFacts) -> bool {
-    !facts.files.charts.is_empty()
-        || facts.durability.storage != Fact::ABSENT
-        || facts.files.has_old_chunks_on_disk
+    match facts.platform.as_read() {
+        Some(InstallMethod::Compose | InstallMethod::Process) => facts.durability.chunks().as_read().is_some(),
+        _ => !facts.files.charts.is_empty(),
+    }
 }
 
 impl Summary {
