@@ -65,7 +65,7 @@ const EXAMPLES: &[(&str, &[Example])] = &[
         "whatif",
         &[
             ("List the questions and their settings", "ringside whatif"),
-            ("What does my cluster survive?", "ringside whatif survives -f values.yaml"),
+            ("What does my cluster survive?", "ringside whatif survives -f ."),
             ("Lose 3 of 30 ingesters", "ringside whatif lose-ingesters --set ingesters=30 --set lost=3"),
             ("Start from your own ring", "ringside whatif lose-ingesters --ring ring.json"),
         ],
