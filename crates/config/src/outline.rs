@@ -17,11 +17,12 @@ pub fn read_outline(outline: &Outline) -> Option<ClusterFacts> {
     examine_outline(outline)?.facts
 }
 
-/// What `config` would warn of, as far as that shows without the masked texts.
-pub fn list_warnings(outline: &Outline) -> Vec<ConfigFinding> {
-    let mut findings = examine_outline(outline).map(|it| it.report.findings).unwrap_or_default();
-    findings.retain(|finding| finding.severity > Severity::Note);
-    findings
+/// Also what `config` would warn of, as far as that shows without the masked texts.
+pub fn read_with_warnings(outline: &Outline) -> Option<(ClusterFacts, Vec<ConfigFinding>)> {
+    let examined = examine_outline(outline)?;
+    let mut warnings = examined.report.findings;
+    warnings.retain(|finding| finding.severity > Severity::Note);
+    Some((examined.facts?, warnings))
 }
 
 /// That of the image's tag, or else the one that comes with the chart `loki`.

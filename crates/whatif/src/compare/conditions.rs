@@ -18,6 +18,8 @@ use crate::cluster::open::describe_setting;
 
 const VOLATILE_FOLDER: &str = "Loki keeps logs in a tmpfs, or in a container that Swarm replaces, so there are no steps. \
     Don’t stop or update the container before you have saved the logs that you need, because either deletes them.";
+const RETIRED_KEYS: &str = "Your chart is retired, and Ringside doesn’t have its keys for this change, so there are no steps. \
+    Move to the chart `loki` first.";
 const SWARM: &str =
     "Your file has settings for Swarm, where Compose’s commands don’t work, so there are no steps.";
 /// Grafana's chart also has old CRDs of the Prometheus operator, which must not replace the cluster's own.
@@ -86,7 +88,7 @@ impl Comparison {
         let evidence = match self.offer.evidence {
             Evidence::Checked => "Ringside applied the edits to a copy of your files, and read each result.",
             Evidence::OtherFiles => {
-                "The steps weren’t checked against your files, which describe another cluster than Now."
+                "The steps weren’t checked against your files, which describe another cluster."
             }
             Evidence::NoFiles => "The steps weren’t checked against any files.",
         };
@@ -170,7 +172,10 @@ impl Comparison {
                     "Ringside doesn’t know the keys of so old a chart, so there are no steps.".into(),
                 );
             }
-            Obstacle::UnknownStorage => return Some("Choose “Storage now” to get the steps.".into()),
+            Obstacle::RetiredKeys => return Some(RETIRED_KEYS.into()),
+            Obstacle::UnknownStorage => {
+                return Some("Say where your chunks go today to get the steps.".into());
+            }
             Obstacle::OtherDisk => {
                 return Some(
                     "Loki doesn’t move stored logs, and Ringside has no steps that copy them to this disk."
@@ -189,7 +194,7 @@ impl Comparison {
             }
         };
         let advice = match (!self.assumptions.is_storage_assumed[0]).then_some(self.shapes[0].storage) {
-            None => "Choose your storage to get the steps.".to_owned(),
+            None => "Say where your chunks go today to get the steps.".to_owned(),
             Some(_)
                 if self.shapes[0].has_volumes
                     && self.shapes[0].platform == InstallMethod::Helm
@@ -203,7 +208,7 @@ impl Comparison {
             Some(_) => String::new(),
         };
         let way = if self.shapes[0].storage != Storage::ObjectStore {
-            "Choose an object store as “Storage after” to get steps that keep the logs."
+            "Also move the chunks to an object store to get steps that keep the logs."
         } else {
             ""
         };
@@ -405,7 +410,8 @@ fn describe_mismatch(mismatch: &Mismatch) -> String {
             "The steps depend on the chart’s version. Give that to get them.".to_owned()
         }
         Mismatch::Setting { name, promised, doubt } => {
-            let cause = doubt.as_ref().map_or("another value overrides them".to_owned(), Reason::to_string);
+            let cause =
+                doubt.as_ref().map_or("another value may override them".to_owned(), Reason::to_string);
             format!(
                 "{tried}, and didn’t get {}: {cause}. So there are no steps.",
                 describe_setting(name, promised)

@@ -18,6 +18,8 @@ pub(super) enum Obstacle {
     OldLoki,
     /// An early version of the chart `loki` has neither today's keys nor those of a retired chart.
     OldKeys,
+    /// Only some of the steps have keys for a retired chart.
+    RetiredKeys,
     /// The chunks would have to move to a disk.
     OtherDisk,
     /// Only After has a storage.

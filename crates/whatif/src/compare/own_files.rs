@@ -6,7 +6,8 @@ use ringside_change::route::step::Step;
 use ringside_cluster::facts::{
     ChunkStore, ClusterFacts, Fact, InstallMethod, Named, Outline, Reason, Storage, Update,
 };
-use ringside_config::outline::{loki_version, read_outline};
+use ringside_config::ConfigFinding;
+use ringside_config::outline::{loki_version, read_with_warnings};
 use serde_json::Value;
 
 use super::edits::{ValueEdit, parse};
@@ -33,6 +34,9 @@ const OWN_FACTOR_KEYS: [&str; 2] = [
 pub(super) struct OwnFiles {
     pub(super) outline: Outline,
     pub(super) facts: ClusterFacts,
+    warnings: Vec<ConfigFinding>,
+    /// The rules that warned before the first step.
+    earlier_rules: Vec<&'static str>,
 }
 
 /// What files for this release have to say.
@@ -55,6 +59,10 @@ fn promises(release: Release) -> Vec<(&'static str, String)> {
         settings.push(("flush_on_shutdown", shape.flushes_on_shutdown.name().to_owned()));
     }
     settings
+}
+
+pub(super) fn changes_files(step: &Step) -> bool {
+    promises(step.before) != promises(step.after)
 }
 
 /// These only count in the step that changes them, because a preparation or the number of pods can change them too.
@@ -97,10 +105,19 @@ pub(super) fn is_within(folder: &str, parent: &str) -> bool {
 impl OwnFiles {
     /// `None` unless the outline describes this release. The reader may have changed a fact by hand.
     pub(super) fn open(outline: &Outline, release: Release) -> Option<Self> {
-        let files = Self { outline: outline.clone(), facts: read_outline(outline)? };
+        let (facts, warnings) = read_with_warnings(outline)?;
+        let earlier_rules = warnings.iter().map(|warning| warning.rule).collect();
+        let files = Self { outline: outline.clone(), facts, warnings, earlier_rules };
+
         let has_chart = release.shape.chart.is_none_or(|chart| files.allows("chart", chart.name()));
         (has_chart && promises(release).iter().all(|(name, value)| files.allows(name, value)))
             .then_some(files)
+    }
+
+    pub(super) fn into_new_warnings(mut self) -> Vec<ConfigFinding> {
+        self.warnings.retain(|warning| !self.earlier_rules.contains(&warning.rule));
+        self.warnings.dedup_by_key(|warning| warning.rule);
+        self.warnings
     }
 
     /// The chart rounds the number of ingesters up, so that all zones have the same size.
@@ -131,7 +148,7 @@ impl OwnFiles {
 
     pub(super) fn read_again(&mut self) -> Result<(), Mismatch> {
         let earlier_rule = self.facts.stopped_by.take().map(|finding| finding.rule);
-        self.facts = read_outline(&self.outline).ok_or(Mismatch::Unreadable)?;
+        (self.facts, self.warnings) = read_with_warnings(&self.outline).ok_or(Mismatch::Unreadable)?;
         match &self.facts.stopped_by {
             Some(finding) if earlier_rule.as_ref() != Some(&finding.rule) => {
                 if self.outline.open_without_version.is_empty() {

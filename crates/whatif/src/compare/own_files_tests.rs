@@ -359,3 +359,23 @@ fn a_chart_in_git_is_named_as_unread() {
 
     assert!(query(&[("app.yaml", application), ("own.yaml", ONE_POD)], BUCKET).has_unread_values());
 }
+
+#[test]
+fn the_files_are_not_blamed_for_a_step_that_has_no_keys() {
+    let stack = "# helm.sh/chart: loki-stack-2.10.2
+loki:
+  persistence: {enabled: true}
+  config:
+    schema_config:
+      configs: [{from: '2023-03-01', store: boltdb-shipper, object_store: s3, schema: v12, index: {period: 24h}}]
+    storage_config: {aws: {bucketnames: lines}, boltdb_shipper: {shared_store: s3}}
+";
+    assert_eq!(compare(&query(&[("values.yaml", stack)], THREE)).obstacle, Some(Obstacle::RetiredKeys));
+
+    let bucket =
+        ONE_POD.replace("{type: filesystem}", "{type: s3, bucketNames: {chunks: a, ruler: b, admin: c}}");
+    let values = bucket.replace("filesystem", "s3");
+    let into_zones = query(&[("values.yaml", &values)], &format!("{THREE}&after_zones=3"));
+    assert_eq!(compare(&into_zones).obstacle, None);
+    assert!(comparison_steps(&into_zones).contains("weren’t checked"));
+}

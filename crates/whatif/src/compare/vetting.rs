@@ -4,8 +4,6 @@ use ringside_change::release::Chart;
 use ringside_change::route::step::{Action, Purpose, Step};
 use ringside_cluster::facts::{ChartChoice, InstallMethod, Newer, Outline, Storage};
 use ringside_cluster::version::Version;
-use ringside_config::ConfigFinding;
-use ringside_config::outline::list_warnings;
 use ringside_engine::internal::Lifetime;
 
 use super::edits::ValueEdit;
@@ -15,7 +13,7 @@ use super::keys::{
 use super::model::Comparison;
 use super::obstacle::Obstacle;
 use super::offer::{Evidence, Offer, StepEdits};
-use super::own_files::OwnFiles;
+use super::own_files::{OwnFiles, changes_files};
 use super::requests::listen_port;
 use super::standalone;
 use super::storage::{StorageContext, UNKNOWN_FOLDER, names_bucket, storage_edits};
@@ -60,10 +58,8 @@ impl Comparison {
         if let Err(obstacle) = self.check_container(outline).and_then(|()| self.add_steps(files.as_mut())) {
             self.obstacle = Some(obstacle);
             self.route.steps.clear();
-        } else if let Some((before, after)) = outline.zip(files)
-            && *before != after.outline
-        {
-            self.offer.new_warnings = list_new_warnings(before, &after.outline);
+        } else if let Some(files) = files {
+            self.offer.new_warnings = files.into_new_warnings();
         }
         self
     }
@@ -123,10 +119,13 @@ impl Comparison {
                 files.apply(&preparation).map_err(Obstacle::Unverified)?;
             }
         }
+        // After a change without keys, the copy of the files lags behind, through no fault of theirs.
+        let mut lacks_keys = false;
         for step in &self.route.steps {
             let folder = files.as_ref().and_then(|files| files.facts.files.chunk_folder.clone());
             let folder = folder.unwrap_or_else(|| UNKNOWN_FOLDER.to_owned());
             let mut edits = self.usual_edits(step, &folder);
+            lacks_keys |= edits.is_empty() && !self.fits_chart() && changes_files(step);
             // Without keys, there is nothing to check.
             if let Some(files) = &mut files
                 && !edits.is_empty()
@@ -136,7 +135,12 @@ impl Comparison {
                 if names_bucket(step) && files.has_own_common_storage() && after.ingesters > 1 {
                     return Err(Obstacle::OwnStorage);
                 }
-                files.apply(&edits).and_then(|()| files.verify(step)).map_err(Obstacle::Unverified)?;
+                files.apply(&edits).map_err(Obstacle::Unverified)?;
+                match files.verify(step) {
+                    Err(_) if lacks_keys && self.is_retired() => return Err(Obstacle::RetiredKeys),
+                    Err(_) if lacks_keys => self.offer.evidence = Evidence::NoFiles,
+                    result => result.map_err(Obstacle::Unverified)?,
+                }
             }
             let mut step_edits = StepEdits { edits, folder };
             if now.has_unread_values {
@@ -191,14 +195,6 @@ impl Comparison {
 fn release_version(chart: &ChartChoice) -> Option<Version> {
     let [oldest, newest] = chart.range;
     if oldest == newest && chart.subchart.is_none() { chart.version } else { None }
-}
-
-fn list_new_warnings(before: &Outline, after: &Outline) -> Vec<ConfigFinding> {
-    let earlier = list_warnings(before);
-    let mut warnings = list_warnings(after);
-    warnings.retain(|warning| earlier.iter().all(|it| it.rule != warning.rule));
-    warnings.dedup_by_key(|warning| warning.rule);
-    warnings
 }
 
 /// Unread values may move the chunks, so the reader has to look their folder up.
