@@ -1,9 +1,10 @@
 // "Change it". One worker counts, so that a click is answered at once, and another simulates.
 
-import { offerSnippets, preload, withSite } from "./answer-page.js";
+import { isEmbedded, offerSnippets, preload, withSite } from "./answer-page.js";
+import { fillList, turnStepper } from "./change-list.js";
 import { all, create, messageOf, one } from "./dom.js";
 import { addFields, withOwnNames } from "./own-names.js";
-import { apply, applyFiles, follow, revealAnswer, setPart, settings, state, whenApplied } from "./page-state.js";
+import { apply, follow, hasAnswer, keepExample, revealAnswer, setPart, settings, state, whenApplied } from "./page-state.js";
 import { ask, idle, open } from "./workers.js";
 
 /** @typedef {{html: Record<string, string>, markdown: string, link: string | null, opensSize: boolean, offersCompose: boolean, share: Record<string, string>}} Answer */
@@ -11,7 +12,6 @@ import { ask, idle, open } from "./workers.js";
 /** @param {string} id */
 const element = (id) => one(document, `#${id}`, HTMLElement);
 const main = element("main");
-const source = one(document, "#source", HTMLDialogElement);
 
 /** @type {Record<string, Promise<Worker> | undefined>} */
 const workers = {};
@@ -26,7 +26,7 @@ const workerFor = (job) =>
 let turn = 0;
 let isSimulating = false;
 /** The table with everything filled in, as soon as that is there. */
-let markdown = Promise.resolve(main.dataset.markdown ?? "");
+let markdown = Promise.resolve("");
 
 const PLACEHOLDERS = /\b(YOUR_[A-Z]+|NAMESPACE|POD|TOMORROW)\b/;
 const offerFields = () => {
@@ -44,12 +44,80 @@ const show = ({ html, link, opensSize, offersCompose, share }) => {
   if (link) element("watch").setAttribute("href", `../#/simulate?${link}`);
   else element("watch").removeAttribute("href");
   element("watch").ariaDisabled = String(!link);
-  offerSnippets(share);
+  // Without a change or an anchor, the link would open the list.
+  offerSnippets(hasChange(settings()) ? share : { ...share, link: `${share.link}#load` });
+};
+
+/** @param {Record<string, string>} values */
+const hasChange = (values) => Object.entries(values).some(([name, value]) => name.startsWith("after_") && value && value !== values[name.replace("after_", "")]);
+
+/** The part of the answer that the address names, until the page has scrolled to it. */
+const findAnchor = () => all(element("answer"), "[id]", HTMLElement).find(({ id }) => location.hash === `#${id}`);
+let anchor = findAnchor();
+
+/** The answer replaces the list for good, and takes the facts along. */
+const leaveList = () => {
+  if (element("list").hidden) return;
+  const focused = document.activeElement;
+  const bar = one(main, ".change-bar", HTMLElement);
+  bar.after(element("knobs"));
+  element("change").classList.remove("listing");
+  element("list").hidden = true;
+  for (const part of [bar, element("answer"), element("steps-crumb")]) part.hidden = false;
+  element("compare").removeAttribute("aria-current");
+  element("edit").ariaExpanded = String(element("something-else").hasAttribute("open"));
+  document.documentElement.dataset.awaits ??= "answer";
+  if (focused instanceof HTMLElement) focused.focus();
+};
+
+/**
+ * Gives a task a way to ask about the current settings, which ends the task once those are outdated.
+ * @template T
+ * @param {(askNow: (job: "counting" | "simulating", request: object) => Promise<any>) => Promise<T>} task
+ */
+const run = async (task) => {
+  const mine = turn;
+  const question = { name: "compare", settings: settings(), ring: state.ring, files: state.files, now: Math.floor(Date.now() / 1000) };
+  const checkTurn = () => {
+    if (mine !== turn) throw new Error("outdated");
+  };
+  /** @param {number} minutes */
+  const showProgress = (minutes) => mine === turn && document.querySelector("#progress")?.replaceChildren(`Simulating the steps: ${minutes} min so far\u2026`);
+  try {
+    return await task(async (job, request) => {
+      const worker = await workerFor(job);
+      // Of several quick changes, only the last is asked about.
+      await idle(worker);
+      checkTurn();
+      isSimulating ||= job === "simulating";
+      const response = await ask(worker, { ...question, ...request }, showProgress);
+      checkTurn();
+      if (job === "simulating") isSimulating = false;
+      return response;
+    });
+  } catch (error) {
+    if (mine !== turn) return;
+    element("refused").textContent = messageOf(error);
+    element("edit").ariaExpanded = "true";
+  }
+};
+
+/** @param {(job: "counting" | "simulating", request: object) => Promise<Answer>} askNow */
+const fillAnswer = async (askNow) => {
+  show(await askNow("counting", { first: true }));
+  revealAnswer();
+  anchor?.closest("details")?.setAttribute("open", "");
+  anchor?.scrollIntoView();
+  anchor = undefined;
+
+  show(await askNow("simulating", { table: true }));
+  const answer = await askNow("simulating", {});
+  show(answer);
+  return answer.markdown;
 };
 
 const compute = async () => {
   const mine = ++turn;
-  const request = { name: "compare", settings: settings(), ring: state.ring, files: state.files, now: Math.floor(Date.now() / 1000) };
   // A large simulation takes longer to finish than a new worker takes to start.
   if (isSimulating) {
     workers.simulating?.then((worker) => worker.terminate(), () => {});
@@ -57,45 +125,9 @@ const compute = async () => {
   }
   isSimulating = false;
   main.ariaBusy = "true";
-  main.classList.add("old");
-  try {
-    const counter = await workerFor("counting");
-    // Of several quick changes, only the last is counted.
-    await idle(counter);
-    if (mine !== turn) return "";
-    const counted = await ask(counter, { ...request, first: true });
-    if (mine !== turn) return "";
-    show(counted);
-    revealAnswer();
-    isSimulating = true;
-    const simulator = await workerFor("simulating");
-    const table = await ask(simulator, { ...request, table: true });
-    if (mine !== turn) return "";
-    show(table);
-    const answer = await ask(simulator, request, (minutes) => {
-      const progress = document.querySelector("#progress");
-      if (mine === turn && progress) progress.textContent = `Simulating the steps: ${minutes} min so far\u2026`;
-    });
-    if (mine !== turn) return "";
-    show(answer);
-    return answer.markdown;
-  } catch (error) {
-    if (mine !== turn) return "";
-    element("refused").textContent = messageOf(error);
-    return "";
-  } finally {
-    if (mine === turn) [isSimulating, main.ariaBusy] = [false, null];
-  }
-};
-
-const markChanges = () => {
-  const values = settings();
-  const changed = Object.keys(values).filter((name) => name.startsWith("after_") && values[name] !== values[name.replace("after_", "")]);
-  for (const field of all(main, "input[name^=after_]", HTMLInputElement)) field.classList.toggle("changed", changed.includes(field.name));
-  element("undo").textContent = changed.length ? `Undo ${changed.length} change${changed.length > 1 ? "s" : ""}` : "No change";
-  element("undo").ariaDisabled = String(!changed.length);
-  element("streams").textContent = values.streams_per_push === "1" ? "stream" : "streams";
-  element("unread").hidden = "facts" in values;
+  const text = await (element("list").hidden ? run(fillAnswer) : run(fillList));
+  if (mine === turn) main.ariaBusy = null;
+  return text ?? "";
 };
 
 /** The link and the table to copy are those of the earlier settings. */
@@ -107,10 +139,13 @@ const outdate = () => {
   element("watch").ariaDisabled = "true";
 };
 const update = () => {
-  markChanges();
+  const values = settings();
+  if (hasChange(values) || anchor) leaveList();
+  element("streams").textContent = values.streams_per_push === "1" ? "stream" : "streams";
+  element("unread").hidden = "facts" in values;
+  element("new-values").hidden = ["compose", "process"].includes(values.platform);
   markdown = compute();
 };
-element("undo").addEventListener("click", () => apply({ undo: true }));
 
 element("copy").addEventListener("click", async () => {
   // Safari only lets a click write to the clipboard, so the text is promised while the simulation still runs.
@@ -142,28 +177,19 @@ element("route").addEventListener("click", async ({ target }) => {
   setTimeout(() => (target.textContent = "Copy"), 2000);
 });
 
-// A recommendation opens the page at this address, for which the style sheet hides the controls until a script runs.
-const editBoth = element("edit-both");
-// On a phone, they would also push the answer to a shared link off the screen.
-const isLinkOnPhone = location.search !== "" && matchMedia("(max-width: 600px)").matches;
-editBoth.ariaExpanded = String(location.hash !== "#change" && !isLinkOnPhone);
-editBoth.addEventListener("click", () => (editBoth.ariaExpanded = String(editBoth.ariaExpanded !== "true")));
-
-const picker = one(source, "[type=file]", HTMLInputElement);
-element("open-source").addEventListener("click", () => source.showModal());
-source.addEventListener("click", async ({ target }) => {
-  if (!(target instanceof HTMLButtonElement)) return;
-  const refusal = one(source, ".error", HTMLElement);
-  refusal.textContent = "";
-  if (target.value === "close") return source.close();
-  refusal.textContent = await applyFiles(picker, one(source, "textarea", HTMLTextAreaElement).value, target.value);
-  if (refusal.textContent) return;
-  picker.value = "";
-  source.close();
-  element("ask").scrollIntoView({ block: "nearest" });
+element("edit").addEventListener("click", () => (element("edit").ariaExpanded = String(element("edit").ariaExpanded !== "true")));
+element("options").addEventListener("click", ({ target }) => target instanceof HTMLButtonElement && run((askNow) => turnStepper(askNow, target.id)));
+// The next page has to know that this cluster is an example.
+element("list").addEventListener("click", ({ target }) => target instanceof Element && target.closest("a") && state.isExample && !turn && keepExample());
+addEventListener("hashchange", () => {
+  anchor = findAnchor();
+  if (anchor) whenApplied().then(update);
 });
 
-offerFields();
-markChanges();
 follow({ outdate, update });
+if (isEmbedded || anchor || hasChange(Object.fromEntries(new URLSearchParams(location.search)))) {
+  // Released frames and anchors without settings show 6 ingesters that become 4.
+  if (hasAnswer()) apply({ open: "after_ingesters=4" });
+  leaveList();
+}
 preload(() => Promise.all([workerFor("counting"), workerFor("simulating")]));

@@ -89,16 +89,18 @@ fn chart_can_be_saved_and_its_cluster_compared() {
     let saved_svg = saved_svg.as_str().unwrap();
     assert!(saved_svg.starts_with("<svg") && !saved_svg.contains("var("), "{saved_svg}");
     page.click("#compare");
-    page.wait_for_text("#rings", "After: 30 ingesters");
+    page.wait_for_text("#option-size", "Run 31 ingesters");
     page.assert_console_is_clean();
 }
 
 #[test]
-fn a_comparison_answers_clicks_and_pasted_values_and_is_copied_as_markdown() {
+fn a_comparison_answers_clicks_and_is_copied_as_markdown() {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
-    page.navigate("whatif/compare.html");
+    page.navigate("whatif/compare.html?after_ingesters=4");
     page.wait_for_text("#headline", "With 4 ingesters, the busiest gets 1.5 times the logs.");
+    page.click("#edit");
+    page.click("#fact-replication_factor");
     page.click("[name=after_replication_factor][value='2']");
     page.wait_for_text("#headline", "pushes fail 480 times as long");
     page.eval("navigator.clipboard.write = async ([item]) => (window.copied = await (await item.getType('text/plain')).text())", &[]);
@@ -111,11 +113,7 @@ fn a_comparison_answers_clicks_and_pasted_values_and_is_copied_as_markdown() {
         "{copied}"
     );
 
-    page.click("#open-source");
-    page.fill("#source textarea", "{deploymentMode: Distributed, ingester: {replicas: 6}}");
-    page.click("#source [value=now]");
-    page.wait_for_text("#carried", "By default: 3 zones");
-    page.click("[aria-label='After: Ingesters: one fewer']");
+    page.navigate("whatif/compare.html?zones=3&after_ingesters=5");
     page.wait_for_text("#headline", "You still get 6 ingesters, 2 in each zone.");
     page.navigate("whatif/compare.html?ingesters=5&after_ingesters=3");
     page.click("#watch-it summary");
@@ -138,12 +136,13 @@ fn several_files_are_merged_and_what_they_leave_open_is_asked_on_the_next_page_t
         "const picked = new DataTransfer();
         picked.items.add(new File(['ingester: {replicas: 5}'], 'prod.yaml'));
         picked.items.add(new File([arguments[0]], 'values.yaml'));
-        document.querySelector('#source [type=file]').files = picked.files;",
+        const picker = document.querySelector('#paste [type=file]');
+        picker.files = picked.files;
+        picker.dispatchEvent(new Event('change', { bubbles: true }));",
         &[include_str!("../fixtures/clusters/no-version.yaml").into()],
     );
-    page.click("#source [value=now]");
     page.wait_for_text("#carried", "values.yaml, then prod.yaml");
-    page.wait_for_text("#rings", "5 ingesters");
+    page.wait_for_text("#emblems", "5 ingesters");
 
     page.navigate("whatif/restart.html");
     page.wait_for_text("#headline", "All unflushed logs are lost");
@@ -157,13 +156,16 @@ fn several_files_are_merged_and_what_they_leave_open_is_asked_on_the_next_page_t
 fn the_cluster_goes_along_from_question_to_question() {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
-    page.navigate("whatif/compare.html?ingesters=4&replication_factor=2&volumes=off&per_day=5TB");
+    page.navigate("whatif/compare.html?ingesters=4&replication_factor=2&volumes=off&per_day=5TB#size");
     page.wait_for_text("#size", "TB a day and replication factor 2, about 7 to 17");
     page.navigate("whatif/restart.html");
     page.wait_for_text("#headline", "All unflushed logs are lost");
     page.navigate("whatif/lose-ingesters.html");
     page.wait_for_text("#notes", "The unflushed lines of about 17");
     page.click("#compare");
+    page.wait_for_text("#option-size", "Run 5 ingesters");
+    page.click("#something-else > summary");
+    page.click("[href='#load']");
     page.wait_for_text("#size", "TB a day and replication factor 2, about 7 to 17");
     page.assert_console_is_clean();
 }
@@ -292,7 +294,7 @@ fn the_streams_go_along_with_their_limit_even_through_simulate() {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
     page.navigate("whatif/compare.html?ingesters=3&streams=90000&stream_limit=100000");
-    page.wait_for_text("#headline", "Now and After are the same");
+    page.wait_for_text("#option-size", "Run 4 ingesters");
     page.click("#nav-simulate");
     page.wait_for_text("[data-testid=arrival]", "from What if");
 
@@ -304,34 +306,12 @@ fn the_streams_go_along_with_their_limit_even_through_simulate() {
 }
 
 #[test]
-fn what_a_paste_says_about_dead_entries_and_the_storage_outlasts_an_edit() {
+fn what_a_link_says_about_dead_entries_reaches_the_steps() {
     let site = Site::start();
-    let page = Page::open(&format!("{}whatif/compare.html", site.address), Screen::DESKTOP);
-    let paste = |text: &str| {
-        page.click("#open-source");
-        page.fill("#source textarea", text);
-        page.click("#source [value=now]");
-    };
-    let entry = |index: u32| {
-        let state = if index == 0 { "UNHEALTHY" } else { "ACTIVE" };
-        format!(r#"{{"id": "acme-{index}", "state": "{state}", "tokens": [{}]}}"#, index << 30)
-    };
-    paste(&format!(r#"{{"shards": [{}]}}"#, [0, 1, 2].map(entry).join(",")));
-    page.wait_for_text("#carried", "acme-0 is UNHEALTHY");
-    page.click("[aria-label='After: Ingesters: one more']");
-    page.wait_for_text("#route li:nth-child(2)", "acme-0 is UNHEALTHY");
-    assert_eq!(page.eval("return location.search.includes('acme')", &[]), false);
-
-    paste(
-        "deploymentMode: SingleBinary\nsingleBinary: {replicas: 1}\nwrite: {replicas: 0}\nread: {replicas: 0}\n\
-         backend: {replicas: 0}\nloki: {useTestSchema: true, storage: {type: filesystem}, commonConfig: {replication_factor: 1}}",
-    );
-    page.wait_for_text("#carried", "Read as values");
-    page.click("[aria-label='After: Ingesters: one more']");
-    page.wait_for_text("#detail", "each pod only reads its own logs");
-    page.click("[name=after_storage][value=object-store]");
-    page.wait_for_text("#route", "Copy old logs");
-    page.click("[name=storage][value=object-store]");
-    page.wait_for_text("#route", "Scale to 2");
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    page.navigate("whatif/compare.html?ingesters=3&not_active=1");
+    page.wait_for_text("#option-size", "Run 4 ingesters");
+    page.click("#option-size a");
+    page.wait_for_text("#route", "Repair the ring");
     page.assert_console_is_clean();
 }

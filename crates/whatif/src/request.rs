@@ -7,6 +7,7 @@
 //! | that request plus `"job", "from", "to"` | `{"samples"}`: the results of those runs of that job |
 //! | that request plus `"samples"` of all jobs | the answer |
 //! | a request for `compare`, plus `"first": true` to leave out all simulations, or `"table": true` that of the steps | the answer, with its HTML and Markdown |
+//! | a request for `compare`, plus a step of its `"list"` | `{"html", "changes"}`: that part of the list of changes |
 //! | a request for `survives`, plus the `"rows"` of its last response and the state's `"finding"` | `{"html", "rows"}`: the next step; the last has `"share"` |
 //! | either of those, plus the state's `"files"` and the time as `"now"` | the same, checked against those files |
 //! | `{"cards", "at"}`: a run's link, and the playhead | `{"html"}`: its pods |
@@ -38,6 +39,7 @@ use super::files::folder::select_candidates;
 use super::output::QueryJson;
 use super::run_view::cards::render_linked_cards;
 use super::supplement::{AnswerTable, Supplement};
+use super::survives::change_list::take_list_step;
 use super::survives::page::take_step;
 use super::survives::summary::Summary;
 use super::{Estimate, Samples, WhatIfAnswer, WhatIfQuery, WhatifError};
@@ -70,6 +72,9 @@ struct WorkerRequest {
     /// Whether a comparison only simulates what its table needs.
     #[serde(default)]
     table: bool,
+    /// The step of the list of changes that is wanted in place of a comparison.
+    #[serde(default)]
+    list: Value,
     /// The finished rows of what a cluster survives.
     rows: Option<Vec<Vec<Option<Outcome>>>>,
     /// What the page's state has of a finding that stops Loki.
@@ -124,6 +129,9 @@ fn handle_request(
     query.now = request.now.map(|secs| WallTime::from_unix_secs(secs.into()));
     if query.is_survival() {
         return take_step(&query, request.rows, request.finding);
+    }
+    if query.is_comparison() && request.list.is_object() {
+        return take_list_step(&query, &request.list);
     }
     if query.is_comparison() {
         let depth = if request.first {

@@ -1,166 +1,207 @@
-//! Renders "Change it". The page opens with an example, whose answer is computed here.
+//! Renders "Change it". The page opens with an example's list of changes, which is computed here.
 
 use maud::{Markup, PreEscaped, html};
-use ringside::whatif::{AllowedValues, Parameter, SITE_PLACEHOLDER, WhatIfQuery};
-use serde_json::{Value, json};
+use ringside::whatif::{AllowedValues, SITE_PLACEHOLDER, WhatIfQuery, WhatifError};
+use ringside_whatif::cluster::examples::EXAMPLES;
+use ringside_whatif::cluster::strip::{STRIP_FACTS, StripFact};
+use serde_json::{Map, Value, json};
 
 use crate::answer_page::{ask, share_dialog};
-use crate::fields::{CLUSTER_SETTINGS, detached_field, field, more_button};
+use crate::fields::{fact, field};
+use crate::files_bar::files_bar;
 use crate::learn::page_layout::{PageHead, PageLayout};
 use crate::questions;
 
 pub(crate) const NAME: &str = "compare";
 
-pub(crate) fn build_page(layout: &PageLayout) -> String {
-    let mut answer = ask(&json!({ "name": NAME, "settings": { "after_ingesters": 4 } }));
+/// All rows that a list can have, in their order.
+const ROWS: [&str; 6] = ["option-0", "option-1", "option-2", "option-3", "option-zones", "option-size"];
+
+/// The content of elements, by ID.
+#[derive(Default)]
+struct Parts(Map<String, Value>);
+
+impl Parts {
+    fn add(&mut self, html: &Value) {
+        self.0.extend(html.as_object().cloned().unwrap_or_default());
+    }
+
+    fn get(&self, id: &str) -> PreEscaped<&str> {
+        PreEscaped(self.0.get(id).and_then(Value::as_str).unwrap_or_default())
+    }
+
+    /// Asks what the page would ask its workers.
+    fn add_list_step(&mut self, settings: &str, step: &Value) {
+        let settings: Value = settings.split('&').filter_map(|pair| pair.split_once('=')).collect();
+        let response = ask(&json!({ "name": NAME, "settings": settings, "list": step }));
+        self.add(&response["html"]);
+        for (row, change) in response["changes"].as_object().into_iter().flatten() {
+            self.add_list_step(change.as_str().unwrap_or_default(), &json!({ "quote": row }));
+        }
+    }
+}
+
+pub(crate) fn build_page(layout: &PageLayout) -> Result<String, WhatifError> {
+    let example = EXAMPLES[0].settings;
+    let state = ask(&json!({ "state": { "name": NAME }, "edits": [{ "open": example }] }));
+    let settings = state["settings"].as_str().unwrap_or_default();
+    let query = WhatIfQuery::from_link(&format!("{NAME}.html?{settings}"))?;
+
+    // The search finds the notes on size in this answer.
+    let mut answer = ask(&json!({ "name": NAME, "settings": { "after_ingesters": 4 }, "first": true }));
     answer["share"]["picture"] = Value::Null;
-    let text = |pointer: &str| answer.pointer(pointer).and_then(Value::as_str).unwrap_or_default().to_owned();
-    let part = |id: &str| PreEscaped(text(&format!("/html/{id}")));
+    let mut parts = Parts::default();
+    parts.add(&answer["html"]);
+    parts.add(&state["strip"]);
+    parts.add_list_step(example, &json!({}));
+    parts.add_list_step(example, &json!({ "rank": true }));
+
     let main_html = html! {
-        main class="whatif" id="main" tabindex="-1" data-site=(SITE_PLACEHOLDER) data-markdown=(text("/markdown")) {
-            section class="compare" id="change" {
+        main class="whatif" id="main" tabindex="-1" data-site=(SITE_PLACEHOLDER) data-settings=(settings) data-cluster=[state["cluster"].as_str()] {
+            section class="compare listing" id="change" {
                 (questions::render_menu(NAME, None))
-                div class="change-bar" {
-                    p id="changed" { (part("changed")) }
-                    button type="button" class="line" id="edit-both" aria-controls="both" { "Edit both clusters" }
-                }
-                div id="both" {
-                    form id="clusters" class="settings" {
-                        (cluster_fields("Now", "", "6", &html! { button type="button" class="line" id="open-source" { "Paste your files or a ring" } }))
-                        (cluster_fields("After", "after_", "4", &html! { button type="button" class="line" id="undo" { "Undo 1 change" } (more_button()) }))
-                    }
-                    div id="deployment" role="group" aria-label="Your deployment" {
-                        @for parameter in ["mode", "chart"].into_iter().filter_map(parameter) { (detached_field(parameter, parameter.label, "clusters")) }
-                        (detached_pair([("storage", "Storage now"), ("after_storage", "Storage after")]))
-                        (detached_pair([("unready_pods", "Requests to unready pods now"), ("after_unready_pods", "Requests to unready pods after")]))
-                    }
-                    p class="note" role="status" id="carried" {}
+                (files_bar(parts.get("examples").0, &html! {}))
+                div class="change-bar" hidden {
+                    p id="changed" {}
+                    button type="button" class="line" id="edit" aria-controls="knobs" aria-expanded="false" { "Edit" }
                 }
                 p class="error" role="alert" id="refused" {}
                 div class="ask" id="ask" aria-live="polite" {}
                 header {
-                    h1 id="headline" tabindex="-1" aria-live="polite" { (part("headline")) }
-                    p class="lead" id="detail" { (part("detail")) }
+                    div {
+                        h1 id="headline" tabindex="-1" aria-live="polite" { (parts.get("headline")) }
+                        p class="lead" id="detail" { (parts.get("detail")) }
+                    }
+                    div id="emblems" aria-hidden="true" { (parts.get("emblems")) }
                 }
-                div id="trade" { (part("trade")) }
-                div id="steps" {
-                    h2 { "The steps" }
-                    div class="choices" id="platform" role="radiogroup" aria-label="Installed with" hidden {
-                        @for (value, label) in [("helm", "Helm"), ("compose", "Docker Compose")] {
-                            label { input type="radio" form="clusters" name="platform" value=(value) checked[value == "helm"]; span { (label) } }
-                        }
-                    }
-                    button type="button" class="primary" id="copy" aria-live="polite" { "Copy as a checklist" }
-                }
-                section id="route" { (part("route")) }
-                div class="folds" {
-                    details id="watch-it" {
-                        (fold("Watch it happen", "The simulated pushes, queries and log lines of these steps"))
-                        div id="runs" { (part("runs")) }
-                        a class="button" id="watch" href={ "../#/simulate?" (text("/link")) } { "Open in Simulate" }
-                    }
-                    details id="load" open {
-                        (fold("Load and size", "What each ingester gets, and how many you can lose"))
-                        div class="sides" {
-                            div id="rings" { (part("rings")) }
-                            table {
-                                thead { tr { td {} @for title in ["Now", "After", "Change"] { th scope="col" { (title) } } } }
-                                tbody id="rows" { (part("rows")) }
-                            }
-                        }
-                        (assumptions())
-                        div id="size" class="notes" { (part("size")) }
-                    }
-                    details {
-                        (fold("Assumptions", "The times to flush and to replay, and what holds for all steps"))
-                        div id="conditions" { (part("conditions")) }
-                    }
-                }
+                div id="list" { (list(&query, &parts)) }
+                div id="answer" hidden { (answer_frame(&query, &parts)) }
+                p class="note" role="status" id="carried" {}
                 a class="button" id="whole" href="compare.html" { "Open in Ringside" }
             }
-            (source_dialog())
             (share_dialog(&answer["share"]))
         }
     };
     let head = PageHead {
         file: "compare.html",
         title: "What if I go from this Loki cluster to that one?",
-        description: "Compare two Loki clusters by size, zones and replication factor: what you can lose, the load, and the safe steps.",
-        assets: &["compare.css", "compare.js"],
+        description: "Change the size, zones, storage or replication factor of your Loki: what you gain, what it costs, and the safe steps.",
+        assets: &["survives.css", "compare.css", "change-list.css", "compare.js"],
     };
-    layout.render_page(&head, &main_html)
+    Ok(layout.render_page(&head, &main_html))
 }
 
 fn fold(title: &str, content: &str) -> Markup {
     html! { summary { strong { (title) } span { (content) } } }
 }
 
-fn parameter(name: &str) -> Option<&'static Parameter> {
-    WhatIfQuery::new(NAME).ok()?.question.knobs.iter().find(|parameter| parameter.name == name)
-}
-
-/// A setting of both clusters for which their card has no room.
-fn detached_pair(fields: [(&str, &str); 2]) -> Markup {
+fn list(query: &WhatIfQuery, parts: &Parts) -> Markup {
     html! {
-        div class="both" {
-            @for (name, label) in fields {
-                @if let Some(parameter) = parameter(name) {
-                    (detached_field(parameter, label, "clusters"))
+        div id="options" {
+            div class="heads" aria-hidden="true" { span { "The change" } span { "What you gain" } span { "What it costs" } }
+            @for row in ROWS {
+                div class="option" id=(row) hidden[parts.get(&format!("{row}-name")).0.is_empty()] {
+                    @for cell in ["name", "gain", "cost"] {
+                        @let id = format!("{row}-{cell}");
+                        div class={ "option-" (cell) } id=(id) { (parts.get(&id)) }
+                    }
                 }
             }
         }
+        div class="folds" {
+            details id="something-else" {
+                (fold("Something else", "Change the replication factor, the volumes or another setting"))
+                (facts_of_after(query, parts))
+            }
+            a id="new-values" href="plan.html" { strong { "I already have the new values" } span { "Check them before you merge" } }
+        }
     }
 }
 
-/// `prefix` starts the names of this cluster's settings.
-fn cluster_fields(title: &str, prefix: &str, ingesters: &str, aside: &Markup) -> Markup {
-    let field_of = |name: &str| {
-        let value = if name == "ingesters" { ingesters } else { parameter(name)?.default };
-        Some(field(parameter(&format!("{prefix}{name}"))?, value, &format!("{title}: ")))
+fn facts_of_after(query: &WhatIfQuery, parts: &Parts) -> Markup {
+    let fields_of = |settings: &[&str]| {
+        let is_of_fact =
+            |name: &str| name.strip_prefix("after_").is_some_and(|name| settings.contains(&name));
+        query.settings().filter(|(parameter, _)| is_of_fact(parameter.name)).collect::<Vec<_>>()
     };
     html! {
-        div role="group" aria-label=(title) {
-            strong { (title) }
-            @for field in CLUSTER_SETTINGS.into_iter().filter_map(field_of) { (field) }
-            p { (aside) }
-            div class="rare" { @for field in ["heartbeat_timeout", "how", "zone_percent", "not_active"].into_iter().filter_map(field_of) { (field) } }
+        form id="knobs" class="settings facts" aria-label="After the change" {
+            @for StripFact { label, settings, meaning } in STRIP_FACTS {
+                @let fields = fields_of(settings);
+                @if !fields.is_empty() {
+                    @let id = format!("fact-{}", settings[0]);
+                    @let editor = html! { @for (parameter, value) in fields { (field(parameter, value, "")) } p { (meaning) } };
+                    (fact(label, &id, parts.get(&id).0, &editor))
+                }
+            }
+            p class="elsewhere" {
+                a href="#times" { "Heartbeat timeout" }
+                a href="#load" { "Load and size" }
+                span id="edit-now" { (parts.get("edit-now")) }
+            }
         }
     }
 }
 
-fn assumptions() -> Markup {
-    let number = |name: &str| {
-        html! {
-            @if let Some(Parameter { label, default, choice: AllowedValues::Number(min, max), .. }) = parameter(name) {
-                input type="number" form="clusters" name=(name) aria-label=(label) value=(default) min=(min) max=(max) required;
-            }
-        }
-    };
+fn answer_frame(query: &WhatIfQuery, parts: &Parts) -> Markup {
+    let number = |name| number_field(query, name);
     html! {
-        p class="assumed" id="assumed" {
-            "Assumes " (number("megabytes")) " MB/s of logs (or "
-            input type="text" form="clusters" name="per_day" aria-label="GB or TB a day" placeholder="… GB or TB" size="11";
-            " a day) in " (number("streams")) " streams, a stream limit of " (number("stream_limit")) ", pushes of "
-            (number("streams_per_push")) " " span id="streams" { "stream" } ", and each ingester down " (number("down_minutes"))
-            " min a month."
-            span id="unread" { " Check Volumes and the flush: in Distributed mode, the Helm chart’s ingesters have no volumes by default." }
+        div id="trade" {}
+        div id="steps" {
+            h2 { "The steps" }
+            div class="choices" id="platform" role="radiogroup" aria-label="Installed with" hidden {
+                @for (value, label) in [("helm", "Helm"), ("compose", "Docker Compose")] {
+                    label { input type="radio" form="knobs" name="platform" value=(value) checked[value == "helm"]; span { (label) } }
+                }
+            }
+            button type="button" class="primary" id="copy" aria-live="polite" { "Copy as a checklist" }
+        }
+        section id="route" {}
+        div class="folds" {
+            details id="watch-it" {
+                (fold("Watch it happen", "The simulated pushes, queries and log lines of these steps"))
+                div id="runs" {}
+                a class="button" id="watch" { "Open in Simulate" }
+            }
+            details id="load" open {
+                (fold("Load and size", "What each ingester gets, and how many you can lose"))
+                div class="sides" {
+                    div id="rings" {}
+                    table {
+                        thead { tr { td {} @for title in ["Now", "After", "Change"] { th scope="col" { (title) } } } }
+                        tbody id="rows" {}
+                    }
+                }
+                p class="assumed" id="assumed" {
+                    "Assumes " (number("megabytes")) " MB/s of logs (or "
+                    input type="text" form="knobs" name="per_day" aria-label="GB or TB a day" placeholder="… GB or TB" size="11";
+                    " a day) in " (number("streams")) " streams, a stream limit of " (number("stream_limit")) ", pushes of "
+                    (number("streams_per_push")) " " span id="streams" { "stream" } ", and each ingester down " (number("down_minutes"))
+                    " min a month."
+                    span id="unread" { " Check Volumes and the flush: in Distributed mode, the Helm chart’s ingesters have no volumes by default." }
+                }
+                div id="size" class="notes" { (parts.get("size")) }
+            }
+            details id="times" {
+                (fold("Assumptions", "The heartbeat timeout, other times, and what holds for all steps"))
+                p class="assumed" {
+                    "The heartbeat timeout is " (number("heartbeat_timeout")) " s now, and " (number("after_heartbeat_timeout"))
+                    " s afterwards. A rollout operator restarts " (number("zone_percent")) " % of a zone at once. Ingesters that aren’t ACTIVE: "
+                    (number("not_active")) "."
+                }
+                div id="conditions" {}
+            }
         }
     }
 }
 
-fn source_dialog() -> Markup {
+fn number_field(query: &WhatIfQuery, name: &str) -> Markup {
     html! {
-        dialog id="source" aria-labelledby="source-title" closedby="any" {
-            div class="row spread" { h2 id="source-title" { "Start from what you have" } button type="button" value="close" { "Close" } }
-            textarea rows="10" wrap="off" spellcheck="false" autofocus aria-label="Helm values, a configuration or a ring"
-                placeholder="Helm values, also from Flux, Argo CD, helmfile or Terraform; a Compose file; Loki’s configuration; or the page /ring" {}
-            label class="row" { "Or choose the files of one release" input type="file" multiple; }
-            p class="error" role="alert" {}
-            p class="row" {
-                button type="button" class="primary" value="now" { "Use as Now" }
-                button type="button" value="after" { "Use as After" }
+        @for (parameter, value) in query.settings().filter(|(parameter, _)| parameter.name == name) {
+            @if let AllowedValues::Number(min, max) = parameter.choice {
+                input type="number" form="knobs" name=(name) value=(value) min=(min) max=(max) required
+                    aria-label={ (parameter.label) @if name.starts_with("after_") { ", afterwards" } };
             }
-            p class="note" { "It stays in this browser. To start from a running cluster, connect to it in " a href="../#/cluster" { "My cluster" } "." }
         }
     }
 }

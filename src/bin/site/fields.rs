@@ -21,21 +21,6 @@ pub(crate) fn fact(label: &str, id: &str, content: &str, editor: &Markup) -> Mar
     }
 }
 
-/// A choice that belongs to the form `form`, but stands elsewhere on the page.
-pub(crate) fn detached_field(parameter: &Parameter, label: &str, form: &str) -> Markup {
-    let Parameter { name, default, offered, choice: AllowedValues::OneOf(choices), .. } = *parameter else {
-        return html! {};
-    };
-    let choices = if offered.is_empty() { choices } else { offered };
-    let default = if default.is_empty() { choices[0] } else { default };
-    html! {
-        div class="setting" {
-            span { (label) }
-            div class="choices" role="radiogroup" aria-label=(label) { (radio_buttons(name, choices, default, Some(form))) }
-        }
-    }
-}
-
 /// `prefix` starts the field's name for screen readers, if the card has two clusters.
 pub(crate) fn field(parameter: &Parameter, value: &str, prefix: &str) -> Markup {
     let Parameter { name, offered, .. } = *parameter;
@@ -55,19 +40,19 @@ pub(crate) fn field(parameter: &Parameter, value: &str, prefix: &str) -> Markup 
         }
         AllowedValues::Number(min, max) => html! {
             div class="choices" role="radiogroup" aria-label=(full_label) data-min=(min) data-max=(max) {
-                (radio_buttons(name, offered, value, None))
+                (radio_buttons(name, offered, value))
             }
         },
         AllowedValues::OneOf(choices) => html! {
             @let choices = if offered.is_empty() { choices } else { offered };
-            div class="choices" role="radiogroup" aria-label=(full_label) { (radio_buttons(name, choices, value, None)) }
+            div class="choices" role="radiogroup" aria-label=(full_label) { (radio_buttons(name, choices, value)) }
         },
         AllowedValues::Text { offers } => text_field(name, &full_label, &offers(), value),
     };
     html! { div class="setting" { span { (label) } (control) } }
 }
 
-fn radio_buttons(name: &str, choices: &[&str], value: &str, form: Option<&str>) -> Markup {
+fn radio_buttons(name: &str, choices: &[&str], value: &str) -> Markup {
     let label_of = |choice: &str| match choice {
         "0" if name.ends_with("zones") => "None".to_owned(),
         "one-in-each-zone" => "All at once".into(),
@@ -79,7 +64,7 @@ fn radio_buttons(name: &str, choices: &[&str], value: &str, form: Option<&str>) 
     };
     html! {
         @for &choice in choices {
-            label { input type="radio" form=[form] name=(name) value=(choice) checked[choice == value]; span { (label_of(choice)) } }
+            label { input type="radio" name=(name) value=(choice) checked[choice == value]; span { (label_of(choice)) } }
         }
     }
 }

@@ -40,7 +40,7 @@ pub(crate) fn render_menu(current: &str, comparison: Option<&str>) -> Markup {
             // Released links use this anchor for the other questions.
             nav id="others" aria-label="What if" {
                 a href="index.html" aria-current=[mark("")] { "What you survive" }
-                a id=[comparison.and(Some("compare"))] href=(change_link) aria-current=[mark("compare")] { (short_title("compare")) }
+                a id=[(comparison.is_some() || current == "compare").then_some("compare")] href=(change_link) aria-current=[mark("compare")] { (short_title("compare")) }
                 @if !is_in_menu { strong class=[(current == PLAN).then_some("below")] aria-current="page" { (short_title(current)) } }
                 @if current == "compare" { strong class="below" id="steps-crumb" aria-current="page" hidden { "The steps" } }
             }

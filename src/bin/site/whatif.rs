@@ -37,7 +37,7 @@ pub(crate) fn write(dist: &Path, addresses: &SiteAddresses) -> Result<(), SiteEr
         let handles = QUESTIONS
             .map(|question| scope.spawn(move || save(question.name, render_page(question, layout)?)));
         save(questions::PLAN, plan::build_page(layout)?)?;
-        save(compare::NAME, compare::build_page(layout))?;
+        save(compare::NAME, compare::build_page(layout)?)?;
         for (index, example) in EXAMPLES.iter().enumerate() {
             let page = survives::build_page(layout, example)?;
             if index == 0 {

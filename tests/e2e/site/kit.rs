@@ -15,13 +15,14 @@ const MAX_LAYOUT_SHIFT: f64 = 0.05;
 const MEASUREMENTS: &str = include_str!("kit.js");
 
 /// Each route, with an element of the part that arrives last.
-const MAIN_PAGES: [(&str, &str); 10] = [
+const MAIN_PAGES: [(&str, &str); 11] = [
     ("#/", ".figure-chip"),
     ("learn/index.html", ".cards"),
     ("learn/who-keeps-my-logs.html", ".explainer"),
     ("errors/empty-ring.html", ".figure-chip"),
     ("#/simulate", ".lab-verdict-text"),
-    ("whatif/compare.html", ".whatif:not(.old) #trade .costs strong"),
+    ("whatif/compare.html", "#option-size .outcome"),
+    ("whatif/compare.html?after_ingesters=4", ".whatif:not(.old) #trade .costs strong"),
     ("whatif/plan.html", ".whatif:not(.old) #found table"),
     ("#/drill", ".drill-calls"),
     ("#/cluster", "#given"),

@@ -144,7 +144,7 @@ pub(super) fn render_strip(query: &WhatIfQuery, cluster: &Settings) -> Map<Strin
     let earlier_cluster = ClusterFacts::read(&|name| value(&unedited, name)).unwrap_or(ClusterFacts::BLANK);
     let origin = if cluster.get(AS_READ).is_some_and(|read| read == unedited_text) {
         Source::Values
-    } else if cluster.is_empty() || EXAMPLES.iter().any(|example| example.settings == unedited_text) {
+    } else if cluster.is_empty() || EXAMPLES.iter().any(|example| decode(example.settings) == unedited) {
         Source::Example
     } else {
         Source::Given
@@ -174,11 +174,26 @@ pub(super) fn render_strip(query: &WhatIfQuery, cluster: &Settings) -> Map<Strin
 
     let mut html = Map::new();
     let mut change_count = 0;
+    // The facts of a comparison are those after the change.
+    let after = query.is_comparison().then(|| query.to_survival("after_"));
+    if after.is_some() {
+        let address = format!("survives.html?{}", query.to_survival("").to_query_string());
+        let link = html! { a href=(address) { "Correct what you have today" } };
+        html.insert("edit-now".into(), link.0.into());
+    }
     for StripFact { settings, .. } in STRIP_FACTS {
         let further = settings[1..].iter().filter_map(source_of).filter(|source| *source >= Source::Changed);
         let source = further.chain(source_of(&settings[0])).max().unwrap_or(origin);
         change_count += usize::from(source == Source::Changed);
-        let content = html! { strong { (describe_value(query, settings[0])) } (source.render()) };
+        let shown = after.as_ref().unwrap_or(query);
+        let source = match source {
+            _ if settings.iter().any(|name| shown.text_value(name) != query.text_value(name)) => {
+                Source::Changed
+            }
+            Source::Changed if after.is_some() => Source::Given,
+            source => source,
+        };
+        let content = html! { strong { (describe_value(shown, settings[0])) } (source.render()) };
         html.insert(format!("fact-{}", settings[0]), content.0.into());
         let questions = list_questions_about(query.shape(), settings[0]);
         let links = html! { @for (name, title) in questions { a href={ (name) ".html" } { (title) } } };
@@ -196,7 +211,8 @@ pub(super) fn render_strip(query: &WhatIfQuery, cluster: &Settings) -> Map<Strin
     };
     let choices = html! {
         @for Example { title, page, settings } in EXAMPLES {
-            a href={ (page) ".html?example" } aria-current=[(settings == unedited_text).then_some("true")] { (title) }
+            @let address = if after.is_some() { format!("compare.html?{settings}") } else { format!("{page}.html?example") };
+            a href=(address) aria-current=[(decode(settings) == unedited).then_some("true")] { (title) }
         }
         @if let Some(read) = cluster.get(AS_READ) {
             a href={ "survives.html?" (read) } aria-current=[(origin == Source::Values).then_some("true")] { "Your files" }

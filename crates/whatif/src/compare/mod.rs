@@ -20,6 +20,7 @@ mod offer;
 mod own_files;
 #[cfg(test)]
 mod own_files_tests;
+mod quote;
 mod requests;
 #[cfg(test)]
 mod result_tests;
@@ -41,6 +42,7 @@ mod words;
 
 use std::time::Duration;
 
+use maud::Markup;
 use model::{Assumptions, Comparison, Metric};
 use offer::{UNKNOWN_DAY, first_day};
 use ring_state::NOT_ACTIVE;
@@ -62,7 +64,9 @@ use crate::SITE_PLACEHOLDER;
 use crate::supplement::Supplement;
 use crate::survives::SURVIVES;
 
-const INGESTERS: Parameter = Parameter::new("ingesters", "Ingesters", AllowedValues::Number(1, 100), "6");
+pub(crate) const MAX_INGESTERS: usize = 100;
+const INGESTERS: Parameter =
+    Parameter::new("ingesters", "Ingesters", AllowedValues::Number(1, MAX_INGESTERS), "6");
 
 /// Settings of After for which the page has no field.
 pub(crate) const SPARES: [&str; 2] = ["after_gateway", "after_disruption_budget"];
@@ -102,8 +106,8 @@ pub(super) static COMPARE: Question = Question {
         NOT_ACTIVE,
         ZONE_PERCENT,
         UNREADY_PODS,
-        after("after_unready_pods", UNREADY_PODS),
-        after("after_storage", STORAGE),
+        after("after_unready_pods", UNREADY_PODS).with_suggestions(&["on", "off"]),
+        after("after_storage", STORAGE).with_suggestions(&["object-store", "filesystem"]),
         PLATFORM,
         Parameter::new(SPARES[0], "Gateway pods", AllowedValues::Number(0, 100), ""),
         Parameter::new(SPARES[1], "Disruption budget", AllowedValues::OneOf(&["none", "one", "zero"]), ""),
@@ -270,6 +274,16 @@ pub(crate) fn describe_obstacle(query: &WhatIfQuery) -> Option<String> {
     compare(query).describe_obstacle()
 }
 
+/// The gain and the cost, for a row of the list of changes.
+pub(crate) fn quote_change(query: &WhatIfQuery) -> [Markup; 2] {
+    let mut comparison = compare(query);
+    if comparison.has_steps() {
+        comparison.runs = Some(comparison.run_steps(&mut |_| {}));
+        comparison = comparison.with_changes();
+    }
+    [comparison.quote_gain(), comparison.quote_cost()]
+}
+
 /// That part of the Markdown, which needs no simulation. It is empty if there are no steps.
 pub fn comparison_steps(query: &WhatIfQuery) -> String {
     views::steps_to_markdown(&compare(query))
@@ -277,7 +291,7 @@ pub fn comparison_steps(query: &WhatIfQuery) -> String {
 
 impl WhatIfQuery {
     /// The table of Now, or with the prefix `after_` that of After.
-    fn to_survival(&self, prefix: &str) -> Self {
+    pub(crate) fn to_survival(&self, prefix: &str) -> Self {
         let mut table = Self::of(&SURVIVES);
         let own_settings = self.all_settings().filter(|(name, _)| !name.starts_with("after_"));
         let changes =

@@ -294,7 +294,7 @@ impl Comparison {
     }
 
     /// `report_progress` gets the time that has been simulated so far.
-    pub(super) fn simulated(self, report_progress: &mut dyn FnMut(Duration)) -> Self {
+    pub(super) fn run_steps(&self, report_progress: &mut dyn FnMut(Duration)) -> Runs {
         let mut runs = Runs::default();
         let now = self.shapes[0];
         if self.has_steps()
@@ -306,6 +306,13 @@ impl Comparison {
         }
         if !self.route.steps.is_empty() {
             runs.in_steps = self.route.record(report_progress).ok();
+        }
+        runs
+    }
+
+    pub(super) fn simulated(self, report_progress: &mut dyn FnMut(Duration)) -> Self {
+        let mut runs = self.run_steps(report_progress);
+        if !self.route.steps.is_empty() {
             let done =
                 runs.in_steps.as_ref().map_or(Duration::ZERO, |run| Duration::from_secs(run.lanes.end));
             if let Some(route) = self.route.at_once().filter(|route| route.script() != self.route.script()) {

@@ -486,8 +486,8 @@ fn describe_action(step: &Step, day: &str) -> String {
         Action::Flush => "Earlier lines don’t have their copies where queries will expect them, so store them first.".into(),
         Action::PrepareRollout => {
             let risk = if before.shape.mode() == Mode::SingleBinary {
-                "The chart kills a single binary after 30\u{202f}s, and what it hasn’t flushed by then is lost. With volumes \
-                 under After, the steps don’t have that risk."
+                "The chart kills a single binary after 30\u{202f}s, and what it hasn’t flushed by then is lost. If you also \
+                 add volumes, the steps don’t have that risk."
             } else {
                 ""
             };

@@ -6,7 +6,7 @@ use ringside_cluster::facts::{InstallMethod, Mode};
 use ringside_engine::base::text::{capitalize, join_sentences};
 
 use super::model::{Comparison, Metric, Trend};
-use super::verdict::Cost;
+use super::verdict::{Cost, CostKind};
 use crate::notes::describe_unflushed_time;
 use crate::survives::changes::CellChange;
 use crate::survives::words::Cell;
@@ -49,7 +49,7 @@ impl Comparison {
         gains.chunk_by(|a, b| a.event == b.event).map(|cells| &cells[0]).take(MAX_GAINS).collect()
     }
 
-    fn costs(&self) -> Vec<Cost> {
+    pub(super) fn costs(&self) -> Vec<Cost> {
         let mut costs = self.costs_of_steps();
         if self.shapes[0].platform == InstallMethod::Helm
             && self.shapes[0].mode() != Mode::Distributed
@@ -58,19 +58,22 @@ impl Comparison {
             let note = "The chart only has zones in Distributed mode. Follow Loki’s migration guide for that, and then come back with your new values.";
             costs.insert(
                 0,
-                Cost { is_alarming: true, ..Cost::new("First", "Move to Distributed mode", note) },
+                Cost {
+                    is_alarming: true,
+                    ..Cost::new(CostKind::Prerequisite, "Move to Distributed mode", note)
+                },
             );
         }
         for [label, now, after] in self.further_changes(Trend::Worse) {
-            costs.push(Cost::new("Afterwards", label, format!("From {now} to {after}.")));
+            costs.push(Cost::new(CostKind::Upkeep, label, format!("From {now} to {after}.")));
         }
         for warning in &self.offer.new_warnings {
-            costs.push(Cost::new("A new warning", warning.rule, warning.what.replace('`', "")));
+            costs.push(Cost::new(CostKind::NewWarning, warning.rule, warning.what.replace('`', "")));
         }
         let setbacks = self.changes.as_ref().map_or(&[][..], |changes| &changes.setbacks);
         for cells in setbacks.chunk_by(|a, b| a.event == b.event) {
             let effects: Vec<_> = cells.iter().map(describe_setback).collect();
-            let label = if cells[0].now.is_none() { "A new risk" } else { "Worse if" };
+            let kind = if cells[0].now.is_none() { CostKind::NewRisk } else { CostKind::Setback };
             // A drain mostly does what an upgrade does.
             if let Some(same) = costs.iter_mut().find(|cost| cost.note == effects.join(" ")) {
                 same.value += &format!(", or {}", cells[0].event);
@@ -80,7 +83,7 @@ impl Comparison {
                 is_alarming: cells
                     .iter()
                     .any(|cell| cell.lines[1] >= LineOutcome::UnflushedLost && cell.is_of_lines),
-                ..Cost::new(label, capitalize(&cells[0].event), effects.join(" "))
+                ..Cost::new(kind, capitalize(&cells[0].event), effects.join(" "))
             });
         }
         costs
@@ -123,8 +126,8 @@ impl Comparison {
             section class="costs" {
                 div class="heads" { h2 { "What it costs" } }
                 @if is_waiting && self.has_steps() { div class="waiting" { i {} i {} } }
-                @for Cost { label, value, note, is_alarming } in &costs {
-                    div class=[is_alarming.then_some("alarming")] { span { (label) } p { strong { (value) } small { (note) } } }
+                @for Cost { kind, value, note, is_alarming } in &costs {
+                    div class=[is_alarming.then_some("alarming")] { span { (kind.label()) } p { strong { (value) } small { (note) } } }
                 }
                 @if costs.is_empty() && !is_waiting { footer { "No event ends worse than it does now." } }
             }
@@ -174,8 +177,8 @@ impl Comparison {
         if !costs.is_empty() {
             text += "\n## What it costs\n\n";
         }
-        for Cost { label, value, note, .. } in costs {
-            text += &format!("- {}\n", join_sentences([&*format!("{label}: **{value}.**"), &*note]));
+        for Cost { kind, value, note, .. } in costs {
+            text += &format!("- {}\n", join_sentences([&*format!("{}: **{value}.**", kind.label()), &*note]));
         }
         text + "\n"
     }

@@ -16,21 +16,50 @@ use super::model::{Comparison, Runs};
 use super::standalone::only_moves_wal;
 use crate::notes::{REFUSED_LINES, describe_streams, format_outage};
 
-const REQUESTS_FAIL: &str = "Requests fail";
 const CLIENTS_RETRY: &str = "No line is lost, as long as clients retry.";
 
 /// A row of "What it costs".
 #[derive(Debug)]
 pub(super) struct Cost {
-    pub(super) label: &'static str,
+    pub(super) kind: CostKind,
     pub(super) value: String,
     pub(super) note: String,
     pub(super) is_alarming: bool,
 }
 
+/// What a reader most needs to know comes first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum CostKind {
+    Unsafe,
+    Unfinished,
+    Prerequisite,
+    Outage,
+    Setback,
+    NewRisk,
+    NewWarning,
+    Time,
+    NoOutage,
+    Upkeep,
+}
+
+impl CostKind {
+    pub(super) const fn label(self) -> &'static str {
+        match self {
+            Self::Unsafe | Self::Outage | Self::NoOutage => "Requests fail",
+            Self::Unfinished => "The way there",
+            Self::Prerequisite => "First",
+            Self::Setback => "Worse if",
+            Self::NewRisk => "A new risk",
+            Self::NewWarning => "A new warning",
+            Self::Time => "Time",
+            Self::Upkeep => "Afterwards",
+        }
+    }
+}
+
 impl Cost {
-    pub(super) fn new(label: &'static str, value: impl Into<String>, note: impl Into<String>) -> Self {
-        Self { label, value: value.into(), note: note.into(), is_alarming: false }
+    pub(super) fn new(kind: CostKind, value: impl Into<String>, note: impl Into<String>) -> Self {
+        Self { kind, value: value.into(), note: note.into(), is_alarming: false }
     }
 }
 
@@ -77,8 +106,8 @@ impl Comparison {
     fn standalone_costs(&self, runs: &Runs) -> Vec<Cost> {
         if only_moves_wal(self.shapes) {
             return vec![
-                Cost::new(REQUESTS_FAIL, "Once, from the flush until the new pod is Ready", REFUSED_LINES),
-                Cost::new("Time", "About 10 minutes", "Queries can lack recent logs until the end."),
+                Cost::new(CostKind::Outage, "Once, from the flush until the new pod is Ready", REFUSED_LINES),
+                Cost::new(CostKind::Time, "About 10 minutes", "Queries can lack recent logs until the end."),
             ];
         }
 
@@ -89,21 +118,25 @@ impl Comparison {
             "No accepted line is lost. Clients drop new ones if the copy takes more than 4 minutes.";
         let failures = match (copies, adds_bucket) {
             (true, true) => {
-                Cost::new(REQUESTS_FAIL, "While you copy the data, and in one restart", copy_note)
+                Cost::new(CostKind::Outage, "While you copy the data, and in one restart", copy_note)
             }
-            (true, false) => Cost::new(REQUESTS_FAIL, "Once, while you copy the data", copy_note),
+            (true, false) => Cost::new(CostKind::Outage, "Once, while you copy the data", copy_note),
             (false, _) => {
-                Cost::new(REQUESTS_FAIL, describe_outages(&[runs.usual_outage_secs]), CLIENTS_RETRY)
+                Cost::new(CostKind::Outage, describe_outages(&[runs.usual_outage_secs]), CLIENTS_RETRY)
             }
         };
         let time = if adds_bucket {
             Cost::new(
-                "Time",
+                CostKind::Time,
                 "About 15 minutes, and one night",
                 "The old logs stay on the volume, and a lost disk takes them.",
             )
         } else {
-            Cost::new("Time", "As long as two copies of the data take", "You need room for the archive.")
+            Cost::new(
+                CostKind::Time,
+                "As long as two copies of the data take",
+                "You need room for the archive.",
+            )
         };
         vec![failures, time]
     }
@@ -111,7 +144,7 @@ impl Comparison {
     fn route_costs(&self, runs: &Runs) -> Vec<Cost> {
         let Some(run) = runs.in_steps.as_ref().filter(|run| !run.harm.is_incomplete) else {
             let note = "The simulator couldn’t finish these steps, so they may not be safe.";
-            return vec![Cost { is_alarming: true, ..Cost::new("The way there", "Unknown", note) }];
+            return vec![Cost { is_alarming: true, ..Cost::new(CostKind::Unfinished, "Unknown", note) }];
         };
         let route = &self.route;
         let harm = &run.harm;
@@ -121,15 +154,17 @@ impl Comparison {
         let is_unsafe =
             harm.lines > LineHarm::NewHidden || harm.has_short_timeout || outages.iter().any(is_unusual);
 
-        let mut failures = Cost::new(REQUESTS_FAIL, describe_outages(&outages), CLIENTS_RETRY);
+        let mut failures = Cost::new(CostKind::Outage, describe_outages(&outages), CLIENTS_RETRY);
         if route.start.shape.spare().is_none() {
             failures.note = describe_harm("Requests fail already. On the way", harm, route);
         } else if is_unsafe {
             failures.note = describe_harm("Ringside finds no safe route. With these steps", harm, route);
+            failures.kind = CostKind::Unsafe;
             failures.is_alarming = true;
         } else if outages.is_empty() && harm.can_fail_requests() {
             failures.value = "Perhaps for a moment, whenever a pod stops".into();
         } else if outages.is_empty() {
+            failures.kind = CostKind::NoOutage;
             let opening = if self.inactive.is_some() { "Once the ring is repaired, no" } else { "No" };
             let hidden = if harm.hidden.is_some() { " Some new ones can be hidden for a while." } else { "" };
             failures.note = format!("{opening} line is lost, and none from before is hidden.{hidden}");
@@ -187,16 +222,16 @@ fn describe_duration(run: &RecordedRun, route: &ChangeRoute) -> Cost {
     };
     if route.has(&Action::Upgrade(Purpose::AddBucket)) {
         let rest = lasts.saturating_sub(Wait::Midnight.duration(route.timers)) + BUCKET_CHECK;
-        return Cost::new("Time", format!("{}, and one night", about(rest)), copy);
+        return Cost::new(CostKind::Time, format!("{}, and one night", about(rest)), copy);
     }
 
     let skips = run.lanes.skips.iter().filter(|skip| skip.start < lasts.as_secs());
     let waiting: u64 = skips.map(|skip| skip.end - skip.start).sum();
     let waits = if 2 * waiting > lasts.as_secs() { "Most of that is waiting." } else { "" };
     match lasts.as_secs() {
-        ..10 => Cost::new("Time", "One upgrade", "No ingester restarts."),
-        10..120 => Cost::new("Time", "A minute or two", copy),
-        _ => Cost::new("Time", about(lasts), join_sentences([waits, copy])),
+        ..10 => Cost::new(CostKind::Time, "One upgrade", "No ingester restarts."),
+        10..120 => Cost::new(CostKind::Time, "A minute or two", copy),
+        _ => Cost::new(CostKind::Time, about(lasts), join_sentences([waits, copy])),
     }
 }
 

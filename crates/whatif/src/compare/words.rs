@@ -149,7 +149,7 @@ impl Comparison {
             None if now == after => "This cluster fails every push.".into(),
             None => format!("{subject}, every push fails."),
             _ if now != after => format!("{subject}, {}.", self.describe_row(self.deciding_row())),
-            _ if self.asked[0].ingesters == self.asked[1].ingesters => "Now and After are the same.".into(),
+            _ if self.asked[0].ingesters == self.asked[1].ingesters => "Nothing changes.".into(),
             _ => format!("You still get {} ingesters, {} in each zone.", after.ingesters, after.set_size()),
         }
     }
@@ -165,7 +165,7 @@ impl Comparison {
     }
 
     /// A clause about the second cluster.
-    fn describe_row(&self, row: &Row) -> String {
+    pub(super) fn describe_row(&self, row: &Row) -> String {
         let [now, after] = self.shapes;
         let [now_text, after_text] = row.texts();
         let pushes_ratio =
@@ -278,17 +278,18 @@ impl Comparison {
                 format!("Each restart {}. {}", end.restart_lines().predicate(), describe_short_grace(end))
             }
             _ if now == after && now.restart_lines().is_loss() => {
-                format!("Each restart {}. Change a setting under After.", now.restart_lines().predicate())
+                format!("Each restart {}.", now.restart_lines().predicate())
             }
-            _ if now == after => "Change a number under After.".into(),
             (Metric::SpareIngesters, Trend::Worse, Some([from, to])) if spare == 0 => {
                 format!("One lost ingester is enough, so failed pushes go from {from} to {to} a month.")
             }
             (Metric::RestartFailures, Trend::Worse, _) if after.strategy == Strategy::Rolling => {
-                "The rollout operator avoids that: it restarts zone after zone. To add it, open “Edit both clusters”, and then More.".into()
+                "The rollout operator avoids that: it restarts zone after zone.".into()
             }
             (Metric::LostLines, Trend::Worse, _) => "Ingesters need volumes, or a flush on shutdown.".into(),
-            (Metric::LostLines | Metric::HiddenLines, ..) if after.restart_lines() == LineHarm::EarlierHidden => {
+            (Metric::LostLines | Metric::HiddenLines, ..)
+                if after.restart_lines() == LineHarm::EarlierHidden =>
+            {
                 "Without volumes, flushed lines are hidden until their index arrives.".into()
             }
             _ => String::new(),

@@ -2,6 +2,7 @@
 //!
 //! `table` and `remedy` decide with types, `words` and `verdict` phrase the result, and `page` and `report` lay it out.
 
+pub(super) mod change_list;
 pub(crate) mod changes;
 pub(crate) mod notes;
 pub(super) mod page;

@@ -207,7 +207,7 @@ pub(super) const fn explain_absence(shape: ClusterShape, event: Event) -> &'stat
 }
 
 /// What the reader calls a pod with an ingester.
-pub(super) const fn pod_noun(shape: ClusterShape) -> &'static str {
+pub(crate) const fn pod_noun(shape: ClusterShape) -> &'static str {
     match (shape.mode(), shape.platform) {
         (Mode::SingleBinary, InstallMethod::Compose) => "container",
         (Mode::SingleBinary, InstallMethod::Process) => "process",
@@ -217,7 +217,7 @@ pub(super) const fn pod_noun(shape: ClusterShape) -> &'static str {
     }
 }
 
-pub(super) fn count_pods(shape: ClusterShape, count: usize) -> String {
+pub(crate) fn count_pods(shape: ClusterShape, count: usize) -> String {
     match pod_noun(shape) {
         "process" if count != 1 => format!("{count} processes"),
         noun => plural(count, noun),
