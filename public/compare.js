@@ -3,6 +3,7 @@
 import { isEmbedded, offerSnippets, preload, withSite } from "./answer-page.js";
 import { fillList, turnStepper } from "./change-list.js";
 import { all, create, messageOf, one } from "./dom.js";
+import "./files-bar.js";
 import { addFields, withOwnNames } from "./own-names.js";
 import { apply, follow, hasAnswer, keepExample, revealAnswer, setPart, settings, state, whenApplied } from "./page-state.js";
 import { ask, idle, open } from "./workers.js";

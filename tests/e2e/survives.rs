@@ -34,7 +34,7 @@ fn three_actions_lead_from_the_home_page_to_the_table_and_one_more_to_the_steps(
     page.wait_for_text("#route .assumes", "applied the edits to a copy of your files");
     page.wait_for_text("#trade", "All lost");
     assert_eq!(page.eval("return document.querySelector('#changed').offsetHeight < 80", &[]), true);
-    assert_eq!(page.eval("return document.querySelector('#both').checkVisibility()", &[]), false);
+    assert_eq!(page.eval("return document.querySelector('#knobs').checkVisibility()", &[]), false);
 
     let script = "const field = document.querySelector('#route .own-name');
         field.textContent = 'ops';

@@ -86,7 +86,7 @@ pub(crate) fn build_page(layout: &PageLayout) -> Result<String, WhatifError> {
         file: "compare.html",
         title: "What if I go from this Loki cluster to that one?",
         description: "Change the size, zones, storage or replication factor of your Loki: what you gain, what it costs, and the safe steps.",
-        assets: &["survives.css", "compare.css", "change-list.css", "compare.js"],
+        assets: &["survives.css", "compare.css", "files.css", "change-list.css", "compare.js"],
     };
     Ok(layout.render_page(&head, &main_html))
 }
@@ -130,7 +130,7 @@ fn facts_of_after(query: &WhatIfQuery, parts: &Parts) -> Markup {
                 @let fields = fields_of(settings);
                 @if !fields.is_empty() {
                     @let id = format!("fact-{}", settings[0]);
-                    @let editor = html! { @for (parameter, value) in fields { (field(parameter, value, "")) } p { (meaning) } };
+                    @let editor = html! { @for (parameter, value) in fields { (field(parameter, value)) } p { (meaning) } };
                     (fact(label, &id, parts.get(&id).0, &editor))
                 }
             }

@@ -21,33 +21,31 @@ pub(crate) fn fact(label: &str, id: &str, content: &str, editor: &Markup) -> Mar
     }
 }
 
-/// `prefix` starts the field's name for screen readers, if the card has two clusters.
-pub(crate) fn field(parameter: &Parameter, value: &str, prefix: &str) -> Markup {
+pub(crate) fn field(parameter: &Parameter, value: &str) -> Markup {
     let Parameter { name, offered, .. } = *parameter;
     // Loki's own names keep their case.
     let label =
         if parameter.label.contains('_') { parameter.label.into() } else { capitalize(parameter.label) };
-    let full_label = format!("{prefix}{label}");
     let control = match parameter.choice {
         AllowedValues::Number(min, max) if offered.is_empty() || matches!(name, "ingesters" | "nodes") => {
             html! {
                 div class="choices" {
-                    @if max <= MAX_STEPPED { button type="button" value="-1" aria-label={ (full_label) ": one fewer" } { "−" } }
-                    input type="number" name=(name) value=(value) min=(min) max=(max) required aria-label=(full_label);
-                    @if max <= MAX_STEPPED { button type="button" value="1" aria-label={ (full_label) ": one more" } { "+" } }
+                    @if max <= MAX_STEPPED { button type="button" value="-1" aria-label={ (label) ": one fewer" } { "−" } }
+                    input type="number" name=(name) value=(value) min=(min) max=(max) required aria-label=(label);
+                    @if max <= MAX_STEPPED { button type="button" value="1" aria-label={ (label) ": one more" } { "+" } }
                 }
             }
         }
         AllowedValues::Number(min, max) => html! {
-            div class="choices" role="radiogroup" aria-label=(full_label) data-min=(min) data-max=(max) {
+            div class="choices" role="radiogroup" aria-label=(label) data-min=(min) data-max=(max) {
                 (radio_buttons(name, offered, value))
             }
         },
         AllowedValues::OneOf(choices) => html! {
             @let choices = if offered.is_empty() { choices } else { offered };
-            div class="choices" role="radiogroup" aria-label=(full_label) { (radio_buttons(name, choices, value)) }
+            div class="choices" role="radiogroup" aria-label=(label) { (radio_buttons(name, choices, value)) }
         },
-        AllowedValues::Text { offers } => text_field(name, &full_label, &offers(), value),
+        AllowedValues::Text { offers } => text_field(name, &label, &offers(), value),
     };
     html! { div class="setting" { span { (label) } (control) } }
 }

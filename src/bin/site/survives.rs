@@ -36,7 +36,7 @@ pub(crate) fn build_page(layout: &PageLayout, example: &Example) -> Result<Strin
                         @let fields = query.settings().filter(|(parameter, _)| settings.contains(&parameter.name));
                         @let about = format!("about-{}", settings[0]);
                         @let editor = html! {
-                            @for (parameter, value) in fields { (field(parameter, value, "")) }
+                            @for (parameter, value) in fields { (field(parameter, value)) }
                             p { (meaning) }
                             p class="further" id=(about) { (part(&about)) }
                         };

@@ -137,17 +137,17 @@ fn settings_form(query: &WhatIfQuery) -> Markup {
     let (rare, usual): (Vec<_>, Vec<_>) = settings.into_iter().partition(|(parameter, _)| is_rare(parameter));
     let state = ask(&json!({ "state": { "name": query.question.name }, "edits": [] }));
     let editor = html! {
-        @for (parameter, value) in cluster { (field(parameter, value, "")) }
+        @for (parameter, value) in cluster { (field(parameter, value)) }
         p { "Or " a href="index.html" { "paste your Helm values" } ". The cluster follows you to every question." }
     };
     html! {
         form id="knobs" class="settings" {
             div {
                 @if has_cluster(query) { (fact("Your cluster", "fact-cluster", state["strip"]["fact-cluster"].as_str().unwrap_or_default(), &editor)) }
-                @for (parameter, value) in usual { (field(parameter, value, "")) }
+                @for (parameter, value) in usual { (field(parameter, value)) }
                 @if !rare.is_empty() {
                     (more_button())
-                    div class="rare" { @for (parameter, value) in rare { (field(parameter, value, "")) } }
+                    div class="rare" { @for (parameter, value) in rare { (field(parameter, value)) } }
                 }
             }
         }

@@ -18,13 +18,6 @@ fn further_settings() -> impl Iterator<Item = &'static str> {
     ClusterFacts::written_names().filter(is_further)
 }
 
-/// The main numbers of a cluster, in words, by whether a question could take them.
-#[derive(Default)]
-pub(super) struct Arrival {
-    pub(super) taken: Vec<String>,
-    pub(super) refused: Vec<String>,
-}
-
 pub(super) fn decode(text: &str) -> Settings {
     // A value that can't be decoded becomes U+FFFD, which no parameter takes.
     query::decode(text)
@@ -61,20 +54,21 @@ pub(super) fn update_cluster(cluster: &mut Settings, settings: &Settings) {
 }
 
 impl WhatIfQuery {
-    pub(super) fn take_cluster(&mut self, cluster: &Settings) -> Arrival {
-        let mut arrival = Arrival::default();
+    /// Returns the numbers that this question can't take, in words.
+    pub(super) fn take_cluster(&mut self, cluster: &Settings) -> Vec<String> {
+        let mut refused = Vec::new();
         for name in further_settings().chain(WORKLOAD_SETTINGS) {
             if let Some(value) = cluster.get(name)
                 && self.set(name, value).is_err()
                 && self.setting(name).is_some()
                 && value.parse::<usize>().is_ok()
             {
-                arrival.refused.push(self.describe_refusal(name, &describe_setting(name, value)));
+                refused.push(self.describe_refusal(name, &describe_setting(name, value)));
             }
         }
         let Some(ingesters) = number(cluster, "ingesters").filter(|_| self.setting("ingesters").is_some())
         else {
-            return arrival;
+            return refused;
         };
 
         let zones = number(cluster, "zones").unwrap_or(1);
@@ -91,10 +85,8 @@ impl WhatIfQuery {
                 "zones" if has_switch => "a cluster without zones".to_owned(),
                 _ => describe_setting(name, &count.to_string()),
             };
-            if self.set(name, &count.to_string()).is_ok() {
-                arrival.taken.push(words);
-            } else {
-                arrival.refused.push(self.describe_refusal(name, &words));
+            if self.set(name, &count.to_string()).is_err() {
+                refused.push(self.describe_refusal(name, &words));
             }
         }
         if has_switch {
@@ -103,7 +95,7 @@ impl WhatIfQuery {
         if self.number_value("lost") > ingesters && self.set("lost", &ingesters.to_string()).is_err() {
             self.reset("lost");
         }
-        arrival
+        refused
     }
 
     fn reset(&mut self, name: &str) {

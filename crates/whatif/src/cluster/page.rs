@@ -9,7 +9,7 @@ use ringside_engine::base::text::join_sentences;
 use serde_json::{Value, json};
 
 use super::Settings;
-use super::carry::{Arrival, WORKLOAD_SETTINGS, decode, number, update_cluster, value};
+use super::carry::{WORKLOAD_SETTINGS, decode, number, update_cluster, value};
 use super::examples::EXAMPLES;
 use super::open::CHART_VERSION;
 use super::reading::{ClusterReading, ReadingError};
@@ -56,7 +56,7 @@ struct PageState {
     cluster: Settings,
     /// What was read from the reader's files. It outlasts edits.
     note: String,
-    /// Where the cluster came from, until the next edit.
+    /// What the question can't take of the cluster, until the next edit.
     arrival: String,
     /// Whether the comparison is still the example with which the page opens.
     is_example: bool,
@@ -74,6 +74,10 @@ struct PageState {
 
 fn text(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
+}
+
+fn is_example(link: &str) -> bool {
+    EXAMPLES.iter().any(|example| decode(example.settings) == decode(link))
 }
 
 fn encode(settings: &Settings) -> String {
@@ -162,7 +166,6 @@ pub(crate) fn apply(state: &Value, edits: &[Value]) -> Result<Value, WhatifError
 
 impl PageState {
     fn name_other_source(&self) -> &'static str {
-        let is_example = |link: &str| EXAMPLES.iter().any(|example| decode(example.settings) == decode(link));
         match self.cluster.get(UNEDITED) {
             Some(link) if is_example(link) => "example",
             None if value(&self.cluster, "from") == "simulate" => "simulate",
@@ -215,7 +218,7 @@ impl PageState {
             // A recommendation settles what the files leave open, and the steps check the rest against the files.
             is_kept(setting) || self.blank.is_comparison() && !IDENTIFYING.contains(&setting.0.as_str())
         });
-        if is_own && !(is_reload && self.cluster.contains_key(UNEDITED)) {
+        if is_example(link) || is_own && !(is_reload && self.cluster.contains_key(UNEDITED)) {
             let read = self.cluster.get(AS_READ).filter(|read| decode(read) == decode(link));
             self.cluster.insert(UNEDITED.into(), read.map_or(link, String::as_str).to_owned());
         }
@@ -242,17 +245,11 @@ impl PageState {
         }
         self.leave_example();
         let (mut query, _) = self.to_query();
-        let Arrival { taken, refused } = query.take_cluster(&self.cluster);
+        let refused = query.take_cluster(&self.cluster);
         query.settings().for_each(|(parameter, value)| self.set(parameter.name, value));
         self.set_further(query.further);
         self.undo();
 
-        let source =
-            if value(&self.cluster, "from") == "what-if" { "your last question" } else { "Simulate" };
-        // The other pages show it in their strip.
-        if !taken.is_empty() && self.blank.is_comparison() {
-            self.arrival = format!("Your cluster from {source}: {}.", taken.join(", "));
-        }
         if !refused.is_empty() {
             let refusal = format!("This question can’t take {}.", refused.join(" or "));
             self.arrival = join_sentences([&*self.arrival, &*refusal]);
@@ -286,12 +283,8 @@ impl PageState {
 
     fn edit(&mut self, name: &str, new_value: &str) {
         let is_paired = self.blank.is_comparison() && PAIRED.contains(&name.trim_start_matches("after_"));
-        // The example must not slip into the reader's own question.
-        if self.is_example && is_paired {
-            self.copy_to_after("ingesters");
-        }
         self.is_example = false;
-        // What the reader hasn't changed under After follows Now.
+        // What the reader hasn't changed for After follows Now.
         let after_name = format!("after_{name}");
         if is_paired && self.settings.get(name) == self.settings.get(&after_name) {
             self.set(&after_name, new_value);
@@ -362,7 +355,7 @@ impl PageState {
         Ok(())
     }
 
-    /// What the reader has changed under After stays.
+    /// What the reader has changed for After stays.
     fn use_chart(&mut self, mut tab: TabFiles, chart: &str) -> Result<(), ReadingError> {
         let reading = ClusterReading::of_outline(self.outline.clone().ok_or(ReadingError::NoValues)?, chart)?;
         let mut changes = self.settings.clone();

@@ -151,7 +151,7 @@ impl ClusterReading {
         if self.facts.is_some() {
             query.further.clear();
         }
-        let refused = query.take_cluster(&cluster).refused;
+        let refused = query.take_cluster(&cluster);
         query.finding = self.finding().cloned();
         query.outline = self.outline().cloned().map(Arc::new);
         if refused.is_empty() { Ok(()) } else { Err(ReadingError::Refused(refused)) }

@@ -102,8 +102,7 @@ impl ChangeList {
     fn lay_out(&self, response: &mut Response) -> Vec<String> {
         response.set("emblems", render_emblems(self.shape));
         response.set("headline", html! { "What do you want to change?" });
-        response
-            .set("detail", html! { "Now: simulating " (count_pods(self.shape, self.shape.ingesters)) "…" });
+        response.set("detail", html! { "Simulating " (count_pods(self.shape, self.shape.ingesters)) "…" });
 
         let mut rows: Vec<_> = (0..self.count_remedy_rows()).map(remedy_row).collect();
         for row in &rows {
