@@ -163,8 +163,11 @@ fn follow(index: &Index<'_>, file: &File) -> Vec<Installation> {
     installation.question = find_merge_reason(file).map(|reason| question(file, reason));
 
     for service in file.services().iter().filter(|it| !it.uses_config_of_image()) {
+        let built_in = add_dockerfile(index, file, service, &mut installation);
         let Some(mount) = &service.mounted_config else {
-            if !file.has_config() && add_build(index, file, service, &mut installation).is_none() {
+            if let Some(config) = built_in {
+                installation.add(&config, FileRole::LOOSE_CONFIG);
+            } else if !file.has_config() {
                 let guesses = index.matching(file, service.config_path(), Kind::Config);
                 let missing = FileQuestion::missing(file, service.config_path(), Need::Config);
                 return guess_or_ask(installation, &guesses, missing);
@@ -213,13 +216,13 @@ pub(super) fn guess_or_ask(
     installation.with_each(guesses, &FileRole::LOOSE_CONFIG)
 }
 
-/// Adds the Dockerfile, and the configuration that it copies.
-fn add_build(
+/// Returns the configuration that it copies into the image.
+fn add_dockerfile(
     index: &Index<'_>,
     file: &File,
     service: &LokiService,
     installation: &mut Installation,
-) -> Option<()> {
+) -> Option<Rc<File>> {
     let (_, definition) =
         services(file).into_iter().find(|(name, _)| service.hosts.iter().any(|it| it == name))?;
     let build = definition.at("build");
@@ -237,6 +240,5 @@ fn add_build(
         .filter(|it| it.kind() == Kind::Config)
         .collect();
     let [config] = &configs[..] else { return None };
-    installation.add(config, FileRole::LOOSE_CONFIG);
-    Some(())
+    Some(Rc::clone(config))
 }

@@ -176,8 +176,8 @@ impl File {
                 Some(Kind::Compose)
             }
             // A list of running pods is evidence, and deploys nothing.
-Some(InstallMethod::Manifests) if self.mentions("containerStatuses") => None,
-Some(InstallMethod::Manifests) => Some(Kind::Workload),
+            Some(InstallMethod::Manifests) if self.mentions("containerStatuses") => None,
+            Some(InstallMethod::Manifests) => Some(Kind::Workload),
             Some(InstallMethod::Process) if self.is_script() && !self.mentions("FROM ") => {
                 Some(Kind::Command)
             }

@@ -8,7 +8,7 @@ use super::index::Index;
 use super::installation::{FileRole, Installation, MAX_INSTALLATIONS};
 use super::paths::{file_name, folder_of, join};
 use crate::release::documents::Cursor;
-use crate::release::installer::{PATCH_FIELDS, Yaml, is_loki};
+use crate::release::installer::{PATCH_FIELDS, Yaml};
 
 const MAX_DEPTH: usize = 8;
 
@@ -129,7 +129,7 @@ fn names_loki(item: Cursor<'_>) -> bool {
     let inline = item.at("patch");
     let names =
         [item.at("target.name"), item.at("name"), inline.at("metadata.name"), item.at("metadata.name")];
-    names.into_iter().filter_map(Yaml::text).any(is_loki)
+    names.into_iter().filter_map(Yaml::text).any(|name| name.contains("loki"))
         || inline.text().or(item.text()).is_some_and(|text| text.contains("name: loki"))
 }
 

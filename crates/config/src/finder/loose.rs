@@ -17,7 +17,8 @@ fn list_free<'a>(index: &'a Index<'_>, kind: Kind, found: &[Installation]) -> Ve
 
 /// Two overlays are never merged: each makes an installation with its base.
 pub(super) fn group_values(index: &Index<'_>, found: &[Installation]) -> Vec<Installation> {
-    let files = list_free(index, Kind::Values, found);
+    let mut files = list_free(index, Kind::Values, found);
+    files.retain(|file| !is_helmfile_environment(index, file));
     let bases: Vec<_> = files.iter().map(|file| find_base(index, file)).collect();
 
     let mut groups = Vec::new();
@@ -43,6 +44,14 @@ pub(super) fn group_values(index: &Index<'_>, found: &[Installation]) -> Vec<Ins
         groups.push(installation.with(file, FileRole::LOOSE_VALUES));
     }
     groups
+}
+
+/// Such values fill in helmfile's templates, and never reach a chart.
+fn is_helmfile_environment(index: &Index<'_>, file: &File) -> bool {
+    index.of_kind(Kind::Release).take(MAX_INSTALLATIONS).any(|release| {
+        let path = file.path.strip_prefix(folder_of(&release.path));
+        release.mentions("environments:") && path.is_some_and(|path| release.mentions(&format!("- {path}")))
+    })
 }
 
 fn find_base<'a>(index: &'a Index<'_>, file: &File) -> Option<&'a Rc<File>> {

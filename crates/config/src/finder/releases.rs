@@ -54,12 +54,26 @@ pub(super) fn follow_wrapper(index: &Index<'_>, chart: &File) -> Vec<Installatio
     };
     let overlays = index.of_kind(Kind::Values).filter(is_overlay).take(MAX_INSTALLATIONS);
     let mut found: Vec<_> = overlays.map(|file| base.clone().with(file, FileRole::LOOSE_VALUES)).collect();
-    if base.files.len() > 1 {
+    if let Some(application) = find_application(index, chart) {
+        for installation in found.iter_mut().chain([&mut base]) {
+            installation.add(application, FileRole::Override);
+        }
+    }
+    if index.beside(chart, "values.yaml").is_some() {
         found.insert(0, base);
     } else if found.is_empty() {
         found.push(base.asking(FileQuestion::missing(chart, "values.yaml", Need::Values)));
     }
     found
+}
+
+/// An Argo CD object that passes values for Loki to a chart with another name. The reader names it as unread.
+fn find_application<'a>(index: &'a Index<'_>, chart: &File) -> Option<&'a Rc<File>> {
+    let name = folder_of(&chart.path).rsplit('/').nth(1)?;
+    let is_its_path =
+        |line: &str| line.contains("path:") && line.trim_end_matches(['/', '"', '\'']).ends_with(name);
+    let has_values = |file: &File| ["argoproj.io", "helm:", "loki:"].iter().all(|text| file.mentions(text));
+    index.files.iter().find(|file| has_values(file) && file.text.lines().any(is_its_path))
 }
 
 pub(super) fn ask_to_render(index: &Index<'_>, template: &File) -> Option<Installation> {

@@ -222,3 +222,26 @@ fn examples_only_count_if_there_is_nothing_else() {
     assert_eq!(in_folder(&files), ["loki/Chart.yaml loki/values.yaml"]);
     assert_eq!(in_folder(&files[..1]), ["docs/values.yaml"]);
 }
+
+#[test]
+fn a_build_leads_to_its_dockerfile_and_to_the_configuration_that_this_copies() {
+    let compose = "services:\n  loki: {build: image}\n";
+    let dockerfile = "FROM grafana/loki:3.7.6\nCOPY own.yaml /etc/loki/local-config.yaml\n";
+    let files = [("compose.yaml", compose), ("image/Dockerfile", dockerfile), ("image/own.yaml", CONFIG)];
+    assert_eq!(in_folder(&files), ["compose.yaml image/Dockerfile image/own.yaml"]);
+}
+
+#[test]
+fn values_that_an_application_passes_to_an_umbrella_chart_are_not_left_out() {
+    let application = "apiVersion: argoproj.io/v1alpha1\nkind: Application\nspec:\n  source:\n    path: stack\n    helm:\n      valuesObject:\n        loki: {singleBinary: {replicas: 3}}\n";
+    let files = [
+        ("app.yaml", application),
+        ("stack/Chart.yaml", WRAPPER),
+        ("stack/values.yaml", "loki:\n  singleBinary: {replicas: 1}\n"),
+    ];
+    let found = find(&sources(&files, Origin::Folder));
+    assert_eq!(
+        crate::setup::read_layers(&found.installations[0].texts()).unwrap().unread,
+        ["the Application"]
+    );
+}

@@ -29,7 +29,9 @@ pub struct Summary {
 /// An excerpt doesn't say where the logs are, and a ConfigMap says nothing about its pods.
 fn knows_its_storage(facts: &ClusterFacts) -> bool {
     match facts.platform.as_read() {
-        Some(InstallMethod::Compose | InstallMethod::Process) => facts.durability.chunks().as_read().is_some(),
+        Some(InstallMethod::Compose | InstallMethod::Process) => {
+            facts.durability.chunks().as_read().is_some()
+        }
         _ => !facts.files.charts.is_empty(),
     }
 }

@@ -150,7 +150,8 @@ fn diagnose(files: &[&str], mut snapshot: Snapshot) -> Result<Diagnosed, InputEr
         }
     }
     inputs.add_paths(&files.iter().map(Path::new).collect::<Vec<_>>())?;
-    let CheckInputs { cluster_inputs, mut skipped_files, mut unusable, installation, mut open, note } = inputs;
+    let CheckInputs { cluster_inputs, mut skipped_files, mut unusable, installation, mut open, note } =
+        inputs;
     if cluster_inputs.is_empty() && open.is_none() && !unusable.is_empty() {
         return Err(unusable.swap_remove(0));
     }
@@ -170,8 +171,10 @@ fn diagnose(files: &[&str], mut snapshot: Snapshot) -> Result<Diagnosed, InputEr
         result.situation.add_upgrade_loss(&loss, has_only_configs);
     }
     // Files that were read as they are need no question beside a ring or a log.
-if !has_only_configs && !report.configs.is_empty() { open = None; }
-let mut survival = None;
+    if !has_only_configs && !report.configs.is_empty() {
+        open = None;
+    }
+    let mut survival = None;
     if has_only_configs {
         skipped_files.extend(log_names);
         match &open {

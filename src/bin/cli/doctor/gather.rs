@@ -54,8 +54,11 @@ impl CheckInputs {
             let mut reader = input::open(path)?;
             let start = read_start(&mut reader, path, DETECTION_BYTES)?;
             let is_plain = start.len() < DETECTION_BYTES && !archive::is_archive(&start);
-            let is_evidence = || kind::detect(&start, true) == InputKind::Page || is_output_of_loki(&name, &start);
-if is_plain && (is_config(&start) || is_candidate(&name) && !may_be_output(&name) && !is_evidence()) {
+            let is_evidence =
+                || kind::detect(&start, true) == InputKind::Page || is_output_of_loki(&name, &start);
+            if is_plain
+                && (is_config(&start) || is_candidate(&name) && !may_be_output(&name) && !is_evidence())
+            {
                 walk.add_named(
                     path,
                     String::from_utf8_lossy(&archive::decode_text(&start, DETECTION_BYTES)).into_owned(),

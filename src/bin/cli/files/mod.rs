@@ -187,7 +187,9 @@ fn command_for(installation: &Installation, usage: Usage<'_>) -> String {
     // An override may mount another configuration, so the output decides which is read.
     let consumer = usage.with(["-"].into_iter());
     match question.path().rsplit_once('/') {
-        Some((folder, _)) => format!("(cd -- {} && {producer} | {consumer})", quote(folder)),
-        None => format!("{producer} | {consumer}"),
+        Some((folder, _)) if !matches!(question, FileQuestion::Manifest { .. }) => {
+            format!("(cd -- {} && {producer} | {consumer})", quote(folder))
+        }
+        _ => format!("{producer} | {consumer}"),
     }
 }
