@@ -1,43 +1,56 @@
-// "Before you merge": asks the application's program what a change of values files does. The answer comes as the HTML of
-// each part of the page. The page opens with the answer to an example.
+// "Before you merge": asks a worker what a change of files does. The answer comes as the HTML of each part of the page.
+// The page opens with the tab's files, or else with the answer to an example.
 
+import { offerSnippets, preload, withSite } from "./answer-page.js";
+import { readFile } from "./read-file.js";
+import { loadChart, loadFiles } from "./tab-files.js";
 import { ask, open } from "./workers.js";
 
 const element = (id) => document.getElementById(id);
 const main = element("main");
 const fields = ["old", "new", "ring"].map(element);
+const [now, after, ring] = fields;
 const site = new URL("..", document.baseURI).href;
 
-/** Bytes of a file: the plan's limit for manifests. */
-const MOST = 32 * 1024 * 1024;
+/** The plan's limit for manifests. */
+const MAX_BYTES = 32 << 20;
 /** Time after the last key before an answer is computed. */
 const PAUSE = 500;
 
 /** Some browsers keep what was in the fields when a page is loaded again. */
 let isExample = fields.every((field) => field.value === field.defaultValue);
-/** Whether the fields began with the masked values from What if. A whole file would differ from them in each masked value. */
-let isMasked = false;
+/** The tab's files, until the reader starts over. */
+let layers = [];
 /** The names of chosen files, and the assumptions that the reader changed. */
 let names = {};
 let settings = {};
 
+const isFromTab = (field) => field.classList.contains("from-tab");
+const fill = (field, text, comesFromTab = false) => {
+  field.value = text;
+  field.classList.toggle("from-tab", comesFromTab);
+};
 const clear = () => {
-  isMasked = false;
   isExample = false;
-  for (const field of fields) field.value = "";
+  for (const field of fields) fill(field, "");
+  layers = [];
   names = {};
   settings = {};
 };
+/** A later document overrides an earlier one, as a later values file does. */
+const join = (files) => files.map(({ text }) => text).join("\n---\n");
+const showFields = (isOpen) => (element("edit").ariaExpanded = String(isOpen));
 
 /** A single file is explained, in whichever field it is. */
 const alone = () => {
-  const given = fields.slice(0, 2).filter((field) => field.value.trim());
+  const given = [now, after].filter((field) => field.value.trim());
   return given.length === 1 ? given[0].id : undefined;
 };
 const question = () => {
-  const [old, now, ring] = fields.map((field) => field.value);
-  const files = alone() ? { old: "", new: old || now, new_name: names[alone()] } : { old, new: now, old_name: names.old, new_name: names.new };
-  return { ...files, settings, ...(ring.trim() && { ring }) };
+  const single = alone();
+  const files = single ? { old: "", new: element(single).value, new_name: names[single] } : { old: now.value, new: after.value, old_name: names.old, new_name: names.new };
+  const version = layers.length ? /\d+\.\d+\.\d+$/.exec(loadChart())?.[0] : undefined;
+  return { ...files, settings: { [single ? "chart" : "old_chart"]: version, ...settings }, ...(ring.value.trim() && { ring: ring.value }) };
 };
 
 let worker;
@@ -49,10 +62,13 @@ const start = () =>
 /** The latest question. Answers to earlier ones are dropped. */
 let turn = 0;
 let isBusy = false;
+let pause;
 
-const compute = async (plan = question(), fix = false) => {
+/** `isWhole` says that a whole file has arrived, so that the answer can take the place of the fields. */
+const compute = async ({ plan = question(), fix = false, isWhole = false } = {}) => {
   const mine = ++turn;
   const is = () => mine === turn;
+  clearTimeout(pause);
   complain();
   if (isBusy) {
     // It would first finish what is no longer asked. A new one starts quickly.
@@ -60,22 +76,29 @@ const compute = async (plan = question(), fix = false) => {
     worker = undefined;
     isBusy = false;
   }
-  if (!plan.link && !plan.new.trim()) return show(EMPTY);
-  main.classList.add("old");
-  element("progress").textContent = worker ? "Computing\u2026" : "Loading the simulator\u2026";
+  if (!plan.link && !plan.new.trim()) return show();
+  const awaitsAfter = layers.length > 0 && alone() === "old";
+  if (!awaitsAfter) main.classList.add("old");
+  if (!awaitsAfter) element("progress").textContent = worker ? "Computing\u2026" : "Loading the simulator\u2026";
   try {
     const own = await start();
     if (!is()) return;
     isBusy = true;
-    const request = { plan, address: site };
+    // The reader may also paste a masked text back in.
+    const masked = [now, after].some((field) => isFromTab(field) || field.value.includes("REDACTED"));
+    const request = { plan, address: site, masked };
     const first = await ask(own, { ...request, first: true, fix });
     if (!is()) return;
-    show(first);
-    if (first.is_first) {
+    show(awaitsAfter ? { html: { "old-what": first.html["old-what"] } } : first);
+    if (isWhole && !alone()) {
+      showFields(false);
+      element("headline").focus();
+    }
+    if (first.is_first && !awaitsAfter) {
       element("progress").textContent = "Simulating the rollout\u2026";
       const whole = await ask(own, fix ? { ...request, plan: first.asked } : request);
       if (!is()) return;
-      show({ html: whole.html });
+      show({ ...whole, asked: undefined });
     }
     isBusy = false;
   } catch (error) {
@@ -87,33 +110,37 @@ const compute = async (plan = question(), fix = false) => {
   }
 };
 
-const EMPTY = {
-  html: {
-    headline: "Will anything fail if you merge?",
-    reason: "Paste the current and the new manifests or values of your Loki cluster. A single file is explained.",
-    "old-what": "",
-    "new-what": "",
-    changes: "",
-    assumed: "",
-    found: "",
-  },
-};
-
-const show = ({ html, asked }) => {
+/** Without a verdict, the page asks for files. */
+const show = ({ html = {}, asked, verdict, link } = {}) => {
   main.classList.remove("old");
-  element("progress").textContent = "";
+  main.firstElementChild.classList.toggle("asking", !verdict);
   if (asked) {
     for (const field of fields) field.value = asked[field.id] ?? "";
     settings = asked.settings ?? {};
     names = { old: asked.old_name, new: asked.new_name };
-    element("its-ring").open = Boolean(asked.ring);
   }
-  if (alone() === "new") [html["new-what"], html["old-what"]] = [html["old-what"], ""];
-  for (const [id, part] of Object.entries(html)) replace(element(id), part);
+  if (!verdict) {
+    showFields(true);
+    html.headline = now.value ? "Paste the new values." : "Paste your current and your new values.";
+    html.reason = "See what fails while they roll out, and what is different afterwards. Your files stay in this browser.";
+  }
+  html.cluster = html["old-what"];
+  html.subject = isExample ? "New values" : alone() ? "One file, with nothing to compare" : "Your new values";
+  if (alone() === "new") html["old-what"] = "";
+  for (const id of PARTS) replace(element(id), html[id] ?? "");
+  element("sides-note").textContent = describeSides();
   element("example").hidden = !isExample;
   element("clear").textContent = isExample ? "Use your own files" : "Start over";
-  element("clear").hidden = fields.every((field) => !field.value);
-  reveal();
+  element("open-share").hidden = !link;
+  offerSnippets({ link: `${site}whatif/plan.html#${link ?? ""}` });
+};
+const PARTS = ["subject", "cluster", "old-what", "new-what", "headline", "reason", "progress", "found", "runs", "assumed", "unchecked"];
+
+const describeSides = () => {
+  const notes = [];
+  if (fields.some(isFromTab)) notes.push("A grey field only has Loki’s parts of your files, with secrets masked, so don’t deploy its text. To compare the secrets too, choose the files again.");
+  if (layers.length > 1) notes.push(`Now has ${layers.map(({ name }) => name).join(", then ")}. After needs them all: start from Now, or choose those that change.`);
+  return notes.join(" ");
 };
 
 /** Replaces what an element holds, unless the reader is typing there. The keyboard stays where it is. */
@@ -133,53 +160,72 @@ const complain = (message = "") => {
   const field = name && main.querySelector(`[name="${name === "new" ? (alone() ?? name) : name}"]`);
   if (!field) return void (element("refused").textContent = text);
   field.setAttribute("aria-invalid", "true");
+  const fold = field.closest("details");
+  if (fold) fold.open = true;
+  else showFields(true);
   const error = field.closest(".part").querySelector(".error");
   error.textContent = text;
+  const isDiff = fields.some(({ value }) => /^@@ /m.test(value));
+  if (isDiff && isFromTab(now)) error.append(". Now lacks its secrets and comments, so choose that file again.");
   // A field has no line numbers, so a button leads to the line. In a diff, they would be those of another text.
   const line = /^line (\d+)\b/.exec(why)?.[1];
-  if (!line || !fields.includes(field) || fields.some(({ value }) => /^@@ /m.test(value))) return;
+  if (!line || !fields.includes(field) || isDiff) return;
   const button = Object.assign(document.createElement("button"), { type: "button", textContent: "Show the line" });
   button.addEventListener("click", () => select(field, line - 1));
   error.append(" ", button);
 };
 
 // Fields take what is typed, pasted, dropped or chosen.
-let pause;
-main.addEventListener("input", ({ target }) => {
+let replacesAll = false;
+main.addEventListener("beforeinput", ({ target }) => {
+  replacesAll = fields.includes(target) && target.selectionEnd - target.selectionStart === target.value.length;
+});
+main.addEventListener("input", ({ target, inputType }) => {
   if (!fields.includes(target)) return;
   isExample = false;
+  if (replacesAll) forgetSource(target);
+  if (replacesAll && target === now) layers = [];
+  if (replacesAll && inputType === "insertFromPaste") return void compute({ isWhole: target === after });
   clearTimeout(pause);
   pause = setTimeout(compute, PAUSE);
 });
-main.addEventListener("beforeinput", ({ target }) => {
-  const side = fields.slice(0, 2).indexOf(target);
-  if (!isMasked || side < 0 || target.selectionEnd - target.selectionStart < target.value.length) return;
-  isMasked = false;
-  fields[1 - side].value = "";
-});
-main.addEventListener("paste", ({ target }) => {
-  if (!fields.includes(target)) return;
-  // The reader's own files are not to be compared with the example.
-  if (isExample) clear();
-  delete names[target.id];
-});
-const take = async (files, field) => {
-  const large = files.find((file) => file.size > MOST);
+const forgetSource = (field) => {
+  field.classList.remove("from-tab");
+  delete names[field.id];
+  // A link says whether its files were masked.
+  if (field === now) settings = { ...settings, masked: "", trimmed: "" };
+};
+// The reader's own files are not to be compared with the example.
+main.addEventListener("paste", ({ target }) => isExample && fields.includes(target) && clear());
+
+const take = async (chosen, field) => {
+  const large = chosen.find((file) => file.size > MAX_BYTES);
   if (large) return complain(`${field.id}: ${large.name} is larger than 32 MiB, which is the limit for manifests.`);
-  if (isExample || (isMasked && field.id !== "ring")) clear();
-  for (const file of files) {
-    field.value = await file.text();
-    names[field.id] = file.name;
-    field = fields[fields.indexOf(field) + 1] ?? field;
+  const files = await Promise.all(chosen.map(readFile));
+  if (!files.length) return;
+  if (isExample) clear();
+  forgetSource(field);
+
+  const layersOf = (file) => layers.filter(({ name }) => name.split("/").pop() === file.name);
+  if (layers.length > 1 && files.every((file) => layersOf(file).length === 1)) {
+    fill(field, join(layers.map((layer) => files.find((file) => layersOf(file)[0] === layer) ?? layer)), files.length < layers.length);
+  } else if (files.length === 1 || (files.length === 2 && field === now && !layers.length)) {
+    files.forEach(({ name, text }, index) => {
+      const side = index ? after : field;
+      fill(side, text);
+      names[side.id] = name;
+    });
+  } else {
+    return complain(`${field.id}: the order of these files isn’t known. Paste them one after the other, with a line of --- between them.`);
   }
-  compute();
+  compute({ isWhole: field !== ring });
 };
 const fieldAt = (target) => target.closest(".file")?.querySelector("textarea");
 main.addEventListener("dragover", (event) => event.preventDefault());
 main.addEventListener("drop", (event) => {
   if (!event.dataTransfer.files.length) return;
   event.preventDefault();
-  take([...event.dataTransfer.files], fieldAt(event.target) ?? fields[0]);
+  take([...event.dataTransfer.files], fieldAt(event.target) ?? (layers.length ? after : now));
 });
 main.addEventListener("change", ({ target }) => {
   if (target.type === "file") {
@@ -193,8 +239,16 @@ main.addEventListener("change", ({ target }) => {
 element("clear").addEventListener("click", () => {
   clear();
   compute();
-  fields[0].focus();
+  now.focus();
 });
+element("edit").addEventListener("click", ({ target }) => showFields(target.ariaExpanded !== "true"));
+element("start-from-now").addEventListener("click", () => {
+  fill(after, now.value, isFromTab(now));
+  after.setSelectionRange(0, 0);
+  after.focus();
+  compute();
+});
+element("open-share").addEventListener("click", () => (element("shared").textContent = "The link includes your files, with secrets masked."));
 
 /** The field that shows a line of the new file, and its place there. */
 const find = (line) => {
@@ -215,24 +269,15 @@ const find = (line) => {
       is += row[0] !== "-";
     }
   }
-  return [fields[0], line - is + was - 1];
-};
-const scroll = (field, place) => {
-  const { lineHeight, paddingTop } = getComputedStyle(field);
-  field.scrollTop = (place - 2) * Number.parseFloat(lineHeight) + Number.parseFloat(paddingTop);
-};
-/** Shows the first line that changed, unless the reader is writing there. */
-const reveal = () => {
-  const change = element("changes").querySelector(".line");
-  const [field, place] = change ? find(Number(change.value)) : [];
-  if (field && field !== document.activeElement) scroll(field, place);
+  return [now, line - is + was - 1];
 };
 const select = (field, place) => {
   const rows = field.value.split("\n");
   const from = rows.slice(0, place).reduce((sum, row) => sum + row.length + 1, 0);
+  showFields(true);
   field.focus();
   field.setSelectionRange(from, from + (rows[place] ?? "").length);
-  scroll(field, place);
+  field.scrollTop = (place - 2) * Number.parseFloat(getComputedStyle(field).lineHeight);
 };
 
 const copy = async (text) => {
@@ -250,51 +295,45 @@ const copy = async (text) => {
   }
 };
 main.addEventListener("click", async ({ target }) => {
-  if (target.id !== "apply-fix") return;
-  isExample = false;
-  await compute(question(), true);
-  // The button is gone, so the keyboard moves to the new answer.
-  Object.assign(element("headline"), { tabIndex: -1 }).focus();
+  if (target.id === "apply-fix") {
+    // The fix turns a diff into the whole text, which comes from Now.
+    if (isFromTab(now) && /^@@ /m.test(after.value)) after.classList.add("from-tab");
+    await compute({ fix: true });
+    // The button is gone, so the keyboard moves to the new answer.
+    element("headline").focus();
+  } else if (target.dataset.line) {
+    select(...find(Number(target.dataset.line)));
+  } else if (target.dataset.copy) {
+    target.dataset.label ??= target.textContent;
+    target.textContent = (await copy(withSite(target.dataset.copy))) ? "Copied" : "Not copied";
+    target.focus();
+    setTimeout(() => (target.textContent = target.dataset.label), 2000);
+  }
 });
-main.addEventListener("click", async ({ target }) => {
-  const button = target.closest(".line, .copy");
-  if (button?.matches(".line")) select(...find(Number(button.value)));
-  if (!button?.matches(".copy")) return;
-  const isCopied = await copy(button.value.replaceAll(main.dataset.site, site));
-  button.focus();
-  element("progress").textContent = isCopied ? "Copied." : "The browser doesn\u2019t let this page copy.";
-});
-
-reveal();
 
 // A link has its files in it. The header's link to the content is none.
 const follow = () => {
   const link = location.hash.slice(1);
   if (link.length < 20) return false;
   clear();
-  show(EMPTY);
-  compute({ link });
+  show();
+  showFields(false);
+  compute({ plan: { link } });
   return true;
 };
 addEventListener("hashchange", follow);
-/**
- * Starts from the values that were pasted into What if (page-state.js).
- * @returns {void}
- */
-const takeValues = () => {
-  let values;
-  try {
-    values = sessionStorage.getItem("ringside-values");
-  } catch {
-    // Without storage, the example stays.
-  }
-  if (!values || !isExample || location.hash.length > 20 || /[?&]embed=1/.test(location.search)) return;
+
+const startFromTab = (files) => {
   clear();
-  show(EMPTY);
-  isMasked = true;
-  fields[0].value = fields[1].value = `# Your values from What if. Edit them in After.\n# An x stands for a name or a secret.\n${values}`;
+  layers = files;
+  fill(now, join(files), true);
+  if (files.length === 1) names.old = files[0].name;
+  show();
+  after.focus();
 };
-takeValues();
-if (!follow() && !isExample) compute();
-// Readers of the example often have a question of their own, so the program loads when the page is idle.
-else addEventListener("load", () => (globalThis.requestIdleCallback ?? setTimeout)(() => start().catch(() => {})));
+delete document.documentElement.dataset.awaits;
+if (!follow()) {
+  if (loadFiles().length) startFromTab(loadFiles());
+  if (isExample) preload(start);
+  else compute();
+}

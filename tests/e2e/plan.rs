@@ -45,10 +45,11 @@ fn wait_for_final_headline(page: &Page) -> String {
 
 fn check_two_pasted_files(page: &Page) {
     let scaled_down = VALUES.replace("replicas: 6", "replicas: 3");
+    page.click("#edit");
     paste_into(page, "#old", VALUES);
     assert_eq!(field_value(page, "#new"), "", "nothing is compared with the example");
     paste_into(page, "#new", &scaled_down);
-    page.wait_for_text("#changes", "ingester.replicas: 3 (was 6)");
+    page.wait_for_text("#changes", "ingester.replicas");
     assert_eq!(wait_for_final_headline(page), expected_headline(VALUES, &scaled_down));
 }
 
@@ -78,17 +79,19 @@ fn assumption_can_be_edited_and_a_copied_link_restores_everything() {
     let mock_clipboard_script = "Object.defineProperty(navigator, 'clipboard', { value: { writeText: async text => { window.copied = text; } } })";
     page.eval(mock_clipboard_script, &[]);
     let initial_headline = page.text("#headline");
+    page.click("#its-ring summary");
     page.fill("#assume-wal_replay", "300");
     page.press("Enter");
     let headline = wait_for_final_headline(&page);
     assert_ne!(headline, initial_headline, "a longer replay makes a longer outage");
-    page.click("#copy-markdown");
-    page.wait_for_text("#progress", "Copied");
+    page.click("#copy");
+    page.wait_for_text("#copy", "Copied");
     let markdown = page.eval("return window.copied", &[]);
     let markdown = markdown.as_str().unwrap();
     let link_prefix = format!("{}whatif/plan.html#", site.address);
     assert!(markdown.contains(&headline) && markdown.contains(&link_prefix), "{markdown}");
-    page.click("#copy-link");
+    page.click("#open-share");
+    page.click("#share [value=copy]");
     page.wait_until("the link", |page| {
         page.eval("return window.copied", &[]).as_str().unwrap().starts_with(&link_prefix)
     });
@@ -110,6 +113,43 @@ fn applying_the_fix_changes_the_new_file_and_the_answer() {
     assert!(field_value(&page, "#new").as_str().unwrap().contains("OnDelete"));
     assert_eq!(field_value(&page, "#old"), VALUES);
     page.assert_console_is_clean();
+}
+
+fn open_with_tab(site: &Site, files: &[(&str, &str)]) -> Page {
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    page.navigate("whatif/index.html");
+    page.drop_files("main", files);
+    page.wait_for_text("main", "Your cluster");
+    page.navigate("whatif/plan.html");
+    page
+}
+
+#[test]
+fn a_new_layer_is_compared_with_the_masked_files_of_the_tab() {
+    let overlay = "loki:\n  storage:\n    bucketNames: {chunks: first}\n    s3: {secretAccessKey: planted}\n";
+    let site = Site::start();
+    let page = open_with_tab(&site, &[("values.yaml", VALUES), ("values-prod.yaml", overlay)]);
+    page.wait_for_text("#old-what", "6 ingesters in 3 zones");
+    assert_eq!(page.text("#headline"), "Paste the new values.");
+    assert_eq!(page.eval("return document.activeElement.id", &[]), "new");
+    assert!(!field_value(&page, "#old").as_str().unwrap().contains("planted"));
+
+    page.upload("#new-file", "values-prod.yaml", &overlay.replace("first", "second"));
+    page.wait_for_text("#changes", "bucketNames.chunks");
+    assert_eq!(page.text("#new-what"), "1 change");
+
+    page.click("#edit");
+    page.upload("#new-file", "values-prod.yaml", &overlay.replace("planted", "rotated"));
+    page.wait_for_text("#headline", "may restart if a secret changes");
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn a_tab_with_a_compose_file_is_told_what_to_run() {
+    let site = Site::start();
+    let page =
+        open_with_tab(&site, &[("compose.yaml", "services:\n  loki:\n    image: grafana/loki:3.5.0\n")]);
+    page.wait_for_text(".file:has(#old) .error", "doesn’t take Compose files");
 }
 
 #[test]
@@ -142,12 +182,12 @@ fn plan_works_without_a_mouse() {
     };
     tab_to("clear");
     page.press("Enter");
-    page.wait_for_text("#headline", "Will anything fail");
+    page.wait_for_text("#headline", "Paste your current");
     assert_eq!(page.eval("return document.activeElement.id", &[]), "old");
     paste(&page, VALUES);
     tab_to("new");
     paste(&page, &VALUES.replace("3.7.2", "3.7.6"));
     page.wait_for_text("#headline", &expected_headline(VALUES, &VALUES.replace("3.7.2", "3.7.6")));
-    tab_to("copy-markdown");
+    tab_to("copy");
     page.assert_console_is_clean();
 }

@@ -101,10 +101,9 @@ fn a_paste_and_an_answer_leave_the_rows_in_place_and_both_reach_the_plan() {
 
     page.navigate("whatif/plan.html");
     page.wait_for_text("#old-what", "6.55.0");
-    // A whole file would differ from the masked one in each masked value.
     page.eval("const field = document.querySelector('#new'); field.focus(); field.select()", &[]);
     page.devtools("Input.insertText", json!({ "text": values }));
-    assert_eq!(page.eval("return document.querySelector('#old').value", &[]), "");
+    page.wait_for_text("#new-what", "no change");
     page.assert_console_is_clean();
 }
 

@@ -16,6 +16,9 @@ mod example_runs;
 mod gate;
 #[doc(hidden)]
 pub mod kubernetes;
+mod masking;
+#[cfg(test)]
+mod page_tests;
 mod patch;
 mod remedy;
 mod report;
@@ -34,13 +37,14 @@ use concerns::doubt::Doubt;
 use concerns::guessed_version::find_version_doubt;
 use concerns::values_alone::find_doubts;
 use context::PlanContext;
-use deployment::DeployedCluster;
+use deployment::{DeployedCluster, RolloutStrategy};
 pub use gate::{FailOn, Gate};
 pub use kubernetes::chart::{HelmInput, MissingInput, ValuesLayer};
 use kubernetes::cluster::into_cluster;
 pub use patch::PatchError;
 use patch::Patched;
 pub use remedy::Remedy;
+use report::details::PageDetails;
 pub use report::html::PlanHtml;
 pub use report::obstacle::HelmObstacle;
 use report::output::manual_steps;
@@ -54,7 +58,7 @@ use ringside_cluster::version::Version;
 use ringside_config::examine::{Examined, examine_for_chart};
 pub use ringside_config::manifests::installation::MAX_MANIFEST_BYTES;
 use ringside_config::manifests::installation::{MAX_WORKLOADS, ManifestError, read_installations};
-use ringside_config::{BlindSpot, ConfigError, ConfigFlavour};
+use ringside_config::{BlindSpot, ConfigError, ConfigFlavour, find_services};
 use ringside_engine::sim::OptionsError;
 use ringside_simulator::share::LinkError;
 use serde::{Deserialize, Serialize};
@@ -62,6 +66,8 @@ use settings::PlanSettings;
 pub use values::derive::{ChartRelease, derive_chart_facts};
 
 const DEFAULT_STREAMS_PER_PUSH: usize = 20;
+/// The `value` of the error about a Compose file. `PlanError` is released, so it can't get a variant for that.
+const COMPOSE_VALUE: &str = "compose";
 
 /// The files to compare, and what is known about the cluster.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -147,10 +153,20 @@ impl std::fmt::Display for PlanError {
 impl PlanRequest {
     /// The plan without the parts that need a simulation.
     pub fn preliminary_plan(&self) -> Result<Plan, PlanError> {
-        match self.build_comparison() {
-            Ok(comparison) => Ok(Plan::new(&comparison, None, true)),
-            Err(error) => Ok(self.review_unreadable(error, &Gate::default())?.plan),
-        }
+        Ok(self.preliminary_review()?.plan)
+    }
+
+    fn preliminary_review(&self) -> Result<PlanReview, PlanError> {
+        let gate = Gate::default();
+        let comparison = match self.build_comparison() {
+            Ok(comparison) => comparison,
+            Err(error) => return self.review_unreadable(error, &gate),
+        };
+        let concerns = concerns::find_concerns(&comparison);
+        let steps = manual_steps(&comparison, &concerns);
+        let mut review = PlanReview::new(Plan::new(&comparison, None, true), steps, &concerns, &gate);
+        review.details = PageDetails::new(&comparison, &concerns);
+        Ok(review)
     }
 
     /// The complete plan, including the simulation and a fix.
@@ -188,14 +204,6 @@ impl PlanRequest {
         patch::is_manifest_diff(&self.old) || patch::is_manifest_diff(&self.new)
     }
 
-    /// This request with the plan's fix applied to the new file; unchanged if there is no fix.
-    fn with_fix(self) -> Result<Self, PlanError> {
-        let comparison = self.build_comparison()?;
-        // The fix's patch won't do, because it leaves out comments.
-        let Some((_, fixed)) = remedy::find_fix(&comparison) else { return Ok(self) };
-        Ok(Self { old: fixed.old.map(|old| old.text).unwrap_or_default(), new: fixed.new.text, ..self })
-    }
-
     /// The texts of the old and the new file. If one input is a diff, they are reconstructed from it.
     pub fn resolve_texts(&self) -> Result<(String, String), PlanError> {
         self.resolve_diff().map(|patched| (patched.before, patched.after))
@@ -206,6 +214,12 @@ impl PlanRequest {
         if old.len().max(new.len()) > MAX_MANIFEST_BYTES {
             let name = if old.len() > MAX_MANIFEST_BYTES { "old" } else { "new" };
             return Err(PlanError::above_limit(name, &format!("{} MiB", MAX_MANIFEST_BYTES >> 20)));
+        }
+        for (name, text) in [("old", old), ("new", new)] {
+            if is_compose_file(text) {
+                let allowed = "Helm values, manifests or Loki’s configuration".to_owned();
+                return Err(PlanError::Value { name, value: COMPOSE_VALUE.to_owned(), allowed });
+            }
         }
         match (patch::is_diff(old), patch::is_diff(new)) {
             _ if self.has_manifest_diff() => Err(PatchError::Shape { at: 1 }.into()),
@@ -243,6 +257,9 @@ impl PlanRequest {
         comparison.doubts = find_doubts(&comparison);
         comparison.doubts.extend(find_version_doubt(&comparison));
         comparison.doubts.extend((!related_files.is_empty()).then_some(Doubt::OtherFiles(related_files)));
+        if comparison.settings.has_masked_secrets && comparison.strategy == RolloutStrategy::NoRestart {
+            comparison.doubts.push(Doubt::MaskedSecrets);
+        }
         let given = || [&self.old_name, &self.new_name].into_iter().filter(|name| !name.is_empty()).cloned();
         let names = [given().next(), given().next_back()].map(|name| name.unwrap_or("values.yaml".into()));
         Ok(ClusterComparison { context: PlanContext { unrelated_files, names, ..context }, ..comparison })
@@ -269,10 +286,14 @@ impl PlanContext {
             PlanError::Link(cause) => format!("link: {cause}"),
             PlanError::Options(cause) => format!("{new}: no such cluster can be simulated: {cause}"),
             PlanError::Value { name: side @ ("old" | "new"), value, allowed } => {
-                format!(
-                    "{}: this has {value}; a plan takes {allowed}",
-                    if *side == "old" { old } else { new }
-                )
+                let file = if *side == "old" { old } else { new };
+                if value == COMPOSE_VALUE {
+                    return format!(
+                        "{file}: a plan doesn’t take Compose files, only {allowed}. To see what an upgrade does, run: \
+                         ringside whatif survives -f FOLDER"
+                    );
+                }
+                format!("{file}: this has {value}; a plan takes {allowed}")
             }
             PlanError::Value { name, value, allowed } => {
                 format!("{name}: {value:?} is not allowed; it takes {allowed}")
@@ -290,21 +311,22 @@ impl PlanContext {
         };
         comparison.simulate();
         let mut concerns = concerns::find_concerns(&comparison);
-        let remedy = remedy::find_remedy(&comparison);
+        let (remedy, remedy_steps) = remedy::find_remedy(&comparison).unzip();
         let link = comparison.new.installation.is_none().then(|| request.to_link()).flatten();
-        let steps = manual_steps(&comparison, &concerns, remedy.as_ref());
+        let steps = remedy_steps.unwrap_or_else(|| manual_steps(&comparison, &concerns));
+        let details = PageDetails::new(&comparison, &concerns);
         let plan = Plan { link, ..Plan::new(&comparison, remedy, false) };
         concerns.retain(|concern| comparison.old.is_some() || concern.is_fatal);
         let mut review = PlanReview::new(plan, steps, &concerns, gate);
         review.outcome = comparison.simulation.as_ref().map(|simulation| simulation.verdict);
-        review.upgrade = comparison.simulation.map(|simulation| simulation.upgrade);
+        review.details = details;
         Ok(review)
     }
+}
 
-    /// Like [`Plan::to_html`], with a lane for each pod.
-    pub fn render(review: &PlanReview, site_url: &str) -> PlanHtml {
-        review.plan.render(site_url, review.upgrade.as_ref())
-    }
+fn is_compose_file(text: &str) -> bool {
+    let has_services = text.trim_start_matches('\u{feff}').lines().any(|line| line.starts_with("services:"));
+    has_services && !find_services(text).is_empty()
 }
 
 /// Analyzes both texts, each as values for the chart version in `settings`.

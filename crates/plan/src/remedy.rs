@@ -13,6 +13,7 @@ use super::deployment::{HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, RolloutStra
 use super::gate::Scope;
 use super::report::side_effects::describe_availability;
 use super::report::table;
+use super::step::{APPLY_CRDS, MERGE_OPERATOR, Step};
 
 /// The maximum number of candidate fixes to try. It is low because each one may need a simulation.
 const MAX_CANDIDATES: usize = 3;
@@ -53,16 +54,17 @@ pub(super) fn find_fix(comparison: &ClusterComparison) -> Option<(Fix, ClusterCo
     })
 }
 
-/// The concerns that a fix has to resolve. No candidate is about the pods in front of the ring, and the
-/// operator's CRDs are among the remedy's steps.
+/// The concerns that a fix has to resolve. No candidate is about the pods in front of the ring or about secrets,
+/// and the operator's CRDs are among the remedy's steps.
 fn ring_concerns(comparison: &ClusterComparison) -> Vec<concerns::Concern> {
     let pod_gap = concerns::pods_unreachable(comparison);
     let mut found = concerns::find_concerns(comparison);
-    found.retain(|concern| Some(concern) != pod_gap.as_ref() && concern.key != concerns::OPERATOR_CRDS_KEY);
+    let unfixable = [concerns::OPERATOR_CRDS_KEY, concerns::questions::MASKED_SECRETS_KEY];
+    found.retain(|concern| Some(concern) != pod_gap.as_ref() && !unfixable.contains(&concern.key));
     found
 }
 
-fn candidate_fixes(comparison: &ClusterComparison) -> Vec<Fix> {
+pub(super) fn candidate_fixes(comparison: &ClusterComparison) -> Vec<Fix> {
     let (old_count, new_count) = comparison.ingester_counts;
     if new_count + 1 < old_count
         && comparison.strategy == RolloutStrategy::NoRestart
@@ -91,7 +93,8 @@ fn candidate_fixes(comparison: &ClusterComparison) -> Vec<Fix> {
     fixes
 }
 
-pub(super) fn find_remedy(comparison: &ClusterComparison) -> Option<Remedy> {
+/// Also returns the steps of its `order`, with their checks.
+pub(super) fn find_remedy(comparison: &ClusterComparison) -> Option<(Remedy, Vec<Step>)> {
     let (fix, with_fix) = &find_fix(comparison)?;
     let (old, new) = (&comparison.new, &with_fix.new);
     let fix_changes = diff_configs((&old.text, &old.report), (&new.text, &new.report));
@@ -125,23 +128,26 @@ pub(super) fn find_remedy(comparison: &ClusterComparison) -> Option<Remedy> {
         && new_count < with_fix.ingester_counts.1
         && new_count < old_count
     {
-        manual_steps.push(format!(
+        manual_steps.push(Step::Words(format!(
             "Remove one ingester with this change, and then the next ones in the same way. {}",
             concerns::describe_removal_from(comparison)
-        ));
+        )));
     }
     if with_fix.strategy == RolloutStrategy::Operator && comparison.strategy != RolloutStrategy::Operator {
-        manual_steps.push(
+        manual_steps.push(Step::Checked(
+            &APPLY_CRDS,
             "Apply the rollout operator’s custom resource definitions before you merge, because Helm doesn’t apply them during an upgrade. Afterwards, check that its pod is Ready."
                 .to_owned(),
-        );
+        ));
         let zone_size = new.stateful_sets().next().map_or(1, |set| set.count);
         let batch_size = new.shape.strategy.batch_size(zone_size);
         if zone_size > 1 {
-            manual_steps.push(format!(
-            "The operator then restarts the zones in turn, and takes down {batch_size} of a zone’s {zone_size} ingesters at a time (ingester.zoneAwareReplication.maxUnavailablePct)."
-        ));
+            let words = format!(
+                "The operator then restarts the zones in turn, and takes down {batch_size} of a zone’s {zone_size} ingesters at a time (ingester.zoneAwareReplication.maxUnavailablePct)."
+            );
+            manual_steps.push(Step::Checked(&MERGE_OPERATOR, words));
         }
     }
-    Some(Remedy { headline, lines, patch, order: manual_steps })
+    let order = manual_steps.iter().map(Step::to_string).collect();
+    Some((Remedy { headline, lines, patch, order }, manual_steps))
 }

@@ -6,13 +6,15 @@
 //! | that request plus `"first": true` | the preliminary plan, which needs no simulation |
 //! | `{"plan": {"link": "…"}}` | the plan for the link's request, and that request in `asked` |
 //! | a request plus `"fix": true` | the plan with the fix applied, and its request in `asked` |
+//! | a request plus `"masked": true` | the plan for both sides as a tab keeps them |
 //! | an invalid input | `{"error"}` |
 //!
-//! A response with a plan also contains the HTML fragments from `Plan::to_html`.
+//! A response with a plan also contains the HTML fragments of the page.
 
 use serde::Deserialize;
 use serde_json::{Value, json};
 
+use super::masking::Masking;
 use super::settings::EXCERPT_SETTING;
 use super::{Gate, PlanError, PlanRequest};
 
@@ -28,6 +30,9 @@ struct PlanWorkerRequest {
     /// Whether to apply the plan's fix to the new file first.
     #[serde(default)]
     fix: bool,
+    /// Whether a side comes from the tab's files.
+    #[serde(default)]
+    masked: bool,
 }
 
 #[derive(Deserialize)]
@@ -47,27 +52,27 @@ pub fn respond(request: &str) -> String {
 }
 
 fn handle_request(request: PlanWorkerRequest) -> Result<Value, PlanError> {
-    let PlanWorkerRequest { plan, first: is_preliminary, address: site_url, fix: applies_fix } = request;
+    let PlanWorkerRequest { plan, first: is_preliminary, address: site_url, fix: applies_fix, masked } =
+        request;
     let (mut plan_request, is_from_link) = match plan {
         PlanInput::Link { link } => (PlanRequest::from_link(&link)?, true),
         PlanInput::Files(plan_request) => (plan_request, false),
     };
     plan_request.settings.insert(EXCERPT_SETTING.into(), "true".into());
+    let masking = if masked { Masking::AsInTab } else { Masking::None };
     if applies_fix {
-        plan_request = plan_request.with_fix()?;
+        plan_request = plan_request.with_fix(masking)?;
     }
-    let (plan, upgrade) = if is_preliminary {
-        (plan_request.preliminary_plan()?, None)
-    } else {
-        let review = plan_request.review(&Gate::default())?;
-        (review.plan, review.upgrade)
-    };
+    let compared = plan_request.masked(masking)?;
+    let review =
+        if is_preliminary { compared.preliminary_review()? } else { compared.review(&Gate::default())? };
+    let plan = &review.plan;
     let mut response = plan.to_json();
     response["markdown"] = plan.to_markdown(&site_url).into();
     if is_from_link || applies_fix {
         response["asked"] = serde_json::to_value(&plan_request).unwrap_or_default();
     }
-    response["html"] = plan.render(&site_url, upgrade.as_ref()).to_json();
+    response["html"] = review.render_page(&site_url);
     response["error"] = Value::Null;
     Ok(response)
 }

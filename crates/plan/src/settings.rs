@@ -20,6 +20,9 @@ const NUMERIC_SETTINGS: [(&str, u32); 5] = [
 const VERSION_SETTINGS: [&str; 2] = ["chart", "old_chart"];
 /// The web UI sets this.
 pub(super) const EXCERPT_SETTING: &str = "excerpt";
+/// The web UI sets these for a tab's files. As settings, they travel with a link.
+pub(super) const MASKED_SETTING: &str = "masked";
+pub(super) const TRIMMED_SETTING: &str = "trimmed";
 
 /// The settings that the user supplied. For missing ones, the plan uses its assumptions.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -30,6 +33,9 @@ pub(super) struct PlanSettings {
     pub(super) recreated: Vec<String>,
     /// Whether an excerpt of values is completed with the chart's defaults, which no gate may do.
     pub(super) completes_excerpts: bool,
+    pub(super) has_masked_secrets: bool,
+    /// Whether both sides only have Loki's parts of their files.
+    pub(super) is_trimmed: bool,
 }
 
 impl PlanSettings {
@@ -64,6 +70,10 @@ impl PlanSettings {
                 settings.recreated = value.split(',').map(|name| name.trim().to_owned()).collect();
             } else if key == EXCERPT_SETTING {
                 settings.completes_excerpts = value == "true";
+            } else if key == TRIMMED_SETTING {
+                settings.is_trimmed = value == "true";
+            } else if key == MASKED_SETTING {
+                settings.has_masked_secrets = value == "true";
             } else {
                 let numeric = NUMERIC_SETTINGS.map(|(name, _)| name);
                 let known = format_list(&[&numeric[..], &VERSION_SETTINGS, &["recreated"]].concat());

@@ -8,6 +8,8 @@ use ringside_cluster::command::{Action, Command, Runtime};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Step {
     Words(String),
+    /// Words that the page gives a title and a check.
+    Checked(&'static StepCheck, String),
     /// A sentence around a shell command, which a terminal shows on a line of its own.
     Command {
         before: &'static str,
@@ -15,6 +17,30 @@ pub(crate) enum Step {
         after: Cow<'static, str>,
     },
 }
+
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct StepCheck {
+    pub(crate) title: &'static str,
+    /// What follows "It worked if".
+    pub(crate) sign: &'static str,
+    pub(crate) command: &'static str,
+    /// What follows "If not,".
+    pub(crate) remedy: &'static str,
+}
+
+pub(crate) const APPLY_CRDS: StepCheck = StepCheck {
+    title: "Apply the CRDs",
+    sign: "this lists two",
+    command: "kubectl get crd | grep rollout-operator",
+    remedy: "apply them again",
+};
+
+pub(crate) const MERGE_OPERATOR: StepCheck = StepCheck {
+    title: "Merge",
+    sign: "the operator’s pod is ready, and each StatefulSet of ingesters has OnDelete",
+    command: "kubectl get statefulset -n NAMESPACE -o \\\n  custom-columns=NAME:.metadata.name,TYPE:.spec.updateStrategy.type",
+    remedy: "repair the operator: without it, later upgrades restart no ingester",
+};
 
 impl Step {
     /// "Run `command`", followed by `after`, which begins with its punctuation.
@@ -43,7 +69,7 @@ impl From<&str> for Step {
 impl fmt::Display for Step {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Words(words) => f.write_str(words),
+            Self::Words(words) | Self::Checked(_, words) => f.write_str(words),
             Self::Command { before, command, after } => write!(f, "{before} {command}{after}"),
         }
     }

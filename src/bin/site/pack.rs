@@ -25,7 +25,7 @@ pub(crate) enum SiteError {
     #[error("{} exists and has no package of figures; name a new folder", .0.display())]
     OutputExists(PathBuf),
     #[error("the example of \"Before you merge\": {0}")]
-    Example(#[from] ringside::plan::PlanError),
+    Example(String),
     #[error(transparent)]
     Options(#[from] ringside::figure::FigureOptionsError),
     #[error(transparent)]

@@ -23,7 +23,7 @@ const MAIN_PAGES: [(&str, &str); 11] = [
     ("#/simulate", ".lab-verdict-text"),
     ("whatif/compare.html", "#option-size .outcome"),
     ("whatif/compare.html?after_ingesters=4", ".whatif:not(.old) #trade .costs strong"),
-    ("whatif/plan.html", ".whatif:not(.old) #found table"),
+    ("whatif/plan.html", ".whatif:not(.old) #found .costs"),
     ("#/drill", ".drill-calls"),
     ("#/cluster", "#given"),
     ("#/cluster?sample=three-healthy", "#pod-card"),

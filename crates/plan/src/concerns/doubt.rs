@@ -32,6 +32,8 @@ pub(crate) enum Doubt {
     UnreadSetting(String),
     /// This key has the chart recreate a StatefulSet that Kubernetes wouldn't change.
     RecreateJob(String),
+    /// No visible change restarts the ingesters, but a masked secret may.
+    MaskedSecrets,
 }
 
 impl Doubt {
@@ -42,7 +44,11 @@ impl Doubt {
     /// Whether a finding of this scope may be wrong because of the doubt.
     pub(crate) fn undermines(&self, scope: Scope) -> bool {
         match self {
-            Self::OtherFiles(_) | Self::ChartUpgrade | Self::UnknownKeys(_) | Self::MayNotRestart => false,
+            Self::OtherFiles(_)
+            | Self::ChartUpgrade
+            | Self::UnknownKeys(_)
+            | Self::MayNotRestart
+            | Self::MaskedSecrets => false,
             Self::UnreadSetting(_) | Self::GuessedVersion(_, Scope::Restart) => scope == Scope::Restart,
             _ => true,
         }

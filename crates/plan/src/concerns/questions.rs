@@ -11,6 +11,7 @@ use crate::concerns::doubt::Doubt;
 use crate::gate::{Gate, Scope};
 use crate::step::Step;
 
+pub(crate) const MASKED_SECRETS_KEY: &str = "masked-secrets";
 pub(crate) const OTHER_FILES_KEY: &str = "other-files";
 pub(crate) const UNREAD_SETTING_KEY: &str = "unread-setting";
 
@@ -72,6 +73,12 @@ pub(crate) fn to_question(doubt: &Doubt) -> Option<Concern> {
             format!("this also changes {}", format_short_list(names, 3)),
             "The plan didn’t read that, and it may belong to the same cluster.",
             WITH_MANIFESTS,
+        ),
+        Doubt::MaskedSecrets => (
+            MASKED_SECRETS_KEY,
+            "the ingesters may restart if a secret changes".into(),
+            "Secrets are masked, so they weren’t compared. The rest of this answer assumes that they stay the same.",
+            "To compare the secrets too, press Edit, and choose your files again.".into(),
         ),
         Doubt::Kafka => (
             "kafka",

@@ -9,7 +9,7 @@ use ringside_engine::sim::Target;
 use super::hazard::{Flaw, Hazard, Question, Refusal, UnknownRing};
 use super::transition::Transition;
 use crate::concerns::{Concern, OPERATOR_CRDS_KEY, describe_removal, open_question, regression};
-use crate::step::Step;
+use crate::step::{APPLY_CRDS, MERGE_OPERATOR, Step};
 
 impl Transition {
     pub(crate) fn describe_hazards(&self) -> impl Iterator<Item = Concern> {
@@ -262,10 +262,11 @@ fn describe_question(question: &Question) -> Concern {
             "Helm doesn’t install them in an upgrade. Without them the operator doesn’t start, and with OnDelete, later \
              upgrades then restart no ingester.",
         )
-        .with_steps(&[
-            "Apply the two CRDs of rollout-operator.grafana.com, which helm show crds prints for your chart.",
-            "Merge, and check that the operator’s pod becomes Ready.",
-        ]),
+        .with_step(Step::Checked(
+            &APPLY_CRDS,
+            "Apply the two CRDs of rollout-operator.grafana.com, which helm show crds prints for your chart.".into(),
+        ))
+        .with_step(Step::Checked(&MERGE_OPERATOR, "Merge, and check that the operator’s pod becomes Ready.".into())),
         Question::NotUnderstood(ids) => open_question(
             "unread",
             format!("the manifests differ in {}, which the plan doesn’t understand", list(ids)),

@@ -1,5 +1,7 @@
 //! The presentation of a plan: its verdict and table, and its rendering as text, JSON, Markdown and HTML.
 
+mod costs;
+pub(super) mod details;
 pub(super) mod format;
 pub(super) mod html;
 mod link;

@@ -10,7 +10,7 @@ use ringside_engine::sim::experiment::rolling_update::RequestKind;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::side_effects::describe_side_effects;
+use super::side_effects::{describe_client_retries, describe_side_effects};
 use super::table::{PlanRow, build_rows};
 use super::verdict::{evaluate_plan, judge_concerns, main_concern};
 use crate::comparison::ClusterComparison;
@@ -110,16 +110,26 @@ const LIMITS_NOTE: &str = "Whether Kubernetes accepts every object (kubectl appl
 impl Plan {
     pub(crate) fn new(comparison: &ClusterComparison, fix: Option<Remedy>, is_preliminary: bool) -> Self {
         let concerns = concerns::find_concerns(comparison);
-        let (verdict, headline, reason) = evaluate_plan(comparison, &concerns);
+        let (verdict, headline, reason) =
+            evaluate_plan(comparison, &concerns, &describe_client_retries(comparison));
         let can_simulate = concerns.iter().all(|concern| concern.can_simulate);
         let side_effects = if can_simulate { describe_side_effects(comparison) } else { String::new() };
         let reason = join_sentences([&*reason, &*side_effects]);
-        let order = manual_steps(comparison, &concerns, fix.as_ref()).iter().map(Step::to_string).collect();
+        let order = match &fix {
+            Some(fix) => fix.order.clone(),
+            None => manual_steps(comparison, &concerns).iter().map(Step::to_string).collect(),
+        };
         let templates = comparison.templated_keys().into_iter();
         let mut unknown: Vec<_> =
             templates.map(|key| format!("The value of {key}, which is a template.")).collect();
         unknown.extend(comparison.unanalyzed_change.iter().map(|part| format!("The change in {part}.")));
         unknown.extend(comparison.transition.notes());
+        if comparison.settings.is_trimmed {
+            unknown.push("Any parts of the files that are about other programs.".into());
+        }
+        if comparison.settings.has_masked_secrets {
+            unknown.push("Whether a secret changes, because secrets are masked.".into());
+        }
         if !comparison.context.unrelated_files.is_empty() {
             let names = format_short_list(&comparison.context.unrelated_files, 3);
             unknown.push(format!("The diff also changes {names}, which the plan took for unrelated."));
@@ -301,27 +311,18 @@ impl ValueChange {
     }
 }
 
-/// What the user has to do by hand, in order.
-pub(crate) fn manual_steps(
-    comparison: &ClusterComparison,
-    concerns: &[Concern],
-    fix: Option<&Remedy>,
-) -> Vec<Step> {
-    match fix {
-        Some(fix) => fix.order.iter().cloned().map(Step::Words).collect(),
-        None if concerns.is_empty() && comparison.strategy == RolloutStrategy::Manual => {
-            let pod_ranges = comparison.new.stateful_sets().map(|set| match set.count {
-                0 | 1 => format!("{}-0", set.name),
-                count => format!("{0}-0 to {0}-{1}", set.name, count - 1),
-            });
-            let delete =
-                |pods| Step::Words(format!("Delete {pods}, and wait until all ingesters are Ready."));
-            let flush = comparison.loses_volumes().then(|| concerns::flush_step(comparison));
-            flush.into_iter().chain(pod_ranges.map(delete)).collect()
-        }
-        None => {
-            main_concern(concerns, &comparison.gate).map(|concern| concern.steps.clone()).unwrap_or_default()
-        }
+/// What the user has to do by hand, in order, if there is no fix.
+pub(crate) fn manual_steps(comparison: &ClusterComparison, concerns: &[Concern]) -> Vec<Step> {
+    if concerns.is_empty() && comparison.strategy == RolloutStrategy::Manual {
+        let pod_ranges = comparison.new.stateful_sets().map(|set| match set.count {
+            0 | 1 => format!("{}-0", set.name),
+            count => format!("{0}-0 to {0}-{1}", set.name, count - 1),
+        });
+        let delete = |pods| Step::Words(format!("Delete {pods}, and wait until all ingesters are Ready."));
+        let flush = comparison.loses_volumes().then(|| concerns::flush_step(comparison));
+        flush.into_iter().chain(pod_ranges.map(delete)).collect()
+    } else {
+        main_concern(concerns, &comparison.gate).map(|concern| concern.steps.clone()).unwrap_or_default()
     }
 }
 

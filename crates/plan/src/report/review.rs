@@ -3,12 +3,12 @@
 use std::fmt::Write as _;
 
 use ringside_change::outcome::Outcome;
-use ringside_change::upgrade::Upgrade;
 use ringside_engine::base::document::{Document, Style};
 use ringside_engine::base::markdown;
 use serde::Serialize;
 use serde_json::{Value, json};
 
+use super::details::PageDetails;
 use super::output::Plan;
 use super::text::verdict_style;
 use crate::PlanVerdict;
@@ -21,10 +21,9 @@ use crate::step::Step;
 pub struct PlanReview {
     pub plan: Plan,
     /// The steps of `plan.order`, with their commands.
-    steps: Vec<Step>,
+    pub(super) steps: Vec<Step>,
     findings: Vec<GatedFinding>,
-    /// What was simulated, for the picture.
-    pub(crate) upgrade: Option<Upgrade>,
+    pub(crate) details: PageDetails,
     pub(crate) outcome: Option<Outcome>,
 }
 
@@ -61,7 +60,7 @@ impl PlanReview {
             plan,
             steps,
             findings: concerns.iter().map(to_finding).collect(),
-            upgrade: None,
+            details: PageDetails::default(),
             outcome: None,
         }
     }

@@ -16,13 +16,16 @@ use serde::Serialize;
 
 use super::format::describe_share;
 use super::side_effects::describe_gaps;
-use crate::comparison::ClusterComparison;
+use crate::comparison::{ClusterComparison, SimulatedUpgrade};
 use crate::deployment::{
     DeployedCluster, HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, REPLICATION_FACTOR_KEY, RolloutStrategy,
     ZONE_AWARENESS_KEY, describe_origin,
 };
 use crate::example_runs;
 use crate::rollout::service_gaps;
+
+pub(super) const DURATION_ROW: &str = "rollout";
+pub(super) const FAILURES_ROW: &str = "failing";
 
 /// A row of the plan's table.
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -45,6 +48,10 @@ pub struct PlanRow {
 }
 
 impl PlanRow {
+    pub(super) fn is_about_rollout(&self) -> bool {
+        [DURATION_ROW, FAILURES_ROW].contains(&self.key)
+    }
+
     /// Whether the change leaves this property as it is.
     pub(crate) fn is_unchanged(&self) -> bool {
         !self.is_worse && (self.now == self.after || self.after.is_none())
@@ -176,8 +183,8 @@ fn rollout_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
     let is_stuck = simulation.is_some_and(|run| !run.outcome.finished);
     let row = |key, what| PlanRow { watch: simulator_link.clone(), ..new_row(key, what, cause) };
     vec![
-        PlanRow { is_worse: is_stuck, after: duration_text, ..row("rollout", "Duration of the rollout") },
-        PlanRow { is_worse, after: failure_text, ..row("failing", "Failing during the rollout") },
+        PlanRow { is_worse: is_stuck, after: duration_text, ..row(DURATION_ROW, "Duration of the rollout") },
+        PlanRow { is_worse, after: failure_text, ..row(FAILURES_ROW, "Failing during the rollout") },
     ]
 }
 
@@ -192,14 +199,7 @@ fn describe_rollout_failures(comparison: &ClusterComparison) -> Vec<String> {
         (_, Some(run)) => {
             for (kind, noun) in [(Queries, "queries"), (Pushes, "streams")] {
                 let share = peak_failure_share(comparison, kind);
-                let duration = Duration::from_secs(run.outcome.failure_duration(kind).as_secs());
-                let duration = match run.verdict.requests(kind).until {
-                    Some(until) => describe_until(until.repair()).to_owned(),
-                    None if run.verdict.unsimulated == Some(Unsimulated::OverlappingPods) => {
-                        "briefly, if at all".to_owned()
-                    }
-                    None => DurationStyle::Short.format(duration),
-                };
+                let duration = describe_failure_duration(run, kind, "");
                 failures
                     .extend((share > 0.0).then(|| format!("{duration}: {}", describe_share(share, noun))));
             }
@@ -216,6 +216,20 @@ fn describe_rollout_failures(comparison: &ClusterComparison) -> Vec<String> {
     }
     failures.extend(describe_gaps(&service_gaps::find_gaps(comparison), DurationStyle::Short));
     failures
+}
+
+/// `prefix` only goes before a number.
+pub(super) fn describe_failure_duration(run: &SimulatedUpgrade, kind: RequestKind, prefix: &str) -> String {
+    match run.verdict.requests(kind).until {
+        Some(until) => describe_until(until.repair()).to_owned(),
+        None if run.verdict.unsimulated == Some(Unsimulated::OverlappingPods) => {
+            "briefly, if at all".to_owned()
+        }
+        None => {
+            let duration = Duration::from_secs(run.outcome.failure_duration(kind).as_secs());
+            format!("{prefix}{}", DurationStyle::Short.format(duration))
+        }
+    }
 }
 
 /// The peak share of this kind of request that fails during the simulated upgrade.

@@ -99,7 +99,7 @@ fn add_steps(document: &mut Document, steps: &[Step]) {
         let number = format!("{}. ", index + 1);
         let indent = number.len();
         match step {
-            Step::Words(words) => document.item(number, words),
+            Step::Words(words) | Step::Checked(_, words) => document.item(number, words),
             Step::Command { before, command, after } => {
                 document.item(number, format!("{before}:"));
                 document.command(indent, &**command);

@@ -7,7 +7,6 @@ use ringside_engine::base::text::{capitalize, join_sentences, plural_without_sep
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::internal::format_whole_percent;
 
-use super::side_effects::describe_client_retries;
 use super::table;
 use crate::PlanVerdict;
 use crate::comparison::ClusterComparison;
@@ -21,10 +20,11 @@ use crate::gate::{Gate, Scope, worst_verdict};
 const NO_WORSE: &str = "No worse than today";
 const STOPPED: &str = "Loki doesn’t work with these settings";
 
-/// Returns the verdict, the headline and the reason.
+/// Returns the verdict, the headline and the reason, which includes the sentence `retries`.
 pub(crate) fn evaluate_plan(
     comparison: &ClusterComparison,
     concerns: &[Concern],
+    retries: &str,
 ) -> (PlanVerdict, String, String) {
     if comparison.old.is_none() {
         return evaluate_single_file(comparison, concerns);
@@ -39,14 +39,11 @@ pub(crate) fn evaluate_plan(
         let claim = if is_available { "The ring stays available" } else { NO_WORSE };
         let store_note = ineffective_store_note(comparison).unwrap_or_default();
         let stoppage = stoppage.map(|what| format!("{STOPPED}. {what}")).unwrap_or_default();
-        let retries = describe_client_retries(comparison);
-        let reason =
-            join_sentences([&*stoppage, &reason, &store_note, &retries, &risk_note(&comparison.new)]);
+        let reason = join_sentences([&*stoppage, &reason, &store_note, retries, &risk_note(&comparison.new)]);
         return (PlanVerdict::Safe, format!("{claim}: {summary}."), reason);
     };
     let (verdict, headline, reason) = judge_concerns(main_concern, concerns, &comparison.gate);
-    let reason =
-        join_sentences([&*reason, &describe_client_retries(comparison), &risk_note(&comparison.new)]);
+    let reason = join_sentences([&*reason, retries, &risk_note(&comparison.new)]);
     let is_usual = |it: &Concern| it.scope == Scope::Restart && comparison.gate.lets_pass(it.key, it.scope);
     if concerns.iter().all(is_usual)
         && comparison.new.has_quorum() != Some(false)

@@ -1,0 +1,124 @@
+//! The rows of "What it costs".
+
+use ringside_change::outcome::LineOutcome;
+use ringside_engine::base::text::capitalize;
+use ringside_engine::base::time::DurationStyle;
+use ringside_engine::sim::experiment::rolling_update::RequestKind;
+
+use super::format::describe_share;
+use super::output::Plan;
+use super::side_effects::{describe_client_retries, describe_gaps};
+use super::table::{DURATION_ROW, FAILURES_ROW, describe_failure_duration, peak_failure_share};
+use crate::comparison::{ClusterComparison, SimulatedUpgrade};
+use crate::rollout::service_gaps::find_gaps;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Cost {
+    pub(super) subject: Subject,
+    pub(super) value: String,
+    pub(super) note: String,
+    pub(super) is_failure: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Subject {
+    Pushes,
+    Queries,
+    Failing,
+    Clients,
+    Lines,
+    Time,
+}
+
+impl Subject {
+    pub(super) const fn label(self) -> &'static str {
+        match self {
+            Self::Pushes => "Pushes",
+            Self::Queries => "Queries",
+            Self::Failing => "Failing",
+            Self::Clients => "Clients",
+            Self::Lines => "Log lines",
+            Self::Time => "Time",
+        }
+    }
+}
+
+impl Cost {
+    fn new(subject: Subject, value: &str, note: &str) -> Self {
+        Self { subject, value: capitalize(value), note: note.to_owned(), is_failure: false }
+    }
+
+    fn failure(subject: Subject, value: &str, note: &str) -> Self {
+        Self { is_failure: true, ..Self::new(subject, value, note) }
+    }
+}
+
+/// It only lists harm, so it calls nothing safe that wasn't checked.
+pub(super) fn find_costs(comparison: &ClusterComparison) -> Vec<Cost> {
+    let mut costs =
+        comparison.simulation.as_ref().map(|run| request_costs(comparison, run)).unwrap_or_default();
+
+    let retries = describe_client_retries(comparison);
+    if !retries.is_empty() {
+        costs.push(Cost::new(Subject::Clients, "Some retries", &retries));
+    }
+
+    if comparison.transition.loses_chunks() {
+        costs.push(Cost::failure(Subject::Lines, "Stored ones can be lost", ""));
+    } else if comparison.restarts_pods() && comparison.loses_volumes() {
+        costs.push(Cost::failure(Subject::Lines, "Unflushed ones can be lost", ""));
+    } else if comparison.hides_flushed_logs() {
+        let note =
+            "The ingesters have no volumes, so queries can omit them until the new index is downloaded.";
+        costs.push(Cost::new(Subject::Lines, "Earlier ones hidden for about 5\u{a0}min", note));
+    }
+    if comparison.simulation.as_ref().is_some_and(|run| run.verdict.lines == LineOutcome::Dropped) {
+        costs.push(Cost::failure(Subject::Lines, "Clients drop some", ""));
+    }
+    costs
+}
+
+fn request_costs(comparison: &ClusterComparison, run: &SimulatedUpgrade) -> Vec<Cost> {
+    let mut costs = Vec::new();
+    for (subject, kind, noun) in [
+        (Subject::Pushes, RequestKind::Pushes, "streams"),
+        (Subject::Queries, RequestKind::Queries, "queries"),
+    ] {
+        let share = peak_failure_share(comparison, kind);
+        if share > 0.0 {
+            let value = format!(
+                "{} fail {}",
+                describe_share(share, noun),
+                describe_failure_duration(run, kind, "for ")
+            );
+            costs.push(Cost::failure(subject, &value, ""));
+        }
+    }
+    // Without failures in the ring, the plan's own row has the gaps.
+    if !costs.is_empty()
+        && let Some(gaps) = describe_gaps(&find_gaps(comparison), DurationStyle::Short)
+    {
+        costs.push(Cost::failure(Subject::Failing, &gaps, "They don’t reach the ring."));
+    }
+    if !run.slow_queries.is_zero() {
+        let value = format!("Slow for {}", DurationStyle::Short.format(run.slow_queries));
+        costs.push(Cost::new(Subject::Queries, &value, "The query frontend retries them."));
+    }
+    costs
+}
+
+/// Adds what the plan's rows say about the rollout, and `found` doesn't.
+pub(super) fn complete_costs(plan: &Plan, found: &[Cost]) -> Vec<Cost> {
+    let cost_of_row = |key, subject| {
+        let row = plan.rows.iter().find(|row| row.key == key)?;
+        Some(Cost { is_failure: row.is_worse, ..Cost::new(subject, row.after.as_ref()?, "") })
+    };
+
+    let mut costs = Vec::new();
+    if !found.iter().any(|cost| cost.is_failure && cost.subject != Subject::Lines) {
+        costs.extend(cost_of_row(FAILURES_ROW, Subject::Failing));
+    }
+    costs.extend_from_slice(found);
+    costs.extend(cost_of_row(DURATION_ROW, Subject::Time));
+    costs
+}
