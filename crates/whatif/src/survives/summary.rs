@@ -1,6 +1,7 @@
 //! The table's headline for the commands that get files, but show no table: `check` and `config`.
 
 use ringside_cluster::facts::{ClusterFacts, InstallMethod};
+use ringside_config::release::grouping::Part;
 use ringside_config::setup::read_layers;
 use ringside_config::upgrade_loss::UpgradeLoss;
 use serde::{Deserialize, Serialize};
@@ -36,13 +37,24 @@ fn knows_its_storage(facts: &ClusterFacts) -> bool {
     }
 }
 
+/// Unless an installer orders them, several values files may be clusters of their own, or come sorted by name.
+fn read_unordered(files: &[(&str, &str)]) -> Option<ClusterFacts> {
+    let has_installer =
+        || files.iter().any(|(_, text)| Part::read(text).is_some_and(|part| part.is_installer()));
+    match read_layers(files) {
+        Ok(facts) if facts.files.layers.len() < 2 || !facts.unread.is_empty() || has_installer() => {
+            Some(facts)
+        }
+        _ => read_as_setup(files),
+    }
+}
+
 impl Summary {
     /// Takes the names and texts of one installation. `None` unless they show where the logs are.
     pub fn of_files(files: &[(&str, &str)]) -> Option<Self> {
         let of_manifests = read_manifests_of(files);
         let upgrade_loss = of_manifests.as_ref().and_then(UpgradeLoss::of_manifests);
-        let facts = of_manifests
-            .or_else(|| read_layers(files).ok().or_else(|| read_as_setup(files)).filter(knows_its_storage))?;
+        let facts = of_manifests.or_else(|| read_unordered(files).filter(knows_its_storage))?;
         let mut query = WhatIfQuery::new(SURVIVES.name).ok()?;
         ClusterReading::of_facts(facts).ok()?.apply(&mut query, &[]).ok()?;
 
