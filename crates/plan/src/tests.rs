@@ -715,3 +715,13 @@ fn turning_the_operator_on_asks_for_its_crds() {
 
     assert!(plan.verdict == PlanVerdict::Unknown && plan.headline.contains("CRDs"), "{}", plan.headline);
 }
+
+#[test]
+fn nothing_retries_queries_while_the_last_single_binary_restarts() {
+    let values = format!("{SINGLE_BINARY_VALUES}# helm.sh/chart: loki-18.11.0\n");
+    let old = values.replace("replicas: 1", "replicas: 2");
+    let new = values.replace(NEW_IMAGE.0, NEW_IMAGE.1);
+    let comparison = PlanRequest { old, new, ..PlanRequest::default() }.build_comparison().unwrap();
+
+    assert!(comparison.run_rollout().unwrap().slow_queries.is_zero());
+}

@@ -27,7 +27,7 @@ impl ClusterComparison {
     /// `None` if nothing happens, or if a simulation would be misleading.
     fn upgrade(&self) -> Option<Upgrade> {
         let (old, new) = (self.current(), &self.new);
-        let (count_before, _) = self.ingester_counts;
+        let (count_before, count_after) = self.ingester_counts;
         let nothing_happens = matches!(self.strategy, RolloutStrategy::NoRestart | RolloutStrategy::Manual)
             && old.members() == new.members();
         // The old and the new ingesters of a move to zones have different settings, which no file has side by side.
@@ -61,7 +61,12 @@ impl ClusterComparison {
         // A time that the user states also counts without a volume.
         from.options.ingester.wal_replay = GoDuration::secs(self.wal_replay_secs());
         from.settings.skips_empty_wal = self.settings.count("wal_replay").is_none();
-        from.settings.query_tries = from.settings.query_tries.min(old.shape.tuning.query_tries());
+        // The query frontend of a single binary stops with its ingester. Left to itself, a run that scales down to one
+        // pod would still count retries.
+        let keeps_frontend = new.facts.files.groups.iter().any(|group| !group.target.has_ingester())
+            || count_before.min(count_after) > 1;
+        let tries = old.shape.tuning.query_tries().min(new.shape.tuning.query_tries());
+        from.settings.query_tries = if keeps_frontend { tries } else { 1 };
 
         let mut to = from.clone();
         for set in to.sets.iter_mut().filter(|set| set.group.target.has_ingester()) {
