@@ -45,7 +45,7 @@ pub(crate) enum InputError {
     #[error("{0}")]
     Scenario(String),
     #[error(transparent)]
-    Files(#[from] crate::files::OpenFiles),
+    Files(#[from] crate::question::FilesQuestion),
     #[error(transparent)]
     Relay(#[from] crate::relay::RelayError),
     #[error(transparent)]

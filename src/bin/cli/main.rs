@@ -15,6 +15,7 @@ mod kubernetes;
 mod listen;
 mod parallel;
 mod plan;
+mod question;
 mod relay;
 mod remote;
 mod serve;

@@ -27,8 +27,9 @@ use serde_json::Value as Json;
 use super::blocks::{add_row, add_scenario, add_title, row_prefix, verdict_style};
 use crate::CommandOutcome;
 use crate::files::walk::Walk;
-use crate::files::{ClusterFiles, OpenFiles, Usage};
+use crate::files::{ClusterFiles, Usage};
 use crate::input::{self, InputError};
+use crate::question::FilesQuestion;
 use crate::terminal::{format_table, json_line, print_error};
 
 /// Check a Loki configuration: what is wrong, why, and how to fix it.
@@ -253,7 +254,7 @@ impl ConfigCommand {
 }
 
 /// Starts with the table's headline, or with what that needs.
-fn introduce(installation: &Installation, open: Option<OpenFiles>, note: &str) -> Document {
+fn introduce(installation: &Installation, open: Option<FilesQuestion>, note: &str) -> Document {
     let mut document = Document::default();
     let headline =
         open.map(|open| open.headline).or_else(|| Some(Summary::of_files(&installation.texts())?.headline));

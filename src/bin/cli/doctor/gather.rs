@@ -11,8 +11,9 @@ use ringside_doctor::case::live::add_found_file;
 use ringside_doctor::input::saved::{SNIFF_BYTES, is_document_or_code, is_output_of_loki, may_be_output};
 
 use crate::files::walk::{Walk, to_name};
-use crate::files::{ClusterFiles, OpenFiles, Usage};
+use crate::files::{ClusterFiles, Usage};
 use crate::input::{self, InputError, MAX_DEPTH};
+use crate::question::FilesQuestion;
 
 const USAGE: Usage<'_> = Usage { command: "check", flag: None };
 
@@ -24,7 +25,7 @@ pub(super) struct CheckInputs {
     pub(super) unusable: Vec<InputError>,
     /// `None` unless the files describe one Loki completely.
     pub(super) installation: Option<Installation>,
-    pub(super) open: Option<OpenFiles>,
+    pub(super) open: Option<FilesQuestion>,
     /// Says which files were used.
     pub(super) note: String,
 }

@@ -12,8 +12,8 @@ use serde_json::{Value, json};
 
 use super::blocks::{add_advice, add_scenario, join_reports, verdict_style};
 use crate::CommandOutcome;
-use crate::files::OpenFiles;
 use crate::input::{self, InputError};
+use crate::question::FilesQuestion;
 use crate::remote::Snapshot;
 use crate::terminal::check_list::{CheckLine, CheckStatus, format_check_list};
 
@@ -30,7 +30,7 @@ pub(crate) struct Diagnosed {
     pub(crate) snapshot: Snapshot,
     /// The table's headline, if there are only files.
     pub(crate) survival: Option<String>,
-    pub(crate) open: Option<OpenFiles>,
+    pub(crate) open: Option<FilesQuestion>,
     /// Says which files were used.
     pub(crate) note: String,
 }

@@ -4,7 +4,6 @@ pub(crate) mod walk;
 
 use std::path::{Path, PathBuf};
 
-use ringside::base::document::Document;
 use ringside::base::text::{format_list, format_short_list, join_sentences, plural};
 use ringside::doctor::config::MAX_BYTES;
 use ringside_cluster::command::quote;
@@ -13,7 +12,7 @@ use ringside_whatif::cluster::reading::ClusterReading;
 
 use self::walk::Walk;
 use crate::input::{self, InputError};
-use crate::terminal::print_notice;
+use crate::question::FilesQuestion;
 
 const MAX_LISTED: usize = 5;
 
@@ -23,16 +22,6 @@ pub(crate) struct Usage<'a> {
     pub(crate) command: &'a str,
     /// It comes before each file.
     pub(crate) flag: Option<&'a str>,
-}
-
-/// What the user has to settle first.
-#[derive(Debug, thiserror::Error)]
-#[error("{headline} {detail}")]
-pub(crate) struct OpenFiles {
-    pub(crate) headline: String,
-    pub(crate) detail: String,
-    /// Each with its label, which may be empty.
-    pub(crate) commands: Vec<(String, String)>,
 }
 
 pub(crate) struct ClusterFiles {
@@ -50,28 +39,6 @@ impl Usage<'_> {
             words.push(quote(&if is_like_flag { format!("./{path}") } else { path.to_owned() }).to_string());
         }
         words.join(" ")
-    }
-}
-
-impl OpenFiles {
-    pub(crate) fn print_commands(&self) {
-        for (label, command) in &self.commands {
-            print_notice("");
-            if !label.is_empty() {
-                print_notice(label);
-            }
-            print_notice(&format!("  {command}"));
-        }
-    }
-
-    pub(crate) fn add_commands_to(&self, document: &mut Document) {
-        for (label, command) in &self.commands {
-            document.blank_line();
-            if !label.is_empty() {
-                document.heading(label);
-            }
-            document.command(2, command);
-        }
     }
 }
 
@@ -103,9 +70,9 @@ impl ClusterFiles {
     }
 
     /// The only installation, if its files are complete.
-    pub(crate) fn choose(&self, usage: Usage<'_>) -> Result<&Installation, OpenFiles> {
+    pub(crate) fn choose(&self, usage: Usage<'_>) -> Result<&Installation, FilesQuestion> {
         match &self.found.installations[..] {
-            [] => Err(OpenFiles {
+            [] => Err(FilesQuestion {
                 headline: "No file that Ringside can read sets up Loki here.".to_owned(),
                 detail: join_sentences([
                     "It looks for Compose files, manifests, Helm values and Loki’s configuration. If a tool \
@@ -116,7 +83,7 @@ impl ClusterFiles {
             }),
             [only] => match &only.question {
                 None => Ok(only),
-                Some(question) => Err(OpenFiles {
+                Some(question) => Err(FilesQuestion {
                     headline: question.headline(),
                     detail: join_sentences([&*question.detail(), &self.describe_others()]),
                     commands: vec![(String::new(), command_for(only, usage))],
@@ -124,7 +91,7 @@ impl ClusterFiles {
             },
             all => {
                 let bound = if all.len() < MAX_INSTALLATIONS { "" } else { "at least " };
-                Err(OpenFiles {
+                Err(FilesQuestion {
                     headline: "Which Loki do you mean?".to_owned(),
                     detail: format!("These files describe {bound}{} installations.", all.len()),
                     commands: all.iter().map(|it| (label(it), command_for(it, usage))).collect(),

@@ -1,0 +1,36 @@
+//! What the user has to settle before files give an answer, with the commands that do so.
+
+use ringside::base::document::Document;
+
+use crate::terminal::print_notice;
+
+#[derive(Debug, thiserror::Error)]
+#[error("{headline} {detail}")]
+pub(crate) struct FilesQuestion {
+    pub(crate) headline: String,
+    pub(crate) detail: String,
+    /// Each with its label, which may be empty.
+    pub(crate) commands: Vec<(String, String)>,
+}
+
+impl FilesQuestion {
+    pub(crate) fn print_commands(&self) {
+        for (label, command) in &self.commands {
+            print_notice("");
+            if !label.is_empty() {
+                print_notice(label);
+            }
+            print_notice(&format!("  {command}"));
+        }
+    }
+
+    pub(crate) fn add_commands_to(&self, document: &mut Document) {
+        for (label, command) in &self.commands {
+            document.blank_line();
+            if !label.is_empty() {
+                document.heading(label);
+            }
+            document.command(2, command);
+        }
+    }
+}
