@@ -142,7 +142,7 @@ fn several_files_are_merged_and_what_they_leave_open_is_asked_on_the_next_page_t
         &[include_str!("../fixtures/clusters/no-version.yaml").into()],
     );
     page.wait_for_text("#carried", "values.yaml, then prod.yaml");
-    page.wait_for_text("#emblems", "5 ingesters");
+    page.wait_for_text("#fact-ingesters", "5");
 
     page.navigate("whatif/restart.html");
     page.wait_for_text("#headline", "All unflushed logs are lost");
