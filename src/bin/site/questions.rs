@@ -3,6 +3,8 @@
 use maud::{Markup, html};
 
 pub(crate) const FRONT_TITLE: &str = "What your cluster survives";
+/// The table's heading, until the reader has a cluster.
+pub(crate) const EXAMPLE_TITLE: &str = "What this example survives";
 
 /// Each with its short title. Only the first is in the menu: a row, a fact or an essay leads to the others.
 const QUESTIONS: [(&str, &str); 12] = [

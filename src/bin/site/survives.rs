@@ -54,7 +54,7 @@ pub(crate) fn build_page(layout: &PageLayout, example: &Example) -> Result<Strin
                 div class="ask" id="ask" aria-live="polite" {}
                 div id="events" {
                     div class="heads" {
-                        h2 id="table-title" { "What this example survives" }
+                        h2 id="table-title" { (questions::EXAMPLE_TITLE) }
                         @for title in ["Pushes", "Queries", "Log lines"] { span aria-hidden="true" { (title) } }
                     }
                     @for id in (0..).map(|row| format!("event-{row}")).take_while(|id| parts.contains_key(id)) { div id=(id) { (part(&id)) } }

@@ -10,8 +10,13 @@ pub(super) const MASK: &str = "REDACTED";
 /// The mask alone on a line would be reported as text that the reader took out.
 pub(super) const MASKED_LINE: &str = "REDACTED_LINE";
 
-/// The readers take a chart's version, flags and the names of templates from these.
-const READ_COMMENTS: [&str; 4] = ["# helm.sh/chart", "# Source: ", FLAGS_COMMENT, "#!"];
+/// The readers take the chart, versions, flags and the names of templates from some comments.
+fn is_read(comment: &str) -> bool {
+    const MARKERS: [&str; 5] = ["helm.sh/chart", "grafana/loki", "# Source: ", FLAGS_COMMENT, "#!/"];
+
+    MARKERS.iter().any(|marker| comment.contains(marker))
+        || ["helm", "loki", "--version"].iter().all(|word| comment.contains(word))
+}
 
 /// Whether a key, a flag or a variable holds a secret, and not just its name or its place.
 pub(super) fn is_secret_name(name: &str) -> bool {
@@ -111,8 +116,7 @@ fn without_comment(line: &str) -> &str {
             Some(open) if c == open && previous != '\\' => quote = None,
             None if matches!(c, '"' | '\'') && !previous.is_alphanumeric() => quote = Some(c),
             None if opens_comment && previous.is_whitespace() => {
-                let is_read = READ_COMMENTS.iter().any(|start| rest.starts_with(start));
-                return if is_read { line } else { line[..offset].trim_end() };
+                return if is_read(rest) { line } else { line[..offset].trim_end() };
             }
             _ => {}
         }

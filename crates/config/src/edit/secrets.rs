@@ -163,6 +163,7 @@ mod tests {
             "a: \"common:\\n  password: hunter\\n  b: ${B}\\n\"\n",
             "{\"password\":\"hunter\",\"a\":1}",
             "set {\n  name = \"loki.storage.s3.secretAccessKey\"\n  value = \"hunter\"\n}\n// hunter\n",
+            "# helm install loki grafana/loki --set minio.rootPassword=hunter\n",
             "FROM grafana/loki\nENV API_TOKEN hunter\n",
             "broken: [\npassword: é hunter\nprivate_key: |\n  hunter\n",
             "tls:\n  key: |\n    -----BEGIN PRIVATE KEY-----\n    hunter\n    -----END PRIVATE KEY-----\n",
@@ -179,7 +180,8 @@ mod tests {
 
     #[test]
     fn names_references_and_settings_are_kept() {
-        let text = "# helm.sh/chart: loki-6.55.0\nauth_enabled: false\nbucketnames: logs\nnum_tokens: 128\n\
+        let text = "# helm.sh/chart: loki-6.55.0\n# helm install loki grafana/loki-stack --version 2.9.9\n\
+                    auth_enabled: false\nbucketnames: logs\nnum_tokens: 128\n\
                     tokens_file_path: /loki/tokens\nexistingSecret: s3\npassword: ${PASSWORD}\n\
                     secretKeyRef: {name: s3, key: id}\ntopologyKey: zone\nsecret:\n  secretName: loki\n";
 

@@ -1,8 +1,9 @@
 //! Removes what a file says about other programs than Loki. The remaining lines keep their numbers.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
-use ringside_engine::internal::sort;
+use ringside_engine::internal::{CollectTree, sort};
 
 use super::Edit;
 use super::diff::apply_edits;
@@ -22,8 +23,16 @@ pub fn keep_lokis_parts(text: &str) -> String {
     let mut others = Vec::new();
     for &document in &tree.documents {
         if let Some(services) = compose_root(&tree, document) {
-            others
-                .extend(tree.node(services).entries().iter().filter(|it| is_other_service(&tree, it, text)));
+            let services = tree.node(services).entries();
+            let base_of =
+                |service| tree.text_at(service, "extends.service").or(tree.text_at(service, "extends"));
+            let extended: BTreeSet<_> =
+                services.iter().filter_map(|it| base_of(it.value.node)).collect_tree();
+            others.extend(
+                services
+                    .iter()
+                    .filter(|it| !extended.contains(&*it.key) && is_other_service(&tree, it, text)),
+            );
             continue;
         }
         for path in VALUES_PATHS {
@@ -49,15 +58,12 @@ fn line_breaks(text: &str) -> String {
 }
 
 fn is_other_service(tree: &YamlTree, service: &MapEntry, text: &str) -> bool {
-    let name = &service.key;
-    let is_extended =
-        text.contains(&format!("service: {name}")) || text.contains(&format!("extends: {name}"));
     let runs_other = match tree.node_at(service.value.node, "image") {
         Some(image) => !mentions_loki(text.get(image.span.clone()).unwrap_or_default()),
         // Without either, it may add to Loki's service in another file.
         None => tree.get(service.value.node, "build").is_some(),
     };
-    runs_other && !is_extended && !mentions_loki(name)
+    runs_other && !mentions_loki(&service.key)
 }
 
 /// The key and its switch stay, because they tell the charts apart.
@@ -104,10 +110,11 @@ fn without_other_objects(text: &str) -> String {
     if !of_loki.contains("containers:") {
         return text.to_owned();
     }
+    let words = of_loki.split(|c: char| !c.is_alphanumeric() && !"-.".contains(c)).collect_tree();
     let documents = text.split(SEPARATOR).map(|document| {
         let tree = YamlTree::parse(document, 0..document.len()).unwrap_or_default();
         match tree.documents[..] {
-            [root] if !mentions_loki(document) && is_other_object(&tree, root, &of_loki) => {
+            [root] if !mentions_loki(document) && is_other_object(&tree, root, &words) => {
                 line_breaks(document)
             }
             _ => document.to_owned(),
@@ -117,11 +124,11 @@ fn without_other_objects(text: &str) -> String {
 }
 
 /// Services and budgets select pods by any label, so they all stay.
-fn is_other_object(tree: &YamlTree, object: NodeId, of_loki: &str) -> bool {
+fn is_other_object(tree: &YamlTree, object: NodeId, words_of_loki: &BTreeSet<&str>) -> bool {
     match tree.text_at(object, "kind") {
         Some("Deployment" | "StatefulSet" | "DaemonSet" | "Job" | "CronJob" | "Pod") => true,
         Some("ConfigMap" | "Secret") => {
-            tree.text_at(object, "metadata.name").is_some_and(|it| !of_loki.contains(it))
+            tree.text_at(object, "metadata.name").is_some_and(|it| !words_of_loki.contains(it))
         }
         _ => false,
     }

@@ -126,7 +126,7 @@ fn page_items(OutputFile { path, content }: &OutputFile) -> Vec<Value> {
         _ => item(kind, [name, &address, "", &top.text]),
     };
     // The rows of the survival table have items of their own.
-    let rest = sections.filter(|section| section.heading != questions::FRONT_TITLE).map(|section| {
+    let rest = sections.filter(|section| section.heading != questions::EXAMPLE_TITLE).map(|section| {
         let fragment = section.anchor.map(|anchor| format!("#{anchor}")).unwrap_or_default();
         let address = format!("{address}{fragment}");
         match search_titles().find(|(target, _)| address.ends_with(target)) {
