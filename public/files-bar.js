@@ -67,7 +67,7 @@ const change = async (pending) => {
 if (!isEmbedded) acceptFiles(box, change);
 toggle.addEventListener("click", () => {
   showBox(toggle.ariaExpanded !== "true");
-  field.focus();
+  field.focus({ preventScroll: true });
 });
 box.addEventListener("keydown", ({ key }) => {
   if (key !== "Escape" || ownFiles()?.isAsking) return;

@@ -2,9 +2,9 @@
 
 use ringside_config::edit::secrets::mask_secrets;
 use ringside_config::edit::trim::keep_lokis_parts;
-use ringside_config::finder::{FileQuestion, Installation, Origin, SourceFile, find};
+use ringside_config::finder::{FileQuestion, Found, Installation, Origin, SourceFile, find};
 use ringside_config::release::grouping::layer_rank;
-use ringside_config::setup::LayersError;
+use ringside_config::setup::{LayersError, SetupFile};
 use ringside_engine::internal::sort;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -111,7 +111,7 @@ impl TabFiles {
         } else if let Some(name) = change["remove"].as_str() {
             let mut files = self.take_current();
             files.retain(|file| file.path != name);
-            self.insert(&files);
+            self.insert(&files, find(&files));
         } else if change["add"].is_array() {
             self.add(change)?;
         } else {
@@ -139,6 +139,7 @@ impl TabFiles {
             let unopened = names(&change["unopened"]);
             *self = Self { other_count: others.len(), others, unopened, is_example, ..Self::default() };
         }
+        let are_picked_together = origin == Origin::Named && added.len() > 1;
         for mut file in added {
             if file.path.is_empty() {
                 file.path = name_paste(&files);
@@ -146,7 +147,8 @@ impl TabFiles {
             files.push(file);
         }
 
-        self.insert(&files);
+        let rivals = if are_picked_together { find_rivals(&files) } else { None };
+        self.insert(&files, rivals.unwrap_or_else(|| find(&files)));
         if self.installations.is_empty() { Err(LayersError::NoLoki.into()) } else { Ok(()) }
     }
 
@@ -183,11 +185,7 @@ impl TabFiles {
         files.map(|file| SourceFile { path: file.name, text: file.text, origin: Origin::Named }).collect()
     }
 
-    fn insert(&mut self, files: &[SourceFile]) {
-        if files.is_empty() {
-            return;
-        }
-        let found = find(files);
+    fn insert(&mut self, files: &[SourceFile], found: Found) {
         let used: Vec<_> = found.installations.iter().flat_map(|it| &it.files).collect();
         for file in files {
             let is_used = used.iter().any(|it| it.path == file.path || it.text == file.text);
@@ -206,12 +204,9 @@ impl TabFiles {
     /// Leaves what may be stored: Loki's parts of the files, with secrets masked.
     pub(super) fn mask(&mut self) {
         for installation in &mut self.installations {
+            installation.files.retain(|file| !is_unrelated(file));
             for file in &mut installation.files {
                 file.text = mask_secrets(&keep_lokis_parts(&file.text));
-            }
-            let all: String = installation.files.iter().map(|file| &*file.text).collect();
-            for file in installation.files.iter_mut().filter(|file| file.name.ends_with(".env")) {
-                file.text = keep_used_variables(&file.text, &all);
             }
         }
     }
@@ -223,11 +218,18 @@ fn name_paste(files: &[SourceFile]) -> String {
     names.find(|name| files.iter().all(|file| file.path != *name)).unwrap_or_default()
 }
 
-/// All services of a project share its `.env`.
-fn keep_used_variables(variables: &str, users: &str) -> String {
-    let is_used = |(name, _): (&str, &str)| {
-        name.starts_with("COMPOSE_") || ["$", "${"].iter().any(|sign| users.contains(&[sign, name].concat()))
-    };
-    let lines = variables.split_inclusive('\n');
-    lines.map(|line| if line.split_once('=').is_some_and(is_used) { line } else { "\n" }).collect()
+/// A file that was chosen along with Loki's, such as a `.env` or another program's configuration.
+fn is_unrelated(KeptFile { name, text, .. }: &KeptFile) -> bool {
+    let may_matter =
+        ["apiVersion", "services:", "loki"].iter().any(|word| text.contains(word)) || name.contains("values");
+    name.ends_with(".env") || !may_matter && SetupFile::read(name, text).is_err()
+}
+
+/// Files that are picked together have no order, so staging must not become a layer of production.
+fn find_rivals(files: &[SourceFile]) -> Option<Found> {
+    let as_folder: Vec<_> =
+        files.iter().map(|file| SourceFile { origin: Origin::Folder, ..file.clone() }).collect();
+    let found = find(&as_folder);
+    let are_rivals = found.installations.iter().all(|it| it.files.len() < files.len());
+    (found.installations.len() > 1 && are_rivals).then_some(found)
 }

@@ -91,6 +91,17 @@ fn installations_are_offered_and_never_merged() {
 }
 
 #[test]
+fn files_that_are_picked_together_are_neither_merged_blindly_nor_all_kept() {
+    let pick = |files: &[(&str, &str)]| after(&[json!({ "add": folder(files)["add"] })]);
+    let rivals = pick(&[("values-prod.yaml", ZONES), ("values-staging.yaml", ONE_POD)]);
+    assert_shows(&rivals, "file-question", "Which Loki");
+
+    let state = pick(&[("compose.yaml", COMPOSE), (".env", "A=hunter0"), ("shop.yaml", "motto: hunter6\n")]);
+    assert_shows(&state, "file-question", "conf/loki.yaml");
+    assert!(!state.to_string().contains("hunter"), "{state}");
+}
+
+#[test]
 fn findings_come_worst_first_below_the_warning_and_without_what_the_table_says() {
     let state = after(&[project()]);
 
