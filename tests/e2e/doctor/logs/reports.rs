@@ -207,8 +207,8 @@ fn log_text_is_escaped_and_does_not_break_the_layout() {
 fn only_the_pages_own_files_are_requested() {
     let site = Site::start();
     let page = ClusterPage::open_empty(&site);
-    page.click("#example-three-healthy");
-    page.wait_for_verdict("cant-tell");
+    page.click("#example-fast-join");
+    page.wait_for_text("#verdict-headline", "join");
     page.paste(DEAD_JOIN_LIST_LOG);
     page.wait_until("the log is read", |page| page.texts("#doctor-totals").len() == 1);
     let requests: Vec<String> =
