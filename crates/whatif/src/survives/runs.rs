@@ -75,8 +75,8 @@ mod tests {
             "ingesters=1&replication_factor=1&mode=single-binary&volumes=on",
             "ingesters=1&replication_factor=1&mode=single-binary&volumes=off",
             "ingesters=3&volumes=off",
-            "ingesters=3&zones=3&mode=distributed&volumes=on&how=operator",
-            "ingesters=6&zones=3&mode=distributed&volumes=off&how=operator",
+            "ingesters=3&zones=3&mode=distributed&volumes=on&how=zone-after-zone",
+            "ingesters=6&zones=3&mode=distributed&volumes=off&how=zone-after-zone",
         ];
         let cases = clusters.into_iter().flat_map(|settings| {
             let link = format!("survives.html?{settings}&storage=object-store&flush_on_shutdown=on");
