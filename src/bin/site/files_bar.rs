@@ -33,7 +33,7 @@ pub(crate) fn files_bar(examples: &str, extra: &Markup) -> Markup {
 /// `public/file-box.js` listens to them.
 pub(crate) fn file_buttons() -> Markup {
     html! {
-        p class="row wrap" {
+        p class="row" {
             button type="button" value="read" { "Read the text" }
             span {
                 "Choose"
