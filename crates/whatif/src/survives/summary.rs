@@ -1,6 +1,6 @@
 //! The table's headline for the commands that get files, but show no table: `check` and `config`.
 
-use ringside_cluster::facts::{ClusterFacts, InstallMethod};
+use ringside_cluster::facts::{ChunkStore, ClusterFacts, InstallMethod};
 use ringside_config::release::grouping::Part;
 use ringside_config::setup::read_layers;
 use ringside_config::upgrade_loss::UpgradeLoss;
@@ -31,7 +31,9 @@ pub struct Summary {
 fn knows_its_storage(facts: &ClusterFacts) -> bool {
     match facts.platform.as_read() {
         Some(InstallMethod::Compose | InstallMethod::Process) => {
-            facts.durability.chunks().as_read().is_some()
+            let chunks = facts.durability.chunks();
+            !chunks.candidates().is_empty()
+                && (chunks.as_read().is_some() || !chunks.candidates().contains(&ChunkStore::ObjectStore))
         }
         _ => !facts.files.charts.is_empty(),
     }
