@@ -16,9 +16,12 @@ pub(crate) fn find_version_doubt(comparison: &ClusterComparison) -> Option<Doubt
     let (old, new) = (comparison.old_values()?, &comparison.new);
     let is_guessed = !old.chart()?.is_named && !new.chart()?.is_named;
     let is_open = |doubt: &Doubt| to_question(doubt).is_none_or(|it| !comparison.gate.accepts(it.key));
+    // A value that equals the guessed chart's default has no effect there, but may have one in another chart.
+    let has_shared_key =
+        comparison.effects.iter().any(|(key, _)| key.starts_with("loki.") || key.starts_with("global."));
     if !is_guessed
         || is_excerpt(old)
-        || !touches_loki(comparison)
+        || !(touches_loki(comparison) || has_shared_key)
         || comparison.doubts.iter().any(|doubt| doubt.undermines(Scope::Change) && is_open(doubt))
     {
         return None;
@@ -71,4 +74,18 @@ fn behaviour(old: &DeployedCluster, new: &DeployedCluster, effects: ValueEffects
         )
     });
     (sides, effects)
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::PlanRequest;
+
+    #[test]
+    fn the_default_tag_of_a_guessed_chart_does_not_pass_as_no_change() {
+        let old = include_str!("../../../../tests/fixtures/tab/zones.yaml").to_owned();
+        let new = old.replace("loki:\n", "loki:\n  image: {tag: 3.7.6}\n");
+
+        let plan = PlanRequest { old, new, ..PlanRequest::default() }.plan().unwrap();
+        assert!(plan.headline.starts_with("Can’t tell"), "{}", plan.headline);
+    }
 }
