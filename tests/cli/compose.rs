@@ -70,7 +70,7 @@ fn the_edited_file_is_valid_and_keeps_the_logs_in_an_upgrade() {
             )
             .unwrap();
             let table = run(&folder, RINGSIDE, "whatif survives -f merged.yaml -f loki.yaml");
-            assert!(table.contains("**Your stored logs survive a restart"), "{table}");
+            assert!(table.contains("**Stored logs survive a restart"), "{table}");
         }
     }
 }

@@ -86,7 +86,7 @@ impl Verdict {
             Self::DiskLosesAll if shape.needs_shared_disk() => {
                 "Queries may lack your stored logs, and a lost disk takes them with it".into()
             }
-            Self::DiskLosesAll => "Your stored logs survive a restart, but not a lost disk".into(),
+            Self::DiskLosesAll => "Stored logs survive a restart, but not a lost disk".into(),
             Self::DiskLosesUnflushed => "A lost disk takes recent logs with it".into(),
             Self::LinesUnknown => "Queries may lack some of your logs".into(),
             Self::CrashFailsRequests => "One crash is enough to make requests fail".into(),
