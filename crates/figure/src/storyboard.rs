@@ -56,7 +56,8 @@ impl Storyboard {
     pub fn new(block: &FigureBlock, file: Option<&str>) -> Result<Self, BlockError> {
         let view = block.get("view");
         find_view(view.as_deref().unwrap_or("ring")).map_err(|error| block.locate(error))?;
-        let (mut spec, times) = block.resolve_with(&|_| None, file)?;
+        let (mut spec, schedule) = block.resolve_with(&|_| None, file)?;
+        let times = schedule.step_times;
         if let Some(first_end) = times.get(1) {
             spec.shared.at = *first_end;
         }
@@ -66,7 +67,7 @@ impl Storyboard {
             figure,
             title: block.get("caption").unwrap_or_default(),
             view,
-            captions: block.steps().map(|(_, caption)| caption).collect(),
+            captions: block.steps().iter().map(|step| step.caption.to_string()).collect(),
             times,
             panels: Vec::new(),
         })

@@ -37,7 +37,7 @@ fn check(text: &str) -> Result<Value, BlockError> {
     }
     Ok(json!({
         "isTable": is_table,
-        "stepLines": block.steps().map(|(line, _)| line).collect::<Value>(),
+        "stepLines": block.steps().iter().map(|step| step.line).collect::<Value>(),
         "title": block.get("caption"),
         "id": block.get("id"),
         "fenced": code_block(text, "ringside"),

@@ -5,7 +5,9 @@ use std::ops::RangeInclusive;
 use ringside_change::release::{to_cluster, to_run};
 use ringside_change::upgrade::Upgrade;
 use ringside_cluster::facts::times::{SETTINGS_IN_SECONDS, parse_time};
-use ringside_cluster::facts::{ClusterFacts, Fact, FileFacts, Named, SOURCES, SettingError, UNREAD_VALUES};
+use ringside_cluster::facts::{
+    ClusterFacts, Fact, FileFacts, Named, OTHER_TARGETS, SOURCES, SettingError, UNREAD_VALUES,
+};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::query;
 use ringside_engine::base::text::{format_list, join_sentences};
@@ -15,7 +17,8 @@ use ringside_engine::sim::Command;
 use ringside_simulator::share::RunLink;
 
 use super::cluster::{START, parse_switch, zone_names};
-use super::keys::to_key;
+use super::keys::{shapes_cluster, to_key};
+use super::warning::{Doubt, Warning};
 use super::{BlockError, FigureBlock};
 
 /// A block that is written for a cluster always has the first ones, and the others only if they differ.
@@ -52,41 +55,81 @@ const RANGES: [(&str, RangeInclusive<usize>); 13] = [
     ("query_frontend", 1..=10_000),
 ];
 
+/// What the charts and Loki's configuration call these values, in lower case and without hyphens.
+const OTHER_WORDS: [(&str, &str, &[&str]); 5] = [
+    ("mode", "simple-scalable", &["simplescalable", "ssd"]),
+    ("mode", "single-binary", &["singlebinary", "monolithic"]),
+    ("mode", "distributed", &["distributed", "microservices"]),
+    (
+        "storage",
+        "object-store",
+        &["objectstore", "s3", "aws", "gcs", "azure", "swift", "alibabacloud", "bos", "cos"],
+    ),
+    ("storage", "filesystem", &["filesystem"]),
+];
+
+/// Joins the values that an unknown setting may have. A run takes the first.
+const OR: &str = " or ";
+/// As the last of those, it stands for a value that Ringside couldn't read.
+const OTHER: &str = "other";
+
 /// The block's cluster in the written form.
 fn read_settings(block: &FigureBlock) -> Result<Vec<(&'static str, String)>, BlockError> {
     let mut settings = Vec::new();
-    for name in ClusterFacts::written_names() {
+    let mut sources = Vec::new();
+    for name in ClusterFacts::written_names().filter(|name| *name != SOURCES) {
+        let default = DEFAULTS.iter().find(|(other, _)| *other == name).map(|(_, value)| (*value).to_owned());
         let Some(entry) = block.entry(&to_key(name)) else {
-            settings.extend(
-                DEFAULTS
-                    .iter()
-                    .find(|(other, _)| *other == name)
-                    .map(|(_, value)| (name, (*value).to_owned())),
-            );
+            settings.extend(default.map(|value| (name, value)));
             continue;
         };
         let text = entry.value();
-        let value = match (name, parse_switch(&text), parse_time(&text)) {
-            (SOURCES, ..) => text.replace(' ', ""),
-            ("zones", ..) if text.parse::<i64>().is_err() => {
-                zone_names(&text).map_err(|reason| entry.error(reason))?.len().to_string()
-            }
-            (_, Some(is_on), _) => is_on.name().to_owned(),
-            (_, _, Some(time)) if SETTINGS_IN_SECONDS.contains(&name) => time.as_secs().to_string(),
-            _ => text,
-        };
-        if let Some((_, range)) = RANGES.iter().find(|(other, _)| *other == name)
-            && !value.parse().is_ok_and(|number| range.contains(&number))
-        {
-            return Err(entry.error(format!(
-                "Enter a whole number from {} to {}.",
-                range.start(),
-                range.end()
-            )));
+        let choices: Vec<_> = text.split(OR).collect();
+        let is_count = |choice: &&str| *choice == OTHER || choice.parse::<u32>().is_ok();
+        let is_open = (choices.len() > 1 || text == OTHER)
+            && ClusterFacts::NAMES.contains(&name)
+            && (name != "zones" || choices.len() > 1 && choices.iter().all(is_count));
+        if !is_open {
+            settings.push((name, read_value(name, &text).map_err(|reason| entry.error(reason))?));
+            continue;
         }
-        settings.push((name, value));
+
+        let known = choices.iter().filter(|choice| **choice != OTHER);
+        let values: Result<Vec<_>, _> = known.map(|choice| read_value(name, choice.trim())).collect();
+        let mut values = values.map_err(|reason| entry.error(reason))?;
+        if values.is_empty() {
+            values.extend(default.into_iter().filter(|value| value != "unknown"));
+        }
+        for value in &values {
+            ClusterFacts::read(&|other| if other == name { value } else { "" })
+                .map_err(|error| entry.error(format!("It takes {}.", error.allowed)))?;
+        }
+        sources.push(format!("{name}:{}", values.join(":")));
+        settings.extend(values.into_iter().next().map(|value| (name, value)));
+    }
+    sources.extend(block.get(SOURCES).map(|text| text.replace(' ', "")));
+    if !sources.is_empty() {
+        settings.push((SOURCES, sources.join(",")));
     }
     Ok(settings)
+}
+
+fn read_value(name: &str, text: &str) -> Result<String, String> {
+    let folded = text.to_ascii_lowercase().replace(['-', '_', ' '], "");
+    let word = OTHER_WORDS.iter().find(|(other, _, words)| *other == name && words.contains(&&*folded));
+    let value = match (word, parse_switch(text), parse_time(text)) {
+        (Some((_, value, _)), ..) => (*value).to_owned(),
+        _ if name == "zones" && text.parse::<i64>().is_err() => zone_names(text)?.len().to_string(),
+        (_, Some(is_on), _) => is_on.name().to_owned(),
+        (_, _, Some(time)) if SETTINGS_IN_SECONDS.contains(&name) => time.as_secs().to_string(),
+        _ => text.to_owned(),
+    };
+    match RANGES.iter().find(|(other, _)| *other == name) {
+        Some((_, range)) if !value.parse().is_ok_and(|number| range.contains(&number)) => {
+            Err(format!("Enter a whole number from {} to {}.", range.start(), range.end()))
+        }
+        _ => Ok(value),
+    }
 }
 
 /// The block's cluster as a query string, for What if.
@@ -109,6 +152,27 @@ pub fn read_cluster(block: &FigureBlock) -> Result<ClusterFacts, BlockError> {
             None => BlockError::Value { key: name, value, reason },
         }
     })
+}
+
+/// The cluster lines that a run doesn't follow.
+pub(super) fn list_warnings(block: &FigureBlock, spec: &RunSpec) -> Vec<Warning> {
+    let Ok(facts) = read_cluster(block) else { return Vec::new() };
+    let mode = ClusterShape::settle(&facts).mode();
+    let mut warnings = Vec::new();
+    if let Some(entry) = block.entry("mode")
+        && facts.mode.assumed().is_some_and(|written| written != mode)
+    {
+        warnings.push(Warning { line: entry.line, doubt: Doubt::OtherMode { simulated: mode.name() } });
+    }
+    for target in OTHER_TARGETS {
+        if let Some(entry) = block.entry(target.name())
+            && entry.value() != "0"
+            && !spec.options.groups.iter().any(|group| group.target == target)
+        {
+            warnings.push(Warning { line: entry.line, doubt: Doubt::NoSuchPods { mode: mode.name() } });
+        }
+    }
+    warnings
 }
 
 /// The cluster at the moment when readers see it, and the commands of its upgrade.
@@ -190,17 +254,33 @@ pub fn write_lines(settings: &str, names: Option<&str>) -> Result<String, Settin
     let shape = ClusterShape::settle(&facts);
     let written = facts.write();
     let value_of = |name: &str| written.iter().find(|(other, _)| *other == name).map(|(_, value)| &**value);
-    let mut lines = String::new();
-    let mut add = |name: &str, value: &str| lines += &format!("{}: {value}\n", to_key(name));
-
-    add("mode", shape.mode().name());
-    add("ingesters", &shape.ingesters.to_string());
-    add("replication_factor", &shape.replication_factor.to_string());
-    add("storage", value_of("storage").unwrap_or("unknown"));
+    let mut values = vec![
+        ("mode", shape.mode().name().to_owned()),
+        ("ingesters", shape.ingesters.to_string()),
+        ("replication_factor", shape.replication_factor.to_string()),
+        ("storage", value_of("storage").unwrap_or("unknown").to_owned()),
+    ];
     let is_written = |name: &str| DEFAULTS[..ALWAYS_WRITTEN].iter().any(|(other, _)| *other == name);
     for (name, value) in written.iter().filter(|(name, _)| !is_written(name) && *name != SOURCES) {
         if !DEFAULTS.contains(&(name, value)) && (*name, &**value) != ("zones", "1") {
-            add(name, value);
+            values.push((name, value.clone()));
+        }
+    }
+
+    // That a value is a default changes no outcome, but that it is unknown does.
+    let mut doubts = Vec::new();
+    for item in value_of(SOURCES).unwrap_or_default().split(',') {
+        match item.split_once(':') {
+            Some((name, candidates)) if ClusterFacts::NAMES.contains(&name) => {
+                let index = values.iter().position(|(other, _)| *other == name);
+                let choices = write_choices(index.map(|index| &*values[index].1), candidates);
+                match index {
+                    Some(index) => values[index].1 = choices,
+                    None => values.push((name, choices)),
+                }
+            }
+            Some(_) => doubts.push(item),
+            None => doubts.extend((item == UNREAD_VALUES).then_some(item)),
         }
     }
 
@@ -211,15 +291,23 @@ pub fn write_lines(settings: &str, names: Option<&str>) -> Result<String, Settin
         && names.contains("{zone}") == (shape.zones > 1)
         && names.chars().all(|letter| letter.is_ascii_alphanumeric() || "-.{}".contains(letter))
     {
-        add("names", names);
+        values.push(("names", names.to_owned()));
     }
-    // That a value is a default changes no outcome, but that it is unknown does.
-    let sources = value_of(SOURCES).unwrap_or_default().split(',');
-    let doubts: Vec<_> = sources.filter(|item| item.contains(':') || *item == UNREAD_VALUES).collect();
     if !doubts.is_empty() {
-        add(SOURCES, &format!("{}  # what your files leave open", doubts.join(", ")));
+        values.push((SOURCES, format!("{}  # what your files leave open", doubts.join(", "))));
     }
-    Ok(lines)
+    Ok(values.iter().flat_map(|(name, value)| [to_key(name), format!(": {value}\n")]).collect())
+}
+
+/// `candidates` are as in the written form, with colons between them.
+fn write_choices(assumed: Option<&str>, candidates: &str) -> String {
+    let assumed = assumed.filter(|value| *value != "unknown");
+    let others = candidates.split(':').filter(|other| !other.is_empty() && Some(*other) != assumed);
+    let mut choices: Vec<_> = assumed.into_iter().chain(others).collect();
+    if choices.len() < 2 {
+        choices.push(OTHER);
+    }
+    format!("{}  # your files don’t say", choices.join(OR))
 }
 
 /// Replaces the lines of a block that choose its cluster, and keeps all others as they are.
@@ -229,8 +317,7 @@ pub fn replace_lines(text: &str, cluster: &str) -> String {
     for line in text.lines() {
         if !line.starts_with([' ', '\t', '-']) {
             let key = line.split_once(':').map_or("", |(key, _)| key.trim());
-            is_in_cluster_line = ClusterFacts::is_setting(&key.replace('-', "_"))
-                || matches!(key, "names" | "scenario" | "state" | "ring" | "t");
+            is_in_cluster_line = shapes_cluster(key) || key == "t";
         }
         if !is_in_cluster_line {
             kept.extend([line, "\n"]);

@@ -32,6 +32,13 @@ impl BlockError {
         Self::Line { number, text: ellipsize(text.trim(), 120), reason: reason.into() }
     }
 
+    pub(super) const fn line(&self) -> Option<usize> {
+        match self {
+            Self::Line { number, .. } => Some(*number),
+            _ => None,
+        }
+    }
+
     /// The line that it is about, if it has one, and the rest of the message.
     pub fn into_parts(self) -> (Option<usize>, String) {
         match self {

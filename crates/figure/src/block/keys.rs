@@ -3,6 +3,7 @@
 use ringside_cluster::facts::ClusterFacts;
 
 use super::error::BlockError;
+use super::step::STEP_KEYS;
 use super::syntax::Entry;
 
 /// Those that are also attributes of the element.
@@ -24,11 +25,24 @@ pub(super) fn needs_description(key: &str) -> bool {
     ClusterFacts::is_setting(&key.replace('-', "_")) && !KEYS.split(", ").any(|plain| plain == key)
 }
 
-pub(super) fn check_key(entry: &Entry, keys: &str) -> Result<(), BlockError> {
+/// Whether its line chooses or shapes the cluster.
+pub(super) fn shapes_cluster(key: &str) -> bool {
+    ClusterFacts::is_setting(&key.replace('-', "_")) || matches!(key, "names" | "scenario" | "state" | "ring")
+}
+
+pub(super) struct UnknownKey {
+    pub(super) error: BlockError,
+    pub(super) meant: Option<String>,
+}
+
+pub(super) fn check_key(entry: &Entry, keys: &str) -> Result<(), UnknownKey> {
     // The blocks for logs and questions have keys of their own, and only attributes.
     let is_figure = keys == KEYS;
-    let newer = ["step", "id"].map(str::to_owned).into_iter().chain(cluster_keys()).filter(|_| is_figure);
-    let known: Vec<_> = keys.split(", ").map(str::to_owned).chain(newer).collect();
+    let mut known: Vec<_> = keys.split(", ").map(str::to_owned).collect();
+    if is_figure {
+        known.extend(["step", "id", "site"].into_iter().chain(STEP_KEYS).map(str::to_owned));
+        known.extend(cluster_keys());
+    }
     if known.contains(&entry.key) {
         return Ok(());
     }
@@ -44,21 +58,22 @@ pub(super) fn check_key(entry: &Entry, keys: &str) -> Result<(), BlockError> {
         "persistence" => Some("volumes"),
         "max-retries" | "max_retries" => Some("query-tries"),
         "deploymentmode" => Some("mode"),
+        "autoforget" | "auto-forget" => Some("autoforget-unhealthy"),
         _ => known
             .iter()
             .min_by_key(distance)
             .filter(|key| distance(key) <= (key.len() / 4).max(1))
             .map(String::as_str),
     };
-    Err(entry.error(match meant {
-        Some(key) if known.iter().any(|known| known == key) => {
-            format!("There is no such key. Did you mean “{key}”?")
-        }
-        _ if is_figure => format!(
-            "There is no such key. These are: mode, storage, step, {keys}, and What if’s other settings."
+    let meant = meant.filter(|key| known.iter().any(|known| known == key));
+    let reason = match meant {
+        Some(key) => format!("There is no such key. Did you mean “{key}”?"),
+        None if is_figure => format!(
+            "There is no such key. These are: mode, storage, step, button, picture, when, {keys}, and What if’s other settings."
         ),
-        _ => format!("There is no such key. These are: {keys}."),
-    }))
+        None => format!("There is no such key. These are: {keys}."),
+    };
+    Err(UnknownKey { error: entry.error(reason), meant: meant.map(str::to_owned) })
 }
 
 /// Checks the values that an element would pass over in silence.
@@ -77,6 +92,10 @@ pub(super) fn check_look(entry: &Entry) -> Result<(), BlockError> {
             Err(entry.error("Enter a short name of letters, digits and hyphens."))
         }
         "ring" | "state" if value.is_empty() => Err(entry.error("Enter an address.")),
+        // It becomes the address of an iframe, where another scheme could run a script.
+        "site" if !["https://", "http://", "/", "./", "../"].iter().any(|start| value.starts_with(start)) => {
+            Err(entry.error("Enter the address of a Ringside site, such as https://ringside.example.com/."))
+        }
         _ => Ok(()),
     }
 }

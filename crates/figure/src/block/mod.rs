@@ -2,9 +2,10 @@
 //!
 //! A block's lines become the attributes of an element, and those become a `FigureSpec`.
 
-mod actions;
+pub mod caption;
 mod cluster;
 pub mod described;
+mod draft;
 mod error;
 mod keys;
 mod limits;
@@ -12,28 +13,29 @@ pub mod log;
 mod markdown;
 pub mod quiz;
 pub(super) mod schedule;
+pub mod step;
 mod syntax;
 pub mod templates;
 #[cfg(test)]
 mod tests;
+pub mod warning;
 pub mod writer;
 
 pub use cluster::scenario_from_ring_page;
+pub use draft::{Draft, Review};
 pub use error::BlockError;
-use keys::{KEYS, check_key, check_look, needs_description};
+use keys::{KEYS, needs_description};
 use ringside_cluster::facts::times::parse_time;
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::Supervisor;
 use ringside_engine::sim::Command;
 use ringside_simulator::share::RunLink;
-use schedule::Script;
-pub use schedule::schedule_actions;
+use schedule::{Mistake, Script};
+pub use schedule::{Schedule, schedule_actions};
+use step::Step;
 use syntax::{Entry, Line};
 
 use super::spec::FigureSpec;
-
-const MAX_STEPS: usize = 8;
-const MAX_CAPTION_CHARS: usize = 1_000;
 
 /// What a block is shown as.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -55,8 +57,7 @@ pub struct FigureBlock {
     /// The value of the attribute `do`. Each action is on the line on which the text has it, so that an error can
     /// name that line.
     actions: String,
-    /// The lines that begin the steps of a story.
-    steps: Vec<Entry>,
+    steps: Vec<Step>,
     /// The number of its first line in the text.
     first_line: usize,
 }
@@ -85,84 +86,7 @@ impl FigureBlock {
     }
 
     fn from_lines(lines: &[Line<'_>], keys: &str) -> Result<Self, BlockError> {
-        match syntax::read_entries(lines)? {
-            (entries, []) => Self::from_entries(entries, keys),
-            (_, [item, ..]) => {
-                Err(BlockError::in_line(*item, "A list belongs below a key without a value, such as “do:”."))
-            }
-        }
-    }
-
-    fn from_entries(entries: Vec<Entry>, keys: &str) -> Result<Self, BlockError> {
-        let first_line = entries.first().map_or(1, |entry| entry.line);
-        let mut block = Self { entries: Vec::new(), actions: String::new(), steps: Vec::new(), first_line };
-        let mut last_line = 1;
-        for entry in entries {
-            check_key(&entry, keys)?;
-            if block.entry(&entry.key).is_some() {
-                return Err(entry.error(format!("{} is there twice.", entry.key)));
-            }
-            let actions = match entry.key.as_str() {
-                "do" => entry.items,
-                "wait" => vec![(entry.line, format!("wait {}", entry.value()))],
-                "step" => {
-                    block.add_step(entry)?;
-                    continue;
-                }
-                _ => {
-                    check_look(&entry)?;
-                    block.entries.push(entry);
-                    continue;
-                }
-            };
-            for (line, action) in actions {
-                if line == last_line && !block.actions.is_empty() {
-                    block.actions += "; ";
-                }
-                block.actions += &"\n".repeat(line - last_line);
-                block.actions += &action;
-                last_line = line;
-            }
-        }
-        block.check_combination()?;
-        Ok(block)
-    }
-
-    fn add_step(&mut self, step: Entry) -> Result<(), BlockError> {
-        let length = step.value().chars().count();
-        if length == 0 {
-            return Err(step.error("Write the step’s caption after the colon."));
-        } else if length > MAX_CAPTION_CHARS {
-            return Err(step.error("A caption has at most 1,000 characters."));
-        } else if self.steps.len() == MAX_STEPS {
-            return Err(step.error("A story has at most 8 steps. Begin another block."));
-        }
-        self.steps.push(step);
-        Ok(())
-    }
-
-    fn check_combination(&self) -> Result<(), BlockError> {
-        let find = |keys: &[&str]| self.entries.iter().find(|entry| keys.contains(&&*entry.key));
-        if self.is_described()
-            && let Some(entry) = find(&["scenario", "state", "ring"])
-        {
-            return Err(entry.error(
-                "This has its own cluster, so it can’t go with lines such as “mode” or “view: survives”.",
-            ));
-        }
-        let first_action = (1..).zip(self.actions.lines()).find(|(_, action)| !action.is_empty());
-        match (self.kind(), self.steps.first(), first_action, find(&["goal"])) {
-            (BlockKind::Table, Some(step), ..) => {
-                Err(step.error("The table has its own events, so it has no steps."))
-            }
-            (BlockKind::Table, _, Some(line), _) => {
-                Err(BlockError::in_line(line, "The table has its own events, so it takes no “do” or “wait”."))
-            }
-            (BlockKind::Story, .., Some(goal)) => {
-                Err(goal.error("Readers can’t change a story, so it has no goal."))
-            }
-            _ => Ok(()),
-        }
+        Draft::from_lines(lines, keys).finish()
     }
 
     pub fn kind(&self) -> BlockKind {
@@ -184,9 +108,8 @@ impl FigureBlock {
             .any(|entry| needs_description(&entry.key) || entry.key == "view" && entry.value() == "survives")
     }
 
-    /// The number of the line on which each step begins, and its caption.
-    pub fn steps(&self) -> impl Iterator<Item = (usize, String)> {
-        self.steps.iter().map(|step| (step.line, step.value()))
+    pub fn steps(&self) -> &[Step] {
+        &self.steps
     }
 
     fn entry(&self, key: &str) -> Option<&Entry> {
@@ -226,12 +149,21 @@ impl FigureBlock {
         Ok(self.resolve_with(&|_| None, file)?.0)
     }
 
-    /// An element's attributes come before the lines. Also returns when a story begins, and when each step ends.
+    /// An element's attributes come before the lines.
     pub fn resolve_with(
         &self,
         attribute: &dyn Fn(&str) -> Option<String>,
         file: Option<&str>,
-    ) -> Result<(FigureSpec, Vec<Instant>), BlockError> {
+    ) -> Result<(FigureSpec, Schedule), BlockError> {
+        let (spec, schedule) = self.resolve_despite_mistakes(attribute, file)?;
+        Ok((spec, schedule.without_mistakes()?))
+    }
+
+    fn resolve_despite_mistakes(
+        &self,
+        attribute: &dyn Fn(&str) -> Option<String>,
+        file: Option<&str>,
+    ) -> Result<(FigureSpec, Schedule), BlockError> {
         let attribute = &|key: &str| attribute(key).or_else(|| self.get(key));
         let step_lines: Vec<_> = self.steps.iter().map(|step| step.line).collect();
         let is_plain = self.kind() == BlockKind::Plain;
@@ -245,11 +177,12 @@ impl FigureBlock {
         if !is_plain {
             limits::check_actions(&self.actions)?;
         }
-        let resolved = resolve(attribute, file, described, &script).map_err(|error| self.locate(error))?;
-        if !is_plain {
-            limits::check_length(self, &resolved.0.shared)?;
+        let (spec, mut schedule) =
+            resolve(attribute, file, described, &script).map_err(|error| self.locate(error))?;
+        if !is_plain && let Err(error) = limits::check_length(self, &spec.shared) {
+            schedule.mistakes.push(Mistake { error, depends_on_cluster: true });
         }
-        Ok(resolved)
+        Ok((spec, schedule))
     }
 
     /// Adds the line to an error about one of the block's attributes.
@@ -289,7 +222,8 @@ pub fn resolve_options(
     attribute: &dyn Fn(&str) -> Option<String>,
     file: Option<&str>,
 ) -> Result<FigureSpec, BlockError> {
-    Ok(resolve(attribute, file, None, &Script::default())?.0)
+    let (spec, schedule) = resolve(attribute, file, None, &Script::default())?;
+    schedule.without_mistakes().map(|_| spec)
 }
 
 fn resolve(
@@ -297,7 +231,7 @@ fn resolve(
     file: Option<&str>,
     described: Option<RunLink>,
     script: &Script<'_>,
-) -> Result<(FigureSpec, Vec<Instant>), BlockError> {
+) -> Result<(FigureSpec, Schedule), BlockError> {
     let attributes = Attributes(attribute);
     let is_described = described.is_some();
     let own = match (if is_described { described } else { cluster::from_attributes(attributes)? }, file) {
@@ -335,5 +269,5 @@ fn resolve(
     if let Some(view) = attribute("view").filter(|view| matches!(view.as_str(), "streams" | "modulo")) {
         options.shared.picture = view;
     }
-    Ok((options, schedule.step_times))
+    Ok((options, schedule))
 }

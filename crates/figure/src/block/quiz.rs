@@ -5,7 +5,7 @@ use ringside_simulator::share::RunLink;
 use serde_json::{Value, json};
 
 use super::syntax::{self, Line};
-use super::{BlockError, FigureBlock, resolve_options, schedule};
+use super::{BlockError, Draft, FigureBlock, resolve_options, schedule};
 use crate::{Figure, FigureProbe};
 
 #[derive(Debug, Clone)]
@@ -35,7 +35,8 @@ impl Quiz {
             .iter()
             .position(|(_, line)| !syntax::is_blank(line))
             .ok_or(BlockError::Missing("a question"))?;
-        let (entries, choice_lines) = syntax::read_entries(&lines[first + 1..])?;
+        let mut errors = Vec::new();
+        let (entries, choice_lines) = syntax::read_entries(&lines[first + 1..], &mut errors);
         let mut choices: Vec<QuizChoice> = Vec::new();
         for line @ (_, text) in choice_lines {
             let is_indented = syntax::indent(text) > syntax::indent(choice_lines[0].1);
@@ -53,7 +54,7 @@ impl Quiz {
                 (_, None) => {}
             }
         }
-        let head = FigureBlock::from_entries(entries, "button, ask, do, wait")?;
+        let head = Draft::from_entries(entries, "button, ask, do, wait", errors).finish()?;
         if choices.len() < 2 {
             return Err(BlockError::Missing("two choices such as “- ACTIVE: It stays ACTIVE”"));
         }

@@ -5,7 +5,7 @@
 use super::error::BlockError;
 
 /// The keys whose values are sentences, in which `#` and brackets are ordinary characters.
-const PROSE_KEYS: [&str; 5] = ["caption", "step", "hint", "idle", "button"];
+const PROSE_KEYS: [&str; 6] = ["caption", "step", "hint", "idle", "button", "when"];
 
 /// A line of a text, with its number.
 pub(super) type Line<'a> = (usize, &'a str);
@@ -38,14 +38,14 @@ impl Entry {
             self.items.extend((!text.is_empty()).then(|| (line, unquote(text))));
             return Ok(());
         }
-        let mut rest = text[1..].strip_suffix(']').ok_or("End the list with ] in the same line.")?;
+        let mut rest = text[1..].strip_suffix(']').unwrap_or(&text[1..]);
         while !rest.trim().is_empty() {
             let end =
                 top_level(rest).find(|(_, letter)| *letter == ',').map_or(rest.len(), |(index, _)| index);
             self.items.push((line, unquote(rest[..end].trim())));
             rest = rest.get(end + 1..).unwrap_or_default();
         }
-        Ok(())
+        if text.ends_with(']') { Ok(()) } else { Err("End the list with ] in the same line.") }
     }
 }
 
@@ -65,7 +65,8 @@ pub(super) fn indent(line: &str) -> usize {
 /// Reads entries up to the first list item that belongs to none. Also returns the lines from there on.
 pub(super) fn read_entries<'l, 't>(
     mut lines: &'l [Line<'t>],
-) -> Result<(Vec<Entry>, &'l [Line<'t>]), BlockError> {
+    errors: &mut Vec<BlockError>,
+) -> (Vec<Entry>, &'l [Line<'t>]) {
     let mut entries = Vec::new();
     while let [line @ (number, text), rest @ ..] = lines
         && list_item(text).is_none()
@@ -75,14 +76,15 @@ pub(super) fn read_entries<'l, 't>(
             continue;
         }
         let Some((key, value)) = text.split_once(':') else {
-            return Err(BlockError::in_line(*line, "Write a key and its value, such as “ingesters: 6”."));
+            errors.push(BlockError::in_line(*line, "Write a key and its value, such as “ingesters: 6”."));
+            continue;
         };
         let mut entry =
             Entry { line: *number, key: unquote(key.trim()).replace('_', "-"), items: Vec::new() };
         let head = strip_comment(value, entry.is_prose());
         let is_paragraph = matches!(head, "|" | "|-" | ">" | ">-");
         if !is_paragraph && !head.is_empty() {
-            entry.add(*number, value).map_err(|reason| BlockError::in_line(*line, reason))?;
+            errors.extend(entry.add(*number, value).err().map(|reason| BlockError::in_line(*line, reason)));
             entries.push(entry);
             continue;
         }
@@ -100,12 +102,12 @@ pub(super) fn read_entries<'l, 't>(
                 }
                 _ => break,
             };
-            entry.add(*number, item).map_err(|reason| BlockError::in_line(*next, reason))?;
+            errors.extend(entry.add(*number, item).err().map(|reason| BlockError::in_line(*next, reason)));
             lines = rest;
         }
         entries.push(entry);
     }
-    Ok((entries, lines))
+    (entries, lines)
 }
 
 pub(super) fn list_item(line: &str) -> Option<&str> {

@@ -120,6 +120,9 @@ fn write_action(action: &RunAction) -> Option<String> {
         }
         RunAction::Command(Command::Heal {}) => return Some("heal".to_owned()),
         RunAction::Command(Command::Store { down }) => (if *down { "stop" } else { "start" }, "the store"),
+        RunAction::Command(Command::Dns { down }) => (if *down { "stop" } else { "start" }, "DNS"),
+        RunAction::Command(Command::BlockPort { pod, blocked: true }) => ("block the port of", &**pod),
+        RunAction::Command(Command::BlockPort { pod, blocked: false }) => ("unblock the port of", &**pod),
         RunAction::Change(Change::Recover { pod }) => ("recover", &**pod),
         RunAction::Change(Change::LoseDisk { pod }) => ("lose the disk of", &**pod),
         RunAction::Change(Change::Slow { pod, delay: SLOW_DELAY }) => ("slow down", &**pod),

@@ -1,5 +1,6 @@
 //! Tests of `Figure`: its controls, badges, narration and links.
 
+mod language;
 mod random_walk;
 mod snippets;
 mod stories;

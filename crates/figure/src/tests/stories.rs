@@ -157,7 +157,7 @@ fn a_mistake_names_its_line_and_what_to_do() {
 
 #[test]
 fn a_block_that_asks_for_too_much_is_refused_before_it_runs() {
-    assert_refuses(&"step: x\n".repeat(9), 9, "at most 8 steps");
+    assert_refuses(&"step: x\n".repeat(13), 13, "at most 12 steps");
     assert_refuses("mode: distributed\ningesters: 101", 2, "from 1 to 100");
     assert_refuses("mode: distributed\ningesters: 100\nstep: x\nwait: 1h", 4, "too long");
     assert_refuses(&format!("{THREE_PODS}{}", "do: heal\n".repeat(65)), 67, "at most 64");

@@ -1,0 +1,100 @@
+//! A step of a story, and the lines that only a step has.
+
+use ringside_engine::base::text::capitalize;
+
+use super::caption::Caption;
+use super::error::BlockError;
+use super::syntax::Entry;
+
+pub(super) const STEP_KEYS: [&str; 3] = ["button", "picture", "when"];
+const MAX_CAPTION_CHARS: usize = 1_000;
+const MAX_BUTTON_CHARS: usize = 60;
+const MAX_WHEN_CHARS: usize = 20;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Step {
+    /// The number of the line on which it begins.
+    pub line: usize,
+    pub caption: Caption,
+    /// What the player shows for this step.
+    pub picture: Option<StepPicture>,
+    /// The author's label for its time, such as “14:02”. It changes no run.
+    pub when: Option<String>,
+    button: Option<String>,
+    /// As they are written, without the waits.
+    pub(super) actions: Vec<String>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum StepPicture {
+    Ring,
+    Pods,
+}
+
+impl StepPicture {
+    /// The name of its view.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Ring => "ring",
+            Self::Pods => "pods",
+        }
+    }
+}
+
+impl Step {
+    pub(super) fn new(entry: &Entry) -> Self {
+        let text: String = entry.value().chars().take(MAX_CAPTION_CHARS).collect();
+        Self {
+            line: entry.line,
+            caption: Caption::parse(&text),
+            picture: None,
+            when: None,
+            button: None,
+            actions: Vec::new(),
+        }
+    }
+
+    pub(super) fn check_caption(entry: &Entry) -> Result<(), BlockError> {
+        match entry.value().chars().count() {
+            0 => Err(entry.error("Write the step’s caption after the colon.")),
+            1..=MAX_CAPTION_CHARS => Ok(()),
+            _ => Err(entry.error("A caption has at most 1,000 characters.")),
+        }
+    }
+
+    /// The label of the button that leads to this step.
+    pub fn button(&self) -> String {
+        match (&self.button, &self.actions[..]) {
+            (Some(label), _) => label.clone(),
+            (None, [action]) if !action.starts_with('{') && action.chars().count() <= MAX_BUTTON_CHARS => {
+                capitalize(action)
+            }
+            (None, _) => "Next".to_owned(),
+        }
+    }
+
+    /// `entry` has one of `STEP_KEYS`.
+    pub(super) fn set(&mut self, entry: &Entry) -> Result<(), BlockError> {
+        let was_set = match &*entry.key {
+            "button" => {
+                self.button.replace(read_label(entry, MAX_BUTTON_CHARS, "Start both pods")?).is_some()
+            }
+            "when" => self.when.replace(read_label(entry, MAX_WHEN_CHARS, "a week later")?).is_some(),
+            _ => {
+                let mut pictures = [StepPicture::Ring, StepPicture::Pods].into_iter();
+                let picture = pictures.find(|picture| entry.value().eq_ignore_ascii_case(picture.name()));
+                self.picture.replace(picture.ok_or_else(|| entry.error("Enter ring or pods."))?).is_some()
+            }
+        };
+        if was_set { Err(entry.error(format!("This step has {} twice.", entry.key))) } else { Ok(()) }
+    }
+}
+
+fn read_label(entry: &Entry, max_chars: usize, example: &str) -> Result<String, BlockError> {
+    let label = entry.value().trim().to_owned();
+    if (1..=max_chars).contains(&label.chars().count()) {
+        Ok(label)
+    } else {
+        Err(entry.error(format!("Enter 1 to {max_chars} characters, such as “{example}”.")))
+    }
+}

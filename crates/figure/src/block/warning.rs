@@ -1,0 +1,52 @@
+//! What is doubtful in a block that still draws.
+
+/// It is for the block's author, so a published figure doesn't show it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Warning {
+    pub line: usize,
+    pub doubt: Doubt,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum Doubt {
+    #[error(
+        "“{key}” applies from the start of the story, and not from this step. Move it above the first step."
+    )]
+    LineInStep { key: String },
+    #[error("“view” applies to every step. Move it above the first step, or use “picture” for this one.")]
+    ViewInStep,
+    #[error("This has no effect, because only “view: survives” needs a site.")]
+    SiteWithoutTable,
+    #[error("This cluster is simulated as {simulated}, because it has zones.")]
+    OtherMode { simulated: &'static str },
+    #[error("This has no effect, because a {mode} cluster has no such pods.")]
+    NoSuchPods { mode: &'static str },
+    #[error(
+        "This has no effect, because the ring isn’t in Consul or etcd. For S3 and the like, write “the object store”."
+    )]
+    NoCentralStore,
+    #[error("This has no effect, because this cluster doesn’t use memberlist.")]
+    NoGossip,
+    #[error("This has no effect, because it only works on an ingester.")]
+    NoIngester,
+    #[error("This has no effect, because only an ingester with a WAL notices a full disk.")]
+    NoWal,
+    #[error("This has no effect, because there is no other pod to cut it off from.")]
+    NoOtherPod,
+    #[error("This has no effect, because an earlier action has done it already.")]
+    Repeated,
+    #[error("This has no effect, because no earlier action causes the fault that it ends.")]
+    NoFault,
+    #[error("This has no effect, because the pod is down then.")]
+    PodIsDown,
+    #[error(
+        "No earlier action stops this pod, so there is nothing to start. To stop and start it, use “restart”."
+    )]
+    PodIsRunning,
+    #[error(
+        "This has no effect, because the pod is still stopping then. Wait after “stop”, or use “restart”."
+    )]
+    PodIsStopping,
+    #[error("This has no effect, because there are that many pods already.")]
+    SameSize,
+}
