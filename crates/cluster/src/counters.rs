@@ -2,16 +2,19 @@
 //! they read them.
 
 use std::collections::VecDeque;
+use std::sync::Arc;
 use std::time::Duration;
 
 use ringside_engine::base::time::WallTime;
 
-use super::traffic::{DiskState, FlushState, IngesterMetrics, RequestCounts, TrafficSample, metric_value};
+use super::endpoints::metrics::metric_value;
+use super::traffic::{DiskState, FlushState, IngesterMetrics, RequestCounts, TrafficSample};
+use super::write_counts::WriteCounts;
 
 /// Requests are counted back to the oldest reading of at most this age, or else to the previous one.
 const WINDOW: Duration = Duration::from_secs(12);
 /// After a reading that is this late, as in a hidden tab, the earlier ones say nothing about the present.
-const MAX_DELAY: Duration = Duration::from_secs(30);
+pub(crate) const MAX_DELAY: Duration = Duration::from_secs(30);
 /// An address that has led to several processes is distrusted for this long.
 const SWITCH_MEMORY: Duration = Duration::from_secs(120);
 /// Loki paces its flushes, so a healthy queue can stand still for nearly this long.
@@ -20,6 +23,9 @@ const MAX_QUEUE_PAUSE: Duration = Duration::from_secs(10);
 const MAX_FLUSH_BACKOFF: Duration = Duration::from_secs(60);
 /// A flush that still fails does so again within this time: the backoff, and the wait for Loki's next sweep.
 pub const FLUSH_RETRY_WINDOW: Duration = Duration::from_secs(120);
+
+/// Fewer pushes than this may all pass a limit that rejects many.
+const MIN_TELLING_PUSHES: u64 = 10;
 
 /// The default of `ingester.wal.disk_full_threshold`.
 pub const FULL_DISK_PERCENT: u8 = 90;
@@ -31,7 +37,7 @@ const MIN_THRESHOLD_PERCENT: u8 = 50;
 const FLUSH_FAILURES: &str = "loki_ingester_chunks_flush_failures_total";
 const QUEUE_LENGTH: &str = "loki_ingester_flush_queue_length";
 
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone)]
 struct Reading {
     at: WallTime,
     process_start: u64,
@@ -46,6 +52,8 @@ struct Reading {
     writes: RequestCounts,
     /// It counts each time that the disk passes the threshold, and each write for which the WAL has no room.
     full_disk_count: u64,
+    /// A history keeps each reading several times.
+    write_counts: Arc<WriteCounts>,
 }
 
 impl Reading {
@@ -61,6 +69,7 @@ impl Reading {
             ingester: IngesterMetrics::default(),
             writes: RequestCounts::default(),
             full_disk_count: 0,
+            write_counts: Arc::new(WriteCounts::parse(metrics)),
         };
         let mut attempts = 0_u64;
         for line in metrics.lines() {
@@ -161,10 +170,10 @@ impl CounterWatch {
         }
         self.switched_at.take_if(|at| new.time_since(*at) > SWITCH_MEMORY);
 
-        let last = self.readings.back().copied().filter(is_continued);
-        new.ingester.disk = new.disk_state(&last.unwrap_or(new));
-        match last {
-            Some(last) => self.follow_flushes(&last, &new),
+        let last = self.readings.back().cloned().filter(is_continued);
+        new.ingester.disk = new.disk_state(last.as_ref().unwrap_or(&new));
+        match &last {
+            Some(last) => self.follow_flushes(last, &new),
             None => *self = Self { started_at: Some(now), switched_at: self.switched_at, ..Self::default() },
         }
         // The failures in these readings would outlast their cause.
@@ -173,7 +182,7 @@ impl CounterWatch {
         }
 
         self.readings.push_back(new);
-        while self.readings.len() > 2 && new.time_since(self.readings[0].at) > WINDOW {
+        while self.readings.len() > 2 && now.since(self.readings[0].at) > Some(WINDOW) {
             self.readings.pop_front();
         }
     }
@@ -226,6 +235,29 @@ impl CounterWatch {
         Some([0, 1].map(|kind| after[kind].since(before[kind])))
     }
 
+    fn write_counts(&self) -> Option<WriteCounts> {
+        Some(self.readings.back()?.write_counts.since(&self.readings.front()?.write_counts))
+    }
+
+    pub const fn leads_to_several(&self) -> bool {
+        self.switched_at.is_some()
+    }
+
+    /// Whether pushes may be rejected or writes lost, so that all processes are worth reading for longer.
+    pub fn doubts_writes(&self) -> bool {
+        let Some((last, recent)) = self.readings.back().zip(self.write_counts()) else { return false };
+        let total = &last.write_counts;
+        let pushes = self.requests().unwrap_or_default()[0];
+
+        let may_be_rejected = (1..MIN_TELLING_PUSHES)
+            .contains(&(pushes.succeeded.saturating_add(pushes.rejected)))
+            && last.requests.is_some_and(|[pushes, _]| pushes.rejected > 0)
+            && !total.discarded.is_empty();
+        // A write that hangs isn't counted until it times out.
+        let may_hang = total.failed > 0 && (1..total.sent.len()).contains(&recent.sent.len());
+        may_be_rejected || may_hang || recent.failed > 0
+    }
+
     /// One reading is only enough to show that there are no counters.
     fn has_too_few_readings(&self) -> bool {
         self.switched_at.is_some()
@@ -273,6 +305,9 @@ impl CounterWatch {
         } else if let (Some(requests), Some(last)) = (self.requests(), self.readings.back()) {
             sample.seconds = sample.seconds.max(last.time_since(self.readings[0].at).as_secs());
             sample.processes.insert(process.to_owned(), requests);
+            if *last.write_counts != WriteCounts::default() || last.has_ingester {
+                sample.writes.extend(self.write_counts().map(|counts| (process.to_owned(), counts)));
+            }
         }
     }
 }

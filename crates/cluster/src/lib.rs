@@ -9,6 +9,8 @@ extern crate self as ringside_cluster;
 
 pub mod access;
 #[doc(hidden)]
+pub mod answers;
+#[doc(hidden)]
 pub mod command;
 pub mod compare;
 mod compat;
@@ -29,6 +31,8 @@ pub mod recording;
 pub mod rhythm;
 pub mod ring_kind;
 #[doc(hidden)]
+pub mod rollout;
+#[doc(hidden)]
 pub mod services;
 pub mod settings;
 #[doc(hidden)]
@@ -38,6 +42,10 @@ pub mod traffic;
 #[doc(hidden)]
 pub mod version;
 pub mod watch;
+#[doc(hidden)]
+pub mod write_counts;
+#[doc(hidden)]
+pub mod writes;
 
 #[doc(hidden)]
 pub use crate::compat::in_cluster::*;

@@ -6,6 +6,9 @@ use ringside_engine::base::redact::redact;
 use ringside_engine::base::text::format_count;
 use serde::{Deserialize, Serialize};
 
+use super::endpoints::metrics::metric_value;
+use super::write_counts::WriteCounts;
+
 /// What a live check saw. It has no labels of the metrics, and so no names of tenants.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TrafficSample {
@@ -25,6 +28,8 @@ pub struct TrafficSample {
     /// The processes that run an ingester.
     #[serde(default)]
     pub ingesters: BTreeMap<String, IngesterMetrics>,
+    #[serde(default)]
+    pub writes: BTreeMap<String, WriteCounts>,
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -158,13 +163,12 @@ impl RequestCounts {
     }
 }
 
-pub(super) fn metric_value(line: &str) -> Option<f64> {
-    let (_, rest) = line.rsplit_once('}').or_else(|| line.split_once(' '))?;
-    // A timestamp may follow the value.
-    rest.split_whitespace().next()?.parse().ok()
-}
-
 impl TrafficSample {
+    /// The time over which requests were counted.
+    pub const fn seconds(&self) -> u64 {
+        self.seconds
+    }
+
     pub fn add_unread(&mut self, process: &str, path: &str, reason: &str) {
         let reason = redact(reason).to_string();
         self.unread.push(UnreadEndpoint { process: process.to_owned(), path: path.to_owned(), reason });
@@ -180,6 +184,7 @@ impl TrafficSample {
         move_entry(&mut self.processes, process, name);
         move_entry(&mut self.flushes, process, name);
         move_entry(&mut self.ingesters, process, name);
+        move_entry(&mut self.writes, process, name);
         if self.uncounted.remove(process) {
             self.uncounted.insert(name.to_owned());
         }

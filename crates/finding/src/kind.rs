@@ -73,6 +73,8 @@ finding_kinds! {
         Disk = "disk",
         /// A watched process responds again, and gossip is catching up.
         Returning = "returning",
+        /// Ingesters leave cleanly and come back, while requests work.
+        Rollout = "rollout",
     }
     Entries {
         EmptyRing = "empty-ring",
@@ -140,6 +142,8 @@ finding_kinds! {
         UnevenZones = "uneven-zones",
         UnevenOwnership = "uneven",
         ReadOnly = "read-only",
+        /// So many ingesters have left that queries may lack their lines.
+        HiddenLines = "hidden-lines",
     }
     Installation {
         PodsDown = "not-running",
@@ -153,6 +157,10 @@ finding_kinds! {
         /// Requests arrive, and few succeed.
         Stalled = "stalled",
         Flushes = "flushes",
+        /// Loki answers pushes with 4xx.
+        Rejected = "rejected",
+        /// Requests to one address fail between others that succeed.
+        PodBehindGateway = "behind-gateway",
     }
     Files {
         /// The most urgent incident in the logs.

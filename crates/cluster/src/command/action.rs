@@ -51,6 +51,7 @@ pub enum Action {
     TokenLines,
     /// Searches the recent logs of all pods.
     FailedPushes,
+    RejectedPushes,
 
     Ring,
     Ready,
@@ -101,6 +102,7 @@ impl Action {
             Self::FlushLines => Some("search its log for “failed to flush”"),
             Self::TokenLines => Some("search its log for “token”"),
             Self::FailedPushes => Some("search them for “push (500)”"),
+            Self::RejectedPushes => Some("search the logs for “write operation failed”"),
             _ => None,
         }
     }

@@ -73,6 +73,9 @@ impl Renderer<'_> {
             Action::StarvationLines => self.logs(Last(200), Some("grep -iE 'heartbeat|CAS|refut'")),
             Action::TokenLines => self.logs(Whole, Some("grep -iE 'token|ring' | tail -50")),
             Action::FailedPushes => Some(format!("{} | grep 'push (500)' | tail", self.all_recent_logs()?)),
+            Action::RejectedPushes => {
+                Some(format!("{} | grep 'write operation failed' | tail", self.all_recent_logs()?))
+            }
 
             Action::Ring => Some(self.fetch("ring", ACCEPT_JSON)),
             Action::Ready => Some(self.fetch_readiness()),

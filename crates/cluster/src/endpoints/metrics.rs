@@ -53,6 +53,17 @@ pub fn parse(text: &str) -> Option<MetricsPage> {
     (page != MetricsPage::default()).then_some(page)
 }
 
+pub(crate) fn metric_value(line: &str) -> Option<f64> {
+    let (_, rest) = line.rsplit_once('}').or_else(|| line.split_once(' '))?;
+    // A timestamp may follow the value.
+    rest.split_whitespace().next()?.parse().ok()
+}
+
+pub(crate) fn label<'l>(line: &'l str, name: &str) -> Option<&'l str> {
+    let pairs = line.split_once('{')?.1.split("\",");
+    pairs.filter_map(|pair| pair.split_once("=\"")).find(|(key, _)| *key == name)?.1.split('"').next()
+}
+
 /// A sample's metric name, labels and value.
 type MetricSample<'a> = (&'a str, Vec<(&'a str, &'a str)>, u64);
 

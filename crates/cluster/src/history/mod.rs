@@ -6,6 +6,8 @@
 
 mod change;
 mod frame;
+mod metrics;
+mod readings;
 
 use std::collections::VecDeque;
 use std::ops::Range;
@@ -14,6 +16,9 @@ use std::time::Duration;
 
 pub use change::{ChangeKind, InstanceChange, changes_between};
 pub use frame::{RingFrame, Roster, RosterEntry};
+pub(crate) use metrics::MAX_SERIES_BYTES;
+#[doc(hidden)]
+pub use metrics::MetricsFrame;
 use ringside_engine::base::time::WallTime;
 use ringside_engine::internal::sort;
 
@@ -48,6 +53,7 @@ pub struct SourceHistory {
     /// Total number of frames, including dropped ones.
     recorded_count: u64,
     dropped_change_count: u64,
+    readings: metrics::Readings,
 }
 
 impl SourceHistory {
@@ -119,6 +125,13 @@ impl SourceHistory {
     pub fn frame_at(&self, at: WallTime) -> Option<&RingFrame> {
         let next_index = self.frames.partition_point(|frame| frame.at <= at);
         self.frames.get(next_index.saturating_sub(1))
+    }
+
+    /// The two frames between which a change was seen.
+    #[doc(hidden)]
+    pub fn frames_around(&self, change: &InstanceChange) -> Option<(&RingFrame, &RingFrame)> {
+        let index = self.frames.partition_point(|frame| frame.at < change.at);
+        Some((self.frames.get(index.checked_sub(1)?)?, self.frames.get(index)?))
     }
 
     /// The failure that was current at `at`: the latest one, unless a frame has arrived since.

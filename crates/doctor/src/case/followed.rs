@@ -55,6 +55,7 @@ pub fn add_followed(
             census.add(name, text);
         }
     }
+    census.add_ring_histories(sources, now);
     census.queried.extend(cluster.pods().iter().map(|pod| pod.name.clone()));
 }
 

@@ -1,6 +1,8 @@
 //! Collects all inputs about a real cluster and diagnoses them. `ClusterInputs` is the entry point for the
 //! web UI, the CLI and the tests.
 
+#[doc(hidden)]
+pub mod assessment;
 pub mod config_causes;
 pub mod cross_check;
 pub(crate) mod diagnosis;
@@ -148,8 +150,8 @@ impl ClusterInputs<'static> {
     /// Adds text that is known to hold one or more endpoint responses, or a recording.
     pub fn add_page(&mut self, name: &str, text: &str) -> Result<(), UnusableInput> {
         if recording::looks_like_recording(text) {
-            let period = gather::add_recorded_sources(&mut self.witnesses, text)?;
-            self.census.heartbeat_period = self.census.heartbeat_period.max(period);
+            let (sources, end) = gather::add_recorded_sources(&mut self.witnesses, text)?;
+            self.census.add_histories(&sources.iter().collect::<Vec<_>>(), end);
         } else if let Some(excerpt) = as_excerpt(text) {
             self.add_excerpt(excerpt);
         } else if !gather::add_pages(&mut self.witnesses, name, text) {
@@ -452,6 +454,20 @@ mod tests {
             let findings = diagnose_paste(&format!("\n{error}\n")).findings;
             assert!(matches!(&findings[..], [only] if only.what.contains(error)), "{findings:?}");
         }
+    }
+
+    #[test]
+    fn a_known_cause_is_recognised_in_an_unknown_message_unless_it_is_too_general() {
+        let diagnose = |error: &str| {
+            diagnose_paste(&format!("level=error msg=\"unable to map rule files\" err=\"{error}\""))
+        };
+
+        let diagnosis = diagnose("mkdir /scratch: read-only file system");
+        assert_eq!(diagnosis.verdict, Verdict::CantTell);
+        assert!(diagnosis.headline.contains("no writable volume at /scratch"), "{diagnosis:?}");
+        assert!(diagnosis.first.what.contains("path_prefix") && !diagnosis.headline.contains("start"));
+        assert!(diagnose("mkdir rules: permission denied").headline.contains("allowed to write to rules"));
+        assert_eq!(diagnose("cannot unmarshal string into Go value").first.what, "");
     }
 
     #[test]

@@ -44,6 +44,11 @@ pub struct SteadyVerdict {
 }
 
 impl SteadyVerdict {
+    /// The answers of a gateway have to alternate for a while before they count as a disagreement at all.
+    pub(super) const fn confirm_disagreement(&mut self) {
+        self.disagrees_since = Some(WallTime::from_unix_secs(0));
+    }
+
     /// Returns the diagnosis to show.
     pub fn update(
         &mut self,
@@ -66,14 +71,10 @@ impl SteadyVerdict {
         }
 
         let top = top_kind(&latest);
-        if top == Some(FindingKind::Returning) {
-            // It lasts as long as these would be held, and is truer.
-            self.recent.retain(|_, sighting| {
-                !matches!(
-                    top_kind(&sighting.diagnosis),
-                    Some(FindingKind::Requests | FindingKind::Hung | FindingKind::Unresponsive)
-                ) || sighting.diagnosis.findings[0].about.is_empty()
-            });
+        if let Some(finding) = latest.findings.first() {
+            let do_requests_work = failing_request_kinds == 0 && requests.iter().any(|counts| counts.works());
+            self.recent
+                .retain(|gravity, sighting| !supersedes(finding, *gravity, sighting, do_requests_work));
         }
         let gravity = Gravity {
             verdict: Reverse(latest.verdict),
@@ -82,7 +83,10 @@ impl SteadyVerdict {
         };
         let is_incomplete = is_within(*self.started_at.get_or_insert(now), WARM_UP)
             || is_unconfirmed
-            || matches!(top, None | Some(FindingKind::Uncounted | FindingKind::Returning));
+            || matches!(
+                top,
+                None | Some(FindingKind::Uncounted | FindingKind::Returning | FindingKind::Rollout)
+            );
 
         if let Some(known) = self.recent.get_mut(&gravity)
             && known.diagnosis.headline != latest.headline
@@ -96,6 +100,24 @@ impl SteadyVerdict {
 
         let worst = self.recent.range(gravity..).next_back();
         worst.map_or(latest, |(_, sighting)| sighting.diagnosis.clone())
+    }
+}
+
+/// A return lasts as long as what came before would be held, and is truer. So is a rollout.
+fn supersedes(latest: &Finding, gravity: Gravity, held: &Sighting, do_requests_work: bool) -> bool {
+    use FindingKind::{
+        Hung, PodBehindGateway, Requests, Returning, Rollout, Transient, Unresponsive, Unverified,
+    };
+
+    let Some(held) = held.diagnosis.findings.first() else { return false };
+    match (latest.kind(), held.kind()) {
+        (Returning | Rollout, Requests) if gravity.failing_request_kinds > 0 && do_requests_work => true,
+        (Returning, Requests | Hung | Unresponsive) => !held.about.is_empty(),
+        (Rollout, Hung) => held.about.iter().all(|name| latest.about.contains(name)),
+        (Rollout, Requests | Unverified | Transient | PodBehindGateway) => {
+            held.verdict != Verdict::Act && held.about.iter().all(|name| latest.about.contains(name))
+        }
+        _ => false,
     }
 }
 

@@ -5,8 +5,8 @@ use ringside_engine::internal::sort;
 use ringside_finding::{Diagnostic, FindingKind as Kind, Stage, Verdict, rank};
 
 use super::heartbeats::{history, skew, stale};
-use super::membership::{absent, counts, duplicates, split, structure, transient};
-use super::requests::{counters, disk, forget, service};
+use super::membership::{absent, counts, duplicates, gateway, rollout, split, structure, transient};
+use super::requests::{counters, disk, forget, service, writes};
 use super::{excerpts, installation, other_rings, pods};
 use crate::rings::Check;
 use crate::rings::facts::overview::ClusterEvidence;
@@ -31,7 +31,11 @@ pub(super) fn run<'a>(evidence: &'a ClusterEvidence<'a>) -> Vec<Diagnostic<'a>> 
     found.extend(counters::CHECKS.iter().filter_map(|check| check(evidence)));
     found.extend(excerpts::check(evidence));
     found.extend(transient::returning(evidence));
+    found.extend(rollout::hidden_lines(evidence));
     disk::add_to(evidence, &mut found);
+    writes::add_to(evidence, &mut found);
+    gateway::add_to(evidence, &mut found);
+    rollout::add_to(evidence, &mut found);
     found
 }
 

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use std::cmp::Reverse;
 use std::time::Duration;
 
-use ringside_cluster::command::Action;
+use ringside_cluster::command::{Action, fill_commands};
 use ringside_engine::base::time::format_age;
 use ringside_engine::internal::sort;
 use ringside_finding::{
@@ -158,6 +158,8 @@ fn add_current<'a>(
              the error of whatever fails, or its /ring",
             Action::Ready,
         )
+    } else if let Some((_, advice)) = report.known_cause() {
+        Step::in_words(fill_commands(&advice.check, &evidence.environment))
     } else if awaits_rings {
         fetch_all_rings_step()
     } else {
@@ -260,6 +262,9 @@ fn describe(text: &mut Finding, report: &LogReport, evidence: &ClusterEvidence<'
     }
     text.state(note);
     (text.brief, text.quote, text.fix) = (brief, quote, report.fix().to_owned());
+    if let Some((_, advice)) = report.known_cause() {
+        text.fix = fill_commands(&advice.fix, &evidence.environment);
+    }
     if let Some(top) = report.incidents.first() {
         let age = evidence.log_failures.now.zip(top.last).map(|(now, last)| now - unix_secs(last));
         if let Some(age @ MAX_LIVE_FAILURE_AGE_SECS..) = age.filter(|_| evidence.census.do_requests_work()) {

@@ -117,8 +117,14 @@ fn hung_component<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a
 }
 
 fn stalled<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
-    let mut requests = ["Pushes", "Queries"].into_iter().zip(evidence.census.request_counts());
-    let (requests, counts) = requests.find(|(_, counts)| counts.is_stalled())?;
+    let [pushes, queries] = evidence.census.request_counts();
+    // Rejected pushes have a finding of their own.
+    let are_only_rejected = pushes.rejected > 0 && pushes.failed == 0 && !pushes.hangs();
+    let (requests, counts) = if pushes.is_stalled() && !are_only_rejected {
+        ("Pushes", pushes)
+    } else {
+        queries.is_stalled().then_some(("Queries", queries))?
+    };
     let step = Step::in_words("Check again. If it stays so, read the error that a client gets");
     Some(Diagnostic::new(Kind::Stalled, Verdict::CantTell, step).describe(move |text| {
         if counts.failed == 1 && counts.succeeded > counts.rejected && !counts.hangs() {

@@ -9,7 +9,8 @@ const MAX_ERROR_BYTES: usize = 2_000;
 
 /// Such a text has no level, so only its words set it apart from a note or another file of a project.
 const ERROR_WORDS: &str = "err=|[err|error|fail|cannot|can't|could not|unable|invalid|unexpected|denied|refused|\
-    exceed|timeout|timed out|canceled|unavailable|unauthorized|not found|no such|too many|too far|bad gateway";
+    exceed|timeout|timed out|canceled|unavailable|unauthorized|not found|no such|too many|too far|bad gateway|\
+    read-only file|no space left|already in use|does not exist|not authorized|nosuch";
 
 impl LogAnalysis<'_> {
     /// Keeps the first line of a file that is neither blank nor a command.

@@ -24,6 +24,9 @@ struct ErrorMeaning {
     /// Whether `error` has to equal the whole error text, rather than be contained in it.
     #[serde(default)]
     whole: bool,
+    /// Whether the pattern only has this meaning within a known message, such as that of a failed start.
+    #[serde(default)]
+    general: bool,
     /// The explanation; empty if the error is clear enough. Here and in `check` and `fix`, `{1}` is the text
     /// that the first `{}` matched.
     #[serde(default)]
@@ -44,7 +47,16 @@ pub(crate) struct ErrorAdvice {
 }
 
 pub(crate) fn advice_for_error(error: &str) -> Option<ErrorAdvice> {
-    let advice = MEANINGS.errors.iter().find_map(|meaning| meaning.advice_for(error))?;
+    find_advice(MEANINGS.errors.iter(), error)
+}
+
+/// The advice that holds whatever message has the error.
+pub(crate) fn advice_for_any_message(error: &str) -> Option<ErrorAdvice> {
+    find_advice(MEANINGS.errors.iter().filter(|meaning| !meaning.general), error)
+}
+
+fn find_advice<'m>(mut meanings: impl Iterator<Item = &'m ErrorMeaning>, error: &str) -> Option<ErrorAdvice> {
+    let advice = meanings.find_map(|meaning| meaning.advice_for(error))?;
     Some(ErrorAdvice { explanation: describe_full_disk(error).or(advice.explanation), ..advice })
 }
 

@@ -21,7 +21,7 @@ mod template;
 mod too_few_ingesters;
 mod user_impact;
 
-pub(super) use error_meanings::{ErrorAdvice, advice_for_error};
+pub(super) use error_meanings::{ErrorAdvice, advice_for_any_message, advice_for_error};
 pub(crate) use kind::CauseKind;
 pub(super) use members::unclean_restarts;
 pub(super) use template::{Cause, DraftIncident};

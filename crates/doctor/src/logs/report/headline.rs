@@ -7,7 +7,7 @@ use super::message::find_reason;
 use super::wording::{format_repeat_count, list_names};
 use crate::logs::catalogue::Catalogue;
 use crate::logs::catalogue::placeholders::{Placeholders, Subject, Tense};
-use crate::logs::cause::{CauseKind, FailurePeriod, describe_periods};
+use crate::logs::cause::{CauseKind, ErrorAdvice, FailurePeriod, advice_for_any_message, describe_periods};
 use crate::logs::model::{Incident, LogReport, LoggedFailure, UnknownLine};
 
 /// The note that is added if a log shows no problems.
@@ -51,6 +51,20 @@ impl LogHeadline {
 }
 
 impl LogReport {
+    /// The most frequent unknown line with a known cause in it, unless the headline is about an incident.
+    pub(crate) fn known_cause(&self) -> Option<(&UnknownLine, ErrorAdvice)> {
+        if top_incident(self).is_some() {
+            return None;
+        }
+        let has_errors = self.unknown.iter().any(is_error);
+        let mut lines = self.unknown.iter().filter(|line| is_error(line) == has_errors);
+        // The text of a long error lacks its end, where the cause is.
+        let advice_for = |line: &UnknownLine| {
+            [&line.text, &line.example.text].into_iter().find_map(|text| advice_for_any_message(text))
+        };
+        lines.find_map(|line| Some((line, advice_for(line)?)))
+    }
+
     /// The report as it would be with only these of its incidents, and without unknown lines.
     pub(crate) fn with_incidents(&self, incidents: Vec<Incident>) -> Self {
         let top = incidents.first();
@@ -184,6 +198,14 @@ fn explain_incident(report: &LogReport, top: &Incident) -> String {
 
 fn unknown_headline(report: &LogReport, has_log_lines: bool) -> LogHeadline {
     let (errors, warnings): (Vec<_>, Vec<_>) = report.unknown.iter().partition(|line| is_error(line));
+    if let Some((line, ErrorAdvice { explanation: Some(meaning), .. })) = report.known_cause() {
+        let summary = format!(
+            "{} has a known cause: {meaning}.",
+            if is_error(line) { "An error" } else { "A warning" }
+        );
+        let note = format!("It says: “{}”.", line.text);
+        return LogHeadline { brief: summary.clone(), summary, note, quote: String::new() };
+    }
     describe_unknown(&errors, "error").or_else(|| describe_unknown(&warnings, "warning")).unwrap_or_else(
         || {
             let summary = if has_log_lines {

@@ -5,20 +5,22 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ringside_cluster::access::served_configs::{IngesterId, UnreadConfig};
+use ringside_cluster::answers::Answers;
 use ringside_cluster::command::Environment;
-use ringside_cluster::endpoints::response::{KUBECTL_ERROR_PREFIX, SavedResponse};
+use ringside_cluster::endpoints::response::{KUBECTL_ERROR_PREFIX, NO_RESPONSE_PREFIX, SavedResponse};
 use ringside_cluster::endpoints::{ready, response};
 use ringside_cluster::platform::{PlatformCli, neutralize_commands};
 use ringside_cluster::pod_list::ListedPod;
 use ringside_cluster::services::PodSelection;
 use ringside_cluster::traffic::{IngesterMetrics, RequestCounts, TrafficSample};
 use ringside_cluster::watch::Source;
-use ringside_cluster::{pasted, pod_list};
+use ringside_cluster::{pasted, pod_list, rhythm};
 use ringside_config::{ConfigReport, ConfigValue, KafkaUse};
 use ringside_engine::base::redact::redact;
 use ringside_engine::base::time::WallTime;
 use serde::de::IgnoredAny;
 
+use super::watched::Watched;
 use crate::input::excerpt::Excerpt;
 use crate::input::file::is_named_like_log;
 use crate::role;
@@ -100,6 +102,9 @@ pub struct PodCensus {
     pub(crate) recently_down: BTreeSet<String>,
     /// The watched processes that have just begun to respond again.
     pub(crate) returning: BTreeSet<String>,
+    pub(crate) watched: Watched,
+    /// Whether `check` wrote down a request of its own that failed.
+    pub(crate) has_own_requests: bool,
 }
 
 impl PodCensus {
@@ -119,6 +124,7 @@ impl PodCensus {
         }
         for response in response::split_responses(&neutralize_commands(&text)) {
             let saved = SavedResponse::parse(response);
+            self.has_own_requests |= saved.status.is_some_and(|it| it.starts_with(NO_RESPONSE_PREFIX));
             self.countdown_count += usize::from(ready::is_counting_down(saved.body));
             let is_cut_off = saved.body.starts_with('{')
                 && serde_json::from_str::<IgnoredAny>(saved.body).is_err()
@@ -148,6 +154,36 @@ impl PodCensus {
         self.unread_configs.extend(UnreadConfig::parse(text));
         if let Some(IngesterId { process, id }) = IngesterId::parse(text) {
             self.ingester_ids.insert(process, id);
+        }
+    }
+
+    /// Adds what the rings of watched sources have shown until `at`.
+    pub(crate) fn add_ring_histories(&mut self, sources: &[&Source], at: WallTime) {
+        self.heartbeat_period =
+            self.heartbeat_period.max(rhythm::cluster_period(sources.iter().copied(), at));
+        self.watched.add(sources, at);
+    }
+
+    /// Also adds their counters, and which of them have gone silent or come back.
+    pub(crate) fn add_histories(&mut self, sources: &[&Source], at: WallTime) {
+        self.add_ring_histories(sources, at);
+        for source in sources {
+            let metrics = source.history.metrics_at(at);
+            let name = source.display_name(source.history.frame_at(at));
+            if Answers::at(source, at).is_some_and(|answers| answers.may_hide_other_pods()) {
+                // Its counters, if it has any, are those of one pod after another.
+                if let Some(traffic) = &mut self.traffic {
+                    traffic.unread.retain(|unread| *unread.process != *name);
+                }
+                continue;
+            }
+
+            self.add_watched(source, metrics.and_then(|metrics| metrics.counters.ingester()), at);
+            if let Some(metrics) = metrics
+                && source.history.failure_at(at).is_none()
+            {
+                metrics.add_to(self.traffic.get_or_insert_default(), &name, at);
+            }
         }
     }
 

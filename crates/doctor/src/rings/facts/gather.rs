@@ -8,16 +8,17 @@ use ringside_cluster::access::address;
 use ringside_cluster::access::failure::host_of;
 use ringside_cluster::access::request_error::{KUBECTL_NO_SUCH_PATH, KUBECTL_TIMEOUT_PREFIX, RequestError};
 use ringside_cluster::access::served_configs::UnreadConfig;
+use ringside_cluster::answers::Answers;
 use ringside_cluster::endpoints::memberlist::MemberlistPage;
 use ringside_cluster::endpoints::response::{KUBECTL_ERROR_PREFIX, NO_RESPONSE_PREFIX, SavedResponse};
-use ringside_cluster::endpoints::{ready, response};
+use ringside_cluster::endpoints::{metrics, ready, response};
 use ringside_cluster::pasted::ProcessPages;
 use ringside_cluster::platform::neutralize_commands;
 use ringside_cluster::pod_list::ListedPod;
 use ringside_cluster::recording::RecordingError;
 use ringside_cluster::traffic::TrafficSample;
 use ringside_cluster::watch::{Source, SourceKind, max_heartbeat_gap_for};
-use ringside_cluster::{pasted, pod_list, recording, rhythm};
+use ringside_cluster::{pasted, pod_list, recording};
 use ringside_config::target::{deciding_value, is_disputed};
 use ringside_config::{ConfigReport, ConfigValue, FACTOR_KEY};
 use ringside_engine::base::redact::redact;
@@ -248,11 +249,11 @@ pub fn add_recording(processes: &mut Vec<ProcessEvidence>, text: &str) -> Result
     add_recorded_sources(processes, text).map(drop)
 }
 
-/// Also returns the heartbeat period that the recording shows.
+/// Also returns the sources, and the time at which the recording ends.
 pub(crate) fn add_recorded_sources(
     processes: &mut Vec<ProcessEvidence>,
     text: &str,
-) -> Result<Option<Duration>, RecordingError> {
+) -> Result<(Vec<Source>, WallTime), RecordingError> {
     let recorded =
         recording::parse(text, max_heartbeat_gap_for(RingAssumptions::default().ring.heartbeat_timeout))?;
     let sources: Vec<_> = recorded.into_iter().map(Source::from).collect();
@@ -261,7 +262,7 @@ pub(crate) fn add_recorded_sources(
     let end = end.unwrap_or(WallTime::from_unix_secs(0));
     let final_states = sources.iter().filter_map(|source| ProcessEvidence::from_source(source, end));
     final_states.for_each(|process| add_source(processes, process));
-    Ok(rhythm::cluster_period(&sources, end))
+    Ok((sources, end))
 }
 
 /// Merges `incoming` into `existing`, which describes the same process. A process that responds to any one of
@@ -392,32 +393,42 @@ impl ProcessEvidence {
         let name = source.display_name(frame).to_string();
         // A `/ready` result is only saved once, so it is out of date for a source that is polled.
         let readiness = source.readiness.filter(|_| source.kind != SourceKind::Polled);
+        let answers = Answers::at(source, at);
+        let is_of_several = answers.as_ref().is_some_and(Answers::are_of_several_pods);
+        let recorded_metrics = || metrics::parse(source.history.metrics_at(at)?.text());
         let non_ring_pages = || ProcessPages {
-            memberlist: source.memberlist.clone(),
+            // It may be from another pod than the ring.
+            memberlist: if is_of_several { None } else { source.memberlist.clone() },
             has_no_memberlist: source.has_no_memberlist,
-            metrics: source.metrics.clone(),
+            metrics: source.metrics.clone().or_else(recorded_metrics),
             partitions: source.partitions.clone(),
             ..ProcessPages::default()
         };
         // A process that was down from the start is treated like one that dies while it is being watched.
-        let poll_failure = source.history.failure_at(at).filter(|failure| is_recent(failure.until.min(at)));
-        let result = match (poll_failure, frame) {
+        let mut poll_failure =
+            source.history.failure_at(at).filter(|failure| is_recent(failure.until.min(at)));
+        if answers.as_ref().is_some_and(Answers::may_hide_other_pods) {
+            poll_failure = None;
+        }
+        let majority = answers.as_ref().map(Answers::majority_frame);
+        let result = match (poll_failure, &majority) {
             _ if let Some(error) = &source.refusal => Err(error.to_string()),
             _ if source.pod.is_some() => {
                 Ok(ProcessPages { pod: source.pod.clone(), ..ProcessPages::default() })
             }
             (Some(failure), _) => Err(failure.why.to_string()),
-            (None, Some(frame)) if is_recent(frame.at) => {
-                let premature_timeouts = history::premature_timeouts(&source.history, frame);
+            (None, Some(majority)) if frame.is_some_and(|latest| is_recent(latest.at)) => {
+                let premature_timeouts = history::premature_timeouts(&source.history, majority);
                 let mut pages =
-                    ProcessPages { at: Some(frame.at), wavering: premature_timeouts, ..non_ring_pages() };
-                pages.add_ring(&source.address, frame.to_page());
+                    ProcessPages { at: Some(majority.at), wavering: premature_timeouts, ..non_ring_pages() };
+                pages.add_ring(&source.address, majority.to_page());
                 Ok(pages)
             }
             (None, None) if !non_ring_pages().is_empty() || readiness.is_some() => Ok(non_ring_pages()),
             (None, _) => return None,
         };
-        let over_time = frame.map_or_else(Vec::new, |it| history::findings_at(&name, &source.history, it));
+        let over_time =
+            majority.map_or_else(Vec::new, |it| history::findings_at(&name, &source.history, &it));
         Some(Self { name, host, answer: result, readiness, over_time })
     }
 }

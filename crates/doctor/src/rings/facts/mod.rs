@@ -10,3 +10,4 @@ pub(crate) mod overview;
 pub(super) mod process_outcome;
 pub(crate) mod recent_logs;
 pub(super) mod view;
+pub(crate) mod watched;

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_cluster::answers::could_follow;
 use ringside_cluster::command::{Action, Environment};
 use ringside_cluster::history::{ChangeKind, InstanceChange, RingFrame, SourceHistory};
 use ringside_engine::base::time::{WallTime, format_age};
@@ -83,11 +84,28 @@ fn recent_changes<'h>(
     history.changes().filter(move |change| now.since(change.at).is_some_and(|age| age <= window))
 }
 
+/// The changes to and from UNHEALTHY, except where another pod behind the same address has answered.
+fn health_changes<'h>(
+    history: &'h SourceHistory,
+    frame: &RingFrame,
+    window: Duration,
+) -> impl Iterator<Item = &'h InstanceChange> {
+    let is_about_health = |change: &&InstanceChange| matches!(change.what, ChangeKind::State { from, to } if [from, to].contains(&DisplayedState::Unhealthy));
+    // The changes between two frames are next to each other, and comparing large rings takes time.
+    let mut last = None;
+    recent_changes(history, frame, window).filter(is_about_health).filter(move |change| {
+        last.take_if(|(at, _)| *at != change.at);
+        let is_real =
+            || history.frames_around(change).is_none_or(|(before, after)| could_follow(before, after));
+        last.get_or_insert_with(|| (change.at, is_real())).1
+    })
+}
+
 /// Instances that turned UNHEALTHY several times soon after a heartbeat, each with the smallest heartbeat
 /// age, in seconds, at which that happened.
 pub(crate) fn premature_timeouts(history: &SourceHistory, frame: &RingFrame) -> BTreeMap<Arc<str>, i64> {
     let mut ages_by_id = BTreeMap::<Arc<str>, Vec<i64>>::new();
-    for change in recent_changes(history, frame, OSCILLATION_WINDOW) {
+    for change in health_changes(history, frame, OSCILLATION_WINDOW) {
         let turned_unhealthy = matches!(change.what, ChangeKind::State { to: DisplayedState::Unhealthy, .. });
         let changed_frame = history.frame_at(change.at).filter(|_| turned_unhealthy);
         let age = changed_frame.and_then(|snapshot| {
@@ -228,11 +246,8 @@ fn time_in_state(
 }
 
 fn check_flapping<'a>(history: &'a SourceHistory, frame: &RingFrame) -> Option<Diagnostic<'a>> {
-    let is_health_change = |kind: &ChangeKind| matches!(kind, ChangeKind::State { from, to } if [from, to].contains(&&DisplayedState::Unhealthy));
     let mut counts = BTreeMap::<&str, usize>::new();
-    for change in
-        recent_changes(history, frame, FLAPPING_WINDOW).filter(|change| is_health_change(&change.what))
-    {
+    for change in health_changes(history, frame, FLAPPING_WINDOW) {
         *counts.entry(&change.id).or_default() += 1;
     }
     // If the reading process's timeout is too short, that is reported instead.

@@ -59,14 +59,20 @@ fn only_ingester_gone<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnosti
 fn unresponsive<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
     let processes: Vec<_> = evidence.processes.iter().filter(|process| process.is_unresponsive()).collect();
     let error = processes.first()?.answer.as_ref().err().filter(|error| !error.is_empty());
-    // A single failure may only mean that the address is wrong.
-    let verdict = if processes.len() == 1 { Verdict::CantTell } else { Verdict::Act };
+    // It is all that the user named as their Loki. A page will ask again, and a paste may be of any one pod.
+    let is_whole_loki = matches!(evidence.processes, [only] if only.host.is_some())
+        && evidence.census.has_own_requests
+        && !evidence.census.is_polled;
+    let verdict = if processes.len() == 1 && !is_whole_loki { Verdict::CantTell } else { Verdict::Act };
     let it_is = agree(processes.len(), "it is", "they are");
     let step = Step::new(format!("See whether {it_is} running"), Action::ListPods);
     let subjects = processes.iter().map(|process| &process.name);
     Some(Diagnostic::new(Kind::Unresponsive, verdict, step).about(subjects).describe(move |text| {
         text.state(not_responding(&processes));
         text.state(agree(processes.len(), "", "If they are down, pushes and queries fail."));
+        if is_whole_loki {
+            text.state("If it is your only Loki and it is down, pushes and queries fail.");
+        }
         if matches!(processes[..], [only] if only.host.as_deref().is_some_and(is_loopback)) {
             text.state("Either Loki is down or hung, or a port-forward to it has ended.");
         }

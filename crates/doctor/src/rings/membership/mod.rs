@@ -3,7 +3,9 @@
 pub(super) mod absent;
 pub(super) mod counts;
 pub(super) mod duplicates;
+pub(super) mod gateway;
 pub(super) mod join;
+pub(super) mod rollout;
 pub(super) mod split;
 pub(super) mod structure;
 pub(super) mod transient;

@@ -23,7 +23,7 @@ pub(crate) const CHECKS: &[Check] = &[split_brain];
 pub(crate) const PROPAGATION_SECS: i64 = 60;
 
 /// Advice that covers the usual reasons why gossip fails.
-const GOSSIP_CHECKLIST: &str = "check that memberlist.cluster_label is the same everywhere, that port 7946 is open between them, and \
+pub(super) const GOSSIP_CHECKLIST: &str = "check that memberlist.cluster_label is the same everywhere, that port 7946 is open between them, and \
      that memberlist.join_members points to running pods.";
 
 fn split_brain<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {

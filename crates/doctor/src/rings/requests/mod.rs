@@ -8,3 +8,4 @@ mod losses;
 pub(super) mod partitions;
 pub(super) mod service;
 mod undecided;
+pub(super) mod writes;

@@ -207,6 +207,12 @@ pub(super) fn unverified_ingesters<'a>(
             let verb = if evidence.census.is_polled { "watch" } else { "paste" };
             return text.explain(format!("To be sure, also {verb} /ring of {names}."));
         }
+        if looks_healthy(evidence) && evidence.census.watched.do_heartbeats_advance {
+            text.brief = "The ring is healthy.".to_owned();
+            text.state(text.brief.clone());
+            text.state(evidence.describe_all_active());
+            return text.state("Every heartbeat advances, but that doesn’t show whether requests work.");
+        }
         if looks_healthy(evidence) {
             text.brief = format!("Looks healthy from {}.", describe_views(evidence));
         }

@@ -1,66 +1,10 @@
 //! Replays faults of a real Loki and their repairs, as a page that polls every process sees them.
 
-use std::collections::BTreeMap;
-use std::fs;
-use std::time::Duration;
-
-use ringside_cluster::access::address::display_name;
-use ringside_cluster::counters::CounterWatch;
-use ringside_cluster::endpoints::{memberlist, metrics, ring};
-use ringside_cluster::watch::{Source, SourceKind};
 use ringside_engine::base::time::WallTime;
 use ringside_testing::snapshots::assert_snapshots;
-use serde_json::Value;
 
-use crate::case::ClusterInputs;
-use crate::case::steady::SteadyVerdict;
-use crate::input::archive::decode_text;
-use crate::rings::facts::background::PodCensus;
-use crate::rings::tests::snapshots::fixtures_path;
-use crate::rings::{ClusterDiagnosis, ProcessEvidence, Verdict};
-
-#[derive(Default)]
-struct Page {
-    sources: BTreeMap<String, (Source, CounterWatch)>,
-    steady: SteadyVerdict,
-}
-
-impl Page {
-    fn record(&mut self, url: &str, poll: &Value, at: WallTime) {
-        let address = format!("{url}/ring");
-        let new =
-            || (Source::new(display_name(&address), &address, SourceKind::Polled), CounterWatch::default());
-        let (source, counters) = self.sources.entry(address.clone()).or_insert_with(new);
-        if let Some(error) = poll["error"].as_str() {
-            return source.history.record_failure(at, error);
-        }
-
-        source.history.record(at, &ring::parse(poll["ring"].as_str().unwrap()).unwrap(), Duration::MAX);
-        source.memberlist = poll["memberlist"].as_str().and_then(memberlist::parse);
-        if let Some(text) = poll["metrics"].as_str() {
-            source.metrics = metrics::parse(text);
-            counters.record(text, at, Duration::from_secs(5));
-        }
-    }
-
-    fn show(&mut self, at: WallTime) -> ClusterDiagnosis {
-        let mut census = PodCensus::default();
-        census.is_polled = true;
-        let mut processes = Vec::new();
-        for (source, counters) in self.sources.values() {
-            let process = ProcessEvidence::from_source(source, at).unwrap();
-            census.add_watched(source, counters.ingester(), at);
-            if process.answer.is_ok() {
-                counters.add_to(census.traffic.get_or_insert_default(), &process.name);
-            }
-            processes.push(process);
-        }
-
-        let requests = census.request_counts();
-        let latest = ClusterInputs::new(processes, &[], None).with_census(census).diagnose(at).situation;
-        self.steady.update(latest, requests, at)
-    }
-}
+use super::page::{Page, read_entries};
+use crate::rings::{ClusterDiagnosis, Verdict};
 
 /// From a fault or a repair until the next one.
 #[derive(Default)]
@@ -78,12 +22,10 @@ impl Phase {
 
 /// A single process is read at an address that its ring doesn't have.
 fn replay(name: &str) -> Vec<Phase> {
-    let bytes = fs::read(fixtures_path().join(format!("live/{name}.jsonl.gz"))).unwrap();
     let mut page = Page::default();
     let mut phases = vec![Phase { title: "start".into(), ..Phase::default() }];
     let mut began = None;
-    for line in String::from_utf8_lossy(&decode_text(&bytes, 1 << 26)).lines() {
-        let entry: Value = serde_json::from_str(line).unwrap();
+    for entry in read_entries(name) {
         let seconds = entry["at"].as_i64().unwrap();
         for key in ["fault", "repair"] {
             if let Some(fault) = entry[key].as_str() {
@@ -95,7 +37,7 @@ fn replay(name: &str) -> Vec<Phase> {
 
         let at = WallTime::from_unix_secs(seconds);
         page.record(if name.starts_with("one") { "http://localhost:3100" } else { url }, &entry, at);
-        let diagnosis = page.show(at);
+        let diagnosis = page.show(at).diagnosis;
         let shown = &mut phases.last_mut().unwrap().shown;
         if shown.last().is_none_or(|(_, last)| {
             (last.verdict, &last.headline) != (diagnosis.verdict, &diagnosis.headline)

@@ -1,13 +1,17 @@
 //! The file format for saving the recorded history of a cluster, to view later or elsewhere.
 //!
 //! `{"ringside_recording": 1, "sources": [{"name", "address", "rosters": [[…]], "frames": […], "misses": […],
-//! "partitions": […]}]}`. A frame refers to its roster by index, and has one letter for each entry's state
+//! "partitions": […], "readings": {…}}]}`. A frame refers to its roster by index, and has one letter for each entry's state
 //! and one age in seconds for each entry's heartbeat. `misses` are the failed requests. The partitions are
-//! the last ones reported, in the format of `/partition-ring`. Request headers are never included.
+//! the last ones reported, in the format of `/partition-ring`. `readings` has some metrics, and the
+//! changes of `/ready`. Request headers are never included.
+
+mod readings;
 
 use std::sync::Arc;
 use std::time::Duration;
 
+use readings::ReadingsJson;
 use ringside_engine::base::json;
 use ringside_engine::base::redact::redact;
 use ringside_engine::base::time::WallTime;
@@ -80,6 +84,8 @@ struct SourceJson {
     misses: Vec<FailedPollJson>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     partitions: Option<Vec<Partition>>,
+    #[serde(default, skip_serializing_if = "ReadingsJson::is_empty")]
+    readings: ReadingsJson,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -242,6 +248,7 @@ fn to_source_json(name: &str, address: &str, history: &SourceHistory) -> SourceJ
             })
             .collect(),
         partitions: None,
+        readings: ReadingsJson::new(history),
     }
 }
 
@@ -291,7 +298,9 @@ fn parse_source(
     };
     let failures = source.misses.into_iter().filter_map(miss).collect();
     let (name, address) = without_password(&source.name, &source.address);
-    let history = SourceHistory::from_frames(frames, failures, max_heartbeat_gap);
+    let mut history = SourceHistory::from_frames(frames, failures, max_heartbeat_gap);
+    let added = source.readings.add_to(&mut history);
+    added.map_err(|error| RecordingError::Shape(format!("sources[{source_index}].readings.{error}")))?;
     Ok(RecordedSource { name, address, history, partitions: source.partitions })
 }
 
@@ -322,6 +331,7 @@ pub use crate::compat::in_cluster_recording::*;
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::endpoints::ready::Readiness;
     use crate::endpoints::{partition_ring, ring};
 
     const MAX_HEARTBEAT_GAP: Duration = Duration::from_secs(30);
@@ -355,6 +365,27 @@ mod tests {
         assert!(parsed.history.changes().eq(history.changes()));
         assert!(parsed.history.failures().eq(history.failures()));
         assert_eq!(text.matches("\"tokens\"").count(), 2, "a roster that stays is written once");
+    }
+
+    #[test]
+    fn metrics_and_readiness_round_trip() {
+        let mut history = sample_history();
+        for (second, text) in
+            [(1001, "loki_ingester_memory_chunks 4"), (1006, "process_start_time_seconds 9.5")]
+        {
+            history.record_metrics(WallTime::from_unix_secs(second), text, Duration::from_secs(5));
+        }
+        history.record_readiness(WallTime::from_unix_secs(1006), Readiness::Stopping);
+
+        let text = to_json(&[("pod", "", &history)]);
+        let parsed = &parse(&text, MAX_HEARTBEAT_GAP).unwrap()[0].history;
+
+        assert!(
+            parsed.metrics().map(|it| (it.at, it.text())).eq(history.metrics().map(|it| (it.at, it.text())))
+        );
+        assert!(parsed.readiness_changes().eq(history.readiness_changes()));
+        let error = parse(&text.replace("stopping", "asleep"), MAX_HEARTBEAT_GAP).unwrap_err().to_string();
+        assert!(error.contains("sources[0].readings.ready[0]"), "{error}");
     }
 
     #[test]

@@ -1,0 +1,96 @@
+use super::*;
+use crate::endpoints::ring;
+
+const START: i64 = 1_000_000;
+
+/// Polls every 5 seconds. Each answer is `!` for a failure, or has a letter for each entry: a capital if its
+/// heartbeats have stopped at the start. After `+`, the pod's clock is 3 minutes ahead, and after `~` it has just
+/// started.
+fn watch(answers: &str) -> Source {
+    let mut source = Source::new("gateway", "http://gateway/ring", SourceKind::Polled);
+    for (at, answer) in (START..).step_by(5).zip(answers.split(' ')) {
+        if answer == "!" {
+            source.history.record_failure(WallTime::from_unix_secs(at), "502");
+            continue;
+        }
+        let now = if answer.starts_with('+') { at + 180 } else { at };
+        let registered = if answer.starts_with('~') { at } else { 1000 };
+        let entries = answer.trim_start_matches(['+', '~']).chars().map(|letter| {
+            let heartbeat = if letter.is_uppercase() { START - 60 } else { now };
+            let id = letter.to_ascii_lowercase();
+            format!(r#"{{"id":"{id}","state":"ACTIVE","timestamp":{heartbeat},"registered_timestamp":{registered}}}"#)
+        });
+        let text = format!(r#"{{"shards":[{}],"now":{now}}}"#, entries.collect::<Vec<_>>().join(","));
+        source.history.record(WallTime::from_unix_secs(at), &ring::parse(&text).unwrap(), Duration::MAX);
+    }
+    source
+}
+
+fn at_end<T>(answers: &str, read: impl Fn(&Answers<'_>) -> T) -> T {
+    let source = watch(answers);
+    read(&Answers::at(&source, source.history.last_poll_at().unwrap()).unwrap())
+}
+
+fn sides(answers: &str) -> String {
+    at_end(answers, |it| it.copies.iter().map(|copy| copy.members.concat()).collect::<Vec<_>>().join("|"))
+}
+
+#[test]
+fn answers_that_alternate_are_separate_copies() {
+    for (answers, expected) in [
+        ("ab c ab", "ab|c"),
+        ("c ab c", "ab|c"),
+        ("abC ABc abC ABc", "ab|c"),
+        ("abc ABc abc ABc", "ab|c"),
+        ("a b c a b c", "a|b|c"),
+        ("abc ABC abc abc ABC", "abc|"),
+    ] {
+        assert_eq!(sides(answers), expected, "{answers}");
+    }
+}
+
+#[test]
+fn what_one_ring_can_go_through_is_one_copy() {
+    for answers in ["abc ab abc ac abc bc abc", "abc ABc abc abc", "abc abc ~c abc", "abC abC abc"] {
+        assert_eq!(sides(answers), "abc", "{answers}");
+    }
+}
+
+#[test]
+fn copies_that_have_merged_are_one_at_once() {
+    assert_eq!(sides("ab c ab c ab abc"), "abc");
+    assert_eq!(sides("abC ABc abC ABc abc"), "abc");
+}
+
+#[test]
+fn an_odd_answer_only_replaces_the_majority_once_no_other_comes() {
+    assert_eq!(sides("abc c c c"), "abc");
+    assert_eq!(sides("abc c c c c c c c"), "c");
+}
+
+#[test]
+fn a_copy_with_another_clock_has_its_offset() {
+    let offsets =
+        at_end("abC +ABc abC", |it| it.copies.iter().map(|it| it.clock_offset_secs).collect::<Vec<_>>());
+
+    assert_eq!(offsets, [0, 180]);
+}
+
+#[test]
+fn failures_between_good_answers_are_those_of_one_pod() {
+    let judge = |answers| at_end(answers, |it| (it.may_hide_other_pods(), it.has_silent_pod()));
+
+    assert_eq!(judge("abc abc !"), (true, false));
+    assert_eq!(judge("abc ! abc"), (true, false));
+    assert_eq!(judge("abc ! abc ! ! ! !"), (true, true));
+    assert_eq!(judge("abc ! ! ! !"), (false, false));
+    assert_eq!(judge("a a !"), (false, false));
+}
+
+#[test]
+fn heartbeats_only_advance_if_all_of_them_do() {
+    let advances =
+        ["abc", "abc abc", "abC abC"].map(|it| at_end(it, |answers| answers.do_heartbeats_advance()));
+
+    assert_eq!(advances, [false, true, false]);
+}

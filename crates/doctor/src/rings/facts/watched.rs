@@ -1,0 +1,68 @@
+//! What only shows while rings are watched: the pods behind one address, a rollout, and heartbeats that advance.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use ringside_cluster::answers::Answers;
+use ringside_cluster::rollout::{self, Rollout};
+use ringside_cluster::watch::Source;
+use ringside_engine::base::time::WallTime;
+
+/// With Loki's defaults, every querier has the index of a flushed chunk within this time.
+pub(crate) const INDEX_DELAY: Duration = Duration::from_secs(25 * 60);
+
+/// The pods behind a gateway that share a copy of the ring.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct Side {
+    /// Empty if they hear no ingester.
+    pub(crate) members: Vec<Arc<str>>,
+    pub(crate) clock_offset_secs: i64,
+}
+
+/// An address that has shown itself to lead to several pods.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct Gateway {
+    pub(crate) name: String,
+    /// The majority's first.
+    pub(crate) sides: Vec<Side>,
+    pub(crate) has_silent_pod: bool,
+}
+
+#[derive(Debug, Clone, Default, PartialEq)]
+pub(crate) struct Watched {
+    pub(crate) gateways: Vec<Gateway>,
+    pub(crate) rollout: Option<Rollout>,
+    pub(crate) do_heartbeats_advance: bool,
+    /// The ingesters that have left the ring lately, and may have taken lines with them.
+    pub(crate) departed: BTreeSet<Arc<str>>,
+}
+
+impl Watched {
+    pub(crate) fn add(&mut self, sources: &[&Source], at: WallTime) {
+        self.rollout = self.rollout.take().or_else(|| Rollout::at(sources, at));
+        self.departed.extend(rollout::departed_with_lines(sources, at, INDEX_DELAY));
+
+        for source in sources.iter().filter(|source| !source.has_other_ring()) {
+            let Some(answers) = Answers::at(source, at) else { continue };
+            self.do_heartbeats_advance = self.do_heartbeats_advance || answers.do_heartbeats_advance();
+
+            let has_silent_pod = answers.has_silent_pod();
+            let is_responding = source.history.failure_at(at).is_none() || answers.may_hide_other_pods();
+            if is_responding && (has_silent_pod || answers.copies.len() > 1) {
+                let copies = answers.copies.into_iter();
+                let sides =
+                    copies.map(|it| Side { members: it.members, clock_offset_secs: it.clock_offset_secs });
+                self.gateways.push(Gateway {
+                    name: source.name.to_string(),
+                    sides: sides.collect(),
+                    has_silent_pod,
+                });
+            }
+        }
+    }
+
+    pub(crate) fn has_separate_copies(&self) -> bool {
+        self.gateways.iter().any(|gateway| gateway.sides.len() > 1)
+    }
+}

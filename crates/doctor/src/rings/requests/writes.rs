@@ -1,0 +1,201 @@
+//! What `/metrics` shows about pushes that Loki rejects, and about writes that don't reach an ingester.
+
+use ringside_cluster::command::Action;
+use ringside_cluster::writes::{Delivery, Recipient, Rejections};
+use ringside_engine::base::text::{format_count, format_short_percent};
+use ringside_engine::loki::service::Availability;
+use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, Stage, Step, Verdict};
+
+use crate::logs::catalogue::Catalogue;
+use crate::rings::facts::instances::{InstanceEvidence, find_instance};
+use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::pods::next_step::{grpc_port, grpc_port_step};
+use crate::rings::wording::{KEEP_ENTRY_WARNING, agree, format_names};
+
+/// Loki's reason, what it means, and the entry of the catalogue that has the fix.
+const REASONS: [(&str, &str, &str); 10] = [
+    ("rate_limited", "a tenant is over its rate limit (ingestion_rate_mb)", "H42"),
+    ("per_stream_rate_limit", "a stream is over its rate limit (per_stream_rate_limit)", "H42"),
+    ("stream_limit", "a tenant has too many streams (max_global_streams_per_user)", "H42"),
+    ("line_too_long", "lines are too long (max_line_size)", "H42"),
+    ("max_label_names_per_series", "streams have too many labels (max_label_names_per_series)", "H42"),
+    ("greater_than_max_sample_age", "lines are too old (reject_old_samples_max_age)", "H45"),
+    ("too_far_behind", "lines are too far behind the newest of their stream", "H45"),
+    ("out_of_order", "lines are out of order", "H45"),
+    ("too_far_in_future", "lines are from the future", "H46"),
+    (
+        "disallowed_structured_metadata",
+        "structured metadata is turned off (allow_structured_metadata)",
+        "H92",
+    ),
+];
+
+pub(crate) fn add_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut Vec<Diagnostic<'a>>) {
+    found.extend(rejected(evidence));
+    // A log has already shown it.
+    if found.iter().any(|other| other.kind == Kind::GrpcPortClosed) {
+        return;
+    }
+    if let Some(diagnostic) = unreached(evidence) {
+        // The ring alone would call the requests fine, or their failure unexplained.
+        if !evidence.has_too_few_ingesters() {
+            found.retain(|other| other.kind != Kind::Requests || !other.subjects.is_empty());
+        }
+        found.push(diagnostic);
+    }
+}
+
+fn rejected<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
+    let traffic = evidence.census.traffic.as_ref()?;
+    let rejections = traffic.rejections()?;
+    let (verdict, stage) = if rejections.are_many() {
+        (Verdict::Act, Stage::Installation)
+    } else if rejections.share() >= 0.5 && !rejections.spare_most_lines() {
+        (Verdict::CantTell, Stage::Installation)
+    } else {
+        (Verdict::Healthy, Stage::Note)
+    };
+    let step = match rejections.reason {
+        _ if verdict == Verdict::Healthy => Step::default(),
+        Some(_) => Step::new("Find the tenant, and the error that its client gets", Action::RejectedPushes),
+        None => Step::in_words("Read the error that a client gets"),
+    };
+
+    let mut diagnostic = Diagnostic::new(Kind::Rejected, verdict, step);
+    diagnostic.stage = stage;
+    Some(diagnostic.describe(move |text| describe_rejections(text, &rejections, traffic.seconds())))
+}
+
+fn describe_rejections(text: &mut Finding, rejections: &Rejections, seconds: u64) {
+    let Rejections { pushes, all_pushes, reason, line_share } = rejections;
+    let what = match rejections.share() {
+        _ if rejections.spare_most_lines() => "a few lines",
+        _ if text.verdict == Verdict::Healthy => "a few pushes",
+        1.0.. if rejections.are_many() => "all pushes",
+        _ => "some pushes",
+    };
+    let known = REASONS.iter().find(|(name, ..)| reason.as_deref() == Some(name));
+    text.state(match (known, reason) {
+        (Some((_, meaning, _)), _) => format!("Loki rejects {what}, because {meaning}."),
+        (None, Some(reason)) => format!("Loki rejects {what}, with the reason {reason}."),
+        (None, None) => format!("Loki rejects {what}, and its metrics don’t say why."),
+    });
+    text.state("The rejected lines are lost unless the clients send them again.");
+
+    let (pushes, all_pushes) = (format_count(*pushes), format_count(*all_pushes));
+    text.explain(format!("In {seconds} s, {pushes} of {all_pushes} pushes got a 4xx."));
+    if let Some(share) = line_share {
+        text.explain(format!("Loki discarded up to {} of the lines.", format_short_percent(share * 100.0)));
+    }
+    text.explain("The ring isn’t the cause.");
+
+    let catalogue = Catalogue::embedded();
+    if let Some(entry) = known.and_then(|(.., id)| catalogue.index_of(id))
+        && text.verdict.needs_attention()
+    {
+        text.fix.clone_from(&catalogue.texts(entry).fix);
+    }
+}
+
+impl ClusterEvidence<'_> {
+    /// The writes to each ingester whose counters were read.
+    pub(crate) fn deliveries(&self) -> Vec<Delivery> {
+        let Some(traffic) = &self.census.traffic else { return Vec::new() };
+        let mut recipients = Vec::new();
+        for instance in &self.instances {
+            let processes = self.own_views(instance).map(|view| view.process);
+            let names = processes.flat_map(|process| process.host.iter().chain([&process.name]));
+            let process =
+                names.map(String::as_str).chain([&*instance.id]).find(|it| traffic.writes.contains_key(*it));
+            if let (Some(process), Some(address)) = (process, instance.addrs.first()) {
+                recipients.push(Recipient { id: &instance.id, address, process });
+            }
+        }
+        traffic.deliveries(&recipients)
+    }
+
+    /// What the rings predict for pushes and queries, without the ingesters that writes don't reach.
+    pub(crate) fn predict_requests(&self, deliveries: &[Delivery]) -> Option<[Availability; 2]> {
+        let is_unreached =
+            |id: &str| deliveries.iter().any(|delivery| delivery.is_unreached && delivery.id == id);
+        let outcome = self.worst_if_down(|it| it.may_be_unreachable() || is_unreached(&it.id))?.outcome;
+        Some([outcome.push, outcome.query])
+    }
+}
+
+fn unreached<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
+    let census = &evidence.census;
+    let deliveries = evidence.deliveries();
+    // The counters still have the writes that failed while it was down.
+    let has_just_returned = |instance: &InstanceEvidence| {
+        census.returning.contains(&*instance.id)
+            || census.watched.rollout.as_ref().is_some_and(|rollout| rollout.current.contains(&instance.id))
+    };
+    let instances_with = |test: fn(&&Delivery) -> bool| {
+        let instances =
+            deliveries.iter().filter(test).filter_map(|it| find_instance(&evidence.instances, &it.id));
+        instances.filter(|it| !it.may_be_down() && !has_just_returned(it)).collect::<Vec<_>>()
+    };
+    let unreached = instances_with(|delivery| delivery.is_unreached);
+    let mut senders = instances_with(|delivery| delivery.reaches_no_other);
+    // Writes also fail everywhere if the other ingesters are down.
+    if !evidence.log_failures.requests.pushes || evidence.instances.iter().any(InstanceEvidence::may_be_down)
+    {
+        senders.clear();
+    }
+
+    let step = match (unreached.first(), senders.first()) {
+        (Some(instance), _) => grpc_port_step(instance),
+        (None, sender) => Step::new(
+            format!("See whether a NetworkPolicy keeps {} from the other ingesters", sender?.id),
+            Action::ListNetworkPolicies,
+        ),
+    };
+    let is_lost =
+        |it: &InstanceEvidence| it.may_be_unreachable() || unreached.iter().any(|other| other.id == it.id);
+    let predicted = evidence.worst_if_down(is_lost)?.outcome.push;
+    let failing = evidence.log_failures.requests;
+    let pushes = if failing.pushes { Availability::Fails } else { predicted };
+    let verdict =
+        if pushes == Availability::Fails || failing.queries { Verdict::Act } else { Verdict::NoSpare };
+
+    let mut diagnostic = Diagnostic::new(Kind::GrpcPortClosed, verdict, step);
+    diagnostic = diagnostic.about(if unreached.is_empty() { &senders } else { &unreached });
+    diagnostic.stage = Stage::RootCause;
+    Some(diagnostic.describe(move |text| {
+        describe_unreached(text, &unreached, &senders);
+        text.state(match pushes {
+            Availability::Fails if !senders.is_empty() => format!("Pushes through {} fail.", format_names(&senders)),
+            Availability::Fails => "Pushes fail.".to_owned(),
+            Availability::NoSpare => "Pushes work, but one more loss breaks them.".to_owned(),
+            Availability::Works => "Pushes work, but new lines get fewer copies.".to_owned(),
+        });
+        if failing.queries {
+            text.state("Queries fail.");
+        }
+        for delivery in deliveries.iter().filter(|it| unreached.first().is_some_and(|first| *first.id == *it.id)) {
+            let Delivery { id, sent, arrived, .. } = delivery;
+            text.explain(format!("Loki’s counters show {sent} writes to {id}, of which {arrived} arrived."));
+        }
+        text.explain(format!(
+            "Heartbeats use another port, so the ring still looks healthy. Check network policies, firewalls and the \
+             service mesh for port {}.",
+            unreached.iter().chain(&senders).next().map_or(0, |instance| grpc_port(instance))
+        ));
+        text.warn(KEEP_ENTRY_WARNING);
+    }))
+}
+
+fn describe_unreached(text: &mut Finding, unreached: &[&InstanceEvidence], senders: &[&InstanceEvidence]) {
+    let count = unreached.len();
+    text.state(if count == 0 {
+        format!("{} can’t reach the other ingesters.", format_names(senders))
+    } else {
+        format!(
+            "{} {} running, but writes from other pods don’t reach {} gRPC port.",
+            format_names(unreached),
+            agree(count, "is", "are"),
+            agree(count, "its", "their")
+        )
+    });
+}
