@@ -1,6 +1,9 @@
 //! Live mode as a new user meets it: one stock Loki, and then faults and their repairs.
 
+mod clock;
 mod faults;
+mod gateway;
+mod network;
 mod recorder;
 mod stock;
 

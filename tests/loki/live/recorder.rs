@@ -18,7 +18,13 @@ const POLL_SECS: u64 = 5;
 const TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Parts of the names of the metrics that are kept.
-const METRICS: [&str; 10] = [
+const METRICS: [&str; 16] = [
+    "loki_build_info",
+    "loki_discarded_samples_total",
+    "loki_distributor_ingester_appends_total",
+    "loki_distributor_lines_received_total",
+    "loki_ingester_memory_chunks",
+    "loki_ingester_wal_recovered_entries_total",
     "process_start_time",
     "request_duration_seconds_count",
     "loki_inflight_requests",
@@ -83,5 +89,15 @@ fn poll(url: &str) -> Value {
         Ok(page) => json!({"SortedMembers": page["SortedMembers"]}).to_string(),
         Err(_) => text,
     });
-    json!({"url": url, "ring": ring, "metrics": metrics.ok(), "memberlist": memberlist.ok()})
+    json!({"url": url, "ring": ring, "metrics": metrics.ok(), "memberlist": memberlist.ok(), "ready": readiness(url)})
+}
+
+/// A process that isn't ready gives its reason with status 503.
+fn readiness(url: &str) -> Option<String> {
+    let request = agent().get(format!("{url}/ready")).config().http_status_as_error(false);
+    let mut response = request.timeout_global(Some(TIMEOUT)).build().call().ok()?;
+    if response.status() == 404 {
+        return None;
+    }
+    response.body_mut().read_to_string().ok()
 }

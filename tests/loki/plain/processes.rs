@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
-use std::process::Child;
+use std::process::{Child, Command};
 use std::sync::atomic::{AtomicU8, Ordering};
 
 use crate::client::agent;
@@ -16,7 +16,8 @@ pub(crate) struct Processes {
     pub(crate) join_port: u16,
     /// Values for the configuration. They override those that each process gets anyway.
     pub(crate) variables: Vec<(&'static str, String)>,
-    subnet: u8,
+    /// The first three numbers of the addresses.
+    pub(crate) subnet: String,
     pub(crate) targets: Vec<&'static str>,
     pub(crate) children: BTreeMap<usize, Child>,
 }
@@ -31,14 +32,14 @@ impl Processes {
             folder: folder.to_owned(),
             join_port: 7946,
             variables: Vec::new(),
-            subnet: SUBNETS.fetch_add(1, Ordering::Relaxed),
+            subnet: format!("10.244.{}", SUBNETS.fetch_add(1, Ordering::Relaxed)),
             targets: targets.to_vec(),
             children: BTreeMap::new(),
         }
     }
 
     pub(crate) fn ip(&self, index: usize) -> String {
-        format!("10.244.{}.{}", self.subnet, index + 1)
+        format!("{}.{}", self.subnet, index + 1)
     }
 
     pub(crate) fn url(&self, index: usize) -> String {
@@ -54,10 +55,14 @@ impl Processes {
     }
 
     pub(crate) fn spawn(&mut self, index: usize, flags: &[&str]) {
+        self.spawn_with(mortal_command(loki_path()), index, flags);
+    }
+
+    pub(crate) fn spawn_with(&mut self, mut loki: Command, index: usize, flags: &[&str]) {
         let members: Vec<_> =
             (0..self.targets.len()).map(|other| format!("{}:{}", self.ip(other), self.join_port)).collect();
         let log = File::options().create(true).append(true).open(self.log_path(index)).unwrap();
-        let child = mortal_command(loki_path())
+        let child = loki
             .current_dir(&self.folder)
             .args(["-config.file=loki.yaml", "-config.expand-env", "-target", self.targets[index]])
             .args(flags)
