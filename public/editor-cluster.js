@@ -8,6 +8,8 @@ import { ask, lazyWorker } from "./workers.js";
 /** @typedef {import("./page-state.js").Edit} Edit */
 /** @typedef {{markdown: string, headline: string, facts: string, rows: string[][]}} Table */
 
+const ROW_COUNT = 8;
+
 const whatIf = lazyWorker();
 
 /**
@@ -30,11 +32,28 @@ export const computeTable = async (settings, isOutdated, files) => {
   return { table: step.table, question };
 };
 
+/**
+ * What each event of the table does to a cluster, with the values that a block assumes. None if it is broken anyway.
+ * @param {string} settings A query string.
+ * @returns {Promise<unknown[]>}
+ */
+export const computeOutcomes = async (settings) => {
+  const request = { name: "survives", settings: Object.fromEntries(new URLSearchParams(settings)) };
+  /** @type {unknown[][] | undefined} */
+  let rows = [];
+  while (rows && rows.length < ROW_COUNT) {
+    /** @type {{rows?: unknown[][]}} */
+    const step = await ask(await whatIf(), { ...request, rows });
+    rows = step.rows;
+  }
+  return (rows ?? []).map(([assumed]) => assumed);
+};
+
 const podNames = () => (isFromFiles() && loadTab()?.names) || undefined;
 
 /**
  * @param {{clusterLines(settings: string, names?: string): string}} program
- * @param {(lines: string) => void} useCluster
+ * @param {(lines: string) => Promise<void>} useCluster
  * @returns {string} The lines of the cluster in the tab's files, if it has any.
  */
 export const offerOwnCluster = (program, useCluster) => {
@@ -66,7 +85,7 @@ export const offerOwnCluster = (program, useCluster) => {
       values.value = "";
       if (next.finding) throw new Error(`${next.finding.what} ${next.finding.explanation}`);
       state = next;
-      useCluster(program.clusterLines(state.settings, podNames()));
+      await useCluster(program.clusterLines(state.settings, podNames()));
       show(false);
       note.textContent = next.note ?? "";
 

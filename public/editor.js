@@ -1,7 +1,7 @@
 // The Embed page: a block beside its figure. The block is in the address, and the figure is the real element.
 
 import { all, create, messageOf, one } from "./dom.js";
-import { offerOwnCluster } from "./editor-cluster.js";
+import { computeOutcomes, offerOwnCluster } from "./editor-cluster.js";
 import { linkTo, offerExports } from "./editor-export.js";
 import { load } from "./ringside.js";
 
@@ -27,14 +27,19 @@ const exports = offerExports(program);
 
 /** The lines of the author's own cluster, which templates then use. */
 let cluster = "";
+/** @type {Map<string, string>} The outcomes of a table as JSON, by its cluster lines. */
+const outcomes = new Map();
 /** @type {number[]} */
 let stepLines = [];
 /** @type {number | null} */
 let wrongLine = null;
 let timer = 0;
 
+/** @param {string | undefined} name */
+const template = (name) => program.template(name, cluster, outcomes.get(cluster) ?? "[]");
+
 /** The name of the template that the block still is. */
-const currentTemplate = () => templates.find(({ dataset }) => program.template(dataset.name, cluster) === source.value)?.dataset.name;
+const currentTemplate = () => templates.find(({ dataset }) => template(dataset.name) === source.value)?.dataset.name;
 
 /** Draws the lines behind the text area: their numbers, the current step and the mistake. */
 const mirror = () => {
@@ -113,15 +118,37 @@ const setBlock = (text, method) => {
   redraw();
 };
 
+/**
+ * A story of the author's own cluster has to wait for its table.
+ * @param {string | undefined} name
+ * @param {"pushState" | "replaceState"} method
+ */
+const useTemplate = async (name, method) => {
+  const lines = cluster;
+  const text = source.value;
+  if (lines && (name === "incident" || name === "zone") && !outcomes.has(lines)) {
+    element("loading").textContent = "Finding the worst event for your cluster…";
+    try {
+      outcomes.set(lines, JSON.stringify(await computeOutcomes(program.tableSettings(lines))));
+    } catch (error) {
+      return showMistake({ error: `Your cluster couldn’t be simulated: ${messageOf(error)}`, line: null });
+    } finally {
+      element("loading").textContent = "";
+    }
+  }
+  if (lines === cluster && text === source.value) setBlock(template(name), method);
+};
+
 /** @param {string} lines */
-const useCluster = (lines) => {
+const useCluster = async (lines) => {
   const name = currentTemplate();
   cluster = lines;
-  setBlock(name ? program.template(name, lines) : program.replaceCluster(source.value, lines), "pushState");
+  if (name) await useTemplate(name, "pushState");
+  else setBlock(program.replaceCluster(source.value, lines), "pushState");
 };
 
 /** Other pages link here with a run or a cluster, which becomes a block. */
-const openAddress = () => {
+const openAddress = async () => {
   const address = new URLSearchParams(location.hash.slice(1));
   const [block, state, settings] = ["block", "state", "cluster"].map((name) => address.get(name));
   // The skip link leads to an element, and must leave the block alone.
@@ -130,7 +157,8 @@ const openAddress = () => {
     if (state) return setBlock(program.blockOfRun(state, settings ?? ""), "replaceState");
     // Not every question of What if has a cluster.
     if (new URLSearchParams(settings ?? "").has("ingesters")) cluster = program.clusterLines(settings);
-    setBlock(block ?? program.template(address.get("template") ?? "incident", cluster), "replaceState");
+    if (block === null) await useTemplate(address.get("template") ?? "incident", "replaceState");
+    else setBlock(block, "replaceState");
   } catch (error) {
     showMistake({ error: `This link can’t be read: ${messageOf(error)}`, line: null });
     element("loading").textContent = "";
@@ -158,10 +186,10 @@ source.addEventListener("change", () => isLarge() && applyEdit());
 for (const name of ["keyup", "pointerup"]) source.addEventListener(name, followCursor);
 figure.addEventListener("step", mirror);
 for (const link of templates) {
-  link.addEventListener("click", (event) => {
+  link.addEventListener("click", async (event) => {
     event.preventDefault();
     const wasEdited = !currentTemplate();
-    setBlock(program.template(link.dataset.name, cluster), "pushState");
+    await useTemplate(link.dataset.name, "pushState");
     const undo = create("button", { type: "button", className: "line", onclick: () => history.back() }, "Undo");
     if (wasEdited) element("read").replaceChildren("The template has replaced your block.", undo);
   });

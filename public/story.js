@@ -2,9 +2,23 @@
 
 import "./answer.js";
 
-/** @typedef {{tone: string, text: string, note: string}} Verdict */
-/** @typedef {{caption: string, seconds: number, time: string, svg: string, verdicts: Verdict[], description: string}} Panel */
-/** @typedef {{title: string, cluster: string, notes: string, hasCards: boolean, panels: Panel[]}} Steps */
+/** @typedef {{tone: string, text: string, note: string, recovery: string}} Verdict */
+/** @typedef {{style: "plain" | "bold" | "code", text: string}} Span */
+/** @typedef {{label: string, text: string}} RequestError */
+/**
+ * @typedef {object} Panel
+ * @property {string} name Such as "Step 2, at 1:30".
+ * @property {string} source The caption as it is written.
+ * @property {Span[]} caption
+ * @property {number} seconds
+ * @property {string} time The stopwatch, or the author's label.
+ * @property {boolean} isNarrow Whether the verdicts fit beside the picture.
+ * @property {string} svg
+ * @property {Verdict[]} verdicts
+ * @property {RequestError[]} errors
+ * @property {string} description
+ */
+/** @typedef {{title: string, cluster: string, notes: string, hasLabels: boolean, panels: Panel[]}} Steps */
 /** @typedef {{advance(milliseconds: number): boolean, steps(width: number): string, free(): void}} Run */
 /** @typedef {{Story: new (text: string, file?: string) => Run, tableSettings(text: string): string}} Program */
 
@@ -23,13 +37,24 @@ sheet.replaceSync(`
   .story-panel { grid-area: 1 / 1; display: grid; grid-template-columns: minmax(0, 1fr) 204px; gap: 12px; align-content: start; align-items: start; }
   .story-panel:not(.current) { visibility: hidden; }
   .story-caption { grid-column: 1 / -1; font-size: 1.0625em; font-weight: 600; }
+  /* Bold words only stand out among lighter ones. */
+  .story-panels:has(.story-caption strong) .story-caption { font-weight: 400; }
+  .story-caption strong { font-weight: 600; }
+  .story code { font-family: ui-monospace, monospace; font-size: 0.92em; }
+  .story-when { float: right; margin: 0.2em 0 0 12px; color: var(--ink-soft); font-size: 0.824em; font-weight: 400; }
+  .story-errors { grid-column: 1 / -1; display: grid; grid-template-columns: auto minmax(0, 1fr); align-items: baseline; gap: 2px 16px; margin: -4px 0 0; padding: 8px 16px; font-size: 0.8125em; background: color-mix(in srgb, var(--ink) 5%, transparent); border-radius: 12px; }
+  .story-errors:empty { display: none; }
+  .story-errors dt { color: var(--bad); font-size: 0.92em; font-weight: 600; }
+  .story-errors dd { margin: 0; }
   .story-picture svg { display: block; width: 100%; height: auto; }
   .story-verdicts { list-style: none; background: var(--surface); border: 1px solid var(--line); border-radius: 12px; }
   .story-verdicts .figure-chip:nth-child(n) { display: flex; min-height: 42px; padding: 4px 12px; gap: 10px; font-size: 0.875em; border-left: 0; }
   .story-verdicts li + li { border-top: 1px solid var(--line); }
   .story-verdicts small { display: block; margin-top: 1px; color: var(--ink-soft); font-size: 0.857em; font-weight: 400; }
   .story-verdicts .no-spare small { color: var(--warn); font-weight: 600; }
-  .story-panels:not(.has-cards) .story-panel { grid-template-columns: minmax(0, 1fr); }
+  .story-verdicts .recovered span { color: var(--ink); }
+  .story-verdicts small b { color: var(--good); font-weight: 600; }
+  .story-panel:not(.narrow) { grid-template-columns: minmax(0, 1fr); }
   .story nav { display: flex; align-items: center; justify-content: space-between; gap: 4px; }
   .story nav > button { flex: none; min-width: 64px; }
   .story nav > :last-child { color: var(--accent-ink); background: var(--accent); border-color: var(--accent); }
@@ -38,6 +63,8 @@ sheet.replaceSync(`
   .story ol li { position: relative; flex: 0 1 88px; width: 88px; min-width: 0; }
   .story ol li + li::before { content: ""; position: absolute; top: 15px; right: calc(50% + 12px); width: calc(100% - 24px); border-top: 1px solid var(--line-strong); }
   .story ol button { display: grid; justify-items: center; gap: 2px; width: 100%; min-height: 44px; padding: 3px 0 0; color: var(--ink-soft); font: inherit; font-size: 0.75em; background: none; border: 0; border-radius: 8px; cursor: pointer; white-space: nowrap; }
+  .story ol span { max-width: 100%; overflow: hidden; text-overflow: ellipsis; }
+  .story ol span:empty::after { content: "\\a0"; }
   .story ol b { box-sizing: border-box; width: 24px; line-height: 22px; font-weight: 600; background: var(--surface); border: 1px solid var(--line-strong); border-radius: 50%; }
   .story ol [aria-current] { color: var(--ink); font-weight: 600; }
   .story ol [aria-current] b { color: var(--accent-ink); background: var(--accent); border-color: var(--accent); }
@@ -48,7 +75,10 @@ sheet.replaceSync(`
   @container (width < 600px) {
     .figure.story { padding: 12px; }
     .story-panel { grid-template-columns: minmax(0, 1fr); gap: 8px; }
+    .story-errors { margin: 0; padding-inline: 12px; column-gap: 10px; }
     .story ol:has(li:nth-child(6)) span { display: none; }
+    .story nav:has(li:nth-child(9)) { flex-wrap: wrap; }
+    .story nav:has(li:nth-child(9)) ol { order: -1; width: 100%; justify-content: center; }
   }
   @container (width < 440px) {
     .story nav:has(li:nth-child(5)) { flex-wrap: wrap; }
@@ -60,9 +90,9 @@ sheet.replaceSync(`
     .story .story-title { margin: 0; color: var(--ink); font-size: 1.0625em; font-weight: 600; }
     .story-panel:nth-child(n) { visibility: visible; margin-block: 14px; break-inside: avoid; }
     /* The column of a printed page is narrow, but stacked verdicts would double the pages. */
-    .has-cards .story-panel { grid-template-columns: minmax(0, 1fr) 190px; }
+    .story-panel.narrow { grid-template-columns: minmax(0, 1fr) 190px; }
     .story-count { display: inline; color: var(--ink-soft); font-weight: 400; }
-    .story nav, .story footer .figure-link { display: none; }
+    .story nav, .story-when, .story footer .figure-link { display: none; }
   }`);
 
 /**
@@ -78,6 +108,33 @@ const make = (tag, className, ...children) => {
   element.setAttribute("part", className.replace(/^(figure|story)-/, ""));
   element.append(...children);
   return element;
+};
+
+/** @param {Span} span */
+const showSpan = ({ style, text }) => (style === "plain" ? text : make(style === "bold" ? "strong" : "code", "", text));
+
+/** @param {Verdict} verdict */
+const showVerdict = ({ tone, text, note, recovery }) => {
+  const look = { warns: "warn", fails: "bad" }[tone] ?? tone;
+  const ending = recovery ? [", ", make("b", "", recovery)] : [];
+  return make("li", `figure-chip ${look}${recovery ? " recovered" : ""}`, make("span", "", text, " ", make("small", "", note, ...ending)));
+};
+
+/**
+ * @param {Panel} panel
+ * @param {boolean} hasLabels
+ */
+const showPanel = ({ name, caption, time, isNarrow, verdicts, errors }, hasLabels) => {
+  const label = hasLabels && time ? [make("bdi", "story-when", time, " ")] : [];
+  const quotes = errors.flatMap((error) => [make("dt", "", error.label), make("dd", "", make("code", "", error.text))]);
+  return make(
+    "div",
+    isNarrow ? "story-panel narrow" : "story-panel",
+    make("p", "story-caption", ...label, make("span", "story-count", `${name}: `), make("bdi", "", ...caption.map(showSpan))),
+    make("div", "story-picture"),
+    make("ul", "story-verdicts", ...verdicts.map(showVerdict)),
+    make("dl", "story-errors", ...quotes),
+  );
 };
 
 /** The methods that the element calls on a running figure. */
@@ -202,17 +259,8 @@ class Story extends Still {
   }
 
   /** @param {Steps} steps */
-  #build({ title, cluster, notes, hasCards, panels }) {
+  #build({ title, cluster, notes, hasLabels, panels }) {
     this.#panels = panels;
-    /** @param {Verdict} verdict */
-    const toRow = ({ tone, text, note }) => {
-      const look = { warns: "warn", fails: "bad" }[tone] ?? tone;
-      return make("li", `figure-chip ${look}`, make("span", "", text, " ", make("small", "", note)));
-    };
-    const sections = panels.map(({ caption, time, verdicts }, index) => {
-      const heading = make("p", "story-caption", make("span", "story-count", `Step ${index + 1}, at ${time}: `), make("bdi", "", caption));
-      return make("div", "story-panel", heading, make("div", "story-picture"), make("ul", "story-verdicts", ...verdicts.map(toRow)));
-    });
     /**
      * @param {HTMLButtonElement} button
      * @param {() => number} target
@@ -221,7 +269,7 @@ class Story extends Still {
     const numbers = panels.map(({ caption, time }, index) => {
       const button = make("button", "story-step", make("b", "", String(index + 1)), " ", make("span", "", time));
       // Voice control finds a button by its visible text, so the name has that in one piece.
-      button.ariaLabel = `Step ${index + 1}, ${time}: ${caption}`;
+      button.ariaLabel = `Step ${index + 1}${time && `, ${time}`}: ${caption.map(({ text }) => text).join("")}`;
       return make("li", "", leadTo(button, () => index));
     });
     const back = leadTo(make("button", "figure-button", "Back"), () => this.#index - 1);
@@ -230,7 +278,7 @@ class Story extends Still {
 
     this.container.append(
       make("p", "story-title", title),
-      make("div", hasCards ? "story-panels has-cards" : "story-panels", ...sections),
+      make("div", "story-panels", ...panels.map((panel) => showPanel(panel, hasLabels))),
       Object.assign(make("nav", "story-steps", back, make("ol", "", ...numbers), next), { ariaLabel: "Steps" }),
       make("footer", "", make("p", "figure-cluster", `Simulated: ${cluster}`), link, make("p", "story-notes", notes)),
       this.#status,
@@ -239,7 +287,7 @@ class Story extends Still {
 
   #drawCards() {
     const pictures = [...this.container.querySelectorAll(".story-picture")];
-    const width = pictures[0]?.clientWidth;
+    const width = (this.container.querySelector(".narrow .story-picture") ?? pictures[0])?.clientWidth;
     if (!this.#run || !width || width === this.#width) return;
     this.#width = width;
     /** @type {Steps} */
@@ -253,7 +301,7 @@ class Story extends Still {
     if (!this.#panels[index]) return;
     this.host.setAttribute("step", String(index + 1));
     this.#status.textContent = this.#panels[index].description;
-    this.tell("step", { step: index + 1, at: this.now(), text: this.#panels[index].caption });
+    this.tell("step", { step: index + 1, at: this.now(), text: this.#panels[index].source });
   }
 
   /** @param {string | null} step Its number, from 1. */

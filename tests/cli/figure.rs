@@ -69,6 +69,14 @@ fn values_give_their_pods_or_a_block_that_draws_the_same() {
 }
 
 #[test]
+fn values_give_the_story_of_their_worst_row() {
+    let values = fs::read_to_string(ONE_POD).unwrap();
+    let (_, svg) = run_in(".".as_ref(), &["figure", "-f", "-", "--view", "story"], &values);
+
+    assert!(svg.contains(">If ") && svg.contains(">Stored logs are lost<"), "{svg}");
+}
+
+#[test]
 fn every_block_of_some_pages_gets_a_file() {
     let page = "```ringside\ningesters: 3\n```\n\n```ringside\nid: outage\ningesters: 3\nstep: All is up\n```\n\n\
                 ```ringside\nmode: single-binary\ningesters: 1\nreplication-factor: 1\nview: survives\n```\n";

@@ -31,14 +31,21 @@ pub fn draw(context: &Context, scene: &Scene, colours: &[String], buffer: &mut V
     context.set_global_alpha(1.0);
     context.set_text_baseline("middle");
     let mut current_font = (0.0, false, false);
-    for (label, text) in scene.labels() {
+    let mut labels = scene.labels().peekable();
+    let mut indent = 0.0;
+    while let Some((label, text)) = labels.next() {
         if current_font != (label.size, label.strong, label.mono) {
             current_font = (label.size, label.strong, label.mono);
             let weight = if label.strong { 600 } else { 400 };
             let family = if label.mono { MONO_FONT_FAMILY } else { FONT_FAMILY };
             context.set_font(&format!("{weight} {}px {family}", label.size));
         }
-        draw_label(context, label, text, colour(label.role), colour(scene.ground));
+        draw_label(context, label, indent, text, colour(label.role), colour(scene.ground));
+        indent = if labels.peek().is_some_and(|(next, _)| next.continues) {
+            indent + context.measure_text(text).map_or(0.0, |metrics| metrics.width())
+        } else {
+            0.0
+        };
     }
 }
 
@@ -93,7 +100,7 @@ fn set_line_dash(context: &Context, lengths: &[f64]) {
     let _ = context.set_line_dash(&array);
 }
 
-fn draw_label(context: &Context, label: &Label, text: &str, colour: &str, background: &str) {
+fn draw_label(context: &Context, label: &Label, indent: f64, text: &str, colour: &str, background: &str) {
     context.set_text_align(match label.anchor {
         Anchor::Start => "left",
         Anchor::Middle => "center",
@@ -105,7 +112,7 @@ fn draw_label(context: &Context, label: &Label, text: &str, colour: &str, backgr
         let _ = context.translate(at.x, at.y);
         let _ = context.rotate(-std::f64::consts::FRAC_PI_2);
     }
-    let (x, y) = if upwards { (0.0, 0.0) } else { (at.x, at.y) };
+    let (x, y) = if upwards { (0.0, 0.0) } else { (at.x + indent, at.y) };
     if label.halo {
         context.set_stroke_style_str(background);
         context.set_line_width(4.0);

@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use ringside_cluster::facts::{DisruptionBudget, Storage};
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::internal::{
     Change, EVICTION_TIME, ObjectStoreFault, RESTART_DELAY, RunAction, Supervisor,
 };
@@ -47,6 +49,36 @@ pub enum Event {
 }
 
 impl Event {
+    /// The rows of the table of what a cluster survives.
+    pub fn of_table(shape: ClusterShape) -> [Self; 8] {
+        let worse_loss = if shape.ingesters == 1 {
+            Self::NodeOutage
+        } else if shape.is_zone_aware {
+            Self::ZoneOutage
+        } else {
+            Self::Crash { pods: 2 }
+        };
+        [
+            Self::Upgrade,
+            Self::Crash { pods: 1 },
+            Self::NodeLoss,
+            worse_loss,
+            Self::FullDisk,
+            Self::Hang { secs: 120 },
+            Self::ObjectStoreOutage,
+            Self::Drain,
+        ]
+    }
+
+    pub fn is_possible(self, shape: ClusterShape) -> bool {
+        match self {
+            Self::ObjectStoreOutage => shape.storage == Storage::ObjectStore,
+            Self::ZoneOutage => shape.is_zone_aware,
+            Self::Drain => shape.platform.is_kubernetes() && shape.budget() != DisruptionBudget::Blocks,
+            _ => true,
+        }
+    }
+
     /// The time from the fault to its repair.
     pub fn duration(self) -> Option<Duration> {
         let secs = match self {

@@ -81,7 +81,7 @@ pub fn sample(shape: ClusterShape) -> ClusterShape {
 }
 
 /// The rollout that stops as many pods at once as a drain may. Without a budget, two nodes are drained at once.
-fn eviction_order(shape: ClusterShape) -> Strategy {
+pub fn eviction_order(shape: ClusterShape) -> Strategy {
     match (shape.budget(), shape.zones) {
         (DisruptionBudget::Loose, 1) if shape.ingesters > 1 => {
             Strategy::ZoneAfterZone { percent: 200 / sample(shape).ingesters }

@@ -1,9 +1,57 @@
-//! The phrases for an outcome's conditions, so that every page names them in the same way.
+//! The phrases for events and for an outcome's conditions, so that every page names them in the same way.
 
+use ringside_cluster::facts::{InstallMethod, Mode};
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::internal::Repair;
 use ringside_engine::sim::Options;
 
+use super::event::Event;
 use super::outcome::{AssumedTime, Outcome, Unsimulated};
+
+/// What the reader calls a pod with an ingester.
+pub const fn pod_noun(shape: ClusterShape) -> &'static str {
+    match (shape.mode(), shape.platform) {
+        (Mode::SingleBinary, InstallMethod::Compose) => "container",
+        (Mode::SingleBinary, InstallMethod::Process) => "process",
+        (Mode::SingleBinary, _) => "pod",
+        (Mode::SimpleScalable, InstallMethod::Helm | InstallMethod::Manifests) => "write pod",
+        _ => "ingester",
+    }
+}
+
+/// What follows "if".
+pub fn describe_event(shape: ClusterShape, event: Event) -> String {
+    let noun = pod_noun(shape);
+    let is_alone = shape.ingesters == 1;
+    let article = match noun {
+        _ if is_alone => "the",
+        "ingester" => "an",
+        _ => "a",
+    };
+    let node = if shape.platform.is_kubernetes() { "node" } else { "machine" };
+    match event {
+        Event::Upgrade => match shape.platform {
+            InstallMethod::Helm => "you run helm upgrade".into(),
+            InstallMethod::Manifests => "you roll out an upgrade".into(),
+            InstallMethod::Compose if is_alone => "an upgrade replaces the container".into(),
+            InstallMethod::Compose | InstallMethod::Process => "you upgrade Loki".into(),
+        },
+        Event::Drain if is_alone => "its node is drained".into(),
+        Event::Drain => "all nodes are drained".into(),
+        Event::Crash { pods: 2 } if noun == "process" => "two processes crash at once".into(),
+        Event::Crash { pods: 2 } => format!("two {noun}s crash at once"),
+        Event::Crash { .. } | Event::Death { .. } => format!("{article} {noun} crashes"),
+        Event::NodeLoss if is_alone => format!("its {node} and disk are lost"),
+        Event::NodeLoss => format!("a {node} and its disk are lost"),
+        Event::NodeOutage => format!("its {node} is down for an hour"),
+        Event::ZoneOutage => "a zone is down".into(),
+        Event::FullDisk if is_alone => "the disk fills".into(),
+        Event::FullDisk => "one disk fills".into(),
+        Event::Hang { secs } => format!("{article} {noun} hangs for {} minutes", secs / 60),
+        Event::ObjectStoreOutage => "the object store is down".into(),
+        Event::RingStoreOutage { .. } => "the ring’s store is down".into(),
+    }
+}
 
 /// What follows "Requests fail".
 pub const fn describe_until(repair: Repair) -> &'static str {

@@ -38,6 +38,8 @@ pub mod text_width;
 pub mod timeline;
 #[doc(hidden)]
 pub mod wave;
+#[doc(hidden)]
+pub mod wrapping;
 
 pub use cluster::summarize_nodes;
 #[doc(hidden)]

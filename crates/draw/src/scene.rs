@@ -74,6 +74,9 @@ pub struct Label {
     pub halo: bool,
     /// Whether the text runs from bottom to top, as column names do.
     pub upwards: bool,
+    /// Whether the text begins where that of the previous label ends, whatever its anchor point.
+    #[doc(hidden)]
+    pub continues: bool,
     /// The label's byte range in `Scene::text`.
     text_range: (u32, u32),
 }
@@ -188,6 +191,7 @@ impl Scene {
             mono: false,
             halo: false,
             upwards: false,
+            continues: false,
             text_range: range,
         })
     }

@@ -7,6 +7,8 @@ use super::geometry::{Point, Size};
 use super::palette::Role;
 use super::scene::{Anchor, Image, Layer, Scene, Style};
 
+const TEXT_END: &str = "</text>";
+
 /// The source of the colours in an SVG.
 #[derive(Debug, Clone, Copy)]
 pub enum SvgColours<'c> {
@@ -86,6 +88,20 @@ pub fn render_shapes(scene: &Scene, colours: SvgColours<'_>) -> String {
         };
         let weight_attribute = if label.strong { " font-weight=\"600\"" } else { "" };
         let font_attribute = if label.mono { " font-family=\"ui-monospace, monospace\"" } else { "" };
+        if label.continues && svg.ends_with(TEXT_END) {
+            svg.truncate(svg.len() - TEXT_END.len());
+            // A span would inherit the font of the line's first words.
+            let _ = write!(
+                svg,
+                "<tspan font-size=\"{}\" fill=\"{}\" font-weight=\"{}\" font-family=\"{}\">{}</tspan>{TEXT_END}",
+                format_number(label.size),
+                colours.css(label.role),
+                if label.strong { "600" } else { "400" },
+                if label.mono { "ui-monospace, monospace" } else { "system-ui, sans-serif" },
+                escape_xml(text)
+            );
+            continue;
+        }
         let halo_attributes = if label.halo {
             format!(
                 " stroke=\"{}\" stroke-width=\"4\" stroke-linejoin=\"round\" paint-order=\"stroke\"",

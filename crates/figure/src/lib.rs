@@ -6,6 +6,8 @@
 //! Start at [`Figure`]. `block/` reads fenced blocks, and `explainer/` draws the essays' diagrams.
 
 #[doc(hidden)]
+pub mod annotations;
+#[doc(hidden)]
 pub mod block;
 mod compat;
 mod entries;
@@ -31,10 +33,12 @@ pub mod views;
 use std::sync::Arc;
 use std::time::Duration;
 
+use annotations::Annotations;
 pub use entries::{ListedEntry, RingListing};
 pub use goal::{Goal, GoalError, GoalProgress, GoalReached};
 pub use options::{Autoplay, FigureControls, FigureOptions, FigureOptionsError};
 pub use probe::{FigureProbe, FigureProbeError};
+use ringside_change::outcome::LineOutcome;
 use ringside_cluster::shape::presets::DESCRIBED_NAME;
 use ringside_draw::geometry::{Point, Size};
 use ringside_draw::ring::RingView;
@@ -128,7 +132,15 @@ impl Figure {
 
     /// From `start` to the instant that the figure shows.
     pub(crate) fn stretch(&self, start: Instant) -> Stretch<'_> {
-        Stretch::new(self.branch(), &self.diagram, start)
+        let mut stretch = Stretch::new(self.branch(), &self.diagram, start);
+        if self.annotations().minio_lost_at.is_some_and(|at| at <= self.now()) {
+            stretch.outcome.lines = LineOutcome::AllLost;
+        }
+        stretch
+    }
+
+    pub(crate) const fn annotations(&self) -> &Annotations {
+        &self.options.annotations
     }
 
     pub fn now(&self) -> Instant {

@@ -10,6 +10,7 @@ use ringside_simulator::run::ownership::CloudMode;
 use ringside_simulator::share::{Permalink, RunLink};
 use ringside_simulator::story::stream_to_trace;
 
+use super::annotations::Annotations;
 use super::options::{Autoplay, FigureControls, FigureOptions, FigureOptionsError};
 
 /// Like [`FigureOptions`], for a run of any version.
@@ -23,11 +24,21 @@ pub struct FigureSpec {
     pub speed: Speed,
     pub play: Autoplay,
     pub controls: FigureControls,
+    pub annotations: Annotations,
 }
 
 impl From<FigureOptions> for FigureSpec {
     fn from(FigureOptions { shared, stream, follow, speed, play, controls }: FigureOptions) -> Self {
-        Self { shared: shared.into(), stream, is_stream_chosen: false, follow, speed, play, controls }
+        Self {
+            shared: shared.into(),
+            stream,
+            is_stream_chosen: false,
+            follow,
+            speed,
+            play,
+            controls,
+            annotations: Annotations::default(),
+        }
     }
 }
 
@@ -122,6 +133,7 @@ impl FigureSpec {
             play: parse_attribute("play", &attribute, "visible or click", parse_play)?.unwrap_or_default(),
             controls: parse_attribute("controls", &attribute, "full, few, time or none", parse_controls)?
                 .unwrap_or_default(),
+            annotations: Annotations::default(),
         })
     }
 }

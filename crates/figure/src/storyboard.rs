@@ -5,31 +5,28 @@ use std::time::Duration;
 use ringside_change::outcome::Outcome;
 use ringside_draw::geometry::{Point, Size};
 use ringside_draw::palette::Role;
-use ringside_draw::pods::picture::Tile;
-use ringside_draw::pods::strip::PodStrip;
 use ringside_draw::scene::Scene;
-use ringside_draw::sheet::{MARGIN, Sheet, Tone, Verdict};
+use ringside_draw::sheet::{
+    Content, MARGIN, Picture, RING_SIZE, RequestError, Sheet, SheetStep, Verdict, WIDTH, describe_symbols,
+};
 use ringside_draw::svg::{SvgColours, render_svg};
+use ringside_draw::wrapping::{Span, SpanStyle};
 use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_engine::base::time::{DurationStyle, Instant};
 use ringside_simulator::narration::summary::describe_cluster;
-use ringside_simulator::pods::strip::make_strip;
-use ringside_simulator::share::outage_picture::Picture;
 use serde_json::{Value, json};
 
 use super::Figure;
+use super::block::step::Step;
 use super::block::{BlockError, FigureBlock};
-use super::still::{CREDIT, default_size, end_sentence, frame_picture, join_distinct, paint_still};
+use super::still::{default_size, end_sentence, join_distinct, paint_captioned, paint_still};
 use super::views::find_view;
-
-/// As wide as the column of a typical docs site.
-pub const WIDTH: f64 = 700.0;
 
 pub struct Storyboard {
     figure: Figure,
     title: String,
     view: Option<String>,
-    captions: Vec<String>,
+    steps: Vec<Step>,
     /// When the story begins, and then when each step ends.
     times: Vec<Instant>,
     pub panels: Vec<Panel>,
@@ -38,17 +35,12 @@ pub struct Storyboard {
 }
 
 pub struct Panel {
-    caption: String,
     elapsed: Duration,
-    content: Content,
+    /// The stopwatch, or else the author's label, which may be empty.
+    clock: String,
     /// Of the whole step.
     pub outcome: Outcome,
-    pub verdicts: Vec<Verdict>,
-}
-
-enum Content {
-    Cards(PodStrip),
-    View(Picture),
+    pub shown: SheetStep,
 }
 
 impl Storyboard {
@@ -67,7 +59,7 @@ impl Storyboard {
             figure,
             title: block.get("caption").unwrap_or_default(),
             view,
-            captions: block.steps().iter().map(|step| step.caption.to_string()).collect(),
+            steps: block.steps().to_vec(),
             times,
             panels: Vec::new(),
         })
@@ -77,10 +69,10 @@ impl Storyboard {
     pub fn advance(&mut self, has_budget: &mut dyn FnMut() -> bool) -> Result<bool, BlockError> {
         loop {
             self.figure.advance_frame(Duration::ZERO, &mut *has_budget);
-            if !self.figure.is_busy() && self.panels.len() < self.captions.len() {
+            if !self.figure.is_busy() && self.panels.len() < self.steps.len() {
                 self.add_panel()?;
             }
-            if !self.figure.is_busy() && self.panels.len() == self.captions.len() {
+            if !self.figure.is_busy() && self.panels.len() == self.steps.len() {
                 return Ok(true);
             } else if !has_budget() {
                 return Ok(false);
@@ -93,34 +85,50 @@ impl Storyboard {
         Ok(self)
     }
 
+    fn has_time_labels(&self) -> bool {
+        self.figure.annotations().hides_ages
+    }
+
     fn add_panel(&mut self) -> Result<(), BlockError> {
         let index = self.panels.len();
-        if self.figure.now() != self.times[index + 1] {
+        let now = self.figure.now();
+        if now != self.times[index + 1] {
             return Err(BlockError::Missing(
                 "fewer pods or shorter waits, because its run takes too much memory",
             ));
         }
-        let content = match &self.view {
-            Some(view) => {
-                let height = default_size(view).height.min(if view == "pods" { f64::MAX } else { 420.0 });
-                Content::View(paint_still(
-                    view,
-                    &mut self.figure,
-                    Size { width: WIDTH - 2.0 * MARGIN, height },
-                )?)
-            }
-            None => Content::Cards(make_strip(self.figure.simulation(), self.figure.branch().record())),
-        };
-        let step = self.figure.stretch(self.times[index]);
-        for note in step.notes() {
+
+        let step = &self.steps[index];
+        let view = step.picture.map(|picture| picture.name()).or(self.view.as_deref());
+        let picture = view.map(|view| paint_step(view, &mut self.figure)).transpose()?;
+        let stretch = self.figure.stretch(self.times[index]);
+        let content = picture.map(Content::View).unwrap_or_else(|| {
+            let mut strip = stretch.cards();
+            self.figure.annotations().relabel(&mut strip.tiles, now);
+            Content::Cards(strip)
+        });
+        for note in stretch.notes() {
             self.notes = join_distinct(&self.notes, &note);
         }
+
+        let elapsed = Duration::from_secs(now.since(self.times[0]).as_secs());
+        let label = self.has_time_labels().then(|| step.when.clone().unwrap_or_default());
+        let time = match (&label, elapsed) {
+            (Some(label), _) => label.clone(),
+            (None, Duration::ZERO) => "at the start".to_owned(),
+            (None, _) => format!("after {}", describe_time(elapsed)),
+        };
         self.panels.push(Panel {
-            caption: self.captions[index].clone(),
-            elapsed: Duration::from_secs(self.figure.now().since(self.times[0]).as_secs()),
-            content,
-            outcome: step.outcome,
-            verdicts: step.verdicts(),
+            elapsed,
+            clock: label.unwrap_or_else(|| (Instant::START + elapsed).format_stopwatch(0)),
+            outcome: stretch.outcome,
+            shown: SheetStep {
+                caption: step.caption.spans(),
+                time,
+                content,
+                verdicts: stretch.verdicts(),
+                errors: stretch.errors(),
+            },
         });
         if let Some(next_end) = self.times.get(index + 2) {
             self.figure.seek(*next_end);
@@ -128,96 +136,100 @@ impl Storyboard {
         Ok(())
     }
 
+    fn shown_steps(&self) -> Vec<&SheetStep> {
+        self.panels.iter().map(|panel| &panel.shown).collect()
+    }
+
     /// All steps in one image. Its title is its text alternative.
     pub fn paint(&mut self, width: Option<f64>) -> Result<Picture, BlockError> {
         if self.panels.is_empty() {
             let view = self.view.as_deref().unwrap_or("ring");
-            let picture = paint_still(view, &mut self.figure, default_size(view))?;
-            return Ok(frame_picture(picture, view, &self.figure, &self.title));
+            return paint_captioned(view, &mut self.figure, default_size(view), &self.title);
         }
 
-        let widths = self.panels.iter().map(|panel| match &panel.content {
-            Content::Cards(_) => 14.0 * MARGIN,
-            Content::View(picture) => picture.size.width + 2.0 * MARGIN,
-        });
+        let steps = self.shown_steps();
+        let widths = steps.iter().map(|step| step.content.min_sheet_width());
         let mut sheet = Sheet::new(widths.fold(width.unwrap_or(WIDTH), f64::max), Role::Ground);
-        sheet.add_heading(&self.title, &capitalize(&describe_cluster(self.figure.simulation())));
-        for (panel, number) in self.panels.iter().zip(1..) {
-            let time = match panel.elapsed {
-                Duration::ZERO => "at the start".to_owned(),
-                elapsed => format!("after {}", describe_time(elapsed)),
-            };
-            sheet.add_step(number, &panel.caption, &time);
-            match &panel.content {
-                Content::Cards(strip) => sheet.add_cards(strip, &panel.verdicts),
-                Content::View(picture) => {
-                    sheet.add_picture(&picture.scene, picture.size);
-                    sheet.add_verdicts(&panel.verdicts);
-                }
-            }
-        }
-        sheet.add_notes(&join_sentences([&*self.notes, &self.legend()]), CREDIT);
-
-        let (scene, size) = sheet.finish();
-        Ok(Picture { scene, size, title: self.describe() })
+        sheet.add_heading(&self.title, "", &capitalize(&describe_cluster(self.figure.simulation())));
+        sheet.add_steps(&steps);
+        sheet.add_notes(&self.footnotes());
+        Ok(sheet.finish(self.describe()))
     }
 
-    /// Explains only what the image has.
-    fn legend(&self) -> String {
-        let tiles = self.panels.iter().flat_map(|panel| match &panel.content {
-            Content::Cards(strip) => &strip.tiles[..],
-            Content::View(_) => &[],
-        });
-        let mut arcs = tiles.flat_map(Tile::cards).flat_map(|card| card.ring.iter().flatten());
-        let mut verdicts = self.panels.iter().flat_map(|panel| &panel.verdicts);
-        let parts = [
-            (self.view.is_none(), "Each circle is that pod’s copy of the ring."),
-            (arcs.any(|arc| arc.is_unhealthy), "A hollow arc is an UNHEALTHY entry."),
-            (
-                verdicts.any(|verdict| verdict.tone == Tone::NoSpare),
-                "With no spare, one more fault can fail requests.",
-            ),
-        ];
-        join_sentences(parts.map(|(applies, text)| if applies { text } else { "" }))
+    fn footnotes(&self) -> String {
+        join_sentences([&*self.describe_length(), &self.notes, &describe_symbols(&self.shown_steps())])
+    }
+
+    /// A label changes no run, so a reader has to know how long that was.
+    fn describe_length(&self) -> String {
+        match self.panels.last() {
+            Some(last) if self.has_time_labels() => {
+                format!("The times are labels: the simulation covers {}.", describe_time(last.elapsed))
+            }
+            _ => String::new(),
+        }
+    }
+
+    /// Such as `Step 2, at 1:30`.
+    fn name_step(&self, index: usize) -> String {
+        match &*self.panels[index].clock {
+            "" => format!("Step {}", index + 1),
+            label if self.has_time_labels() => format!("Step {}, {label}", index + 1),
+            clock => format!("Step {}, at {clock}", index + 1),
+        }
+    }
+
+    fn describe_step(&self, index: usize) -> String {
+        format!("{}: {}", self.name_step(index), self.panels[index].shown.describe())
     }
 
     fn describe(&self) -> String {
         let cluster =
             format!("Simulated: {}.", describe_cluster(self.figure.simulation()).replace(" ·", ","));
-        let steps = self.panels.iter().zip(1..).map(|(panel, number)| panel.describe(number));
-        let sentences: Vec<_> = [end_sentence(&self.title), cluster].into_iter().chain(steps).collect();
+        let mut sentences = vec![end_sentence(&self.title), cluster];
+        sentences.extend((0..self.panels.len()).map(|index| self.describe_step(index)));
+        sentences.push(self.describe_length());
         join_sentences(sentences.iter().map(String::as_str))
     }
 
     /// What `public/story.js` shows. `width` is the room for the cards.
     pub fn to_json(&self, width: f64) -> Value {
-        let to_json = |(panel, number): (&Panel, usize)| {
-            let verdicts = panel.verdicts.iter().map(|Verdict { tone, text, note }| {
-                let tone = match tone {
-                    Tone::Works => "works",
-                    Tone::NoSpare => "no-spare",
-                    Tone::Warns => "warns",
-                    Tone::Fails => "fails",
-                };
-                json!({ "tone": tone, "text": text, "note": note })
-            });
+        let to_json = |(index, Panel { elapsed, clock, shown, .. }): (usize, &Panel)| {
+            let error_to_json =
+                |RequestError { label, text }: &RequestError| json!({ "label": label, "text": text });
             json!({
-                "caption": panel.caption,
-                "seconds": panel.elapsed.as_secs(),
-                "time": panel.clock(),
-                "svg": panel.to_svg(width),
-                "verdicts": verdicts.collect::<Value>(),
-                "description": panel.describe(number),
+                "name": self.name_step(index),
+                "source": self.steps[index].source,
+                "caption": shown.caption.iter().map(span_to_json).collect::<Value>(),
+                "seconds": elapsed.as_secs(),
+                "time": clock,
+                "isNarrow": shown.content.is_narrow(),
+                "svg": to_svg(&shown.content, width),
+                "verdicts": shown.verdicts.iter().map(verdict_to_json).collect::<Value>(),
+                "errors": shown.errors.iter().map(error_to_json).collect::<Value>(),
+                "description": self.describe_step(index),
             })
         };
         json!({
             "title": self.title,
             "cluster": describe_cluster(self.figure.simulation()),
-            "notes": self.notes,
-            "hasCards": self.view.is_none(),
-            "panels": self.panels.iter().zip(1..).map(to_json).collect::<Value>(),
+            "notes": self.footnotes(),
+            "hasLabels": self.has_time_labels(),
+            "panels": self.panels.iter().enumerate().map(to_json).collect::<Value>(),
         })
     }
+}
+
+fn paint_step(view: &str, figure: &mut Figure) -> Result<Picture, BlockError> {
+    // The image of an outage is a storyboard itself.
+    let view = if view == "outage" { "lanes" } else { view };
+    let width = WIDTH - 2.0 * MARGIN;
+    let size = match view {
+        "ring" => RING_SIZE,
+        "pods" => Size { width, ..default_size(view) },
+        _ => Size { width, height: default_size(view).height.min(420.0) },
+    };
+    paint_still(view, figure, size)
 }
 
 /// Rounding would give two steps the same time.
@@ -229,34 +241,26 @@ fn describe_time(elapsed: Duration) -> String {
     }
 }
 
-impl Panel {
-    fn clock(&self) -> String {
-        (Instant::START + self.elapsed).format_stopwatch(0)
-    }
+pub(crate) fn span_to_json(Span { style, text }: &Span) -> Value {
+    let style = match style {
+        SpanStyle::Plain => "plain",
+        SpanStyle::Bold => "bold",
+        SpanStyle::Code => "code",
+    };
+    json!({ "style": style, "text": text })
+}
 
-    fn describe(&self, number: usize) -> String {
-        let verdicts = self.verdicts.iter().map(|Verdict { text, note, .. }| match &**note {
-            "" => format!(" {text}."),
-            note => format!(" {text} ({note})."),
-        });
-        format!(
-            "Step {number}, at {}: {}{}",
-            self.clock(),
-            end_sentence(&self.caption),
-            verdicts.collect::<String>()
-        )
-    }
+pub(crate) fn verdict_to_json(Verdict { tone, text, note, recovery }: &Verdict) -> Value {
+    json!({ "tone": tone.name(), "text": text, "note": note, "recovery": recovery })
+}
 
-    fn to_svg(&self, width: f64) -> String {
-        match &self.content {
-            Content::View(Picture { scene, size, title }) => {
-                render_svg(scene, *size, title, SvgColours::OfPage)
-            }
-            Content::Cards(strip) => {
-                let mut scene = Scene::default();
-                let height = strip.paint(Point::default(), width, &mut scene);
-                render_svg(&scene, Size { width, height }, &strip.describe(), SvgColours::OfPage)
-            }
+fn to_svg(content: &Content, width: f64) -> String {
+    match content {
+        Content::View(Picture { scene, size, title }) => render_svg(scene, *size, title, SvgColours::OfPage),
+        Content::Cards(strip) => {
+            let mut scene = Scene::default();
+            let height = strip.paint(Point::default(), width, &mut scene);
+            render_svg(&scene, Size { width, height }, &strip.describe(), SvgColours::OfPage)
         }
     }
 }

@@ -20,7 +20,7 @@ use ringside_engine::loki::Labels;
 use ringside_simulator::messages::{MessageReplay, MessageStory};
 use ringside_simulator::pods::PodsWatcher;
 use ringside_simulator::pods::flow::{paint_motion, picture_number};
-use ringside_simulator::share::outage_picture::paint_lanes;
+use ringside_simulator::share::lanes::paint_lanes;
 use ringside_simulator::view::heartbeat_spread::{arrivals, is_spread_over};
 use ringside_simulator::view::ring_view::next_heartbeat;
 use ringside_simulator::view::snapshot::{SnapshotBuilder, SnapshotRequest};
@@ -114,7 +114,9 @@ impl View for Pods {
         let wanted = Some((time, branch.run_steps().len(), labels.clone(), figure.look.node));
         if self.made_for != wanted && !figure.is_busy() {
             self.made_for = wanted;
-            self.picture = Some(self.watcher.flow(branch, labels, figure.look.node, pace));
+            let picture = self.picture.insert(self.watcher.flow(branch, labels, figure.look.node, pace));
+            let workloads = picture.pods.areas.iter_mut().flat_map(|area| &mut area.workloads);
+            figure.annotations().relabel(workloads.flat_map(|workload| &mut workload.tiles), figure.now());
             self.painted_for = None;
         }
         self.picture.as_ref().map(|picture| picture.pods.caption())

@@ -14,7 +14,7 @@ use ringside::figure::Figure;
 use ringside::sim::JournalEvent;
 use ringside::simulator::run::log_store::LogFilter;
 use ringside_figure::spec::FigureSpec;
-use ringside_simulator::share::outage_picture::paint_lanes;
+use ringside_simulator::share::lanes::paint_lanes;
 
 use crate::pack::{self, SiteError};
 

@@ -44,9 +44,10 @@ fn check(text: &str) -> Result<Value, BlockError> {
     }))
 }
 
+/// `outcomes` is a JSON list with one for each row of the cluster's table.
 #[wasm_bindgen]
-pub fn template(name: &str, cluster: &str) -> Result<String, JsError> {
-    Ok(write_template(name, cluster)?)
+pub fn template(name: &str, cluster: &str, outcomes: &str) -> Result<String, JsError> {
+    Ok(write_template(name, cluster, &serde_json::from_str::<Vec<_>>(outcomes)?)?)
 }
 
 #[wasm_bindgen(js_name = clusterLines)]

@@ -5,11 +5,11 @@
 use ringside_browser::{browser, canvas2d};
 use ringside_draw::adaptive_svg::render_adaptive_svg;
 use ringside_draw::palette::theme_colours;
+use ringside_draw::sheet::Picture;
 use ringside_draw::svg::{SvgColours, render_svg};
 use ringside_engine::base::markdown::escape;
 use ringside_figure::block::{FigureBlock, described};
 use ringside_figure::storyboard::Storyboard;
-use ringside_simulator::share::outage_picture::Picture;
 use wasm_bindgen::prelude::*;
 use web_sys::HtmlCanvasElement;
 

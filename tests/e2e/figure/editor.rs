@@ -35,14 +35,14 @@ fn values_become_a_story_and_back_undoes_that() {
     page.click("#use-mine");
     page.fill("#values", include_str!("../../fixtures/clusters/one-pod.yaml"));
     page.click("#mine [value=read]");
-    page.wait_for_text(CAPTION, "One pod does every job.");
+    page.wait_for_text(CAPTION, "The pod is running.");
     page.click("ringside-figure >> nav > button:last-child");
     page.wait_for_text(VERDICTS, "Stored logs are lost");
-    page.wait_for_text("#mirror .current", "Its node is gone");
+    page.wait_for_text("#mirror .current", "Its node and disk are lost");
 
     page.click("#destinations [value=github]");
     let markdown = copy(&page, "markdown");
-    assert!(markdown.starts_with("[![The day we lost the disk. Simulated: single binary"), "{markdown}");
+    assert!(markdown.starts_with("[![If its node and disk are lost. Simulated: single binary"), "{markdown}");
 
     page.eval("history.back()", &[]);
     page.wait_for_text(CAPTION, "All pods are running.");
@@ -54,9 +54,9 @@ fn a_mistake_keeps_the_last_figure_and_the_table_is_exported_as_a_table() {
     let site = Site::start();
     let page = Page::open(&format!("{}embed/index.html", site.address), Screen::DESKTOP);
     page.wait_for_text(CAPTION, "All pods are running.");
-    page.fill("#block", &block(&page).replace("stop loki-write-1", "stop loki-write-3"));
-    page.wait_for_text("#mistake", "Line 14");
-    page.wait_for_text("ringside-figure >> .story-title", "Why we never stop");
+    page.fill("#block", &block(&page).replace("kill loki-write-1", "kill loki-write-3"));
+    page.wait_for_text("#mistake", "Line 11");
+    page.wait_for_text("ringside-figure >> .story-title", "If two write pods crash");
     assert_eq!(page.count("#export fieldset:disabled"), 1);
 
     page.click("#templates [data-name=survives]");
@@ -72,7 +72,7 @@ fn a_story_keeps_its_captions_as_text_and_its_height_under_a_strict_policy_and_p
     let caption = format!("<img src=x> \"磁盘\" & {}", "long ".repeat(96));
     let editor = Page::open(&format!("{}embed/index.html", site.address), Screen::DESKTOP);
     editor.wait_for_text(CAPTION, "All pods are running.");
-    editor.fill("#block", &block(&editor).replace("One pod has crashed.", &caption));
+    editor.fill("#block", &block(&editor).replace("Two write pods crash at once.", &caption));
     let html = format!(
         "<!doctype html><meta charset=utf-8><title>x</title><link rel=icon href=data:,>{}",
         copy(&editor, "html")

@@ -50,14 +50,18 @@ impl PodCard {
         let status = font.choose([&with_age, self.status.label()], width);
         Font { role: self.status.role(), ..font }.write(status, at.offset(0.0, LINE_HEIGHT), scene);
         if self.has_ingester() {
-            let role = match self.entry {
-                Some(DisplayedState::Unhealthy) if self.status.is_crash() => Role::Bad,
-                Some(DisplayedState::ACTIVE) => Role::InkSoft,
-                _ => Role::Warn,
-            };
+            let role = self.entry_role();
             let in_full = self.entry_label();
             let entry = font.choose([&in_full, self.entry.map_or("no entry", DisplayedState::name)], width);
             Font { role, ..font }.write(entry, at.offset(0.0, 2.0 * LINE_HEIGHT), scene);
+        }
+    }
+
+    pub(super) fn entry_role(&self) -> Role {
+        match self.entry {
+            Some(DisplayedState::Unhealthy) if self.status.is_crash() => Role::Bad,
+            Some(DisplayedState::ACTIVE) => Role::InkSoft,
+            _ => Role::Warn,
         }
     }
 

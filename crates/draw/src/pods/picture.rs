@@ -92,6 +92,7 @@ pub enum PodStatus {
     Stopped,
     Killed { ago: Duration },
     Crashed { ago: Duration },
+    CrashLoop,
     Elsewhere,
     Gone,
 }
@@ -179,7 +180,7 @@ impl Request {
 
 impl PodStatus {
     pub fn is_crash(self) -> bool {
-        matches!(self, Self::Killed { .. } | Self::Crashed { .. })
+        matches!(self, Self::Killed { .. } | Self::Crashed { .. } | Self::CrashLoop)
     }
 
     pub fn is_running(self) -> bool {
@@ -205,6 +206,15 @@ impl Tile {
             Self::Pod(card) => [std::slice::from_ref(card), &[]],
             Self::Zone { shown, folded, .. } => [shown, folded],
             Self::Folded(cards) => [cards, &[]],
+        };
+        parts.into_iter().flatten()
+    }
+
+    pub fn cards_mut(&mut self) -> impl Iterator<Item = &mut PodCard> {
+        let parts: [&mut [PodCard]; 2] = match self {
+            Self::Pod(card) => [std::slice::from_mut(card), &mut []],
+            Self::Zone { shown, folded, .. } => [shown, folded],
+            Self::Folded(cards) => [cards, &mut []],
         };
         parts.into_iter().flatten()
     }

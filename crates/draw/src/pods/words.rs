@@ -211,6 +211,7 @@ impl PodStatus {
             Self::Stopped => "Stopped",
             Self::Killed { .. } => "Killed",
             Self::Crashed { .. } => "Crashed",
+            Self::CrashLoop => "Keeps crashing",
             Self::Elsewhere => "Elsewhere",
             Self::Gone => "No pod",
         }

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+pub use ringside_draw::wrapping::{Span, SpanStyle};
 use ringside_engine::base::markdown::{TextSpan, parse_spans};
 
 /// Their full stop ends no sentence.
@@ -14,19 +15,6 @@ pub struct Caption {
     pub body: Vec<Span>,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Span {
-    pub style: SpanStyle,
-    pub text: String,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum SpanStyle {
-    Plain,
-    Bold,
-    Code,
-}
-
 type Letter = (char, SpanStyle);
 
 impl Caption {
@@ -36,15 +24,19 @@ impl Caption {
         let gap = rest.iter().take_while(|(letter, _)| letter.is_whitespace()).count();
         Self { headline: to_spans(headline), body: to_spans(&rest[gap..]) }
     }
+
+    /// The headline and the body as one text.
+    pub fn spans(&self) -> Vec<Span> {
+        let has_wide_stop = self.headline.last().is_some_and(|span| span.text.ends_with(is_wide_stop));
+        let space = (!self.body.is_empty() && !has_wide_stop).then(|| Span::plain(" "));
+        self.headline.iter().chain(&space).chain(&self.body).cloned().collect()
+    }
 }
 
 /// The whole text, without its marks.
 impl fmt::Display for Caption {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let join = |spans: &[Span]| spans.iter().map(|span| &*span.text).collect::<String>();
-        let headline = join(&self.headline);
-        let needs_space = !self.body.is_empty() && !headline.ends_with(is_wide_stop);
-        write!(formatter, "{headline}{}{}", if needs_space { " " } else { "" }, join(&self.body))
+        self.spans().iter().try_for_each(|span| formatter.write_str(&span.text))
     }
 }
 

@@ -2,11 +2,13 @@
 
 use std::ops::RangeInclusive;
 
+use ringside_change::event::Event;
+use ringside_change::judge::eviction_order;
 use ringside_change::release::{to_cluster, to_run};
 use ringside_change::upgrade::Upgrade;
 use ringside_cluster::facts::times::{SETTINGS_IN_SECONDS, parse_time};
 use ringside_cluster::facts::{
-    ClusterFacts, Fact, FileFacts, Named, OTHER_TARGETS, SOURCES, SettingError, UNREAD_VALUES,
+    ClusterFacts, Fact, FileFacts, Minio, Named, OTHER_TARGETS, SOURCES, SettingError, UNREAD_VALUES,
 };
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::query;
@@ -18,6 +20,7 @@ use ringside_simulator::share::RunLink;
 
 use super::cluster::{START, parse_switch, zone_names};
 use super::keys::{shapes_cluster, to_key};
+use super::schedule::Restarts;
 use super::warning::{Doubt, Warning};
 use super::{BlockError, FigureBlock};
 
@@ -175,8 +178,8 @@ pub(super) fn list_warnings(block: &FigureBlock, spec: &RunSpec) -> Vec<Warning>
     warnings
 }
 
-/// The cluster at the moment when readers see it, and the commands of its upgrade.
-pub(super) fn build_run(block: &FigureBlock) -> Result<(RunLink, Vec<Command>), BlockError> {
+/// The cluster at the moment when readers see it, and how its ingesters restart.
+pub(super) fn build_run(block: &FigureBlock) -> Result<(RunLink, Restarts), BlockError> {
     let facts = read_cluster(block)?;
     if let (Some(finding), Some(entry)) = (&facts.stopped_by, block.entry(SOURCES)) {
         return Err(entry.error(join_sentences([&*finding.words.what, &*finding.words.explanation])));
@@ -194,16 +197,25 @@ pub(super) fn build_run(block: &FigureBlock) -> Result<(RunLink, Vec<Command>), 
         let index = old_names.iter().position(|old| old == name).unwrap_or_default();
         name.clone_from(&spec.options.groups[index].name);
     };
-    let Upgrade { from, to } = Upgrade::restart(to_cluster(shape));
-    let mut restart = from.rollouts_to(&to);
-    for command in &mut restart {
-        match command {
-            Command::Rollout { group } => new_name(group),
-            Command::OperatorRollout { groups, .. } => groups.iter_mut().for_each(new_name),
-            _ => {}
+    let roll_out = |shape| {
+        let Upgrade { from, to } = Upgrade::restart(to_cluster(shape));
+        let mut commands = from.rollouts_to(&to);
+        for command in &mut commands {
+            match command {
+                Command::Rollout { group } => new_name(group),
+                Command::OperatorRollout { groups, .. } => groups.iter_mut().for_each(new_name),
+                _ => {}
+            }
         }
-    }
-    Ok((RunLink { at: Instant::START + START, ..RunLink::new(spec) }, restart))
+        commands
+    };
+    let drained = ClusterShape { strategy: eviction_order(shape), ..shape };
+    let restarts = Restarts {
+        upgrade: roll_out(shape),
+        drain: if Event::Drain.is_possible(shape) { roll_out(drained) } else { Vec::new() },
+        does_drain_lose_minio: shape.minio == Minio::Ephemeral,
+    };
+    Ok((RunLink { at: Instant::START + START, ..RunLink::new(spec) }, restarts))
 }
 
 fn describe_unknown(facts: &ClusterFacts) -> String {

@@ -11,7 +11,7 @@ use super::{BlockError, FigureBlock};
 
 const MAX_ACTIONS: usize = 64;
 /// The most that the number of pods times the simulated seconds may be.
-const MAX_POD_SECONDS: u64 = 120_000;
+pub(super) const MAX_POD_SECONDS: u64 = 120_000;
 
 pub(super) fn check_actions(actions: &str) -> Result<(), BlockError> {
     match split_actions(actions).get(MAX_ACTIONS) {

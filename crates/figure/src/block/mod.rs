@@ -167,18 +167,19 @@ impl FigureBlock {
         let attribute = &|key: &str| attribute(key).or_else(|| self.get(key));
         let step_lines: Vec<_> = self.steps.iter().map(|step| step.line).collect();
         let is_plain = self.kind() == BlockKind::Plain;
-        let mut script = Script { step_lines: &step_lines, restart: Vec::new(), is_strict: !is_plain };
+        let mut script = Script { step_lines: &step_lines, is_strict: !is_plain, ..Script::default() };
         let mut described = None;
         if self.is_described() {
-            let (run, restart) = described::build_run(self)?;
+            let (run, restarts) = described::build_run(self)?;
             described = Some(run);
-            script.restart = restart;
+            script.restarts = restarts;
         }
         if !is_plain {
             limits::check_actions(&self.actions)?;
         }
-        let (spec, mut schedule) =
+        let (mut spec, mut schedule) =
             resolve(attribute, file, described, &script).map_err(|error| self.locate(error))?;
+        spec.annotations.hides_ages = self.steps.iter().any(|step| step.when.is_some());
         if !is_plain && let Err(error) = limits::check_length(self, &spec.shared) {
             schedule.mistakes.push(Mistake { error, depends_on_cluster: true });
         }
@@ -269,5 +270,6 @@ fn resolve(
     if let Some(view) = attribute("view").filter(|view| matches!(view.as_str(), "streams" | "modulo")) {
         options.shared.picture = view;
     }
+    options.annotations = schedule.annotations.clone();
     Ok((options, schedule))
 }

@@ -16,6 +16,8 @@ pub struct Step {
     /// The number of the line on which it begins.
     pub line: usize,
     pub caption: Caption,
+    /// The caption as it is written.
+    pub source: String,
     /// What the player shows for this step.
     pub picture: Option<StepPicture>,
     /// The author's label for its time, such as “14:02”. It changes no run.
@@ -47,6 +49,7 @@ impl Step {
         Self {
             line: entry.line,
             caption: Caption::parse(&text),
+            source: text,
             picture: None,
             when: None,
             button: None,

@@ -1,15 +1,38 @@
-//! The blocks with which the Embed page starts, for an example or for the author's own cluster.
+//! The blocks with which an author starts. The first story is the worst row of the cluster's table.
 
-use ringside_engine::sim::PodGroup;
+use ringside_change::cluster::POD_REPLACEMENT;
+use ringside_change::event::Event;
+use ringside_change::outcome::{LineOutcome, Outcome};
+use ringside_change::release::to_cluster;
+use ringside_change::words::{describe_event, pod_noun};
+use ringside_cluster::shape::ClusterShape;
+use ringside_engine::base::text::capitalize;
+use ringside_engine::base::time::Instant;
+use ringside_engine::internal::Repair;
+use ringside_engine::sim::{GoDuration, PodGroup};
+use ringside_simulator::SimulatorError;
 
+use super::described::read_cluster;
+use super::limits::MAX_POD_SECONDS;
 use super::{BlockError, FigureBlock};
 
-/// `cluster` has the author's cluster lines, or is empty. Any other name gives the ring.
-pub fn write_template(name: &str, cluster: &str) -> Result<String, BlockError> {
+pub(crate) const EXAMPLE: &str =
+    "mode: simple-scalable\ningesters: 3\nstorage: object-store\nunready-pods: off\n";
+/// The example needs no table, because a test holds this to it.
+const WORST_FOR_EXAMPLE: Event = Event::Crash { pods: 2 };
+/// By then, clients have given up on refused lines, and a crash loop has shown itself.
+const LONG_FAULT_SECS: u64 = 300;
+/// A Deployment has replaced the pod of a silent node by then.
+const NODE_OUTAGE_SECS: u64 = 480;
+
+/// An event of the table, with what it does to the cluster.
+pub type Row = (Event, Outcome);
+
+/// `cluster` has the author's cluster lines, or is empty. `outcomes` are those of its table, by row: a story needs them.
+/// Any other name gives the ring.
+pub fn write_template(name: &str, cluster: &str, outcomes: &[Option<Outcome>]) -> Result<String, BlockError> {
     let example = match name {
-        "incident" | "pods" => {
-            "mode: simple-scalable\ningesters: 3\nstorage: object-store\nunready-pods: off\n"
-        }
+        "incident" | "pods" => EXAMPLE,
         "survives" => {
             "mode: single-binary\ningesters: 1\nreplication-factor: 1\nstorage: filesystem\n\
                        flush-on-shutdown: on\nunready-pods: on\nchart: community\n"
@@ -17,49 +40,190 @@ pub fn write_template(name: &str, cluster: &str) -> Result<String, BlockError> {
         "zone" => "mode: distributed\ningesters: 9\nzones: 3\nstorage: object-store\n",
         _ => "ingesters: 6\nreplication-factor: 3\n",
     };
-    let cluster = if cluster.is_empty() { example } else { cluster };
-    let options = FigureBlock::parse(cluster)?.resolve(None).map(|spec| spec.shared.scenario.options.clone());
-    let rest = match (name, options) {
-        ("survives", _) => "\nview: survives\n".to_owned(),
-        ("pods", _) => "\nview: pods\ncaption: A push and a query in our Loki\n".to_owned(),
-        ("incident" | "zone", Ok(options)) => {
-            let sets: Vec<_> = options.groups.iter().filter(|group| group.target.has_ingester()).collect();
-            match sets.get(1).and_then(|set| set.zones.first()) {
-                Some(zone) if name == "zone" => write_zone_outage(zone),
-                _ => write_incident(&sets),
-            }
-        }
+    let lines = if cluster.is_empty() { example } else { cluster };
+    let block = FigureBlock::parse(lines)?;
+    let rest = match name {
+        "survives" => "\nview: survives\n".to_owned(),
+        "pods" => "\nview: pods\ncaption: A push and a query in our Loki\n".to_owned(),
+        "incident" | "zone" if let Ok(subject) = Subject::of(&block) => match subject.zone(1) {
+            Some(zone) if name == "zone" => write_zone_outage(zone),
+            _ if cluster.is_empty() => subject.write_story(Some((WORST_FOR_EXAMPLE, Outcome::default()))),
+            _ => subject.write_story(find_worst_row(subject.shape, outcomes)),
+        },
         _ => "\nhint: Click an ingester to kill it.\n".to_owned(),
     };
-    Ok(format!("{cluster}{rest}"))
+    Ok(format!("{lines}{rest}"))
 }
 
-/// The captions only say what is done, because the verdicts depend on the cluster.
-fn write_incident(sets: &[&PodGroup]) -> String {
-    let largest = sets.iter().map(|set| set.count).max().unwrap_or(0);
-    let in_turn =
-        (0..largest).rev().flat_map(|ordinal| sets.iter().rev().map(move |set| set.pod_name(ordinal)));
-    match &in_turn.take(2).collect::<Vec<_>>()[..] {
-        [first, second] => format!(
-            "caption: Why we never stop a second pod\n\n\
-             step: All pods are running.\n\n\
-             step: One pod has crashed.\ndo: kill {first}\nwait: 2m\n\n\
-             step: A second pod is stopped.\ndo: stop {second}\nwait: 1m\n\n\
-             step: Both are started again.\ndo: start {first}\ndo: start {second}\nwait: 2m\n"
-        ),
-        [pod] => format!(
-            "caption: The day we lost the disk\n\n\
-             step: One pod does every job.\n\n\
-             step: Its node is gone, and its disk too.\ndo: lose the disk of {pod}\nwait: 1m\n\n\
-             step: Kubernetes looks for another node.\nwait: 2m\n\n\
-             step: A new pod starts with an empty disk.\ndo: start {pod}\nwait: 2m\n"
-        ),
-        _ => String::new(),
+/// Runs the table for these cluster lines, which takes seconds. A page leaves that to What if's worker.
+pub fn judge_rows(cluster: &str) -> Result<Vec<Option<Outcome>>, BlockError> {
+    let shape = Subject::of(&FigureBlock::parse(cluster)?)?.shape;
+    if shape.spare().is_none() {
+        return Ok(Vec::new());
+    }
+    let judge = |event: Event| event.is_possible(shape).then(|| Ok(event.judge(shape)?.outcome)).transpose();
+    let outcomes: Result<_, SimulatorError> = Event::of_table(shape).into_iter().map(judge).collect();
+    Ok(outcomes?)
+}
+
+/// The story of any row, for these cluster lines.
+pub fn write_row(cluster: &str, row: Row) -> Result<String, BlockError> {
+    Ok(cluster.to_owned() + &Subject::of(&FigureBlock::parse(cluster)?)?.write_story(Some(row)))
+}
+
+/// As in the table's headline, lost lines decide first, and then the earlier row, whose event is more common.
+fn find_worst_row(shape: ClusterShape, outcomes: &[Option<Outcome>]) -> Option<Row> {
+    let harm = |(_, outcome): &Row| {
+        if outcome.loses_lines() {
+            return (outcome.lines, None);
+        }
+        // Failing requests are worse than lines that are hidden for a while.
+        let lines = if outcome.lines == LineOutcome::Dropped { outcome.lines } else { LineOutcome::Safe };
+        let [pushes, queries] = [outcome.pushes.level, outcome.queries.level];
+        (lines, Some((pushes.max(queries), pushes.min(queries), outcome.lines)))
+    };
+    let rows = Event::of_table(shape).into_iter().zip(outcomes);
+    rows.filter_map(|(event, outcome)| Some((event, (*outcome)?))).rev().max_by_key(harm)
+}
+
+/// The cluster that a story is about.
+struct Subject {
+    shape: ClusterShape,
+    /// Those with ingesters, under the names that the block gives them.
+    sets: Vec<PodGroup>,
+    /// The longest story that a block allows for it.
+    max_secs: u64,
+}
+
+impl Subject {
+    fn of(block: &FigureBlock) -> Result<Self, BlockError> {
+        let link = block.resolve(None)?.shared;
+        let groups = &link.scenario.options.groups;
+        let pod_count = groups.iter().map(|group| group.count as u64).sum::<u64>();
+        Ok(Self {
+            shape: ClusterShape::settle(&read_cluster(block)?).deployed(),
+            sets: groups.iter().filter(|group| group.target.has_ingester()).cloned().collect(),
+            max_secs: (MAX_POD_SECONDS / pod_count.max(1))
+                .saturating_sub(link.at.since(Instant::START).as_secs() + 1),
+        })
+    }
+
+    fn zone(&self, set: usize) -> Option<&str> {
+        let zone = self.sets.get(set)?.zones.first()?;
+        Some(zone.strip_prefix("zone-").unwrap_or(zone))
+    }
+
+    /// As in the table, they are in different zones.
+    fn victims(&self, count: usize) -> Vec<String> {
+        let in_turn = (0..count).flat_map(|ordinal| {
+            self.sets.iter().filter(move |set| ordinal < set.count).map(move |set| set.pod_name(ordinal))
+        });
+        in_turn.take(count).collect()
+    }
+
+    /// A cluster whose requests fail without any fault has no rows.
+    fn write_story(&self, row: Option<Row>) -> String {
+        let noun = pod_noun(self.shape);
+        let opening = match (self.shape.ingesters, noun) {
+            (1, _) => format!("The {noun} is running."),
+            (_, "container") => "All containers are running.".to_owned(),
+            _ if self.shape.platform.is_kubernetes() => "All pods are running.".to_owned(),
+            _ => "All of Loki is running.".to_owned(),
+        };
+        let Some(row @ (event, _)) = row else {
+            return format!("caption: Our Loki without any fault\n\nstep: {opening}\nwait: 1m\n");
+        };
+
+        let name = describe_event(self.shape, event);
+        let (fault, repair) = self.write_actions(row);
+        let mut story =
+            format!("caption: If {name}\n\nstep: {opening}\n\nstep: {}.\n{fault}", capitalize(&name));
+        if !repair.is_empty() {
+            story += &format!("\nstep: {}\n{repair}", self.describe_repair(row));
+        }
+        story
+    }
+
+    /// The lines of the fault, and those of its repair if it has one.
+    fn write_actions(&self, (event, outcome): Row) -> (String, String) {
+        let pods = self.victims(if let Event::Crash { pods } = event { pods } else { 1 });
+        let each =
+            |verb: &str| pods.iter().flat_map(|pod| ["do: ", verb, " ", pod, "\n"]).collect::<String>();
+        let zone = self.zone(0).unwrap_or_default();
+        let own_secs = event.duration().unwrap_or_default().as_secs();
+        let standstill_secs = if outcome.awaits.is_some() { LONG_FAULT_SECS + 60 } else { 0 };
+
+        let (fault, secs, repair) = match event {
+            Event::Upgrade | Event::Drain => {
+                let action = if event == Event::Drain { "drain the nodes" } else { "roll out" };
+                let secs = (self.rollout_secs() + standstill_secs).next_multiple_of(60).min(self.max_secs);
+                return (format!("do: {action}\n{}", write_wait(secs)), String::new());
+            }
+            Event::Crash { .. } | Event::Death { .. } => (each("kill"), own_secs, each("recover")),
+            Event::NodeLoss => (each("lose") + &each("lose the disk of"), own_secs, each("start")),
+            Event::NodeOutage => {
+                (each("lose"), NODE_OUTAGE_SECS, format!("when: an hour later\n{}", each("recover")))
+            }
+            Event::ZoneOutage => {
+                (format!("do: lose zone {zone}\n"), LONG_FAULT_SECS, format!("do: recover zone {zone}\n"))
+            }
+            Event::FullDisk => (each("fill the disk of"), LONG_FAULT_SECS, each("free the disk of")),
+            Event::Hang { .. } => (each("pause"), own_secs, each("resume")),
+            Event::ObjectStoreOutage => {
+                ("do: stop the object store\n".to_owned(), 60, "do: start the object store\n".to_owned())
+            }
+            Event::RingStoreOutage { .. } => {
+                ("do: stop the store\n".to_owned(), own_secs, "do: start the store\n".to_owned())
+            }
+        };
+        let recovery_secs = (self.start_secs() + standstill_secs).max(90).next_multiple_of(30);
+        (
+            fault + &write_wait(secs),
+            repair + &write_wait(recovery_secs.min(self.max_secs.saturating_sub(secs))),
+        )
+    }
+
+    /// By then, a pod that starts is Ready.
+    fn start_secs(&self) -> u64 {
+        /// For `min_ready_duration`, and the probes before and after it.
+        const READINESS_SECS: u64 = 40;
+
+        self.shape.replay_secs.max(self.shape.readiness_delay_secs) + READINESS_SECS
+    }
+
+    fn rollout_secs(&self) -> u64 {
+        let flushes = self.shape.flushes_on_shutdown || !self.shape.has_wal;
+        let stop_secs = if flushes { self.shape.flush_secs } else { 0 } + POD_REPLACEMENT.0.as_secs();
+        to_cluster(self.shape).batches().len() as u64 * (stop_secs + self.start_secs())
+    }
+
+    fn describe_repair(&self, (event, outcome): Row) -> &'static str {
+        let is_on_kubernetes = self.shape.platform.is_kubernetes();
+        match event {
+            Event::Crash { .. } if outcome.awaits == Some(Repair::Start) => "Nothing starts Loki again.",
+            Event::Crash { pods: 1 } => "It is restarted.",
+            Event::Crash { .. } => "They are restarted.",
+            Event::NodeLoss if is_on_kubernetes => "A new pod starts elsewhere, with an empty disk.",
+            Event::NodeLoss => "You start Loki on another machine, with an empty disk.",
+            Event::NodeOutage if is_on_kubernetes => "The node is back.",
+            Event::NodeOutage => "The machine is back.",
+            Event::ZoneOutage => "The zone is back.",
+            Event::FullDisk => "You free space.",
+            Event::Hang { .. } => "It responds again.",
+            _ => "It is back.",
+        }
     }
 }
 
-fn write_zone_outage(zone: &str) -> String {
-    let name = zone.strip_prefix("zone-").unwrap_or(zone);
+/// One line waits for at most an hour.
+fn write_wait(secs: u64) -> String {
+    let parts = std::iter::repeat_n(3_600, (secs / 3_600) as usize).chain([secs % 3_600]);
+    let to_line =
+        |secs| format!("wait: {}\n", GoDuration::secs(secs)).replace("m0s", "m").replace("h0m", "h");
+    parts.filter(|secs| *secs > 0).map(to_line).collect()
+}
+
+fn write_zone_outage(name: &str) -> String {
     format!(
         "caption: When a zone goes down\n\n\
          step: All zones are up.\n\n\

@@ -51,7 +51,7 @@ fn a_step_has_its_own_button_picture_and_time() {
 #[test]
 fn the_lines_of_a_step_change_no_run() {
     let story = |lines: &str| resolve(&format!("{THREE_PODS}step: a\n{lines}do: kill loki-0\nwait: 1m"));
-    assert_eq!(story("when: a week later\nbutton: Go\npicture: ring\n"), story(""));
+    assert_eq!(story("when: a week later\nbutton: Go\npicture: ring\n").shared, story("").shared);
 }
 
 #[test]
@@ -104,7 +104,9 @@ fn a_pod_keeps_crashing_until_it_is_started() {
         figure.seek(*at);
         figure.finish_pending_work();
         let pods = figure.simulation().pods.iter();
-        pods.filter(|pod| schedule.is_crash_looping(pod, *at)).map(|pod| pod.index).collect()
+        pods.filter(|pod| !pod.is_up() && figure.annotations().is_crash_looping(&pod.name, *at))
+            .map(|pod| pod.index)
+            .collect()
     };
     let crashing: Vec<_> = schedule.step_times[1..].iter().map(crashing_at).collect();
     assert_eq!(crashing, [vec![], vec![1], vec![], vec![]]);
@@ -232,7 +234,7 @@ fn a_store_that_the_cluster_lacks_is_not_stopped_and_a_real_one_is() {
 
     let block = FigureBlock::parse(&format!("{THREE_PODS}ring-store: consul\n{story}")).unwrap();
     let storyboard = Storyboard::new(&block, None).unwrap().finish().unwrap();
-    assert_eq!(storyboard.panels[0].verdicts[0].tone, Tone::Fails);
+    assert_eq!(storyboard.panels[0].shown.verdicts[0].tone, Tone::Fails);
 }
 
 #[test]

@@ -3,7 +3,9 @@
 mod language;
 mod random_walk;
 mod snippets;
+mod steps;
 mod stories;
+mod templates;
 
 use ringside_engine::internal::{Change, ObjectStoreFault};
 use ringside_simulator::share::Permalink;

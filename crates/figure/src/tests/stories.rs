@@ -7,26 +7,26 @@ use ringside_engine::sim::{Command, GoDuration};
 use ringside_simulator::share::RunLink;
 
 use crate::Figure;
-use crate::block::described::{replace_lines, write_lines};
-use crate::block::templates::write_template;
+use crate::block::described::replace_lines;
 use crate::block::writer::write_block;
 use crate::block::{BlockError, FigureBlock};
 use crate::storyboard::Storyboard;
 
-const ONE_POD: &str = "mode: single-binary\ningesters: 1\nreplication-factor: 1\nstorage: filesystem\n";
-const THREE_PODS: &str = "mode: simple-scalable\ningesters: 3\n";
+pub(super) const ONE_POD: &str =
+    "mode: single-binary\ningesters: 1\nreplication-factor: 1\nstorage: filesystem\n";
+pub(super) const THREE_PODS: &str = "mode: simple-scalable\ningesters: 3\n";
 
-fn tell(text: &str) -> Result<Storyboard, BlockError> {
+pub(super) fn tell(text: &str) -> Result<Storyboard, BlockError> {
     Storyboard::new(&FigureBlock::parse(text)?, None)?.finish()
 }
 
 /// For each step, those of pushes, queries and log lines.
-fn tones(text: &str) -> Vec<Vec<Tone>> {
+pub(super) fn tones(text: &str) -> Vec<Vec<Tone>> {
     let panels = tell(text).unwrap().panels;
-    panels.iter().map(|panel| panel.verdicts.iter().map(|verdict| verdict.tone).collect()).collect()
+    panels.iter().map(|panel| panel.shown.verdicts.iter().map(|verdict| verdict.tone).collect()).collect()
 }
 
-fn draw(text: &str) -> String {
+pub(super) fn draw(text: &str) -> String {
     let picture = tell(text).unwrap().paint(None).unwrap();
     render_svg(&picture.scene, picture.size, &picture.title, SvgColours::OfPage)
 }
@@ -38,13 +38,11 @@ fn assert_refuses(text: &str, line: usize, reason: &str) {
 }
 
 #[test]
-fn each_step_is_judged_at_its_end_and_a_killed_pod_stays_down() {
+fn a_killed_pod_stays_down_in_the_next_steps() {
     use Tone::{Fails, NoSpare, Works};
 
-    let steps = tones(&write_template("incident", "").unwrap());
-
-    assert_eq!(steps[..3], [[Works, Works, Works], [NoSpare, NoSpare, Works], [Fails, Fails, Works]]);
-    assert_eq!(steps[3], [Works, Works, Works]);
+    let steps = "step: a\ndo: kill loki-write-2\nwait: 2m\nstep: b\ndo: stop loki-write-1\nwait: 1m";
+    assert_eq!(tones(&format!("{THREE_PODS}{steps}")), [[NoSpare, NoSpare, Works], [Fails, Fails, Works]]);
 }
 
 #[test]
@@ -54,15 +52,6 @@ fn an_action_without_a_wait_gets_a_second_and_a_step_without_actions_gets_none()
     let steps = tell(&text).unwrap().to_json(440.0);
     let seconds: Vec<_> = steps["panels"].as_array().unwrap().iter().map(|panel| &panel["seconds"]).collect();
     assert_eq!(seconds, [0, 1, 6, 6]);
-}
-
-#[test]
-fn the_only_pod_loses_its_stored_logs_with_its_disk_or_its_empty_dir() {
-    let upgrade =
-        format!("{ONE_POD}volumes: off\nflush_on_shutdown: on\nstep: Upgrade\ndo: roll out\nwait: 3m");
-    for text in [write_template("incident", ONE_POD).unwrap(), upgrade] {
-        assert_eq!(tones(&text).pop().unwrap()[2], Tone::Fails, "{text}");
-    }
 }
 
 #[test]
@@ -164,18 +153,6 @@ fn a_block_that_asks_for_too_much_is_refused_before_it_runs() {
 }
 
 #[test]
-fn every_template_runs_on_every_kind_of_cluster() {
-    let zoned =
-        write_lines("ingesters=3&zones=3&storage=object-store", Some("logs-ingester-{zone}-{n}")).unwrap();
-    for cluster in ["", ONE_POD, &zoned] {
-        for name in ["incident", "pods", "zone", "ring"] {
-            let text = write_template(name, cluster).unwrap();
-            assert!(Storyboard::new(&FigureBlock::parse(&text).unwrap(), None).is_ok(), "{text}");
-        }
-    }
-}
-
-#[test]
 fn another_cluster_only_replaces_the_cluster_lines() {
     let text = "# Ours\ningesters: 6\nzones:\n  - a\n  - b\ncaption: mode: odd\ndo:\n  - heal\n";
     assert_eq!(replace_lines(text, ONE_POD), format!("{ONE_POD}# Ours\ncaption: mode: odd\ndo:\n  - heal\n"));
@@ -210,7 +187,7 @@ fn a_verdict_covers_its_whole_step() {
         "step: a\ndo: roll out\nwait: 5m\nstep: b\ndo: kill loki-0\nstep: c\ndo: start loki-0\nwait: 2m";
     let panels = tell(&format!("{ONE_POD}{steps}")).unwrap().panels;
 
-    let pushes: Vec<_> = panels.iter().map(|panel| &*panel.verdicts[0].text).collect();
+    let pushes: Vec<_> = panels.iter().map(|panel| &*panel.shown.verdicts[0].text).collect();
     assert_eq!(pushes, ["Pushes failed", "Pushes fail", "Pushes work again"]);
 }
 

@@ -1,5 +1,6 @@
 //! Whether pushes and queries work at one instant, and what has become of the log lines.
 
+pub(crate) mod errors;
 #[doc(hidden)]
 pub mod faults;
 #[doc(hidden)]

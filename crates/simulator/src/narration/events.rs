@@ -44,9 +44,9 @@ impl Event {
         Self { at, last_at: at, kind, pods }
     }
 
-    /// Whether the event is that requests begin to fail.
-    pub(crate) const fn is_failure(&self) -> bool {
-        matches!(self.kind, EventKind::Requests(_, level) if level.has_failures())
+    /// Whether a person or a script caused it.
+    pub(crate) const fn is_action(&self) -> bool {
+        matches!(self.kind, EventKind::Command(_) | EventKind::Change(_))
     }
 }
 

@@ -1,12 +1,17 @@
 //! The few words beside a figure: which cluster it simulates, and how requests and log lines fare.
 
+use std::ops::Range;
+use std::time::Duration;
+
 use ringside_change::course::Moment;
 use ringside_change::outcome::{
     AssumedTime, LineOutcome, Outcome, RequestLevel, RequestOutcome, Unsimulated, UntilRepaired,
 };
 use ringside_change::words::{describe_standstill, describe_until};
 use ringside_cluster::shape::omissions::explain_omission;
-use ringside_draw::sheet::{Tone, Verdict};
+use ringside_draw::pods::strip::PodStrip;
+use ringside_draw::pods::unit::Unit;
+use ringside_draw::sheet::{RequestError, Tone, Verdict};
 use ringside_draw::timeline::LineLevel;
 use ringside_engine::base::text::plural;
 use ringside_engine::base::time::Instant;
@@ -15,9 +20,11 @@ use ringside_engine::loki::service::Availability;
 use ringside_engine::sim::{Simulation, Target};
 
 use super::split::explain_lasting_split;
+use crate::health::errors::most_frequent_error;
 use crate::health::lines::{LineStatus, REPLAY_EXCEPTION};
 use crate::health::reasons::LACKING_FLUSHED_LOGS;
 use crate::health::status::{Cause, ClientRequest, ServiceStatus};
+use crate::pods::strip::make_strip;
 use crate::run::branch::Branch;
 use crate::view::cluster_picture::ClusterDiagram;
 
@@ -56,21 +63,113 @@ pub fn describe_cluster(simulation: &Simulation) -> String {
 /// A stretch of a run that ends at its cursor: a step of a story, or a single instant.
 pub struct Stretch<'a> {
     run: &'a Branch,
+    start: Instant,
     status: ServiceStatus,
     first: Moment,
     last: Moment,
+    spans: Vec<(Range<Instant>, Moment)>,
     pub outcome: Outcome,
+}
+
+/// How a failure of requests lies in a stretch.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Failure {
+    /// It lasts until the end.
+    Lasting,
+    /// It begins and ends within it.
+    Passing,
+    /// It began earlier, and ends.
+    Ending,
 }
 
 impl<'a> Stretch<'a> {
     pub fn new(run: &'a Branch, diagram: &ClusterDiagram, start: Instant) -> Self {
+        Self::with_status(run, diagram.service_status(), start)
+    }
+
+    /// `status` was measured at the cursor.
+    pub(crate) fn with_status(run: &'a Branch, status: &ServiceStatus, start: Instant) -> Self {
         let record = run.record();
-        let status = record.with_observed_failures(diagram.service_status(), run.simulation());
+        let status = record.with_observed_failures(status, run.simulation());
         // The last sample may be older than the cursor.
         let last = record.to_moment(&status, run.simulation());
         let mut course = record.moments.clone();
         course.record(run.now(), last);
-        Self { run, status, first: course.at(start), last, outcome: course.outcome(start..=run.now()) }
+        let spans = course.spans(start..=run.now());
+        Self {
+            run,
+            start,
+            status,
+            first: course.at(start),
+            last,
+            spans,
+            outcome: course.outcome(start..=run.now()),
+        }
+    }
+
+    fn failure(&self, request: ClientRequest) -> Option<Failure> {
+        /// Requests can fail once more while the news of a repair spreads.
+        const MIN_RECOVERY: Duration = Duration::from_secs(20);
+
+        let kind = request.kind();
+        if self.last.level(kind).has_failures() {
+            return Some(Failure::Lasting);
+        }
+        let has_failed = self.outcome.requests(kind).has_failures();
+        if !self.first.level(kind).has_failures() {
+            return has_failed.then_some(Failure::Passing);
+        }
+
+        let failing = self.failing_times(request);
+        let has_relapsed =
+            failing.array_windows().any(|[one, next]| next.start.since(one.end) >= MIN_RECOVERY);
+        Some(if has_failed && has_relapsed { Failure::Passing } else { Failure::Ending })
+    }
+
+    pub(crate) fn failing_times(&self, request: ClientRequest) -> Vec<Range<Instant>> {
+        let failing = self.spans.iter().filter(|(_, moment)| moment.level(request.kind()).has_failures());
+        failing.map(|(time, _)| time.clone()).collect()
+    }
+
+    /// The longest time in which requests fared worst.
+    pub(crate) fn worst_time(&self) -> Range<Instant> {
+        let rank = |moment: &Moment| {
+            let [pushes, queries] = ClientRequest::ALL.map(|request| moment.level(request.kind()));
+            (pushes.max(queries), pushes.min(queries))
+        };
+        let periods = self.spans.chunk_by(|(_, one), (_, next)| rank(one) == rank(next));
+        let periods =
+            periods.map(|alike| (rank(&alike[0].1), alike[0].0.start..alike[alike.len() - 1].0.end));
+        let worst = periods.max_by_key(|(rank, time)| (*rank, time.end.since(time.start)));
+        worst.map_or(self.start..self.run.now(), |(_, time)| time)
+    }
+
+    pub(crate) fn worst_moment(&self) -> Instant {
+        let Range { start, end } = self.worst_time();
+        start + end.since(start) / 2
+    }
+
+    /// The pods at the end. After a failure that has passed, they also say what they went through.
+    pub fn cards(&self) -> PodStrip {
+        let has_passed = ClientRequest::ALL.iter().any(|it| self.failure(*it) == Some(Failure::Passing));
+        make_strip(self.run, self.start, has_passed.then(|| self.worst_moment()))
+    }
+
+    /// What clients got most often, for each kind of request whose verdict is a failure.
+    pub fn errors(&self) -> Vec<RequestError> {
+        /// A step without a wait has no requests of its own.
+        const MIN_LENGTH: Duration = Duration::from_secs(1);
+
+        let now = self.run.now();
+        let from = self.start.min(now.saturating_sub(MIN_LENGTH));
+        let find = |(request, label)| {
+            if self.failure(request)? == Failure::Ending {
+                return None;
+            }
+            let text = most_frequent_error(self.run.record().course.errors(request, from, now))?;
+            Some(RequestError { label, text })
+        };
+        ClientRequest::ALL.into_iter().zip(["Push error", "Query error"]).filter_map(find).collect()
     }
 
     /// For pushes, for queries and, once clients have begun, for log lines.
@@ -102,20 +201,27 @@ impl<'a> Stretch<'a> {
         let last = self.last.level(request.kind());
         let time = format_outage(failing_seconds);
 
-        if last.has_failures() {
-            let note = match until {
-                Some(UntilRepaired::Awaited(repair)) if repair >= Repair::MoveVolume => {
-                    describe_until(repair)
-                }
-                _ if health.cause == Some(Cause::NotReady) => "until a pod is Ready",
-                _ => "",
-            };
-            return verdict(Tone::Fails, &health.label(request), note);
-        }
-        if worst.has_failures() && !first.has_failures() {
-            let some = if worst == RequestLevel::SomeFail { "some " } else { "" };
-            let ending = if last < RequestLevel::Incomplete { ", work again" } else { "" };
-            return verdict(Tone::Fails, &format!("{some}{name} failed"), &format!("for {time}{ending}"));
+        match self.failure(request) {
+            Some(Failure::Lasting) => {
+                let note = match until {
+                    Some(UntilRepaired::Awaited(repair)) if repair >= Repair::MoveVolume => {
+                        describe_until(repair)
+                    }
+                    _ if health.cause == Some(Cause::NotReady) => {
+                        &format!("until a {} is Ready", Unit::of(self.run.simulation()))
+                    }
+                    _ => "",
+                };
+                return verdict(Tone::Fails, &health.label(request), note);
+            }
+            Some(Failure::Passing) => {
+                let some = if worst == RequestLevel::SomeFail { "some " } else { "" };
+                return Verdict {
+                    recovery: if last < RequestLevel::Incomplete { "work again" } else { "" },
+                    ..verdict(Tone::Fails, &format!("{some}{name} failed"), &format!("for {time}"))
+                };
+            }
+            Some(Failure::Ending) | None => {}
         }
 
         match last {
@@ -165,15 +271,15 @@ impl<'a> Stretch<'a> {
         let were_hidden =
             self.outcome.lines == LineOutcome::Hidden && self.first.lines.outcome != LineOutcome::Hidden;
         match lines.level {
+            _ if self.outcome.lines == LineOutcome::AllLost => {
+                verdict(Tone::Fails, "stored logs are lost", "all that were on the disk")
+            }
             LineLevel::Safe if were_hidden => {
                 verdict(Tone::Warns, "no log lines are lost", "some were hidden for a while")
             }
             LineLevel::Safe if lines.has_refused => verdict(tone, "log lines are safe", "if accepted"),
             LineLevel::Dropped if !lines.has_refused => {
                 verdict(tone, "some log lines may be missing", "clients may have given up")
-            }
-            _ if self.outcome.lines == LineOutcome::AllLost => {
-                verdict(tone, "stored logs are lost", "all that were on the disk")
             }
             _ if self.outcome.rests_on == Some(AssumedTime::Flush) => verdict(
                 tone,
@@ -187,10 +293,10 @@ impl<'a> Stretch<'a> {
 }
 
 fn verdict(tone: Tone, text: &str, note: &str) -> Verdict {
-    Verdict { tone, text: capitalize_ascii(text), note: note.to_owned() }
+    Verdict { tone, text: capitalize_ascii(text), note: note.to_owned(), recovery: "" }
 }
 
-fn format_outage(secs: u64) -> String {
+pub(crate) fn format_outage(secs: u64) -> String {
     match secs {
         ..90 => format!("{}\u{202f}s", secs.max(1)),
         _ => format!("{}\u{202f}min", (secs + 30) / 60),

@@ -1,11 +1,13 @@
 //! A run at one instant, as data for the Pods view.
 
+mod bars;
 pub mod details;
 mod entries;
 pub mod flow;
 mod groups;
 mod lines;
 mod requests;
+mod setbacks;
 pub mod strip;
 #[cfg(test)]
 mod tests;

@@ -3,32 +3,87 @@
 use std::sync::Arc;
 
 use ringside_draw::pods::picture::{PodCard, Tile};
-use ringside_draw::pods::strip::{Bar, PodStrip};
-use ringside_engine::base::text::format_short_list;
-use ringside_engine::internal::{Change, ObjectStoreFault, RunAction, object_store_fault, run_steps};
-use ringside_engine::sim::{Command, Pod, Simulation, StoreKind};
+use ringside_draw::pods::setback::Setback;
+use ringside_draw::pods::strip::{LoneEntry, PodStrip};
+use ringside_draw::pods::unit::Unit;
+use ringside_engine::base::time::Instant;
+use ringside_engine::internal::{Change, RunAction, run_steps};
+use ringside_engine::sim::{Command, Pod, Simulation};
 
+use super::bars::list_bars;
 use super::entries::Entries;
+use super::setbacks::find_note;
 use super::workloads::{CardMaker, MAX_ZONES, pod_colours};
-use crate::run::record::RunRecord;
+use crate::run::branch::Branch;
 
 /// A larger cluster, or a larger zone, only shows the pods that matter.
 const MAX_UNFOLDED: usize = 6;
 const MAX_UNFOLDED_IN_ZONE: usize = 3;
+/// Of the pods that no action names, this many get a card for what it has to say.
+const MAX_NOTEWORTHY: usize = 3;
 
-/// Later steps count too, so that all pictures of a story have the same parts.
-pub fn make_strip(simulation: &Simulation, record: &RunRecord) -> PodStrip {
+/// For a step from `start` to the cursor. `worst` is the worst moment of a failure that began and ended in it.
+pub(crate) fn make_strip(run: &Branch, start: Instant, worst: Option<Instant>) -> PodStrip {
+    let simulation = run.simulation();
+    let entries = &Entries::of_majority(simulation);
     let maker = CardMaker {
         simulation,
-        record: Some(record),
+        record: Some(run.record()),
         colours: &pod_colours(simulation),
         requests: &[],
-        entries: &Entries::of_majority(simulation),
+        entries,
         selected: None,
         holders: &[],
     };
+    let earlier = worst.map(|at| run.simulation_at(at)).map(|then| (Entries::of_majority(&then), then));
+    let earlier = earlier.as_ref().map(|(entries, simulation)| CardMaker { simulation, entries, ..maker });
+
+    let lone_entries = find_lone_entries(entries, simulation);
+    let has_low_card = |pod: &&Pod| is_removed(pod, simulation) && entries.state(&pod.name).is_some();
+    let pods: Vec<_> = simulation.pods.iter().filter(|pod| !has_low_card(pod)).collect();
+    let notes: Vec<_> = pods.iter().filter_map(|pod| find_note(pod, &maker, earlier.as_ref())).collect();
+
+    // Later steps count too, so that all pictures of a story have the same parts.
     let selectors: Vec<_> = run_steps(simulation).iter().flat_map(|step| selectors(&step.action)).collect();
     let is_named = |pod: &Pod| selectors.contains(&&*pod.name);
+    let noteworthy = notes.iter().filter(|note| {
+        let pod = &simulation.pods[note.pod as usize];
+        note.setback != Setback::NearlyReady && !pod.foreign && !is_named(pod)
+    });
+    let noteworthy: Vec<_> = noteworthy.map(|note| note.pod).take(MAX_NOTEWORTHY).collect();
+
+    PodStrip {
+        tiles: arrange(&pods, &maker, &selectors, &|pod| is_named(pod) || noteworthy.contains(&pod.index)),
+        notes,
+        lone_entries,
+        bars: list_bars(simulation, start),
+        unit: Unit::of(simulation),
+    }
+}
+
+fn is_removed(pod: &Pod, simulation: &Simulation) -> bool {
+    !pod.is_up() && simulation.is_scaled_down(pod)
+}
+
+fn find_lone_entries(entries: &Entries, simulation: &Simulation) -> Vec<LoneEntry> {
+    let lone = entries.0.iter().filter_map(|(name, state)| {
+        let is_foreign = match simulation.pod(name) {
+            Some(pod) if !pod.foreign && !is_removed(pod, simulation) => return None,
+            pod => pod.is_some_and(|pod| pod.foreign),
+        };
+        Some(LoneEntry { name: Arc::clone(name), state: *state, is_foreign })
+    });
+    lone.collect()
+}
+
+/// A pod that `is_named` always has a card of its own.
+fn arrange(
+    pods: &[&Pod],
+    maker: &CardMaker<'_>,
+    selectors: &[&str],
+    is_named: &dyn Fn(&Pod) -> bool,
+) -> Vec<Tile> {
+    let simulation = maker.simulation;
     let fold = |pods: &[&Pod], room: usize| {
         let mut shown = Vec::new();
         let mut folded = Vec::new();
@@ -49,7 +104,7 @@ pub fn make_strip(simulation: &Simulation, record: &RunRecord) -> PodStrip {
         shown.into_iter().map(Tile::Pod).chain((!folded.is_empty()).then_some(Tile::Folded(folded)))
     };
 
-    let (ingesters, mut others): (Vec<_>, Vec<_>) = simulation.pods.iter().partition(|pod| pod.is_ingester());
+    let (ingesters, mut others): (Vec<_>, Vec<_>) = pods.iter().copied().partition(|pod| pod.is_ingester());
     let mut zones: Vec<_> = ingesters.iter().map(|pod| pod.zone_number).collect();
     zones.sort_unstable();
     zones.dedup();
@@ -75,12 +130,13 @@ pub fn make_strip(simulation: &Simulation, record: &RunRecord) -> PodStrip {
         is_named(pod) || selectors.iter().any(|it| it.strip_prefix("group:").unwrap_or(it) == group)
     });
     tiles.extend(to_tiles(&others, 3));
-    PodStrip { tiles, bars: list_bars(simulation) }
+    tiles
 }
 
 /// The pods, zones and groups that an action names.
 fn selectors(action: &RunAction) -> Vec<&str> {
     match action {
+        RunAction::Command(Command::Start { pod, rename: Some(name), .. }) => vec![pod, name],
         RunAction::Command(
             Command::Kill { pod, .. }
             | Command::Terminate { pod }
@@ -88,6 +144,8 @@ fn selectors(action: &RunAction) -> Vec<&str> {
             | Command::Pause { pod }
             | Command::Resume { pod }
             | Command::Disk { pod, .. }
+            | Command::BlockPort { pod, .. }
+            | Command::Clock { pod, .. }
             | Command::Forget { id: pod, .. }
             | Command::Rollout { group: pod }
             | Command::Scale { group: pod, .. },
@@ -101,42 +159,4 @@ fn selectors(action: &RunAction) -> Vec<&str> {
         }
         _ => Vec::new(),
     }
-}
-
-fn list_bars(simulation: &Simulation) -> Vec<Bar> {
-    let steps = run_steps(simulation);
-    let touches = |test: fn(&RunAction) -> bool| steps.iter().any(|step| test(&step.action));
-    let mut bars = Vec::new();
-    let mut add = |text: String, is_fault| bars.push(Bar { text, is_fault });
-
-    if touches(|action| matches!(action, RunAction::Change(Change::ObjectStore { .. }))) {
-        match object_store_fault(simulation) {
-            Some(ObjectStoreFault::Everything) => add("Object store is down".into(), true),
-            Some(ObjectStoreFault::Writes) => add("Object store refuses writes".into(), true),
-            _ => add("Object store works".into(), false),
-        }
-    }
-    if touches(|action| matches!(action, RunAction::Command(Command::Store { .. }))) {
-        let name = if simulation.world.options.store == StoreKind::Etcd { "etcd" } else { "Consul" };
-        let is_down = simulation.world.is_store_down();
-        add(format!("{name} {}", if is_down { "is down" } else { "works" }), is_down);
-    }
-    if touches(|action| matches!(action, RunAction::Command(Command::Cut { .. } | Command::Partition { .. })))
-    {
-        let network = &simulation.world.network;
-        let is_cut = network.is_partitioned() || network.cuts().next().is_some();
-        add(if is_cut { "The network is cut" } else { "The network works" }.into(), is_cut);
-    }
-
-    let past = steps.iter().filter(|step| step.instant() <= simulation.now());
-    let lost_disks = past.filter_map(|step| match &step.action {
-        RunAction::Change(Change::LoseDisk { pod }) => Some(pod.replace(':', " ")),
-        _ => None,
-    });
-    let mut lost_disks: Vec<_> = lost_disks.collect();
-    lost_disks.dedup();
-    if !lost_disks.is_empty() {
-        add(format!("Disk lost: {}", format_short_list(&lost_disks, 2)), true);
-    }
-    bars
 }

@@ -7,7 +7,7 @@ use ringside_draw::palette::{OWNER_HUE_COUNT, Role};
 use ringside_draw::pods::picture::{Mark, PodCard, PodStatus, RequestKind, RingArc, RingUse, Tile, Workload};
 use ringside_engine::base::text::common_prefix;
 use ringside_engine::dskit::ring::DisplayedState;
-use ringside_engine::internal::{object_store_fault, response_delay, sort};
+use ringside_engine::internal::{Repair, object_store_fault, response_delay, sort};
 use ringside_engine::sim::{ExitReason, Pod, Simulation, Target};
 
 use super::entries::Entries;
@@ -205,6 +205,7 @@ impl CardMaker<'_> {
         let age = |at| Duration::from_secs(now.since(at).as_secs());
         match pod.process.as_deref() {
             None if pod.epoch == 0 => PodStatus::NotStarted,
+            None if pod.awaited_repair() == Some(Repair::FixProbe) => PodStatus::CrashLoop,
             None => match self.record.and_then(|record| record.last_exit(pod.index, now)) {
                 Some((at, ExitReason::Killed)) => PodStatus::Killed { ago: age(at) },
                 Some((at, ExitReason::Failed)) => PodStatus::Crashed { ago: age(at) },

@@ -72,6 +72,13 @@ impl Branch {
         self.timeline.simulation_mut()
     }
 
+    /// A copy of the cluster at an earlier instant.
+    pub(crate) fn simulation_at(&self, at: Instant) -> Simulation {
+        let mut simulation = self.timeline.checkpoint_before(at);
+        simulation.run_until(at);
+        simulation
+    }
+
     pub fn timeline_mut(&mut self) -> &mut Timeline {
         &mut self.timeline
     }

@@ -195,6 +195,17 @@ impl HealthHistory {
         until(&self.errors[request as usize], now).last()
     }
 
+    /// The errors that were kept between two instants.
+    pub(crate) fn errors(
+        &self,
+        request: ClientRequest,
+        from: Instant,
+        to: Instant,
+    ) -> impl Iterator<Item = &str> {
+        let errors = until(&self.errors[request as usize], to);
+        errors[until(errors, from).len()..].iter().map(|(_, error)| &**error)
+    }
+
     /// Loki's error for a request that has just failed, and whose kind was last reported to fail.
     pub(super) fn recent_error(&self, now: Instant) -> Option<Arc<str>> {
         self.errors.iter().zip(self.reported.last()?.1).find_map(|(errors, streams)| {

@@ -9,11 +9,12 @@ mod anonymize;
 pub mod embed;
 mod file;
 mod fingerprint;
+#[doc(hidden)]
+pub mod lanes;
 mod link;
 mod minimal;
-mod outage;
 #[doc(hidden)]
-pub mod outage_picture;
+pub mod outage;
 mod packed;
 mod permalink;
 #[doc(hidden)]

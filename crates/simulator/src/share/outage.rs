@@ -1,151 +1,207 @@
-//! Sums up how requests fared in a run: what failed and for how long, and the three moments that show it.
+//! A run's outage as a storyboard for a postmortem: before it, at its worst, and after it.
 
-use std::cmp::Reverse;
 use std::time::Duration;
 
-use ringside_draw::snapshot::MilestoneTopic;
+use ringside_change::outcome::{Outcome, RequestLevel};
+use ringside_draw::palette::Role;
+use ringside_draw::sheet::{Content, Picture, Sheet, SheetStep, describe_symbols};
 use ringside_draw::timeline::{LineLevel, format_length, format_share};
-use ringside_engine::base::text::capitalize;
+use ringside_draw::wrapping::{Span, SpanStyle};
+use ringside_engine::base::text::{capitalize, join_sentences, plural};
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::RunStep;
-use ringside_engine::loki::service::ServiceLevel;
 
 use crate::health::status::ClientRequest;
+use crate::narration::events::{Event, list_events};
+use crate::narration::summary::{Stretch, describe_cluster, format_outage};
 use crate::run::branch::Branch;
 use crate::run::health_history::HealthProbe;
 
-/// How long before the trouble the first key frame is.
+/// How long before the trouble the first picture is.
 const LEAD_TIME: Duration = Duration::from_secs(1);
-/// How long after the last failure the last key frame is, so that the ring has settled.
+/// How long after the last failure the last picture is, so that the ring has settled.
 const SETTLE_TIME: Duration = Duration::from_secs(30);
+const MAX_ACTIONS_IN_CAPTION: usize = 3;
 
-/// A run up to its cursor, as the stretches in which requests fared the same.
-pub(super) struct Outage(Vec<Stretch>);
-
-struct Stretch {
-    from: Instant,
-    to: Instant,
-    /// Indexed by `ClientRequest`.
-    levels: [ServiceLevel; 2],
+/// Works in slices, because its moments have to be simulated again.
+pub struct OutageStory {
+    /// A copy of the run, which seeks to the moments.
+    run: Branch,
+    /// What failed, and for how long.
+    headline: String,
+    lines: String,
+    /// Each with the beginning of its caption.
+    moments: Vec<(Instant, &'static str)>,
+    steps: Vec<SheetStep>,
+    notes: Vec<String>,
 }
 
-impl Stretch {
-    /// The levels with the worse one first, so that a worse stretch has a lower rank.
-    fn rank(&self) -> (ServiceLevel, ServiceLevel) {
-        let [pushes, queries] = self.levels;
-        (pushes.min(queries), pushes.max(queries))
+impl OutageStory {
+    /// For `run` up to its cursor.
+    pub fn new(run: &Branch) -> Self {
+        let run = run.fork(&run.name);
+        let started_at =
+            run.record().service_levels().iter().filter_map(|levels| Some(levels.first()?.0)).min();
+        let (headline, mut moments) = match started_at {
+            Some(start) => {
+                let whole = stretch_from(start, &run);
+                (describe_failures(&whole, &run), choose_moments(&whole, start, &run))
+            }
+            None => ("The cluster is still starting".to_owned(), vec![(run.now(), "Latest.")]),
+        };
+        moments.dedup_by_key(|(at, _)| *at);
+        Self { headline, lines: summarize_lines(&run), moments, steps: Vec::new(), notes: Vec::new(), run }
     }
 
-    fn has_failures(&self) -> bool {
-        self.rank().0.has_failures()
-    }
+    /// Works on the next picture while `has_budget` returns true. Returns whether all are done.
+    pub fn advance(&mut self, has_budget: impl FnMut() -> bool) -> bool {
+        let Some(&(at, name)) = self.moments.get(self.steps.len()) else { return true };
+        self.run.rewind(at);
+        if !self.run.advance(at, has_budget) {
+            return false;
+        }
 
-    fn length(&self) -> Duration {
-        self.to.since(self.from)
-    }
-}
-
-impl Outage {
-    /// The outage of a run whose cursor is at the end of its record.
-    pub(super) fn of(run: &Branch) -> Self {
-        let (mut levels, mut probe) = (run.record().service_levels().clone(), HealthProbe::default());
-        // The record only has samples, so it misses a fault that was caused while the clock stood still.
-        probe.measure(run.simulation());
-        for (changes, health) in levels.iter_mut().zip(&probe.status.requests) {
-            if changes.last().is_some_and(|(_, level)| health.level < *level) {
-                changes.push((run.now(), health.level));
+        // Each verdict counts from the first picture, so that the last gives the outage's whole length.
+        let stretch = stretch_from(self.moments[0].0, &self.run);
+        let mut errors = stretch.errors();
+        errors.retain(|error| self.steps.iter().all(|step| !step.errors.contains(error)));
+        let previous = self.steps.len().checked_sub(1).map_or(at, |index| self.moments[index].0);
+        let actions = Span::plain(&format!(" {}", list_actions(&self.run, previous)));
+        self.steps.push(SheetStep {
+            caption: vec![Span { style: SpanStyle::Bold, text: name.to_owned() }, actions],
+            time: format!("at {}", at.format_stopwatch(0)),
+            content: Content::Cards(stretch.cards()),
+            verdicts: stretch.verdicts(),
+            errors,
+        });
+        for note in stretch.notes() {
+            if !self.notes.contains(&note) {
+                self.notes.push(note);
             }
         }
-        Self::new(&levels, run.now())
+        self.steps.len() == self.moments.len()
     }
 
-    /// `levels` are the changes in how well `[pushes, queries]` work, none of them after `now`.
-    fn new(levels: &[Vec<(Instant, ServiceLevel)>; 2], now: Instant) -> Self {
-        let mut starts: Vec<_> = levels.iter().flatten().map(|(at, _)| *at).collect();
-        starts.sort_unstable();
-        starts.dedup();
-        let stretch = |(&from, &to): (&Instant, &Instant)| {
-            let levels = levels.each_ref().map(|changes| {
-                let past = &changes[..changes.partition_point(|(at, _)| *at <= from)];
-                past.last().map_or(ServiceLevel::Works, |(_, level)| *level)
-            });
-            Stretch { from, to, levels }
+    /// An author's `caption` takes the place of the headline, which then stands below it. Both texts may be empty.
+    pub fn paint(&self, width: f64, caption: &str, assumptions: &str) -> Picture {
+        let steps: Vec<_> = self.steps.iter().collect();
+        let as_sentence = |text: &str| if text.is_empty() { String::new() } else { format!("{text}.") };
+        let summary = join_sentences([&*as_sentence(&self.headline), &as_sentence(&self.lines)]);
+        let cluster = capitalize(&describe_cluster(self.run.simulation()));
+
+        let widths = steps.iter().map(|step| step.content.min_sheet_width());
+        let mut sheet = Sheet::new(widths.fold(width, f64::max), Role::Ground);
+        if caption.is_empty() {
+            sheet.add_heading(&self.headline, &self.lines, &cluster);
+        } else {
+            sheet.add_heading(caption, &summary, &cluster);
+        }
+        sheet.add_steps(&steps);
+        let notes = self.notes.iter().map(String::as_str).filter(|note| !assumptions.contains(note));
+        sheet.add_notes(&join_sentences([assumptions, &join_sentences(notes), &describe_symbols(&steps)]));
+
+        let described: Vec<_> = steps.iter().map(|step| step.describe()).collect();
+        sheet.finish(join_sentences([&summary].into_iter().chain(&described).map(String::as_str)))
+    }
+}
+
+fn stretch_from(start: Instant, run: &Branch) -> Stretch<'_> {
+    let mut probe = HealthProbe::default();
+    probe.measure(run.simulation());
+    Stretch::with_status(run, &probe.status, start)
+}
+
+/// When each failure of requests begins and ends.
+fn failure_bounds(whole: &Stretch<'_>) -> impl Iterator<Item = Instant> + Clone + use<> {
+    ClientRequest::ALL
+        .map(|request| whole.failing_times(request))
+        .concat()
+        .into_iter()
+        .flat_map(|time| [time.start, time.end])
+}
+
+fn describe_failures(whole: &Stretch<'_>, run: &Branch) -> String {
+    let is_lasting = failure_bounds(whole).any(|at| at == run.now());
+    let now = stretch_from(run.now(), run).outcome;
+    let text = match name_failures(whole.outcome, if is_lasting { "have failed" } else { "failed" }) {
+        Some(failures) if is_lasting => format!("so far, {failures}"),
+        Some(failures) => failures,
+        None if whole.outcome.pushes.level.max(whole.outcome.queries.level) > RequestLevel::NoSpare => {
+            "requests were affected, but there was no outage".to_owned()
+        }
+        None if now.pushes.level.max(now.queries.level) == RequestLevel::NoSpare => {
+            "nothing failed, but there is no spare".to_owned()
+        }
+        None => "no push or query failed".to_owned(),
+    };
+    capitalize(&text)
+}
+
+/// Such as `queries and some pushes failed for 85 s`.
+fn name_failures(outcome: Outcome, failed: &str) -> Option<String> {
+    let mut failing: Vec<_> = ClientRequest::ALL.map(|it| (it, outcome.requests(it.kind()))).into();
+    failing.retain(|(_, requests)| requests.has_failures());
+    // “Some pushes and queries” would read as if only some queries failed.
+    failing.sort_by_key(|(_, requests)| requests.level == RequestLevel::SomeFail);
+
+    let mut named = failing.into_iter().map(|(request, requests)| {
+        let some = if requests.level == RequestLevel::SomeFail { "some " } else { "" };
+        let time = match requests.failing_seconds {
+            0 => "a moment".to_owned(),
+            secs => format_outage(secs),
         };
-        Self(starts.iter().zip(starts.iter().skip(1).chain([&now])).map(stretch).collect())
-    }
+        (format!("{some}{}", request.plural()), time)
+    });
+    let (what, time) = named.next()?;
+    Some(match named.next() {
+        None => format!("{what} {failed} for {time}"),
+        Some((other, other_time)) if other_time == time => format!("{what} and {other} {failed} for {time}"),
+        Some((other, other_time)) => format!("{what} {failed} for {time}, and {other} for {other_time}"),
+    })
+}
 
-    /// What failed and for how long, such as `Queries and some pushes failed for 95 s`.
-    pub(super) fn title(&self) -> String {
-        let Some(last) = self.0.last() else { return "The cluster is still starting".to_owned() };
-        let mut failures: Vec<_> = ClientRequest::ALL.iter().filter_map(|kind| self.failure(*kind)).collect();
-        // “Some pushes and queries” would read as if only some queries failed.
-        failures.sort_by_key(|(is_partial, ..)| *is_partial);
-        let (prefix, failed) = if last.has_failures() { ("so far, ", "have failed") } else { ("", "failed") };
-        let sentence = match &failures[..] {
-            [] if last.rank().0 == ServiceLevel::NoSpare => "nothing failed, but there is no spare".into(),
-            [] => "no push or query failed".into(),
-            [(_, what, time)] => format!("{what} {failed} for {time}"),
-            [(_, what, time), (_, other, other_time), ..] if time == other_time => {
-                format!("{what} and {other} {failed} for {time}")
-            }
-            [(_, what, time), (_, other, other_time), ..] => {
-                format!("{what} {failed} for {time}, and {other} for {other_time}")
-            }
-        };
-        capitalize(&format!("{prefix}{sentence}"))
-    }
+fn choose_moments(whole: &Stretch<'_>, start: Instant, run: &Branch) -> Vec<(Instant, &'static str)> {
+    let now = run.now();
+    let events = list_events(run.record(), run.simulation());
+    let actions = events.iter().filter(|event| event.is_action() && event.at <= now).map(|event| event.at);
+    let bounds = failure_bounds(whole);
 
-    /// If requests of this kind failed: whether only some did, their name, and for how long in all.
-    fn failure(&self, request: ClientRequest) -> Option<(bool, String, String)> {
-        let level = |stretch: &Stretch| stretch.levels[request as usize];
-        let failing = || self.0.iter().filter(|stretch| level(stretch).has_failures());
-        let worst = failing().map(level).min()?;
-        let total: Duration = failing().map(Stretch::length).sum();
-        let partial = failing().filter(|stretch| level(stretch) == ServiceLevel::SomeFail);
-        // The first and last moments of a full outage often spare a few requests.
-        let is_partial =
-            worst != ServiceLevel::Fails || partial.map(Stretch::length).sum::<Duration>() * 5 > total;
-        let time = if total.as_secs() == 0 { "a moment".to_owned() } else { format_length(total) };
-        Some((is_partial, format!("{}{}", if is_partial { "some " } else { "" }, request.plural()), time))
-    }
+    let onset = bounds.clone().min().unwrap_or_else(|| whole.worst_time().start);
+    let cause = actions.clone().filter(|at| *at > start).min().map_or(onset, |first| first.min(onset));
+    let before = cause.saturating_sub(LEAD_TIME).max(start);
+    let first = (before, if before < cause { "Before." } else { "At the start." });
+    let worst =
+        (whole.worst_moment(), if whole.outcome.has_failures() { "At its worst." } else { "Midway." });
 
-    /// The moments before the trouble, at its worst and after it, each with its caption.
-    pub(super) fn key_frames(&self, run: &Branch) -> [(Instant, &'static str); 3] {
-        let (stretches, now) = (&self.0, run.now());
-        let Some(worst) = stretches.iter().min_by_key(|stretch| (stretch.rank(), Reverse(stretch.length())))
-        else {
-            let middle = Instant::from_nanos(now.nanos() / 2);
-            return [(Instant::START, "At the start"), (middle, "Midway"), (now, "Latest")];
-        };
-        // The trouble begins when the last calm stretch ends. Its cause is the last command before that.
-        let first_bad = stretches.iter().find(|stretch| stretch.has_failures()).unwrap_or(worst);
-        let earlier = stretches.iter().take_while(|stretch| stretch.from < first_bad.from);
-        let onset = earlier.max_by_key(|stretch| stretch.rank()).map_or(first_bad.from, |calm| calm.to);
-        let mut milestones = run.record().history.milestones.iter();
-        let cause = milestones.rfind(|event| event.topic == MilestoneTopic::Command && event.at <= onset);
-        let before = cause.map_or(onset, |cause| cause.at).saturating_sub(LEAD_TIME);
-        // Log lines can be missing for longer than requests fail.
-        let last_bar = run.record().lines.bars().pop();
-        let safe_since = last_bar.filter(|bar| bar.level == LineLevel::Safe).map(|bar| bar.from);
-        // The repair often comes long after requests work again.
-        let steps = run.run_steps().iter().map(RunStep::instant);
-        let last_step = steps.filter(|at| *at <= now).max().unwrap_or(Instant::START);
-        let last_failure = stretches.iter().rfind(|stretch| stretch.has_failures());
-        [
-            (before, if before < stretches[0].from { "At the start" } else { "Before" }),
-            (worst.from + worst.length() / 2, if worst.has_failures() { "At its worst" } else { "Midway" }),
-            match last_failure.zip(safe_since) {
-                Some((failure, safe_since)) if !stretches.last().is_some_and(Stretch::has_failures) => {
-                    (now.min(failure.to.max(safe_since).max(last_step) + SETTLE_TIME), "After")
-                }
-                _ => (now, "Latest"),
-            },
-        ]
+    // Log lines can be missing for longer than requests fail, and a repair often comes long after they work again.
+    let last_bar = run.record().lines.bars().pop();
+    let safe_since = last_bar.filter(|bar| bar.level == LineLevel::Safe).map(|bar| bar.from);
+    let last = match bounds.max().zip(safe_since) {
+        Some((end, safe_since)) if end < now => {
+            (now.min(actions.fold(end.max(safe_since), Instant::max) + SETTLE_TIME), "After.")
+        }
+        _ => (now, "Latest."),
+    };
+    vec![first, worst, last]
+}
+
+/// What was done between `after` and the cursor, as sentences.
+fn list_actions(run: &Branch, after: Instant) -> String {
+    let mut events = list_events(run.record(), run.simulation());
+    events.retain(|event| event.is_action() && after < event.at && event.at <= run.now());
+    let report =
+        |event: &Event| format!("{} at {}.", event.report(run.simulation()), event.at.format_stopwatch(0));
+
+    let mut sentences: Vec<_> = events.iter().take(MAX_ACTIONS_IN_CAPTION).map(report).collect();
+    match events.get(MAX_ACTIONS_IN_CAPTION..).unwrap_or_default() {
+        [] => {}
+        [last] => sentences.push(report(last)),
+        rest => sentences.push(format!("{} follow.", plural(rest.len() as u64, "more action"))),
     }
+    sentences.join(" ")
 }
 
 /// What became of the log lines of a run whose cursor is at the end of its record.
-pub(super) fn summarize_lines(run: &Branch) -> String {
+fn summarize_lines(run: &Branch) -> String {
     let Some(lines) = run.line_status() else { return String::new() };
     if lines.has_refused && matches!(lines.level, LineLevel::Safe | LineLevel::Offline) {
         return "No accepted log lines were lost, but clients drop refused ones after some minutes"
@@ -175,45 +231,91 @@ pub(super) fn summarize_lines(run: &Branch) -> String {
 
 #[cfg(test)]
 mod tests {
-    use ServiceLevel::{Fails, NoSpare, SomeFail, Works};
+    use ringside_change::outcome::RequestOutcome;
+    use ringside_draw::sheet::{Tone, WIDTH};
+    use ringside_engine::internal::RunSpec;
+    use ringside_engine::sim::Command;
 
     use super::*;
 
-    /// The title after 200 seconds, for changes that are given in seconds.
-    fn title(pushes: &[(u64, ServiceLevel)], queries: &[(u64, ServiceLevel)]) -> String {
-        let at = |second| Instant::START + Duration::from_secs(second);
-        let levels = [pushes, queries]
-            .map(|changes| changes.iter().map(|(second, level)| (at(*second), *level)).collect());
-        Outage::new(&levels, at(200)).title()
+    fn run_to(scenario: &str, second: u64) -> Branch {
+        let mut run = Branch::from_spec("run", RunSpec::built_in(scenario).unwrap()).unwrap();
+        run.advance(Instant::START + Duration::from_secs(second), || true);
+        run
+    }
+
+    fn tell(run: &Branch) -> OutageStory {
+        let mut story = OutageStory::new(run);
+        let slice_count = (1..).find(|_| story.advance(|| false)).unwrap();
+        assert!(slice_count >= story.steps.len(), "each picture gives the caller a turn");
+
+        let Picture { scene, size, .. } = story.paint(WIDTH, "", "");
+        assert!(scene.labels().all(|(label, _)| size.contains(label.at, 0.0)));
+        story
     }
 
     #[test]
-    fn the_title_says_what_failed_and_for_how_long() {
-        let outage = |level, end| [(0, Works), (60, level), (end, NoSpare)];
-        assert_eq!(title(&[(0, Works)], &outage(Fails, 100)), "Queries failed for 40 s");
-        assert_eq!(
-            title(&outage(SomeFail, 180), &outage(Fails, 180)),
-            "Queries and some pushes failed for 120 s"
-        );
-        assert_eq!(
-            title(&outage(Fails, 90), &[(0, Works), (60, Fails)]),
-            "So far, pushes have failed for 30 s, and queries for 2 min 20 s"
-        );
+    fn the_headline_says_what_failed_and_for_how_long() {
+        use RequestLevel::{Fail, SomeFail, Work};
+
+        let name = |levels: [(RequestLevel, u64); 2]| {
+            let [pushes, queries] =
+                levels.map(|(level, failing_seconds)| RequestOutcome { level, failing_seconds, until: None });
+            let text = name_failures(Outcome { pushes, queries, ..Outcome::default() }, "failed");
+            text.unwrap().replace('\u{202f}', " ")
+        };
+        assert_eq!(name([(Work, 0), (Fail, 40)]), "queries failed for 40 s");
+        assert_eq!(name([(SomeFail, 120), (Fail, 120)]), "queries and some pushes failed for 2 min");
+        assert_eq!(name([(Fail, 30), (Fail, 140)]), "pushes failed for 30 s, and queries for 2 min");
     }
 
     #[test]
-    fn the_time_between_two_outages_does_not_count() {
-        let twice = [(0, Works), (10, Fails), (20, Works), (100, Fails), (115, Works)];
-        assert_eq!(title(&twice, &twice), "Pushes and queries failed for 25 s");
+    fn an_outage_is_shown_before_at_its_worst_and_after() {
+        let story = tell(&run_to("two-of-three-killed", 230));
+        let [before, worst, after] = &story.steps[..] else { panic!("{:?}", story.moments) };
+
+        assert_eq!((&*before.time, before.verdicts[0].tone), ("at 0:29", Tone::Works));
+        assert!(worst.describe().contains("ingester-2 is killed"), "{}", worst.describe());
+        assert_eq!((&*worst.verdicts[0].text, worst.errors.len()), ("Pushes fail", 2));
+        assert_eq!(after.verdicts[0].recovery, "work again");
+        assert!(story.headline.contains(&after.verdicts[0].note), "{}", story.headline);
     }
 
     #[test]
-    fn the_title_says_so_if_nothing_failed() {
-        assert_eq!(title(&[], &[]), "The cluster is still starting");
-        assert_eq!(title(&[(0, Works)], &[(0, Works)]), "No push or query failed");
-        assert_eq!(
-            title(&[(0, Works)], &[(0, Works), (9, NoSpare)]),
-            "Nothing failed, but there is no spare"
-        );
+    fn it_says_what_became_of_the_log_lines() {
+        for (scenario, wanted) in
+            [("rollout-without-volumes", "lost in 100"), ("forget-hides-lines", "had gaps for")]
+        {
+            let story = tell(&run_to(scenario, 200));
+            assert!(story.lines.contains(wanted), "{}", story.lines);
+        }
+    }
+
+    #[test]
+    fn it_ends_at_the_cursor() {
+        let mut run = run_to("two-of-three-killed", 60);
+        let earlier = Instant::START + Duration::from_secs(28);
+        run.rewind(earlier);
+        run.advance(earlier, || true);
+        let story = tell(&run);
+
+        assert_eq!(story.headline, "No push or query failed");
+        assert_eq!(story.moments.last(), Some(&(earlier, "Latest.")));
+        assert!(!story.paint(WIDTH, "", "").title.contains("killed"));
+    }
+
+    #[test]
+    fn a_fault_counts_before_the_next_sample() {
+        let mut run = run_to("healthy-3", 50);
+        for pod in ["loki-1", "loki-2"] {
+            run.timeline_mut().apply(Command::Kill { pod: pod.into(), dark: false }).unwrap();
+        }
+        run.advance(run.now() + Duration::from_millis(1), || true);
+        assert_eq!(tell(&run).headline, "So far, pushes and queries have failed for a moment");
+    }
+
+    #[test]
+    fn a_run_that_has_not_begun_has_a_picture() {
+        assert_eq!(tell(&run_to("healthy-3", 0)).headline, "The cluster is still starting");
     }
 }

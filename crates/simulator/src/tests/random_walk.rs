@@ -28,7 +28,7 @@ use crate::narration::caption;
 use crate::narration::chips::usual_push_share;
 use crate::narration::ending::for_finished_run;
 use crate::setup::settings;
-use crate::share::outage_picture::paint_lanes;
+use crate::share::lanes::paint_lanes;
 use crate::view::cluster_picture::{ClusterDiagram, min_flight_time};
 use crate::view::inspect;
 use crate::view::islands::find_islands;

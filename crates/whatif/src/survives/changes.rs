@@ -2,12 +2,13 @@
 
 use ringside_change::event::Event;
 use ringside_change::outcome::LineOutcome;
+use ringside_change::words::describe_event;
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::internal::sort;
 
 use super::remedy::{Difference, find_worse_cells};
-use super::table::{Outcomes, ROW_COUNT, judge_all, table_events};
-use super::words::{Cell, describe_event};
+use super::table::{Outcomes, ROW_COUNT, judge_all};
+use super::words::Cell;
 use crate::run_view::Column;
 
 /// Both lists begin with what matters most.
@@ -42,7 +43,7 @@ impl TableChanges {
         if now == after {
             return Self { is_known: true, ..Self::default() };
         }
-        let events = table_events(now);
+        let events = Event::of_table(now);
         let [Some(before), Some(later)] = shapes.map(|shape| list_outcomes(shape, events)) else {
             return Self::default();
         };

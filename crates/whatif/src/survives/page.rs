@@ -5,6 +5,7 @@ use ringside_change::event::Event;
 use ringside_change::judge::{JudgedEvent, sample};
 use ringside_change::outcome::{LineOutcome, Outcome};
 use ringside_change::release::to_cluster;
+use ringside_change::words::describe_event;
 use ringside_cluster::facts::{FindingWords, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::plural_without_separators as plural;
@@ -15,8 +16,8 @@ use super::notes::{Guide, list_guides, list_questions};
 use super::remedy::Recommendation;
 use super::report::SurvivalReport;
 use super::runs;
-use super::table::{ROW_COUNT, Table, table_events};
-use super::words::{NO_REMEDY, count_pods, describe_event, explain, explain_absence};
+use super::table::{ROW_COUNT, Table};
+use super::words::{NO_REMEDY, count_pods, explain, explain_absence};
 use crate::cluster::page::comparison_query;
 use crate::notes::{ACCURACY_PAGE, describe_unflushed_time, render_replay_exception, text};
 use crate::run_view::cards::MAX_CARDS;
@@ -108,7 +109,7 @@ fn finish(query: &WhatIfQuery, table: Table) -> Result<Value, WhatifError> {
 
 /// What comes before the fixes for findings. `None` unless it keeps an upgrade from losing lines.
 fn render_first_fix(best: &Recommendation) -> Option<Markup> {
-    let row = table_events(best.now).iter().position(|event| *event == Event::Upgrade)?;
+    let row = Event::of_table(best.now).iter().position(|event| *event == Event::Upgrade)?;
     let helps = best.before[row]?.loses_lines() && !best.runs[row].as_ref()?.outcome.loses_lines();
     helps.then(
         || html! { a href={ "compare.html?" (best.comparison) "#change" } { (best.title()) } " first." },
@@ -164,7 +165,7 @@ fn render_empty_row(table: &Table, row: usize) -> Markup {
 fn render_row(table: &Table, row: usize, run: Option<&JudgedEvent>) -> Markup {
     let title = table.title(row);
     let shape = table.given().shape;
-    let event = table_events(shape)[row];
+    let event = Event::of_table(shape)[row];
     let Some(run) = run else {
         return html! {
             div class="cells absent" hidden[table.is_left_out(row)] { span { (title) } span { (explain_absence(shape, event)) } }

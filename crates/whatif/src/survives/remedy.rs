@@ -11,7 +11,7 @@ use ringside_engine::internal::sort;
 use ringside_engine::sim::SimulationError;
 
 use super::notes::may_lose_minio;
-use super::table::{Outcomes, Table, Variant, judge_all, table_events};
+use super::table::{Outcomes, Table, Variant, judge_all};
 use crate::WhatIfQuery;
 use crate::cluster::page::comparison_query;
 use crate::compare::describe_obstacle;
@@ -126,7 +126,7 @@ impl Table {
     pub(super) fn rank_remedies(&self) -> Result<Vec<Recommendation>, SimulationError> {
         let worst = self.worst_variant();
         let Variant { query, shape: now, .. } = &self.variants[worst];
-        let events = table_events(self.given().shape);
+        let events = Event::of_table(self.given().shape);
         let before = with_minio_lost(*now, &events, self.outcomes(worst));
         let facts = query.outline.as_deref().and_then(read_outline);
         let has_unused_volume = facts.as_ref().is_some_and(|facts| facts.files.has_chart_volume);

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use super::notes::{Guide, describe_beside_row, describe_conditions, list_guides, may_lose_minio};
 use super::remedy::Recommendation;
-use super::table::{Outcomes, ROW_COUNT, Table, table_events};
+use super::table::{Outcomes, ROW_COUNT, Table};
 use super::words::{Cell, NO_REMEDY};
 use crate::cluster::open::{OpenQuestion, Outcome, ask, describe_choice};
 use crate::cluster::strip::describe_facts;
@@ -75,7 +75,7 @@ impl Table {
     fn for_scripts(&self, row: usize, outcome: outcome::Outcome) -> outcome::Outcome {
         let outcome = outcome.with_nominal_seconds();
         let shape = self.given().shape;
-        if may_lose_minio(shape, table_events(shape)[row]) && !self.is_broken() {
+        if may_lose_minio(shape, Event::of_table(shape)[row]) && !self.is_broken() {
             return outcome::Outcome { lines: LineOutcome::AllLost, ..outcome };
         }
         outcome
@@ -83,7 +83,7 @@ impl Table {
 
     pub(super) fn note_beside(&self, row: usize) -> String {
         let shape = self.given().shape;
-        let events = table_events(shape);
+        let events = Event::of_table(shape);
         let outcomes = self.outcomes(0);
         let conditions_of = |row: usize| Some(describe_conditions(shape, events[row], outcomes[row]?));
 
@@ -97,7 +97,7 @@ impl Table {
     /// A row that no cluster of this kind has.
     pub(super) fn is_left_out(&self, row: usize) -> bool {
         let shape = self.given().shape;
-        table_events(shape)[row] == Event::Drain && !shape.platform.is_kubernetes()
+        Event::of_table(shape)[row] == Event::Drain && !shape.platform.is_kubernetes()
     }
 
     /// What the table assumes. `accuracy_address` leads to the manual.
@@ -119,7 +119,7 @@ impl Table {
             return [self.title(row), "Fail".into(), "Fail".into(), "Unknown".into()];
         }
         let [pushes, queries, lines] = Column::ALL.map(|column| match &self.cells(row, column)[..] {
-            [] if table_events(self.given().shape)[row] == Event::Drain && !self.is_left_out(row) => {
+            [] if Event::of_table(self.given().shape)[row] == Event::Drain && !self.is_left_out(row) => {
                 "The budget blocks it".to_owned()
             }
             [] => "Doesn’t apply".to_owned(),

@@ -67,7 +67,6 @@ mod tests {
 
     use super::*;
     use crate::WhatIfQuery;
-    use crate::survives::table::table_events;
 
     #[test]
     fn a_shared_run_has_the_outcome_of_a_run_of_its_own() {
@@ -81,7 +80,7 @@ mod tests {
         let cases = clusters.into_iter().flat_map(|settings| {
             let link = format!("survives.html?{settings}&storage=object-store&flush_on_shutdown=on");
             let shape = WhatIfQuery::from_link(&link).unwrap().shape().deployed();
-            table_events(shape).map(|event| (settings, shape, event))
+            Event::of_table(shape).map(|event| (settings, shape, event))
         });
 
         for (settings, shape, event) in sweep::one_in(3, cases) {

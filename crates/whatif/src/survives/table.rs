@@ -3,7 +3,7 @@
 use ringside_change::event::Event;
 use ringside_change::judge::JudgedEvent;
 use ringside_change::outcome::Outcome;
-use ringside_cluster::facts::{DisruptionBudget, Fact, Named, Reason, Storage};
+use ringside_cluster::facts::{Fact, Named, Reason, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::sim::SimulationError;
 
@@ -34,40 +34,11 @@ pub(super) struct Variant {
     pub(super) setting: Option<&'static str>,
 }
 
-pub(super) fn table_events(shape: ClusterShape) -> [Event; ROW_COUNT] {
-    let worse_loss = if shape.ingesters == 1 {
-        Event::NodeOutage
-    } else if shape.is_zone_aware {
-        Event::ZoneOutage
-    } else {
-        Event::Crash { pods: 2 }
-    };
-    [
-        Event::Upgrade,
-        Event::Crash { pods: 1 },
-        Event::NodeLoss,
-        worse_loss,
-        Event::FullDisk,
-        Event::Hang { secs: 120 },
-        Event::ObjectStoreOutage,
-        Event::Drain,
-    ]
-}
-
-fn is_possible(shape: ClusterShape, event: Event) -> bool {
-    match event {
-        Event::ObjectStoreOutage => shape.storage == Storage::ObjectStore,
-        Event::ZoneOutage => shape.is_zone_aware,
-        Event::Drain => shape.platform.is_kubernetes() && shape.budget() != DisruptionBudget::Blocks,
-        _ => true,
-    }
-}
-
 pub(super) fn judge_if_possible(
     shape: ClusterShape,
     event: Event,
 ) -> Result<Option<JudgedEvent>, SimulationError> {
-    is_possible(shape, event).then(|| runs::judge_alike(event, shape)).transpose()
+    event.is_possible(shape).then(|| runs::judge_alike(event, shape)).transpose()
 }
 
 pub(super) fn judge_all(
@@ -152,7 +123,7 @@ impl Table {
 
     /// Whether some cell may call lines safe because every copy is replayed from a WAL.
     pub(super) fn rests_on_replay(&self) -> bool {
-        let events = table_events(self.given().shape);
+        let events = Event::of_table(self.given().shape);
         let replays = |variant: &Variant| events.iter().any(|event| event.replays_every_copy(variant.shape));
         !self.is_broken() && self.variants.iter().any(replays)
     }
@@ -163,7 +134,7 @@ impl Table {
 
     /// Returns the event, and the cluster for which its outcome is worst.
     pub(super) fn add_row(&mut self) -> Result<Option<(Event, ClusterShape)>, SimulationError> {
-        let event = table_events(self.given().shape)[self.rows.len()];
+        let event = Event::of_table(self.given().shape)[self.rows.len()];
         let runs: Vec<_> =
             self.variants.iter().map(|it| judge_if_possible(it.shape, event)).collect::<Result<_, _>>()?;
         self.rows.push(runs.iter().map(|run| Some(run.as_ref()?.outcome)).collect());

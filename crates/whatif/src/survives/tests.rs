@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use super::remedy::Remedy;
 use super::report::SurvivalReport;
-use super::table::{Table, judge_if_possible, table_events};
+use super::table::{Table, judge_if_possible};
 use crate::cluster::examples::EXAMPLES;
 use crate::cluster::reading::ClusterReading;
 use crate::compare::comparison_route;
@@ -311,7 +311,8 @@ fn the_page_gets_the_table_of_the_command_line_one_row_at_a_time() {
 #[test]
 fn the_link_of_each_row_plays_its_run() {
     let shape = query(EXAMPLES[0].settings).shape();
-    for judged in table_events(shape).into_iter().filter_map(|event| judge_if_possible(shape, event).unwrap())
+    for judged in
+        Event::of_table(shape).into_iter().filter_map(|event| judge_if_possible(shape, event).unwrap())
     {
         let spec = RunLink::from_query_string(&RunView::new(&judged, "").link).unwrap().unwrap().scenario;
         let mut simulation = spec.start().unwrap();

@@ -2,6 +2,7 @@
 
 use ringside_change::judge::sample;
 use ringside_change::outcome::{AssumedTime, LineOutcome, Outcome};
+use ringside_change::words::pod_noun;
 use ringside_cluster::facts::{
     ClaimDeletion, Fact, FindingWords, InstallMethod, LineHarm, Minio, Mode, Recovery,
 };
@@ -14,7 +15,7 @@ use ringside_engine::base::text::{
 use ringside_engine::internal::{Lifetime, Repair};
 
 use super::table::{Outcomes, Table, Variant};
-use super::words::{count_pods, pod_noun};
+use super::words::count_pods;
 use crate::cluster::open::{UNREAD_CONDITION, name_setting};
 use crate::compare::ring_state::NOT_ACTIVE;
 use crate::notes::{describe_short_grace, describe_unflushed_time};

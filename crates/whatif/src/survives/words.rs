@@ -5,7 +5,7 @@ use ringside_change::judge::JudgedEvent;
 use ringside_change::outcome::{
     AssumedTime, LineOutcome, Outcome, RequestLevel, RequestOutcome, Unsimulated, UntilRepaired,
 };
-use ringside_change::words::describe_until;
+use ringside_change::words::{describe_event, describe_until, pod_noun};
 use ringside_cluster::facts::{DisruptionBudget, InstallMethod, Minio, Mode, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::{
@@ -15,7 +15,7 @@ use ringside_engine::internal::Repair;
 
 use super::notes::{LEAVE_MINIO, describe_conditions, may_lose_minio};
 use super::remedy::{Recommendation, Remedy};
-use super::table::{Table, table_events};
+use super::table::Table;
 use crate::cluster::open::describe_choice;
 use crate::notes::{REFUSED_LINES, describe_unflushed_time, format_outage};
 use crate::run_view::Column;
@@ -134,12 +134,12 @@ impl Cell {
 impl Table {
     pub(super) fn title(&self, row: usize) -> String {
         let shape = self.given().shape;
-        capitalize(&describe_event(shape, table_events(shape)[row]))
+        capitalize(&describe_event(shape, Event::of_table(shape)[row]))
     }
 
     /// The worst outcome, and then a better one if an unknown setting allows that. Empty if the event can't happen.
     pub(super) fn cells(&self, row: usize, column: Column) -> Vec<Cell> {
-        let event = table_events(self.given().shape)[row];
+        let event = Event::of_table(self.given().shape)[row];
         let outcomes =
             self.variants.iter().zip(&self.rows[row]).filter_map(|(it, outcome)| Some((it, (*outcome)?)));
         let harm = |(_, outcome): &(_, Outcome)| match column {
@@ -206,55 +206,10 @@ pub(super) const fn explain_absence(shape: ClusterShape, event: Event) -> &'stat
     }
 }
 
-/// What the reader calls a pod with an ingester.
-pub(crate) const fn pod_noun(shape: ClusterShape) -> &'static str {
-    match (shape.mode(), shape.platform) {
-        (Mode::SingleBinary, InstallMethod::Compose) => "container",
-        (Mode::SingleBinary, InstallMethod::Process) => "process",
-        (Mode::SingleBinary, _) => "pod",
-        (Mode::SimpleScalable, InstallMethod::Helm | InstallMethod::Manifests) => "write pod",
-        _ => "ingester",
-    }
-}
-
 pub(crate) fn count_pods(shape: ClusterShape, count: usize) -> String {
     match pod_noun(shape) {
         "process" if count != 1 => format!("{count} processes"),
         noun => plural(count, noun),
-    }
-}
-
-/// What follows "if".
-pub(super) fn describe_event(shape: ClusterShape, event: Event) -> String {
-    let noun = pod_noun(shape);
-    let is_alone = shape.ingesters == 1;
-    let article = match noun {
-        _ if is_alone => "the",
-        "ingester" => "an",
-        _ => "a",
-    };
-    let node = if shape.platform.is_kubernetes() { "node" } else { "machine" };
-    match event {
-        Event::Upgrade => match shape.platform {
-            InstallMethod::Helm => "you run helm upgrade".into(),
-            InstallMethod::Manifests => "you roll out an upgrade".into(),
-            InstallMethod::Compose if is_alone => "an upgrade replaces the container".into(),
-            InstallMethod::Compose | InstallMethod::Process => "you upgrade Loki".into(),
-        },
-        Event::Drain if is_alone => "its node is drained".into(),
-        Event::Drain => "all nodes are drained".into(),
-        Event::Crash { pods: 2 } if noun == "process" => "two processes crash at once".into(),
-        Event::Crash { pods: 2 } => format!("two {noun}s crash at once"),
-        Event::Crash { .. } | Event::Death { .. } => format!("{article} {noun} crashes"),
-        Event::NodeLoss if is_alone => format!("its {node} and disk are lost"),
-        Event::NodeLoss => format!("a {node} and its disk are lost"),
-        Event::NodeOutage => format!("its {node} is down for an hour"),
-        Event::ZoneOutage => "a zone is down".into(),
-        Event::FullDisk if is_alone => "the disk fills".into(),
-        Event::FullDisk => "one disk fills".into(),
-        Event::Hang { secs } => format!("{article} {noun} hangs for {} minutes", secs / 60),
-        Event::ObjectStoreOutage => "the object store is down".into(),
-        Event::RingStoreOutage { .. } => "the ring’s store is down".into(),
     }
 }
 

@@ -8,8 +8,9 @@ use ringside::draw::svg::{self, SvgColours};
 use ringside::simulator::share::MAX_FILE_BYTES;
 use ringside::whatif::WhatIfQuery;
 use ringside_draw::adaptive_svg::render_adaptive_svg;
+use ringside_draw::sheet::Picture;
+use ringside_figure::block::templates::{judge_rows, write_template};
 use ringside_figure::block::{BlockError, FigureBlock, described, scenario_from_ring_page};
-use ringside_simulator::share::outage_picture::Picture;
 use ringside_whatif::survives::report::SurvivalReport;
 
 use crate::files::{ClusterFiles, Usage};
@@ -61,7 +62,12 @@ pub(super) fn block_of_values(paths: &[PathBuf], view: &str) -> Result<String, I
         ));
     };
     let lines = described::write_lines(&reading.to_query_string(), facts.files.name_pattern().as_deref());
-    Ok(format!("{}view: {view}\n", lines.map_err(InputError::scenario)?))
+    let lines = lines.map_err(InputError::scenario)?;
+    if view == "story" {
+        let story = judge_rows(&lines).and_then(|outcomes| write_template("incident", &lines, &outcomes));
+        return story.map_err(InputError::scenario);
+    }
+    Ok(format!("{lines}view: {view}\n"))
 }
 
 pub(super) fn read_table(block: &FigureBlock) -> Result<WhatIfQuery, BlockError> {

@@ -16,7 +16,7 @@ use ringside::simulator::share::MAX_FILE_BYTES;
 use ringside_engine::internal::RunSpec;
 use ringside_figure::block::{BlockKind, FigureBlock};
 use ringside_figure::spec::FigureSpec;
-use ringside_figure::still::{default_size, frame_picture, paint_still};
+use ringside_figure::still::{default_size, paint_captioned, paint_still};
 use ringside_figure::storyboard::Storyboard;
 use ringside_simulator::share::run_link::RunLink;
 
@@ -54,7 +54,8 @@ pub(crate) struct FigureCommand {
     /// The log stream to trace. By default, that of a block, or else {app="api"}.
     #[arg(long)]
     stream: Option<String>,
-    /// The picture: ring, pods, copies, messages, beliefs, wave, lanes or outage. With -f, also survives.
+    /// The picture: ring, pods, copies, messages, beliefs, wave, lanes or outage. With -f, also survives,
+    /// or story for that table's worst row.
     #[arg(long)]
     view: Option<String>,
     /// Draw 60 streams and which of them the last scaling step moved; `modulo` adds `hash mod N` beside the ring.
@@ -146,7 +147,9 @@ impl FigureCommand {
         match block.kind() {
             BlockKind::Table => render_table(&block).map_err(in_file),
             // With a time or a view, it is one moment of the story.
-            BlockKind::Story if self.at.is_none() && self.view.is_none() => {
+            BlockKind::Story
+                if self.at.is_none() && self.view.as_deref().is_none_or(|view| view == "story") =>
+            {
                 let storyboard = Storyboard::new(&block, file.as_deref()).and_then(Storyboard::finish);
                 let picture =
                     storyboard.and_then(|mut it| it.paint(self.width.map(f64::from))).map_err(in_file)?;
@@ -188,13 +191,14 @@ impl FigureCommand {
             width: self.width.map_or(usual.width, f64::from),
             height: self.height.map_or(usual.height, f64::from),
         };
-        let mut picture = paint_still(&view, &mut figure, size).map_err(|error| match block {
+        let picture = match block {
+            Some(_) => paint_captioned(&view, &mut figure, size, &from_block("caption").unwrap_or_default()),
+            None => paint_still(&view, &mut figure, size),
+        };
+        let picture = picture.map_err(|error| match block {
             Some(block) if self.view.is_none() => InputError::scenario(block.locate(error)),
             _ => InputError::scenario(error),
         })?;
-        if block.is_some() {
-            picture = frame_picture(picture, &view, &figure, &from_block("caption").unwrap_or_default());
-        }
         Ok(render(&picture, self.colours(), block))
     }
 }

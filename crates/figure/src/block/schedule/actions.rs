@@ -19,7 +19,7 @@ use super::roster::{Fault, Member, Process, Roster};
 const CHOICES: &str = "kill POD, stop POD, start POD, restart POD, replace POD, replace POD with NAME, crash-loop POD, recover POD, \
 pause POD, resume POD, forget POD, lose zone ZONE, lose the disk of POD, fill the disk of POD, free the disk of POD, \
 slow down POD, speed up POD, cut POD, cut POD from POD, block the port of POD, unblock the port of POD, heal, \
-set the clock of POD TIME ahead, set the clock of POD TIME behind, fix the clock of POD, roll out, scale to NUMBER, \
+set the clock of POD TIME ahead, set the clock of POD TIME behind, fix the clock of POD, roll out, drain the nodes, scale to NUMBER, \
 stop DNS, start DNS, stop the store, start the store, stop the object store, start the object store";
 const OTHER_CHOICES: &str =
     "or a command as JSON; in place of a POD, “zone ZONE” and “group GROUP” also work";
@@ -48,13 +48,23 @@ pub(super) struct Meaning {
     pub(super) crashing: Vec<String>,
 }
 
+/// What cluster lines say about the order in which ingesters restart.
+#[derive(Default)]
+pub(in crate::block) struct Restarts {
+    /// Empty for one rolling update.
+    pub(in crate::block) upgrade: Vec<Command>,
+    /// Empty if there can be no drain.
+    pub(in crate::block) drain: Vec<Command>,
+    pub(in crate::block) does_drain_lose_minio: bool,
+}
+
 pub(super) struct Context<'a> {
     /// The cluster at the start of the run, with all steps so far.
     pub(super) simulation: &'a Simulation,
     pub(super) roster: &'a Roster,
     pub(super) at: Instant,
     /// Like `is_strict`, it is that of the `Script`.
-    pub(super) restart: &'a [Command],
+    pub(super) restarts: &'a Restarts,
     pub(super) is_strict: bool,
 }
 
@@ -164,9 +174,10 @@ impl Context<'_> {
                 return self.set_clock(&named(pod), parse_clock_offset(offset)?);
             }
             ["fix", "the", "clock" | "clocks", "of", pod] => return self.set_clock(&named(pod), 0),
-            ["roll", "out"] | ["rollout"] if !self.restart.is_empty() => {
-                return Ok(self.restart.iter().cloned().map(RunAction::from).collect());
+            ["roll", "out"] | ["rollout"] if !self.restarts.upgrade.is_empty() => {
+                return Ok(self.restarts.upgrade.iter().cloned().map(RunAction::from).collect());
             }
+            ["drain", "the" | "all", "nodes" | "node"] => return self.drain(),
             ["roll", "out", ref group @ ..] | ["rollout", ref group @ ..] => {
                 Command::Rollout { group: self.group(group)? }
             }
@@ -180,6 +191,17 @@ impl Context<'_> {
             _ => return Err(ActionError::Words(list_choices(&words.join(" ")))),
         };
         Ok(vec![command.into()])
+    }
+
+    fn drain(&self) -> Result<Vec<RunAction>, ActionError> {
+        if self.restarts.drain.is_empty() {
+            return Err(ActionError::of_cluster(
+                "A drain needs cluster lines such as “mode”, Kubernetes, and a disruption budget that allows it.",
+            ));
+        }
+        let sets = self.simulation.world.options.groups.iter().filter(|group| group.target.has_ingester());
+        let cordons = sets.map(|set| Change::Cordon { pod: format!("group:{}", set.name) }.into());
+        Ok(cordons.chain(self.restarts.drain.iter().cloned().map(RunAction::from)).collect())
     }
 
     fn set_object_store(&self, fails: ObjectStoreFault) -> Result<Vec<RunAction>, ActionError> {

@@ -6,6 +6,7 @@ mod roster;
 
 use std::time::Duration;
 
+pub(super) use actions::Restarts;
 use actions::{ActionError, Context, Meaning};
 use effect::Effects;
 use ringside_cluster::facts::times::parse_time;
@@ -13,7 +14,7 @@ use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::plural;
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{Change, RunAction, RunStep};
-use ringside_engine::sim::{Command, GoDuration, Pod, Simulation};
+use ringside_engine::sim::{Command, GoDuration, Simulation};
 use ringside_simulator::SimulatorError;
 use ringside_simulator::share::RunLink;
 use roster::Roster;
@@ -22,6 +23,7 @@ use super::error::BlockError;
 use super::syntax::{Line, numbered_lines, top_level};
 use super::warning::{Doubt, Warning};
 use crate::Figure;
+use crate::annotations::{Annotations, CrashLoop};
 
 const MAX_WAIT: Duration = Duration::from_secs(3600);
 
@@ -40,18 +42,10 @@ pub struct Schedule {
     first_wait: Option<Instant>,
     /// When the first step of a story begins, and then when each one ends.
     pub step_times: Vec<Instant>,
-    crash_loops: Vec<CrashLoop>,
+    pub(super) annotations: Annotations,
     pub(super) warnings: Vec<Warning>,
     /// The actions that were left out, in order.
     pub(super) mistakes: Vec<Mistake>,
-}
-
-/// For the run, such a pod is only down.
-#[derive(Debug)]
-struct CrashLoop {
-    pod: String,
-    from: Instant,
-    until: Option<Instant>,
 }
 
 #[derive(Debug)]
@@ -66,8 +60,7 @@ pub(super) struct Mistake {
 pub(super) struct Script<'a> {
     /// The line on which each step of a story begins.
     pub(super) step_lines: &'a [usize],
-    /// What an upgrade does to the ingesters. Empty for one rolling update.
-    pub(super) restart: Vec<Command>,
+    pub(super) restarts: Restarts,
     /// Whether a lost disk makes way for an empty one, and a start that comes too early is refused. A plain block stays
     /// as it was released.
     pub(super) is_strict: bool,
@@ -116,8 +109,8 @@ impl Script<'_> {
         link: &mut RunLink,
         schedule: &mut Schedule,
     ) -> Result<(), ActionError> {
-        let Self { restart, is_strict, .. } = self;
-        let context = Context { simulation, roster, at: link.at, restart, is_strict: *is_strict };
+        let Self { restarts, is_strict, .. } = self;
+        let context = Context { simulation, roster, at: link.at, restarts, is_strict: *is_strict };
         let Meaning { mut actions, crashing } = context.read(text)?;
         let doubt = match &actions[..] {
             [start] if context.starts_too_early(start) && *is_strict => {
@@ -142,11 +135,16 @@ impl Script<'_> {
             let step = RunStep::new(GoDuration(at.since(Instant::START)), action);
             simulation.schedule_step(step.clone()).map_err(ActionError::of_cluster)?;
             schedule.end_crash_loops(roster, &step);
+            if restarts.does_drain_lose_minio
+                && matches!(step.action, RunAction::Change(Change::Cordon { .. }))
+            {
+                schedule.annotations.minio_lost_at.get_or_insert(at);
+            }
             link.scenario.steps.push(step);
             link.at = at;
         }
         schedule.action_count += 1;
-        schedule.crash_loops.extend(crashing.into_iter().map(|pod| CrashLoop {
+        schedule.annotations.crash_loops.extend(crashing.into_iter().map(|pod| CrashLoop {
             pod,
             from: start,
             until: None,
@@ -165,12 +163,6 @@ impl Mistake {
 }
 
 impl Schedule {
-    /// Whether `crash-loop` keeps this pod down. `pod` is as the run has it at `now`.
-    pub fn is_crash_looping(&self, pod: &Pod, now: Instant) -> bool {
-        let covers = |it: &CrashLoop| it.from <= now && it.until.is_none_or(|until| now < until);
-        !pod.is_up() && self.crash_loops.iter().any(|it| *it.pod == *pod.name && covers(it))
-    }
-
     /// Fails with the first one.
     pub(super) fn without_mistakes(mut self) -> Result<Self, BlockError> {
         match std::mem::take(&mut self.mistakes).into_iter().next() {
@@ -187,7 +179,9 @@ impl Schedule {
         else {
             return;
         };
-        for crash_loop in self.crash_loops.iter_mut().filter(|crash_loop| crash_loop.until.is_none()) {
+        for crash_loop in
+            self.annotations.crash_loops.iter_mut().filter(|crash_loop| crash_loop.until.is_none())
+        {
             if roster.select(pod).any(|member| member.name() == crash_loop.pod) {
                 crash_loop.until = Some(step.instant());
             }

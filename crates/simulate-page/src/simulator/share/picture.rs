@@ -5,11 +5,12 @@ use ringside_browser::{browser, canvas2d};
 use ringside_draw::geometry::Size;
 use ringside_draw::pods::flow::motion::Pace;
 use ringside_draw::scene::Scene;
+use ringside_draw::sheet::{Picture, WIDTH};
 use ringside_draw::svg::SvgColours;
 use ringside_draw::{Interaction, palette, svg};
 use ringside_engine::loki::Labels;
 use ringside_simulator::pods::PodsWatcher;
-use ringside_simulator::share::outage_picture::{OutagePainter, Picture};
+use ringside_simulator::share::outage::OutageStory;
 use ringside_simulator::share::{EmbedFormat, EmbedOptions, EmbedTheme, RunLink};
 use ringside_simulator::view::cluster_picture::ClusterDiagram;
 use ringside_simulator::view::ring_view::StreamSelection;
@@ -113,18 +114,17 @@ pub(super) fn PictureTab(caption: RwSignal<String>, permalink: RunLink) -> impl 
 /// Paints the outage over as many animation frames as it takes. The signal is `None` until then.
 fn paint_outage(session: SimulatorSession) -> RwSignal<Option<Picture>> {
     let (picture, next_frame) = (RwSignal::new(None), RwSignal::new(()));
-    Effect::new(move |painter: Option<Option<OutagePainter>>| {
+    Effect::new(move |story: Option<Option<OutageStory>>| {
         next_frame.track();
-        let mut painter = painter
-            .flatten()
-            .or_else(|| session.with(|state| OutagePainter::new(state.simulator.current())))?;
+        let mut story =
+            story.flatten().or_else(|| session.with(|state| OutageStory::new(state.simulator.current())))?;
         let deadline = browser::performance_now() + FRAME_BUDGET_MILLIS;
-        if painter.advance(|| browser::performance_now() < deadline) {
-            picture.set(Some(painter.picture));
+        if story.advance(|| browser::performance_now() < deadline) {
+            picture.set(Some(story.paint(WIDTH, "", "")));
             return None;
         }
         request_animation_frame(move || _ = next_frame.try_set(()));
-        Some(painter)
+        Some(story)
     });
     picture
 }

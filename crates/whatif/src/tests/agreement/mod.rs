@@ -39,9 +39,7 @@ fn find_wrong_pages(files: &Files, event: Event, right: Answer) -> Vec<String> {
 
     check("the table", row.outcome, right);
     check("Simulate", pages::simulate(&row), right);
-    if let Some(actions) = pages::write_actions(&row) {
-        check("a story", pages::story(&reading, &actions), right);
-    }
+    check("a story", pages::story(&reading, &pages::write_actions(&reading, &row)), right);
     if event == Event::Upgrade {
         check("restart", pages::restart(&reading), right);
         if let Some(outcome) = pages::plan(files) {

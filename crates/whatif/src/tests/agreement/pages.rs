@@ -3,9 +3,9 @@
 use ringside_change::event::Event;
 use ringside_change::judge::JudgedEvent;
 use ringside_change::outcome::{LineOutcome, Outcome};
-use ringside_change::release::to_cluster;
 use ringside_draw::sheet::Tone;
 use ringside_engine::base::time::Instant;
+use ringside_figure::block::templates::write_row;
 use ringside_figure::block::{FigureBlock, described};
 use ringside_figure::storyboard::Storyboard;
 use ringside_plan::{Gate, PlanRequest};
@@ -49,23 +49,11 @@ pub(super) fn simulate(row: &JudgedEvent) -> Outcome {
     run.record().outcome(stretch)
 }
 
-/// The event as one step, which an author would write.
-pub(super) fn write_actions(row: &JudgedEvent) -> Option<String> {
-    let pods = to_cluster(row.shape).ingester_names();
-    let pod = &pods[0];
-    let actions = match row.event {
-        Event::Upgrade => return Some("roll out; wait 7m".into()),
-        Event::Crash { pods: 1 } => return Some(format!("kill {pod}; wait 10s; recover {pod}; wait 5m")),
-        Event::Crash { .. } => format!("kill {pod}; kill {0}; wait 10s; recover {pod}; recover {0}", pods[1]),
-        Event::NodeLoss => format!("lose {pod}; lose the disk of {pod}; wait 3m; start {pod}"),
-        Event::NodeOutage => format!("lose {pod}; wait 8m; recover {pod}"),
-        Event::ZoneOutage => "lose zone a; wait 3m; recover zone a".into(),
-        Event::FullDisk => format!("fill the disk of {pod}; wait 5m; free the disk of {pod}"),
-        Event::Hang { secs } => format!("pause {pod}; wait {secs}s; resume {pod}"),
-        Event::ObjectStoreOutage => "stop the object store; wait 1m; start the object store".into(),
-        Event::Drain | Event::RingStoreOutage { .. } | Event::Death { .. } => return None,
-    };
-    Some(actions + "; wait 90s")
+/// The actions of the story that an author gets for a row, for one step.
+pub(super) fn write_actions(reading: &ClusterReading, row: &JudgedEvent) -> String {
+    let lines = described::write_lines(&reading.to_query_string(), None).unwrap();
+    let story = FigureBlock::parse(&write_row(&lines, (row.event, row.outcome)).unwrap()).unwrap();
+    story.get("do").unwrap().replace('\n', ";")
 }
 
 pub(super) fn story(reading: &ClusterReading, actions: &str) -> Outcome {
@@ -74,7 +62,7 @@ pub(super) fn story(reading: &ClusterReading, actions: &str) -> Outcome {
     let step = Storyboard::new(&block, None).unwrap().finish().unwrap().panels.remove(0);
 
     let outcome = step.outcome;
-    let are_red: Vec<_> = step.verdicts.iter().map(|verdict| verdict.tone == Tone::Fails).collect();
+    let are_red: Vec<_> = step.shown.verdicts.iter().map(|verdict| verdict.tone == Tone::Fails).collect();
     assert_eq!(
         are_red,
         [outcome.pushes.has_failures(), outcome.queries.has_failures(), outcome.loses_lines()],

@@ -243,7 +243,7 @@ fn a_split_heals_with_a_rejoin_interval_and_a_story_says_why_it_stays_without() 
         );
         let mut story = Storyboard::new(&FigureBlock::parse(&text).unwrap(), None).unwrap().finish().unwrap();
 
-        assert_eq!(story.panels[1].verdicts[0].tone == Tone::Works, heals, "{line}");
+        assert_eq!(story.panels[1].shown.verdicts[0].tone == Tone::Works, heals, "{line}");
         assert_eq!(
             format!("{:?}", story.paint(None).unwrap().scene).contains("rejoin_interval"),
             !heals,

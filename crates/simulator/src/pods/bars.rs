@@ -1,0 +1,180 @@
+//! The bars below a story's cards, for faults that no card shows.
+
+use std::time::Duration;
+
+use ringside_draw::pods::strip::Bar;
+use ringside_draw::pods::unit::Unit;
+use ringside_engine::base::text::{capitalize, format_short_list};
+use ringside_engine::base::time::{DurationStyle, Instant};
+use ringside_engine::internal::{
+    Change, ObjectStoreFault, RunAction, RunStep, object_store_fault, run_steps,
+};
+use ringside_engine::sim::{Command, Pod, Simulation, StoreKind};
+
+use crate::view::islands::find_islands;
+
+const MAX_NAMES: usize = 2;
+
+/// What an action can break, apart from a pod.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Part {
+    ObjectStore,
+    RingStore,
+    Network,
+    Dns,
+    GossipPort,
+    Clock,
+}
+
+impl Part {
+    const ALL: [Self; 6] =
+        [Self::ObjectStore, Self::RingStore, Self::Network, Self::Dns, Self::GossipPort, Self::Clock];
+
+    /// The part, and whether the action breaks it.
+    fn touched_by(action: &RunAction) -> Option<(Self, bool)> {
+        Some(match action {
+            RunAction::Change(Change::ObjectStore { fails }) => {
+                (Self::ObjectStore, *fails != ObjectStoreFault::Nothing)
+            }
+            RunAction::Command(Command::Store { down }) => (Self::RingStore, *down),
+            RunAction::Command(Command::Cut { .. } | Command::Partition { .. }) => (Self::Network, true),
+            RunAction::Command(Command::Dns { down }) => (Self::Dns, *down),
+            RunAction::Command(Command::BlockPort { blocked, .. }) => (Self::GossipPort, *blocked),
+            // That may also correct a clock.
+            RunAction::Command(Command::Clock { .. }) => (Self::Clock, false),
+            _ => return None,
+        })
+    }
+
+    /// `was_broken` says that about some moment of the step.
+    fn to_bar(self, simulation: &Simulation, was_broken: bool) -> Bar {
+        let world = &simulation.world;
+        let service = |name: &str, is_down: bool| match (is_down, was_broken) {
+            (true, _) => fault(format!("{name} is down")),
+            (false, true) => fine(format!("{name} was down, and works again")),
+            (false, false) => fine(format!("{name} works")),
+        };
+        match self {
+            Self::ObjectStore => match object_store_fault(simulation) {
+                None => fine("This cluster has no object store"),
+                Some(ObjectStoreFault::Writes) => fault("Object store refuses writes"),
+                Some(state) => service("Object store", state == ObjectStoreFault::Everything),
+            },
+            Self::RingStore => match world.options.store {
+                StoreKind::Consul => service("Consul", world.is_store_down()),
+                StoreKind::Etcd => service("etcd", world.is_store_down()),
+                StoreKind::Memberlist | StoreKind::Inmemory => fine("This cluster has no Consul or etcd"),
+            },
+            Self::Dns => service("DNS", world.dns.is_down()),
+            Self::Network if world.network.is_partitioned() || world.network.cuts().next().is_some() => {
+                fault("The network is cut")
+            }
+            Self::Network if was_broken => fine("The network was cut, and works again"),
+            Self::Network => fine("The network works"),
+            Self::GossipPort => {
+                let blocked = world.network.hosts_with_blocked_port();
+                let names: Vec<_> =
+                    blocked.filter_map(|host| Some(&*simulation.pods.get(host as usize)?.name)).collect();
+                match names[..] {
+                    [] if was_broken => fine("A gossip port was blocked, and is open again"),
+                    [] => fine("The gossip ports are open"),
+                    _ => fault(format!("Gossip port blocked: {}", format_short_list(&names, MAX_NAMES))),
+                }
+            }
+            Self::Clock => describe_clocks(simulation),
+        }
+    }
+}
+
+/// For a step that began at `start`. Later steps count too, so that a part has a bar in every picture of a story.
+pub(super) fn list_bars(simulation: &Simulation, start: Instant) -> Vec<Bar> {
+    let mut bars = Vec::new();
+    for part in Part::ALL {
+        let touches = run_steps(simulation).iter().filter_map(|step| {
+            let (touched, breaks) = Part::touched_by(&step.action)?;
+            (touched == part)
+                .then_some(breaks && start < step.instant() && step.instant() <= simulation.now())
+        });
+        bars.extend(touches.max().map(|was_broken| part.to_bar(simulation, was_broken)));
+    }
+
+    let ring_count = find_islands(simulation).len();
+    if ring_count > 1 && !simulation.world.network.is_partitioned() {
+        bars.push(fault(format!("The {}s form {ring_count} separate rings", Unit::of(simulation))));
+    }
+    bars.extend(describe_hardware(simulation));
+    bars
+}
+
+fn describe_clocks(simulation: &Simulation) -> Bar {
+    let skewed: Vec<_> = simulation.pods.iter().filter(|pod| pod.clock_offset != 0).collect();
+    let names = format_short_list(&skewed.iter().map(|pod| &*pod.name).collect::<Vec<_>>(), MAX_NAMES);
+    let Some(offset) = skewed.first().map(|pod| pod.clock_offset) else { return fine("The clocks agree") };
+    if skewed.iter().any(|pod| pod.clock_offset != offset) {
+        return fault(format!("Wrong clocks: {names}"));
+    }
+
+    let time = DurationStyle::Short.format(Duration::from_nanos(offset.unsigned_abs()));
+    fault(format!("Clock {time} {}: {names}", if offset > 0 { "ahead" } else { "behind" }))
+}
+
+/// The nodes that are down, and the disks that were lost.
+fn describe_hardware(simulation: &Simulation) -> Vec<Bar> {
+    let any_pod = |selector: &str, test: &dyn Fn(&Pod) -> bool| {
+        let selected = simulation.select_pods(selector).unwrap_or_default();
+        selected.iter().any(|pod| test(&simulation.pods[*pod as usize]))
+    };
+    let is_dark = |pod: &Pod| !pod.is_up() && simulation.world.hosts[pod.index as usize].dark;
+    let past: Vec<_> =
+        run_steps(simulation).iter().filter(|step| step.instant() <= simulation.now()).collect();
+    let has_started_since = |pod: &Pod, step: &RunStep| {
+        let is_restart = |later: &&RunStep| match &later.action {
+            RunAction::Command(Command::Start { pod: selector, .. })
+            | RunAction::Change(Change::Recover { pod: selector }) => {
+                later.at > step.at && any_pod(selector, &|other| other.index == pod.index)
+            }
+            _ => false,
+        };
+        pod.is_up() || past.iter().any(is_restart)
+    };
+
+    let mut down = Vec::new();
+    let mut lost = Vec::new();
+    let mut replaced = Vec::new();
+    for step in &past {
+        let (list, selector) = match &step.action {
+            RunAction::Command(Command::Kill { pod, dark: true }) if any_pod(pod, &is_dark) => {
+                (&mut down, pod)
+            }
+            RunAction::Change(Change::LoseDisk { pod })
+                if any_pod(pod, &|it| !has_started_since(it, step)) =>
+            {
+                (&mut lost, pod)
+            }
+            RunAction::Change(Change::LoseDisk { pod }) => (&mut replaced, pod),
+            _ => continue,
+        };
+        // The chart's zones have that word in their names.
+        let name = selector.replace("zone:zone", "zone").replace(':', " ");
+        if !list.contains(&name) {
+            list.push(name);
+        }
+    }
+    replaced.retain(|name| !lost.contains(name));
+
+    let host_down = format!("{} down", capitalize(Unit::of(simulation).host()));
+    let lists = [(&*host_down, down, true), ("Disk lost", lost, true), ("Disk replaced", replaced, false)];
+    let to_bar = |(label, names, is_fault): (&str, Vec<String>, bool)| Bar {
+        text: format!("{label}: {}", format_short_list(&names, MAX_NAMES)),
+        is_fault,
+    };
+    lists.into_iter().filter(|(_, names, _)| !names.is_empty()).map(to_bar).collect()
+}
+
+fn fault(text: impl Into<String>) -> Bar {
+    Bar { text: text.into(), is_fault: true }
+}
+
+fn fine(text: impl Into<String>) -> Bar {
+    Bar { text: text.into(), is_fault: false }
+}
