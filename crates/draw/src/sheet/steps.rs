@@ -17,7 +17,7 @@ use crate::wrapping::{Span, SpanStyle, wrap_spans, write_spans};
 const MIN_WIDTH_FOR_COLUMNS: f64 = 600.0;
 const VERDICTS_WIDTH: f64 = 204.0;
 /// Beside a higher picture, the verdicts would stand too far apart.
-const MAX_VERDICTS_HEIGHT: f64 = 226.0;
+const MAX_VERDICTS_HEIGHT: f64 = 290.0;
 /// A ring of this size leaves room for the verdicts beside it.
 pub const RING_SIZE: Size = Size { width: WIDTH - 2.0 * MARGIN - VERDICTS_WIDTH - GAP, height: 360.0 };
 

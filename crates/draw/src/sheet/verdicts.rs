@@ -107,7 +107,7 @@ pub(super) fn paint_list(verdicts: &[Verdict], corner: Point, room: Size, scene:
 /// Returns the height that they took.
 pub(super) fn paint_errors(errors: &[RequestError], corner: Point, width: f64, scene: &mut Scene) -> f64 {
     const PADDING: f64 = 16.0;
-    const INDENT: f64 = 102.0;
+    const INDENT: f64 = 110.0;
     const PITCH: f64 = 19.0;
     const QUOTE: Font = Font { size: 13.0, role: Role::Ink, ..NOTE };
 

@@ -1,7 +1,10 @@
 //! The blocks with which an author starts. The first story is the worst row of the cluster's table.
 
+use std::time::Duration;
+
 use ringside_change::cluster::POD_REPLACEMENT;
 use ringside_change::event::Event;
+use ringside_change::judge::eviction_order;
 use ringside_change::outcome::{LineOutcome, Outcome};
 use ringside_change::release::to_cluster;
 use ringside_change::words::{describe_event, pod_noun};
@@ -9,7 +12,7 @@ use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::capitalize;
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::Repair;
-use ringside_engine::sim::{GoDuration, PodGroup};
+use ringside_engine::sim::{GoDuration, Options, PodGroup};
 use ringside_simulator::SimulatorError;
 
 use super::described::read_cluster;
@@ -89,8 +92,8 @@ fn find_worst_row(shape: ClusterShape, outcomes: &[Option<Outcome>]) -> Option<R
 /// The cluster that a story is about.
 struct Subject {
     shape: ClusterShape,
-    /// Those with ingesters, under the names that the block gives them.
-    sets: Vec<PodGroup>,
+    /// Its pods have the names that the block gives them.
+    options: Options,
     /// The longest story that a block allows for it.
     max_secs: u64,
 }
@@ -102,21 +105,25 @@ impl Subject {
         let pod_count = groups.iter().map(|group| group.count as u64).sum::<u64>();
         Ok(Self {
             shape: ClusterShape::settle(&read_cluster(block)?).deployed(),
-            sets: groups.iter().filter(|group| group.target.has_ingester()).cloned().collect(),
+            options: link.scenario.options.clone(),
             max_secs: (MAX_POD_SECONDS / pod_count.max(1))
                 .saturating_sub(link.at.since(Instant::START).as_secs() + 1),
         })
     }
 
+    fn sets(&self) -> impl Iterator<Item = &PodGroup> {
+        self.options.groups.iter().filter(|group| group.target.has_ingester())
+    }
+
     fn zone(&self, set: usize) -> Option<&str> {
-        let zone = self.sets.get(set)?.zones.first()?;
+        let zone = self.sets().nth(set)?.zones.first()?;
         Some(zone.strip_prefix("zone-").unwrap_or(zone))
     }
 
     /// As in the table, they are in different zones.
     fn victims(&self, count: usize) -> Vec<String> {
         let in_turn = (0..count).flat_map(|ordinal| {
-            self.sets.iter().filter(move |set| ordinal < set.count).map(move |set| set.pod_name(ordinal))
+            self.sets().filter(move |set| ordinal < set.count).map(move |set| set.pod_name(ordinal))
         });
         in_turn.take(count).collect()
     }
@@ -156,7 +163,8 @@ impl Subject {
         let (fault, secs, repair) = match event {
             Event::Upgrade | Event::Drain => {
                 let action = if event == Event::Drain { "drain the nodes" } else { "roll out" };
-                let secs = (self.rollout_secs() + standstill_secs).next_multiple_of(60).min(self.max_secs);
+                let secs =
+                    (self.rollout_secs(event) + standstill_secs).next_multiple_of(60).min(self.max_secs);
                 return (format!("do: {action}\n{}", write_wait(secs)), String::new());
             }
             Event::Crash { .. } | Event::Death { .. } => (each("kill"), own_secs, each("recover")),
@@ -185,16 +193,21 @@ impl Subject {
 
     /// By then, a pod that starts is Ready.
     fn start_secs(&self) -> u64 {
-        /// For `min_ready_duration`, and the probes before and after it.
-        const READINESS_SECS: u64 = 40;
-
-        self.shape.replay_secs.max(self.shape.readiness_delay_secs) + READINESS_SECS
+        let Options { lifecycler, ingester, deployment, .. } = &self.options;
+        let waits = [ingester.wal_replay, lifecycler.join_after, lifecycler.observe_period];
+        let until_probed =
+            waits.iter().map(|wait| wait.0).sum::<Duration>().max(deployment.readiness_initial_delay.0);
+        // One probe begins that wait, and another ends it.
+        (until_probed + lifecycler.min_ready_duration.0 + 3 * deployment.readiness_period.0).as_secs()
     }
 
-    fn rollout_secs(&self) -> u64 {
+    fn rollout_secs(&self, event: Event) -> u64 {
         let flushes = self.shape.flushes_on_shutdown || !self.shape.has_wal;
-        let stop_secs = if flushes { self.shape.flush_secs } else { 0 } + POD_REPLACEMENT.0.as_secs();
-        to_cluster(self.shape).batches().len() as u64 * (stop_secs + self.start_secs())
+        let flush_secs = if flushes { self.shape.flush_secs } else { 0 };
+        let stop_secs = flush_secs + (self.options.lifecycler.final_sleep.0 + POD_REPLACEMENT.0).as_secs();
+        let strategy = if event == Event::Drain { eviction_order(self.shape) } else { self.shape.strategy };
+        to_cluster(ClusterShape { strategy, ..self.shape }).batches().len() as u64
+            * (stop_secs + self.start_secs())
     }
 
     fn describe_repair(&self, (event, outcome): Row) -> &'static str {

@@ -50,8 +50,8 @@ fn a_lost_disk_is_no_fault_once_its_pods_have_started_again() {
         Content::Cards(strip) => strip.bars.iter().map(|bar| (&*bar.text, bar.is_fault)).collect(),
         Content::View(_) => Vec::new(),
     };
-    assert_eq!(bars(2), [("Node down: zone-b", true), ("Disk lost: zone-b", true)]);
-    assert_eq!(bars(3), [("Disk replaced: zone-b", false)]);
+    assert_eq!(bars(2), [("Nodes down: zone-b", true), ("Disks lost: zone-b", true)]);
+    assert_eq!(bars(3), [("Disks replaced: zone-b", false)]);
 }
 
 #[test]

@@ -154,21 +154,29 @@ fn describe_hardware(simulation: &Simulation) -> Vec<Bar> {
             RunAction::Change(Change::LoseDisk { pod }) => (&mut replaced, pod),
             _ => continue,
         };
-        // The chart's zones have that word in their names.
-        let name = selector.replace("zone:zone", "zone").replace(':', " ");
-        if !list.contains(&name) {
-            list.push(name);
+        if !list.contains(&&**selector) {
+            list.push(&**selector);
         }
     }
-    replaced.retain(|name| !lost.contains(name));
+    replaced.retain(|selector| !lost.contains(selector));
 
-    let host_down = format!("{} down", capitalize(Unit::of(simulation).host()));
-    let lists = [(&*host_down, down, true), ("Disk lost", lost, true), ("Disk replaced", replaced, false)];
-    let to_bar = |(label, names, is_fault): (&str, Vec<String>, bool)| Bar {
-        text: format!("{label}: {}", format_short_list(&names, MAX_NAMES)),
-        is_fault,
-    };
-    lists.into_iter().filter(|(_, names, _)| !names.is_empty()).map(to_bar).collect()
+    let host = capitalize(Unit::of(simulation).host());
+    let lists =
+        [(&*host, "down", down, true), ("Disk", "lost", lost, true), ("Disk", "replaced", replaced, false)];
+    let mut bars = Vec::new();
+    for (noun, state, selectors, is_fault) in lists.into_iter().filter(|(_, _, list, _)| !list.is_empty()) {
+        let pod_count: usize =
+            selectors.iter().map(|it| simulation.select_pods(it).map_or(0, |pods| pods.len())).sum();
+        let ending = if pod_count > 1 { "s" } else { "" };
+        // The chart's zones have that word in their names.
+        let names: Vec<_> =
+            selectors.iter().map(|it| it.replace("zone:zone", "zone").replace(':', " ")).collect();
+        bars.push(Bar {
+            text: format!("{noun}{ending} {state}: {}", format_short_list(&names, MAX_NAMES)),
+            is_fault,
+        });
+    }
+    bars
 }
 
 fn fault(text: impl Into<String>) -> Bar {

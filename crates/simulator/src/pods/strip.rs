@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use ringside_draw::pods::picture::{PodCard, Tile};
-use ringside_draw::pods::setback::Setback;
+use ringside_draw::pods::setback::{CardNote, Setback};
 use ringside_draw::pods::strip::{LoneEntry, PodStrip};
 use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::time::Instant;
@@ -46,11 +46,7 @@ pub(crate) fn make_strip(run: &Branch, start: Instant, worst: Option<Instant>) -
     // Later steps count too, so that all pictures of a story have the same parts.
     let selectors: Vec<_> = run_steps(simulation).iter().flat_map(|step| selectors(&step.action)).collect();
     let is_named = |pod: &Pod| selectors.contains(&&*pod.name);
-    let noteworthy = notes.iter().filter(|note| {
-        let pod = &simulation.pods[note.pod as usize];
-        note.setback != Setback::NearlyReady && !pod.foreign && !is_named(pod)
-    });
-    let noteworthy: Vec<_> = noteworthy.map(|note| note.pod).take(MAX_NOTEWORTHY).collect();
+    let noteworthy = find_noteworthy(&notes, simulation, &is_named);
 
     PodStrip {
         tiles: arrange(&pods, &maker, &selectors, &|pod| is_named(pod) || noteworthy.contains(&pod.index)),
@@ -59,6 +55,21 @@ pub(crate) fn make_strip(run: &Branch, start: Instant, worst: Option<Instant>) -
         bars: list_bars(simulation, start),
         unit: Unit::of(simulation),
     }
+}
+
+/// One pod stands for all of its zone that say the same.
+fn find_noteworthy(notes: &[CardNote], simulation: &Simulation, is_named: &dyn Fn(&Pod) -> bool) -> Vec<u32> {
+    let mut said = Vec::new();
+    let mut pods = Vec::new();
+    for note in notes.iter().filter(|note| note.setback != Setback::NearlyReady) {
+        let pod = &simulation.pods[note.pod as usize];
+        let remark = (pod.zone_number, note.setback);
+        if pods.len() < MAX_NOTEWORTHY && !pod.foreign && !is_named(pod) && !said.contains(&remark) {
+            said.push(remark);
+            pods.push(pod.index);
+        }
+    }
+    pods
 }
 
 fn is_removed(pod: &Pod, simulation: &Simulation) -> bool {

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use ringside_change::outcome::{Outcome, RequestLevel};
 use ringside_draw::palette::Role;
-use ringside_draw::sheet::{Content, Picture, Sheet, SheetStep, describe_symbols};
+use ringside_draw::sheet::{Content, Picture, RequestError, Sheet, SheetStep, describe_symbols};
 use ringside_draw::timeline::{LineLevel, format_length, format_share};
 use ringside_draw::wrapping::{Span, SpanStyle};
 use ringside_engine::base::text::{capitalize, join_sentences, plural};
@@ -31,6 +31,9 @@ pub struct OutageStory {
     lines: String,
     /// Each with the beginning of its caption.
     moments: Vec<(Instant, &'static str)>,
+    worst_at: Instant,
+    /// The most frequent ones of the whole run, which go below its worst moment.
+    errors: Vec<RequestError>,
     steps: Vec<SheetStep>,
     notes: Vec<String>,
 }
@@ -41,15 +44,22 @@ impl OutageStory {
         let run = run.fork(&run.name);
         let started_at =
             run.record().service_levels().iter().filter_map(|levels| Some(levels.first()?.0)).min();
+        let whole = stretch_from(started_at.unwrap_or(run.now()), &run);
         let (headline, mut moments) = match started_at {
-            Some(start) => {
-                let whole = stretch_from(start, &run);
-                (describe_failures(&whole, &run), choose_moments(&whole, start, &run))
-            }
+            Some(start) => (describe_failures(&whole, &run), choose_moments(&whole, start, &run)),
             None => ("The cluster is still starting".to_owned(), vec![(run.now(), "Latest.")]),
         };
         moments.dedup_by_key(|(at, _)| *at);
-        Self { headline, lines: summarize_lines(&run), moments, steps: Vec::new(), notes: Vec::new(), run }
+        Self {
+            headline,
+            lines: summarize_lines(&run),
+            moments,
+            worst_at: whole.worst_moment(),
+            errors: whole.errors(),
+            steps: Vec::new(),
+            notes: Vec::new(),
+            run,
+        }
     }
 
     /// Works on the next picture while `has_budget` returns true. Returns whether all are done.
@@ -62,8 +72,7 @@ impl OutageStory {
 
         // Each verdict counts from the first picture, so that the last gives the outage's whole length.
         let stretch = stretch_from(self.moments[0].0, &self.run);
-        let mut errors = stretch.errors();
-        errors.retain(|error| self.steps.iter().all(|step| !step.errors.contains(error)));
+        let errors = if at == self.worst_at { std::mem::take(&mut self.errors) } else { Vec::new() };
         let previous = self.steps.len().checked_sub(1).map_or(at, |index| self.moments[index].0);
         let actions = Span::plain(&format!(" {}", list_actions(&self.run, previous)));
         self.steps.push(SheetStep {
