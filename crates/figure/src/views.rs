@@ -94,6 +94,18 @@ impl Pods {
         }
     }
 
+    /// A high picture shrinks a little, so that its figure fits a window. On a phone, its labels are small enough.
+    fn height_on_page(size: Size) -> f64 {
+        const USUAL_HEIGHT: f64 = 600.0;
+        const MIN_SCALE: f64 = 0.82;
+        const MAX_PHONE_WIDTH: f64 = 500.0;
+
+        if size.width <= MAX_PHONE_WIDTH {
+            return size.height;
+        }
+        size.height.min(USUAL_HEIGHT.max(size.height * MIN_SCALE)).round()
+    }
+
     /// Where the scaled picture starts.
     fn left(&self) -> f64 {
         (self.painted_for.unwrap_or_default().width - self.painted.pods.size.width * self.scale) / 2.0
@@ -131,7 +143,7 @@ impl View for Pods {
                 let mut candidate = Scene::default();
                 let painted = picture.paint(width, &mut candidate);
                 if width == size.width {
-                    self.wanted_height = Some(painted.pods.size.height);
+                    self.wanted_height = Some(Self::height_on_page(painted.pods.size));
                 }
                 let scale =
                     (size.width / painted.pods.size.width).min(size.height / painted.pods.size.height);

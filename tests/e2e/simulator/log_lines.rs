@@ -1,5 +1,9 @@
 //! Tests what Simulate says about log lines, and the controls that hide, lose and restore them.
 
+use ringside::cluster::shape::ClusterShape;
+use ringside::simulator::share::RunLink;
+use ringside_engine::internal::RunSpec;
+
 use super::controls::SimulatorPage;
 use crate::page::Screen;
 use crate::server::Site;
@@ -36,10 +40,11 @@ fn after_three_kills_one_click_hides_lines_and_another_brings_them_back() {
 #[test]
 fn the_only_copy_is_lost_with_its_disk_or_by_a_shutdown_without_volumes() {
     let site = Site::start();
-    let page = SimulatorPage::open_at(&site.address, "#/simulate?panel=cluster", Screen::DESKTOP);
-    page.fill("[data-testid=own-replication-factor]", "1");
-    page.click("[data-testid=own-volumes]");
-    page.click("[data-testid=own-start]");
+    let mut spec =
+        RunSpec::from(ClusterShape { replication_factor: 1, ..ClusterShape::new(6, 1) }.scenario().unwrap());
+    spec.settings.volumes = false;
+    let route = format!("#/simulate?{}&play=1", RunLink::new(spec).to_query_string().unwrap());
+    let page = SimulatorPage::open_at(&site.address, &route, Screen::DESKTOP);
     page.show_pods();
     page.click("[data-testid=node-row]");
     for item in ["l", "t"] {

@@ -1,34 +1,30 @@
-//! Tests the form for a cluster, and how its numbers travel between Simulate and What if.
+//! Tests the menu of clusters, and how a cluster travels between Simulate and What if.
 
 use super::controls::SimulatorPage;
+use super::settings::set_field;
 use super::sharing::field_value;
 use crate::page::{Page, Screen};
 use crate::server::Site;
 
 const CLUSTER_BUTTON: &str = "[data-testid=side-cluster]";
 
-#[test]
-fn a_preset_starts_at_once_and_undo_takes_it_back() {
-    let site = Site::start();
-    let page = SimulatorPage::open_at(&site.address, "#/simulate?panel=cluster", Screen::DESKTOP);
-    page.click("[data-testid=own-preset-12]");
-    page.wait_for_text(CLUSTER_BUTTON, "12 in 3 zones");
-    assert_eq!(page.text(CLUSTER_BUTTON), "12 in 3 zones · RF 3");
-    page.wait_for_text("[data-testid=verdict-0]", "Pushes work");
-    assert_eq!(page.count("[data-testid=own-cluster]"), 0);
-    page.click("[data-testid=undo]");
-    page.wait_for_text(CLUSTER_BUTTON, "6 ingesters");
-    page.assert_console_is_clean();
+fn restart_with(page: &SimulatorPage, settings: &[(&str, &str)]) {
+    page.choose_from_more("side-settings");
+    for (path, text) in settings {
+        set_field(page, path, text);
+    }
+    page.click("[data-testid=restart]");
 }
 
 #[test]
-fn a_bad_number_is_explained_at_its_field_and_starts_nothing() {
+fn an_example_starts_at_once_and_undo_takes_it_back() {
     let site = Site::start();
     let page = SimulatorPage::open_at(&site.address, "#/simulate?panel=cluster", Screen::DESKTOP);
-    page.fill("[data-testid=own-ingesters]", "5000");
-    page.wait_for_text("#own-ingesters-error", "from 1 to 1,000");
-    page.click("[data-testid=own-start]");
-    assert_eq!(page.eval("return document.activeElement.id", &[]), "own-ingesters");
+    page.click(".lab-clusters button:last-of-type");
+    page.wait_for_text(CLUSTER_BUTTON, "Zones");
+    page.wait_for_text("[data-testid=verdict-0]", "Pushes work");
+    assert_eq!(page.count(".lab-clusters"), 0);
+    page.click("[data-testid=undo]");
     page.wait_for_text(CLUSTER_BUTTON, "6 ingesters");
     page.assert_console_is_clean();
 }
@@ -36,12 +32,8 @@ fn a_bad_number_is_explained_at_its_field_and_starts_nothing() {
 #[test]
 fn what_if_takes_the_cluster_unless_its_address_has_settings() {
     let site = Site::start();
-    let page = Page::open(&site.address, Screen::DESKTOP);
-    page.navigate("#/simulate?panel=cluster");
-    page.fill("[data-testid=own-ingesters]", "12");
-    page.fill("[data-testid=own-zones]", "3");
-    page.click("[data-testid=own-zone-aware]");
-    page.click("[data-testid=own-start]");
+    let page = SimulatorPage::open(&site);
+    restart_with(&page, &[("groups.0.count", "12"), ("groups.0.zones", "zone-a, zone-b, zone-c")]);
     page.wait_for_text(CLUSTER_BUTTON, "12 in 3 zones");
     page.navigate("whatif/lose-a-zone.html");
     page.wait_for_text("#fact-cluster", "12 ingesters in 3 zones");
@@ -54,10 +46,8 @@ fn what_if_takes_the_cluster_unless_its_address_has_settings() {
 #[test]
 fn a_question_says_which_numbers_it_cannot_take() {
     let site = Site::start();
-    let page = Page::open(&site.address, Screen::DESKTOP);
-    page.navigate("#/simulate?panel=cluster");
-    page.fill("[data-testid=own-ingesters]", "40");
-    page.click("[data-testid=own-start]");
+    let page = SimulatorPage::open(&site);
+    restart_with(&page, &[("groups.0.count", "40"), ("lifecycler.num_tokens", "64")]);
     page.wait_for_text(CLUSTER_BUTTON, "40 ingesters");
     page.navigate("whatif/store.html");
     page.wait_for_text("#carried", "can’t take 40 ingesters (it uses 3)");
@@ -78,8 +68,7 @@ fn simulate_starts_the_cluster_from_what_if_but_never_in_place_of_a_run() {
     page.click(".fact summary");
     page.fill("#knobs [name=ingesters]", "15");
     page.click("#nav-simulate");
-    page.wait_for_text("[data-testid=own-carried]", "from What if");
-    assert_eq!(field_value(&page, "[data-testid=own-ingesters]"), "15");
+    page.wait_for_text(".lab-clusters button", "15 in 3 zones");
     page.wait_for_text(CLUSTER_BUTTON, "12 in 3 zones");
 }
 

@@ -5,7 +5,7 @@ use crate::page::Screen;
 use crate::server::Site;
 use crate::site::accessibility::assert_no_violation;
 
-const TOUR: &str = "#/simulate?scenario=follow-a-log-line&t=5s&view2=pods";
+const THREE_PODS: &str = "#/simulate?scenario=follow-a-log-line&t=5s&view2=pods";
 const POPOVER: &str = ".pods-popover";
 const SUMMARY: &str = "[data-testid=pods-summary]";
 
@@ -52,7 +52,7 @@ fn simple_scalable_opens_on_its_pods_unless_a_link_has_a_time() {
 #[test]
 fn escape_closes_a_popover_or_the_details_and_returns_the_focus_to_the_pod() {
     let site = Site::start();
-    let page = SimulatorPage::open_at(&site.address, TOUR, Screen::DESKTOP);
+    let page = SimulatorPage::open_at(&site.address, THREE_PODS, Screen::DESKTOP);
     for panel in [POPOVER, "[data-testid=inspector]"] {
         page.click("#pod-card-2");
         if panel != POPOVER {
@@ -68,7 +68,7 @@ fn escape_closes_a_popover_or_the_details_and_returns_the_focus_to_the_pod() {
 #[test]
 fn a_disk_and_the_store_offer_their_faults_and_then_their_repairs() {
     let site = Site::start();
-    let page = SimulatorPage::open_at(&site.address, TOUR, Screen::DESKTOP);
+    let page = SimulatorPage::open_at(&site.address, THREE_PODS, Screen::DESKTOP);
     for (part, fault, repair) in
         [("#pod-disk-0", "Disk full", "Free the disk"), ("#object-store", "store is down", "Bring it back")]
     {
@@ -84,6 +84,22 @@ fn a_disk_and_the_store_offer_their_faults_and_then_their_repairs() {
 }
 
 #[test]
+fn the_store_is_in_sight_on_any_screen_with_its_button_on_it() {
+    /// Returns the store's width if a click on its label would open its popover.
+    const STORE_WIDTH: &str = "const label = [...document.querySelectorAll('.pods-images text')].find(text => text.textContent === 'Object store');
+        const box = label?.getBoundingClientRect();
+        const hit = box && document.elementFromPoint(box.left, box.bottom);
+        return hit?.id === 'object-store' ? hit.offsetWidth : 0";
+
+    let site = Site::start();
+    for (width, height, min_store_width) in [(1366, 650, 1), (390, 844, 1), (1920, 1080, 600)] {
+        let page =
+            SimulatorPage::open_at(&site.address, THREE_PODS, Screen { width, height, ..Screen::DESKTOP });
+        page.wait_until("the store", |page| page.eval(STORE_WIDTH, &[]).as_u64() >= Some(min_store_width));
+    }
+}
+
+#[test]
 fn following_a_log_line_draws_while_it_plays_but_not_while_paused_or_hidden() {
     const COUNT_CHANGES: &str = "window.images = document.querySelector('.pods-images') ?? window.images;
         let changes = 0;
@@ -92,9 +108,8 @@ fn following_a_log_line_draws_while_it_plays_but_not_while_paused_or_hidden() {
         return frames(3).then(() => changes = 0).then(() => frames(20)).then(() => changes)";
 
     let site = Site::start();
-    let page = SimulatorPage::open_at(&site.address, "#/simulate", Screen::DESKTOP);
-    page.wait_for_text("[data-testid=suggestion-0]", "Follow a log line");
-    page.click("[data-testid=suggestion-0]");
+    let page =
+        SimulatorPage::open_at(&site.address, "#/simulate?scenario=follow-a-log-line", Screen::DESKTOP);
     page.wait_for_text(SUMMARY, "loki-2 has 30 min of lines in memory");
     page.wait_until("motion", |page| page.eval(COUNT_CHANGES, &[]).as_u64() > Some(10));
 

@@ -80,7 +80,7 @@ impl RandomWalk<'_> {
     }
 
     fn click_control(&mut self) -> Option<String> {
-        self.click("main :is(button:not([data-testid^=scenario-], [data-testid^=own-preset-]), summary, a[href], input, textarea, [data-testid=node-row])")
+        self.click("main :is(button:not([data-testid^=scenario-], .lab-clusters button), summary, a[href], input, textarea, [data-testid=node-row])")
     }
 
     fn click(&mut self, selector: &str) -> Option<String> {

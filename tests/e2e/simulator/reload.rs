@@ -134,7 +134,7 @@ fn a_slow_replay_can_be_left_for_another_cluster() {
     page.navigate("#/simulate");
     page.wait_for_text(SCENARIO_TITLE, "1,000 ingesters");
     page.click("[data-testid=side-cluster]");
-    page.click("[data-testid=own-preset-3]");
-    page.wait_for_text(SCENARIO_TITLE, "A cluster to break");
+    page.click(".lab-clusters button");
+    page.wait_for_text(SCENARIO_TITLE, "One pod");
     page.wait_for_text("[data-testid=verdict-0]", "Pushes work");
 }

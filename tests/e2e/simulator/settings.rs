@@ -17,7 +17,7 @@ fn field_selector(path: &str) -> String {
 
 /// Types a setting's value and confirms it with Enter.
 #[track_caller]
-fn set_field(page: &Page, path: &str, text: &str) {
+pub(super) fn set_field(page: &Page, path: &str, text: &str) {
     let input = format!("{} input", field_selector(path));
     page.fill(&input, text);
     page.press("Enter");

@@ -159,13 +159,14 @@ fn a_stream_that_is_dragged_or_moved_by_keyboard_is_a_position_without_labels() 
 }
 
 #[test]
-fn three_clicks_lose_a_zone_of_twelve_ingesters_and_a_zone_has_its_own_menu() {
+fn only_a_cluster_with_zones_offers_to_lose_one_and_a_zone_has_its_own_menu() {
     let site = Site::start();
     let page = SimulatorPage::open_at(&site.address, "#/simulate", Screen::DESKTOP);
     wait_for_walk(&page, "ingester-");
-    for button in ["fault-zone", "own-preset-12", "fault-zone"] {
-        page.click(&format!("[data-testid={button}]"));
-    }
+    assert_eq!(page.count("[data-testid=fault-zone].gone"), 1);
+    page.navigate("#/simulate?scenario=zone-outage&t=50s");
+    page.wait_for_text("[data-testid=now]", "0:50");
+    page.click("[data-testid=fault-zone]");
     page.wait_for_text("[data-testid=verdict-1]", "no spare");
     wait_for_walk(&page, "no answer");
     page.wait_for_text("[data-testid=caption]", "zone-c");

@@ -108,6 +108,50 @@ fn the_explanation_of_a_scenario_stays_until_the_reader_acts() {
 }
 
 #[test]
+fn a_featured_scenario_asks_its_question_waits_and_ends_with_the_next() {
+    const QUESTION: &str = "[data-testid=question]";
+
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    page.navigate("#/simulate?scenario=two-of-three-killed");
+    page.wait_for_text(QUESTION, "Why does every push fail?");
+    assert_eq!(page.count("[data-testid=tab-pods][aria-pressed=true]"), 1);
+    assert_eq!(page.count("[data-testid=play][aria-label=Play]"), 1);
+    assert_eq!(page.count(".lab-about, .lab-events .coming"), 0);
+
+    page.click("[data-testid=trigger]");
+    page.wait_for_text(CAPTION_SELECTOR, "ingester-1 is gone");
+    assert_eq!(page.count(".lab-about"), 0);
+    page.press("End");
+    page.wait_for_text(".lab-about", "a push needs 2 ingesters");
+    page.click("[data-testid=next]");
+    page.wait_for_text(QUESTION, "What happens when a disk is full?");
+
+    // A link with a time or a view shows what its author chose.
+    page.navigate("#/simulate?scenario=two-of-three-killed&t=25s");
+    page.wait_for_text(CAPTION_SELECTOR, "Everything works so far.");
+    assert_eq!(page.count("[data-testid=tab-ring][aria-pressed=true]"), 1);
+    page.navigate("#/simulate?scenario=two-of-three-killed&view2=copies");
+    page.wait_until("it plays", |page| page.count("[data-testid=play][aria-label=Pause]") == 1);
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn a_split_that_outlasts_its_cut_offers_the_restart_first_and_then_the_tour() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    page.navigate("#/simulate?scenario=follow-a-log-line&t=5s&view2=pods");
+    page.wait_for_text("[data-testid=suggestion-0]", "Kill a pod");
+    page.click("[data-testid=fault-cut]");
+    run_palette_command(&page, "5:00");
+    page.wait_for_text(CLOCK_SELECTOR, "5:00.000");
+    page.click("[data-testid=suggestion-0]");
+    page.wait_for_text(".lab-next > :first-child", "Restart loki-2");
+    assert_eq!(page.count(".lab-next > :nth-child(2)[href='tour/']"), 1);
+    page.assert_console_is_clean();
+}
+
+#[test]
 fn a_button_keeps_its_place_while_the_story_changes() {
     let site = Site::start();
     for screen in [Screen::DESKTOP, Screen::PHONE] {

@@ -249,11 +249,12 @@ impl FigureElements {
         let _ = self.canvas.set_attribute("aria-label", narration);
     }
 
-    /// Points the simulator link at the figure's current time.
+    /// Points the simulator link at the figure's current time. A figure that plays goes on playing there.
     pub(super) fn update_simulator_link(&self, model: &FigureModel) {
         if let Some(link) = &self.simulator_link {
             let query = model.permalink_query().unwrap_or_default();
-            let _ = link.set_attribute("href", &format!("{}#/simulate?{query}", self.site_url));
+            let play = if model.is_playing() { "&play=1" } else { "" };
+            let _ = link.set_attribute("href", &format!("{}#/simulate?{query}{play}", self.site_url));
         }
     }
 }

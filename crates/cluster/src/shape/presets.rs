@@ -15,7 +15,7 @@ pub const EXAMPLE_NAME: &str = "example-cluster";
 const MAX_REPLICATION_FACTOR: usize = 100;
 /// A larger cluster gets separate distributors and queriers. Every pod that serves requests sorts all tokens
 /// of the ring, which is too slow and too large if a thousand pods do it.
-pub const MAX_SINGLE_BINARY_PODS: usize = 100;
+const MAX_SINGLE_BINARY_PODS: usize = 100;
 
 /// The error message for each number that isn't valid.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -27,14 +27,6 @@ pub struct ShapeErrors {
 
 impl ClusterShape {
     pub const MAX_INGESTERS: usize = 1_000;
-    pub const PRESETS: [Self; 6] = [
-        Self::new(3, 1),
-        Self::new(6, 1),
-        Self::new(12, 3),
-        Self::new(30, 3),
-        Self::new(100, 1),
-        Self::new(1_000, 1),
-    ];
 
     /// Parses the numbers that a user typed. A replication factor above the number of ingesters is valid,
     /// because Loki accepts it and it is a common mistake to try out.
@@ -66,7 +58,7 @@ impl ClusterShape {
     }
 
     /// The ingesters, the zones and the replication factor as text.
-    pub fn texts(self) -> [String; 3] {
+    fn texts(self) -> [String; 3] {
         [self.ingesters, self.zones, self.replication_factor].map(|number| number.to_string())
     }
 
@@ -145,7 +137,7 @@ impl ClusterShape {
 }
 
 fn parse_count(text: &str, max: usize) -> Result<usize, String> {
-    // The largest preset is shown as 1,000, so that spelling has to work.
+    // The largest count is shown as 1,000, so that spelling has to work.
     let text = text.trim();
     let count = if text == format_count(max as u64) { Some(max) } else { text.parse().ok() };
     count

@@ -4,11 +4,13 @@
 use ringside_engine::sim::Target;
 
 use super::picture::RequestKind::{self, Push, Query};
-use super::picture::{Area, Mark, PodsPicture, Request, RequestOutcome, Tile, Workload};
+use super::picture::{Mark, PodsPicture, Request, RequestOutcome, Tile, Workload};
 use super::wire::Wire;
 use crate::geometry::Point;
 use crate::ring::Rect;
 
+pub(super) const MIN_WIDE_WIDTH: f64 = 900.0;
+pub(super) const MIN_COMPACT_WIDTH: f64 = 600.0;
 const GAP: f64 = 8.0;
 const GUTTER: f64 = 62.0;
 const TILES_ABREAST: usize = 3;
@@ -25,7 +27,15 @@ pub(super) enum Arrangement {
     Rows,
 }
 
+/// The sentences below a workload's name, and below an area.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Captions {
+    Shown,
+    Hidden,
+}
+
 pub(super) struct Grid {
+    pub(super) captions: Captions,
     pub(super) arrangement: Arrangement,
     pub(super) width: f64,
     /// The room on each side of the tiles.
@@ -64,10 +74,10 @@ pub(super) fn has_pill(target: Target, kind: RequestKind) -> bool {
 }
 
 impl Grid {
-    pub(super) fn new(picture: &PodsPicture, width: f64, has_lines: bool) -> Self {
+    pub(super) fn new(picture: &PodsPicture, width: f64, has_lines: bool, captions: Captions) -> Self {
         let (arrangement, margin) = match width {
-            900.0.. => (Arrangement::Wide, ((width - 700.0) / 2.0).max(148.0).round()),
-            600.0.. => (Arrangement::Compact, 26.0),
+            MIN_WIDE_WIDTH.. => (Arrangement::Wide, ((width - 700.0) / 2.0).max(148.0).round()),
+            MIN_COMPACT_WIDTH.. => (Arrangement::Compact, 26.0),
             _ => (Arrangement::Rows, 17.0),
         };
         let workloads = || picture.areas.iter().flat_map(|area| &area.workloads);
@@ -95,6 +105,7 @@ impl Grid {
         let is_crowded =
             is_split || ingester_workloads.flat_map(|workload| &workload.tiles).count() > TILES_ABREAST;
         Self {
+            captions,
             arrangement,
             width,
             margin,
@@ -123,13 +134,21 @@ impl Grid {
         self.width - 2.0 * self.margin
     }
 
-    pub(super) fn lay_out<'p>(&self, area: &'p Area, top: f64) -> AreaLayout<'p> {
+    /// Rows show no query, so in a pane the pods that no push passes make way for the object store.
+    pub(super) fn is_below_store(&self, workload: &Workload) -> bool {
+        let takes_pushes = workload.target.has_distributor() || workload.target.has_ingester();
+        self.has_rows() && self.captions == Captions::Hidden && !self.is_split && !takes_pushes
+    }
+
+    pub(super) fn lay_out<'p>(&self, workloads: &[&'p Workload], top: f64) -> AreaLayout<'p> {
         let mut layout = AreaLayout { bottom: top, ..AreaLayout::default() };
         let mut column_bottoms = [top; 3];
         let mut others = Vec::new();
         // Workloads that span columns go first, so that the columns below them start level.
-        let (spanning, single): (Vec<_>, Vec<_>) =
-            area.workloads.iter().partition(|workload| !self.has_rows() && has_pill(workload.target, Push));
+        let (spanning, single): (Vec<_>, Vec<_>) = workloads
+            .iter()
+            .copied()
+            .partition(|workload| !self.has_rows() && has_pill(workload.target, Push));
         for workload in spanning.into_iter().chain(single) {
             let has_querier_column = self.columns[2][1] - self.columns[2][0] > 1.5 * PILL_WIDTH;
             let under_queriers = ((self.is_split || self.has_lines) && has_querier_column).then_some((2, 2));
@@ -141,6 +160,18 @@ impl Grid {
         }
         self.add_bottom_rows(&others, &mut layout);
         layout
+    }
+
+    /// Returns the y below it.
+    fn add_heading<'p>(
+        &self,
+        layout: &mut AreaLayout<'p>,
+        workload: &'p Workload,
+        corner: Point,
+        width: f64,
+    ) -> f64 {
+        let height = if self.captions == Captions::Shown { 48.0 } else { 30.0 };
+        layout.headings.push_mut((workload, Rect::new(corner, width, height))).1.to.y
     }
 
     fn add_column<'p>(
@@ -155,7 +186,7 @@ impl Grid {
         let width = self.columns[last][1] - left;
         let [body_left, body_right] = self.columns[if target.has_ingester() { 1 } else { first }];
         let top = bottoms[first..=last].iter().copied().fold(0.0, f64::max);
-        let mut y = layout.add_heading(workload, Point::new(left, top), width);
+        let mut y = self.add_heading(layout, workload, Point::new(left, top), width);
         for tile in &workload.tiles {
             let height = match tile {
                 // Equal heights keep the wires between columns straight.
@@ -189,7 +220,8 @@ impl Grid {
                 used_slots = 0;
             }
             let left = self.margin + used_slots as f64 * pitch;
-            let mut y = layout.add_heading(workload, Point::new(left, top), slots as f64 * pitch - 2.0 * GAP);
+            let mut y =
+                self.add_heading(layout, workload, Point::new(left, top), slots as f64 * pitch - 2.0 * GAP);
             for row in workload.tiles.chunks(TILES_ABREAST) {
                 for (index, tile) in row.iter().enumerate() {
                     let frame = Rect::new(
@@ -216,12 +248,20 @@ impl Grid {
         });
         let [head, foot] =
             RequestKind::ALL.map(|kind| if has_pill(target, kind) && self.shows(kind) { 84.0 } else { 0.0 });
-        let count = workload.tiles.len().clamp(1, TILES_ABREAST);
-        let width = ((self.inner_width() + 6.0) / count as f64).floor() - 6.0;
+        let width_for = |count: usize| ((self.inner_width() + 6.0) / count as f64).floor() - 6.0;
+        let count = match workload.tiles.len() {
+            // A row for one more tile would double the height.
+            count if count == TILES_ABREAST + 1 && width_for(count) > PILL_WIDTH => count,
+            count => count.clamp(1, TILES_ABREAST),
+        };
+        let width = width_for(count);
         let is_upright = target.has_ingester() || width < 150.0;
-        layout.bottom =
-            layout.add_heading(workload, Point::new(self.margin + 2.0, layout.bottom), self.inner_width())
-                - 4.0;
+        layout.bottom = self.add_heading(
+            layout,
+            workload,
+            Point::new(self.margin + 2.0, layout.bottom),
+            self.inner_width(),
+        ) - 4.0;
         for row in workload.tiles.chunks(count) {
             let height = row.iter().map(|tile| tile.height(width, is_upright)).fold(0.0, f64::max);
             for (index, tile) in row.iter().enumerate() {
@@ -319,11 +359,6 @@ impl Grid {
 }
 
 impl<'p> AreaLayout<'p> {
-    /// Returns the y below it.
-    fn add_heading(&mut self, workload: &'p Workload, corner: Point, width: f64) -> f64 {
-        self.headings.push_mut((workload, Rect::new(corner, width, 48.0))).1.to.y
-    }
-
     pub(super) fn receiver(&self, request: &Request) -> Option<&Place<'p>> {
         let via = request.via?;
         self.places.iter().find(|place| place.tile.cards().any(|card| card.pod == Some(via)))

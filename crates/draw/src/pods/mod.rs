@@ -14,3 +14,5 @@ mod tile;
 pub mod unit;
 pub mod wire;
 mod words;
+
+pub use layout::Captions;

@@ -3,7 +3,7 @@
 use ringside_engine::internal::ObjectStoreFault;
 
 use super::card::paint_ring;
-use super::layout::{AreaLayout, Arrangement, Grid, PILL_HEIGHT, PILL_WIDTH, has_pill};
+use super::layout::{AreaLayout, Arrangement, Captions, Grid, PILL_HEIGHT, PILL_WIDTH, has_pill};
 use super::picture::{Area, Mark, PodCard, PodsPicture, Request, RequestKind, RingArc, RingUse, Workload};
 use super::shapes::{Font, HAIRLINE, NAME, NOTE, paint_box, paint_disk, paint_strokes, paint_tint};
 use super::wire::{Wire, paint_wires};
@@ -46,11 +46,12 @@ pub(super) type LegendEntry<'a> = (fn(Point, &mut Scene), &'a str);
 impl PodsPicture {
     /// Paints the pods and the requests, without the log lines.
     pub fn paint(&self, width: f64, scene: &mut Scene) -> PaintedPods {
-        let mut painter = Painter::new(self, width, false, scene);
+        let mut painter = Painter::new(self, width, false, Captions::Shown, scene);
         painter.paint_areas();
         painter.paint_object_store();
+        let own_copy = format!("a {}’s copy of the ring", self.unit);
         let legend: Vec<LegendEntry<'_>> = vec![
-            (|at, scene| paint_small_ring(false, at, scene), "a pod’s copy of the ring"),
+            (|at, scene| paint_small_ring(false, at, scene), &own_copy),
             (|at, scene| scene.add_layer(Role::owner(0), Style::Fill).disc(at, 8.0), "its ingester"),
         ];
         let [long, short] = self.quorum_rules();
@@ -59,9 +60,15 @@ impl PodsPicture {
 }
 
 impl<'p> Painter<'p> {
-    pub(super) fn new(picture: &'p PodsPicture, width: f64, has_lines: bool, scene: &'p mut Scene) -> Self {
+    pub(super) fn new(
+        picture: &'p PodsPicture,
+        width: f64,
+        has_lines: bool,
+        captions: Captions,
+        scene: &'p mut Scene,
+    ) -> Self {
         scene.ground = Role::Ground;
-        let grid = Grid::new(picture, width.max(MIN_WIDTH), has_lines);
+        let grid = Grid::new(picture, width.max(MIN_WIDTH), has_lines, captions);
         Self { picture, grid, scene, painted: PaintedPods::default(), y: 4.0 }
     }
 
@@ -149,30 +156,18 @@ impl<'p> Painter<'p> {
         let is_wide = self.grid.arrangement == Arrangement::Wide;
         let sender_height = if is_wide || area.requests.is_empty() { 0.0 } else { SENDER_HEIGHT };
         let top = self.y + sender_height;
-        let layout = self.grid.lay_out(area, top + 6.0);
+        let workloads: Vec<_> =
+            area.workloads.iter().filter(|workload| !self.grid.is_below_store(workload)).collect();
+        let layout = self.grid.lay_out(&workloads, top + 6.0);
         let left = if is_wide { self.grid.margin - 18.0 } else { 0.0 };
+        let has_captions = self.grid.captions == Captions::Shown;
         let frame = Rect {
             from: Point::new(left, top),
-            to: Point::new(self.grid.width - left, layout.bottom + 28.0),
+            to: Point::new(self.grid.width - left, layout.bottom + if has_captions { 28.0 } else { 10.0 }),
         };
-        if self.picture.ring_store_labels().is_none() {
-            paint_tint(frame, 18.0, self.scene);
-        }
-        for (workload, room) in &layout.headings {
-            self.paint_heading(workload, *room);
-        }
-        for place in &layout.places {
-            let cards = place.tile.paint(place.frame, place.body, self.scene);
-            self.painted.cards.extend(cards.into_iter().map(|(card, rect)| (card.clone(), rect)));
-        }
-        let [long, short] = area.summaries(self.picture.ring_store);
-        if self.grid.has_lines {
-            // Flushed lines pass on its right.
-            let summary = NOTE.choose([&long, &short], self.grid.columns[1][1] - self.grid.margin - 20.0);
-            NOTE.write(summary, Point::new(self.grid.margin, frame.to.y - 14.0), self.scene);
-        } else {
-            let summary = NOTE.choose([&long, &short], self.grid.inner_width());
-            NOTE.centred().write(summary, Point::new(frame.center().x, frame.to.y - 17.0), self.scene);
+        self.paint_workloads(&layout, frame);
+        if has_captions {
+            self.paint_summary(area, frame);
         }
         self.y = frame.to.y;
 
@@ -201,6 +196,46 @@ impl<'p> Painter<'p> {
         PaintedArea { layout, starts }
     }
 
+    pub(super) fn paint_below_store(&mut self) {
+        let workloads = self.picture.areas.iter().flat_map(|area| &area.workloads);
+        let workloads: Vec<_> = workloads.filter(|workload| self.grid.is_below_store(workload)).collect();
+        if workloads.is_empty() {
+            return;
+        }
+        let top = self.y + 12.0;
+        let layout = self.grid.lay_out(&workloads, top + 6.0);
+        self.y = layout.bottom + 10.0;
+        self.paint_workloads(
+            &layout,
+            Rect { from: Point::new(0.0, top), to: Point::new(self.grid.width, self.y) },
+        );
+    }
+
+    fn paint_workloads(&mut self, layout: &AreaLayout<'_>, frame: Rect) {
+        if self.picture.ring_store_labels().is_none() {
+            paint_tint(frame, 18.0, self.scene);
+        }
+        for (workload, room) in &layout.headings {
+            self.paint_heading(workload, *room);
+        }
+        for place in &layout.places {
+            let cards = place.tile.paint(place.frame, place.body, self.scene);
+            self.painted.cards.extend(cards.into_iter().map(|(card, rect)| (card.clone(), rect)));
+        }
+    }
+
+    fn paint_summary(&mut self, area: &Area, frame: Rect) {
+        let [long, short] = area.summaries(self.picture.ring_store, self.picture.unit);
+        if self.grid.has_lines {
+            // Flushed lines pass on its right.
+            let summary = NOTE.choose([&long, &short], self.grid.columns[1][1] - self.grid.margin - 20.0);
+            NOTE.write(summary, Point::new(self.grid.margin, frame.to.y - 14.0), self.scene);
+        } else {
+            let summary = NOTE.choose([&long, &short], self.grid.inner_width());
+            NOTE.centred().write(summary, Point::new(frame.center().x, frame.to.y - 17.0), self.scene);
+        }
+    }
+
     fn paint_heading(&mut self, workload: &Workload, room: Rect) {
         let at = room.from.offset(0.0, 16.0);
         let name = NAME.shorten(&workload.name, room.width() - 30.0);
@@ -214,8 +249,10 @@ impl<'p> Painter<'p> {
                 self.scene,
             );
         }
-        let role = NOTE.choose(workload.roles(self.picture.ring_store), room.width());
-        NOTE.write(role, at.offset(0.0, 17.0), self.scene);
+        if self.grid.captions == Captions::Shown {
+            let role = NOTE.choose(workload.roles(self.picture.ring_store, self.picture.unit), room.width());
+            NOTE.write(role, at.offset(0.0, 17.0), self.scene);
+        }
     }
 
     fn paint_pills(&mut self, layout: &AreaLayout<'_>, request: &Request) {
@@ -264,7 +301,7 @@ impl<'p> Painter<'p> {
         }
         paint_strokes(icon, center, Role::Ink, self.scene);
 
-        let mut lines = request.lines(self.picture.object_store);
+        let mut lines = request.lines(self.picture);
         let (anchor, first_line) = if is_wide {
             NAME.centred().write(name, center.offset(0.0, -34.0), self.scene);
             (Anchor::Middle, center.offset(0.0, 36.0))

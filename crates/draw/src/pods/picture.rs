@@ -7,10 +7,12 @@ use ringside_engine::dskit::ring::DisplayedState;
 use ringside_engine::internal::ObjectStoreFault;
 use ringside_engine::sim::{StoreKind, Target};
 
+use super::unit::Unit;
 use crate::palette::Role;
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct PodsPicture {
+    pub unit: Unit,
     pub areas: Vec<Area>,
     /// The pods of the areas for which there is no room.
     pub omitted_pod_count: usize,

@@ -10,15 +10,17 @@ use super::picture::{
     Area, Mark, PodCard, PodStatus, PodsPicture, Quorum, Remark, Request, RequestKind, RequestOutcome,
     RingUse, Tile, Workload,
 };
+use super::unit::Unit;
 use crate::palette::Role;
 
 impl PodsPicture {
     /// What becomes of the requests, and what would fail next.
     pub fn caption(&self) -> String {
+        let unit = self.unit;
         let area = match &self.areas[..] {
-            [] => return "There are no pods.".into(),
+            [] => return format!("There are no {unit}s."),
             [area] => area,
-            _ => return "Each group of pods routes requests by its own ring.".into(),
+            _ => return format!("Each group of {unit}s routes requests by its own ring."),
         };
         let mut sentences: Vec<_> = area
             .requests
@@ -42,15 +44,15 @@ impl PodsPicture {
             }
             for workload in &area.workloads {
                 let Workload { name, ready_count, pod_count, .. } = workload;
-                let [role, _] = workload.roles(self.ring_store);
+                let [role, _] = workload.roles(self.ring_store, self.unit);
                 sentences.push(match workload.ring_use {
                     RingUse::EntryOnly => format!("{name}: {pod_count}. {role}"),
                     _ => format!("{name}: {ready_count} of {pod_count} Ready. {role}"),
                 });
             }
-            let [summary, _] = area.summaries(self.ring_store);
+            let [summary, _] = area.summaries(self.ring_store, self.unit);
             sentences.push(summary);
-            sentences.extend(area.requests.iter().map(|request| request.describe(area, self.object_store)));
+            sentences.extend(area.requests.iter().map(|request| request.describe(area, self)));
         }
         sentences.extend(self.omission());
         if self.object_store != Some(ObjectStoreFault::Nothing) {
@@ -74,15 +76,12 @@ impl PodsPicture {
 
     pub(super) fn omission(&self) -> Option<String> {
         if self.omitted_pod_count > 0 {
-            return Some(format!(
-                "Not shown: {} in other groups.",
-                plural(self.omitted_pod_count as u64, "pod")
-            ));
+            return Some(format!("Not shown: {} in other groups.", self.unit.count(self.omitted_pod_count)));
         }
         self.areas
             .iter()
             .all(|area| area.requests.is_empty())
-            .then(|| "No pod here takes pushes or queries.".into())
+            .then(|| format!("No {} here takes pushes or queries.", self.unit))
     }
 
     /// `None` if the ring lives in the pods.
@@ -93,7 +92,7 @@ impl PodsPicture {
             StoreKind::Memberlist | StoreKind::Inmemory => return None,
         };
         Some(if self.is_ring_store_down {
-            [format!("{name} is down"), "The pods’ copies get no heartbeats.".into()]
+            [format!("{name} is down"), format!("The {}s’ copies get no heartbeats.", self.unit)]
         } else {
             [name.into(), "The ring lives here. No gossip.".into()]
         })
@@ -115,8 +114,8 @@ impl Area {
     }
 
     /// A long and a short wording.
-    pub(super) fn summaries(&self, store: StoreKind) -> [String; 2] {
-        let count = plural(self.member_count as u64, "pod");
+    pub(super) fn summaries(&self, store: StoreKind, unit: Unit) -> [String; 2] {
+        let count = unit.count(self.member_count);
         let agreement = match self.copies_agree {
             Some(true) => ", and these copies agree",
             Some(false) => ", and these copies differ",
@@ -124,13 +123,13 @@ impl Area {
         };
         let (lead, rest) = match (store, self.member_count) {
             (StoreKind::Consul | StoreKind::Etcd, _) => {
-                return [agreement, ""].map(|end| format!("The pods cache the ring{end}."));
+                return [agreement, ""].map(|end| format!("The {unit}s cache the ring{end}."));
             }
             (StoreKind::Inmemory, _) => {
-                ("No gossip.".into(), " The ring is only in this pod’s memory.".into())
+                ("No gossip.".into(), format!(" The ring is only in this {unit}’s memory."))
             }
-            (_, 0) => ("No pod gossips.".into(), String::new()),
-            (_, 1) => ("1 pod, alone.".into(), " It shares its ring with no other pod.".into()),
+            (_, 0) => (format!("No {unit} gossips."), String::new()),
+            (_, 1) => (format!("{count}, alone."), format!(" It shares its ring with no other {unit}.")),
             _ => (format!("{count} gossip."), format!(" Each has its own copy of the ring{agreement}.")),
         };
         [format!("{lead}{rest}"), lead]
@@ -139,8 +138,11 @@ impl Area {
 
 impl Workload {
     /// A long and a short wording.
-    pub(super) fn roles(&self, store: StoreKind) -> [&'static str; 2] {
+    pub(super) fn roles(&self, store: StoreKind, unit: Unit) -> [&'static str; 2] {
         match (self.ring_use, self.target) {
+            (RingUse::Member, Target::All) if unit == Unit::Container => {
+                ["In the ring. Each container does every job.", "In the ring"]
+            }
             (RingUse::Member, Target::All) => ["In the ring. Each pod does every job.", "In the ring"],
             (RingUse::Member, _) => ["In the ring. Their ingesters keep recent logs.", "In the ring"],
             (RingUse::Reader, Target::Backend) => [
@@ -154,6 +156,9 @@ impl Workload {
                 ["Only gossiping. They never use this ring.", "Only gossiping"]
             }
             (RingUse::Bystander, _) => ["They never use this ring.", "Not using this ring"],
+            (RingUse::EntryOnly, _) if unit == Unit::Container => {
+                ["In this ring, without a container here.", "Still in this ring"]
+            }
             (RingUse::EntryOnly, _) => ["In this ring, without a pod here.", "Still in this ring"],
         }
     }
@@ -213,7 +218,7 @@ impl PodStatus {
             Self::Crashed { .. } => "Crashed",
             Self::CrashLoop => "Keeps crashing",
             Self::Elsewhere => "Elsewhere",
-            Self::Gone => "No pod",
+            Self::Gone => "Gone",
         }
     }
 
@@ -250,7 +255,7 @@ impl RequestKind {
 
 impl Request {
     /// The response, and then the reasons for it.
-    pub(super) fn lines(&self, store: Option<ObjectStoreFault>) -> Vec<(String, Role)> {
+    pub(super) fn lines(&self, picture: &PodsPicture) -> Vec<(String, Role)> {
         let (success, verb) = match self.kind {
             RequestKind::Push => ("204 accepted", "confirmed"),
             RequestKind::Query => ("200 OK", "answered"),
@@ -282,7 +287,9 @@ impl Request {
                     Some(Remark::NotSimulated) => lines[0] = ("May fail".into(), Role::Warn),
                     Some(Remark::Retried) | None => {}
                 }
-                if self.kind == RequestKind::Query && store == Some(ObjectStoreFault::Everything) {
+                if self.kind == RequestKind::Query
+                    && picture.object_store == Some(ObjectStoreFault::Everything)
+                {
                     lines[2] = ("lacks older logs".into(), Role::Warn);
                 }
                 if self.has_no_spare() {
@@ -294,7 +301,7 @@ impl Request {
             RequestOutcome::Rejected(Quorum { total: 0, .. }) => failure("500 error", "the ring is empty"),
             RequestOutcome::Rejected(quorum) => error(quorum, "healthy"),
             RequestOutcome::NoScheduler => failure("No response", "no scheduler is up"),
-            RequestOutcome::NoResponse => failure("No response", "from the pod"),
+            RequestOutcome::NoResponse => failure("No response", &format!("from the {}", picture.unit)),
             RequestOutcome::NoReceiver => {
                 failure("No response", &format!("no {} is up", self.kind.receiver()))
             }
@@ -305,11 +312,11 @@ impl Request {
         if matches!(self.outcome, RequestOutcome::Succeeded(_)) { "succeeds" } else { "fails" }
     }
 
-    fn describe(&self, area: &Area, store: Option<ObjectStoreFault>) -> String {
+    fn describe(&self, area: &Area, picture: &PodsPicture) -> String {
         let receiver = self.via.and_then(|via| area.cards().find(|card| card.pod == Some(via)));
         let way = receiver.map(|card| format!(" through {}", card.name)).unwrap_or_default();
         let verb = self.verb();
-        let reasons: Vec<_> = self.lines(store).into_iter().skip(1).map(|(text, _)| text).collect();
+        let reasons: Vec<_> = self.lines(picture).into_iter().skip(1).map(|(text, _)| text).collect();
         format!("A {}{way} {verb} ({}).", self.kind.name(), reasons.join("; "))
     }
 }

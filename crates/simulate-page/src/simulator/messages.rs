@@ -65,7 +65,7 @@ pub(super) fn MessagesPanel() -> impl IntoView {
                 </p>
                 {move || line_text.get().map(|text| view! {
                     <button type="button" class="quiet" id=BACK_ID data-testid="messages-back" on:click=back_to_logs>
-                        "Back to Pod logs"
+                        "Back to the logs"
                     </button>
                     <code>{text}</code>
                 })}

@@ -34,7 +34,7 @@ use stage::Stage;
 use stage::notices::{ErrorNotice, ReplayProgress, Toast};
 use stage::text_alternative::HoverDescription;
 use story::Story;
-use story::remedy::RemedyButton;
+use story::remedy::{RemedyButton, RemedyPlace};
 use story::verdicts::Verdicts;
 use toolbar::{SidePanel, Toolbar, ViewBar};
 use wasm_bindgen::JsCast;
@@ -114,7 +114,7 @@ fn EmbeddedFigure() -> impl IntoView {
             <ErrorNotice />
             <MismatchWarning />
             <section class="lab-stage" aria-label="Pictures"><Stage /><ReplayProgress /><Toast /></section>
-            <div class="row"><Verdicts /><RemedyButton has_heal_button=false /></div>
+            <div class="row"><Verdicts /><RemedyButton place=RemedyPlace::Embedded /></div>
             <PlaybackBar />
             <p class="note">
                 {title}" · "

@@ -21,8 +21,6 @@ pub enum QuickAction {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Effect {
     Commands(Vec<RunAction>),
-    /// The cluster has no zones.
-    NeedsZones,
     /// There is nothing for the action to do.
     Nothing,
 }
@@ -39,12 +37,21 @@ pub struct Situation<'a> {
 impl QuickAction {
     pub const ALL: [Self; 4] = [Self::Kill, Self::Cut, Self::LoseZone, Self::Heal];
 
+    /// Whether the cluster has what the action needs.
+    pub fn applies_to(self, simulation: &Simulation) -> bool {
+        match self {
+            Self::Kill | Self::Heal => true,
+            Self::Cut => simulation.pods.len() > 1,
+            Self::LoseZone => has_zones(simulation),
+        }
+    }
+
     pub fn effect(self, situation: Situation<'_>) -> Effect {
         let simulation = situation.simulation;
         let commands = match self {
+            _ if !self.applies_to(simulation) => Vec::new(),
             Self::Kill => situation.kill().into_iter().collect(),
             Self::Cut => situation.cut().into_iter().collect(),
-            Self::LoseZone if !has_zones(simulation) => return Effect::NeedsZones,
             Self::LoseZone => situation.lose_zone(),
             Self::Heal => situation.heal(),
         };
@@ -79,7 +86,7 @@ impl<'a> Situation<'a> {
     /// Cuts off the selected pod, or else a zone, or else half of each group of pods.
     fn cut(self) -> Option<Command> {
         let simulation = self.simulation;
-        if simulation.world.network.is_partitioned() || simulation.pods.len() < 2 {
+        if simulation.world.network.is_partitioned() {
             return None;
         }
         if let Some(pod) = self.running_selection() {
@@ -266,7 +273,9 @@ mod tests {
     #[test]
     fn only_a_cluster_with_zones_loses_one_which_one_command_starts_again() {
         let five = ClusterShape::new(5, 1).scenario().unwrap();
-        assert_eq!(effect(QuickAction::LoseZone, &Simulator::new(five).unwrap(), None), Effect::NeedsZones);
+        let five = Simulator::new(five).unwrap();
+        assert!(!QuickAction::LoseZone.applies_to(five.simulation()));
+        assert_eq!(effect(QuickAction::LoseZone, &five, None), Effect::Nothing);
         let mut simulator = after_a_minute(ClusterShape::new(6, 3).scenario().unwrap());
         click(QuickAction::LoseZone, &mut simulator);
         let running =
@@ -290,7 +299,7 @@ mod tests {
             for action in QuickAction::ALL {
                 match effect(action, &simulator, None) {
                     Effect::Commands(commands) => apply(&mut simulator, commands),
-                    Effect::NeedsZones | Effect::Nothing => {}
+                    Effect::Nothing => {}
                 }
             }
             assert!(simulator.simulation().world.network.is_healthy(), "{}", scenario.name);

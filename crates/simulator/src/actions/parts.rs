@@ -136,7 +136,7 @@ mod tests {
 
     use super::*;
     use crate::Simulator;
-    use crate::story::TOUR_SCENARIO;
+    use crate::story::LOG_LINE_SCENARIO;
     use crate::tests::go_to;
 
     #[test]
@@ -148,7 +148,7 @@ mod tests {
             (Part::ObjectStore, [TakeStoreDown, BringStoreBack]),
             (Part::ObjectStore, [FailStoreWrites, BringStoreBack]),
         ] {
-            let mut simulator = Simulator::from_spec(RunSpec::built_in(TOUR_SCENARIO).unwrap()).unwrap();
+            let mut simulator = Simulator::from_spec(RunSpec::built_in(LOG_LINE_SCENARIO).unwrap()).unwrap();
             let place = part_actions(part, simulator.simulation())
                 .iter()
                 .position(|action| *action == pair[0])
@@ -169,7 +169,7 @@ mod tests {
         assert_eq!(part_actions(Part::Pod(reader), &scalable), [Kill(reader), ShutDown(reader)]);
         assert_eq!(part_actions(Part::Disk(reader), &scalable), []);
 
-        let mut spec = RunSpec::built_in(TOUR_SCENARIO).unwrap();
+        let mut spec = RunSpec::built_in(LOG_LINE_SCENARIO).unwrap();
         spec.settings.chunks = ChunkStorage::Filesystem;
         assert_eq!(part_actions(Part::ObjectStore, &spec.start().unwrap()), []);
     }

@@ -1,5 +1,6 @@
 //! Released entry points to code that Ringside itself calls in other ways.
 
+use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::{DisplayedState, Ring};
 use ringside_engine::loki::trace::trace_stream;
@@ -28,7 +29,7 @@ pub fn compute_verdicts(
     Verdicts {
         write: push_verdict(ring, now, trace.key, stats, &responds),
         read: query_verdict(ring, now, &service::predict_query(ring, now, &responds), &responds),
-        ready: ready_verdict(ring, now),
+        ready: ready_verdict(ring, now, Unit::Pod),
         trace: Some(trace),
     }
 }

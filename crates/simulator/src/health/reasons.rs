@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use ringside_change::hindrance::Hindrance;
+use ringside_draw::pods::unit::Unit;
 use ringside_draw::snapshot::Phase;
 use ringside_engine::base::text::{common_prefix, format_list, is_or_are, plural};
 use ringside_engine::internal::{
@@ -48,25 +49,30 @@ pub fn cause_sentences(
     let cause = status.of(request).cause.as_ref()?;
     let shares_cause = status.requests.iter().all(|health| health.cause.as_ref() == Some(cause));
     let requests = if shares_cause { "pushes and queries" } else { request.plural() };
+    let unit = Unit::of(simulation);
     let sentence = match cause {
-        Cause::NoEntryPoint => format!("No pod is left to take {requests}."),
+        Cause::NoEntryPoint => format!("No {unit} is left to take {requests}."),
+        Cause::NotReady if unit == Unit::Container => "Requests wait until Loki is ready.".to_owned(),
         Cause::NotReady => "The Service waits until a pod is Ready.".to_owned(),
         Cause::Retrying => "First tries fail, and the query frontend tries again.".to_owned(),
         Cause::Hindered(Hindrance::Unsimulated(part)) => part.explain().to_owned(),
         Cause::Hindered(Hindrance::ObjectStoreDown) => return describe_object_store(simulation),
+        Cause::Hindered(Hindrance::StaleEndpoint(endpoint)) if unit == Unit::Container => {
+            format!("Some are still sent to {}.", name(&endpoint.pod))
+        }
         Cause::Hindered(Hindrance::StaleEndpoint(endpoint)) => {
             format!("The Service still sends some to {}.", name(&endpoint.pod))
         }
         Cause::NoRing { pod: None } => "The ring lists no ingester.".to_owned(),
         Cause::NoRing { pod: Some(pod) } => format!("{} hasn’t heard of any ingester.", name(pod)),
-        Cause::NetworkCut => "The network is cut, so some pods can’t reach enough ingesters.".to_owned(),
+        Cause::NetworkCut => format!("The network is cut, so some {unit}s can’t reach enough ingesters."),
         Cause::Unheard => return Some(describe_unheard(status.unheard.as_ref()?, "", simulation)),
-        Cause::SeparateRings => "The pods form separate rings: they haven’t found each other.".to_owned(),
+        Cause::SeparateRings => format!("The {unit}s form separate rings: they haven’t found each other."),
         Cause::StoreDown => describe_store_down(simulation),
         Cause::CutLinks(process) => format!("{}, which the ring doesn’t show.", process.describe(simulation)),
         Cause::HungPod(pod) => format!("{} still gets its share of {requests}, which time out.", name(pod)),
         Cause::NoScheduler => {
-            "No pod with a query scheduler runs, so queries wait until they time out.".to_owned()
+            format!("No {unit} with a query scheduler runs, so queries wait until they time out.")
         }
         Cause::IngestersImpaired => return describe_impaired_ingesters(simulation),
         Cause::OwnCopy { pod, unhealthy } => {
@@ -162,6 +168,7 @@ pub(crate) fn describe_store_down(simulation: &Simulation) -> String {
 
 /// Why some `requests`, such as `pushes and queries`, failed although they should work by now.
 pub(crate) fn describe_observed(reason: &ObservedReason, requests: &str, simulation: &Simulation) -> String {
+    let unit = Unit::of(simulation);
     match reason {
         ObservedReason::SentDuringOutage => {
             format!("{} sent during the outage may still fail.", capitalize_ascii(requests))
@@ -175,15 +182,15 @@ pub(crate) fn describe_observed(reason: &ObservedReason, requests: &str, simulat
         }
         ObservedReason::PodChanged { pod, phase } => {
             let change = match phase {
-                Phase::Paused => "was paused",
-                Phase::Leaving | Phase::Down => "was stopping, before every pod knew",
-                Phase::Unhealthy => "counted as UNHEALTHY",
-                _ => "was starting, before every pod knew",
+                Phase::Paused => "was paused".to_owned(),
+                Phase::Leaving | Phase::Down => format!("was stopping, before every {unit} knew"),
+                Phase::Unhealthy => "counted as UNHEALTHY".to_owned(),
+                _ => format!("was starting, before every {unit} knew"),
             };
             format!("Some {requests} failed while {} {change}.", pod_name(simulation, *pod))
         }
         ObservedReason::RecentCommand => {
-            format!("Some {requests} failed before the last change had reached every pod.")
+            format!("Some {requests} failed before the last change had reached every {unit}.")
         }
         ObservedReason::Error(error) => format!("Some {requests} failed, and Loki answered: {error}."),
     }
@@ -202,10 +209,11 @@ pub(crate) fn describe_unheard(unheard: &Unheard, consequence: &str, simulation:
         let names = pods.map(|pod| &pod.name[if pod.is_ingester() { prefix_len } else { 0 }..]);
         format_list(&names.collect::<Vec<_>>())
     };
+    let unit = Unit::of(simulation);
     let (listeners, verb) = match unheard.listeners.len() {
         1 => (pod_name(simulation, unheard.listeners[0]).to_owned(), "hasn’t"),
-        ..=MAX_NAMES => (format!("Pods {}", names(&unheard.listeners)), "haven’t"),
-        _ => ("Several pods".to_owned(), "haven’t"),
+        ..=MAX_NAMES => (format!("{}s {}", unit.title(), names(&unheard.listeners)), "haven’t"),
+        _ => (format!("Several {unit}s"), "haven’t"),
     };
     let speakers = match unheard.speakers.len() {
         1 => pod_name(simulation, unheard.speakers[0]).to_owned(),

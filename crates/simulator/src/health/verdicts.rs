@@ -6,6 +6,7 @@
 
 use std::sync::Arc;
 
+use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::go::duration;
 use ringside_engine::base::text;
 use ringside_engine::base::text::plural_without_separators;
@@ -295,7 +296,7 @@ pub(crate) fn query_verdict(
     RequestVerdict { service: query.service, word: query_label(query).into(), sentence, arithmetic, culprits }
 }
 
-pub(crate) fn ready_verdict(ring: &Ring, now: WallTime) -> RequestVerdict {
+pub(crate) fn ready_verdict(ring: &Ring, now: WallTime, unit: Unit) -> RequestVerdict {
     let health = ring.health_at(now);
     let instances = ring.instances();
     let blocks_readiness =
@@ -316,13 +317,12 @@ pub(crate) fn ready_verdict(ring: &Ring, now: WallTime) -> RequestVerdict {
             .to_owned(),
     ];
     append_instance_details(ring, &blocking, now, &mut details);
-    let (service, word, sentence) = match desc.is_ready(now, timeout) {
-        Ok(()) => {
-            (Availability::Works, "a new pod would get ready", "A starting ingester becomes ready.".into())
-        }
-        Err(error) => (Availability::Fails, "a new pod wouldn’t get ready", format!("{NOT_READY}: {error}")),
+    let (service, would, sentence) = match desc.is_ready(now, timeout) {
+        Ok(()) => (Availability::Works, "would", "A starting ingester becomes ready.".into()),
+        Err(error) => (Availability::Fails, "wouldn’t", format!("{NOT_READY}: {error}")),
     };
-    RequestVerdict { service, word: word.into(), sentence, arithmetic: details, culprits: blocking }
+    let word = format!("a new {unit} {would} get ready");
+    RequestVerdict { service, word, sentence, arithmetic: details, culprits: blocking }
 }
 
 fn append_instance_details(ring: &Ring, instances: &[u32], now: WallTime, details: &mut Vec<String>) {

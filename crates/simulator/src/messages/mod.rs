@@ -8,6 +8,7 @@ mod tests;
 use std::ops::Range;
 use std::time::Duration;
 
+use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{Change, RunAction, RunSpec, Trace};
 use ringside_engine::sim::{AdvanceResult, Command, Simulation, StoreKind};
@@ -81,7 +82,8 @@ impl MessageReplay {
         tell: &dyn Fn(&Trace) -> MessageStory,
     ) -> Option<MessageStory> {
         if branch.simulation().world.options.store != StoreKind::Memberlist {
-            return Some(MessageStory::without_gossip(branch.simulation().world.options.store));
+            let simulation = branch.simulation();
+            return Some(MessageStory::without_gossip(simulation.world.options.store, Unit::of(simulation)));
         }
         replay.take_if(|replay| !replay.can_reach(branch, window_start, at));
         let replay = replay.get_or_insert_with(|| Self::new(branch, window_start, at));

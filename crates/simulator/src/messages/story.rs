@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use ringside_draw::pods::unit::Unit;
 use ringside_draw::space_time::{Focus, SpaceTime, Subject, explain_line};
 use ringside_engine::base::text::plural;
 use ringside_engine::base::time::Instant;
@@ -45,7 +46,7 @@ impl MessageStory {
             .or_else(|| Self::of_news(trace, at))
             .or_else(|| Self::of_routine(trace, at))
             .unwrap_or_else(|| Self {
-                caption: "There is no gossip to show yet: it begins when two pods have found each other."
+                caption: "There is no gossip to show yet: it begins when two members have found each other."
                     .into(),
                 diagram: None,
             })
@@ -79,11 +80,11 @@ impl MessageStory {
             .unwrap_or_else(|| Self::new(trace, at, None))
     }
 
-    pub(super) fn without_gossip(store: StoreKind) -> Self {
+    pub(super) fn without_gossip(store: StoreKind, unit: Unit) -> Self {
         let reason = match store {
-            StoreKind::Consul => "the pods share the ring through Consul",
-            StoreKind::Etcd => "the pods share the ring through etcd",
-            StoreKind::Memberlist | StoreKind::Inmemory => "each pod keeps a ring of its own",
+            StoreKind::Consul => format!("the {unit}s share the ring through Consul"),
+            StoreKind::Etcd => format!("the {unit}s share the ring through etcd"),
+            StoreKind::Memberlist | StoreKind::Inmemory => format!("each {unit} keeps a ring of its own"),
         };
         Self { caption: format!("This cluster has no gossip and no pings: {reason}."), diagram: None }
     }

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use ringside_draw::pods::unit::Unit;
 use ringside_engine::loki::service::{Availability, ServiceLevel};
 
 use crate::health::faults::lacks_flushed_logs;
@@ -90,7 +91,8 @@ pub fn usual_push_share(run: &Branch, diagram: &ClusterDiagram) -> Option<String
 pub fn readiness_chip(run: &Branch, diagram: &ClusterDiagram) -> Option<Chip> {
     diagram.evaluated_rings().find_map(|(observer, evaluated, _)| {
         let (ring, _) = evaluated?;
-        let verdict = ready_verdict(ring, observer_time(run.simulation(), observer));
+        let now = observer_time(run.simulation(), observer);
+        let verdict = ready_verdict(ring, now, Unit::of(run.simulation()));
         let culprit = first_pod(run, verdict.culprits.iter().map(|instance| ring.id(*instance)));
         (verdict.service != Availability::Works).then_some(Chip { verdict, culprit })
     })

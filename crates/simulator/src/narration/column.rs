@@ -31,19 +31,30 @@ pub fn tell(run: &Branch, diagram: &ClusterDiagram, stage: Stage, hint: &str) ->
     }
 
     let hint = diagram.cloud().map_or(hint, |cloud| cloud_legend(cloud));
-    let ingesters = format_ingester_count(diagram.view().ingesters.len());
     match (latest_main_step(simulation).map(|step| &step.action), stage) {
         (None, Stage::Pods) => describe_way(simulation, diagram.view().ingesters.len()),
-        (None, Stage::OtherView) => {
-            Sentences::new(format!("{ingesters}, simulated on this page.")).then(hint)
-        }
+        (None, Stage::OtherView) => describe_choice(simulation, diagram.view().ingesters.len()).then(hint),
         (Some(RunAction::Change(Change::Flush { .. })), _) => describe_flush(simulation),
-        _ => Sentences::new("Pushes and queries work.").then(hint),
+        _ => narrator.describe_calm().then(hint),
     }
 }
 
 fn destination(simulation: &Simulation) -> &'static str {
     if object_store_fault(simulation).is_some() { "the object store" } else { "a local folder" }
+}
+
+fn describe_choice(simulation: &Simulation, ingester_count: usize) -> Sentences {
+    let copies = simulation.ring_config(None).replication_factor;
+    let ingesters = format_ingester_count(ingester_count);
+    match ingester_count {
+        1 => Sentences::new("Each log line goes to the only ingester."),
+        _ if copies < ingester_count => {
+            Sentences::new(format!("Each log line goes to {copies} of these {ingesters}."))
+                .then("The ring decides which.")
+        }
+        2 => Sentences::new("Each log line goes to both ingesters."),
+        _ => Sentences::new(format!("Each log line goes to all {ingesters}.")),
+    }
 }
 
 fn describe_way(simulation: &Simulation, ingester_count: usize) -> Sentences {

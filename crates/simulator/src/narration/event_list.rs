@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use ringside_draw::pods::unit::Unit;
 use ringside_draw::snapshot::{Milestone, MilestoneCause, MilestoneTopic};
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::{Simulation, TimedCommand};
@@ -10,7 +11,7 @@ use ringside_engine::sim::{Simulation, TimedCommand};
 use crate::actions::script::{executed_count, execution_order};
 use crate::run::branch::Branch;
 use crate::story::is_main_event;
-use crate::story::phrases::{affected_pods, describe_command, store_name};
+use crate::story::phrases::{Nouns, affected_pods, describe_command};
 
 const MAX_PAST_EVENTS: usize = 8;
 const MAX_UPCOMING_EVENTS: usize = 2;
@@ -61,7 +62,8 @@ pub fn timeline_events(run: &Branch, pod: Option<u32>) -> Vec<TimelineEvent> {
         if is_ready_event && ready_count > 0 {
             ready_count += 1;
             if let Some(last) = events.last_mut() {
-                (last.words, last.why) = (format!("{ready_count} pods are ready").into(), None);
+                (last.words, last.why) =
+                    (format!("{ready_count} {}s are ready", Unit::of(run.simulation())).into(), None);
             }
             continue;
         }
@@ -93,7 +95,7 @@ pub fn upcoming_events(
     let pending =
         execution_order(steps).into_iter().skip(executed_count(steps, after)).map(|index| &steps[index]);
     pending.filter(|step| is_main_event(&step.command)).map(move |step| {
-        let description = describe_command(&step.command, false, &store_name(simulation)).into();
+        let description = describe_command(&step.command, false, &Nouns::of(simulation)).into();
         let cause = (!step.note.is_empty()).then(|| MilestoneCause::Reason(step.note.as_str().into()));
         let event = TimelineEvent {
             at: Instant::START + step.at.0,

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use ringside_draw::palette::Role;
+use ringside_draw::pods::unit::Unit;
 use ringside_draw::table::natural_cmp;
 use ringside_draw::timeline::{LineLevel, Marker};
 use ringside_engine::base::text::{format_list, plural};
@@ -15,7 +16,7 @@ use super::events::{Event, EventKind, pod_verb};
 use crate::run::pod_events::PodChange;
 use crate::story::ingester_names::{MAX_NAMES, list_ingesters};
 use crate::story::is_by_user;
-use crate::story::phrases::{Tense, clause_in_tense, store_name};
+use crate::story::phrases::{Nouns, Tense, change_clause, clause_in_tense};
 use crate::story::sentences::Phrase;
 
 impl Event {
@@ -38,7 +39,7 @@ impl Event {
             }
             // A pod's name keeps its case.
             EventKind::Change(change) if change.selector().is_empty() || change.selector().contains(':') => {
-                capitalize_ascii(&change.describe())
+                capitalize_ascii(&change_clause(change, Unit::of(simulation)))
             }
             EventKind::Change(change) => change.describe(),
             EventKind::Pods(change) => {
@@ -155,7 +156,7 @@ fn describe_step(
         }
         (None, Command::Partition { .. }) if is_by_user => "You cut the network".into(),
         (None, Command::Heal {}) if is_by_user => "You heal the network".into(),
-        (None, command) => clause_in_tense(command, tense, &store_name(simulation))
+        (None, command) => clause_in_tense(command, tense, &Nouns::of(simulation))
             .map_or_else(|| command.describe(), |clause| clause.at_start()),
     }
 }
@@ -223,9 +224,10 @@ fn name_pods(pods: &[Arc<str>], simulation: &Simulation) -> Phrase {
         && ingesters.len() == simulation.pods.iter().filter(|pod| pod.is_ingester()).count()
         && ingesters.iter().all(|name| simulation.pod(name).is_some());
     let numbers: Vec<_> = ingesters.iter().filter_map(|name| name.strip_prefix("ingester-")).collect();
+    let unit = Unit::of(simulation);
     let phrase = match ingesters.len() {
         0 if others.len() <= 2 => return Phrase::name(format_list(&others)),
-        0 => return Phrase::name(plural(others.len() as u64, "pod")),
+        0 => return Phrase::name(unit.count(others.len())),
         2 if is_all => Phrase::words("both ingesters"),
         count if is_all => Phrase::words(format!("all {}", plural(count as u64, "ingester"))),
         count @ 2..=MAX_NAMES if numbers.len() == count && simulation.world.zones.len() <= 1 => {
@@ -236,6 +238,6 @@ fn name_pods(pods: &[Arc<str>], simulation: &Simulation) -> Phrase {
     if others.is_empty() {
         phrase
     } else {
-        phrase.then("and").then(&plural(others.len() as u64, "other pod"))
+        phrase.then("and").then(&plural(others.len() as u64, &format!("other {unit}")))
     }
 }

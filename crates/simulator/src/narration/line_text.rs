@@ -3,6 +3,7 @@
 use ringside_change::lines::LineVerdict;
 use ringside_change::outcome::{AssumedTime, LineOutcome};
 use ringside_cluster::shape::omissions::explain_omission;
+use ringside_draw::pods::unit::Unit;
 use ringside_draw::timeline::{LineLevel, format_share};
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{Cause, LineGap};
@@ -102,6 +103,7 @@ fn explain_gap(gap: &LineGap, verdict: LineVerdict, simulation: &Simulation) -> 
         1 => (list_ingesters(&names, simulation).to_string(), "disk", "it runs"),
         count => (format_ingester_count(count), "disks", "those run"),
     };
+    let unit = Unit::of(simulation);
     let reason = match gap.cause {
         Cause::ObjectStoreDown => "Queries succeed without the flushed lines.".to_owned(),
         Cause::IngesterStopped => format!("Some lines are on the {disks} of {who}, where no query looks."),
@@ -109,7 +111,9 @@ fn explain_gap(gap: &LineGap, verdict: LineVerdict, simulation: &Simulation) -> 
         Cause::IndexPending => "Some lines are flushed, but queriers don’t have their index yet.".to_owned(),
         Cause::TooFewCopies => "Some lines have so few copies that a query can skip them all.".to_owned(),
         Cause::IndexLost => format!("The index of flushed lines was lost with the {disks} of {who}."),
-        Cause::OwnDirectory => format!("Old lines are on the {disks} of {who}, where other pods don’t look."),
+        Cause::OwnDirectory => {
+            format!("Old lines are on the {disks} of {who}, where other {unit}s don’t look.")
+        }
         Cause::ChunksLost => format!("Flushed lines were lost with the {disks} of {who}."),
         Cause::DiskLost | Cause::NoWal if verdict.is_flush_cut_short => {
             format!(
@@ -132,7 +136,7 @@ fn explain_gap(gap: &LineGap, verdict: LineVerdict, simulation: &Simulation) -> 
             format!("They return by {}.", sampled_at.format_stopwatch(0))
         }
         (Cause::IndexPending | Cause::TooFewCopies, None) => String::new(),
-        (Cause::OwnDirectory, _) => "Only storage that all pods share prevents that.".to_owned(),
+        (Cause::OwnDirectory, _) => format!("Only storage that all {unit}s share prevents that."),
         (Cause::IndexLost | Cause::ChunksLost | Cause::DiskLost | Cause::NoWal, _) => {
             "Nothing brings them back.".to_owned()
         }

@@ -26,6 +26,7 @@ use std::time::Duration;
 use losses::describe_still_lost;
 use outlook::{failure_clause, has_observed_failures, is_all_well, next_loss_warning, observed_note};
 use ringside_change::words::{describe_standstill, describe_until};
+use ringside_draw::pods::unit::Unit;
 use ringside_draw::ring::{
     FaultyLink, IngesterView, LinkFaultKind, MAX_COLOURED, MAX_INGESTERS_FOR_GOSSIP, RingEntry, RingView,
     StreamCloud,
@@ -46,9 +47,9 @@ use super::health::reasons::{
 use super::health::status::{Cause, ClientRequest, ServiceStatus};
 use super::run::branch::Branch;
 use super::story::ingester_names::format_ingester_count;
-use super::story::phrases::{command_clause, describe_command, format_duration, store_name};
+use super::story::phrases::{Nouns, command_clause, describe_command, format_duration};
 use super::story::sentences::{Phrase, Sentences};
-use super::story::{ingester_names, main_events};
+use super::story::{ingester_names, main_events, main_step_times};
 use super::view::cluster_picture::ClusterDiagram;
 
 /// How long the narration reports a recovery, or a command that has no visible effect.
@@ -192,11 +193,26 @@ impl<'r> Narrator<'r> {
             return None;
         }
         let text = text.unwrap_or_else(|| {
+            if self.has_headline && is_all_well(&self.status) {
+                return self.describe_calm();
+            }
             let count =
                 self.view.ingesters.iter().filter(|ingester| ingester.process == ProcessState::Up).count();
             self.with_impact(Sentences::new(format!("{} running.", count_are(count))))
         });
         Some(text.then(announcement.unwrap_or_default()))
+    }
+
+    /// A headline for a cluster in which all is well. A scenario's question stands above it, and may be about a
+    /// failure that is still to come, or over.
+    fn describe_calm(&self) -> Sentences {
+        let first_step_at = main_step_times(self.run.run_steps()).min();
+        let recovery = self.run.record().course.last_recovery(self.now());
+        Sentences::new(match (first_step_at, recovery) {
+            (Some(at), _) if at > self.now() => "Everything works so far.",
+            (Some(at), Some(recovery)) if recovery.at > at => "Pushes and queries work again.",
+            _ => "Pushes and queries work.",
+        })
     }
 
     /// Describes a pod that its supervisor doesn't bring back.
@@ -248,6 +264,7 @@ impl<'r> Narrator<'r> {
     /// Describes a cluster whose pods can't reach each other, or haven't heard from each other.
     fn describe_split(&self) -> Option<Sentences> {
         let ring_count = self.diagram.ring_count();
+        let unit = Unit::of(self.simulation());
         let text = if self.simulation().world.network.is_partitioned() {
             let is_detected =
                 self.view.ingesters.iter().any(|ingester| ingester.process == ProcessState::Unknown);
@@ -272,11 +289,13 @@ impl<'r> Narrator<'r> {
         } else if ring_count < 2 {
             return None;
         } else if self.run.record().is_starting(self.now()) {
-            let text =
-                Sentences::new("The cluster is starting.").then("Its pods haven’t found each other yet.");
+            let text = Sentences::new("The cluster is starting.")
+                .then(format!("Its {unit}s haven’t found each other yet."));
             return Some(text.then("Pushes and queries work once they have."));
         } else {
-            Sentences::new(format!("{ring_count} rings instead of 1: these pods haven’t found each other."))
+            Sentences::new(format!(
+                "{ring_count} rings instead of 1: these {unit}s haven’t found each other."
+            ))
         };
         let other_causes = match self.status.failure_cause() {
             None | Some(Cause::NetworkCut | Cause::SeparateRings) => Sentences::default(),
@@ -470,7 +489,7 @@ impl<'r> Narrator<'r> {
             Some((at, format!("{} started", ingester.name)))
         });
         let fixes = main_events(self.run.steps()).filter(|(at, command)| is_recent(*at) && is_fix(command));
-        let commands = fixes.map(|(at, command)| (at, describe_command(command, true, &self.store())));
+        let commands = fixes.map(|(at, command)| (at, describe_command(command, true, &self.nouns())));
         starts.chain(commands).max_by_key(|(at, _)| *at)
     }
 
@@ -498,8 +517,8 @@ impl<'r> Narrator<'r> {
         (timeout > Duration::ZERO).then_some(remaining)
     }
 
-    fn store(&self) -> Phrase {
-        store_name(self.simulation())
+    fn nouns(&self) -> Nouns {
+        Nouns::of(self.simulation())
     }
 
     /// Describes an outage of the store that holds the ring.
@@ -643,7 +662,7 @@ impl<'r> Narrator<'r> {
             return None;
         }
         let ago = self.format_ago(at);
-        let text = match command_clause(command, true, &self.store()) {
+        let text = match command_clause(command, true, &self.nouns()) {
             // Put the elapsed time first: the clause ends with a duration, and two durations in a row are
             // hard to read.
             Some(clause) if matches!(command, Command::Clock { .. }) => {
@@ -676,7 +695,7 @@ impl<'r> Narrator<'r> {
         let next = upcoming.min_by_key(|(at, _)| *at);
         let (at, command) = next.filter(|(at, _)| at.since(self.now()) <= ANNOUNCE_WINDOW)?;
         let seconds = at.since(self.now()).as_nanos().div_ceil(1_000_000_000);
-        Some(format!("In {seconds}\u{a0}s, {}.", describe_command(command, false, &self.store())))
+        Some(format!("In {seconds}\u{a0}s, {}.", describe_command(command, false, &self.nouns())))
     }
 }
 

@@ -1,5 +1,6 @@
 //! What the timeline shows first of a run: how requests fared, the faults that lasted, and the kinds of pod.
 
+use ringside_draw::pods::unit::Unit;
 use ringside_draw::timeline::{FaultSpan, INGESTER, RunOverview};
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::{Command, Pod, Simulation, Target, TimedCommand};
@@ -18,10 +19,13 @@ enum LastingFault {
 }
 
 pub fn run_overview(record: &RunRecord, simulation: &Simulation, steps: &[TimedCommand]) -> RunOverview {
+    let is_container = Unit::of(simulation) == Unit::Container;
     let kind = |pod: &Pod| match pod.target {
         _ if simulation.is_scaled_down(pod) => None,
         _ if pod.foreign => Some("foreign pod"),
         _ if pod.is_ingester() => Some(INGESTER),
+        Target::Read if is_container => Some("read container"),
+        Target::Backend if is_container => Some("backend container"),
         Target::Read => Some("read pod"),
         Target::Backend => Some("backend pod"),
         target => Some(target.name()),

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::text::{capitalize, format_short_list};
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{RunSettings, RunSpec, RunStep};
@@ -35,8 +36,8 @@ pub fn titles(a: &Branch, b: &Branch) -> [String; 2] {
     let (mut differences_a, mut differences_b): (Vec<_>, Vec<_>) =
         setting_changes(&scenario_a, &scenario_b).into_iter().unzip();
     let (steps_a, steps_b) = differing_steps(&scenario_a.steps, &scenario_b.steps);
-    differences_a.extend(steps_a.iter().map(describe_condition));
-    differences_b.extend(steps_b.iter().map(describe_condition));
+    differences_a.extend(steps_a.iter().map(|step| describe_condition(step, a)));
+    differences_b.extend(steps_b.iter().map(|step| describe_condition(step, b)));
     if differences_a.is_empty() && differences_b.is_empty() {
         let is_a_copy = a.left.as_ref().is_some_and(|(parent, _)| *parent == b.name);
         return if is_a_copy {
@@ -69,9 +70,9 @@ pub fn run_labels(runs: &[Branch]) -> Vec<String> {
             }
         }
         let (added, removed) = differing_steps(&scenario.steps, &oldest.steps);
-        differences.extend(added.iter().map(describe_condition));
+        differences.extend(added.iter().map(|step| describe_condition(step, run)));
         if added.is_empty() {
-            differences.extend(removed.iter().map(|step| format!("without “{}”", describe_step(step))));
+            differences.extend(removed.iter().map(|step| format!("without “{}”", describe_step(step, run))));
         }
         let is_copy = differences.is_empty() || scenarios[..index].contains(scenario);
         let label = if is_copy { copy_label(run) } else { capitalize(&summarize(&differences)) };
@@ -158,12 +159,13 @@ fn describe_setting(scenario: &RunSpec, change: &SettingChange, value: &str) -> 
 }
 
 /// For example, `loki-1 is killed at 1:20`.
-fn describe_step(step: &RunStep) -> String {
-    format!("{} at {}", action_label(&step.action), (Instant::START + step.at.0).format_stopwatch(0))
+fn describe_step(step: &RunStep, run: &Branch) -> String {
+    let label = action_label(&step.action, Unit::of(run.simulation()));
+    format!("{label} at {}", (Instant::START + step.at.0).format_stopwatch(0))
 }
 
-fn describe_condition(step: &RunStep) -> String {
-    format!("if {}", describe_step(step))
+fn describe_condition(step: &RunStep, run: &Branch) -> String {
+    format!("if {}", describe_step(step, run))
 }
 
 /// The commands of each run that remain after removing the common prefix and suffix.

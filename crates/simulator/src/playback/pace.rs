@@ -7,6 +7,7 @@ use ringside_engine::internal::Cause;
 
 use crate::clock::Speed;
 use crate::run::branch::Branch;
+use crate::story::featured::FEATURED;
 use crate::story::{is_by_user, main_step_times};
 
 /// How long playback stays at real time after something has happened, measured in real time. Reading the story
@@ -44,7 +45,11 @@ impl AutoSpeed {
             REAL_TIME_HOLD
         };
         self.last_counts = counts;
-        if self.hold_remaining.is_zero() && has_pending_changes(run) { IDLE_SPEED } else { Speed::REAL_TIME }
+        // The reader of a featured scenario waits for its ending.
+        let awaits_ending =
+            !run.is_over() && FEATURED.iter().any(|featured| featured.name == run.scenario_name());
+        let is_idle = self.hold_remaining.is_zero() && (awaits_ending || has_pending_changes(run));
+        if is_idle { IDLE_SPEED } else { Speed::REAL_TIME }
     }
 }
 

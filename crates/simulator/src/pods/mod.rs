@@ -20,6 +20,7 @@ use ringside_change::outcome::RequestLevel;
 use ringside_draw::pods::picture::{
     Area, PodCard, PodsPicture, Remark, Request, RequestKind, RequestOutcome,
 };
+use ringside_draw::pods::unit::Unit;
 use ringside_engine::internal::object_store_fault;
 use ringside_engine::loki::Labels;
 use ringside_engine::sim::{Pod, Simulation};
@@ -87,6 +88,7 @@ impl PodsWatcher {
             });
         }
         PodsPicture {
+            unit: Unit::of(simulation),
             areas,
             omitted_pod_count: omitted.iter().map(|group| group.pods.len()).sum(),
             replication_factor: simulation.ring_config(None).replication_factor,

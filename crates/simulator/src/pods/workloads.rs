@@ -156,12 +156,20 @@ impl CardMaker<'_> {
     fn fold(&self, cards: Vec<PodCard>) -> (Vec<PodCard>, Vec<PodCard>) {
         let has_room = cards.len() <= MAX_UNFOLDED;
         let mut troubled_count = 0;
-        let (mut shown, mut folded): (Vec<_>, Vec<_>) = cards.into_iter().partition(|card| {
+        let mut is_needed = |card: &PodCard| {
             let is_receiver = card.pod.is_some() && self.requests.iter().any(|it| it.request.via == card.pod);
             let is_traced = is_receiver || card.has_pile || card.marks[RequestKind::Push as usize].is_some();
             troubled_count += usize::from(card.is_troubled());
             has_room || is_traced || card.is_selected || card.is_troubled() && troubled_count <= MAX_UNFOLDED
-        });
+        };
+        let cards: Vec<_> = cards.into_iter().map(|card| (is_needed(&card), card)).collect();
+        // "1 more" would take the room of the card that it hides.
+        let shows_all = cards.iter().filter(|(is_needed, _)| !is_needed).count() == 1;
+        let mut shown = Vec::new();
+        let mut folded = Vec::new();
+        for (is_needed, card) in cards {
+            if is_needed || shows_all { shown.push(card) } else { folded.push(card) }
+        }
         if shown.is_empty() && !folded.is_empty() {
             shown.push(folded.remove(0));
         }

@@ -116,6 +116,10 @@ impl Branch {
         spec
     }
 
+    pub(crate) fn scenario_name(&self) -> &str {
+        &RunSpec::of(&self.timeline).name
+    }
+
     /// Like [`Self::steps`], with the commands of version 2.
     #[doc(hidden)]
     pub fn run_steps(&self) -> &[RunStep] {

@@ -27,7 +27,7 @@ use super::pod_events::{PodChange, PodEvent};
 use crate::health::reasons::cause_sentences;
 use crate::health::status::{ClientRequest, RequestHealth, ServiceStatus};
 use crate::story::ingester_names::list_ingesters;
-use crate::story::phrases::{affected_pods, describe_command, store_name};
+use crate::story::phrases::{Nouns, affected_pods, describe_command};
 use crate::story::{is_by_user, is_main_step, main_step_times, prelude};
 use crate::view::series::Series;
 use crate::view::snapshot;
@@ -546,7 +546,7 @@ fn is_user_fault(step: &RunStep) -> bool {
 fn command_milestone(step: &RunStep, simulation: &Simulation) -> Milestone {
     let (pods, is_fault, text) = match &step.action {
         RunAction::Command(command) => {
-            let text = describe_command(command, true, &store_name(simulation));
+            let text = describe_command(command, true, &Nouns::of(simulation));
             (affected_pods(command, simulation), command.is_harmful(), text)
         }
         RunAction::Change(change) => {

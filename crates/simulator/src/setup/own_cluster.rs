@@ -1,42 +1,16 @@
-//! Names a cluster that the user has set up, and keeps their settings when they choose another.
+//! Names a cluster that has no story of its own.
 
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::presets::{DESCRIBED_NAME, EXAMPLE_NAME, PRESET_NAME, SCENARIO_NAME};
 use ringside_engine::base::text::plural;
-use ringside_engine::sim::experiment::catalog;
-use ringside_engine::sim::{Scenario, ScenarioError, StoreKind};
+use ringside_engine::sim::{Scenario, StoreKind};
 
-use super::settings::{self, SettingValues};
-use crate::story::{DEFAULT_SCENARIO, TOUR_SCENARIO};
+use crate::story::{DEFAULT_SCENARIO, LOG_LINE_SCENARIO};
 
 /// Whether the scenario is only a cluster, with no story of its own to introduce.
 pub fn is_plain_cluster(scenario_name: &str) -> bool {
-    [DEFAULT_SCENARIO, TOUR_SCENARIO, SCENARIO_NAME, PRESET_NAME, DESCRIBED_NAME, EXAMPLE_NAME]
+    [DEFAULT_SCENARIO, LOG_LINE_SCENARIO, SCENARIO_NAME, PRESET_NAME, DESCRIBED_NAME, EXAMPLE_NAME]
         .contains(&scenario_name)
-}
-
-/// Copies the settings that the user changed into `scenario`. `opened` is the scenario that is running, and
-/// `edited` is the same with the changes that wait for a restart.
-pub fn keep_settings(
-    mut scenario: Scenario,
-    opened: &Scenario,
-    edited: &Scenario,
-) -> Result<Scenario, ScenarioError> {
-    // A built-in scenario's own settings belong to its story, such as 8 tokens or a wrong join list.
-    let unedited = match opened.name.as_str() {
-        SCENARIO_NAME => ClusterShape::of(&scenario).scenario().ok(),
-        PRESET_NAME => ClusterShape::of(opened).preset().ok(),
-        name => catalog::find(name),
-    };
-    let edited = SettingValues::from_scenario(edited);
-    let changes = edited.changed_since(&SettingValues::from_scenario(unedited.as_ref().unwrap_or(opened)));
-    let paths = changes.iter().map(|change| change.path.as_str()).filter(|path| {
-        settings::group_index(path).is_none()
-            && !matches!(*path, "replication_factor" | "zone_awareness_enabled" | "settled")
-    });
-    // The user's settings may describe a cluster that never settles.
-    scenario.options.settled = false;
-    Ok(settings::settled_if_possible(edited.copy_into(&scenario, paths)?))
 }
 
 /// A one-line summary of a scenario's cluster, such as `12 ingesters · 3 zones · RF 3`.
@@ -64,6 +38,7 @@ mod tests {
     use std::time::Duration;
 
     use ringside_engine::base::time::Instant;
+    use ringside_engine::sim::experiment::catalog;
     use ringside_engine::sim::{Simulation, TimedCommand};
 
     use super::*;
@@ -72,11 +47,11 @@ mod tests {
     const TWELVE: ClusterShape = ClusterShape { is_zone_aware: true, ..ClusterShape::new(12, 3) };
 
     #[test]
-    fn every_preset_starts_settled_with_exactly_its_numbers() {
-        let previous = catalog::find("six-ingesters").unwrap();
-        for shape in ClusterShape::PRESETS.into_iter().chain([TWELVE, ClusterShape::new(1_000, 26)]) {
-            let scenario = keep_settings(shape.scenario().unwrap(), &previous, &previous).unwrap();
-            assert_eq!(scenario, shape.scenario().unwrap(), "nothing of the previous scenario is left");
+    fn a_cluster_from_numbers_starts_settled_with_exactly_its_numbers() {
+        for shape in
+            [ClusterShape::new(3, 1), ClusterShape::new(100, 1), TWELVE, ClusterShape::new(1_000, 26)]
+        {
+            let scenario = shape.scenario().unwrap();
             assert_eq!(ClusterShape::of(&scenario), shape);
             assert_eq!(opening_time(&scenario), Instant::START);
             assert!(scenario.options.settled && scenario.steps.is_empty());
@@ -105,16 +80,6 @@ mod tests {
     }
 
     #[test]
-    fn settings_that_the_user_changed_are_kept_from_one_cluster_to_the_next() {
-        let opened = catalog::find("six-ingesters").unwrap();
-        let edited = settings::set(&opened, "lifecycler.num_tokens", "64").unwrap();
-        let first = keep_settings(TWELVE.preset().unwrap(), &opened, &edited).unwrap();
-        let second = keep_settings(ClusterShape::new(3, 1).preset().unwrap(), &first, &first).unwrap();
-        assert_eq!([&first, &second].map(|scenario| scenario.options.lifecycler.num_tokens), [64, 64]);
-        assert_eq!(ClusterShape::of(&second), ClusterShape::new(3, 1));
-    }
-
-    #[test]
     fn each_bad_number_gets_its_own_error() {
         assert_eq!(ClusterShape::parse(" 1,000", "3", "3"), Ok(ClusterShape::new(1_000, 3)));
         let errors = ClusterShape::parse("1,5", "3", "0").unwrap_err();
@@ -133,12 +98,5 @@ mod tests {
         assert_eq!(label(ClusterShape::new(12, 3)), "12 ingesters · 3 zones · RF 3 · zone awareness off");
         assert!(cluster_label(&catalog::find("consul-outage").unwrap()).ends_with(" · Consul"));
         assert_eq!(TWELVE.short_label(), "12 in 3 zones");
-    }
-
-    #[test]
-    fn a_presets_few_tokens_do_not_reach_the_users_own_cluster() {
-        let preset = TWELVE.preset().unwrap();
-        let own = keep_settings(TWELVE.scenario().unwrap(), &preset, &preset).unwrap();
-        assert_eq!([preset, own].map(|scenario| scenario.options.lifecycler.num_tokens), [4, 128]);
     }
 }

@@ -11,6 +11,8 @@ const MAX_STORED_BYTES: usize = 2_000_000;
 pub struct StoredRun {
     pub permalink: RunLink,
     pub is_playing: bool,
+    /// Whether a featured scenario keeps its answer back.
+    pub is_guided: bool,
     /// The query string of the link that was opened last; empty if there was none.
     pub link: String,
 }
@@ -18,7 +20,11 @@ pub struct StoredRun {
 impl StoredRun {
     /// A line of parameters, followed by the run in the format of a saved file. `None` if that is too long.
     pub fn to_text(&self) -> Option<String> {
-        let header = query::encode([("link", &*self.link), ("playing", &*self.is_playing.to_string())]);
+        let header = query::encode([
+            ("link", &*self.link),
+            ("playing", &*self.is_playing.to_string()),
+            ("guided", &*self.is_guided.to_string()),
+        ]);
         Some(format!("{header}\n{}", self.permalink.to_file())).filter(|text| text.len() <= MAX_STORED_BYTES)
     }
 
@@ -29,6 +35,7 @@ impl StoredRun {
         Some(Self {
             permalink: RunLink::from_file(file).ok()?,
             is_playing: value("playing")?.parse().ok()?,
+            is_guided: value("guided").is_some_and(|value| value == "true"),
             link: value("link")?,
         })
     }
@@ -44,7 +51,12 @@ mod tests {
     fn a_stored_run_comes_back_whole_or_not_at_all() {
         let scenario = catalog::find("second-ghost").unwrap();
         let permalink = RunLink { selected: Some("loki-1".into()), ..RunLink::new(scenario.into()) };
-        let mut run = StoredRun { permalink, is_playing: true, link: "scenario=second-ghost&t=1m\n".into() };
+        let mut run = StoredRun {
+            permalink,
+            is_playing: true,
+            is_guided: true,
+            link: "scenario=second-ghost&t=1m\n".into(),
+        };
         let text = run.to_text().unwrap();
         assert_eq!(StoredRun::from_text(&text).as_ref(), Some(&run));
         let padded = text.clone() + &" ".repeat(MAX_STORED_BYTES);

@@ -1,6 +1,8 @@
 //! How a scenario is presented: its main events, the stream to trace, and the time at which it opens.
 
 #[doc(hidden)]
+pub mod featured;
+#[doc(hidden)]
 pub mod ingester_names;
 #[doc(hidden)]
 pub mod phrases;
@@ -24,9 +26,9 @@ const LEAD_TIME: Duration = Duration::from_secs(5);
 /// The scenario that Simulate opens if its link names none. It is the same cluster as on the home page.
 #[doc(hidden)]
 pub const DEFAULT_SCENARIO: &str = "six-ingesters";
-/// The scenario behind "Follow a log line".
+/// Three pods with an hour of log lines, and nothing scripted.
 #[doc(hidden)]
-pub const TOUR_SCENARIO: &str = "follow-a-log-line";
+pub const LOG_LINE_SCENARIO: &str = "follow-a-log-line";
 /// The stream that is traced by default. It hashes to the right side of the diagram, where there is space for
 /// its labels.
 pub const DEFAULT_STREAM: &str = "{app=\"blog\"}";

@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
+use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::text::{format_short_list, format_short_percent, plural_without_separators};
 use ringside_engine::base::time::DurationStyle;
-use ringside_engine::internal::RunAction;
+use ringside_engine::internal::{Change, RunAction};
 use ringside_engine::sim::{Command, GoDuration, Simulation, StoreKind};
 
 use super::ingester_names::MAX_NAMES;
@@ -19,6 +20,19 @@ pub(crate) enum Tense {
     Future,
 }
 
+/// What a run calls the things that its commands act on.
+pub(crate) struct Nouns {
+    /// The store that holds the rings.
+    store: Phrase,
+    unit: Unit,
+}
+
+impl Nouns {
+    pub(crate) fn of(simulation: &Simulation) -> Self {
+        Self { store: store_name(simulation), unit: Unit::of(simulation) }
+    }
+}
+
 /// The display name of the store that holds the rings.
 pub(crate) fn store_name(simulation: &Simulation) -> Phrase {
     match simulation.world.options.store {
@@ -29,25 +43,42 @@ pub(crate) fn store_name(simulation: &Simulation) -> Phrase {
 }
 
 /// Like `command_clause`, but falls back to the journal's description of the command.
-pub(crate) fn describe_command(command: &Command, is_past: bool, store: &Phrase) -> String {
-    command_clause(command, is_past, store).map_or_else(|| command.describe(), |clause| clause.to_string())
+pub(crate) fn describe_command(command: &Command, is_past: bool, nouns: &Nouns) -> String {
+    command_clause(command, is_past, nouns).map_or_else(|| command.describe(), |clause| clause.to_string())
 }
 
 /// Like [`command_label`], for a command of either version.
-pub fn action_label(action: &RunAction) -> String {
+pub fn action_label(action: &RunAction, unit: Unit) -> String {
     match action {
-        RunAction::Command(command) => command_label(command),
-        RunAction::Change(change) => change.describe(),
+        RunAction::Command(command) => command_label(command, unit),
+        RunAction::Change(change) => change_clause(change, unit),
     }
 }
 
+/// Like [`Change::describe`], which only knows zones and groups of pods.
+pub(crate) fn change_clause(change: &Change, unit: Unit) -> String {
+    let mut change = change.clone();
+    if let Change::LoseDisk { pod: selector }
+    | Change::Flush { pod: selector }
+    | Change::PrepareShutdown { pod: selector }
+    | Change::Shutdown { pod: selector, .. }
+    | Change::Configure { pod: selector, .. }
+    | Change::Recover { pod: selector }
+    | Change::Slow { pod: selector, .. } = &mut change
+        && let Some((kind @ ("zone" | "group"), name)) = selector.split_once(':')
+    {
+        *selector = format!("each {unit} of {kind} {name}");
+    }
+    change.describe()
+}
+
 /// A command as an item of a list, in which it must differ from the others: a cut says whom it isolates.
-pub(crate) fn command_label(command: &Command) -> String {
-    let clause = describe_command(command, false, &Phrase::words(CENTRAL_STORE));
+pub(crate) fn command_label(command: &Command, unit: Unit) -> String {
+    let clause = describe_command(command, false, &Nouns { store: Phrase::words(CENTRAL_STORE), unit });
     let Command::Partition { parts } = command else { return clause };
     // The first part is the rest of the cluster.
     let isolated = parts.iter().skip(1).flatten();
-    let isolated: Vec<_> = isolated.map(|selector| describe_target(selector).to_string()).collect();
+    let isolated: Vec<_> = isolated.map(|selector| describe_selector(selector, unit).to_string()).collect();
     if isolated.is_empty() {
         clause
     } else {
@@ -82,14 +113,15 @@ pub(crate) fn affected_pods(command: &Command, simulation: &Simulation) -> Vec<u
     selectors.into_iter().filter_map(|selector| simulation.select_pods(selector).ok()).flatten().collect()
 }
 
-/// Describes a command as a clause, such as `ingester-4 is killed` or `ingester-4 was killed`. `store`
-/// is the display name of the rings' store. Returns `None` for commands without a selector, whose description in
-/// the journal can be shown as it is.
-pub(crate) fn command_clause(command: &Command, is_past: bool, store: &Phrase) -> Option<Phrase> {
-    clause_in_tense(command, if is_past { Tense::Past } else { Tense::Present }, store)
+/// Describes a command as a clause, such as `ingester-4 is killed` or `ingester-4 was killed`. Returns `None`
+/// for commands without a selector, whose description in the journal can be shown as it is.
+pub(crate) fn command_clause(command: &Command, is_past: bool, nouns: &Nouns) -> Option<Phrase> {
+    clause_in_tense(command, if is_past { Tense::Past } else { Tense::Present }, nouns)
 }
 
-pub(crate) fn clause_in_tense(command: &Command, tense: Tense, store: &Phrase) -> Option<Phrase> {
+pub(crate) fn clause_in_tense(command: &Command, tense: Tense, nouns: &Nouns) -> Option<Phrase> {
+    let Nouns { store, unit } = nouns;
+    let describe_target = |selector: &str| describe_selector(selector, *unit);
     let tense = |forms: [&'static str; 3]| forms[tense as usize];
     let (is, goes) = (tense(["is", "was", "will be"]), tense(["goes", "went", "will go"]));
     let (comes, begins) = (tense(["comes", "came", "will come"]), tense(["begins", "began", "will begin"]));
@@ -103,7 +135,9 @@ pub(crate) fn clause_in_tense(command: &Command, tense: Tense, store: &Phrase) -
     };
     Some(match command {
         Command::Kill { pod, dark: false } => describe_target(pod).then(is).then("killed"),
-        Command::Kill { pod, dark: true } => describe_target(pod).then(goes).then("down with its node"),
+        Command::Kill { pod, dark: true } => {
+            describe_target(pod).then(goes).then("down with its").then(unit.host())
+        }
         Command::Terminate { pod } => describe_target(pod).then(is).then("shut down"),
         Command::Start { pod, .. } => describe_target(pod).then(starts).then("again"),
         Command::Pause { pod } => describe_target(pod).then(is).then("paused"),
@@ -155,7 +189,7 @@ pub(crate) fn clause_in_tense(command: &Command, tense: Tense, store: &Phrase) -
             Phrase::words(format!("a rolling restart, zone after zone, {begins}"))
         }
         Command::Scale { group, count } => {
-            Phrase::name(format!("{group} {is} scaled to {}", plural_without_separators(*count, "pod")))
+            Phrase::name(format!("{group} {is} scaled to {}", plural_without_separators(*count, unit.noun())))
         }
         Command::Forget { id, .. } => Phrase::words(format!("the entry of {id} {is} forgotten")),
         _ => return None,
@@ -163,10 +197,10 @@ pub(crate) fn clause_in_tense(command: &Command, tense: Tense, store: &Phrase) -
 }
 
 /// Describes a command's target: one pod, or all pods of a zone or group.
-fn describe_target(selector: &str) -> Phrase {
+fn describe_selector(selector: &str, unit: Unit) -> Phrase {
     match selector.split_once(':') {
-        Some(("zone", zone)) => Phrase::words(format!("every pod in {zone}")),
-        Some((_, group)) => Phrase::words(format!("every {group} pod")),
+        Some(("zone", zone)) => Phrase::words(format!("every {unit} in {zone}")),
+        Some((_, group)) => Phrase::words(format!("every {group} {unit}")),
         None => Phrase::name(selector),
     }
 }
@@ -192,7 +226,7 @@ mod tests {
             ),
             (r#"{"loss": {"millionths": 100000}}"#, "the network starts to lose 10\u{202f}% of its packets"),
         ] {
-            assert_eq!(command_label(&Command::parse(json).unwrap()), label);
+            assert_eq!(command_label(&Command::parse(json).unwrap(), Unit::Pod), label);
         }
     }
 }

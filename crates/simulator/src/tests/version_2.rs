@@ -34,7 +34,7 @@ fn links_files_and_stored_runs_keep_a_random_run_whole_and_the_released_function
             assert_eq!(RunLink::from_file(&file), Ok(link.clone()));
             assert_eq!(Permalink::from_file(&file), Err(refusal.clone()));
         }
-        let stored = StoredRun { permalink: link, is_playing: false, link: query };
+        let stored = StoredRun { permalink: link, is_playing: false, is_guided: false, link: query };
         assert_eq!(StoredRun::from_text(&stored.to_text().unwrap()), Some(stored));
     }
 }

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use ringside_draw::pods::unit::Unit;
 use ringside_draw::ring::{
     FaultyLink, IngesterView, LinkFaultKind, Newcomer, OtherProcess, Overlays, Push, RingEntry, RingView,
     Store, TracedStream, Tracks, Walk,
@@ -384,10 +385,9 @@ fn non_ingester_kinds(simulation: &Simulation) -> Vec<(Target, usize)> {
 }
 
 fn non_ingester_counts(simulation: &Simulation) -> Vec<(Arc<str>, usize)> {
-    let name_of = |target| match target {
-        Target::Read => "read pod",
-        Target::Backend => "backend pod",
-        target => target.name(),
+    let name_of = |target: Target| match target {
+        Target::Read | Target::Backend => format!("{} {}", target.name(), Unit::of(simulation)),
+        _ => target.name().to_owned(),
     };
     non_ingester_kinds(simulation)
         .into_iter()

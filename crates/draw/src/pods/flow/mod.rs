@@ -3,6 +3,7 @@
 //! `paint` draws what stands still for a second, and returns the `Motion` that draws any instant of that second.
 
 mod client;
+pub mod fit;
 pub mod lines;
 pub mod motion;
 pub mod paint;

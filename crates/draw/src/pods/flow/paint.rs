@@ -10,11 +10,12 @@ use super::pile::{PilePainter, PileRoom, Setting, paint_alert, paint_wal_squares
 use super::words::{format_amount, format_span};
 use crate::geometry::Point;
 use crate::palette::Role;
-use crate::pods::layout::{AreaLayout, Arrangement, Place};
+use crate::pods::layout::{AreaLayout, Arrangement, Captions, Place};
 use crate::pods::paint::{LegendEntry, PaintedPods, Painter};
 use crate::pods::picture::{Mark, Request, RequestKind, RequestOutcome, Tile};
 use crate::pods::shapes::{Font, HAIRLINE, NAME, NOTE, paint_box, paint_disk, paint_strokes};
 use crate::pods::tile::zone_cells;
+use crate::pods::unit::Unit;
 use crate::pods::wire::Wire;
 use crate::ring::Rect;
 use crate::scene::{Anchor, Scene, Style};
@@ -36,6 +37,8 @@ pub struct PaintedFlow {
     /// By pod. Empty where they are too small to tap.
     pub disks: Vec<(u32, Rect)>,
     pub store: Option<Rect>,
+    /// The y below the pods and their storage.
+    pub bottom: f64,
     pub motion: Motion,
 }
 
@@ -48,7 +51,11 @@ struct FlowPainter<'p> {
 
 impl FlowPicture {
     pub fn paint(&self, width: f64, scene: &mut Scene) -> PaintedFlow {
-        let mut base = Painter::new(&self.pods, width, true, scene);
+        self.paint_with(width, Captions::Shown, scene)
+    }
+
+    pub fn paint_with(&self, width: f64, captions: Captions, scene: &mut Scene) -> PaintedFlow {
+        let mut base = Painter::new(&self.pods, width, true, captions, scene);
         let areas = base.paint_areas();
         let mut rooms = Vec::new();
         for place in areas.iter().flat_map(|area| &area.layout.places) {
@@ -58,10 +65,12 @@ impl FlowPicture {
 
         let mut painter = FlowPainter { base, flow: self, scale, painted: PaintedFlow::default() };
         painter.paint_store();
+        painter.painted.bottom = painter.base.y;
         if self.lines.lost > 0 {
             let loss = self.describe_loss();
             painter.base.write_line(&loss, Font { role: Role::Bad, ..NAME });
         }
+        painter.base.paint_below_store();
         rooms.into_iter().for_each(|room| painter.paint_pile(room));
         let mut clients = Vec::new();
         for area in &areas {
@@ -80,7 +89,9 @@ impl FlowPicture {
 
         let margin = painter.base.grid.margin;
         let painted = painter.finish();
-        clients.into_iter().for_each(|client| paint_service(client, margin, scene));
+        if self.pods.unit == Unit::Pod {
+            clients.into_iter().for_each(|client| paint_service(client, margin, scene));
+        }
         painted
     }
 }
@@ -284,7 +295,9 @@ impl FlowPainter<'_> {
                 let top = client.offset(-20.0, 106.0);
                 self.painted.motion.leak = paint_queue(lines, top, scene);
                 // Its room stays reserved, so that the picture doesn't move when pushes begin to fail.
-                *y = y.max(top.y + QUEUE_HEIGHT - 12.0);
+                let bottom = top.y + QUEUE_HEIGHT - 12.0;
+                *y = y.max(bottom);
+                self.painted.bottom = self.painted.bottom.max(bottom);
             }
             Arrangement::Compact => {
                 paint_queue_bar(lines, Point::new(grid.width / 2.0, client.y + 17.0), scene)

@@ -98,13 +98,13 @@ fn PodSelect(pod: RwSignal<Option<u32>>) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let names = session.node_names();
     view! {
-        <label>"pod "
+        <label>"from "
             <select data-testid="pages-pod" on:change=move |event| pod.set(event_target_value(&event).parse().ok())
                 prop:value=move || pod.get().map_or(String::new(), |pod| pod.to_string())>
                 <option value="">{move || names.with(|names| {
                     let fallback = session.observer.get().or(session.selection.get().pod_index()).unwrap_or(0);
                     let name = names.get(fallback as usize).cloned().unwrap_or_default();
-                    format!("the selected pod or observer ({name})")
+                    format!("the selection or observer ({name})")
                 })}</option>
                 {move || names.get().into_iter().zip(0_u32..).map(|(name, index)| view! {
                     <option value=index.to_string() selected=move || pod.get() == Some(index)>{name}</option>

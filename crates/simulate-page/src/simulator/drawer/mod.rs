@@ -20,11 +20,12 @@ use super::stage::text_alternative::NodeTable;
 #[component]
 pub(super) fn StageTabs() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
+    let unit = session.unit();
     let render_tab = move |tab: StageTab| {
         view! {
             <button type="button" class="quiet" data-testid=format!("tab-{}", tab.key())
                 aria-pressed=move || (session.stage_tab.get() == tab).to_string()
-                on:click=move |_| session.open_tab(tab)>{tab.label()}</button>
+                on:click=move |_| session.open_tab(tab)>{move || tab.label(unit.get())}</button>
         }
     };
     view! {

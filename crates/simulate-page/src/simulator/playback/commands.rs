@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use ringside_browser::browser;
+use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::go::duration;
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{RunAction, RunStep};
@@ -32,7 +33,7 @@ enum EditTarget {
 pub(crate) fn CommandList() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let editing = RwSignal::new(EditTarget::Nothing);
-    let rows = session.edit_memo(|state| command_rows(state.simulator.current().run_steps()));
+    let rows = session.edit_memo(|state| command_rows(state.simulator.current().run_steps(), state.unit()));
     let executed_count = session.memo(|state| {
         state.simulator.current().run_steps().iter().filter(|step| step.instant() <= state.now()).count()
     });
@@ -91,10 +92,10 @@ fn to_json(action: &RunAction) -> String {
     serde_json::to_string(action).unwrap_or_default()
 }
 
-fn command_rows(steps: &[RunStep]) -> Vec<CommandRow> {
+fn command_rows(steps: &[RunStep], unit: Unit) -> Vec<CommandRow> {
     let to_row = |step_index: usize| {
         let RunStep { at, action: command, note } = &steps[step_index];
-        let (description, json) = (action_label(command), to_json(command));
+        let (description, json) = (action_label(command, unit), to_json(command));
         CommandRow { step_index, at: Instant::START + at.0, description, note: note.clone(), json }
     };
     RunStep::execution_order(steps).into_iter().map(to_row).collect()

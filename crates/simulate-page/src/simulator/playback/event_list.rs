@@ -25,7 +25,7 @@ pub(crate) fn EventList() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     // Wording takes longer than comparing, so it waits until these change.
     let events = session.memo(|state| {
-        let (events, now) = (state.forecast.events(), state.now());
+        let (events, now) = (state.events(), state.now());
         let shown = events_around(events, now);
         shown.map(|index| (index, events[index].at <= now, events[index].clone())).collect::<Vec<_>>()
     });

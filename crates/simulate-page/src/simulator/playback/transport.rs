@@ -137,6 +137,7 @@ pub(crate) fn TimeControls() -> impl IntoView {
                 on:click=move |_| session.run_action(action)>{icon.render()}{label}</button>
         }
     };
+    let unit = session.unit();
     let shows_pods = move || {
         session.with_tracked(|state| state.panes.iter().any(|pane| pane.timeline.shows_pods)) == Some(true)
     };
@@ -160,7 +161,7 @@ pub(crate) fn TimeControls() -> impl IntoView {
             </div>
             <label class="check">
                 <input type="checkbox" data-testid="pod-lanes" prop:checked=shows_pods on:change=show_pods />
-                "Show pods in the timeline"
+                "Show "{move || unit.get().noun()}"s in the timeline"
             </label>
             <RunUntil />
         </div>

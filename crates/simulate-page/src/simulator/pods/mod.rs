@@ -7,6 +7,7 @@ use leptos::html::Div;
 use leptos::prelude::*;
 use popover::Popover;
 use ringside_components::observe;
+use ringside_draw::geometry::Size;
 use ringside_draw::pods::flow::paint::Part;
 use ringside_simulator::view::traced_stream::parse_typed_labels;
 use targets::{Target, button_id, list_targets};
@@ -20,6 +21,7 @@ pub(super) fn PodsView() -> impl IntoView {
     let shown: ShownPods = RwSignal::new(None);
     let opened = RwSignal::new(None::<Part>);
     let images_ref = NodeRef::<Div>::new();
+    let room_ref = NodeRef::<Div>::new();
     let update_pane = move |change: &dyn Fn(&mut PodsPane)| {
         session.with(|state| state.pods_pane.as_mut().map(change));
         session.request_frame();
@@ -29,8 +31,12 @@ pub(super) fn PodsView() -> impl IntoView {
             return;
         };
         session.with(|state| state.pods_pane = Some(PodsPane::new(still, moving, shown)));
-        observe::watch_size(&images.clone(), move || {
-            update_pane(&|pane| pane.width = images.client_width().into())
+    });
+    // An observer first reports after this frame, so the pane exists by then.
+    room_ref.on_load(move |room| {
+        observe::watch_size(&room.clone(), move || {
+            let size = Size { width: room.client_width().into(), height: room.client_height().into() };
+            update_pane(&|pane| pane.size = size);
         });
     });
     on_cleanup(move || _ = session.with(|state| state.pods_pane = None));
@@ -39,9 +45,11 @@ pub(super) fn PodsView() -> impl IntoView {
         update_pane(&|pane| pane.opened_pod = pod);
     });
 
-    let targets = Memo::new(move |_| {
-        shown.read().as_ref().map(|(picture, painted)| list_targets(picture, painted)).unwrap_or_default()
+    let targets = Memo::new(move |_| shown.read().as_ref().map(list_targets).unwrap_or_default());
+    let width = Memo::new(move |_| {
+        shown.read().as_ref().map(|shown| format!("{}px", shown.painted.pods.size.width * shown.scale))
     });
+    let unit = session.unit();
     let parts = move || targets.read().iter().map(|target| target.part).collect::<Vec<_>>();
     let error = RwSignal::new(None::<String>);
     let choose_stream = move |event| {
@@ -62,12 +70,13 @@ pub(super) fn PodsView() -> impl IntoView {
                         prop:value=move || session.traced_labels.get() on:change=choose_stream
                         aria-invalid=move || error.read().is_some().to_string() />
                 </label>
-                <span>"Click a pod or its storage to break it."</span>
+                <span>"Click a "{move || unit.get().noun()}" or its storage to break it."</span>
                 {move || error.get().map(|error| view! { <p role="alert">{error}</p> })}
             </div>
             <div class="pods-scroller">
-                <div class="pods-picture" role="group" aria-label="Pods">
-                    <p class="unseen" data-testid="pods-summary">{move || shown.read().as_ref().map(|(picture, _)| picture.describe())}</p>
+                <div class="pods-room" node_ref=room_ref></div>
+                <div class="pods-picture" role="group" aria-label=move || format!("{}s", unit.get().title()) style:width=width>
+                    <p class="unseen" data-testid="pods-summary">{move || shown.read().as_ref().map(|shown| shown.picture.describe())}</p>
                     <div class="pods-images" aria-hidden="true" node_ref=images_ref inner_html=r#"<div></div><svg fill="none"></svg>"#></div>
                     <For each=parts key=|part| *part children=move |part| view! { <PartButton part targets opened /> } />
                 </div>

@@ -1,15 +1,19 @@
 //! What can be clicked in the picture of the pods.
 
+use ringside_draw::geometry::Point;
 use ringside_draw::pods::flow::format_amount;
-use ringside_draw::pods::flow::lines::{DiskState, FlowPicture, count};
-use ringside_draw::pods::flow::paint::{PaintedFlow, Part};
+use ringside_draw::pods::flow::lines::{DiskState, count};
+use ringside_draw::pods::flow::paint::Part;
 use ringside_draw::ring::Rect;
+
+use crate::simulator::session::pods_pane::ShownFlow;
 
 #[derive(Clone, PartialEq)]
 pub(super) struct Target {
     pub(super) part: Part,
     /// A disk that has no button of its own.
     pub(super) included: Option<Part>,
+    /// In the pixels of the page.
     pub(super) rect: Rect,
     /// The button's name for screen readers.
     pub(super) label: String,
@@ -26,7 +30,7 @@ pub(super) fn button_id(part: Part) -> String {
 }
 
 /// In reading order.
-pub(super) fn list_targets(picture: &FlowPicture, painted: &PaintedFlow) -> Vec<Target> {
+pub(super) fn list_targets(ShownFlow { picture, painted, scale }: &ShownFlow) -> Vec<Target> {
     let lines = &picture.lines;
     let storage = |part, rect, title: String, note| Target {
         part,
@@ -54,7 +58,9 @@ pub(super) fn list_targets(picture: &FlowPicture, painted: &PaintedFlow) -> Vec<
 
         let Some(((_, disk), pile)) = disk.zip(lines.pile(pod)) else { continue };
         let note = match pile.disk {
-            DiskState::Lost => "It is lost. The pod gets an empty one when it starts.".into(),
+            DiskState::Lost => {
+                format!("It is lost. The {} gets an empty one when it starts.", picture.pods.unit)
+            }
             _ if !lines.has_wal => "The WAL is off.".into(),
             _ => format!("Its WAL has {}.", format_amount(count(lines.wal_of(pile)))),
         };
@@ -65,6 +71,10 @@ pub(super) fn list_targets(picture: &FlowPicture, painted: &PaintedFlow) -> Vec<
     if let Some(rect) = painted.store {
         let note = format!("All ingesters flush to it. It has {}.", format_amount(lines.flushed));
         targets.push(storage(Part::ObjectStore, rect, "Object store".into(), note));
+    }
+    for Target { rect, .. } in &mut targets {
+        let corner = Point::new(rect.from.x * scale, rect.from.y * scale);
+        *rect = Rect::new(corner, rect.width() * scale, rect.height() * scale);
     }
     targets
 }

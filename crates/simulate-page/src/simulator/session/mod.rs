@@ -15,6 +15,7 @@ use pane::{Pane, PaneContent, PaneKind, StreamChoice};
 use pods_pane::PodsPane;
 use ringside_browser::browser;
 use ringside_browser::stopped::RecoveryPoint;
+use ringside_draw::pods::unit::Unit;
 use ringside_draw::snapshot::Snapshot;
 use ringside_engine::base::time::{Instant, WallTime};
 use ringside_engine::dskit::ring::Ring;
@@ -24,9 +25,11 @@ use ringside_engine::sim::MAX_MEGABYTES;
 use ringside_simulator::actions::menu::MenuTarget;
 use ringside_simulator::actions::parts::PartAction;
 use ringside_simulator::actions::remedy::{Adviser, Remedy};
+use ringside_simulator::narration::events::Event;
 use ringside_simulator::narration::forecast::Forecast;
 use ringside_simulator::playback::compare::titles;
 use ringside_simulator::run::ownership::CloudMode;
+use ringside_simulator::story::featured::FeaturedRun;
 use ringside_simulator::story::{DEFAULT_STREAM, opening_time_of, stream_to_trace};
 use ringside_simulator::view::cluster_picture::ClusterDiagram;
 use ringside_simulator::view::snapshot::{
@@ -45,7 +48,11 @@ pub(super) struct SimulatorState {
     pub(super) panes: Vec<Pane>,
     /// `None` unless the Pods tab is open.
     pub(super) pods_pane: Option<PodsPane>,
-    pub(super) forecast: Forecast,
+    forecast: Forecast,
+    /// The current run, if it is a featured scenario.
+    pub(super) featured: Option<FeaturedRun>,
+    /// Whether a featured scenario keeps its answer back. It doesn't if a link shows a moment or a view of it.
+    pub(super) is_guided: bool,
     adviser: Adviser,
     /// The best remedy that the adviser has found so far.
     pub(super) remedy: Option<Remedy>,
@@ -185,6 +192,7 @@ impl SimulatorSession {
             self.error_message.set(Some(error.to_string()));
             return false;
         }
+        self.with(|state| state.is_guided = false);
         self.selection.set(MenuTarget::default());
         self.observer.set(None);
         self.stage_tab.set(tab);
@@ -200,6 +208,20 @@ impl SimulatorSession {
         let is_open = self.open(scenario);
         if is_open {
             self.start_playback_at(at, true);
+        }
+        is_open
+    }
+
+    /// Like [`Self::open_and_play`], but a featured scenario waits before its fault, in the view that shows its point.
+    pub(super) fn present(self, scenario: RunSpec) -> bool {
+        let Some(run) = FeaturedRun::of(&scenario) else { return self.open_and_play(scenario) };
+        let at = opening_time_of(&scenario);
+        let is_open = self.open(scenario);
+        if is_open {
+            self.with(|state| state.is_guided = true);
+            self.stage_tab.set(run.featured.picture.into());
+            self.cloud_mode.set(None);
+            self.start_playback_at(at, false);
         }
         is_open
     }
@@ -296,6 +318,11 @@ impl SimulatorSession {
         self.mark_changed();
     }
 
+    /// What the current run's processes run in.
+    pub(super) fn unit(self) -> Memo<Unit> {
+        self.edit_memo(|state| state.unit())
+    }
+
     /// The names of all nodes, by index.
     pub(super) fn node_names(self) -> Memo<Vec<String>> {
         self.memo(|state| state.snapshot.nodes.iter().map(|node| node.name.to_string()).collect::<Vec<_>>())
@@ -378,6 +405,7 @@ impl SimulatorSession {
         let is_playing = self.with(|state| {
             state.snapshot_version = None;
             state.forecast.follow(state.simulator.current());
+            state.featured = FeaturedRun::of(&state.simulator.current().spec());
             state.diverges_at = state.simulator.diverges_at();
             state.needs_tick = true;
             state.last_tick_at = 0.0;
@@ -536,6 +564,8 @@ impl SimulatorState {
             panes: Vec::new(),
             pods_pane: None,
             forecast: Forecast::default(),
+            featured: None,
+            is_guided: false,
             adviser: Adviser::default(),
             remedy: None,
             diverges_at: None,
@@ -661,9 +691,27 @@ impl SimulatorState {
             ring,
             branch,
             merged_ring: builder.merged_ring(),
-            events: self.forecast.events(),
+            events: self.events(),
             diverges_at: self.diverges_at,
         }
+    }
+
+    /// The featured scenario, while it asks its question.
+    pub(super) fn question(&self) -> Option<FeaturedRun> {
+        self.featured.filter(|run| self.is_guided && run.is_before_fault(self.now()))
+    }
+
+    /// The events of the current run, with the predicted ones unless they would answer its question.
+    pub(super) fn events(&self) -> &[Event] {
+        let events = self.forecast.events();
+        if self.question().is_none() {
+            return events;
+        }
+        &events[..events.partition_point(|event| event.at <= self.now())]
+    }
+
+    pub(super) fn unit(&self) -> Unit {
+        Unit::of(self.simulator.simulation())
     }
 
     pub(super) fn pod_index(&self, name: &str) -> Option<u32> {

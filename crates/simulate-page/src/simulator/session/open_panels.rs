@@ -1,12 +1,13 @@
 //! What is open: the tab on the stage, and the panel beside it.
 
 use ringside_cluster::shape::presets::{DESCRIBED_NAME, EXAMPLE_NAME};
-use ringside_simulator::story::TOUR_SCENARIO;
+use ringside_draw::pods::unit::Unit;
+use ringside_simulator::story::LOG_LINE_SCENARIO;
+use ringside_simulator::story::featured::Picture;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum SideTab {
     Scenario,
-    /// The form for a new cluster.
     Cluster,
     More,
     Settings,
@@ -50,6 +51,15 @@ pub(crate) enum StageTab {
     Endpoints,
 }
 
+impl From<Picture> for StageTab {
+    fn from(picture: Picture) -> Self {
+        match picture {
+            Picture::Ring => Self::Ring,
+            Picture::Pods => Self::Pods,
+        }
+    }
+}
+
 impl StageTab {
     /// The tabs that are always offered. The others are opened from More.
     pub(crate) const PRIMARY: [Self; 5] = [Self::Ring, Self::Pods, Self::Copies, Self::Messages, Self::Logs];
@@ -60,7 +70,7 @@ impl StageTab {
     /// The tab on which a scenario opens. The ring can't show what these are about.
     pub(crate) fn for_scenario(name: &str) -> Self {
         match name {
-            TOUR_SCENARIO
+            LOG_LINE_SCENARIO
             | DESCRIBED_NAME
             | EXAMPLE_NAME
             | "full-disk"
@@ -76,8 +86,10 @@ impl StageTab {
         }
     }
 
-    pub(crate) const fn label(self) -> &'static str {
+    pub(crate) fn label(self, unit: Unit) -> &'static str {
         match self {
+            Self::Pods if unit == Unit::Container => "Containers",
+            Self::Logs if unit == Unit::Container => "Loki’s logs",
             Self::Ring => "Ring",
             Self::Pods => "Pods",
             Self::Copies => "Copies",

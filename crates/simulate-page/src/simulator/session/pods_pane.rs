@@ -2,6 +2,8 @@
 
 use leptos::prelude::*;
 use ringside_browser::browser;
+use ringside_draw::geometry::Size;
+use ringside_draw::pods::flow::fit::FittedFlow;
 use ringside_draw::pods::flow::lines::FlowPicture;
 use ringside_draw::pods::flow::motion::Pace;
 use ringside_draw::pods::flow::paint::PaintedFlow;
@@ -19,10 +21,18 @@ use web_sys::Element;
 const REST_RATIO: f64 = 15.0;
 const MAX_REST_MILLIS: f64 = 2_000.0;
 
-pub(crate) type ShownPods = RwSignal<Option<(FlowPicture, PaintedFlow)>>;
+pub(crate) struct ShownFlow {
+    pub(crate) picture: FlowPicture,
+    pub(crate) painted: PaintedFlow,
+    /// The pixels on the page for each one of `painted`.
+    pub(crate) scale: f64,
+}
+
+pub(crate) type ShownPods = RwSignal<Option<ShownFlow>>;
 
 pub(crate) struct PodsPane {
-    pub(crate) width: f64,
+    /// The room that the picture should fill.
+    pub(crate) size: Size,
     /// The pod whose popover is open. It counts as selected.
     pub(crate) opened_pod: Option<u32>,
     still: Element,
@@ -43,7 +53,7 @@ pub(crate) struct PodsPane {
 struct Inputs {
     edit_count: u64,
     past_step_count: usize,
-    width: f64,
+    size: Size,
     selected: Option<u32>,
     pace: Pace,
 }
@@ -51,7 +61,7 @@ struct Inputs {
 impl PodsPane {
     pub(crate) fn new(still: Element, moving: Element, shown: ShownPods) -> Self {
         Self {
-            width: 0.0,
+            size: Size::default(),
             opened_pod: None,
             still,
             moving,
@@ -74,7 +84,7 @@ impl PodsPane {
         selected: Option<u32>,
         edit_count: u64,
     ) {
-        if self.width == 0.0 || simulator.is_busy() {
+        if self.size.width == 0.0 || simulator.is_busy() {
             return;
         }
         let run = simulator.current();
@@ -82,7 +92,7 @@ impl PodsPane {
         let pace = if self.is_motion_reduced { Pace::Still } else { Pace::Speed(speed) };
         let selected = self.opened_pod.or(selected);
         let past_step_count = run.run_steps().iter().filter(|step| step.instant() <= run.now()).count();
-        let inputs = Inputs { edit_count, past_step_count, width: self.width, selected, pace };
+        let inputs = Inputs { edit_count, past_step_count, size: self.size, selected, pace };
         let number = picture_number(run, pace, speed);
         let started_at = browser::performance_now();
         let is_due = if simulator.clock.playing {
@@ -97,10 +107,11 @@ impl PodsPane {
         }
         if has_new_inputs || is_due {
             let picture = self.watcher.flow(run, labels, selected, pace);
-            let mut scene = Scene::default();
-            let painted = picture.paint(self.width, &mut scene);
+            let FittedFlow { scene, painted, scale } = picture.fit(self.size);
+            let Size { width, height } = painted.pods.size;
             self.still.set_inner_html(&render_svg(&scene, painted.pods.size, "", SvgColours::OfPage));
-            self.shown.try_set(Some((picture, painted)));
+            let _ = self.moving.set_attribute("viewBox", &format!("0 0 {width} {height}"));
+            self.shown.try_set(Some(ShownFlow { picture, painted, scale }));
 
             self.made_at = run.now();
             self.picture_number = number;
@@ -111,7 +122,7 @@ impl PodsPane {
         }
 
         let mut scene = Scene::default();
-        if let Some(Some((_, painted))) = self.shown.try_read_untracked().as_deref() {
+        if let Some(Some(ShownFlow { painted, .. })) = self.shown.try_read_untracked().as_deref() {
             paint_motion(&painted.motion, run.simulation(), selected, pace, &mut scene);
         }
         let shapes = render_shapes(&scene, SvgColours::OfPage);

@@ -4,7 +4,6 @@
 mod field;
 mod fold;
 mod groups;
-pub(super) mod own_cluster;
 mod yaml;
 
 use field::SettingField;

@@ -24,6 +24,7 @@ use ringside_simulator::run::ownership::CloudMode;
 use ringside_simulator::setup::own_cluster::cluster_label;
 use ringside_simulator::share::stored::StoredRun;
 use ringside_simulator::share::{FingerprintCheck, MAX_FILE_BYTES, Permalink, RunLink};
+use ringside_simulator::story::featured::FeaturedRun;
 use ringside_simulator::story::{DEFAULT_SCENARIO, opening_time_of, stream_to_trace};
 use wasm_bindgen_futures::JsFuture;
 
@@ -47,15 +48,19 @@ enum RestoreStatus {
 pub(super) struct RestoreContext {
     /// The status of the last opened link or file.
     status: RwSignal<Option<RestoreStatus>>,
+    /// An embedded page has no story, and so no button to start a scenario that waits.
+    is_embedded: bool,
     /// The query string of the link that was opened last.
     opened_link: StoredValue<String>,
 }
 
 /// Opens the first run, and then the link in the URL whenever the hash changes.
 pub(super) fn open_from_url(session: SimulatorSession) {
-    let restore = RestoreContext { status: RwSignal::new(None), opened_link: StoredValue::default() };
+    let is_embedded = expect_context::<PageContext>().is_embedded;
+    let restore =
+        RestoreContext { status: RwSignal::new(None), is_embedded, opened_link: StoredValue::default() };
     provide_context(restore);
-    let uses_storage = !expect_context::<PageContext>().is_embedded;
+    let uses_storage = !is_embedded;
     open_first_run(session, restore, uses_storage);
     open_requested_panel(session);
     if uses_storage {
@@ -99,27 +104,28 @@ fn open_first_run(session: SimulatorSession, restore: RestoreContext, uses_stora
         return;
     }
     let link_error = session.error_message.get_untracked();
-    let opened_stored = stored.is_some_and(|StoredRun { permalink, is_playing, link }| {
+    let opened_stored = stored.is_some_and(|StoredRun { permalink, is_playing, is_guided, link }| {
         restore.opened_link.set_value(link);
-        open_permalink(session, restore, permalink, is_playing)
+        let is_open = open_permalink(session, restore, permalink, is_playing);
+        session.with(|state| state.is_guided = is_guided);
+        is_open
     });
     session.error_message.set(link_error);
     let carried = uses_storage.then(CarriedCluster::take_new).flatten();
-    let startable =
-        carried.as_ref().map(ClusterShape::settle).filter(|shape| !opened_stored && shape.is_valid());
-    if startable.is_some_and(|shape| session.open_and_play(to_run(shape))) {
+    let carried = carried.as_ref().map(ClusterShape::settle).filter(|shape| shape.is_valid());
+    if !opened_stored && carried.is_some_and(|shape| session.open_and_play(to_run(shape))) {
         return restore.status.set(Some(RestoreStatus::CarriedOver));
     }
     if !opened_stored && let Some(scenario) = catalog::find(DEFAULT_SCENARIO) {
         session.open_and_play(scenario);
     }
-    // New numbers never replace the user's run, and may need a correction, so the form offers them.
+    // A new cluster never replaces the user's run, so the menu offers it.
     if carried.is_some() {
         session.side_tab.set(Some(SideTab::Cluster));
     }
 }
 
-/// Opens the form for a cluster if the URL has `panel=cluster`.
+/// Opens the menu of clusters if the URL has `panel=cluster`.
 fn open_requested_panel(session: SimulatorSession) {
     if query::decode(&url_query()).any(|(name, value)| name == "panel" && value.as_deref() == Some("cluster"))
     {
@@ -135,7 +141,7 @@ fn url_query() -> String {
 fn capture_run(session: SimulatorSession, restore: RestoreContext) -> Option<StoredRun> {
     let seek_target = session.with(|state| state.simulator.seek_progress())?.map(|(to, _)| to);
     let (scenario, now) = session.with(|state| (state.simulator.current().spec(), state.now()))?;
-    let is_playing = session.with(|state| state.simulator.clock.playing)?;
+    let (is_playing, is_guided) = session.with(|state| (state.simulator.clock.playing, state.is_guided))?;
     let at = seek_target.unwrap_or(now);
     let mut permalink = with_current_view(session, RunLink { at, ..RunLink::new(scenario) })?;
     permalink.stream = Some(session.traced_labels.get_untracked());
@@ -144,16 +150,27 @@ fn capture_run(session: SimulatorSession, restore: RestoreContext) -> Option<Sto
     {
         (permalink.selected, permalink.observer) = (destination.selected, destination.observer);
     }
-    Some(StoredRun { permalink, is_playing, link: restore.opened_link.get_value() })
+    Some(StoredRun { permalink, is_playing, is_guided, link: restore.opened_link.get_value() })
 }
 
 /// Opens the link in the URL. Returns whether there was a valid one.
 fn open_link(session: SimulatorSession, restore: RestoreContext) -> bool {
     let query = url_query();
     let is_open = match RunLink::from_query_string(&query) {
+        Ok(Some(link))
+            if !restore.is_embedded
+                && names_only_a_scenario(&query)
+                && FeaturedRun::of(&link.scenario).is_some() =>
+        {
+            restore.status.set(None);
+            session.error_message.set(None);
+            session.is_share_open.set(false);
+            session.present(link.scenario)
+        }
         Ok(Some(mut permalink)) => {
-            let autoplay = !Permalink::has_instant(&query);
-            if autoplay {
+            let has_instant = Permalink::has_instant(&query);
+            let autoplay = !has_instant || query::decode(&query).any(|(name, _)| name == "play");
+            if !has_instant {
                 // A fingerprint is only valid for the instant at which it was taken.
                 (permalink.at, permalink.fingerprint) = (opening_time_of(&permalink.scenario), None);
             }
@@ -170,6 +187,13 @@ fn open_link(session: SimulatorSession, restore: RestoreContext) -> bool {
         tab_storage::mark_link_as_opened();
     }
     is_open
+}
+
+/// Whether a link leaves it to Simulate when and how its scenario is shown.
+fn names_only_a_scenario(link: &str) -> bool {
+    const CHOICES: [&str; 7] = ["t", "view", "view2", "observer", "selected", "follow", "stream"];
+
+    !query::decode(link).any(|(name, _)| CHOICES.contains(&name))
 }
 
 /// Opens a permalink's scenario and starts seeking to its time. Returns whether the scenario could be opened.

@@ -91,11 +91,11 @@ pub(super) const SHORTCUTS: &[Shortcut] = &[
     shortcut("Run until", "", "a query fails", UiAction::UntilFailedQuery),
     shortcut("Run until", "w", "pushes and queries work again", UiAction::UntilRecovered),
     shortcut("Run until", "", "all copies of the ring agree", UiAction::UntilAgreement),
-    shortcut("Run until", "", "any pod sees the selected ingester as UNHEALTHY", UiAction::UntilUnhealthy),
-    shortcut("Run until", "", "any pod suspects the selected one", UiAction::UntilSuspected),
-    shortcut("Pictures", "", "Pods, with a push and a query", UiAction::OpenTab(StageTab::Pods)),
+    shortcut("Run until", "", "any member sees the selected ingester as UNHEALTHY", UiAction::UntilUnhealthy),
+    shortcut("Run until", "", "any member suspects the selected one", UiAction::UntilSuspected),
+    shortcut("Pictures", "", "The way of a push and a query", UiAction::OpenTab(StageTab::Pods)),
     shortcut("Pictures", "c", "Copies of the log lines", UiAction::ToggleTab(StageTab::Copies)),
-    shortcut("Pictures", "", "Messages between pods", UiAction::OpenTab(StageTab::Messages)),
+    shortcut("Pictures", "", "Messages between members", UiAction::OpenTab(StageTab::Messages)),
     shortcut("Pictures", "2", "Who believes what", UiAction::ToggleTab(StageTab::Beliefs)),
     shortcut("Pictures", "", "Follow one heartbeat", UiAction::ToggleFollow),
     shortcut("Pictures", "", "One stream and its walk", UiAction::ShowCloud(None)),
@@ -115,8 +115,8 @@ pub(super) const SHORTCUTS: &[Shortcut] = &[
         UiAction::OpenSidePanel(SideTab::Settings),
     ),
     shortcut("Pictures", "", "Start another cluster", UiAction::OpenSidePanel(SideTab::Cluster)),
-    shortcut("Pictures", "", "All pods as a table", UiAction::OpenTab(StageTab::Nodes)),
-    shortcut("Pictures", "", "Pod logs", UiAction::OpenTab(StageTab::Logs)),
+    shortcut("Pictures", "", "All processes as a table", UiAction::OpenTab(StageTab::Nodes)),
+    shortcut("Pictures", "", "Loki’s own logs", UiAction::OpenTab(StageTab::Logs)),
     shortcut("Pictures", "", "Charts", UiAction::OpenTab(StageTab::Charts)),
     shortcut(
         "Pictures",
@@ -124,14 +124,14 @@ pub(super) const SHORTCUTS: &[Shortcut] = &[
         "Loki's pages: /ring, /memberlist, /metrics, /ready",
         UiAction::OpenTab(StageTab::Endpoints),
     ),
-    shortcut("Pictures", "o", "Switch to the next pod's view", UiAction::NextObserver),
+    shortcut("Pictures", "o", "Switch to the next member's view", UiAction::NextObserver),
     shortcut("Pictures", "O", "See the cluster as it really is", UiAction::ShowTrueState),
-    shortcut("Selected pod", "k", "Kill it (kill -9)", UiAction::Kill),
-    shortcut("Selected pod", "t", "Stop it (SIGTERM)", UiAction::Terminate),
-    shortcut("Selected pod", "s", "Start it", UiAction::Start),
-    shortcut("Selected pod", "p", "Pause or resume it (SIGSTOP, SIGCONT)", UiAction::TogglePodPause),
-    shortcut("Selected pod", "f", "Forget its entry on the observer's ring page", UiAction::Forget),
-    shortcut("Selected pod", "Escape", "Close the panel, or clear the selection", UiAction::Deselect),
+    shortcut("Selection", "k", "Kill it (kill -9)", UiAction::Kill),
+    shortcut("Selection", "t", "Stop it (SIGTERM)", UiAction::Terminate),
+    shortcut("Selection", "s", "Start it", UiAction::Start),
+    shortcut("Selection", "p", "Pause or resume it (SIGSTOP, SIGCONT)", UiAction::TogglePodPause),
+    shortcut("Selection", "f", "Forget its entry on the observer's ring page", UiAction::Forget),
+    shortcut("Selection", "Escape", "Close the panel, or clear the selection", UiAction::Deselect),
     shortcut(
         "Run",
         "",
@@ -286,7 +286,7 @@ impl SimulatorSession {
         let node = self.selection.get_untracked().pod_index();
         let name = node.and_then(|node| self.with(|state| state.pod_name(node))?);
         if name.is_none() {
-            self.announce("Select a pod first.");
+            self.announce(format!("Select a {} first.", self.with(|state| state.unit()).unwrap_or_default()));
         }
         name
     }

@@ -6,7 +6,7 @@ use ringside_engine::base::time::Instant;
 
 use super::{SHORTCUTS, Shortcut, UiAction, key_label};
 use crate::simulator::session::SimulatorSession;
-use crate::simulator::session::open_panels::SideTab;
+use crate::simulator::session::open_panels::{SideTab, StageTab};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum PaletteMatch {
@@ -19,7 +19,10 @@ enum PaletteMatch {
 /// Extra search keywords for some actions, besides their descriptions.
 const EXTRA_KEYWORDS: &[(UiAction, &str)] = &[
     (UiAction::Heal, "repair mend"),
-    (UiAction::Kill, "sigkill crash"),
+    (UiAction::Kill, "sigkill crash pod container"),
+    (UiAction::OpenTab(StageTab::Pods), "pods containers"),
+    (UiAction::OpenTab(StageTab::Nodes), "pods containers"),
+    (UiAction::OpenTab(StageTab::Logs), "pods containers"),
     (UiAction::ToggleFollow, "gossip message"),
     (UiAction::OpenSidePanel(SideTab::Commands), "partition split"),
     (UiAction::OpenSidePanel(SideTab::Settings), "zone awareness replication factor tokens scale"),
@@ -154,7 +157,7 @@ pub(crate) fn HelpSheet() -> impl IntoView {
                         </section>
                     }).collect_view()}
                 </div>
-                <p class="note">"In a picture: arrow keys select nodes, Enter opens the actions, + and − \
+                <p class="note">"In a picture: arrow keys select ingesters, Enter opens the actions, + and − \
                                  zoom, 0 fits everything."</p>
             </div>
         </Show>

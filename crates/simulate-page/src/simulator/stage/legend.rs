@@ -75,7 +75,7 @@ const TIMELINE_LEGEND: [LegendRow; 9] = [
     (&[filled(BAND, "color-mix(in srgb, var(--warn) 42%, transparent)")], "Log lines are hidden"),
     (
         &[filled(BAND, "color-mix(in srgb, var(--bad) 45%, transparent)")],
-        "Some requests fail, or pods are down",
+        "Some requests fail, or processes are down",
     ),
     (&[stroked(BAND, ERROR_COLOUR, SOLID)], "Fault that lasts"),
     (&[filled("M12 6L18 18H6Z", ERROR_COLOUR)], "Fault"),
@@ -102,7 +102,7 @@ pub(crate) fn Legend(kind: PaneKind) -> impl IntoView {
         }
         .into_any(),
         PaneKind::Beliefs => view! {
-            <p>"Each row is one pod’s view, each column the pod that it sees. Upper case is the state in the ring, \
+            <p>"Each row is one member’s view, each column the member that it sees. Upper case is the state in the ring, \
                 lower case the state in memberlist. Small cells have initials or only a colour."</p>
             <p>"Darker: older heartbeat. Hatched: not running. Outlined: wrong."</p>
         }

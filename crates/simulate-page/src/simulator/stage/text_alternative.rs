@@ -142,11 +142,11 @@ pub(crate) fn NodeTable() -> impl IntoView {
     };
     view! {
         <div class="lab-twin">
-            <div class="scroller" tabindex="0" role="region" aria-label="Pods">
+            <div class="scroller" tabindex="0" role="region" aria-label="Processes">
                 <table data-testid="nodes">
-                    <caption class="unseen">"All pods"</caption>
+                    <caption class="unseen">"All processes"</caption>
                     <thead><tr>
-                        <th scope="col">"pod"</th><th scope="col">"process"</th>
+                        <th scope="col">"name"</th><th scope="col">"process"</th>
                         <th scope="col">"ring, "{observer_label}</th><th scope="col">"memberlist"</th><th scope="col">"ready"</th>
                     </tr></thead>
                     <tbody>

@@ -1,14 +1,16 @@
 //! The story column, which stays whatever else is open: what users meet, what is happening, and the events.
 
+mod featured;
 mod narration;
 pub(super) mod remedy;
 mod suggestions;
 pub(super) mod verdicts;
 mod walk;
 
+use featured::{NextButton, Question, TriggerButton};
 use leptos::prelude::*;
 use narration::{Introduction, Narration};
-use remedy::{OfferButtons, RemedyButton};
+use remedy::{OfferButtons, RemedyButton, RemedyPlace};
 use ringside_simulator::actions::remedy::offers::offers;
 use ringside_simulator::actions::suggestions::Stage;
 use ringside_simulator::narration::MIN_LARGE_CLUSTER_SIZE;
@@ -43,24 +45,35 @@ pub(super) fn Story() -> impl IntoView {
         _ => Stage::OtherView,
     });
     let shows_ring = move || session.stage_tab.get() == StageTab::Ring;
+    let question = session.memo(|state| state.question());
+    let finished =
+        session.memo(|state| if state.simulator.current().is_over() { state.featured } else { None });
     view! {
         <section class="lab-column" id="lab-story" aria-label="What happens" tabindex="0">
             <Verdicts />
             <ErrorNotice />
             <MismatchWarning />
             <div class="lab-told">
-                <Introduction />
-                <Narration stage />
+                {move || match question.get() {
+                    Some(run) => view! { <Question run /> }.into_any(),
+                    None => view! { <Introduction /><Narration stage /> }.into_any(),
+                }}
             </div>
             <WalkText />
             <div class="lab-offers">
                 <div class="lab-next">
+                    {move || question.get().map(|run| view! { <TriggerButton run /> })}
+                    {move || finished.get().map(|run| view! { <NextButton run /> })}
+                    <RemedyButton place=RemedyPlace::Story />
                     <OfferButtons all=offers />
                     <Show when=is_calm><Suggestions stage /></Show>
                     <Show when=move || is_following.get() || is_large.get() && is_calm() && shows_ring()><FollowButton /></Show>
                     <Show when=move || is_calm() && shows_ring() || session.cloud_mode.get().is_some()><MovedStreamsButton /></Show>
+                    <Show when=move || stage.get() != Stage::Scenario>
+                        <a class="button lab-tour" href="tour/" data-testid="tour">"Take the tour"</a>
+                    </Show>
                 </div>
-                <RemedyButton has_heal_button=true />
+                <RemedyButton place=RemedyPlace::Edge />
             </div>
             <EventList />
         </section>

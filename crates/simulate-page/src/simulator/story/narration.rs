@@ -85,7 +85,11 @@ pub(super) fn Introduction() -> impl IntoView {
         let about = if has_acted || is_plain_cluster(&spec.name) { String::new() } else { description(run) };
         (title, about)
     });
-    let about = Memo::new(move |_| Some(texts.get().1).filter(|about| !about.is_empty()));
+    // The description has the answer.
+    let is_kept_back = session
+        .memo(|state| state.is_guided && state.featured.is_some() && !state.simulator.current().is_over());
+    let about =
+        Memo::new(move |_| Some(texts.get().1).filter(|about| !about.is_empty() && !is_kept_back.get()));
     view! {
         <p class="lab-kicker" class:gone=move || texts.read().0.is_empty() data-testid="scenario-title">{move || texts.get().0}</p>
         {move || about.get().map(|about| view! { <p class="lab-about">{render_prose(&about)}</p> })}

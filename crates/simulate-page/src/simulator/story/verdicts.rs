@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use ringside_components::text::render_prose;
+use ringside_draw::pods::unit::Unit;
 use ringside_draw::timeline::LineLevel;
 use ringside_engine::internal::capitalize_ascii;
 use ringside_engine::loki::service::{Availability, ServiceLevel};
@@ -128,7 +129,11 @@ fn rows(state: &SimulatorState, is_compared: bool) -> Option<[Option<Row>; 4]> {
         && let Some(mut chip) = readiness_chip(run, diagram)
     {
         chip.verdict.service = Availability::NoSpare;
-        readiness = Some(Row::from_chip(chip, "New pods wouldn’t get ready"));
+        let short_label = match state.unit() {
+            Unit::Pod => "New pods wouldn’t get ready",
+            Unit::Container => "New containers wouldn’t get ready",
+        };
+        readiness = Some(Row::from_chip(chip, short_label));
     }
     Some([Some(pushes), Some(queries), Row::for_lines(run), readiness])
 }

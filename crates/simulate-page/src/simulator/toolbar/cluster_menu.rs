@@ -101,7 +101,7 @@ pub(super) fn ClusterMenu() -> impl IntoView {
             <h3>"What if’s examples"</h3>
             {examples.collect_view()}
             <p>
-                <a href=EDITOR>"Paste my Helm values…"</a>
+                <a href=EDITOR>"Paste my files…"</a>
                 <a href=move || running.read().as_ref().map(editor_address) data-testid="change-cluster">"Change this one…"</a>
             </p>
         </div>

@@ -3,7 +3,6 @@
 use leptos::prelude::*;
 use ringside_simulator::actions::faults::{Effect, QuickAction, Situation};
 
-use crate::simulator::session::open_panels::SideTab;
 use crate::simulator::session::{SimulatorSession, SimulatorState};
 
 struct ButtonText {
@@ -35,14 +34,14 @@ const fn button_text(action: QuickAction) -> ButtonText {
         QuickAction::LoseZone => ButtonText {
             key: "zone",
             label: "Lose a zone",
-            tooltip: "Take down all pods of a zone.",
+            tooltip: "Take a whole zone down.",
             refusal: "All zones are down.",
             icon: "M2 5V2h3M7 2h2M11 2h3v3M14 7v2M14 11v3h-3M9 14H7M5 14H2v-3M2 9V7M5.5 8h5",
         },
         QuickAction::Heal => ButtonText {
             key: "heal",
             label: "Heal",
-            tooltip: "End every fault, and start killed pods again.",
+            tooltip: "End every fault, and start what was killed.",
             refusal: "There is no fault to end.",
             icon: "M2.6 9.5a5.6 5.6 0 1 0 1.2-5.3L2.2 6M2 2.2V6h3.8",
         },
@@ -52,12 +51,11 @@ const fn button_text(action: QuickAction) -> ButtonText {
 #[component]
 pub(super) fn FaultButtons() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let is_alone = session.edit_memo(|state| state.simulator.simulation().pods.len() == 1);
     let render_button = move |action: QuickAction| {
         let ButtonText { key, label, tooltip, icon, .. } = button_text(action);
-        let needs_peers = matches!(action, QuickAction::Cut | QuickAction::LoseZone);
+        let applies = session.memo(move |state| action.applies_to(state.simulator.simulation()));
         view! {
-            <button type="button" title=tooltip data-testid=format!("fault-{key}") class:gone=move || needs_peers && is_alone.get()
+            <button type="button" title=tooltip data-testid=format!("fault-{key}") class:gone=move || !applies.get()
                 on:click=move |_| run(session, action)>
                 <svg viewBox="0 0 16 16" width="16" height="16" aria-hidden="true"><path d=icon /></svg>{label}
             </button>
@@ -79,10 +77,6 @@ pub(crate) fn run(session: SimulatorSession, action: QuickAction) {
     });
     match effect.flatten().unwrap_or(Effect::Nothing) {
         Effect::Commands(commands) => session.send_and_play(commands),
-        Effect::NeedsZones => {
-            session.side_tab.set(Some(SideTab::Cluster));
-            session.announce("This cluster has no zones. Start one that has.");
-        }
         Effect::Nothing => session.announce(button_text(action).refusal),
     }
 }

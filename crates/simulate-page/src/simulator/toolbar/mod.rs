@@ -20,7 +20,6 @@ use super::session::SimulatorSession;
 use super::session::open_panels::SideTab;
 use super::session::settings_state::SettingsPanelContext;
 use super::settings::SettingsPanel;
-use super::settings::own_cluster::ClusterForm;
 use super::shortcuts::UiAction;
 use super::widgets::panel::Panel;
 
@@ -83,7 +82,7 @@ pub(super) fn SidePanel() -> impl IntoView {
     view! {
         <Panel open_tab=session.side_tab>
             <KeepAliveTab tab=SideTab::Scenario><ScenarioMenu /></KeepAliveTab>
-            <Show when=is_open(SideTab::Cluster)><div class="lab-tab"><ClusterMenu /><ClusterForm /></div></Show>
+            <Show when=is_open(SideTab::Cluster)><div class="lab-tab"><ClusterMenu /></div></Show>
             <Show when=is_open(SideTab::More)><div class="lab-tab"><MorePanel /></div></Show>
             <KeepAliveTab tab=SideTab::Settings><SettingsPanel /></KeepAliveTab>
             <KeepAliveTab tab=SideTab::Commands><FaultPanel /><CommandList /></KeepAliveTab>

@@ -15,22 +15,23 @@ use crate::simulator::stage::legend::Legend;
 #[component]
 pub(super) fn MorePanel() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let tool_button =
-        move |action: UiAction, test_id: &'static str, label: &'static str, key: &'static str| {
-            let run = move |_| {
-                // The button disappears, and the panel must keep the focus if it stays open.
-                browser::focus("lab-side");
-                session.side_tab.set(None);
-                session.run_action(action);
-            };
-            view! {
-                <li>
-                    <button type="button" class="quiet" data-testid=test_id on:click=run>
-                        {label}{(!key.is_empty()).then(|| view! { <kbd>{key}</kbd> })}
-                    </button>
-                </li>
-            }
+    let unit = session.unit();
+    let tool_button = move |action: UiAction, test_id: &'static str, label: &str, key: &'static str| {
+        let run = move |_| {
+            // The button disappears, and the panel must keep the focus if it stays open.
+            browser::focus("lab-side");
+            session.side_tab.set(None);
+            session.run_action(action);
         };
+        let label = label.to_owned();
+        view! {
+            <li>
+                <button type="button" class="quiet" data-testid=test_id on:click=run>
+                    {label}{(!key.is_empty()).then(|| view! { <kbd>{key}</kbd> })}
+                </button>
+            </li>
+        }
+    };
     view! {
         <div class="lab-more">
             <ul class="lab-choices">
@@ -39,7 +40,7 @@ pub(super) fn MorePanel() -> impl IntoView {
                 {tool_button(UiAction::OpenSidePanel(SideTab::Commands), "side-commands", "Other faults", "")}
                 {tool_button(UiAction::OpenSidePanel(SideTab::Settings), "side-settings", "All settings", "")}
                 {tool_button(UiAction::ToggleFollow, "more-follow", "Follow one heartbeat", "")}
-                {tool_button(UiAction::OpenTab(StageTab::Nodes), "more-nodes", "All pods as a table", "")}
+                {move || tool_button(UiAction::OpenTab(StageTab::Nodes), "more-nodes", &format!("All {}s as a table", unit.get()), "")}
                 {tool_button(UiAction::OpenPalette, "more-palette", "Everything else, by name", "Ctrl K")}
             </ul>
             <div>

@@ -5,22 +5,10 @@ use std::collections::BTreeSet;
 use leptos::prelude::*;
 use ringside_components::text::render_prose;
 use ringside_engine::internal::RunSpec;
-use ringside_simulator::story::TOUR_SCENARIO;
+use ringside_simulator::story::featured::FEATURED;
 
 use crate::simulator::session::SimulatorSession;
 use crate::simulator::widgets::panel::DetailsSection;
-
-/// What a newcomer should see, from the simplest.
-const FIRST_SCENARIOS: [&str; 8] = [
-    TOUR_SCENARIO,
-    "sigkill-one-of-three",
-    "two-of-three-killed",
-    "full-disk",
-    "object-store-outage",
-    "rollout-without-volumes",
-    "zone-outage",
-    "fast-join-first-pod",
-];
 
 #[component]
 pub(crate) fn ScenarioMenu() -> impl IntoView {
@@ -34,7 +22,7 @@ pub(crate) fn ScenarioMenu() -> impl IntoView {
     let render_scenario = move |scenario: RunSpec| {
         let (name, title) = (scenario.name.clone(), scenario.title.clone());
         let open = move |_| {
-            if session.open_and_play(scenario.clone()) {
+            if session.present(scenario.clone()) {
                 session.side_tab.set(None);
             }
         };
@@ -64,7 +52,7 @@ pub(crate) fn ScenarioMenu() -> impl IntoView {
     view! {
         <div class="lab-scenario">
             <div>
-                {render_list(FIRST_SCENARIOS.into_iter().filter_map(RunSpec::built_in).collect())}
+                {render_list(FEATURED.iter().filter_map(|featured| RunSpec::built_in(featured.name)).collect())}
                 <DetailsSection expanded_titles title="All".to_owned()>
                     {RunSpec::built_in_groups().map(|(heading, scenarios)| view! {
                         <h4 class="lab-facts-title">{heading}</h4>
@@ -72,7 +60,7 @@ pub(crate) fn ScenarioMenu() -> impl IntoView {
                     }).collect_view()}
                 </DetailsSection>
             </div>
-            <p><a href="learn/scenarios.html">"All scenarios, with pictures"</a></p>
+            <p class="lab-elsewhere"><a href="learn/scenarios.html">"All scenarios, with pictures"</a><a href="tour/">"The tour"</a></p>
             <Show when=move || current.with(|(_, watch_hints, _)| !watch_hints.is_empty())>
                 <h3>"What to watch in this one"</h3>
                 <ul class="lab-watch">

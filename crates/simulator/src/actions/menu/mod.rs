@@ -11,6 +11,7 @@ use item::MenuGroup::{Disk, Network, Ring};
 pub use item::{MenuAction, MenuGroup, MenuItem};
 pub use node::pod_serving_ring;
 pub use prompt::MenuPrompt;
+use ringside_draw::pods::unit::Unit;
 use ringside_engine::internal::{Change, ObjectStoreFault, object_store_fault, response_delay};
 use ringside_engine::sim::{Command, GoDuration, Pod, Simulation, StoreKind};
 
@@ -155,7 +156,8 @@ fn dns_item(simulation: &Simulation) -> MenuItem {
     let item = if is_down {
         Network.item('k', "Bring DNS back", "Names resolve again.")
     } else {
-        Network.fault('k', "Take DNS down", "No name resolves, so starting pods can’t find the others.")
+        let about = format!("No name resolves, so starting {}s can’t find the others.", Unit::of(simulation));
+        Network.fault('k', "Take DNS down", about)
     };
     item.runs([Command::Dns { down: !is_down }])
 }
@@ -165,8 +167,10 @@ fn store_item(simulation: &Simulation) -> MenuItem {
     let (store, ring_location) = match simulation.world.options.store {
         StoreKind::Consul => ("Consul", None),
         StoreKind::Etcd => ("etcd", None),
-        StoreKind::Memberlist => ("it", Some("memberlist keeps the rings in every pod")),
-        StoreKind::Inmemory => ("it", Some("each process keeps the rings in its own memory")),
+        StoreKind::Memberlist => {
+            ("it", Some(format!("memberlist keeps the rings in every {}", Unit::of(simulation))))
+        }
+        StoreKind::Inmemory => ("it", Some("each process keeps the rings in its own memory".to_owned())),
     };
     let item = if is_down {
         Ring.item('k', &format!("Bring {store} back"), "Rings can be read and written again.")

@@ -1,6 +1,7 @@
 //! The actions for a link and for the whole network.
 
 use MenuGroup::Network;
+use ringside_draw::pods::unit::Unit;
 use ringside_engine::sim::{Command, GoDuration, Simulation};
 
 use super::item::{MenuGroup, MenuItem};
@@ -73,12 +74,14 @@ pub(super) fn network_items(simulation: &Simulation) -> Vec<MenuItem> {
     let suggested_count = (first_group.clone().count() / 2).clamp(1, MAX_SUGGESTED_PODS);
     let suggested_names =
         first_group.take(suggested_count).map(|pod| pod.name.to_string()).collect::<Vec<_>>().join(" ");
-    let about_cut = "Some pods can only reach each other. You can also draw a line through the picture.";
+    let unit = Unit::of(simulation);
+    let about_cut =
+        format!("Some {unit}s can only reach each other. You can also draw a line through the picture.");
     vec![
         Network
             .fault('x', "Cut in two…", about_cut)
             .asks(MenuPrompt::Part { names: suggested_names })
-            .disabled_if((simulation.pods.len() < 2).then(|| "there is only one pod".into())),
+            .disabled_if((simulation.pods.len() < 2).then(|| format!("there is only one {unit}"))),
         loss_item('1', 1),
         loss_item('2', 10),
         loss_item('3', 30),

@@ -1,6 +1,7 @@
 //! The actions for a pod.
 
 use MenuGroup::{Ask, Clock, Disk, Network, Ring, Stop};
+use ringside_draw::pods::unit::Unit;
 use ringside_engine::dskit::lifecycle::RingKind;
 use ringside_engine::dskit::ring::InstanceState;
 use ringside_engine::sim::{Command, GoDuration, Pod, Process, Simulation};
@@ -15,6 +16,7 @@ use crate::view::ring_view::next_heartbeat;
 struct PodMenu<'s> {
     pod: &'s Pod,
     simulation: &'s Simulation,
+    unit: Unit,
     /// The reason to show on items that need a running pod, if the pod is down.
     down_reason: Option<String>,
     /// Why the pod doesn't respond, if it is down or paused.
@@ -27,7 +29,7 @@ pub(super) fn pod_items(pod: &Pod, observer: Option<u32>, simulation: &Simulatio
     let down_reason = (!pod.is_up()).then(|| format!("{} is down", pod.name));
     let unresponsive_reason =
         down_reason.clone().or_else(|| pod.paused.then(|| format!("{} is paused", pod.name)));
-    let menu = PodMenu { pod, simulation, down_reason, unresponsive_reason };
+    let menu = PodMenu { pod, simulation, unit: Unit::of(simulation), down_reason, unresponsive_reason };
     let mut items = menu.process_items();
     items.extend(menu.network_items());
     items.extend(menu.clock_items());
@@ -43,13 +45,13 @@ impl PodMenu<'_> {
     }
 
     fn process_items(&self) -> Vec<MenuItem> {
-        let Self { pod, simulation, down_reason, .. } = self;
+        let Self { pod, simulation, unit, down_reason, .. } = self;
         let options = &simulation.world.options;
         let is_stopping = pod.process.as_ref().is_some_and(|process| process.stop_received);
         let restart_note = match options.deployment.restart_backoff {
-            GoDuration::ZERO => "the pod stays down".to_owned(),
-            _ if is_stopping => "the pod was asked to stop, so it stays down".to_owned(),
-            backoff => format!("the pod restarts after at least {backoff}"),
+            GoDuration::ZERO => format!("the {unit} stays down"),
+            _ if is_stopping => format!("the {unit} was asked to stop, so it stays down"),
+            backoff => format!("the {unit} restarts after at least {backoff}"),
         };
         let grace_period = options.deployment.termination_grace_period;
         let group = options.groups[pod.group as usize].name.clone();
@@ -65,8 +67,9 @@ impl PodMenu<'_> {
         let about_shutdown = format!(
             "SIGTERM: it leaves the ring and stays down. If it’s still running after {grace_period}, kill -9."
         );
-        let about_loss = format!("Its node goes down: the address stops answering, and {restart_note}.");
-        let about_rollout = format!("Rollout: restarts all pods of {group} one by one, with SIGTERM.");
+        let about_loss =
+            format!("Its {} goes down: the address stops answering, and {restart_note}.", unit.host());
+        let about_rollout = format!("Rollout: restarts all {unit}s of {group} one by one, with SIGTERM.");
         vec![
             Stop.fault('k', "Kill", format!("kill -9; {restart_note}."))
                 .runs([kill(false)])
@@ -90,7 +93,7 @@ impl PodMenu<'_> {
     }
 
     fn network_items(&self) -> Vec<MenuItem> {
-        let Self { pod, simulation, .. } = self;
+        let Self { pod, simulation, unit, .. } = self;
         let network = &simulation.world.network;
         let is_connected = simulation
             .pods
@@ -105,10 +108,11 @@ impl PodMenu<'_> {
                     (!is_connected).then(|| format!("{} is already cut off from all others", pod.name)),
                 ),
             if network.hosts_with_blocked_port().any(|blocked| blocked == pod.index) {
-                let description = "Other pods can reach its memberlist port again.";
+                let description = format!("Other {unit}s can reach its memberlist port again.");
                 Network.item('b', "Unblock gossip", description).runs([set_port_blocked(false)])
             } else {
-                let description = "No pod can reach its memberlist port, as with a wrong network policy.";
+                let description =
+                    format!("No {unit} can reach its memberlist port, as with a wrong network policy.");
                 Network.fault('b', "Block gossip", description).runs([set_port_blocked(true)])
             },
             heal_network_item(simulation),
@@ -166,13 +170,14 @@ impl PodMenu<'_> {
 
     /// The item that starts or stops following the pod's next heartbeat.
     fn follow_item(&self) -> MenuItem {
-        let Self { pod, simulation, .. } = self;
+        let Self { pod, simulation, unit, .. } = self;
         let followed = simulation.world.followed.as_ref();
         let is_followed = followed.is_some_and(|heartbeat| heartbeat.id == pod.name);
         let mut item = if is_followed {
             Ring.item('n', "Stop following", "All messages are shown again.")
         } else {
-            let description = "Shows the next heartbeat of this pod in slow motion, until all pods have it.";
+            let description =
+                format!("Shows the next heartbeat of this {unit} in slow motion, until all {unit}s have it.");
             Ring.item('n', "Follow a heartbeat", description)
         };
         item.act = MenuAction::Follow((!is_followed).then(|| self.pod_name()));

@@ -46,7 +46,7 @@ impl MenuPrompt {
             Self::NetworkLoss => "How much of all traffic should be lost from now on? (5 %)".into(),
             Self::Later { .. } => "How much later should it arrive? (500ms)".into(),
             Self::Part { .. } => {
-                "Which pods should be cut off from the rest? (names of pods, zone:NAME or group:NAME)".into()
+                "What should be cut off from the rest? (names, zone:NAME or group:NAME)".into()
             }
         }
     }
@@ -100,7 +100,7 @@ impl MenuPrompt {
                 let names = text.split([' ', ',']).filter(|name| !name.is_empty()).map(str::to_owned);
                 let names: Vec<_> = names.into_iter().collect();
                 if names.is_empty() {
-                    return Err("name at least one pod".into());
+                    return Err("enter at least one name".into());
                 }
                 // Pods that aren't listed end up in the first partition.
                 Command::Partition { parts: vec![Vec::new(), names] }

@@ -1,5 +1,6 @@
 //! The actions for a zone.
 
+use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::text::plural_without_separators;
 use ringside_engine::sim::{Command, Simulation};
 
@@ -60,10 +61,11 @@ pub fn zone_commands(action: ZoneAction, zone: u16, simulation: &Simulation) -> 
 pub(super) fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
     let Some(zone_name) = simulation.world.zones.get(usize::from(zone)) else { return Vec::new() };
     let location = if zone_name.is_empty() { "without a zone".to_owned() } else { in_zone(zone_name) };
+    let unit = Unit::of(simulation);
     let running = simulation.pods.iter().filter(|pod| pod.zone_number == zone && pod.is_up());
-    let running = plural_without_separators(running.count(), "pod");
-    let all_running = format!("all pods {location} are running");
-    let all_down = format!("all pods {location} are down");
+    let running = plural_without_separators(running.count(), unit.noun());
+    let all_running = format!("all {unit}s {location} are running");
+    let all_down = format!("all {unit}s {location} are down");
     let item = |action: ZoneAction, key, description: &str, disabled_reason: &str| {
         let item = match action {
             ZoneAction::Lose | ZoneAction::Restart => MenuGroup::Stop.fault(key, action.label(), description),
@@ -78,7 +80,12 @@ pub(super) fn zone_items(zone: u16, simulation: &Simulation) -> Vec<MenuItem> {
     vec![
         item(ZoneAction::Lose, 'g', &about_loss, &all_down),
         item(ZoneAction::Restart, 'r', &about_restart, &all_down),
-        item(ZoneAction::Start, 's', "Starts the pods that are down.", &all_running),
-        item(ZoneAction::CutOff, 'x', "Its pods can only reach each other.", "there are no other pods"),
+        item(ZoneAction::Start, 's', &format!("Starts the {unit}s that are down."), &all_running),
+        item(
+            ZoneAction::CutOff,
+            'x',
+            &format!("Its {unit}s can only reach each other."),
+            &format!("there are no other {unit}s"),
+        ),
     ]
 }

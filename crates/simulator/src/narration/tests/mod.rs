@@ -1,6 +1,7 @@
 //! Tests for the narration, including a snapshot over all built-in scenarios.
 
 mod agreement;
+mod containers;
 mod lines;
 mod truth;
 mod unseen_faults;
@@ -246,7 +247,9 @@ fn the_story_column_says_what_is_true_now_while_a_cluster_starts_and_after_it_re
     for (scenario, seconds, expected) in [
         ("fast-join-unresolvable-name", 5, "The cluster is starting."),
         ("fast-join-unresolvable-name", 65, "Pushes and queries fail."),
-        ("full-disk", 170, "Pushes and queries work."),
+        ("full-disk", 170, "Pushes and queries work again."),
+        ("two-of-three-killed", 10, "Everything works so far."),
+        ("two-of-three-killed", 25, "Everything works so far. In 5"),
     ] {
         let mut simulator = open_scenario(scenario);
         seek_secs(&mut simulator, seconds);

@@ -1,7 +1,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
-use ringside_draw::geometry::Point;
+use ringside_change::release::to_run;
+use ringside_cluster::facts::ClusterFacts;
+use ringside_cluster::shape::ClusterShape;
+use ringside_draw::geometry::{Point, Size};
 use ringside_draw::palette::Role;
+use ringside_draw::pods::flow::fit::FittedFlow;
 use ringside_draw::pods::flow::format_amount;
 use ringside_draw::pods::flow::lines::{DiskState, Scale, count};
 use ringside_draw::ring::Rect;
@@ -14,7 +18,8 @@ use ringside_engine::internal::{
 use ringside_testing::sweep;
 
 use super::*;
-use crate::story::{DEFAULT_STREAM, TOUR_SCENARIO};
+use crate::setup::examples::EXAMPLES;
+use crate::story::{DEFAULT_STREAM, LOG_LINE_SCENARIO};
 
 const WIDTH: f64 = 1_000.0;
 const REAL_TIME: Pace = Pace::Speed(1.0);
@@ -30,7 +35,7 @@ fn seek(run: &mut Branch, millis: u64) {
 }
 
 fn tour(steps: &str, seconds: u64) -> Branch {
-    let mut spec = RunSpec::built_in(TOUR_SCENARIO).unwrap();
+    let mut spec = RunSpec::built_in(LOG_LINE_SCENARIO).unwrap();
     spec.steps.append(&mut serde_json::from_str(steps).unwrap());
     let mut run = Branch::from_spec("run", spec).unwrap();
     seek(&mut run, seconds * 1_000);
@@ -233,4 +238,34 @@ fn a_restarted_pod_replays_its_wal_and_a_lost_disk_has_none() {
     assert_eq!([replay.start, replay.end].map(f64::round), [20.0, 30.0]);
     assert_eq!((piles[0].disk, count(&piles[0].only_in_wal)), (DiskState::Works, 1_800));
     assert_eq!((piles[1].disk, count(&piles[1].only_in_wal)), (DiskState::Lost, 0));
+}
+
+fn example_run(settings: &str) -> Branch {
+    let facts = ClusterFacts::try_from(settings.to_owned()).unwrap();
+    let mut run = Branch::from_spec("run", to_run(ClusterShape::settle(&facts))).unwrap();
+    seek(&mut run, 5_000);
+    run
+}
+
+#[test]
+fn every_example_has_its_storage_in_sight_on_a_laptop_and_a_phone_and_grows_on_a_projector() {
+    for example in &EXAMPLES {
+        let picture = flow_of(&example_run(example.settings));
+        for (width, height) in [(1_020.0, 490.0), (875.0, 412.0), (378.0, 452.0)] {
+            let FittedFlow { painted, scale, .. } = picture.fit(Size { width, height });
+            let bottom = painted.store.map_or(painted.bottom, |store| store.to.y);
+            assert!(bottom * scale <= height, "{} in {width} × {height}: {bottom} × {scale}", example.title);
+            assert!(painted.pods.size.width * scale <= width + 0.01, "{}", example.title);
+        }
+        assert!(picture.fit(Size { width: 1_520.0, height: 780.0 }).scale > 1.2, "{}", example.title);
+    }
+}
+
+#[test]
+fn a_fourth_pod_is_not_folded_and_needs_no_row_of_its_own() {
+    let run = example_run("mode=simple-scalable&ingesters=4&replication_factor=3&storage=object-store");
+    let painted = flow_of(&run).paint(440.0, &mut Scene::default());
+    assert_eq!(painted.pods.cards[0].1.from.y, painted.pods.cards[3].1.from.y);
+    let names: Vec<_> = painted.pods.cards.iter().map(|(card, _)| &*card.name).take(4).collect();
+    assert_eq!(names, ["loki-write-0", "loki-write-1", "loki-write-2", "loki-write-3"]);
 }

@@ -59,13 +59,6 @@ impl SettingsDraft {
         Ok(if keeps_start { edited } else { settled_if_possible(edited) })
     }
 
-    /// `base` with the pending edits that don't concern its groups of pods.
-    #[doc(hidden)]
-    pub fn apply_cluster_wide(mut self, base: &Scenario) -> Result<Scenario, ScenarioError> {
-        self.0.retain(|edit| matches!(edit, SettingEdit::Set { path, .. } if group_index(path).is_none()));
-        self.apply(base)
-    }
-
     pub(super) fn sets_settled(&self) -> bool {
         self.0.iter().any(|edit| matches!(edit, SettingEdit::Set { path, .. } if path == "settled"))
     }
@@ -152,7 +145,7 @@ impl SettingEdit {
 }
 
 /// The scenario starting in its steady state. Some clusters never reach one, and are returned unchanged.
-pub(crate) fn settled_if_possible(scenario: Scenario) -> Scenario {
+pub(super) fn settled_if_possible(scenario: Scenario) -> Scenario {
     let mut settled = scenario.clone();
     settled.options.settled = true;
     if settled.check().is_ok() { settled } else { scenario }

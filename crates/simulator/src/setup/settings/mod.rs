@@ -12,7 +12,6 @@ mod text;
 
 use std::iter;
 
-pub(crate) use draft::settled_if_possible;
 pub use draft::{ChangeEffect, SettingEdit, SettingsDraft, effective_scenario};
 pub(crate) use groups::group_index;
 pub use groups::{IngesterLayout, add_group, ingester_layout, remove_group, with_ingesters, with_zones};
@@ -186,21 +185,6 @@ impl SettingValues {
 
     pub fn is_default(&self, path: &str) -> bool {
         find(path).is_some_and(|setting| self.text(path) == setting.default)
-    }
-
-    /// `scenario` with these values at `paths`. They are validated together, because some depend on each other.
-    pub(crate) fn copy_into<'p>(
-        &self,
-        scenario: &Scenario,
-        paths: impl Iterator<Item = &'p str>,
-    ) -> Result<Scenario, ScenarioError> {
-        let mut values = scenario.to_value();
-        for pointer in paths.map(json_pointer) {
-            if let (Some(source), Some(target)) = (self.0.pointer(&pointer), values.pointer_mut(&pointer)) {
-                target.clone_from(source);
-            }
-        }
-        Scenario::from_value(&values)
     }
 
     /// The settings that differ from their defaults.

@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 
+use ringside_draw::pods::unit::Unit;
 use ringside_draw::snapshot::ProcessState;
 use ringside_engine::base::text::format_bytes;
 use ringside_engine::base::time::Instant;
@@ -37,7 +38,7 @@ pub fn inspect_zone(simulation: &Simulation, zone: u16) -> Vec<InspectorSection>
     }
     let pods: Vec<_> = simulation.pods.iter().filter(|pod| pod.zone_number == zone).collect();
     let mut section = InspectorSection::new("Zone");
-    section.add_row("Pods", pods.len().to_string());
+    section.add_row(format!("{}s", Unit::of(simulation).title()), pods.len().to_string());
     let ready_count = pods.iter().filter(|pod| pod.ready).count();
     section.add_row("Ready", format!("{ready_count} of {}", pods.len()));
     let pod_row = |pod: &&Pod| {
@@ -67,7 +68,10 @@ fn overview_section(simulation: &Simulation, samples: &[Sample]) -> InspectorSec
         .set_tone(tone);
     let ready_count = pods().filter(|pod| pod.ready).count();
     section.add_row("Ready", format!("{ready_count} of {}", pods().count())).set_help(
-        "Pods that Kubernetes considers ready. Clients, and DNS names that list only ready pods, go by that.",
+        match Unit::of(simulation) {
+            Unit::Pod => "Pods that Kubernetes considers ready. Clients, and DNS names that list only ready pods, go by that.",
+            Unit::Container => "Containers whose last check of /ready succeeded.",
+        }
     );
     let lifecyclers =
         pods().filter_map(|pod| pod.process.as_ref()?.ring_slot(RingKind::Ingester)?.lifecycler.as_ref());
@@ -178,7 +182,7 @@ fn traffic_section(simulation: &Simulation, samples: &[Sample]) -> InspectorSect
                 format!("{message_rate:.1} messages/s, {}/s", format_bytes(byte_rate as usize)),
             )
             .set_help(
-                "Sent by all pods together, averaged over the last ten samples (at first one per second).",
+                "Sent by all processes together, averaged over the last ten samples (at first one per second).",
             );
     }
     section

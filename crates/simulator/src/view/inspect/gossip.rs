@@ -20,10 +20,10 @@ pub(super) fn memberlist_section(process: &Process, simulation: &Simulation) -> 
     let swim = process.swim.as_ref()?;
     let name_text = |name: NodeName| node_name(name, simulation);
     let mut section = InspectorSection::new("Memberlist");
-    section.add_row("Node name", name_text(swim.name()).to_owned());
+    section.add_row("Member name", name_text(swim.name()).to_owned());
     section
         .add_row("Incarnation", swim.incarnation().to_string())
-        .set_help("Goes up each time the node refutes a claim that it is suspect or dead.");
+        .set_help("Goes up each time the member refutes a claim that it is suspect or dead.");
     add_members(&mut section, swim);
     add_health_score(&mut section, swim);
     let now = simulation.now();
@@ -72,10 +72,13 @@ fn add_health_score(section: &mut InspectorSection, swim: &Memberlist) {
             )
         }
     };
-    section.add_row("Health score", text).set_tone(if score == 0 { RowTone::Good } else { RowTone::Warn }).set_help(
-        "Goes up when the node's own probes fail, as the node itself may be the problem. Each point gives probed \
-         nodes more time to answer.",
-    );
+    section
+        .add_row("Health score", text)
+        .set_tone(if score == 0 { RowTone::Good } else { RowTone::Warn })
+        .set_help(
+            "Goes up when the member's own probes fail, as it may be the problem. Each point gives probed \
+         members more time to answer.",
+        );
 }
 
 fn add_queues(section: &mut InspectorSection, process: &Process, swim: &Memberlist, simulation: &Simulation) {

@@ -1,5 +1,6 @@
 //! The inspector's sections for one pod and its process.
 
+use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::text::plural_without_separators;
 use ringside_engine::base::time::format_age;
 use ringside_engine::dskit::lifecycle::RingKind;
@@ -29,7 +30,8 @@ pub fn inspect_node(simulation: &Simulation, pod: u32, ring: Option<&Ring>) -> V
 
 fn pod_section(pod: &Pod, simulation: &Simulation) -> InspectorSection {
     let world = &simulation.world;
-    let mut section = InspectorSection::new("Pod");
+    let unit = Unit::of(simulation);
+    let mut section = InspectorSection::new(unit.title());
     let (state, tone) = match &pod.process {
         None if pod.epoch == 0 => ("not started".into(), RowTone::Plain),
         None if world.hosts[pod.index as usize].dark => {
@@ -56,9 +58,12 @@ fn pod_section(pod: &Pod, simulation: &Simulation) -> InspectorSection {
         .set_tone(if start_count > 1 { RowTone::Warn } else { RowTone::Plain });
     let readiness = if pod.ready { "ready" } else { "not ready" };
     let tone = if pod.ready { RowTone::Good } else { RowTone::Warn };
-    section.add_row("Readiness", readiness).set_tone(tone).set_help(
-        "What Kubernetes concluded from its last readiness probe. Clients and DNS names go by that.",
-    );
+    section.add_row("Readiness", readiness).set_tone(tone).set_help(match unit {
+        Unit::Pod => {
+            "What Kubernetes concluded from its last readiness probe. Clients and DNS names go by that."
+        }
+        Unit::Container => "The result of the last check of /ready.",
+    });
     if let Some(process) = pod.process.as_deref() {
         let (tone, response) = if pod.paused {
             (RowTone::Bad, "no answer: the process is paused".to_owned())

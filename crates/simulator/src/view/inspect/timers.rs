@@ -1,5 +1,6 @@
 //! The inspector's section that lists a pod's upcoming timers.
 
+use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::time::{Instant, format_age};
 use ringside_engine::dskit::lifecycle;
 use ringside_engine::dskit::memberlist::{MemberState, MemberlistTimer};
@@ -67,6 +68,7 @@ fn describe_event(
         EventKind::LeaveTimeout => "it stops waiting for its leave message to be sent".into(),
         EventKind::WalReplayed => "its WAL replay finishes".into(),
         EventKind::Start => "it starts".into(),
+        EventKind::Probe if Unit::of(simulation) == Unit::Container => "its readiness is checked".into(),
         EventKind::Probe if process.is_none() => "Kubernetes checks on it".into(),
         EventKind::Probe => "Kubernetes asks /ready".into(),
         EventKind::GraceOver => "kill -9: its termination grace period is over".into(),
@@ -97,7 +99,7 @@ fn describe_swim_timer(
     Some(match timer {
         MemberlistTimer::Probe => "it probes the next member".into(),
         MemberlistTimer::Gossip => "it gossips".into(),
-        MemberlistTimer::PushPull => "it starts a push/pull with another node".into(),
+        MemberlistTimer::PushPull => "it starts a push/pull with another member".into(),
         MemberlistTimer::PushPullStagger => "its push/pull timer starts".into(),
         MemberlistTimer::Suspicion { name, .. } => {
             let is_suspect = swim.member(name).is_some_and(|member| member.state == MemberState::Suspect);
@@ -111,7 +113,7 @@ fn describe_swim_timer(
             if deadline != at {
                 return None;
             }
-            format!("it suspects {}, unless that node answers", node_name(target, simulation))
+            format!("it suspects {}, unless that member answers", node_name(target, simulation))
         }
         MemberlistTimer::ProbeTimeout { .. } | MemberlistTimer::NackTimeout { .. } => return None,
     })

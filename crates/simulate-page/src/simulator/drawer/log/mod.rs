@@ -152,7 +152,7 @@ pub(crate) fn LogPanel(state: LogPanelState) -> impl IntoView {
                 </div>
                 <Show when=move || matching_count.get() == 0>
                     <p class="note">{move || if extent.with(|extent| extent.total_count) == 0 {
-                        "No log lines yet. A killed pod logs nothing; the others do once they miss it."
+                        "No log lines yet. A killed process logs nothing; the others do once they miss it."
                     } else {
                         "No line matches these filters so far. Most lines follow a fault, so try Kill."
                     }}</p>
@@ -284,13 +284,13 @@ fn LogToolbar(list: LogList, node_names: Memo<Vec<String>>) -> impl IntoView {
         <div class="lab-log-bar">
             <input type="search" data-testid="log-search" aria-label="Text in a line" placeholder="Search"
                 prop:value=move || search_text.get() on:input=move |event| search(event_target_value(&event)) />
-            <select data-testid="log-node" aria-label="Pod" on:change=on_node_change prop:value=move || match pod_filter.get() {
+            <select data-testid="log-node" aria-label="Process" on:change=on_node_change prop:value=move || match pod_filter.get() {
                 PodFilter::All => String::new(),
                 PodFilter::Selected => "selected".into(),
                 PodFilter::Pod(pod) => pod.to_string(),
             }>
-                <option value="">"All pods"</option>
-                <option value="selected">"The selected pod"</option>
+                <option value="">"All processes"</option>
+                <option value="selected">"The selected one"</option>
                 {move || node_names.get().into_iter().zip(0_u32..).map(|(name, index)| view! {
                     <option value=index.to_string() selected=move || pod_filter.get() == PodFilter::Pod(index)>{name}</option>
                 }).collect_view()}
