@@ -53,7 +53,7 @@ pub(super) fn node_status(node: &Node) -> &'static str {
     }
 }
 
-/// Counts the nodes by status: `5 nodes: 4 ACTIVE, 1 down`.
+/// Counts the nodes by status: `5 members: 4 ACTIVE, 1 down`.
 pub fn summarize_nodes(snapshot: &Snapshot) -> String {
     let mut counts: Vec<(&str, u64)> = Vec::new();
     for node in &snapshot.nodes {
@@ -66,6 +66,6 @@ pub fn summarize_nodes(snapshot: &Snapshot) -> String {
     sort::by_key(&mut counts, |&(_, count)| std::cmp::Reverse(count));
     let parts: Vec<String> =
         counts.iter().map(|(status, count)| format!("{} {status}", format_count(*count))).collect();
-    let total_text = plural(snapshot.nodes.len() as u64, "node");
+    let total_text = plural(snapshot.nodes.len() as u64, "member");
     if parts.is_empty() { total_text } else { format!("{total_text}: {}", parts.join(", ")) }
 }

@@ -393,7 +393,7 @@ pub fn describe_timeline(history: &History, snapshot: &Snapshot) -> String {
         .collect();
     let now = snapshot.now.format_stopwatch(3);
     let fault_count = history.milestones.iter().filter(|milestone| milestone.is_fault).count() as u64;
-    let nodes_text = plural(history.lanes.len() as u64, "node");
+    let nodes_text = plural(history.lanes.len() as u64, "member");
     let breakdown = if parts.is_empty() { String::new() } else { format!(": {}", parts.join(", ")) };
     format!("{nodes_text} at {now}{breakdown}. {} so far.", plural(fault_count, "fault"))
 }

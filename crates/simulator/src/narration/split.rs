@@ -27,6 +27,6 @@ pub(super) fn explain_lasting_split(simulation: &Simulation) -> Option<&'static 
         "The ring stays split after the network heals, because each side has given up on the other. It takes a restart, or \
          memberlist’s rejoin_interval, which is off here. The Helm chart sets that from 13.1.0 on."
     } else {
-        "After the network heals, the ring stays split until a pod rejoins, which it tries once every rejoin_interval."
+        "After the network heals, the ring stays split until a member rejoins, which it tries once every rejoin_interval."
     })
 }
