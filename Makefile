@@ -271,8 +271,9 @@ pictures: page chromium ## The README's pictures and the image for links to the 
 	sed -n '/^```ringside/,/^```$$/p' README.md >target/demo/story.md
 	cargo cli figure target/demo/story.md >docs/story.svg
 	@scripts/install.sh system gifsicle gifsicle gifsicle
-	convert target/demo/060.png target/demo/012.png -append +dither -colors 255 -unique-colors target/demo/palette.miff
-	mogrify -format gif -crop 1060x660+380+112 +repage +dither -remap target/demo/palette.miff target/demo/*.png
+	@# One palette for all frames, from the ring of six, the client's queue and the pods' return.
+	convert target/demo/{236,150,158}.png -append +dither -colors 255 -unique-colors target/demo/palette.miff
+	mogrify -format gif +dither -remap target/demo/palette.miff target/demo/*.png
 	gifsicle --delay 12 --loopcount --optimize=2 target/demo/*.gif >docs/demo.gif
 
 soak: page chromium ## Watch a large ring and simulate a cluster for five minutes each, to find leaks; RINGSIDE_MINUTES=30 simulates for longer

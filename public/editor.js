@@ -100,6 +100,8 @@ const redraw = () => {
     exports.update(source.value, block);
     followCursor();
   }
+  const href = `../present/index.html#${new URLSearchParams({ block: source.value })}`;
+  Object.assign(element("present"), { href, hidden: "error" in block || !stepLines.length });
   element("loading").textContent = "";
   const name = currentTemplate();
   for (const link of templates) link.ariaCurrent = link.dataset.name === name ? "true" : null;

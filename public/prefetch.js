@@ -3,6 +3,7 @@
 const SIMULATOR = ["./ringside-simulator_bg.wasm", "./ringside-simulator.js"];
 const WHAT_IF = ["./ringside-whatif_bg.wasm", "./ringside-whatif.js"];
 const PLAN = ["./ringside-plan_bg.wasm", "./ringside-plan.js"];
+const PLAYER = ["./ringside-views_bg.wasm", "./ringside-views.js"];
 const SITE = new URL(".", import.meta.url).href;
 /** A pointer that only crosses a link says nothing. */
 const HOVER_MILLIS = 100;
@@ -18,6 +19,7 @@ const filesFor = async ({ href, hash, pathname }) => {
   if (!href.startsWith(SITE)) return [];
   if (/^#\/(simulate|drill)/.test(hash)) return SIMULATOR;
   if (hash.startsWith("#/cluster")) return clusterFiles();
+  if (href.startsWith(`${SITE}tour/`)) return PLAYER;
   if (!href.startsWith(`${SITE}whatif/`)) return [];
   return pathname.endsWith("/plan.html") ? PLAN : WHAT_IF;
 };
@@ -26,16 +28,13 @@ const filesFor = async ({ href, hash, pathname }) => {
 let current = { file: "", controller: new AbortController() };
 
 /** @param {string[]} files */
-const prefetch = (files) => {
+const prefetch = async (files) => {
   if (!files.length || files[0] === current.file) return;
   current.controller.abort();
   current = { file: files[0], controller: new AbortController() };
-  for (const file of files) {
-    // The page that needs the file reports a failure.
-    fetch(new URL(file, SITE), { priority: "low", signal: current.controller.signal })
-      .then((response) => response.blob())
-      .catch(() => {});
-  }
+  const { signal } = current.controller;
+  // The page that needs the file reports a failure.
+  await Promise.allSettled(files.map(async (file) => (await fetch(new URL(file, SITE), { priority: "low", signal })).blob()));
 };
 
 const { connection } = /** @type {{connection?: {saveData: boolean}}} */ (navigator);
@@ -53,9 +52,12 @@ if (!connection?.saveData && window === top) {
   addEventListener("input", ({ target }) => target instanceof Element && target.id === "home-paste" && clusterFiles().then(prefetch));
 
   // On the home page, the connection is idle once the figure's module has arrived.
-  new PerformanceObserver((entries, observer) => {
+  new PerformanceObserver(async (entries, observer) => {
     if (!entries.getEntries().some(({ name }) => name.endsWith(".wasm"))) return;
     observer.disconnect();
-    if (document.documentElement.dataset.page === "home" && !current.file) prefetch(SIMULATOR);
+    const isHome = () => document.documentElement.dataset.page === "home";
+    if (!isHome() || current.file) return;
+    await prefetch(PLAYER);
+    if (isHome() && current.file === PLAYER[0]) prefetch(SIMULATOR);
   }).observe({ type: "resource", buffered: true });
 }

@@ -55,7 +55,7 @@ elif [[ -z ${SERVING:-} || -e $TRUNK_DIST_DIR/index.html ]]; then
   [[ -n ${PAGE:-} ]] || make --silent --no-print-directory quick-generator
   add_lessons "$TRUNK_STAGING_DIR"
 else
-  grep -oE '(learn|manual|whatif)/[a-z-]+\.html' index.html | while read -r page; do
+  grep -oE '(learn|manual|tour|whatif)/[a-z-]+\.html' index.html | while read -r page; do
     mkdir -p "$TRUNK_STAGING_DIR/${page%/*}"
     cp scripts/lessons-pending.html "$TRUNK_STAGING_DIR/$page"
   done

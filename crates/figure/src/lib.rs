@@ -14,6 +14,8 @@ mod entries;
 pub mod explainer;
 mod goal;
 mod options;
+#[doc(hidden)]
+pub mod player;
 mod probe;
 #[doc(hidden)]
 pub mod rest;

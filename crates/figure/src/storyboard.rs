@@ -233,7 +233,7 @@ fn paint_step(view: &str, figure: &mut Figure) -> Result<Picture, BlockError> {
 }
 
 /// Rounding would give two steps the same time.
-fn describe_time(elapsed: Duration) -> String {
+pub(super) fn describe_time(elapsed: Duration) -> String {
     match (elapsed.as_secs() / 60, elapsed.as_secs() % 60) {
         (0..=1, _) if elapsed.as_secs() != 60 => DurationStyle::Short.format(elapsed),
         (minutes, 0) => format!("{minutes}\u{202f}min"),

@@ -69,6 +69,14 @@ pub fn find_view(name: &str) -> Result<Option<Box<dyn View>>, BlockError> {
     }))
 }
 
+/// The Pods view of the figure's instant, with the labels that its block gives.
+pub(super) fn make_flow(watcher: &mut PodsWatcher, figure: &Figure, pace: Pace) -> FlowPicture {
+    let mut picture = watcher.flow(figure.branch(), figure.stream_labels(), figure.look.node, pace);
+    let workloads = picture.pods.areas.iter_mut().flat_map(|area| &mut area.workloads);
+    figure.annotations().relabel(workloads.flat_map(|workload| &mut workload.tiles), figure.now());
+    picture
+}
+
 #[derive(Default)]
 struct Pods {
     /// The time, the number of steps, the stream and the selected pod for which the picture was made.
@@ -126,9 +134,7 @@ impl View for Pods {
         let wanted = Some((time, branch.run_steps().len(), labels.clone(), figure.look.node));
         if self.made_for != wanted && !figure.is_busy() {
             self.made_for = wanted;
-            let picture = self.picture.insert(self.watcher.flow(branch, labels, figure.look.node, pace));
-            let workloads = picture.pods.areas.iter_mut().flat_map(|area| &mut area.workloads);
-            figure.annotations().relabel(workloads.flat_map(|workload| &mut workload.tiles), figure.now());
+            self.picture = Some(make_flow(&mut self.watcher, figure, pace));
             self.painted_for = None;
         }
         self.picture.as_ref().map(|picture| picture.pods.caption())

@@ -95,7 +95,10 @@ pub(crate) fn write(dist: &Path, addresses: &SiteAddresses) -> Result<(), SiteEr
         main class="editor" id="main" tabindex="-1" data-shown="figure" {
             header {
                 h1 { (head.title) }
-                button type="button" class="line" value="link" { "Copy the link" }
+                div class="row" {
+                    button type="button" class="line" value="link" { "Copy the link" }
+                    a id="present" class="button" hidden { "Present" }
+                }
             }
             div id="templates" role="group" aria-label="Templates" { @for template in &TEMPLATES { (template.render()) } }
             div id="panes" class="choices" role="group" aria-label="Show" {

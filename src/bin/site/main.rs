@@ -15,6 +15,7 @@ mod pack;
 mod package;
 mod pictures;
 mod plan;
+mod player;
 mod questions;
 mod single_file;
 mod sizes;
@@ -95,6 +96,7 @@ fn run(command: Command) -> Result<(), Box<dyn Error>> {
             // These come first, because the search reads them.
             whatif::write(&dist, &addresses)?;
             editor::write(&dist, &addresses)?;
+            player::write(&dist, Path::new("content"), &addresses)?;
             let previews = learn::write(&dist, Path::new("content"), &addresses)?;
             pictures::write(&dist, &previews)?;
         }

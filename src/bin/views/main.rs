@@ -3,6 +3,7 @@
 #[path = "../figure/api.rs"]
 mod api;
 mod editing;
+mod player;
 mod story;
 
 use api::main;

@@ -9,6 +9,7 @@ mod hosting;
 mod keyboard;
 mod kit;
 mod learn;
+mod player;
 mod redeploy;
 pub(crate) mod screens;
 mod search;

@@ -7,18 +7,15 @@ use std::time::Duration;
 use ringside::base::time::Instant;
 use ringside::sim::Scenario;
 use ringside::simulator::share::Permalink;
-use ringside_engine::internal::RunSpec;
-use ringside_simulator::share::RunLink;
 use ringside_testing::sweep;
 use serde_json::json;
 
 use crate::doctor::reader::WAIT_FOR_PAINT_SCRIPT;
 use crate::page::{Page, Screen, artefact_dir};
 use crate::server::Site;
-use crate::simulator::controls::SimulatorPage;
 
 /// The site's routes, each with the name of its screenshots.
-pub(crate) const ROUTES: [(&str, &str); 26] = [
+pub(crate) const ROUTES: [(&str, &str); 27] = [
     ("#/", "home"),
     ("learn/index.html", "learn"),
     ("learn/failed-to-fast-join.html", "lesson-1"),
@@ -33,6 +30,7 @@ pub(crate) const ROUTES: [(&str, &str); 26] = [
     ("manual/index.html", "manual"),
     ("manual/embedding.html", "manual-embedding"),
     ("embed/index.html", "embed"),
+    ("tour/index.html", "tour"),
     ("#/drill", "drill"),
     ("whatif/index.html", "whatif"),
     ("whatif/compare.html", "whatif-compare"),
@@ -98,28 +96,6 @@ fn the_home_page_for_those_who_have_not_opened_it() {
     thread::sleep(Duration::from_secs(2));
     page.save_screenshot(&Path::new(env!("CARGO_MANIFEST_DIR")).join("public/preview.png"));
     page.assert_console_is_clean();
-}
-
-/// Saves the frames of the README's animation. `make pictures` selects this test by its name.
-#[test]
-#[ignore = "`make pictures` takes them"]
-fn a_run_for_those_who_have_not_opened_it() {
-    let site = Site::start();
-    let mut spec = RunSpec::built_in("follow-a-log-line").unwrap();
-    let steps = json!([
-        { "at": "2m4s", "do": { "kill": { "pod": "loki-2" } } },
-        { "at": "2m8s", "do": { "kill": { "pod": "loki-1" } } },
-        { "at": "2m12s", "do": { "start": { "pod": "loki-1" } } },
-        { "at": "2m12s", "do": { "start": { "pod": "loki-2" } } },
-    ]);
-    spec.steps.append(&mut serde_json::from_value(steps).unwrap());
-    let route = format!("#/simulate?{}", RunLink::to_pods(spec).to_query_string().unwrap());
-    let page = SimulatorPage::open_at(&site.address, &route, Screen::DESKTOP);
-    for step in 0..145 {
-        page.scrub_to(f64::from(595 + step) / 5.0);
-        page.eval(WAIT_FOR_PAINT_SCRIPT, &[]);
-        page.save_screenshot(&artefact_dir("demo").join(format!("{step:03}.png")));
-    }
 }
 
 /// Opens a route in a new document.

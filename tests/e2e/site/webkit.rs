@@ -2,6 +2,7 @@
 
 use serde_json::json;
 
+use super::player::{CUT_OFF_SCRIPT, wait_for_step};
 use crate::page::{Page, artefact_dir};
 use crate::server::{CannedResponse, Site, serve_responses};
 
@@ -82,6 +83,20 @@ fn a_push_is_drawn_over_the_pods_that_it_passes() {
     }
     assert_fits_the_window(&page);
     page.save_screenshot(&artefact_dir("screenshots").join("pods-webkit.png"));
+}
+
+#[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "skipped: WebKitGTK needs Linux")]
+fn the_tour_fills_the_window_and_nothing_is_cut_off() {
+    let site = Site::start();
+    let page = Page::open_in_webkit(&format!("{}tour/", site.address));
+    for step in [4, 10] {
+        page.navigate(&format!("#step={step}"));
+        wait_for_step(&page, step);
+        assert!(edge(&page, "canvas", "height") > edge(&page, "main", "height") / 2.0);
+        assert_eq!(page.eval(CUT_OFF_SCRIPT, &[]), json!([]), "step {step}");
+        page.save_screenshot(&artefact_dir("screenshots").join(format!("tour-{step}-webkit.png")));
+    }
 }
 
 /// One field of an element's bounding box. `HOST >> SELECTOR` searches the shadow root of `HOST`.

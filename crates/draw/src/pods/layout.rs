@@ -32,6 +32,8 @@ pub(super) enum Arrangement {
 pub enum Captions {
     Shown,
     Hidden,
+    /// For a picture below a story’s caption, which also stands in for the legend.
+    HiddenWithLegend,
 }
 
 pub(super) struct Grid {
@@ -137,7 +139,7 @@ impl Grid {
     /// Rows show no query, so in a pane the pods that no push passes make way for the object store.
     pub(super) fn is_below_store(&self, workload: &Workload) -> bool {
         let takes_pushes = workload.target.has_distributor() || workload.target.has_ingester();
-        self.has_rows() && self.captions == Captions::Hidden && !self.is_split && !takes_pushes
+        self.has_rows() && self.captions != Captions::Shown && !self.is_split && !takes_pushes
     }
 
     pub(super) fn lay_out<'p>(&self, workloads: &[&'p Workload], top: f64) -> AreaLayout<'p> {

@@ -90,9 +90,13 @@ impl<'p> Painter<'p> {
     /// Paints the wires over everything else, and then the legend and a note in one of two lengths.
     pub(super) fn finish(mut self, legend: Vec<LegendEntry<'_>>, notes: [&str; 2]) -> PaintedPods {
         self.painted.wires.iter().for_each(|wires| paint_wires(wires, self.scene));
-        self.paint_legend(legend);
-        self.y -= 6.0;
-        self.write_line(NOTE.choose(notes, self.grid.width), NOTE);
+        if self.grid.captions == Captions::HiddenWithLegend {
+            self.y += 4.0;
+        } else {
+            self.paint_legend(legend);
+            self.y -= 6.0;
+            self.write_line(NOTE.choose(notes, self.grid.width), NOTE);
+        }
         PaintedPods { size: Size { width: self.grid.width, height: self.y.ceil() }, ..self.painted }
     }
 

@@ -97,6 +97,11 @@ pub(super) fn shows_tokens(view: &RingView, layout: &RingLayout) -> bool {
     token_spacing(view, layout) >= MIN_TOKEN_SPACING
 }
 
+/// The pixels that stay free at a slice's token.
+fn gap_after(slice: Slice, view: &RingView, layout: &RingLayout) -> f64 {
+    if shows_tokens(view, layout) { GAP.min(slice.key_count * layout.pixels_per_key() * 0.4) } else { 0.0 }
+}
+
 /// Paints slices in their owners’ shades. Slices of owners that are gone are pale and hatched.
 fn paint_slices(
     slices: &[Slice],
@@ -111,7 +116,7 @@ fn paint_slices(
         let (shade, is_gone) = (shades[slice.owner as usize], view.ingesters[slice.owner as usize].is_gone());
         let shade = Shade { opacity: opacity * if is_gone { GONE_OPACITY } else { shade.opacity }, ..shade };
         let change_in_pixels = if shows_tokens(view, layout) {
-            -GAP.min(slice.key_count * layout.pixels_per_key() * 0.4)
+            -gap_after(*slice, view, layout)
         } else if shade.opacity < 1.0 {
             0.0
         } else {
@@ -175,7 +180,8 @@ fn paint_newcomer_slices(
         // Overlap the edge of the band slightly to hide the seam.
         let layer = scene.add_layer(view.colour(newcomer.place), Style::Stroke(width + 0.5));
         for slice in slices_of(view, layout, newcomer.place).map(|slice| slice.widened(1.0, layout)) {
-            draw_key_range(layer, layout, layout.radius + width / 2.0 - 0.25, slice.from, slice.key_count);
+            let key_count = slice.key_count - gap_after(slice, view, layout) / layout.pixels_per_key();
+            draw_key_range(layer, layout, layout.radius + width / 2.0 - 0.25, slice.from, key_count);
         }
     }
 }

@@ -130,6 +130,8 @@ pub struct Overlays {
     pub is_bare: bool,
     /// Set if panels narrow the canvas, so that the walk’s strip doesn’t come and go with them.
     pub keeps_strip: bool,
+    /// Set for a ring with a caption that explains it. It has neither the walk’s strip nor a key.
+    pub is_presented: bool,
     /// The ingesters on the other side of a cut network.
     pub unreachable: Vec<u32>,
     /// The ingesters that look healthy, but refuse pushes or answer them too late.
@@ -201,6 +203,9 @@ impl<'a> RingPainter<'a> {
     fn regions(&self, viewport: Rect) -> Regions {
         match (self.cloud(), self.traced_stream()) {
             (Some(cloud), _) => Regions::for_cloud(cloud, viewport),
+            (None, Some(_)) if self.overlays.is_presented && !self.overlays.is_compact => {
+                Regions::for_stream(self.view, None, false, viewport)
+            }
             (None, Some(_)) if !self.overlays.is_compact => Regions::for_stream(
                 self.view,
                 self.overlays.walk.as_ref(),
@@ -303,7 +308,9 @@ impl<'a> RingPainter<'a> {
                 }
             }
         }
-        band::paint_marks(view, layout, &interaction, timing, scene);
+        // A caption that points at the raised arcs needs them at their full height.
+        let pulse = if overlays.is_presented { FlightTiming::default() } else { timing };
+        band::paint_marks(view, layout, &interaction, pulse, scene);
         if overlays.is_bare {
             band::paint_tokens(view, layout, shades, scene);
         }
@@ -348,6 +355,7 @@ impl<'a> RingPainter<'a> {
             && layout.radius >= MIN_RADIUS_FOR_CENTER_BUTTON;
         // Whatever comes first gets the room.
         if let Some(stream) = &mut stream {
+            stream.has_side_room = overlays.is_presented;
             stream.explains_itself = is_alone && !overlays.is_bare;
             stream.place_badges(&layout, occupancy);
         }
@@ -397,7 +405,7 @@ impl<'a> RingPainter<'a> {
             occupancy,
             selected_ingester: selected,
             selected_message: message,
-            has_gossip: overlays.store.is_none() && !is_compact,
+            has_gossip: overlays.store.is_none() && !is_compact && !overlays.is_presented,
         };
         layout.heads = traffic.paint(messages, timing, scene);
         PaintedRing { layout, stream_label, store, free_area: regions.around_ring }

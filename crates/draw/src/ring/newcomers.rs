@@ -26,6 +26,13 @@ impl Newcomer {
     /// that registered within `HIGHLIGHT_DURATION` of the first one count as founding members, not as
     /// newcomers.
     pub fn find_all(ring: &Ring, view_indices: &[u32], now: WallTime) -> Vec<Self> {
+        Self::find_within(ring, view_indices, now, Duration::ZERO)
+    }
+
+    /// Like [`Self::find_all`], but those that registered within `period` still stand out in full.
+    #[doc(hidden)]
+    pub fn find_within(ring: &Ring, view_indices: &[u32], now: WallTime, period: Duration) -> Vec<Self> {
+        let highlight_duration = HIGHLIGHT_DURATION.max(period + FADE_DURATION);
         let to_wall_time = |seconds: i64| (seconds > 0).then(|| WallTime::from_unix_secs(seconds));
         let registrations = ring.instances().iter().zip(view_indices);
         let registrations = registrations.filter_map(|((_, instance), index)| {
@@ -36,7 +43,7 @@ impl Newcomer {
             return Vec::new();
         };
         let newcomers = registrations.filter_map(|(registered_at, index)| {
-            let remaining = HIGHLIGHT_DURATION
+            let remaining = highlight_duration
                 .checked_sub(now.since(registered_at)?)
                 .filter(|remaining| !remaining.is_zero())?;
             let joined_running_ring =

@@ -6,6 +6,8 @@ use ringside_draw::pods::flow::lines::FlowPicture;
 use ringside_draw::pods::flow::motion::{BEAT_SECS, GOSSIP_SECS, Motion, Pace, seconds_at};
 use ringside_draw::pods::picture::RequestKind;
 use ringside_draw::scene::Scene;
+use ringside_draw::snapshot::Message;
+use ringside_engine::base::time::Instant;
 use ringside_engine::loki::Labels;
 use ringside_engine::sim::{MessageKind, Simulation};
 
@@ -17,6 +19,7 @@ use crate::view::snapshot::collect_messages;
 
 /// With more pods, only the gossip of the selected one is shown.
 const MAX_GOSSIPING_PODS: usize = 12;
+const GOSSIP_TIME: Duration = Duration::from_secs(GOSSIP_SECS as u64);
 
 impl PodsWatcher {
     pub fn flow(&mut self, run: &Branch, labels: &Labels, selected: Option<u32>, pace: Pace) -> FlowPicture {
@@ -52,18 +55,28 @@ pub fn paint_motion(
     pace: Pace,
     scene: &mut Scene,
 ) {
-    let shows_all = simulation.pods.len() <= MAX_GOSSIPING_PODS;
-    let window = Duration::from_secs(GOSSIP_SECS as u64);
     let mut gossip = Vec::new();
-    if pace.is_slow() && (shows_all || selected.is_some()) {
-        collect_messages(simulation, window, &mut gossip);
+    if pace.is_slow() && (simulation.pods.len() <= MAX_GOSSIPING_PODS || selected.is_some()) {
+        collect_messages(simulation, GOSSIP_TIME, &mut gossip);
     }
-    gossip.retain(|message| {
-        let is_on_its_way = message.arrives.is_some() && simulation.now().since(message.sent) < window;
+    keep_shown_gossip(&mut gossip, simulation, selected, simulation.now());
+    motion.paint(simulation.now(), pace, &gossip, scene);
+}
+
+/// Keeps the messages that travel between the pods' rings at an instant.
+pub fn keep_shown_gossip(
+    messages: &mut Vec<Message>,
+    simulation: &Simulation,
+    selected: Option<u32>,
+    at: Instant,
+) {
+    let shows_all = simulation.pods.len() <= MAX_GOSSIPING_PODS;
+    messages.retain(|message| {
+        let is_on_its_way =
+            message.arrives.is_some() && (message.sent..message.sent + GOSSIP_TIME).contains(&at);
         let is_shown = shows_all || selected == Some(message.from) || selected == Some(message.to);
         message.kind == MessageKind::Gossip && is_on_its_way && is_shown
     });
-    motion.paint(simulation.now(), pace, &gossip, scene);
 }
 
 #[cfg(test)]

@@ -43,6 +43,10 @@ pub struct ClusterDiagram {
     /// See [`Overlays::keeps_strip`].
     #[doc(hidden)]
     pub keeps_strip: bool,
+    /// The start of the step that the player shows. The arcs that have changed hands since then stay raised. See
+    /// also [`Overlays::is_presented`].
+    #[doc(hidden)]
+    pub presented_since: Option<Instant>,
     /// How the followed heartbeat will spread. Its wave is laid out for this, so that the pods stay in place.
     #[doc(hidden)]
     pub expected_arrivals: Option<Arc<[Arrival]>>,
@@ -123,6 +127,7 @@ impl ClusterDiagram {
             stream_handle: StreamHandle::default(),
             is_beside_another: false,
             keeps_strip: false,
+            presented_since: None,
             expected_arrivals: None,
             arrivals: Vec::new(),
             is_cut: false,
@@ -167,6 +172,14 @@ impl ClusterDiagram {
         true
     }
 
+    /// Shows these messages until the next update. The rings of a split cluster show none.
+    #[doc(hidden)]
+    pub fn show_traffic(&mut self, messages: &[Message], timing: FlightTiming) {
+        let messages = if self.partitions.len() == 1 { messages } else { &[] };
+        self.flight_timing = timing;
+        self.partitions.iter_mut().for_each(|partition| messages.clone_into(&mut partition.messages));
+    }
+
     fn update_partitions(
         &mut self,
         simulation: &Simulation,
@@ -192,6 +205,8 @@ impl ClusterDiagram {
             partition.observer = observer;
             let mut view = RingView::default();
             partition.view_builder.position = self.stream_handle.position;
+            partition.view_builder.newcomer_period =
+                self.presented_since.map_or(Duration::ZERO, |start| simulation.now().since(start));
             partition.status = partition.view_builder.update_from(
                 merged_ring,
                 simulation,
@@ -202,6 +217,7 @@ impl ClusterDiagram {
             partition.overlays = partition.view_builder.overlays(simulation, partition.status.as_ref());
             partition.overlays.is_compact = is_partitioned || self.is_beside_another;
             partition.overlays.keeps_strip = self.keeps_strip;
+            partition.overlays.is_presented = self.presented_since.is_some();
             // An observer only has the ring, which doesn't show readiness.
             if observer.is_none() {
                 let unready =

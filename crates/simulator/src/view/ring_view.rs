@@ -2,6 +2,7 @@
 //! pod sees it.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use ringside_draw::pods::unit::Unit;
 use ringside_draw::ring::{
@@ -31,6 +32,8 @@ use crate::health::verdicts::AffectedStreams;
 pub struct RingViewBuilder {
     /// The key to trace in place of the stream’s hash.
     pub(super) position: Option<u32>,
+    /// An ingester that has joined within this time is highlighted, even if it is no longer new.
+    pub(super) newcomer_period: Duration,
     /// The traced stream’s walk, as of the last update.
     walk: Option<Walk>,
     ring: Option<Ring>,
@@ -189,10 +192,9 @@ impl RingViewBuilder {
             zones: simulation.world.zones.clone(),
             tokens: Arc::clone(&self.tokens),
             colours,
-            newcomers: self
-                .ring
-                .as_ref()
-                .map_or_else(Vec::new, |ring| Newcomer::find_all(ring, &self.positions, now)),
+            newcomers: self.ring.as_ref().map_or_else(Vec::new, |ring| {
+                Newcomer::find_within(ring, &self.positions, now, self.newcomer_period)
+            }),
             stream,
             followed: None,
             others: non_ingester_counts(simulation),

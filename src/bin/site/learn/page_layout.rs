@@ -38,6 +38,8 @@ pub(crate) enum Section {
     Manual,
     WhatIf,
     Embed,
+    Tour,
+    Present,
 }
 
 impl Section {
@@ -48,6 +50,8 @@ impl Section {
             Self::Manual => "manual",
             Self::WhatIf => "whatif",
             Self::Embed => "embed",
+            Self::Tour => "tour",
+            Self::Present => "present",
         }
     }
 
@@ -57,6 +61,7 @@ impl Section {
             Self::Manual => &["learn.css", "manual.css"],
             Self::WhatIf => &["whatif.css", "runs.css"],
             Self::Embed => &["editor.css"],
+            Self::Tour | Self::Present => &["player.css"],
         }
     }
 
@@ -64,7 +69,7 @@ impl Section {
     const fn tab(self) -> Self {
         match self {
             Self::Learn | Self::Errors => Self::Learn,
-            Self::Manual | Self::WhatIf | Self::Embed => self,
+            Self::Manual | Self::WhatIf | Self::Embed | Self::Tour | Self::Present => self,
         }
     }
 }
@@ -79,6 +84,8 @@ pub(crate) struct PageHead<'p> {
     /// The style sheets and scripts that the page loads in addition to those of its section.
     pub(crate) assets: &'p [&'p str],
 }
+
+const INDEX_HTML: &str = include_str!("../../../../index.html");
 
 /// The style sheets that the static pages share with the web UI.
 const SHARED_STYLE_SHEETS: [&str; 4] = ["tokens", "kit", "main", "site"];
@@ -109,6 +116,14 @@ impl PageLayout {
 
     /// Renders a complete page around `main_html`.
     pub(crate) fn render_page(&self, head: &PageHead<'_>, main_html: &Markup) -> String {
+        let footer = self.link_repository(&shared_element("footer"), "../");
+        let assets = [&["search.js", "prefetch.js"], head.assets].concat();
+        let body = html! { (site_header(self.section.tab())) (main_html) (PreEscaped(footer)) };
+        self.render_bare_page(&PageHead { assets: &assets, ..*head }, &body)
+    }
+
+    /// Renders a page without the site's header and footer.
+    pub(crate) fn render_bare_page(&self, head: &PageHead<'_>, body: &Markup) -> String {
         let PageHead { file, title, description, assets } = *head;
         let (sheets, scripts): (Vec<_>, Vec<_>) = assets.iter().partition(|asset| asset.ends_with(".css"));
         let folder = self.section.folder();
@@ -131,9 +146,9 @@ impl PageLayout {
                     }
                     @for sheet in self.section.style_sheets().iter().chain(sheets) { link rel="stylesheet" href={ "../" (sheet) }; }
                     script src="../theme.js" {}
-                    @for script in ["search.js", "prefetch.js"].iter().chain(scripts) { script type="module" src={ "../" (script) } {} }
+                    @for script in scripts { script type="module" src={ "../" (script) } {} }
                 }
-                body { (site_header(self.section.tab())) (main_html) (PreEscaped(self.link_repository(&shared_element("footer"), "../"))) }
+                body { (body) }
             }
         };
         page.into_string() + "\n"
@@ -182,11 +197,17 @@ impl PageLayout {
 /// The home page's `header` or `footer`, for a page in a folder. They are written out in `index.html` so that
 /// `make serve` has them before this program is built.
 fn shared_element(tag: &str) -> String {
-    const INDEX_HTML: &str = include_str!("../../../../index.html");
-
     let (_, rest) = INDEX_HTML.split_once(&format!("<{tag}")).expect("index.html has the element");
     let (element, _) = rest.split_once(&format!("</{tag}>")).expect("index.html closes the element");
     format!("<{tag}{}</{tag}>", element.replace("href=\"", "href=\"../"))
+}
+
+/// The first picture after `marker` in the home page.
+pub(crate) fn home_picture(marker: &str) -> Markup {
+    let (_, rest) = INDEX_HTML.split_once(marker).expect("index.html has the marker");
+    let (_, rest) = rest.split_once("<svg").expect("a picture follows the marker");
+    let (picture, _) = rest.split_once("</svg>").expect("index.html closes the picture");
+    PreEscaped(format!("<svg{picture}</svg>"))
 }
 
 fn site_header(section: Section) -> Markup {

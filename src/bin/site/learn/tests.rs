@@ -3,9 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
-use ringside::base::text::format_list;
 use ringside::drill::LessonLink;
-use ringside::figure::{Figure, FigureOptions, FigureProbe};
 use ringside_engine::internal::RunSpec;
 
 use super::*;
@@ -81,18 +79,12 @@ fn every_link_to_a_lesson_an_error_or_a_scenario_resolves() {
 }
 
 #[test]
-fn the_home_page_has_the_real_reading_times_and_owners() {
+fn the_home_page_has_the_real_reading_times() {
     for card in HOME_HTML.split("<a href=\"learn/").filter(|link| link.contains("Essay ·")) {
         let lesson = SITE.0.lessons.iter().find(|lesson| card.starts_with(&lesson.file_name())).unwrap();
         assert!(card.contains(&format!("<strong>{}<", lesson.heading)), "{card}");
         assert!(card.contains(&format!("· {}&nbsp;minutes", lesson.reading_minutes)), "{card}");
     }
-    let stream = values_after(HOME_HTML, " stream=\"")[0].replace("&quot;", "\"");
-    let options = FigureOptions::from_attributes(|name| (name == "stream").then(|| stream.clone()));
-    let mut figure = Figure::new(options.unwrap()).unwrap();
-    figure.finish_pending_work();
-    let owners = format_list(&values_after(HOME_HTML, " data-copy=\""));
-    assert_eq!(figure.evaluate(&FigureProbe::Copies), Some(owners));
 }
 
 #[test]

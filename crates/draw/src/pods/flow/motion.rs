@@ -1,6 +1,7 @@
 //! What travels. Each position follows from the time and the speed alone, so nothing is kept between frames.
 
 use std::ops::Range;
+use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
 
@@ -20,6 +21,8 @@ const ARRIVES_AT: f64 = 1.9;
 const REPLIES_AT: f64 = 2.6;
 /// The longest fall, in real time.
 const FALL_SECS: f64 = 3.0;
+/// From the centre of a small ring to where gossip shows.
+const RING_CLEARANCE: f64 = 27.0;
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum Pace {
@@ -99,13 +102,29 @@ impl Motion {
     pub fn paint(&self, at: Instant, pace: Pace, gossip: &[Message], scene: &mut Scene) {
         let now = seconds_at(at);
         self.replays.iter().for_each(|replay| replay.paint(now, pace, scene));
+        self.paint_travellers(now, pace, (gossip, now), scene);
+    }
+
+    /// For a run that has stood still at `at` for some real time. `gossip` comes with the instant at which it is shown.
+    pub fn paint_repeating(
+        &self,
+        at: Instant,
+        waited: Duration,
+        (gossip, shown): (&[Message], Instant),
+        scene: &mut Scene,
+    ) {
+        self.replays.iter().for_each(|replay| replay.paint(seconds_at(at), Pace::Still, scene));
+        self.paint_travellers(seconds_at(at + waited), Pace::Speed(1.0), (gossip, seconds_at(shown)), scene);
+    }
+
+    fn paint_travellers(&self, now: f64, pace: Pace, (gossip, shown): (&[Message], f64), scene: &mut Scene) {
         if let Some(leak) = self.leak {
             paint_leak(leak, now, pace, scene);
         }
         let Pace::Speed(speed) = pace else { return };
 
         self.falls.iter().for_each(|fall| fall.paint(now, speed, scene));
-        gossip.iter().for_each(|message| self.paint_gossip(message, now, scene));
+        gossip.iter().for_each(|message| self.paint_gossip(message, shown, scene));
         for trip in &self.trips {
             if pace.is_slow() {
                 trip.paint(now, scene);
@@ -121,12 +140,26 @@ impl Motion {
         }
     }
 
+    /// Joins neighbouring rings that have exchanged one of these messages, so that gossip also shows while it rests.
+    pub fn paint_gossip_ways(&self, messages: &[Message], scene: &mut Scene) {
+        let layer = scene.add_layer(Role::InkSoft, Style::Dotted(2.0));
+        for [(one, from), (other, to)] in self.rings.array_windows() {
+            let is_between =
+                |message: &Message| [[*one, *other], [*other, *one]].contains(&[message.from, message.to]);
+            // A slanted line would cross the cards' words.
+            if (from.x == to.x || from.y == to.y) && messages.iter().any(is_between) {
+                let inset = (RING_CLEARANCE + 2.0) / from.distance(*to);
+                layer.line(from.lerp(*to, inset), to.lerp(*from, inset));
+            }
+        }
+    }
+
     fn paint_gossip(&self, message: &Message, now: f64, scene: &mut Scene) {
         let ring_of = |pod: u32| self.rings.iter().find(|(other, _)| *other == pod);
         let Some(((_, from), (_, to))) = ring_of(message.from).zip(ring_of(message.to)) else { return };
         let at = from.lerp(*to, (now - seconds_at(message.sent)) / GOSSIP_SECS);
         // It passes behind the rings.
-        if self.rings.iter().all(|(_, ring)| ring.distance(at) > 27.0) {
+        if self.rings.iter().all(|(_, ring)| ring.distance(at) > RING_CLEARANCE) {
             Traveller::Dot.paint(at, Role::Traffic, scene);
         }
     }

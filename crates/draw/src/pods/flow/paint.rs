@@ -288,9 +288,12 @@ impl FlowPainter<'_> {
 
     fn paint_queue(&mut self, client: Point) {
         let lines = &self.flow.lines;
+        let is_idle_in_split = self.flow.pods.areas.len() > 1 && lines.waiting + lines.dropped == 0;
         let Painter { grid, scene, y, .. } = &mut self.base;
         self.painted.motion.resent = lines.resent.clone();
         match grid.arrangement {
+            // In a split, the queue would hang below the store. The player needs that room for the pods.
+            Arrangement::Wide if grid.captions == Captions::HiddenWithLegend && is_idle_in_split => {}
             Arrangement::Wide => {
                 let top = client.offset(-20.0, 106.0);
                 self.painted.motion.leak = paint_queue(lines, top, scene);

@@ -73,6 +73,7 @@ pub(super) fn paint_in_row(stream: &TracedStream, row: Rect, scene: &mut Scene) 
 pub(super) fn paint_beside(
     stream: &TracedStream,
     explains_itself: bool,
+    stays_near: bool,
     layout: &RingLayout,
     occupancy: &mut Occupancy,
     scene: &mut Scene,
@@ -86,7 +87,7 @@ pub(super) fn paint_beside(
             card.note = "a log stream".into();
         }
         let width = card.box_width().max(card.note_line().width());
-        let bounds = find_room(stream.key, width, layout, occupancy)?;
+        let bounds = find_room(stream.key, width, stays_near, layout, occupancy)?;
         Some((card, bounds))
     })?;
     let handle = layout.point_at_key(stream.key, layout.lane_radius());
@@ -112,8 +113,15 @@ pub(super) fn paint_beside(
     Some(card.paint_box(Point::new(x - card.box_width() / 2.0, bounds.from.y), scene))
 }
 
-/// A free place for a card. The walk goes clockwise, so the other direction is tried first.
-fn find_room(key: u32, width: f64, layout: &RingLayout, occupancy: &Occupancy) -> Option<Rect> {
+/// A free place for a card. The walk goes clockwise, so the other direction is tried first, unless the card
+/// `stays_near`.
+fn find_room(
+    key: u32,
+    width: f64,
+    stays_near: bool,
+    layout: &RingLayout,
+    occupancy: &Occupancy,
+) -> Option<Rect> {
     /// The distance between the places that are tried, in pixels along the lane.
     const STEP: f64 = 12.0;
     const MAX_STEPS: u32 = 22;
@@ -122,7 +130,13 @@ fn find_room(key: u32, width: f64, layout: &RingLayout, occupancy: &Occupancy) -
     let height = BOX_HEIGHT + HASH_HEIGHT;
     let clearance = layout.lane_radius() + layout.stop_radius() + 6.0;
     let steps = || (1..MAX_STEPS).map(f64::from);
-    let offsets = [0.0].into_iter().chain(steps().map(|step| -step)).chain(steps());
+    let steps_back = if stays_near { 0 } else { MAX_STEPS as usize };
+    let backwards = || steps().map(|step| -step);
+    let offsets = [0.0]
+        .into_iter()
+        .chain(backwards().take(steps_back))
+        .chain(steps())
+        .chain(backwards().skip(steps_back));
     let viewport = occupancy.viewport;
     let mut candidates = offsets.map(|offset| {
         let angle = angle_of(f64::from(key)) + offset * STEP / clearance;

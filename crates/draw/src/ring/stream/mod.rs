@@ -54,6 +54,8 @@ pub(super) struct StreamPainter<'a> {
     badges: Vec<Rect>,
     /// Set if no strip or text says what the stream and the badges are.
     pub(super) explains_itself: bool,
+    /// Set if there is room beside the walk’s arrow, so that the labels needn’t make way for it.
+    pub(super) has_side_room: bool,
 }
 
 impl<'a> StreamPainter<'a> {
@@ -65,7 +67,17 @@ impl<'a> StreamPainter<'a> {
         let max_stop_count = regions.strip.map_or(MAX_STOPS, strip::max_stop_count);
         let stops = walk.map_or_else(Vec::new, |walk| walk.condensed(max_stop_count));
         let progress = Progress::new(elapsed, stops.len());
-        Self { view, stream, is_held, regions, stops, progress, badges: Vec::new(), explains_itself: false }
+        Self {
+            view,
+            stream,
+            is_held,
+            regions,
+            stops,
+            progress,
+            badges: Vec::new(),
+            explains_itself: false,
+            has_side_room: false,
+        }
     }
 
     /// The stops that the arrow has reached.
@@ -192,7 +204,14 @@ impl<'a> StreamPainter<'a> {
             _ if is_bare && self.stream.labels.is_empty() => None,
             None if occupancy.viewport.width() < regions::MIN_WIDTH => None,
             Some(row) => Some(card::paint_in_row(self.stream, row, scene)),
-            None => card::paint_beside(self.stream, self.explains_itself, layout, occupancy, scene),
+            None => card::paint_beside(
+                self.stream,
+                self.explains_itself,
+                self.has_side_room,
+                layout,
+                occupancy,
+                scene,
+            ),
         }
     }
 }

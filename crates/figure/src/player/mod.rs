@@ -1,0 +1,307 @@
+//! `Player`: shows a story one step at a time. A step's run plays in a few seconds, and then simulated time stops.
+//!
+//! The caller reports how much real time has passed, and gets words and a scene. `stage` paints the scene.
+
+mod stage;
+#[cfg(test)]
+mod tests;
+
+use std::time::Duration;
+
+use ringside_draw::geometry::Size;
+use ringside_draw::scene::Scene;
+use ringside_draw::sheet::Verdict;
+use ringside_engine::base::text::{capitalize, join_sentences};
+use ringside_engine::base::time::Instant;
+use ringside_simulator::clock::Speed;
+use ringside_simulator::narration::summary::describe_cluster;
+use ringside_simulator::share::RunLink;
+use serde_json::{Value, json};
+pub use stage::Fit;
+use stage::{Stage, Time};
+
+use super::Figure;
+use super::block::step::Step;
+use super::block::{BlockError, FigureBlock};
+use super::still::join_distinct;
+use super::storyboard::{describe_time, span_to_json, verdict_to_json};
+
+/// In real time. A shorter step isn't slowed down.
+const PLAY_TIME: Duration = Duration::from_secs(5);
+/// While a step plays, its words and its picture are renewed this often. What moves is painted for every frame.
+const REFRESH_PERIOD: Duration = Duration::from_millis(125);
+/// A longer frame means that the tab was hidden, and the step shouldn't pass unseen.
+const MAX_FRAME_TIME: Duration = Duration::from_millis(500);
+
+pub struct Player {
+    pub title: String,
+    pub steps: Vec<Step>,
+    figure: Figure,
+    /// When the story begins, and then when each step ends.
+    times: Vec<Instant>,
+    /// The story's own `view`.
+    view: Option<String>,
+    index: usize,
+    phase: Phase,
+    stage: Stage,
+}
+
+/// Each duration is the real time since the phase began.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Phase {
+    Playing(Duration),
+    /// The run is on its way to the step's end, as fast as it can.
+    Seeking,
+    Waiting(Duration),
+}
+
+/// The words about the step so far.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Status {
+    pub verdicts: Vec<Verdict>,
+    /// The picture's text alternative.
+    pub description: String,
+    /// Says that this is a simulation. With time labels, also of how much time.
+    pub simulated: String,
+    /// Which cluster it is, what the run assumes, and what qualifies a verdict.
+    pub notes: String,
+}
+
+impl Status {
+    pub fn to_json(&self) -> Value {
+        let outcome: Vec<_> = self.verdicts.iter().map(Verdict::describe).collect();
+        json!({
+            "verdicts": self.verdicts.iter().map(verdict_to_json).collect::<Value>(),
+            "outcome": outcome.join(" "),
+            "description": self.description,
+            "simulated": self.simulated,
+            "notes": self.notes,
+        })
+    }
+}
+
+impl Player {
+    /// Begins to seek to the end of the first step.
+    pub fn new(block: &FigureBlock) -> Result<Self, BlockError> {
+        if block.steps().is_empty() {
+            return Err(BlockError::Missing(
+                "a line such as “step: One pod crashes”, because only a story can be presented",
+            ));
+        }
+        if let Some(key) = block.file_key() {
+            let reason =
+                "The player can’t read your files. Describe the cluster with lines such as “ingesters”.";
+            return Err(block.locate(BlockError::Value {
+                key,
+                value: String::new(),
+                reason: reason.to_owned(),
+            }));
+        }
+
+        let view = block.get("view");
+        let stage = Stage::new(view.as_deref().unwrap_or("pods")).map_err(|error| block.locate(error))?;
+        let (spec, schedule) = block.resolve_with(&|_| None, None)?;
+        let mut player = Self {
+            title: block.get("caption").unwrap_or_default(),
+            steps: block.steps().to_vec(),
+            figure: Figure::from_spec(spec)?,
+            times: schedule.step_times,
+            view,
+            index: 0,
+            phase: Phase::Seeking,
+            stage,
+        };
+        player.jump_to(0)?;
+        Ok(player)
+    }
+
+    /// The title and the steps, for `public/player.js`.
+    pub fn outline(&self) -> Value {
+        let to_json = |step: &Step| {
+            json!({
+                "headline": step.caption.headline.iter().map(span_to_json).collect::<Value>(),
+                "body": step.caption.body.iter().map(span_to_json).collect::<Value>(),
+                "button": step.button(),
+                "when": step.when.as_deref().unwrap_or_default(),
+            })
+        };
+        json!({ "title": self.title, "steps": self.steps.iter().map(to_json).collect::<Value>() })
+    }
+
+    /// Plays a step from its start.
+    pub fn play(&mut self, index: usize) -> Result<(), BlockError> {
+        self.choose_step(index)?;
+        self.phase = Phase::Playing(Duration::ZERO);
+        self.figure.simulator.clock.speed = Speed::nearest(self.speed());
+        self.figure.seek(self.start());
+        self.figure.start_walk();
+        Ok(())
+    }
+
+    /// Goes to a step's end.
+    pub fn jump_to(&mut self, index: usize) -> Result<(), BlockError> {
+        self.choose_step(index)?;
+        // This also brings the walk's arrow to its end.
+        self.figure.set_playing(false);
+        self.seek_end();
+        Ok(())
+    }
+
+    fn choose_step(&mut self, index: usize) -> Result<(), BlockError> {
+        self.index = index.min(self.steps.len() - 1);
+        self.stage = Stage::new(self.view_name())?;
+        self.figure.diagram.presented_since = Some(self.start());
+        self.figure.update_diagram();
+        Ok(())
+    }
+
+    fn view_name(&self) -> &str {
+        let own = self.steps[self.index].picture.map(|picture| picture.name());
+        own.or(self.view.as_deref()).unwrap_or("pods")
+    }
+
+    fn seek_end(&mut self) {
+        self.phase = Phase::Seeking;
+        self.figure.seek(self.end());
+    }
+
+    fn start(&self) -> Instant {
+        self.times[self.index]
+    }
+
+    fn end(&self) -> Instant {
+        self.times[self.index + 1]
+    }
+
+    fn length(&self) -> Duration {
+        self.end().since(self.start())
+    }
+
+    /// Simulated seconds for each real one, while the step plays.
+    fn speed(&self) -> f64 {
+        self.length().div_duration_f64(PLAY_TIME).max(1.0)
+    }
+
+    /// How much of the step has played, from 0 to 1. `None` unless it is playing.
+    pub fn progress(&self) -> Option<f64> {
+        let Phase::Playing(_) = self.phase else { return None };
+        (!self.length().is_zero())
+            .then(|| self.figure.now().since(self.start()).div_duration_f64(self.length()))
+    }
+
+    /// Until this is false, there is nothing to paint.
+    pub fn is_seeking(&self) -> bool {
+        self.phase == Phase::Seeking || !self.stage.is_ready()
+    }
+
+    pub fn set_reduced_motion(&mut self, is_reduced: bool) {
+        self.figure.look.reduced_motion = is_reduced;
+    }
+
+    /// Moves on by this much real time, and simulates while `has_budget` returns true. Returns the status whenever it
+    /// is renewed, which is for the last time at the step's end.
+    pub fn advance(
+        &mut self,
+        elapsed: Duration,
+        has_budget: &mut dyn FnMut() -> bool,
+    ) -> Result<Option<Status>, BlockError> {
+        let elapsed = elapsed.min(MAX_FRAME_TIME);
+        let mut is_due = !self.stage.is_ready();
+        match self.phase {
+            Phase::Playing(before) => {
+                let played = before + elapsed;
+                is_due |= played.as_millis() / REFRESH_PERIOD.as_millis()
+                    != before.as_millis() / REFRESH_PERIOD.as_millis();
+                self.play_until(played);
+            }
+            Phase::Waiting(waited) => self.phase = Phase::Waiting(waited + elapsed),
+            Phase::Seeking => {}
+        }
+        self.figure.advance_walk(elapsed);
+        self.figure.advance_frame(Duration::ZERO, &mut *has_budget);
+
+        if self.phase == Phase::Seeking {
+            if self.figure.is_busy() {
+                return Ok(None);
+            } else if self.figure.now() != self.end() {
+                return Err(BlockError::Missing(
+                    "fewer pods or shorter waits, because its run takes too much memory",
+                ));
+            }
+            self.phase = Phase::Waiting(Duration::ZERO);
+            // A view remembers what it has seen, but a step's end must look the same from every direction.
+            self.stage = Stage::new(self.view_name())?;
+            self.figure.simulator.clock.speed = Speed::REAL_TIME;
+            self.figure.update_diagram();
+            is_due = true;
+        }
+        if !is_due {
+            return Ok(None);
+        }
+        let description = self.stage.update(&mut self.figure, has_budget);
+        Ok(description.map(|description| self.status(description)))
+    }
+
+    fn play_until(&mut self, played: Duration) {
+        let simulated = played.mul_f64(self.speed());
+        if simulated < self.length() {
+            self.phase = Phase::Playing(played);
+            self.figure.seek(self.start() + simulated);
+        } else {
+            self.seek_end();
+        }
+    }
+
+    /// Simulates at once, however long that takes, and returns the status at the step's end.
+    pub fn finish_step(&mut self) -> Result<Status, BlockError> {
+        self.jump_to(self.index)?;
+        loop {
+            if let Some(status) = self.advance(Duration::ZERO, &mut || true)? {
+                return Ok(status);
+            }
+        }
+    }
+
+    fn status(&self, description: String) -> Status {
+        let stretch = self.figure.stretch(self.start());
+        let cluster = capitalize(&describe_cluster(self.figure.simulation()).replace(" ·", ","));
+        let assumptions =
+            join_sentences([&*format!("{cluster}."), &self.figure.caption_with_assumptions("")]);
+        let mut simulated = "simulated".to_owned();
+        // A time label changes no run, so the reader has to know how long that was.
+        if self.figure.annotations().hides_ages {
+            let total = self.times[self.steps.len()].since(self.times[0]);
+            simulated = format!("{} simulated", describe_time(Duration::from_secs(total.as_secs())));
+        }
+        Status {
+            verdicts: stretch.verdicts(),
+            description,
+            simulated,
+            notes: stretch.notes().iter().fold(assumptions, |notes, note| join_distinct(&notes, note)),
+        }
+    }
+
+    /// Paints for a room of this size. The scene's `pixel_ratio` is that of the screen, and is multiplied by the scale.
+    pub fn paint(&mut self, room: Size, scene: &mut Scene) -> Fit {
+        let time = match self.phase {
+            _ if self.figure.look.reduced_motion => Time::Still,
+            Phase::Playing(_) => Time::Running(self.speed()),
+            Phase::Waiting(waited) => Time::Stopped(waited),
+            Phase::Seeking => Time::Still,
+        };
+        self.stage.paint(&mut self.figure, time, room, scene)
+    }
+
+    /// Opens this run in Simulate, at this moment and in this view.
+    pub fn simulate_link(&self) -> RunLink {
+        let shared = &self.figure.options.shared;
+        let view = self.view_name();
+        RunLink {
+            picture: shared.picture.clone(),
+            second: ["pods", "copies", "messages", "beliefs"].contains(&view).then(|| view.to_owned()),
+            observer: shared.observer.clone(),
+            stream: Some(self.figure.stream_labels().to_string()),
+            ..RunLink::from_branch(self.figure.branch())
+        }
+    }
+}

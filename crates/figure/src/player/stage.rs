@@ -1,0 +1,203 @@
+//! The player's picture: it is laid out at a fixed size, and then scaled to its room.
+
+use std::time::Duration;
+
+use ringside_draw::geometry::{Point, Size};
+use ringside_draw::palette::Role;
+use ringside_draw::pods::Captions;
+use ringside_draw::pods::flow::lines::FlowPicture;
+use ringside_draw::pods::flow::motion::{GOSSIP_SECS, Pace};
+use ringside_draw::pods::flow::paint::PaintedFlow;
+use ringside_draw::ring::FlightTiming;
+use ringside_draw::scene::Scene;
+use ringside_draw::snapshot::Message;
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::MessageKind;
+use ringside_simulator::pods::PodsWatcher;
+use ringside_simulator::pods::flow::{keep_shown_gossip, paint_motion};
+use ringside_simulator::view::snapshot::collect_messages;
+
+use crate::Figure;
+use crate::block::BlockError;
+use crate::views::{View, find_view, make_flow};
+
+const PODS_WIDTH: f64 = 1_000.0;
+/// Smaller labels can't be read, so the picture scrolls instead.
+const MIN_SCALE: f64 = 0.75;
+/// In a larger room, these pictures are magnified, so that their labels grow with them.
+const RING_SIZE: Size = Size { width: 660.0, height: 440.0 };
+const VIEW_SIZE: Size = Size { width: 800.0, height: 520.0 };
+/// While time stands still, the messages of this much time before are sent again and again.
+const REPEAT_PERIOD: Duration = Duration::from_secs(8);
+const RING_FLIGHT_TIME: Duration = Duration::from_millis(500);
+
+/// The size of a scene, and by how much it is magnified on the screen. It may be higher than its room.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct Fit {
+    pub size: Size,
+    pub scale: f64,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Time {
+    /// Simulated seconds for each real one.
+    Running(f64),
+    /// For this much real time. Requests and gossip repeat their motion.
+    Stopped(Duration),
+    /// Nothing moves.
+    Still,
+}
+
+pub(super) struct Stage {
+    content: Content,
+    is_ready: bool,
+}
+
+enum Content {
+    Pods(Box<Pods>),
+    Ring,
+    Other(Box<dyn View>),
+}
+
+#[derive(Default)]
+struct Pods {
+    watcher: PodsWatcher,
+    picture: Option<FlowPicture>,
+    /// What stands still. `None` if the picture has changed since it was painted.
+    backdrop: Option<Backdrop>,
+}
+
+struct Backdrop {
+    room: Size,
+    scene: Scene,
+    painted: PaintedFlow,
+    fit: Fit,
+}
+
+impl Stage {
+    pub(super) fn new(view: &str) -> Result<Self, BlockError> {
+        let content = match view {
+            "pods" => Content::Pods(Box::default()),
+            _ => find_view(view)?.map_or(Content::Ring, Content::Other),
+        };
+        Ok(Self { content, is_ready: false })
+    }
+
+    pub(super) fn is_ready(&self) -> bool {
+        self.is_ready
+    }
+
+    /// Catches up with the figure, and returns the text alternative. `None` if the budget ends first.
+    pub(super) fn update(
+        &mut self,
+        figure: &mut Figure,
+        has_budget: &mut dyn FnMut() -> bool,
+    ) -> Option<String> {
+        let description = match &mut self.content {
+            Content::Pods(pods) => Some(pods.update(figure)),
+            Content::Ring => Some(figure.text_alternative().join(" ")),
+            Content::Other(view) => {
+                view.update(figure, has_budget).map(|caption| view.describe().unwrap_or(caption))
+            }
+        };
+        self.is_ready |= description.is_some();
+        description
+    }
+
+    pub(super) fn paint(&mut self, figure: &mut Figure, time: Time, room: Size, scene: &mut Scene) -> Fit {
+        let screen_ratio = scene.pixel_ratio;
+        scene.clear();
+        let fit = match &mut self.content {
+            Content::Pods(pods) => pods.paint(figure, time, room, scene),
+            Content::Ring => {
+                if let Time::Stopped(waited) = time {
+                    let (messages, now) = repeat_messages(figure, waited);
+                    figure.diagram.show_traffic(&messages, FlightTiming { now, least: RING_FLIGHT_TIME });
+                }
+                let fit = magnify(RING_SIZE, room, scene);
+                figure.paint(fit.size, scene);
+                fit
+            }
+            Content::Other(view) => {
+                let fit = magnify(VIEW_SIZE, room, scene);
+                Fit { size: view.paint(figure, fit.size, scene), ..fit }
+            }
+        };
+        scene.ground = Role::Ground;
+        scene.pixel_ratio = screen_ratio * fit.scale;
+        fit
+    }
+}
+
+/// For a picture that fills whatever room it gets.
+fn magnify(usual: Size, room: Size, scene: &mut Scene) -> Fit {
+    let scale = (room.width / usual.width).min(room.height / usual.height).max(1.0);
+    // A bitmap is painted in the screen's pixels.
+    scene.pixel_ratio *= scale;
+    Fit { size: Size { width: room.width / scale, height: room.height / scale }, scale }
+}
+
+/// The latest messages, and the instant among them that is shown after waiting this long.
+fn repeat_messages(figure: &Figure, waited: Duration) -> (Vec<Message>, Instant) {
+    let now = figure.now();
+    // The last ones need the rest of the period to arrive.
+    let window = REPEAT_PERIOD - Duration::from_secs_f64(GOSSIP_SECS);
+    let mut messages = Vec::new();
+    collect_messages(figure.simulation(), window, &mut messages);
+    // An earlier message could come from a pod that is dead by now.
+    let actions = figure.branch().run_steps().iter().map(|step| step.instant());
+    let last_action = actions.filter(|at| *at <= now).max();
+    messages.retain(|message| Some(message.sent) > last_action);
+
+    let phase = Duration::from_millis((waited.as_millis() % REPEAT_PERIOD.as_millis()) as u64);
+    (messages, now.saturating_sub(window) + phase)
+}
+
+impl Pods {
+    fn update(&mut self, figure: &Figure) -> String {
+        // At this pace, the same pod gets every push, so the wires stay in place.
+        let picture = make_flow(&mut self.watcher, figure, Pace::Still);
+        let cards = picture.pods.areas.iter().flat_map(|area| area.cards());
+        let cards: String = cards.map(|card| format!(" {}.", card.describe())).collect();
+        self.backdrop = None;
+        self.picture.insert(picture).describe() + &cards
+    }
+
+    fn paint(&mut self, figure: &Figure, time: Time, room: Size, scene: &mut Scene) -> Fit {
+        let Some(picture) = &self.picture else { return Fit { size: room, scale: 1.0 } };
+        self.backdrop.take_if(|backdrop| backdrop.room != room);
+        let backdrop = self.backdrop.get_or_insert_with(|| Backdrop::new(picture, figure, room));
+        scene.insert(&backdrop.scene, Point::default(), Size::default());
+
+        let motion = &backdrop.painted.motion;
+        match time {
+            Time::Running(speed) => {
+                paint_motion(motion, figure.simulation(), None, Pace::Speed(speed), scene)
+            }
+            Time::Still => paint_motion(motion, figure.simulation(), None, Pace::Still, scene),
+            Time::Stopped(waited) => {
+                let (mut gossip, shown) = repeat_messages(figure, waited);
+                keep_shown_gossip(&mut gossip, figure.simulation(), None, shown);
+                motion.paint_repeating(figure.now(), waited, (&gossip, shown), scene);
+            }
+        }
+        backdrop.fit
+    }
+}
+
+impl Backdrop {
+    fn new(picture: &FlowPicture, figure: &Figure, room: Size) -> Self {
+        let width = if room.width < PODS_WIDTH * MIN_SCALE { room.width } else { PODS_WIDTH };
+        let mut scene = Scene::default();
+        let painted = picture.paint_with(width, Captions::HiddenWithLegend, &mut scene);
+        let (mut gossip, _) = repeat_messages(figure, Duration::ZERO);
+        gossip.retain(|message| message.kind == MessageKind::Gossip && message.arrives.is_some());
+        painted.motion.paint_gossip_ways(&gossip, &mut scene);
+
+        let size = painted.pods.size;
+        let by_width = room.width / size.width;
+        let by_height = room.height / size.height;
+        let scale = by_width.min(if by_height < MIN_SCALE { 1.0 } else { by_height });
+        Self { room, scene, painted, fit: Fit { size, scale } }
+    }
+}

@@ -1,0 +1,295 @@
+// The player: one step of a story in the whole window. The address holds the step and, outside the tour, the block.
+
+import { all, create, messageOf, one } from "./dom.js";
+import { load } from "./ringside.js";
+
+/** @typedef {import("./story.js").Span} Span */
+/** @typedef {import("./story.js").Verdict} Verdict */
+/** @typedef {{headline: Span[], body: Span[], button: string, when: string}} Step */
+/** @typedef {{verdicts: Verdict[], outcome: string, description: string, notes: string, simulated: string}} Status */
+/**
+ * @typedef {object} Player
+ * @property {() => string} outline
+ * @property {(index: number) => void} play
+ * @property {(index: number) => void} jumpTo
+ * @property {(milliseconds: number, isMotionReduced: boolean) => string | undefined} advance
+ * @property {(canvas: HTMLCanvasElement, width: number, height: number) => void} paint
+ * @property {() => number | undefined} progress
+ * @property {() => boolean} isSeeking
+ * @property {() => string | undefined} simulateQuery
+ * @property {() => void} free
+ */
+
+/** A longer headline is set in smaller type. */
+const MAX_HEADLINE_CHARS = 80;
+const ENDING = "end";
+
+/** @param {string} id */
+const element = (id) => one(document, `#${id}`, HTMLElement);
+const main = element("main");
+const picture = element("picture");
+const go = one(main, "#go", HTMLButtonElement);
+const back = one(main, "#back", HTMLButtonElement);
+const takeOver = one(main, "#take-over", HTMLAnchorElement);
+const about = one(main, "#about", HTMLDetailsElement);
+const canvas = create("canvas", { role: "img" });
+const hasEnding = Boolean(main.querySelector("#ending"));
+const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
+
+/** @type {Player | undefined} */
+let player;
+/** The text that `player` was made from. */
+let block = "";
+/** @type {Step[]} */
+let steps = [];
+/** The ending comes after the last step. */
+let index = 0;
+let frameRequest = 0;
+/** @type {number | undefined} */
+let lastFrameAt;
+
+const readAddress = () => new URLSearchParams(location.hash.slice(1));
+
+/** @param {number} target */
+const addressOf = (target) => {
+  const step = target === steps.length ? ENDING : String(target + 1);
+  return `#${new URLSearchParams(main.dataset.block ? { step } : { block, step })}`;
+};
+
+/** @param {Span[]} spans */
+const toText = (spans) => spans.map(({ text }) => text).join("");
+
+/** @param {Span} span */
+const toNodes = ({ style, text }) => {
+  if (style !== "plain") return [create(style === "bold" ? "strong" : "code", {}, text)];
+  // A pod's name stays on one line.
+  return text.split(/(\b[\w-]{1,24}-\d+\b)/).map((part, place) => (place % 2 ? create("span", { className: "whole" }, part) : part));
+};
+
+/**
+ * An unchanged text is left alone, or a screen reader would read it again.
+ * @param {HTMLElement} target
+ * @param {string} text
+ */
+const setText = (target, text) => {
+  if (target.textContent !== text) target.textContent = text;
+};
+
+/** @param {string} message */
+const fail = (message) => {
+  player = undefined;
+  main.dataset.shows = "error";
+  element("reason").textContent = message;
+  Object.assign(element("edit"), { href: `../embed/index.html${block && `#${new URLSearchParams({ block })}`}` });
+  element("restart").hidden = true;
+};
+
+const isPlaying = () => player?.progress() !== undefined;
+
+const showButton = () => {
+  const next = steps[index + 1]?.button ?? (hasEnding && index < steps.length ? "Finish" : undefined);
+  setText(go, isPlaying() ? "Skip ahead" : (next ?? "Start again"));
+  go.className = isPlaying() ? "playing" : next ? "primary" : "";
+  go.style.setProperty("--progress", String(player?.progress() ?? 0));
+};
+
+/** Smaller type comes before scrolling. */
+const fitWords = () => {
+  const words = element("words");
+  words.classList.remove("dense");
+  words.classList.toggle("dense", words.scrollHeight > words.clientHeight + 1);
+  words.scrollTop = 0;
+};
+
+const showStep = () => {
+  const step = steps[index];
+  main.dataset.shows = step ? "step" : "ending";
+  if (index === 0 && document.activeElement === back) go.focus();
+  back.disabled = index === 0;
+  all(element("steps"), "a", HTMLAnchorElement).forEach((link, place) => {
+    link.ariaCurrent = place === index ? "step" : null;
+    link.classList.toggle("done", place < index);
+  });
+  element("count").textContent = step ? `${index + 1} of ${steps.length}` : "";
+  element("when").textContent = step?.when ?? "";
+  element("outcome").textContent = "";
+  showButton();
+  if (!step) return setText(element("announcement"), all(element("ending"), "h1, h1 + p", HTMLElement).map((part) => part.textContent).join(" "));
+
+  element("headline").replaceChildren(...step.headline.flatMap(toNodes));
+  element("headline").classList.toggle("long", toText(step.headline).length > MAX_HEADLINE_CHARS);
+  element("caption").replaceChildren(...step.body.flatMap(toNodes));
+  fitWords();
+  const place = [`Step ${index + 1} of ${steps.length}`, step.when].filter(Boolean).join(", ");
+  setText(element("announcement"), `${place}. ${toText(step.headline)} ${toText(step.body)}`);
+};
+
+const linkToSimulate = () => {
+  const query = player?.simulateQuery();
+  takeOver.hidden = !query;
+  takeOver.href = `../#/simulate?${query}`;
+};
+
+/** @param {Status} status */
+const showStatus = ({ verdicts, outcome, description, notes, simulated }) => {
+  /** @param {Verdict} verdict */
+  const toRow = ({ tone, text, note, recovery }) => {
+    const ending = recovery ? [", ", create("b", { className: "good" }, recovery)] : [];
+    return create("li", { className: `lab-verdict ${tone}` }, create("span", {}, text, " ", create("small", {}, note, ...ending)));
+  };
+  element("verdicts").replaceChildren(...verdicts.map(toRow));
+  // Beside the picture, the verdicts take their room from the words.
+  if (!isPlaying()) fitWords();
+  canvas.ariaLabel = description;
+  setText(one(about, "summary", HTMLElement), simulated);
+  setText(one(about, "p", HTMLElement), notes);
+  if (isPlaying()) return;
+  linkToSimulate();
+  if (steps[index]) setText(element("outcome"), outcome);
+};
+
+/** What scrolls must be within reach of the keyboard. */
+const offerScrolling = () => {
+  const words = element("words");
+  for (const [part, height] of /** @type {const} */ ([[picture, canvas.offsetHeight], [words, words.scrollHeight]])) {
+    if (height <= part.clientHeight + 1) part.removeAttribute("tabindex");
+    else if (!part.hasAttribute("tabindex")) part.tabIndex = 0;
+  }
+};
+
+/** @param {number} now */
+const drawFrame = (now) => {
+  frameRequest = 0;
+  if (!player) return;
+  const status = player.advance(now - (lastFrameAt ?? now), reducedMotion.matches);
+  lastFrameAt = now;
+  const isSeeking = player.isSeeking();
+  if (status) showStatus(JSON.parse(status));
+  if (!isSeeking && picture.clientWidth) {
+    // The height is rounded, and a fraction too much would bring a scroll bar.
+    player.paint(canvas, picture.clientWidth, picture.clientHeight - 1);
+    if (!canvas.isConnected) picture.replaceChildren(canvas);
+  }
+  picture.ariaBusy = String(isSeeking);
+  showButton();
+  offerScrolling();
+  if (isSeeking || isPlaying() || (steps[index] && !reducedMotion.matches)) requestFrame();
+  else lastFrameAt = undefined;
+};
+
+const requestFrame = () => {
+  frameRequest ||= requestAnimationFrame((now) => {
+    try {
+      drawFrame(now);
+    } catch (error) {
+      fail(messageOf(error));
+    }
+  });
+};
+
+/**
+ * @param {number} target
+ * @param {"play" | "jumpTo"} way
+ */
+const goTo = (target, way) => {
+  if (!player || target < 0) return;
+  index = target;
+  if (steps[index] && way === "play" && !reducedMotion.matches) player.play(index);
+  else player.jumpTo(Math.min(index, steps.length - 1));
+  showStep();
+  requestFrame();
+};
+
+/** @type {typeof goTo} */
+const moveTo = (target, way) => {
+  goTo(target, way);
+  if (player) history.replaceState(null, "", addressOf(index));
+};
+
+const pressButton = () => {
+  if (isPlaying()) moveTo(index, "jumpTo");
+  else if (index + 1 < steps.length + Number(hasEnding)) moveTo(index + 1, "play");
+  else moveTo(0, "jumpTo");
+};
+
+/**
+ * @param {{Player: new (text: string) => Player}} program
+ * @param {string} text
+ */
+const openBlock = (program, text) => {
+  player?.free();
+  player = undefined;
+  block = text;
+  element("title").textContent = element("when").textContent = "";
+  if (!text.trim()) throw new Error("This link has no story in it. Write one on the Embed page, and press Present.");
+  player = new program.Player(text);
+  /** @type {{title: string, steps: Step[]}} */
+  const outline = JSON.parse(player.outline());
+  steps = outline.steps;
+  element("title").textContent = outline.title;
+  document.title = `${outline.title || "A story"} · Ringside`;
+  /** @type {(step: Step, place: number) => HTMLElement} */
+  const toLink = ({ headline }, place) =>
+    create("li", {}, create("a", { href: addressOf(place), title: toText(headline), ariaLabel: `Step ${place + 1}: ${toText(headline)}` }, String(place + 1)));
+  element("steps").replaceChildren(...steps.map(toLink));
+};
+
+/** @param {Parameters<typeof openBlock>[0]} program */
+const openAddress = (program) => {
+  const text = main.dataset.block ?? readAddress().get("block") ?? "";
+  try {
+    if (!player || text !== block) openBlock(program, text);
+  } catch (error) {
+    return fail(messageOf(error));
+  }
+  const step = readAddress().get("step") ?? "1";
+  const target = hasEnding && step === ENDING ? steps.length : steps.findIndex((_, place) => String(place + 1) === step);
+  if (target >= 0) return goTo(target, "jumpTo");
+  player?.free();
+  fail(`This link asks for step “${step.slice(0, 20)}”, but the story’s last step is ${steps.length}.`);
+  Object.assign(element("restart"), { hidden: false, href: addressOf(0) });
+};
+
+// The tour's page comes with its first step, which mustn't show for another.
+if ((readAddress().get("step") ?? "1") !== "1") {
+  for (const id of ["caption", "picture", "verdicts"]) element(id).replaceChildren();
+  element("headline").textContent = go.textContent = "Loading…";
+}
+
+/** A reader on a slow connection may press the button before the module has arrived. */
+let wasPressedEarly = false;
+go.addEventListener("click", () => {
+  if (player) return pressButton();
+  wasPressedEarly = true;
+  go.textContent = "Loading…";
+});
+back.addEventListener("click", () => moveTo(index - 1, "jumpTo"));
+addEventListener("keydown", (event) => {
+  if (event.key === "Escape") about.open = false;
+  if (event.altKey || event.ctrlKey || event.metaKey || event.shiftKey || event.repeat) return;
+  if (event.key !== "ArrowLeft" && event.key !== "ArrowRight") return;
+  event.preventDefault();
+  (event.key === "ArrowRight" ? go : back).click();
+});
+addEventListener("click", ({ target }) => target instanceof Node && !about.contains(target) && (about.open = false));
+// While a step plays, the link has to catch up with the moment.
+for (const name of ["click", "pointerdown"]) takeOver.addEventListener(name, () => player && linkToSimulate());
+
+const fullScreen = element("full-screen");
+fullScreen.hidden = !document.fullscreenEnabled;
+fullScreen.addEventListener("click", () => (document.fullscreenElement ? document.exitFullscreen() : document.documentElement.requestFullscreen()));
+addEventListener("fullscreenchange", () => (fullScreen.textContent = document.fullscreenElement ? "Leave full screen" : "Full screen"));
+
+new ResizeObserver(requestFrame).observe(picture);
+addEventListener("resize", fitWords);
+addEventListener("theme", requestFrame);
+reducedMotion.addEventListener("change", requestFrame);
+
+try {
+  const program = await load("views");
+  addEventListener("hashchange", () => openAddress(program));
+  openAddress(program);
+  if (wasPressedEarly && player && index === 0) pressButton();
+} catch (error) {
+  fail(`The player didn’t load: ${messageOf(error)}. Reload the page to try again.`);
+}

@@ -1,0 +1,161 @@
+//! Renders the player's two pages: the tour, and the one that presents the block in its address. `public/player.js`
+//! runs them.
+
+use std::path::Path;
+
+use maud::{Markup, PreEscaped, html};
+use ringside::draw::geometry::Size;
+use ringside::draw::scene::Scene;
+use ringside::draw::svg::{SvgColours, render_svg};
+use ringside_engine::base::query;
+use ringside_figure::block::caption::{Span, SpanStyle};
+use ringside_figure::block::{BlockError, FigureBlock};
+use ringside_figure::player::{Player, Status};
+
+use crate::learn::page_layout::{PageHead, PageLayout, Section, SiteAddresses, home_picture};
+use crate::pack::{self, SiteError};
+
+/// The room of the picture on a laptop.
+const PICTURE_SIZE: Size = Size { width: 1_360.0, height: 600.0 };
+
+/// The tour's first step, which its page shows while the WASM module loads.
+struct Opening {
+    block: String,
+    player: Player,
+    status: Status,
+    picture: String,
+}
+
+pub(crate) fn write(dist: &Path, content_dir: &Path, addresses: &SiteAddresses) -> Result<(), SiteError> {
+    let index_html = pack::read(&dist.join("index.html"))?;
+    let write_page = |section: Section, title, description, main_html: Markup| {
+        let head = PageHead { file: "index.html", title, description, assets: &["player.js"] };
+        let page =
+            PageLayout::from_index(&index_html, addresses, section).render_bare_page(&head, &main_html);
+        pack::write(&dist.join(section.folder()).join("index.html"), page)
+    };
+
+    let path = content_dir.join("tour.md");
+    let opening = Opening::new(&pack::read(&path)?);
+    let opening = opening.map_err(|error| SiteError::InvalidContent { path, message: error.to_string() })?;
+    let description =
+        "See which pods get a log line, what happens when they die, and how they find each other.";
+    write_page(Section::Tour, &opening.player.title, description, render_player(Some(&opening)))?;
+
+    let description = "What happened to a Loki cluster, simulated step by step.";
+    write_page(Section::Present, "A story", description, render_player(None))
+}
+
+impl Opening {
+    fn new(page: &str) -> Result<Self, BlockError> {
+        let (_, rest) = page.split_once("```ringside\n").ok_or(BlockError::NoBlock)?;
+        let (block, _) = rest.split_once("\n```").ok_or(BlockError::NoBlock)?;
+        let mut player = Player::new(&FigureBlock::parse(block)?)?;
+        player.set_reduced_motion(true);
+        let status = player.finish_step()?;
+
+        let mut scene = Scene::default();
+        let size = player.paint(PICTURE_SIZE, &mut scene).size;
+        let picture = render_svg(&scene, size, &status.description, SvgColours::OfPage);
+        Ok(Self { block: block.to_owned(), player, status, picture })
+    }
+}
+
+fn render_player(tour: Option<&Opening>) -> Markup {
+    let steps = tour.map_or(&[][..], |tour| &tour.player.steps);
+    html! {
+        main class="player" id="main" data-shows="step" data-block=[tour.map(|tour| &tour.block)] {
+            (render_bar(tour.map_or("", |tour| &tour.player.title)))
+            section id="words" aria-label="Caption" {
+                h1 id="headline" { @if let Some(step) = steps.first() { (render_spans(&step.caption.headline)) } @else { "Loading…" } }
+                p id="caption" class="lead" { @if let Some(step) = steps.first() { (render_spans(&step.caption.body)) } }
+                noscript { p class="warn" { "The player needs JavaScript and WebAssembly. " a href="../learn/index.html" { "The essays" } " don’t." } }
+            }
+            section id="picture" aria-label="Picture" { @if let Some(tour) = tour { (PreEscaped(&tour.picture)) } }
+            @if let Some(tour) = tour { (render_ending(&tour.block)) }
+            section id="error" role="alert" {
+                h1 { "This story can’t be played." }
+                p id="reason" class="lead" {}
+                p {
+                    a id="restart" class="button" href="#step=1" hidden { "Start from the first step" }
+                    a id="edit" class="button" href="../embed/index.html" { "Open the Embed page" }
+                }
+            }
+            ul id="verdicts" aria-label="What works" {
+                @for verdict in tour.iter().flat_map(|tour| &tour.status.verdicts) {
+                    li class={ "lab-verdict " (verdict.tone.name()) } { span { (verdict.text) " " small { (verdict.note) } } }
+                }
+            }
+            button type="button" id="back" aria-keyshortcuts="ArrowLeft" disabled { "Back" }
+            button type="button" id="go" class="primary" aria-keyshortcuts="ArrowRight" {
+                (steps.get(1).map_or_else(|| "Next".to_owned(), |step| step.button()))
+            }
+            p id="announcement" class="unseen" role="status" {}
+            p id="outcome" class="unseen" role="status" {}
+        }
+    }
+}
+
+fn render_bar(title: &str) -> Markup {
+    html! {
+        header {
+            div class="player-name" {
+                a class="brand" href="../#/" aria-label="Ringside" { (home_picture("class=\"brand\"")) span { "Ringside" } }
+                bdi id="title" { (title) }
+                bdi id="when" {}
+                details id="about" { summary { "simulated" } p {} }
+            }
+            nav aria-label="Steps" { ol id="steps" {} span id="count" {} }
+            div class="player-tools" {
+                a id="take-over" class="button quiet" href="../#/simulate" { "Take over in Simulate" }
+                button type="button" id="full-screen" class="quiet" { "Full screen" }
+                button type="button" id="theme-switch" class="quiet" { span id="theme-word" { "Dark" } span class="unseen" { " theme" } }
+            }
+        }
+    }
+}
+
+fn render_spans(spans: &[Span]) -> Markup {
+    html! {
+        @for Span { style, text } in spans {
+            @match style {
+                SpanStyle::Plain => (text),
+                SpanStyle::Bold => strong { (text) },
+                SpanStyle::Code => code { (text) },
+            }
+        }
+    }
+}
+
+/// Its cards have the pictures of those on the home page.
+fn render_ending(block: &str) -> Markup {
+    let card = |page: &str, title: &str, text: &str, link: Markup| {
+        html! { li { (home_picture(&format!("<a href=\"{page}\">"))) h2 { (title) } p class="lead" { (text) } (link) } }
+    };
+    html! {
+        section id="ending" aria-label="The end of the tour" {
+            h1 { span { "The ring says who keeps each line." } " " span { "Gossip tells every pod." } }
+            p class="lead" { "One last word: Loki calls the part of a pod that keeps lines, in memory and on disk, an " strong { "ingester" } "." }
+            ul {
+                (card(
+                    "whatif/index.html",
+                    "Try your own Loki",
+                    "Paste its settings, and test a crash or a lost disk. They stay in your browser.",
+                    html! { a class="button primary" href="../whatif/index.html" { "See what it survives" } },
+                ))
+                (card(
+                    "learn/failed-to-fast-join.html",
+                    "Saw “failed to fast-join”?",
+                    "Loki logs this error if a starting pod finds no others. It’s often harmless.",
+                    html! { a class="button" href="../learn/failed-to-fast-join.html" { "Read the essay" } },
+                ))
+                (card(
+                    "embed/index.html",
+                    "Write your own story",
+                    "This tour is one block of text. Change it for your talk or your docs.",
+                    html! { a class="button" href={ "../embed/index.html#" (query::encode([("block", block)])) } { "Edit this tour" } },
+                ))
+            }
+        }
+    }
+}

@@ -1,0 +1,93 @@
+//! What `public/player.js` calls.
+
+#![allow(unreachable_pub, reason = "what the script calls must be public")]
+
+use std::time::Duration;
+
+use ringside_browser::{browser, canvas2d, surface};
+use ringside_draw::geometry::Size;
+use ringside_draw::scene::Scene;
+use ringside_figure::block::FigureBlock;
+use ringside_figure::player::{self, Fit};
+use wasm_bindgen::prelude::*;
+use web_sys::HtmlCanvasElement;
+
+/// For how long one animation frame may simulate. A jump matters more than smooth motion.
+const PLAY_BUDGET_MILLIS: f64 = 8.0;
+const SEEK_BUDGET_MILLIS: f64 = 40.0;
+
+#[wasm_bindgen]
+pub struct Player {
+    model: player::Player,
+    scene: Scene,
+    pixel_buffer: Vec<u8>,
+}
+
+#[wasm_bindgen]
+impl Player {
+    #[wasm_bindgen(constructor)]
+    pub fn new(text: &str) -> Result<Self, JsError> {
+        let model = player::Player::new(&FigureBlock::parse(text)?)?;
+        Ok(Self { model, scene: Scene::default(), pixel_buffer: Vec::new() })
+    }
+
+    /// The title and the steps, as JSON.
+    pub fn outline(&self) -> String {
+        self.model.outline().to_string()
+    }
+
+    pub fn play(&mut self, index: usize) -> Result<(), JsError> {
+        Ok(self.model.play(index)?)
+    }
+
+    #[wasm_bindgen(js_name = jumpTo)]
+    pub fn jump_to(&mut self, index: usize) -> Result<(), JsError> {
+        Ok(self.model.jump_to(index)?)
+    }
+
+    /// Moves on by one animation frame. Returns the status as JSON, if it was renewed.
+    pub fn advance(&mut self, milliseconds: f64, is_motion_reduced: bool) -> Result<Option<String>, JsError> {
+        let budget = if self.model.is_seeking() { SEEK_BUDGET_MILLIS } else { PLAY_BUDGET_MILLIS };
+        let deadline = browser::performance_now() + budget;
+        let elapsed = Duration::try_from_secs_f64(milliseconds / 1_000.0).unwrap_or_default();
+        self.model.set_reduced_motion(is_motion_reduced);
+        let status = self.model.advance(elapsed, &mut || browser::performance_now() < deadline)?;
+        Ok(status.map(|status| status.to_json().to_string()))
+    }
+
+    /// Gives the canvas the size at which the picture fits this room, and draws on it.
+    pub fn paint(&mut self, canvas: &HtmlCanvasElement, width: f64, height: f64) {
+        let screen_ratio = browser::pixel_ratio();
+        self.scene.pixel_ratio = screen_ratio;
+        let Fit { size, scale } = self.model.paint(Size { width, height }, &mut self.scene);
+        // A fraction too much would bring a scroll bar.
+        let [columns, rows] = [size.width, size.height].map(|side| (side * scale * screen_ratio) as u32);
+        if [canvas.width(), canvas.height()] != [columns, rows] {
+            canvas.set_width(columns);
+            canvas.set_height(rows);
+        }
+        for (name, pixels) in [("width", columns), ("height", rows)] {
+            let _ = canvas.style().set_property(name, &format!("{}px", f64::from(pixels) / screen_ratio));
+        }
+        if let Ok(Some(context)) = canvas.get_context("2d") {
+            let colours = surface::theme_colours();
+            canvas2d::draw(context.unchecked_ref(), &self.scene, &colours, &mut self.pixel_buffer, size);
+        }
+    }
+
+    /// How much of the step has played, from 0 to 1, while it plays.
+    pub fn progress(&self) -> Option<f64> {
+        self.model.progress()
+    }
+
+    #[wasm_bindgen(js_name = isSeeking)]
+    pub fn is_seeking(&self) -> bool {
+        self.model.is_seeking()
+    }
+
+    /// `None` if the run is too long for a link.
+    #[wasm_bindgen(js_name = simulateQuery)]
+    pub fn simulate_query(&self) -> Option<String> {
+        self.model.simulate_link().to_long_query_string()
+    }
+}
