@@ -106,7 +106,7 @@ const KINDS = { ringside: figureOf, "ringside-predict": question, "ringside-log"
 /** Tools name the language of a block in many ways: `language-ringside`, `highlight-ringside`, `ringside`, or in `data-language`. */
 const kindOf = (element) => {
   const names = [...element.classList].map((name) => name.replace(/^(language|lang|highlight)-/, ""));
-  return [...names, element.dataset.language].find((name) => Object.hasOwn(KINDS, name));
+  return [...names, element.dataset.language ?? ""].map((name) => name.toLowerCase()).find((name) => Object.hasOwn(KINDS, name));
 };
 
 const sourceOf = (block) => block.querySelector("code") ?? block;
@@ -140,7 +140,7 @@ const scan = () => {
     result.remove();
     made.delete(block);
   }
-  for (const found of document.querySelectorAll('[class*="ringside"], [data-language^="ringside"]')) {
+  for (const found of document.querySelectorAll('[class*="ringside" i], [data-language^="ringside" i]')) {
     const kind = kindOf(found);
     const block = found.closest(".expressive-code") ?? found.closest("pre") ?? found;
     if (!kind || [...made.keys()].some((one) => one.contains(block))) continue;

@@ -6,7 +6,8 @@ import { linkTo, offerExports } from "./editor-export.js";
 import { load } from "./ringside.js";
 
 /** @typedef {{isTable: boolean, stepLines: number[], title: string | null, id: string | null, fenced: string}} Block */
-/** @typedef {{error: string, line: number | null}} Mistake */
+/** @typedef {{text: string, line: number | null}} Remark */
+/** @typedef {{errors: Remark[], warnings: Remark[]}} Review */
 
 const REDRAW_MILLIS = 300;
 /** Starting a larger cluster blocks the page for a moment, which must not happen between two keys. */
@@ -18,6 +19,8 @@ const main = element("main");
 const source = one(document, "#block", HTMLTextAreaElement);
 const templates = all(element("templates"), "a", HTMLAnchorElement);
 const figure = Object.assign(document.createElement("ringside-figure"), { className: "pasted" });
+// A block's line `site` is for the author's docs. A link to this page must not make it frame another site.
+figure.setAttribute("site", new URL(".", import.meta.url).href);
 
 const program = await load("views").catch((/** @type {unknown} */ error) => {
   element("loading").textContent = `The editor didn’t load: ${messageOf(error)}. Reload the page to try again.`;
@@ -31,8 +34,8 @@ let cluster = "";
 const outcomes = new Map();
 /** @type {number[]} */
 let stepLines = [];
-/** @type {number | null} */
-let wrongLine = null;
+/** @type {Review} */
+let review = { errors: [], warnings: [] };
 let timer = 0;
 
 /** @param {string | undefined} name */
@@ -41,13 +44,15 @@ const template = (name) => program.template(name, cluster, outcomes.get(cluster)
 /** The name of the template that the block still is. */
 const currentTemplate = () => templates.find(({ dataset }) => template(dataset.name) === source.value)?.dataset.name;
 
-/** Draws the lines behind the text area: their numbers, the current step and the mistake. */
+/** Draws the lines behind the text area: their numbers, the current step, the mistakes and the warnings. */
 const mirror = () => {
   const step = Number(figure.getAttribute("step") ?? 1);
-  const [from, to = Infinity] = wrongLine ? [] : stepLines.slice(step - 1);
+  const [from, to = Infinity] = review.errors.length ? [] : stepLines.slice(step - 1);
+  const marks = new Map(review.warnings.map(({ line }) => [line, "doubtful"]));
+  for (const { line } of review.errors) marks.set(line, "wrong");
   const toRow = (/** @type {string} */ text, /** @type {number} */ index) => {
     const isInStep = text.trim() && from <= index + 1 && index + 1 < to;
-    return create("div", { className: index + 1 === wrongLine ? "wrong" : isInStep ? "current" : "" }, text || " ");
+    return create("div", { className: marks.get(index + 1) ?? (isInStep ? "current" : "") }, text || " ");
   };
   element("mirror").replaceChildren(...source.value.split("\n").map(toRow));
 };
@@ -75,25 +80,32 @@ const selectLine = (line) => {
   source.setSelectionRange(end - lines[line - 1].length, end);
 };
 
-/** @param {Mistake | null} mistake The last good figure stays. */
-const showMistake = (mistake) => {
-  const line = (wrongLine = mistake?.line ?? null);
+/** @param {Remark} remark */
+const toParagraph = ({ line, text }) => {
   const link = line ? create("button", { type: "button", className: "line", onclick: () => selectLine(line) }, `Line ${line}`) : "";
-  element("mistake").replaceChildren(...(mistake ? [link, ` ${mistake.error}`] : []));
-  Object.assign(element("outdated"), { hidden: !mistake, textContent: line ? `Not updated: see line ${line}` : "Not updated" });
+  return create("p", {}, link, ` ${text}`);
+};
+
+/** @param {Review} next After an error, the last good figure stays. */
+const showReview = (next) => {
+  review = next;
+  const [mistake] = review.errors;
+  element("mistake").replaceChildren(...review.errors.map(toParagraph));
+  element("warnings").replaceChildren(...review.warnings.map(toParagraph));
+  Object.assign(element("outdated"), { hidden: !mistake, textContent: mistake?.line ? `Not updated: see line ${mistake.line}` : "Not updated" });
   main.classList.toggle("has-mistake", Boolean(mistake));
+  main.classList.toggle("has-warning", review.warnings.length > 0);
   source.ariaInvalid = String(Boolean(mistake));
 };
 
 const redraw = () => {
   clearTimeout(timer);
-  /** @type {Block | Mistake} */
+  /** @type {Block & Review} */
   const block = JSON.parse(program.checkBlock(source.value));
-  if ("error" in block) {
-    showMistake(block);
+  showReview(block);
+  if (block.errors.length) {
     exports.withdraw();
   } else {
-    showMistake(null);
     stepLines = block.stepLines;
     figure.setAttribute("block", source.value);
     if (!figure.isConnected) element("preview").append(figure);
@@ -113,9 +125,9 @@ const redraw = () => {
  * @param {"pushState" | "replaceState"} method With the first, the browser's Back undoes it.
  */
 const setBlock = (text, method) => {
-  source.value = text;
+  source.value = program.stripFences(text) ?? text;
   if (element("read").querySelector("button")) element("read").textContent = "";
-  history[method](null, "", linkTo(text));
+  history[method](null, "", linkTo(source.value));
   figure.removeAttribute("step");
   redraw();
 };
@@ -162,7 +174,7 @@ const openAddress = async () => {
     if (block === null) await useTemplate(address.get("template") ?? "incident", "replaceState");
     else setBlock(block, "replaceState");
   } catch (error) {
-    showMistake({ error: `This link can’t be read: ${messageOf(error)}`, line: null });
+    showReview({ errors: [{ text: `This link can’t be read: ${messageOf(error)}`, line: null }], warnings: [] });
     element("loading").textContent = "";
   }
 };
@@ -178,6 +190,9 @@ const applyEdit = () => {
 };
 
 source.addEventListener("input", () => {
+  // “Copy the block” gives it with its fences.
+  const unfenced = program.stripFences(source.value);
+  if (unfenced !== undefined) source.value = unfenced;
   mirror();
   exports.withdraw();
   clearTimeout(timer);

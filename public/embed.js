@@ -14,6 +14,8 @@ sheet.replaceSync("body { margin: 0 } ringside-figure { height: 100vh; max-heigh
 document.adoptedStyleSheets = [sheet];
 
 const figure = document.querySelector("ringside-figure");
+// A block's line `site` must not make this page frame another site.
+figure.setAttribute("site", new URL(".", import.meta.url).href);
 // The rest of the address is a shared moment, in any version.
 if (new URLSearchParams(location.search).has("ingesters")) ATTRIBUTES.push("t", "seed", "observer");
 else if (!new URLSearchParams(location.search).has("block")) figure.setAttribute("state", location.search.slice(1));

@@ -108,6 +108,80 @@ fn each_error_names_its_file_and_line_and_nothing_is_written() {
     }
 }
 
+#[test]
+fn check_reports_every_error_of_every_kind_of_block_on_a_line_of_its_own() {
+    let page = include_str!("../fixtures/figures/broken.md");
+    let (status, printed) = run_in(".".as_ref(), &["figure", "--check", "-"], page);
+
+    let lines: Vec<usize> = printed.lines().filter_map(|line| line.split(':').nth(1)?.parse().ok()).collect();
+    assert_eq!((status, lines), (Some(2), vec![7, 8, 10, 17, 18, 28, 35, 38]), "{printed}");
+    assert!(
+        printed.ends_with(
+            "8 errors in 7 blocks of 1 page. Skipped 1 block in comments, examples or front matter.\n"
+        ),
+        "{printed}"
+    );
+}
+
+#[test]
+fn warnings_and_pages_without_blocks_are_reported_and_exit_with_0() {
+    let doubtful = "Ours:\n\n```ringside\ningesters: 3\nstep: S3 is down\ndo: stop the store\n```\n";
+    let folder = folder_with("figure-warnings", &[("a.md", doubtful), ("b.md", "# Nothing\n")]);
+    for flags in [&[][..], &["--check"], &["--out", "img"]] {
+        let (status, printed) = run_in(&folder, &[&["figure", "a.md"], flags].concat(), "");
+        assert!(status == Some(0) && printed.contains("a.md:6: warning: "), "{printed}");
+    }
+    for flags in [&["--check"][..], &["--out", "img"]] {
+        let (status, printed) = run_in(&folder, &[&["figure", "b.md"], flags].concat(), "");
+        assert!(status == Some(0) && printed.contains("no ringside block"), "{printed}");
+    }
+}
+
+#[test]
+fn a_block_that_earlier_versions_missed_takes_no_image_from_the_others() {
+    let page = |line: &str| {
+        format!(
+            "Term\n\n:   Ours\n\n    ```ringside\n    {line}\n    ```\n\n```ringside\ncaption: Released\n```\n\n\
+             ```ringside-predict\nNo choices?\n```\n"
+        )
+    };
+    for (line, expected_status, file_count) in [("caption: Indented", 0, 2), ("ingestors: 3", 2, 1)] {
+        let folder = folder_with("figure-numbers", &[("a.md", &page(line))]);
+        let (status, printed) = run_in(&folder, &["figure", "--out", "docs", "a.md"], "");
+
+        assert_eq!(status, Some(expected_status), "{printed}");
+        assert!(fs::read_to_string(folder.join("docs/a-1.svg")).unwrap().contains(">Released<"));
+        assert_eq!(fs::read_dir(folder.join("docs")).unwrap().count(), file_count);
+    }
+}
+
+#[test]
+fn check_with_out_fails_while_an_image_is_missing_or_out_of_date() {
+    let folder = folder_with("figure-outdated", &[("a.md", "```ringside\ningesters: 3\n```\n")]);
+    let check = || run_in(&folder, &["figure", "--check", "--out", "docs", "a.md"], "");
+    assert!(matches!(check(), (Some(1), printed) if printed.contains("a-1.svg is missing")));
+
+    run_in(&folder, &["figure", "--out", "docs", "a.md"], "");
+    assert_eq!(check().0, Some(0));
+
+    fs::write(folder.join("a.md"), "```ringside\ningesters: 4\n```\n").unwrap();
+    assert!(matches!(check(), (Some(1), printed) if printed.contains("a-1.svg is out of date")));
+}
+
+#[test]
+fn a_page_that_begins_with_a_brace_is_no_json() {
+    for start in ["{{< toc >}}", "{/* Ours */}", "{frontMatter.title}"] {
+        assert!(draw(&format!("{start}\n\n```ringside\ningesters: 3\n```\n")).is_ok(), "{start}");
+    }
+}
+
+#[test]
+fn a_page_that_is_too_large_to_read_does_not_pass() {
+    let folder = folder_with("figure-large", &[("a.md", &"Some text.\n".repeat(2_000_000))]);
+    let (status, printed) = run_in(&folder, &["figure", "--check", "a.md"], "");
+    assert!(status == Some(2) && printed.contains("20 MB"), "{printed}");
+}
+
 const PICTURE_AND_TABLE: &str = "```ringside\ningesters: 3\n```\n\n\
     ```ringside\nmode: single-binary\ningesters: 1\nreplication-factor: 1\nview: survives\n```\n";
 /// What `--out` wrote before tables had a mark.

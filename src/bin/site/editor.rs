@@ -151,12 +151,16 @@ fn render_source() -> Markup {
             div id="ask" class="ask" aria-live="polite" {}
             div id="lines" {
                 div id="mirror" aria-hidden="true" {}
-                textarea id="block" maxlength="20000" spellcheck="false" autocapitalize="off" autocomplete="off" autocorrect="off" aria-describedby="mistake" {}
+                textarea id="block" maxlength="20000" spellcheck="false" autocapitalize="off" autocomplete="off" autocorrect="off" aria-describedby="remarks" {}
             }
-            p id="mistake" role="alert" {}
+            div id="remarks" {
+                div id="mistake" role="alert" {}
+                div id="warnings" role="status" {}
+            }
             dl {
                 dt { "step:" } dd { "starts a step, and gives its caption" }
-                dt { "do:" } dd { "kill, stop, start or restart POD · slow down or speed up POD · fill, free or lose the disk of POD · stop or start the object store · roll out" }
+                dt { "do:" } dd { "kill, stop, start, restart, replace or crash-loop POD · cut POD, heal · fill, free or lose the disk of POD · stop or start DNS or the object store · roll out" }
+                dt { "when:" } dd { "labels a step’s time: 14:02 · a week later" }
                 dt { "wait:" } dd { "30s · 2m · 1h" a href="../manual/figures.html#lines-and-actions" { "All lines and actions" } }
             }
         }

@@ -5,43 +5,43 @@
 use ringside_engine::base::markdown::code_block;
 use ringside_engine::base::text::capitalize;
 use ringside_figure::block::templates::write_template;
+use ringside_figure::block::warning::Warning;
 use ringside_figure::block::writer::write_block;
-use ringside_figure::block::{BlockError, BlockKind, FigureBlock, described};
-use ringside_figure::views::find_view;
+use ringside_figure::block::{BlockError, BlockKind, Draft, described, page};
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::*;
 
-/// What the page needs to know of a block, or else its error, as JSON.
+/// What the page needs to know of a block, with its errors and warnings, as JSON.
 #[wasm_bindgen(js_name = checkBlock)]
 pub fn check_block(text: &str) -> String {
-    let result = check(text).unwrap_or_else(|error| {
-        let (line, reason) = error.into_parts();
-        json!({ "line": line, "error": capitalize(&reason) })
+    let draft = Draft::parse(text);
+    let block = draft.block.clone();
+    let review = draft.review(match block.file_key() {
+        Some(_) => {
+            Err("This page can’t read your files. The line works in your docs, and with “ringside figure”."
+                .into())
+        }
+        None => Ok(None),
     });
-    result.to_string()
-}
-
-fn check(text: &str) -> Result<Value, BlockError> {
-    let block = FigureBlock::parse(text)?;
-    let is_table = block.kind() == BlockKind::Table;
-    if let Some(key) = block.file_key() {
-        let reason =
-            "This page can’t read your files. The line works in your docs, and with “ringside figure”.";
-        return Err(block.locate(BlockError::Value { key, value: String::new(), reason: reason.to_owned() }));
-    } else if is_table {
-        described::read_cluster(&block)?;
-    } else {
-        find_view(&block.get("view").unwrap_or_else(|| "ring".into()))
-            .map_err(|error| block.locate(error))?;
-        block.resolve(None)?;
-    }
-    Ok(json!({
-        "isTable": is_table,
+    let errors = review.errors.into_iter().map(BlockError::into_parts);
+    let warnings = review.warnings.into_iter().map(|Warning { line, doubt }| (Some(line), doubt.to_string()));
+    let to_json = |(line, text): (Option<usize>, String)| json!({ "line": line, "text": capitalize(&text) });
+    let result = json!({
+        "errors": errors.map(to_json).collect::<Value>(),
+        "warnings": warnings.map(to_json).collect::<Value>(),
+        "isTable": block.kind() == BlockKind::Table,
         "stepLines": block.steps().iter().map(|step| step.line).collect::<Value>(),
         "title": block.get("caption"),
         "id": block.get("id"),
         "fenced": code_block(text, "ringside"),
-    }))
+    });
+    result.to_string()
+}
+
+/// The lines of a block that was pasted with its fences.
+#[wasm_bindgen(js_name = stripFences)]
+pub fn strip_fences(text: &str) -> Option<String> {
+    page::strip_fences(text)
 }
 
 /// `outcomes` is a JSON list with one for each row of the cluster's table.

@@ -59,6 +59,11 @@ fn a_mistake_keeps_the_last_figure_and_the_table_is_exported_as_a_table() {
     page.wait_for_text("ringside-figure >> .story-title", "If two write pods crash");
     assert_eq!(page.count("#export fieldset:disabled"), 1);
 
+    page.fill("#block", "```ringside\ningesters: 3\nstep: S3 is down.\ndo: stop the store\n```\n");
+    page.wait_for_text("#warnings", "Line 3");
+    page.wait_for_text(CAPTION, "S3 is down.");
+    assert!(block(&page).starts_with("ingesters: 3"));
+
     page.click("#templates [data-name=survives]");
     page.click("#destinations [value=github]");
     let table = copy(&page, "table");

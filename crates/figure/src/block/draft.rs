@@ -9,6 +9,7 @@ use super::step::{STEP_KEYS, Step};
 use super::syntax::{self, Entry, Line};
 use super::warning::{Doubt, Warning};
 use super::{BlockError, BlockKind, FigureBlock, Schedule, described};
+use crate::spec::FigureSpec;
 use crate::views::find_view;
 
 const MAX_STEPS: usize = 12;
@@ -20,7 +21,7 @@ const STAND_INS: [(&str, &str); 3] =
 pub struct Draft {
     /// Without the lines that couldn't be read.
     pub block: FigureBlock,
-    errors: Vec<BlockError>,
+    pub(super) errors: Vec<BlockError>,
     /// False once a cluster line was wrong. The pods that actions name can't be checked then.
     is_cluster_known: bool,
     /// The line of the last action.
@@ -32,6 +33,14 @@ pub struct Draft {
 pub struct Review {
     pub errors: Vec<BlockError>,
     pub warnings: Vec<Warning>,
+    /// The run that readers see, unless there are errors or it is a table.
+    pub spec: Option<FigureSpec>,
+}
+
+impl From<FigureBlock> for Draft {
+    fn from(block: FigureBlock) -> Self {
+        Self { block, errors: Vec::new(), is_cluster_known: true, last_line: 1 }
+    }
 }
 
 impl Draft {
@@ -168,15 +177,17 @@ impl Draft {
             self.set_aside(self.block.locate(BlockError::Value { key, value: String::new(), reason }));
             None
         });
+        let mut spec = None;
         loop {
             match self.check(file) {
-                Ok(Schedule { mistakes, warnings: found, .. }) => {
+                Ok((checked, Schedule { mistakes, warnings: found, .. })) => {
                     let certain =
                         mistakes.into_iter().filter(|it| self.is_cluster_known || !it.depends_on_cluster);
                     self.errors.extend(certain.map(|mistake| mistake.error));
                     // An action that was left out makes those that undo it look pointless.
                     if self.errors.is_empty() && misread_errors.is_empty() {
                         warnings.extend(found);
+                        spec = checked;
                     }
                     break;
                 }
@@ -195,13 +206,13 @@ impl Draft {
         self.errors.extend(misread_errors);
         self.errors.sort_by_key(BlockError::line);
         warnings.sort_by_key(|warning| warning.line);
-        Review { errors: self.errors, warnings }
+        Review { errors: self.errors, warnings, spec }
     }
 
-    fn check(&self, file: Option<&str>) -> Result<Schedule, BlockError> {
+    fn check(&self, file: Option<&str>) -> Result<(Option<FigureSpec>, Schedule), BlockError> {
         let block = &self.block;
         if block.kind() == BlockKind::Table {
-            return described::read_cluster(block).map(|_| Schedule::default());
+            return described::read_cluster(block).map(|_| (None, Schedule::default()));
         }
         find_view(block.get("view").as_deref().unwrap_or("ring")).map_err(|error| block.locate(error))?;
         let (spec, mut schedule) = block.resolve_despite_mistakes(&|_| None, file)?;
@@ -212,7 +223,7 @@ impl Draft {
         if block.is_described() {
             schedule.warnings.extend(described::list_warnings(block, &spec.shared.scenario));
         }
-        Ok(schedule)
+        Ok((Some(spec), schedule))
     }
 
     /// Records an error, and takes its line out of the block. Returns whether the rest can be checked that way.

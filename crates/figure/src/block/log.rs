@@ -3,8 +3,10 @@
 use std::time::Duration;
 
 use super::syntax::{self, Entry};
-use super::{BlockError, FigureBlock, KEYS};
+use super::{BlockError, Draft, FigureBlock, KEYS};
 use crate::Figure;
+
+const NO_POD: BlockError = BlockError::Missing("a line “pod: …”");
 
 /// A block that lists what one pod logs.
 #[derive(Debug, Clone)]
@@ -16,11 +18,25 @@ pub struct LogBlock {
 
 impl LogBlock {
     pub fn parse(text: &str) -> Result<Self, BlockError> {
-        let mut figure =
-            FigureBlock::from_lines(&syntax::numbered_lines(text), &format!("pod, only, {KEYS}"))?;
-        let mut take = |key: &str| figure.entries.extract_if(.., |entry| entry.key == key).next();
-        let pod = take("pod").ok_or(BlockError::Missing("a line “pod: …”"))?;
-        Ok(Self { pod, only: take("only"), figure })
+        let (draft, pod, only) = Self::read(text);
+        let figure = draft.finish()?;
+        Ok(Self { pod: pod.ok_or(NO_POD)?, only, figure })
+    }
+
+    /// The lines that describe its run.
+    pub fn draft(text: &str) -> Draft {
+        let (mut draft, pod, _) = Self::read(text);
+        draft.errors.extend(pod.is_none().then_some(NO_POD));
+        draft
+    }
+
+    /// Also returns the lines `pod` and `only`.
+    fn read(text: &str) -> (Draft, Option<Entry>, Option<Entry>) {
+        let mut draft = Draft::from_lines(&syntax::numbered_lines(text), &format!("pod, only, {KEYS}"));
+        let mut take = |key: &str| draft.block.entries.extract_if(.., |entry| entry.key == key).next();
+        let pod = take("pod");
+        let only = take("only");
+        (draft, pod, only)
     }
 
     /// The lines that the block asks for, each with its time. There is at least one.

@@ -10,7 +10,7 @@ mod error;
 mod keys;
 mod limits;
 pub mod log;
-mod markdown;
+pub mod page;
 pub mod quiz;
 pub(super) mod schedule;
 pub mod step;
@@ -25,6 +25,7 @@ pub use cluster::scenario_from_ring_page;
 pub use draft::{Draft, Review};
 pub use error::BlockError;
 use keys::{KEYS, needs_description};
+use page::Page;
 use ringside_cluster::facts::times::parse_time;
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::Supervisor;
@@ -34,6 +35,7 @@ use schedule::{Mistake, Script};
 pub use schedule::{Schedule, schedule_actions};
 use step::Step;
 use syntax::{Entry, Line};
+use warning::Warning;
 
 use super::spec::FigureSpec;
 
@@ -67,22 +69,17 @@ impl FigureBlock {
         Self::from_lines(&syntax::numbered_lines(text), KEYS)
     }
 
-    /// The first `ringside` block of a Markdown page, or lines without a fence.
+    /// The first `ringside` block of a page, or lines without a fence.
     pub fn find_in(page: &str) -> Result<Self, BlockError> {
-        if let Some(block) = markdown::find_blocks(page).first() {
-            return Self::from_lines(&block.lines, KEYS);
+        if let Some(block) = Page::read(page).first_figure() {
+            let lines: Vec<_> = (block.offset + 1..).zip(block.text.lines()).collect();
+            return Self::from_lines(&lines, KEYS);
         }
-        let lines = markdown::bare_lines(page).ok_or(BlockError::NoBlock)?;
+        let lines = page::bare_lines(page).ok_or(BlockError::NoBlock)?;
         Self::from_lines(&lines, KEYS).map_err(|error| match error {
             BlockError::Line { number, reason, .. } => BlockError::Unfenced { number, reason },
             error => error,
         })
-    }
-
-    /// Every `ringside` block of a page, with the number of its opening line.
-    pub fn find_fenced(page: &str) -> Vec<(usize, Result<Self, BlockError>)> {
-        let blocks = markdown::find_blocks(page).into_iter();
-        blocks.map(|block| (block.fence_line, Self::from_lines(&block.lines, KEYS))).collect()
     }
 
     fn from_lines(lines: &[Line<'_>], keys: &str) -> Result<Self, BlockError> {
@@ -184,6 +181,11 @@ impl FigureBlock {
             schedule.mistakes.push(Mistake { error, depends_on_cluster: true });
         }
         Ok((spec, schedule))
+    }
+
+    /// What is doubtful in a block that draws.
+    pub fn list_warnings(&self, file: Option<&str>) -> Vec<Warning> {
+        Draft::from(self.clone()).review(Ok(file)).warnings
     }
 
     /// Adds the line to an error about one of the block's attributes.

@@ -4,8 +4,9 @@ use ringside_engine::internal::parse_number;
 use ringside_simulator::share::RunLink;
 use serde_json::{Value, json};
 
+use super::schedule::Script;
 use super::syntax::{self, Line};
-use super::{BlockError, Draft, FigureBlock, resolve_options, schedule};
+use super::{BlockError, Draft, FigureBlock, Review, Schedule, resolve_options};
 use crate::{Figure, FigureProbe};
 
 #[derive(Debug, Clone)]
@@ -30,6 +31,29 @@ impl Quiz {
     /// Parses the question, then `button`, `ask`, `do` and `wait` lines, then the choices. A choice is
     /// `- ANSWER: TEXT` or `- ANSWER in SCENARIO at TIME: TEXT`, with its explanation in the lines below.
     pub fn parse(text: &str) -> Result<Self, BlockError> {
+        let (quiz, errors) = Self::read(text)?;
+        errors.into_iter().next().map_or(Ok(quiz), Err)
+    }
+
+    /// All its mistakes. `figure` is the run that it asks about, if that is known.
+    pub fn review(text: &str, figure: Option<&RunLink>) -> Review {
+        let (quiz, mut errors) = match Self::read(text) {
+            Ok(read) => read,
+            Err(error) => return Review { errors: vec![error], ..Review::default() },
+        };
+        // Any cluster shows which words are no action.
+        let any_cluster = || resolve_options(&|_| None, None).map(|spec| spec.shared);
+        let mut review = match figure.cloned().map_or_else(any_cluster, Ok) {
+            Ok(link) => quiz.review_with(link, figure.is_some()),
+            Err(error) => Review { errors: vec![error], ..Review::default() },
+        };
+        review.errors.append(&mut errors);
+        review.errors.sort_by_key(BlockError::line);
+        review
+    }
+
+    /// Also returns the errors of the lines that it left out.
+    fn read(text: &str) -> Result<(Self, Vec<BlockError>), BlockError> {
         let lines = syntax::numbered_lines(text);
         let first = lines
             .iter()
@@ -37,28 +61,37 @@ impl Quiz {
             .ok_or(BlockError::Missing("a question"))?;
         let mut errors = Vec::new();
         let (entries, choice_lines) = syntax::read_entries(&lines[first + 1..], &mut errors);
+        let Draft { block: head, mut errors, .. } =
+            Draft::from_entries(entries, "button, ask, do, wait", errors);
+
         let mut choices: Vec<QuizChoice> = Vec::new();
+        let mut written_count = 0;
         for line @ (_, text) in choice_lines {
             let is_indented = syntax::indent(text) > syntax::indent(choice_lines[0].1);
             match (syntax::list_item(text), choices.last_mut()) {
-                (Some(item), _) if !is_indented => choices.push(QuizChoice::parse(*line, item)?),
+                (Some(item), _) if !is_indented => {
+                    written_count += 1;
+                    match QuizChoice::parse(*line, item) {
+                        Ok(choice) => choices.push(choice),
+                        Err(error) => errors.push(error),
+                    }
+                }
                 _ if !is_indented && syntax::is_blank(text) => {}
                 _ if !is_indented
                     && ["do:", "wait:", "ask:", "button:"]
                         .iter()
                         .any(|key| text.trim_start().starts_with(key)) =>
                 {
-                    return Err(BlockError::in_line(*line, "Put this line before the choices."));
+                    errors.push(BlockError::in_line(*line, "Put this line before the choices."));
                 }
                 (_, Some(choice)) => choice.explanation.extend([text.trim(), " "]),
                 (_, None) => {}
             }
         }
-        let head = Draft::from_entries(entries, "button, ask, do, wait", errors).finish()?;
-        if choices.len() < 2 {
-            return Err(BlockError::Missing("two choices such as “- ACTIVE: It stays ACTIVE”"));
+        if written_count < 2 {
+            errors.push(BlockError::Missing("two choices such as “- ACTIVE: It stays ACTIVE”"));
         }
-        Ok(Self { question: lines[first].1.trim().to_owned(), head, choices })
+        Ok((Self { question: lines[first].1.trim().to_owned(), head, choices }, errors))
     }
 
     pub fn button(&self) -> String {
@@ -77,15 +110,33 @@ impl Quiz {
 
     /// Finds what would keep this figure from answering, without changing it.
     pub fn check(&self, figure: &Figure) -> Result<(), BlockError> {
-        let ask = self.head.entry("ask").ok_or(BlockError::Missing("a line “ask: …”"))?;
-        ask.value().parse::<FigureProbe>().map_err(|error| ask.error(error.to_string()))?;
+        let link = RunLink { at: figure.now(), ..RunLink::new(figure.branch().spec()) };
+        self.review_with(link, true).errors.into_iter().next().map_or(Ok(()), Err)
+    }
+
+    fn review_with(&self, mut link: RunLink, is_its_cluster: bool) -> Review {
+        let mut review = Review::default();
+        review.errors.extend(match self.head.entry("ask") {
+            Some(ask) => ask.value().parse::<FigureProbe>().err().map(|error| ask.error(error.to_string())),
+            None => Some(BlockError::Missing("a line “ask: …”")),
+        });
         for scene in self.choices.iter().filter_map(|choice| choice.scene.as_ref()) {
             if scene.scenario_file().is_none() {
-                resolve_options(&|key| scene.get(key), None).map_err(|error| scene.locate(error))?;
+                let error = resolve_options(&|key| scene.get(key), None).err();
+                review.errors.extend(error.map(|error| scene.locate(error)));
             }
         }
-        let mut link = RunLink { at: figure.now(), ..RunLink::new(figure.branch().spec()) };
-        schedule::schedule(self.actions(), &mut link).map(drop)
+        match Script::default().schedule(self.actions(), &mut link) {
+            Ok(Schedule { mistakes, warnings, .. }) => {
+                if is_its_cluster && mistakes.is_empty() {
+                    review.warnings = warnings;
+                }
+                let certain = mistakes.into_iter().filter(|it| is_its_cluster || !it.depends_on_cluster);
+                review.errors.extend(certain.map(|mistake| mistake.error));
+            }
+            Err(error) => review.errors.push(error),
+        }
+        review
     }
 
     /// The form in which `public/predict.js` reads it.

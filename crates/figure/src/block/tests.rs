@@ -127,49 +127,6 @@ fn a_block_means_the_same_however_its_yaml_and_its_fence_are_typed() {
     }
 }
 
-const SHOWN: &str = "```ringside\ningesters: 4\n```\n";
-const OTHER: &str = "```ringside\ningesters: 9\n```\n";
-
-fn prefixed(prefix: &str, text: &str) -> String {
-    text.lines().map(|line| [prefix, line, "\n"].concat()).collect()
-}
-
-#[test]
-fn a_block_that_readers_do_not_see_as_a_figure_is_passed_over() {
-    for hidden in [
-        format!("<!-- Before the move:\n{OTHER}-->"),
-        format!("<!-- one --> <!--\n\n{OTHER}\n-->"),
-        format!("<div>\n<!--\n\n{OTHER}\n-->\n</div>"),
-        format!("{{/*\n{OTHER}*/}}"),
-        format!("<pre>\n{OTHER}</pre>"),
-        format!("````markdown\n{OTHER}````"),
-        format!("~~~\n{OTHER}~~~"),
-        format!("Write this:\n\n{}", prefixed("    ", OTHER)),
-        format!("---\nexample: |\n{}---", prefixed("  ", OTHER)),
-        "```ringside``` begins a block.".to_owned(),
-    ] {
-        let block = FigureBlock::find_in(&format!("{hidden}\n\n{SHOWN}")).unwrap();
-        assert_eq!(block.get("ingesters").as_deref(), Some("4"), "{hidden}");
-    }
-}
-
-#[test]
-fn a_block_in_a_quote_a_list_or_a_tab_is_found() {
-    let indented = prefixed("    ", SHOWN);
-    for shown in [
-        prefixed("> ", SHOWN),
-        format!("1. {}", prefixed("   ", SHOWN).trim_start()),
-        format!("!!! note\n\n{indented}"),
-        format!("=== \"Ours\"\n{indented}"),
-        format!("<Tabs>\n  <TabItem>\n\n{indented}\n  </TabItem>\n</Tabs>"),
-        format!("````{{note}}\n{SHOWN}````"),
-        format!("A comment begins with `<!--`.\n\n<!-- Ours -->\n{SHOWN}"),
-    ] {
-        let block = FigureBlock::find_in(&format!("{shown}\n\n{OTHER}")).unwrap();
-        assert_eq!(block.get("ingesters").as_deref(), Some("4"), "{shown}");
-    }
-}
-
 #[test]
 fn a_caption_keeps_its_hashes_colons_and_inner_quotes() {
     for (written, expected) in [

@@ -9,6 +9,12 @@ pub struct Warning {
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Doubt {
+    #[error("Readers see this block as code. The languages are ringside, ringside-predict and ringside-log.")]
+    UnknownLanguage,
+    #[error(
+        "A wait lasts up to 1h, so only that much is simulated. To tell of a longer time, add a line “when” to the step."
+    )]
+    WaitShortened,
     #[error(
         "“{key}” applies from the start of the story, and not from this step. Move it above the first step."
     )]

@@ -178,6 +178,7 @@ fn what_is_doubtful_gets_a_warning_and_still_draws() {
         ("do: recover loki-write-0", Doubt::PodIsRunning),
         ("do: kill loki-write-0; kill loki-write-0", Doubt::PodIsDown),
         ("do: stop DNS; stop DNS", Doubt::Repeated),
+        ("wait: 90 mins", Doubt::WaitShortened),
         ("do: heal", Doubt::NoFault),
         ("do: resume loki-write-0", Doubt::NoFault),
         ("do: fill the disk of loki-write-0; free the disk of loki-write-1", Doubt::NoFault),
@@ -189,7 +190,7 @@ fn what_is_doubtful_gets_a_warning_and_still_draws() {
         ("do: scale to 3", Doubt::SameSize),
     ] {
         let text = format!("mode: simple-scalable\nstep: a\n{lines}");
-        let Review { errors, warnings } = review(&text);
+        let Review { errors, warnings, .. } = review(&text);
         let found: Vec<_> = warnings.into_iter().map(|warning| (warning.line, warning.doubt)).collect();
         assert_eq!((errors.len(), found), (0, vec![(3, doubt)]), "{lines}");
         assert!(Storyboard::new(&FigureBlock::parse(&text).unwrap(), None).is_ok(), "{lines}");
@@ -222,7 +223,8 @@ fn an_action_that_ends_a_fault_gets_no_warning() {
         "stop the store; start the store",
     ] {
         let store = if actions.contains("store") { "consul" } else { "memberlist" };
-        let Review { errors, warnings } = review(&format!("{THREE_PODS}ring-store: {store}\ndo: {actions}"));
+        let Review { errors, warnings, .. } =
+            review(&format!("{THREE_PODS}ring-store: {store}\ndo: {actions}"));
         assert!(errors.is_empty() && warnings.is_empty(), "{actions}: {errors:?} {warnings:?}");
     }
 }

@@ -25,6 +25,14 @@ pub(super) enum Colours {
     OfPage,
 }
 
+pub(super) fn read_page(path: &Path) -> Result<String, InputError> {
+    let (text, bytes) = input::read_with_bytes(path, MAX_FILE_BYTES)?;
+    if bytes.len().max(text.len()) > MAX_FILE_BYTES {
+        return Err(InputError::in_file(path, "this is larger than 20 MB, which is the limit. Split it up."));
+    }
+    Ok(text)
+}
+
 /// The scenario that a block's line `ring` or `scenario` leads to. `page` is the file with the block.
 pub(super) fn read_named_file(page: &Path, block: &FigureBlock) -> Result<Option<String>, InputError> {
     let read_beside = |name: &str| {

@@ -1,6 +1,7 @@
 //! The `figure` command: renders a simulated cluster, a story or the blocks of whole pages as SVG.
 
 mod blocks;
+mod check;
 mod output;
 mod pages;
 
@@ -12,17 +13,18 @@ use ringside::base::time::Instant;
 use ringside::draw::geometry::Size;
 use ringside::figure::Figure;
 use ringside::loki::Labels;
-use ringside::simulator::share::MAX_FILE_BYTES;
 use ringside_engine::internal::RunSpec;
+use ringside_figure::block::page::Page;
 use ringside_figure::block::{BlockKind, FigureBlock};
 use ringside_figure::spec::FigureSpec;
 use ringside_figure::still::{default_size, paint_captioned, paint_still};
 use ringside_figure::storyboard::Storyboard;
 use ringside_simulator::share::run_link::RunLink;
 
-use self::blocks::{Colours, block_of_values, read_named_file, render, render_table};
+use self::blocks::{Colours, block_of_values, read_named_file, read_page, render, render_table};
+use self::check::print_warnings;
 use crate::CommandOutcome;
-use crate::input::{self, InputError};
+use crate::input::InputError;
 use crate::simulator::run::{load_permalink, parse_instant, parse_permalink};
 use crate::terminal::Progress;
 
@@ -45,7 +47,7 @@ pub(crate) struct FigureCommand {
     /// Write every block of the pages into this folder, as PAGE-1.svg, or as PAGE-ID.svg if it has a line `id`.
     #[arg(long, value_name = "DIR", conflicts_with_all = SINGLE_FIGURE_FLAGS)]
     out: Option<PathBuf>,
-    /// Only check every block of the pages, and write nothing.
+    /// Only check every block of the pages, and write nothing. With --out, also check that its files are up to date.
     #[arg(long, conflicts_with_all = SINGLE_FIGURE_FLAGS)]
     check: bool,
     /// The time to draw, such as 2m35s. By default, the time in a shared file, or else 1m.
@@ -87,12 +89,20 @@ enum Source {
     Block(PathBuf, FigureBlock),
 }
 
+/// A page may also begin with a brace, as in Hugo’s `{{< toc >}}` or MDX’s `{/* … */}`.
+fn is_json(text: &str) -> bool {
+    let after_brace = text.trim_start().strip_prefix('{').map(str::trim_start);
+    after_brace.is_some_and(|rest| {
+        !rest.starts_with(['{', '%', '/', '#', ':']) && Page::read(text).blocks.is_empty()
+    })
+}
+
 impl FigureCommand {
     fn read(name: &str) -> Result<Source, InputError> {
         let path = Path::new(name);
         let mut permalink = if RunSpec::built_in(name).is_none() && (name == "-" || path.exists()) {
-            let text = input::read(path, MAX_FILE_BYTES)?;
-            if !text.trim_start().starts_with('{') {
+            let text = read_page(path)?;
+            if !is_json(&text) {
                 let block = FigureBlock::find_in(&text).map_err(|error| InputError::in_file(path, error))?;
                 return Ok(Source::Block(path.to_owned(), block));
             }
@@ -119,7 +129,7 @@ impl FigureCommand {
 
     pub(crate) fn run(self) -> Result<(String, CommandOutcome), InputError> {
         let text = match &self.scenario[..] {
-            pages if self.check => pages::check(pages)?,
+            pages if self.check => return pages::check(pages, self.out.as_deref(), self.colours()),
             pages if let Some(folder) = &self.out => pages::write(pages, folder, self.colours())?,
             [] => {
                 let text = block_of_values(&self.values, self.view.as_deref().unwrap_or("pods"))?;
@@ -144,6 +154,7 @@ impl FigureCommand {
         };
         let in_file = |error| InputError::in_file(&path, error);
         let file = read_named_file(&path, &block)?;
+        print_warnings(&path, 0, &block.list_warnings(file.as_deref()));
         match block.kind() {
             BlockKind::Table => render_table(&block).map_err(in_file),
             // With a time or a view, it is one moment of the story.

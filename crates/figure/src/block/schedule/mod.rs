@@ -86,7 +86,12 @@ impl Script<'_> {
                 needs_wait = !text.starts_with("wait");
                 let result = if let Some(time) = text.strip_prefix("wait") {
                     schedule.first_wait.get_or_insert(link.at);
-                    parse_wait(time).map(|time| link.at = link.at + time)
+                    parse_wait(time).map(|time| {
+                        if time > MAX_WAIT {
+                            schedule.warnings.push(Warning { line: number, doubt: Doubt::WaitShortened });
+                        }
+                        link.at = link.at + time.min(MAX_WAIT);
+                    })
                 } else {
                     link.at = link.at + Duration::from_nanos(1);
                     roster.advance(&simulation, link.at);
@@ -204,7 +209,8 @@ fn parse_wait(text: &str) -> Result<Duration, ActionError> {
     let unit = text.trim_start_matches(|letter: char| !letter.is_alphabetic());
     let is_days = ["d", "day", "w", "week", "month"].contains(&unit.trim_end_matches('s'));
     match parse_time(text) {
-        Some(time) if time <= MAX_WAIT => Ok(time),
+        // Version 0.4 drew any number of “mins”, which it took for milliseconds.
+        Some(time) if time <= MAX_WAIT || unit == "mins" => Ok(time),
         None if !is_days => Err(ActionError::Words("expected a time such as 1m30s, up to 1h".into())),
         _ => Err(ActionError::Words(
             "A wait lasts up to 1h. For a longer gap, wait a few minutes, and give the step a line such as “when: a week later”."
