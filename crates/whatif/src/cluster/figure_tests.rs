@@ -28,5 +28,6 @@ fn a_block_loses_no_fact_of_the_values() {
 
         assert_eq!(ClusterShape::settle(&described::read_cluster(&block).unwrap()), expected, "{lines}");
         assert_eq!(table.unwrap().shape(), expected, "{lines}");
+        assert_eq!(block.list_warnings(None), [], "{lines}");
     }
 }

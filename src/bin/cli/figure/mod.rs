@@ -154,7 +154,10 @@ impl FigureCommand {
         };
         let in_file = |error| InputError::in_file(&path, error);
         let file = read_named_file(&path, &block)?;
-        print_warnings(&path, 0, &block.list_warnings(file.as_deref()));
+        // The lines of a block that was written for values aren't in any file.
+        if self.values.is_empty() {
+            print_warnings(&path, 0, &block.list_warnings(file.as_deref()));
+        }
         match block.kind() {
             BlockKind::Table => render_table(&block).map_err(in_file),
             // With a time or a view, it is one moment of the story.

@@ -1,7 +1,7 @@
 //! Finds the blocks of a page that a docs site would show.
 //!
-//! Generators disagree on what an indented or a nested fence is. So a block counts unless both CommonMark and a
-//! reading line by line find it in a comment, an example or the front matter.
+//! Generators disagree on what an indented or a nested fence is. So a block counts unless it is in a comment, an
+//! example or the front matter. A figure that version 0.4 drew always counts.
 
 mod commonmark;
 mod scanner;
@@ -71,8 +71,8 @@ impl Page {
             follows_element |= !is_covered && line.contains("<ringside-figure");
             let Some(opening) = Opening::at(&lines, index) else { continue };
 
-            let is_commonmark = opening.is_fence() && !hidden.covers(end);
-            let is_shown = is_commonmark || !is_covered;
+            let was_found = commonmark::opens_figure(line) && !hidden.covers(end);
+            let is_shown = was_found || !is_covered;
             match Language::named(opening.language) {
                 Some(language) if is_shown => {
                     let (offset, text) = opening.read_text(&lines, index);
@@ -81,7 +81,7 @@ impl Page {
                         line: index + 1,
                         offset,
                         text,
-                        is_numbered_last: !(is_commonmark && commonmark::opens_figure(line)),
+                        is_numbered_last: !was_found,
                         follows_element: std::mem::take(&mut follows_element),
                     });
                 }

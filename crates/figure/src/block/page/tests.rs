@@ -98,6 +98,13 @@ fn quizzes_and_logs_are_found_and_a_misspelt_language_gets_a_warning() {
 }
 
 #[test]
+fn the_example_of_a_quiz_in_an_admonition_is_skipped() {
+    let example = prefixed("    ", "````markdown\n```ringside-predict\n```\n````");
+    let page = Page::read(&format!("!!! tip\n\n{example}"));
+    assert_eq!((page.blocks.len(), page.skipped_count), (0, 1));
+}
+
+#[test]
 fn only_a_whole_block_loses_its_fences() {
     assert_eq!(strip_fences(&format!("\n{SHOWN}\n")).as_deref(), Some("ingesters: 4\n"));
     assert_eq!(strip_fences("````ringside\ncaption: ```\n````").as_deref(), Some("caption: ```\n"));
