@@ -141,7 +141,7 @@ mod tests {
             ("Loki 3.5 starts on 10.0.0.1, e.g. after a drain!", "It joins."),
             ("It says “I’m alive.”", "Then it stops."),
             ("1. All is well.", "Really."),
-            ("Why?", "Nobody knows"),
+            ("Why?", "The disk is full"),
             ("No full stop", ""),
         ] {
             let text = format!("{headline} {body}");
