@@ -1,7 +1,6 @@
 //! Reads a block that may have mistakes, and finds all of them, and all that is doubtful.
 
-use std::collections::BTreeSet;
-
+use ringside_engine::internal::sort;
 use ringside_simulator::SimulatorError;
 
 use super::keys::{KEYS, check_key, check_look, shapes_cluster};
@@ -169,9 +168,8 @@ impl Draft {
     /// `file` is the scenario that the line `scenario` or `ring` leads to, or why it can't be read.
     pub fn review(mut self, file: Result<Option<&str>, String>) -> Review {
         let mut warnings = self.list_misplaced_lines();
-        // Such a line was read as it was probably meant, so another error in it would only be a guess.
-        let misread: BTreeSet<_> = self.errors.iter().filter_map(BlockError::line).collect();
-        let misread_errors = std::mem::take(&mut self.errors);
+        let mut misread_errors = std::mem::take(&mut self.errors);
+        sort::by_key(&mut misread_errors, BlockError::line);
         let mut file = file.unwrap_or_else(|reason| {
             let key = self.block.file_key().unwrap_or_default();
             self.set_aside(self.block.locate(BlockError::Value { key, value: String::new(), reason }));
@@ -202,10 +200,12 @@ impl Draft {
             }
         }
 
-        self.errors.retain(|error| error.line().is_none_or(|line| !misread.contains(&line)));
+        // A misread line was taken as it was probably meant, so another error in it would only be a guess.
+        let is_misread = |line| misread_errors.binary_search_by_key(&Some(line), BlockError::line).is_ok();
+        self.errors.retain(|error| !error.line().is_some_and(is_misread));
         self.errors.extend(misread_errors);
-        self.errors.sort_by_key(BlockError::line);
-        warnings.sort_by_key(|warning| warning.line);
+        sort::by_key(&mut self.errors, BlockError::line);
+        sort::by_key(&mut warnings, |warning| warning.line);
         Review { errors: self.errors, warnings, spec }
     }
 

@@ -4,15 +4,20 @@ use ringside_draw::sheet::{Content, SheetStep, Tone};
 
 use super::stories::{ONE_POD, THREE_PODS, draw, tell};
 use crate::block::FigureBlock;
+use crate::block::page::Page;
 use crate::storyboard::Storyboard;
 
 const TOO_FEW: &str = "at least 2 live replicas required, could only find 1";
 
 fn incident(id: &str) -> Storyboard {
-    let blocks = FigureBlock::find_fenced(include_str!("../../../../tests/fixtures/incidents.md"));
-    let block =
-        blocks.into_iter().map(|(_, block)| block.unwrap()).find(|it| it.get("id").unwrap() == id).unwrap();
+    let blocks = Page::read(include_str!("../../../../tests/fixtures/incidents.md")).blocks;
+    let block = blocks
+        .iter()
+        .map(|found| FigureBlock::parse(&found.text).unwrap())
+        .find(|it| it.get("id").unwrap() == id)
+        .unwrap();
     assert!(!block.get("do").unwrap().contains('{'), "it needs no JSON");
+    assert_eq!(block.list_warnings(None), []);
     Storyboard::new(&block, None).unwrap().finish().unwrap()
 }
 

@@ -1,7 +1,5 @@
 //! What the steps up to an instant have done to each pod. It reads the steps, and doesn't run them.
 
-use std::collections::BTreeMap;
-
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{Change, RunAction, RunStep, Supervisor, run_settings, run_steps};
 use ringside_engine::sim::{Command, PodGroup, Simulation, Target};
@@ -22,7 +20,7 @@ pub(super) enum Process {
 }
 
 /// What one action begins, and another ends.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Fault {
     FullDisk,
     Slowness,
@@ -36,11 +34,15 @@ pub(super) enum Fault {
 
 /// How much of each fault there is. None is 0.
 #[derive(Debug, Default)]
-pub(super) struct Faults(BTreeMap<Fault, i64>);
+pub(super) struct Faults([i64; Fault::ObjectStore as usize + 1]);
 
 impl Faults {
-    pub(super) fn level(&self, fault: Fault) -> i64 {
-        self.0.get(&fault).copied().unwrap_or(0)
+    pub(super) const fn level(&self, fault: Fault) -> i64 {
+        self.0[fault as usize]
+    }
+
+    const fn set(&mut self, fault: Fault, level: i64) {
+        self.0[fault as usize] = level;
     }
 }
 
@@ -134,8 +136,8 @@ impl Member {
 pub(super) struct Roster {
     pub(super) members: Vec<Member>,
     pub(super) faults: Faults,
-    /// How many pods each group should have.
-    sizes: BTreeMap<String, usize>,
+    /// How many pods each group should have. Its last item counts.
+    sizes: Vec<(String, usize)>,
     applied_count: usize,
 }
 
@@ -174,7 +176,7 @@ impl Roster {
     }
 
     pub(super) fn size_of(&self, group: &str) -> Option<usize> {
-        self.sizes.get(group).copied()
+        self.sizes.iter().rfind(|(name, _)| name == group).map(|(_, size)| *size)
     }
 
     /// An author may go on using the name of a pod that was replaced.
@@ -250,7 +252,8 @@ impl Roster {
             return;
         };
         let selector = format!("group:{name}");
-        let old_count = self.sizes.insert(name.to_owned(), count).unwrap_or(0);
+        let old_count = self.size_of(name).unwrap_or(0);
+        self.sizes.push((name.to_owned(), count));
         // Without a supervisor, scaling also starts the pods that were killed.
         let first_started = if run_settings(simulation).supervisor.is_some() { old_count } else { 0 };
         self.update(&selector, &mut |member| {
@@ -268,26 +271,26 @@ impl Roster {
     fn apply_to_faults(&mut self, action: &RunAction) {
         match FaultChange::of(action) {
             Some(FaultChange { selector: Some(selector), fault, level }) => {
-                self.update(selector, &mut |member| _ = member.faults.0.insert(fault, level));
+                self.update(selector, &mut |member| member.faults.set(fault, level));
             }
-            Some(FaultChange { selector: None, fault, level }) => _ = self.faults.0.insert(fault, level),
+            Some(FaultChange { selector: None, fault, level }) => self.faults.set(fault, level),
             None => {}
         }
         let RunAction::Command(command) = action else { return };
         match command {
             Command::Clock { pod, step_ms } => self.update(pod, &mut |member| {
                 let offset = member.faults.level(Fault::WrongClock).saturating_add(*step_ms);
-                member.faults.0.insert(Fault::WrongClock, offset);
+                member.faults.set(Fault::WrongClock, offset);
             }),
             Command::Heal {} => {
-                self.members.iter_mut().for_each(|member| _ = member.faults.0.remove(&Fault::BlockedPort));
+                self.members.iter_mut().for_each(|member| member.faults.set(Fault::BlockedPort, 0));
             }
             Command::Partition { .. }
             | Command::Cut { .. }
             | Command::Clog { .. }
             | Command::LinkLoss { .. }
             | Command::Loss { .. }
-            | Command::BlockPort { blocked: true, .. } => _ = self.faults.0.insert(Fault::Network, 1),
+            | Command::BlockPort { blocked: true, .. } => self.faults.set(Fault::Network, 1),
             _ => {}
         }
     }
