@@ -113,7 +113,7 @@ const redraw = () => {
     followCursor();
   }
   const href = `../present/index.html#${new URLSearchParams({ block: source.value })}`;
-  Object.assign(element("present"), { href, hidden: "error" in block || !stepLines.length });
+  Object.assign(element("present"), { href, hidden: block.errors.length > 0 || !stepLines.length });
   element("loading").textContent = "";
   const name = currentTemplate();
   for (const link of templates) link.ariaCurrent = link.dataset.name === name ? "true" : null;
@@ -145,7 +145,7 @@ const useTemplate = async (name, method) => {
     try {
       outcomes.set(lines, JSON.stringify(await computeOutcomes(program.tableSettings(lines))));
     } catch (error) {
-      return showMistake({ error: `Your cluster couldn’t be simulated: ${messageOf(error)}`, line: null });
+      return showReview({ errors: [{ text: `Your cluster couldn’t be simulated: ${messageOf(error)}`, line: null }], warnings: [] });
     } finally {
       element("loading").textContent = "";
     }
