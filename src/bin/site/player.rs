@@ -147,7 +147,7 @@ fn render_ending(block: &str) -> Markup {
                     "learn/failed-to-fast-join.html",
                     "Saw “failed to fast-join”?",
                     "Loki logs this error if a starting pod finds no others. It’s often harmless.",
-                    html! { a class="button" href="../learn/failed-to-fast-join.html" { "Read the essay" } },
+                    html! { a class="button" href="../learn/failed-to-fast-join.html" { "Read about this error" } },
                 ))
                 (card(
                     "embed/index.html",

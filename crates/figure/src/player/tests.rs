@@ -186,7 +186,7 @@ fn three_of_six_pods_get_the_line_and_only_the_raised_arcs_have_changed_hands() 
     assert_eq!(after.ingesters.len(), 6);
     assert!(player.figure.simulation().pods.iter().all(|pod| pod.ready));
     assert_first_three_clockwise_get_the_line(after);
-    assert_ne!(before.stream, after.stream, "a new pod gets the line");
+    assert_eq!(ask(&player, "copies"), "loki-0, loki-4 and loki-5");
     let oldest_in_memory = |pod| flow(&player).lines.pile(pod).map(|pile| pile.memory[0].start);
     assert!(oldest_in_memory(1).unwrap() < oldest_in_memory(4).unwrap(), "older lines stay where they are");
 
