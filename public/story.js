@@ -63,7 +63,7 @@ sheet.replaceSync(`
   .story ol li { position: relative; flex: 0 1 88px; width: 88px; min-width: 0; }
   .story ol li + li::before { content: ""; position: absolute; top: 15px; right: calc(50% + 12px); width: calc(100% - 24px); border-top: 1px solid var(--line-strong); }
   .story ol button { display: grid; justify-items: center; gap: 2px; width: 100%; min-height: 44px; padding: 3px 0 0; color: var(--ink-soft); font: inherit; font-size: 0.75em; background: none; border: 0; border-radius: 8px; cursor: pointer; white-space: nowrap; }
-  .story ol span { max-width: 100%; overflow: hidden; text-overflow: ellipsis; }
+  .story ol span { max-width: calc(100% - 4px); overflow: hidden; text-overflow: ellipsis; }
   .story ol span:empty::after { content: "\\a0"; }
   .story ol b { box-sizing: border-box; width: 24px; line-height: 22px; font-weight: 600; background: var(--surface); border: 1px solid var(--line-strong); border-radius: 50%; }
   .story ol [aria-current] { color: var(--ink); font-weight: 600; }
@@ -83,6 +83,12 @@ sheet.replaceSync(`
   @container (width < 440px) {
     .story nav:has(li:nth-child(5)) { flex-wrap: wrap; }
     .story nav:has(li:nth-child(5)) ol { order: -1; width: 100%; justify-content: center; }
+  }
+  /* A wide picture is far higher than cards. The height then follows the step, with the buttons above to keep their place. */
+  @media screen {
+    .story.mixed .story-title { order: -2; margin: 0; }
+    .story.mixed nav { order: -1; }
+    .story.mixed .story-panel:not(.current) { height: 0; overflow: hidden; }
   }
   @media print {
     .figure.story:not([hidden]), .story-panels { display: block; }
@@ -261,6 +267,7 @@ class Story extends Still {
   /** @param {Steps} steps */
   #build({ title, cluster, notes, hasLabels, panels }) {
     this.#panels = panels;
+    this.container.classList.toggle("mixed", new Set(panels.map(({ isNarrow }) => isNarrow)).size > 1);
     /**
      * @param {HTMLButtonElement} button
      * @param {() => number} target
