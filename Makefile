@@ -274,7 +274,7 @@ pictures: page chromium ## The README's pictures and the image for links to the 
 	@# One palette for all frames, from the ring of six, the client's queue and the pods' return.
 	convert target/demo/{236,150,158}.png -append +dither -colors 255 -unique-colors target/demo/palette.miff
 	mogrify -format gif +dither -remap target/demo/palette.miff target/demo/*.png
-	gifsicle --delay 12 --loopcount --optimize=2 target/demo/*.gif >docs/demo.gif
+	gifsicle --delay 12 --loopcount --optimize=2 --crop 0,56+1120x704 target/demo/*.gif >docs/demo.gif
 
 soak: page chromium ## Watch a large ring and simulate a cluster for five minutes each, to find leaks; RINGSIDE_MINUTES=30 simulates for longer
 	cargo test --locked --test e2e five_minutes -- --ignored --nocapture
