@@ -158,7 +158,7 @@ fn contradictions_are_reported_as_in_the_web_ui() {
 }
 
 /// The ring pages of three processes in a healthy cluster, each as `curl -i` prints it.
-fn healthy_pages() -> Vec<String> {
+pub(crate) fn healthy_pages() -> Vec<String> {
     let capture = fs::read_to_string(format!("{PAGES_DIR}/06_healthy/loki-1.ring.json.http")).unwrap();
     let response = capture[capture.find("HTTP/1.1 200").unwrap()..].trim_end().to_owned();
     vec![response; 3]

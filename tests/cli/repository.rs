@@ -96,6 +96,24 @@ fn each_of_several_installations_gets_a_command_that_answers_for_it() {
 }
 
 #[test]
+fn a_sound_ring_is_not_healthy_beside_files_that_were_not_read() {
+    let page = crate::check::healthy_pages().remove(0);
+    let config = config();
+    let changes = "services:\n  loki: {ports: [3100]}\n";
+    let mut files =
+        vec![("compose.yaml", COMPOSE), ("compose.override.yaml", changes), ("conf/loki.yaml", &config)];
+    files.extend(["a.http", "b.http", "c.http"].map(|name| (name, &*page)));
+    let folder = project("beside", &files);
+    let check = |files: &str| run(&folder, &format!("check a.http b.http c.http{files}"));
+
+    assert!(check("").starts_with("HEALTHY"));
+    let text = check(" compose.yaml compose.override.yaml");
+    assert!(text.starts_with("CHECK") && text.contains("docker compose config | ringside"), "{text}");
+    let text = check(" compose.yaml compose.override.yaml conf/loki.yaml");
+    assert!(text.contains("Based on the configuration and"), "{text}");
+}
+
+#[test]
 fn a_name_that_leads_out_of_the_repository_is_asked_for() {
     project("outside", &[("loki.yaml", &config())]);
     let folder = project("inside", &[("compose.yaml", &COMPOSE.replace("./conf", "../outside"))]);

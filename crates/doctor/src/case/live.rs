@@ -113,6 +113,21 @@ impl ClusterDiagnosis {
         }
     }
 
+    /// For such files beside a ring or a log. They may have a fault, so the cluster doesn't count as healthy.
+    #[doc(hidden)]
+    pub fn add_unread_files(&mut self, question: &str, detail: &str) {
+        let diagnostic = Diagnostic::new(FindingKind::Unread, Verdict::CantTell, Step::in_words(question));
+        let mut finding = diagnostic.into_finding(&Environment::default());
+        finding.state("Some of Loki’s files weren’t checked.");
+        finding.explain(detail);
+
+        if self.verdict.needs_attention() {
+            self.findings.push(finding);
+        } else {
+            self.lead_with(finding);
+        }
+    }
+
     /// Adds what a cluster survives to the diagnosis of its files alone. That leads, unless a finding matters more.
     /// The verdict stays, because a risk isn't a fault.
     #[doc(hidden)]

@@ -150,8 +150,15 @@ fn diagnose(files: &[&str], mut snapshot: Snapshot) -> Result<Diagnosed, InputEr
         }
     }
     inputs.add_paths(&files.iter().map(Path::new).collect::<Vec<_>>())?;
-    let CheckInputs { cluster_inputs, mut skipped_files, mut unusable, installation, mut open, note } =
-        inputs;
+    let CheckInputs {
+        cluster_inputs,
+        mut skipped_files,
+        mut unusable,
+        installation,
+        mut open,
+        has_unread_setup,
+        note,
+    } = inputs;
     if cluster_inputs.is_empty() && open.is_none() && !unusable.is_empty() {
         return Err(unusable.swap_remove(0));
     }
@@ -171,8 +178,14 @@ fn diagnose(files: &[&str], mut snapshot: Snapshot) -> Result<Diagnosed, InputEr
         result.situation.add_upgrade_loss(&loss, has_only_configs);
     }
     // Files that were read as they are need no question beside a ring or a log.
-    if !has_only_configs && !report.configs.is_empty() {
+    if !has_only_configs && !report.configs.is_empty() && !has_unread_setup {
         open = None;
+    }
+    if let Some(open) = &open
+        && has_unread_setup
+        && !(has_only_configs && is_of_files)
+    {
+        result.situation.add_unread_files(&open.headline, &open.detail);
     }
     let mut survival = None;
     if has_only_configs {
@@ -199,6 +212,7 @@ fn diagnose(files: &[&str], mut snapshot: Snapshot) -> Result<Diagnosed, InputEr
         snapshot,
         survival,
         open,
+        has_unread_setup,
         note,
     })
 }

@@ -26,6 +26,8 @@ pub(super) struct CheckInputs {
     /// `None` unless the files describe one Loki completely.
     pub(super) installation: Option<Installation>,
     pub(super) open: Option<FilesQuestion>,
+    /// Whether Loki's files stay unread until `open` is answered.
+    pub(super) has_unread_setup: bool,
     /// Says which files were used.
     pub(super) note: String,
 }
@@ -132,11 +134,14 @@ impl CheckInputs {
             }
             Err(open) => self.open = Some(open),
         }
-        let [installation] = &files.found.installations[..] else { return Ok(()) };
-        // Unmerged files describe a cluster that doesn't exist.
-        if !matches!(installation.question, None | Some(FileQuestion::Missing { .. })) {
-            return Ok(());
-        }
+        let installation = match &files.found.installations[..] {
+            [only] if matches!(only.question, None | Some(FileQuestion::Missing { .. })) => only,
+            // Unmerged files, or those of several installations, describe a cluster that doesn't exist.
+            all => {
+                self.has_unread_setup = !all.is_empty();
+                return self.add_named_configs(all, named);
+            }
+        };
 
         for (name, bytes) in named {
             let is_script =
@@ -148,6 +153,21 @@ impl CheckInputs {
         for file in installation.files.iter().filter(|file| !files.is_named(&file.path)) {
             if matches!(file.role, FileRole::Config { .. }) || is_config(file.text.as_bytes()) {
                 self.add(file.path.clone(), file.text.as_bytes(), Origin::Folder)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// A configuration that the user named can be checked without the files around it.
+    fn add_named_configs(
+        &mut self,
+        installations: &[Installation],
+        named: Vec<(String, Vec<u8>)>,
+    ) -> Result<(), InputError> {
+        for (name, bytes) in named {
+            let mut files = installations.iter().flat_map(|it| &it.files);
+            if files.any(|file| file.path == name && matches!(file.role, FileRole::Config { .. })) {
+                self.add(name, &*bytes, Origin::Named)?;
             }
         }
         Ok(())

@@ -31,6 +31,8 @@ pub(crate) struct Diagnosed {
     /// The table's headline, if there are only files.
     pub(crate) survival: Option<String>,
     pub(crate) open: Option<FilesQuestion>,
+    /// Whether a finding asks `open`, beside a ring or a log.
+    pub(crate) has_unread_setup: bool,
     /// Says which files were used.
     pub(crate) note: String,
 }
@@ -129,7 +131,7 @@ impl Diagnosed {
         if let Some(open) = &self.open
             && !open.commands.is_empty()
         {
-            if !has_only_configs {
+            if !has_only_configs && !self.has_unread_setup {
                 document.blank_line();
                 document.paragraph(open.to_string());
             }
