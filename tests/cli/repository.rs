@@ -175,6 +175,13 @@ fn a_lone_configuration_gets_the_tables_headline_and_an_unknown_tool_does_not_di
 }
 
 #[test]
+fn a_lone_configuration_that_names_a_service_also_gets_the_tables_headline() {
+    let config = config().replace("localhost:9093", "alertmanager.monitoring.svc:9093") + "# loki.logs.svc\n";
+    let folder = project("in-kubernetes", &[("loki.yaml", &config)]);
+    assert_all_say(&folder, ".", &["Assuming no volumes"]);
+}
+
+#[test]
 fn a_dockerfile_and_a_retired_chart_say_which_loki_runs() {
     let old = format!("{}compactor: {{shared_store: filesystem}}\n", config());
     let stack = "loki:\n  config:\n    compactor: {shared_store: s3}\npromtail: {enabled: true}\n";

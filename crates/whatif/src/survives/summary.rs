@@ -1,6 +1,6 @@
 //! The table's headline for the commands that get files, but show no table: `check` and `config`.
 
-use ringside_cluster::facts::{ChunkStore, ClusterFacts, InstallMethod};
+use ringside_cluster::facts::{ChunkStore, ClusterFacts};
 use ringside_config::release::grouping::Part;
 use ringside_config::setup::read_layers;
 use ringside_config::upgrade_loss::UpgradeLoss;
@@ -27,16 +27,12 @@ pub struct Summary {
     pub cluster: String,
 }
 
-/// An excerpt doesn't say where the logs are, and a ConfigMap says nothing about its pods.
+/// An excerpt doesn't say where the logs are.
 fn knows_its_storage(facts: &ClusterFacts) -> bool {
-    match facts.platform.as_read() {
-        Some(InstallMethod::Compose | InstallMethod::Process) => {
-            let chunks = facts.durability.chunks();
-            !chunks.candidates().is_empty()
-                && (chunks.as_read().is_some() || !chunks.candidates().contains(&ChunkStore::ObjectStore))
-        }
-        _ => !facts.files.charts.is_empty(),
-    }
+    let chunks = facts.durability.chunks();
+    let are_on_a_disk =
+        !chunks.candidates().is_empty() && !chunks.candidates().contains(&ChunkStore::ObjectStore);
+    !facts.files.charts.is_empty() || chunks.as_read().is_some() || are_on_a_disk
 }
 
 /// Unless an installer orders them, several values files may be clusters of their own, or come sorted by name.
