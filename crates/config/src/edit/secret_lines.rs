@@ -36,6 +36,15 @@ pub(super) fn is_secret_name(name: &str) -> bool {
     last == "service_account" || ends_with(ENDINGS) || MARKERS.split(' ').any(|marker| word.contains(marker))
 }
 
+/// Whether an environment variable is known to hold a setting.
+pub(super) fn is_plain_variable(name: &str) -> bool {
+    const LAST_WORDS: &str =
+        "GOGC GOMAXPROCS GOMEMLIMIT TZ BUCKET DIR ENDPOINT FILE HOST LEVEL PATH PORT REGION ZONE";
+
+    let last_word = name.rsplit('_').next().unwrap_or(name);
+    LAST_WORDS.split(' ').any(|word| word == last_word)
+}
+
 /// Whether a value is empty, a switch, or only says where the secret comes from.
 pub(super) fn reveals_nothing(value: &str) -> bool {
     let is_variable = match value.strip_prefix('$') {

@@ -3,6 +3,8 @@
 //! YAML is masked by its structure first. Then every line is searched for assignments, which also covers flags,
 //! scripts, Terraform, templates and invalid YAML. Comments go as well, because old passwords end up in them.
 
+use std::collections::BTreeSet;
+
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use ringside_engine::internal::sort;
@@ -11,7 +13,9 @@ use serde_json::Value;
 use super::Edit;
 use super::changes::has_secret_keys;
 use super::diff::apply_edits;
-use super::secret_lines::{MASK, MASKED_LINE, is_secret_name, mask_lines, reveals_nothing};
+use super::secret_lines::{
+    MASK, MASKED_LINE, is_plain_variable, is_secret_name, mask_lines, reveals_nothing,
+};
 use crate::source::recognise::opens_section;
 use crate::source::wrapper::{block_range, expand_embedded_yaml};
 use crate::syntax::yaml::{Node, NodeId, YamlTree};
@@ -32,7 +36,7 @@ pub fn has_masked_secrets(text: &str) -> bool {
 fn mask_nested(text: &str, nesting: usize) -> String {
     let mut tree = YamlTree::parse(text, 0..text.len()).unwrap_or_default();
     expand_embedded_yaml(&mut tree, text);
-    let mut masker = Masker { text, tree: &tree, nesting, edits: Vec::new() };
+    let mut masker = Masker { text, tree: &tree, nesting, edits: Vec::new(), shared: BTreeSet::new() };
     for document in &tree.documents {
         masker.visit(*document, Content::Plain);
     }
@@ -62,6 +66,8 @@ enum Content {
     SecretValues,
     /// As in `apiKeys: {KEY: tenant}`.
     SecretKeysAndValues,
+    /// A process's environment, as a mapping or a list. A secret can have any name there.
+    Variables,
 }
 
 struct Masker<'a> {
@@ -69,6 +75,8 @@ struct Masker<'a> {
     tree: &'a YamlTree,
     nesting: usize,
     edits: Vec<Edit>,
+    /// The anchors that were visited as variables.
+    shared: BTreeSet<NodeId>,
 }
 
 impl Masker<'_> {
@@ -82,13 +90,15 @@ impl Masker<'_> {
             }
             let inner = match content {
                 Content::SecretValues | Content::SecretKeysAndValues => Content::Secret,
+                Content::Variables => self.classify_variable(id, &entry.key),
                 Content::Plain | Content::Secret => self.classify(id, &entry.key),
             };
             children.push((entry.value, inner));
         }
 
         for (child, content) in children {
-            if !child.is_alias {
+            // Services often share their environment through an anchor under an `x-` key.
+            if !child.is_alias || content == Content::Variables && self.shared.insert(child.node) {
                 self.visit(child.node, content);
             } else if content != Content::Plain {
                 // The anchor may stand under a harmless key.
@@ -103,12 +113,23 @@ impl Masker<'_> {
         match key {
             "data" | "stringData" if sibling("kind") == "Secret" => Content::SecretValues,
             "headers" | "credentials" | "secretEnv" | "encryptedData" => Content::SecretValues,
+            "environment" | "env" | "extraEnv" => Content::Variables,
             "value" if is_secret_name(sibling("name")) => Content::Secret,
             "kubectl.kubernetes.io/last-applied-configuration" => Content::Secret,
             _ if has_secret_keys(key) && is_secret_name(key) => Content::SecretKeysAndValues,
             _ if is_secret_name(key) => Content::Secret,
             _ => Content::Plain,
         }
+    }
+
+    /// Kubernetes gives a variable's name and value as two entries, and Compose as one.
+    fn classify_variable(&self, map: NodeId, key: &str) -> Content {
+        let name = match (self.tree.text_at(map, "name"), key) {
+            (Some(name), "value") => name,
+            (Some(_), _) => return Content::Plain,
+            (None, _) => key,
+        };
+        if is_plain_variable(name) { Content::Plain } else { Content::Secret }
     }
 
     fn mask_scalar(&mut self, node: &Node, content: Content) {
@@ -127,6 +148,12 @@ impl Masker<'_> {
                 Value::from(mask_nested(value, self.nesting + 1)).to_string()
             }
             _ if content == Content::Plain || reveals_nothing(source.trim_matches(['"', '\''])) => return,
+            _ if content == Content::Variables => match source.trim_matches(['"', '\'']).split_once('=') {
+                Some((name, value)) if !is_plain_variable(name) && !reveals_nothing(value) => {
+                    format!("{name}={MASK}")
+                }
+                _ => return,
+            },
             _ if is_block => MASKED_LINE.to_owned(),
             _ => MASK.to_owned(),
         };
@@ -152,6 +179,10 @@ mod tests {
             "gcs:\n  service_account: |\n    {\"a\": \"hunter\",\n    \"b\": 1}\n  bucket_name: logs\n",
             "env:\n  - value: hunter\n    name: DB_PASS\n",
             "environment:\n  - MINIO_ROOT_PASSWORD=my hunter\n  - \"S3_KEY=my hunter\"\n",
+            "environment: {FOO: hunter, TZ: UTC}\n",
+            "environment:\n  - FOO=hunter\n  - \"BAR=${BAR:-hunter}\"\n  - BAZ\n",
+            "x: &a {FOO: hunter}\nenvironment: *a\n",
+            "extraEnv:\n  - {name: FOO, value: hunter}\n",
             "command: loki -s3.secret-access-key=hunter --password hunter -target=all\n",
             "args:\n  - -s3.secret-access-key\n  - hunter\n",
             "args: [\"-s3.secret-access-key\", \"hunter\"]\n",
@@ -183,7 +214,9 @@ mod tests {
         let text = "# helm.sh/chart: loki-6.55.0\n# helm install loki grafana/loki-stack --version 2.9.9\n\
                     auth_enabled: false\nbucketnames: logs\nnum_tokens: 128\n\
                     tokens_file_path: /loki/tokens\nexistingSecret: s3\npassword: ${PASSWORD}\n\
-                    secretKeyRef: {name: s3, key: id}\ntopologyKey: zone\nsecret:\n  secretName: loki\n";
+                    secretKeyRef: {name: s3, key: id}\ntopologyKey: zone\nsecret:\n  secretName: loki\n\
+                    env: [{name: GOMEMLIMIT, value: 1GiB}, {name: IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}]\n\
+                    environment: [S3_BUCKET=logs, FOO=$FOO]\nlabels: {env: production}\n";
 
         assert_eq!(mask_secrets(text), text);
         assert!(!has_masked_secrets(text));
