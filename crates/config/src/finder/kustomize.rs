@@ -140,6 +140,14 @@ fn may_change_any(item: Cursor<'_>, root: &File, patch: &str) -> bool {
         && ["replicas", "olume", "values", "args", "strategy"].iter().any(|word| patch.contains(word))
 }
 
+/// A patch may give an Application further values files.
+fn find_named_values(index: &Index<'_>, kustomization: &File, patch: &str) -> Vec<Rc<File>> {
+    let words = patch.split(|c: char| c.is_whitespace() || "\"'[],".contains(c));
+    let paths = words.filter(|word| word.ends_with(".yaml") || word.ends_with(".yml"));
+    let files = paths.filter_map(|path| index.around(kustomization, path));
+    files.filter(|file| file.kind() == Kind::Values).collect()
+}
+
 impl Chain {
     /// The outermost kustomization that generates this key of a ConfigMap or a Secret, and the path of its content.
     pub(super) fn find_generator(&self, name: &str, key: &str) -> Option<(&File, &str)> {
@@ -171,14 +179,17 @@ impl Chain {
                     Some(patch) => patch.objects().into_iter().any(names_loki),
                     None => path.is_some(),
                 };
-                if !is_for_loki && !names_loki(item) && !may_change_any(item, root, text) {
+                let targets_root = item.at("target.kind").text().zip(item.at("target.name").text());
+                let targets_root = targets_root.is_some_and(|(kind, name)| root.defines(kind, name));
+                if !is_for_loki && !targets_root && !names_loki(item) && !may_change_any(item, root, text) {
                     continue;
                 }
                 installation.add(&file, FileRole::Override);
-                if root.kind() == Kind::Release
-                    && let Some(patch) = patch
-                {
-                    installation.add(&patch, FileRole::values_of(&file));
+                if root.kind() != Kind::Release {
+                    continue;
+                }
+                for values in patch.iter().cloned().chain(find_named_values(index, &file, text)) {
+                    installation.add(&values, FileRole::values_of(&file));
                 }
             }
         }

@@ -109,13 +109,16 @@ fn role_of(file: &File) -> FileRole {
 }
 
 fn add_stand_ins(installation: &mut Installation, named: &[&File]) {
+    let mut followed: Vec<_> = installation.files.iter().map(|used| used.path.clone()).collect();
+    followed.retain(|path| named.iter().all(|file| file.path != *path));
+
     for file in named {
         if installation.has(&file.path) {
             continue;
         }
         let role = role_of(file);
         let is_replaced = |used: &UsedFile| match used.role {
-            _ if named.iter().any(|file| file.path == used.path) => false,
+            _ if !followed.contains(&used.path) => false,
             FileRole::Config { .. } => role == FileRole::LOOSE_CONFIG,
             FileRole::Values { .. } => file_name(&used.path) == file_name(&file.path),
             _ => false,

@@ -166,6 +166,25 @@ fn kustomize_overlays_keep_their_patches_apart_and_a_loop_of_them_ends() {
 }
 
 #[test]
+fn values_that_an_overlay_patches_into_an_application_belong_to_that_overlay() {
+    let application = "kind: Application\nmetadata: {name: logs}\nspec:\n  source:\n    chart: loki\n    \
+                       helm: {valueFiles: [$values/base/values.yaml]}\n";
+    let overlay = "resources: [../base]\npatches:\n- target: {kind: Application, name: logs}\n  patch: |\n    \
+                   - {op: add, path: /spec/source/helm/valueFiles/-, value: $values/prod/values.yaml }\n";
+    let files = [
+        ("base/app.yaml", application),
+        ("base/kustomization.yaml", "resources: [app.yaml]\n"),
+        ("base/values.yaml", VALUES),
+        ("prod/kustomization.yaml", overlay),
+        ("prod/values.yaml", OVERLAY),
+    ];
+    assert_eq!(
+        in_folder(&files),
+        ["base/app.yaml base/values.yaml prod/kustomization.yaml prod/values.yaml"]
+    );
+}
+
+#[test]
 fn a_generated_config_map_leads_to_its_file() {
     let kustomization =
         "resources: [set.yaml]\nconfigMapGenerator: [{name: settings, files: [loki.yaml=own.yaml]}]\n";

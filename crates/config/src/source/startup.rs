@@ -10,7 +10,6 @@ use super::wrapper::ChartRef;
 use crate::minio::MinioServer;
 use crate::mounts::{MAX_MOUNTS, Mounts, Root, Volume};
 use crate::release::documents::SourceFile;
-use crate::target::RingUser;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Startup {
@@ -99,7 +98,7 @@ impl Startup {
         {
             return;
         }
-        ingesters.retain(|service| target_of(service).is_none_or(|target| RingUser::Ingester.is_in(&target)));
+        ingesters.retain(|service| service.has_ingester());
         self.ingester_count = self.ingester_count.max(ingesters.iter().map(|service| service.replicas).sum());
         if let Some(first) = ingesters.first() {
             // A second file may add to the mounts of the first, or be an alternative to it.
