@@ -7,6 +7,7 @@ mod addresses;
 mod caddy;
 mod configs;
 mod examples;
+mod gateway;
 mod kubernetes;
 mod nginx;
 mod proxy;

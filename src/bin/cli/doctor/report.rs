@@ -268,7 +268,7 @@ pub(crate) fn format_diagnosis(diagnosis: &ClusterDiagnosis) -> Document {
     let mut document = Document::default();
     let title = if diagnosis.is_about_survival() { "From your files" } else { diagnosis.verdict.title() };
     document.styled([], [verdict_style(diagnosis.verdict).span(title.to_uppercase())]);
-    if let Some(lead) = healthy_lead(diagnosis) {
+    if let Some(lead) = healthy_lead(diagnosis).filter(|lead| *lead != diagnosis.headline_parts().0) {
         document.heading(lead);
     }
     document.heading(&diagnosis.headline);

@@ -10,6 +10,7 @@ use ringside::cluster::endpoints::ready;
 use ringside_cluster::access::served_configs::ServedConfigs;
 
 use super::configs::RunningConfigs;
+use super::gateway;
 use super::traffic::MAX_WAIT_FOR_FLUSH;
 use super::{
     Address, Budget, Endpoint, Failure, HttpClient, Obstacle, ProcessResponses, RING_LABEL, Response,
@@ -26,6 +27,11 @@ impl Addresses {
     pub(crate) async fn read(&self, budget: &Budget) -> Snapshot {
         let mut processes =
             join_all(self.addresses.iter().map(|address| self.read_process(address, budget))).await;
+        let mut recording = None;
+        if let ([address], [process]) = (&self.addresses[..], &mut processes[..]) {
+            let get = async || budget.run(self.get_json(address, Endpoint::RING)).await;
+            recording = gateway::watch(process, get).await;
+        }
         let has_response = processes.iter().any(ProcessResponses::has_usable_response);
         // The name of a pod that is gone doesn't resolve. If none resolves, the fault is on this side.
         let is_evidence = |process: &&ProcessResponses| {
@@ -45,7 +51,9 @@ impl Addresses {
         let mut reader = TrafficReader::for_check();
         // The news of an outage mustn't wait for that.
         reader.waits_for_flush = processes.iter().all(ProcessResponses::has_usable_response);
-        let traffic = reader.read(responding.clone(), &processes, get_metrics);
+        // Behind a gateway, each reading would be of another pod.
+        let counted = responding.clone().take(if recording.is_some() { 0 } else { usize::MAX });
+        let traffic = reader.read(counted, &processes, get_metrics);
         let (configs, traffic) = tokio::join!(configs, traffic);
         if processes.iter().any(|process| process.has_read(Endpoint::RING)) {
             for process in &mut processes {
@@ -58,7 +66,12 @@ impl Addresses {
         let configs = configs.into_files(&mut secrets);
         let files = processes.iter().filter(is_evidence).enumerate().map(|(index, process)| {
             // The doctor takes the name from the folder; the number keeps apart processes with the same name.
-            (format!("{}/{}/ring.http", index + 1, process.name), secrets.mask(&process.transcript()))
+            match &recording {
+                Some(recording) => ("answers.json".to_owned(), secrets.mask(recording)),
+                None => {
+                    (format!("{}/{}/ring.http", index + 1, process.name), secrets.mask(&process.transcript()))
+                }
+            }
         });
         let checks = [
             check_endpoint(RING_LABEL, Endpoint::RING, &processes),
@@ -131,10 +144,13 @@ impl Addresses {
             endpoints.push(address.ring());
         }
         let (name, host) = self.name_and_host(address);
-        let headers: HeaderMap =
-            [(header::ACCEPT, HeaderValue::from_static("application/json"))].into_iter().collect();
-        let get = async |endpoint| budget.run(self.client.get(address, endpoint, "", headers.clone())).await;
+        let get = async |endpoint| budget.run(self.get_json(address, endpoint)).await;
         ProcessResponses::read(name, host, &endpoints, get).await
+    }
+
+    async fn get_json(&self, address: &Address, endpoint: Endpoint) -> Result<Response, Failure> {
+        let headers = [(header::ACCEPT, HeaderValue::from_static("application/json"))].into_iter().collect();
+        self.client.get(address, endpoint, "", headers).await
     }
 }
 

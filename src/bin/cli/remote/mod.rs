@@ -5,6 +5,7 @@
 mod address;
 mod addresses;
 mod configs;
+mod gateway;
 mod http;
 mod process;
 mod secrets;

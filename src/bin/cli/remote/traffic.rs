@@ -14,6 +14,8 @@ use crate::clock::system_now;
 const INTERVAL: Duration = Duration::from_secs(3);
 /// Enough to tell a flush queue that is stuck from one that is paced.
 const MAX_READINGS_IN_CHECK: usize = 5;
+/// Together with the first two, these outlast the 5 seconds after which a write times out.
+const MORE_READINGS_FOR_WRITES: usize = 2;
 /// Loki looks for chunks to flush every 30 seconds, and spreads their flushes over that time.
 pub(super) const MAX_WAIT_FOR_FLUSH: Duration = Duration::from_secs(36);
 const MAX_READINGS_FOR_FLUSH: usize = (MAX_WAIT_FOR_FLUSH.as_secs() / INTERVAL.as_secs()) as usize + 1;
@@ -47,7 +49,7 @@ impl TrafficReader {
             for count in 1.. {
                 match response_text(get_metrics(process).await) {
                     Ok(metrics) => watch.record(&metrics, system_now(), INTERVAL),
-                    Err(error) => return (name, watch, Some(error)),
+                    Err(error) => return (name, process, watch, Some(error)),
                 }
                 let limit = if waits_for_flush && watch.awaits_flush() {
                     MAX_READINGS_FOR_FLUSH
@@ -59,14 +61,33 @@ impl TrafficReader {
                 }
                 tokio::time::sleep(INTERVAL).await;
             }
-            (name, watch, None)
+            (name, process, watch, None)
         };
         let mut known = mem::take(&mut self.watches);
         let results =
             processes.map(|(name, process)| follow(name, process, known.remove(name).unwrap_or_default()));
 
+        let mut results = join_all(results).await;
+
+        // The counters of distributors and ingesters can only be compared over the same time.
+        if max_readings == MAX_READINGS_IN_CHECK
+            && results.iter().any(|(_, _, watch, _)| watch.doubts_writes())
+        {
+            for _ in 0..MORE_READINGS_FOR_WRITES {
+                tokio::time::sleep(INTERVAL).await;
+                let answering = results.iter_mut().filter(|(.., error)| error.is_none());
+                join_all(answering.map(async |(_, process, watch, _)| {
+                    // The earlier readings still count if this one fails.
+                    if let Ok(metrics) = response_text(get_metrics(*process).await) {
+                        watch.record(&metrics, system_now(), INTERVAL);
+                    }
+                }))
+                .await;
+            }
+        }
+
         let mut sample = TrafficSample::default();
-        for (name, watch, error) in join_all(results).await {
+        for (name, _, watch, error) in results {
             match error {
                 Some(NoText::NotOffered(_)) => continue,
                 Some(NoText::Failed(reason)) => sample.add_unread(name, Endpoint::METRICS.path(), &reason),
