@@ -83,7 +83,7 @@ impl Rollout {
 
         let mut phases = Vec::new();
         for (&id, turn) in &turns {
-            let readiness = last_readiness(sources, id, at);
+            let readiness = own_source(sources, id, first_ring).and_then(|source| last_readiness(source, at));
             let is_active =
                 ring.roster.index_of(id).is_some_and(|it| ring.state(it) == DisplayedState::ACTIVE);
             let phase = match (turn.last_move, readiness) {
@@ -121,7 +121,8 @@ impl Rollout {
 /// The ingesters that have left the ring within `window`, unless they are known to have replayed their lines since.
 pub fn departed_with_lines(sources: &[&Source], at: WallTime, window: Duration) -> BTreeSet<Arc<str>> {
     let has_replayed = |event: &Event<'_>| {
-        let metrics = own_source(sources, event.id).and_then(|source| source.history.metrics_at(at));
+        let metrics =
+            own_source(sources, event.id, event.before).and_then(|source| source.history.metrics_at(at));
         metrics.is_some_and(|metrics| {
             let names =
                 ["loki_ingester_wal_recovered_entries_total", "loki_ingester_wal_recovered_chunks_total"];
@@ -160,7 +161,10 @@ fn events<'a>(sources: &[&'a Source], at: WallTime) -> Vec<Event<'a>> {
                 ChangeKind::Left(DisplayedState::LEAVING) => &[Move::Leaves],
                 ChangeKind::Left(_) if was_alive() => &[Move::Leaves],
                 ChangeKind::Left(_) => &[Move::IsForgotten],
-                ChangeKind::Registered if was_alive() => &[Move::Leaves, Move::Returns],
+                // A ring that only one process keeps is new after a crash too.
+                ChangeKind::Registered if was_alive() && before.roster.entries().len() > 1 => {
+                    &[Move::Leaves, Move::Returns]
+                }
                 ChangeKind::Joined(DisplayedState::LEAVING)
                 | ChangeKind::State { to: DisplayedState::Unhealthy, .. } => continue,
                 ChangeKind::Joined(_) | ChangeKind::State { from: DisplayedState::LEAVING, .. } => {
@@ -170,8 +174,7 @@ fn events<'a>(sources: &[&'a Source], at: WallTime) -> Vec<Event<'a>> {
             };
             // A process that has just started may only know itself.
             let is_whole = after.roster.entries().len() * 2 >= before.roster.entries().len();
-            // A ring that only one process keeps is new after a crash too.
-            if is_whole && before.roster.entries().len() > 1 && (!is_gateway || could_follow(before, after)) {
+            if is_whole && (!is_gateway || could_follow(before, after)) {
                 events.extend(moves.iter().map(|what| Event {
                     at: change.at,
                     id: &change.id,
@@ -233,15 +236,24 @@ fn restarted_before(ring: &RingFrame, at: WallTime) -> impl Iterator<Item = &Arc
 fn latest_ring(sources: &[&Source], at: WallTime) -> Option<RingFrame> {
     let rings =
         watched(sources).into_iter().filter_map(|source| Some(Answers::at(source, at)?.majority_frame()));
+    let rings = rings.filter(|ring| !ring.roster.entries().is_empty());
     rings.max_by_key(|ring| (at.since(ring.at) < Some(SETTLE_TIME / 3), ring.roster.entries().len(), ring.at))
 }
 
-fn own_source<'a>(sources: &[&'a Source], id: &str) -> Option<&'a Source> {
-    sources.iter().copied().find(|source| *source.display_name(source.history.latest_frame()) == *id)
+/// A process that stops removes its entry from its own ring first, so this goes by an earlier `ring`.
+fn own_source<'a>(sources: &[&'a Source], id: &str, ring: &RingFrame) -> Option<&'a Source> {
+    sources.iter().copied().find(|source| *source.display_name(Some(ring)) == *id)
 }
 
-fn last_readiness(sources: &[&Source], id: &str, at: WallTime) -> Option<(WallTime, Readiness)> {
-    own_source(sources, id)?.history.readiness_changes().rfind(|(time, _)| *time <= at)
+fn last_readiness(source: &Source, at: WallTime) -> Option<(WallTime, Readiness)> {
+    let history = &source.history;
+    if let Some(failure) = history.failure_at(at) {
+        return Some((failure.at, Readiness::Starting));
+    }
+    let (changed_at, readiness) = history.readiness_changes().rfind(|(time, _)| *time <= at)?;
+    // That answer may be from the process before.
+    let is_outdated = history.has_failed_between(changed_at, at);
+    Some((changed_at, if is_outdated { Readiness::Starting } else { readiness }))
 }
 
 #[cfg(test)]

@@ -96,8 +96,9 @@ pub(super) fn sort_out<'a>(frames: &[&'a RingFrame]) -> Option<(Line<'a>, Vec<Li
         lines.iter().enumerate().filter(|(_, line)| is_current(line)).max_by_key(|(_, line)| {
             let has_our_clock =
                 clock_offset_millis(line.latest()).unsigned_abs() < MAX_CLOCK_GAP_MILLIS as u64;
+            let heard = || heard_ids(line.latest());
             // Equal sides mustn't take turns.
-            (heard_ids(line.latest()).count(), has_our_clock, Reverse(heard_ids(line.latest()).next()))
+            (fresh_ids(line.latest()).len(), heard().count(), has_our_clock, Reverse(heard().next()))
         })?;
     Some((lines.remove(main), lines))
 }

@@ -122,7 +122,7 @@ impl<'a> Answers<'a> {
         Some(Self { may_be_gateway, recent, copies, agreeing: frames, source, at })
     }
 
-    /// The majority's latest ring, with any newer heartbeats that other pods have shown. Otherwise one pod that lags
+    /// The majority's latest ring, with any newer heartbeats in earlier answers. Otherwise one pod that lags
     /// would make all others look late.
     pub fn majority_frame(&self) -> RingFrame {
         let frame = self.copies[0].frame;
@@ -132,7 +132,7 @@ impl<'a> Answers<'a> {
 
         let newest = |(index, id): (usize, &Arc<str>)| {
             let mut newest = (frame.state(index), frame.heartbeat(index));
-            for other in &self.agreeing {
+            for other in self.agreeing.iter().filter(|other| other.at <= frame.at) {
                 if let Some(index) = other.roster.index_of(id)
                     && other.heartbeat(index) > newest.1
                 {

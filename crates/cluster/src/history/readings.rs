@@ -43,8 +43,11 @@ impl SourceHistory {
 
     #[doc(hidden)]
     pub fn record_readiness(&mut self, at: WallTime, readiness: Readiness) {
+        let last = self.readings.readiness.back();
+        let is_new =
+            last.is_none_or(|(since, last)| *last != readiness || self.has_failed_between(*since, at));
         let changes = &mut self.readings.readiness;
-        if changes.back().is_none_or(|(_, last)| *last != readiness) {
+        if is_new {
             changes.push_back((at, readiness));
         }
         if changes.len() > MAX_CHANGES {
@@ -56,6 +59,12 @@ impl SourceHistory {
     #[doc(hidden)]
     pub fn readiness_changes(&self) -> impl DoubleEndedIterator<Item = (WallTime, Readiness)> + Clone {
         self.readings.readiness.iter().copied()
+    }
+
+    /// Whether a series of failed requests for the ring began in that time.
+    pub(crate) fn has_failed_between(&self, from: WallTime, to: WallTime) -> bool {
+        let count = self.failures.partition_point(|failure| failure.at <= to);
+        count > 0 && self.failures[count - 1].at > from
     }
 
     /// The last answer until `at`, even if the process has stopped responding since.

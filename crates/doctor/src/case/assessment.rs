@@ -149,7 +149,11 @@ impl ClusterInputs<'_> {
             if census.watched.has_separate_copies() {
                 steady.confirm_disagreement();
             }
-            diagnosis = steady.update(diagnosis, census.request_counts(), now);
+            let held = steady.update(diagnosis.clone(), census.request_counts(), now);
+            // Nothing can flap between two ways of looking healthy.
+            if healthy_lead(&held).is_none() || healthy_lead(&diagnosis).is_none() {
+                diagnosis = held;
+            }
         }
 
         let top = diagnosis.findings.first();

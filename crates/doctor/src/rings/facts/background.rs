@@ -29,7 +29,7 @@ use crate::role;
 const MAX_PROMPT_LINES: usize = 5;
 pub(crate) const FLAPPING_WINDOW: Duration = Duration::from_secs(600);
 /// A process that is back needs up to two heartbeats until all copies of the ring show it.
-const RETURN_TIME: Duration = Duration::from_secs(30);
+pub(super) const RETURN_TIME: Duration = Duration::from_secs(30);
 
 #[derive(Debug, Default, Clone)]
 pub(crate) struct Background {

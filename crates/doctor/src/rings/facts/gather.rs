@@ -12,6 +12,7 @@ use ringside_cluster::answers::Answers;
 use ringside_cluster::endpoints::memberlist::MemberlistPage;
 use ringside_cluster::endpoints::response::{KUBECTL_ERROR_PREFIX, NO_RESPONSE_PREFIX, SavedResponse};
 use ringside_cluster::endpoints::{metrics, ready, response};
+use ringside_cluster::history::RingFrame;
 use ringside_cluster::pasted::ProcessPages;
 use ringside_cluster::platform::neutralize_commands;
 use ringside_cluster::pod_list::ListedPod;
@@ -24,6 +25,7 @@ use ringside_config::{ConfigReport, ConfigValue, FACTOR_KEY};
 use ringside_engine::base::redact::redact;
 use ringside_engine::base::time::WallTime;
 
+use super::background::RETURN_TIME;
 use crate::rings::heartbeats::history;
 use crate::rings::{ProcessEvidence, RingAssumptions};
 use crate::role;
@@ -421,7 +423,9 @@ impl ProcessEvidence {
                 let premature_timeouts = history::premature_timeouts(&source.history, majority);
                 let mut pages =
                     ProcessPages { at: Some(majority.at), wavering: premature_timeouts, ..non_ring_pages() };
-                pages.add_ring(&source.address, majority.to_page());
+                if !is_still_joining(source, majority) {
+                    pages.add_ring(&source.address, majority.to_page());
+                }
                 Ok(pages)
             }
             (None, None) if !non_ring_pages().is_empty() || readiness.is_some() => Ok(non_ring_pages()),
@@ -431,6 +435,13 @@ impl ProcessEvidence {
             majority.map_or_else(Vec::new, |it| history::findings_at(&name, &source.history, &it));
         Some(Self { name, host, answer: result, readiness, over_time })
     }
+}
+
+/// A process that has just restarted serves an empty ring until it has joined the others.
+fn is_still_joining(source: &Source, frame: &RingFrame) -> bool {
+    let last_failure = || source.history.failures().rfind(|failure| failure.until <= frame.at);
+    frame.roster.entries().is_empty()
+        && last_failure().is_some_and(|failure| frame.at.since(failure.until) < Some(RETURN_TIME))
 }
 
 impl RingAssumptions {

@@ -12,6 +12,9 @@ use ringside_engine::base::time::WallTime;
 /// With Loki's defaults, every querier has the index of a flushed chunk within this time.
 pub(crate) const INDEX_DELAY: Duration = Duration::from_secs(25 * 60);
 
+/// A little more than the usual time between two polls.
+const MAX_WAIT_FOR_RINGS: Duration = Duration::from_secs(6);
+
 /// The pods behind a gateway that share a copy of the ring.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct Side {
@@ -34,6 +37,8 @@ pub(crate) struct Watched {
     pub(crate) gateways: Vec<Gateway>,
     pub(crate) rollout: Option<Rollout>,
     pub(crate) do_heartbeats_advance: bool,
+    /// Whether a process has just gone silent, and no ring has shown yet if it left cleanly.
+    pub(crate) awaits_rings: bool,
     /// The ingesters that have left the ring lately, and may have taken lines with them.
     pub(crate) departed: BTreeSet<Arc<str>>,
 }
@@ -42,6 +47,11 @@ impl Watched {
     pub(crate) fn add(&mut self, sources: &[&Source], at: WallTime) {
         self.rollout = self.rollout.take().or_else(|| Rollout::at(sources, at));
         self.departed.extend(rollout::departed_with_lines(sources, at, INDEX_DELAY));
+
+        let read_at = sources.iter().filter_map(|source| Some(source.history.frame_at(at)?.at)).max();
+        let silent_since = sources.iter().filter_map(|source| Some(source.history.failure_at(at)?.at)).min();
+        self.awaits_rings |= silent_since
+            .is_some_and(|since| read_at < Some(since) && at.since(since) < Some(MAX_WAIT_FOR_RINGS));
 
         for source in sources.iter().filter(|source| !source.has_other_ring()) {
             let Some(answers) = Answers::at(source, at) else { continue };

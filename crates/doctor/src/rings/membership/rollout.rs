@@ -7,7 +7,7 @@ use ringside_cluster::rollout::{MAX_PAUSE, Phase, Rollout};
 use ringside_engine::base::text::{is_or_are, plural_without_separators};
 use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::InstanceState;
-use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, Step, Verdict, rank};
+use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, Stage, Step, Verdict, rank};
 
 use crate::rings::facts::instances::InstanceEvidence;
 use crate::rings::facts::overview::ClusterEvidence;
@@ -21,6 +21,14 @@ const MIN_TURN_SECS: i64 = 20;
 
 /// Replaces the findings that only describe a rollout, unless something else is wrong with the ingesters.
 pub(crate) fn add_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut Vec<Diagnostic<'a>>) {
+    if evidence.census.watched.awaits_rings {
+        let is_only_silent = |it: &&mut Diagnostic<'_>| {
+            (it.kind, it.verdict) == (Kind::Requests, Verdict::NoSpare)
+                && !it.subjects.is_empty()
+                && !evidence.instances.iter().any(InstanceEvidence::is_down)
+        };
+        found.iter_mut().filter(is_only_silent).for_each(|it| it.verdict = Verdict::CantTell);
+    }
     let Some(rollout) = evidence.census.watched.rollout.clone().or_else(|| from_registrations(evidence))
     else {
         return;
@@ -31,7 +39,7 @@ pub(crate) fn add_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut Vec<Diag
     rank(found);
     let is_incident = |it: &Diagnostic<'_>| {
         matches!(it.kind, Kind::Split | Kind::SingleIngester)
-            || it.verdict == Verdict::Act && is_described(it.kind)
+            || it.verdict == Verdict::Act && (is_described(it.kind) || it.kind.stage() == Stage::Cause)
     };
     if found.iter().any(is_incident) {
         return;

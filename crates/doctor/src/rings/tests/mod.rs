@@ -2,6 +2,7 @@
 //! ones.
 
 mod ask_all;
+mod assessment;
 mod counters;
 mod failed_join;
 mod fault_mixes;
