@@ -1,16 +1,11 @@
 //! The endpoints that are polled beside a process's ring.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Duration;
 
-use ringside_browser::browser;
 use ringside_cluster::access::failure::FetchFailure;
-use ringside_cluster::counters::CounterWatch;
 use ringside_cluster::traffic::TrafficSample;
 
 use crate::fetch::{FetchError, FetchedResponse};
-
-const METRICS_PATH: &str = "/metrics";
 
 #[derive(Default)]
 pub(crate) struct ExtraPages {
@@ -20,7 +15,6 @@ pub(crate) struct ExtraPages {
     ever_read: BTreeSet<&'static str>,
     /// Why the last request failed, by path.
     failures: BTreeMap<&'static str, String>,
-    pub(crate) counters: CounterWatch,
 }
 
 impl ExtraPages {
@@ -33,22 +27,14 @@ impl ExtraPages {
         self.paths.iter().copied().filter(|path| self.in_flight.insert(path)).collect()
     }
 
-    pub(super) fn record(
-        &mut self,
-        path: &'static str,
-        response: &Result<FetchedResponse, FetchError>,
-        interval: Duration,
-    ) {
+    pub(super) fn record(&mut self, path: &'static str, response: &Result<FetchedResponse, FetchError>) {
         self.in_flight.remove(path);
         let failure = match response {
             Err(FetchError::Failed(_, failure)) => failure,
             Err(FetchError::Aborted) => return,
-            Ok(response) => {
+            Ok(_) => {
                 self.ever_read.insert(path);
                 self.failures.remove(path);
-                if path == METRICS_PATH {
-                    self.counters.record(&response.text, browser::wall_clock(), interval);
-                }
                 return;
             }
         };
@@ -70,9 +56,6 @@ impl ExtraPages {
     pub(crate) fn add_to(&self, sample: &mut TrafficSample, process: &str) {
         for (path, reason) in &self.failures {
             sample.add_unread(process, path, reason);
-        }
-        if self.paths.contains(&METRICS_PATH) {
-            self.counters.add_to(sample, process);
         }
     }
 }

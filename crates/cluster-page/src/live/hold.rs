@@ -1,11 +1,8 @@
 //! Holds back a better verdict while a cluster is watched.
 
 use leptos::prelude::*;
-use ringside_browser::browser;
 use ringside_cluster::follow::FollowedCluster;
-use ringside_cluster::traffic::RequestCounts;
 use ringside_doctor::case::steady::SteadyVerdict;
-use ringside_doctor::rings::ClusterDiagnosis;
 
 use crate::session::ClusterSession;
 
@@ -34,15 +31,13 @@ impl VerdictHold {
         Self { session, steady, is_live }
     }
 
-    /// Returns the diagnosis to show.
-    pub(crate) fn update(self, latest: ClusterDiagnosis, requests: [RequestCounts; 2]) -> ClusterDiagnosis {
+    /// `diagnose` gets `None` unless the present of a watched cluster is shown.
+    pub(crate) fn with_steady<T>(self, diagnose: impl FnOnce(Option<&mut SteadyVerdict>) -> T) -> T {
         if !self.is_live.get() {
-            return latest;
+            return diagnose(None);
         }
-        let shown = self.steady.write_value().update(latest.clone(), requests, browser::wall_clock());
-        if shown != latest {
-            self.session.tick.track();
-        }
-        shown
+        // A held verdict ends by itself.
+        self.session.tick.track();
+        diagnose(Some(&mut self.steady.write_value()))
     }
 }

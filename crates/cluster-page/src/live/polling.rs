@@ -9,6 +9,7 @@ use ringside_browser::browser;
 use ringside_cluster::access::address;
 use ringside_cluster::access::failure::{FailedRequest, FetchFailure};
 use ringside_cluster::access::served_configs::{CONFIGS_PATH, UnreadConfig, keep_last_good, unread_configs};
+use ringside_cluster::answers::Answers;
 use ringside_cluster::endpoints::{memberlist, metrics, partition_ring, ring};
 use ringside_cluster::follow::FollowedCluster;
 use ringside_cluster::poller::{PollAction, Poller, is_stale};
@@ -261,7 +262,9 @@ impl ClusterSession {
                         *failure == FetchFailure::CorsMissing && tracked.responded_at.is_some();
                     if failure.process_may_be_down() || has_lost_cors {
                         // The headline rests on this pod, so it can't wait for the backoff.
-                        if does_another_respond {
+                        let may_be_gateway =
+                            Answers::at(&tracked.source, received_at).is_some_and(|it| it.may_be_gateway);
+                        if does_another_respond || may_be_gateway {
                             poller.poll_by(now + poller.interval());
                         } else if tracked.responded_at.is_some() {
                             poller.poll_by(now + poller.interval().max(MAX_BACKOFF_WHILE_DOWN));
@@ -280,7 +283,7 @@ impl ClusterSession {
     fn record_extra_page(self, id: u32, path: &'static str, response: Result<FetchedResponse, FetchError>) {
         let interval = self.poll_interval.get_untracked();
         self.update_source(id, |tracked| {
-            tracked.extra_pages.record(path, &response, interval);
+            tracked.extra_pages.record(path, &response);
             let Ok(FetchedResponse { text, .. }) = &response else { return };
             match path {
                 "/memberlist" => {
@@ -288,7 +291,10 @@ impl ClusterSession {
                     tracked.source.has_no_memberlist = memberlist::is_memberlist_unused(text);
                 }
                 PARTITIONS_PATH => tracked.source.partitions = partition_ring::parse(text),
-                _ => tracked.source.metrics = metrics::parse(text),
+                _ => {
+                    tracked.source.metrics = metrics::parse(text);
+                    tracked.source.history.record_metrics(browser::wall_clock(), text, interval);
+                }
             }
         });
         // The diagnosis runs every second anyway, and once more for each response would keep the page busy.

@@ -6,6 +6,7 @@ mod timeline;
 pub mod worker;
 
 use leptos::prelude::*;
+use ringside_doctor::case::assessment::Assessment;
 use ringside_doctor::logs::{EvidenceLine, Incident, LogReport, LogTime, RelatedLines, UnknownLine};
 use ringside_doctor::rings::IncidentSection;
 use ringside_engine::base::text;
@@ -13,7 +14,7 @@ use ringside_finding::{FindingKind, Verdict};
 use timeline::LogTimeline;
 
 use super::session::ClusterSession;
-use super::verdict::diagnosis::{DiagnosisMemo, PageDiagnosis};
+use super::verdict::diagnosis::DiagnosisMemo;
 use super::widgets::findings::{FindingItem, error_page_link, error_page_of, scenario_link};
 use super::widgets::fold::Fold;
 use super::widgets::prose::{expandable_list, external_link, labelled_text, render_text};
@@ -39,7 +40,7 @@ struct Coverage {
 
 impl Coverage {
     /// The diagnosis only takes up the most urgent incident.
-    fn of_first_incident(result: &PageDiagnosis) -> Self {
+    fn of_first_incident(result: &Assessment) -> Self {
         let findings = &result.diagnosis.findings;
         let log_finding = findings.iter().find(|finding| finding.kind() == FindingKind::Log);
         Self {

@@ -8,15 +8,15 @@ pub(super) mod status;
 
 use std::sync::Arc;
 
-use diagnosis::{DiagnosisMemo, PageDiagnosis};
+use diagnosis::DiagnosisMemo;
 use leptos::prelude::*;
 use pending::NoVerdict;
 use ringside_browser::browser;
 use ringside_components::text::render_prose;
-use ringside_doctor::case::live::healthy_lead;
+use ringside_doctor::case::assessment::Assessment;
 use ringside_doctor::case::report::{InputsReport, render_markdown};
 use ringside_doctor::case::steady::HOLD;
-use ringside_doctor::rings::{Finding, NextStep, Verdict};
+use ringside_doctor::rings::NextStep;
 use ringside_engine::base::text::format_short_list;
 use ringside_engine::base::time::WallTime;
 use ringside_finding::FindingKind;
@@ -33,7 +33,7 @@ pub(super) fn DiagnosisSummary() -> impl IntoView {
     let (session, diagnosis) = (expect_context::<ClusterSession>(), expect_context::<DiagnosisMemo>());
     let announcement = diagnosis.select(|result| {
         let (headline, consequence) = headline_parts(result);
-        format!("{}: {headline}{consequence}", verdict_title(result))
+        format!("{}: {headline}{consequence}", result.title)
     });
     Effect::new(move || {
         if let Some(text) = announcement.get() {
@@ -41,7 +41,7 @@ pub(super) fn DiagnosisSummary() -> impl IntoView {
         }
     });
     let has_diagnosis = diagnosis.is_available();
-    let verdict = diagnosis.select(|result| (result.diagnosis.verdict, verdict_title(result)));
+    let verdict = diagnosis.select(|result| (result.verdict, result.title));
     let details = move || {
         if has_diagnosis.get() {
             view! { <VerdictDetails /><ClusterGaps /> }.into_any()
@@ -74,27 +74,10 @@ pub(super) fn DiagnosisSummary() -> impl IntoView {
     }
 }
 
-fn verdict_title(result: &PageDiagnosis) -> &'static str {
-    match result.diagnosis.verdict {
-        _ if healthy_lead(&result.diagnosis).is_some() => "Partly checked",
-        Verdict::Healthy if result.watches_only_rings => "Ring healthy",
-        verdict => verdict.title(),
-    }
-}
-
 /// The headline in two parts: a short statement of the problem, and its consequence.
-fn headline_parts(result: &PageDiagnosis) -> (String, String) {
-    let cluster_diagnosis = &result.diagnosis;
-    if let Some(lead) = healthy_lead(cluster_diagnosis) {
-        let limit = "Every ingester is ACTIVE and has a recent heartbeat. Not all of them were asked, so one that died \
-                     just now wouldn’t show yet.";
-        return (format!("{lead} "), limit.to_owned());
-    }
-    let summary =
-        cluster_diagnosis.findings.first().map_or(cluster_diagnosis.headline.as_str(), Finding::brief);
-    let (_, consequence) = cluster_diagnosis.headline_parts();
+fn headline_parts(Assessment { summary, consequence, .. }: &Assessment) -> (String, String) {
     let separator = if consequence.is_empty() { "" } else { " " };
-    (format!("{summary}{separator}"), consequence.to_owned())
+    (format!("{summary}{separator}"), consequence.clone())
 }
 
 #[component]
@@ -110,7 +93,7 @@ fn VerdictDetails() -> impl IntoView {
         let follow_up = cluster_diagnosis.follow_up().map(|(label, fix)| (label, fix.to_owned()));
         (cluster_diagnosis.first.clone(), follow_up, cluster_diagnosis.avoid.clone())
     });
-    let looks_healthy = diagnosis.select(|result| healthy_lead(&result.diagnosis).is_some());
+    let looks_healthy = diagnosis.select(|result| result.are_steps_optional);
     let steps = move || next_steps.get().map(|(first, then, avoid)| view! { <NextSteps first then avoid /> });
     view! {
         <h1 id="verdict-headline" data-key=move || finding_key.get().flatten()>{move || headline.get().map(|(summary, consequence)| {

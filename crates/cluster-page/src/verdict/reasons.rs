@@ -4,11 +4,12 @@
 use leptos::prelude::*;
 use ringside_browser::browser;
 use ringside_components::text::render_prose;
-use ringside_config::{ConfigFinding, Severity};
-use ringside_doctor::rings::{Finding, NextStep, Verdict};
+use ringside_config::ConfigFinding;
+use ringside_doctor::case::assessment::Assessment;
+use ringside_doctor::rings::{Finding, Verdict};
 use ringside_finding::FindingKind;
 
-use super::diagnosis::{DiagnosisMemo, PageDiagnosis};
+use super::diagnosis::DiagnosisMemo;
 use crate::live::pods::describe_coverage;
 use crate::session::ClusterSession;
 use crate::widgets::findings::{
@@ -51,7 +52,7 @@ pub(crate) fn Reason() -> impl IntoView {
 pub(crate) fn OtherFindings() -> impl IntoView {
     let diagnosis = expect_context::<DiagnosisMemo>();
     let (findings, contradictions) =
-        (diagnosis.select(other_findings), diagnosis.select(other_contradictions));
+        (diagnosis.select(Assessment::other_findings), diagnosis.select(Assessment::other_contradictions));
     let (findings, contradictions) =
         (move || findings.get().unwrap_or_default(), move || contradictions.get().unwrap_or_default());
     // A row outlasts changes of its text, such as an age, so that it stays open.
@@ -72,34 +73,6 @@ pub(crate) fn OtherFindings() -> impl IntoView {
             </section>
         </Show>
     }
-}
-
-/// All findings except the headline's, without the steps and warnings that the summary already has.
-fn other_findings(result: &PageDiagnosis) -> Vec<Finding> {
-    let diagnosis = &result.diagnosis;
-    let without_repetition = |finding: &Finding| Finding {
-        why: diagnosis.explanation_for(finding),
-        first: if finding.first == diagnosis.first || !finding.verdict.needs_attention() {
-            NextStep::default()
-        } else {
-            finding.first.clone()
-        },
-        ..finding.clone()
-    };
-    diagnosis.findings.iter().skip(1).map(without_repetition).collect()
-}
-
-/// The contradictions that aren't findings of the diagnosis as well.
-fn other_contradictions(result: &PageDiagnosis) -> Vec<ConfigFinding> {
-    let is_finding = |contradiction: &ConfigFinding| {
-        contradiction.severity == Severity::Act
-            && result
-                .diagnosis
-                .findings
-                .iter()
-                .any(|finding| finding.kind() == FindingKind::Rule(contradiction.rule))
-    };
-    result.contradictions.iter().filter(|contradiction| !is_finding(contradiction)).cloned().collect()
 }
 
 fn folded_finding(
