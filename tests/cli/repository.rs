@@ -102,9 +102,9 @@ fn a_sound_ring_is_not_healthy_beside_files_that_were_not_read() {
     let changes = "services:\n  loki: {ports: [3100]}\n";
     let mut files =
         vec![("compose.yaml", COMPOSE), ("compose.override.yaml", changes), ("conf/loki.yaml", &config)];
-    files.extend(["a.http", "b.http", "c.http"].map(|name| (name, &*page)));
+    files.extend(["loki-1.http", "loki-2.http", "loki-3.http"].map(|name| (name, &*page)));
     let folder = project("beside", &files);
-    let check = |files: &str| run(&folder, &format!("check a.http b.http c.http{files}"));
+    let check = |files: &str| run(&folder, &format!("check loki-1.http loki-2.http loki-3.http{files}"));
 
     assert!(check("").starts_with("HEALTHY"));
     let text = check(" compose.yaml compose.override.yaml");
