@@ -104,6 +104,14 @@ impl ClusterPage {
         self.eval(script, &[json!(selector), json!(text)]);
     }
 
+    /// Sets the replication factor in place of the page's guess.
+    pub(crate) fn choose_factor(&self, factor: u32) {
+        let script = "const field = document.querySelector('#pod-factor');
+            field.value = arguments[0];
+            field.dispatchEvent(new Event('change', { bubbles: true }));";
+        self.eval(script, &[json!(factor)]);
+    }
+
     /// Clicks an element, and first opens its card if that is closed.
     #[track_caller]
     pub(crate) fn click(&self, selector: &str) {

@@ -100,10 +100,7 @@ fn replication_factor_one_is_enough_for_one_ingester_alone() {
         assert_eq!(page.attribute(selector, "data-outcome"), "ok");
     }
 
-    let choose_three = "const field = document.querySelector('#pod-factor');
-        field.value = 3;
-        field.dispatchEvent(new Event('change', { bubbles: true }))";
-    page.eval(choose_three, &[]);
+    page.choose_factor(3);
     page.wait_for_verdict("act");
     // These are the messages in Loki's own log.
     assert_eq!(page.texts("#trace-write code"), ["at least 2 live replicas required, could only find 1"]);

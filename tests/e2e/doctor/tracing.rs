@@ -34,6 +34,12 @@ fn trace_matches_the_library_in_key_walk_replicas_and_outcome() {
         };
         let (parsed_page, ring) = parse_ring(&text, RingConfig { strategy, ..RingConfig::default() });
         page.paste(&text);
+        if parsed_page.desc.ingesters.len() == 1 && strategy == ReplicationStrategy::Default {
+            // The page would guess factor 1.
+            page.choose_factor(3);
+            page.wait_for_verdict("act");
+            page.wait_for_paint();
+        }
         for (tenant, labels) in streams {
             let parsed_labels = Labels::parse(labels).unwrap();
             for (discovers_service_name, hashed_labels) in

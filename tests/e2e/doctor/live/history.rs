@@ -26,7 +26,7 @@ fn watch_a_shutdown(site: &Site) -> (MockPod, ClusterPage) {
     pod.start_clock();
     let page = ClusterPage::open_empty(site);
     page.watch(&pod.address);
-    page.wait_for_verdict("cant-tell");
+    page.wait_for_verdict("healthy");
     pod.set_ring(&rings[1]);
     page.wait_for_verdict("wait");
     pod.set_ring(&rings[2]);
@@ -47,7 +47,7 @@ fn history_is_navigable_by_keyboard_and_marked_as_past() {
     page.click("#mark-instant");
     page.wait_until("the LEAVING one is seen", |page| {
         page.click("#live-forward");
-        page.text("#verdict-headline").contains("LEAVING")
+        page.text("#verdict-headline").contains("loki-1 is leaving")
     });
     page.wait_until("the difference", |page| page.count("#two-instants-table tbody tr") == 1);
     page.click("#live-now");
