@@ -71,9 +71,15 @@ impl Page {
     /// Opens an address that this browser has never visited.
     #[track_caller]
     pub(crate) fn open(address: &str, screen: Screen) -> Self {
+        Self::open_at(address, "", screen)
+    }
+
+    /// Opens a route of the site at `address`. Later routes are relative to `address`, too.
+    #[track_caller]
+    pub(crate) fn open_at(address: &str, route: &str, screen: Screen) -> Self {
         let page = Self { session: Session::acquire_chromium(address), address: address.to_owned() };
         page.set_screen(screen);
-        page.navigate("");
+        page.navigate(route);
         page
     }
 

@@ -33,7 +33,7 @@ impl SimulatorPage {
 
     #[track_caller]
     pub(crate) fn open_at(address: &str, route: &str, screen: Screen) -> Self {
-        let page = Self(Page::open(&format!("{address}{route}"), screen));
+        let page = Self(Page::open_at(address, route, screen));
         page.wait_until("a clock", |page| page.count("[data-testid=now]") == 1);
         page
     }

@@ -11,6 +11,8 @@ const CLUSTER_BUTTON: &str = "[data-testid=side-cluster]";
 fn restart_with(page: &SimulatorPage, settings: &[(&str, &str)]) {
     page.choose_from_more("side-settings");
     for (path, text) in settings {
+        // A search opens the group that holds the field.
+        page.fill("[data-testid=settings-search]", path.rsplit('.').next().unwrap());
         set_field(page, path, text);
     }
     page.click("[data-testid=restart]");
