@@ -9,8 +9,6 @@ pub mod input;
 pub mod logs;
 pub mod rings;
 mod role;
-#[doc(hidden)]
-pub mod watch;
 
 #[doc(inline)]
 pub use ringside_config as config;
