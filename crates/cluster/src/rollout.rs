@@ -92,8 +92,11 @@ impl Rollout {
                 (Move::Returns, None | Some((_, Readiness::Ready))) if is_active => Phase::Back,
                 (Move::Returns, _) => Phase::Returning,
             };
-            let ready_at = readiness.filter(|_| phase == Phase::Back).map(|(at, _)| at);
-            phases.push((id, phase, turn.began_at, turn.moved_at.max(ready_at.unwrap_or(turn.moved_at))));
+            let changed_at = match readiness {
+                Some((ready_at, _)) if phase == Phase::Back => turn.moved_at.max(ready_at),
+                _ => turn.moved_at,
+            };
+            phases.push((id, phase, turn.began_at, changed_at));
         }
 
         let phase = phases.iter().map(|(_, phase, ..)| *phase).min()?;

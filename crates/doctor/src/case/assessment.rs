@@ -137,9 +137,11 @@ impl ClusterInputs<'_> {
         let assumptions = choices.apply(self.assumptions());
         let drawn_assumptions = self.with_factor_to_draw(assumptions.clone());
         let (requests, deliveries) = self.read_requests(&drawn_assumptions);
-        let (process_states, full_disks) = (self.process_states(&assumptions), self.full_disks());
+        let process_states = self.process_states(&assumptions);
+        let full_disks = self.full_disks();
         let has_wrong_clock = self.witnesses.len() > 1 && rings::has_wrong_clock(&self.witnesses);
-        let (skips_logs, census) = (self.skips_logs(), self.census.clone());
+        let skips_logs = self.skips_logs();
+        let census = self.census.clone();
 
         let result = self.diagnose_with(&assumptions, now);
         let mut diagnosis = result.situation;
@@ -189,7 +191,7 @@ impl ClusterInputs<'_> {
             rejections: census.traffic.as_ref().and_then(TrafficSample::rejections),
             traffic: census.traffic,
             deliveries,
-            rollout: census.watched.rollout.filter(|_| is_rolling_out),
+            rollout: if is_rolling_out { census.watched.rollout } else { None },
         }
     }
 
@@ -220,7 +222,8 @@ impl ClusterInputs<'_> {
         let rejections = traffic.and_then(TrafficSample::rejections);
         let counts = self.census.request_counts();
         let statuses = [0, 1].map(|kind| {
-            let (counts, rejections) = (counts[kind], rejections.as_ref().filter(|_| kind == 0));
+            let counts = counts[kind];
+            let rejections = if kind == 0 { rejections.as_ref() } else { None };
             let measured =
                 if traffic.is_some() { measure(counts, rejections) } else { Measured::NotMeasured };
             RequestStatus { measured, counts, predicted: predicted.map(|predicted| predicted[kind]) }

@@ -110,7 +110,8 @@ fn from_registrations(evidence: &ClusterEvidence<'_>) -> Option<Rollout> {
     let silent: Vec<_> = evidence.processes.iter().filter(|process| process.is_unresponsive()).collect();
     let [absent] = silent[..] else { return None };
     let registrations = evidence.instances.iter().map(|instance| instance.registered_at);
-    let (oldest, newest) = (registrations.clone().min()?, registrations.max()?);
+    let oldest = registrations.clone().min()?;
+    let newest = registrations.max()?;
     let pause = MAX_PAUSE.as_secs() as i64;
     if instance_id_of(absent, evidence.addresses()).is_some()
         || evidence.now()?.unix_secs().saturating_sub(newest) >= pause
@@ -130,7 +131,8 @@ fn from_registrations(evidence: &ClusterEvidence<'_>) -> Option<Rollout> {
 }
 
 fn describe(text: &mut Finding, rollout: &Rollout) {
-    let (names, count) = (format_names(&rollout.current), rollout.current.len());
+    let names = format_names(&rollout.current);
+    let count = rollout.current.len();
     let turn = rollout.number().map(|number| format!("Restart {number} of {}: ", rollout.total));
     let state = match rollout.phase {
         Phase::Leaving => "leaving",

@@ -82,7 +82,8 @@ fn describe_rejections(text: &mut Finding, rejections: &Rejections, seconds: u64
     });
     text.state("The rejected lines are lost unless the clients send them again.");
 
-    let (pushes, all_pushes) = (format_count(*pushes), format_count(*all_pushes));
+    let pushes = format_count(*pushes);
+    let all_pushes = format_count(*all_pushes);
     text.explain(format!("In {seconds} s, {pushes} of {all_pushes} pushes got a 4xx."));
     if let Some(share) = line_share {
         text.explain(format!("Loki discarded up to {} of the lines.", format_short_percent(share * 100.0)));

@@ -47,7 +47,8 @@ fn headline(shown: &Assessment) -> String {
 
 /// What the page showed after each poll.
 fn replay(entries: &[Value], way: &Way) -> Vec<(i64, Assessment)> {
-    let (mut page, mut shown) = (Page::default(), Vec::new());
+    let mut page = Page::default();
+    let mut shown = Vec::new();
     for entry in entries {
         let Some(url) = entry["url"].as_str().filter(|url| url.ends_with(way.port)) else { continue };
         let at = WallTime::from_unix_secs(time_of(entry));
