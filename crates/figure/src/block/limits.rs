@@ -1,6 +1,8 @@
 //! Refuses a story or a described cluster that would keep a reader's page busy for long. Plain blocks are older than
 //! these limits.
 
+use std::time::Duration;
+
 use ringside_engine::base::time::{DurationStyle, Instant};
 use ringside_engine::internal::RunAction;
 use ringside_engine::sim::Command;
@@ -20,18 +22,35 @@ pub(super) fn check_actions(actions: &str) -> Result<(), BlockError> {
     }
 }
 
-pub(super) fn check_length(block: &FigureBlock, link: &RunLink) -> Result<(), BlockError> {
+fn count_pods(link: &RunLink) -> usize {
     let added = link.scenario.steps.iter().map(|step| match step.action {
         RunAction::Command(Command::Scale { count, .. }) => count,
         _ => 0,
     });
-    let pod_count = link.scenario.options.groups.iter().map(|group| group.count).sum::<usize>()
-        + added.max().unwrap_or(0);
-    let max_length = std::time::Duration::from_secs(MAX_POD_SECONDS / pod_count.max(1) as u64);
+    link.scenario.options.groups.iter().map(|group| group.count).sum::<usize>() + added.max().unwrap_or(0)
+}
+
+fn max_length(link: &RunLink) -> Duration {
+    Duration::from_secs(MAX_POD_SECONDS / count_pods(link).max(1) as u64)
+}
+
+/// How long each of the `waits` may be, if the run is too long and shortening them makes it fit.
+pub(super) fn fit_waits(link: &RunLink, waits: &[Duration]) -> Option<Duration> {
+    let excess = link.at.since(Instant::START).saturating_sub(max_length(link));
+    if excess.is_zero() {
+        return None;
+    }
+    let room = waits.iter().sum::<Duration>().checked_sub(excess)?;
+    Some(Duration::from_secs(room.as_secs() / waits.len() as u64))
+}
+
+pub(super) fn check_length(block: &FigureBlock, link: &RunLink) -> Result<(), BlockError> {
+    let max_length = max_length(link);
     if link.at.since(Instant::START) <= max_length {
         return Ok(());
     }
 
+    let pod_count = count_pods(link);
     let reason = format!(
         "That would take too long to simulate. With {pod_count} pods, a block can last {}. Wait less, or use fewer pods.",
         DurationStyle::Words.format(max_length)

@@ -174,8 +174,14 @@ impl FigureBlock {
         if !is_plain {
             limits::check_actions(&self.actions)?;
         }
-        let (mut spec, mut schedule) =
-            resolve(attribute, file, described, &script).map_err(|error| self.locate(error))?;
+        let run = |script: &Script<'_>| {
+            resolve(attribute, file, described.clone(), script).map_err(|error| self.locate(error))
+        };
+        let (mut spec, mut schedule) = run(&script)?;
+        if !is_plain && let Some(longest) = limits::fit_waits(&spec.shared, &schedule.waits_in_mins) {
+            script.max_wait_in_mins = Some(longest);
+            (spec, schedule) = run(&script)?;
+        }
         spec.annotations.hides_ages = self.steps.iter().any(|step| step.when.is_some());
         if !is_plain && let Err(error) = limits::check_length(self, &spec.shared) {
             schedule.mistakes.push(Mistake { error, depends_on_cluster: true });

@@ -1,5 +1,9 @@
 //! What is doubtful in a block that still draws.
 
+use std::time::Duration;
+
+use ringside_engine::base::time::DurationStyle;
+
 /// It is for the block's author, so a published figure doesn't show it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Warning {
@@ -12,9 +16,12 @@ pub enum Doubt {
     #[error("Readers see this block as code. The languages are ringside, ringside-predict and ringside-log.")]
     UnknownLanguage,
     #[error(
-        "A wait lasts up to 1h, so only that much is simulated. To tell of a longer time, add a line “when” to the step."
+        "That would take too long to simulate, so it waits {}. To tell of a longer time, add a line “when” to the step.",
+        DurationStyle::Words.format(*.0)
     )]
-    WaitShortened,
+    WaitShortened(Duration),
+    #[error("This has no effect, because no pod is running on whose /ring page you could click Forget.")]
+    NoRingPage,
     #[error(
         "“{key}” applies from the start of the story, and not from this step. Move it above the first step."
     )]

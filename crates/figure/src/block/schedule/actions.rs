@@ -15,6 +15,7 @@ use ringside_simulator::actions::menu::SLOW_DELAY;
 use xxhash_rust::xxh64::xxh64;
 
 use super::roster::{Fault, Member, Process, Roster};
+use crate::block::warning::Doubt;
 
 const CHOICES: &str = "kill POD, stop POD, start POD, restart POD, replace POD, replace POD with NAME, crash-loop POD, recover POD, \
 pause POD, resume POD, forget POD, lose zone ZONE, lose the disk of POD, fill the disk of POD, free the disk of POD, \
@@ -46,6 +47,8 @@ pub(super) struct Meaning {
     pub(super) actions: Vec<(Instant, RunAction)>,
     /// The pods that keep crashing from then on.
     pub(super) crashing: Vec<String>,
+    /// Why there are no actions.
+    pub(super) doubt: Option<Doubt>,
 }
 
 /// What cluster lines say about the order in which ingesters restart.
@@ -100,6 +103,11 @@ impl Context<'_> {
                 let pod = self.roster.successor_of(pod);
                 meaning.crashing = self.roster.select(&pod).map(|member| member.name().to_owned()).collect();
                 meaning.actions = at(self.at, vec![Command::Kill { pod, dark: false }.into()]);
+            }
+            // Version 0.4 took these actions to bring every pod back, and so drew such a block.
+            ["forget", pod] if self.list_ring_pages().next().is_none() && self.was_recovery_tried() => {
+                self.check_exists(pod)?;
+                meaning.doubt = Some(Doubt::NoRingPage);
             }
             ref words => meaning.actions = at(self.at, self.parse(words)?),
         }
@@ -359,12 +367,7 @@ impl Context<'_> {
 
         let parts = self.partition();
         let is_cut_off = |member: &Member| parts[1..].iter().flatten().any(|part| member.matches(part));
-        let candidates = members.iter().filter(|member| {
-            let target = member.target;
-            let shows_ring = target.has_ingester() || target.has_distributor() || target.has_querier();
-            shows_ring && !member.is_foreign && member.may_respond()
-        });
-        let via = candidates.min_by_key(|member| {
+        let via = self.list_ring_pages().min_by_key(|member| {
             (is_cut_off(member), ids.contains(&member.name()), member.target.has_ingester())
         });
         let via = via.ok_or_else(|| {
@@ -374,6 +377,24 @@ impl Context<'_> {
             Command::Forget { via: via.name().to_owned(), ring: "ingester".into(), id: (*id).into() }.into()
         };
         Ok(ids.iter().map(forget).collect())
+    }
+
+    /// The members whose `/ring` page may respond.
+    fn list_ring_pages(&self) -> impl Iterator<Item = &Member> {
+        self.roster.members.iter().filter(|member| {
+            let target = member.target;
+            let shows_ring = target.has_ingester() || target.has_distributor() || target.has_querier();
+            shows_ring && !member.is_foreign && member.may_respond()
+        })
+    }
+
+    fn was_recovery_tried(&self) -> bool {
+        self.past_actions().any(|action| {
+            matches!(
+                action,
+                RunAction::Command(Command::Start { .. } | Command::Resume { .. } | Command::Scale { .. })
+            )
+        })
     }
 
     fn check_exists(&self, selector: &str) -> Result<(), ActionError> {

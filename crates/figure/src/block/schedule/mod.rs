@@ -26,6 +26,7 @@ use crate::Figure;
 use crate::annotations::{Annotations, CrashLoop};
 
 const MAX_WAIT: Duration = Duration::from_secs(3600);
+const WAIT_TOO_LONG: &str = "A wait lasts up to 1h. For a longer gap, wait a few minutes, and give the step a line such as “when: a week later”.";
 
 /// Adds actions to a running figure, and carries out those before the first wait. Returns when the last one ends.
 pub fn schedule_actions(figure: &mut Figure, text: &str) -> Result<Instant, BlockError> {
@@ -42,6 +43,7 @@ pub struct Schedule {
     first_wait: Option<Instant>,
     /// When the first step of a story begins, and then when each one ends.
     pub step_times: Vec<Instant>,
+    pub(super) waits_in_mins: Vec<Duration>,
     pub(super) annotations: Annotations,
     pub(super) warnings: Vec<Warning>,
     /// The actions that were left out, in order.
@@ -61,6 +63,8 @@ pub(super) struct Script<'a> {
     /// The line on which each step of a story begins.
     pub(super) step_lines: &'a [usize],
     pub(super) restarts: Restarts,
+    /// Set if the run would otherwise be too long.
+    pub(super) max_wait_in_mins: Option<Duration>,
     /// Whether a lost disk makes way for an empty one, and a start that comes too early is refused. A plain block stays
     /// as it was released.
     pub(super) is_strict: bool,
@@ -86,12 +90,7 @@ impl Script<'_> {
                 needs_wait = !text.starts_with("wait");
                 let result = if let Some(time) = text.strip_prefix("wait") {
                     schedule.first_wait.get_or_insert(link.at);
-                    parse_wait(time).map(|time| {
-                        if time > MAX_WAIT {
-                            schedule.warnings.push(Warning { line: number, doubt: Doubt::WaitShortened });
-                        }
-                        link.at = link.at + time.min(MAX_WAIT);
-                    })
+                    self.read_wait((number, time), &mut schedule).map(|time| link.at = link.at + time)
                 } else {
                     link.at = link.at + Duration::from_nanos(1);
                     roster.advance(&simulation, link.at);
@@ -106,6 +105,31 @@ impl Script<'_> {
         Ok(schedule)
     }
 
+    /// Version 0.4 took “mins” for milliseconds, and so drew any number of them. Such a wait is shortened, not refused.
+    fn read_wait(&self, (line, text): Line<'_>, schedule: &mut Schedule) -> Result<Duration, ActionError> {
+        let text = text.trim_start_matches(':');
+        let Some(written) = parse_time(text) else {
+            let unit = text.trim_start_matches(|letter: char| !letter.is_alphabetic());
+            let is_days = ["d", "day", "w", "week", "month"].contains(&unit.trim_end_matches('s'));
+            let advice = if is_days { WAIT_TOO_LONG } else { "expected a time such as 1m30s, up to 1h" };
+            return Err(ActionError::Words(advice.into()));
+        };
+        if !text.contains("mins") {
+            return if written <= MAX_WAIT {
+                Ok(written)
+            } else {
+                Err(ActionError::Words(WAIT_TOO_LONG.into()))
+            };
+        }
+
+        let time = written.min(self.max_wait_in_mins.unwrap_or(MAX_WAIT));
+        if time < written {
+            schedule.warnings.push(Warning { line, doubt: Doubt::WaitShortened(time) });
+        }
+        schedule.waits_in_mins.push(time);
+        Ok(time)
+    }
+
     fn add_action(
         &self,
         (line, text): Line<'_>,
@@ -116,8 +140,9 @@ impl Script<'_> {
     ) -> Result<(), ActionError> {
         let Self { restarts, is_strict, .. } = self;
         let context = Context { simulation, roster, at: link.at, restarts, is_strict: *is_strict };
-        let Meaning { mut actions, crashing } = context.read(text)?;
+        let Meaning { mut actions, crashing, doubt } = context.read(text)?;
         let doubt = match &actions[..] {
+            _ if doubt.is_some() => doubt,
             [start] if context.starts_too_early(start) && *is_strict => {
                 let secs = context.longest_stop().as_secs();
                 return Err(ActionError::Cluster(format!(
@@ -201,21 +226,6 @@ impl Schedule {
             }
             self.step_times.push(link.at);
         }
-    }
-}
-
-fn parse_wait(text: &str) -> Result<Duration, ActionError> {
-    let text = text.trim_start_matches(':');
-    let unit = text.trim_start_matches(|letter: char| !letter.is_alphabetic());
-    let is_days = ["d", "day", "w", "week", "month"].contains(&unit.trim_end_matches('s'));
-    match parse_time(text) {
-        // Version 0.4 drew any number of “mins”, which it took for milliseconds.
-        Some(time) if time <= MAX_WAIT || unit == "mins" => Ok(time),
-        None if !is_days => Err(ActionError::Words("expected a time such as 1m30s, up to 1h".into())),
-        _ => Err(ActionError::Words(
-            "A wait lasts up to 1h. For a longer gap, wait a few minutes, and give the step a line such as “when: a week later”."
-                .into(),
-        )),
     }
 }
 
