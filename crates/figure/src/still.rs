@@ -70,6 +70,9 @@ fn frame(picture: Picture, figure: &Figure, caption: &str) -> Picture {
 fn paint_outage(figure: &Figure, width: f64, caption: &str) -> Picture {
     let mut story = OutageStory::new(figure.branch());
     while !story.advance(|| true) {}
+    for (at, strip) in story.cards_mut() {
+        figure.annotations().relabel(&mut strip.tiles, at);
+    }
     story.paint(width, caption, &figure.caption_with_assumptions(""))
 }
 

@@ -13,7 +13,7 @@ use ringside_draw::svg::{SvgColours, render_svg};
 use ringside_draw::wrapping::{Span, SpanStyle};
 use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_engine::base::time::{DurationStyle, Instant};
-use ringside_simulator::narration::summary::describe_cluster;
+use ringside_simulator::narration::summary::{describe_cluster, list_cluster_traits};
 use serde_json::{Value, json};
 
 use super::Figure;
@@ -184,8 +184,7 @@ impl Storyboard {
     }
 
     fn describe(&self) -> String {
-        let cluster =
-            format!("Simulated: {}.", describe_cluster(self.figure.simulation()).replace(" ·", ","));
+        let cluster = format!("Simulated: {}.", list_cluster_traits(self.figure.simulation()).join(", "));
         let mut sentences = vec![end_sentence(&self.title), cluster];
         sentences.extend((0..self.panels.len()).map(|index| self.describe_step(index)));
         sentences.push(self.describe_length());

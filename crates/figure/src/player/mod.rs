@@ -14,7 +14,7 @@ use ringside_draw::sheet::Verdict;
 use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_engine::base::time::Instant;
 use ringside_simulator::clock::Speed;
-use ringside_simulator::narration::summary::describe_cluster;
+use ringside_simulator::narration::summary::list_cluster_traits;
 use ringside_simulator::share::RunLink;
 use serde_json::{Value, json};
 pub use stage::Fit;
@@ -264,7 +264,7 @@ impl Player {
 
     fn status(&self, description: String) -> Status {
         let stretch = self.figure.stretch(self.start());
-        let cluster = capitalize(&describe_cluster(self.figure.simulation()).replace(" ·", ","));
+        let cluster = capitalize(&list_cluster_traits(self.figure.simulation()).join(", "));
         let assumptions =
             join_sentences([&*format!("{cluster}."), &self.figure.caption_with_assumptions("")]);
         let mut simulated = "simulated".to_owned();

@@ -1,5 +1,7 @@
 //! Tests the lines of a step, the actions for incidents, and what a block's author is told.
 
+use std::time::Duration;
+
 use ringside_draw::sheet::Tone;
 use ringside_engine::base::time::Instant;
 
@@ -113,6 +115,18 @@ fn a_pod_keeps_crashing_until_it_is_started() {
 }
 
 #[test]
+fn the_image_of_an_outage_says_that_a_pod_keeps_crashing() {
+    let text = format!("{THREE_PODS}view: outage\nwait: 30s\ndo: crash-loop loki-1; kill loki-2\nwait: 2m");
+    let picture = Storyboard::new(&FigureBlock::parse(&text).unwrap(), None)
+        .unwrap()
+        .finish()
+        .unwrap()
+        .paint(None)
+        .unwrap();
+    assert!(format!("{:?}", picture.scene).contains("Keeps crashing"));
+}
+
+#[test]
 fn words_mean_the_same_as_their_json() {
     let port = |blocked| format!(r#"{{"block_port": {{"pod": "loki-1", "blocked": {blocked}}}}}"#);
     let clock = |millis| format!(r#"{{"clock": {{"pod": "loki-1", "step_ms": {millis}}}}}"#);
@@ -178,7 +192,7 @@ fn what_is_doubtful_gets_a_warning_and_still_draws() {
         ("do: recover loki-write-0", Doubt::PodIsRunning),
         ("do: kill loki-write-0; kill loki-write-0", Doubt::PodIsDown),
         ("do: stop DNS; stop DNS", Doubt::Repeated),
-        ("wait: 90 mins", Doubt::WaitShortened),
+        ("wait: 90 mins", Doubt::WaitShortened(Duration::from_secs(3600))),
         ("do: heal", Doubt::NoFault),
         ("do: resume loki-write-0", Doubt::NoFault),
         ("do: fill the disk of loki-write-0; free the disk of loki-write-1", Doubt::NoFault),
@@ -195,6 +209,33 @@ fn what_is_doubtful_gets_a_warning_and_still_draws() {
         assert_eq!((errors.len(), found), (0, vec![(3, doubt)]), "{lines}");
         assert!(Storyboard::new(&FigureBlock::parse(&text).unwrap(), None).is_ok(), "{lines}");
     }
+}
+
+#[test]
+fn waits_in_mins_are_shortened_until_the_story_fits_and_other_waits_are_not() {
+    let story = |unit: &str| {
+        format!("ingesters: 100\nt: 0s\nstep: a\nwait: 30 {unit}\nwait: 2m\nstep: b\nwait: 40 {unit}")
+    };
+
+    let Review { errors, warnings, .. } = review(&story("mins"));
+    let found: Vec<_> = warnings.into_iter().map(|warning| (warning.line, warning.doubt)).collect();
+    let shortened = Doubt::WaitShortened(Duration::from_secs(540));
+    assert_eq!((errors.len(), found), (0, vec![(4, shortened.clone()), (7, shortened)]));
+
+    assert_eq!(wrong_lines(&story("min")).len(), 1);
+}
+
+#[test]
+fn forgetting_after_a_failed_recovery_gets_a_warning() {
+    for recovery in
+        ["kill group loki; resume loki-0", "kill group loki; scale to 2", "pause group loki; start loki-0"]
+    {
+        let Review { errors, warnings, .. } =
+            review(&format!("{THREE_PODS}do: {recovery}\ndo: forget loki-1"));
+        let last = warnings.into_iter().next_back().map(|warning| warning.doubt);
+        assert_eq!((errors.len(), last), (0, Some(Doubt::NoRingPage)), "{recovery}");
+    }
+    assert_eq!(wrong_lines(&format!("{THREE_PODS}do: kill group loki\ndo: forget loki-1")), [4]);
 }
 
 #[test]

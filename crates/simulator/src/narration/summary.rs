@@ -30,6 +30,10 @@ use crate::view::cluster_picture::ClusterDiagram;
 
 /// For example, `simple scalable · 3 ingesters · replication factor 3 · object store`.
 pub fn describe_cluster(simulation: &Simulation) -> String {
+    list_cluster_traits(simulation).join(" · ")
+}
+
+pub fn list_cluster_traits(simulation: &Simulation) -> Vec<String> {
     let options = &simulation.world.options;
     let settings = run_settings(simulation);
     let sets = || options.groups.iter().filter(|group| !group.foreign && group.target.has_ingester());
@@ -56,8 +60,12 @@ pub fn describe_cluster(simulation: &Simulation) -> String {
         }
         _ => "object store",
     };
-    let volumes = if settings.volumes { "" } else { " · no volumes" };
-    format!("{mode} · {pods} · replication factor {} · {storage}{volumes}", options.replication_factor)
+    let factor = format!("replication factor {}", options.replication_factor);
+    let mut traits = vec![mode.to_owned(), pods, factor, storage.to_owned()];
+    if !settings.volumes {
+        traits.push("no volumes".to_owned());
+    }
+    traits
 }
 
 /// A stretch of a run that ends at its cursor: a step of a story, or a single instant.
@@ -183,6 +191,9 @@ impl<'a> Stretch<'a> {
         let mut notes = vec![describe_standstill(self.outcome, &self.run.simulation().world.options)];
         notes.extend(explain_lasting_split(self.run.simulation()).map(str::to_owned));
         notes.extend(self.outcome.unsimulated.map(|part| part.explain().to_owned()));
+        if self.outcome.lines == LineOutcome::Hidden {
+            notes.push("Hidden lines still exist, but queries don’t return them.".to_owned());
+        }
         if let Some(lines) = self.run.line_status() {
             let exception = lines.rests_on_replay.then_some(REPLAY_EXCEPTION);
             notes.extend(lines.omission.map(explain_omission).or(exception).map(str::to_owned));

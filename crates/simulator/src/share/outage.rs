@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use ringside_change::outcome::{Outcome, RequestLevel};
 use ringside_draw::palette::Role;
+use ringside_draw::pods::strip::PodStrip;
 use ringside_draw::sheet::{Content, Picture, RequestError, Sheet, SheetStep, describe_symbols};
 use ringside_draw::timeline::{LineLevel, format_length, format_share};
 use ringside_draw::wrapping::{Span, SpanStyle};
@@ -88,6 +89,14 @@ impl OutageStory {
             }
         }
         self.steps.len() == self.moments.len()
+    }
+
+    /// The cards of each finished picture, with its time.
+    pub fn cards_mut(&mut self) -> impl Iterator<Item = (Instant, &mut PodStrip)> {
+        self.moments.iter().zip(&mut self.steps).filter_map(|((at, _), step)| match &mut step.content {
+            Content::Cards(strip) => Some((*at, strip)),
+            Content::View(_) => None,
+        })
     }
 
     /// An author's `caption` takes the place of the headline, which then stands below it. Both texts may be empty.
