@@ -1,6 +1,7 @@
 //! Form fields for groups of pods, with a short form for the usual case of a single ingester group.
 
 use leptos::prelude::*;
+use ringside_engine::base::text::plural;
 use ringside_engine::sim::Target;
 use ringside_simulator::setup::settings;
 use ringside_simulator::setup::settings::SettingEdit;
@@ -32,6 +33,8 @@ pub(crate) fn GroupList() -> impl IntoView {
     let has_match = move || {
         settings::group_settings().iter().any(|setting| setting.matches_query(&panel.search_query.get()))
     };
+    let unit = panel.session.unit();
+    let title = move || format!("{}s ({})", unit.get().title(), plural(group_count.get() as u64, "group"));
     let target_name = RwSignal::new("querier".to_owned());
     let error_message = RwSignal::new(None::<String>);
     let add_group = move |_| {
@@ -43,10 +46,7 @@ pub(crate) fn GroupList() -> impl IntoView {
     };
     view! {
         <div class:gone=move || panel.is_filtering() && !has_match()>
-            <Collapsible title=Signal::derive(move || format!("Pods ({} {})", group_count.get(), if group_count.get() == 1 {
-                "group"
-            } else { "groups" }))
-                changed_count=Signal::stored(0) key="Pods">
+            <Collapsible title=Signal::derive(title) changed_count=Signal::stored(0) key="Pods">
                 <For each=move || 0..group_count.get() key=|group_index| *group_index let:group_index>
                     <GroupView group_index />
                 </For>
@@ -58,7 +58,7 @@ pub(crate) fn GroupList() -> impl IntoView {
                             }).collect_view()}
                         </select>
                     </label>
-                    <button type="button" data-testid="group-add" on:click=add_group>"Add three pods"</button>
+                    <button type="button" data-testid="group-add" on:click=add_group>{move || format!("Add three {}s", unit.get())}</button>
                 </div>
                 <p class="error" role="alert">{move || error_message.get()}</p>
             </Collapsible>

@@ -30,7 +30,7 @@ const PODS_WIDTH: f64 = 1_000.0;
 const SUBJECTS: &[(Subject, &str, &str)] = &[
     (Subject::Outage, "What happened", "share-outage"),
     (Subject::Ring, "The ring now", "share-ring"),
-    (Subject::Pods, "The pods now", "share-pods"),
+    (Subject::Pods, "The cluster now", "share-pods"),
 ];
 const THEMES: &[(EmbedTheme, &str)] =
     &[(EmbedTheme::Light, "Light"), (EmbedTheme::Dark, "Dark"), (EmbedTheme::Around, "Both, for GitHub")];

@@ -113,7 +113,7 @@ impl SettingsDraft {
                     text_or_placeholder(text.clone())
                 )
             }
-            SettingEdit::AddGroup(target) => format!("3 more pods with target {}", target.name()),
+            SettingEdit::AddGroup(target) => format!("3 more instances with target {}", target.name()),
             SettingEdit::RemoveGroup { name, .. } => format!("Without the group {name}"),
         };
         self.0.iter().map(describe_edit).collect()
@@ -259,7 +259,7 @@ mod tests {
         draft.add(&two_groups, SettingEdit::RemoveGroup { number: 1, name }).unwrap();
         draft.add(&two_groups, set_edit("groups.0.count", "4")).unwrap();
         assert_eq!(draft.apply(&two_groups).unwrap().options.groups.len(), 1);
-        assert_eq!(draft.describe(&two_groups).last().unwrap(), "Pods of group 1: 3 → 4");
+        assert_eq!(draft.describe(&two_groups).last().unwrap(), "Instances of group 1: 3 → 4");
     }
 
     #[test]
