@@ -183,7 +183,9 @@ impl FlowPainter<'_> {
         }
         if self.painted.motion.trips.iter().any(|trip| trip.kind == RequestKind::Query) {
             let read = Point::new(store.to.x - 54.0, flush.y);
-            self.paint_faint_wire(vec![Point::new(read.x, store.from.y), read.offset(0.0, -44.0)]);
+            // It ends at the frame, because any querier may read, and not just the lowest.
+            let start = Point::new(read.x, store.from.y);
+            self.paint_faint_wire(vec![start, start.offset(0.0, -STORE_GAP)]);
             NOTE.write("older logs", read.offset(16.0, 0.0), self.base.scene);
             if fault == ObjectStoreFault::Everything {
                 Mark::Failed.paint(read, self.base.scene);
