@@ -47,7 +47,11 @@ fn clock_offset_millis(frame: &RingFrame) -> i64 {
 }
 
 pub(super) fn have_one_clock(frame: &RingFrame, other: &RingFrame) -> bool {
-    clock_offset_millis(frame).abs_diff(clock_offset_millis(other)) < MAX_CLOCK_GAP_MILLIS as u64
+    is_clock_near(frame, clock_offset_millis(other))
+}
+
+fn is_clock_near(frame: &RingFrame, offset_millis: i64) -> bool {
+    clock_offset_millis(frame).abs_diff(offset_millis) < MAX_CLOCK_GAP_MILLIS as u64
 }
 
 /// Whether one pod could have given both answers, or two that gossip: the clock is the same, no heartbeat has gone
@@ -94,8 +98,7 @@ pub(super) fn sort_out<'a>(frames: &[&'a RingFrame]) -> Option<(Line<'a>, Vec<Li
     };
     let (main, _) =
         lines.iter().enumerate().filter(|(_, line)| is_current(line)).max_by_key(|(_, line)| {
-            let has_our_clock =
-                clock_offset_millis(line.latest()).unsigned_abs() < MAX_CLOCK_GAP_MILLIS as u64;
+            let has_our_clock = is_clock_near(line.latest(), 0);
             let heard = || heard_ids(line.latest());
             // Equal sides mustn't take turns.
             (fresh_ids(line.latest()).len(), heard().count(), has_our_clock, Reverse(heard().next()))

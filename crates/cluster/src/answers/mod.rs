@@ -157,7 +157,7 @@ impl<'a> Answers<'a> {
     /// Whether the address counts as responding although its latest requests failed, because they may all have gone
     /// to one pod.
     pub fn may_hide_other_pods(&self) -> bool {
-        let last_answer = self.source.history.frame_at(self.at).map(|frame| frame.at);
+        let last_answer = self.last_answered_at();
         let has_alternated = self.failures().any(|failed_at| Some(failed_at) < last_answer);
         let limit = if has_alternated { MAX_LATER_SILENCE } else { MAX_FIRST_SILENCE };
         let is_alone = self.copies.len() == 1 && self.copies[0].frame.roster.entries().len() <= 1;
@@ -171,7 +171,7 @@ impl<'a> Answers<'a> {
             changes.take_while(|change| self.recent.first().is_some_and(|it| change.at >= it.at));
         let arrival = changes.find(|it| matches!(it.what, ChangeKind::Joined(_) | ChangeKind::Registered));
         let failures: Vec<_> = self.failures().filter(|at| arrival.is_none_or(|it| *at > it.at)).collect();
-        let last_answer = self.source.history.frame_at(self.at).map(|frame| frame.at);
+        let last_answer = self.last_answered_at();
         self.may_be_gateway && failures.len() > 1 && Some(failures[0]) < last_answer
     }
 
@@ -195,6 +195,10 @@ impl<'a> Answers<'a> {
                 earlier.clone().filter_map(|it| Some(it.heartbeat(it.roster.index_of(&entry.id)?)));
             heartbeats.any(|heartbeat| heartbeat < frame.heartbeat(index))
         })
+    }
+
+    fn last_answered_at(&self) -> Option<WallTime> {
+        self.source.history.frame_at(self.at).map(|frame| frame.at)
     }
 
     fn failures(&self) -> impl Iterator<Item = WallTime> {

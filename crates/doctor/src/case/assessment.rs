@@ -220,15 +220,15 @@ impl ClusterInputs<'_> {
 
         let traffic = self.census.counted_traffic();
         let rejections = traffic.and_then(TrafficSample::rejections);
-        let counts = self.census.request_counts();
-        let statuses = [0, 1].map(|kind| {
-            let counts = counts[kind];
-            let rejections = if kind == 0 { rejections.as_ref() } else { None };
+        let status = |counts, rejections, predicted| {
             let measured =
                 if traffic.is_some() { measure(counts, rejections) } else { Measured::NotMeasured };
-            RequestStatus { measured, counts, predicted: predicted.map(|predicted| predicted[kind]) }
-        });
-        (statuses, deliveries)
+            RequestStatus { measured, counts, predicted }
+        };
+        let [push_counts, query_counts] = self.census.request_counts();
+        let pushes = status(push_counts, rejections.as_ref(), predicted.map(|[pushes, _]| pushes));
+        let queries = status(query_counts, None, predicted.map(|[_, queries]| queries));
+        ([pushes, queries], deliveries)
     }
 }
 
