@@ -88,7 +88,7 @@ fn the_published_table_is_what_promtool_says() {
 fn every_outage_that_the_ring_causes_pages_within_5_minutes() {
     let outages =
         REHEARSED.iter().filter(|outage| outage.is_caused_by_ring && outage.result.first_error.is_some());
-    let page = include_str!("../../docs/accuracy.md");
+    let page = include_str!("../../docs/dev/measuring.md");
     assert!(page.contains(&format!("against {} simulated faults", REHEARSED.len())));
     assert!(page.contains(&format!("for all {} simulated outages", outages.clone().count())));
     for outage in outages {

@@ -6,7 +6,7 @@ use ringside::sim::GoDuration;
 use ringside::whatif::WhatIfQuery;
 use ringside_whatif::compare::comparison_route;
 
-const ACCURACY_PAGE: &str = include_str!("../../docs/accuracy.md");
+const METHODS_PAGE: &str = include_str!("../../docs/dev/measuring.md");
 
 fn predict(settings: &str) -> String {
     let query = WhatIfQuery::from_link(&format!("compare.html?{settings}")).unwrap();
@@ -30,7 +30,7 @@ fn the_published_predictions_for_steps_are_those_of_the_model() {
         ("enabling flush on shutdown, without volumes", "ingesters=4&volumes=off&after_flush_on_shutdown=on"),
     ];
     let published = changes.map(|(name, _)| {
-        let row = ACCURACY_PAGE.lines().find(|line| line.starts_with(&format!("| {name} |"))).unwrap();
+        let row = METHODS_PAGE.lines().find(|line| line.starts_with(&format!("| {name} |"))).unwrap();
         row.split(" | ").nth(2).unwrap().replace(',', "")
     });
 

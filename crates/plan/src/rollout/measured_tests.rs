@@ -13,7 +13,6 @@ use serde::Deserialize;
 use super::service_gaps;
 use crate::{Plan, PlanRequest, PlanVerdict};
 
-const ACCURACY_PAGE: &str = include_str!("../../../../docs/accuracy.md");
 const METHODS_PAGE: &str = include_str!("../../../../docs/dev/measuring.md");
 const README: &str = include_str!("../../../../README.md");
 /// The streams in each push of the real runs.
@@ -114,8 +113,8 @@ fn as_many_requests_fail_as_in_real_rollouts_and_the_docs_say_so() {
     let overloaded_count = runs.iter().filter(|run| run.overloaded).count();
     // The next test has one more run.
     let calm_count = runs.len() - overloaded_count + 1;
-    assert!(ACCURACY_PAGE.contains(&format!("In the {calm_count} runs during which")));
-    assert!(ACCURACY_PAGE.contains(&format!("In {miss_count} of the {overloaded_count} overloaded runs")));
+    assert!(METHODS_PAGE.contains(&format!("In the {calm_count} runs during which")));
+    assert!(METHODS_PAGE.contains(&format!("In {miss_count} of the {overloaded_count} overloaded runs")));
     assert!(README.contains(&format!("[{calm_count} real rollouts]")));
 
     let table = rows.join("\n");

@@ -9,7 +9,7 @@ use ringside_engine::internal::{CopyPlace, Fate, LineAccount, LineState, Outcome
 
 use super::recording::{Recording, stream_keys};
 
-const ACCURACY_PAGE: &str = include_str!("../../../../../docs/accuracy.md");
+const METHODS_PAGE: &str = include_str!("../../../../../docs/dev/measuring.md");
 
 /// The runs in which answers differ from ours: how many, and why.
 const KNOWN_DIFFERENCES: &[(&str, usize, &str)] = &[
@@ -133,7 +133,7 @@ fn is_missing(fate: &Fate, used_pods: &[u32]) -> bool {
 
 #[track_caller]
 fn assert_published(text: &str) {
-    assert!(ACCURACY_PAGE.contains(text), "docs/accuracy.md must say: {text}");
+    assert!(METHODS_PAGE.contains(text), "docs/dev/measuring.md must say: {text}");
 }
 
 #[test]

@@ -14,7 +14,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/fixtures/faults");
-const MANUAL: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/accuracy.md");
+const MANUAL: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/dev/measuring.md");
 const STREAM_COUNT: usize = 30;
 /// The simulated pods are ready by then, which is when a recording's clock starts.
 const STARTUP_SECS: u64 = 40;

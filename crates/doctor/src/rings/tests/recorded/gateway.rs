@@ -16,7 +16,7 @@ use super::page::{Page, assess, read_entries};
 use crate::case::assessment::{Assessment, Measured};
 use crate::rings::Verdict;
 
-const ACCURACY_PAGE: &str = include_str!("../../../../../../docs/accuracy.md");
+const METHODS_PAGE: &str = include_str!("../../../../../../docs/dev/measuring.md");
 const VICTIM: &str = "loki-2";
 const MAX_HEADLINES: usize = 3;
 
@@ -114,7 +114,7 @@ fn expect_named(name: &str, title: &str, kind: Kind) {
         }
         let _ = write!(row, " {} s, {} |", (named_at - sign_at).max(0), headlines.len());
     }
-    assert!(ACCURACY_PAGE.contains(&row), "docs/accuracy.md needs this row:\n{row}");
+    assert!(METHODS_PAGE.contains(&row), "docs/dev/measuring.md needs this row:\n{row}");
 }
 
 #[test]

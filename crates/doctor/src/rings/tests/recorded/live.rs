@@ -13,7 +13,7 @@ use crate::input::archive::decode_text;
 use crate::rings::tests::snapshots::fixtures_path;
 use crate::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict, diagnose};
 
-const ACCURACY_PAGE: &str = include_str!("../../../../../../docs/accuracy.md");
+const METHODS_PAGE: &str = include_str!("../../../../../../docs/dev/measuring.md");
 const KILLED_AT: i64 = 1_798_583_197;
 const POLL_SECS: i64 = 5;
 
@@ -73,5 +73,5 @@ fn the_kills_are_reported_as_soon_as_the_docs_say() {
     });
     let table = rows.join("\n");
 
-    assert!(ACCURACY_PAGE.contains(&table), "docs/accuracy.md needs these rows:\n{table}");
+    assert!(METHODS_PAGE.contains(&table), "docs/dev/measuring.md needs these rows:\n{table}");
 }
