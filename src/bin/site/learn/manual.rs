@@ -78,7 +78,7 @@ impl Manual {
         }
 
         let mut attachments = Vec::new();
-        for picture in ["pods.svg", "story.svg"] {
+        for picture in ["pods.svg", "story.svg", "tracks.svg"] {
             let content = pack::read(&root.join("docs").join(picture))?;
             attachments.push(OutputFile { path: format!("manual/{picture}"), content });
         }
@@ -123,6 +123,8 @@ impl ManualPage {
         });
         let mut html = String::new();
         pulldown_cmark::html::push_html(&mut html, with_live_examples(events).into_iter());
+        // A git host has no address for the site's own pages, and shows such a link as text.
+        let html = html.replace("<a data-site=\"", "<a href=\"../");
         // Wide tables and texts scroll by themselves, also from the keyboard.
         let html = html.replace("<table>", "<table tabindex=\"0\">");
         let html = html.replace("class=\"language-text\"", "class=\"language-text\" tabindex=\"0\"");
@@ -235,9 +237,6 @@ fn anchor(heading: &str) -> String {
 
 /// Where a link of the manual leads on the site. Other files of the repository have no address until that is known.
 fn site_address(link: &str, repository: Option<&str>) -> Option<String> {
-    if let Some(file) = link.strip_prefix("http://localhost:8080/") {
-        return Some(format!("../{file}"));
-    }
     if link.starts_with('#') || link.contains("://") {
         return Some(link.to_owned());
     }
@@ -281,6 +280,13 @@ mod tests {
         assert!(html.contains("href=\"examples.html#proxyaconf\">2</a> 3</p>"), "{html}");
         let html = ManualPage::render("limits", markdown, Some("https://git.example/r")).html;
         assert!(html.contains("https://git.example/r/blob/HEAD/docs/dev/model.md"), "{html}");
+    }
+
+    #[test]
+    fn a_link_that_only_the_site_can_follow_gets_its_address() {
+        let html = ManualPage::render("limits", "# T\n\nThe <a data-site=\"tour/\">tour</a>", None).html;
+
+        assert!(html.contains("The <a href=\"../tour/\">tour</a>"), "{html}");
     }
 
     #[test]
