@@ -262,12 +262,14 @@ lint-scripts: .tools/actionlint-$(ACTIONLINT) .tools/shellcheck-$(SHELLCHECK) ##
 screenshots: page chromium ## Pictures of every route on every screen, in target/screenshots/
 	cargo test --locked --quiet --test e2e screens -- --include-ignored
 
-pictures: page chromium ## The README's pictures and the image for links to the site: docs/demo.gif, docs/*.svg, public/preview.png
+pictures: page chromium ## The README's pictures and the image for links to the site: docs/demo.gif, docs/essay.png, docs/*.svg, public/preview.png
 	@scripts/install.sh system convert imagemagick imagemagick
 	rm -rf target/demo
 	cargo test --locked --quiet --test e2e those_who_have_not_opened_it -- --ignored
-	printf '```ringside\nscenario: simple-scalable\nt: 1m\ndo: kill write-2\nwait: 2s\nview: pods\n```\n' >target/demo/pods.md
+	printf '```ringside\nmode: single-binary\nstorage: object-store\ndo: kill loki-2\nwait: 2s\nview: pods\n```\n' >target/demo/pods.md
 	cargo cli figure target/demo/pods.md >docs/pods.svg
+	printf '```ringside\ningesters: 6\ntokens: 128\ndo: kill ingester-2\nwait: 70s\n```\n' >target/demo/tracks.md
+	cargo cli figure target/demo/tracks.md >docs/tracks.svg
 	sed -n '/^```ringside/,/^```$$/p' README.md >target/demo/story.md
 	cargo cli figure target/demo/story.md >docs/story.svg
 	@scripts/install.sh system gifsicle gifsicle gifsicle

@@ -98,6 +98,23 @@ fn the_home_page_for_those_who_have_not_opened_it() {
     page.assert_console_is_clean();
 }
 
+/// Saves the README's picture of an essay. `make pictures` selects this test by its name.
+#[test]
+#[ignore = "`make pictures` takes it"]
+fn an_essay_for_those_who_have_not_opened_it() {
+    const FIGURE: &str = "[data-settings^='idea=pushes']";
+
+    let site = Site::start();
+    let address = format!("{}learn/who-keeps-my-logs.html", site.address);
+    let page = Page::open(&address, Screen { width: 840, height: 780, ..Screen::DESKTOP });
+    page.eval("document.documentElement.style.scrollbarWidth = 'none'", &[]);
+    page.eval("document.querySelector(arguments[0]).scrollIntoView({ block: 'end' })", &[json!(FIGURE)]);
+    // Let the stream finish its walk around the ring.
+    thread::sleep(Duration::from_secs(6));
+    page.save_screenshot(&Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/essay.png"));
+    page.assert_console_is_clean();
+}
+
 /// Opens a route in a new document.
 #[track_caller]
 pub(super) fn open_route(page: &Page, route: &str) {
