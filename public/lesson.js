@@ -26,6 +26,15 @@ if (wanted) {
   addEmbedLinks();
 }
 
+/** A link can name a folded row, or a section that has moved to another page. */
+const followAnchor = () => {
+  const target = document.getElementById(location.hash.slice(1));
+  if (target instanceof HTMLDetailsElement) target.open = true;
+  if (target instanceof HTMLAnchorElement && "moved" in target.dataset) location.replace(target.href);
+};
+addEventListener("hashchange", followAnchor);
+followAnchor();
+
 const explainerByStep = new Map(all(document, ".explainer", HTMLElement).map((element) => [element.parentElement, startExplainer(element)]));
 
 for (const form of all(document, ".predict", HTMLFormElement)) {

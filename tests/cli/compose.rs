@@ -1,4 +1,4 @@
-//! Gives Compose's own `config` command the edits that the steps print. It needs no Docker engine.
+//! Gives Compose's own `config` command the examples, and the edits that the steps print. It needs no Docker engine.
 
 use std::fs;
 use std::path::Path;
@@ -6,6 +6,8 @@ use std::process::Command;
 
 use ringside_testing::printed_steps;
 use serde_json::Value;
+
+use crate::examples;
 
 const OWN_CONFIG: &str = "services:
   logs:
@@ -71,6 +73,32 @@ fn the_edited_file_is_valid_and_keeps_the_logs_in_an_upgrade() {
             .unwrap();
             let table = run(&folder, RINGSIDE, "whatif survives -f merged.yaml -f loki.yaml");
             assert!(table.contains("**Stored logs survive a restart"), "{table}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "skipped: it needs Compose, which `make test-compose` installs"]
+fn the_examples_are_valid_and_have_the_files_that_they_mount() {
+    const VARIABLES: [&str; 5] =
+        ["S3_ENDPOINT", "S3_REGION", "S3_BUCKET", "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"];
+
+    for (name, service_count) in [("one-container", 1), ("three-containers", 4)] {
+        let output = Command::new("docker-compose")
+            .current_dir(Path::new(examples::FOLDER).join(name))
+            .args(["config", "--format", "json"])
+            .envs(VARIABLES.map(|variable| (variable, "example")))
+            .output()
+            .unwrap();
+        assert_eq!(String::from_utf8_lossy(&output.stderr), "", "{name}");
+
+        let project: Value = serde_json::from_slice(&output.stdout).unwrap();
+        let services = project["services"].as_object().unwrap();
+        assert_eq!(services.len(), service_count, "{name}");
+
+        let mounts = services.values().flat_map(|service| service["volumes"].as_array().unwrap());
+        for mount in mounts.filter(|mount| mount["type"] == "bind") {
+            assert!(Path::new(mount["source"].as_str().unwrap()).is_file(), "{mount}");
         }
     }
 }

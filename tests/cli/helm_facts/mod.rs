@@ -6,6 +6,7 @@
 #![allow(clippy::print_stdout, reason = "what a pass proves depends on the charts, so the test names them")]
 
 mod advice;
+mod example;
 mod generator;
 mod manifests;
 mod pages;

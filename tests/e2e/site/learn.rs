@@ -25,9 +25,11 @@ fn an_old_address_opens_the_new_place_of_its_section() {
         ("remember.html#no-such-section", "R-A-T-E"),
         ("ingester-states.html#who-gets-pushes-who-is-asked", "states"),
         ("rolling-out.html#leaving-simple-scalable-mode", "Leaving simple scalable"),
+        ("restarting-a-pod.html#draining-nodes", "drain several nodes"),
+        ("what-can-i-lose.html#lines-show-twice", "Replication doesn’t cause"),
     ] {
         page.navigate(&format!("learn/{address}"));
-        page.wait_for_text("h1:target, h2:target, :target > h2", heading);
+        page.wait_for_text("h1:target, h2:target, :target > h2, [open]:target > p", heading);
     }
 }
 
@@ -162,4 +164,39 @@ fn examples_and_rule_files_have_the_address_of_the_site() {
     let origin = page.eval("return location.origin", &[]);
     page.wait_for_text("main", &format!("--allow-origin {}", origin.as_str().unwrap()));
     page.assert_console_is_clean();
+}
+
+/// Other sites embed a figure by its name, which depends on the figures before it.
+#[test]
+fn every_released_figure_keeps_its_name() {
+    const FIGURES: [(&str, &str); 7] = [
+        (
+            "failed-to-fast-join",
+            "intro story finding-the-others the-first-pod all-at-once when-it-is-real fixed-and-still-apart \
+             different-answers the-other-pods",
+        ),
+        (
+            "who-keeps-my-logs",
+            "capacity hash modulo bend walk growth shares many-tokens from-labels-to-ingesters three-copies zones \
+             pushes queries lines how-everybody-knows",
+        ),
+        ("how-gossip-spreads", "lists forget wave probe clocks first-pod"),
+        ("what-can-i-lose", "memory wal hole quorum rollout index"),
+        (
+            "restarting-a-pod",
+            "only-pod story a-pod-that-crashes same-name-new-tokens a-stop-that-never-ends pace zone-rollouts \
+             scale-down",
+        ),
+        ("is-my-ring-healthy", "pods"),
+        ("who-uses-which-ring", "pods rings where-the-ring-lives"),
+    ];
+
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    let script = "return import(new URL('../figure-links.js', location.href))
+        .then(({ figures }) => arguments[0].split(' ').filter((name) => !figures.has(name)))";
+    for (lesson, names) in FIGURES {
+        page.navigate(&format!("learn/{lesson}.html"));
+        assert_eq!(page.eval(script, &[json!(names)]), json!([]), "{lesson}");
+    }
 }

@@ -60,6 +60,30 @@ fn a_fragment_a_typo_or_a_whole_line_finds_its_page_first() {
 }
 
 #[test]
+fn a_question_about_a_setup_or_a_symptom_is_answered_within_three_hits() {
+    const QUESTIONS: [(&str, &str); 9] = [
+        ("What do three containers need to be one cluster, without Kubernetes?", "#three-containers"),
+        ("How do more replicas show the same data?", "#one-cluster"),
+        ("Why does nothing work until both of my two replicas run?", "#two-replicas"),
+        ("Which ports do the pods use among themselves?", "#ports"),
+        ("Does factor 3 triple my disk use, and what spreads the load?", "#cost"),
+        ("Why do I only see the last three hours?", "#only-the-last-hours"),
+        ("Why does each restart cost me half an hour of logs?", "#each-restart-loses-logs"),
+        ("Why are accepted lines with old timestamps invisible?", "#old-timestamps"),
+        ("Why do lines show twice?", "#lines-show-twice"),
+    ];
+
+    let site = Site::start();
+    let page = Page::open(&format!("{}whatif/index.html", site.address), Screen::DESKTOP);
+    let script = "return (async () => {
+        const { buildIndex, rank } = await import(new URL('../ranking.js', location.href));
+        const index = buildIndex(await (await fetch('../learn/search.json')).json());
+        return arguments[0].filter(([text, end]) => !rank(index, text).slice(0, 3).some(({ address }) => address.endsWith(end)));
+    })()";
+    assert_eq!(page.eval(script, &[json!(QUESTIONS)]), json!([]));
+}
+
+#[test]
 fn every_line_of_keywords_reaches_the_index() {
     let site = Site::start();
     let page = Page::open(&format!("{}whatif/index.html", site.address), Screen::DESKTOP);

@@ -9,7 +9,9 @@ pub(super) fn render_plain(markdown: &str) -> Markup {
 }
 
 fn parse(markdown: &str) -> Parser<'_> {
-    Parser::new_ext(markdown, Options::ENABLE_TABLES | Options::ENABLE_SMART_PUNCTUATION)
+    let options =
+        Options::ENABLE_TABLES | Options::ENABLE_SMART_PUNCTUATION | Options::ENABLE_HEADING_ATTRIBUTES;
+    Parser::new_ext(markdown, options)
 }
 
 fn to_html<'t>(events: impl Iterator<Item = Event<'t>>) -> Markup {

@@ -258,7 +258,8 @@ fn site_address(link: &str, repository: Option<&str>) -> Option<String> {
 
 /// One page with every example as a block of code.
 fn examples_markdown(folder: &Path) -> Result<String, SiteError> {
-    let mut markdown = "# Examples\n\nConfigurations to copy, for proxies, hosting and CI.\n".to_owned();
+    let mut markdown =
+        "# Examples\n\nConfigurations to copy, for a cluster, proxies, hosting and CI.\n".to_owned();
     for file in pack::list_files(folder)? {
         let name = file.strip_prefix(folder).unwrap_or(&file).display();
         markdown.push_str(&format!("\n## {name}\n\n```text\n{}```\n", pack::read(&file)?));

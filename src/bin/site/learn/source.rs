@@ -13,7 +13,8 @@ pub(super) enum BlockKind {
     Predict,
     Entries,
     Losses,
-    Fates,
+    Fate,
+    Example,
     /// The alert rules, and the table of when they fire.
     Alerts,
     Outages,

@@ -210,7 +210,49 @@ fn the_five_essays_come_first_and_each_leads_to_the_next() {
 }
 
 #[test]
-fn the_runs_behind_the_table_of_faults_fit_its_advice() {
-    let fates = values_after(page("learn/what-can-i-lose.html"), "<b data-fate=\"");
-    assert_eq!(fates, ["safe", "safe", "hidden", "hidden", "hidden", "lost", "lost", "refused"]);
+fn the_runs_behind_the_symptoms_fit_their_advice() {
+    for (symptom, fate) in [
+        ("all-logs-are-gone", "lost"),
+        ("each-restart-loses-logs", "lost"),
+        ("a-gap-during-an-outage", "refused"),
+        ("one-ingester-died", "safe"),
+        ("queries-fail-after-a-crash", "safe"),
+        ("a-gap-after-forget", "hidden"),
+        ("a-gap-after-a-flush", "hidden"),
+        ("two-disks-were-lost", "hidden"),
+        ("three-disks-were-lost", "lost"),
+    ] {
+        let (_, row) = page("learn/what-can-i-lose.html").split_once(&format!(" id=\"{symptom}\"")).unwrap();
+        assert_eq!(values_after(row, "<b data-fate=\"")[0], fate, "{symptom}");
+    }
+}
+
+#[test]
+fn every_symptom_has_one_check_and_its_own_place_in_the_search() {
+    let index = search::build_index(SITE.1.iter(), &[], &SITE.0.gallery);
+    let items: Vec<[String; 6]> = serde_json::from_str(&index).unwrap();
+    let symptoms = values_after(page("learn/what-can-i-lose.html"), "class=\"symptom\" id=\"");
+    assert!(!symptoms.is_empty());
+
+    for symptom in symptoms {
+        let address = format!("../learn/what-can-i-lose.html#{symptom}");
+        let [_, _, _, text, ..] = items.iter().find(|item| item[1] == address).unwrap();
+        assert_eq!(text.matches("\nCheck: ").count(), 1, "{symptom}");
+        assert!(text.lines().next().unwrap().ends_with('.'), "the preview is the cause: {text}");
+    }
+}
+
+#[test]
+fn each_example_says_what_it_survives() {
+    let cards = page("learn/who-uses-which-ring.html").split("class=\"example\"").skip(1);
+    let headlines: Vec<_> =
+        cards.filter_map(|card| Some(card.split_once("<strong>")?.1.split_once('<')?.0)).collect();
+    assert_eq!(
+        headlines,
+        [
+            "Stored logs survive a restart, but not a lost disk.",
+            "You can lose one container, but not two.",
+            "You can lose one pod, but not two.",
+        ]
+    );
 }

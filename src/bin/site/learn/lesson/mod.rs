@@ -2,8 +2,9 @@
 
 mod control;
 mod entries;
+mod example;
 pub(super) mod explainer;
-mod fates;
+mod fate;
 mod losses;
 mod page;
 mod prediction;

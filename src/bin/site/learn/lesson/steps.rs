@@ -5,7 +5,7 @@ use maud::{Markup, html};
 use super::explainer::Explainer;
 use super::prediction::Prediction;
 use super::scene::{LessonScene, figure_element};
-use super::{entries, fates, losses};
+use super::{entries, example, fate, losses};
 use crate::learn::alerts;
 use crate::learn::html::{anchor_id, heading_text, render, render_inline};
 use crate::learn::source::{BlockKind, ContentPart, LessonStep};
@@ -90,7 +90,8 @@ fn render_block(kind: BlockKind, lines: &[String]) -> Result<Markup, String> {
         BlockKind::Explainer => Explainer::parse(lines)?.to_html(),
         BlockKind::Entries => entries::render(lines),
         BlockKind::Losses => Ok(losses::render()),
-        BlockKind::Fates => fates::render(lines),
+        BlockKind::Fate => fate::render(lines),
+        BlockKind::Example => example::render(lines),
         BlockKind::Alerts => Ok(alerts::render_rules()),
         BlockKind::Outages => alerts::render_outages(),
         BlockKind::Predict | BlockKind::Error => Ok(html! {}),
