@@ -20,8 +20,16 @@ const SAMPLES: &str = include_str!("../../../../../tests/fixtures/doctor/command
 const DOCTOR_COMMANDS: &str = include_str!("../../../../../tests/snapshots/doctor/commands/kubernetes.snap");
 
 /// Commands with these words print a log, change something, or are Ringside's own.
-const EXEMPT: [&str; 7] =
-    [" logs ", "run:last-lines", " create ", " delete ", " patch ", " port-forward ", "ringside "];
+const EXEMPT: [&str; 8] = [
+    " logs ",
+    "run:last-lines",
+    " create ",
+    " delete ",
+    " patch ",
+    " compose up ",
+    " port-forward ",
+    "ringside ",
+];
 
 fn root() -> &'static Path {
     Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."))
