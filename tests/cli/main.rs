@@ -16,6 +16,7 @@ mod examples;
 mod false_alarms;
 mod figure;
 mod gate;
+mod guesses;
 mod helm;
 mod helm_facts;
 #[cfg(unix)]
@@ -32,6 +33,8 @@ mod reference;
 #[cfg(unix)]
 mod release;
 mod repository;
+#[cfg(target_os = "linux")]
+mod screen;
 mod terminal;
 mod times;
 mod upgrade_loss;
@@ -536,7 +539,7 @@ fn setting_changes_the_result_of_a_run() {
 #[test]
 fn invalid_run_exits_2_with_one_line_that_names_the_field() {
     let error_for = |arguments: &[&str]| expect_one_line_error(&run_cli(arguments));
-    assert!(error_for(&["run", "no-such"]).contains("fast-join-first-pod"));
+    assert!(error_for(&["run", "no-such"]).contains("`ringside scenarios`"));
     let error_for_setting = |setting: &str| error_for(&["run", "fast-join-first-pod", "--set", setting]);
     assert!(
         error_for_setting("replication_factor=0")

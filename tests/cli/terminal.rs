@@ -74,14 +74,11 @@ fn commands_in_advice_are_alone_on_their_lines() {
 }
 
 #[test]
-fn help_leads_with_the_main_commands_and_ends_with_examples() {
-    let help = stdout_of(&mut ringside("--help"));
-    let list = help.split_once("Commands:\n").unwrap().1.split_once("\n\n").unwrap().0;
-    let rows = list.lines().filter(|line| !line.starts_with("   "));
-    let names: Vec<_> = rows.filter_map(|line| line.split_whitespace().next()).collect();
-    assert_eq!(names[..5], ["check", "serve", "plan", "run", "whatif"]);
-    assert!(!names.iter().any(|name| ["swarm", "convergence", "page"].contains(name)), "{names:?}");
-    assert!(help.split_once("\nExamples:\n").unwrap().1.contains("\n  ringside check "), "{help}");
+fn help_leads_with_the_five_main_jobs_and_their_examples() {
+    let names = crate::reference::command_names();
+    assert_eq!(names[..5], ["check", "whatif", "plan", "figure", "serve"]);
+    assert!(!names.iter().any(|name| ["swarm", "convergence", "page"].contains(&&**name)), "{names:?}");
+    assert!(stdout_of(&mut ringside("--help")).contains("  ringside whatif .\n"));
 }
 
 #[test]

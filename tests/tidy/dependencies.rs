@@ -6,9 +6,10 @@ use std::process::Command;
 
 use crate::repository_root;
 
-const CLI_ONLY: [&str; 9] = [
+const CLI_ONLY: [&str; 10] = [
     "clap_complete",
     "clap_mangen",
+    "comfy-table",
     "k8s-openapi",
     "kube",
     "reqwest",

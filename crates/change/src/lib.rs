@@ -10,6 +10,7 @@ pub mod cluster;
 pub mod course;
 pub mod driver;
 pub mod event;
+pub mod footnotes;
 pub mod harm;
 pub mod hindrance;
 pub mod judge;

@@ -6,6 +6,7 @@ use std::time::Duration;
 pub use crate::base::collect::CollectTree;
 pub use crate::base::go::json::{OptionalTime, OrNull, UnixSeconds, parse_go_time};
 pub use crate::base::numbers::{format_short_number, format_whole_percent, parse_number};
+pub use crate::base::table::{Mark, Table, TableCell};
 pub use crate::dskit::ring::partition_json::{PartitionStateJson, parse_partition_state};
 pub use crate::loki::load::{LoadChange, key_shares, sample_keys};
 pub use crate::loki::query_retry::{DEFAULT_TRIES, retry_window};

@@ -13,6 +13,7 @@ use ringside_draw::svg::{SvgColours, render_svg};
 use ringside_draw::wrapping::{Span, SpanStyle};
 use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_engine::base::time::{DurationStyle, Instant};
+use ringside_engine::sim::Simulation;
 use ringside_simulator::narration::summary::{describe_cluster, list_cluster_traits};
 use serde_json::{Value, json};
 
@@ -37,7 +38,7 @@ pub struct Storyboard {
 pub struct Panel {
     elapsed: Duration,
     /// The stopwatch, or else the author's label, which may be empty.
-    clock: String,
+    pub clock: String,
     /// Of the whole step.
     pub outcome: Outcome,
     pub shown: SheetStep,
@@ -156,8 +157,18 @@ impl Storyboard {
         Ok(sheet.finish(self.describe()))
     }
 
+    /// At the end of the last step that is done.
+    pub fn simulation(&self) -> &Simulation {
+        self.figure.simulation()
+    }
+
+    /// The footnotes for a reader who sees no picture.
+    pub fn notes(&self) -> String {
+        join_sentences([&*self.describe_length(), &self.notes])
+    }
+
     fn footnotes(&self) -> String {
-        join_sentences([&*self.describe_length(), &self.notes, &describe_symbols(&self.shown_steps())])
+        join_sentences([&*self.notes(), &describe_symbols(&self.shown_steps())])
     }
 
     /// A label changes no run, so a reader has to know how long that was.

@@ -24,7 +24,8 @@ mod remedy;
 mod report;
 mod request;
 mod rollout;
-mod settings;
+#[doc(hidden)]
+pub mod settings;
 mod step;
 #[cfg(test)]
 mod tests;

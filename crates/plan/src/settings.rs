@@ -18,6 +18,9 @@ const NUMERIC_SETTINGS: [(&str, u32); 5] = [
     ("megabytes", 1_000_000),
 ];
 const VERSION_SETTINGS: [&str; 2] = ["chart", "old_chart"];
+/// The released names that JSON and links keep, each with the name that What if and blocks have for it.
+const COMMON_NAMES: [(&str, &str); 3] =
+    [("flush", "flush_time"), ("chart", "chart_version"), ("old_chart", "old_chart_version")];
 /// The web UI sets this.
 pub(super) const EXCERPT_SETTING: &str = "excerpt";
 /// The web UI sets these for a tab's files. As settings, they travel with a link.
@@ -38,18 +41,38 @@ pub(super) struct PlanSettings {
     pub(super) is_trimmed: bool,
 }
 
+pub(super) fn common_name(name: &str) -> &str {
+    COMMON_NAMES.iter().find(|(released, _)| *released == name).map_or(name, |(_, common)| common)
+}
+
+/// The key that a setting has in a request, for either of its names.
+pub fn request_key(name: &str) -> &str {
+    COMMON_NAMES.iter().find(|(_, common)| *common == name).map_or(name, |(released, _)| released)
+}
+
+/// All that `--set` takes. A number comes with its range.
+pub fn list_settings() -> Vec<(&'static str, Option<[u32; 2]>)> {
+    let numbers = NUMERIC_SETTINGS.map(|(name, max)| (name, Some([minimum_of(name), max])));
+    let texts = VERSION_SETTINGS.into_iter().chain(["recreated"]).map(|name| (name, None));
+    numbers.into_iter().chain(texts).map(|(name, range)| (common_name(name), range)).collect()
+}
+
+fn minimum_of(name: &str) -> u32 {
+    matches!(name, "streams_per_push" | "ingesters").into()
+}
+
 impl PlanSettings {
     pub(super) fn parse(input: &BTreeMap<String, String>) -> Result<Self, PlanError> {
         let mut settings = Self::default();
         for (key, value) in input.iter().filter(|(_, value)| !value.trim().is_empty()) {
             let value = value.trim();
             let invalid_value = |name: &'static str, allowed: String| PlanError::Value {
-                name,
+                name: common_name(name),
                 value: value.chars().take(40).collect(),
                 allowed,
             };
             if let Some((name, max)) = NUMERIC_SETTINGS.into_iter().find(|(name, _)| name == key) {
-                let min = if matches!(name, "streams_per_push" | "ingesters") { 1.0 } else { 0.0 };
+                let min = f64::from(minimum_of(name));
                 let number = match (name, parse_time_in(Duration::from_secs(1), value)) {
                     ("wal_replay" | "flush", Some(secs)) => Some(secs as f64),
                     _ => value.parse().ok(),
@@ -75,8 +98,8 @@ impl PlanSettings {
             } else if key == MASKED_SETTING {
                 settings.has_masked_secrets = value == "true";
             } else {
-                let numeric = NUMERIC_SETTINGS.map(|(name, _)| name);
-                let known = format_list(&[&numeric[..], &VERSION_SETTINGS, &["recreated"]].concat());
+                let known: Vec<_> = list_settings().into_iter().map(|(name, _)| name).collect();
+                let known = format_list(&known);
                 return Err(PlanError::Setting { name: key.chars().take(40).collect(), known });
             }
         }

@@ -24,8 +24,8 @@ pub(super) const SKIPPED_WAITS: &str =
     "Long waits are skipped: log lines age, but the clock doesn’t count that time.";
 
 pub(super) const ACCURACY_PAGE: &str = "manual/accuracy.html";
-/// The same page in the repository.
-pub(super) const ACCURACY_FILE: &str = "docs/accuracy.md";
+/// The same page for a reader who only has the binary.
+pub(super) const SERVED_ACCURACY_PAGE: &str = "the site of `ringside serve`, at manual/accuracy.html";
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[doc(hidden)]
@@ -91,19 +91,6 @@ pub(super) fn describe_unflushed_time(shape: ClusterShape) -> String {
     } else {
         format!("about {}, or up to {} in a quiet stream", format(age), format(age + idle))
     }
-}
-
-/// The first two rows have the headings and the rule. The columns are padded, so that it also reads well in a terminal.
-pub(super) fn markdown_table(rows: &[[String; 4]]) -> String {
-    let widths =
-        [0, 1, 2, 3].map(|column| rows.iter().map(|row| row[column].chars().count()).max().unwrap_or(0));
-
-    let mut text = String::new();
-    for row in rows {
-        text.extend(row.iter().zip(widths).map(|(cell, width)| format!("| {cell:width$} ")));
-        text += "|\n";
-    }
-    text
 }
 
 /// Shares vary with the tokens.

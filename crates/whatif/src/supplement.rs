@@ -2,10 +2,12 @@
 
 use maud::{Markup, html};
 use ringside_engine::base::text::capitalize;
-use ringside_engine::internal::format_short_number;
+use ringside_engine::internal::{Table, format_short_number};
 
 use super::metrics::describe_metric;
-use super::notes::{ACCURACY_FILE, AnswerNote, describe_replay_exception, render_replay_exception, text};
+use super::notes::{
+    AnswerNote, SERVED_ACCURACY_PAGE, describe_replay_exception, render_replay_exception, text,
+};
 use super::{DataPoint, WhatIfAnswer, WhatIfQuery};
 
 #[derive(Debug, Clone, Default)]
@@ -39,7 +41,7 @@ impl Supplement {
         if let Some(first) = paragraphs.first_mut()
             && self.rests_on_replay
         {
-            *first += &format!(" {}", describe_replay_exception(ACCURACY_FILE));
+            *first += &format!(" {}", describe_replay_exception(SERVED_ACCURACY_PAGE));
         }
         paragraphs
     }
@@ -123,23 +125,12 @@ impl AnswerTable {
         }
     }
 
-    /// Has a line for each metric, because headings are long, and continues below if the points don't fit.
-    pub fn to_text(&self) -> String {
-        const LINE_WIDTH: usize = 80;
-
-        let widest = |texts: &[String]| texts.iter().map(|text| text.chars().count()).max().unwrap_or(0);
-        let heading_width = widest(&self.headings);
-        let cell_width = 2 + widest(&self.rows.concat());
-        let mut blocks = Vec::new();
-        for rows in self.rows.chunks((LINE_WIDTH.saturating_sub(heading_width) / cell_width).max(1)) {
-            let mut block = String::new();
-            for (index, heading) in self.headings.iter().enumerate() {
-                block += &format!("{heading:heading_width$}");
-                block.extend(rows.iter().map(|cells| format!("{:>cell_width$}", cells[index])));
-                block.push('\n');
-            }
-            blocks.push(block);
+    /// Has a row for each metric, because headings are long.
+    pub fn to_table(&self) -> Table {
+        let mut table = Table { has_numbers: true, ..Table::default() };
+        for (index, heading) in self.headings.iter().enumerate() {
+            table.add_row([&**heading].into_iter().chain(self.rows.iter().map(|cells| &*cells[index])));
         }
-        blocks.join("\n")
+        table
     }
 }

@@ -172,16 +172,24 @@ pub(crate) fn wrong_command_or(
 pub(crate) fn open(path: &Path) -> Result<Box<dyn std::io::Read>, InputError> {
     if path == Path::new("-") {
         if std::io::stdin().is_terminal() {
-            terminal::print_error("reading standard input: paste the text, then press Ctrl-D");
+            terminal::print_warning("reading standard input: paste the text, then press Ctrl-D");
         }
         return Ok(Box::new(ProgressReader::new(std::io::stdin().lock(), display_name(path), None)));
+    }
+    if path.is_dir() {
+        return Err(InputError::in_file(path, "this is a folder: name the file in it that you mean"));
     }
     match std::fs::File::open(path) {
         Ok(file) => {
             let size = file.metadata().ok().filter(std::fs::Metadata::is_file).map(|metadata| metadata.len());
             Ok(Box::new(ProgressReader::new(file, display_name(path), size)))
         }
-        Err(error) => Err(InputError::in_file(path, error)),
+        Err(error) if error.kind() != std::io::ErrorKind::NotFound => Err(InputError::in_file(path, error)),
+        Err(_) if path.to_str().is_some_and(|name| name.contains("://")) => Err(InputError::in_file(
+            path,
+            "this takes a file, and not an address: give the address to `ringside check`, or pipe it in with curl",
+        )),
+        Err(_) => Err(InputError::in_file(path, "No such file or directory. Check the path.")),
     }
 }
 

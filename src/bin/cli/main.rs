@@ -1,7 +1,7 @@
 //! The `ringside` CLI: the library's features for terminals, scripts and tests.
 //!
-//! Exit status: 0 healthy, 1 unhealthy, 2 bad input, 3 inconclusive. Errors are printed as one line on
-//! standard error.
+//! Exit status: 0 healthy, 1 unhealthy, 2 bad input, 3 inconclusive. Errors go to standard error,
+//! on one line unless that is a terminal.
 
 mod chart_facts;
 mod clock;
@@ -19,17 +19,21 @@ mod question;
 mod relay;
 mod remote;
 mod serve;
+mod settings;
 mod simulator;
+mod suggest;
 mod terminal;
 mod whatif;
 
 use std::process::ExitCode;
 
+use clap::error::ErrorKind;
 use clap::{ColorChoice, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 use input::InputError;
 use ringside::base::document::Document;
+use ringside::whatif::WhatIfQuery;
 
-/// Inspect, check and simulate Loki's hash ring.
+/// See, break and understand Grafana Loki's ring.
 #[derive(Parser)]
 #[command(name = "ringside", version = ringside_macros::version!())]
 struct Cli {
@@ -40,33 +44,33 @@ struct Cli {
     color: ColorChoice,
 }
 
-// Help lists the commands in this order.
+// The man page lists the commands in this order.
 #[derive(Subcommand)]
 enum Command {
     /// Check whether a cluster is healthy: through Kubernetes, at its addresses, or from saved files.
     Check(doctor::check::CheckCommand),
-    /// Serve the whole site on this machine, with the ring of your Loki in it.
-    Serve(serve::ServeCommand),
+    /// Show what your Loki survives, the change that helps most, and its steps.
+    Whatif(whatif::WhatifCommand),
     /// Say what a change of Loki's Helm values does to the cluster, before it is merged.
     Plan(plan::PlanCommand),
-    /// Run a scenario: a whole cluster in virtual time.
-    Run(simulator::run::RunCommand),
-    /// Answer a question about a ring in numbers.
-    Whatif(whatif::WhatifCommand),
-    /// Check a Loki configuration or Helm values for ring and memberlist problems.
+    /// Draw your cluster, a story or the blocks of your docs, as SVG.
+    Figure(figure::FigureCommand),
+    /// Serve the whole site and its manual on this machine, with the ring of your Loki in it.
+    Serve(serve::ServeCommand),
+    /// Find mistakes in Loki's configuration or Helm values.
     Config(doctor::config::ConfigCommand),
     /// Read logs and say whether to ignore, check, wait or act.
     Decode(doctor::decode::DecodeCommand),
-    /// Show the instances of a ring with state and ownership, and check its health.
+    /// List the instances of a ring, with their states and shares.
     Ring(doctor::ring::RingCommand),
-    /// Find the owners of a stream: its key and replicas, or the error Loki would return.
+    /// Find the ingesters that store a stream.
     Owner(doctor::owner::OwnerCommand),
-    /// Proxy Loki's ring endpoints with CORS headers, so that a hosted web UI can read them.
-    Relay(relay::RelayCommand),
+    /// Simulate a scenario or a story, and tell what happens.
+    Run(simulator::run::RunCommand),
     /// List the built-in scenarios.
     Scenarios(simulator::run::ScenariosCommand),
-    /// Draw a simulated cluster at a given time, as SVG.
-    Figure(figure::FigureCommand),
+    /// Let a hosted Ringside read your Loki's rings.
+    Relay(relay::RelayCommand),
     /// Print the completions for a shell.
     Completions(terminal::manual::CompletionsCommand),
     /// Print the man page, or write one for each command.
@@ -113,10 +117,14 @@ fn main() -> ExitCode {
         // The user asked for help or the version.
         Err(help) if !help.use_stderr() => {
             terminal::set_colour(colour_of_help());
-            done(terminal::print_help(&help.render()))
+            match whatif::questions::explain_named(&typed_words()) {
+                Some(explanation) => done(terminal::print_document(&explanation)),
+                None => done(terminal::print_help(&help.render())),
+            }
         }
         Err(error) => {
-            terminal::print_usage_error(&error);
+            terminal::set_colour(colour_of_help());
+            print_usage_error(&error);
             return ExitCode::from(2);
         }
     };
@@ -135,12 +143,29 @@ fn main() -> ExitCode {
 }
 
 fn definition() -> clap::Command {
-    terminal::help::with_examples(Cli::command())
+    terminal::help::with_overview(Cli::command())
+}
+
+fn typed_words() -> Vec<String> {
+    std::env::args_os().skip(1).filter_map(|argument| argument.into_string().ok()).collect()
+}
+
+fn print_usage_error(error: &clap::Error) {
+    match (error.kind(), &typed_words()[..]) {
+        (ErrorKind::MissingRequiredArgument, [command]) => {
+            terminal::print_error(&format!("`ringside {command}` needs something to work on. For example:"));
+            terminal::print_aside(&terminal::help::list_examples(command));
+        }
+        (ErrorKind::InvalidSubcommand, [question, ..]) if WhatIfQuery::new(question).is_ok() => {
+            terminal::print_error(&format!("that is a question of whatif. Run `ringside whatif {question}`"));
+        }
+        _ => terminal::print_usage_error(error),
+    }
 }
 
 /// clap stops at `--help` and returns no other option, so `--color` has to be looked up.
 fn colour_of_help() -> ColorChoice {
-    let arguments: Vec<_> = std::env::args_os().filter_map(|argument| argument.into_string().ok()).collect();
+    let arguments = typed_words();
     let words: Vec<_> = arguments.iter().flat_map(|argument| argument.splitn(2, '=')).collect();
     let choice = words.array_windows().rfind(|[option, _]| *option == "--color");
     choice.and_then(|[_, value]| value.parse().ok()).unwrap_or_default()
@@ -188,6 +213,14 @@ mod tests {
     fn arguments_of(line: &str) -> Vec<&str> {
         let command = line.split(['|', '>']).find(|part| part.trim_start().starts_with("ringside ")).unwrap();
         command.split_whitespace().map(|word| word.trim_matches('\'')).collect()
+    }
+
+    #[test]
+    fn the_first_screen_names_every_visible_command() {
+        let help = definition().render_help().to_string();
+        for command in definition().get_subcommands().filter(|command| !command.is_hide_set()) {
+            assert!(help.contains(&format!("\n  {} ", command.get_name())), "{}", command.get_name());
+        }
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use ringside::base::document::Document;
 
-use crate::terminal::print_notice;
+use crate::terminal::print_aside;
 
 #[derive(Debug, thiserror::Error)]
 #[error("{headline} {detail}")]
@@ -15,22 +15,18 @@ pub(crate) struct FilesQuestion {
 
 impl FilesQuestion {
     pub(crate) fn print_commands(&self) {
-        for (label, command) in &self.commands {
-            print_notice("");
-            if !label.is_empty() {
-                print_notice(label);
-            }
-            print_notice(&format!("  {command}"));
-        }
+        let mut document = Document::default();
+        self.add_commands_to(&mut document);
+        print_aside(&document);
     }
 
     pub(crate) fn add_commands_to(&self, document: &mut Document) {
         for (label, command) in &self.commands {
             document.blank_line();
             if !label.is_empty() {
-                document.heading(label);
+                document.heading(label.replace('\n', "\\n"));
             }
-            document.command(2, command);
+            document.command(2, command.replace('\n', "\\n"));
         }
     }
 }

@@ -5,6 +5,7 @@ mod durability;
 mod fact;
 mod lifetimes;
 mod outline;
+pub mod spelling;
 pub mod times;
 pub mod tuning;
 mod written;

@@ -17,12 +17,12 @@ pub const MAX_SCALAR_BYTES: usize = 512 << 10;
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ConfigError {
     /// Empty, or only white space and comments.
-    #[error("there is no text: paste Loki’s configuration, the output of /config, or the chart’s values")]
+    #[error("there is no text: give Loki’s configuration, the output of /config, or the chart’s values")]
     Empty,
     /// The input is larger than `MAX_BYTES`.
     #[error("this is more than {} MiB, the limit for a configuration", MAX_BYTES >> 20)]
     TooLarge { bytes: usize },
-    #[error("this is an HTML page: paste the text that `curl -s http://LOKI:3100/config` prints")]
+    #[error("this is an HTML page: give the text that `curl -s http://LOKI:3100/config` prints")]
     Html,
     /// Too many keys and values.
     #[error("line {line}: more than {MAX_NODES} keys and values; a real configuration has a few thousand")]
@@ -83,12 +83,12 @@ pub enum ConfigError {
     /// Values for an unmaintained chart that don't contain Loki's configuration.
     #[error(
         "these are values of the chart {name}, which is no longer maintained and whose keys differ from the \
-         chart loki: paste the configuration that Loki runs with, from `curl -s http://LOKI:3100/config`"
+         chart loki: give the configuration that Loki runs with, from `curl -s http://LOKI:3100/config`"
     )]
     OldChart { name: &'static str },
     /// A command line that only names a configuration file and has no settings of its own.
     #[error(
-        "line {line}: Loki reads its configuration from {path}: paste that file, or the output of /config"
+        "line {line}: Loki reads its configuration from {path}: give that file, or the output of /config"
     )]
     Named { path: String, line: usize },
     /// YAML, but not a Loki configuration.

@@ -167,7 +167,7 @@ pub fn wrong_input_hint(text: &str, expected: Result<InputKind, UnsupportedInput
         // A text that isn't recognised counts as a log.
         Ok(_) => return None,
     };
-    Some(format!("this is {description}: open it in My cluster, or with `ringside {command}`"))
+    Some(format!("this is {description}: give it to `ringside {command}`"))
 }
 
 fn is_readable_page(text: &str) -> bool {

@@ -123,7 +123,7 @@ pub(super) fn fetch_command(process: Option<&ProcessEvidence>, action: Action) -
 
 /// The step that fetches the rings of all pods.
 pub(super) fn fetch_all_rings_step() -> Step {
-    Step::new("Ask all {pods} for their rings and paste the output", Action::AllRings)
+    Step::new("Ask all {pods} for their rings, and give Ringside the output", Action::AllRings)
 }
 
 /// A subject such as `The only ingester`, `Both ingesters` or `All 3 ingesters`.

@@ -14,5 +14,6 @@ pub mod prng;
 pub mod query;
 pub mod redact;
 pub(crate) mod sort;
+pub(crate) mod table;
 pub mod text;
 pub mod time;

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use ringside_cluster::endpoints::ring::{self, PageError};
+use ringside_cluster::facts::spelling::parse_switch;
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::ring::{Ring, RingConfig};
@@ -98,14 +99,6 @@ pub(super) fn apply_settings(attributes: Attributes<'_>, spec: &mut RunSpec) -> 
     options.replication_factor = factor.unwrap_or(options.replication_factor);
     options.zone_awareness_enabled = is_zone_aware.unwrap_or(options.zone_awareness_enabled);
     Ok(())
-}
-
-pub(super) fn parse_switch(text: &str) -> Option<bool> {
-    match text.to_ascii_lowercase().as_str() {
-        "true" | "yes" | "on" => Some(true),
-        "false" | "no" | "off" => Some(false),
-        _ => None,
-    }
 }
 
 /// A scenario file with the names, zones, tokens and states of a ring page.

@@ -6,6 +6,7 @@ use ringside_change::event::Event;
 use ringside_change::judge::eviction_order;
 use ringside_change::release::{to_cluster, to_run};
 use ringside_change::upgrade::Upgrade;
+use ringside_cluster::facts::spelling::to_written_word;
 use ringside_cluster::facts::times::{SETTINGS_IN_SECONDS, parse_time};
 use ringside_cluster::facts::{
     ClusterFacts, Fact, FileFacts, Minio, Named, OTHER_TARGETS, SOURCES, SettingError, UNREAD_VALUES,
@@ -18,7 +19,7 @@ use ringside_engine::internal::{Omission, RunSpec};
 use ringside_engine::sim::Command;
 use ringside_simulator::share::RunLink;
 
-use super::cluster::{START, parse_switch, zone_names};
+use super::cluster::{START, zone_names};
 use super::keys::{shapes_cluster, to_key};
 use super::schedule::Restarts;
 use super::warning::{Doubt, Warning};
@@ -56,19 +57,6 @@ const RANGES: [(&str, RangeInclusive<usize>); 13] = [
     ("distributor", 1..=10_000),
     ("querier", 1..=10_000),
     ("query_frontend", 1..=10_000),
-];
-
-/// What the charts and Loki's configuration call these values, in lower case and without hyphens.
-const OTHER_WORDS: [(&str, &str, &[&str]); 5] = [
-    ("mode", "simple-scalable", &["simplescalable", "ssd"]),
-    ("mode", "single-binary", &["singlebinary", "monolithic"]),
-    ("mode", "distributed", &["distributed", "microservices"]),
-    (
-        "storage",
-        "object-store",
-        &["objectstore", "s3", "aws", "gcs", "azure", "swift", "alibabacloud", "bos", "cos"],
-    ),
-    ("storage", "filesystem", &["filesystem"]),
 ];
 
 /// Joins the values that an unknown setting may have. A run takes the first.
@@ -118,13 +106,10 @@ fn read_settings(block: &FigureBlock) -> Result<Vec<(&'static str, String)>, Blo
 }
 
 fn read_value(name: &str, text: &str) -> Result<String, String> {
-    let folded = text.to_ascii_lowercase().replace(['-', '_', ' '], "");
-    let word = OTHER_WORDS.iter().find(|(other, _, words)| *other == name && words.contains(&&*folded));
-    let value = match (word, parse_switch(text), parse_time(text)) {
-        (Some((_, value, _)), ..) => (*value).to_owned(),
+    let value = match (to_written_word(name, text), parse_time(text)) {
         _ if name == "zones" && text.parse::<i64>().is_err() => zone_names(text)?.len().to_string(),
-        (_, Some(is_on), _) => is_on.name().to_owned(),
-        (_, _, Some(time)) if SETTINGS_IN_SECONDS.contains(&name) => time.as_secs().to_string(),
+        (Some(word), _) => word.to_owned(),
+        (_, Some(time)) if SETTINGS_IN_SECONDS.contains(&name) => time.as_secs().to_string(),
         _ => text.to_owned(),
     };
     match RANGES.iter().find(|(other, _)| *other == name) {

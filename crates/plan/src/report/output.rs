@@ -228,7 +228,8 @@ impl Plan {
         }
 
         if !self.assumed.is_empty() {
-            let assumed: String = self.assumption_spans().into_iter().map(|span| span.text).collect();
+            let assumed: String =
+                self.assumption_spans(|key| key).into_iter().map(|span| span.text).collect();
             let _ = writeln!(text, "Assumed: {}", markdown::escape(&assumed));
         }
         text
@@ -273,10 +274,10 @@ impl Plan {
         (1..).zip(&self.order).map(|(number, step)| format!("{number}. {}\n", escape(step))).collect()
     }
 
-    /// Lists the assumptions, each with the key that overrides it.
-    pub(super) fn assumption_spans(&self) -> Vec<Span> {
+    /// Lists the assumptions, each with the key that overrides it, as `spell` writes that.
+    pub(super) fn assumption_spans(&self, spell: fn(&str) -> &str) -> Vec<Span> {
         let overridable_texts = self.assumed.iter().filter_map(|Assumption { key, label, value }| {
-            let (key, value) = key.zip(value.as_ref())?;
+            let (key, value) = key.map(spell).zip(value.as_ref())?;
             let is_number = value.chars().all(|c| c.is_ascii_digit());
             Some(if is_number {
                 format!("{value} {label} ({key})")

@@ -1,13 +1,12 @@
 //! Renders a plan for a terminal.
 
-use std::fmt::Write as _;
-
+use ringside_change::footnotes::Footnotes;
 use ringside_engine::base::document::{Document, Style};
+use ringside_engine::internal::{Mark, Table};
 
 use super::output::{MAX_LISTED_CHANGES, Plan, PlanFile};
-use super::table::PlanRow;
-use crate::PlanVerdict;
 use crate::step::Step;
+use crate::{PlanVerdict, settings};
 
 impl Plan {
     /// Renders the plan as plain text.
@@ -26,8 +25,7 @@ impl Plan {
             add_file(&mut document, file);
         }
         if !self.rows.is_empty() {
-            document.blank_line();
-            document.verbatim(self.format_table());
+            self.add_table(&mut document);
         }
         if let Some(fix) = &self.fix {
             document.blank_line();
@@ -37,37 +35,31 @@ impl Plan {
         add_steps(&mut document, steps);
         if !self.assumed.is_empty() {
             document.blank_line();
-            document.styled([Style::Plain.span("Assumed: ")], self.assumption_spans());
+            document.styled([Style::Plain.span("Assumed: ")], self.assumption_spans(settings::common_name));
             document.item("Not checked: ", self.unknown.join(" "));
         }
         document
     }
 
-    fn format_table(&self) -> String {
-        let column_width = |header: &str, cell_of: fn(&PlanRow) -> &str| {
-            let cells = self.rows.iter().map(cell_of).chain([header]);
-            cells.map(|cell| cell.chars().count()).max().unwrap_or(0)
-        };
-        let (label_width, now_width, after_width) = (
-            column_width("", |row| row.what),
-            column_width("now", |row| row.now.as_deref().unwrap_or("-")),
-            column_width("after", |row| row.after.as_deref().unwrap_or("-")),
-        );
-        // A single file only has one column of values.
-        let format_values = |now: &str, after: &str| match self.files.len() {
-            1 => format!("{after:after_width$}"),
-            _ => format!("{now:now_width$}  {after:after_width$}"),
-        };
-        let header = format_values("now", if self.files.len() == 1 { "now" } else { "after" });
-        let mut text = format!("{:label_width$}  {}\n", "", header.trim_end());
+    /// Several rows often have the same cause, so the causes are footnotes.
+    fn add_table(&self, document: &mut Document) {
+        let is_single = self.files.len() == 1;
+        let mut table = Table::new(if is_single { &["", "Now"] } else { &["", "Now", "After"] });
+        let mut causes = Footnotes::default();
         for row in &self.rows {
-            let (now, after) = (row.now.as_deref().unwrap_or("-"), row.after.as_deref().unwrap_or("-"));
             let line = row.line.map_or_else(String::new, |line| format!(" (line {line})"));
-            let row_text =
-                format!("{:label_width$}  {}  {}{line}", row.what, format_values(now, after), row.because);
-            let _ = writeln!(text, "{}", row_text.trim_end());
+            let mark = causes.add(format!("{}{line}", row.because));
+            let mut cells = vec![format!("{}{mark}", row.what).into()];
+            if !is_single {
+                cells.push(row.now.as_deref().unwrap_or("-").into());
+            }
+            let after = row.after.as_deref().unwrap_or("-");
+            cells.push(if row.is_worse { Mark::Bad.cell(after) } else { after.into() });
+            table.rows.push(cells);
         }
-        text
+        document.add_table(table);
+        document.blank_line();
+        causes.add_to(document);
     }
 }
 
@@ -84,7 +76,7 @@ fn add_file(document: &mut Document, file: &PlanFile) {
     document.styled([], [Style::Strong.span(format!("{}: ", file.name)), Style::Plain.span(&file.what)]);
     for change in file.changes.iter().take(MAX_LISTED_CHANGES) {
         let line = change.line.map_or_else(String::new, |line| format!("line {line}"));
-        document.verbatim(format!("  {line:9} {}\n", change.describe()));
+        document.item(format!("  {line:9} "), change.describe());
     }
     if let Some(more) = file.changes.len().checked_sub(MAX_LISTED_CHANGES + 1) {
         document.item("  ", format!("and {} more", more + 1));

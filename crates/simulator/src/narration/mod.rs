@@ -17,6 +17,8 @@ mod line_text;
 mod losses;
 mod outlook;
 pub mod overview;
+#[doc(hidden)]
+pub mod retelling;
 mod split;
 #[doc(hidden)]
 pub mod summary;

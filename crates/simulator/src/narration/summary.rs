@@ -26,6 +26,7 @@ use crate::health::reasons::LACKING_FLUSHED_LOGS;
 use crate::health::status::{Cause, ClientRequest, ServiceStatus};
 use crate::pods::strip::make_strip;
 use crate::run::branch::Branch;
+use crate::run::health_history::HealthProbe;
 use crate::view::cluster_picture::ClusterDiagram;
 
 /// For example, `simple scalable · 3 ingesters · replication factor 3 · object store`.
@@ -93,6 +94,13 @@ enum Failure {
 impl<'a> Stretch<'a> {
     pub fn new(run: &'a Branch, diagram: &ClusterDiagram, start: Instant) -> Self {
         Self::with_status(run, diagram.service_status(), start)
+    }
+
+    /// For a run that no diagram shows.
+    pub(crate) fn measure(run: &'a Branch, start: Instant) -> Self {
+        let mut probe = HealthProbe::default();
+        probe.measure(run.simulation());
+        Self::with_status(run, &probe.status, start)
     }
 
     /// `status` was measured at the cursor.

@@ -15,7 +15,6 @@ use crate::health::status::ClientRequest;
 use crate::narration::events::{Event, list_events};
 use crate::narration::summary::{Stretch, describe_cluster, format_outage};
 use crate::run::branch::Branch;
-use crate::run::health_history::HealthProbe;
 
 /// How long before the trouble the first picture is.
 const LEAD_TIME: Duration = Duration::from_secs(1);
@@ -45,7 +44,7 @@ impl OutageStory {
         let run = run.fork(&run.name);
         let started_at =
             run.record().service_levels().iter().filter_map(|levels| Some(levels.first()?.0)).min();
-        let whole = stretch_from(started_at.unwrap_or(run.now()), &run);
+        let whole = Stretch::measure(&run, started_at.unwrap_or(run.now()));
         let (headline, mut moments) = match started_at {
             Some(start) => (describe_failures(&whole, &run), choose_moments(&whole, start, &run)),
             None => ("The cluster is still starting".to_owned(), vec![(run.now(), "Latest.")]),
@@ -72,7 +71,7 @@ impl OutageStory {
         }
 
         // Each verdict counts from the first picture, so that the last gives the outage's whole length.
-        let stretch = stretch_from(self.moments[0].0, &self.run);
+        let stretch = Stretch::measure(&self.run, self.moments[0].0);
         let errors = if at == self.worst_at { std::mem::take(&mut self.errors) } else { Vec::new() };
         let previous = self.steps.len().checked_sub(1).map_or(at, |index| self.moments[index].0);
         let actions = Span::plain(&format!(" {}", list_actions(&self.run, previous)));
@@ -122,12 +121,6 @@ impl OutageStory {
     }
 }
 
-fn stretch_from(start: Instant, run: &Branch) -> Stretch<'_> {
-    let mut probe = HealthProbe::default();
-    probe.measure(run.simulation());
-    Stretch::with_status(run, &probe.status, start)
-}
-
 /// When each failure of requests begins and ends.
 fn failure_bounds(whole: &Stretch<'_>) -> impl Iterator<Item = Instant> + Clone + use<> {
     ClientRequest::ALL
@@ -139,7 +132,7 @@ fn failure_bounds(whole: &Stretch<'_>) -> impl Iterator<Item = Instant> + Clone 
 
 fn describe_failures(whole: &Stretch<'_>, run: &Branch) -> String {
     let is_lasting = failure_bounds(whole).any(|at| at == run.now());
-    let now = stretch_from(run.now(), run).outcome;
+    let now = Stretch::measure(run, run.now()).outcome;
     let text = match name_failures(whole.outcome, if is_lasting { "have failed" } else { "failed" }) {
         Some(failures) if is_lasting => format!("so far, {failures}"),
         Some(failures) => failures,

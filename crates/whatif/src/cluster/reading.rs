@@ -35,7 +35,7 @@ pub enum ReadingError {
     Layers(#[from] LayersError),
     #[error(transparent)]
     Query(#[from] WhatifError),
-    #[error("these values run no ingester: My cluster and `ringside config` say why")]
+    #[error("these values run no ingester: `ringside config` says why")]
     NoIngesters,
     #[error("this question can’t take {}", .0.join(" or "))]
     Refused(Vec<String>),

@@ -50,11 +50,12 @@ use ringside_change::release::{Mode, Release};
 use ringside_change::route::ChangeRoute;
 use ringside_cluster::facts::{Chart, Fact, Named};
 use ringside_cluster::shape::ClusterShape;
+use ringside_engine::base::document::Document;
 use serde_json::{Value, json};
 
 use super::counting::multi_stream_pushes::STREAMS_PER_PUSH;
 use super::counting::zone_sizes::ZONES;
-use super::notes::{ACCURACY_FILE, ACCURACY_PAGE, text};
+use super::notes::{ACCURACY_PAGE, SERVED_ACCURACY_PAGE, text};
 use super::parameter::{
     CHART, DOWN_MINUTES, FACTOR, FLUSH_ON_SHUTDOWN, HEARTBEAT_TIMEOUT, HOW, INGEST_RATE_MB, MODE, PER_DAY,
     PLATFORM, STORAGE, STREAM_LIMIT, STREAMS, UNREADY_PODS, VOLUMES, ZONE_PERCENT,
@@ -217,7 +218,8 @@ pub(super) fn to_web_json(
     let answer = to_answer(&comparison);
     let releases = comparison.shapes.map(|shape| Release::new(shape.in_mode(Mode::Distributed)));
     let share = answer.share_snippets(query);
-    let markdown = views::markdown(&comparison, &format!("{SITE_PLACEHOLDER}{ACCURACY_PAGE}"));
+    let markdown =
+        views::to_document(&comparison, &format!("{SITE_PLACEHOLDER}{ACCURACY_PAGE}")).to_markdown();
     let [now, after] = ["", "after_"].map(|prefix| query.to_survival(prefix));
     json!({
         "html": {
@@ -258,10 +260,10 @@ fn link_to_table(query: &WhatIfQuery, [now, after]: [ClusterShape; 2]) -> String
 }
 
 /// `None` unless the query is a comparison.
-pub fn comparison_as_markdown(query: &WhatIfQuery) -> Option<String> {
-    query
-        .is_comparison()
-        .then(|| views::markdown(&compare(query).simulated(&mut |_| {}).with_changes(), ACCURACY_FILE))
+pub fn comparison_document(query: &WhatIfQuery) -> Option<Document> {
+    query.is_comparison().then(|| {
+        views::to_document(&compare(query).simulated(&mut |_| {}).with_changes(), SERVED_ACCURACY_PAGE)
+    })
 }
 
 /// `None` unless the query is a comparison.
@@ -286,7 +288,9 @@ pub(crate) fn quote_change(query: &WhatIfQuery) -> [Markup; 2] {
 
 /// That part of the Markdown, which needs no simulation. It is empty if there are no steps.
 pub fn comparison_steps(query: &WhatIfQuery) -> String {
-    views::steps_to_markdown(&compare(query))
+    let mut document = Document::default();
+    views::add_steps(&mut document, &compare(query));
+    document.to_markdown()
 }
 
 impl WhatIfQuery {

@@ -2,6 +2,7 @@
 
 use ringside_config::setup::{SetupFile, read_setup};
 use ringside_config::{ConfigFinding, Severity};
+use ringside_engine::base::document::Document;
 use ringside_testing::printed_steps;
 use serde_json::Value;
 
@@ -71,7 +72,9 @@ fn list_surprises(chart: &str, layers: &[&str], change: &str) -> Option<Vec<Stri
     let after = merge_values(chart, &[layers, &edits].concat());
 
     let comparison = compare(&asked);
-    let costs = comparison.trade_to_markdown();
+    let mut trade = Document::default();
+    comparison.add_trade_to(&mut trade);
+    let costs = trade.to_markdown();
     let earlier = list_warnings(&before);
     let mut surprises = Vec::new();
     for warning in list_warnings(&after) {

@@ -1,6 +1,7 @@
-//! A step as the reader gets it, on the page and in Markdown. Text between backticks is code.
+//! A step as the reader gets it, on the page and in a document. Text between backticks is code.
 
 use maud::{Markup, html};
+use ringside_engine::base::document::{BlockRole, Document, Style};
 
 use crate::notes::text;
 
@@ -82,35 +83,46 @@ impl Pause {
     }
 }
 
-/// An indent would keep the shell from finding the end of a here-document, so nothing is nested in a list.
-fn fence(language: &str, text: &str) -> String {
-    format!("```{language}\n{text}\n```\n\n")
-}
-
 impl StepText {
     pub(super) fn new(title: impl Into<String>, reason: impl Into<String>) -> Self {
         Self { title: title.into(), reason: reason.into(), ..Self::default() }
     }
 
-    pub(super) fn to_markdown(&self, number: usize) -> String {
-        let mut text = format!("### {number}. {}\n\n{}\n\n", self.title, self.reason);
+    /// An indent would keep the shell from finding the end of a here-document, so nothing is nested in a list.
+    pub(super) fn add_to(&self, document: &mut Document, number: usize) {
+        document.add_prose(BlockRole::Subheading, &[(Style::Plain, &format!("{number}. {}", self.title))]);
+        document.add_paragraph(&self.reason);
         if !self.cost.is_empty() {
-            text += &format!("{}.\n\n", self.cost);
+            document.add_paragraph(&format!("{}.", self.cost));
         }
         for Caveat { question, answer } in &self.caveats {
-            text += &format!("*{question}* {answer}\n\n");
+            document.add_lead(BlockRole::Plain, Style::Faint, question, answer);
         }
         for paste in &self.pastes {
-            text += &format!("{}:\n\n{}", paste.place, fence(paste.language, &paste.text));
+            document.add_paragraph(&format!("{}:", paste.place));
+            document.add_listing(paste.language, &paste.text);
         }
         if let Some(Check { sign, command, remedy }) = &self.check {
-            text += &format!("- [ ] **It worked if** {sign}. If not, {remedy}.\n\n");
-            text.extend(command.iter().map(|command| fence("sh", command)));
+            document.add_lead(
+                BlockRole::Task,
+                Style::Strong,
+                "It worked if",
+                &format!("{sign}. If not, {remedy}."),
+            );
+            if let Some(command) = command {
+                document.add_listing("sh", command);
+            }
         }
         for Pause { heading, reason } in &self.pauses {
-            text += &format!("**{heading}.** {reason}\n\n");
+            document.add_lead(BlockRole::Plain, Style::Strong, &format!("{heading}."), reason);
         }
-        text
+    }
+
+    #[cfg(test)]
+    pub(super) fn to_markdown(&self, number: usize) -> String {
+        let mut document = Document::default();
+        self.add_to(&mut document, number);
+        document.to_markdown()
     }
 
     pub(super) fn render(&self) -> Markup {

@@ -7,7 +7,7 @@ use ringside_testing::sweep;
 use super::model::{Comparison, Metric, Trend};
 use super::obstacle::Obstacle;
 use super::step_text::StepText;
-use super::{compare, comparison_as_markdown, comparison_steps};
+use super::{compare, comparison_document, comparison_steps};
 use crate::WhatIfQuery;
 
 const TO_THREE: &str =
@@ -113,7 +113,8 @@ fn moves_match_their_snapshots() {
         ("loki-stack-to-three", format!("chart=retired&storage=filesystem&volumes=off&{TO_THREE}")),
         ("empty-dir-to-volume", "chart=community&storage=filesystem&volumes=off&after_volumes=on".into()),
     ];
-    let markdown = cases.map(|(name, settings)| (name, comparison_as_markdown(&query(&settings)).unwrap()));
+    let markdown =
+        cases.map(|(name, settings)| (name, comparison_document(&query(&settings)).unwrap().to_markdown()));
     assert_snapshots("whatif/storage", markdown);
 }
 

@@ -332,7 +332,7 @@ fn a_flush_to_an_empty_dir_does_not_count_as_safe() {
 #[test]
 fn what_is_assumed_stands_above_the_first_step() {
     let comparison = compare(&query("compare", "after_ingesters=4"));
-    for text in [views::markdown(&comparison, ""), views::steps(&comparison).0] {
+    for text in [views::to_document(&comparison, "").to_markdown(), views::steps(&comparison).0] {
         let (above, _) = text.split_once("Make room").unwrap();
 
         assert!(
@@ -541,7 +541,14 @@ fn comparisons_match_their_snapshots() {
     ];
     // The moves off a disk also have the changes of the table, which take long for large clusters.
     let markdown = |(name, settings)| {
-        (name, views::markdown(&compare(&query("compare", settings)).simulated(&mut |_| {}), ACCURACY_FILE))
+        (
+            name,
+            views::to_document(
+                &compare(&query("compare", settings)).simulated(&mut |_| {}),
+                SERVED_ACCURACY_PAGE,
+            )
+            .to_markdown(),
+        )
     };
     assert_snapshots("whatif/compare", cases.map(markdown));
 }
@@ -630,7 +637,10 @@ fn a_comparison_names_the_replays_exception_once_unless_both_clusters_flush_on_s
     ] {
         let comparison = compare(&query("compare", settings));
 
-        for text in [views::markdown(&comparison, ACCURACY_FILE), views::assumptions(&comparison).0] {
+        for text in [
+            views::to_document(&comparison, SERVED_ACCURACY_PAGE).to_markdown(),
+            views::assumptions(&comparison).0,
+        ] {
             assert_eq!(text.matches("#what-a-wal-replay-can-miss").count(), count, "{settings}: {text}");
         }
     }

@@ -1,9 +1,10 @@
-//! "What you gain" and "What it costs", on the page and in Markdown.
+//! "What you gain" and "What it costs", on the page and in a document.
 
 use maud::{Markup, html};
 use ringside_change::outcome::LineOutcome;
 use ringside_cluster::facts::{InstallMethod, Mode};
-use ringside_engine::base::text::{capitalize, join_sentences};
+use ringside_engine::base::document::{BlockRole, Document, Style};
+use ringside_engine::base::text::capitalize;
 
 use super::model::{Comparison, Metric, Trend};
 use super::verdict::{Cost, CostKind};
@@ -154,32 +155,44 @@ impl Comparison {
         }
     }
 
-    pub(super) fn trade_to_markdown(&self) -> String {
-        let mut text = "## What you gain\n\n".to_owned();
+    pub(super) fn add_trade_to(&self, document: &mut Document) {
+        document.add_heading("What you gain");
         for gain in self.gains() {
             let now = gain.now.as_ref().map(Cell::to_text).unwrap_or_default();
-            text += &format!(
-                "- **{}.** {}: {now} → {}\n",
-                capitalize(&gain.event),
-                gain.columns,
-                gain.after.to_text()
+            let change = format!("{}: {now} → {}", gain.columns, gain.after.to_text());
+            document.add_lead(
+                BlockRole::ListItem,
+                Style::Strong,
+                &format!("{}.", capitalize(&gain.event)),
+                &change,
             );
         }
         for [label, now, after] in self.further_changes(Trend::Better) {
-            text += &format!("- **{label}.** {now} → {after}\n");
+            document.add_lead(
+                BlockRole::ListItem,
+                Style::Strong,
+                &format!("{label}."),
+                &format!("{now} → {after}"),
+            );
         }
         let rest = self.describe_rest();
         if !rest.is_empty() {
-            text += &format!("- {rest}\n");
+            document.add_prose(BlockRole::ListItem, &[(Style::Plain, &rest)]);
         }
 
         let costs = self.costs();
         if !costs.is_empty() {
-            text += "\n## What it costs\n\n";
+            document.add_heading("What it costs");
         }
-        for Cost { kind, value, note, .. } in costs {
-            text += &format!("- {}\n", join_sentences([&*format!("{}: **{value}.**", kind.label()), &*note]));
+        for Cost { kind, value, note, is_alarming } in &costs {
+            let spans = [
+                (Style::Plain, kind.label()),
+                (Style::Plain, ": "),
+                (if *is_alarming { Style::Bad } else { Style::Strong }, &format!("{value}.")),
+                (Style::Plain, if note.is_empty() { "" } else { " " }),
+                (Style::Plain, note),
+            ];
+            document.add_prose(BlockRole::ListItem, &spans);
         }
-        text + "\n"
     }
 }

@@ -1,11 +1,13 @@
-//! Lays a comparison out as parts of its page, and as Markdown.
+//! Lays a comparison out as parts of its page, and as a document.
 
 use maud::{Markup, PreEscaped, html};
 use ringside_change::driver::RecordedRun;
 use ringside_change::route::ChangeRoute;
 use ringside_cluster::facts::{InstallMethod, Mode, Named};
 use ringside_draw::rollout::RolloutLanes;
+use ringside_engine::base::document::{BlockRole, Document, Style};
 use ringside_engine::base::text::{capitalize, join_sentences, plural_without_separators as plural};
+use ringside_engine::internal::Table;
 use ringside_simulator::share::{Permalink, RunLink};
 
 use super::links::question_behind;
@@ -16,7 +18,7 @@ use super::steps::mark_steps;
 use super::words::{describe_size, describe_strategy};
 use crate::cluster::open::describe_setting;
 use crate::cluster::strip::{STRIP_FACTS, describe_value};
-use crate::notes::{SKIPPED_WAITS, describe_replay_exception, markdown_table, render_replay_exception, text};
+use crate::notes::{SKIPPED_WAITS, describe_replay_exception, render_replay_exception, text};
 use crate::{ChartUnit, WhatIfQuery};
 
 const REPLAYED: &str = "With volumes, recent lines outlast a restart because each ingester replays its WAL.";
@@ -72,7 +74,7 @@ pub(super) fn change(now: &WhatIfQuery, after: &WhatIfQuery, comparison: &Compar
 }
 
 /// The same steps for both layouts.
-fn with_steps<T>(comparison: &Comparison, lay_out: impl Fn(&[StepText]) -> T) -> T {
+fn with_steps<T>(comparison: &Comparison, lay_out: impl FnOnce(&[StepText]) -> T) -> T {
     if comparison.route.steps.is_empty() {
         lay_out(&comparison.offer.standalone_steps)
     } else {
@@ -175,14 +177,15 @@ pub(super) fn watch_link(comparison: &Comparison, run: &RecordedRun) -> Option<S
 }
 
 /// `accuracy_address` is where the manual explains what a WAL replay can miss.
-pub(super) fn markdown(comparison: &Comparison, accuracy_address: &str) -> String {
-    let mut text = format!("**{}** {}\n\n", comparison.headline(), comparison.detail());
+pub(super) fn to_document(comparison: &Comparison, accuracy_address: &str) -> Document {
+    let mut document = Document::default();
+    document.add_lead(BlockRole::Plain, Style::Strong, &comparison.headline(), &comparison.detail());
     if comparison.changes.is_some() || comparison.has_steps() {
-        text += &comparison.trade_to_markdown();
+        comparison.add_trade_to(&mut document);
     }
-    text += &steps_to_markdown(comparison);
+    add_steps(&mut document, comparison);
     if comparison.is_about_size() {
-        text += &format!("## Load and size\n\n{}\n", size_to_markdown(comparison));
+        add_size(&mut document, comparison);
     }
 
     let replay = if comparison.rests_on_replay() {
@@ -190,57 +193,68 @@ pub(super) fn markdown(comparison: &Comparison, accuracy_address: &str) -> Strin
     } else {
         String::new()
     };
-    let paragraphs = [
-        join_sentences([&*describe_times(comparison), &*comparison.describe_conditions(), &*replay]),
-        join_sentences([&*comparison.describe_lines_on_the_way(), &*comparison.describe_at_once()]),
-    ];
-    format!("{text}## Assumptions\n\n{}\n", paragraphs.join("\n\n").trim_end())
+    document.add_heading("Assumptions");
+    document.add_paragraph(&join_sentences([
+        &*describe_times(comparison),
+        &*comparison.describe_conditions(),
+        &*replay,
+    ]));
+    document.add_paragraph(&join_sentences([
+        &*comparison.describe_lines_on_the_way(),
+        &*comparison.describe_at_once(),
+    ]));
+    document
 }
 
-pub(super) fn steps_to_markdown(comparison: &Comparison) -> String {
+pub(super) fn add_steps(document: &mut Document, comparison: &Comparison) {
     if !comparison.has_steps() {
-        return String::new();
+        return;
     }
-    let steps: String = with_steps(comparison, |steps| {
-        (1..).zip(steps).map(|(number, step)| step.to_markdown(number)).collect()
+    document.add_heading("The steps");
+    document.add_paragraph(&comparison.describe_assumptions());
+    with_steps(comparison, |steps| {
+        for (number, step) in (1..).zip(steps) {
+            step.add_to(document, number);
+        }
     });
-    format!("## The steps\n\n{}\n\n{steps}", comparison.describe_assumptions())
 }
 
-fn size_to_markdown(comparison: &Comparison) -> String {
-    let setting = |label: &str, [now, after]: [String; 2]| [label.to_owned(), now, after, String::new()];
+fn add_size(document: &mut Document, comparison: &Comparison) {
     let shapes = comparison.shapes;
-    let mut table = vec![
-        ["", "Now", "After", "Change"].map(String::from),
-        ["---", "---:", "---:", "---:"].map(String::from),
-        setting("Cluster", shapes.map(describe_size)),
-        setting("Replication factor", shapes.map(|shape| shape.replication_factor.to_string())),
-        setting("Volumes", shapes.map(|shape| shape.has_volumes.name().into())),
-        setting("Flush on shutdown", shapes.map(|shape| shape.flushes_on_shutdown.name().into())),
-    ];
+    let mut table = Table::new(&["", "Now", "After", "Change"]);
+    table.has_numbers = true;
+    let mut add_setting =
+        |label: &str, [now, after]: [String; 2]| table.add_texts(&[label, &now, &after, ""]);
+    add_setting("Cluster", shapes.map(describe_size));
+    add_setting("Replication factor", shapes.map(|shape| shape.replication_factor.to_string()));
+    add_setting("Volumes", shapes.map(|shape| shape.has_volumes.name().into()));
+    add_setting("Flush on shutdown", shapes.map(|shape| shape.flushes_on_shutdown.name().into()));
     if shapes[0].storage != shapes[1].storage {
-        table.push(setting("Storage", shapes.map(|shape| shape.storage.name().replace('-', " "))));
+        add_setting("Storage", shapes.map(|shape| shape.storage.name().replace('-', " ")));
     }
     if shapes.iter().any(|shape| shape.is_zone_aware) {
         let pace = shapes.map(|shape| {
             if shape.is_zone_aware { describe_strategy(shape.strategy) } else { "one pod at a time" }
         });
-        table.push(setting("Restarts", pace.map(String::from)));
+        add_setting("Restarts", pace.map(String::from));
     }
-    table.extend(comparison.rows.iter().map(|row| {
+    for row in &comparison.rows {
         let [now, after, change] = row.cells(true);
-        [row.metric.label().0.to_owned(), now, after, change]
-    }));
-    let mut text = markdown_table(&table);
+        table.add_texts(&[row.metric.label().0, &now, &after, &change]);
+    }
+
     let assumed = comparison.assumptions;
-    text += &format!(
-        "\nAssumes {} of logs in {}, a stream limit of {}, {} in a push, and each ingester down {} a month.\n\n",
+    document.add_heading("Load and size");
+    document.add_table(table);
+    document.add_paragraph(&format!(
+        "Assumes {} of logs in {}, a stream limit of {}, {} in a push, and each ingester down {} a month.",
         ChartUnit::BytesPerSecond.format(assumed.bytes_per_second),
         plural(assumed.tenant.streams, "stream"),
         assumed.tenant.limit,
         plural(assumed.streams_per_push, "stream"),
         plural(assumed.down_minutes, "minute"),
-    );
-    text.extend(size::describe(comparison).map(|note| format!("- **{}** {}\n", note.title, note.text)));
-    text
+    ));
+    for note in size::describe(comparison) {
+        document.add_lead(BlockRole::ListItem, Style::Strong, note.title, &note.text);
+    }
 }

@@ -1,6 +1,6 @@
 //! "What your cluster survives": eight events, what each does to the cluster, and the change that helps most.
 //!
-//! `table` and `remedy` decide with types, `words` and `verdict` phrase the result, and `page` and `report` lay it out.
+//! `table` and `remedy` decide with types, `words` and `verdict` phrase the result, and `page`, `report` and `terminal` lay it out.
 
 pub(super) mod change_list;
 pub(crate) mod changes;
@@ -11,6 +11,7 @@ pub mod report;
 mod runs;
 pub mod summary;
 mod table;
+mod terminal;
 #[cfg(test)]
 pub(super) mod tests;
 mod verdict;

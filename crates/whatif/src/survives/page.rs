@@ -81,10 +81,10 @@ fn finish(query: &WhatIfQuery, table: Table) -> Result<Value, WhatifError> {
     let mut share = json!(report.to_answer().share_snippets(query));
     let link = share["link"].as_str().unwrap_or_default();
     let accuracy_address = format!("{SITE_PLACEHOLDER}{ACCURACY_PAGE}");
-    let markdown = report.to_markdown_with(&accuracy_address, None);
+    let markdown = report.to_document_with(&accuracy_address, None).to_markdown();
     share["markdown"] = format!("{markdown}\n[Open this table in Ringside]({link})\n").into();
     let mut table = report.table_to_json();
-    table["markdown"] = report.table_to_markdown_with(&accuracy_address).into();
+    table["markdown"] = report.table_to_document_with(&accuracy_address).to_markdown().into();
     let guides = render_guides(report.table.given().shape, report.recommended_guide());
     let first_fix = report.recommendation.iter().flatten().find_map(render_first_fix).unwrap_or_default();
     let remedy = match report.recommendation? {

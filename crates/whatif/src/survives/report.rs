@@ -1,10 +1,12 @@
-//! The whole table at once, as Markdown and as JSON.
+//! The whole table at once, as a document and as JSON.
 
 use ringside_change::event::Event;
 use ringside_change::outcome;
 use ringside_change::outcome::{LineOutcome, RequestLevel, RequestOutcome, UNTIL_REPAIRED_SECS};
 use ringside_cluster::facts::InstallMethod;
+use ringside_engine::base::document::{BlockRole, Document, Style};
 use ringside_engine::base::text::{capitalize, join_sentences};
+use ringside_engine::internal::Table as TextTable;
 use ringside_engine::sim::SimulationError;
 use serde_json::{Value, json};
 
@@ -14,7 +16,7 @@ use super::table::{Outcomes, ROW_COUNT, Table};
 use super::words::{Cell, NO_REMEDY};
 use crate::cluster::open::{OpenQuestion, Outcome, ask, describe_choice};
 use crate::cluster::strip::describe_facts;
-use crate::notes::{ACCURACY_FILE, describe_replay_exception, markdown_table};
+use crate::notes::{SERVED_ACCURACY_PAGE, describe_replay_exception};
 use crate::questions::store_outage::FAILURE_TIME_METRICS;
 use crate::run_view::Column;
 use crate::{ChartUnit, DataPoint, Estimate, WhatIfAnswer, WhatIfQuery};
@@ -113,19 +115,32 @@ impl Table {
         join_sentences([&*times, &*self.describe_limits(), &*exception])
     }
 
+    /// Whether a row without a run is that of a drain which no eviction gets past.
+    pub(super) fn is_blocked(&self, row: usize) -> bool {
+        Event::of_table(self.given().shape)[row] == Event::Drain && !self.is_left_out(row)
+    }
+
     /// The event, and then its three cells.
     fn row_texts(&self, row: usize) -> [String; 4] {
         if self.is_broken() {
             return [self.title(row), "Fail".into(), "Fail".into(), "Unknown".into()];
         }
         let [pushes, queries, lines] = Column::ALL.map(|column| match &self.cells(row, column)[..] {
-            [] if Event::of_table(self.given().shape)[row] == Event::Drain && !self.is_left_out(row) => {
-                "The budget blocks it".to_owned()
-            }
+            [] if self.is_blocked(row) => "The budget blocks it".to_owned(),
             [] => "Doesn’t apply".to_owned(),
             cells => cells.iter().map(Cell::to_text).collect::<Vec<_>>().join("; "),
         });
         [self.title(row), pushes, queries, lines]
+    }
+}
+
+impl Recommendation {
+    /// It prints the steps.
+    pub(super) fn command(&self, flags: Option<&str>) -> String {
+        match flags {
+            Some(flags) => format!("ringside whatif compare {flags}{}", self.flags),
+            None => format!("ringside whatif 'compare.html?{}'", self.comparison),
+        }
     }
 }
 
@@ -179,7 +194,7 @@ impl SurvivalReport {
         WhatIfAnswer {
             headline,
             detail,
-            method: table.describe_method(ACCURACY_FILE),
+            method: table.describe_method(SERVED_ACCURACY_PAGE),
             axis: "event",
             axis_words: "event",
             points: points.collect(),
@@ -192,37 +207,37 @@ impl SurvivalReport {
     }
 
     pub fn to_markdown(&self) -> String {
-        self.to_markdown_with(ACCURACY_FILE, None)
+        self.to_document_with(SERVED_ACCURACY_PAGE, None).to_markdown()
     }
 
-    /// Takes the flags with which the command line got this cluster, so that the next command can have them too.
-    pub fn to_markdown_for_flags(&self, flags: &str) -> String {
-        self.to_markdown_with(ACCURACY_FILE, Some(flags))
-    }
-
-    /// The table without its recommendation, for the reader's own docs.
-    pub fn table_to_markdown(&self) -> String {
-        self.table_to_markdown_with(ACCURACY_FILE)
-    }
-
-    pub(super) fn table_to_markdown_with(&self, accuracy_address: &str) -> String {
+    /// The headline, the table and its notes.
+    pub(super) fn table_to_document_with(&self, accuracy_address: &str) -> Document {
         let WhatIfAnswer { headline, detail, .. } = self.to_answer();
-        let text = format!("**{headline}** {detail}\n\n{}\n", describe_facts(&self.table.given().query));
+        let mut document = Document::default();
+        document.add_lead(BlockRole::Plain, Style::Strong, &headline, &detail);
+        document.add_paragraph(&describe_facts(&self.table.given().query));
         if !self.table.is_complete() {
-            return text;
+            return document;
         }
-        let mut rows = self.rows();
-        rows.insert(1, ["---"; 4].map(String::from));
-        let notes = (0..ROW_COUNT).map(|row| (self.table.title(row), self.table.note_beside(row)));
-        let notes: String = notes
-            .filter(|(_, note)| !note.is_empty())
-            .map(|(title, note)| format!("*{title}:* {note}\n\n"))
-            .collect();
-        format!(
-            "{text}\n{}\n{notes}{}\n",
-            markdown_table(&rows),
-            self.table.describe_method(accuracy_address)
-        )
+
+        let mut table = TextTable::default();
+        for [event, pushes, queries, lines] in &self.rows() {
+            table.add_texts(&[event, pushes, queries, lines]);
+        }
+        document.add_table(table);
+        for row in 0..ROW_COUNT {
+            let note = self.table.note_beside(row);
+            if !note.is_empty() {
+                document.add_lead(
+                    BlockRole::Plain,
+                    Style::Faint,
+                    &format!("{}:", self.table.title(row)),
+                    &note,
+                );
+            }
+        }
+        document.add_paragraph(&self.table.describe_method(accuracy_address));
+        document
     }
 
     /// The same as plain texts, from which a page makes HTML.
@@ -238,36 +253,32 @@ impl SurvivalReport {
         rows
     }
 
-    pub(super) fn to_markdown_with(&self, accuracy_address: &str, flags: Option<&str>) -> String {
-        let mut text = self.table_to_markdown_with(accuracy_address);
+    /// `flags` are those with which the command line got this cluster, so that the next command can have them too.
+    pub(super) fn to_document_with(&self, accuracy_address: &str, flags: Option<&str>) -> Document {
+        let mut document = self.table_to_document_with(accuracy_address);
         if !self.table.is_complete() {
-            return text;
+            return document;
         }
-        text.push('\n');
         for Guide { reason, titles } in list_guides(self.table.given().shape, self.recommended_guide()) {
-            let links: Vec<_> =
-                titles.iter().map(|(title, address)| format!("[{title}]({address})")).collect();
-            text += &format!("{reason} See {}.\n\n", links.join(" or "));
+            document.add_links(&format!("{reason} See "), titles);
         }
         match &self.recommendation {
             Ok(Some(best)) => {
+                let title = format!("The change that helps most: {}.", best.title());
                 let cost = join_sentences([best.describe_cost(), &*best.describe_setbacks()]);
-                text += &format!("**The change that helps most: {}.** {cost}\n\n", best.title());
-                if let Some((title, address)) = best.guide() {
-                    return text + &format!("For the steps, see [{title}]({address}).\n");
+                document.add_lead(BlockRole::Plain, Style::Strong, &title, &cost);
+                match (best.guide(), &best.obstacle) {
+                    (Some(guide), _) => document.add_links("For the steps, see ", &[guide]),
+                    (None, Some(obstacle)) => document.add_paragraph(obstacle),
+                    (None, None) => {
+                        document.add_paragraph(&format!("For the steps, run `{}`", best.command(flags)))
+                    }
                 }
-                if let Some(obstacle) = &best.obstacle {
-                    return text + obstacle + "\n";
-                }
-                let arguments = match flags {
-                    Some(flags) => format!("compare {flags}{}", best.flags),
-                    None => format!("'compare.html?{}'", best.comparison),
-                };
-                text + &format!("For the steps, run `ringside whatif {arguments}`\n")
             }
-            Ok(None) => text + NO_REMEDY + ".\n",
-            Err(_) => text,
+            Ok(None) => document.add_paragraph(&format!("{NO_REMEDY}.")),
+            Err(_) => {}
         }
+        document
     }
 
     /// Adds `table` and `best_change` to an answer's JSON. Where a setting is unknown, a row has its worst outcome.

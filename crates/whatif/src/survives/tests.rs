@@ -14,7 +14,7 @@ use super::table::{Table, judge_if_possible};
 use crate::cluster::examples::EXAMPLES;
 use crate::cluster::reading::ClusterReading;
 use crate::compare::comparison_route;
-use crate::notes::{ACCURACY_FILE, ACCURACY_PAGE};
+use crate::notes::{ACCURACY_PAGE, SERVED_ACCURACY_PAGE};
 use crate::run_view::cards::render_linked_cards;
 use crate::run_view::{Column, RunView};
 use crate::{SITE_PLACEHOLDER, WhatIfQuery, respond};
@@ -304,7 +304,7 @@ fn the_page_gets_the_table_of_the_command_line_one_row_at_a_time() {
     }
 
     let expected =
-        REPORTS[0].to_markdown().replace(ACCURACY_FILE, &format!("{SITE_PLACEHOLDER}{ACCURACY_PAGE}"));
+        REPORTS[0].to_markdown().replace(SERVED_ACCURACY_PAGE, &format!("{SITE_PLACEHOLDER}{ACCURACY_PAGE}"));
     assert!(step["share"]["markdown"].as_str().unwrap().starts_with(&expected));
 }
 

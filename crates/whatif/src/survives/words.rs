@@ -33,6 +33,8 @@ pub(crate) struct Cell {
     pub(super) condition: Option<String>,
 }
 
+type Wording = fn(Column, Event, Outcome, ClusterShape) -> Cell;
+
 impl Cell {
     fn new(tone: &'static str, text: &str, detail: &'static str) -> Self {
         Self { tone, text: text.to_owned(), detail, condition: None }
@@ -139,6 +141,10 @@ impl Table {
 
     /// The worst outcome, and then a better one if an unknown setting allows that. Empty if the event can't happen.
     pub(super) fn cells(&self, row: usize, column: Column) -> Vec<Cell> {
+        self.cells_worded_by(row, column, Cell::of)
+    }
+
+    pub(super) fn cells_worded_by(&self, row: usize, column: Column, word: Wording) -> Vec<Cell> {
         let event = Event::of_table(self.given().shape)[row];
         let outcomes =
             self.variants.iter().zip(&self.rows[row]).filter_map(|(it, outcome)| Some((it, (*outcome)?)));
@@ -156,8 +162,7 @@ impl Table {
         let best = comparable.min_by_key(harm).unwrap_or(worst);
 
         let pair = [worst, best];
-        let mut cells =
-            Vec::from(pair.map(|(variant, outcome)| Cell::of(column, event, outcome, variant.shape)));
+        let mut cells = Vec::from(pair.map(|(variant, outcome)| word(column, event, outcome, variant.shape)));
         let differ = match column {
             Column::Pushes => worst.1.pushes.is_far_worse_than(best.1.pushes),
             Column::Queries => worst.1.queries.is_far_worse_than(best.1.queries),

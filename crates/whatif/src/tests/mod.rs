@@ -487,7 +487,7 @@ fn every_answer_renders_and_is_independent_of_worker_count() {
         }
         let table = supplement::AnswerTable::of(&answer);
         assert!(table.headings[1..].iter().all(|heading| !heading.contains('_')), "{table:?}");
-        assert!(table.to_text().lines().all(|line| line.chars().count() <= 80), "{table:?}");
+        assert!(table.to_table().rows.iter().all(|row| row.len() == 1 + answer.points.len()), "{table:?}");
         let json = answer.to_json(&query);
         assert!(json["points"][0]["at"].get(answer.axis).is_some(), "{json}");
         assert_eq!(

@@ -8,6 +8,7 @@ use ringside::base::document::Document;
 use ringside::base::go::duration;
 use ringside::base::text::join_sentences;
 use ringside::doctor::rings::ClusterDiagnosis;
+use ringside::whatif::WhatIfQuery;
 use ringside_config::upgrade_loss::UpgradeLoss;
 use ringside_doctor::case::live::log_file_names;
 use ringside_whatif::cluster::reading::read_manifests_of;
@@ -18,6 +19,7 @@ use super::live::LiveCluster;
 use super::report::{Diagnosed, format_all};
 use super::second_look::wait_if_passing;
 use crate::CommandOutcome;
+use crate::files::Usage;
 use crate::input::{self, InputError};
 use crate::kubernetes::{KubernetesArgs, KubernetesError};
 use crate::remote::{HttpArgs, Snapshot, is_address, parse_timeout};
@@ -40,7 +42,7 @@ pub(crate) struct CheckCommand {
     /// Check again until the ring is healthy and the rollout is over, for at most this long, such as 10m
     #[arg(long, value_name = "DURATION", value_parser = duration::parse)]
     wait: Option<Duration>,
-    /// Write what was read to a .tar.gz, with secrets masked; `ringside check` and My cluster open it
+    /// Write what was read to a .tar.gz, with secrets masked; `ringside check` and the site open it
     #[arg(long, value_name = "FILE")]
     save: Option<PathBuf>,
     /// The time limit of each request; all together get 6 times as long
@@ -159,6 +161,7 @@ fn diagnose(files: &[&str], mut snapshot: Snapshot) -> Result<Diagnosed, InputEr
         has_unread_setup,
         note,
     } = inputs;
+    let is_empty = cluster_inputs.is_empty() && installation.is_none();
     if cluster_inputs.is_empty() && open.is_none() && !unusable.is_empty() {
         return Err(unusable.swap_remove(0));
     }
@@ -193,7 +196,11 @@ fn diagnose(files: &[&str], mut snapshot: Snapshot) -> Result<Diagnosed, InputEr
         match &open {
             _ if !is_of_files => {}
             Some(open) => result.situation.ask_for_files(&open.headline, &open.detail),
-            None => survival = add_survival(&mut result.situation, &sources),
+            None if is_empty => result.situation.ask_for_files(
+                "There is nothing of Loki in these files.",
+                "Give a repository, saved rings or logs. For a cluster in Kubernetes, run `ringside check -n NAMESPACE`.",
+            ),
+            None => survival = add_survival(&mut result.situation, &sources, files),
         }
     }
     if let Some(obstacle) = &snapshot.obstacle {
@@ -218,13 +225,24 @@ fn diagnose(files: &[&str], mut snapshot: Snapshot) -> Result<Diagnosed, InputEr
 }
 
 /// Returns the table's headline.
-fn add_survival(diagnosis: &mut ClusterDiagnosis, sources: &[(String, String)]) -> Option<String> {
-    const STEP: &str =
-        "To see what each event does, give the same files to `ringside whatif survives -f FILE`";
+fn add_survival(
+    diagnosis: &mut ClusterDiagnosis,
+    sources: &[(String, String)],
+    typed: &[&str],
+) -> Option<String> {
+    // Unlike `check`, `whatif` opens no archive, and takes a name such as `store` for a question.
+    let is_readable = |path: &&str| Path::new(path).is_dir() || sources.iter().any(|(name, _)| name == path);
+    let step = if typed.iter().all(is_readable) && !typed.iter().any(|path| path.contains('`')) {
+        let flag = typed.iter().any(|path| WhatIfQuery::new(path).is_ok()).then_some("-f");
+        let command = Usage { command: "whatif", flag }.with(typed.iter().copied());
+        format!("To see what each event does, run `{command}`")
+    } else {
+        "To see what each event does, give the same files to `ringside whatif FILE`".to_owned()
+    };
 
     let files: Vec<_> = sources.iter().map(|(name, text)| (&**name, &**text)).collect();
     let Summary { headline, detail, loses_lines, question, .. } = Summary::of_files(&files)?;
     let detail = join_sentences([&*detail, &question.unwrap_or_default()]);
-    diagnosis.add_survival(&headline, &detail, STEP, loses_lines);
+    diagnosis.add_survival(&headline, &detail, &step, loses_lines);
     Some(headline)
 }

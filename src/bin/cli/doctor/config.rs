@@ -1,7 +1,6 @@
 //! `ringside config`: checks Loki configuration files and prints the findings and effective values.
 
 use std::collections::BTreeMap;
-use std::io::{self, IsTerminal as _};
 use std::path::{Path, PathBuf};
 
 use clap::Args;
@@ -19,6 +18,7 @@ use ringside::doctor::input::kind::InputKind;
 use ringside_config::finder::{FileQuestion, FileRole, Installation, UsedFile};
 use ringside_config::setup::{SetupFile, examine_setup};
 use ringside_config::upgrade_loss::is_upgrade_loss;
+use ringside_engine::internal::Table;
 use ringside_whatif::cluster::reading::read_manifests_of;
 use ringside_whatif::survives::summary::Summary;
 use serde::Serialize;
@@ -30,7 +30,7 @@ use crate::files::walk::Walk;
 use crate::files::{ClusterFiles, Usage};
 use crate::input::{self, InputError};
 use crate::question::FilesQuestion;
-use crate::terminal::{format_table, json_line, print_error};
+use crate::terminal::{is_stdout_terminal, json_line, print_warning};
 
 /// Check a Loki configuration: what is wrong, why, and how to fix it.
 #[derive(Args)]
@@ -41,7 +41,10 @@ pub(crate) struct ConfigCommand {
     /// Print one JSON object
     #[arg(long)]
     json: bool,
-    /// Show all values, including Loki's defaults
+    /// Also show what is only good to know, and the values that differ from Loki's defaults
+    #[arg(short, long)]
+    verbose: bool,
+    /// Like --verbose, with all values
     #[arg(long)]
     all: bool,
 }
@@ -169,7 +172,7 @@ impl ConfigCommand {
         let text = if self.json {
             format_json(&files, &cross_file_findings).into()
         } else {
-            if !io::stdout().is_terminal() {
+            if !is_stdout_terminal() {
                 repeat_advice_for_diffs(&files);
             }
             errors.append(&mut skipped);
@@ -199,24 +202,57 @@ impl ConfigCommand {
                 document.paragraph(format!("{} {}", loss.what, loss.advice));
                 document.blank_line();
             }
-            add_findings(&mut document, "Between the files", "", cross_file_findings);
+            self.add_findings(&mut document, "Between the files", "", cross_file_findings);
             document.blank_line();
         }
         for (index, (name, report)) in files.iter().enumerate() {
-            if index > 0 {
+            if index > 0 && files[index - 1].1.findings.iter().any(|finding| self.shows(finding)) {
                 document.blank_line();
             }
             let subject =
                 if report.place.is_empty() { name.clone() } else { format!("{name}, {}", report.place) };
-            add_findings(&mut document, &subject, name, &report.findings);
-            document.verbatim(self.format_values(report));
+            self.add_findings(&mut document, &subject, name, &report.findings);
+            if self.is_verbose() {
+                self.add_values(&mut document, report);
+                if index + 1 < files.len() && report.findings.is_empty() {
+                    document.blank_line();
+                }
+            }
+        }
+        if !self.is_verbose() {
+            if files.iter().flat_map(|(_, report)| &report.findings).any(|finding| self.shows(finding)) {
+                document.blank_line();
+            }
+            let hint = "`ringside config --verbose` also shows what is good to know, and Loki’s values.";
+            document.styled([], [Style::Faint.span(hint)]);
         }
         document
     }
 
-    /// Formats the table of effective values. Without `--all`, values that equal Loki's defaults are left
-    /// out.
-    fn format_values(&self, report: &ConfigReport) -> String {
+    const fn is_verbose(&self) -> bool {
+        self.verbose || self.all
+    }
+
+    fn shows(&self, finding: &ConfigFinding) -> bool {
+        self.is_verbose() || Verdict::from(finding.severity).needs_attention()
+    }
+
+    /// Adds how many findings `subject` has, in the colour of the worst, and then each of them.
+    fn add_findings(&self, document: &mut Document, subject: &str, name: &str, findings: &[ConfigFinding]) {
+        let worst = findings.iter().map(|finding| finding.severity).max().unwrap_or_default();
+        let counts = verdict_style(worst.into()).span(format!("{}.", format_finding_counts(findings)));
+        document.styled([], [Style::Strong.span(format!("{subject}: ")), counts]);
+
+        // Deploying any of the fixes is an upgrade.
+        let mut findings: Vec<_> = findings.iter().filter(|finding| self.shows(finding)).collect();
+        findings.sort_by_key(|finding| !is_upgrade_loss(finding));
+        for finding in findings {
+            add_finding(document, name, finding);
+        }
+    }
+
+    /// Adds the table of effective values. Without `--all`, values that equal Loki's defaults are left out.
+    fn add_values(&self, document: &mut Document, report: &ConfigReport) {
         let is_shown = |value: &&EffectiveValue| self.all || !value.is_default();
         let mut rows: Vec<([String; 3], usize)> = Vec::new();
         for value in report.effective.iter().filter(is_shown) {
@@ -234,7 +270,7 @@ impl ConfigCommand {
             }
         }
         if rows.is_empty() {
-            return String::new();
+            return;
         }
         let max_rows = if self.all { usize::MAX } else { MAX_ROWS };
         let hidden_count = rows.len().saturating_sub(max_rows);
@@ -245,11 +281,12 @@ impl ConfigCommand {
                     duplicate_count => [format!("{key} (and {duplicate_count} more)"), value, from],
                 },
             );
-        let mut text = format!("\n{}", format_table(&["KEY", "VALUE", "FROM"], visible_rows));
+        let mut table = Table::new(&["KEY", "VALUE", "FROM"]);
+        visible_rows.for_each(|row| table.add_row(row));
+        document.add_table(table);
         if hidden_count > 0 {
-            text += &format!("{hidden_count} more with --all\n");
+            document.paragraph(format!("{hidden_count} more with --all"));
         }
-        text
     }
 }
 
@@ -274,7 +311,7 @@ pub(crate) fn report_for_config(name: &str, text: &str) -> Result<(Document, Com
     let file = SetupFile::read(name, text).map_err(|error| InputError::unusable(name, error))?;
     let files = named_reports(&[file]);
     let needs_action = files.iter().any(|(_, report)| report.max_severity() == Some(Severity::Act));
-    let command = ConfigCommand { paths: Vec::new(), json: false, all: false };
+    let command = ConfigCommand { paths: Vec::new(), json: false, verbose: false, all: false };
     let text = command.format_report(&files, &[], &[]);
     Ok((text, if needs_action { CommandOutcome::Unhealthy } else { CommandOutcome::Healthy }))
 }
@@ -301,20 +338,6 @@ fn common_dir_len<'a>(mut names: impl Iterator<Item = &'a str>) -> usize {
         first.bytes().zip(name.bytes()).take(limit).take_while(|(a, b)| a == b).count()
     });
     first.as_bytes()[..shared_len].iter().rposition(|byte| *byte == b'/').map_or(0, |slash| slash + 1)
-}
-
-/// Adds how many findings `subject` has, in the colour of the worst, and then each of them.
-fn add_findings(document: &mut Document, subject: &str, name: &str, findings: &[ConfigFinding]) {
-    let worst = findings.iter().map(|finding| finding.severity).max().unwrap_or_default();
-    let counts = verdict_style(worst.into()).span(format!("{}.", format_finding_counts(findings)));
-    document.styled([], [Style::Strong.span(format!("{subject}: ")), counts]);
-
-    // Deploying any of the fixes is an upgrade.
-    let mut findings: Vec<_> = findings.iter().collect();
-    findings.sort_by_key(|finding| !is_upgrade_loss(finding));
-    for finding in findings {
-        add_finding(document, name, finding);
-    }
 }
 
 fn add_finding(document: &mut Document, name: &str, finding: &ConfigFinding) {
@@ -350,14 +373,14 @@ fn repeat_advice_for_diffs(files: &[(String, ConfigReport)]) {
     let findings = files.iter().flat_map(|(_, report)| &report.findings);
     if findings.clone().any(|finding| shown_fix(finding).is_some()) {
         for ConfigFinding { rule, what, advice, .. } in findings.filter(|it| is_upgrade_loss(it)) {
-            print_error(&format!("read this before you deploy any diff ({rule}): {what} {advice}"));
+            print_warning(&format!("read this before you deploy any diff ({rule}): {what} {advice}"));
         }
     }
 
     for (name, report) in files {
         for finding in report.findings.iter().filter(|finding| shown_fix(finding).is_some()) {
             let ConfigFinding { rule, what, advice, .. } = finding;
-            print_error(&format!(
+            print_warning(&format!(
                 "read this before you deploy the diff for {name} ({rule}): {what} {advice}"
             ));
         }

@@ -42,8 +42,8 @@ const MAX_UNKNOWN_LINES: usize = 10;
 /// Read logs and say whether to ignore, check, wait or act.
 #[derive(Args)]
 pub(crate) struct DecodeCommand {
-    /// Log files, plain or gzip; `-` or no file reads standard input
-    #[arg(value_name = "FILE")]
+    /// Log files, plain or gzip, or folders with them; `-` or no file reads standard input
+    #[arg(value_name = "FILE|DIR")]
     files: Vec<PathBuf>,
     /// Print one JSON object per line that was recognised or is at warn or error, then a summary
     #[arg(long)]
@@ -86,6 +86,21 @@ struct SummaryJson<'a> {
 }
 
 impl DecodeCommand {
+    fn list_files(&self) -> Result<Vec<PathBuf>, InputError> {
+        if self.files.is_empty() {
+            return Ok(vec![PathBuf::from("-")]);
+        }
+        let mut files = Vec::new();
+        for path in &self.files {
+            let found = if path.is_dir() { input::list_files(path)? } else { vec![path.clone()] };
+            if found.is_empty() {
+                return Err(InputError::in_file(path, "this folder has no files: give one with Loki’s logs"));
+            }
+            files.extend(found);
+        }
+        Ok(files)
+    }
+
     pub(crate) fn run(&self) -> Result<(Document, CommandOutcome), InputError> {
         let spool = Rc::new(RefCell::new(self.json.then(RecordSpool::new).transpose()?));
         let observed_spool = Rc::clone(&spool);
@@ -97,9 +112,7 @@ impl DecodeCommand {
         let is_text_output = !self.json && !self.markdown;
         let (mut reports, mut unusable_inputs) = (Vec::new(), Vec::new());
         let (mut has_log, mut outcome) = (false, CommandOutcome::Healthy);
-        let standard_input = [PathBuf::from("-")];
-        let files = if self.files.is_empty() { &standard_input[..] } else { &self.files };
-        for path in files {
+        for path in &self.list_files()? {
             let name = input::display_name(path);
             let opened = file::open(&name, input::open(path)?);
             for file in opened.map_err(|error| InputError::unusable(name, error))? {
@@ -117,7 +130,7 @@ impl DecodeCommand {
         if !has_log && !has_pages && reports.is_empty() && !unusable_inputs.is_empty() {
             return Err(unusable_inputs.swap_remove(0));
         }
-        unusable_inputs.iter().for_each(|error| terminal::print_error(&format!("not used: {error}")));
+        unusable_inputs.iter().for_each(|error| terminal::print_warning(&format!("not used: {error}")));
         // What the processes answer decides whether the logs' problems are over, so there is one verdict on all.
         if has_pages {
             let (result, report) = inputs.diagnose_in_full(input::system_now());
@@ -125,7 +138,7 @@ impl DecodeCommand {
             let incidents = report.log.iter().flat_map(|log| &log.incidents);
             incidents
                 .filter(|incident| !incident.routine)
-                .for_each(|incident| add_incident(&mut document, incident));
+                .for_each(|incident| add_incident(&mut document, incident, &[]));
             return Ok((document, to_outcome(&result.situation)));
         }
         if !has_log && !reports.is_empty() {
@@ -159,7 +172,7 @@ fn add_file(
     match file.kind() {
         // A log from a quiet period may be empty, which must not make a script fail.
         Err(unsupported @ UnsupportedInput::Nothing) => {
-            terminal::print_error(&InputError::unusable(&path, unsupported).to_string());
+            terminal::print_warning(&InputError::unusable(&path, unsupported).to_string());
         }
         Err(unsupported) => return Err(InputError::unusable(path, unsupported)),
         Ok(InputKind::Log) => {}
@@ -285,21 +298,20 @@ fn format_report(log_report: &LogReport) -> Document {
     let title = verdict_style(log_report.verdict.into()).span(title);
     document.styled([], [title, Style::Strong.span(&log_report.headline)]);
     let needs_attention = matches!(log_report.verdict, Urgency::Act | Urgency::Look);
-    if let Some(incident) = log_report.incidents.first().filter(|_| needs_attention) {
-        add_advice(&mut document, "First: ", &incident.check);
-    }
+    let first =
+        log_report.incidents.first().filter(|_| needs_attention).map_or("", |incident| &incident.check);
+    add_advice(&mut document, "First: ", first);
     add_advice(&mut document, "Then: ", log_report.fix());
     document.paragraph(&log_report.why);
     log_report.avoid.iter().for_each(|avoid| document.paragraph(avoid));
     let (routine_incidents, incidents): (Vec<_>, Vec<_>) =
         log_report.incidents.iter().partition(|incident| incident.routine);
     for incident in incidents {
-        add_incident(&mut document, incident);
+        add_incident(&mut document, incident, &[first, log_report.fix(), &log_report.why]);
     }
     if !routine_incidents.is_empty() {
         let count: u64 = routine_incidents.iter().map(|incident| incident.count).sum();
-        let ids = routine_incidents.iter().map(|incident| incident.id.as_str()).collect::<Vec<_>>().join(" ");
-        let title = format!("{}: {ids}", plural_without_separators(count as usize, "routine line"));
+        let title = plural_without_separators(count as usize, "routine line");
         add_title(&mut document, Verdict::Harmless, Verdict::Harmless.title(), &title);
     }
     if !log_report.unknown.is_empty() {
@@ -328,15 +340,17 @@ fn format_report(log_report: &LogReport) -> Document {
     document
 }
 
-fn add_incident(document: &mut Document, incident: &Incident) {
+/// Leaves out the texts that are `shown` above it.
+fn add_incident(document: &mut Document, incident: &Incident, shown: &[&str]) {
+    let unless_shown = |text: &str| if shown.contains(&text) { String::new() } else { text.to_owned() };
     let Incident { id, title, happened: description, why: reason, until: wait_until, check, .. } = incident;
     add_title(document, incident.verdict.into(), incident.verdict.title(), title);
     document.item("  ", description);
-    add_row(document, "why", reason);
+    add_row(document, "why", &unless_shown(reason));
     add_advice(document, &row_prefix("until"), wait_until.as_deref().unwrap_or_default());
     if incident.verdict > Urgency::Harmless {
-        add_advice(document, &row_prefix("check"), check);
-        add_advice(document, &row_prefix("do"), &incident.advice());
+        add_advice(document, &row_prefix("check"), &unless_shown(check));
+        add_advice(document, &row_prefix("do"), &unless_shown(&incident.advice()));
     }
     add_row(document, "says", &format_related_lines(&incident.reasons));
     add_row(document, "so", &format_related_lines(&incident.symptoms));

@@ -1,10 +1,10 @@
 //! `ringside owner`: finds the replicas of a stream or, with Kafka, its partition and the ingesters that read
 //! that partition.
 
-use std::fmt::Write as _;
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
+use ringside::base::document::Document;
 use ringside::cluster::endpoints::response::SavedResponse;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use ringside::cluster::endpoints::{partition_ring, response, ring};
@@ -30,7 +30,7 @@ pub(crate) struct OwnerCommand {
     #[command(flatten)]
     settings: RingSettingsArgs,
     /// The tenant (X-Scope-OrgID); Loki uses "fake" without authentication
-    #[arg(long, value_name = "T")]
+    #[arg(long, value_name = "T", default_value = "fake")]
     tenant: String,
     /// The stream's labels, such as '{namespace="prod", app="api"}'
     #[arg(long, value_name = "LABELS")]
@@ -68,7 +68,7 @@ enum OwnerJson<'a> {
 }
 
 impl OwnerCommand {
-    pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
+    pub(crate) fn run(&self) -> Result<(Document, CommandOutcome), InputError> {
         let mut labels = Labels::parse(&self.labels)?;
         if self.discover_service_name {
             labels = with_service_name(&labels);
@@ -90,9 +90,9 @@ impl OwnerCommand {
         let trace = trace_key(&ring, key, operation, now);
         let outcome = if trace.outcome.is_ok() { CommandOutcome::Healthy } else { CommandOutcome::Unhealthy };
         let text = if self.json {
-            replicas_json(&ring, key, &canonical_labels, &trace)
+            replicas_json(&ring, key, &canonical_labels, &trace).into()
         } else {
-            replicas_text(&ring, key, &canonical_labels, &trace)
+            describe_replicas(&ring, &self.tenant, key, &canonical_labels, &trace)
         };
         Ok((text, outcome))
     }
@@ -102,7 +102,7 @@ impl OwnerCommand {
         partitions: Vec<Partition>,
         input_text: &str,
         labels: &Labels,
-    ) -> Result<(String, CommandOutcome), InputError> {
+    ) -> Result<(Document, CommandOutcome), InputError> {
         let ingester_ring = match &self.ring {
             Some(path) => Some(self.settings.parse_ring(path, &input::read(path, MAX_PAGE_BYTES)?)?),
             // Without `--ring`, the ingester ring may be in the same file as the partitions.
@@ -113,7 +113,8 @@ impl OwnerCommand {
         let partitions = PartitionRing::new(partitions);
         let trace = trace_partition(&partitions, ingester_ring, &self.tenant, labels, self.shard_size);
         let is_readable = trace.partition.is_ok() && trace.readers.iter().any(PartitionReader::may_respond);
-        let text = if self.json { partition_json(&trace) } else { partition_text(&trace) };
+        let text =
+            if self.json { partition_json(&trace).into() } else { describe_partition(&self.tenant, &trace) };
         Ok((text, if is_readable { CommandOutcome::Healthy } else { CommandOutcome::Unhealthy }))
     }
 }
@@ -137,18 +138,31 @@ fn partition_json(trace: &PartitionTrace) -> String {
     format!("{output}\n")
 }
 
-fn partition_text(trace: &PartitionTrace) -> String {
+fn add_line(document: &mut Document, label: &str, text: impl Into<String>) {
+    document.item(format!("{label:9} "), text);
+}
+
+fn describe_stream(tenant: &str, labels: &str, key: u32) -> Document {
+    let mut document = Document::default();
+    add_line(&mut document, "labels", labels);
+    add_line(&mut document, "key", format!("{key} (0x{key:08x})"));
+    add_line(&mut document, "tenant", tenant);
+    document
+}
+
+fn describe_partition(tenant: &str, trace: &PartitionTrace) -> Document {
     let PartitionTrace { canonical, key, passed: skipped_partitions, partition, readers } = trace;
-    let mut text = format!("labels    {canonical}\nkey       {key} (0x{key:08x})\n");
+    let mut document = describe_stream(tenant, canonical, *key);
     for id in skipped_partitions {
-        let _ = writeln!(text, "passed    partition {id}, which gets no logs");
+        add_line(&mut document, "passed", format!("partition {id}, which gets no logs"));
     }
-    let _ = match partition {
-        Ok(id) => writeln!(text, "written   to partition {id} in Kafka, and to no other"),
-        Err(error) => writeln!(text, "written   nowhere, as pushes fail: {error}"),
+    let written = match partition {
+        Ok(id) => format!("to partition {id} in Kafka, and to no other"),
+        Err(error) => format!("nowhere, as pushes fail: {error}"),
     };
+    add_line(&mut document, "written", written);
     for reader in readers {
-        let _ = writeln!(text, "reader    {reader}");
+        add_line(&mut document, "reader", reader.to_string());
     }
     let is_health_known = readers.iter().all(|reader| reader.health.is_some());
     let conclusion = if readers.iter().any(PartitionReader::may_respond) {
@@ -161,9 +175,9 @@ fn partition_text(trace: &PartitionTrace) -> String {
         "queries fail: a partition has no healthy reader"
     };
     if partition.is_ok() {
-        let _ = writeln!(text, "answer    {conclusion}");
+        add_line(&mut document, "answer", conclusion);
     }
-    text
+    document
 }
 
 fn replicas_json(ring: &Ring, key: u32, labels: &str, trace: &KeyTrace) -> String {
@@ -179,36 +193,31 @@ fn replicas_json(ring: &Ring, key: u32, labels: &str, trace: &KeyTrace) -> Strin
     json_line(&output)
 }
 
-fn replicas_text(ring: &Ring, key: u32, labels: &str, trace: &KeyTrace) -> String {
-    let mut text = String::new();
-    let _ = writeln!(text, "labels    {labels}\nkey       {key} (0x{key:08x})");
+fn describe_replicas(ring: &Ring, tenant: &str, key: u32, labels: &str, trace: &KeyTrace) -> Document {
+    let mut document = describe_stream(tenant, labels, key);
     let skipped_count = |reason| trace.walk.steps.iter().filter(|step| step.outcome == Err(reason)).count();
-    let _ = writeln!(
-        text,
-        "walk      {} tokens checked; skipped {} of an instance already chosen and {} of a zone that already has a \
-         replica",
+    let walk = format!(
+        "{} tokens checked; skipped {} of an instance already chosen and {} of a zone that already has a replica",
         trace.walk.steps.len(),
         skipped_count(SkipReason::SameInstance),
         skipped_count(SkipReason::ZoneHasReplica),
     );
+    add_line(&mut document, "walk", walk);
     for (index, candidate) in trace.candidates.iter().enumerate() {
         let instance = ring.instance(candidate.instance);
         let zone = if instance.zone.is_empty() { String::new() } else { format!(" in {}", instance.zone) };
         let health =
             candidate.health.map_or_else(|reason| format!("left out: {reason}"), |()| "counts".to_owned());
         let id = ring.id(candidate.instance);
-        let _ = writeln!(
-            text,
-            "replica {} {id}{zone} ({}, {}): {health}",
-            index + 1,
-            instance.addr,
-            instance.state
-        );
+        let replica = format!("{id}{zone} ({}, {}): {health}", instance.addr, instance.state);
+        add_line(&mut document, &format!("replica {}", index + 1), replica);
     }
-    let _ = writeln!(text, "quorum    {}", trace.arithmetic);
-    let _ = match &trace.outcome {
-        Ok(replicas) => writeln!(text, "answer    succeeds; {} of them may fail", replicas.max_errors),
-        Err(error) => writeln!(text, "answer    fails: {error}"),
+    add_line(&mut document, "quorum", trace.arithmetic.to_string());
+    let answer = match trace.outcome.as_ref().map(|replicas| replicas.max_errors) {
+        Ok(0) => "succeeds, but fails if one more replica does".to_owned(),
+        Ok(count) => format!("succeeds, even if {count} of these replicas can’t be reached"),
+        Err(error) => format!("fails: {error}"),
     };
-    text
+    add_line(&mut document, "answer", answer);
+    document
 }

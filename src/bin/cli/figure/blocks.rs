@@ -1,20 +1,18 @@
-//! What one block needs from files, and what it is printed as.
+//! The block for a cluster's files, and what a block is printed as.
 
-use std::path::{Path, PathBuf};
-
+use ringside::base::document::Document;
 use ringside::base::go::strconv;
 use ringside::draw::palette;
 use ringside::draw::svg::{self, SvgColours};
-use ringside::simulator::share::MAX_FILE_BYTES;
 use ringside::whatif::WhatIfQuery;
 use ringside_draw::adaptive_svg::render_adaptive_svg;
 use ringside_draw::sheet::Picture;
 use ringside_figure::block::templates::{judge_rows, write_template};
-use ringside_figure::block::{BlockError, FigureBlock, described, scenario_from_ring_page};
+use ringside_figure::block::{BlockError, FigureBlock, described};
 use ringside_whatif::survives::report::SurvivalReport;
 
 use crate::files::{ClusterFiles, Usage};
-use crate::input::{self, InputError};
+use crate::input::InputError;
 use crate::terminal::print_notice;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -25,36 +23,7 @@ pub(super) enum Colours {
     OfPage,
 }
 
-pub(super) fn read_page(path: &Path) -> Result<String, InputError> {
-    let (text, bytes) = input::read_with_bytes(path, MAX_FILE_BYTES)?;
-    if bytes.len().max(text.len()) > MAX_FILE_BYTES {
-        return Err(InputError::in_file(path, "this is larger than 20 MB, which is the limit. Split it up."));
-    }
-    Ok(text)
-}
-
-/// The scenario that a block's line `ring` or `scenario` leads to. `page` is the file with the block.
-pub(super) fn read_named_file(page: &Path, block: &FigureBlock) -> Result<Option<String>, InputError> {
-    let read_beside = |name: &str| {
-        // MkDocs publishes a page as a folder, so a file beside its source is one level up in the page's address.
-        let as_written = page.with_file_name(name);
-        let in_mkdocs = page.with_file_name(name.strip_prefix("../").unwrap_or(name));
-        input::read(
-            if !as_written.exists() && in_mkdocs.exists() { &in_mkdocs } else { &as_written },
-            MAX_FILE_BYTES,
-        )
-    };
-    match (block.get("ring"), block.scenario_file()) {
-        (Some(ring), _) => scenario_from_ring_page(&read_beside(&ring)?)
-            .map(Some)
-            .map_err(|error| InputError::scenario(format!("{ring}: {error}"))),
-        (_, Some(name)) => read_beside(&name).map(Some),
-        _ => Ok(None),
-    }
-}
-
-pub(super) fn block_of_values(paths: &[PathBuf], view: &str) -> Result<String, InputError> {
-    let files = ClusterFiles::read(paths)?;
+pub(super) fn block_of_values(files: &ClusterFiles, view: &str) -> Result<String, InputError> {
     let reading = files.read_cluster(Usage { command: "figure", flag: Some("-f") })?;
     // Standard output is the picture.
     let note = files.describe();
@@ -85,9 +54,8 @@ pub(super) fn read_table(block: &FigureBlock) -> Result<WhatIfQuery, BlockError>
     })
 }
 
-/// As Markdown.
-pub(super) fn render_table(block: &FigureBlock) -> Result<String, BlockError> {
-    Ok(SurvivalReport::of(&read_table(block)?).map(|report| report.table_to_markdown()).unwrap_or_default())
+pub(super) fn render_table(block: &FigureBlock) -> Result<Document, BlockError> {
+    Ok(SurvivalReport::of(&read_table(block)?).map(|report| report.table_to_document()).unwrap_or_default())
 }
 
 pub(super) fn render(picture: &Picture, colours: Colours, block: Option<&FigureBlock>) -> String {

@@ -12,8 +12,8 @@ use ringside_figure::block::{BlockError, BlockKind, Draft, FigureBlock, Review};
 use ringside_figure::spec::FigureSpec;
 use ringside_simulator::share::RunLink;
 
-use super::blocks::{read_named_file, read_page, read_table};
-use crate::input;
+use super::blocks::read_table;
+use super::source::{place_of, read_named_file, read_page};
 use crate::terminal::print_notice;
 
 /// A figure that has passed the check.
@@ -152,10 +152,6 @@ pub(super) fn print_warnings(path: &Path, offset: usize, warnings: &[Warning]) {
     for Warning { line, doubt } in warnings {
         print_notice(&format!("{}: warning: {doubt}", place_of(path, offset + line)));
     }
-}
-
-fn place_of(path: &Path, line: usize) -> String {
-    format!("{}:{line}", input::display_name(path))
 }
 
 /// Also returns the file that the block names.

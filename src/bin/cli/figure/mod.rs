@@ -4,48 +4,52 @@ mod blocks;
 mod check;
 mod output;
 mod pages;
+pub(crate) mod source;
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::Args;
+use ringside::base::document::Document;
 use ringside::base::time::Instant;
 use ringside::draw::geometry::Size;
 use ringside::figure::Figure;
 use ringside::loki::Labels;
-use ringside_engine::internal::RunSpec;
-use ringside_figure::block::page::Page;
+use ringside_cluster::command::quote;
 use ringside_figure::block::{BlockKind, FigureBlock};
 use ringside_figure::spec::FigureSpec;
 use ringside_figure::still::{default_size, paint_captioned, paint_still};
 use ringside_figure::storyboard::Storyboard;
 use ringside_simulator::share::run_link::RunLink;
 
-use self::blocks::{Colours, block_of_values, read_named_file, read_page, render, render_table};
+use self::blocks::{Colours, block_of_values, render, render_table};
 use self::check::print_warnings;
+use self::output::OutputFile;
+use self::source::{Source, read_named_file};
 use crate::CommandOutcome;
+use crate::files::ClusterFiles;
 use crate::input::InputError;
-use crate::simulator::run::{load_permalink, parse_instant, parse_permalink};
-use crate::terminal::Progress;
+use crate::simulator::run::parse_instant;
+use crate::terminal::{Progress, is_stdout_terminal, to_paragraphs};
 
 const DEFAULT_STREAM: &str = r#"{app="api"}"#;
 const SINGLE_FIGURE_FLAGS: [&str; 8] = ["at", "stream", "view", "show", "follow", "heard", "width", "height"];
 
-/// Draw a simulated cluster, a story or the blocks of your docs, as SVG.
 #[derive(Args)]
 pub(crate) struct FigureCommand {
-    /// A file with a `ringside` block or a scenario, or the name of a built-in one (see `scenarios`). With
-    /// --out or --check, any number of pages.
-    #[arg(required_unless_present = "values")]
+    /// The folder or the files of a cluster, a page with a `ringside` block, or a scenario (see `ringside scenarios`).
+    /// With --out DIR or --check, any number of pages, or folders with them.
+    #[arg(value_name = "FILE|DIR|SCENARIO", required_unless_present = "values")]
     scenario: Vec<String>,
-    /// Draw the pods of the cluster in this folder or these files; repeatable, and later files win.
-    #[arg(short = 'f', long = "values", value_name = "FILE|DIR", conflicts_with_all = ["scenario", "out", "check"])]
+    /// A folder or a file of the cluster to draw; repeatable, and later files win.
+    #[arg(short = 'f', long = "values", value_name = "FILE|DIR", conflicts_with_all = ["scenario", "check"])]
     values: Vec<PathBuf>,
-    /// With -f, print the block instead of its picture.
-    #[arg(long, conflicts_with = "scenario")]
+    /// For a cluster's files, print the block instead of its picture.
+    #[arg(long, conflicts_with_all = ["out", "check"])]
     block: bool,
-    /// Write every block of the pages into this folder, as PAGE-1.svg, or as PAGE-ID.svg if it has a line `id`.
-    #[arg(long, value_name = "DIR", conflicts_with_all = SINGLE_FIGURE_FLAGS)]
+    /// Save the picture as this file. Given a folder, write every block of the pages into it, as PAGE-1.svg, or as
+    /// PAGE-ID.svg if it has a line `id`.
+    #[arg(long, value_name = "FILE.svg|DIR")]
     out: Option<PathBuf>,
     /// Only check every block of the pages, and write nothing. With --out, also check that its files are up to date.
     #[arg(long, conflicts_with_all = SINGLE_FIGURE_FLAGS)]
@@ -56,7 +60,7 @@ pub(crate) struct FigureCommand {
     /// The log stream to trace. By default, that of a block, or else {app="api"}.
     #[arg(long)]
     stream: Option<String>,
-    /// The picture: ring, pods, copies, messages, beliefs, wave, lanes or outage. With -f, also survives,
+    /// The picture: ring, pods, copies, messages, beliefs, wave, lanes or outage. For a cluster's files, also survives,
     /// or story for that table's worst row.
     #[arg(long)]
     view: Option<String>,
@@ -83,42 +87,14 @@ pub(crate) struct FigureCommand {
     inline: bool,
 }
 
-enum Source {
-    Run(Box<FigureSpec>),
-    /// With the file that it is in.
-    Block(PathBuf, FigureBlock),
-}
-
-/// A page may also begin with a brace, as in Hugo’s `{{< toc >}}` or MDX’s `{/* … */}`.
-fn is_json(text: &str) -> bool {
-    let after_brace = text.trim_start().strip_prefix('{').map(str::trim_start);
-    after_brace.is_some_and(|rest| {
-        !rest.starts_with(['{', '%', '/', '#', ':']) && Page::read(text).blocks.is_empty()
-    })
+enum Drawing {
+    Svg(String),
+    Table(Document),
+    /// A block with its fence.
+    Block(String),
 }
 
 impl FigureCommand {
-    fn read(name: &str) -> Result<Source, InputError> {
-        let path = Path::new(name);
-        let mut permalink = if RunSpec::built_in(name).is_none() && (name == "-" || path.exists()) {
-            let text = read_page(path)?;
-            if !is_json(&text) {
-                let block = FigureBlock::find_in(&text).map_err(|error| InputError::in_file(path, error))?;
-                return Ok(Source::Block(path.to_owned(), block));
-            }
-            parse_permalink(path, &text)?
-        } else {
-            load_permalink(name)?
-        };
-        if permalink.at == Instant::START {
-            permalink.at = Instant::START + Duration::from_secs(60);
-        }
-        let RunLink { scenario, at, picture, .. } = permalink;
-        let permalink =
-            RunLink { at, picture, stream: Some(DEFAULT_STREAM.into()), ..RunLink::new(scenario) };
-        Ok(Source::Run(FigureSpec::from_permalink(permalink, |_| None).map_err(InputError::scenario)?.into()))
-    }
-
     const fn colours(&self) -> Colours {
         match (self.inline, self.dark) {
             (true, _) => Colours::OfPage,
@@ -127,49 +103,109 @@ impl FigureCommand {
         }
     }
 
-    pub(crate) fn run(self) -> Result<(String, CommandOutcome), InputError> {
-        let text = match &self.scenario[..] {
-            pages if self.check => return pages::check(pages, self.out.as_deref(), self.colours()),
-            pages if let Some(folder) = &self.out => pages::write(pages, folder, self.colours())?,
-            [] => {
-                let text = block_of_values(&self.values, self.view.as_deref().unwrap_or("pods"))?;
-                let block = FigureBlock::parse(&text).map_err(InputError::scenario)?;
-                if self.block {
-                    format!("```ringside\n{text}```\n")
-                } else {
-                    self.draw(Source::Block(self.values[0].clone(), block))?
-                }
-            }
-            [name] => self.draw(Self::read(name)?)?,
-            _ => return Err(InputError::scenario("several files need --out DIR or --check")),
-        };
-        Ok((text, CommandOutcome::Healthy))
+    /// A folder of such a name is still taken for one.
+    fn output_file(&self) -> Option<&Path> {
+        let is_svg = |path: &Path| path.extension().is_some_and(|it| it.eq_ignore_ascii_case("svg"));
+        self.out.as_deref().filter(|path| is_svg(path) && !path.is_dir())
     }
 
-    fn draw(&self, source: Source) -> Result<String, InputError> {
-        let _progress = Progress::showing("Simulating the cluster");
-        let (path, block) = match source {
-            Source::Run(spec) => return self.draw_moment(*spec, None),
-            Source::Block(path, block) => (path, block),
+    pub(crate) fn run(self) -> Result<(Document, CommandOutcome), InputError> {
+        let document = match (self.output_file(), &self.out) {
+            (Some(_), _) if self.check => {
+                return Err(InputError::scenario("--check compares a folder of images: give that to --out"));
+            }
+            (Some(path), _) => save(self.draw()?, path)?,
+            (None, None) if !self.check => show(self.draw()?),
+            (None, folder) => return self.run_on_pages(folder.as_deref()),
         };
-        let in_file = |error| InputError::in_file(&path, error);
-        let file = read_named_file(&path, &block)?;
-        // The lines of a block that was written for values aren't in any file.
-        if self.values.is_empty() {
-            print_warnings(&path, 0, &block.list_warnings(file.as_deref()));
+        Ok((document, CommandOutcome::Healthy))
+    }
+
+    fn run_on_pages(&self, folder: Option<&Path>) -> Result<(Document, CommandOutcome), InputError> {
+        let has_size_or_time =
+            self.width.or(self.height).is_some() || self.at.is_some() || self.heard.is_some();
+        let has_content = [&self.stream, &self.view, &self.show].iter().any(|option| option.is_some());
+        if has_size_or_time || has_content || !self.values.is_empty() {
+            return Err(InputError::scenario(
+                "these options are for one picture: end --out with .svg, as in `--out loki.svg`",
+            ));
         }
+        let pages = pages::list(&self.scenario, folder)?;
+        let (text, outcome) = match folder {
+            Some(folder) if !self.check => {
+                (pages::write(&pages, folder, self.colours())?, CommandOutcome::Healthy)
+            }
+            _ => pages::check(&pages, folder, self.colours())?,
+        };
+        Ok((to_paragraphs(&text), outcome))
+    }
+
+    fn read_source(&self) -> Result<Source, InputError> {
+        let Some((first, others)) = self.scenario.split_first() else {
+            return Ok(Source::Cluster(ClusterFiles::read(&self.values)?.into()));
+        };
+        match Source::read(first)? {
+            source if others.is_empty() => Ok(source),
+            Source::Cluster(_) => {
+                let paths: Vec<_> = self.scenario.iter().map(PathBuf::from).collect();
+                Ok(Source::Cluster(ClusterFiles::read(&paths)?.into()))
+            }
+            _ => Err(InputError::scenario("several files need --out DIR or --check")),
+        }
+    }
+
+    fn draw(&self) -> Result<Drawing, InputError> {
+        let source = self.read_source()?;
+        let _progress = Progress::showing("Simulating the cluster");
+        match source {
+            Source::Cluster(files) => {
+                let text = block_of_values(&files, self.view.as_deref().unwrap_or("pods"))?;
+                let block = FigureBlock::parse(&text).map_err(InputError::scenario)?;
+                if self.block {
+                    return Ok(Drawing::Block(format!("```ringside\n{text}```")));
+                }
+                let path = self.values.first().map_or_else(|| Path::new(&self.scenario[0]), PathBuf::as_path);
+                self.draw_block(path, &block, None)
+            }
+            _ if self.block => Err(InputError::scenario(
+                "--block needs a cluster’s files, as in `ringside figure . --block`",
+            )),
+            Source::Block(path, block) => {
+                let file = read_named_file(&path, &block)?;
+                print_warnings(&path, 0, &block.list_warnings(file.as_deref()));
+                self.draw_block(&path, &block, file.as_deref())
+            }
+            Source::Run(link) => {
+                let RunLink { scenario, at, picture, .. } = *link;
+                let at = if at == Instant::START { at + Duration::from_secs(60) } else { at };
+                let link =
+                    RunLink { at, picture, stream: Some(DEFAULT_STREAM.into()), ..RunLink::new(scenario) };
+                let spec = FigureSpec::from_permalink(link, |_| None).map_err(InputError::scenario)?;
+                self.draw_moment(spec, None).map(Drawing::Svg)
+            }
+        }
+    }
+
+    /// `file` is the scenario that the block names.
+    fn draw_block(
+        &self,
+        path: &Path,
+        block: &FigureBlock,
+        file: Option<&str>,
+    ) -> Result<Drawing, InputError> {
+        let in_file = |error| InputError::in_file(path, error);
         match block.kind() {
-            BlockKind::Table => render_table(&block).map_err(in_file),
+            BlockKind::Table => render_table(block).map(Drawing::Table).map_err(in_file),
             // With a time or a view, it is one moment of the story.
             BlockKind::Story
                 if self.at.is_none() && self.view.as_deref().is_none_or(|view| view == "story") =>
             {
-                let storyboard = Storyboard::new(&block, file.as_deref()).and_then(Storyboard::finish);
+                let storyboard = Storyboard::new(block, file).and_then(Storyboard::finish);
                 let picture =
                     storyboard.and_then(|mut it| it.paint(self.width.map(f64::from))).map_err(in_file)?;
-                Ok(render(&picture, self.colours(), Some(&block)))
+                Ok(Drawing::Svg(render(&picture, self.colours(), Some(block))))
             }
-            _ => self.draw_moment(block.resolve(file.as_deref()).map_err(in_file)?, Some(&block)),
+            _ => self.draw_moment(block.resolve(file).map_err(in_file)?, Some(block)).map(Drawing::Svg),
         }
     }
 
@@ -215,4 +251,37 @@ impl FigureCommand {
         })?;
         Ok(render(&picture, self.colours(), block))
     }
+}
+
+fn show(drawing: Drawing) -> Document {
+    let mut document = Document::default();
+    match drawing {
+        Drawing::Block(block) => document.add_listing("markdown", &block),
+        Drawing::Table(table) if is_stdout_terminal() => return table,
+        Drawing::Table(table) => document.verbatim(table.to_markdown()),
+        Drawing::Svg(_) if is_stdout_terminal() => {
+            let words: Vec<_> = crate::typed_words().iter().map(|word| quote(word).to_string()).collect();
+            document.paragraph("The picture is an SVG, which a terminal can’t show. To save it, run:");
+            document.command(2, format!("ringside {} --out loki.svg", words.join(" ")));
+        }
+        Drawing::Svg(svg) => document.verbatim(svg),
+    }
+    document
+}
+
+/// Returns the file's path, as for a folder of images.
+fn save(drawing: Drawing, path: &Path) -> Result<Document, InputError> {
+    let Drawing::Svg(svg) = drawing else {
+        return Err(InputError::in_file(
+            path,
+            "a table is Markdown, and no picture: save it with `> table.md`",
+        ));
+    };
+    let write = || {
+        let file = OutputFile::claim(path)?;
+        path.parent().map_or(Ok(()), std::fs::create_dir_all)?;
+        file.write(&svg)
+    };
+    write().map_err(|error| InputError::in_file(path, error))?;
+    Ok(format!("{}\n", path.display()).into())
 }

@@ -23,7 +23,7 @@ impl OutputFile {
                 path.canonicalize().map(Self)
             }
             Ok(_) => Err(io::Error::other(
-                "this isn’t a figure that Ringside wrote, so nothing was written. Move it, or give the block another “id”.",
+                "this isn’t a figure that Ringside wrote, so nothing was written. Move it, or choose another name with --out or the block’s “id”.",
             )),
         }
     }

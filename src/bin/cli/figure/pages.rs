@@ -4,15 +4,46 @@ use std::fs;
 use std::path::Path;
 
 use ringside::base::text::plural;
+use ringside_config::finder::SKIPPED_FOLDERS;
 use ringside_figure::block::BlockKind;
 use ringside_figure::storyboard::Storyboard;
+use walkdir::{DirEntry, WalkDir};
 
 use super::blocks::{Colours, render, render_table};
 use super::check::{CheckedPages, Harm, PageFigure};
 use super::output::{OutputFile, TABLE_MARK};
 use crate::CommandOutcome;
+use crate::files::walk::to_name;
 use crate::input::InputError;
 use crate::terminal::{Progress, print_notice};
+
+const PAGE_EXTENSIONS: [&str; 9] = ["md", "mdx", "markdown", "qmd", "rst", "adoc", "asciidoc", "html", "txt"];
+
+/// Replaces each folder with the pages in it. `output` has none, although it may have Markdown tables.
+pub(super) fn list(names: &[String], output: Option<&Path>) -> Result<Vec<String>, InputError> {
+    let output = output.and_then(|folder| folder.canonicalize().ok());
+    let is_skipped = |entry: &DirEntry| {
+        let name = entry.file_name().to_string_lossy();
+        let is_output =
+            entry.file_type().is_dir() && output.is_some() && entry.path().canonicalize().ok() == output;
+        entry.depth() > 0 && (name.starts_with('.') || SKIPPED_FOLDERS.contains(&&*name) || is_output)
+    };
+    let mut pages = Vec::new();
+    for name in names {
+        if !Path::new(name).is_dir() {
+            pages.push(name.clone());
+            continue;
+        }
+        for entry in WalkDir::new(name).sort_by_file_name().into_iter().filter_entry(|it| !is_skipped(it)) {
+            let entry = entry.map_err(InputError::scenario)?;
+            let extension = entry.path().extension().unwrap_or_default();
+            if entry.file_type().is_file() && PAGE_EXTENSIONS.iter().any(|known| extension == *known) {
+                pages.push(to_name(entry.path()));
+            }
+        }
+    }
+    Ok(pages)
+}
 
 /// With a `folder`, it also lists the files there that `--out` would change.
 pub(super) fn check(
@@ -72,7 +103,8 @@ pub(super) fn write(pages: &[String], folder: &Path, colours: Colours) -> Result
     if written.is_empty() {
         let skipped = describe_skipped(checked.skipped_count);
         print_notice(&format!(
-            "There is no ringside block in {}, so nothing was written.{skipped}",
+            "There is no ringside block in {}, so nothing was written.{skipped} To draw a cluster from its \
+             files, run `ringside figure . --out loki.svg`",
             plural(pages.len() as u64, "page")
         ));
     } else if checked.skipped_count > 0 {
@@ -83,7 +115,7 @@ pub(super) fn write(pages: &[String], folder: &Path, colours: Colours) -> Result
 
 fn draw(PageFigure { place, block, file }: &PageFigure, colours: Colours) -> Result<String, InputError> {
     let content = if block.kind() == BlockKind::Table {
-        render_table(block).map(|table| format!("{table}\n{TABLE_MARK}\n"))
+        render_table(block).map(|table| format!("{}\n{TABLE_MARK}\n", table.to_markdown()))
     } else {
         let storyboard = Storyboard::new(block, file.as_deref()).and_then(Storyboard::finish);
         storyboard.and_then(|mut it| it.paint(None)).map(|picture| render(&picture, colours, Some(block)))

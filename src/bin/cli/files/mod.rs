@@ -31,7 +31,7 @@ pub(crate) struct ClusterFiles {
 }
 
 impl Usage<'_> {
-    fn with<'p>(self, paths: impl Iterator<Item = &'p str>) -> String {
+    pub(crate) fn with<'p>(self, paths: impl Iterator<Item = &'p str>) -> String {
         let mut words = vec![format!("ringside {}", self.command)];
         for path in paths {
             words.extend(self.flag.map(str::to_owned));
@@ -44,7 +44,11 @@ impl Usage<'_> {
 
 impl ClusterFiles {
     pub(crate) fn read(paths: &[PathBuf]) -> Result<Self, InputError> {
-        let mut walk = Walk::default();
+        Self::read_after(Walk::default(), paths)
+    }
+
+    /// `walk` has the files that come first, and were read already.
+    pub(crate) fn read_after(mut walk: Walk, paths: &[PathBuf]) -> Result<Self, InputError> {
         for path in paths {
             if path.is_dir() {
                 walk.add_folder(path)?;
@@ -122,6 +126,22 @@ impl ClusterFiles {
                 count => format!("Skipped {}.", plural(count as u64, "other file")),
             };
         join_sentences([&*used, &self.describe_others(), &skipped])
+    }
+
+    /// Like `describe`, without the folders and the roles.
+    pub(crate) fn describe_briefly(&self) -> String {
+        let [installation] = &self.found.installations[..] else { return String::new() };
+        if installation.files.iter().all(|file| self.is_named(&file.path)) {
+            return String::new();
+        }
+
+        let names: Vec<_> =
+            installation.files.iter().filter_map(|file| file.path.rsplit('/').next()).collect();
+        let others = match self.found.unused.len() + self.walk.unread.len() {
+            0 => String::new(),
+            count => format!(", without {} that --verbose names", plural(count as u64, "file")),
+        };
+        format!("From {}{others}.", format_short_list(&names, MAX_LISTED))
     }
 
     fn describe_others(&self) -> String {

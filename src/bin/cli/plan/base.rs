@@ -60,7 +60,7 @@ impl Base {
         let commit = text(&["merge-base", &tip, "HEAD"]).unwrap_or_else(|_| {
             // A job in a shallow clone has no history, and names the very commit that it means.
             if !tip.starts_with(reference) {
-                crate::terminal::print_error(&format!(
+                crate::terminal::print_warning(&format!(
                     "git finds no merge base with {reference}, so its last commit is used; fetch more history"
                 ));
             }

@@ -20,7 +20,7 @@ use self::base::{Base, resolve};
 use self::helm::{HelmArgs, RenderFailure};
 use crate::CommandOutcome;
 use crate::input::{self, InputError};
-use crate::simulator::run::parse_setting;
+use crate::settings::{self, parse_setting};
 use crate::terminal::Progress;
 
 /// Say what a change of Loki's manifests or Helm values does to the cluster, before it is merged.
@@ -48,7 +48,7 @@ pub(crate) struct PlanCommand {
     /// The cluster's /ring, saved as JSON
     #[arg(long, value_name = "PAGE")]
     ring: Option<PathBuf>,
-    /// Change an assumption, such as wal_replay=120; repeatable
+    /// Change an assumption, such as wal_replay=2m or chart_version=6.55.0; repeatable. `ringside whatif --settings` explains them
     #[arg(long = "set", value_name = "KEY=VALUE", value_parser = parse_setting)]
     settings: Vec<(String, String)>,
     /// The findings that make the exit status 1
@@ -110,7 +110,7 @@ impl PlanCommand {
             old_name: input::display_name(&self.old),
             new_name: input::display_name(new_path.unwrap_or(&self.old)),
             ring: self.ring.as_deref().map(|path| input::read(path, MAX_PAGE_BYTES)).transpose()?,
-            settings: self.settings.iter().cloned().collect(),
+            settings: self.settings.iter().map(settings::for_plan).collect(),
         };
         let is_same_file =
             new_path.map(resolve) == Some(resolve(&self.old)) && !self.has_two_versions(&request);

@@ -3,4 +3,5 @@
 pub(crate) mod convergence;
 pub(crate) mod page;
 pub(crate) mod run;
+mod story;
 pub(crate) mod swarm;

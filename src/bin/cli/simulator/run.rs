@@ -4,25 +4,30 @@ use std::path::Path;
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
+use ringside::base::document::Document;
 use ringside::base::go::duration;
 use ringside::base::time::Instant;
-use ringside::doctor::input::unsupported::UnsupportedInput;
 use ringside::sim::experiment::ScenarioReport;
 use ringside::sim::{JournalEvent, Simulation};
-use ringside::simulator::share::MAX_FILE_BYTES;
 use ringside_cluster::facts::times::parse_time;
 use ringside_engine::internal::RunSpec;
-use ringside_simulator::share::run_link::RunLink;
+use ringside_figure::block::BlockKind;
+use ringside_figure::storyboard::Storyboard;
+use ringside_simulator::narration::retelling::Retelling;
 use serde_json::{Value, json};
 
+use super::story;
 use crate::CommandOutcome;
-use crate::input::{self, InputError};
-use crate::terminal::Progress;
+use crate::figure::source::{Source, load_permalink, read_named_file};
+use crate::files::Usage;
+use crate::input::InputError;
+use crate::settings::parse_setting;
+use crate::terminal::{Progress, is_stdout_terminal, to_paragraphs};
 
 /// Run a scenario: a whole cluster in virtual time.
 #[derive(Args)]
 pub(crate) struct RunCommand {
-    /// A scenario file, what the simulator's Share saves, or the name of a built-in scenario (see `scenarios`)
+    /// The name of a built-in scenario (see `ringside scenarios`), a scenario's file, or a page with a story block
     scenario: String,
     /// Seed to use instead of the scenario's
     #[arg(long)]
@@ -44,17 +49,14 @@ pub(crate) struct RunCommand {
 /// What `run` prints.
 #[derive(Clone, Copy, ValueEnum)]
 enum OutputFormat {
-    /// How the run ended
+    /// What happens, and what it does to requests
     Summary,
+    /// Each pod's last state, every error and every expectation
+    Report,
     /// One JSON object per event, then the summary
     Jsonl,
     /// The log lines of all processes
     Logfmt,
-}
-
-pub(crate) fn parse_setting(text: &str) -> Result<(String, String), String> {
-    let (key, value) = text.split_once('=').ok_or_else(|| format!("{text:?} is not KEY=VALUE"))?;
-    Ok((key.to_owned(), value.to_owned()))
 }
 
 /// Parses the time of `--at`. Everything before it has to be simulated first, so there is a limit.
@@ -77,32 +79,42 @@ pub(crate) fn load_scenario(name: &str) -> Result<RunSpec, InputError> {
     Ok(load_permalink(name)?.scenario)
 }
 
-/// Loads a built-in scenario by name, or a file. A file saved by the simulator's Share function also has a
-/// start time.
-pub(crate) fn load_permalink(name: &str) -> Result<RunLink, InputError> {
-    if let Some(scenario) = RunSpec::built_in(name) {
-        return Ok(RunLink::new(scenario));
-    }
-    let path = Path::new(name);
-    if name != "-" && !path.exists() && !name.ends_with(".json") {
-        let known_names = RunSpec::built_in_names().collect::<Vec<_>>().join(", ");
-        return Err(InputError::scenario(format!(
-            "there is no scenario {name:?}; there are {known_names}, or give a file"
-        )));
-    }
-    parse_permalink(path, &input::read(path, MAX_FILE_BYTES)?)
-}
-
-pub(crate) fn parse_permalink(path: &Path, text: &str) -> Result<RunLink, InputError> {
-    RunLink::from_file(text).map_err(|error| {
-        let error = InputError::in_file(path, error);
-        input::wrong_command_or(path, text, Err(UnsupportedInput::Simulation), error)
-    })
-}
-
 impl RunCommand {
-    pub(crate) fn run(self) -> Result<(String, CommandOutcome), InputError> {
-        let mut scenario = load_scenario(&self.scenario)?;
+    /// Also returns a block's own story, unless the options make it another run.
+    fn load(&self) -> Result<(RunSpec, Option<Retelling>), InputError> {
+        let (path, block) = match Source::read(&self.scenario)? {
+            Source::Run(link) => return Ok((link.scenario, None)),
+            Source::Block(path, block) => (path, block),
+            Source::Cluster(_) => {
+                let command = Usage { command: "whatif", flag: None }.with([&*self.scenario].into_iter());
+                let reason =
+                    format!("this is no scenario or story. To see what a cluster survives, run `{command}`");
+                return Err(InputError::in_file(Path::new(&self.scenario), reason));
+            }
+        };
+        let in_file = |error| InputError::in_file(&path, error);
+        if block.kind() == BlockKind::Table {
+            return Err(InputError::in_file(&path, "its block is a table: give it to `ringside figure`"));
+        }
+        let file = read_named_file(&path, &block)?;
+        let mut scenario = block.resolve(file.as_deref()).map_err(in_file)?.shared.scenario;
+        let title = block.get("caption").unwrap_or_else(|| crate::input::display_name(&path));
+        scenario.title.clone_from(&title);
+        if block.kind() != BlockKind::Story {
+            return Ok((scenario, None));
+        }
+
+        let _progress = Progress::showing("Simulating the story");
+        let storyboard =
+            Storyboard::new(&block, file.as_deref()).and_then(Storyboard::finish).map_err(in_file)?;
+        scenario.until.0 = storyboard.simulation().now().since(Instant::START);
+        scenario.expect.clear();
+        let is_unchanged = self.settings.is_empty() && self.seed.is_none() && self.until.is_none();
+        Ok((scenario, is_unchanged.then(|| story::retell_block(title, &storyboard))))
+    }
+
+    pub(crate) fn run(self) -> Result<(Document, CommandOutcome), InputError> {
+        let (mut scenario, own_story) = self.load()?;
         if !self.settings.is_empty() {
             scenario = scenario.with_settings(&self.settings).map_err(InputError::scenario)?;
         }
@@ -113,7 +125,7 @@ impl RunCommand {
             scenario.until.0 = until;
             scenario.expect.retain(|expectation| expectation.at.is_some_and(|at| at.0 <= until));
         }
-        if !matches!(self.format, OutputFormat::Summary) {
+        if matches!(self.format, OutputFormat::Jsonl | OutputFormat::Logfmt) {
             // The output is rendered from the journal, so the journal must keep every entry.
             scenario.options.journal = usize::MAX;
         }
@@ -124,9 +136,14 @@ impl RunCommand {
         let outcome =
             if report.is_as_expected() { CommandOutcome::Healthy } else { CommandOutcome::Unhealthy };
         let text = match self.format {
-            OutputFormat::Summary => report.to_text(),
-            OutputFormat::Jsonl => format_jsonl(&report, pod),
-            OutputFormat::Logfmt => format_logfmt(&report.simulation, pod),
+            OutputFormat::Summary => {
+                let told =
+                    own_story.map_or_else(|| Retelling::of(scenario), Ok).map_err(InputError::scenario)?;
+                story::to_document(&told, &report)
+            }
+            OutputFormat::Report => to_paragraphs(&report.to_text()),
+            OutputFormat::Jsonl => format_jsonl(&report, pod).into(),
+            OutputFormat::Logfmt => format_logfmt(&report.simulation, pod).into(),
         };
         Ok((text, outcome))
     }
@@ -214,14 +231,24 @@ pub(crate) struct ScenariosCommand {
 }
 
 impl ScenariosCommand {
-    pub(crate) fn run(self) -> Result<(String, CommandOutcome), InputError> {
+    pub(crate) fn run(self) -> Result<(Document, CommandOutcome), InputError> {
         if let Some(name) = self.name {
-            return Ok((format!("{}\n", load_scenario(&name)?.to_json()), CommandOutcome::Healthy));
+            return Ok((format!("{}\n", load_scenario(&name)?.to_json()).into(), CommandOutcome::Healthy));
         }
         let width = RunSpec::built_in_names().map(str::len).max().unwrap_or(0);
-        let lines = RunSpec::built_in_names()
-            .filter_map(RunSpec::built_in)
-            .map(|scenario| format!("{:width$}  {}\n", scenario.name, scenario.title));
-        Ok((lines.collect(), CommandOutcome::Healthy))
+        let mut document = Document::default();
+        for (heading, scenarios) in RunSpec::built_in_groups() {
+            // Scripts take the first word of every line for a name.
+            if is_stdout_terminal() {
+                document.add_heading(heading);
+            }
+            for scenario in scenarios {
+                document.item(format!("{:width$}  ", scenario.name), &scenario.title);
+            }
+        }
+        if is_stdout_terminal() {
+            document.add_paragraph("To see what happens in one, run `ringside run zone-outage`");
+        }
+        Ok((document, CommandOutcome::Healthy))
     }
 }

@@ -1,7 +1,10 @@
 //! A list of what was checked, one line each.
 
 use ringside::base::document::{Document, Span, Style};
+use ringside_engine::internal::Mark;
 use serde::Serialize;
+
+use super::table::mark_style;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
@@ -13,14 +16,14 @@ pub(crate) enum CheckStatus {
 }
 
 impl CheckStatus {
-    /// The marks differ in shape as well, for output without colour.
     fn mark(self) -> Span {
-        match self {
-            Self::Passed => Style::Good.span("√"),
-            Self::Warning => Style::Warning.span("!"),
-            Self::Failed => Style::Bad.span("×"),
-            Self::Skipped => Style::Faint.span("-"),
-        }
+        let mark = match self {
+            Self::Passed => Mark::Good,
+            Self::Warning => Mark::Warning,
+            Self::Failed => Mark::Bad,
+            Self::Skipped => Mark::Skipped,
+        };
+        mark_style(mark).span(mark.symbol())
     }
 }
 

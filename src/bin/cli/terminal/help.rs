@@ -1,9 +1,9 @@
-//! The examples in `--help` and in the man pages.
+//! The first screen of `--help`, and the examples in each command's help and man page.
 
 use std::fmt::Write as _;
 
 use clap::Command;
-use ringside::base::document::Style;
+use ringside::base::document::{Document, Style};
 
 use super::layout::{MAX_WIDTH, ansi_style};
 
@@ -20,11 +20,11 @@ const EXAMPLES: &[(&str, &[Example])] = &[
     (
         "ringside",
         &[
-            ("Is this cluster healthy?", "ringside check -n loki"),
-            ("Watch its ring in the browser", "ringside serve -n loki"),
-            ("Is this change of Helm values safe to merge?", "ringside plan values.yaml new-values.yaml"),
-            ("Simulate the loss of a zone", "ringside run zone-outage"),
-            ("What fails if 2 of 10 ingesters are lost?", "ringside whatif lose-ingesters"),
+            ("Is my Loki healthy?", "ringside check -n loki"),
+            ("What does it survive?", "ringside whatif ."),
+            ("Is this change safe?", "ringside plan old.yaml new.yaml"),
+            ("Draw it for my docs", "ringside figure . --out loki.svg"),
+            ("Open the site and the manual", "ringside serve"),
         ],
     ),
     (
@@ -57,6 +57,7 @@ const EXAMPLES: &[(&str, &[Example])] = &[
         "run",
         &[
             ("Run a built-in scenario", "ringside run zone-outage"),
+            ("Run the story in a page of your docs", "ringside run runbook.md"),
             ("Change a setting", "ringside run sigkill-one-of-three --set replication_factor=1"),
             ("Print the simulated logs", "ringside run split-that-stays --format logfmt"),
         ],
@@ -64,8 +65,11 @@ const EXAMPLES: &[(&str, &[Example])] = &[
     (
         "whatif",
         &[
-            ("List the questions and their settings", "ringside whatif"),
-            ("What does my cluster survive?", "ringside whatif survives -f ."),
+            ("What does the Loki in this repository survive?", "ringside whatif ."),
+            ("The same for a running release", "helm get manifest -n loki loki | ringside whatif -"),
+            ("Get the steps for a change", "ringside whatif compare . --set after_volumes=on"),
+            ("List the other questions", "ringside whatif"),
+            ("Explain the settings of one", "ringside whatif lose-ingesters --help"),
             ("Lose 3 of 30 ingesters", "ringside whatif lose-ingesters --set ingesters=30 --set lost=3"),
             ("Start from your own ring", "ringside whatif lose-ingesters --ring ring.json"),
         ],
@@ -91,10 +95,7 @@ const EXAMPLES: &[(&str, &[Example])] = &[
             ("Show a saved ring", "ringside ring ring.json"),
         ],
     ),
-    (
-        "owner",
-        &[("Find a stream’s replicas", "ringside owner ring.json --tenant fake --labels '{app=\"api\"}'")],
-    ),
+    ("owner", &[("Find a stream’s replicas", "ringside owner ring.json --labels '{app=\"api\"}'")]),
     (
         "relay",
         &[(
@@ -109,7 +110,16 @@ const EXAMPLES: &[(&str, &[Example])] = &[
             ("Save one to edit it", "ringside scenarios zone-outage > mine.json"),
         ],
     ),
-    ("figure", &[("Draw a moment of a scenario", "ringside figure second-ghost --at 1m39s > ghost.svg")]),
+    (
+        "figure",
+        &[
+            ("Draw the Loki in this repository", "ringside figure . --out loki.svg"),
+            ("Draw its worst event as a story", "ringside figure . --view story --out story.svg"),
+            ("Get a block for a page of your docs", "ringside figure values.yaml --block"),
+            ("Draw every block in your docs", "ringside figure --out img docs"),
+            ("Draw a moment of a scenario", "ringside figure second-ghost --at 1m39s --out ghost.svg"),
+        ],
+    ),
     (
         "completions",
         &[
@@ -127,9 +137,49 @@ const EXAMPLES: &[(&str, &[Example])] = &[
     ),
 ];
 
-/// Ends the help of `command` and of its subcommands with their examples. They are part of the template,
+/// The commands that aren't among the main jobs, which are the examples of `ringside`.
+const OTHER_COMMANDS: [(&str, &[&str]); 3] = [
+    ("Look closer", &["config", "decode", "ring", "owner"]),
+    ("Simulate", &["run", "scenarios"]),
+    ("Set up", &["relay", "completions", "man"]),
+];
+
+/// Gives `root` its first screen, and its commands their examples.
+pub(crate) fn with_overview(root: Command) -> Command {
+    let heading = root.get_styles().get_header();
+    let [strong, code] = [Style::Strong, Style::Code].map(ansi_style);
+    let mut template = format!("{{about-with-newline}}\n{heading}Start here:{heading:#}\n");
+    for (job, line) in examples(root.get_name()) {
+        let name = line.split(' ').nth(1).unwrap_or_default();
+        let _ = writeln!(template, "  {strong}{name:7}{strong:#} {job:29} {code}{line}{code:#}");
+    }
+    for (title, names) in OTHER_COMMANDS {
+        let _ = writeln!(template, "\n{heading}{title}:{heading:#}");
+        for command in names.iter().filter_map(|name| root.find_subcommand(name)) {
+            let about = command.get_about().map(ToString::to_string).unwrap_or_default();
+            let _ = writeln!(template, "  {strong}{:12}{strong:#} {about}", command.get_name());
+        }
+    }
+    template += "\n{usage-heading} {usage}\n{options}\n\n";
+    let _ =
+        write!(template, "For a command’s options and examples, run {code}ringside COMMAND --help{code:#}.");
+    root.help_template(template).max_term_width(MAX_WIDTH).mut_subcommands(with_examples)
+}
+
+/// For a command that was given nothing to work on.
+pub(crate) fn list_examples(command: &str) -> Document {
+    let mut document = Document::default();
+    for (description, line) in examples(command) {
+        document.blank_line();
+        document.item("  ", format!("{description}{}", if description.ends_with('?') { "" } else { ":" }));
+        document.command(2, *line);
+    }
+    document
+}
+
+/// Ends the help of `command` with its examples. They are part of the template,
 /// because clap would wrap the command lines of an `after_help`.
-pub(crate) fn with_examples(command: Command) -> Command {
+fn with_examples(command: Command) -> Command {
     let mut template = "{about-with-newline}\n{usage-heading} {usage}\n\n{all-args}{after-help}".to_owned();
     let examples = examples(command.get_name());
     if !examples.is_empty() {
@@ -140,5 +190,5 @@ pub(crate) fn with_examples(command: Command) -> Command {
     for (description, line) in examples {
         let _ = write!(template, "\n  # {description}\n  {code}{line}{code:#}\n");
     }
-    command.help_template(template).max_term_width(MAX_WIDTH).mut_subcommands(with_examples)
+    command.help_template(template).max_term_width(MAX_WIDTH)
 }

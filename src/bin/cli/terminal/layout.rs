@@ -1,14 +1,17 @@
-//! Renders a `Document` with colours, and wraps its prose.
+//! Renders a `Document` with colours, and fits it into a terminal.
 
 use std::io::{self, IsTerminal as _};
 
 use anstyle::AnsiColor;
-use ringside::base::document::{Block, Document, Span, Style};
-use terminal_size::{Width, terminal_size_of};
+use ringside::base::document::{Block, BlockRole, Document, Span, Style};
+use ringside::base::markdown::{TextSpan, parse_spans};
+use ringside_engine::internal::Table;
+use terminal_size::{Height, Width, terminal_size_of};
 use textwrap::core::display_width;
 use textwrap::{Options, WordSplitter};
 
 use super::escape::{sanitize, sanitize_diff};
+use super::table;
 
 /// Longer lines are hard to read, however wide the terminal is.
 pub(super) const MAX_WIDTH: usize = 100;
@@ -22,16 +25,31 @@ const NO_BREAK: &str = "\u{a0}";
 pub(super) struct Layout {
     pub(super) has_colour: bool,
     /// `None` leaves each paragraph on one line, for grep and for files.
-    width: Option<usize>,
+    pub(super) width: Option<usize>,
 }
 
 impl Layout {
     pub(super) fn of_stdout() -> Self {
         let stdout = io::stdout();
-        let columns = || terminal_size_of(&stdout).map_or(DEFAULT_WIDTH, |(Width(width), _)| width.into());
+        Self::new(anstream::AutoStream::choice(&stdout), stdout.is_terminal(), terminal_size_of(&stdout))
+    }
+
+    /// Logs of jobs get no colour there, whatever `--color` says.
+    pub(super) fn of_stderr() -> Self {
+        let stderr = io::stderr();
+        let colour = if stderr.is_terminal() {
+            anstream::AutoStream::choice(&stderr)
+        } else {
+            anstream::ColorChoice::Never
+        };
+        Self::new(colour, stderr.is_terminal(), terminal_size_of(&stderr))
+    }
+
+    fn new(colour: anstream::ColorChoice, is_terminal: bool, size: Option<(Width, Height)>) -> Self {
+        let columns = size.map_or(DEFAULT_WIDTH, |(Width(width), _)| width.into());
         Self {
-            has_colour: anstream::AutoStream::choice(&stdout) != anstream::ColorChoice::Never,
-            width: stdout.is_terminal().then(|| columns().min(MAX_WIDTH)),
+            has_colour: colour != anstream::ColorChoice::Never,
+            width: is_terminal.then(|| columns.min(MAX_WIDTH)),
         }
     }
 
@@ -39,17 +57,60 @@ impl Layout {
     /// the redaction.
     pub(super) fn render(self, document: &Document) -> String {
         let mut out = String::new();
-        for block in document.blocks() {
-            match block {
-                Block::Prose { prefix, text } => out += &self.render_prose(prefix, text),
-                Block::Command { indent, command } => {
-                    let command = self.paint(ansi_style(Style::Code), &sanitize(command));
-                    out += &format!("{:indent$}{command}\n", "");
+        for (block, role) in document.blocks_with_roles() {
+            out += &match (block, role) {
+                (_, BlockRole::Table(table)) if let Some(width) = self.width => {
+                    self.render_table(table, width)
                 }
-                Block::Diff(diff) if self.width.is_none() => out += &self.render_diff(&sanitize_diff(diff)),
-                Block::Diff(diff) => out += &self.render_diff(&sanitize(&diff.replace("\r\n", "\n"))),
-                Block::Verbatim(text) => out += &sanitize(text),
-            }
+                (Block::Prose { text, .. }, BlockRole::Heading | BlockRole::Subheading) => {
+                    self.render_heading(text, role)
+                }
+                (Block::Prose { text, .. }, BlockRole::Links) => {
+                    self.render_prose(&[], &spell_out_links(text))
+                }
+                (Block::Prose { prefix, text }, _) => self.render_prose(prefix, text),
+                (Block::Command { indent, command }, _) => self.render_code(*indent, command),
+                (Block::Verbatim(text), BlockRole::Listing(_)) => self.render_code(0, text.trim_end()),
+                (Block::Diff(diff), _) if self.width.is_none() => self.render_diff(&sanitize_diff(diff)),
+                (Block::Diff(diff), _) => self.render_diff(&sanitize(&diff.replace("\r\n", "\n"))),
+                (Block::Verbatim(text), _) => sanitize(text).into_owned(),
+            };
+        }
+        out
+    }
+
+    fn render_code(self, indent: usize, code: &str) -> String {
+        let lines: Vec<_> =
+            sanitize(code).split('\n').map(|line| self.paint(ansi_style(Style::Code), line)).collect();
+        format!("{:indent$}{}\n", "", lines.join("\n"))
+    }
+
+    fn render_heading(self, text: &[Span], role: &BlockRole) -> String {
+        let text: String = text.iter().map(|span| &*span.text).collect();
+        let heading = self.render_prose(&[], &[Style::Strong.span(&text)]);
+        if *role == BlockRole::Subheading {
+            return heading;
+        }
+        heading + &self.paint(ansi_style(Style::Faint), &"─".repeat(display_width(&text))) + "\n"
+    }
+
+    fn render_table(self, table: &Table, width: usize) -> String {
+        let paint_line = |line: &table::Line| {
+            line.iter().map(|span| self.paint(ansi_style(span.style), &span.text)).collect::<String>() + "\n"
+        };
+        if let Some(lines) = table::fit(table, width) {
+            return lines.iter().map(paint_line).collect();
+        }
+
+        let mut out = String::new();
+        for row in table.rows.iter().skip(1) {
+            let mut texts = row.iter().map(|cell| match cell.mark {
+                Some(mark) => format!("{} {}", mark.symbol(), cell.text),
+                None => cell.text.clone(),
+            });
+            out += &self.render_prose(&[], &[Style::Strong.span(texts.next().unwrap_or_default())]);
+            let rest: Vec<_> = texts.filter(|text| !text.is_empty()).collect();
+            out += &self.render_prose(&[Style::Plain.span("  ")], &[Style::Plain.span(rest.join(" · "))]);
         }
         out
     }
@@ -60,10 +121,6 @@ impl Layout {
         let Some(width) = self.width else {
             return prefix + &text.iter().map(render_span).collect::<String>() + "\n";
         };
-        let render_unbroken = |span: &Span| match span.style {
-            Style::Code => render_span(span).replace(' ', NO_BREAK),
-            _ => keep_code_together(&render_span(span)),
-        };
         let indent = " ".repeat(display_width(&prefix));
         // Keys, paths and URLs are copied and searched for, so words are never split, not even at hyphens.
         let options = Options::new(width)
@@ -71,8 +128,23 @@ impl Layout {
             .subsequent_indent(&indent)
             .break_words(false)
             .word_splitter(WordSplitter::NoHyphenation);
-        let text: String = text.iter().map(render_unbroken).collect();
+        let text: String = text.iter().map(|span| self.render_with_code(span)).collect();
         textwrap::wrap(&text, options).join("\n").replace(NO_BREAK, " ") + "\n"
+    }
+
+    /// Backticks enclose commands and quotations from logs. A colour or quotes replace them, and no line breaks there.
+    fn render_with_code(self, span: &Span) -> String {
+        let render_code = |code: &str| self.paint(ansi_style(Style::Code), &code.replace(' ', NO_BREAK));
+        let text = sanitize(&span.text);
+        if span.style == Style::Code {
+            return render_code(&text);
+        }
+        let render_part = |part| match part {
+            TextSpan::Words(words) => self.paint(ansi_style(span.style), words),
+            TextSpan::Code(code) if self.has_colour => render_code(code),
+            TextSpan::Code(code) => format!("‘{}’", render_code(code)),
+        };
+        parse_spans(&text).into_iter().map(render_part).collect()
     }
 
     fn render_diff(self, diff: &str) -> String {
@@ -106,13 +178,12 @@ pub(super) fn ansi_style(style: Style) -> anstyle::Style {
     }
 }
 
-/// Protects the spaces between backticks, which enclose commands and quotations from logs.
-fn keep_code_together(text: &str) -> String {
-    let backticks = text.matches('`').count();
-    let protect = |(index, part): (usize, &str)| {
-        if index % 2 == 1 && index < backticks { part.replace(' ', NO_BREAK) } else { part.to_owned() }
+fn spell_out_links(spans: &[Span]) -> Vec<Span> {
+    let spell_out = |(index, span): (usize, &Span)| match index % 3 {
+        2 => Style::Plain.span(format!(" ({})", span.text)),
+        _ => span.clone(),
     };
-    text.split('`').enumerate().map(protect).collect::<Vec<_>>().join("`")
+    spans.iter().enumerate().map(spell_out).collect()
 }
 
 #[cfg(test)]
@@ -141,7 +212,7 @@ mod tests {
             "ACT: 2 of 3 ingesters",
             "     aren’t responding.",
             "  do Look for",
-            "     `failed to join`",
+            "     ‘failed to join’",
             "     near",
             "     memberlist.abort-if-join-fails",
             "     now.",
@@ -172,7 +243,8 @@ mod tests {
     fn colour_takes_no_room() {
         let coloured = COLOURED.render(&sample());
         assert!(coloured.starts_with("\u{1b}[1m\u{1b}[31mACT: "), "{coloured:?}");
-        assert_eq!(anstream::adapter::strip_str(&coloured).to_string(), NARROW.render(&sample()));
+        let unquoted = NARROW.render(&sample()).replace("‘failed to join’\n     near", "failed to join near");
+        assert_eq!(anstream::adapter::strip_str(&coloured).to_string(), unquoted);
     }
 
     #[test]
@@ -182,9 +254,11 @@ mod tests {
         document.item(hostile, hostile);
         document.command(0, hostile);
         document.diff(hostile);
+        document.add_listing("sh", hostile);
+        document.add_table(Table { rows: vec![vec!["".into()], vec![hostile.into()]], has_numbers: false });
         for layout in [PIPE, COLOURED] {
             let text = layout.render(&document);
-            assert!(!text.contains("hunter") && text.matches("\\u001b[2J\\u00a0").count() == 5, "{text}");
+            assert!(!text.contains("hunter") && text.matches("\\u001b[2J\\u00a0").count() == 7, "{text}");
         }
     }
 }

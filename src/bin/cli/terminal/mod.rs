@@ -9,15 +9,16 @@ pub(crate) mod help;
 mod layout;
 pub(crate) mod manual;
 mod progress;
+mod table;
 
-use std::io::{self, BufWriter, StdoutLock, Write as _};
+use std::io::{self, BufWriter, IsTerminal as _, StdoutLock, Write as _};
 
 use clap::ColorChoice;
 use clap::builder::StyledStr;
 use escape::{sanitize, sanitize_line};
 use layout::Layout;
 pub(crate) use progress::{Progress, ProgressReader};
-use ringside::base::document::Document;
+use ringside::base::document::{Document, Style};
 
 /// Applies `--color`. With `auto`, the terminal and the variables NO_COLOR, CLICOLOR_FORCE and TERM decide.
 pub(crate) fn set_colour(choice: ColorChoice) {
@@ -47,8 +48,23 @@ impl BufferedStdout {
     }
 }
 
+/// Whether a person reads the output, and not a file or another program.
+pub(crate) fn is_stdout_terminal() -> bool {
+    io::stdout().is_terminal()
+}
+
+/// Each line becomes a paragraph.
+pub(crate) fn to_paragraphs(text: &str) -> Document {
+    let mut document = Document::default();
+    for line in text.lines() {
+        let words = line.trim_start_matches(' ');
+        document.item(&line[..line.len() - words.len()], words);
+    }
+    document
+}
+
 pub(crate) fn print_stdout(text: &str) -> io::Result<()> {
-    print_trusted(sanitize(text).as_bytes())
+    print_document(&to_paragraphs(text))
 }
 
 /// Prints a report, with the colours and the width that standard output has.
@@ -59,7 +75,8 @@ pub(crate) fn print_document(document: &Document) -> io::Result<()> {
 /// Prints the help or the version that the user asked for.
 pub(crate) fn print_help(help: &StyledStr) -> io::Result<()> {
     let text = if Layout::of_stdout().has_colour { help.ansi().to_string() } else { help.to_string() };
-    print_trusted(text.as_bytes())
+    // The texts come from doc comments.
+    print_trusted(text.replace('`', "'").as_bytes())
 }
 
 /// Prints text that is sanitized already, or that contains no input.
@@ -77,39 +94,50 @@ pub(crate) fn ignore_closed_pipe(result: io::Result<()>) -> io::Result<()> {
     })
 }
 
-/// Writes an error to standard error, always on one line.
+/// Writes an error to standard error. Unless that is a terminal, it takes one line.
 pub(crate) fn print_error(error: &str) {
-    progress::clear();
-    let _ = writeln!(io::stderr(), "ringside: {}", sanitize_line(error));
+    print_labelled(Style::Bad, "error: ", error);
+}
+
+/// Like `print_error`, for what doesn't stop the command.
+pub(crate) fn print_warning(warning: &str) {
+    print_labelled(Style::Warning, "note: ", warning);
+}
+
+fn print_labelled(style: Style, label: &str, text: &str) {
+    let label = if io::stderr().is_terminal() { label } else { "ringside: " };
+    let mut document = Document::default();
+    document.styled([style.span(label)], [Style::Plain.span(sanitize_line(text))]);
+    print_aside(&document);
 }
 
 /// Says why a command takes long. Unlike `Progress`, it also shows in the log of a job.
 pub(crate) fn print_notice(notice: &str) {
+    let mut document = Document::default();
+    document.paragraph(sanitize_line(notice));
+    print_aside(&document);
+}
+
+/// Prints to standard error.
+pub(crate) fn print_aside(document: &Document) {
     progress::clear();
-    let _ = writeln!(io::stderr(), "{}", sanitize_line(notice));
+    let _ = io::stderr().write_all(Layout::of_stderr().render(document).as_bytes());
 }
 
 pub(crate) fn print_usage_error(error: &clap::Error) {
-    let _ = write!(io::stderr(), "{}", sanitize(&error.render().to_string()));
+    let text = sanitize(&error.render().to_string()).into_owned();
+    let mut document = Document::default();
+    match text.strip_prefix("error: ").and_then(|rest| rest.split_once('\n')) {
+        Some((first, rest)) => {
+            document.styled([Style::Bad.span("error: ")], [Style::Plain.span(first)]);
+            document.append(to_paragraphs(rest));
+        }
+        // Without any argument, it is the help.
+        None => document.verbatim(text),
+    }
+    print_aside(&document);
 }
 
 pub(crate) fn json_line(value: &impl serde::Serialize) -> String {
     serde_json::to_string(value).unwrap_or_default() + "\n"
-}
-
-/// Formats rows as a table whose columns are as wide as their widest cell.
-pub(crate) fn format_table(header: &[&str], body: impl Iterator<Item = impl Into<Vec<String>>>) -> String {
-    let mut rows: Vec<Vec<String>> = vec![header.iter().copied().map(str::to_owned).collect()];
-    rows.extend(body.map(Into::into));
-    let mut widths = vec![0; header.len()];
-    for row in &rows {
-        widths.iter_mut().zip(row).for_each(|(width, cell)| *width = cell.chars().count().max(*width));
-    }
-    let mut text = String::new();
-    for row in rows {
-        let cells = row.iter().zip(&widths).map(|(cell, &width)| format!("{cell:width$}"));
-        text.push_str(cells.collect::<Vec<_>>().join("  ").trim_end());
-        text.push('\n');
-    }
-    text
 }

@@ -25,6 +25,7 @@ const GROUPS: [(&str, &[&str]); 6] = [
         "Look it up",
         &[
             "reference/commands",
+            "reference/settings",
             "reference/figures",
             "reference/steps",
             "reference/plan",

@@ -49,7 +49,7 @@ pub struct RingPage {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum PageError {
     /// Empty, or only white space.
-    #[error("there is no text: paste the JSON of a ring page")]
+    #[error("there is no text: give the JSON of a ring page")]
     Empty,
     /// More than [`MAX_PAGE_BYTES`].
     #[error("this is {} MiB; a ring page may be at most {} MiB", .bytes >> 20, MAX_PAGE_BYTES >> 20)]

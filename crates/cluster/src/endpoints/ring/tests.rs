@@ -66,7 +66,7 @@ fn headers_before_the_body_are_ignored() {
 #[test]
 fn each_kind_of_bad_input_has_its_own_message() {
     for (text, message) in [
-        ("", "there is no text: paste the JSON of a ring page"),
+        ("", "there is no text: give the JSON of a ring page"),
         ("<!DOCTYPE html><html>", "this is an HTML page without a ring; it may be a login page"),
         ("404 page not found", "the server answered \"404 page not found\" instead of a ring"),
         (

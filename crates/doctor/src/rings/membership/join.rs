@@ -262,7 +262,10 @@ fn doubt(outcome: Outcome, pods: Vec<Option<&str>>) -> Diagnostic<'_> {
             Action::ResolveJoinName.on(pod),
         )
     } else {
-        Step::new("Fetch the ring of the pod that logged the error, and paste it", Action::Ring.on(pod))
+        Step::new(
+            "Fetch the ring of the pod that logged the error, and give it to Ringside",
+            Action::Ring.on(pod),
+        )
     };
     open_question(step).describe(move |text| describe_doubt(text, outcome, &subject(&pods)))
 }

@@ -285,7 +285,7 @@ impl ClusterEvidence<'_> {
         let is_log_newer = self.log_failures.last_failure_at > self.log_failures.newest_response_at;
         if is_log_newer && !self.census.is_snapshot() {
             let description = format!(
-                "Ask all pods again and paste the output. The {} older than the log, so what fails now may \
+                "Ask all pods again, and give Ringside the output. The {} older than the log, so what fails now may \
                  not show there",
                 agree(self.views.len(), "ring page is", "ring pages are")
             );

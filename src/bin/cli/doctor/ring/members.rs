@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use ringside::base::document::Document;
 use ringside::base::text::format_bytes;
 use ringside::cluster::endpoints::memberlist::{Member, MemberlistPage};
 use ringside::doctor::rings::ProcessEvidence;
+use ringside_engine::internal::Table;
 use serde_json::{Value, json};
-
-use crate::terminal::format_table;
 
 /// The `/memberlist` responses of all processes, each with the name of its process.
 pub(super) fn memberlist_pages(sources: &[ProcessEvidence]) -> Vec<(&str, &MemberlistPage)> {
@@ -30,17 +30,21 @@ pub(super) fn to_json((source_name, page): &(&str, &MemberlistPage)) -> Value {
     })
 }
 
-/// Formats the members and the keys that a process knows as two tables.
-pub(super) fn format_tables((source_name, page): &(&str, &MemberlistPage)) -> String {
-    let member_row = |member: &Member| [member.name.clone(), format!("{}:{}", member.addr, member.port)];
-    let key_row = |key: &String| {
+/// Adds the members and the keys that a process knows as two tables.
+pub(super) fn add_tables(document: &mut Document, (source_name, page): &(&str, &MemberlistPage)) {
+    let mut members = Table::new(&["MEMBER", "ADDRESS"]);
+    for member in &page.members {
+        members.add_row([member.name.clone(), format!("{}:{}", member.addr, member.port)]);
+    }
+    let mut keys = Table::new(&["KEY", "CHANGES HERE", "SIZE"]);
+    for key in all_keys(page) {
         let version = page.keys.get(key).map_or("?".to_owned(), u64::to_string);
         let size = page.sizes.get(key).map_or("?".to_owned(), |size| format_bytes(*size as usize));
-        [key.clone(), version, size]
-    };
-    let members = format_table(&["MEMBER", "ADDRESS"], page.members.iter().map(member_row));
-    let keys = format_table(&["KEY", "CHANGES HERE", "SIZE"], all_keys(page).into_iter().map(key_row));
-    format!("\nMemberlist of {source_name}\n{members}\n{keys}")
+        keys.add_row([key.clone(), version, size]);
+    }
+    document.add_paragraph(&format!("Memberlist of {source_name}"));
+    document.add_table(members);
+    document.add_table(keys);
 }
 
 fn all_keys(page: &MemberlistPage) -> BTreeSet<&String> {

@@ -1,6 +1,5 @@
 //! The `ring` command: diagnoses saved ring responses, and prints their instances as tables, JSON or SVG.
 
-use std::fmt::Write as _;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -24,6 +23,7 @@ use ringside::draw::{RealRingDiagram, RealRingFocus, palette};
 use ringside::dskit::lifecycle::RingKind;
 use ringside::dskit::ring::Ring;
 use ringside::loki::tally::{InstanceStats, RingStats};
+use ringside_engine::internal::Table;
 use serde_json::{Value, json};
 
 use super::live::LiveCluster;
@@ -31,7 +31,6 @@ use super::report;
 use crate::CommandOutcome;
 use crate::input::{self, InputError, RingSettingsArgs};
 use crate::remote::{HttpArgs, Snapshot, is_address, parse_timeout};
-use crate::terminal::format_table;
 
 mod members;
 pub(crate) mod partitions;
@@ -132,12 +131,12 @@ impl RingCommand {
         } else if self.svg {
             render_diagram(&copies, &partitions).into()
         } else {
-            let memberlist_tables =
-                memberlists.iter().filter(|_| copies.is_empty()).map(members::format_tables);
-            let extra_tables =
-                partitions::format_tables(&partitions) + &memberlist_tables.collect::<String>();
             let mut document = report::format_diagnosis(&diagnosis);
-            document.verbatim(format_tables(&copies) + &extra_tables);
+            add_tables(&mut document, &copies);
+            partitions::add_tables(&mut document, &partitions);
+            if copies.is_empty() {
+                memberlists.iter().for_each(|page| members::add_tables(&mut document, page));
+            }
             report::add_failed_checks(&mut document, &snapshot.checks);
             document
         };
@@ -258,18 +257,16 @@ fn format_optional_time(unix_secs: i64) -> Option<String> {
     (unix_secs > 0).then(|| WallTime::from_unix_secs(unix_secs).to_rfc3339())
 }
 
-/// Formats one table per ring, with a row per instance and a state column per process that reports the ring.
-fn format_tables(copies: &[RingCopy<'_>]) -> String {
-    let mut text = String::new();
+/// Adds one table per ring, with a row per instance and a state column per process that reports the ring.
+fn add_tables(document: &mut Document, copies: &[RingCopy<'_>]) {
     let ring_names: Vec<_> = copies.iter().map(RingCopy::ring_name).collect();
     for (position, name) in
         ring_names.iter().enumerate().filter(|(position, name)| !ring_names[..*position].contains(name))
     {
         let copies_of_ring: Vec<_> = copies.iter().filter(|copy| copy.ring_name() == *name).collect();
         if position > 0 || *name != RingKind::Ingester.name() {
-            let _ = write!(text, "\nRing: {name}");
+            document.add_paragraph(&format!("Ring: {name}"));
         }
-        text.push('\n');
         let mut ids: Vec<_> =
             copies_of_ring.iter().flat_map(|copy| copy.ring.instances()).map(|(id, _)| id).collect();
         ids.sort();
@@ -299,7 +296,8 @@ fn format_tables(copies: &[RingCopy<'_>]) -> String {
             row.extend(has_read_only.then(|| read_only.to_owned()));
             Some(row)
         };
-        text.push_str(&format_table(&header, ids.iter().filter_map(build_row)));
+        let mut table = Table::new(&header);
+        ids.iter().filter_map(build_row).for_each(|row| table.add_row(row));
+        document.add_table(table);
     }
-    text
 }

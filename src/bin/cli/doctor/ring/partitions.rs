@@ -2,17 +2,17 @@
 
 use std::collections::BTreeMap;
 
+use ringside::base::document::Document;
 use ringside::base::go::strconv::format_3g;
 use ringside::doctor::rings::ProcessEvidence;
 use ringside::draw::real::partitions::PartitionsView;
 use ringside::dskit::lifecycle::RingKind;
 use ringside::dskit::ring::{NoActivePartition, Partition, PartitionRing, ownership_percent};
 use ringside::loki::partitions::{IngesterRingAt, PartitionReader, partition_readers, unreadable_partitions};
+use ringside_engine::internal::Table;
 use serde_json::{Value, json};
 
 use super::{RingCopy, format_optional_time};
-use crate::terminal::format_table;
-
 /// One process's copy of the partition ring, with the newest copy of the ingester ring from any process.
 pub(super) struct PartitionsCopy<'w> {
     source_name: &'w str,
@@ -75,9 +75,9 @@ impl<'w> PartitionsCopy<'w> {
         })
     }
 
-    fn format_table(&self) -> String {
+    fn to_table(&self) -> Table {
         let owned_by_partition = self.owned_key_counts();
-        let header = ["PARTITION", "STATE", "OWNERS", "TOKENS", "OWNS"];
+        let mut table = Table::new(&["PARTITION", "STATE", "OWNERS", "TOKENS", "OWNS"]);
         let build_row = |partition: &Partition| {
             let locked_suffix = if partition.state_change_locked { ", locked" } else { "" };
             let owners: Vec<_> = partition_readers(partition, self.ingester_ring)
@@ -93,24 +93,22 @@ impl<'w> PartitionsCopy<'w> {
                 format!("{}%", format_3g(ownership_percent(owned_count))),
             ]
         };
-        format_table(&header, self.partitions.iter().map(build_row))
+        self.partitions.iter().for_each(|partition| table.add_row(build_row(partition)));
+        table
     }
 }
 
-/// Formats one table for each distinct set of partitions that the processes report.
-pub(super) fn format_tables(copies: &[PartitionsCopy<'_>]) -> String {
-    let is_first_occurrence =
-        |index: &usize| !copies[..*index].iter().any(|other| other.partitions == copies[*index].partitions);
-    let format_copy = |index: usize| {
-        let copy = &copies[index];
-        let heading = if copies.len() > 1 {
-            format!("Partitions, according to {}\n", copy.source_name)
-        } else {
-            String::new()
-        };
-        format!("\n{heading}{}", copy.format_table())
-    };
-    (0..copies.len()).filter(is_first_occurrence).map(format_copy).collect()
+/// Adds one table for each distinct set of partitions that the processes report.
+pub(super) fn add_tables(document: &mut Document, copies: &[PartitionsCopy<'_>]) {
+    for (index, copy) in copies.iter().enumerate() {
+        if copies[..index].iter().any(|other| other.partitions == copy.partitions) {
+            continue;
+        }
+        if copies.len() > 1 {
+            document.add_paragraph(&format!("Partitions, according to {}", copy.source_name));
+        }
+        document.add_table(copy.to_table());
+    }
 }
 
 /// Converts a partition's reader (an ingester that owns it) to JSON. `ok` says whether queriers use the

@@ -1,0 +1,213 @@
+//! The table for the command line: all of it, or as much as fits on one screen. No WASM module uses this.
+
+use ringside_change::event::Event;
+use ringside_change::footnotes::Footnotes;
+use ringside_change::outcome::{LineOutcome, Outcome, RequestLevel, RequestOutcome, Unsimulated};
+use ringside_cluster::shape::ClusterShape;
+use ringside_engine::base::document::{BlockRole, Document, Style};
+use ringside_engine::base::text::{capitalize, join_sentences};
+use ringside_engine::internal::{Mark, Table as TextTable, TableCell};
+
+use super::report::SurvivalReport;
+use super::table::{ROW_COUNT, Table};
+use super::words::{Cell, NO_REMEDY};
+use crate::WhatIfAnswer;
+use crate::cluster::strip::describe_value;
+use crate::notes::{SERVED_ACCURACY_PAGE, format_outage};
+use crate::run_view::Column;
+
+const FIRST: &str = "First: ";
+
+impl Cell {
+    /// Like `of`, in fewer words. Every condition stays.
+    fn brief(column: Column, event: Event, outcome: Outcome, shape: ClusterShape) -> Self {
+        let cell = Self::of(column, event, outcome, shape);
+        let text = match column {
+            Column::Lines => shorten_lines(event, outcome),
+            _ if outcome.unsimulated == Some(Unsimulated::OverlappingPods) => None,
+            Column::Pushes => shorten_requests(event, outcome.pushes, shape),
+            Column::Queries if outcome.queries.level == RequestLevel::Retried => None,
+            Column::Queries => shorten_requests(event, outcome.queries, shape),
+        };
+        match text {
+            Some(text) => Self { text, detail: "", ..cell },
+            None => cell,
+        }
+    }
+
+    fn mark(&self) -> Mark {
+        match self.tone {
+            "works" => Mark::Good,
+            "warns" => Mark::Warning,
+            _ => Mark::Bad,
+        }
+    }
+
+    /// Capitals set a loss apart from an outage, which has the same mark.
+    fn to_phrase(&self) -> String {
+        let mut cell = Self { text: self.text.clone(), condition: None, ..*self };
+        if let Some(first) = cell.text.get_mut(..1) {
+            first.make_ascii_lowercase();
+        }
+        if self.tone == "loses" {
+            cell.text = cell.text.replacen("lost", "LOST", 1);
+        }
+        cell.to_text().replace(" · ", ", ")
+    }
+}
+
+fn shorten_requests(event: Event, requests: RequestOutcome, shape: ClusterShape) -> Option<String> {
+    let time = match requests.failing_seconds {
+        ..8 => "briefly".to_owned(),
+        secs => format_outage(secs).replace("about ", "~"),
+    };
+    Some(match requests.level {
+        RequestLevel::NoSpare if shape.spare() > Some(0) => "no spare".to_owned(),
+        RequestLevel::Work | RequestLevel::NoSpare if event == Event::ObjectStoreOutage => {
+            "while memory lasts".to_owned()
+        }
+        RequestLevel::Retried => "some retry".to_owned(),
+        RequestLevel::Incomplete => "partial, fail if it hangs".to_owned(),
+        RequestLevel::SomeFail if requests.until.is_none() => format!("some fail {time}"),
+        RequestLevel::Fail if requests.until.is_none() => format!("fail {time}"),
+        RequestLevel::SomeFail => "some fail until fixed".to_owned(),
+        RequestLevel::Fail => "until fixed".to_owned(),
+        _ => return None,
+    })
+}
+
+fn shorten_lines(event: Event, outcome: Outcome) -> Option<String> {
+    let needs_retries = outcome.pushes.has_failures() || outcome.pushes.level == RequestLevel::Retried;
+    let text = match outcome.lines {
+        LineOutcome::Safe if outcome.pushes.until.is_some() => return None,
+        LineOutcome::Safe if needs_retries => "safe if retried",
+        LineOutcome::Safe => "safe",
+        LineOutcome::Hidden | LineOutcome::NewHidden if outcome.pushes.level >= RequestLevel::Retried => {
+            "some hidden, kept if retried"
+        }
+        LineOutcome::Hidden if event == Event::ObjectStoreOutage => "older hidden",
+        LineOutcome::Hidden => "recent hidden",
+        LineOutcome::NewHidden => "new ones hidden",
+        LineOutcome::Dropped => "some dropped",
+        LineOutcome::UnflushedLost if outcome.rests_on.is_none() => "recent lost",
+        _ => return None,
+    };
+    Some(text.to_owned())
+}
+
+impl Table {
+    /// `None` if the event can't happen. Of two outcomes, it has the worse one, and a footnote has their conditions.
+    fn marked_cell(&self, row: usize, column: Column, notes: &mut Footnotes) -> Option<TableCell> {
+        let cells = self.cells_worded_by(row, column, Cell::brief);
+        let (worst, others) = cells.split_first()?;
+        let mut sentences = Vec::new();
+        sentences.extend(worst.condition.as_deref().map(|condition| format!("{}.", capitalize(condition))));
+        for other in others {
+            let condition = other.condition.as_deref().unwrap_or("or");
+            sentences.push(format!("{}: {}.", capitalize(condition), other.to_phrase()));
+        }
+        Some(worst.mark().cell(worst.to_phrase() + &notes.add(sentences.join(" "))))
+    }
+
+    fn add_brief_table(&self, document: &mut Document) {
+        let mut table = TextTable::new(&["", "Pushes", "Queries", "Log lines"]);
+        let mut notes = Footnotes::default();
+        for row in 0..ROW_COUNT {
+            let title = self.title(row) + &notes.add(self.note_beside(row));
+            let mut cells: Vec<_> =
+                Column::ALL.iter().filter_map(|it| self.marked_cell(row, *it, &mut notes)).collect();
+            if cells.is_empty() && self.is_blocked(row) {
+                cells.push(Mark::Skipped.cell("the budget blocks it"));
+            }
+            if !cells.is_empty() {
+                table.add_row([title.into()].into_iter().chain(cells));
+            }
+        }
+        document.add_table(table);
+        document.blank_line();
+        notes.add_to(document);
+    }
+
+    fn describe_brief_facts(&self) -> String {
+        let query = &self.given().query;
+        let value = |name| describe_value(query, name).to_lowercase();
+        format!(
+            "Ingesters: {} · factor: {} · chunks: {} · volumes: {}",
+            value("ingesters"),
+            value("replication_factor"),
+            value("storage").replace("emptydir", "emptyDir"),
+            value("volumes")
+        )
+    }
+
+    fn describe_brief_method(&self) -> String {
+        let shape = self.given().shape;
+        let times = format!(
+            "Assumes {}\u{202f}s to flush, {}\u{202f}s to replay, and clients that retry like Alloy.",
+            shape.flush_secs, shape.replay_secs
+        );
+        let exception = if self.rests_on_replay() { "A replay can miss a few lines." } else { "" };
+        join_sentences([&*times, exception, "--verbose says more."])
+    }
+}
+
+impl SurvivalReport {
+    /// The table without its recommendation, for the reader's own docs.
+    pub fn table_to_document(&self) -> Document {
+        self.table_to_document_with(SERVED_ACCURACY_PAGE)
+    }
+
+    /// `flags` are those with which the command line got this cluster, if it has files.
+    pub fn to_document(&self, flags: Option<&str>) -> Document {
+        self.to_document_with(SERVED_ACCURACY_PAGE, flags)
+    }
+
+    /// The headline, the table and its conditions. `source` says where the cluster is from.
+    pub fn to_brief_document(&self, source: &str) -> Document {
+        let WhatIfAnswer { headline, detail, .. } = self.to_answer();
+        let loses_lines = self.table.rows.iter().flatten().flatten().any(|outcome| outcome.loses_lines());
+        let style = if loses_lines || self.table.is_broken() { Style::Bad } else { Style::Strong };
+        let mut document = Document::default();
+        document.add_lead(BlockRole::Plain, style, &headline, &detail);
+        document.styled([], [Style::Faint.span(self.table.describe_brief_facts())]);
+        if !source.is_empty() {
+            document.styled([], [Style::Faint.span(source)]);
+        }
+        if self.table.is_complete() {
+            self.table.add_brief_table(&mut document);
+            let caveats = self.table.given().query.describe_caveats();
+            document.paragraph(join_sentences([&*caveats, &self.table.describe_brief_method()]));
+        }
+        document
+    }
+
+    /// Adds what is still open, the change that helps most, and the way to its steps.
+    pub fn add_next_steps(&self, document: &mut Document, question: Option<String>, flags: Option<&str>) {
+        if question.is_some() || self.table.is_complete() {
+            document.blank_line();
+        }
+        if let Some(question) = question {
+            document.item("Open:  ", question);
+        }
+        let best = match &self.recommendation {
+            Ok(Some(best)) => best,
+            Ok(None) if self.table.is_complete() => return document.paragraph(format!("{NO_REMEDY}.")),
+            _ => return,
+        };
+        let lead_in = match (best.guide(), &best.obstacle) {
+            (Some(_), _) => "Follow Loki’s guide:",
+            (None, Some(obstacle)) => obstacle,
+            (None, None) => "Follow these steps:",
+        };
+        let text = format!(" {}", join_sentences([&*best.describe_setbacks(), lead_in]));
+        document.styled(
+            [Style::Plain.span(FIRST)],
+            [Style::Strong.span(format!("{}.", best.title())), Style::Plain.span(text)],
+        );
+        match (best.guide(), &best.obstacle) {
+            (Some((_, address)), _) => document.command(FIRST.len(), address),
+            (None, Some(_)) => {}
+            (None, None) => document.command(FIRST.len(), best.command(flags)),
+        }
+    }
+}

@@ -1,0 +1,158 @@
+//! Finds out what an argument of `figure` or `run` is: a scenario, a block, or the files of a cluster.
+
+use std::path::{Path, PathBuf};
+
+use ringside::base::text::plural;
+use ringside::doctor::input::kind::{self, InputKind};
+use ringside::doctor::input::unsupported::UnsupportedInput;
+use ringside::simulator::share::MAX_FILE_BYTES;
+use ringside_engine::internal::RunSpec;
+use ringside_figure::block::page::Page;
+use ringside_figure::block::{BlockError, Draft, FigureBlock, scenario_from_ring_page};
+use ringside_simulator::share::run_link::RunLink;
+
+use crate::files::ClusterFiles;
+use crate::files::walk::Walk;
+use crate::input::{self, InputError};
+use crate::suggest::did_you_mean;
+use crate::terminal::print_notice;
+
+pub(crate) enum Source {
+    Run(Box<RunLink>),
+    /// With the file that it is in.
+    Block(PathBuf, FigureBlock),
+    Cluster(Box<ClusterFiles>),
+}
+
+impl Source {
+    pub(crate) fn read(name: &str) -> Result<Self, InputError> {
+        let path = Path::new(name);
+        if RunSpec::built_in(name).is_some() || name != "-" && !path.exists() {
+            return Ok(Self::Run(load_permalink(name)?.into()));
+        }
+        if path.is_dir() {
+            return Ok(Self::Cluster(ClusterFiles::read(&[path.to_owned()])?.into()));
+        }
+
+        let text = read_page(path)?;
+        if is_json(&text) {
+            return Ok(Self::Run(parse_permalink(path, &text)?.into()));
+        }
+        let error = match FigureBlock::find_in(&text) {
+            Ok(block) => {
+                let is_sound =
+                    read_named_file(path, &block).is_ok_and(|file| block.resolve(file.as_deref()).is_ok());
+                if !is_sound {
+                    report_several_errors(path, &text)?;
+                }
+                return Ok(Self::Block(path.to_owned(), block));
+            }
+            Err(error) => error,
+        };
+
+        if matches!(error, BlockError::NoBlock | BlockError::Unfenced { .. }) {
+            let mut walk = Walk::default();
+            walk.add_named(path, text.clone());
+            let files = ClusterFiles::find(walk);
+            if kind::detect(text.as_bytes(), true) == InputKind::Config
+                && !files.found.installations.is_empty()
+            {
+                return Ok(Self::Cluster(files.into()));
+            }
+            if let Some(hint) = kind::wrong_input_hint(&text, Err(UnsupportedInput::Simulation)) {
+                return Err(InputError::in_file(path, hint));
+            }
+        }
+        if !matches!(error, BlockError::NoBlock) {
+            report_several_errors(path, &text)?;
+        }
+        Err(InputError::in_file(path, error))
+    }
+}
+
+/// If the file's block has more than one error, prints them all and fails.
+fn report_several_errors(path: &Path, text: &str) -> Result<(), InputError> {
+    let page = Page::read(text);
+    let (first_line, offset, text) =
+        page.first_figure().map_or((1, 0, text), |found| (found.line, found.offset, &found.text));
+    let draft = Draft::parse(text);
+    // Without a fence or any key of a block, the text is something else.
+    if page.blocks.is_empty() && draft.block.attributes().is_empty() && draft.block.steps().is_empty() {
+        return Ok(());
+    }
+    let file = read_named_file(path, &draft.block);
+    let errors = draft.review(file.as_ref().map(Option::as_deref).map_err(ToString::to_string)).errors;
+    let count = errors.len();
+    if count < 2 {
+        return Ok(());
+    }
+
+    for (line, reason) in errors.into_iter().map(BlockError::into_parts) {
+        print_notice(&format!("{}: {reason}", place_of(path, line.map_or(first_line, |line| offset + line))));
+    }
+    Err(InputError::in_file(path, format!("its block has {}.", plural(count as u64, "error"))))
+}
+
+pub(super) fn place_of(path: &Path, line: usize) -> String {
+    format!("{}:{line}", input::display_name(path))
+}
+
+/// A page may also begin with a brace, as in Hugo’s `{{< toc >}}` or MDX’s `{/* … */}`.
+fn is_json(text: &str) -> bool {
+    let after_brace = text.trim_start().strip_prefix('{').map(str::trim_start);
+    after_brace.is_some_and(|rest| {
+        !rest.starts_with(['{', '%', '/', '#', ':']) && Page::read(text).blocks.is_empty()
+    })
+}
+
+/// Loads a built-in scenario by name, or a file. A file saved by the simulator's Share function also has a
+/// start time.
+pub(crate) fn load_permalink(name: &str) -> Result<RunLink, InputError> {
+    if let Some(scenario) = RunSpec::built_in(name) {
+        return Ok(RunLink::new(scenario));
+    }
+    let path = Path::new(name);
+    if name != "-" && !path.exists() && path.extension().is_none() {
+        return Err(InputError::scenario(format!(
+            "there is no scenario or file {:?}.{} For the scenarios, run `ringside scenarios`",
+            input::display_name(path),
+            did_you_mean(name, RunSpec::built_in_names())
+        )));
+    }
+    parse_permalink(path, &input::read(path, MAX_FILE_BYTES)?)
+}
+
+fn parse_permalink(path: &Path, text: &str) -> Result<RunLink, InputError> {
+    RunLink::from_file(text).map_err(|error| {
+        let error = InputError::in_file(path, error);
+        input::wrong_command_or(path, text, Err(UnsupportedInput::Simulation), error)
+    })
+}
+
+pub(super) fn read_page(path: &Path) -> Result<String, InputError> {
+    let (text, bytes) = input::read_with_bytes(path, MAX_FILE_BYTES)?;
+    if bytes.len().max(text.len()) > MAX_FILE_BYTES {
+        return Err(InputError::in_file(path, "this is larger than 20 MB, which is the limit. Split it up."));
+    }
+    Ok(text)
+}
+
+/// The scenario that a block's line `ring` or `scenario` leads to. `page` is the file with the block.
+pub(crate) fn read_named_file(page: &Path, block: &FigureBlock) -> Result<Option<String>, InputError> {
+    let read_beside = |name: &str| {
+        // MkDocs publishes a page as a folder, so a file beside its source is one level up in the page's address.
+        let as_written = page.with_file_name(name);
+        let in_mkdocs = page.with_file_name(name.strip_prefix("../").unwrap_or(name));
+        input::read(
+            if !as_written.exists() && in_mkdocs.exists() { &in_mkdocs } else { &as_written },
+            MAX_FILE_BYTES,
+        )
+    };
+    match (block.get("ring"), block.scenario_file()) {
+        (Some(ring), _) => scenario_from_ring_page(&read_beside(&ring)?)
+            .map(Some)
+            .map_err(|error| InputError::scenario(format!("{ring}: {error}"))),
+        (_, Some(name)) => read_beside(&name).map(Some),
+        _ => Ok(None),
+    }
+}

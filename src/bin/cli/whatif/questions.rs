@@ -1,0 +1,44 @@
+//! Lists the questions, and explains one.
+
+use ringside::base::document::{Document, Style};
+use ringside::whatif::{QUESTIONS, Question, WhatIfQuery};
+
+use crate::settings::reference;
+
+pub(super) const SURVIVES: &str = "survives";
+
+pub(crate) fn all_questions() -> Vec<&'static Question> {
+    let first = [SURVIVES, "compare"].into_iter().flat_map(WhatIfQuery::new).map(|query| query.question);
+    first.chain(QUESTIONS).collect()
+}
+
+pub(super) fn list() -> Document {
+    let mut document = Document::default();
+    for question in all_questions() {
+        let name = Style::Strong.span(format!("{:20} ", question.name));
+        document.styled([name], [Style::Plain.span(format!("What if {}", question.title))]);
+    }
+    document.add_paragraph("To see what your own Loki survives, give its folder or its files:");
+    document.command(2, "ringside whatif .");
+    document.add_paragraph("To see the settings of a question:");
+    document.command(2, "ringside whatif lose-ingesters --help");
+    document
+}
+
+/// The help for `ringside whatif NAME --help`. `words` are the arguments.
+pub(crate) fn explain_named(words: &[String]) -> Option<Document> {
+    let question = match words {
+        [command, name, ..] if command == "whatif" => WhatIfQuery::new(name).ok()?.question,
+        _ => return None,
+    };
+    let mut document = Document::default();
+    document.heading(format!("What if {}", question.title));
+    document.blank_line();
+    document.command(2, format!("ringside whatif {} [FILE|DIR]... [--set KEY=VALUE]...", question.name));
+    document.blank_line();
+    reference::add_settings_of(&mut document, question);
+    document.add_paragraph(
+        "`ringside whatif --settings` lists the further settings of a cluster, and `ringside whatif --help` the options.",
+    );
+    Some(document)
+}

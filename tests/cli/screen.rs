@@ -1,0 +1,165 @@
+//! Runs every command in a pseudo-terminal, and checks what a person sees there.
+
+use std::fs;
+use std::io::{BufRead as _, BufReader};
+use std::process::{Command, Stdio};
+
+use regex::Regex;
+use ringside_cluster::command::quote;
+
+const ONE_POD: &str = "deploymentMode: SingleBinary
+loki:
+  useTestSchema: true
+  commonConfig: {replication_factor: 1}
+  storage: {type: filesystem}
+singleBinary: {replicas: 1}
+read: {replicas: 0}
+write: {replicas: 0}
+backend: {replicas: 0}
+";
+const STORY: &str = "```ringside
+ingesters: 3
+step: Two pods die.
+do: kill ingester-1; kill ingester-2
+wait: 10s
+```
+";
+
+/// `$DIR` has the files above, and `$RING` and `$SAMPLES` are samples.
+const COMMANDS: [&str; 28] = [
+    "check $RING $SAMPLES/mistakes.yaml",
+    "check",
+    "completions",
+    "config $SAMPLES/mistakes.yaml",
+    "config --all $DIR/values.yaml",
+    "decode $SAMPLES/dead-join-list.log",
+    "figure $DIR/values.yaml",
+    "figure --check $DIR",
+    "figure runbok.md",
+    "man --dir $DIR/story.md",
+    "owner $RING --labels '{app=\"api\"}'",
+    "plan $DIR/values.yaml content/values.yaml",
+    "relay --to http://127.0.0.1:3100 --allow-origin http://localhost:8080 --listen 0.0.0.0:0",
+    "ring $RING public/samples/three-healthy.json",
+    "run $DIR/story.md",
+    "run two-of-three-killed --until 1m",
+    "run zone-outag",
+    "scenarios",
+    "serve --listen 0.0.0.0:0",
+    "survives",
+    "whatif",
+    "whatif $DIR --verbose",
+    "whatif $DIR",
+    "whatif --settings",
+    "whatif -n loki",
+    "whatif compare $DIR --set after_storage=s3",
+    "whatif compare --help",
+    "whatif lose-ingesters",
+];
+
+/// Writes the files into a folder that no other test uses.
+fn folder(name: &str) -> String {
+    let folder = format!("{}/screen-{name}", env!("CARGO_TARGET_TMPDIR"));
+    fs::create_dir_all(&folder).unwrap();
+    fs::write(format!("{folder}/values.yaml"), ONE_POD).unwrap();
+    fs::write(format!("{folder}/story.md"), STORY).unwrap();
+    // A long path would be wider than the terminal by itself.
+    folder.strip_prefix(concat!(env!("CARGO_MANIFEST_DIR"), "/")).unwrap_or(&folder).to_owned()
+}
+
+/// The lines that stay on the screen, with their colours. util-linux's `script` provides the terminal.
+fn show(arguments: &str, folder: &str, columns: usize) -> Vec<String> {
+    let line =
+        format!("stty cols {columns} rows 30; exec {} {arguments}", quote(env!("CARGO_BIN_EXE_ringside")));
+    let mut child = Command::new("script")
+        .args(["--quiet", "--command", &line, "/dev/null"])
+        .envs([("SHELL", "/bin/sh"), ("TERM", "xterm"), ("DIR", folder)])
+        .envs([("RING", "public/samples/one-unhealthy.json"), ("SAMPLES", "public/samples/doctor")])
+        .env_remove("NO_COLOR")
+        .env_remove("CLICOLOR")
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .spawn()
+        .unwrap();
+    let lines = BufReader::new(child.stdout.take().unwrap()).lines().map(Result::unwrap);
+    // The progress is erased before anything else is printed.
+    let lines: Vec<_> = lines.map(|line| line.rsplit("\u{1b}[K").next().unwrap().to_owned()).collect();
+    child.wait().unwrap();
+    assert!(lines.len() > 1 || lines.iter().any(|line| !line.is_empty()), "{arguments}");
+    lines
+}
+
+fn without_colours(lines: &[String]) -> Vec<String> {
+    let colour = Regex::new("\u{1b}\\[[0-9;]*m").unwrap();
+    lines.iter().map(|line| colour.replace_all(line, "").into_owned()).collect()
+}
+
+fn list_faults(lines: &[String], columns: usize) -> Vec<String> {
+    let to_copy = Regex::new("^ *\u{1b}\\[36m[^\u{1b}]*\u{1b}\\[0m[.,;:)?]*$").unwrap();
+    let may_be_wide = Regex::new(r"^[-+ ]\S*(  )*\S+: |^ *(\S+ )?\S+://\S+$|^  line  \S+:\d+ ").unwrap();
+    let markdown = Regex::new(r"`|\*\*|^#+ |^\||\]\(|^- \[|^\*").unwrap();
+    let mut faults = Vec::new();
+    for (line, text) in lines.iter().zip(without_colours(lines)) {
+        if to_copy.is_match(line) {
+            continue;
+        }
+        if text.chars().count() > columns && !may_be_wide.is_match(&text) {
+            faults.push(format!("too wide: {text}"));
+        }
+        if markdown.is_match(&text) || text.contains("docs/accuracy.md") {
+            faults.push(format!("not for a terminal: {text}"));
+        }
+    }
+    faults
+}
+
+fn assert_everything_fits(columns: usize) {
+    let folder = folder(&columns.to_string());
+    let helps = crate::reference::command_names().into_iter().map(|name| format!("{name} --help"));
+    let mut faults = Vec::new();
+    for arguments in COMMANDS.map(str::to_owned).into_iter().chain(helps).chain(["--help".to_owned()]) {
+        let found = list_faults(&show(&arguments, &folder, columns), columns);
+        faults.extend(found.into_iter().map(|fault| format!("{arguments}: {fault}")));
+    }
+    assert!(faults.is_empty(), "{}", faults.join("\n"));
+}
+
+#[test]
+fn every_command_fits_80_columns_without_markdown() {
+    for name in crate::reference::command_names() {
+        assert!(COMMANDS.iter().any(|line| line.split(' ').next() == Some(&name)), "{name} is never run");
+    }
+    assert_everything_fits(80);
+}
+
+#[test]
+fn every_command_fits_120_columns_without_markdown() {
+    assert_everything_fits(120);
+}
+
+#[test]
+fn the_table_for_one_pod_fits_a_screen_with_its_conditions_and_needs_no_colour() {
+    let lines = without_colours(&show("whatif $DIR", &folder("table"), 80));
+    let text = lines.join("\n");
+    let row_count: usize = lines.iter().map(|line| line.chars().count().div_ceil(80).max(1)).sum();
+
+    assert!(row_count <= 30, "{text}");
+    assert!(lines[0].contains("Stored logs survive a restart, but not a lost disk."), "{text}");
+    for part in
+        ["× all LOST", "√ safe if retried", "Open:  Which version", "First: ", "ringside whatif compare"]
+    {
+        assert!(text.contains(part), "{part}\n{text}");
+    }
+}
+
+#[test]
+fn config_with_nothing_to_report_takes_at_most_ten_rows() {
+    let lines = show("config $DIR/values.yaml", &folder("config"), 80);
+    assert!(lines.len() <= 10, "{}", lines.join("\n"));
+}
+
+#[test]
+fn a_picture_is_not_printed_to_a_terminal() {
+    let lines = without_colours(&show("figure healthy-3 --at 5s", "", 80));
+    assert_eq!(lines[1..], ["  ringside figure healthy-3 --at 5s --out loki.svg"]);
+}
