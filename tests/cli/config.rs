@@ -32,6 +32,8 @@ fn a_finding_to_act_on_exits_1_with_the_diff_that_fixes_it() {
     let diff = "\n--- standard input\n+++ standard input\n@@ -1,3 +1,3 @@\n memberlist:\n-  push_pull_interval: 30s\n\
                 +  pull_push_interval: 30s\n   cluster_label: a\n";
     assert!(text.contains(diff), "{text}");
+
+    let text = stdout_text(&run_config(&["-", "--verbose"], MISSPELLED_CONFIG));
     assert!(text.contains("memberlist.cluster_label  ") && text.contains("line 3"), "{text}");
     assert!(!text.contains("memberlist.gossip_nodes"), "{text}");
     assert!(stdout_text(&run_config(&["-", "--all"], MISSPELLED_CONFIG)).contains("memberlist.gossip_nodes"));

@@ -47,7 +47,7 @@ fn credentials_in_logs_configurations_and_pages_are_not_printed() {
                 "decode",
                 "decode --json",
                 "decode --markdown",
-                "config -",
+                "config - --verbose",
                 "config --json -",
                 "ring -",
             ] {

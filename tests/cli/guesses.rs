@@ -49,7 +49,7 @@ fn each_command_takes_the_spellings_of_the_others() {
         ("whatif lose-ingesters", "storage=object-store", "storage=s3"),
         ("whatif lose-ingesters", "flush_time=120", "flush=2m"),
         (&format!("whatif heartbeats {VALUES}"), "chart_version=loki-6.55.0", "chart=6.55.0"),
-        (&format!("plan {VALUES}"), "chart=6.55.0", "chart_version=loki-6.55.0"),
+        (&format!("plan {VALUES}"), "chart=18.11.0", "chart_version=loki-18.11.0"),
         (&format!("plan {VALUES}"), "flush=120", "flush-time=2m"),
     ] {
         let [usual, other] =
@@ -85,7 +85,7 @@ fn an_error_says_what_to_type() {
 fn a_run_tells_what_was_done_and_ends_with_its_fingerprint() {
     let arguments = "run two-of-three-killed --until 1m";
     let story = answer(arguments);
-    let row = story.lines().find(|line| line.contains("killed") && line.starts_with("0:30")).expect(&story);
+    let row = story.lines().find(|line| line.contains("killed") && line.starts_with("0:35")).expect(&story);
 
     assert_eq!(row.matches("× fail").count(), 2, "{story}");
     assert!(story.lines().last().unwrap().starts_with("fingerprint "), "{story}");

@@ -344,9 +344,11 @@ fn examine_both(
             .cloned()
             .zip(examined.report.topology.as_ref().map(|topology| &topology.updates.release))
         {
-            Some((value, named)) if value != *named => {
-                Err(PlanError::Value { name, value, allowed: format!("{named}, as the file says") })
-            }
+            Some((value, named)) if value != *named => Err(PlanError::Value {
+                name: settings::common_name(name),
+                value,
+                allowed: format!("{named}, as the file says"),
+            }),
             _ => Ok(examined),
         }
     };

@@ -147,7 +147,7 @@ impl Table {
             shape.flush_secs, shape.replay_secs
         );
         let exception = if self.rests_on_replay() { "A replay can miss a few lines." } else { "" };
-        join_sentences([&*times, exception, "--verbose says more."])
+        join_sentences([&*times, exception, "--verbose has the other assumptions."])
     }
 }
 

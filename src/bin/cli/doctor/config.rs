@@ -55,6 +55,19 @@ const USAGE: Usage<'_> = Usage { command: "config", flag: None };
 /// findings.
 const MAX_ROWS: usize = 20;
 
+/// Their notes say what wasn't checked, so those are named even without `--verbose`.
+const GAP_RULES: [&str; 9] = [
+    "CHART-RELEASE",
+    "CONFIG-PART",
+    "CONFIG-TEXT",
+    "DOCUMENTS",
+    "FLAGS-ONLY",
+    "OTHER-PRODUCT",
+    "TEXT-REPAIRED",
+    "TEXT-TAKEN-OUT",
+    "VALUES-UNREAD",
+];
+
 #[derive(Serialize)]
 struct ConfigReportJson<'a> {
     findings: Vec<FindingJson<'a>>,
@@ -176,7 +189,11 @@ impl ConfigCommand {
                 repeat_advice_for_diffs(&files);
             }
             errors.append(&mut skipped);
-            let mut document = introduce(installation, open, &found.describe());
+            let mut findings =
+                files.iter().flat_map(|(_, report)| &report.findings).chain(&cross_file_findings);
+            let is_brief = !self.is_verbose() && !findings.any(|finding| self.shows(finding));
+            let note = if is_brief { found.describe_briefly() } else { found.describe() };
+            let mut document = introduce(installation, open, &note);
             document.append(self.format_report(&files, &cross_file_findings, &errors));
             document
         };
@@ -223,7 +240,7 @@ impl ConfigCommand {
             if files.iter().flat_map(|(_, report)| &report.findings).any(|finding| self.shows(finding)) {
                 document.blank_line();
             }
-            let hint = "`ringside config --verbose` also shows what is good to know, and Loki’s values.";
+            let hint = "Add --verbose to see what is good to know, and the values that Loki uses.";
             document.styled([], [Style::Faint.span(hint)]);
         }
         document
@@ -242,6 +259,10 @@ impl ConfigCommand {
         let worst = findings.iter().map(|finding| finding.severity).max().unwrap_or_default();
         let counts = verdict_style(worst.into()).span(format!("{}.", format_finding_counts(findings)));
         document.styled([], [Style::Strong.span(format!("{subject}: ")), counts]);
+
+        for gap in findings.iter().filter(|it| !self.shows(it) && GAP_RULES.contains(&it.rule)) {
+            document.item("  ", format!("{} ({})", gap.what, gap.rule));
+        }
 
         // Deploying any of the fixes is an upgrade.
         let mut findings: Vec<_> = findings.iter().filter(|finding| self.shows(finding)).collect();
@@ -297,10 +318,11 @@ fn introduce(installation: &Installation, open: Option<FilesQuestion>, note: &st
         open.map(|open| open.headline).or_else(|| Some(Summary::of_files(&installation.texts())?.headline));
     if let Some(headline) = headline {
         document.heading(headline);
-        document.blank_line();
     }
     if !note.is_empty() {
         document.paragraph(note);
+    }
+    if !document.is_empty() {
         document.blank_line();
     }
     document

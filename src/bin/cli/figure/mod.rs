@@ -25,7 +25,7 @@ use ringside_simulator::share::run_link::RunLink;
 use self::blocks::{Colours, block_of_values, render, render_table};
 use self::check::print_warnings;
 use self::output::OutputFile;
-use self::source::{Source, read_named_file};
+use self::source::{Expected, Source, read_named_file};
 use crate::CommandOutcome;
 use crate::files::ClusterFiles;
 use crate::input::InputError;
@@ -144,7 +144,7 @@ impl FigureCommand {
         let Some((first, others)) = self.scenario.split_first() else {
             return Ok(Source::Cluster(ClusterFiles::read(&self.values)?.into()));
         };
-        match Source::read(first)? {
+        match Source::read(first, Expected::Block)? {
             source if others.is_empty() => Ok(source),
             Source::Cluster(_) => {
                 let paths: Vec<_> = self.scenario.iter().map(PathBuf::from).collect();

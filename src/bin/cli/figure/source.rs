@@ -24,8 +24,15 @@ pub(crate) enum Source {
     Cluster(Box<ClusterFiles>),
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Expected {
+    Block,
+    Scenario,
+}
+
 impl Source {
-    pub(crate) fn read(name: &str) -> Result<Self, InputError> {
+    /// `expected` decides the error for a file that is none of them.
+    pub(crate) fn read(name: &str, expected: Expected) -> Result<Self, InputError> {
         let path = Path::new(name);
         if RunSpec::built_in(name).is_some() || name != "-" && !path.exists() {
             return Ok(Self::Run(load_permalink(name)?.into()));
@@ -36,7 +43,10 @@ impl Source {
 
         let text = read_page(path)?;
         if is_json(&text) {
-            return Ok(Self::Run(parse_permalink(path, &text)?.into()));
+            return match parse_permalink(path, &text) {
+                Ok(link) => Ok(Self::Run(link.into())),
+                Err(error) => Self::read_cluster(path, &text).ok_or(error),
+            };
         }
         let error = match FigureBlock::find_in(&text) {
             Ok(block) => {
@@ -51,22 +61,32 @@ impl Source {
         };
 
         if matches!(error, BlockError::NoBlock | BlockError::Unfenced { .. }) {
-            let mut walk = Walk::default();
-            walk.add_named(path, text.clone());
-            let files = ClusterFiles::find(walk);
-            if kind::detect(text.as_bytes(), true) == InputKind::Config
-                && !files.found.installations.is_empty()
-            {
-                return Ok(Self::Cluster(files.into()));
+            if let Some(cluster) = Self::read_cluster(path, &text) {
+                return Ok(cluster);
             }
             if let Some(hint) = kind::wrong_input_hint(&text, Err(UnsupportedInput::Simulation)) {
                 return Err(InputError::in_file(path, hint));
             }
         }
-        if !matches!(error, BlockError::NoBlock) {
-            report_several_errors(path, &text)?;
+        let is_markdown = path.extension().is_some_and(|extension| extension == "md");
+        match error {
+            BlockError::NoBlock if expected == Expected::Scenario && !is_markdown => {
+                return Ok(Self::Run(parse_permalink(path, &text)?.into()));
+            }
+            BlockError::NoBlock => {}
+            _ => report_several_errors(path, &text)?,
         }
         Err(InputError::in_file(path, error))
+    }
+
+    fn read_cluster(path: &Path, text: &str) -> Option<Self> {
+        if kind::detect(text.as_bytes(), true) != InputKind::Config {
+            return None;
+        }
+        let mut walk = Walk::default();
+        walk.add_named(path, text.to_owned());
+        let files = ClusterFiles::find(walk);
+        if files.found.installations.is_empty() { None } else { Some(Self::Cluster(files.into())) }
     }
 }
 

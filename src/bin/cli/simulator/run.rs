@@ -18,7 +18,7 @@ use serde_json::{Value, json};
 
 use super::story;
 use crate::CommandOutcome;
-use crate::figure::source::{Source, load_permalink, read_named_file};
+use crate::figure::source::{Expected, Source, load_permalink, read_named_file};
 use crate::files::Usage;
 use crate::input::InputError;
 use crate::settings::parse_setting;
@@ -82,7 +82,7 @@ pub(crate) fn load_scenario(name: &str) -> Result<RunSpec, InputError> {
 impl RunCommand {
     /// Also returns a block's own story, unless the options make it another run.
     fn load(&self) -> Result<(RunSpec, Option<Retelling>), InputError> {
-        let (path, block) = match Source::read(&self.scenario)? {
+        let (path, block) = match Source::read(&self.scenario, Expected::Scenario)? {
             Source::Run(link) => return Ok((link.scenario, None)),
             Source::Block(path, block) => (path, block),
             Source::Cluster(_) => {

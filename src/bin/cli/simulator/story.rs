@@ -4,7 +4,6 @@ use ringside::base::document::{Document, Style};
 use ringside::base::text::{capitalize, plural};
 use ringside::sim::experiment::ScenarioReport;
 use ringside_draw::sheet::{RequestError, Tone, Verdict};
-use ringside_draw::wrapping::SpanStyle;
 use ringside_engine::internal::{Mark, Table, TableCell};
 use ringside_figure::storyboard::{Panel, Storyboard};
 use ringside_simulator::narration::retelling::{Chapter, Retelling};
@@ -16,13 +15,7 @@ const MAX_EVENTS: usize = 10;
 pub(super) fn retell_block(title: String, storyboard: &Storyboard) -> Retelling {
     let to_chapter = |Panel { clock, shown, .. }: &Panel| Chapter {
         time: clock.clone(),
-        caption: match &shown.caption[..] {
-            // The rest explains the picture.
-            [lead, ..] if lead.style == SpanStyle::Bold && lead.text.ends_with(['.', '?', '!']) => {
-                lead.text.clone()
-            }
-            spans => spans.iter().map(|span| &*span.text).collect(),
-        },
+        caption: shown.caption.iter().map(|span| &*span.text).collect(),
         verdicts: shown.verdicts.clone(),
         errors: shown.errors.clone(),
     };

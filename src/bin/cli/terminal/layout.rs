@@ -139,6 +139,10 @@ impl Layout {
         if span.style == Style::Code {
             return render_code(&text);
         }
+        // An error may quote a fence.
+        if text.contains("```") {
+            return self.paint(ansi_style(span.style), &text);
+        }
         let render_part = |part| match part {
             TextSpan::Words(words) => self.paint(ansi_style(span.style), words),
             TextSpan::Code(code) if self.has_colour => render_code(code),
