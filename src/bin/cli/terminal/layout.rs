@@ -176,8 +176,9 @@ pub(super) fn ansi_style(style: Style) -> anstyle::Style {
         Style::Strong => anstyle::Style::new().bold(),
         Style::Faint => anstyle::Style::new().dimmed(),
         Style::Code => AnsiColor::Cyan.on_default(),
-        Style::Good => AnsiColor::Green.on_default().bold(),
-        Style::Warning => AnsiColor::Yellow.on_default().bold(),
+        // Some terminals brighten bold colours, which makes these two invisible on white.
+        Style::Good => AnsiColor::Green.on_default(),
+        Style::Warning => AnsiColor::Yellow.on_default(),
         Style::Bad => AnsiColor::Red.on_default().bold(),
     }
 }

@@ -191,14 +191,15 @@ fn draw(columns: &[&Column], width: usize) -> Vec<Line> {
 /// A span for each mark and each text of a row.
 fn to_spans(columns: &[&Column], row: usize) -> Line {
     let mut spans = Line::new();
-    for column in columns {
+    for (index, column) in columns.iter().enumerate() {
         let TableCell { mark, text } = &column.cells[row];
         if column.has_marks {
             spans.push(mark.map_or(Style::Plain.span(""), |mark| mark_style(mark).span(mark.symbol())));
         }
         spans.push(match mark {
             _ if row == 0 => Style::Strong.span(text),
-            Some(Mark::Bad) => Style::Bad.span(text),
+            // The last column says what stays, such as lost lines. More red would hide that.
+            Some(Mark::Bad) if index + 1 == columns.len() => Style::Bad.span(text),
             _ => Style::Plain.span(text),
         });
     }
