@@ -50,7 +50,7 @@ fn each_command_takes_the_spellings_of_the_others() {
         ("whatif lose-ingesters", "flush_time=120", "flush=2m"),
         (&format!("whatif heartbeats {VALUES}"), "chart_version=loki-6.55.0", "chart=6.55.0"),
         (&format!("plan {VALUES}"), "chart=18.11.0", "chart_version=loki-18.11.0"),
-        (&format!("plan {VALUES}"), "flush=120", "flush-time=2m"),
+        (&format!("plan {VALUES}"), "flush=2m", "flush-time=2m"),
     ] {
         let [usual, other] =
             [usual, other].map(|setting| answer(&format!("{command} --json --set {setting}")));

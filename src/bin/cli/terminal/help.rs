@@ -69,7 +69,6 @@ const EXAMPLES: &[(&str, &[Example])] = &[
             ("The same for a running release", "helm get manifest -n loki loki | ringside whatif -"),
             ("Get the steps for a change", "ringside whatif compare . --set after_volumes=on"),
             ("List the other questions", "ringside whatif"),
-            ("Explain the settings of one", "ringside whatif lose-ingesters --help"),
             ("Lose 3 of 30 ingesters", "ringside whatif lose-ingesters --set ingesters=30 --set lost=3"),
             ("Start from your own ring", "ringside whatif lose-ingesters --ring ring.json"),
         ],

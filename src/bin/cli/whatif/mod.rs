@@ -32,7 +32,7 @@ use crate::{CommandOutcome, parallel};
 #[derive(Args)]
 pub(crate) struct WhatifCommand {
     /// A folder, Helm values, manifests or Compose files give the table of what that Loki survives. Before them may come
-    /// another question: its name, a link or a JSON file. With nothing, the questions are listed
+    /// another question: its name, a link or a JSON file. With nothing, the questions are listed, and --help after a name explains its settings
     #[arg(value_name = "QUESTION|FILE|DIR")]
     inputs: Vec<String>,
     /// Change a setting of the cluster or the question; repeatable
