@@ -156,8 +156,14 @@ impl<'a> Line<'a> {
                 .all(|id| now.saturating_sub(registration(latest, id).unwrap_or(now)) >= SETTLE_SECS);
         let lacks_others = heard_ids(main.latest()).any(|id| latest.roster.index_of(id).is_none());
         let has_lasted = latest.at.unix_secs() - first.at.unix_secs() >= SETTLE_SECS;
-        let is_sure = has_lasted
-            || is_settled && (first.at < latest.at || lacks_others || !have_one_clock(latest, main.latest()));
+        // Among many pods, one that is cut off may only answer once.
+        let is_still_unheard = main.latest().at.unix_secs() - first.at.unix_secs() >= SETTLE_SECS
+            && heard_ids(main.latest()).all(|id| !side.contains(&id));
+        let stands_apart = first.at < latest.at
+            || lacks_others
+            || is_still_unheard
+            || !have_one_clock(latest, main.latest());
+        let is_sure = has_lasted || is_settled && stands_apart;
 
         do_alternate && do_conflict && is_sure && !self.has_merged_into(main, before)
     }

@@ -27,6 +27,8 @@ const MAX_ANSWER_AGE: Duration = Duration::from_secs(150);
 /// good answers.
 const MAX_FIRST_SILENCE: Duration = Duration::from_secs(18);
 const MAX_LATER_SILENCE: Duration = Duration::from_secs(30);
+/// Each page is read at its own time, and may come from a pod that gossip hasn't reached.
+const JOIN_LAG: Duration = Duration::from_secs(15);
 /// Every healthy ingester sends a heartbeat within this time.
 const ADVANCE_WINDOW: Duration = Duration::from_secs(60);
 
@@ -63,7 +65,7 @@ pub struct Answers<'a> {
     pub recent: Vec<Answer>,
     /// The majority's first, and then those that are known to be separate from it.
     pub copies: Vec<RingCopy<'a>>,
-    /// The answers that aren't of a separate copy, and have the majority's clock.
+    /// The majority's answers that have the clock of its latest.
     agreeing: Vec<&'a RingFrame>,
     source: &'a Source,
     at: WallTime,
@@ -116,8 +118,9 @@ impl<'a> Answers<'a> {
         sort::by_key(&mut recent, |answer| answer.at);
         recent.drain(..recent.len().saturating_sub(SHOWN_ANSWERS));
 
+        // Any other answer may be from a pod that is cut off, whose heartbeats would make the ring look whole.
         frames.retain(|frame| {
-            !matches!(kind_of(frame), AnswerKind::Copy(1..)) && line::have_one_clock(frame, main.latest())
+            kind_of(frame) == AnswerKind::Copy(0) && line::have_one_clock(frame, main.latest())
         });
         Some(Self { may_be_gateway, recent, copies, agreeing: frames, source, at })
     }
@@ -145,6 +148,13 @@ impl<'a> Answers<'a> {
         let (states, heartbeats) = ids.enumerate().map(newest).unzip();
         RingFrame::from_parts(frame.at, frame.server_now, Arc::clone(&frame.roster), states, heartbeats)
             .unwrap_or_else(|| frame.clone())
+    }
+
+    /// Whether an ingester has joined so lately that the address's other pages may not know it yet.
+    pub fn has_new_member(&self) -> bool {
+        let changes = self.source.history.changes().rev().skip_while(|change| change.at > self.at);
+        let mut recent = changes.take_while(|change| self.at.since(change.at) < Some(JOIN_LAG));
+        self.may_be_gateway && recent.any(|change| matches!(change.what, ChangeKind::Joined(_)))
     }
 
     /// Whether the answers can't all be from one pod that has kept running.

@@ -42,6 +42,7 @@ fn answers_that_alternate_are_separate_copies() {
         ("c ab c", "ab|c"),
         ("abC ABc abC ABc", "ab|c"),
         ("abc ABc abc ABc", "ab|c"),
+        ("abC ABc abC abC", "ab|c"),
         ("a b c a b c", "a|b|c"),
         ("abc ABC abc abc ABC", "abc|"),
     ] {
@@ -69,6 +70,11 @@ fn an_odd_answer_only_replaces_the_majority_once_no_other_comes() {
 }
 
 #[test]
+fn one_answer_of_a_pod_that_is_cut_off_lends_the_majority_no_heartbeat() {
+    assert_eq!(at_end("abC ABc abC", |it| it.majority_frame().heartbeat(2)), START - 60);
+}
+
+#[test]
 fn a_copy_with_another_clock_has_its_offset() {
     let offsets =
         at_end("abC +ABc abC", |it| it.copies.iter().map(|it| it.clock_offset_secs).collect::<Vec<_>>());
@@ -89,8 +95,8 @@ fn failures_between_good_answers_are_those_of_one_pod() {
 
 #[test]
 fn heartbeats_only_advance_if_all_of_them_do() {
-    let advances =
-        ["abc", "abc abc", "abC abC"].map(|it| at_end(it, |answers| answers.do_heartbeats_advance()));
+    let advances = ["abc", "abc abc", "abC abC", "abC ABc abC"]
+        .map(|it| at_end(it, |answers| answers.do_heartbeats_advance()));
 
-    assert_eq!(advances, [false, true, false]);
+    assert_eq!(advances, [false, true, false, false]);
 }

@@ -191,6 +191,27 @@ fn a_rolling_restart_is_counted_and_raises_no_alarm() {
     replay_rollout("gateway-rollout").iter().for_each(|shown| expect_calm(shown));
 }
 
+#[test]
+fn a_rolling_restart_stays_wait_if_the_memberlist_is_read_after_the_ring() {
+    let mut entries = read_entries("gateway-rollout");
+    let began = time_of(entries.iter().find(|entry| entry["restart"].is_string()).unwrap());
+    for way in GATEWAYS {
+        let mut previous = Value::Null;
+        for entry in
+            entries.iter_mut().filter(|it| it["url"].as_str().is_some_and(|url| url.ends_with(way.port)))
+        {
+            if entry["memberlist"].is_string() {
+                std::mem::swap(&mut entry["memberlist"], &mut previous);
+            }
+        }
+        assert!(previous.is_string());
+
+        for (_, it) in replay(&entries, &way).iter().filter(|(at, _)| *at >= began) {
+            assert!(matches!(it.verdict, Verdict::Wait | Verdict::Healthy), "{}", headline(it));
+        }
+    }
+}
+
 /// Requests failed in this run, which no ring shows.
 #[test]
 fn a_rolling_restart_of_starved_pods_is_still_counted_through_a_gateway() {
