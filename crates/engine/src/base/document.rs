@@ -118,7 +118,60 @@ impl Document {
     }
 }
 
-/// The `add_` methods put a blank line before their block, unless it continues a list.
+/// Takes the blocks of a report. Each gets a blank line before it, unless it continues a list.
+#[doc(hidden)]
+pub trait DocumentWriter: Default {
+    fn add_prose(&mut self, role: BlockRole, spans: &[(Style, &str)]);
+
+    fn add_listing(&mut self, language: &'static str, text: &str);
+
+    fn add_table(&mut self, table: Table);
+
+    /// Adds nothing for an empty text.
+    fn add_paragraph(&mut self, text: &str) {
+        if !text.is_empty() {
+            self.add_prose(BlockRole::Plain, &[(Style::Plain, text)]);
+        }
+    }
+
+    /// A paragraph whose first words are emphasised.
+    fn add_lead(&mut self, role: BlockRole, style: Style, lead: &str, text: &str) {
+        self.add_prose(role, &[(style, lead), (Style::Plain, " "), (Style::Plain, text)]);
+    }
+
+    fn add_heading(&mut self, text: &str) {
+        self.add_prose(BlockRole::Heading, &[(Style::Plain, text)]);
+    }
+
+    /// A sentence that begins with `text`, and ends with a choice of links. Each has a title and an address.
+    fn add_links(&mut self, text: &str, links: &[(&str, &str)]) {
+        let mut spans = vec![(Style::Plain, text); 1 + 3 * links.len()];
+        for (index, (link, (title, address))) in spans[1..].chunks_exact_mut(3).zip(links).enumerate() {
+            link[0].1 = title;
+            link[1].1 = address;
+            link[2].1 = if index + 1 < links.len() { " or " } else { "." };
+        }
+        self.add_prose(BlockRole::Links, &spans);
+    }
+}
+
+impl DocumentWriter for Document {
+    fn add_prose(&mut self, role: BlockRole, spans: &[(Style, &str)]) {
+        let prefix = if role == BlockRole::ListItem { vec![Style::Plain.span(BULLET)] } else { Vec::new() };
+        let text = spans.iter().map(|(style, words)| style.span(*words)).collect();
+        self.push_apart(role, Block::Prose { prefix, text });
+    }
+
+    fn add_listing(&mut self, language: &'static str, text: &str) {
+        self.push_apart(BlockRole::Listing(language), Block::Verbatim(format!("{text}\n")));
+    }
+
+    fn add_table(&mut self, table: Table) {
+        let text = table.to_text();
+        self.push_apart(BlockRole::Table(table), Block::Verbatim(text));
+    }
+}
+
 impl Document {
     fn push(&mut self, role: BlockRole, block: Block) {
         self.blocks.push(block);
@@ -138,27 +191,6 @@ impl Document {
         self.blocks.iter().zip(&self.roles)
     }
 
-    #[doc(hidden)]
-    pub fn add_prose(&mut self, role: BlockRole, spans: &[(Style, &str)]) {
-        let mut prefix = Vec::new();
-        if matches!(role, BlockRole::ListItem) {
-            prefix.push(Style::Plain.span(BULLET));
-        }
-        let mut text = Vec::new();
-        for (style, words) in spans {
-            text.push(style.span(*words));
-        }
-        self.push_apart(role, Block::Prose { prefix, text });
-    }
-
-    /// Adds nothing for an empty text.
-    #[doc(hidden)]
-    pub fn add_paragraph(&mut self, text: &str) {
-        if !text.is_empty() {
-            self.add_prose(BlockRole::Plain, &[(Style::Plain, text)]);
-        }
-    }
-
     /// Adds an item of a list right below the block before.
     #[doc(hidden)]
     pub fn add_to_list(&mut self, text: &str) {
@@ -167,82 +199,103 @@ impl Document {
         self.push(BlockRole::ListItem, block);
     }
 
-    /// A paragraph whose first words are emphasised.
-    #[doc(hidden)]
-    pub fn add_lead(&mut self, role: BlockRole, style: Style, lead: &str, text: &str) {
-        self.add_prose(role, &[(style, lead), (Style::Plain, " "), (Style::Plain, text)]);
-    }
-
-    #[doc(hidden)]
-    pub fn add_heading(&mut self, text: &str) {
-        self.add_prose(BlockRole::Heading, &[(Style::Plain, text)]);
-    }
-
-    /// A sentence that begins with `text`, and ends with a choice of links. Each has a title and an address.
-    #[doc(hidden)]
-    pub fn add_links(&mut self, text: &str, links: &[(&str, &str)]) {
-        let mut spans = vec![(Style::Plain, text)];
-        for (index, (title, address)) in links.iter().enumerate() {
-            spans.push((Style::Plain, title));
-            spans.push((Style::Plain, address));
-            spans.push((Style::Plain, if index + 1 < links.len() { " or " } else { "." }));
-        }
-        self.add_prose(BlockRole::Links, &spans);
-    }
-
-    #[doc(hidden)]
-    pub fn add_listing(&mut self, language: &'static str, text: &str) {
-        self.push_apart(BlockRole::Listing(language), Block::Verbatim(format!("{text}\n")));
-    }
-
-    #[doc(hidden)]
-    pub fn add_table(&mut self, table: Table) {
-        let text = table.to_text();
-        self.push_apart(BlockRole::Table(table), Block::Verbatim(text));
-    }
-
-    /// Nothing is escaped, so this is for our own words, in which text between backticks is code.
     #[doc(hidden)]
     pub fn to_markdown(&self) -> String {
-        let mut markdown = String::new();
+        let mut markdown = Markdown::default();
         for (block, role) in self.blocks_with_roles() {
             match (block, role) {
-                (_, BlockRole::Table(table)) => table.write_markdown(&mut markdown),
-                (Block::Prose { text, .. }, _) => write_prose(&mut markdown, role, text),
-                (Block::Verbatim(text), BlockRole::Listing(language)) => {
-                    markdown += &format!("```{language}\n{text}```\n");
+                (_, BlockRole::Table(table)) => table.write_markdown(&mut markdown.text),
+                (Block::Prose { text, .. }, _) => {
+                    let spans: Vec<_> = text.iter().map(|span| (span.style, &*span.text)).collect();
+                    markdown.write_prose(role, &spans);
                 }
-                (Block::Verbatim(text), _) => markdown += text,
-                (Block::Command { command, .. }, _) => markdown += &format!("```sh\n{command}\n```\n"),
-                (Block::Diff(diff), _) => markdown += &format!("```diff\n{diff}```\n"),
+                (Block::Verbatim(text), BlockRole::Listing(language)) => {
+                    markdown.write_listing(language, text.strip_suffix('\n').unwrap_or(text));
+                }
+                (Block::Verbatim(text), _) => markdown.text += text,
+                (Block::Command { command, .. }, _) => markdown.write_listing("sh", command),
+                (Block::Diff(diff), _) => markdown.write_listing("diff", diff.trim_end_matches('\n')),
             }
         }
-        markdown
+        markdown.text
     }
 }
 
-fn write_prose(markdown: &mut String, role: &BlockRole, spans: &[Span]) {
-    *markdown += match role {
-        BlockRole::Heading => "## ",
-        BlockRole::Subheading => "### ",
-        BlockRole::ListItem => "- ",
-        BlockRole::Task => "- [ ] ",
-        _ => "",
-    };
-    for (index, Span { style, text }) in spans.iter().enumerate() {
-        let (before, after) = match (style, role, index % 3) {
-            (_, BlockRole::Links, 1) => ("[", "]"),
-            (_, BlockRole::Links, 2) => ("(", ")"),
-            (Style::Plain, ..) => ("", ""),
-            (Style::Faint, ..) => ("*", "*"),
-            (Style::Code, ..) => ("`", "`"),
-            (Style::Strong | Style::Good | Style::Warning | Style::Bad, ..) => ("**", "**"),
-        };
-        *markdown += before;
-        *markdown += text;
-        *markdown += after;
+/// A report as Markdown. A WASM module writes to this directly, which keeps `Document` out of it.
+///
+/// Nothing is escaped, so this is for our own words, in which text between backticks is code.
+#[doc(hidden)]
+#[derive(Debug, Default)]
+pub struct Markdown {
+    pub text: String,
+    is_in_list: bool,
+}
+
+// Inlined, so that a WASM module optimises them for size.
+impl Markdown {
+    #[inline]
+    fn write(&mut self, parts: &[&str]) {
+        for part in parts {
+            self.text += part;
+        }
     }
-    *markdown += "\n";
+
+    #[inline]
+    fn begin_block(&mut self, is_list_item: bool) {
+        let continues_list = self.is_in_list && is_list_item;
+        if !self.text.is_empty() && !continues_list {
+            self.write(&["\n"]);
+        }
+        self.is_in_list = is_list_item;
+    }
+
+    #[inline]
+    fn write_listing(&mut self, language: &str, text: &str) {
+        self.write(&["```", language, "\n", text, "\n```\n"]);
+    }
+
+    #[inline]
+    fn write_prose(&mut self, role: &BlockRole, spans: &[(Style, &str)]) {
+        self.write(&[match role {
+            BlockRole::Heading => "## ",
+            BlockRole::Subheading => "### ",
+            BlockRole::ListItem => "- ",
+            BlockRole::Task => "- [ ] ",
+            _ => "",
+        }]);
+        for (index, (style, text)) in spans.iter().enumerate() {
+            let (before, after) = match (style, role, index % 3) {
+                (_, BlockRole::Links, 1) => ("[", "]"),
+                (_, BlockRole::Links, 2) => ("(", ")"),
+                (Style::Plain, ..) => ("", ""),
+                (Style::Faint, ..) => ("*", "*"),
+                (Style::Code, ..) => ("`", "`"),
+                (Style::Strong | Style::Good | Style::Warning | Style::Bad, ..) => ("**", "**"),
+            };
+            self.write(&[before, text, after]);
+        }
+        self.write(&["\n"]);
+    }
+}
+
+impl DocumentWriter for Markdown {
+    #[inline]
+    fn add_prose(&mut self, role: BlockRole, spans: &[(Style, &str)]) {
+        self.begin_block(matches!(role, BlockRole::ListItem));
+        self.write_prose(&role, spans);
+    }
+
+    #[inline]
+    fn add_listing(&mut self, language: &'static str, text: &str) {
+        self.begin_block(false);
+        self.write_listing(language, text);
+    }
+
+    #[inline]
+    fn add_table(&mut self, table: Table) {
+        self.begin_block(false);
+        table.write_markdown(&mut self.text);
+    }
 }
 
 impl From<String> for Document {
@@ -280,18 +333,22 @@ mod tests {
         assert_eq!(document.to_markdown(), "| Event   | Lines |\n| ---     | ---   |\n| A crash | Lost  |\n");
     }
 
-    #[test]
-    fn markdown_has_blank_lines_between_blocks_but_not_within_a_list() {
-        let mut document = Document::default();
-        document.add_heading("Costs");
-        document.add_lead(BlockRole::ListItem, Style::Strong, "Time.", "An hour");
-        document.add_lead(BlockRole::ListItem, Style::Faint, "Why?", "A wait");
-        document.add_listing("sh", "ls");
-        document.add_links("See ", &[("a", "a.html"), ("b", "b.html")]);
+    fn write_sample<W: DocumentWriter>() -> W {
+        let mut writer = W::default();
+        writer.add_heading("Costs");
+        writer.add_lead(BlockRole::ListItem, Style::Strong, "Time.", "An hour");
+        writer.add_lead(BlockRole::ListItem, Style::Faint, "Why?", "A wait");
+        writer.add_listing("sh", "ls");
+        writer.add_table(Table::new(&["Now"]));
+        writer.add_links("See ", &[("a", "a.html"), ("b", "b.html")]);
+        writer
+    }
 
-        assert_eq!(
-            document.to_markdown(),
-            "## Costs\n\n- **Time.** An hour\n- *Why?* A wait\n\n```sh\nls\n```\n\nSee [a](a.html) or [b](b.html).\n"
-        );
+    #[test]
+    fn markdown_is_the_same_with_and_without_a_document() {
+        let expected = "## Costs\n\n- **Time.** An hour\n- *Why?* A wait\n\n```sh\nls\n```\n\n| Now |\n| --- |\n\n\
+                        See [a](a.html) or [b](b.html).\n";
+        assert_eq!(write_sample::<Markdown>().text, expected);
+        assert_eq!(write_sample::<Document>().to_markdown(), expected);
     }
 }

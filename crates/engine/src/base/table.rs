@@ -2,7 +2,7 @@
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Table {
-    /// The first one has the headings.
+    /// The first one has a heading for each column.
     pub rows: Vec<Vec<TableCell>>,
     /// Whether all columns but the first are aligned to the right.
     pub has_numbers: bool,
@@ -52,12 +52,14 @@ impl From<&str> for TableCell {
 }
 
 impl Table {
+    #[inline]
     pub fn new(headings: &[&str]) -> Self {
         let mut table = Self::default();
         table.add_texts(headings);
         table
     }
 
+    #[inline]
     pub fn add_texts(&mut self, texts: &[&str]) {
         self.rows.push(texts.iter().map(|text| (*text).into()).collect());
     }
@@ -66,14 +68,11 @@ impl Table {
         self.rows.push(cells.into_iter().map(Into::into).collect());
     }
 
-    fn column_widths(&self, width_of: fn(&TableCell) -> usize) -> Vec<usize> {
-        let mut widths = Vec::new();
+    fn column_widths(&self, width_of: impl Fn(&TableCell) -> usize) -> Vec<usize> {
+        let mut widths = vec![0; self.rows.first().map_or(0, Vec::len)];
         for row in &self.rows {
-            for (column, cell) in row.iter().enumerate() {
-                if column == widths.len() {
-                    widths.push(0);
-                }
-                widths[column] = width_of(cell).max(widths[column]);
+            for (width, cell) in widths.iter_mut().zip(row) {
+                *width = width_of(cell).max(*width);
             }
         }
         widths
@@ -105,6 +104,7 @@ impl Table {
     }
 
     /// The columns are padded, so that the source also reads well.
+    #[inline]
     pub(super) fn write_markdown(&self, text: &mut String) {
         let widths = self.column_widths(|cell| cell.text.chars().count());
         let mut write_row = |row: Option<&[TableCell]>| {
@@ -126,6 +126,7 @@ impl Table {
     }
 }
 
+#[inline]
 fn pad(text: &mut String, width: usize) {
     for _ in 0..width {
         *text += " ";

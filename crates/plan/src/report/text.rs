@@ -1,7 +1,7 @@
 //! Renders a plan for a terminal.
 
 use ringside_change::footnotes::Footnotes;
-use ringside_engine::base::document::{Document, Style};
+use ringside_engine::base::document::{Document, DocumentWriter as _, Style};
 use ringside_engine::internal::{Mark, Table};
 
 use super::output::{MAX_LISTED_CHANGES, Plan, PlanFile};

@@ -50,7 +50,7 @@ use ringside_change::release::{Mode, Release};
 use ringside_change::route::ChangeRoute;
 use ringside_cluster::facts::{Chart, Fact, Named};
 use ringside_cluster::shape::ClusterShape;
-use ringside_engine::base::document::Document;
+use ringside_engine::base::document::{Document, Markdown};
 use serde_json::{Value, json};
 
 use super::counting::multi_stream_pushes::STREAMS_PER_PUSH;
@@ -218,8 +218,7 @@ pub(super) fn to_web_json(
     let answer = to_answer(&comparison);
     let releases = comparison.shapes.map(|shape| Release::new(shape.in_mode(Mode::Distributed)));
     let share = answer.share_snippets(query);
-    let markdown =
-        views::to_document(&comparison, &format!("{SITE_PLACEHOLDER}{ACCURACY_PAGE}")).to_markdown();
+    let markdown = views::write::<Markdown>(&comparison, &format!("{SITE_PLACEHOLDER}{ACCURACY_PAGE}")).text;
     let [now, after] = ["", "after_"].map(|prefix| query.to_survival(prefix));
     json!({
         "html": {
@@ -261,9 +260,9 @@ fn link_to_table(query: &WhatIfQuery, [now, after]: [ClusterShape; 2]) -> String
 
 /// `None` unless the query is a comparison.
 pub fn comparison_document(query: &WhatIfQuery) -> Option<Document> {
-    query.is_comparison().then(|| {
-        views::to_document(&compare(query).simulated(&mut |_| {}).with_changes(), SERVED_ACCURACY_PAGE)
-    })
+    query
+        .is_comparison()
+        .then(|| views::write(&compare(query).simulated(&mut |_| {}).with_changes(), SERVED_ACCURACY_PAGE))
 }
 
 /// `None` unless the query is a comparison.
@@ -288,9 +287,9 @@ pub(crate) fn quote_change(query: &WhatIfQuery) -> [Markup; 2] {
 
 /// That part of the Markdown, which needs no simulation. It is empty if there are no steps.
 pub fn comparison_steps(query: &WhatIfQuery) -> String {
-    let mut document = Document::default();
-    views::add_steps(&mut document, &compare(query));
-    document.to_markdown()
+    let mut markdown = Markdown::default();
+    views::add_steps(&mut markdown, &compare(query));
+    markdown.text
 }
 
 impl WhatIfQuery {

@@ -1,7 +1,7 @@
 //! A step as the reader gets it, on the page and in a document. Text between backticks is code.
 
 use maud::{Markup, html};
-use ringside_engine::base::document::{BlockRole, Document, Style};
+use ringside_engine::base::document::{BlockRole, DocumentWriter, Style};
 
 use crate::notes::text;
 
@@ -89,7 +89,7 @@ impl StepText {
     }
 
     /// An indent would keep the shell from finding the end of a here-document, so nothing is nested in a list.
-    pub(super) fn add_to(&self, document: &mut Document, number: usize) {
+    pub(super) fn add_to(&self, document: &mut impl DocumentWriter, number: usize) {
         document.add_prose(BlockRole::Subheading, &[(Style::Plain, &format!("{number}. {}", self.title))]);
         document.add_paragraph(&self.reason);
         if !self.cost.is_empty() {
@@ -120,9 +120,9 @@ impl StepText {
 
     #[cfg(test)]
     pub(super) fn to_markdown(&self, number: usize) -> String {
-        let mut document = Document::default();
-        self.add_to(&mut document, number);
-        document.to_markdown()
+        let mut markdown = ringside_engine::base::document::Markdown::default();
+        self.add_to(&mut markdown, number);
+        markdown.text
     }
 
     pub(super) fn render(&self) -> Markup {

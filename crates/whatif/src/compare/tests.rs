@@ -8,6 +8,7 @@ use ringside_change::route::step::{Action, Farewell, Purpose, Step};
 use ringside_change::upgrade::Upgrade;
 use ringside_cluster::facts::{LineHarm, Storage};
 use ringside_cluster::shape::ClusterShape;
+use ringside_engine::base::document::Markdown;
 use ringside_engine::base::prng::Prng;
 use ringside_engine::base::time::{Instant, WallTime};
 use ringside_engine::sim::GoDuration;
@@ -332,7 +333,7 @@ fn a_flush_to_an_empty_dir_does_not_count_as_safe() {
 #[test]
 fn what_is_assumed_stands_above_the_first_step() {
     let comparison = compare(&query("compare", "after_ingesters=4"));
-    for text in [views::to_document(&comparison, "").to_markdown(), views::steps(&comparison).0] {
+    for text in [views::write::<Markdown>(&comparison, "").text, views::steps(&comparison).0] {
         let (above, _) = text.split_once("Make room").unwrap();
 
         assert!(
@@ -543,11 +544,11 @@ fn comparisons_match_their_snapshots() {
     let markdown = |(name, settings)| {
         (
             name,
-            views::to_document(
+            views::write::<Markdown>(
                 &compare(&query("compare", settings)).simulated(&mut |_| {}),
                 SERVED_ACCURACY_PAGE,
             )
-            .to_markdown(),
+            .text,
         )
     };
     assert_snapshots("whatif/compare", cases.map(markdown));
@@ -638,7 +639,7 @@ fn a_comparison_names_the_replays_exception_once_unless_both_clusters_flush_on_s
         let comparison = compare(&query("compare", settings));
 
         for text in [
-            views::to_document(&comparison, SERVED_ACCURACY_PAGE).to_markdown(),
+            views::write::<Markdown>(&comparison, SERVED_ACCURACY_PAGE).text,
             views::assumptions(&comparison).0,
         ] {
             assert_eq!(text.matches("#what-a-wal-replay-can-miss").count(), count, "{settings}: {text}");

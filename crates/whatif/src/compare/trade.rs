@@ -3,7 +3,7 @@
 use maud::{Markup, html};
 use ringside_change::outcome::LineOutcome;
 use ringside_cluster::facts::{InstallMethod, Mode};
-use ringside_engine::base::document::{BlockRole, Document, Style};
+use ringside_engine::base::document::{BlockRole, DocumentWriter, Style};
 use ringside_engine::base::text::capitalize;
 
 use super::model::{Comparison, Metric, Trend};
@@ -155,7 +155,7 @@ impl Comparison {
         }
     }
 
-    pub(super) fn add_trade_to(&self, document: &mut Document) {
+    pub(super) fn add_trade_to(&self, document: &mut impl DocumentWriter) {
         document.add_heading("What you gain");
         for gain in self.gains() {
             let now = gain.now.as_ref().map(Cell::to_text).unwrap_or_default();

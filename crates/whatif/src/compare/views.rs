@@ -5,7 +5,7 @@ use ringside_change::driver::RecordedRun;
 use ringside_change::route::ChangeRoute;
 use ringside_cluster::facts::{InstallMethod, Mode, Named};
 use ringside_draw::rollout::RolloutLanes;
-use ringside_engine::base::document::{BlockRole, Document, Style};
+use ringside_engine::base::document::{BlockRole, DocumentWriter, Style};
 use ringside_engine::base::text::{capitalize, join_sentences, plural_without_separators as plural};
 use ringside_engine::internal::Table;
 use ringside_simulator::share::{Permalink, RunLink};
@@ -177,8 +177,8 @@ pub(super) fn watch_link(comparison: &Comparison, run: &RecordedRun) -> Option<S
 }
 
 /// `accuracy_address` is where the manual explains what a WAL replay can miss.
-pub(super) fn to_document(comparison: &Comparison, accuracy_address: &str) -> Document {
-    let mut document = Document::default();
+pub(super) fn write<W: DocumentWriter>(comparison: &Comparison, accuracy_address: &str) -> W {
+    let mut document = W::default();
     document.add_lead(BlockRole::Plain, Style::Strong, &comparison.headline(), &comparison.detail());
     if comparison.changes.is_some() || comparison.has_steps() {
         comparison.add_trade_to(&mut document);
@@ -206,7 +206,7 @@ pub(super) fn to_document(comparison: &Comparison, accuracy_address: &str) -> Do
     document
 }
 
-pub(super) fn add_steps(document: &mut Document, comparison: &Comparison) {
+pub(super) fn add_steps(document: &mut impl DocumentWriter, comparison: &Comparison) {
     if !comparison.has_steps() {
         return;
     }
@@ -219,7 +219,7 @@ pub(super) fn add_steps(document: &mut Document, comparison: &Comparison) {
     });
 }
 
-fn add_size(document: &mut Document, comparison: &Comparison) {
+fn add_size(document: &mut impl DocumentWriter, comparison: &Comparison) {
     let shapes = comparison.shapes;
     let mut table = Table::new(&["", "Now", "After", "Change"]);
     table.has_numbers = true;

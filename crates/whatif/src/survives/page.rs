@@ -8,6 +8,7 @@ use ringside_change::release::to_cluster;
 use ringside_change::words::describe_event;
 use ringside_cluster::facts::{FindingWords, Storage};
 use ringside_cluster::shape::ClusterShape;
+use ringside_engine::base::document::Markdown;
 use ringside_engine::base::text::plural_without_separators as plural;
 use ringside_simulator::pods::ingester_cards;
 use serde_json::{Map, Value, json};
@@ -81,10 +82,10 @@ fn finish(query: &WhatIfQuery, table: Table) -> Result<Value, WhatifError> {
     let mut share = json!(report.to_answer().share_snippets(query));
     let link = share["link"].as_str().unwrap_or_default();
     let accuracy_address = format!("{SITE_PLACEHOLDER}{ACCURACY_PAGE}");
-    let markdown = report.to_document_with(&accuracy_address, None).to_markdown();
+    let markdown = report.write::<Markdown>(&accuracy_address, None).text;
     share["markdown"] = format!("{markdown}\n[Open this table in Ringside]({link})\n").into();
     let mut table = report.table_to_json();
-    table["markdown"] = report.table_to_document_with(&accuracy_address).to_markdown().into();
+    table["markdown"] = report.write_table::<Markdown>(&accuracy_address).text.into();
     let guides = render_guides(report.table.given().shape, report.recommended_guide());
     let first_fix = report.recommendation.iter().flatten().find_map(render_first_fix).unwrap_or_default();
     let remedy = match report.recommendation? {

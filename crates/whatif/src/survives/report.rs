@@ -4,7 +4,7 @@ use ringside_change::event::Event;
 use ringside_change::outcome;
 use ringside_change::outcome::{LineOutcome, RequestLevel, RequestOutcome, UNTIL_REPAIRED_SECS};
 use ringside_cluster::facts::InstallMethod;
-use ringside_engine::base::document::{BlockRole, Document, Style};
+use ringside_engine::base::document::{BlockRole, DocumentWriter, Markdown, Style};
 use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_engine::internal::Table as TextTable;
 use ringside_engine::sim::SimulationError;
@@ -207,13 +207,13 @@ impl SurvivalReport {
     }
 
     pub fn to_markdown(&self) -> String {
-        self.to_document_with(SERVED_ACCURACY_PAGE, None).to_markdown()
+        self.write::<Markdown>(SERVED_ACCURACY_PAGE, None).text
     }
 
     /// The headline, the table and its notes.
-    pub(super) fn table_to_document_with(&self, accuracy_address: &str) -> Document {
+    pub(super) fn write_table<W: DocumentWriter>(&self, accuracy_address: &str) -> W {
         let WhatIfAnswer { headline, detail, .. } = self.to_answer();
-        let mut document = Document::default();
+        let mut document = W::default();
         document.add_lead(BlockRole::Plain, Style::Strong, &headline, &detail);
         document.add_paragraph(&describe_facts(&self.table.given().query));
         if !self.table.is_complete() {
@@ -254,8 +254,8 @@ impl SurvivalReport {
     }
 
     /// `flags` are those with which the command line got this cluster, so that the next command can have them too.
-    pub(super) fn to_document_with(&self, accuracy_address: &str, flags: Option<&str>) -> Document {
-        let mut document = self.table_to_document_with(accuracy_address);
+    pub(super) fn write<W: DocumentWriter>(&self, accuracy_address: &str, flags: Option<&str>) -> W {
+        let mut document: W = self.write_table(accuracy_address);
         if !self.table.is_complete() {
             return document;
         }

@@ -4,7 +4,7 @@ use ringside_change::event::Event;
 use ringside_change::footnotes::Footnotes;
 use ringside_change::outcome::{LineOutcome, Outcome, RequestLevel, RequestOutcome, Unsimulated};
 use ringside_cluster::shape::ClusterShape;
-use ringside_engine::base::document::{BlockRole, Document, Style};
+use ringside_engine::base::document::{BlockRole, Document, DocumentWriter as _, Style};
 use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_engine::internal::{Mark, Table as TextTable, TableCell};
 
@@ -154,12 +154,12 @@ impl Table {
 impl SurvivalReport {
     /// The table without its recommendation, for the reader's own docs.
     pub fn table_to_document(&self) -> Document {
-        self.table_to_document_with(SERVED_ACCURACY_PAGE)
+        self.write_table(SERVED_ACCURACY_PAGE)
     }
 
     /// `flags` are those with which the command line got this cluster, if it has files.
     pub fn to_document(&self, flags: Option<&str>) -> Document {
-        self.to_document_with(SERVED_ACCURACY_PAGE, flags)
+        self.write(SERVED_ACCURACY_PAGE, flags)
     }
 
     /// The headline, the table and its conditions. `source` says where the cluster is from.

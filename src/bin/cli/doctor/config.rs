@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use ringside::base::document::{Document, Style};
+use ringside::base::document::{Document, DocumentWriter as _, Style};
 use ringside::doctor::case::ClusterInputs;
 use ringside::doctor::case::report::{describe_origin, format_finding_counts};
 use ringside::doctor::config;

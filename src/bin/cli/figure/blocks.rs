@@ -23,8 +23,9 @@ pub(super) enum Colours {
     OfPage,
 }
 
-pub(super) fn block_of_values(files: &ClusterFiles, view: &str) -> Result<String, InputError> {
-    let reading = files.read_cluster(Usage { command: "figure", flag: Some("-f") })?;
+/// `command` is suggested with other files, if these don't settle the cluster.
+pub(super) fn block_of_values(files: &ClusterFiles, view: &str, command: &str) -> Result<String, InputError> {
+    let reading = files.read_cluster(Usage { command, flag: Some("-f") })?;
     // Standard output is the picture.
     let note = files.describe();
     if !note.is_empty() {

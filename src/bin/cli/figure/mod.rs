@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::Args;
-use ringside::base::document::Document;
+use ringside::base::document::{Document, DocumentWriter as _};
 use ringside::base::time::Instant;
 use ringside::draw::geometry::Size;
 use ringside::figure::Figure;
@@ -140,6 +140,14 @@ impl FigureCommand {
         Ok((to_paragraphs(&text), outcome))
     }
 
+    fn command_without_files(&self) -> String {
+        let mut words = vec!["figure".to_owned()];
+        words.extend(self.view.as_deref().map(|view| format!("--view {}", quote(view))));
+        words.extend(self.out.as_deref().map(|path| format!("--out {}", quote(&path.to_string_lossy()))));
+        words.extend(self.block.then(|| "--block".to_owned()));
+        words.join(" ")
+    }
+
     fn read_source(&self) -> Result<Source, InputError> {
         let Some((first, others)) = self.scenario.split_first() else {
             return Ok(Source::Cluster(ClusterFiles::read(&self.values)?.into()));
@@ -159,7 +167,11 @@ impl FigureCommand {
         let _progress = Progress::showing("Simulating the cluster");
         match source {
             Source::Cluster(files) => {
-                let text = block_of_values(&files, self.view.as_deref().unwrap_or("pods"))?;
+                let text = block_of_values(
+                    &files,
+                    self.view.as_deref().unwrap_or("pods"),
+                    &self.command_without_files(),
+                )?;
                 let block = FigureBlock::parse(&text).map_err(InputError::scenario)?;
                 if self.block {
                     return Ok(Drawing::Block(format!("```ringside\n{text}```")));

@@ -1,6 +1,6 @@
 //! The reference of settings: all of them, or those of one question.
 
-use ringside::base::document::{Document, Style};
+use ringside::base::document::{Document, DocumentWriter as _, Style};
 use ringside::whatif::{AllowedValues, Parameter, Question};
 use ringside_cluster::facts::ClusterFacts;
 use ringside_cluster::facts::times::SETTINGS_IN_SECONDS;

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
-use ringside::base::document::Document;
+use ringside::base::document::{Document, DocumentWriter as _};
 use ringside::base::go::duration;
 use ringside::base::time::Instant;
 use ringside::sim::experiment::ScenarioReport;

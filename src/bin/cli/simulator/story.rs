@@ -1,6 +1,6 @@
 //! Lays out what `run` tells: what was done, what that did to requests and log lines, and the totals.
 
-use ringside::base::document::{Document, Style};
+use ringside::base::document::{Document, DocumentWriter as _, Style};
 use ringside::base::text::{capitalize, plural};
 use ringside::sim::experiment::ScenarioReport;
 use ringside_draw::sheet::{RequestError, Tone, Verdict};

@@ -193,6 +193,8 @@ fn spell_out_links(spans: &[Span]) -> Vec<Span> {
 
 #[cfg(test)]
 mod tests {
+    use ringside::base::document::DocumentWriter as _;
+
     use super::*;
 
     const PIPE: Layout = Layout { has_colour: false, width: None };

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use clap::Args;
-use ringside::base::document::Document;
+use ringside::base::document::{Document, DocumentWriter as _};
 use ringside::base::text::join_sentences;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use ringside::whatif::{AllowedValues, Samples, WhatIfAnswer, WhatIfQuery, WhatifError};

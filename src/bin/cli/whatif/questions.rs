@@ -1,6 +1,6 @@
 //! Lists the questions, and explains one.
 
-use ringside::base::document::{Document, Style};
+use ringside::base::document::{Document, DocumentWriter as _, Style};
 use ringside::whatif::{QUESTIONS, Question, WhatIfQuery};
 
 use crate::settings::reference;

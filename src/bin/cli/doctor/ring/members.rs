@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ringside::base::document::Document;
+use ringside::base::document::{Document, DocumentWriter as _};
 use ringside::base::text::format_bytes;
 use ringside::cluster::endpoints::memberlist::{Member, MemberlistPage};
 use ringside::doctor::rings::ProcessEvidence;

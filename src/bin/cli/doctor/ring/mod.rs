@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use clap::Args;
 use partitions::PartitionsCopy;
-use ringside::base::document::Document;
+use ringside::base::document::{Document, DocumentWriter as _};
 use ringside::base::go::strconv::format_3g;
 use ringside::base::time::{WallTime, format_age};
 use ringside::cluster::endpoints::response;

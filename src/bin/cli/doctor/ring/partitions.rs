@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ringside::base::document::Document;
+use ringside::base::document::{Document, DocumentWriter as _};
 use ringside::base::go::strconv::format_3g;
 use ringside::doctor::rings::ProcessEvidence;
 use ringside::draw::real::partitions::PartitionsView;
