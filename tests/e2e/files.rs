@@ -177,7 +177,12 @@ fn files_beside_a_log_stay_in_my_cluster_which_links_to_their_table() {
     MY_CLUSTER.open(&page);
     let log = include_str!("../../public/samples/doctor/fast-join.log");
     page.drop_files("#given", &[("compose.yaml", COMPOSE), ("loki.yaml", CONFIG), ("loki.log", log)]);
-    page.wait_for_text(".cluster-answer", "health check");
+    page.wait_until("the finding", |page| {
+        page.eval(
+            "return document.querySelector('.cluster-answer')?.textContent.includes('health check')",
+            &[],
+        ) == true
+    });
 
     // With pop-ups blocked, the table opens in this tab.
     page.eval("window.open = () => null", &[]);

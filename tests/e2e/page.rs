@@ -157,18 +157,6 @@ impl Page {
         self.eval("document.activeElement.blur()", &[]);
     }
 
-    /// Opens the card (a pop-over in the My cluster view) that contains an element, and closes all other
-    /// cards, which could cover the element.
-    #[track_caller]
-    pub(crate) fn open_card_of(&self, selector: &str) {
-        let script = "const it = document.querySelector(arguments[0]);
-            const cards = '.chip-card', own = it?.closest(cards);
-            for (const card of document.querySelectorAll(cards)) if (card !== own) card.open = false;
-            if (own && it.tagName !== 'SUMMARY') own.open = true;
-            return it !== null";
-        self.wait_until(selector, |page| page.eval(script, &[json!(selector)]) == true);
-    }
-
     /// Replaces a field's content by typing `text`.
     #[track_caller]
     pub(crate) fn fill(&self, selector: &str, text: &str) {
@@ -388,22 +376,26 @@ impl Page {
     /// yet.
     #[track_caller]
     fn with_element(&self, selector: &str, action: impl Fn(&str) -> Result<Value, DriverError>) -> Value {
-        // Some parts of My cluster are collapsed, so expand the element's ancestors. A summary's own
-        // section stays closed, because clicking the summary opens it.
-        let expand_script = json!({
-            "script": "let at = document.querySelector(arguments[0]);
-                if (at?.tagName === 'SUMMARY') at = at.parentElement;
-                while (at = at?.parentElement?.closest('details.fold, details#examples')) at.open = true;",
-            "args": [selector],
-        });
+        let reveal_script = json!({ "script": REVEAL_SCRIPT, "args": [selector] });
         retry(|| {
-            let _ = self.session.post("/execute/sync", expand_script.clone());
+            let _ = self.session.post("/execute/sync", reveal_script.clone());
             let element = self.find_element(selector);
             let result = element.and_then(|element| action(&format!("/element/{element}")));
             result.map_err(|error| format!("{selector:?}: {}", error.0))
         })
     }
 }
+
+/// Brings a part of My cluster into view as a user would: through its layout, its tab, its menu and its folds. A
+/// summary's own section stays closed, because clicking the summary opens it.
+const REVEAL_SCRIPT: &str = "const it = document.querySelector(arguments[0]);
+    const press = selector => document.querySelector(selector)?.click();
+    if (it?.closest('.cluster-tools, .cluster-stage, .cluster-time')) press('#open-picture');
+    if (it?.closest('.ring-main, .ring-side') && !it.closest('#pod-card')) press('#tab-ring[aria-pressed=false]');
+    for (const menu of document.querySelectorAll('.cluster:not([data-layout=empty]) .popup[open]'))
+        if (it && !menu.contains(it)) menu.open = false;
+    let at = it?.tagName === 'SUMMARY' ? it.parentElement : it;
+    while (at = at?.parentElement?.closest('details:is(.fold, .popup, .field-more)')) at.open = true;";
 
 impl Drop for Page {
     fn drop(&mut self) {

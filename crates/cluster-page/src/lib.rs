@@ -1,6 +1,5 @@
-//! The My cluster page. The inputs are chips at the top. Below them is the answer: the verdict, the first
-//! step and the reason. Beside it is the ring, and everything else is folded. Without a ring, what the logs
-//! say takes its place. A cluster's files alone open the table of What if.
+//! The My cluster page. A ring is drawn beside its verdict and the first step, and logs get all steps as cards
+//! (`layout.rs`). A cluster's files alone open the table of What if.
 //!
 //! Rings and logs are large, so the session keeps them outside Leptos' signals. Start at `session.rs`.
 
@@ -10,51 +9,39 @@
 mod breaking_points;
 mod fetch;
 mod input;
+mod layout;
 mod live;
 pub mod logs;
 mod losses;
 mod ring;
 pub mod runner;
 mod session;
+mod share;
+mod stage;
 mod verdict;
 mod widgets;
 
 use std::time::Duration;
 
-use breaking_points::BreakingPoints;
-use breaking_points::pod_card::PodCard;
-use breaking_points::ranges::SortedRanges;
-use input::chips::InputList;
-use input::field::InputForm;
 use input::link::UrlState;
 pub use input::link::is_cluster_route;
-use input::table::TableButton;
+use layout::FullView;
 use leptos::ev;
 use leptos::prelude::*;
-use live::changes::Changes;
-use live::disagreements::Disagreements;
-use live::source_failures::SourceFailures;
-use live::time_travel::{HistoryControls, SaveRecordingButton};
-use logs::LogSection;
-use logs::progress::LogProgress;
+use live::view::LiveView;
 use losses::Losses;
 use ring::canvas::RingFigure;
-use ring::instance_table::InstanceTable;
-use ring::partitions::Partitions;
-use ring::settings_form::SettingsForm;
-use ring::token_table::TokenTable;
-use ring::trace_panel::TracePanel;
 use ringside_browser::browser;
 use ringside_cluster::access::address;
 use ringside_cluster::settings::RingSettings;
 use ringside_components::page::listen_on_window;
 pub use session::ClusterSession;
 use session::TrackedSource;
+use stage::StaleNotice;
+use verdict::DiagnosisSummary;
+use verdict::background::{Basis, OtherFindings};
 use verdict::diagnosis::{DiagnosisMemo, describe_settings};
-use verdict::reasons::{Basis, OtherFindings, Reason};
-use verdict::status::RestartAdvice;
-use verdict::{DiagnosisSummary, ReportButtons};
-use widgets::fold::Fold;
+use verdict::steps::StepList;
 
 /// The page at `#/cluster`.
 #[component]
@@ -63,6 +50,7 @@ pub fn ClusterPage() -> impl IntoView {
     let diagnosis = DiagnosisMemo::new(session);
     provide_context(diagnosis);
     provide_context(Losses::new(session, diagnosis));
+    provide_context(LiveView::new(session, diagnosis));
     session.sync_displayed_ring(diagnosis);
     apply_url(session, &browser::hash());
 
@@ -87,7 +75,7 @@ pub fn ClusterPage() -> impl IntoView {
     let is_dragging = RwSignal::new(false);
     input::drops::accept_drops(session, is_dragging);
     input::drops::accept_pastes(session);
-    input::chips::auto_close_cards();
+    widgets::menu::auto_close_menus();
     let is_embedded = session.page.is_embedded;
     Effect::new(move || {
         let hash = input::link::format_hash(session);
@@ -147,80 +135,18 @@ fn apply_url(session: ClusterSession, hash: &str) {
 /// The ring with its verdict, for embedding.
 #[component]
 fn EmbeddedView() -> impl IntoView {
-    let settings_note = expect_context::<DiagnosisMemo>().select(describe_settings);
+    let settings_note =
+        expect_context::<DiagnosisMemo>().select(|result| describe_settings(&result.assumptions));
     view! {
         <div class="guest">
+            <StaleNotice />
             <RingFigure />
             <DiagnosisSummary />
-            <Fold id="reasons" title="Why, and what else was found">
-                <Reason />
-                <OtherFindings />
-                <Basis />
-                <p class="basis">{settings_note}</p>
-            </Fold>
+            <StepList />
+            <div class="fold-list"><OtherFindings /></div>
+            <Basis />
+            <p class="basis">{settings_note}</p>
             <p class="note"><a href=browser::standalone_url target="_blank" rel="noopener">"Open in Ringside"</a></p>
-        </div>
-    }
-}
-
-#[component]
-fn FullView() -> impl IntoView {
-    let session = expect_context::<ClusterSession>();
-    let has_ring = Memo::new(move |_| session.with_ring(|_| ()).is_some());
-    let has_sources = Memo::new(move |_| session.tracked_sources.with(|sources| !sources.is_empty()));
-    let has_inputs = Memo::new(move |_| !session.is_empty() || session.opening_count.get() > 0);
-    let losses = expect_context::<Losses>();
-    // What a further loss would do is worked out for pods that are down, but one with a full disk answers queries.
-    let can_predict = Memo::new(move |_| losses.full_disks.with(Vec::is_empty));
-    let has_card = Memo::new(move |_| can_predict.get() && losses.model.with(Option::is_some));
-    // Reports on files need the width that a column for the card would take.
-    let has_three_columns = move || has_card.get() && session.files.with(Vec::is_empty);
-    view! {
-        <div class="cluster" class:filled=move || has_inputs.get() class:pictured=move || has_ring.get()
-            class:three-columns=has_three_columns>
-            <div class="cluster-inputs">
-                <InputList />
-                <InputForm has_inputs />
-                <LogProgress />
-            </div>
-            <Show when=move || has_inputs.get()>
-                <div class="cluster-answer">
-                    <DiagnosisSummary />
-                    <Reason />
-                    <Show when=move || can_predict.get()><RestartAdvice /></Show>
-                    <Basis />
-                    <OtherFindings />
-                    <SourceFailures />
-                    <div class="row wrap">
-                        <TableButton />
-                        <ReportButtons />
-                        <Show when=move || has_ring.get()><SaveRecordingButton /></Show>
-                    </div>
-                </div>
-                <Show when=move || has_ring.get()>
-                    <div class="cluster-picture">
-                        <RingFigure />
-                        <SortedRanges />
-                        <Show when=move || has_card.get()><PodCard /></Show>
-                        <TracePanel />
-                        <HistoryControls />
-                    </div>
-                </Show>
-                <div class="cluster-reports">
-                    <Show when=move || can_predict.get()><BreakingPoints /></Show>
-                    <Partitions />
-                    <LogSection />
-                    <Disagreements />
-                    <Show when=move || has_sources.get()><SettingsForm /></Show>
-                </div>
-                <Show when=move || has_ring.get()>
-                    <Fold id="closer" title="Instances, tokens and changes">
-                        <InstanceTable />
-                        <TokenTable />
-                        <Changes />
-                    </Fold>
-                </Show>
-            </Show>
         </div>
     }
 }

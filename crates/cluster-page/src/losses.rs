@@ -33,8 +33,6 @@ pub(super) struct Losses {
     pub(super) observed: Memo<Observed>,
     pub(super) model: Memo<Option<Arc<LossModel>>>,
     pub(super) victim: Memo<Option<Victim>>,
-    /// The cluster as it is. `None` if the diagnosis knows more about requests than this ring shows.
-    pub(super) present: Memo<Option<Outcome>>,
     /// The cluster without the victim, or else as it is.
     pub(super) shown: Memo<Option<Outcome>>,
     pub(super) restarts: Memo<Option<Restarts>>,
@@ -60,6 +58,7 @@ impl Losses {
         let by_ring = Memo::new(move |_| Some(model.get()?.outcome(None)));
         let top_finding = diagnosis
             .select(|result| Some((result.diagnosis.findings.first()?.kind(), result.diagnosis.verdict)));
+        // The cluster as it is. `None` if the diagnosis knows more about requests than this ring shows.
         let present = Memo::new(move |_| {
             let (FindingKind::Requests | FindingKind::Unverified, verdict) = top_finding.get()?? else {
                 return None;
@@ -80,7 +79,7 @@ impl Losses {
             sort::by(&mut pods, |a, b| natural_cmp(a, b));
             Some(Restarts::Only(pods.into_iter().map(str::to_owned).collect()))
         });
-        Self { observed, model, victim, present, shown, restarts, full_disks }
+        Self { observed, model, victim, shown, restarts, full_disks }
     }
 
     /// A name such as `a-1`, unless only a number would be left.

@@ -10,14 +10,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use leptos::prelude::*;
+use ringside_browser::browser;
 use ringside_cluster::access::address::is_relayed;
 use ringside_cluster::access::failure::{Circumstances, FailedRequest, FetchFailure};
 use ringside_cluster::access::served_configs::ServedConfigs;
+use ringside_cluster::answers::Answers;
+use ringside_cluster::command::{Environment, Runtime};
 use ringside_cluster::facts::ClusterFacts;
-use ringside_cluster::follow::{FollowedCluster, contemporaries};
+use ringside_cluster::follow::FollowedCluster;
 use ringside_cluster::history::RingFrame;
 use ringside_cluster::poller::Poller;
-use ringside_cluster::ring_kind;
 use ringside_cluster::settings::RingSettings;
 use ringside_cluster::watch::{Source, max_heartbeat_gap_for, time_range};
 use ringside_components::page::PageContext;
@@ -31,10 +33,10 @@ use ringside_doctor::input::unsupported::UnsupportedInput;
 use ringside_doctor::logs::LogReport;
 use ringside_doctor::logs::report::commands::DraftReport;
 use ringside_doctor::rings::detect_environment;
+use ringside_doctor::watch::Chronicle;
 use ringside_draw::RealRingFocus;
 use ringside_engine::base::text::capitalize;
 use ringside_engine::base::time::{Instant, WallTime};
-use ringside_engine::dskit::lifecycle::RingKind;
 use ringside_engine::loki::trace::StreamTrace;
 use web_sys::{AbortController, Blob};
 
@@ -50,6 +52,21 @@ const FOLLOWED_CONFIG_NAME: &str = "config.yaml";
 
 /// The name of pasted text; every paste but the first also gets a number.
 pub(super) const PASTE_NAME: &str = "your paste";
+
+/// The commands for a paste that shows no platform are for this one.
+pub(super) const DEFAULT_PLATFORM: Runtime = Runtime::Kubernetes;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Layout {
+    Live,
+    OnCall,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Tab {
+    Ring,
+    Pods,
+}
 
 /// A process that is polled, or whose endpoint responses were pasted or dropped.
 pub(super) struct TrackedSource {
@@ -206,8 +223,14 @@ pub struct ClusterSession {
     pub(super) selected_source_id: RwSignal<Option<u32>>,
     /// The instant shown; `None` for the present.
     pub(super) cursor: RwSignal<Option<WallTime>>,
-    /// The instant that the user has marked, to be compared with `cursor`.
-    pub(super) marked_at: RwSignal<Option<WallTime>>,
+    /// Whether the cursor moves through a recording by itself.
+    pub(super) is_replaying: RwSignal<bool>,
+    /// The lanes and the events.
+    pub(super) chronicle: RwSignal<Chronicle>,
+    /// What the user has chosen. Until then, the inputs decide.
+    pub(super) layout_choice: RwSignal<Option<Layout>>,
+    pub(super) tab_choice: RwSignal<Option<Tab>>,
+    pub(super) platform: RwSignal<Option<Runtime>>,
     /// The displayed ring. It is large, so it is kept outside the signals; `ring_version` is incremented
     /// whenever it is replaced.
     pub(super) ring: StoredValue<Option<DisplayedRing>, LocalStorage>,
@@ -216,6 +239,8 @@ pub struct ClusterSession {
     pub(super) focus: RwSignal<RealRingFocus>,
     /// It only counts while no instance is selected.
     pub(super) selected_zone: RwSignal<Option<String>>,
+    /// A chosen pod that the displayed ring lacks.
+    pub(super) absent_pod: RwSignal<Option<Arc<str>>>,
     /// The traced stream, or an error in its labels.
     pub(super) trace: RwSignal<Option<Result<Arc<StreamTrace>, String>>>,
     /// The key that the stream was moved to. It takes the place of the hash of its labels.
@@ -245,9 +270,16 @@ impl ClusterSession {
         let environment = Memo::new(move |_| {
             saved_pages.with(|saved| detect_environment(&saved.processes, &saved.census, None))
         });
+        let platform = RwSignal::new(None);
         let log_report = Memo::new(move |_| {
             raw_log_report.get().map(|raw_report| {
-                Arc::new(render_with_configs(raw_report, &environment.get(), &configs.get()))
+                let detected = environment.get().or(&raw_report.environment);
+                let runtime = platform.get().or(detected.runtime).or(Some(DEFAULT_PLATFORM));
+                Arc::new(render_with_configs(
+                    raw_report,
+                    &Environment { runtime, ..detected },
+                    &configs.get(),
+                ))
             })
         });
         Self {
@@ -280,11 +312,16 @@ impl ClusterSession {
             watched_configs,
             selected_source_id: RwSignal::new(None),
             cursor: RwSignal::new(None),
-            marked_at: RwSignal::new(None),
+            is_replaying: RwSignal::new(false),
+            chronicle: RwSignal::default(),
+            layout_choice: RwSignal::new(None),
+            tab_choice: RwSignal::new(None),
+            platform,
             ring: StoredValue::new_local(None),
             ring_version: RwSignal::new(0),
             focus: RwSignal::default(),
             selected_zone: RwSignal::new(None),
+            absent_pod: RwSignal::new(None),
             trace: RwSignal::new(None),
             stream_position: RwSignal::new(None),
             is_tracing: RwSignal::new(false),
@@ -340,20 +377,17 @@ impl ClusterSession {
             .with(|sources| read(&sources.iter().map(|tracked| &tracked.source).collect::<Vec<_>>()))
     }
 
-    /// Reads the sources that hold copies of the selected ring. Sources of other rings are left out, because
-    /// they can't be compared with it, and so are followed pods whose ring is from another round.
-    pub(super) fn with_ring_copies<T>(self, read: impl FnOnce(&[&Source]) -> T) -> Option<T> {
-        let ring_kind =
-            |source: &Source| ring_kind::from_address(&source.address).unwrap_or(RingKind::Ingester);
-        let selected_kind = self.with_selected_source(ring_kind)?;
-        let at = self.cursor.get().or_else(|| Some(self.recorded_range()?.1));
-        Some(self.tracked_sources.with(|sources| {
-            let (followed, others) = split_followed(sources);
-            let followed = at.map(|at| contemporaries(&followed, at)).unwrap_or_default();
-            let sources = followed.into_iter().chain(others.into_iter().map(|tracked| &tracked.source));
-            let same_ring = sources.filter(|source| ring_kind(source) == selected_kind);
-            read(&same_ring.collect::<Vec<_>>())
-        }))
+    pub(super) fn choose_layout(self, layout: Layout) {
+        self.layout_choice.set(Some(layout));
+        // The button that had the keyboard is hidden in the other layout.
+        browser::focus("main");
+        request_animation_frame(|| browser::scroll_up_to("verdict"));
+    }
+
+    pub(super) fn show_ring_of(self, id: u32) {
+        self.selected_source_id.set(Some(id));
+        self.tab_choice.set(Some(Tab::Ring));
+        self.layout_choice.set(Some(Layout::Live));
     }
 
     /// Whether any source has returned a ring.
@@ -362,12 +396,13 @@ impl ClusterSession {
             .with(|sources| sources.iter().any(|tracked| tracked.source.history.latest_frame().is_some()))
     }
 
-    /// The selected source's recorded ring at the cursor.
+    /// The selected source's ring at the cursor. Of an address with several rings, it is the majority's.
     pub(super) fn current_frame(self) -> Option<RingFrame> {
         let cursor = self.cursor.get();
-        self.with_selected_source(|source| match cursor {
-            None => source.history.latest_frame().cloned(),
-            Some(at) => source.history.frame_at(at).cloned(),
+        self.with_selected_source(|source| {
+            let first = source.history.frames().next()?.at;
+            let at = cursor.unwrap_or(source.history.latest_frame()?.at).max(first);
+            Some(Answers::at(source, at)?.majority_frame())
         })?
     }
 

@@ -9,6 +9,8 @@ pub mod input;
 pub mod logs;
 pub mod rings;
 mod role;
+#[doc(hidden)]
+pub mod watch;
 
 #[doc(inline)]
 pub use ringside_config as config;

@@ -52,9 +52,7 @@ fn bad_input_is_explained_and_the_last_good_ring_stays() {
         page.paste(&text);
         // Text that doesn't look like a ring page is read as a log or a config until the user picks the kind.
         page.select_option("[data-testid=input-kind]", "page");
-        page.wait_until("a message", |page| {
-            page.count("[data-testid=input][data-kind=page] [data-testid=input-problem]") == 1
-        });
+        page.wait_until("a message", |page| page.count("[data-kind=page] [data-testid=input-problem]") == 1);
         let problem = page.texts("[data-testid=input-problem]").concat();
         let contains = |part: &str| problem.to_lowercase().contains(&part.to_lowercase());
         assert!(contains(message) && contains(detail), "{text_prefix:?}: {problem}");
@@ -130,11 +128,11 @@ fn hostile_names_are_rendered_as_plain_text() {
 
     let site = Site::start();
     let page = ClusterPage::open(&site);
-    // The page has one script of its own, no images, and three links that aren't routes: the bookmarklet
-    // and two ways to What if.
+    // The page has one script of its own, no images, and two links that aren't routes: the bookmarklet
+    // and the way to the manual.
     let injection_probe = "return [document.querySelectorAll('script').length, document.querySelectorAll('main img, main b, \
-        main iframe, main script, main [onerror], main a:not([href^=\"#/\"], #bookmarklet, #breaking-compare[href^=whatif], \
-        #breaking-survives[href^=whatif])').length, \
+        main iframe, main script, main [onerror], main a:not([href^=\"#/\"], #bookmarklet, \
+        [href=\"manual/install.html\"])').length, \
         window.__pwned === undefined]";
     let before = page.eval(injection_probe, &[]);
     let assert_not_injected = |context: &str| {
@@ -154,20 +152,17 @@ fn hostile_names_are_rendered_as_plain_text() {
     assert_eq!(rows.len(), hostile_names.len());
     for id in &hostile_names {
         let row = rows.iter().find(|row| row.id == *id).unwrap_or_else(|| panic!("{id} is missing"));
-        let expected = if id.is_empty() { "–" } else { id.trim() };
-        assert_eq!((&*row.cells[2], &*row.cells[7]), (expected, expected), "{id}");
         assert_eq!(row.cells[0], id.trim(), "{id}");
     }
     for (index, row) in rows.iter().enumerate() {
-        page.eval(
-            "document.querySelectorAll('[data-testid=ring-row]')[arguments[0]].click()",
-            &[json!(index)],
-        );
+        assert_eq!(page.facts_of_row(index, &["Zone", "Address"]), [&*row.id; 2]);
         page.expand_and_paint();
         let id_prefix = row.id.trim().chars().take(30).collect::<String>();
         assert!(page.texts("#readout")[0].contains(&id_prefix), "{id_prefix}: {:?}", page.texts("#readout"));
         assert_not_injected(&id_prefix);
     }
+    page.wait_for_picture("<script>window.__pwned=1</script>");
+    assert_eq!(page.eval(injection_probe, &[]), before, "the pods");
     page.click("#setting-zones");
     assert_not_injected("zones");
 

@@ -18,12 +18,14 @@ fn a_pasted_ring_loses_a_zone_in_the_simulator_and_is_shared_without_names() {
         })
     };
     page.paste(&json!({ "shards": (0..6).map(shard).collect::<Vec<_>>(), "now": 1_800_000_001 }).to_string());
+    page.click("#losses-toggle");
     page.wait_for_text("#breaking-0", "It can lose 1 of 6 ingesters");
     page.wait_for_text("#breaking-1", "Depends on zone awareness");
     page.click("#breaking-settle");
     page.wait_for_text("#breaking-1", "It can lose any 1 of its 3 zones");
 
     page.click("#breaking-share");
+    page.wait_until("the link is packed", |page| page.count("#breaking-link") == 1);
     page.select_option("#breaking-shared", "1");
     page.wait_until("the link loses a zone", |page| {
         let link = page.attribute("#breaking-link", "href");
@@ -52,15 +54,16 @@ fn the_chosen_pod_gets_a_card_and_is_the_one_that_the_simulator_loses() {
     let ring = json!({ "shards": (0..6).map(shard).collect::<Vec<_>>(), "now": 1_800_000_001 }).to_string();
     let paste_and_confirm = || {
         page.paste(&ring);
+        page.click("#losses-toggle");
         page.wait_for_text("#restarts", "That depends on zone awareness");
-        page.wait_for_text("#pod-card", "they are guesses");
-        page.click("#pod-confirm");
+        page.wait_for_text("#guesses", "they are guesses");
+        page.click("#confirm-settings");
         page.wait_for_text("#restarts", "If you have to, acme-2 can restart");
     };
     paste_and_confirm();
     // The next ring may be another cluster's, so it is asked about again.
     page.eval("document.querySelector('#start-over').click()", &[]);
-    page.wait_until("the ring is gone", |page| page.count("#pod-card") == 0);
+    page.wait_until("the ring is gone", |page| page.count("#restarts") == 0);
     paste_and_confirm();
 
     page.select_option("#pod-choice", "2");

@@ -59,6 +59,7 @@ fn respond(path: &str, ring: String) -> MockResponse {
     let (status, content_type, allowed_origin, body) = match path.trim_start_matches("/slow") {
         "/ring" => (StatusCode::OK, JSON, ANY_ORIGIN, ring),
         "/metrics" => (StatusCode::OK, "text/plain", ANY_ORIGIN, QUIET_METRICS.to_owned()),
+        "/ready" => (StatusCode::OK, "text/plain", ANY_ORIGIN, "ready\n".to_owned()),
         "/memberlist" => (StatusCode::OK, "text/plain", ANY_ORIGIN, NO_MEMBERLIST.to_owned()),
         _ => (StatusCode::NOT_FOUND, "text/plain", ANY_ORIGIN, "404 page not found".to_owned()),
     };

@@ -59,7 +59,7 @@ fn chosen_files_load_and_a_later_copy_extends_the_history() {
     page.upload("#given-files", "loki-1.json", &read_capture_body(ONE_KILLED_CAPTURE));
     page.wait_for_verdict("no-spare");
     assert_eq!(page.count("[data-testid=source]"), 1, "it is the same process");
-    page.wait_for_text("#changes-table", "ACTIVE → UNHEALTHY");
+    page.wait_for_event("loki-3 is UNHEALTHY");
     page.assert_console_is_clean();
 }
 
@@ -71,7 +71,7 @@ fn unrelated_pages_count_as_two_processes() {
     page.paste(&read_capture_body("02_healthy/loki-2.ring.json.http"));
     assert_eq!(page.texts("[data-testid=source] bdi"), ["your paste", "your paste 2"]);
     page.wait_for_text("#verdict-basis", "your paste and your paste 2");
-    page.wait_until("they agree", |page| page.do_rings_agree());
+    assert_eq!(page.count("[data-testid=finding-row]"), 0, "they agree");
     page.assert_console_is_clean();
 }
 
@@ -89,6 +89,7 @@ fn single_page_suggests_a_command_whose_output_gives_a_verdict() {
     page.paste(&format!("me@host:~$ for pod in ...\n{}me@host:~$ ", pod_outputs.concat()));
     page.wait_for_verdict("healthy");
     assert_eq!(page.texts("[data-testid=source] bdi")[1..], pods);
+    page.wait_for_picture("copies of the ring agree");
     page.assert_console_is_clean();
 }
 

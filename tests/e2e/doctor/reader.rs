@@ -21,7 +21,7 @@ pub(crate) const WAIT_FOR_PAINT_SCRIPT: &str =
     "return new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() => done())))";
 
 /// What the page asks a watched pod for, by default.
-pub(crate) const POLLED_PATHS: [&str; 4] = ["/ring", "/metrics", "/memberlist", "/partition-ring"];
+pub(crate) const POLLED_PATHS: [&str; 5] = ["/ring", "/metrics", "/ready", "/memberlist", "/partition-ring"];
 /// Loki's `/memberlist` when its ring is in another store.
 pub(crate) const NO_MEMBERLIST: &str = "This instance doesn't use memberlist.";
 /// The `/metrics` of a pod on which nothing has failed.
@@ -80,12 +80,12 @@ impl ClusterPage {
         self.0.wait_until(description, |_| condition(self));
     }
 
-    /// Expands the section that holds the tables, shows the traced stream, and waits until all pending
-    /// changes have been painted.
+    /// Shows the ring with the traced stream, and waits until all pending changes have been painted.
     #[track_caller]
     pub(crate) fn expand_and_paint(&self) {
-        let script = "document.querySelector('#closer')?.setAttribute('open', '');
-            document.querySelector('#trace-toggle[aria-expanded=false]')?.click()";
+        let script =
+            "for (const button of ['#tab-ring[aria-pressed=false]', '#trace-toggle[aria-expanded=false]'])
+            document.querySelector(button)?.click()";
         self.eval(script, &[]);
         self.wait_for_paint();
     }
@@ -104,26 +104,9 @@ impl ClusterPage {
         self.eval(script, &[json!(selector), json!(text)]);
     }
 
-    /// Sets the replication factor in place of the page's guess.
-    pub(crate) fn choose_factor(&self, factor: u32) {
-        let script = "const field = document.querySelector('#pod-factor');
-            field.value = arguments[0];
-            field.dispatchEvent(new Event('change', { bubbles: true }));";
-        self.eval(script, &[json!(factor)]);
-    }
-
-    /// Clicks an element, and first opens its card if that is closed.
     #[track_caller]
-    pub(crate) fn click(&self, selector: &str) {
-        self.open_card_of(selector);
-        self.0.click(selector);
-    }
-
-    /// Fills a field, and first opens its card if that is closed.
-    #[track_caller]
-    pub(crate) fn fill(&self, selector: &str, text: &str) {
-        self.open_card_of(selector);
-        self.0.fill(selector, text);
+    pub(crate) fn focus(&self, selector: &str) {
+        self.eval("document.querySelector(arguments[0]).focus()", &[json!(selector)]);
     }
 
     /// Enters an address and starts polling it.
@@ -133,8 +116,8 @@ impl ClusterPage {
         self.click("#take");
     }
 
-    /// Starts polling an address under the given pod name. With `with_other_pages`, `/memberlist`, `/metrics`
-    /// and `/partition-ring` are also polled.
+    /// Starts polling an address under the given pod name. With `with_other_pages`, the endpoints beside
+    /// `/ring` are also polled.
     #[track_caller]
     pub(crate) fn watch_pod(&self, name: &str, address: &str, with_other_pages: bool) {
         self.fill("#live-name", name);
@@ -198,10 +181,10 @@ impl ClusterPage {
     /// Runs an action that adds an input, and waits until the input appears in the list of inputs.
     #[track_caller]
     pub(crate) fn add_input(&self, action: impl Fn()) {
-        let mark_script = "document.querySelectorAll('#sources > li').forEach(chip => chip.dataset.old = '')";
+        let mark_script = "document.querySelectorAll('#sources > li').forEach(row => row.dataset.old = '')";
         self.eval(mark_script, &[]);
         action();
-        self.wait_until("a new chip", |page| page.count("#sources > [data-testid]:not([data-old])") > 0);
+        self.wait_until("a new input", |page| page.count("#sources > [data-testid]:not([data-old])") > 0);
         self.expand_and_paint();
     }
 
@@ -260,10 +243,22 @@ impl ClusterPage {
         self.texts(selector).concat()
     }
 
-    /// Whether there are several copies of the ring, and no difference between them.
+    /// Opens the Pods tab, and waits until its picture has these words, or its text for screen readers does.
     #[track_caller]
-    pub(crate) fn do_rings_agree(&self) -> bool {
-        self.count("#disagreements") == 1 && self.count("[data-testid=disagreement]") == 0
+    pub(crate) fn wait_for_picture(&self, words: &str) {
+        self.click("#tab-pods");
+        self.wait_until(&format!("{words:?} in the picture"), |page| {
+            page.texts("#pods-picture").concat().contains(words)
+        });
+    }
+
+    /// Selects an instance in the table, and returns what its card says under these labels.
+    #[track_caller]
+    pub(crate) fn facts_of_row(&self, index: usize, labels: &[&str]) -> Vec<String> {
+        let script = "document.querySelectorAll('[data-testid=ring-row]')[arguments[0]].click()";
+        self.eval(script, &[json!(index)]);
+        self.wait_for_paint();
+        labels.iter().map(|label| self.texts(&format!("#pod-card [data-fact='{label}']")).concat()).collect()
     }
 
     /// Retries a source that has recovered. The web UI also retries by itself, in which case the button may
@@ -287,12 +282,15 @@ impl ClusterPage {
         self.attributes("[data-testid=input]", "data-kind")
     }
 
-    /// The rows of the table of ring changes, newest first, without their times.
+    /// The latest events, oldest first, without their times.
     #[track_caller]
-    pub(crate) fn ring_changes(&self) -> Vec<String> {
-        let script = "return [...document.querySelectorAll('#changes-table [data-testid=change]')]
-            .map(row => row.querySelector('th').textContent + ' ' + row.lastElementChild.textContent)";
-        from_json(self.eval(script, &[]))
+    pub(crate) fn events(&self) -> Vec<String> {
+        self.texts("[data-testid=event] bdi")
+    }
+
+    #[track_caller]
+    pub(crate) fn wait_for_event(&self, event: &str) {
+        self.wait_until(event, |page| page.events().iter().any(|it| it == event));
     }
 
     #[track_caller]
@@ -336,7 +334,7 @@ impl ClusterPage {
         self.expand_and_paint();
         let script = "const all = selector => [...document.querySelectorAll(selector)];
             return {
-                verdict: all('#verdict-word, #verdict-headline, #verdict-why, [data-testid=finding-row]')
+                verdict: all('#verdict-headline, #verdict-lead, [data-testid=finding-row]')
                     .map(it => it.textContent),
                 rows: all('[data-testid=ring-row]').map(row => [...row.cells].map(cell => cell.textContent)),
                 picture: document.querySelector('#ring-canvas').toDataURL(),

@@ -36,7 +36,7 @@ fn pasted_ring_is_shown_as_a_diagram_a_table_and_a_verdict() {
 
     let (_, ring) = parse_ring(&read_capture(ONE_KILLED_CAPTURE), RingConfig::default());
     assert!(page.text("#verdict-headline").contains("loki-3"), "{}", page.text("#verdict-headline"));
-    page.wait_for_text("#verdict-headline", "one more loss");
+    page.wait_for_text("#verdict", "one more loss");
     assert!(page.text("#said").contains(&page.text("#verdict-headline")), "{}", page.text("#said"));
     assert!(page.attribute("#ring-canvas", "aria-label").contains("3 instances, 384 tokens. loki-1 runs"));
     assert_ne!(page.canvas_image("#ring-canvas"), healthy_image);
@@ -44,11 +44,11 @@ fn pasted_ring_is_shown_as_a_diagram_a_table_and_a_verdict() {
     assert_eq!(page.texts("#table-count"), ["3 of 3"]);
     let rows = page.rows();
     assert_eq!(rows[0].id, "loki-3", "problems come first");
-    for row in &rows {
+    for (index, row) in rows.iter().enumerate() {
         let instance = ring.instance(ring.index_of(&row.id).unwrap());
         assert_eq!(row.id, row.cells[0]);
         assert_eq!(row.state, if row.id == "loki-3" { "UNHEALTHY" } else { "ACTIVE" });
-        assert_eq!((&*row.cells[4], &*row.cells[7]), ("128", &*instance.addr));
+        assert_eq!(page.facts_of_row(index, &["Tokens", "Address"]), ["128", &*instance.addr]);
     }
     assert_eq!(rows.len(), ring.instances().len());
     page.assert_console_is_clean();
@@ -100,7 +100,10 @@ fn replication_factor_one_is_enough_for_one_ingester_alone() {
         assert_eq!(page.attribute(selector, "data-outcome"), "ok");
     }
 
-    page.choose_factor(3);
+    let choose_three = "const field = document.querySelector('#setting-rf');
+        field.value = 3;
+        for (const type of ['input', 'change']) field.dispatchEvent(new Event(type, { bubbles: true }))";
+    page.eval(choose_three, &[]);
     page.wait_for_verdict("act");
     // These are the messages in Loki's own log.
     assert_eq!(page.texts("#trace-write code"), ["at least 2 live replicas required, could only find 1"]);
@@ -247,7 +250,7 @@ fn a_link_from_a_pasted_ring_asks_for_the_ring_and_keeps_the_settings() {
 }
 
 #[test]
-fn legacy_ring_route_opens_the_first_example() {
+fn legacy_ring_route_opens_the_healthy_example() {
     let site = Site::start();
     let page = ClusterPage::open_at(&site, "#/ring", Screen::DESKTOP);
     assert_eq!(page.instance_states(), ["ACTIVE"; 3]);
@@ -263,7 +266,7 @@ fn first_command_can_be_copied() {
     let page = ClusterPage::open(&site);
     let commands = page.texts("#verdict-first pre");
     let [command] = &commands[..] else { panic!("one command: {commands:?}") };
-    assert!(command.starts_with("for pod in "), "{command}");
+    assert!(command.contains("for pod in $(kubectl "), "{command}");
     // A full browser grants this to every page, but the headless shell doesn't.
     page.devtools("Browser.grantPermissions", json!({ "permissions": ["clipboardSanitizedWrite"] }));
     page.click("#verdict-first [data-testid=copy-command]");

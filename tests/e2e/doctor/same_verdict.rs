@@ -165,8 +165,11 @@ fn serve_sees_the_failing_pushes_that_check_sees_and_says_so_on_one_screen() {
         let expected = expected.join().unwrap();
         assert_eq!(expected[0], "act");
         page.wait_until(&expected.to_string(), |page| answer_of_page(page)[1] == expected[1]);
-        page.wait_for_text("#verdict-basis", " failed; no queries");
-        let script = "return ['#verdict-first', '#why', '#ring-canvas']
+        page.wait_until("the counts", |page| {
+            page.texts("#verdict-basis").concat().contains(" failed; no queries")
+        });
+        page.wait_for_picture("failed (5xx)");
+        let script = "return ['#verdict-first', '#verdict-why', '.pods-pane', '#lanes']
             .filter(part => document.querySelector(part).getBoundingClientRect().bottom > innerHeight)";
         assert_eq!(page.eval(script, &[]), json!([]));
         assert_eq!(page.count(".cluster .fold[open]"), 0);

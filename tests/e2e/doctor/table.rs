@@ -38,25 +38,20 @@ fn twelve_instances() -> Vec<Value> {
 }
 
 /// The value by which a column is expected to sort.
-fn sort_key(column: &str, shard: &Value) -> (i64, String) {
+fn sort_key(column: &str, shard: &Value) -> i64 {
     let field_text = |name: &str| shard[name].as_str().unwrap().to_owned();
     let parse_number = |text: &str| text.parse::<i64>().unwrap();
     let is_stale = field_text("timestamp") == STALE_HEARTBEAT;
     match column {
-        "instance" => (parse_number(field_text("id").strip_prefix("ingester-").unwrap()), String::new()),
-        "state" if is_stale => (0, String::new()),
+        "instance" => parse_number(field_text("id").strip_prefix("ingester-").unwrap()),
+        "state" if is_stale => 0,
         "state" => {
             let order = ["LEAVING", "PENDING", "JOINING", "ACTIVE"];
-            (1 + order.iter().position(|state| *state == field_text("state")).unwrap() as i64, String::new())
+            1 + order.iter().position(|state| *state == field_text("state")).unwrap() as i64
         }
-        "zone" => (0, field_text("zone")),
         // The later the heartbeat, the smaller its age.
-        "heartbeat" if is_stale => (0, String::new()),
-        "heartbeat" => (-parse_number(&field_text("timestamp")[17..19]), String::new()),
-        "tokens" => (shard["tokens"].as_array().unwrap().len() as i64, String::new()),
-        "address" => (parse_number(field_text("address").split(['.', ':']).nth(3).unwrap()), String::new()),
-        "read-only" => (i64::from(shard["read_only"].as_bool().unwrap()), String::new()),
-        "registered" => (0, field_text("registered_timestamp")),
+        "heartbeat" if is_stale => 0,
+        "heartbeat" => -parse_number(&field_text("timestamp")[17..19]),
         _ => panic!("{column}"),
     }
 }
@@ -79,28 +74,15 @@ fn click_on_a_heading_sorts_and_a_second_click_reverses() {
         "problems first"
     );
 
-    let columns = [
-        "state",
-        "zone",
-        "heartbeat",
-        "tokens",
-        "ownership",
-        "expected",
-        "address",
-        "read-only",
-        "registered",
-        "instance",
-    ];
+    let columns = ["state", "heartbeat", "ownership", "instance"];
     for column in columns {
         for order in ["ascending", "descending"] {
             let descending = order == "descending";
             page.eval(&format!("document.querySelector('[data-testid=sort-{column}]').click()"), &[]);
             page.expand_and_paint();
             assert_eq!(page.eval(sort_state_script, &[]), json!([[format!("sort-{column}"), order]]));
-            if let "ownership" | "expected" = column {
-                let cell_index = if column == "ownership" { 5 } else { 6 };
-                let numbers: Vec<_> =
-                    page.rows().iter().map(|row| parse_percent(&row.cells[cell_index])).collect();
+            if column == "ownership" {
+                let numbers: Vec<_> = page.rows().iter().map(|row| parse_percent(&row.cells[3])).collect();
                 assert!(numbers.is_sorted_by(|a, b| if descending { a >= b } else { a <= b }), "{numbers:?}");
                 assert!(numbers[0] != numbers[11], "{numbers:?}");
                 continue;
@@ -109,6 +91,11 @@ fn click_on_a_heading_sorts_and_a_second_click_reverses() {
             assert_eq!(displayed_ids(), expected, "{column}, {order}");
         }
     }
+
+    // The table is sorted from ingester-11 down, and the pod's card has what it leaves out.
+    let labels = ["Its entry", "Zone", "Tokens", "Address", "Registered"];
+    let facts = ["JOINING, read-only", "zone-c", "8", "10.0.0.6:9095", "2026-11-02T08:00:00Z"];
+    assert_eq!(page.facts_of_row(0, &labels), facts);
     page.assert_console_is_clean();
 }
 
@@ -199,12 +186,12 @@ fn a_row_selects_its_instance_in_the_diagram_and_lists_its_tokens() {
     page.expand_and_paint();
     let unselected = (page.text("#readout"), page.canvas_image("#ring-canvas"));
     let row_selector = "[data-testid=ring-row][data-instance=loki-2]";
-    page.click(&format!("{row_selector} td:nth-child(4)"));
+    page.click(&format!("{row_selector} td:nth-child(3)"));
     page.wait_for_text("#readout", "loki-2 ACTIVE");
     page.expand_and_paint();
     assert_eq!(page.attribute(&format!("{row_selector} button"), "aria-pressed"), "true");
     assert_eq!(page.texts("[data-testid=ring-row] [aria-pressed=true]"), ["loki-2"]);
-    assert!(page.texts("#readout")[0].contains(&page.rows()[1].cells[5]), "{:?}", page.texts("#readout"));
+    assert!(page.texts("#readout")[0].contains(&page.rows()[1].cells[3]), "{:?}", page.texts("#readout"));
     let selected_image = page.canvas_image("#ring-canvas");
     assert_ne!(selected_image, unselected.1);
 

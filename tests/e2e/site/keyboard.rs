@@ -44,6 +44,8 @@ fn everything_can_be_done_with_the_keyboard() {
         ("main".to_owned(), "#/cluster?sample=three-healthy".into())
     );
 
+    tab_to(&page, &page.texts("#source-menu > summary")[0]);
+    page.press("Enter");
     tab_to(&page, "examples-more");
     page.press("Enter");
     tab_to(&page, "example-one-unhealthy");
@@ -99,9 +101,6 @@ fn everything_can_be_done_with_the_keyboard() {
     page.press("Enter");
     tab_to(&page, "trace-labels");
 
-    // The tables are collapsed at first.
-    tab_to(&page, &page.texts("#closer > summary")[0]);
-    page.press("Enter");
     tab_to(&page, "sort-ownership");
     page.press("Space");
     page.wait_until("sorted", |page| {

@@ -26,7 +26,7 @@ const MAIN_PAGES: [(&str, &str); 11] = [
     ("whatif/plan.html", ".whatif:not(.old) #found .costs"),
     ("#/drill", ".drill-calls"),
     ("#/cluster", "#given"),
-    ("#/cluster?sample=three-healthy", "#pod-card"),
+    ("#/cluster?sample=three-healthy", "#ring-table"),
 ];
 
 /// Each look that was found, with one element that has it.

@@ -1,51 +1,88 @@
 //! The card "How much can it lose?". Each of its lines opens a copy of the cluster in the simulator.
 
 pub(super) mod pod_card;
-pub(super) mod ranges;
-mod share;
+pub(super) mod share;
 
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use pod_card::VictimList;
 use ringside_browser::handover::open_in_simulator;
-use ringside_engine::base::text::capitalize;
+use ringside_engine::base::text::{capitalize, format_short_list};
 use ringside_simulator::setup::from_ring::FromRingError;
 use ringside_whatif::breaking_points::{Card, Doubt, Fault, LABELS, Outlook, RealCluster, Victim};
-use share::{DocsForm, ShareForm};
 
-use super::losses::Losses;
+use super::losses::{Losses, Restarts};
 use super::session::ClusterSession;
-use super::verdict::diagnosis::DiagnosisMemo;
-use super::widgets::fold::Fold;
 use crate::runner::{LOAD_ERROR, RunnerRequest};
 
 /// A card with the cluster that it is about. It stays on screen while the next one is worked out.
 type Answered = Arc<(Arc<RealCluster>, Card)>;
 
-/// Renders nothing unless the displayed ring decides whether pushes and queries work.
-#[component]
-pub(super) fn BreakingPoints() -> impl IntoView {
-    let (session, diagnosis) = (expect_context::<ClusterSession>(), expect_context::<DiagnosisMemo>());
-    let losses = expect_context::<Losses>();
-    let cluster = Memo::new(move |_| losses.observed.get()?.ok());
-    let has_cluster = Memo::new(move |_| cluster.with(Option::is_some));
-    let needs_attention = diagnosis.select(|result| result.diagnosis.verdict.needs_attention());
-    let is_open = Memo::new(move |_| needs_attention.get() == Some(false) && !session.is_following());
-    let too_large = move || match losses.observed.get()? {
-        Err(error @ FromRingError::TooMany(_)) => {
-            Some(view! { <p class="note">{capitalize(&error.to_string())}"."</p> })
+#[derive(Clone, Copy)]
+pub(super) struct BreakingCard {
+    /// `None` unless the displayed ring decides whether pushes and queries work.
+    pub(super) cluster: Memo<Option<Arc<RealCluster>>>,
+    /// Whether there is a card, or a reason why there is none.
+    pub(super) is_offered: Memo<bool>,
+}
+
+impl BreakingCard {
+    pub(super) fn new() -> Self {
+        let losses = expect_context::<Losses>();
+        // What a further loss would do is worked out for pods that are down, but one with a full disk answers queries.
+        let observed = move || losses.observed.get().filter(|_| losses.full_disks.with(Vec::is_empty));
+        Self {
+            cluster: Memo::new(move |_| observed()?.ok()),
+            is_offered: Memo::new(move |_| {
+                matches!(observed(), Some(Ok(_) | Err(FromRingError::TooMany(_))))
+            }),
         }
-        _ => None,
-    };
-    view! {
-        <Show when=move || has_cluster.get()>
-            <Fold title="How much can it lose?" open=is_open><CardView cluster /></Fold>
-        </Show>
-        {too_large}
     }
 }
 
-fn open_copy(cluster: &RealCluster, fault: &Fault) {
+#[component]
+pub(super) fn BreakingPoints() -> impl IntoView {
+    let losses = expect_context::<Losses>();
+    let cluster = expect_context::<BreakingCard>().cluster;
+    let too_large = move || {
+        let error = losses.observed.get()?.err()?;
+        Some(view! { <p class="note">{capitalize(&error.to_string())}"."</p> })
+    };
+    view! {
+        <Show when=move || cluster.with(Option::is_some) fallback=move || too_large>
+            <RestartAdvice />
+            <CardView cluster />
+            <VictimList />
+        </Show>
+    }
+}
+
+#[component]
+fn RestartAdvice() -> impl IntoView {
+    let losses = expect_context::<Losses>();
+    move || {
+        let text = match losses.restarts.get()? {
+            Restarts::NeedSettings => {
+                "That depends on zone awareness and the replication factor. Confirm them with the button above, or \
+                 paste a distributor’s /config."
+                    .to_owned()
+            }
+            Restarts::Only(pods) if pods.is_empty() => {
+                "None of the ACTIVE ingesters: requests would fail meanwhile.".to_owned()
+            }
+            Restarts::Only(pods) => format!(
+                "If you have to, {} can restart one at a time without failing requests, as marked in the ring. \
+                 A pod needs a volume to keep its logs, and by default won’t become Ready until every other entry is \
+                 ACTIVE or forgotten.",
+                format_short_list(&pods.iter().map(|pod| losses.short_name(pod)).collect::<Vec<_>>(), 4)
+            ),
+        };
+        Some(view! { <section id="restarts"><h2>"Which pods can restart?"</h2><p>{text}</p></section> })
+    }
+}
+
+pub(super) fn open_copy(cluster: &RealCluster, fault: &Fault) {
     open_in_simulator(&cluster.scenario(fault), cluster.run_settings());
 }
 
@@ -81,12 +118,6 @@ fn answer_in_background(
 fn CardView(cluster: Memo<Option<Arc<RealCluster>>>) -> impl IntoView {
     let has_failed = RwSignal::new(false);
     let (answered, is_busy) = answer_in_background(cluster, has_failed);
-    let (is_sharing, is_embedding) = (RwSignal::new(false), RwSignal::new(false));
-    let open_unbroken = move |_| {
-        if let Some(cluster) = cluster.get_untracked() {
-            open_copy(&cluster, &Fault::default());
-        }
-    };
     let lines = (0..LABELS.len()).map(|index| view! { <LineView index answered /> }).collect_view();
     view! {
         <section class="breaking" id="breaking" aria-busy=move || is_busy.get().to_string()>
@@ -97,20 +128,9 @@ fn CardView(cluster: Memo<Option<Arc<RealCluster>>>) -> impl IntoView {
             </Show>
             <Assumptions cluster />
             <div class="row wrap">
-                <button type="button" class="chip" id="open-unbroken" on:click=open_unbroken>"Open it as it is"</button>
                 <a class="button chip" id="breaking-survives" href=move || cluster.get().map(|cluster| cluster.whatif_link("survives"))>"What does it survive?"</a>
                 <a class="button chip" id="breaking-compare" href=move || cluster.get().map(|cluster| cluster.whatif_link("compare"))>"What if I change it?"</a>
-                <button type="button" class="chip" id="breaking-share" aria-expanded=move || is_sharing.get().to_string()
-                    on:click=move |_| is_sharing.update(|is_sharing| *is_sharing = !*is_sharing)>
-                    "Share without names"
-                </button>
-                <button type="button" class="chip" id="breaking-docs" aria-expanded=move || is_embedding.get().to_string()
-                    on:click=move |_| is_embedding.update(|is_embedding| *is_embedding = !*is_embedding)>
-                    "Put this in your docs"
-                </button>
             </div>
-            <Show when=move || is_embedding.get()><DocsForm answered /></Show>
-            <Show when=move || is_sharing.get()><ShareForm answered /></Show>
         </section>
     }
 }

@@ -1,55 +1,142 @@
-//! The card "If this one goes", about the pod or the zone that the user has chosen.
+//! The card about the pod or the zone that the user has chosen: what was read of it, and what its loss would do.
 
 use std::collections::BTreeSet;
 
 use leptos::prelude::*;
+use ringside_browser::browser;
 use ringside_browser::handover::play_in_simulator;
+use ringside_draw::real::live::picture::LivePicture;
+use ringside_draw::table::InstanceRow;
+use ringside_engine::base::text::{format_fixed_percent, format_signed_percent, plural};
+use ringside_engine::base::time::WallTime;
+use ringside_engine::loki::service::Availability;
 use ringside_simulator::setup::from_ring::Condition;
-use ringside_whatif::breaking_points::{LossModel, Victim};
+use ringside_whatif::breaking_points::{Effect, LossModel, Victim};
 
+use super::BreakingCard;
+use crate::live::view::LiveView;
 use crate::losses::Losses;
+use crate::ring::instance_table::heartbeat_age;
 use crate::session::ClusterSession;
-use crate::widgets::effects::effect_row;
+
+type Fact = (&'static str, String);
+
+fn entry_facts(row: &InstanceRow) -> Vec<Fact> {
+    let registered = (row.registered != 0).then(|| WallTime::from_unix_secs(row.registered).to_rfc3339());
+    let share = format!(
+        "{}, {} from the expected {}",
+        format_fixed_percent(row.percent),
+        format_signed_percent(row.deviation_percent()),
+        format_fixed_percent(row.expected_percent)
+    );
+    vec![
+        ("Its entry", format!("{}{}", row.state.name(), if row.read_only { ", read-only" } else { "" })),
+        ("Heartbeat", heartbeat_age(row)),
+        ("Address", row.address.clone()),
+        ("Zone", row.zone.clone()),
+        ("Tokens", row.tokens.to_string()),
+        ("Owns", share),
+        ("Registered", registered.unwrap_or_default()),
+    ]
+}
+
+fn pod_facts(session: ClusterSession, live: LiveView, name: &str) -> Vec<Fact> {
+    let mut facts = Vec::new();
+    let view = live.view.read();
+    if let Some(LivePicture::Pods(cluster)) = view.as_ref().map(|view| &view.picture)
+        && let Some(pod) = cluster.pods.iter().find(|pod| *pod.member.name == *name)
+    {
+        let [condition, _] = pod.describe();
+        facts.push(("The pod", condition));
+    }
+    let entry = session.with_ring(|shown| shown.rows.iter().find(|row| row.id == name).map(entry_facts));
+    facts.extend(entry.flatten().unwrap_or_default());
+    if let Some(details) = view.as_ref().and_then(|view| view.details.get(name)) {
+        facts.extend(details.ring_size.map(|size| ("Its ring lists", plural(size as u64, "ingester"))));
+        let started_at = details.started_at.map(|at| WallTime::from_unix_secs(at).to_rfc3339());
+        facts.extend(started_at.map(|at| ("Started", at)));
+        facts.extend(details.replayed_lines.map(|lines| ("Replayed", plural(lines, "line"))));
+        facts.extend(details.version.clone().map(|version| ("Loki", version)));
+    }
+    facts.retain(|(_, value)| !value.is_empty());
+    facts
+}
 
 #[component]
 pub(crate) fn PodCard() -> impl IntoView {
-    let losses = expect_context::<Losses>();
-    let has_victim = Memo::new(move |_| losses.victim.with(Option::is_some));
-    let title = move || {
-        let Some((victim, model)) = losses.victim.get().zip(losses.model.get()) else {
-            return "What if one goes?";
-        };
-        let mut pods = model.cluster.ingesters.iter().filter(|ingester| victim.includes(ingester));
-        match victim {
-            _ if pods.all(|pod| pod.condition == Condition::Down) => "If it stays away",
-            Victim::Pod(_) => "If this one goes",
-            Victim::Zone(_) => "If this zone goes",
-        }
+    let session = expect_context::<ClusterSession>();
+    let live = expect_context::<LiveView>();
+    let name = Memo::new(move |_| session.chosen_pod().or_else(|| session.selected_zone.get()));
+    let facts = Memo::new(move |_| {
+        session.chosen_pod().map(|name| pod_facts(session, live, &name)).unwrap_or_default()
+    });
+    let close = move || {
+        session.select_instance(None);
+        browser::focus("main");
     };
-    let effects = move || {
-        losses.victim.get()?;
-        Some(losses.shown.get()?.describe_loss(losses.model.get()?.ring.config()).map(effect_row))
-    };
-    let watch = move |_| {
-        if let Some((victim, model)) = losses.victim.get_untracked().zip(losses.model.get_untracked()) {
-            play_in_simulator(&model.cluster.scenario(&victim.fault()), model.cluster.run_settings());
+    let on_key = move |event: web_sys::KeyboardEvent| {
+        if event.key() == "Escape" {
+            close();
         }
     };
     view! {
-        <section id="pod-card" class:chosen=has_victim aria-labelledby="pod-card-title">
-            <h2 id="pod-card-title">{title}</h2>
-            <VictimList />
-            <ul class="effects" aria-live="polite">{effects}</ul>
-            <Show when=move || !has_victim.get()>
-                <p class="soft">"Or click one in the ring. You’ll see what would happen to pushes, queries and log lines."</p>
-            </Show>
-            <CardSettings />
-            <Show when=move || has_victim.get()>
-                <button type="button" class="primary" id="pod-watch" on:click=watch>"Watch it happen"</button>
-                <p class="note">"It only happens in the simulator."</p>
-            </Show>
-        </section>
+        <Show when=move || name.with(Option::is_some)>
+            <section id="pod-card" aria-labelledby="pod-card-title" on:keydown=on_key>
+                <div class="row">
+                    <h2 id="pod-card-title"><bdi>{name}</bdi></h2>
+                    <button type="button" class="quiet" id="pod-close" on:click=move |_| close()>"Close"</button>
+                </div>
+                <dl class="pod-facts">
+                    {move || facts.get().into_iter().map(|(label, value)| view! {
+                        <dt>{label}</dt><dd data-fact=label><bdi>{value}</bdi></dd>
+                    }).collect_view()}
+                </dl>
+                <Loss />
+            </section>
+        </Show>
     }
+}
+
+#[component]
+fn Loss() -> impl IntoView {
+    let losses = expect_context::<Losses>();
+    let card = expect_context::<BreakingCard>();
+    let title = Memo::new(move |_| {
+        let (victim, cluster) = losses.victim.get().zip(card.cluster.get())?;
+        let mut pods = cluster.ingesters.iter().filter(|ingester| victim.includes(ingester));
+        Some(match victim {
+            _ if pods.all(|pod| pod.condition == Condition::Down) => "If it stays away",
+            Victim::Pod(_) => "If this one goes",
+            Victim::Zone(_) => "If this zone goes",
+        })
+    });
+    let effects =
+        move || Some(losses.shown.get()?.describe_loss(losses.model.get()?.ring.config()).map(effect_row));
+    let lacks_tokens = move || {
+        card.cluster.get().is_some_and(|cluster| cluster.ingesters.iter().any(|it| it.tokens.is_empty()))
+    };
+    let watch = move |_| {
+        if let Some((victim, cluster)) = losses.victim.get_untracked().zip(card.cluster.get_untracked()) {
+            play_in_simulator(&cluster.scenario(&victim.fault()), cluster.run_settings());
+        }
+    };
+    view! {
+        <Show when=move || title.with(Option::is_some)>
+            <h3>{title}</h3>
+            <ul class="effects" aria-live="polite">{effects}</ul>
+            <Show when=lacks_tokens><p class="note">"Where the ring shows no tokens, the answers use random ones."</p></Show>
+            <button type="button" id="pod-watch" on:click=watch>"Try it in Simulate"</button>
+        </Show>
+    }
+}
+
+fn effect_row(Effect { level, title, detail }: Effect) -> impl IntoView {
+    let level = match level {
+        Availability::Works => "works",
+        Availability::NoSpare => "at-risk",
+        Availability::Fails => "fails",
+    };
+    view! { <li data-level=level><strong>{title}</strong>" "<span>{detail}</span></li> }
 }
 
 fn list_victims(model: &LossModel) -> Vec<Victim> {
@@ -61,7 +148,7 @@ fn list_victims(model: &LossModel) -> Vec<Victim> {
 }
 
 #[component]
-fn VictimList() -> impl IntoView {
+pub(super) fn VictimList() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let losses = expect_context::<Losses>();
     let victims =
@@ -86,59 +173,8 @@ fn VictimList() -> impl IntoView {
     };
     view! {
         <select id="pod-choice" aria-label="The pod or zone that goes" on:change=choose>
-            <option value="" prop:selected=move || losses.victim.with(Option::is_none)>"Choose an ingester…"</option>
+            <option value="" prop:selected=move || losses.victim.with(Option::is_none)>"What if one goes? Choose it…"</option>
             {move || victims.get().into_iter().enumerate().map(option).collect_view()}
         </select>
-    }
-}
-
-/// The two settings that the answers depend on, and whether they are guesses.
-#[component]
-fn CardSettings() -> impl IntoView {
-    let session = expect_context::<ClusterSession>();
-    let losses = expect_context::<Losses>();
-    let config =
-        Memo::new(move |_| losses.model.get().map(|model| model.ring.config().clone()).unwrap_or_default());
-    let set_awareness = move |is_on: bool| {
-        session.settings.update(|settings| settings.zone_awareness = is_on);
-        session.confirmed.update(|confirmed| confirmed.zone_awareness = true);
-    };
-    let set_factor = move |factor: String| {
-        session.settings.update(|settings| settings.replication_factor = factor);
-        session.confirmed.update(|confirmed| confirmed.replication_factor = true);
-    };
-    let confirm = move |_| {
-        let config = config.get_untracked();
-        set_awareness(config.zone_awareness_enabled);
-        set_factor(config.replication_factor.to_string());
-    };
-    let guesses = Memo::new(move |_| {
-        let cluster = &losses.model.get()?.cluster;
-        match (cluster.is_awareness_known(), cluster.is_factor_known()) {
-            (true, true) => None,
-            (true, false) => Some("/ring doesn’t show the replication factor, so it’s a guess. "),
-            (false, true) => Some("/ring doesn’t show zone awareness, so it’s a guess. "),
-            (false, false) => Some("/ring doesn’t show these settings, so they are guesses. "),
-        }
-    });
-    let lacks_tokens = move || {
-        losses.model.get().is_some_and(|model| model.cluster.ingesters.iter().any(|it| it.tokens.is_empty()))
-    };
-    let awareness_button = move |(label, is_on): (&'static str, bool)| {
-        let is_pressed = move || (config.read().zone_awareness_enabled == is_on).to_string();
-        view! { <button type="button" aria-pressed=is_pressed on:click=move |_| set_awareness(is_on)>{label}</button> }
-    };
-    view! {
-        <div class="pod-settings">
-            <span id="pod-awareness">"Zone awareness"</span>
-            <div role="group" aria-labelledby="pod-awareness">{[("Off", false), ("On", true)].map(awareness_button)}</div>
-            <label for="pod-factor">"Replication factor"</label>
-            <input id="pod-factor" type="number" min="1" max="1000" prop:value=move || config.read().replication_factor.to_string()
-                on:change=move |event| set_factor(event_target_value(&event)) />
-            <Show when=move || guesses.with(Option::is_some)>
-                <p class="note">{guesses}<button type="button" class="link" id="pod-confirm" on:click=confirm>"Confirm both"</button></p>
-            </Show>
-            <Show when=lacks_tokens><p class="note">"Where the ring shows no tokens, the answers use random ones."</p></Show>
-        </div>
     }
 }

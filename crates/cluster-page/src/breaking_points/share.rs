@@ -10,10 +10,13 @@ use ringside_engine::base::text::format_count;
 use ringside_simulator::share::{MAX_LINK_BYTES, Permalink};
 use ringside_whatif::breaking_points::{Fault, LABELS};
 
-use super::Answered;
+use super::{BreakingCard, answer_in_background};
+use crate::runner::LOAD_ERROR;
 
 #[component]
-pub(super) fn ShareForm(answered: RwSignal<Option<Answered>>) -> impl IntoView {
+pub(crate) fn ShareForm() -> impl IntoView {
+    let has_failed = RwSignal::new(false);
+    let (answered, _) = answer_in_background(expect_context::<BreakingCard>().cluster, has_failed);
     let page = expect_context::<PageContext>();
     // The index of the shared line; `None` for the cluster as it is.
     let chosen = RwSignal::new(None::<usize>);
@@ -27,6 +30,7 @@ pub(super) fn ShareForm(answered: RwSignal<Option<Answered>>) -> impl IntoView {
     });
     let warning = move || {
         match url.with(|url| url.as_ref().map(String::len)) {
+        None if has_failed.get() => Some(LOAD_ERROR.to_owned()),
         None if answered.with(Option::is_none) => None,
         None if permalink.with(Option::is_none) => Some("The simulator can’t run this cluster.".to_owned()),
         None => Some("This ring has too many tokens for a link. Send the file, which opens when dropped on Simulate.".to_owned()),
@@ -72,26 +76,28 @@ pub(super) fn ShareForm(answered: RwSignal<Option<Answered>>) -> impl IntoView {
         </div>
     }
 }
+
 #[component]
-pub(super) fn DocsForm(answered: RwSignal<Option<Answered>>) -> impl IntoView {
+pub(crate) fn DocsForm() -> impl IntoView {
     const FILE: &str = "our-cluster.json";
 
     let page = expect_context::<PageContext>();
+    let cluster = expect_context::<BreakingCard>().cluster;
     let block = move || {
-        let Some(answered) = answered.get() else { return String::new() };
-        let shape = answered.0.shape();
+        let Some(cluster) = cluster.get() else { return String::new() };
+        let shape = cluster.shape();
         format!(
             "```ringside\nscenario: {FILE}\nreplication-factor: {}\nzone-awareness: {}\n```",
             shape.replication_factor, shape.is_zone_aware
         )
     };
     let editor = move || {
-        let link = answered.get()?.0.whatif_link("survives");
+        let link = cluster.get()?.whatif_link("survives");
         Some(format!("embed/index.html#{}", query::encode([("cluster", link.split_once('?')?.1)])))
     };
     let save = move |_| {
-        if let Some(answered) = answered.get_untracked() {
-            let copy = answered.0.scenario(&Fault::default());
+        if let Some(cluster) = cluster.get_untracked() {
+            let copy = cluster.scenario(&Fault::default());
             let file = Permalink { at: copy.at, ..Permalink::new(copy.scenario) }.to_file();
             browser::download(FILE, &file, "application/json");
         }
@@ -100,7 +106,7 @@ pub(super) fn DocsForm(answered: RwSignal<Option<Answered>>) -> impl IntoView {
         <div class="breaking-share">
             <pre id="breaking-block">{block}</pre>
             <div class="row wrap">
-                <button type="button" class="chip" disabled=move || answered.with(Option::is_none) on:click=save>"Save "{FILE}</button>
+                <button type="button" class="chip" on:click=save>"Save "{FILE}</button>
                 <button type="button" class="chip" on:click=move |_| page.copy_to_clipboard(untrack(block), "Select the block instead.")>"Copy the block"</button>
             </div>
             <p class="note">

@@ -8,9 +8,11 @@ use ringside_cluster::watch::SourceKind;
 use ringside_config::setup::SetupFile;
 use ringside_doctor::input::kind::{DETECTION_BYTES, InputKind};
 use ringside_doctor::input::{archive, kind};
+use ringside_doctor::watch::Chronicle;
 use ringside_engine::base::text;
 use web_sys::{Blob, FileList};
 
+use super::field;
 use super::saved_pages::SavedPages;
 use crate::logs::reader;
 use crate::session::{ClusterSession, FileContent, InputFile, PASTE_NAME, ReadFailure, TrackedSource};
@@ -53,6 +55,7 @@ impl ClusterSession {
     fn add_inputs(self, inputs: Vec<(String, Blob)>, is_example: bool) {
         self.input_error.set(None);
         self.drop_examples();
+        field::close_menu();
         let source_count_before = self.tracked_sources.with_untracked(Vec::len);
         self.opening_count.update(|count| *count += 1);
         wasm_bindgen_futures::spawn_local(async move {
@@ -87,6 +90,10 @@ impl ClusterSession {
             }
             if self.tracked_sources.with_untracked(Vec::len) > source_count_before + 1 {
                 self.select_majority_ring();
+            }
+            // What was pasted may be from before the end of the lanes.
+            if !untrack(|| self.is_live()) {
+                self.chronicle.set(Chronicle::default());
             }
             self.read_logs();
             self.open_table_for_files_alone().await;
@@ -189,6 +196,7 @@ impl ClusterSession {
         self.forget_confirmed_settings();
         self.remove_where(|_, _| true);
         self.saved_pages.set(SavedPages::default());
+        self.platform.set(None);
         self.input_error.set(None);
     }
 
@@ -234,8 +242,9 @@ impl ClusterSession {
         });
         if let Some(removed) = removed.filter(|removed| !removed.is_empty()) {
             removed.iter().for_each(TrackedSource::abort_request);
+            self.chronicle.set(Chronicle::default());
             // What was merged can't be taken apart again, so the remaining sources take its place.
-            let processes = untrack(|| self.source_evidence(|source| source.kind == SourceKind::Given));
+            let processes = untrack(|| self.source_evidence(None, |source| source.kind == SourceKind::Given));
             self.saved_pages.set(SavedPages { processes, ..SavedPages::default() });
         }
         let first_id = self.find_source(|_| true);
@@ -245,7 +254,9 @@ impl ClusterSession {
         }
         if first_id.is_none() {
             self.cursor.set(None);
-            self.marked_at.set(None);
+            self.is_replaying.set(false);
+            self.tab_choice.set(None);
+            self.layout_choice.set(None);
         }
     }
 }

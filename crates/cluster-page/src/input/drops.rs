@@ -7,9 +7,13 @@ use ringside_components::page::{drag_has_files, listen_on_window};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 
-use super::field::{self, FIELD_ID};
+use super::field::{self, FIELD_ID, MENU_ID};
 use super::table::open_folder;
 use crate::session::ClusterSession;
+use crate::widgets::menu;
+
+/// The class of a field that only stands for a paste into the page.
+pub(crate) const OUTPUT_CLASS: &str = "step-output";
 
 /// Accepts dropped files for the lifetime of the reactive owner. `is_dragging` is true while files are
 /// dragged over the page.
@@ -45,8 +49,9 @@ pub(crate) fn accept_pastes(session: ClusterSession) {
     listen_on_window(ev::paste, move |event| {
         let target = event.target().and_then(|target| target.dyn_into::<HtmlElement>().ok());
         let is_main_field = target.as_ref().is_some_and(|target| target.id() == FIELD_ID);
-        let is_other_field = target.is_some_and(|target| matches!(&*target.tag_name(), "INPUT" | "TEXTAREA"))
-            && !is_main_field;
+        let is_other_field = target.is_some_and(|target| {
+            matches!(&*target.tag_name(), "INPUT" | "TEXTAREA") && target.class_name() != OUTPUT_CLASS
+        }) && !is_main_field;
         let main_field_has_text =
             is_main_field && field::element().is_some_and(|field| !field.value().is_empty());
         let Some(data) = event.clipboard_data().filter(|_| !is_other_field && !main_field_has_text) else {
@@ -64,7 +69,10 @@ pub(crate) fn accept_pastes(session: ClusterSession) {
         // Only addresses go into the field; other text may be long enough to freeze it.
         event.prevent_default();
         match field::element().filter(|_| address::looks_like_address(&text)) {
-            Some(field) => field.set_value(text.trim()),
+            Some(field) => {
+                field.set_value(text.trim());
+                menu::set_open(MENU_ID, true);
+            }
             None => session.add_text(&text),
         }
     });

@@ -1,9 +1,9 @@
 //! Examples to try without a cluster: rings, logs, a configuration.
 
 use leptos::prelude::*;
-use ringside_browser::browser;
 use ringside_cluster::settings::RingSettings;
 
+use super::field::close_menu;
 use crate::session::ClusterSession;
 
 #[derive(Clone, Copy)]
@@ -24,7 +24,12 @@ struct Example {
 /// The example that opens for a `#/ring` link without settings.
 pub(crate) const DEFAULT_EXAMPLE: &str = "three-healthy";
 
-const EXAMPLES: [Example; 7] = [
+const EXAMPLES: [Example; 8] = [
+    example(
+        "rollout.json",
+        "A rolling restart",
+        "recorded from a running Loki: 3 pods restart, one after another",
+    ),
     example(
         "three-healthy.json",
         "3 ingesters, as one pod sees them",
@@ -78,24 +83,19 @@ impl Example {
 #[component]
 pub(crate) fn ExampleButtons() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    // The card would cover the example's verdict.
-    let close_menu = || browser::element("examples").map(|menu| menu.remove_attribute("open"));
     view! {
         <div class="samples" role="group" aria-label="Examples">
+            {EXAMPLES.map(|example| view! {
+                <button type="button" class="chip" id=format!("example-{}", example.key()) title=example.note
+                    aria-pressed=move || session.settings.with(|settings| settings.sample == example.key()).to_string()
+                    on:click=move |_| _ = session.open_example(example.key(), None)>{example.title}</button>
+            })}
             <button type="button" class="chip" id="example-demo"
                 title="simulated on this page: 2 of 3 pods are killed while you watch, and come back"
                 on:click=move |_| {
                     close_menu();
                     wasm_bindgen_futures::spawn_local(session.watch_demo());
                 }>"A cluster that gets into trouble"</button>
-            {EXAMPLES.map(|example| view! {
-                <button type="button" class="chip" id=format!("example-{}", example.key()) title=example.note
-                    aria-pressed=move || session.settings.with(|settings| settings.sample == example.key()).to_string()
-                    on:click=move |_| {
-                        close_menu();
-                        session.open_example(example.key(), None);
-                    }>{example.title}</button>
-            })}
         </div>
     }
 }

@@ -19,10 +19,18 @@ use super::examples::ExampleButtons;
 use crate::fetch::UserHeaders;
 use crate::live::connect::{FromKubernetes, HowToConnect};
 use crate::session::ClusterSession;
+use crate::widgets::menu;
 
 const POLL_INTERVALS_SECS: [u64; 8] = [1, 2, 5, 10, 15, 30, 60, 300];
 
 pub(crate) const FIELD_ID: &str = "given";
+/// The menu that the field is in.
+pub(super) const MENU_ID: &str = "source-menu";
+
+/// The menu would cover the verdict on what was added.
+pub(super) fn close_menu() {
+    browser::element(MENU_ID).iter().for_each(menu::close);
+}
 
 /// The main input field's DOM element.
 pub(crate) fn element() -> Option<HtmlTextAreaElement> {
@@ -49,7 +57,7 @@ pub(crate) fn InputForm(has_inputs: Memo<bool>) -> impl IntoView {
         let Some(field) = node.get_untracked() else { return };
         let text = field.value();
         let result = if address::looks_like_address(&text) {
-            options.start_polling(session, &text)
+            options.start_polling(session, &text).inspect(|()| close_menu())
         } else {
             session.add_text(&text);
             Ok(())
@@ -78,9 +86,9 @@ pub(crate) fn InputForm(has_inputs: Memo<bool>) -> impl IntoView {
                 <FilePicker has_inputs />
                 <AddressOptionsPanel options />
                 <Show when=move || session.has_only_examples()>
-                    <details class="chip-card menu" id="examples" name="given-card">
+                    <details class="field-more" id="examples">
                         <summary id="examples-more">"Examples"</summary>
-                        <div class="card"><ExampleButtons /></div>
+                        <ExampleButtons />
                     </details>
                 </Show>
                 <Show when=move || has_inputs.get()>
@@ -184,7 +192,7 @@ fn FilePicker(has_inputs: Memo<bool>) -> impl IntoView {
         input.set_value("");
     };
     view! {
-        <label class="button" for="given-files">{move || if has_inputs.get() { "Files…" } else { "Choose files…" }}</label>
+        <label class="button" class:quiet=move || has_inputs.get() for="given-files">{move || if has_inputs.get() { "Files…" } else { "Choose files…" }}</label>
         <input id="given-files" class="unseen" type="file" multiple on:change=on_files />
     }
 }
@@ -197,7 +205,7 @@ struct AddressOptions {
     user: NodeRef<Input>,
     secret: NodeRef<Input>,
     send_cookies: NodeRef<Input>,
-    /// The checkbox for also fetching `/memberlist`, `/metrics` and `/partition-ring`.
+    /// The checkbox for also fetching the endpoints beside `/ring`.
     fetch_extra: NodeRef<Input>,
 }
 
@@ -222,9 +230,9 @@ impl AddressOptions {
 fn AddressOptionsPanel(options: AddressOptions) -> impl IntoView {
     let AddressOptions { name, tenant, user, secret, send_cookies, fetch_extra } = options;
     view! {
-        <details class="chip-card menu" id="given-options" name="given-card">
+        <details class="field-more" id="given-options">
             <summary>"Options"</summary>
-            <div class="card">
+            <div>
                 <p class="note">"For an address that you enter:"</p>
                 <TextInput id="live-name" title="Name" kind="text" node=name />
                 <TextInput id="live-tenant" title="Tenant (X-Scope-OrgID); ring pages need none" kind="text" node=tenant />
@@ -237,7 +245,7 @@ fn AddressOptionsPanel(options: AddressOptions) -> impl IntoView {
                 </label>
                 <label class="check" for="live-others">
                     <input id="live-others" type="checkbox" checked node_ref=fetch_extra />
-                    "Also fetch /memberlist, /metrics and /partition-ring"
+                    "Also fetch /metrics, /ready, /memberlist and /partition-ring"
                 </label>
                 <IntervalSelect />
                 <p class="note">

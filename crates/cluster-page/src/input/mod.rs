@@ -1,12 +1,12 @@
 //! How input gets into My cluster: the field, dropped files, links and examples.
 
-pub(super) mod chips;
 pub(super) mod consent;
 pub(super) mod dispatch;
 pub(super) mod drops;
 mod examples;
 pub(super) mod field;
 pub(super) mod link;
+pub(super) mod menu;
 pub(super) mod ring_pages;
 pub(super) mod saved_pages;
 pub(super) mod table;

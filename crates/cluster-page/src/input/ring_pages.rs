@@ -33,9 +33,14 @@ impl ClusterSession {
             for source in recording::parse(text, self.max_heartbeat_gap())
                 .map_err(|error| ReadFailure::new(name, error))?
             {
-                self.select_if_first(self.add_source(source.into()));
+                let id = self.add_source(source.into());
+                self.update_source(id, |tracked| tracked.is_example = is_example);
+                self.select_if_first(id);
             }
             self.tracked_sources.notify();
+            if is_example {
+                self.replay_from_start();
+            }
             return Ok(());
         }
         let mut processes = Vec::new();

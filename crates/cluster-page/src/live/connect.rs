@@ -12,7 +12,7 @@ use ringside_doctor::rings::fetch_all_rings_step;
 use crate::widgets::fold::Fold;
 use crate::widgets::prose::CommandBlock;
 
-pub(super) const SERVE_COMMAND: &str = "ringside serve -n loki";
+pub(crate) const SERVE_COMMAND: &str = "ringside serve -n loki";
 const SAVE_COMMAND: &str = "ringside check -n loki --save loki.tar.gz";
 
 /// A process's address after `kubectl port-forward`, and its default address without Kubernetes.

@@ -7,6 +7,8 @@ use ringside_cluster::traffic::TrafficSample;
 
 use crate::fetch::{FetchError, FetchedResponse};
 
+pub(super) const READY_PATH: &str = "/ready";
+
 #[derive(Default)]
 pub(crate) struct ExtraPages {
     /// One that isn't offered isn't requested again.
@@ -50,7 +52,10 @@ impl ExtraPages {
                 return self.paths.retain(|other| *other != path);
             }
         };
-        self.failures.insert(path, reason);
+        // A process that isn’t ready answers 503, and the verdict does without /ready.
+        if path != READY_PATH {
+            self.failures.insert(path, reason);
+        }
     }
 
     pub(crate) fn add_to(&self, sample: &mut TrafficSample, process: &str) {

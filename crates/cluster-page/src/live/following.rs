@@ -112,7 +112,9 @@ impl ClusterSession {
     pub(crate) fn show_pod(self, name: &str) {
         self.followed.update(|cluster| cluster.iter_mut().for_each(|cluster| cluster.show(name)));
         let any_pod = || self.find_source(|tracked| tracked.is_followed);
-        self.selected_source_id.set(self.source_of_pod(name).or_else(any_pod));
+        if let Some(id) = self.source_of_pod(name).or_else(any_pod) {
+            self.show_ring_of(id);
+        }
     }
 }
 

@@ -25,6 +25,7 @@ impl VerdictHold {
             session.files.track();
             session.settings.track();
             session.confirmed.track();
+            session.platform.track();
             steady.set_value(SteadyVerdict::default());
             session.cursor.get().is_none() && (!addresses.read().is_empty() || is_in_contact.get())
         });

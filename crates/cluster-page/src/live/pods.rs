@@ -1,4 +1,4 @@
-//! The followed cluster on the page: its chip, which opens the list of its pods, and what keeps it from being
+//! The followed cluster on the page: the list of its pods in the source menu, and what keeps it from being
 //! read.
 
 use leptos::prelude::*;
@@ -11,7 +11,6 @@ use ringside_engine::base::text::{format_short_list, join_sentences, plural_with
 use ringside_engine::internal::sort;
 
 use super::connect::SERVE_COMMAND;
-use super::polling::format_coarse_age;
 use crate::session::ClusterSession;
 use crate::widgets::prose::{CommandBlock, render_text};
 
@@ -67,7 +66,7 @@ pub(crate) fn describe_coverage(Coverage { askable, asked, rings, unasked, omitt
 }
 
 #[component]
-pub(crate) fn ClusterChip() -> impl IntoView {
+pub(crate) fn FollowedRow() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let rows = Memo::new(move |_| session.with_followed(pod_rows).unwrap_or_default());
     let contact =
@@ -77,45 +76,20 @@ pub(crate) fn ClusterChip() -> impl IntoView {
             session.with_followed(|cluster| format_short_list(&Vec::from_iter(cluster.namespaces()), 2));
         namespaces.filter(|names| !names.is_empty()).unwrap_or_else(|| "Your cluster".to_owned())
     });
-    let worst_class = Memo::new(move |_| {
-        let class = rows.with(|rows| rows.first().map(|row| state_look(&row.state).0));
-        class.filter(|class| *class != "open").unwrap_or_default()
-    });
     let status = move || match contact.get() {
-        Contact::Waiting => ("asking", "open"),
-        Contact::Lost(_) => ("lost", "bad"),
-        Contact::Live => ("live", worst_class.get()),
-    };
-    let suffix = move || match contact.get() {
-        Contact::Waiting => "…".to_owned(),
-        Contact::Lost(_) => " can’t be read".to_owned(),
-        Contact::Live => {
-            session.tick.track();
-            let age =
-                session.with_followed(|cluster| browser::wall_clock().since(cluster.live_at()?)).flatten();
-            format!(
-                " · {} · {} ago",
-                count(rows.with(Vec::len), "pod"),
-                format_coarse_age(age.unwrap_or_default())
-            )
-        }
+        Contact::Waiting => "asking",
+        Contact::Lost(_) => "lost",
+        Contact::Live => "live",
     };
     view! {
-        <li id="followed" data-status=move || status().0>
-            <details class="chip-card" name="given-card">
-                <summary>
-                    <i class=move || format!("dot {}", status().1) aria-hidden="true"></i>
-                    <bdi>{move || name.get()}</bdi><span>{suffix}</span>
-                </summary>
-                <div class="card">
-                    <PodList rows />
-                    <div class="row">
-                        <button type="button" class="chip" id="stop-following" on:click=move |_| session.stop_following()>
-                            "Stop following"
-                        </button>
-                    </div>
-                </div>
-            </details>
+        <li id="followed" data-status=status>
+            <bdi>{name}</bdi>
+            <PodList rows />
+            <div class="row">
+                <button type="button" class="quiet" id="stop-following" on:click=move |_| session.stop_following()>
+                    "Stop following"
+                </button>
+            </div>
         </li>
     }
 }

@@ -10,7 +10,8 @@ use ringside_cluster::access::address;
 use ringside_cluster::access::failure::{FailedRequest, FetchFailure};
 use ringside_cluster::access::served_configs::{CONFIGS_PATH, UnreadConfig, keep_last_good, unread_configs};
 use ringside_cluster::answers::Answers;
-use ringside_cluster::endpoints::{memberlist, metrics, partition_ring, ring};
+use ringside_cluster::endpoints::ready::Readiness;
+use ringside_cluster::endpoints::{memberlist, metrics, partition_ring, ready, ring};
 use ringside_cluster::follow::FollowedCluster;
 use ringside_cluster::poller::{PollAction, Poller, is_stale};
 use ringside_cluster::watch::{Source, SourceKind};
@@ -19,7 +20,7 @@ use ringside_engine::base::time::{DurationStyle, Instant, format_age};
 use ringside_simulator::setup::demo;
 use web_sys::AbortController;
 
-use super::extra_pages::ExtraPages;
+use super::extra_pages::{ExtraPages, READY_PATH};
 use crate::fetch;
 use crate::fetch::{FetchError, FetchedResponse, UserHeaders};
 use crate::runner::{LOAD_ERROR, RunnerRequest};
@@ -55,7 +56,7 @@ impl ClusterSession {
         let ring_address = is_partition_ring.then(|| address::sibling_endpoint(address, "/ring"));
         let address = ring_address.as_deref().unwrap_or(address);
         let extra_paths = if with_extra_pages {
-            vec!["/metrics", "/memberlist", PARTITIONS_PATH]
+            vec!["/metrics", READY_PATH, "/memberlist", PARTITIONS_PATH]
         } else {
             is_partition_ring.then_some(PARTITIONS_PATH).into_iter().collect::<Vec<_>>()
         };
@@ -283,7 +284,12 @@ impl ClusterSession {
     fn record_extra_page(self, id: u32, path: &'static str, response: Result<FetchedResponse, FetchError>) {
         let interval = self.poll_interval.get_untracked();
         self.update_source(id, |tracked| {
+            let now = browser::wall_clock();
             tracked.extra_pages.record(path, &response);
+            if path == READY_PATH && matches!(response, Err(FetchError::Failed(_, FetchFailure::Server(503))))
+            {
+                tracked.source.history.record_readiness(now, Readiness::NotYet);
+            }
             let Ok(FetchedResponse { text, .. }) = &response else { return };
             match path {
                 "/memberlist" => {
@@ -291,9 +297,14 @@ impl ClusterSession {
                     tracked.source.has_no_memberlist = memberlist::is_memberlist_unused(text);
                 }
                 PARTITIONS_PATH => tracked.source.partitions = partition_ring::parse(text),
+                READY_PATH => {
+                    if let Some(readiness) = ready::parse(text) {
+                        tracked.source.history.record_readiness(now, readiness);
+                    }
+                }
                 _ => {
                     tracked.source.metrics = metrics::parse(text);
-                    tracked.source.history.record_metrics(browser::wall_clock(), text, interval);
+                    tracked.source.history.record_metrics(now, text, interval);
                 }
             }
         });
@@ -366,7 +377,7 @@ impl ClusterSession {
             Some((tracked.source.kind, is_paused, tracked.failure.is_some() || is_lost))
         })??;
         if let Some(cursor) = self.cursor.get() {
-            return Some(format!("PAST: the ring at {}", browser::format_time_of_day(cursor)));
+            return Some(format!("PAST: the cluster at {}", browser::format_time_of_day(cursor)));
         }
         let age = self.response_age(id)?;
         let age_text = format_coarse_age(age);

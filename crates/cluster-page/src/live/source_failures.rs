@@ -35,13 +35,13 @@ pub(crate) fn SourceFailures() -> impl IntoView {
     };
     view! {
         <Show when=move || failing.with(|failing| !failing.is_empty())>
-            <Fold id="unread" title=Signal::derive(title) open=Signal::derive(move || !has_ring.get())>
+            <div class="fold-list"><Fold id="unread" title=Signal::derive(title) open=Signal::derive(move || !has_ring.get())>
                 <div class="failures" role="alert" id="failures">
                     // Keyed by content, so that an unchanged panel stays open.
                     <For each=move || failing.get() key=|source| (source.0, source.3.summary(), source.4.sends_cookies)
                         children=|failing| view! { <FailurePanel failing /> } />
                 </div>
-            </Fold>
+            </Fold></div>
         </Show>
     }
 }

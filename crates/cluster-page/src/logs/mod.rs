@@ -1,67 +1,32 @@
-//! The report on the logs: incidents, routine lines, a timeline, and unknown lines.
+//! "Your lines": what the logs had, without any advice. That is in the steps, and under "Also found".
 
 pub(super) mod progress;
 pub(super) mod reader;
-mod timeline;
 pub mod worker;
 
 use leptos::prelude::*;
-use ringside_doctor::case::assessment::Assessment;
-use ringside_doctor::logs::{EvidenceLine, Incident, LogReport, LogTime, RelatedLines, UnknownLine};
-use ringside_doctor::rings::IncidentSection;
+use ringside_doctor::logs::{
+    EvidenceLine, Incident, LogEvent, LogReport, LogTime, RelatedLines, UnknownLine,
+};
 use ringside_engine::base::text;
-use ringside_finding::{FindingKind, Verdict};
-use timeline::LogTimeline;
 
 use super::session::ClusterSession;
 use super::verdict::diagnosis::DiagnosisMemo;
-use super::widgets::findings::{FindingItem, error_page_link, error_page_of, scenario_link};
 use super::widgets::fold::Fold;
-use super::widgets::prose::{expandable_list, external_link, labelled_text, render_text};
+use super::widgets::prose::{expandable_list, render_text};
 
 // How many items of each list are shown before the user expands it.
 const INITIAL_INCIDENTS: usize = 5;
 const INITIAL_EVIDENCE_ROWS: usize = 2;
-const INITIAL_LINK_ROWS: usize = 3;
 const INITIAL_PEER_ROWS: usize = 12;
 const INITIAL_UNKNOWN_ROWS: usize = 5;
-
-/// What the diagnosis already says about an incident, so that its entry in the list needn't.
-#[derive(Debug, Clone, Default, PartialEq)]
-struct Coverage {
-    sections: Vec<IncidentSection>,
-    /// The verdict in the light of all inputs. Rings may show that the incident is over.
-    verdict: Option<Verdict>,
-    has_scenario: bool,
-    is_headline: bool,
-    /// Whether a finding from the rings stands for the incident. Its steps know more than the log's.
-    is_superseded: bool,
-}
-
-impl Coverage {
-    /// The diagnosis only takes up the most urgent incident.
-    fn of_first_incident(result: &Assessment) -> Self {
-        let findings = &result.diagnosis.findings;
-        let log_finding = findings.iter().find(|finding| finding.kind() == FindingKind::Log);
-        Self {
-            sections: findings.iter().flat_map(|finding| finding.repeats.iter().copied()).collect(),
-            verdict: log_finding.map(|finding| finding.verdict),
-            has_scenario: log_finding.is_some_and(|finding| finding.scenario.is_some()),
-            is_headline: result.has_headline_from(FindingKind::Log),
-            is_superseded: log_finding.is_none()
-                && matches!(result.diagnosis.verdict, Verdict::Act | Verdict::NoSpare),
-        }
-    }
-}
+const INITIAL_EVENT_ROWS: usize = 30;
 
 #[component]
-pub(super) fn LogSection() -> impl IntoView {
+pub(super) fn YourLines() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    let has_ring = Memo::new(move |_| session.has_ring());
-    let diagnosis = expect_context::<DiagnosisMemo>();
-    let coverage = diagnosis.select(Coverage::of_first_incident);
-    let skips_logs = diagnosis.select(|result| result.skips_logs);
-    // There is no diagnosis while files are opened, which must not render the report again.
+    let skips_logs = expect_context::<DiagnosisMemo>().select(|result| result.skips_logs);
+    // There is no diagnosis while files are opened, which must not render the lines again.
     let is_skipped = Memo::new(move |_| skips_logs.get() == Some(true));
     move || {
         let report = session.log_report.get()?;
@@ -71,46 +36,44 @@ pub(super) fn LogSection() -> impl IntoView {
                 view! { <p class="note">"Skipped, as they have no log lines: "{names}</p> }.into_any(),
             );
         }
-        Some(report_view(&report, coverage, has_ring).into_any())
+        Some(lines_view(&report).into_any())
     }
 }
 
-fn report_view(
-    report: &LogReport,
-    coverage: Memo<Option<Coverage>>,
-    has_ring: Memo<bool>,
-) -> impl IntoView + use<> {
-    let (routine, incidents) = report.incidents.iter().partition::<Vec<_>, _>(|incident| incident.routine);
-    let incidents: Vec<_> = incidents.into_iter().cloned().enumerate().collect();
-    let to_related = |incident: &Incident| RelatedLines {
-        id: incident.id.clone(),
-        title: incident.title.clone(),
-        count: incident.count,
-    };
-    let routine: Vec<_> = routine.into_iter().map(to_related).collect();
-    let routine_title = format!("Routine: {} you can ignore", count_lines(&routine));
+fn lines_view(report: &LogReport) -> impl IntoView + use<> {
+    let (routine, incidents) =
+        report.incidents.iter().cloned().partition::<Vec<_>, _>(|incident| incident.routine);
+    let routine: Vec<_> = routine
+        .into_iter()
+        .map(|Incident { id, title, count, .. }| RelatedLines { id, title, count })
+        .collect();
     let (unknown, others) = (report.unknown.clone(), report.unknown_others);
-    let incident_row = move |(index, incident): &(usize, Incident)| {
-        let (is_first, incident) = (*index == 0, incident.clone());
-        move || {
-            let coverage = coverage.get().filter(|_| is_first).unwrap_or_default();
-            incident_item(&incident, &coverage, has_ring.get())
-        }
-    };
-    let title = if report.totals.files.len() > 1 { "What the logs say" } else { "What the log says" };
-    let (totals, events) = (describe_totals(report), report.timeline.clone());
+    let mut note = text::plural(report.totals.lines, "line");
+    if report.totals.unknown > 0 {
+        note += &format!(", with {} that Ringside doesn’t know", text::format_count(report.totals.unknown));
+    }
+    let totals = describe_totals(report);
+    let events = report.timeline.clone();
     view! {
-        <Fold id="part-log" title open=Signal::derive(move || !has_ring.get())>
+        <Fold id="part-log" title="Your lines" note>
             <p class="note" id="doctor-totals">{totals}</p>
-            <ul class="findings" id="incidents">
-                {expandable_list(incidents, INITIAL_INCIDENTS, "incidents", incident_row)}
-            </ul>
+            <ul class="line-groups">{expandable_list(incidents, INITIAL_INCIDENTS, "messages", incident_lines)}</ul>
             {(!unknown.is_empty()).then(|| view! { <UnknownLines unknown others /> })}
-            <div>
-                {(!routine.is_empty()).then(|| view! { <Fold id="routine" title=routine_title>{kind_list(routine)}</Fold> })}
-                <LogTimeline events />
-            </div>
+            {related_lines("Routine", routine)}
+            {(!events.is_empty()).then(|| view! {
+                <h3>"Events (UTC)"</h3>
+                <ol class="moments">{expandable_list(events, INITIAL_EVENT_ROWS, "events", event_row)}</ol>
+            })}
         </Fold>
+    }
+}
+
+fn event_row(event: &LogEvent) -> impl IntoView + use<> {
+    view! {
+        <li data-testid="moment">
+            <time title=event.at.to_rfc3339()>{event.at.time_of_day()}</time>
+            <span>{event.text.clone()}</span>
+        </li>
     }
 }
 
@@ -149,60 +112,23 @@ fn describe_period(first: LogTime, last: LogTime) -> String {
     }
 }
 
-fn incident_item(incident: &Incident, coverage: &Coverage, has_ring: bool) -> impl IntoView + use<> {
-    let is_new = |section| !coverage.sections.contains(&section);
-    let verdict = coverage.verdict.unwrap_or_else(|| incident.verdict());
-    let is_answered = has_ring && (coverage.is_superseded || incident.asks_rings);
-    let advice = (incident.verdict().needs_attention() && !is_answered).then(|| {
-        view! {
-            {is_new(IncidentSection::Check).then(|| labelled_text("Check", &incident.check))}
-            {is_new(IncidentSection::Fix).then(|| labelled_text("Do", &incident.advice()))}
-        }
-    });
-    let evidence = incident.evidence.clone();
-    let body = view! {
-        <p>{render_text(&incident.happened)}" "{is_new(IncidentSection::Why).then(|| render_text(&incident.why))}</p>
-        {incident.until.as_deref().and_then(|until| labelled_text("Wait until", until))}
-        {advice}
-        {(!evidence.is_empty()).then(|| view! {
+fn incident_lines(incident: &Incident) -> impl IntoView + use<> {
+    view! {
+        <li data-testid="line-group" data-finding=incident.id.clone()>
+            <p>{render_text(&incident.happened)}" "<span class="soft mono">{incident.id.clone()}</span></p>
             <ul class="evidence" aria-label="Lines">
-                {expandable_list(evidence, INITIAL_EVIDENCE_ROWS, "lines", evidence_row)}
+                {expandable_list(incident.evidence.clone(), INITIAL_EVIDENCE_ROWS, "lines", evidence_row)}
             </ul>
-        })}
-        {incident.scenario.as_deref().filter(|_| !coverage.has_scenario).map(scenario_link)}
-        {error_page_of(incident).filter(|_| !coverage.is_headline).map(error_page_link)}
-        {incident_background(incident)}
+            {peer_list(incident)}
+            {related_lines("Reason given", incident.reasons.clone())}
+            {related_lines("Caused by this", incident.symptoms.clone())}
+        </li>
     }
-    .into_any();
-    let (key, title) = (incident.id.clone(), incident.title.clone());
-    view! { <FindingItem origin=key.clone() key verdict=Some(verdict) title>{body}</FindingItem> }
 }
 
-/// The collapsed rest of an incident: its peers, related lines, public reports and versions.
-fn incident_background(incident: &Incident) -> Option<impl IntoView + use<>> {
-    let links = if incident.verdict().needs_attention() { incident.links.clone() } else { Vec::new() };
-    let related_lines = |label: &str, kinds: &[RelatedLines]| {
-        (!kinds.is_empty()).then(|| {
-            view! { <p>{format!("{label}: {}", count_lines(kinds))}</p>{kind_list(kinds.to_vec())} }
-                .into_any()
-        })
-    };
-    let link_list = (!links.is_empty()).then(|| {
-        view! {
-            <ul class="doctor-links" aria-label="Threads">
-                {expandable_list(links, INITIAL_LINK_ROWS, "links", |link| view! { <li>{external_link(link)}</li> })}
-            </ul>
-        }
-    });
-    let parts = [
-        peer_list(incident).map(IntoAny::into_any),
-        related_lines("Reason given", &incident.reasons),
-        related_lines("Caused by this", &incident.symptoms),
-        link_list.map(IntoAny::into_any),
-        incident.versions.clone().map(|versions| view! { <p class="note">{versions}</p> }.into_any()),
-    ];
-    let parts: Vec<_> = parts.into_iter().flatten().collect();
-    (!parts.is_empty()).then(|| view! { <Fold title="More about this">{parts}</Fold> })
+fn related_lines(label: &str, kinds: Vec<RelatedLines>) -> Option<AnyView> {
+    let title = format!("{label}: {}", count_lines(&kinds));
+    (!kinds.is_empty()).then(|| view! { <p>{title}</p>{kind_list(kinds)} }.into_any())
 }
 
 fn peer_list(incident: &Incident) -> Option<impl IntoView + use<>> {
@@ -255,7 +181,7 @@ fn UnknownLines(unknown: Vec<UnknownLine>, others: u64) -> impl IntoView {
     let count = unknown.iter().map(|line| line.count).sum::<u64>() + others;
     view! {
         <section class="part" id="unknown">
-            <h2>"Unknown warnings and errors"</h2>
+            <h3>"Unknown warnings and errors"</h3>
             <p class="note">
                 {format!("{} that Ringside doesn’t know. They don’t count for the verdict.", text::plural(count, "line"))}
             </p>

@@ -181,7 +181,6 @@ pub(crate) fn RingFigure() -> impl IntoView {
             .flatten()
             .unwrap_or_default()
     });
-    let notice = Memo::new(move |_| session.staleness_notice());
     let label = Memo::new(move |_| accessible_label(session).unwrap_or_default());
     view! {
         <figure class="cluster-ring" class:traced=move || session.is_tracing.get()>
@@ -195,7 +194,6 @@ pub(crate) fn RingFigure() -> impl IntoView {
                     node_ref=node
                     on:keydown=move |event| canvas.on_key_down(&event)
                 ></canvas>
-                {move || notice.get().map(|notice| view! { <p class="stage-notice" id="stage-notice">{notice}</p> })}
             </div>
             <div class="zoom" role="group" aria-label="Zoom">
                 <button type="button" id="zoom-in" aria-label="Zoom in"
@@ -211,7 +209,7 @@ pub(crate) fn RingFigure() -> impl IntoView {
             <p class="unseen" id="canvas-help">
                 "Left and right arrow: previous and next token, of the selected instance if there is one. Up and \
                  down arrow: previous and next instance. Plus and minus: zoom. Enter: show the selected token. 0: \
-                 the whole ring. Escape: clear the selection. The table of instances below has the same data."
+                 the whole ring. Escape: clear the selection. The table of instances has the same data."
             </p>
         </figure>
     }

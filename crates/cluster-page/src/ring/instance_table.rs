@@ -8,10 +8,14 @@ use ringside_draw::palette::Role;
 use ringside_draw::state_style;
 use ringside_draw::table::{InstanceColumn, InstanceRow, SortOrder, filter_and_sort};
 use ringside_engine::base::text;
-use ringside_engine::base::time::{WallTime, format_age};
+use ringside_engine::base::time::format_age;
 
 use crate::session::ClusterSession;
 use crate::widgets::virtual_table::virtual_table;
+
+/// The card about the chosen pod has the rest.
+const COLUMNS: [InstanceColumn; 4] =
+    [InstanceColumn::Instance, InstanceColumn::State, InstanceColumn::Heartbeat, InstanceColumn::Ownership];
 
 #[component]
 pub(crate) fn InstanceTable() -> impl IntoView {
@@ -26,10 +30,7 @@ pub(crate) fn InstanceTable() -> impl IntoView {
     });
     let match_count = move || sorted_indices.with(|indices| indices.len());
     let total_count = move || session.with_ring(|displayed| displayed.rows.len()).unwrap_or(0);
-    let zone_count = Memo::new(move |_| {
-        session.with_ring(|displayed| displayed.ring().topology().zones().len()).unwrap_or(0)
-    });
-    let headers = InstanceColumn::ALL.map(|column| column_header(column, order, zone_count));
+    let headers = COLUMNS.map(|column| column_header(column, order));
     let render_row = move |position, instance: u32| {
         session.with_ring_untracked(|displayed| {
             let row = displayed.rows.get(instance as usize)?;
@@ -40,7 +41,7 @@ pub(crate) fn InstanceTable() -> impl IntoView {
     view! {
         <section class="panel table" aria-labelledby="table-title">
             <div class="row spread">
-                <h2 id="table-title">"Instances"</h2>
+                <h2 class="unseen" id="table-title">"Instances"</h2>
                 <span class="note" id="table-count">
                     {move || format!("{} of {}", text::format_count(match_count() as u64), text::format_count(total_count() as u64))}
                 </span>
@@ -69,11 +70,7 @@ pub(crate) fn InstanceTable() -> impl IntoView {
     }
 }
 
-fn column_header(
-    column: InstanceColumn,
-    order: RwSignal<SortOrder>,
-    zone_count: Memo<usize>,
-) -> impl IntoView {
+fn column_header(column: InstanceColumn, order: RwSignal<SortOrder>) -> impl IntoView {
     let aria_sort = move || {
         let order = order.get();
         match (order.column == Some(column), order.descending) {
@@ -87,15 +84,11 @@ fn column_header(
         "descending" => " ↓",
         _ => "",
     };
-    let title = move || match column {
-        InstanceColumn::Ownership if zone_count.get() > 1 => "Owns (of its zone)",
-        _ => column.title(),
-    };
     view! {
         <th scope="col" aria-sort=aria_sort class:number=column.is_numeric()>
             <button type="button" data-testid=format!("sort-{}", column.key())
                 on:click=move |_| order.update(|order| *order = order.after_click(column))>
-                {title}<span aria-hidden="true">{arrow}</span>
+                {column.title()}<span aria-hidden="true">{arrow}</span>
             </button>
         </th>
     }
@@ -113,13 +106,6 @@ fn table_row(
     let colour = colour.map(|role| format!("var({})", role.css_property()));
     let is_selected = move || session.focus.with(|focus| focus.instance == Some(index));
     let toggle_selection = move |_| session.select_instance((!is_selected()).then_some(index));
-    let registered = match row.registered {
-        0 => "unknown".to_owned(),
-        seconds => WallTime::from_unix_secs(seconds).to_rfc3339(),
-    };
-    let bar_width =
-        format!("{:.2}%", (row.percent / (row.expected_percent * 2.0).max(1e-9) * 100.0).clamp(0.0, 100.0));
-    let or_dash = |text: &str| if text.is_empty() { "–".to_owned() } else { text.to_owned() };
     view! {
         <tr
             data-testid="ring-row" data-instance=row.id.clone() data-state=row.state.name()
@@ -127,30 +113,20 @@ fn table_row(
         >
             <th scope="row">
                 <button type="button" class="name" title=row.id.clone() aria-pressed=move || is_selected().to_string()>
-                    {colour.clone().map(|colour| view! { <i class="hue" style:background=colour aria-hidden="true"></i> })}
+                    {colour.map(|colour| view! { <i class="hue" style:background=colour aria-hidden="true"></i> })}
                     {elided_name(&row.id)}
                 </button>
             </th>
             <td class=format!("state {}", state_style::state_css_class(row.state))>
                 <span aria-hidden="true">{state_style::state_symbol(row.state)}" "</span>{row.state.name()}
             </td>
-            <td>{or_dash(&row.zone)}</td>
             <td class="number">{heartbeat_age(row)}</td>
-            <td class="number">{text::format_count(row.tokens as u64)}</td>
-            <td class="number owns">
-                <span class="bar" aria-hidden="true"><i style:background=colour.unwrap_or_default() style:width=bar_width></i></span>
-                {text::format_fixed_percent(row.percent)}
-            </td>
-            <td class="number">{text::format_signed_percent(row.deviation_percent())}
-                <span class="soft">{format!(" of {}", text::format_fixed_percent(row.expected_percent))}</span></td>
-            <td class="mono">{or_dash(&row.address)}</td>
-            <td>{if row.read_only { "yes" } else { "no" }}</td>
-            <td class="mono">{registered}</td>
+            <td class="number owns">{text::format_fixed_percent(row.percent)}</td>
         </tr>
     }
 }
 
-pub(super) fn heartbeat_age(row: &InstanceRow) -> String {
+pub(crate) fn heartbeat_age(row: &InstanceRow) -> String {
     row.heartbeat_age.map_or("in the future".to_owned(), |age| format!("{} ago", format_age(age)))
 }
 

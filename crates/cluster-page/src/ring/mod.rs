@@ -107,6 +107,20 @@ impl ClusterSession {
     pub(super) fn select_instance(self, instance: Option<u32>) {
         self.focus.update(|focus| (focus.instance, focus.token) = (instance, None));
         self.selected_zone.set(None);
+        self.absent_pod.set(None);
+    }
+
+    pub(super) fn choose_pod(self, name: Option<Arc<str>>) {
+        let index = name.as_ref().and_then(|name| self.with_ring_untracked(|it| it.ring().index_of(name))?);
+        self.select_instance(index);
+        self.absent_pod.set(if index.is_none() { name } else { None });
+    }
+
+    pub(super) fn chosen_pod(self) -> Option<String> {
+        match self.focus.with(|focus| focus.instance) {
+            Some(index) => self.with_ring(|shown| Some(shown.rows.get(index as usize)?.id.clone()))?,
+            None => self.absent_pod.get().map(|name| name.to_string()),
+        }
     }
 
     pub(super) fn select_zone(self, zone: Option<String>) {

@@ -4,9 +4,10 @@ use leptos::prelude::*;
 use ringside_cluster::settings::RingSettings;
 use ringside_engine::base::time::WallTime;
 
-use crate::session::ClusterSession;
+use crate::losses::Losses;
+use crate::session::{ClusterSession, ConfirmedSettings};
 use crate::verdict::diagnosis::{DiagnosisMemo, describe_settings};
-use crate::widgets::fold::Fold;
+use crate::widgets::menu::Menu;
 
 /// The form for the ring settings. An invalid value falls back to the default, and its field shows an error.
 #[component]
@@ -18,26 +19,38 @@ pub(crate) fn SettingsForm() -> impl IntoView {
             format!("{} ({})", whole_second.to_rfc3339(), displayed.now_source)
         })
     };
+    let assumptions = expect_context::<DiagnosisMemo>().select(|result| result.assumptions.clone());
+    let factor = move || assumptions.get().map(|it| it.ring.replication_factor);
+    let is_guess = move || assumptions.get().is_some_and(|it| !it.is_factor_known);
     // Settings that came with a link shouldn't change the verdict unseen.
-    let starts_open = session.settings.with_untracked(|settings| {
+    let has_others = move || {
+        let settings = session.settings.read();
         let (config, now, _) = settings.to_config();
-        let (default_config, ..) = RingSettings::default().to_config();
-        config.replication_factor != default_config.replication_factor
-            || config.heartbeat_timeout != default_config.heartbeat_timeout
+        config.heartbeat_timeout != RingSettings::default().to_config().0.heartbeat_timeout
             || now.is_some()
             || settings.ignore_unhealthy.is_some()
-    });
-    let note = expect_context::<DiagnosisMemo>().select(describe_settings);
-    let title = Signal::derive(move || note.get().unwrap_or_else(|| "Ring settings".to_owned()));
+    };
+    let label = move || {
+        view! {
+            <span class:guess=is_guess>
+                "Replication factor "<strong>{factor}{move || is_guess().then_some(", a guess")}</strong>
+                {move || has_others().then_some(" and changed settings")}
+            </span>
+        }
+    };
+    let confirm_factor = move |_| session.confirmed.update(|confirmed| confirmed.replication_factor = true);
+    let confirm_awareness = move |_| session.confirmed.update(|confirmed| confirmed.zone_awareness = true);
     view! {
-        <Fold id="ring-settings" title open=starts_open>
+        <Menu id="ring-settings" label>
+            <p id="settings-used">{move || assumptions.get().as_ref().map(describe_settings)}</p>
+            <Guesses />
             <div class="pair">
-                <SettingTextInput
+                <div on:change=confirm_factor><SettingTextInput
                     id="setting-rf" title="Replication factor" mode="numeric"
                     field=|settings| &mut settings.replication_factor
                     error_id="setting-rf-error"
                     error=|session| session.settings.with(|settings| settings.to_config().2.replication_factor)
-                />
+                /></div>
                 <SettingTextInput
                     id="setting-timeout" title="Heartbeat timeout" mode="text"
                     field=|settings| &mut settings.heartbeat_timeout
@@ -52,9 +65,9 @@ pub(crate) fn SettingsForm() -> impl IntoView {
                 error=|session| session.settings.with(|settings| settings.to_config().2.now)
             />
             <p class="note mono" id="now-used">{now_note}</p>
-            <SettingCheckbox
-                id="setting-zones" title="Zone awareness" field=|settings| &mut settings.zone_awareness
-            />
+            <div on:change=confirm_awareness>
+                <SettingCheckbox id="setting-zones" title="Zone awareness" field=|settings| &mut settings.zone_awareness />
+            </div>
             <label for="setting-strategy">"Kind of ring"</label>
             <select
                 id="setting-strategy"
@@ -76,7 +89,36 @@ pub(crate) fn SettingsForm() -> impl IntoView {
                 <option value="majority">"Ingesters: a push needs a majority"</option>
                 <option value="one">"Others, such as compactors: 1 is enough"</option>
             </select>
-        </Fold>
+        </Menu>
+    }
+}
+
+/// Says which of the two settings that the answers depend on are guesses.
+#[component]
+fn Guesses() -> impl IntoView {
+    let session = expect_context::<ClusterSession>();
+    let losses = expect_context::<Losses>();
+    let confirm = move |_| {
+        let Some(model) = losses.model.get_untracked() else { return };
+        session.settings.update(|settings| {
+            settings.zone_awareness = model.ring.config().zone_awareness_enabled;
+            settings.replication_factor = model.ring.config().replication_factor.to_string();
+        });
+        session.confirmed.set(ConfirmedSettings { replication_factor: true, zone_awareness: true });
+    };
+    let guesses = Memo::new(move |_| {
+        let cluster = &losses.model.get()?.cluster;
+        match (cluster.is_awareness_known(), cluster.is_factor_known()) {
+            (true, true) => None,
+            (true, false) => Some("/ring doesn’t show the replication factor, so it’s a guess. "),
+            (false, true) => Some("/ring doesn’t show zone awareness, so it’s a guess. "),
+            (false, false) => Some("/ring doesn’t show these settings, so they are guesses. "),
+        }
+    });
+    view! {
+        <Show when=move || guesses.with(Option::is_some)>
+            <p class="soft" id="guesses">{guesses}<button type="button" class="link" id="confirm-settings" on:click=confirm>"Confirm both"</button></p>
+        </Show>
     }
 }
 

@@ -37,14 +37,6 @@ pub(crate) fn TracePanel() -> impl IntoView {
         }
     };
     view! {
-        <div class="row wrap ring-tools">
-            <button type="button" id="trace-toggle" aria-controls="trace"
-                aria-expanded=move || session.is_tracing.get().to_string()
-                title="Which ingesters get the logs with these labels?"
-                on:click=move |_| session.is_tracing.update(|is_tracing| *is_tracing = !*is_tracing)>
-                "Trace a stream"
-            </button>
-        </div>
         <section aria-label="Trace a stream" id="trace" hidden=move || !session.is_tracing.get()
             on:keydown=step_stream>
             <div class="stream-fields">

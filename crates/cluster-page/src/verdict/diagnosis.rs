@@ -1,7 +1,10 @@
 //! Diagnoses all inputs once, and shares the result with every part of the page.
 
+use std::ops::Deref;
+
 use leptos::prelude::*;
 use ringside_browser::browser;
+use ringside_cluster::command::Environment;
 use ringside_cluster::follow::contemporaries;
 use ringside_cluster::pasted::ProcessPages;
 use ringside_cluster::settings::RingSettings;
@@ -9,20 +12,35 @@ use ringside_cluster::watch::{Source, SourceKind};
 use ringside_doctor::case::assessment::{Assessment, UserChoices, majority_source};
 use ringside_doctor::case::steady::SteadyVerdict;
 use ringside_doctor::case::{ClusterInputs, followed};
-use ringside_doctor::rings::ProcessEvidence;
 use ringside_doctor::rings::facts::background::PodCensus;
 use ringside_doctor::rings::facts::gather;
+use ringside_doctor::rings::{ProcessEvidence, RingAssumptions, detect_environment};
 use ringside_engine::base::go::duration;
 use ringside_engine::base::time::WallTime;
 
 use crate::live::hold::VerdictHold;
 use crate::session::{
-    ClusterSession, FileContent, InputFile, LogReadState, may_be_unrelated, split_followed,
+    ClusterSession, DEFAULT_PLATFORM, FileContent, InputFile, LogReadState, may_be_unrelated, split_followed,
 };
+
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct PageDiagnosis {
+    pub(crate) assessment: Assessment,
+    /// What its commands are written for.
+    pub(crate) environment: Environment,
+}
+
+impl Deref for PageDiagnosis {
+    type Target = Assessment;
+
+    fn deref(&self) -> &Assessment {
+        &self.assessment
+    }
+}
 
 /// The diagnosis of all inputs; `None` if there are none, or while they are being opened.
 #[derive(Clone, Copy)]
-pub(crate) struct DiagnosisMemo(Memo<Option<Assessment>>);
+pub(crate) struct DiagnosisMemo(Memo<Option<PageDiagnosis>>);
 
 impl DiagnosisMemo {
     pub(crate) fn new(session: ClusterSession) -> Self {
@@ -35,13 +53,19 @@ impl DiagnosisMemo {
             if session.opening_count.get() > 0 {
                 None
             } else {
-                hold.with_steady(|steady| session.diagnose(have_logs_stopped.get(), steady))
+                hold.with_steady(|steady| {
+                    session.diagnose(session.cursor.get(), have_logs_stopped.get(), steady)
+                })
             }
         }))
     }
 
-    pub(crate) fn get_untracked(self) -> Option<Assessment> {
+    pub(crate) fn get_untracked(self) -> Option<PageDiagnosis> {
         self.0.get_untracked()
+    }
+
+    pub(crate) fn with<T>(self, read: impl FnOnce(Option<&PageDiagnosis>) -> T) -> T {
+        self.0.with(|diagnosis| read(diagnosis.as_ref()))
     }
 
     pub(crate) fn is_available(self) -> Memo<bool> {
@@ -51,7 +75,7 @@ impl DiagnosisMemo {
     /// A memo of one part of the diagnosis, so that a view only re-renders when that part changes. This
     /// matters because a polled cluster is diagnosed every second, and users can't select the text of a
     /// command that keeps being re-rendered.
-    pub(crate) fn select<T>(self, read: fn(&Assessment) -> T) -> Memo<Option<T>>
+    pub(crate) fn select<T>(self, read: fn(&PageDiagnosis) -> T) -> Memo<Option<T>>
     where
         T: PartialEq + Send + Sync + 'static,
     {
@@ -60,18 +84,35 @@ impl DiagnosisMemo {
 }
 
 impl ClusterSession {
-    fn diagnose(self, have_logs_stopped: bool, steady: Option<&mut SteadyVerdict>) -> Option<Assessment> {
-        let (log_report, configs) = (self.log_report.get(), self.configs.get());
-        let (mut evidence, mut census) = (self.collect_evidence(), self.saved_pages.read().census.clone());
-        self.add_followed_evidence(&mut evidence, &mut census);
-        if self.cursor.get().is_none() {
+    /// `cursor` is `None` for the present.
+    pub(crate) fn diagnose(
+        self,
+        cursor: Option<WallTime>,
+        have_logs_stopped: bool,
+        steady: Option<&mut SteadyVerdict>,
+    ) -> Option<PageDiagnosis> {
+        let log_report = self.log_report.get();
+        let configs = self.configs.get();
+        let mut evidence = self.collect_evidence(cursor);
+        let mut census = self.saved_pages.read().census.clone();
+        self.add_followed_evidence(cursor, &mut evidence, &mut census);
+        if cursor.is_none() {
             self.add_unread_pages(&evidence, &mut census);
         }
         for (_, text) in self.watched_configs.read().iter() {
             census.add_served_config(text);
         }
-        self.raw_log_report
-            .with(|draft| draft.as_ref().map(|draft| census.add_environment(&draft.environment)));
+        if let Some(draft) = self.raw_log_report.read().as_ref() {
+            census.add_environment(&draft.environment);
+        }
+        census.chosen_runtime = self.platform.get();
+        let mut environment = detect_environment(&evidence, &census, log_report.as_deref());
+        // The commands for an address work without a platform.
+        if environment.runtime.is_none() && evidence.iter().all(|process| process.host.is_none()) {
+            census.chosen_runtime = Some(DEFAULT_PLATFORM);
+            environment.runtime = census.chosen_runtime;
+        }
+
         let mut inputs = ClusterInputs::new(evidence, &configs, log_report.as_deref()).with_census(census);
         for file in &*self.files.read() {
             if let FileContent::Excerpt(excerpt) = &file.content {
@@ -84,26 +125,14 @@ impl ClusterSession {
         inputs.unread = self.unread_files(have_logs_stopped);
         inputs.are_logs_unrelated =
             self.raw_log_report.read().as_ref().is_some_and(|draft| draft.is_unrelated(may_be_unrelated));
-        self.tracked_sources.with(|tracked| {
-            let sources = split_followed(tracked).1.into_iter().map(|tracked| &tracked.source);
-            let watched: Vec<_> = sources.filter(|source| source.kind != SourceKind::Given).collect();
-            inputs.add_histories(&watched, self.evidence_time(&watched));
+        let at = cursor.or_else(|| untrack(|| self.shown_time())).unwrap_or_else(browser::wall_clock);
+        self.tracked_sources.with(|sources| {
+            let sources = split_followed(sources).1.into_iter().map(|tracked| &tracked.source);
+            inputs.add_histories(&sources.filter(|it| it.kind != SourceKind::Given).collect::<Vec<_>>(), at);
         });
-        Some(inputs.assess(&self.user_choices(), self.coverage(), steady, browser::wall_clock()))
-    }
-
-    /// Polled sources count as of the current time, and pasted and recorded ones as of their last response.
-    fn evidence_time(self, sources: &[&Source]) -> WallTime {
-        let at = self.cursor.get().unwrap_or_else(browser::wall_clock);
-        if sources.iter().any(|source| source.kind == SourceKind::Polled) {
-            self.tick.track();
-            return at;
-        }
-        if self.is_following() {
-            return at;
-        }
-        let ends = sources.iter().filter_map(|source| source.history.last_poll_at());
-        ends.max().map_or(at, |last| last.min(at))
+        let coverage = if cursor.is_none() { self.coverage() } else { None };
+        let assessment = inputs.assess(&self.user_choices(), coverage, steady, browser::wall_clock());
+        Some(PageDiagnosis { assessment, environment })
     }
 
     /// Adds the endpoints that have failed, although their process responds.
@@ -130,13 +159,13 @@ impl ClusterSession {
     }
 
     /// Saved pages are diagnosed as the CLI does it. Anything that involves time needs the sources' histories.
-    fn collect_evidence(self) -> Vec<ProcessEvidence> {
+    fn collect_evidence(self, cursor: Option<WallTime>) -> Vec<ProcessEvidence> {
         let has_overrides =
             self.settings.with(|settings| !settings.now.is_empty() || settings.ignore_unhealthy.is_some());
         let are_all_saved =
             self.with_sources(|all| all.iter().all(|source| source.kind == SourceKind::Given));
-        if has_overrides || !are_all_saved || self.cursor.get().is_some() {
-            return self.source_evidence(|_| true);
+        if has_overrides || !are_all_saved || cursor.is_some() {
+            return self.source_evidence(cursor, |_| true);
         }
         let mut processes = self.saved_pages.read().processes.clone();
         for pages in processes.iter_mut().filter_map(|process| process.answer.as_mut().ok()) {
@@ -145,12 +174,24 @@ impl ClusterSession {
         processes
     }
 
-    pub(crate) fn source_evidence(self, is_wanted: fn(&Source) -> bool) -> Vec<ProcessEvidence> {
+    /// The evidence of the sources: polled ones as of the current time, pasted and recorded ones as of their
+    /// last response.
+    pub(crate) fn source_evidence(
+        self,
+        cursor: Option<WallTime>,
+        is_wanted: fn(&Source) -> bool,
+    ) -> Vec<ProcessEvidence> {
         let selected = self.selected_source_id.get();
         self.tracked_sources.with(|sources| {
             let (_, mut sources) = split_followed(sources);
             sources.retain(|tracked| is_wanted(&tracked.source));
-            let at = self.evidence_time(&sources.iter().map(|tracked| &tracked.source).collect::<Vec<_>>());
+            let mut at = cursor.unwrap_or_else(browser::wall_clock);
+            if sources.iter().any(|tracked| tracked.source.kind == SourceKind::Polled) {
+                self.tick.track();
+            } else if !self.is_following() {
+                let ends = sources.iter().filter_map(|tracked| tracked.source.history.last_poll_at());
+                at = ends.max().map_or(at, |last| last.min(at));
+            }
             let mut evidence = Vec::new();
             let (other_rings, ingester_rings) =
                 sources.into_iter().partition::<Vec<_>, _>(|tracked| tracked.source.has_other_ring());
@@ -166,10 +207,15 @@ impl ClusterSession {
     }
 
     /// Adds the followed cluster as of its last round. For a time in the past, only its rings are kept.
-    fn add_followed_evidence(self, evidence: &mut Vec<ProcessEvidence>, census: &mut PodCensus) {
+    fn add_followed_evidence(
+        self,
+        cursor: Option<WallTime>,
+        evidence: &mut Vec<ProcessEvidence>,
+        census: &mut PodCensus,
+    ) {
         self.tracked_sources.with(|sources| {
             let (sources, _) = split_followed(sources);
-            self.with_followed(|cluster| match self.cursor.get() {
+            self.with_followed(|cluster| match cursor {
                 None => followed::add_followed(evidence, census, cluster, &sources),
                 Some(at) => evidence.extend(
                     contemporaries(&sources, at)
@@ -230,7 +276,7 @@ impl ClusterSession {
     }
 }
 
-pub(crate) fn describe_settings(Assessment { assumptions, .. }: &Assessment) -> String {
+pub(crate) fn describe_settings(assumptions: &RingAssumptions) -> String {
     let config = &assumptions.ring;
     let zone_awareness = match (config.zone_awareness_enabled, assumptions.is_awareness_known) {
         (true, _) => "on",

@@ -1,39 +1,34 @@
-//! The diagnosis at the top of the page: the verdict as a badge and a headline, what users meet, the first
-//! step, and what to avoid meanwhile.
+//! The diagnosis at the top of the page: how pushes and queries fare, the headline, and the reason.
 
+pub(super) mod background;
 pub(super) mod diagnosis;
 mod pending;
-pub(super) mod reasons;
-pub(super) mod status;
-
-use std::sync::Arc;
+pub(super) mod steps;
 
 use diagnosis::DiagnosisMemo;
 use leptos::prelude::*;
 use pending::NoVerdict;
 use ringside_browser::browser;
 use ringside_components::text::render_prose;
-use ringside_doctor::case::assessment::Assessment;
-use ringside_doctor::case::report::{InputsReport, render_markdown};
+use ringside_doctor::case::assessment::{Measured, RequestStatus};
 use ringside_doctor::case::steady::HOLD;
-use ringside_doctor::rings::NextStep;
-use ringside_engine::base::text::format_short_list;
+use ringside_engine::base::text::{format_short_list, join_sentences};
 use ringside_engine::base::time::WallTime;
+use ringside_engine::loki::service::Availability;
 use ringside_finding::FindingKind;
-use status::StatusRows;
 
 use super::live::pods::ClusterGaps;
 use super::session::ClusterSession;
-use super::widgets::findings::badge_class;
-use super::widgets::fold::Fold;
-use super::widgets::prose::{CommandBlock, labelled_text, render_text};
+
+/// Beside the picture, a longer headline gets smaller letters.
+const MAX_SHORT_HEADLINE: usize = 60;
 
 #[component]
 pub(super) fn DiagnosisSummary() -> impl IntoView {
-    let (session, diagnosis) = (expect_context::<ClusterSession>(), expect_context::<DiagnosisMemo>());
+    let session = expect_context::<ClusterSession>();
+    let diagnosis = expect_context::<DiagnosisMemo>();
     let announcement = diagnosis.select(|result| {
-        let (headline, consequence) = headline_parts(result);
-        format!("{}: {headline}{consequence}", result.title)
+        format!("{}: {}", result.title, join_sentences([&*result.summary, &result.consequence]))
     });
     Effect::new(move || {
         if let Some(text) = announcement.get() {
@@ -41,70 +36,77 @@ pub(super) fn DiagnosisSummary() -> impl IntoView {
         }
     });
     let has_diagnosis = diagnosis.is_available();
-    let verdict = diagnosis.select(|result| (result.verdict, result.title));
-    let details = move || {
-        if has_diagnosis.get() {
-            view! { <VerdictDetails /><ClusterGaps /> }.into_any()
-        } else {
-            view! { <NoVerdict /> }.into_any()
-        }
-    };
-    let is_held = diagnosis.select(|result| result.is_held);
     let is_demo = Memo::new(move |_| session.is_demo());
     view! {
         <section class="answer" aria-labelledby="verdict-headline" id="verdict">
-            <div class="row wrap">
-                {move || verdict.get().map(|(verdict, title)| view! {
-                    <p class=badge_class(verdict) id="verdict-word" data-verdict=verdict.key()>{title}</p>
-                })}
-                <SinceLine />
-                <Show when=move || is_held.get() == Some(true)>
-                    <p id="verdict-held">{format!("Looks better now. That has to last {} s.", HOLD.as_secs())}</p>
-                </Show>
-                {move || session.has_only_examples().then(|| view! { <p id="source">"Example, not your cluster"</p> })}
-            </div>
-            <Show when=move || is_demo.get()>
-                <p id="demo-plot">
-                    <strong>"Playing. "</strong>
-                    "One pod is killed after 15 seconds, and another after 45. Both come back after 2 minutes."
+            <Show when=move || has_diagnosis.get() fallback=NoVerdict>
+                {(!session.page.is_embedded).then(StatusRows)}
+                <Headline />
+                <ClusterGaps />
+            </Show>
+            <Show when=move || session.has_only_examples()>
+                <p class="note" id="source">
+                    "This is an example, not your cluster. "
+                    {move || is_demo.get().then_some(
+                        "One pod is killed after 15 seconds, and another after 45. Both come back after 2 minutes."
+                    )}
                 </p>
             </Show>
-            {details}
         </section>
     }
 }
 
-/// The headline in two parts: a short statement of the problem, and its consequence.
-fn headline_parts(Assessment { summary, consequence, .. }: &Assessment) -> (String, String) {
-    let separator = if consequence.is_empty() { "" } else { " " };
-    (format!("{summary}{separator}"), consequence.clone())
+/// Only counted successes get a tick.
+#[component]
+fn StatusRows() -> impl IntoView {
+    let rows = expect_context::<DiagnosisMemo>().select(|result| {
+        let row = |status: &RequestStatus, subject| {
+            let has_no_spare = status.predicted == Some(Availability::NoSpare);
+            let (level, label) = match status.measured {
+                Measured::Work => ("works", if has_no_spare { "no spare" } else { "" }),
+                Measured::SomeFail | Measured::Fail => ("fails", ""),
+                Measured::NoneSeen | Measured::Unclear => ("unknown", ""),
+                Measured::NotMeasured => ("unknown", "not measured"),
+            };
+            (level, status.title(subject), label)
+        };
+        [row(&result.requests[0], "Pushes"), row(&result.requests[1], "Queries")]
+    });
+    let item = |(level, title, label): (&'static str, String, &'static str)| {
+        view! { <li data-level=level><strong>{title}</strong>{(!label.is_empty()).then(|| view! { " "<span>{label}</span> })}</li> }
+    };
+    view! { <ul class="effects" id="status-rows">{move || rows.get().map(|rows| rows.map(item))}</ul> }
 }
 
 #[component]
-fn VerdictDetails() -> impl IntoView {
+fn Headline() -> impl IntoView {
     let diagnosis = expect_context::<DiagnosisMemo>();
-    let headline = diagnosis.select(headline_parts);
+    let summary = diagnosis.select(|result| result.summary.clone());
     let finding_key = diagnosis.select(|result| result.diagnosis.findings.first().map(|finding| finding.key));
-    let quote = diagnosis.select(|result| {
-        result.diagnosis.findings.first().map(|finding| finding.quote.clone()).unwrap_or_default()
+    let verdict = diagnosis.select(|result| (result.verdict, result.title));
+    let consequence = diagnosis.select(|result| result.consequence.clone());
+    let reason = diagnosis.select(|result| {
+        result.diagnosis.findings.first().map(|top| result.diagnosis.explanation_for(top)).unwrap_or_default()
     });
-    let next_steps = diagnosis.select(|result| {
-        let cluster_diagnosis = &result.diagnosis;
-        let follow_up = cluster_diagnosis.follow_up().map(|(label, fix)| (label, fix.to_owned()));
-        (cluster_diagnosis.first.clone(), follow_up, cluster_diagnosis.avoid.clone())
-    });
-    let looks_healthy = diagnosis.select(|result| result.are_steps_optional);
-    let steps = move || next_steps.get().map(|(first, then, avoid)| view! { <NextSteps first then avoid /> });
+    let quote = diagnosis.select(|result| result.diagnosis.findings.first().map(|top| top.quote.clone()));
+    let is_held = diagnosis.select(|result| result.is_held);
+    let is_long =
+        move || summary.with(|text| text.as_ref().is_some_and(|text| text.len() > MAX_SHORT_HEADLINE));
+    let prose = |text: Memo<Option<String>>| move || text.with(|text| text.as_deref().map(render_prose));
     view! {
-        <h1 id="verdict-headline" data-key=move || finding_key.get().flatten()>{move || headline.get().map(|(summary, consequence)| {
-            view! { {render_prose(&summary)}<span class="follows">{render_prose(&consequence)}</span> }
-        })}</h1>
-        {move || quote.get().filter(|quote| !quote.is_empty()).map(|quote| view! {
+        <h1 id="verdict-headline" class:long=is_long data-key=move || finding_key.get().flatten()>{prose(summary)}</h1>
+        <p id="verdict-lead">
+            {move || verdict.get().map(|(verdict, title)| view! {
+                <strong id="verdict-word" data-verdict=verdict.key()>{title}</strong>" "
+            })}
+            {prose(consequence)}" "<span id="verdict-why">{prose(reason)}</span>
+        </p>
+        {move || quote.get().flatten().filter(|quote| !quote.is_empty()).map(|quote| view! {
             <p class="mono" id="verdict-quote">{quote}</p>
         })}
-        {(!expect_context::<ClusterSession>().page.is_embedded).then(StatusRows)}
-        <Show when=move || looks_healthy.get() == Some(true) fallback=move || steps>
-            <Fold id="to-be-sure" title="To be sure, read every ingester">{steps}</Fold>
+        <SinceLine />
+        <Show when=move || is_held.get() == Some(true)>
+            <p class="note" id="verdict-held">{format!("Looks better now. That has to last {} s.", HOLD.as_secs())}</p>
         </Show>
     }
 }
@@ -120,7 +122,7 @@ fn SinceLine() -> impl IntoView {
         // Skip an incident whose title is a whole sentence, because that title already names its pod.
         let incident =
             report.incidents.first().filter(|first| !first.told && first.verdict().needs_attention())?;
-        // Lines that don't name their pod are attributed to their file, which already has a chip.
+        // Lines that don't name their pod are attributed to their file, which the source menu already names.
         let is_file = |pod: &str| session.files.with(|files| files.iter().any(|file| file.name == pod));
         let pods: Vec<_> = incident.pods.iter().filter(|pod| !is_file(pod)).collect();
         (!pods.is_empty()).then(|| format_short_list(&pods, 3))
@@ -133,70 +135,13 @@ fn SinceLine() -> impl IntoView {
             (None, Some(_)) => "Since about ",
             (Some(_), Some(_)) => ", since about ",
         };
-        Some(view! { <p id="verdict-since"><bdi>{pods}</bdi>{connector}{since.map(local_time_view)}</p> })
+        Some(
+            view! { <p class="note" id="verdict-since"><bdi>{pods}</bdi>{connector}{since.map(local_time_view)}</p> },
+        )
     }
 }
 
 /// Renders a time of day in the browser's time zone.
 fn local_time_view(at: WallTime) -> impl IntoView {
     view! { <time datetime=at.to_rfc3339() title=at.to_rfc3339()>{browser::format_time_of_day(at)}</time> }
-}
-
-/// Buttons that copy or save the whole report as Markdown, for a ticket.
-#[component]
-pub(super) fn ReportButtons() -> impl IntoView {
-    let (session, diagnosis) = (expect_context::<ClusterSession>(), expect_context::<DiagnosisMemo>());
-    let has_diagnosis = diagnosis.is_available();
-    let report_text = move || {
-        let Some(result) = diagnosis.get_untracked() else {
-            return String::new();
-        };
-        let log = if result.skips_logs {
-            None
-        } else {
-            session.log_report.get_untracked().map(Arc::unwrap_or_clone)
-        };
-        let configs = Arc::unwrap_or_clone(session.configs.get_untracked());
-        render_markdown(&result.diagnosis, &InputsReport { log, configs, together: result.contradictions })
-    };
-    let copy_report = move |_| {
-        session
-            .page
-            .copy_to_clipboard(report_text(), "Save the report instead, or select the text and copy it.")
-    };
-    let save_report = move |_| browser::download("ringside-report.md", &report_text(), "text/markdown");
-    let is_disabled = move || !has_diagnosis.get();
-    view! {
-        <button type="button" class="chip" id="copy-report" title="Markdown, for a ticket" disabled=is_disabled
-            on:click=copy_report>
-            "Copy report"
-        </button>
-        <button type="button" class="chip" id="save-report" disabled=is_disabled on:click=save_report>"Save as .md"</button>
-    }
-}
-
-/// The recommended next step, its follow-up, and what to avoid meanwhile.
-#[component]
-pub(super) fn NextSteps(
-    /// The step to take first.
-    first: NextStep,
-    /// The follow-up step, as `(label, text)`.
-    then: Option<(&'static str, String)>,
-    avoid: Option<String>,
-) -> impl IntoView {
-    let NextStep { what: description, command } = first;
-    let first_step = match command {
-        Some(command) => view! { <h2>{render_text(&description)}</h2><CommandBlock command /> }.into_any(),
-        // The text itself may contain commands, which `labelled_text` renders with Copy buttons.
-        None => labelled_text("First", &description).into_any(),
-    };
-    (!description.is_empty() || then.is_some() || avoid.is_some()).then(|| {
-        view! {
-            <div class="do-first" id="verdict-first">
-                {first_step}
-                {then.and_then(|(label, fix)| labelled_text(label, &fix))}
-                {avoid.map(|avoid| view! { <p id="verdict-avoid">{render_text(&avoid)}</p> })}
-            </div>
-        }
-    })
 }

@@ -6,6 +6,9 @@ use leptos::prelude::*;
 pub(crate) fn Fold(
     #[prop(optional)] id: Option<&'static str>,
     #[prop(into)] title: Signal<String>,
+    /// What is inside.
+    #[prop(optional, into)]
+    note: Signal<String>,
     /// Whether the section is open until the user collapses it.
     #[prop(optional, into)]
     open: Signal<bool>,
@@ -13,7 +16,7 @@ pub(crate) fn Fold(
 ) -> impl IntoView {
     view! {
         <details class="fold" id=id open=move || open.get()>
-            <summary>{move || title.get()}</summary>
+            <summary><span>{move || title.get()}</span><span class="fold-note">{move || note.get()}</span></summary>
             <div class="folded">{children()}</div>
         </details>
     }

@@ -13,6 +13,8 @@ pub mod live;
 pub mod report;
 #[doc(hidden)]
 pub mod steady;
+#[doc(hidden)]
+pub mod steps;
 mod unknown_lines;
 
 use std::borrow::Cow;

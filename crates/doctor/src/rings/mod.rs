@@ -145,7 +145,7 @@ pub fn detect_environment(
     log_report: Option<&LogReport>,
 ) -> Environment {
     if let Some(environment) = &census.live {
-        return environment.clone();
+        return Environment { runtime: census.chosen_runtime.or(environment.runtime), ..environment.clone() };
     }
     let listed =
         Environment::from_pods(processes.iter().filter_map(ProcessEvidence::pod).chain(census.listed()));
@@ -153,7 +153,8 @@ pub fn detect_environment(
     let rings = processes.iter().filter_map(|process| process.pages()?.ring.as_ref());
     let ids = rings.flat_map(|page| page.desc.ingesters.keys()).map(|id| &**id);
     let names = processes.iter().map(|process| process.name.as_str()).chain(ids);
-    listed.or(&census.environment).or(&logged.into()).or(&Environment::from_names(names))
+    let detected = listed.or(&census.environment).or(&logged.into()).or(&Environment::from_names(names));
+    Environment { runtime: census.chosen_runtime.or(detected.runtime), ..detected }
 }
 
 /// The step that fetches the rings of all pods, with kubectl as an example. The command's output can be pasted

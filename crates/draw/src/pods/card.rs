@@ -112,7 +112,7 @@ impl PodStatus {
         }
     }
 
-    pub(super) fn paint_frame(self, frame: Rect, scene: &mut Scene) {
+    pub(crate) fn paint_frame(self, frame: Rect, scene: &mut Scene) {
         if self.is_running() {
             return paint_box(frame, 12.0, Role::Surface, HAIRLINE, scene);
         }
@@ -121,7 +121,7 @@ impl PodStatus {
     }
 }
 
-pub(super) fn paint_ring(arcs: &[RingArc], center: Point, radius: f64, thickness: f64, scene: &mut Scene) {
+pub(crate) fn paint_ring(arcs: &[RingArc], center: Point, radius: f64, thickness: f64, scene: &mut Scene) {
     if arcs.is_empty() {
         scene.add_layer(Role::LineStrong, Style::Dotted(1.5)).disc(center, radius - thickness / 2.0);
     }

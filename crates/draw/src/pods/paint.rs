@@ -5,7 +5,9 @@ use ringside_engine::internal::ObjectStoreFault;
 use super::card::paint_ring;
 use super::layout::{AreaLayout, Arrangement, Captions, Grid, PILL_HEIGHT, PILL_WIDTH, has_pill};
 use super::picture::{Area, Mark, PodCard, PodsPicture, Request, RequestKind, RingArc, RingUse, Workload};
-use super::shapes::{Font, HAIRLINE, NAME, NOTE, paint_box, paint_disk, paint_strokes, paint_tint};
+use super::shapes::{
+    Font, HAIRLINE, NAME, NOTE, SENDER_RADIUS, paint_box, paint_disk, paint_sender_icon, paint_tint,
+};
 use super::wire::{Wire, paint_wires};
 use crate::geometry::{Point, Size};
 use crate::palette::Role;
@@ -278,32 +280,16 @@ impl<'p> Painter<'p> {
 
     /// Paints the client or Grafana with its response, and returns where its wire starts.
     fn paint_sender(&mut self, request: &Request, y: f64) -> Point {
-        const RADIUS: f64 = 20.0;
-
         let kind = request.kind;
         let is_wide = self.grid.arrangement == Arrangement::Wide;
         let distance = if is_wide { (self.grid.margin - 130.0).max(65.0) } else { 40.0 };
         let inwards = |step: f64| Point::new(self.grid.x_on_side(kind, distance + step), y);
         let center = inwards(0.0);
-        let (name, anchor, icon): (_, _, &[&[_]]) = match kind {
-            RequestKind::Push => (
-                "Client",
-                Anchor::Start,
-                &[&[(-7.0, -5.0), (7.0, -5.0)], &[(-7.0, 0.0), (2.0, 0.0)], &[(-7.0, 5.0), (5.0, 5.0)]],
-            ),
-            RequestKind::Query => (
-                "Grafana",
-                Anchor::End,
-                &[
-                    &[(-7.0, -7.0), (-7.0, 7.0), (7.0, 7.0)],
-                    &[(-4.0, 3.0), (-1.0, -2.0), (2.0, 1.0), (6.0, -5.0)],
-                ],
-            ),
+        let (name, anchor) = match kind {
+            RequestKind::Push => ("Client", Anchor::Start),
+            RequestKind::Query => ("Grafana", Anchor::End),
         };
-        for (role, style) in [(Role::Surface, Style::Fill), HAIRLINE] {
-            self.scene.add_layer(role, style).disc(center, RADIUS);
-        }
-        paint_strokes(icon, center, Role::Ink, self.scene);
+        paint_sender_icon(kind, center, self.scene);
 
         let mut lines = request.lines(self.picture);
         let (anchor, first_line) = if is_wide {
@@ -318,7 +304,7 @@ impl<'p> Painter<'p> {
             let font = Font { size, role, anchor, is_bold: role != Role::InkSoft };
             font.write(&text, first_line.offset(0.0, 16.0 * index as f64), self.scene);
         }
-        inwards(if is_wide { RADIUS } else { -RADIUS })
+        inwards(if is_wide { SENDER_RADIUS } else { -SENDER_RADIUS })
     }
 
     fn paint_object_store(&mut self) {

@@ -2,7 +2,7 @@
 
 use std::f64::consts::TAU;
 
-use super::picture::Mark;
+use super::picture::{Mark, RequestKind};
 use crate::geometry::Point;
 use crate::palette::Role;
 use crate::ring::Rect;
@@ -37,7 +37,7 @@ impl Font {
     }
 
     /// Keeps the end of a name, by which pods differ.
-    pub(super) fn shorten(self, name: &str, width: f64) -> String {
+    pub(crate) fn shorten(self, name: &str, width: f64) -> String {
         if self.width(name) <= width {
             return name.to_owned();
         }
@@ -47,7 +47,7 @@ impl Font {
     }
 
     /// The longer wording if that fits.
-    pub(super) fn choose(self, [long, short]: [&str; 2], width: f64) -> &str {
+    pub(crate) fn choose(self, [long, short]: [&str; 2], width: f64) -> &str {
         if self.width(long) <= width { long } else { short }
     }
 }
@@ -60,7 +60,7 @@ pub(crate) fn paint_box(rect: Rect, radius: f64, fill: Role, border: (Role, Styl
 
 pub(crate) const HAIRLINE: (Role, Style) = (Role::Mute, Style::Stroke(1.0));
 
-pub(super) fn paint_tint(rect: Rect, radius: f64, scene: &mut Scene) {
+pub(crate) fn paint_tint(rect: Rect, radius: f64, scene: &mut Scene) {
     rect.add_rounded_outline(radius, scene.add_layer(Role::Line, Style::Fill).with_opacity(0.58));
 }
 
@@ -85,7 +85,7 @@ pub(super) fn arc(center: Point, radius: f64, from: f64, to: f64) -> impl Iterat
     })
 }
 
-pub(super) fn paint_disk(center: Point, role: Role, scene: &mut Scene) {
+pub(crate) fn paint_disk(center: Point, role: Role, scene: &mut Scene) {
     let rim = |y: f64, from, to| {
         arc(Point::default(), 6.0, from, to).map(move |point| center.offset(point.x, y + point.y * 0.4))
     };
@@ -94,9 +94,27 @@ pub(super) fn paint_disk(center: Point, role: Role, scene: &mut Scene) {
     add_line(rim(0.0, 0.25, 0.75), layer);
 }
 
+pub(crate) const SENDER_RADIUS: f64 = 20.0;
+
+/// Log lines for the sender of pushes, and a chart for that of queries.
+pub(crate) fn paint_sender_icon(kind: RequestKind, center: Point, scene: &mut Scene) {
+    let icon: &[&[_]] = match kind {
+        RequestKind::Push => {
+            &[&[(-7.0, -5.0), (7.0, -5.0)], &[(-7.0, 0.0), (2.0, 0.0)], &[(-7.0, 5.0), (5.0, 5.0)]]
+        }
+        RequestKind::Query => {
+            &[&[(-7.0, -7.0), (-7.0, 7.0), (7.0, 7.0)], &[(-4.0, 3.0), (-1.0, -2.0), (2.0, 1.0), (6.0, -5.0)]]
+        }
+    };
+    for (role, style) in [(Role::Surface, Style::Fill), HAIRLINE] {
+        scene.add_layer(role, style).disc(center, SENDER_RADIUS);
+    }
+    paint_strokes(icon, center, Role::Ink, scene);
+}
+
 impl Mark {
     /// An answer is the usual case, so on a wire it stays in the background.
-    pub(super) fn paint_on_wire(self, center: Point, scene: &mut Scene) {
+    pub(crate) fn paint_on_wire(self, center: Point, scene: &mut Scene) {
         self.paint_with(Role::Surface, center, scene);
     }
 

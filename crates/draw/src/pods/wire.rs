@@ -31,7 +31,7 @@ impl Wire {
         points
     }
 
-    pub(super) fn paint(&self, role: Role, style: Style, scene: &mut Scene) {
+    pub(crate) fn paint(&self, role: Role, style: Style, scene: &mut Scene) {
         let mut points = self.points.clone();
         points.dedup_by(|a, b| a.distance(*b) < 0.5);
         let [.., bend, ref mut end] = points[..] else { return };

@@ -6,6 +6,8 @@ mod axis;
 mod lanes;
 mod log_lines;
 mod markers;
+#[doc(hidden)]
+pub mod measured;
 mod overview;
 pub(super) mod requests;
 #[cfg(test)]

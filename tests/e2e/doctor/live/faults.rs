@@ -47,9 +47,9 @@ fn last_response_of_a_stopped_pod_is_ignored() {
     for survivor in &pods[..2] {
         survivor.set_ring(&ring_json_at(start, &HEALTHY_RING[..2]));
     }
-    page.wait_for_verdict("wait");
-    page.wait_for_finding("rollout");
-    page.wait_until("the copies agree", |page| page.do_rings_agree());
+    page.wait_for_verdict("no-spare");
+    page.wait_for_finding("service");
+    page.wait_for_picture("Both copies of the ring agree");
     page.assert_only_network_errors();
 }
 
@@ -73,11 +73,11 @@ fn demo_cluster_loses_an_ingester_while_it_is_watched() {
 fn metrics_that_fail_once_are_read_again_and_show_failing_pushes() {
     let site = Site::start();
     let (pods, page, _) = watch_three_pods(&site);
-    page.wait_for_text("#verdict-headline", "by the ring alone");
+    page.wait_for_text("#verdict", "by the ring alone");
 
     pods[0].set_metrics(RingResponse::Status(504));
     page.watch_pod("loki-0", &pods[0].address, true);
-    page.wait_for_text("#verdict-headline", "/metrics of loki-0 couldn’t be read: timed out");
+    page.wait_for_text("#verdict", "/metrics of loki-0 couldn’t be read: timed out");
 
     let series = r#"loki_request_duration_seconds_count{route="loki_api_v1_push",status_code="500"}"#;
     page.wait_until("the counter has risen", |page| {
@@ -85,5 +85,7 @@ fn metrics_that_fail_once_are_read_again_and_show_failing_pushes() {
         page.texts("#verdict-headline").concat().starts_with("Pushes fail")
     });
     page.wait_for_verdict("act");
+    page.wait_for_text("#status-rows", "Pushes fail");
+    page.wait_for_event("Pushes begin to fail");
     page.assert_only_network_errors();
 }

@@ -59,18 +59,21 @@ fn pods_come_and_go_and_a_cluster_that_cannot_be_read_has_no_verdict() {
     };
     wait_for_pods(&["loki-0", "loki-1", "loki-2"]);
     page.wait_for_text("#verdict-basis", "the configuration");
-    assert_eq!(page.count("#sources > li:has(summary)"), 1);
+    assert_eq!(page.count("#sources > li"), 1);
 
     run(&["loki-1", "loki-2", "loki-3", "loki-4"]);
     wait_for_pods(&["loki-1", "loki-2", "loki-3", "loki-4"]);
     page.wait_until("the new ring", |page| page.instance_states().len() == 4);
-    let changes = page.texts("[data-testid=change]").concat();
-    assert!(changes.contains("loki-0pod deleted") && changes.contains("loki-4pod created"), "{changes}");
+    page.wait_for_picture("loki-4: Ready");
+    page.eval("document.querySelector('#all-events')?.click()", &[]);
+    page.wait_for_event("loki-0: pod deleted");
+    page.wait_for_event("loki-4: pod created");
     assert_eq!(page.count("#values-survive"), 1);
 
     *pods.lock().unwrap() = None;
     page.wait_for_text("#contact-reason", "Your login has expired.");
     page.wait_for_text(".stage-notice", "STALE");
+    page.wait_for_picture("loki-4: No data");
     assert_eq!((page.count("#verdict-word"), page.count("#ring-canvas")), (0, 1));
 
     run(&["loki-1", "loki-2", "loki-3"]);

@@ -1,4 +1,4 @@
-//! Tests a polled ring's history: going back in time, comparing two instants, saving and loading a recording,
+//! Tests a polled ring's history: going back in time, saving and loading a recording, replaying the example,
 //! and continuing in the simulator.
 
 use super::pod::MockPod;
@@ -26,11 +26,12 @@ fn watch_a_shutdown(site: &Site) -> (MockPod, ClusterPage) {
     pod.start_clock();
     let page = ClusterPage::open_empty(site);
     page.watch(&pod.address);
-    page.wait_for_verdict("healthy");
+    page.wait_for_event("The ring has 3 ingesters");
     pod.set_ring(&rings[1]);
     page.wait_for_verdict("wait");
+    page.wait_for_event("loki-1 is LEAVING");
     pod.set_ring(&rings[2]);
-    page.wait_until("two are left", |page| page.instance_states().len() == 2);
+    page.wait_for_event("loki-1 has left the ring");
     (pod, page)
 }
 
@@ -39,25 +40,20 @@ fn history_is_navigable_by_keyboard_and_marked_as_past() {
     let site = Site::start();
     let (_pod, page) = watch_a_shutdown(&site);
     page.click("[data-testid=source-pause]");
-    page.click("#live-time");
+    page.focus("#live-time");
     page.press("Home");
     page.wait_for_text("#stage-notice", "PAST");
     page.wait_until("all 3 were there", |page| page.instance_states() == ["ACTIVE"; 3]);
-    page.click("#two-instants summary");
-    page.click("#mark-instant");
     page.wait_until("the LEAVING one is seen", |page| {
-        page.click("#live-forward");
-        page.text("#verdict-headline").contains("loki-1 is leaving")
+        page.press("ArrowRight");
+        page.instance_states().contains(&"LEAVING".to_owned())
     });
-    page.wait_until("the difference", |page| page.count("#two-instants-table tbody tr") == 1);
-    page.click("#live-now");
+    page.wait_for_text("#verdict-headline", "loki-1");
+    assert!(!page.events().contains(&"loki-1 has left the ring".to_owned()), "that is yet to come");
+    page.click("#live-play");
     page.wait_until("two are left", |page| page.instance_states().len() == 2);
-    page.wait_until("the difference is that one left", |page| {
-        page.texts("#two-instants-table tbody th").iter().any(|name| name == "loki-1")
-    });
-    page.wait_until("the timeline has its lanes", |page| {
-        page.attributes("[data-testid=canvas-timeline]", "aria-label").concat().contains("3 instances")
-    });
+    page.wait_for_event("loki-1 has left the ring");
+    page.wait_for_text("#lanes", "Ring");
     page.assert_only_partition_ring_is_missing();
 }
 
@@ -65,7 +61,7 @@ fn history_is_navigable_by_keyboard_and_marked_as_past() {
 fn a_recording_is_saved_and_opened_again() {
     let site = Site::start();
     let (_pod, page) = watch_a_shutdown(&site);
-    let changes = page.ring_changes();
+    let events = page.events();
     // Intercept the file that the web UI saves.
     page.eval(
         "window.__saved = [];
@@ -82,7 +78,7 @@ fn a_recording_is_saved_and_opened_again() {
     second_page.drop_file("#main", "recording.json", &recording_json);
     second_page.wait_for_source_status("recorded");
     second_page.wait_for_text("#stage-notice", "RECORDED");
-    assert_eq!(second_page.ring_changes(), changes);
+    second_page.wait_until("the same events", |page| page.events() == events);
     second_page.drop_file(
         "#main",
         "recording.json",
@@ -90,6 +86,27 @@ fn a_recording_is_saved_and_opened_again() {
     );
     second_page.wait_for_text("[data-testid=input-problem]", "roster 9");
     second_page.assert_console_is_clean();
+}
+
+#[test]
+fn the_first_example_replays_a_rollout_in_which_a_pod_keeps_its_card() {
+    let site = Site::start();
+    let page = ClusterPage::open_empty(&site);
+    page.click("#examples button");
+    page.wait_until("the replay", |page| page.attributes("#live-play", "data-playing") == ["true"]);
+    page.focus("#live-time");
+    page.wait_until("a pod is away", |page| {
+        page.press("PageUp");
+        page.texts("#pods-picture").concat().contains("Left the ring")
+    });
+    page.wait_for_verdict("wait");
+    assert_eq!(page.attributes("[data-testid=pod-button]", "data-pod"), ["loki-0", "loki-1", "loki-2"]);
+
+    page.press("End");
+    page.wait_for_picture("3 have restarted");
+    page.click("[data-pod=loki-1]");
+    page.wait_for_text("#pod-card", "Replayed");
+    page.assert_console_is_clean();
 }
 
 #[test]

@@ -22,9 +22,9 @@ fn hostile_names_are_shown_as_text() {
     let page = ClusterPage::open_empty(&site);
     page.watch_pod("<b>bold</b>", &pod.address, false);
     page.wait_for_verdict("cant-tell");
-    page.wait_for_text("[data-testid=source] summary", "<b>bold</b>");
+    page.wait_for_text("#source-menu > summary", "<b>bold</b>");
     pod.set_ring(&json!({ "shards": shards[1..], "now": 1_790_000_005 }).to_string());
-    page.wait_until("one is gone", |page| !page.ring_changes().is_empty());
+    page.wait_for_event(&format!("{} has left the ring", ids[0]));
     page.wait_for_paint();
     pod.set_response(RingResponse::Json("<script>window.hacked = 1</script>".into()));
     page.click("[data-testid=source-refresh]");

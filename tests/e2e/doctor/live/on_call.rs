@@ -1,5 +1,5 @@
 //! Tests what an on-call engineer sees first: the verdict with the names of the affected pods, one command,
-//! and a warning. The reason and the ring are also open.
+//! and a warning. The reason and a picture of the ring are also open.
 
 use serde_json::{Value, json};
 
@@ -133,21 +133,24 @@ fn verdict_command_and_warning_come_first_and_the_reason_is_open() {
             for ((text, _), part) in elements.iter().zip(expected) {
                 assert!(text.contains(part), "{context}: no {part:?} in {text:?}");
             }
-            assert!(elements.is_sorted_by(|a, b| a.1 < b.1), "{context}: {elements:#?}");
+            assert!(
+                elements[1..].iter().all(|(_, bottom)| *bottom > elements[0].1),
+                "{context}: {elements:#?}"
+            );
             assert!(
                 elements.iter().all(|(_, bottom)| *bottom <= 1.0),
                 "{context} needs scrolling: {elements:#?}"
             );
 
             let script = "return [...document.querySelectorAll(
-                    '#verdict-why, [data-testid=finding-row], #ring-canvas, #trace-toggle')]
+                    '#verdict-why, #others, #ring-summary svg')]
                 .filter(it => !it.checkVisibility()).map(it => it.outerHTML)";
             assert_eq!(
                 from_json::<Vec<String>>(page.eval(script, &[])),
                 [""; 0],
                 "{context}: nothing is hidden"
             );
-            let script = "return document.querySelector('#given').checkVisibility()";
+            let script = "return document.querySelector('#source-menu > summary').checkVisibility()";
             assert_eq!(page.eval(script, &[]), json!(true), "{context}: the next output can be pasted");
             page.assert_console_is_clean();
         }
@@ -192,8 +195,13 @@ const RUNNING_COLUMNS: &str = "1/1  Running";
 fn the_settings_behind_a_verdict_are_reached_with_the_keyboard() {
     let site = Site::start();
     let page = open_incident(&site, &incidents()[0], Screen::DESKTOP);
-    page.eval("document.querySelector('#ring-settings > summary').focus()", &[]);
+    page.focus("#open-picture");
     page.press("Enter");
+    page.wait_until("the picture", |page| page.count("[data-layout=live]") == 1);
+    page.focus("#ring-settings > summary");
+    page.press("Enter");
+    page.press("Tab");
+    assert_eq!(page.focused_element(), "confirm-settings");
     page.press("Tab");
     page.wait_until("the first setting has the focus", |page| page.focused_element() == "setting-rf");
     page.assert_console_is_clean();

@@ -185,6 +185,7 @@ fn respond(behaviour: &PodBehaviour, request: &Request<Body>) -> (Response<Body>
     };
     let response_kind = match other_page {
         _ if request.uri().path() == "/metrics" => behaviour.metrics.clone(),
+        _ if request.uri().path() == "/ready" => RingResponse::Json("ready\n".to_owned()),
         Some(Some(page)) => RingResponse::Json(page.clone()),
         Some(None) => RingResponse::Status(404),
         None => match (&behaviour.ring_response, behaviour.clock_started_at) {

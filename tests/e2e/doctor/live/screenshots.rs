@@ -97,7 +97,7 @@ fn every_state_fits_every_screen() {
     let second_pod = MockPod::start(&large_ring(28, &[4]), &site.address);
     page.watch_pod("ingester-zone-a-0", &first_pod.address, false);
     page.watch_pod("ingester-zone-b-1", &second_pod.address, false);
-    page.wait_until("they disagree", |page| !page.texts("[data-testid=disagreement]").is_empty());
+    page.wait_for_picture("copies of the ring differ");
     check_layout(&page, "two-pods", &SCREENS);
     page.assert_only_network_errors();
 }

@@ -25,13 +25,13 @@ fn polling_follows_a_captured_cluster_through_a_kill_and_a_restart() {
     pod.set_ring(&captured_body("06_killed_after_heartbeat_timeout/loki-1.ring.json.http"));
     page.wait_for_verdict("no-spare");
     page.wait_until("one is UNHEALTHY", |page| page.instance_states().contains(&"UNHEALTHY".to_owned()));
-    assert!(page.ring_changes()[0].starts_with("loki-3 ACTIVE → UNHEALTHY"), "{:?}", page.ring_changes());
+    page.wait_for_event("loki-3 is UNHEALTHY");
 
     pod.set_ring(&captured_body("06_restarted_same_id/loki-1.ring.json.http"));
     page.wait_for_verdict("cant-tell");
     pod.set_ring(&captured_body("06_after_forget/loki-1.ring.json.http"));
     page.wait_until("two are left", |page| page.instance_states().len() == 2);
-    assert!(page.ring_changes()[0].starts_with("loki-3 "), "{:?}", page.ring_changes());
+    page.wait_for_event("loki-3 has left the ring");
 
     pod.assert_only_polled_with(&["GET"]);
     page.assert_only_partition_ring_is_missing();
@@ -47,7 +47,7 @@ fn selection_and_open_sections_survive_updates() {
     let page = ClusterPage::open_empty(&site);
     page.watch(&pod.address);
     page.wait_for_verdict("wait");
-    page.eval("document.querySelector('#closer').open = true", &[]);
+    page.click("#tokens-details summary");
     page.click("#ring-table tbody tr:nth-child(1) button");
     page.wait_for_text("#ring-table [aria-pressed=true]", "b");
     // The update has new heartbeats, and a new instance that shifts the rows.
@@ -59,7 +59,7 @@ fn selection_and_open_sections_survive_updates() {
     ]));
     page.wait_for_text("#ring-table", "aa");
     page.wait_for_text("#ring-table [aria-pressed=true]", "b");
-    assert_eq!(page.eval("return document.querySelector('#closer').open", &[]), true);
+    assert_eq!(page.eval("return document.querySelector('#tokens-details').open", &[]), true);
     page.assert_only_partition_ring_is_missing();
 }
 
@@ -98,7 +98,7 @@ fn one_request_is_in_flight_at_a_time_and_none_while_paused_or_on_another_view()
     assert_eq!(pod.take_requests(), [""; 0], "paused");
     page.click("[data-testid=source-refresh]");
     page.wait_until("it is asked by hand", |_| pod.was_asked_for("/memberlist"));
-    assert_eq!(pod.take_requests(), ["GET /ring", "GET /metrics", "GET /memberlist"]);
+    assert_eq!(pod.take_requests(), ["GET /ring", "GET /metrics", "GET /ready", "GET /memberlist"]);
 
     pod.set_response(RingResponse::Never);
     page.click("[data-testid=source-pause]");
@@ -149,16 +149,9 @@ fn two_pods_that_disagree_are_compared() {
     page.watch_pod("loki-0", &first_pod.address, true);
     page.wait_for_verdict("cant-tell");
     page.watch_pod("loki-1", &second_pod.address, false);
-    page.wait_until("they disagree", |page| page.texts("[data-testid=disagreement]").len() == 2);
-    let disagreements = page.texts("[data-testid=disagreement]");
-    assert!(
-        disagreements[0].starts_with("loki-1 on loki-0") && disagreements[0].contains("38s"),
-        "{disagreements:?}"
-    );
-    assert!(disagreements[1].starts_with("loki-1 on loki-2"), "{disagreements:?}");
-    page.wait_until("the picture tells", |page| {
-        page.attributes("[data-testid=canvas-beliefs]", "aria-label").concat().contains("1 of 2")
-    });
+    page.wait_for_picture("The 2 copies of the ring differ");
+    page.click("[data-pod=loki-1]");
+    page.wait_for_text("[data-fact='Its ring lists']", "2 ingesters");
     page.wait_until("its members", |page| page.texts("[data-testid=source]")[0].contains("1 member"));
     page.click("[data-testid=use-rf]");
     page.wait_until("the factor is used", |page| {
@@ -166,7 +159,7 @@ fn two_pods_that_disagree_are_compared() {
     });
 
     second_pod.set_ring(&full_ring);
-    page.wait_until("they agree", |page| page.do_rings_agree());
+    page.wait_for_picture("Both copies of the ring agree");
     page.assert_only_network_errors();
 }
 

@@ -13,7 +13,7 @@ fn a_ring_that_contradicts_the_configuration_is_reported() {
     let page = ClusterPage::open_empty(&site);
     page.paste(&read_capture(SINGLE_INGESTER_CAPTURE));
     page.wait_for_verdict("cant-tell");
-    page.wait_for_text("#ring-settings > summary", "Replication factor 1 (a guess)");
+    page.wait_for_text("#ring-settings > summary", "Replication factor 1, a guess");
     let rf3_config = "common: {replication_factor: 3, ring: {kvstore: {store: memberlist}}}\nmemberlist: {join_members: [a]}\n";
     page.drop_bytes(&[("loki.yaml", rf3_config.as_bytes())]);
     page.wait_for_any_text("#part-together [data-finding=RING-FACTOR]");
@@ -22,7 +22,7 @@ fn a_ring_that_contradicts_the_configuration_is_reported() {
     // With the cluster's real replication factor, there is no contradiction and the ring is healthy.
     page.click("[data-testid=input] [data-testid=input-remove]");
     page.drop_bytes(&[("loki.yaml", rf3_config.replace("factor: 3", "factor: 1").as_bytes())]);
-    page.wait_for_text("#ring-settings > summary", "Replication factor 1,");
+    page.wait_for_text("#settings-used", "Replication factor 1,");
     assert_eq!(page.texts("[data-finding=RING-FACTOR]"), [""; 0]);
     page.assert_console_is_clean();
 }
@@ -37,7 +37,7 @@ fn log_error_that_the_ring_shows_as_resolved_is_reported_once() {
         ("loki-1.log", log.as_bytes()),
     ]);
     page.wait_for_verdict("cant-tell");
-    page.wait_for_text("#verdict-headline", "If you run 3 ingesters, the error was harmless");
+    page.wait_for_text("#verdict", "If you run 3 ingesters, the error was harmless");
     assert_eq!(page.texts("[data-finding=LOG-PAST]"), [""; 0], "once is enough");
     page.assert_console_is_clean();
 }

@@ -13,7 +13,7 @@ fn paste_line(site: &Site) -> ClusterPage {
     let page = ClusterPage::open_empty(site);
     page.paste(LINE);
     page.wait_for_verdict("wait");
-    page.wait_for_text("#verdict-headline", "usually harmless");
+    page.wait_for_text("#verdict", "usually harmless");
     page.wait_for_text("#verdict-first", "/ring");
     page
 }
@@ -23,11 +23,11 @@ fn a_healthy_ring_shows_that_the_pod_has_joined_and_its_simulation_recovers() {
     let site = Site::start();
     let page = paste_line(&site);
     page.paste(HEALTHY_RING);
-    page.wait_for_text("#verdict-headline", "If you run 3 ingesters, the error was harmless");
-    page.wait_for_text("#why [data-testid=error-page]", "More about this error");
+    page.wait_for_text("#verdict", "If you run 3 ingesters, the error was harmless");
+    page.wait_for_text("#about [data-testid=error-page]", "More about this error");
     page.wait_for_text("#verdict-why", "doesn’t prove");
 
-    page.click("#why [data-testid=show-me]");
+    page.click("#about [data-testid=show-me]");
     page.wait_until("the scenario", |page| page.location_hash().contains("scenario=all-at-once-late-dns"));
     page.wait_until("the simulator", |page| page.count("[data-testid=scrubber]") == 1);
     let seek = "const bar = document.querySelector('[data-testid=scrubber]');
@@ -45,7 +45,7 @@ fn the_output_of_the_lessons_command_also_shows_that_the_pod_has_joined() {
     let site = Site::start();
     let page = paste_line(&site);
     page.paste("loki-1 ACTIVE\nloki-2 ACTIVE\nloki-3 ACTIVE\n");
-    page.wait_for_text("#verdict-headline", "If you run 3 ingesters, the error was harmless");
+    page.wait_for_text("#verdict", "If you run 3 ingesters, the error was harmless");
     assert_eq!(page.count("[data-testid=input-problem]"), 0);
     page.assert_console_is_clean();
 }
@@ -55,7 +55,7 @@ fn a_ring_of_one_is_only_harmless_with_one_ingester() {
     let site = Site::start();
     let page = paste_line(&site);
     page.paste(LONE_RING);
-    page.wait_for_text("#verdict-headline", "If you run 1 ingester, the error was harmless");
+    page.wait_for_text("#verdict", "If you run 1 ingester, the error was harmless");
     page.wait_for_verdict("cant-tell");
     page.assert_console_is_clean();
 }

@@ -31,6 +31,27 @@ fn fast_join_log_is_diagnosed_within_three_actions() {
 }
 
 #[test]
+fn a_line_gets_step_cards_for_the_chosen_platform_and_a_step_takes_the_output() {
+    let site = Site::start();
+    let page = ClusterPage::open_empty(&site);
+    page.paste("too many unhealthy instances in the ring");
+    page.wait_for_text("#verdict-first pre", "kubectl");
+    assert_eq!((page.count("pre:is(#verdict-first *, #others *)"), page.count(".step-case")), (1, 3));
+    page.click("[data-platform=Docker]");
+    page.wait_for_text("#verdict-first pre", "docker");
+
+    let paste = "const data = new DataTransfer();
+        data.setData('text/plain', arguments[0]);
+        const paste = new ClipboardEvent('paste', { clipboardData: data, bubbles: true, cancelable: true });
+        document.querySelector('.step-output').dispatchEvent(paste)";
+    let ring = include_str!("../../../../public/samples/one-unhealthy.json");
+    page.eval(paste, &[json!(ring)]);
+    page.wait_for_text("#ring-summary", "UNHEALTHY");
+    page.wait_for_text("#verdict-basis", "ring page");
+    page.assert_console_is_clean();
+}
+
+#[test]
 fn a_dropped_gzip_of_another_pod_is_read_together_with_the_first() {
     let site = Site::start();
     let page = ClusterPage::open_empty(&site);
@@ -99,7 +120,7 @@ fn an_example_is_labelled_and_replaced_by_the_users_own_log() {
     let page = ClusterPage::open_empty(&site);
     page.click("#example-dead-join-list");
     page.wait_for_verdict("act");
-    assert_eq!(page.count("#source, [data-testid=input] .tag"), 2);
+    assert_eq!(page.count("#source"), 1);
     page.paste(FAST_JOIN_LOG);
     page.wait_for_verdict("cant-tell");
     assert_eq!(page.count("#source"), 0);
@@ -166,9 +187,15 @@ fn everything_can_be_done_with_the_keyboard() {
             visited.push(focused_label(&page));
         }
     };
-    for target in ["Show me", "copy-report", "save-report"] {
+    for (target, opens) in
+        [("copy-steps", false), ("About this", true), ("Share", true), ("save-report", false)]
+    {
         press_until_focused("Tab", target);
+        if opens {
+            page.press("Enter");
+        }
     }
+    page.press("Escape");
     press_until_focused("Shift+Tab", "Show me");
     page.press("Enter");
     page.wait_until("the laboratory", |page| page.location_hash().contains("simulate?scenario="));

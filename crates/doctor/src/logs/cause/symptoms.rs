@@ -111,6 +111,11 @@ impl Symptom {
         left
     }
 
+    /// The sign and the fix of each cause that is left.
+    pub(crate) fn cases(&self, evidence: &Evidence<'_>) -> Vec<(String, String)> {
+        self.rank(evidence).into_iter().map(|cause| (cause.sign.clone(), cause.fix.clone())).collect()
+    }
+
     /// Returns the incident with the causes that are left, and with what to do about them.
     pub(crate) fn explain(&self, evidence: &Evidence<'_>) -> Incident {
         let why = &evidence.incident.why;

@@ -41,21 +41,34 @@ impl DraftReport {
             && self.report.totals.files.iter().all(|name| may_be_unrelated(name))
     }
 
+    /// The sign and the fix of each cause that the inputs leave open for the most urgent incident. `report` is what
+    /// this draft was rendered to.
+    #[doc(hidden)]
+    pub fn open_causes(
+        &self,
+        report: &LogReport,
+        environment: &Environment,
+        configs: &[NamedConfigReport],
+    ) -> Vec<(String, String)> {
+        let Some(DraftIncident { incident, target, symptom, .. }) = self.incidents.first() else {
+            return Vec::new();
+        };
+        let symptom = symptom.as_deref().and_then(Symptom::find).filter(|_| !is_settled(incident, configs));
+        let evidence = Evidence { incident, log: report, configs, runtime: environment.runtime };
+        let cases = symptom.map(|symptom| symptom.cases(&evidence)).unwrap_or_default();
+        cases.into_iter().map(|(sign, fix)| (sign, fill_commands_about(&fix, target, environment))).collect()
+    }
+
     /// Narrows down the causes, and writes the commands and the headline.
     /// What `known` says about the platform takes precedence over the logs.
     pub(crate) fn render(self, known: &Environment, configs: &[NamedConfigReport]) -> LogReport {
         let (mut report, environment) = (self.report, known.clone().or(&self.environment));
         let short_title = self.incidents.first().map(|top| top.short_title.clone()).unwrap_or_default();
         report.incidents = self.incidents.iter().map(|draft| draft.incident.clone()).collect();
-        let rules =
-            || configs.iter().flat_map(|config| &config.examined.findings).map(|finding| finding.rule);
         for (index, DraftIncident { mut incident, target, symptom, .. }) in
             self.incidents.into_iter().enumerate()
         {
-            // `link_to_configs` names the line that is to blame.
-            let is_settled = index == 0
-                && incident.verdict() == Verdict::Act
-                && rules().any(|rule| Catalogue::embedded().is_explained_by(&incident.id, rule));
+            let is_settled = index == 0 && is_settled(&incident, configs);
             if !is_settled && let Some(symptom) = symptom.as_deref().and_then(Symptom::find) {
                 let runtime = environment.runtime;
                 incident = symptom.explain(&Evidence { incident: &incident, log: &report, configs, runtime });
@@ -75,6 +88,13 @@ impl DraftReport {
         report.totals.place = Platform::from(&environment);
         report
     }
+}
+
+/// Whether `link_to_configs` names the line that is to blame.
+fn is_settled(incident: &Incident, configs: &[NamedConfigReport]) -> bool {
+    let mut rules = configs.iter().flat_map(|config| &config.examined.findings).map(|finding| finding.rule);
+    incident.verdict() == Verdict::Act
+        && rules.any(|rule| Catalogue::embedded().is_explained_by(&incident.id, rule))
 }
 
 /// A failed join seldom shows its platform, and on Kubernetes a plain `curl` reaches no pod.

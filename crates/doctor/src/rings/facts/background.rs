@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use ringside_cluster::access::served_configs::{IngesterId, UnreadConfig};
 use ringside_cluster::answers::Answers;
-use ringside_cluster::command::Environment;
+use ringside_cluster::command::{Environment, Runtime};
 use ringside_cluster::endpoints::response::{KUBECTL_ERROR_PREFIX, NO_RESPONSE_PREFIX, SavedResponse};
 use ringside_cluster::endpoints::{ready, response};
 use ringside_cluster::platform::{PlatformCli, neutralize_commands};
@@ -87,6 +87,8 @@ pub struct PodCensus {
     pub(crate) excerpts: Vec<Excerpt>,
     /// Where the pods run, according to pasted commands and to logs.
     pub(crate) environment: Environment,
+    /// The platform that the user wants the commands for.
+    pub chosen_runtime: Option<Runtime>,
     /// The replicas of the StatefulSets that were listed with the pods.
     pub(crate) replicas: BTreeMap<String, u32>,
     pub traffic: Option<TrafficSample>,
