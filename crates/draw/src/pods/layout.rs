@@ -5,6 +5,7 @@ use ringside_engine::sim::Target;
 
 use super::picture::RequestKind::{self, Push, Query};
 use super::picture::{Mark, PodsPicture, Request, RequestOutcome, Tile, Workload};
+use super::shapes::{PILL_HEIGHT, PILL_WIDTH};
 use super::wire::Wire;
 use crate::geometry::Point;
 use crate::ring::Rect;
@@ -14,9 +15,6 @@ pub(super) const MIN_COMPACT_WIDTH: f64 = 600.0;
 const GAP: f64 = 8.0;
 const GUTTER: f64 = 62.0;
 const TILES_ABREAST: usize = 3;
-/// The size of the pill that stands for the distributor or querier of an ingester's pod.
-pub(super) const PILL_WIDTH: f64 = 88.0;
-pub(super) const PILL_HEIGHT: f64 = 24.0;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Arrangement {

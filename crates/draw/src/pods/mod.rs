@@ -4,6 +4,7 @@ mod alone;
 pub(crate) mod card;
 pub mod flow;
 mod layout;
+pub(crate) mod legend;
 pub mod members;
 pub mod paint;
 pub mod picture;

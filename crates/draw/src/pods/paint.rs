@@ -2,11 +2,12 @@
 
 use ringside_engine::internal::ObjectStoreFault;
 
-use super::card::paint_ring;
-use super::layout::{AreaLayout, Arrangement, Captions, Grid, PILL_HEIGHT, PILL_WIDTH, has_pill};
-use super::picture::{Area, Mark, PodCard, PodsPicture, Request, RequestKind, RingArc, RingUse, Workload};
+use super::layout::{AreaLayout, Arrangement, Captions, Grid, has_pill};
+use super::legend::{self, LegendEntry, paint_small_ring, symbol_of};
+use super::picture::{Area, Mark, PodCard, PodsPicture, Request, RequestKind, RingUse, Workload};
 use super::shapes::{
-    Font, HAIRLINE, NAME, NOTE, SENDER_RADIUS, paint_box, paint_disk, paint_sender_icon, paint_tint,
+    Font, HAIRLINE, NAME, NOTE, PillLook, SENDER_RADIUS, paint_box, paint_disk, paint_pill,
+    paint_sender_icon, paint_tint,
 };
 use super::wire::{Wire, paint_wires};
 use crate::geometry::{Point, Size};
@@ -41,9 +42,6 @@ pub(super) struct PaintedArea<'p> {
     /// Each request, with the point at which it leaves its sender.
     pub(super) starts: Vec<(&'p Request, Point)>,
 }
-
-/// What paints a symbol of the legend around a point, and what the symbol means.
-pub(super) type LegendEntry<'a> = (fn(Point, &mut Scene), &'a str);
 
 impl PodsPicture {
     /// Paints the pods and the requests, without the log lines.
@@ -265,16 +263,8 @@ impl<'p> Painter<'p> {
         let receiver = layout.receiver(request).map(|place| place.frame);
         for place in layout.places.iter().filter(|place| has_pill(place.target, request.kind)) {
             let center = self.grid.in_pill(place, request.kind, 0.5);
-            let pill =
-                Rect::new(center.offset(-PILL_WIDTH / 2.0, -PILL_HEIGHT / 2.0), PILL_WIDTH, PILL_HEIGHT);
-            let font = if receiver == Some(place.frame) {
-                pill.add_rounded_outline(PILL_HEIGHT / 2.0, self.scene.add_layer(Role::Ink, Style::Fill));
-                Font { role: Role::Ground, is_bold: true, ..NOTE }
-            } else {
-                paint_tint(pill, PILL_HEIGHT / 2.0, self.scene);
-                NOTE
-            };
-            font.centred().write(request.kind.receiver(), center, self.scene);
+            let look = if receiver == Some(place.frame) { PillLook::InUse } else { PillLook::Idle };
+            paint_pill(request.kind, look, center, self.scene);
         }
     }
 
@@ -345,35 +335,6 @@ impl<'p> Painter<'p> {
                 symbols.push((symbol_of(mark), mark.label()));
             }
         }
-        let width_of =
-            |row: &[LegendEntry<'_>]| row.iter().map(|(_, text)| NOTE.width(text) + 42.0).sum::<f64>();
-        let mut rest = &symbols[..];
-        self.y += 12.0;
-        while !rest.is_empty() {
-            let count =
-                (2..=rest.len()).rfind(|count| width_of(&rest[..*count]) <= self.grid.width).unwrap_or(1);
-            let left = self.middle().offset(18.0 - width_of(&rest[..count]) / 2.0, 12.0);
-            for (index, (symbol, text)) in rest[..count].iter().enumerate() {
-                let at = left.offset(width_of(&rest[..index]), 0.0);
-                symbol(at, self.scene);
-                NOTE.write(text, at.offset(16.0, 0.0), self.scene);
-            }
-            rest = &rest[count..];
-            self.y += 26.0;
-        }
-    }
-}
-
-fn paint_small_ring(is_unhealthy: bool, center: Point, scene: &mut Scene) {
-    let arcs = [0, 1, 2].map(|hue| RingArc { colour: Role::owner(hue), is_unhealthy });
-    paint_ring(&arcs, center, 10.0, 4.0, scene);
-}
-
-fn symbol_of(mark: Mark) -> fn(Point, &mut Scene) {
-    match mark {
-        Mark::Answered => |at, scene| Mark::Answered.paint_on_wire(at, scene),
-        Mark::NotAwaited => |at, scene| Mark::NotAwaited.paint(at, scene),
-        Mark::NotAsked => |at, scene| Mark::NotAsked.paint(at, scene),
-        Mark::Failed => |at, scene| Mark::Failed.paint(at, scene),
+        self.y = legend::paint(&symbols, self.grid.width, self.y, self.scene);
     }
 }

@@ -20,6 +20,11 @@ pub(crate) struct Font {
 pub(crate) const NOTE: Font = Font { size: 12.0, is_bold: false, role: Role::InkSoft, anchor: Anchor::Start };
 pub(crate) const NAME: Font = Font { size: 13.0, is_bold: true, role: Role::Ink, ..NOTE };
 
+/// A note is bold in any colour but its own.
+pub(crate) fn note_in(role: Role) -> Font {
+    Font { role, is_bold: role != Role::InkSoft, ..NOTE }
+}
+
 impl Font {
     pub(crate) fn centred(self) -> Self {
         Self { anchor: Anchor::Middle, ..self }
@@ -94,7 +99,50 @@ pub(crate) fn paint_disk(center: Point, role: Role, scene: &mut Scene) {
     add_line(rim(0.0, 0.25, 0.75), layer);
 }
 
+/// Paints the inside of a store's box: its symbol, its name, and a note below that.
+pub(crate) fn paint_store_label(
+    frame: Rect,
+    [(name, role), (note, note_role)]: [(&str, Role); 2],
+    scene: &mut Scene,
+) {
+    paint_disk(frame.from.offset(24.0, 26.0), role, scene);
+    Font { role, ..NAME }.write(name, frame.from.offset(44.0, 18.0), scene);
+    note_in(note_role).write(note, frame.from.offset(44.0, 35.0), scene);
+}
+
+/// The size of the pill that stands for the distributor or querier of an ingester's pod.
+pub(crate) const PILL_WIDTH: f64 = 88.0;
+pub(crate) const PILL_HEIGHT: f64 = 24.0;
+pub(crate) const STORE_HEIGHT: f64 = 52.0;
 pub(crate) const SENDER_RADIUS: f64 = 20.0;
+/// The icon of what picks one of several pods.
+pub(crate) const FORK: &[&[(f64, f64)]] =
+    &[&[(-7.0, 0.0), (7.0, 0.0)], &[(7.0, -6.0), (2.0, -6.0), (-2.0, 0.0), (2.0, 6.0), (7.0, 6.0)]];
+
+#[derive(Clone, Copy)]
+pub(crate) enum PillLook {
+    InUse,
+    Idle,
+    /// No request was counted there.
+    Unknown,
+}
+
+pub(crate) fn paint_pill(kind: RequestKind, look: PillLook, center: Point, scene: &mut Scene) {
+    let pill = Rect::new(center.offset(-PILL_WIDTH / 2.0, -PILL_HEIGHT / 2.0), PILL_WIDTH, PILL_HEIGHT);
+    let radius = PILL_HEIGHT / 2.0;
+    let mut font = NOTE;
+    match look {
+        PillLook::InUse => {
+            pill.add_rounded_outline(radius, scene.add_layer(Role::Ink, Style::Fill));
+            font = note_in(Role::Ground);
+        }
+        PillLook::Idle => paint_tint(pill, radius, scene),
+        PillLook::Unknown => {
+            pill.add_rounded_outline(radius, scene.add_layer(Role::Mute, Style::Dashed(1.0)))
+        }
+    }
+    font.centred().write(kind.receiver(), center, scene);
+}
 
 /// Log lines for the sender of pushes, and a chart for that of queries.
 pub(crate) fn paint_sender_icon(kind: RequestKind, center: Point, scene: &mut Scene) {
@@ -106,6 +154,10 @@ pub(crate) fn paint_sender_icon(kind: RequestKind, center: Point, scene: &mut Sc
             &[&[(-7.0, -7.0), (-7.0, 7.0), (7.0, 7.0)], &[(-4.0, 3.0), (-1.0, -2.0), (2.0, 1.0), (6.0, -5.0)]]
         }
     };
+    paint_sender(icon, center, scene);
+}
+
+pub(crate) fn paint_sender(icon: &[&[(f64, f64)]], center: Point, scene: &mut Scene) {
     for (role, style) in [(Role::Surface, Style::Fill), HAIRLINE] {
         scene.add_layer(role, style).disc(center, SENDER_RADIUS);
     }

@@ -11,9 +11,12 @@ use super::words::{format_amount, format_span};
 use crate::geometry::Point;
 use crate::palette::Role;
 use crate::pods::layout::{AreaLayout, Arrangement, Captions, Place};
-use crate::pods::paint::{LegendEntry, PaintedPods, Painter};
+use crate::pods::legend::LegendEntry;
+use crate::pods::paint::{PaintedPods, Painter};
 use crate::pods::picture::{Mark, Request, RequestKind, RequestOutcome, Tile};
-use crate::pods::shapes::{Font, HAIRLINE, NAME, NOTE, paint_box, paint_disk, paint_strokes};
+use crate::pods::shapes::{
+    FORK, Font, HAIRLINE, NAME, NOTE, STORE_HEIGHT, paint_box, paint_store_label, paint_strokes,
+};
 use crate::pods::tile::zone_cells;
 use crate::pods::unit::Unit;
 use crate::pods::wire::Wire;
@@ -114,9 +117,6 @@ fn add_rooms<'p>(place: &Place<'p>, has_rows: bool, rooms: &mut Vec<PileRoom<'p>
 
 /// Paints it on the client's wire, if that is long enough.
 fn paint_service(client: Point, margin: f64, scene: &mut Scene) {
-    const FORK: &[&[(f64, f64)]] =
-        &[&[(-7.0, 0.0), (7.0, 0.0)], &[(7.0, -6.0), (2.0, -6.0), (-2.0, 0.0), (2.0, 6.0), (7.0, 6.0)]];
-
     let center = Point::new(margin - 55.0, client.y);
     if center.x - client.x >= 26.0 {
         paint_box(Rect::new(center.offset(-14.0, -14.0), 28.0, 28.0), 8.0, Role::Surface, HAIRLINE, scene);
@@ -145,8 +145,11 @@ impl FlowPainter<'_> {
         let Some(fault) = self.flow.pods.object_store else { return self.base.write_line(label, NOTE) };
         let grid = &self.base.grid;
         let width = grid.inner_width().min(480.0);
-        let frame =
-            Rect::new(Point::new(grid.width - grid.margin - width, self.base.y + STORE_GAP), width, 52.0);
+        let frame = Rect::new(
+            Point::new(grid.width - grid.margin - width, self.base.y + STORE_GAP),
+            width,
+            STORE_HEIGHT,
+        );
         let square_count =
             self.flow.lines.flushed.unsigned_abs().div_ceil(self.lines_per_square().unsigned_abs());
         let scene = &mut *self.base.scene;
@@ -156,9 +159,8 @@ impl FlowPainter<'_> {
             _ => (Role::Bad, Role::Ground, (Role::Bad, Style::Dashed(1.0))),
         };
         paint_box(frame, 12.0, fill, border, scene);
-        paint_disk(frame.from.offset(24.0, 26.0), role, scene);
-        Font { role, ..NAME }.write(label, frame.from.offset(44.0, 18.0), scene);
-        NOTE.write(&format_amount(self.flow.lines.flushed), frame.from.offset(44.0, 35.0), scene);
+        let amount = format_amount(self.flow.lines.flushed);
+        paint_store_label(frame, [(label, role), (&amount, Role::InkSoft)], scene);
 
         let columns = ((width - 70.0 - NAME.width(label).max(100.0)) / 12.0) as u64;
         let colour = if fault == ObjectStoreFault::Everything { Role::Mute } else { Role::LineStrong };

@@ -6,14 +6,16 @@ use ringside_engine::base::text::plural;
 use ringside_engine::dskit::ring::DisplayedState;
 
 use super::crowd::Discs;
-use super::parts::{UNKNOWN_BORDER, bold, fit, note_in, paint_alarm, paint_wire};
+use super::parts::{UNKNOWN_BORDER, bold, fit, paint_alarm, paint_wire};
 use super::picture::{AnsweredEntry, AnsweredRing, Answers, ring_arcs};
 use super::{Canvas, PaintedLive};
 use crate::geometry::Point;
 use crate::palette::Role;
 use crate::pods::card::paint_ring;
 use crate::pods::picture::{PodStatus, RingArc};
-use crate::pods::shapes::{Font, HAIRLINE, NAME, NOTE, SENDER_RADIUS, paint_box, paint_strokes, paint_tint};
+use crate::pods::shapes::{
+    FORK, Font, NAME, NOTE, SENDER_RADIUS, note_in, paint_box, paint_sender, paint_tint,
+};
 use crate::ring::Rect;
 use crate::scene::{Anchor, Scene, Style};
 
@@ -165,18 +167,9 @@ impl Canvas<'_> {
 
     /// The address, and a wire from it to each ring.
     fn paint_way(&mut self, answers: &Answers, centers: &[Point]) {
-        const FORK: [&[(f64, f64)]; 3] = [
-            &[(-8.0, 0.0), (7.0, 0.0)],
-            &[(-2.0, 0.0), (1.0, -6.0), (7.0, -6.0)],
-            &[(-2.0, 0.0), (1.0, 6.0), (7.0, 6.0)],
-        ];
-
         let (Some(first), Some(last)) = (centers.first(), centers.last()) else { return };
         let node = Point::new(first.x - 330.0, f64::midpoint(first.y, last.y));
-        for (role, style) in [(Role::Surface, Style::Fill), HAIRLINE] {
-            self.scene.add_layer(role, style).disc(node, SENDER_RADIUS);
-        }
-        paint_strokes(&FORK, node, Role::Ink, self.scene);
+        paint_sender(FORK, node, self.scene);
         NAME.centred().write("The address", node.offset(0.0, -34.0), self.scene);
         NOTE.centred().write("asked for /ring", node.offset(0.0, 37.0), self.scene);
         let fork = node.offset(80.0, 0.0);

@@ -4,20 +4,22 @@ use ringside_cluster::traffic::RequestCounts;
 
 use super::Canvas;
 use super::levels::RequestLevel;
-use super::parts::{STORE_WIDTH, bold, fit, is_used, note_in, paint_flush, paint_wire};
+use super::parts::{STORE_WIDTH, fit, is_used, paint_flush, paint_wire};
 use super::picture::{MeasuredCluster, MeasuredPod};
 use super::words::describe_pushes;
 use crate::geometry::Point;
 use crate::palette::Role;
 use crate::pods::picture::Mark;
 use crate::pods::picture::RequestKind::{self, Push, Query};
-use crate::pods::shapes::{Font, NAME, NOTE, SENDER_RADIUS, paint_tint};
+use crate::pods::shapes::{
+    Font, NAME, NOTE, PILL_HEIGHT, PILL_WIDTH, PillLook, SENDER_RADIUS, note_in, paint_pill, paint_tint,
+};
 use crate::ring::Rect;
 use crate::scene::{Anchor, Scene, Style};
 
 const GAP: f64 = 10.0;
-const PILL_WIDTH: f64 = 88.0;
-const PILL_HEIGHT: f64 = 24.0;
+/// An upright card that is this wide has room for the disk, and for the names of its gauges.
+const MIN_GAUGES_WIDTH: f64 = 270.0;
 /// What a wide picture needs in addition to its cards.
 const FIXED_HEIGHT: f64 = 236.0;
 /// From the left edge of a wide card to the line that joins the distributors, and to the middle of the ring.
@@ -31,18 +33,12 @@ impl MeasuredPod {
 
     /// The distributor or querier of its process, which is dark once it has counted a request.
     fn paint_pill(&self, kind: RequestKind, level: RequestLevel, center: Point, scene: &mut Scene) {
-        let pill = Rect::new(center.offset(-PILL_WIDTH / 2.0, -PILL_HEIGHT / 2.0), PILL_WIDTH, PILL_HEIGHT);
-        let (layer, font) = if is_used(self.counts(kind)) {
-            (scene.add_layer(Role::Ink, Style::Fill), bold(Role::Ground))
-        } else {
-            (scene.add_layer(Role::Mute, Style::Dashed(1.0)), NOTE)
-        };
-        pill.add_rounded_outline(PILL_HEIGHT / 2.0, layer);
-        font.centred().write(if kind == Push { "distributor" } else { "querier" }, center, scene);
+        let look = if is_used(self.counts(kind)) { PillLook::InUse } else { PillLook::Unknown };
+        paint_pill(kind, look, center, scene);
 
         let Some(counts) = self.counts(kind) else { return };
         if level.lost_of(counts) > 0 {
-            let badge = Point::new(pill.to.x - 1.0, pill.from.y + 1.0);
+            let badge = center.offset(PILL_WIDTH / 2.0 + 1.0, -PILL_HEIGHT / 2.0 - 1.0);
             scene.add_layer(Role::Surface, Style::Fill).disc(badge, 10.5);
             Mark::Failed.paint(badge, scene);
         }
@@ -65,8 +61,12 @@ impl Canvas<'_> {
         let count = cluster.pods.len().max(1) as f64;
         let height = ((max_height - FIXED_HEIGHT) / count - GAP).clamp(88.0, 112.0).floor();
         let margin = ((self.width - 724.0) / 2.0).max(136.0).round();
-        let island =
-            Rect::new(Point::new(margin, self.y), self.width - 2.0 * margin, 70.0 + count * (height + GAP));
+        let foot = if cluster.describe_copies().0.is_empty() { 6.0 } else { 26.0 };
+        let island = Rect::new(
+            Point::new(margin, self.y),
+            self.width - 2.0 * margin,
+            44.0 + count * (height + GAP) + foot,
+        );
         paint_tint(island, 18.0, self.scene);
         self.paint_heading(cluster, island.from.offset(18.0, 23.0), island.width());
         self.paint_copies(cluster, Point::new(margin + 18.0, island.to.y - 18.0));
@@ -181,18 +181,7 @@ impl Canvas<'_> {
             self.scene,
         );
 
-        let width = (right - left.x - 56.0 - 78.0).min(152.0);
-        pod.paint_memory(
-            cluster.chunks_per_square(),
-            Rect::new(left.offset(56.0, -7.0), width, 18.0),
-            self.scene,
-        );
-        pod.paint_disk(Rect::new(left.offset(56.0, 22.0), width, 8.0), self.scene);
-        for (label, value, y) in [("memory", pod.describe_memory(), 2.0), ("disk", pod.describe_disk(), 26.0)]
-        {
-            NOTE.write(label, left.offset(0.0, y), self.scene);
-            NOTE.write(&value, left.offset(66.0 + width, y), self.scene);
-        }
+        pod.paint_gauges(cluster.chunks_per_square(), left.offset(0.0, 2.0), right - left.x, self.scene);
     }
 
     pub(super) fn paint_upright_cards(&mut self, cluster: &MeasuredCluster) {
@@ -200,7 +189,8 @@ impl Canvas<'_> {
 
         let start = self.paint_top_sender(cluster);
         let count = cluster.pods.len().max(1) as f64;
-        let pitch = ((self.width - PADDING - 3.0) / count).min(190.0);
+        let pitch =
+            ((self.width - PADDING - 3.0) / count).min(if cluster.pods.len() == 1 { 330.0 } else { 190.0 });
         let has_pills = cluster.has_pills(Push) && pitch > PILL_WIDTH + 12.0;
         let head = if has_pills { 58.0 } else { 0.0 };
         let left = (self.width - count * pitch + 5.0) / 2.0;
@@ -262,6 +252,10 @@ impl Canvas<'_> {
         let font = pod.font().centred();
         font.write(font.choose([&long, &short], width - 12.0), top.offset(0.0, 100.0), self.scene);
 
+        if width >= MIN_GAUGES_WIDTH {
+            let left = top.offset(16.0 - width / 2.0, 122.0);
+            return pod.paint_gauges(cluster.chunks_per_square(), left, width - 24.0, self.scene);
+        }
         let room = Rect::new(top.offset(8.0 - width / 2.0, 116.0), width - 16.0, 16.0);
         pod.paint_memory(cluster.chunks_per_square(), room, self.scene);
         NOTE.centred().write(&pod.describe_memory(), top.offset(0.0, 146.0), self.scene);

@@ -9,10 +9,11 @@ use super::picture::{Condition, Flushes, MeasuredCluster, MeasuredPod, Member};
 use super::words::{clipped, summarize};
 use crate::geometry::Point;
 use crate::palette::Role;
-use crate::pods::card::paint_ring;
+use crate::pods::legend::{self, LegendEntry, paint_small_ring, symbol_of};
 use crate::pods::picture::{Mark, PodCard, PodStatus, RequestKind, RingArc, RingUse};
 use crate::pods::shapes::{
-    Font, HAIRLINE, NAME, NOTE, SENDER_RADIUS, paint_box, paint_disk, paint_sender_icon,
+    Font, HAIRLINE, NAME, NOTE, SENDER_RADIUS, STORE_HEIGHT, note_in, paint_box, paint_sender_icon,
+    paint_store_label,
 };
 use crate::pods::wire::Wire;
 use crate::ring::Rect;
@@ -20,17 +21,11 @@ use crate::scene::{Anchor, Scene, Style};
 
 pub(super) const UNKNOWN_BORDER: (Role, Style) = (Role::LineStrong, Style::Dashed(1.0));
 pub(super) const STORE_WIDTH: f64 = 250.0;
-pub(super) const STORE_HEIGHT: f64 = 54.0;
 const MAX_SQUARES: u64 = 12;
 const MAX_DOTS: u64 = 50;
 
 pub(super) const fn bold(role: Role) -> Font {
     Font { role, is_bold: true, ..NOTE }
-}
-
-/// Red and amber are bold, and everything else stays in the background.
-pub(super) fn note_in(role: Role) -> Font {
-    Font { is_bold: role != Role::InkSoft, ..bold(role) }
 }
 
 pub(super) fn fit(font: Font, name: &str, width: f64) -> String {
@@ -124,7 +119,20 @@ impl MeasuredPod {
         }
     }
 
-    pub(super) fn paint_disk(&self, room: Rect, scene: &mut Scene) {
+    /// Memory above disk, each with its name and its value. `left` is the middle of the first row's left edge.
+    pub(super) fn paint_gauges(&self, chunks_per_square: u64, left: Point, width: f64, scene: &mut Scene) {
+        let track = (width - 134.0).min(152.0);
+        self.paint_memory(chunks_per_square, Rect::new(left.offset(56.0, -9.0), track, 18.0), scene);
+        self.paint_disk(Rect::new(left.offset(56.0, 20.0), track, 8.0), scene);
+        for (label, value, y) in
+            [("memory", self.describe_memory(), 0.0), ("disk", self.describe_disk(), 24.0)]
+        {
+            NOTE.write(label, left.offset(0.0, y), scene);
+            NOTE.write(&value, left.offset(66.0 + track, y), scene);
+        }
+    }
+
+    fn paint_disk(&self, room: Rect, scene: &mut Scene) {
         let Some(share) = self.disk else { return paint_unknown(room, scene) };
         paint_track(room, scene);
         let (role, opacity) =
@@ -201,15 +209,16 @@ fn paint_dots(counts: RequestCounts, top_middle: Point, scene: &mut Scene) {
     (crosses..crosses + counts.succeeded / per_dot).for_each(|index| layer.disc(place(index), 3.6));
 }
 
+fn paint_chunk_symbol(at: Point, scene: &mut Scene) {
+    scene.add_layer(Role::owner(0), Style::Fill).rect_with_radius(at.offset(-2.0, -5.0), 10.0, 10.0, 2.5);
+}
+
 const fn sender_name(kind: RequestKind) -> &'static str {
     match kind {
         RequestKind::Push => "Pushes",
         RequestKind::Query => "Queries",
     }
 }
-
-/// A symbol of the legend around a point, and what it means.
-type LegendEntry = (fn(Point, &mut Scene), String);
 
 impl Canvas<'_> {
     pub(super) fn paint_heading(&mut self, cluster: &MeasuredCluster, at: Point, width: f64) {
@@ -277,65 +286,39 @@ impl Canvas<'_> {
                 (Role::InkSoft, Role::InkSoft)
             }
         };
-        paint_disk(frame.from.offset(24.0, 27.0), title, self.scene);
-        Font { role: title, ..NAME }.write("Storage", frame.from.offset(44.0, 19.0), self.scene);
-        note_in(note).write(&cluster.describe_flushes(), frame.from.offset(44.0, 36.0), self.scene);
+        paint_store_label(frame, [("Storage", title), (&cluster.describe_flushes(), note)], self.scene);
         self.y = frame.to.y;
     }
 
     /// Explains only what the picture has. `has_gauges` says whether it shows the pods' memory.
     pub(super) fn paint_legend(&mut self, cluster: &MeasuredCluster, has_gauges: bool) {
-        let mut entries = Vec::<LegendEntry>::new();
+        let chunks = match cluster.chunks_per_square() {
+            1 => "a chunk".to_owned(),
+            count => format!("up to {count} chunks"),
+        };
+        let mut entries = Vec::<LegendEntry<'_>>::new();
         let pods = || cluster.pods.iter();
         if has_gauges && pods().any(|pod| pod.ring.is_some()) {
-            let symbol = |at, scene: &mut Scene| {
-                let arcs = [0, 1, 2].map(|hue| RingArc { colour: Role::owner(hue), is_unhealthy: false });
-                paint_ring(&arcs, at, 10.0, 4.0, scene);
-            };
-            entries.push((symbol, "the pod’s copy of the ring".to_owned()));
+            entries.push((|at, scene| paint_small_ring(false, at, scene), "the pod’s copy of the ring"));
         }
         if self.is_wide() && pods().any(|pod| pod.arrival() == Some(Mark::Answered)) {
-            entries.push((|at, scene| Mark::Answered.paint_on_wire(at, scene), "pushes arrive".to_owned()));
+            entries.push((symbol_of(Mark::Answered), "pushes arrive"));
         }
         if has_gauges && pods().any(|pod| pod.chunks.is_some()) {
-            let symbol = |at: Point, scene: &mut Scene| {
-                scene.add_layer(Role::owner(0), Style::Fill).rect_with_radius(
-                    at.offset(-2.0, -5.0),
-                    10.0,
-                    10.0,
-                    2.5,
-                );
-            };
-            let text = match cluster.chunks_per_square() {
-                1 => "a chunk".to_owned(),
-                count => format!("up to {count} chunks"),
-            };
-            entries.push((symbol, text));
+            entries.push((paint_chunk_symbol, &chunks));
         }
         if self.is_wide() && cluster.has_failing_pushes() {
-            let symbol =
-                |at, scene: &mut Scene| scene.add_layer(Role::Bad, Style::Stroke(2.0)).cross(at, 3.0);
-            entries.push((symbol, "a push that wasn’t accepted".to_owned()));
+            let cross = |at, scene: &mut Scene| scene.add_layer(Role::Bad, Style::Stroke(2.0)).cross(at, 3.0);
+            entries.push((cross, "a push that wasn’t accepted"));
         }
         if has_gauges && pods().any(|pod| pod.chunks.is_none()) {
-            let symbol = |at: Point, scene: &mut Scene| {
-                paint_unknown(Rect::new(at.offset(-9.0, -6.0), 18.0, 13.0), scene)
-            };
-            entries.push((symbol, "unknown".to_owned()));
+            entries.push((
+                |at, scene| paint_unknown(Rect::new(at.offset(-9.0, -6.0), 18.0, 13.0), scene),
+                "unknown",
+            ));
         }
 
-        let width_of = |(_, text): &LegendEntry| NOTE.width(text) + 42.0;
-        while entries.iter().map(width_of).sum::<f64>() > self.width + 20.0 {
-            entries.pop();
-        }
-        let mut at =
-            Point::new(20.0 + (self.width - entries.iter().map(width_of).sum::<f64>()) / 2.0, self.y + 30.0);
-        for entry in &entries {
-            entry.0(at, self.scene);
-            NOTE.write(&entry.1, at.offset(16.0, 0.0), self.scene);
-            at.x += width_of(entry);
-        }
-        self.y += if entries.is_empty() { 12.0 } else { 42.0 };
+        self.y = legend::paint(&entries, self.width, self.y + 4.0, self.scene);
         let [long, short] = cluster.describe_counting();
         self.write_line(NOTE.choose([&long, &short], self.width));
     }

@@ -161,7 +161,7 @@ impl Condition {
 }
 
 impl Flushes {
-    pub(super) const fn is_fault(self) -> bool {
+    pub const fn is_fault(self) -> bool {
         matches!(self, Self::InDoubt(FlushState::Failing | FlushState::Hanging))
     }
 }
@@ -175,7 +175,7 @@ impl MeasuredPod {
 
 impl MeasuredCluster {
     /// The worst that any pod shows, or else the latest flush.
-    pub(super) fn flushes(&self) -> Option<Flushes> {
+    pub fn flushes(&self) -> Option<Flushes> {
         self.pods.iter().filter_map(|pod| pod.flushes).min_by_key(|flushes| match *flushes {
             Flushes::InDoubt(state) => (0, Some(state), Duration::ZERO),
             Flushes::Worked { ago } => (1, None, ago),
