@@ -41,7 +41,7 @@ use stage::StaleNotice;
 use verdict::DiagnosisSummary;
 use verdict::background::{Basis, OtherFindings};
 use verdict::diagnosis::{DiagnosisMemo, describe_settings};
-use verdict::steps::StepList;
+use verdict::steps::{StepList, StepsMemo};
 
 /// The page at `#/cluster`.
 #[component]
@@ -50,7 +50,9 @@ pub fn ClusterPage() -> impl IntoView {
     let diagnosis = DiagnosisMemo::new(session);
     provide_context(diagnosis);
     provide_context(Losses::new(session, diagnosis));
-    provide_context(LiveView::new(session, diagnosis));
+    let live = LiveView::new(session, diagnosis);
+    provide_context(live);
+    provide_context(StepsMemo::new(session, diagnosis, live));
     session.sync_displayed_ring(diagnosis);
     apply_url(session, &browser::hash());
 

@@ -12,10 +12,10 @@ use ringside_doctor::watch::Chronicle;
 use ringside_engine::base::text;
 use web_sys::{Blob, FileList};
 
-use super::field;
 use super::saved_pages::SavedPages;
 use crate::logs::reader;
 use crate::session::{ClusterSession, FileContent, InputFile, PASTE_NAME, ReadFailure, TrackedSource};
+use crate::widgets::menu;
 
 /// The maximum number of logs and configurations, counted together.
 const MAX_INPUT_FILES: usize = 200;
@@ -55,7 +55,7 @@ impl ClusterSession {
     fn add_inputs(self, inputs: Vec<(String, Blob)>, is_example: bool) {
         self.input_error.set(None);
         self.drop_examples();
-        field::close_menu();
+        menu::close_source_menu();
         let source_count_before = self.tracked_sources.with_untracked(Vec::len);
         self.opening_count.update(|count| *count += 1);
         wasm_bindgen_futures::spawn_local(async move {

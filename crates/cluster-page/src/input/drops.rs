@@ -7,10 +7,10 @@ use ringside_components::page::{drag_has_files, listen_on_window};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 
-use super::field::{self, FIELD_ID, MENU_ID};
+use super::field::{self, FIELD_ID};
 use super::table::open_folder;
 use crate::session::ClusterSession;
-use crate::widgets::menu;
+use crate::widgets::menu::{self, SOURCE_MENU_ID};
 
 /// The class of a field that only stands for a paste into the page.
 pub(crate) const OUTPUT_CLASS: &str = "step-output";
@@ -71,7 +71,7 @@ pub(crate) fn accept_pastes(session: ClusterSession) {
         match field::element().filter(|_| address::looks_like_address(&text)) {
             Some(field) => {
                 field.set_value(text.trim());
-                menu::set_open(MENU_ID, true);
+                menu::set_open(SOURCE_MENU_ID, true);
             }
             None => session.add_text(&text),
         }

@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 use ringside_cluster::settings::RingSettings;
 
-use super::field::close_menu;
 use crate::session::ClusterSession;
+use crate::widgets::menu;
 
 #[derive(Clone, Copy)]
 struct Example {
@@ -93,7 +93,7 @@ pub(crate) fn ExampleButtons() -> impl IntoView {
             <button type="button" class="chip" id="example-demo"
                 title="simulated on this page: 2 of 3 pods are killed while you watch, and come back"
                 on:click=move |_| {
-                    close_menu();
+                    menu::close_source_menu();
                     wasm_bindgen_futures::spawn_local(session.watch_demo());
                 }>"A cluster that gets into trouble"</button>
         </div>

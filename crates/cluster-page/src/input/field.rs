@@ -24,13 +24,6 @@ use crate::widgets::menu;
 const POLL_INTERVALS_SECS: [u64; 8] = [1, 2, 5, 10, 15, 30, 60, 300];
 
 pub(crate) const FIELD_ID: &str = "given";
-/// The menu that the field is in.
-pub(super) const MENU_ID: &str = "source-menu";
-
-/// The menu would cover the verdict on what was added.
-pub(super) fn close_menu() {
-    browser::element(MENU_ID).iter().for_each(menu::close);
-}
 
 /// The main input field's DOM element.
 pub(crate) fn element() -> Option<HtmlTextAreaElement> {
@@ -57,7 +50,7 @@ pub(crate) fn InputForm(has_inputs: Memo<bool>) -> impl IntoView {
         let Some(field) = node.get_untracked() else { return };
         let text = field.value();
         let result = if address::looks_like_address(&text) {
-            options.start_polling(session, &text).inspect(|()| close_menu())
+            options.start_polling(session, &text).inspect(|()| menu::close_source_menu())
         } else {
             session.add_text(&text);
             Ok(())

@@ -7,12 +7,12 @@ use ringside_doctor::input::kind::InputKind;
 use ringside_engine::base::text;
 
 use super::consent::ConsentButton;
-use super::field::{InputForm, MENU_ID};
+use super::field::InputForm;
 use crate::live::pods::FollowedRow;
 use crate::live::polling::format_coarse_age;
 use crate::session::{ClusterSession, InputFile, TrackedSource};
 use crate::verdict::diagnosis::DiagnosisMemo;
-use crate::widgets::menu;
+use crate::widgets::menu::{self, SOURCE_MENU_ID};
 
 /// A pod list may have thousands of processes, and the time to update their rows grows with the square of their
 /// number, because all of them track one signal.
@@ -34,16 +34,16 @@ pub(crate) fn SourceMenu(has_inputs: Memo<bool>) -> impl IntoView {
         let id = session.selected_source_id.get().filter(|_| session.is_live())?;
         Some(format!("Read {} ago", format_coarse_age(session.response_age(id)?)))
     };
-    Effect::new(move || menu::set_open(MENU_ID, !has_inputs.get()));
+    Effect::new(move || menu::set_open(SOURCE_MENU_ID, !has_inputs.get()));
     // The error is shown at the field.
     Effect::new(move || {
         if session.input_error.with(Option::is_some) {
-            menu::set_open(MENU_ID, true);
+            menu::set_open(SOURCE_MENU_ID, true);
         }
     });
     view! {
         <div class="cluster-inputs">
-            <details class="popup" id=MENU_ID open=!has_inputs.get_untracked()>
+            <details class="popup" id=SOURCE_MENU_ID open=!has_inputs.get_untracked()>
                 <summary class="button">
                     <Show when=move || has_problem.get()><i class="dot bad" aria-hidden="true"></i></Show>
                     <bdi>{label}</bdi>

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 use ringside_browser::browser;
+use ringside_cluster::watch::Source;
 use ringside_draw::geometry::Size;
 use ringside_draw::real::observed::{to_instant, to_wall_time};
 use ringside_draw::scene::Scene;
@@ -55,7 +56,13 @@ impl ClusterSession {
     }
 
     pub(crate) fn replay_from_start(self) {
-        self.cursor.set(untrack(|| self.recorded_range()).map(|(start, _)| start));
+        // Requests are only counted from the second reading on.
+        let second_reading = |source: &&Source| Some(source.history.metrics().nth(1)?.at);
+        let start = untrack(|| {
+            let counted_at = self.with_sources(|sources| sources.iter().filter_map(second_reading).min());
+            counted_at.or_else(|| Some(self.recorded_range()?.0))
+        });
+        self.cursor.set(start);
         self.is_replaying.set(true);
     }
 

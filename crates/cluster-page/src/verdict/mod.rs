@@ -10,12 +10,13 @@ use leptos::prelude::*;
 use pending::NoVerdict;
 use ringside_browser::browser;
 use ringside_components::text::render_prose;
-use ringside_doctor::case::assessment::{Measured, RequestStatus};
 use ringside_doctor::case::steady::HOLD;
+use ringside_doctor::watch::request_levels;
+use ringside_draw::real::live::levels::RequestLevel;
 use ringside_engine::base::text::{format_short_list, join_sentences};
 use ringside_engine::base::time::WallTime;
-use ringside_engine::loki::service::Availability;
 use ringside_finding::FindingKind;
+use steps::StepsMemo;
 
 use super::live::pods::ClusterGaps;
 use super::session::ClusterSession;
@@ -60,17 +61,17 @@ pub(super) fn DiagnosisSummary() -> impl IntoView {
 #[component]
 fn StatusRows() -> impl IntoView {
     let rows = expect_context::<DiagnosisMemo>().select(|result| {
-        let row = |status: &RequestStatus, subject| {
-            let has_no_spare = status.predicted == Some(Availability::NoSpare);
-            let (level, label) = match status.measured {
-                Measured::Work => ("works", if has_no_spare { "no spare" } else { "" }),
-                Measured::SomeFail | Measured::Fail => ("fails", ""),
-                Measured::NoneSeen | Measured::Unclear => ("unknown", ""),
-                Measured::NotMeasured => ("unknown", "not measured"),
+        let levels = request_levels(result);
+        [(0, "Pushes"), (1, "Queries")].map(|(kind, subject)| {
+            let (look, label) = match levels[kind] {
+                RequestLevel::Work => ("works", ""),
+                RequestLevel::NoSpare => ("works", "no spare"),
+                RequestLevel::Unmeasured => ("unknown", "not measured"),
+                level if level.is_fault() => ("fails", ""),
+                _ => ("unknown", ""),
             };
-            (level, status.title(subject), label)
-        };
-        [row(&result.requests[0], "Pushes"), row(&result.requests[1], "Queries")]
+            (look, result.requests[kind].title(subject), label)
+        })
     });
     let item = |(level, title, label): (&'static str, String, &'static str)| {
         view! { <li data-level=level><strong>{title}</strong>{(!label.is_empty()).then(|| view! { " "<span>{label}</span> })}</li> }
@@ -85,9 +86,8 @@ fn Headline() -> impl IntoView {
     let finding_key = diagnosis.select(|result| result.diagnosis.findings.first().map(|finding| finding.key));
     let verdict = diagnosis.select(|result| (result.verdict, result.title));
     let consequence = diagnosis.select(|result| result.consequence.clone());
-    let reason = diagnosis.select(|result| {
-        result.diagnosis.findings.first().map(|top| result.diagnosis.explanation_for(top)).unwrap_or_default()
-    });
+    let StepsMemo(steps) = expect_context();
+    let reason = Memo::new(move |_| Some(steps.read().reason.clone()));
     let quote = diagnosis.select(|result| result.diagnosis.findings.first().map(|top| top.quote.clone()));
     let is_held = diagnosis.select(|result| result.is_held);
     let is_long =

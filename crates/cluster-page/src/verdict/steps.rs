@@ -3,9 +3,8 @@
 use leptos::prelude::*;
 use ringside_cluster::command::Runtime;
 use ringside_doctor::case::steps::{StepCard, StepInputs, Steps, Wait, Work};
-use ringside_draw::real::live::picture::{Condition, LivePicture};
+use ringside_doctor::watch::ClusterView;
 use ringside_engine::base::text::{capitalize, plural};
-use ringside_engine::dskit::ring::DisplayedState;
 
 use super::diagnosis::DiagnosisMemo;
 use crate::input::drops::OUTPUT_CLASS;
@@ -26,24 +25,23 @@ const fn family(runtime: Runtime) -> Runtime {
     }
 }
 
+#[derive(Clone, Copy)]
+pub(crate) struct StepsMemo(pub(super) Memo<Steps>);
+
+impl StepsMemo {
+    pub(crate) fn new(session: ClusterSession, diagnosis: DiagnosisMemo, live: LiveView) -> Self {
+        Self(Memo::new(move |_| select_steps(session, diagnosis, live)))
+    }
+}
+
 fn select_steps(session: ClusterSession, diagnosis: DiagnosisMemo, live: LiveView) -> Steps {
     let view = live.view.read();
-    let unhealthy: Vec<_> = match view.as_ref() {
-        Some(view) if let LivePicture::Pods(cluster) = &view.picture => {
-            let pods = cluster.pods.iter().filter(|pod| matches!(pod.condition, Condition::Unhealthy { .. }));
-            pods.map(|pod| &*pod.member.name).collect()
-        }
-        Some(view) => {
-            let entries = view.ring.entries.iter().filter(|entry| entry.state == DisplayedState::Unhealthy);
-            entries.map(|entry| &*entry.member.name).collect()
-        }
-        None => Vec::new(),
-    };
+    let unhealthy = view.as_ref().map(ClusterView::unhealthy).unwrap_or_default();
     let report = session.log_report.get();
     let steps = diagnosis.with(|result| {
         let result = result?;
         let environment = &result.environment;
-        let cases = session
+        let causes = session
             .raw_log_report
             .read()
             .as_ref()
@@ -52,7 +50,7 @@ fn select_steps(session: ClusterSession, diagnosis: DiagnosisMemo, live: LiveVie
         let inputs = StepInputs {
             environment,
             incident: report.as_ref().and_then(|report| report.incidents.first()),
-            cases: &cases.unwrap_or_default(),
+            causes: &causes.unwrap_or_default(),
             has_ring: session.has_ring(),
             unhealthy: &unhealthy,
         };
@@ -63,10 +61,8 @@ fn select_steps(session: ClusterSession, diagnosis: DiagnosisMemo, live: LiveVie
 
 #[component]
 pub(crate) fn StepList() -> impl IntoView {
-    let session = expect_context::<ClusterSession>();
     let diagnosis = expect_context::<DiagnosisMemo>();
-    let live = expect_context::<LiveView>();
-    let steps = Memo::new(move |_| select_steps(session, diagnosis, live));
+    let StepsMemo(steps) = expect_context();
     let are_optional = diagnosis.select(|result| result.are_steps_optional);
     let cards = Memo::new(move |_| steps.read().cards.clone());
     let wait = Memo::new(move |_| steps.read().wait.clone());
@@ -78,21 +74,23 @@ pub(crate) fn StepList() -> impl IntoView {
         Some(_) if !has_commands.get() => Some("If it goes on"),
         _ => None,
     });
-    let is_warning_on_card = move || has_cards.get() && fold_title.get().is_none();
+    let has_open_cards = Memo::new(move |_| has_cards.get() && fold_title.get().is_none());
+    let lone_warning = move || if has_open_cards.get() { None } else { avoid.get() };
+    let has_steps = Memo::new(move |_| !steps.read().is_empty());
     let list = move || {
         view! {
             <StepTools steps has_commands />
             <ol class="step-cards">
                 {move || cards.get().into_iter().zip(0..).map(|(card, index)| {
-                    card_view(card, if index == 0 && is_warning_on_card() { avoid.get() } else { None })
+                    card_view(card, if index == 0 && has_open_cards.get() { avoid.get() } else { None })
                 }).collect_view()}
             </ol>
         }
     };
     view! {
-        <Show when=move || !steps.read().is_empty()>
+        <Show when=move || has_steps.get()>
             <section class="cluster-steps" id="verdict-first" aria-label="The steps">
-                {move || wait.get().map(wait_view)}
+                {move || wait.get().map(|wait| wait_view(wait, lone_warning()))}
                 {move || has_cards.get().then(|| match fold_title.get() {
                     Some(title) => {
                         let note = Signal::derive(move || plural(cards.read().len() as u64, "step"));
@@ -100,7 +98,7 @@ pub(crate) fn StepList() -> impl IntoView {
                     }
                     None => list().into_any(),
                 })}
-                {move || if is_warning_on_card() { None } else { avoid.get().map(warning_view) }}
+                {move || if wait.read().is_some() { None } else { lone_warning().map(warning_view) }}
             </section>
         </Show>
     }
@@ -148,12 +146,12 @@ fn warning_view(warning: String) -> impl IntoView {
     view! { <p id="verdict-avoid">{render_text(&warning)}</p> }
 }
 
-fn wait_view(wait: Wait) -> impl IntoView {
+fn wait_view(wait: Wait, warning: Option<String>) -> impl IntoView {
     let text = match wait {
         Wait::Until(what) => view! { <strong>"Wait until "</strong>{render_text(&what)}"." }.into_any(),
         Wait::Sentence(sentence) => view! { <strong>{render_text(&sentence)}</strong> }.into_any(),
     };
-    view! { <p class="step-wait" id="verdict-wait">{text}</p> }
+    view! { <div class="step-wait"><p id="verdict-wait">{text}</p>{warning.map(warning_view)}</div> }
 }
 
 fn card_view(

@@ -7,6 +7,8 @@ use ringside_components::page::listen_on_window;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 
+pub(crate) const SOURCE_MENU_ID: &str = "source-menu";
+
 #[component]
 pub(crate) fn Menu(id: &'static str, #[prop(into)] label: ViewFnOnce, children: Children) -> impl IntoView {
     view! {
@@ -27,7 +29,7 @@ pub(crate) fn set_open(id: &str, is_open: bool) {
 pub(crate) fn auto_close_menus() {
     // On the empty page, the source menu is the page itself.
     let open_menus = || {
-        let menus = ["source-menu", "ring-settings", "share"].into_iter().filter_map(browser::element);
+        let menus = [SOURCE_MENU_ID, "ring-settings", "share"].into_iter().filter_map(browser::element);
         menus.filter(|menu| menu.matches(".cluster:not([data-layout=empty]) [open]") == Ok(true))
     };
     listen_on_window(ev::click, move |event| {
@@ -43,8 +45,13 @@ pub(crate) fn auto_close_menus() {
     });
 }
 
+/// The menu would cover the verdict on what was added.
+pub(crate) fn close_source_menu() {
+    browser::element(SOURCE_MENU_ID).iter().for_each(close);
+}
+
 /// The keyboard would lose its place in a card that is hidden.
-pub(crate) fn close(menu: &Element) {
+fn close(menu: &Element) {
     let has_focus = menu.contains(browser::focused_element().as_deref());
     let _ = menu.remove_attribute("open");
     if has_focus

@@ -20,7 +20,7 @@ use super::ClusterInputs;
 use super::live::healthy_lead;
 use super::steady::SteadyVerdict;
 use crate::rings::facts::overview::ClusterEvidence;
-use crate::rings::{self, ClusterDiagnosis, Finding, NextStep, RingAssumptions, Verdict};
+use crate::rings::{ClusterDiagnosis, Finding, NextStep, RingAssumptions, Verdict};
 
 const RING_HEALTHY: &str = "Ring healthy";
 const UNASKED_CAVEAT: &str = "Every ingester is ACTIVE and has a recent heartbeat. Not all of them were asked, so one \
@@ -104,7 +104,6 @@ pub struct Assessment {
     pub process_states: BTreeMap<Arc<str>, ProcessState>,
     /// The ingesters that refuse writes for lack of disk space.
     pub full_disks: Vec<String>,
-    pub has_wrong_clock: bool,
     /// Whether the files that were tried as logs turned out to be about something else.
     pub skips_logs: bool,
     /// Pushes and queries.
@@ -139,7 +138,6 @@ impl ClusterInputs<'_> {
         let (requests, deliveries) = self.read_requests(&drawn_assumptions);
         let process_states = self.process_states(&assumptions);
         let full_disks = self.full_disks();
-        let has_wrong_clock = self.witnesses.len() > 1 && rings::has_wrong_clock(&self.witnesses);
         let skips_logs = self.skips_logs();
         let census = self.census.clone();
 
@@ -185,7 +183,6 @@ impl ClusterInputs<'_> {
             assumptions: drawn_assumptions,
             process_states,
             full_disks,
-            has_wrong_clock,
             skips_logs,
             requests,
             rejections: census.traffic.as_ref().and_then(TrafficSample::rejections),

@@ -4,14 +4,16 @@
 use ringside_cluster::command::{Action, Command, Environment};
 use ringside_engine::base::text::capitalize;
 use ringside_finding::prose::split_into_passages;
-use ringside_finding::{FORGET_COST, FindingKind, Verdict};
+use ringside_finding::{FindingKind, Verdict};
 
-use crate::logs::Incident;
 use crate::logs::catalogue::Catalogue;
+use crate::logs::{Incident, OpenCauses};
 use crate::rings::ClusterDiagnosis;
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Steps {
+    /// The explanation of the headline, without what the cards say.
+    pub reason: String,
     /// What to wait for. The cards are then for the case that it doesn't happen.
     pub wait: Option<Wait>,
     pub cards: Vec<StepCard>,
@@ -56,8 +58,8 @@ pub struct StepInputs<'a> {
     pub environment: &'a Environment,
     /// The most urgent incident in the logs.
     pub incident: Option<&'a Incident>,
-    /// The sign and the fix of each cause of that incident that is left.
-    pub cases: &'a [(String, String)],
+    /// Of that incident.
+    pub causes: &'a OpenCauses,
     pub has_ring: bool,
     /// The entries that are UNHEALTHY, and whose pods aren't known to respond.
     pub unhealthy: &'a [&'a str],
@@ -92,7 +94,8 @@ impl Steps {
         let is_from_log =
             top.is_some_and(|top| top.kind() == FindingKind::Log && top.verdict.needs_attention());
         let incident = inputs.incident.filter(|_| is_from_log);
-        let mut steps = Self { avoid: diagnosis.avoid.clone(), ..Self::default() };
+        let reason = top.map(|top| diagnosis.explanation_for(top)).unwrap_or_default();
+        let mut steps = Self { reason, avoid: diagnosis.avoid.clone(), ..Self::default() };
 
         let first = &diagnosis.first;
         let mut fix = diagnosis.follow_up().map_or("", |(_, fix)| fix);
@@ -114,16 +117,18 @@ impl Steps {
         }
         check.takes_output = check.has_command();
 
-        let fix = match inputs.cases {
+        let OpenCauses { cases, listed } = inputs.causes;
+        let fix = match cases[..] {
             [_, _, ..] if incident.is_some() && !fix.is_empty() => {
-                let cases = inputs.cases.iter().cloned().map(|(sign, fix)| Work::Case { sign, fix });
+                steps.reason = steps.reason.replace(listed, "").trim_end().to_owned();
+                let cases = cases.iter().cloned().map(|(sign, fix)| Work::Case { sign, fix });
                 StepCard::new("Fix what you find", cases.collect())
             }
             _ => StepCard::new("Fix", to_work(fix)),
         };
         steps.cards = vec![check, fix];
         if let Some(top) = top
-            && top.kind() == FindingKind::Requests
+            && matches!(top.kind(), FindingKind::Requests | FindingKind::ZoneAwarenessUnknown)
             && !top.about.is_empty()
             && top.about.iter().all(|id| inputs.unhealthy.contains(&id.as_str()))
         {
@@ -134,7 +139,7 @@ impl Steps {
     }
 
     pub fn is_empty(&self) -> bool {
-        *self == Self::default()
+        self.wait.is_none() && self.cards.is_empty() && self.avoid.is_none()
     }
 
     /// As Markdown, with a box to tick for each card.
@@ -188,10 +193,9 @@ fn forget_and_read_again(ids: &[String], environment: &Environment) -> Vec<StepC
         return Vec::new();
     };
     let lead = "Run this only if the pod is gone for good, as after scaling down".to_owned();
-    let forget = StepCard {
-        note: FORGET_COST.to_owned(),
-        ..StepCard::new("Forget pods that won’t return", vec![Work::Command { lead, command: forget }])
-    };
+    // The finding's warning says what that costs.
+    let forget =
+        StepCard::new("Forget pods that won’t return", vec![Work::Command { lead, command: forget }]);
     let read = vec![command(ring), Work::Words("It worked if every entry is ACTIVE.".to_owned())];
     vec![forget, StepCard { takes_output: true, ..StepCard::new("Read the ring again", read) }]
 }
@@ -217,17 +221,18 @@ mod tests {
         let report = render_with_configs(draft.clone(), &environment, &[]);
         let mut processes = Vec::new();
         gather::add_pages(&mut processes, "ring", ring);
-        let census = PodCensus { chosen_runtime: Some(runtime), ..PodCensus::default() };
+        let mut census = PodCensus::default();
+        census.chosen_runtime = Some(runtime);
         let inputs =
-            ClusterInputs::new(processes, &[], Some(&report).filter(|_| !log.is_empty())).with_census(census);
+            ClusterInputs::new(processes, &[], (!log.is_empty()).then_some(&report)).with_census(census);
         let diagnosis = inputs.diagnose(WallTime::from_unix_secs(0)).situation;
 
-        let cases = draft.open_causes(&report, &environment, &[]);
+        let causes = draft.open_causes(&report, &environment, &[]);
         let incident = report.incidents.first();
         let inputs = StepInputs {
             environment: &environment,
             incident,
-            cases: &cases,
+            causes: &causes,
             has_ring: !ring.is_empty(),
             unhealthy,
         };
@@ -257,6 +262,7 @@ mod tests {
                 steps.cards[1].work[..],
                 [Work::Case { .. }, Work::Case { .. }, Work::Case { .. }]
             ));
+            assert!(!steps.reason.is_empty() && !steps.reason.contains("Likely causes"), "{}", steps.reason);
             assert_eq!(steps.to_checklist("Headline").matches("- [ ]").count(), 2);
         }
     }
@@ -270,20 +276,39 @@ mod tests {
     }
 
     #[test]
-    fn a_wait_comes_first_and_a_harmless_message_has_no_steps() {
+    fn a_wait_comes_first_and_a_harmless_message_has_nothing_to_fix() {
         let damaged = steps_for("Got invalid checksum for UDP packet: 1a, 2b", "", Runtime::Docker, &[]);
         let moved = "Updating address for left or failed node loki-1 from 10.0.0.1:7946 to 10.0.0.2:7946";
 
         assert!(matches!(damaged.wait, Some(Wait::Until(_))), "{damaged:#?}");
-        assert_eq!(steps_for(moved, "", Runtime::Docker, &[]), Steps::default());
+        assert!(!titles(&steps_for(moved, "", Runtime::Docker, &[])).contains(&"Fix"));
+    }
+
+    #[test]
+    fn dead_ingesters_in_zones_get_all_three_steps_and_one_warning_about_forgetting() {
+        let entry = |index: usize| {
+            let (state, heartbeat) = if index < 3 { ("ACTIVE", 1_000) } else { ("UNHEALTHY", 900) };
+            let zone = ["a", "b", "c", "a", "c"][index];
+            let token = |n: usize| n * 33_000_000 + (index * 7 + n * index) % 23 * 1_000_000 + index;
+            let tokens: Vec<_> = (0..128).map(token).collect();
+            format!(
+                r#"{{"id":"loki-{index}","zone":"{zone}","state":"{state}","timestamp":{heartbeat},"tokens":{tokens:?}}}"#
+            )
+        };
+        let ring = format!(r#"{{"shards":[{}],"now":1001}}"#, [0, 1, 2, 3, 4].map(entry).join(","));
+        let steps = steps_for("", &ring, Runtime::Kubernetes, &["loki-3", "loki-4"]);
+
+        assert_eq!(titles(&steps)[1..], ["Forget pods that won’t return", "Read the ring again"]);
+        assert_eq!(steps.to_checklist("").matches(ringside_finding::FORGET_COST).count(), 1);
     }
 
     #[test]
     fn forgetting_is_only_offered_for_an_entry_whose_pod_may_be_gone() {
         let ring = include_str!("../../../../public/samples/one-unhealthy.json");
+        let rings = &format!("==> loki-1 <==\n{ring}\n==> loki-2 <==\n{ring}\n");
         let is_forget = |command: &&str| command.contains("forget=loki-3");
 
-        assert!(commands(&steps_for("", ring, Runtime::Kubernetes, &["loki-3"])).iter().any(is_forget));
-        assert!(!commands(&steps_for("", ring, Runtime::Kubernetes, &[])).iter().any(is_forget));
+        assert!(commands(&steps_for("", rings, Runtime::Kubernetes, &["loki-3"])).iter().any(is_forget));
+        assert!(!commands(&steps_for("", rings, Runtime::Kubernetes, &[])).iter().any(is_forget));
     }
 }

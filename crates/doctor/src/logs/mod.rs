@@ -23,6 +23,8 @@ pub use analysis::ObservedLine;
 pub(super) use analysis::process::strip_random_suffix;
 pub use analysis::rating::LineVerdicts;
 pub(super) use cause::CauseKind;
+#[doc(hidden)]
+pub use cause::symptoms::OpenCauses;
 pub use decoder::LogAnalyzer;
 pub use model::{
     ConfigClue, EvidenceLine, Incident, LogEvent, LogEventKind, LogReport, LogTotals, LoggedFailure,

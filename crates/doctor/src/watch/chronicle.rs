@@ -8,6 +8,7 @@ use std::time::Duration;
 use ringside_cluster::poller::is_stale;
 use ringside_cluster::watch::Source;
 use ringside_draw::real::live::levels::{Levels, RequestLevel, RingLevel};
+use ringside_draw::real::live::picture::{Flushes, LivePicture};
 use ringside_engine::base::text::plural;
 use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::DisplayedState;
@@ -42,6 +43,8 @@ pub enum Happening {
     Ready(Arc<str>),
     /// Pushes (0) or queries (1) begin to fail, or work again.
     Requests(usize, RequestLevel),
+    FlushesFail,
+    FlushesWork,
     Split(usize),
     Merged,
 }
@@ -57,6 +60,7 @@ pub struct Chronicle {
     details: BTreeMap<Arc<str>, PodDetails>,
     /// For pushes and for queries, whether the last level that was clear was a fault.
     were_failing: [bool; 2],
+    were_flushes_failing: bool,
 }
 
 impl Chronicle {
@@ -131,12 +135,13 @@ impl Chronicle {
             return;
         }
         let mut happenings = Vec::new();
-        if view.levels.ring != RingLevel::NoData {
-            self.compare_rings(view, &mut happenings);
-        }
         for (name, new) in &view.details {
             self.compare_details(name, new, &mut happenings);
         }
+        if view.levels.ring != RingLevel::NoData {
+            self.compare_rings(view, &mut happenings);
+        }
+        happenings.extend(self.compare_flushes(&view.picture));
         for (kind, level) in view.levels.requests.into_iter().enumerate() {
             let is_clear = level.is_fault() || matches!(level, RequestLevel::Work | RequestLevel::NoSpare);
             if is_clear
@@ -180,6 +185,16 @@ impl Chronicle {
         self.states = new;
     }
 
+    fn compare_flushes(&mut self, picture: &LivePicture) -> Option<Happening> {
+        let LivePicture::Pods(cluster) = picture else { return None };
+        let (happening, are_failing) = match cluster.flushes()? {
+            flushes if flushes.is_fault() => (Happening::FlushesFail, true),
+            Flushes::Worked { .. } => (Happening::FlushesWork, false),
+            _ => return None,
+        };
+        (std::mem::replace(&mut self.were_flushes_failing, are_failing) != are_failing).then_some(happening)
+    }
+
     fn compare_details(&mut self, name: &Arc<str>, new: &PodDetails, happenings: &mut Vec<Happening>) {
         let old = self.details.entry(name.clone()).or_insert_with(|| new.clone());
         if old.started_at.is_some() && new.started_at > old.started_at {
@@ -201,7 +216,7 @@ impl Chronicle {
 impl Happening {
     pub const fn is_fault(&self) -> bool {
         match self {
-            Self::State(_, DisplayedState::Unhealthy) | Self::Split(_) => true,
+            Self::State(_, DisplayedState::Unhealthy) | Self::FlushesFail | Self::Split(_) => true,
             Self::Requests(_, level) => level.is_fault(),
             _ => false,
         }
@@ -226,6 +241,8 @@ impl fmt::Display for Happening {
                 };
                 write!(f, "{} {change}", if *kind == 0 { "Pushes" } else { "Queries" })
             }
+            Self::FlushesFail => f.write_str("Flushes stop working"),
+            Self::FlushesWork => f.write_str("Flushes work again"),
             Self::Split(count) => write!(f, "There are {count} separate rings"),
             Self::Merged => f.write_str("There is one ring again"),
         }

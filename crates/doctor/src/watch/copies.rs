@@ -16,9 +16,10 @@ use ringside_draw::table::natural_cmp;
 use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::DisplayedState;
 use ringside_engine::internal::sort;
+use ringside_finding::FindingKind;
 
 use super::observation::Observation;
-use crate::rings::Verdict;
+use crate::rings::{Finding, Verdict};
 
 /// An ingester that has left keeps its card for this long. After that, it was probably scaled away.
 const AWAY_MEMORY: Duration = Duration::from_secs(600);
@@ -135,8 +136,11 @@ impl RingCopies {
         }
 
         let entries = vote(&copies);
-        let is_fault =
-            observation.assessment.is_some_and(|it| it.verdict == Verdict::Act && it.rollout.is_none());
+        let is_fault = observation.assessment.is_some_and(|assessment| {
+            let mut kinds = assessment.diagnosis.findings.iter().map(Finding::kind);
+            let is_split = kinds.any(|kind| matches!(kind, FindingKind::Split | FindingKind::Isolated));
+            is_split || assessment.verdict == Verdict::Act && assessment.rollout.is_none()
+        });
         for copy in &mut copies {
             let shared = copy.frame.roster.entries().iter().filter(|it| entries.contains_key(&it.id)).count();
             copy.is_separate = is_fault && 2 * shared < entries.len();

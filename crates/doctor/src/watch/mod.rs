@@ -13,4 +13,4 @@ mod view;
 pub use chronicle::{Chronicle, Event, Happening};
 pub use observation::Observation;
 pub use pods::PodDetails;
-pub use view::ClusterView;
+pub use view::{ClusterView, request_levels};

@@ -87,6 +87,7 @@ fn in_a_real_rollout_each_pod_keeps_its_card_and_nothing_is_a_fault() {
         let cluster = pods_at(&sources, *at);
         assert_eq!(members(&cluster), members(&last));
         assert!(!cluster.pods.iter().any(|pod| pod.condition.is_fault()), "{cluster:#?}");
+        assert!(!levels.requests.iter().any(|level| level.is_fault()), "{at:?}: {levels:?}");
         if let RingLevel::Away(names) = &levels.ring {
             away.extend(names.clone());
         }
@@ -153,6 +154,31 @@ fn a_gateway_whose_answers_alternate_shows_two_rings_and_no_pods() {
     let rings: Vec<_> = answers.rings.iter().map(|ring| (ring.entries.len(), ring.is_separate)).collect();
     assert_eq!((rings, view.levels.ring), (vec![(2, false), (1, true)], RingLevel::Separate(2)));
     assert_eq!(answers.recent.iter().filter(|ring| **ring == Some(1)).count(), 4);
+}
+
+#[test]
+fn a_lone_ingester_whose_pushes_work_gets_no_warning_about_a_spare() {
+    let mut sources = [watch("loki-0", |_| &ALL[..1])];
+    for second in [50, 55, 60] {
+        let pushes = r#"loki_request_duration_seconds_count{route="loki_api_v1_push",status_code="204"}"#;
+        let metrics = format!("loki_distributor_replication_factor 1\n{pushes} {second}\n");
+        sources[0].history.record_metrics(time(second), &metrics, INTERVAL);
+    }
+
+    assert_eq!(pods_at(&sources, time(60)).levels[0], RequestLevel::Work);
+}
+
+#[test]
+fn a_flush_that_fails_is_an_event() {
+    let mut sources = [watch("loki-0", |_| &ALL)];
+    for (second, failures) in [(40, 0), (45, 0), (50, 3), (55, 6), (60, 9)] {
+        let metrics = format!("loki_ingester_chunks_flush_failures_total {failures}\n");
+        sources[0].history.record_metrics(time(second), &metrics, INTERVAL);
+    }
+    let chronicle = chronicle_of(&sources);
+
+    let happenings: Vec<_> = chronicle.events().iter().map(|event| event.happening.clone()).collect();
+    assert_eq!(happenings, [Happening::FirstRing { size: 3 }, Happening::FlushesFail]);
 }
 
 #[test]

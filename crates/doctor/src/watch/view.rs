@@ -12,7 +12,7 @@ use super::copies::{PodNames, RingCopies};
 use super::observation::Observation;
 use super::pods::PodDetails;
 use super::{answers, pods};
-use crate::case::assessment::Measured;
+use crate::case::assessment::{Assessment, Measured};
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct ClusterView {
@@ -61,23 +61,44 @@ impl Observation<'_> {
     }
 
     fn request_levels(&self, is_stale: bool) -> [RequestLevel; 2] {
-        let Some(assessment) = self.assessment else { return [RequestLevel::NoData; 2] };
-        assessment.requests.each_ref().map(|status| {
-            let are_rejected = status.counts.rejected > status.counts.failed;
-            match status.measured {
-                Measured::NotMeasured if is_stale => RequestLevel::NoData,
-                Measured::NotMeasured => RequestLevel::Unmeasured,
-                Measured::NoneSeen => RequestLevel::NoneSeen,
-                Measured::Unclear => RequestLevel::Unclear,
-                Measured::Work if status.predicted == Some(Availability::NoSpare) => RequestLevel::NoSpare,
-                Measured::Work => RequestLevel::Work,
-                Measured::SomeFail if are_rejected => RequestLevel::SomeRejected,
-                Measured::SomeFail => RequestLevel::SomeFail,
-                Measured::Fail if are_rejected => RequestLevel::Rejected,
-                Measured::Fail => RequestLevel::Fail,
-            }
-        })
+        let levels = self.assessment.map_or([RequestLevel::NoData; 2], request_levels);
+        levels.map(
+            |level| if is_stale && level == RequestLevel::Unmeasured { RequestLevel::NoData } else { level },
+        )
     }
+}
+
+impl ClusterView {
+    /// The entries that are UNHEALTHY, and whose pods aren't known to respond.
+    pub fn unhealthy(&self) -> Vec<&str> {
+        if let LivePicture::Pods(cluster) = &self.picture {
+            let pods = cluster.pods.iter().filter(|pod| matches!(pod.condition, Condition::Unhealthy { .. }));
+            return pods.map(|pod| &*pod.member.name).collect();
+        }
+        let entries = self.ring.entries.iter().filter(|entry| entry.state == DisplayedState::Unhealthy);
+        entries.map(|entry| &*entry.member.name).collect()
+    }
+}
+
+/// How pushes and queries fare, for the status rows as for the picture and the lanes.
+pub fn request_levels(assessment: &Assessment) -> [RequestLevel; 2] {
+    // With a single copy there never is a spare, and a warning that can't end would only be noise.
+    let can_have_spare = assessment.assumptions.ring.replication_factor > 1;
+    assessment.requests.each_ref().map(|status| {
+        let are_rejected = status.counts.rejected > status.counts.failed;
+        let lacks_spare = can_have_spare && status.predicted == Some(Availability::NoSpare);
+        match status.measured {
+            Measured::NotMeasured => RequestLevel::Unmeasured,
+            Measured::NoneSeen => RequestLevel::NoneSeen,
+            Measured::Unclear => RequestLevel::Unclear,
+            Measured::Work if lacks_spare => RequestLevel::NoSpare,
+            Measured::Work => RequestLevel::Work,
+            Measured::SomeFail if are_rejected => RequestLevel::SomeRejected,
+            Measured::SomeFail => RequestLevel::SomeFail,
+            Measured::Fail if are_rejected => RequestLevel::Rejected,
+            Measured::Fail => RequestLevel::Fail,
+        }
+    })
 }
 
 fn level_of_pods(cluster: &MeasuredCluster) -> RingLevel {

@@ -33,24 +33,6 @@ impl Outcome {
         }
     }
 
-    /// Pushes and queries in the cluster as it is. A ring doesn't show them, so the words aren't certain.
-    pub fn describe_present(&self, config: &RingConfig) -> [Effect; 2] {
-        let working = |title, has_spare| {
-            let detail = if has_spare { String::new() } else { format!("no spare {}", unit(config)) };
-            effect(Availability::Works, title, detail)
-        };
-        let pushes = match self.unwritable_streams() {
-            Some(streams) => effect(Availability::Fails, "Pushes probably fail", streams),
-            None => working("Pushes should work", self.do_pushes_have_spare),
-        };
-        let queries = if self.impact.queries_fail {
-            effect(Availability::Fails, "Queries probably fail", "")
-        } else {
-            working("Queries should work", self.do_queries_have_spare)
-        };
-        [pushes, queries]
-    }
-
     /// Pushes, queries and log lines after the loss.
     pub fn describe_loss(&self, config: &RingConfig) -> [Effect; 3] {
         let unit = unit(config);

@@ -111,9 +111,10 @@ impl Symptom {
         left
     }
 
-    /// The sign and the fix of each cause that is left.
-    pub(crate) fn cases(&self, evidence: &Evidence<'_>) -> Vec<(String, String)> {
-        self.rank(evidence).into_iter().map(|cause| (cause.sign.clone(), cause.fix.clone())).collect()
+    pub(crate) fn open_causes(&self, evidence: &Evidence<'_>) -> OpenCauses {
+        let causes = self.rank(evidence);
+        let cases = causes.iter().map(|cause| (cause.sign.clone(), cause.fix.clone())).collect();
+        OpenCauses { cases, listed: list_causes(&causes) }
     }
 
     /// Returns the incident with the causes that are left, and with what to do about them.
@@ -122,14 +123,27 @@ impl Symptom {
         let (why, fix) = match &self.rank(evidence)[..] {
             [only] => (format!("{}. {why}", capitalize(&only.what)), format!("{}.", capitalize(&only.fix))),
             causes => {
-                let list: Vec<_> =
-                    causes.iter().zip(1..).map(|(it, n)| format!("({n}) {}", it.what)).collect();
                 let fixes: Vec<_> = causes.iter().map(|it| format!("If {}, {}.", it.sign, it.fix)).collect();
-                (format!("{why} Likely causes: {}.", list.join("; ")), fixes.join(" "))
+                (format!("{why} {}", list_causes(causes)), fixes.join(" "))
             }
         };
         Incident { why, check: self.check.clone(), fix, ..evidence.incident.clone() }
     }
+}
+
+/// The causes of an incident that the inputs don't rule out.
+#[derive(Debug, Clone, Default)]
+#[doc(hidden)]
+pub struct OpenCauses {
+    /// The sign and the fix of each.
+    pub(crate) cases: Vec<(String, String)>,
+    /// The sentence with which the incident's explanation lists them.
+    pub(crate) listed: String,
+}
+
+fn list_causes(causes: &[&PossibleCause]) -> String {
+    let list: Vec<_> = causes.iter().zip(1..).map(|(it, n)| format!("({n}) {}", it.what)).collect();
+    format!("Likely causes: {}.", list.join("; "))
 }
 
 #[cfg(test)]

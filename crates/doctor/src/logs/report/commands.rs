@@ -13,7 +13,7 @@ use crate::logs::analysis::process::strip_random_suffix;
 use crate::logs::catalogue::program::shared_http_port;
 use crate::logs::catalogue::{Catalogue, EntryRole};
 use crate::logs::cause::DraftIncident;
-use crate::logs::cause::symptoms::{Evidence, Symptom};
+use crate::logs::cause::symptoms::{Evidence, OpenCauses, Symptom};
 use crate::logs::model::{Incident, LogReport};
 use crate::logs::parse::kubernetes_events;
 
@@ -41,22 +41,24 @@ impl DraftReport {
             && self.report.totals.files.iter().all(|name| may_be_unrelated(name))
     }
 
-    /// The sign and the fix of each cause that the inputs leave open for the most urgent incident. `report` is what
-    /// this draft was rendered to.
+    /// Those of the most urgent incident. `report` is what this draft was rendered to.
     #[doc(hidden)]
     pub fn open_causes(
         &self,
         report: &LogReport,
         environment: &Environment,
         configs: &[NamedConfigReport],
-    ) -> Vec<(String, String)> {
+    ) -> OpenCauses {
         let Some(DraftIncident { incident, target, symptom, .. }) = self.incidents.first() else {
-            return Vec::new();
+            return OpenCauses::default();
         };
         let symptom = symptom.as_deref().and_then(Symptom::find).filter(|_| !is_settled(incident, configs));
         let evidence = Evidence { incident, log: report, configs, runtime: environment.runtime };
-        let cases = symptom.map(|symptom| symptom.cases(&evidence)).unwrap_or_default();
-        cases.into_iter().map(|(sign, fix)| (sign, fill_commands_about(&fix, target, environment))).collect()
+        let mut causes = symptom.map(|symptom| symptom.open_causes(&evidence)).unwrap_or_default();
+        for (_, fix) in &mut causes.cases {
+            *fix = fill_commands_about(fix, target, environment);
+        }
+        causes
     }
 
     /// Narrows down the causes, and writes the commands and the headline.

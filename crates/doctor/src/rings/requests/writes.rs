@@ -117,6 +117,10 @@ impl ClusterEvidence<'_> {
 
     /// What the rings predict for pushes and queries, without the ingesters that writes don't reach.
     pub(crate) fn predict_requests(&self, deliveries: &[Delivery]) -> Option<[Availability; 2]> {
+        // With Kafka, the quorum of the ingesters doesn't decide.
+        if self.shows_partitions() {
+            return None;
+        }
         let is_unreached =
             |id: &str| deliveries.iter().any(|delivery| delivery.is_unreached && delivery.id == id);
         let outcome = self.worst_if_down(|it| it.may_be_unreachable() || is_unreached(&it.id))?.outcome;
