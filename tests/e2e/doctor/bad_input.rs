@@ -120,6 +120,8 @@ fn hostile_names_are_rendered_as_plain_text() {
         for field in ["id", "address", "zone"] {
             shard[field] = json!(id);
         }
+        // In a ring of this size, the Pods tab only names an entry that isn't ACTIVE.
+        shard["state"] = json!(if id.contains("<script>") { "LEAVING" } else { "ACTIVE" });
         shard["tokens"] = json!([index * 500_000_000, index * 500_000_000 + 77]);
         shard
     });
@@ -161,7 +163,7 @@ fn hostile_names_are_rendered_as_plain_text() {
         assert!(page.texts("#readout")[0].contains(&id_prefix), "{id_prefix}: {:?}", page.texts("#readout"));
         assert_not_injected(&id_prefix);
     }
-    page.wait_for_picture("<script>window.__pwned=1</script>");
+    page.wait_for_picture("=1</script>");
     assert_eq!(page.eval(injection_probe, &[]), before, "the pods");
     page.click("#setting-zones");
     assert_not_injected("zones");

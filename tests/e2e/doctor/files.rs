@@ -83,7 +83,7 @@ fn single_page_suggests_a_command_whose_output_gives_a_verdict() {
     let ring_of = |pod: &str| read_capture_body(&format!("02_healthy/{pod}.ring.json.http"));
     page.paste(&ring_of("loki-1"));
     page.wait_for_verdict("cant-tell");
-    page.wait_for_text("#verdict-first", "for pod in");
+    page.wait_for_text("#verdict-first pre", "for pod in");
 
     let pod_outputs = pods.map(|pod| format!("==> {pod} <==\n{}\n\n", ring_of(pod)));
     page.paste(&format!("me@host:~$ for pod in ...\n{}me@host:~$ ", pod_outputs.concat()));

@@ -104,6 +104,15 @@ impl ClusterPage {
         self.eval(script, &[json!(selector), json!(text)]);
     }
 
+    /// Sets the replication factor in place of the page's guess.
+    #[track_caller]
+    pub(crate) fn choose_factor(&self, factor: u32) {
+        let script = "const field = document.querySelector('#setting-rf');
+            field.value = arguments[0];
+            for (const type of ['input', 'change']) field.dispatchEvent(new Event(type, { bubbles: true }))";
+        self.eval(script, &[json!(factor)]);
+    }
+
     #[track_caller]
     pub(crate) fn focus(&self, selector: &str) {
         self.eval("document.querySelector(arguments[0]).focus()", &[json!(selector)]);

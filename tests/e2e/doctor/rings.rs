@@ -65,7 +65,8 @@ fn partitions_are_combined_with_the_ring_of_their_owners() {
     let label = page.attribute("#ring-canvas", "aria-label");
     page.paste(&partitions.to_string());
     page.wait_for_verdict("act");
-    page.wait_for_text("#verdict-headline", "partition 3");
+    page.wait_for_text("#verdict-lead", "partition 3");
+    assert!(!page.text("#status-rows").contains("work"), "{}", page.text("#status-rows"));
     assert_eq!(page.count("#partition-facts li"), 3);
     assert!(page.attribute("#ring-canvas", "aria-label").starts_with(&label), "the ring stays");
     page.wait_until("the ring is drawn", |page| page.painted_share("#ring-canvas") > 0.02);
@@ -100,10 +101,7 @@ fn replication_factor_one_is_enough_for_one_ingester_alone() {
         assert_eq!(page.attribute(selector, "data-outcome"), "ok");
     }
 
-    let choose_three = "const field = document.querySelector('#setting-rf');
-        field.value = 3;
-        for (const type of ['input', 'change']) field.dispatchEvent(new Event(type, { bubbles: true }))";
-    page.eval(choose_three, &[]);
+    page.choose_factor(3);
     page.wait_for_verdict("act");
     // These are the messages in Loki's own log.
     assert_eq!(page.texts("#trace-write code"), ["at least 2 live replicas required, could only find 1"]);

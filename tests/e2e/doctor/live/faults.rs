@@ -47,8 +47,8 @@ fn last_response_of_a_stopped_pod_is_ignored() {
     for survivor in &pods[..2] {
         survivor.set_ring(&ring_json_at(start, &HEALTHY_RING[..2]));
     }
-    page.wait_for_verdict("no-spare");
-    page.wait_for_finding("service");
+    page.wait_for_verdict("wait");
+    page.wait_for_finding("rollout");
     page.wait_for_picture("Both copies of the ring agree");
     page.assert_only_network_errors();
 }

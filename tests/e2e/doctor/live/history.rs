@@ -26,6 +26,7 @@ fn watch_a_shutdown(site: &Site) -> (MockPod, ClusterPage) {
     pod.start_clock();
     let page = ClusterPage::open_empty(site);
     page.watch(&pod.address);
+    page.wait_for_verdict("healthy");
     page.wait_for_event("The ring has 3 ingesters");
     pod.set_ring(&rings[1]);
     page.wait_for_verdict("wait");
@@ -48,7 +49,7 @@ fn history_is_navigable_by_keyboard_and_marked_as_past() {
         page.press("ArrowRight");
         page.instance_states().contains(&"LEAVING".to_owned())
     });
-    page.wait_for_text("#verdict-headline", "loki-1");
+    page.wait_for_text("#verdict-headline", "loki-1 is leaving");
     assert!(!page.events().contains(&"loki-1 has left the ring".to_owned()), "that is yet to come");
     page.click("#live-play");
     page.wait_until("two are left", |page| page.instance_states().len() == 2);

@@ -134,7 +134,7 @@ fn show_me_opens_the_linked_scenario_and_back_returns_to_the_report() {
     let page = ClusterPage::open_empty(&site);
     page.paste(DEAD_JOIN_LIST_LOG);
     page.wait_for_verdict("act");
-    page.click("[data-testid=show-me]");
+    page.click("#about [data-testid=show-me]");
     page.wait_until("the laboratory", |page| {
         page.location_hash().contains("simulate?scenario=wrong-join-list")
     });
