@@ -1,11 +1,14 @@
 //! Runs every command in a pseudo-terminal, and checks what a person sees there.
 
-use std::fs;
-use std::io::{BufRead as _, BufReader};
-use std::process::{Command, Stdio};
+use std::fs::{self, File};
+use std::io::Read as _;
+use std::process::Command;
 
 use regex::Regex;
 use ringside_cluster::command::quote;
+use rustix::fs::{Mode, OFlags};
+use rustix::pty::{self, OpenptFlags};
+use rustix::termios::{Winsize, tcsetwinsize};
 
 const ONE_POD: &str = "deploymentMode: SingleBinary
 loki:
@@ -67,25 +70,42 @@ fn folder(name: &str) -> String {
     folder.strip_prefix(concat!(env!("CARGO_MANIFEST_DIR"), "/")).unwrap_or(&folder).to_owned()
 }
 
-/// The lines that stay on the screen, with their colours. util-linux's `script` provides the terminal.
+/// The side that reads the screen, and the side that a program writes to.
+fn open_terminal(columns: usize) -> (File, File) {
+    let screen = pty::openpt(OpenptFlags::RDWR | OpenptFlags::NOCTTY).unwrap();
+    pty::grantpt(&screen).unwrap();
+    pty::unlockpt(&screen).unwrap();
+    let name = pty::ptsname(&screen, Vec::new()).unwrap();
+    let terminal =
+        rustix::fs::open(&name, OFlags::RDWR | OFlags::NOCTTY | OFlags::CLOEXEC, Mode::empty()).unwrap();
+    tcsetwinsize(&terminal, Winsize { ws_row: 30, ws_col: columns as u16, ws_xpixel: 0, ws_ypixel: 0 })
+        .unwrap();
+    (screen.into(), terminal.into())
+}
+
+/// The lines that stay on the screen, with their colours.
 fn show(arguments: &str, folder: &str, columns: usize) -> Vec<String> {
-    let line =
-        format!("stty cols {columns} rows 30; exec {} {arguments}", quote(env!("CARGO_BIN_EXE_ringside")));
-    let mut child = Command::new("script")
-        .args(["--quiet", "--command", &line, "/dev/null"])
-        .envs([("SHELL", "/bin/sh"), ("TERM", "xterm"), ("DIR", folder)])
+    let (mut screen, terminal) = open_terminal(columns);
+    let mut child = Command::new("sh")
+        .args(["-c", &format!("exec {} {arguments}", quote(env!("CARGO_BIN_EXE_ringside")))])
+        .envs([("TERM", "xterm"), ("DIR", folder)])
         .envs([("RING", "public/samples/one-unhealthy.json"), ("SAMPLES", "public/samples/doctor")])
         .env_remove("NO_COLOR")
         .env_remove("CLICOLOR")
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
+        .stdin(terminal.try_clone().unwrap())
+        .stdout(terminal.try_clone().unwrap())
+        .stderr(terminal)
         .spawn()
         .unwrap();
-    let lines = BufReader::new(child.stdout.take().unwrap()).lines().map(Result::unwrap);
-    // The progress is erased before anything else is printed.
-    let lines: Vec<_> = lines.map(|line| line.rsplit("\u{1b}[K").next().unwrap().to_owned()).collect();
+    let mut bytes = Vec::new();
+    // Linux ends the output with an error.
+    let _ = screen.read_to_end(&mut bytes);
     child.wait().unwrap();
-    assert!(lines.len() > 1 || lines.iter().any(|line| !line.is_empty()), "{arguments}");
+
+    let text = String::from_utf8(bytes).unwrap();
+    // The progress is erased before anything else is printed.
+    let lines: Vec<_> = text.lines().map(|line| line.rsplit("\u{1b}[K").next().unwrap().to_owned()).collect();
+    assert!(lines.iter().any(|line| !line.is_empty()), "{arguments}");
     lines
 }
 
