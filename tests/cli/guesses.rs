@@ -42,6 +42,18 @@ fn a_question_comes_before_a_folder_of_its_name() {
 }
 
 #[test]
+fn plan_takes_a_folder_with_one_file_and_names_those_of_any_other() {
+    let folder = "examples/cluster/three-pods";
+    assert_eq!(
+        answer(&format!("plan {folder} --json")),
+        answer(&format!("plan {folder}/values.yaml --json"))
+    );
+
+    let error = refusal("plan examples/cluster/one-container");
+    assert!(error.contains("compose.yaml") && error.contains("loki.yaml"), "{error}");
+}
+
+#[test]
 fn each_command_takes_the_spellings_of_the_others() {
     for (command, usual, other) in [
         ("whatif heartbeats", "mode=single-binary", "mode=SingleBinary"),

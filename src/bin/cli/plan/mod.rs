@@ -1,6 +1,7 @@
 //! The `plan` command: predicts how a change to Loki's Helm values affects the cluster.
 
 mod base;
+mod folder;
 pub(crate) mod helm;
 mod loki;
 mod process;
@@ -30,7 +31,7 @@ use crate::terminal::Progress;
 /// Exit status: 0 passes, 1 something fails or gets weaker, 2 unusable input, 3 the files don't show enough.
 #[derive(Args)]
 pub(crate) struct PlanCommand {
-    /// The current file; `-` reads standard input. Alone, it is explained
+    /// The current file, or a folder that has it; `-` reads standard input. Alone, it is explained
     #[arg(value_name = "OLD")]
     old: PathBuf,
     /// The new file, or a diff
@@ -90,6 +91,12 @@ impl PlanCommand {
     fn has_two_versions(&self, request: &PlanRequest) -> bool {
         let [old, new] = ["old_chart", "chart"].map(|name| request.settings.get(name));
         self.helm.has_old_chart() || old.is_some() && old != new
+    }
+
+    pub(crate) fn with_found_files(mut self) -> Result<Self, InputError> {
+        self.old = folder::find_file(&self.old)?;
+        self.new = self.new.as_deref().map(folder::find_file).transpose()?;
+        Ok(self)
     }
 
     pub(crate) fn run(&self) -> Result<(Document, CommandOutcome), InputError> {
