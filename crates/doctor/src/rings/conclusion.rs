@@ -106,7 +106,12 @@ fn describe_sources(evidence: &ClusterEvidence<'_>, config_count: usize) -> Stri
         let pages: Vec<_> = processes.iter().filter_map(ProcessEvidence::pages).collect();
         let are_rings = pages.iter().all(|pages| pages.ring.is_some() || !pages.others.is_empty());
         let ring = if are_rings { "ring " } else { "" };
-        sources.push(format!("the {ring}{} of {responding}", agree(pages.len(), "page", "pages")));
+        // A file named ring.json doesn't tell whose page it is.
+        sources.push(if responding == "ring" {
+            format!("one {ring}page")
+        } else {
+            format!("the {ring}{} of {responding}", agree(pages.len(), "page", "pages"))
+        });
     }
 
     let mut sentences: Vec<_> = census.counted_traffic().iter().map(|it| it.describe() + ".").collect();

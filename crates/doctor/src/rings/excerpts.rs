@@ -17,9 +17,7 @@ fn diagnose<'a>(evidence: &'a ClusterEvidence<'a>, excerpt: &'a Excerpt) -> Diag
     let step = match excerpt {
         Excerpt::RingStates(states) if evidence.views.is_empty() => return diagnose_states(evidence, states),
         Excerpt::Unresolved | Excerpt::NotConnected => Some(fetch_all_rings_step()),
-        Excerpt::Settings if is_only_input => {
-            Some(Step::new("Paste the whole configuration", Action::Config))
-        }
+        Excerpt::Settings if is_only_input => Some(Step::new("Add the whole configuration", Action::Config)),
         _ => is_only_input.then(fetch_all_rings_step),
     };
     // Beside inputs that can be judged, it is only named.
@@ -58,12 +56,12 @@ fn describe(text: &mut Finding, excerpt: &Excerpt) {
     let (summary, explanation) = match excerpt {
         Excerpt::RingStates(states) => return describe_states(text, states),
         Excerpt::Other(name) => {
-            text.state(format!("You pasted {name}, which Ringside doesn’t judge."));
+            text.state(format!("This is {name}, which Ringside doesn’t judge."));
             return text
                 .explain("Compare it with what the step asked. It doesn’t show the state of the ring.");
         }
         Excerpt::Settings => (
-            "You pasted single settings, which Ringside doesn’t judge.",
+            "These are single settings, which Ringside doesn’t judge.",
             "The same key appears in several sections of /config, so Ringside needs all of it.",
         ),
         Excerpt::Ready => ("The process is ready.", "A process that is alone in its ring can also be ready."),

@@ -154,7 +154,7 @@ fn add_current<'a>(
     };
     let step = if evidence.processes.is_empty() && is_one_uneventful_log(&report) {
         Step::new(
-            "See whether this process is ready. If it isn’t, paste its log from the start. If it is, paste \
+            "See whether this process is ready. If it isn’t, add its log from the start. If it is, add \
              the error of whatever fails, or its /ring",
             Action::Ready,
         )

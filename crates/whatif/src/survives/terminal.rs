@@ -71,7 +71,7 @@ fn shorten_requests(event: Event, requests: RequestOutcome, shape: ClusterShape)
         RequestLevel::SomeFail if requests.until.is_none() => format!("some fail {time}"),
         RequestLevel::Fail if requests.until.is_none() => format!("fail {time}"),
         RequestLevel::SomeFail => "some fail until fixed".to_owned(),
-        RequestLevel::Fail => "until fixed".to_owned(),
+        RequestLevel::Fail => "fail until fixed".to_owned(),
         _ => return None,
     })
 }
@@ -132,7 +132,7 @@ impl Table {
         let query = &self.given().query;
         let value = |name| describe_value(query, name).to_lowercase();
         format!(
-            "Ingesters: {} · factor: {} · chunks: {} · volumes: {}",
+            "Ingesters: {} · copies: {} · chunks: {} · volumes: {}",
             value("ingesters"),
             value("replication_factor"),
             value("storage").replace("emptydir", "emptyDir"),

@@ -242,7 +242,7 @@ fn explain_no_match(report: &LogReport, has_log_lines: bool) -> String {
     let finding = match (report.incidents.is_empty(), report.totals.unknown) {
         (true, 0) if !has_log_lines => {
             "It found no line with a level and a message, so it can’t tell whether there are warnings or errors. \
-             Paste the lines as Loki wrote them, in logfmt or JSON."
+             Give it the lines as Loki wrote them, in logfmt or JSON."
         }
         (true, 0) => "No line that Ringside could read has the level warn or error, and it recognised none.",
         (true, _) => "No line has a known message about rings or memberlist.",

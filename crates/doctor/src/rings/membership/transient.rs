@@ -24,8 +24,7 @@ pub(crate) fn waiting_without_rings<'a>(evidence: &'a ClusterEvidence<'a>) -> Op
     if evidence.processes.is_empty() || !evidence.processes.iter().all(is_waiting) {
         return None;
     }
-    let step =
-        Step::in_words("Ask /ready again in a minute. If it still isn’t ready, paste its log and /ring");
+    let step = Step::in_words("Ask /ready again in a minute. If it still isn’t ready, add its log and /ring");
     Some(Diagnostic::new(Kind::NoneReady, Verdict::Wait, step).describe(|text| {
         text.state("Loki is running, but isn’t ready yet.");
         text.explain(

@@ -87,7 +87,7 @@ impl ClusterEvidence<'_> {
         let others = self.processes.iter().map(|process| process.name.as_str());
         let name = unverified.chain(found.subjects.iter().map(String::as_str)).chain(others).next()?;
         Some(if census.contains(name) {
-            let verb = if census.live.is_some() { "Read" } else { "Paste" };
+            let verb = if census.live.is_some() { "Read" } else { "Add" };
             Step::new(format!("{verb} the end of the log of {name}"), Action::RecentLines.on(name))
         } else {
             Step::new(

@@ -183,7 +183,7 @@ impl ClusterEvidence<'_> {
             return "";
         }
         "Pushes also use the ring of the ingesters unless distributor.ingester_writes_enabled is off. \
-         Queries use it unless querier.query_partition_ingesters is on. Paste the configuration to be sure."
+         Queries use it unless querier.query_partition_ingesters is on. Add the configuration to be sure."
     }
 
     /// What the ring of the ingesters does to pushes, if a config says that they use it.

@@ -326,7 +326,7 @@ impl ClusterEvidence<'_> {
         text.explain(if self.is_alone_without_quorum() {
             SINGLE_PROCESS_ADVICE
         } else if self.has_ring_in_memory() {
-            "If requests fail anyway, paste Loki’s log."
+            "If requests fail anyway, add Loki’s log."
         } else {
             "A ring doesn’t show whether the ingesters’ gRPC port, 9095, can be reached, or whether the \
              queriers, the query frontend and the storage work. If requests fail anyway, paste the log of a \

@@ -204,7 +204,7 @@ pub(super) fn unverified_ingesters<'a>(
             {
                 text.state(format!("If that still holds, {}.", worst.describe()));
             }
-            let verb = if evidence.census.is_polled { "watch" } else { "paste" };
+            let verb = if evidence.census.is_polled { "watch" } else { "add" };
             return text.explain(format!("To be sure, also {verb} /ring of {names}."));
         }
         if looks_healthy(evidence) && evidence.census.watched.do_heartbeats_advance {
