@@ -130,7 +130,7 @@ fn find_settings(page: &str) -> Vec<Setting> {
 /// A word in backticks is a key if it has a dot or a capital inside, or if the reader is told to set it.
 fn add_spans(text: &str, settings: &mut Vec<Setting>) {
     static SPAN: LazyLock<Regex> = LazyLock::new(|| {
-        Regex::new(r"(Loki's |\b[Ss]et |[Tt]urn on )?`([a-z][\w.]*\w)(?:: ([^`]+))?`").unwrap()
+        Regex::new(r"(Loki['’]s |\b[Ss]et |[Tt]urn on )?`([a-z][\w.]*\w)(?:: ([^`]+))?`").unwrap()
     });
     static FILE: LazyLock<Regex> =
         LazyLock::new(|| Regex::new(r"\.(ya?ml|json|md|js|svg|html|log|txt|gz|rb|sum|tf)$").unwrap());
@@ -139,7 +139,7 @@ fn add_spans(text: &str, settings: &mut Vec<Setting>) {
         let key = &span[2];
         let value = span.get(3).map(|value| value.as_str().to_owned());
         let is_key = match span.get(1) {
-            Some(words) => words.as_str() != "Loki's ",
+            Some(words) => !words.as_str().starts_with("Loki"),
             None => {
                 key.contains('.') || key.contains(char::is_uppercase) || key.contains('_') && value.is_some()
             }
