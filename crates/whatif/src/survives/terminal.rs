@@ -71,7 +71,8 @@ fn shorten_requests(event: Event, requests: RequestOutcome, shape: ClusterShape)
         RequestLevel::SomeFail if requests.until.is_none() => format!("some fail {time}"),
         RequestLevel::Fail if requests.until.is_none() => format!("fail {time}"),
         RequestLevel::SomeFail => "some fail until fixed".to_owned(),
-        RequestLevel::Fail => "fail until fixed".to_owned(),
+        // With “fail”, the labels would wrap, and the table would outgrow a screen.
+        RequestLevel::Fail => "until fixed".to_owned(),
         _ => return None,
     })
 }
