@@ -104,6 +104,7 @@ fn run(command: Command) -> Result<(), Box<dyn Error>> {
             stills::prerender_all(&dist)?;
             if !uncompressed {
                 pack::reorder_modules(&dist)?;
+                pack::trim_style_sheets(&dist)?;
             }
             cache_busting::hash_file_names(&dist)?;
             if !uncompressed {

@@ -47,6 +47,30 @@ pub(crate) fn reorder_modules(dist: &Path) -> Result<(), SiteError> {
     Ok(())
 }
 
+/// A page shows nothing until its style sheets have arrived, so they are published without comments and indentation.
+pub(crate) fn trim_style_sheets(dist: &Path) -> Result<(), SiteError> {
+    for path in files_with_extension(dist, "css")? {
+        write(&path, trim_css(&read(&path)?))?;
+    }
+    Ok(())
+}
+
+/// A comment within a line stays, because it may be part of a string.
+fn trim_css(css: &str) -> String {
+    let mut trimmed = String::new();
+    let mut rest = css.trim_start();
+    while !rest.is_empty() {
+        if let Some((_, after)) = rest.strip_prefix("/*").and_then(|comment| comment.split_once("*/")) {
+            rest = after.trim_start();
+            continue;
+        }
+        let (line, after) = rest.split_once('\n').unwrap_or((rest, ""));
+        trimmed.extend([line, "\n"]);
+        rest = after.trim_start();
+    }
+    trimmed
+}
+
 /// Writes a gzip and a Brotli copy of every compressible file in `dist`. `index.html` is compressed last, so
 /// the existence of its copies shows that the folder is complete.
 pub(crate) fn precompress(dist: &Path) -> Result<(), SiteError> {
@@ -120,6 +144,12 @@ fn compress(file: &Path) -> Result<(), SiteError> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_style_sheet_loses_its_comments_and_indentation_but_no_string() {
+        let css = "/* One\n   and two. */\na {\n  /* Why. */\n  content: \"/* stays */\";\n\n  b,\n  i { top: 0 }\n}";
+        assert_eq!(trim_css(css), "a {\ncontent: \"/* stays */\";\nb,\ni { top: 0 }\n}\n");
+    }
 
     #[test]
     fn the_error_for_a_missing_folder_says_how_to_build_it() {
