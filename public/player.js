@@ -63,7 +63,7 @@ const toText = (spans) => spans.map(({ text }) => text).join("");
 const toNodes = ({ style, text }) => {
   if (style !== "plain") return [create(style === "bold" ? "strong" : "code", {}, text)];
   // A pod's name stays on one line.
-  return text.split(/(\b[\w-]{1,24}-\d+\b)/).map((part, place) => (place % 2 ? create("span", { className: "whole" }, part) : part));
+  return text.split(/(\b[\w-]{1,24}-\d+\b[.,;:!?]*)/).map((part, place) => (place % 2 ? create("span", { className: "whole" }, part) : part));
 };
 
 /**
