@@ -2,6 +2,7 @@
 //! findings and the catalogue have.
 
 use ringside_cluster::command::{Action, Command, Environment};
+use ringside_engine::base::document::{BlockRole, Document, DocumentWriter as _, Inline, Style};
 use ringside_engine::base::text::capitalize;
 use ringside_finding::prose::split_into_passages;
 use ringside_finding::{FindingKind, Verdict};
@@ -73,6 +74,21 @@ impl StepCard {
     pub fn has_command(&self) -> bool {
         self.work.iter().any(|work| matches!(work, Work::Command { .. }))
     }
+
+    fn add_to(&self, document: &mut Document) {
+        document.add_prose(BlockRole::Task, &[Inline::styled(Style::Strong, &self.title)]);
+        document.add_paragraph(&self.note);
+        for work in &self.work {
+            match work {
+                Work::Words(words) => document.add_paragraph(words),
+                Work::Case { sign, fix } => document.add_paragraph(&format!("If {sign}, {fix}.")),
+                Work::Command { lead, command } => {
+                    document.add_paragraph(lead);
+                    document.add_listing("sh", command);
+                }
+            }
+        }
+    }
 }
 
 fn command(command: String) -> Work {
@@ -93,7 +109,7 @@ impl Steps {
         let top = diagnosis.findings.first();
         let is_from_log =
             top.is_some_and(|top| top.kind() == FindingKind::Log && top.verdict.needs_attention());
-        let incident = inputs.incident.filter(|_| is_from_log);
+        let incident = if is_from_log { inputs.incident } else { None };
         let reason = top.map(|top| diagnosis.explanation_for(top)).unwrap_or_default();
         let mut steps = Self { reason, avoid: diagnosis.avoid.clone(), ..Self::default() };
 
@@ -108,8 +124,9 @@ impl Steps {
                 fix = &incident.fix;
                 steps.avoid = steps.avoid.or_else(|| incident.avoid.clone());
             }
-            steps.wait =
-                incident.until.clone().filter(|_| diagnosis.verdict == Verdict::Wait).map(Wait::Until);
+            if diagnosis.verdict == Verdict::Wait {
+                steps.wait = incident.until.clone().map(Wait::Until);
+            }
             describe_check(&mut check, incident, first.command.is_some(), inputs);
         } else if diagnosis.verdict == Verdict::Wait && !check.has_command() && !check.work.is_empty() {
             steps.wait = Some(Wait::Sentence(first.what.clone()));
@@ -144,26 +161,20 @@ impl Steps {
 
     /// As Markdown, with a box to tick for each card.
     pub fn to_checklist(&self, headline: &str) -> String {
-        let mut lines = vec![format!("**{headline}**"), String::new()];
-        lines.extend(self.wait.iter().map(|wait| match wait {
-            Wait::Until(what) => format!("- [ ] Wait until {what}"),
-            Wait::Sentence(sentence) => format!("- [ ] {sentence}"),
-        }));
-        for card in &self.cards {
-            lines.push(format!("- [ ] **{}** {}", card.title, card.note).trim_end().to_owned());
-            for work in &card.work {
-                match work {
-                    Work::Words(words) => lines.push(format!("  {words}")),
-                    Work::Case { sign, fix } => lines.push(format!("  - If {sign}, {fix}.")),
-                    Work::Command { lead, command } => {
-                        lines.extend((!lead.is_empty()).then(|| format!("  {lead}")));
-                        lines.push(format!("  ```sh\n  {command}\n  ```"));
-                    }
-                }
-            }
+        let mut document = Document::default();
+        document.add_prose(BlockRole::Plain, &[Inline::Literal(Style::Strong.span(headline))]);
+        if let Some(wait) = &self.wait {
+            let text = match wait {
+                Wait::Until(what) => &format!("Wait until {what}"),
+                Wait::Sentence(sentence) => sentence,
+            };
+            document.add_prose(BlockRole::Task, &[Inline::words(text)]);
         }
-        lines.extend(self.avoid.iter().map(|avoid| format!("\n{avoid}")));
-        lines.join("\n") + "\n"
+        for card in &self.cards {
+            card.add_to(&mut document);
+        }
+        document.add_paragraph(self.avoid.as_deref().unwrap_or_default());
+        document.to_markdown()
     }
 }
 
@@ -177,7 +188,7 @@ fn describe_check(check: &mut StepCard, incident: &Incident, has_own_command: bo
         check.title = "Read every ring".to_owned();
         // The check's own command reads only one of them.
         let question =
-            split_into_passages(&incident.check).into_iter().next().filter(|_| incident.asks_rings);
+            if incident.asks_rings { split_into_passages(&incident.check).into_iter().next() } else { None };
         check.note = question.map(|it| it.words.trim_end_matches(':').to_owned()).unwrap_or_default();
     }
 }

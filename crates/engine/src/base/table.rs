@@ -1,4 +1,6 @@
-//! A document's table, as plain text and as Markdown. The CLI fits it into a terminal.
+//! A document's table, and its plain text. The CLI fits it into a terminal.
+
+use super::document::Inline;
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Table {
@@ -6,6 +8,8 @@ pub struct Table {
     pub rows: Vec<Vec<TableCell>>,
     /// Whether all columns but the first are aligned to the right.
     pub has_numbers: bool,
+    /// Whether Markdown leaves the columns unpadded, because one long link or value would widen every row.
+    pub is_compact: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -13,6 +17,8 @@ pub struct TableCell {
     /// Markdown leaves it out, so the text must say the same.
     pub mark: Option<Mark>,
     pub text: String,
+    /// The pieces of the text, unless it is only our plain words.
+    pub inlines: Vec<Inline>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -35,13 +41,19 @@ impl Mark {
     }
 
     pub fn cell(self, text: impl Into<String>) -> TableCell {
-        TableCell { mark: Some(self), text: text.into() }
+        TableCell { mark: Some(self), text: text.into(), inlines: Vec::new() }
     }
 }
 
 impl From<String> for TableCell {
     fn from(text: String) -> Self {
-        Self { mark: None, text }
+        Self { mark: None, text, inlines: Vec::new() }
+    }
+}
+
+impl From<Vec<Inline>> for TableCell {
+    fn from(inlines: Vec<Inline>) -> Self {
+        Self { mark: None, text: inlines.iter().map(|inline| inline.to_span().text).collect(), inlines }
     }
 }
 
@@ -59,6 +71,10 @@ impl Table {
         table
     }
 
+    pub fn compact(headings: &[&str]) -> Self {
+        Self { is_compact: true, ..Self::new(headings) }
+    }
+
     #[inline]
     pub fn add_texts(&mut self, texts: &[&str]) {
         self.rows.push(texts.iter().map(|text| (*text).into()).collect());
@@ -68,7 +84,7 @@ impl Table {
         self.rows.push(cells.into_iter().map(Into::into).collect());
     }
 
-    fn column_widths(&self, width_of: impl Fn(&TableCell) -> usize) -> Vec<usize> {
+    pub(super) fn column_widths(&self, width_of: impl Fn(&TableCell) -> usize) -> Vec<usize> {
         let mut widths = vec![0; self.rows.first().map_or(0, Vec::len)];
         for row in &self.rows {
             for (width, cell) in widths.iter_mut().zip(row) {
@@ -87,13 +103,13 @@ impl Table {
             for (column, (cell, width)) in row.iter().zip(&widths).enumerate() {
                 let padding = width - width_of(cell);
                 let indent = if self.has_numbers && column > 0 { padding } else { 0 };
-                pad(&mut text, indent);
+                text += &" ".repeat(indent);
                 if let Some(mark) = cell.mark {
                     text += mark.symbol();
                     text += " ";
                 }
                 text += &cell.text;
-                pad(&mut text, padding - indent + 2);
+                text += &" ".repeat(padding - indent + 2);
             }
             while text.len() > start && text.ends_with(' ') {
                 text.pop();
@@ -101,34 +117,5 @@ impl Table {
             text += "\n";
         }
         text
-    }
-
-    /// The columns are padded, so that the source also reads well.
-    #[inline]
-    pub(super) fn write_markdown(&self, text: &mut String) {
-        let widths = self.column_widths(|cell| cell.text.chars().count());
-        let mut write_row = |row: Option<&[TableCell]>| {
-            for (column, width) in widths.iter().enumerate() {
-                let rule = if self.has_numbers && column > 0 { "---:" } else { "---" };
-                let cell = row.map_or(rule, |row| row.get(column).map_or("", |cell| &cell.text));
-                *text += "| ";
-                *text += cell;
-                pad(text, 1 + rule.len().max(*width) - cell.chars().count());
-            }
-            *text += "|\n";
-        };
-        for (index, row) in self.rows.iter().enumerate() {
-            write_row(Some(row));
-            if index == 0 {
-                write_row(None);
-            }
-        }
-    }
-}
-
-#[inline]
-fn pad(text: &mut String, width: usize) {
-    for _ in 0..width {
-        *text += " ";
     }
 }

@@ -1,10 +1,7 @@
-//! The plan as data, and its rendering as JSON and as Markdown for a pull request.
-
-use std::fmt::Write as _;
+//! The plan as data, and as JSON.
 
 use ringside_config::{ConfigChange, ConfigFlavour};
 use ringside_engine::base::document::{Span, Style};
-use ringside_engine::base::markdown;
 use ringside_engine::base::text::{format_short_list, join_sentences};
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
 use serde::Serialize;
@@ -174,104 +171,6 @@ impl Plan {
 
     pub fn to_json(&self) -> Value {
         serde_json::to_value(self).unwrap_or_else(|error| json!({ "error": error.to_string() }))
-    }
-
-    /// Renders the plan as a comment for a pull request. `site_url` must end with a slash, or be empty to
-    /// leave out all links.
-    pub fn to_markdown(&self, site_url: &str) -> String {
-        self.markdown_opening() + &self.markdown_body(site_url) + &self.markdown_ending(site_url)
-    }
-
-    /// The verdict, and what changed.
-    pub(super) fn markdown_opening(&self) -> String {
-        let mut text = format!("### {}\n\n", markdown::escape(&self.headline));
-        if let [_, file] = &self.files[..]
-            && !file.changes.is_empty()
-        {
-            let changes: Vec<_> =
-                file.changes.iter().map(|it| markdown::inline_code(&it.describe())).collect();
-            let _ = write!(text, "Changed: {}.\n\n", format_short_list(&changes, MAX_LISTED_CHANGES));
-        }
-        text
-    }
-
-    pub(super) fn markdown_body(&self, site_url: &str) -> String {
-        let mut text = String::new();
-        if !self.reason.is_empty() {
-            let _ = write!(text, "{}\n\n", markdown::escape(&self.reason));
-        }
-        if self.files.is_empty() {
-            let gap = if self.order.is_empty() { "" } else { "\n" };
-            return text + gap + &self.numbered_steps(str::to_owned);
-        }
-        if let Some(fix) = &self.fix {
-            let _ = write!(
-                text,
-                "**{}**\n\n{}\n",
-                markdown::escape(&fix.headline),
-                markdown::code_block(&fix.patch, "diff")
-            );
-        }
-        if !self.order.is_empty() {
-            let _ = writeln!(text, "{}", self.numbered_steps(markdown::escape));
-        }
-        // With a single file there is nothing to compare, so no rows are collapsed.
-        let is_unchanged = |row: &&PlanRow| self.files.len() > 1 && row.is_unchanged();
-        let (unchanged, changed) = self.rows.iter().partition::<Vec<_>, _>(is_unchanged);
-        if !changed.is_empty() {
-            let _ = writeln!(text, "{}", self.markdown_table(&changed, site_url));
-        }
-        if !unchanged.is_empty() {
-            let table = self.markdown_table(&unchanged, site_url);
-            let _ =
-                write!(text, "<details><summary>What stays the same</summary>\n\n{table}\n</details>\n\n");
-        }
-
-        if !self.assumed.is_empty() {
-            let assumed: String =
-                self.assumption_spans(|key| key).into_iter().map(|span| span.text).collect();
-            let _ = writeln!(text, "Assumed: {}", markdown::escape(&assumed));
-        }
-        text
-    }
-
-    pub(super) fn markdown_ending(&self, site_url: &str) -> String {
-        let mut text = String::new();
-        if !self.unknown.is_empty() {
-            let _ = writeln!(text, "\nNot checked: {}", markdown::escape(&self.unknown.join(" ")));
-        }
-        if let Some(link) = self.link.as_ref().filter(|_| !site_url.is_empty()) {
-            let _ = writeln!(text, "\n[Change that, or ask again]({site_url}whatif/plan.html#{link})");
-        }
-        text
-    }
-
-    fn markdown_table(&self, rows: &[&PlanRow], site_url: &str) -> String {
-        let is_single = self.files.len() == 1;
-        let mut text = if is_single {
-            "| | now | because |\n| --- | --- | --- |\n".to_owned()
-        } else {
-            "| | now | after | because |\n| --- | --- | --- | --- |\n".to_owned()
-        };
-        let cell = |value: &Option<String>| value.as_deref().map_or_else(|| "–".to_owned(), markdown::escape);
-        for row in rows {
-            let after = if row.is_worse { format!("**{}**", cell(&row.after)) } else { cell(&row.after) };
-            let values = if is_single { after } else { format!("{} | {after}", cell(&row.now)) };
-            let line = row.line.map_or_else(String::new, |line| format!(", line {line}"));
-            // Only the row about failing requests gets a link, because more links would make the comment too
-            // long for some code hosting sites.
-            let watch = row.watch.as_ref().filter(|_| row.key == "failing" && !site_url.is_empty());
-            let link =
-                watch.map_or_else(String::new, |query| format!(" · [watch]({site_url}#/simulate?{query})"));
-            let cause =
-                if row.because.is_empty() { "–".to_owned() } else { markdown::escape(&row.because) };
-            let _ = writeln!(text, "| {} | {values} | {cause}{line}{link} |", row.what);
-        }
-        text
-    }
-
-    fn numbered_steps(&self, escape: fn(&str) -> String) -> String {
-        (1..).zip(&self.order).map(|(number, step)| format!("{number}. {}\n", escape(step))).collect()
     }
 
     /// Lists the assumptions, each with the key that overrides it, as `spell` writes that.

@@ -1,10 +1,7 @@
 //! A plan as a CI job sees it: with the key of each finding, and whether the gate lets it pass.
 
-use std::fmt::Write as _;
-
 use ringside_change::outcome::Outcome;
-use ringside_engine::base::document::{Document, Style};
-use ringside_engine::base::markdown;
+use ringside_engine::base::document::{BlockRole, Document, DocumentWriter as _, Inline, Style};
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -107,21 +104,29 @@ impl PlanReview {
 
     /// See `Plan::to_markdown`.
     pub fn to_markdown(&self, site_url: &str) -> String {
-        let mut text = self.plan.markdown_body(site_url);
-        if !self.findings.is_empty() {
-            text.push_str("\nFindings (`--accept KEY` lets one pass):\n\n");
-        }
-        for finding in &self.findings {
-            let summary = markdown::escape(&finding.summary);
-            let _ = writeln!(text, "- `{}` ({}): {summary}", finding.key, finding.label());
-        }
-        // It is the same on most pull requests.
+        let mut comment = self.plan.begin_comment();
+        // The cost of a restart is the same on most pull requests.
         if let Some(first) = self.findings.first()
             && self.findings.iter().all(|finding| finding.passes && finding.scope == Scope::Restart)
         {
-            let summary = maud::html! { summary { "Like every restart, " (first.summary) "." } }.0;
-            text = format!("<details>{summary}\n\n{text}\n</details>\n");
+            let mut folded = Document::default();
+            self.add_explanation(&mut folded, site_url);
+            comment.add_fold(&format!("Like every restart, {}.", first.summary), folded);
+        } else {
+            self.add_explanation(&mut comment, site_url);
         }
-        self.plan.markdown_opening() + &text + &self.plan.markdown_ending(site_url)
+        self.plan.end_comment(&mut comment, site_url);
+        comment.to_markdown()
+    }
+
+    fn add_explanation(&self, comment: &mut Document, site_url: &str) {
+        self.plan.add_explanation(comment, site_url);
+        if !self.findings.is_empty() {
+            comment.add_paragraph("Findings (`--accept KEY` lets one pass):");
+        }
+        for finding in &self.findings {
+            let text = Inline::literal(&format!(" ({}): {}", finding.label(), finding.summary));
+            comment.add_prose(BlockRole::ListItem, &[Inline::styled(Style::Code, finding.key), text]);
+        }
     }
 }

@@ -1,7 +1,7 @@
 //! A step as the reader gets it, on the page and in a document. Text between backticks is code.
 
 use maud::{Markup, html};
-use ringside_engine::base::document::{BlockRole, DocumentWriter, Style};
+use ringside_engine::base::document::{BlockRole, DocumentWriter, Inline, Style};
 
 use crate::notes::text;
 
@@ -90,7 +90,7 @@ impl StepText {
 
     /// An indent would keep the shell from finding the end of a here-document, so nothing is nested in a list.
     pub(super) fn add_to(&self, document: &mut impl DocumentWriter, number: usize) {
-        document.add_prose(BlockRole::Subheading, &[(Style::Plain, &format!("{number}. {}", self.title))]);
+        document.add_prose(BlockRole::Subheading, &[Inline::words(&format!("{number}. {}", self.title))]);
         document.add_paragraph(&self.reason);
         if !self.cost.is_empty() {
             document.add_paragraph(&format!("{}.", self.cost));

@@ -3,7 +3,7 @@
 use maud::{Markup, html};
 use ringside_change::outcome::LineOutcome;
 use ringside_cluster::facts::{InstallMethod, Mode};
-use ringside_engine::base::document::{BlockRole, DocumentWriter, Style};
+use ringside_engine::base::document::{BlockRole, DocumentWriter, Inline, Style};
 use ringside_engine::base::text::capitalize;
 
 use super::model::{Comparison, Metric, Trend};
@@ -177,7 +177,7 @@ impl Comparison {
         }
         let rest = self.describe_rest();
         if !rest.is_empty() {
-            document.add_prose(BlockRole::ListItem, &[(Style::Plain, &rest)]);
+            document.add_prose(BlockRole::ListItem, &[Inline::words(&rest)]);
         }
 
         let costs = self.costs();
@@ -185,14 +185,14 @@ impl Comparison {
             document.add_heading("What it costs");
         }
         for Cost { kind, value, note, is_alarming } in &costs {
-            let spans = [
-                (Style::Plain, kind.label()),
-                (Style::Plain, ": "),
-                (if *is_alarming { Style::Bad } else { Style::Strong }, &format!("{value}.")),
-                (Style::Plain, if note.is_empty() { "" } else { " " }),
-                (Style::Plain, note),
+            let inlines = [
+                Inline::words(kind.label()),
+                Inline::words(": "),
+                Inline::styled(if *is_alarming { Style::Bad } else { Style::Strong }, &format!("{value}.")),
+                Inline::words(if note.is_empty() { "" } else { " " }),
+                Inline::words(note),
             ];
-            document.add_prose(BlockRole::ListItem, &spans);
+            document.add_prose(BlockRole::ListItem, &inlines);
         }
     }
 }

@@ -5,6 +5,7 @@ use ringside_cluster::facts::ClusterFacts;
 use ringside_config::setup::{SetupFile, examine_setup};
 use ringside_config::upgrade_loss::is_upgrade_loss;
 use ringside_config::{ConfigFinding, NamedConfigReport, Severity, ValueOrigin, check_manifests};
+use ringside_engine::base::document::{BlockRole, DocumentWriter, Inline, Markdown, Style};
 use ringside_engine::base::markdown::TextSpan;
 use ringside_engine::base::text::plural_without_separators as plural;
 use ringside_engine::internal::sort;
@@ -135,28 +136,24 @@ impl Findings {
         }
     }
 
+    /// It follows the table's Markdown.
     pub(super) fn to_markdown(&self) -> String {
-        let mut markdown = String::new();
+        let mut markdown = Markdown::default();
         let mut warning = self.warning.as_ref();
         for (title, cards) in [(&*self.title(), &self.problems), ("Good to know", &self.notes)] {
-            if !cards.is_empty() {
-                markdown += &format!("\n## {title}\n");
-                markdown.extend(warning.take().map(|warning| format!("\n> {}\n", escape(warning))));
-                markdown.extend(cards.iter().map(Card::to_markdown));
+            if cards.is_empty() {
+                continue;
+            }
+            markdown.add_heading(title);
+            if let Some(warning) = warning.take() {
+                markdown.add_prose(BlockRole::Caution, &[Inline::words(warning)]);
+            }
+            for card in cards {
+                card.add_to(&mut markdown);
             }
         }
-        markdown
+        if markdown.text.is_empty() { markdown.text } else { format!("\n{}", markdown.text) }
     }
-}
-
-/// Findings quote the reader's files, whose text must become neither HTML nor a link.
-fn escape(text: &str) -> String {
-    let parts: Vec<_> = text.split('`').collect();
-    let escaped = parts.iter().enumerate().map(|(index, part)| {
-        let is_code = index % 2 == 1 && index + 1 < parts.len();
-        if is_code { (*part).to_owned() } else { part.replace('<', "&lt;").replace('[', "&#91;") }
-    });
-    escaped.collect::<Vec<_>>().join("`").replace('\n', " ")
 }
 
 impl Card {
@@ -204,11 +201,13 @@ impl Card {
         }
     }
 
-    fn to_markdown(&self) -> String {
+    fn add_to(&self, document: &mut impl DocumentWriter) {
         let ConfigFinding { rule, what, why, advice, fix, .. } = &self.finding;
-        let words = escape(&format!("**{what}** ({}, {rule}) {why} {advice}", self.place()));
-        let diff = fix.as_ref().map(|fix| format!("\n```diff\n{}```\n", fix.hunks()));
-        format!("\n{words}\n{}", diff.unwrap_or_default())
+        let text = format!("({}, {rule}) {why} {advice}", self.place());
+        document.add_lead(BlockRole::Plain, Style::Strong, what, &text);
+        if let Some(fix) = fix {
+            document.add_listing("diff", fix.hunks());
+        }
     }
 }
 

@@ -298,8 +298,10 @@ fn format_report(log_report: &LogReport) -> Document {
     let title = verdict_style(log_report.verdict.into()).span(title);
     document.styled([], [title, Style::Strong.span(&log_report.headline)]);
     let needs_attention = matches!(log_report.verdict, Urgency::Act | Urgency::Look);
-    let first =
-        log_report.incidents.first().filter(|_| needs_attention).map_or("", |incident| &incident.check);
+    let first = match log_report.incidents.first() {
+        Some(incident) if needs_attention => &incident.check,
+        _ => "",
+    };
     add_advice(&mut document, "First: ", first);
     add_advice(&mut document, "Then: ", log_report.fix());
     document.paragraph(&log_report.why);

@@ -62,12 +62,10 @@ impl Layout {
                 (_, BlockRole::Table(table)) if let Some(width) = self.width => {
                     self.render_table(table, width)
                 }
-                (Block::Prose { text, .. }, BlockRole::Heading | BlockRole::Subheading) => {
-                    self.render_heading(text, role)
-                }
-                (Block::Prose { text, .. }, BlockRole::Links) => {
-                    self.render_prose(&[], &spell_out_links(text))
-                }
+                (
+                    Block::Prose { text, .. },
+                    BlockRole::Title | BlockRole::Heading | BlockRole::Subheading,
+                ) => self.render_heading(text, role),
                 (Block::Prose { prefix, text }, _) => self.render_prose(prefix, text),
                 (Block::Command { indent, command }, _) => self.render_code(*indent, command),
                 (Block::Verbatim(text), BlockRole::Listing(_)) => self.render_code(0, text.trim_end()),
@@ -183,14 +181,6 @@ pub(super) fn ansi_style(style: Style) -> anstyle::Style {
     }
 }
 
-fn spell_out_links(spans: &[Span]) -> Vec<Span> {
-    let spell_out = |(index, span): (usize, &Span)| match index % 3 {
-        2 => Style::Plain.span(format!(" ({})", span.text)),
-        _ => span.clone(),
-    };
-    spans.iter().enumerate().map(spell_out).collect()
-}
-
 #[cfg(test)]
 mod tests {
     use ringside::base::document::DocumentWriter as _;
@@ -262,7 +252,7 @@ mod tests {
         document.command(0, hostile);
         document.diff(hostile);
         document.add_listing("sh", hostile);
-        document.add_table(Table { rows: vec![vec!["".into()], vec![hostile.into()]], has_numbers: false });
+        document.add_table(Table { rows: vec![vec!["".into()], vec![hostile.into()]], ..Table::default() });
         for layout in [PIPE, COLOURED] {
             let text = layout.render(&document);
             assert!(!text.contains("hunter") && text.matches("\\u001b[2J\\u00a0").count() == 7, "{text}");

@@ -43,7 +43,9 @@ struct Wrapping {
 impl Column {
     fn new(table: &Table, index: usize) -> Self {
         let sanitize = |row: &Vec<TableCell>| match row.get(index) {
-            Some(cell) => TableCell { mark: cell.mark, text: without_backticks(&sanitize_line(&cell.text)) },
+            Some(cell) => {
+                TableCell { mark: cell.mark, ..without_backticks(&sanitize_line(&cell.text)).into() }
+            }
             None => "".into(),
         };
         let cells: Vec<_> = table.rows.iter().map(sanitize).collect();
@@ -192,7 +194,7 @@ fn draw(columns: &[&Column], width: usize) -> Vec<Line> {
 fn to_spans(columns: &[&Column], row: usize) -> Line {
     let mut spans = Line::new();
     for (index, column) in columns.iter().enumerate() {
-        let TableCell { mark, text } = &column.cells[row];
+        let TableCell { mark, text, .. } = &column.cells[row];
         if column.has_marks {
             spans.push(mark.map_or(Style::Plain.span(""), |mark| mark_style(mark).span(mark.symbol())));
         }

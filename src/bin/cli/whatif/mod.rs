@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use clap::Args;
-use ringside::base::document::{Document, DocumentWriter as _};
+use ringside::base::document::{Document, DocumentWriter as _, Inline};
 use ringside::base::text::join_sentences;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use ringside::whatif::{AllowedValues, Samples, WhatIfAnswer, WhatIfQuery, WhatifError};
@@ -264,7 +264,7 @@ fn placeholder_for(setting: &str) -> &'static str {
 fn ask_briefly(OpenQuestion { setting, text, outcomes }: &OpenQuestion) -> String {
     let mut choices: Vec<_> = outcomes
         .iter()
-        .map(|outcome| format!("{} `--set {setting}={}`", outcome.text.replace('?', ":"), outcome.value))
+        .map(|outcome| format!("{} `--set {setting}={}`", outcome.text, outcome.value))
         .collect();
     if choices.is_empty() {
         choices.push(format!("Add `--set {setting}={}`", placeholder_for(setting)));
@@ -282,10 +282,12 @@ fn introduce(note: &str, questions: &[OpenQuestion]) -> Document {
     for OpenQuestion { setting, text, outcomes } in questions {
         document.paragraph(text);
         for outcome in outcomes {
-            document.add_to_list(&format!("{} Add --set {setting}={}", outcome.text, outcome.value));
+            let choice = format!("{} Add --set {setting}={}", outcome.text, outcome.value);
+            document.add_to_list([Inline::words(&choice)]);
         }
         if outcomes.is_empty() {
-            document.add_to_list(&format!("Add --set {setting}={}", placeholder_for(setting)));
+            let choice = format!("Add --set {setting}={}", placeholder_for(setting));
+            document.add_to_list([Inline::words(&choice)]);
         }
         document.blank_line();
     }

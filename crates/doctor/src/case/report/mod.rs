@@ -2,12 +2,12 @@
 //!
 //! The verdict itself comes from `doctor::rings`.
 
-pub(crate) mod markdown;
+mod ticket;
 
-pub use markdown::{describe_origin, render_markdown};
 pub use ringside_config::NamedConfigReport;
 use ringside_config::{ConfigFinding, Severity};
 pub use ringside_finding::Urgency;
+pub use ticket::{describe_origin, render_markdown};
 
 use super::config_causes;
 use crate::logs::LogReport;

@@ -6,9 +6,14 @@ mod failures;
 pub(super) mod headline;
 pub(super) mod incidents;
 pub mod lanes;
-pub mod markdown;
 mod message;
 pub(super) mod quote;
 mod ranking;
 mod rejections;
+pub(crate) mod ticket;
 pub(super) mod wording;
+
+/// A report as Markdown, for a ticket.
+pub mod markdown {
+    pub use super::ticket::render_markdown;
+}
