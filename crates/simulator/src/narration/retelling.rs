@@ -40,7 +40,7 @@ impl Retelling {
     pub fn of(spec: RunSpec) -> Result<Self, SimulationError> {
         let end = Instant::START + spec.until.0;
         let title = if spec.title.is_empty() { spec.name.clone() } else { spec.title.clone() };
-        let ending = for_scenario(&spec.name).filter(|_| spec.is_built_in());
+        let ending = if spec.is_built_in() { for_scenario(&spec.name) } else { None };
         let mut run = Branch::from_spec("run", spec)?;
         let mut story = Self {
             title,

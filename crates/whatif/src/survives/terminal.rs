@@ -13,7 +13,7 @@ use super::table::{ROW_COUNT, Table};
 use super::words::{Cell, NO_REMEDY};
 use crate::WhatIfAnswer;
 use crate::cluster::strip::describe_value;
-use crate::notes::{SERVED_ACCURACY_PAGE, format_outage};
+use crate::notes::{SERVED_ACCURACY_PAGE, round_outage};
 use crate::run_view::Column;
 
 const FIRST: &str = "First: ";
@@ -57,9 +57,9 @@ impl Cell {
 }
 
 fn shorten_requests(event: Event, requests: RequestOutcome, shape: ClusterShape) -> Option<String> {
-    let time = match requests.failing_seconds {
-        ..8 => "briefly".to_owned(),
-        secs => format_outage(secs).replace("about ", "~"),
+    let time = match round_outage(requests.failing_seconds) {
+        Some(time) => format!("~{time}"),
+        None => "briefly".to_owned(),
     };
     Some(match requests.level {
         RequestLevel::NoSpare if shape.spare() > Some(0) => "no spare".to_owned(),
