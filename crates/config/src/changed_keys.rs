@@ -5,7 +5,7 @@
 //! has the steps. Memberlist's keys aren't listed there, because the table of known config settings
 //! covers them.
 
-use std::sync::LazyLock;
+use std::sync::{LazyLock, OnceLock};
 
 use ringside_cluster::version::Version;
 use serde::Deserialize;
@@ -35,11 +35,14 @@ pub struct KeyChange {
     /// The replacement for the key, as advice to the user.
     #[serde(default)]
     pub instead: String,
+    /// Every check of a file asks for it several times.
+    #[serde(skip)]
+    version: OnceLock<Option<Version>>,
 }
 
 impl KeyChange {
     pub fn version(&self) -> Option<Version> {
-        Version::from_image_tag(&self.release)
+        *self.version.get_or_init(|| Version::from_image_tag(&self.release))
     }
 
     /// The key's full paths, such as `ingester.max_transfer_retries`.

@@ -62,7 +62,7 @@ pub(super) fn resolve(file: &ConfigFile<'_>) -> (Vec<EffectiveValue>, Vec<Invali
     resolver.resolve_replication_factors();
     resolver.resolve_tokens_files();
     resolver.apply_zone_flags();
-    sort::by_key(&mut resolver.values, |value| display_rank(&value.key));
+    sort::by_cached_key(&mut resolver.values, |value| display_rank(&value.key));
     (resolver.values, resolver.invalid_values)
 }
 

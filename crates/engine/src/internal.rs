@@ -39,7 +39,7 @@ pub use crate::sim::trace::{
 use crate::sim::{Pod, Process, Simulation, SimulationError, Timeline};
 
 pub mod sort {
-    pub use crate::base::sort::{by, by_key};
+    pub use crate::base::sort::{by, by_cached_key, by_key};
 }
 
 /// Capitalizes the first letter if it is ASCII. Unicode case tables would add 6 kB to a figure's WASM module.

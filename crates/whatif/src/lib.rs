@@ -396,12 +396,13 @@ impl WhatIfQuery {
     }
 
     fn setting(&self, name: &str) -> Option<(&'static Parameter, &str)> {
-        self.settings().find(|(parameter, _)| parameter.name == name)
+        let index = self.question.knobs.iter().position(|parameter| parameter.name == name)?;
+        Some((&self.question.knobs[index], self.values.get(index)?))
     }
 
     /// The value of the setting called `name`; empty if the query doesn't have it.
     fn text_value(&self, name: &str) -> &str {
-        self.setting(name).map_or(cluster::carry::value(&self.further, name), |(_, value)| value)
+        self.setting(name).map_or_else(|| cluster::carry::value(&self.further, name), |(_, value)| value)
     }
 
     /// The value of the parameter called `name` as a number; 0 if it is missing or isn't a number.

@@ -140,7 +140,7 @@ pub fn changes_between(old: &RingFrame, new: &RingFrame, max_heartbeat_gap: Dura
 
 fn diff_entry(old: &RosterEntry, new: &RosterEntry, mut push: impl FnMut(ChangeKind)) {
     if old.tokens != new.tokens {
-        let kept_count = new.tokens.iter().filter(|token| old.tokens.binary_search(token).is_ok()).count();
+        let kept_count = new.tokens.common_count(&old.tokens);
         push(ChangeKind::Tokens { from: old.tokens.len(), to: new.tokens.len(), kept: kept_count });
     }
     if old.addr != new.addr {

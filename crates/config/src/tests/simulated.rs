@@ -5,6 +5,7 @@ use ringside_engine::sim::experiment::catalog;
 use ringside_engine::sim::{GoDuration, Simulation, StoreKind, Target};
 
 use super::examples::{EXAMPLES, VALID_CONFIG};
+use super::snapshots::EXAMPLE_REPORTS;
 use crate::{Severity, build_scenario, examine, rules};
 
 /// Returns the number of ready pods after `seconds` of simulated time, and the total number of pods.
@@ -20,8 +21,8 @@ fn ready_pods_after(text: &str, seconds: u64) -> (usize, usize) {
 
 #[test]
 fn every_example_runs_or_is_rejected_with_a_reason() {
-    for (rule, text) in EXAMPLES {
-        match build_scenario(&examine(text).unwrap()) {
+    for ((rule, _), report) in EXAMPLES.iter().zip(&*EXAMPLE_REPORTS) {
+        match build_scenario(report) {
             Ok(config_scenario) => {
                 assert!(Simulation::from_scenario(&config_scenario.scenario).is_ok(), "{rule}")
             }

@@ -72,9 +72,7 @@ fn configuration_texts_match_their_snapshots() {
     for text in REJECTED_INPUTS {
         record("refused inputs", format!("{}\n", examine(text).unwrap_err()));
     }
-    for config_scenario in
-        EXAMPLES.iter().filter_map(|(_, text)| build_scenario(&examine(text).unwrap()).ok())
-    {
+    for config_scenario in EXAMPLE_REPORTS.iter().filter_map(|report| build_scenario(report).ok()) {
         config_scenario
             .assumed
             .into_iter()

@@ -18,6 +18,13 @@ pub fn by_key<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {
     by(items, |a, b| key(a).cmp(&key(b)));
 }
 
+/// Behaves like [`slice::sort_by_cached_key`].
+pub fn by_cached_key<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {
+    let keys: Vec<_> = items.iter().map(key).collect();
+    let permutation = sorted_indices(items.len(), &|a, b| keys[a].cmp(&keys[b]));
+    apply_permutation(permutation, &mut |a, b| items.swap(a, b));
+}
+
 /// For each index of the sorted result, the current index of the item that belongs there.
 fn sorted_indices(len: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<usize> {
     let mut indices: Vec<_> = (0..len).collect();
@@ -49,6 +56,9 @@ mod tests {
             let mut items: Vec<_> = (0..len).map(|index| (prng.next_u64() % 30, index)).collect();
             let mut expected = items.clone();
             expected.sort_by_key(|item| item.0);
+            let mut cached = items.clone();
+            super::by_cached_key(&mut cached, |item| item.0);
+            assert_eq!(cached, expected);
             super::by_key(&mut items, |item| item.0);
             assert_eq!(items, expected);
         }

@@ -24,13 +24,31 @@ pub(super) fn judge(event: Event, shape: ClusterShape) -> Result<JudgedEvent, Si
         return Ok(run);
     }
 
-    let run = event.judge(shape)?;
+    let run = simulate(event, shape)?;
     RUNS.with_borrow_mut(|runs| {
         if runs.len() == MAX_RUNS {
             runs.remove(0);
         }
         runs.push(run.clone());
     });
+    Ok(run)
+}
+
+#[cfg(not(test))]
+fn simulate(event: Event, shape: ClusterShape) -> Result<JudgedEvent, SimulationError> {
+    event.judge(shape)
+}
+
+/// Each test has a thread of its own. They only share identical runs, so that their order can't matter.
+#[cfg(test)]
+fn simulate(event: Event, shape: ClusterShape) -> Result<JudgedEvent, SimulationError> {
+    static SHARED: std::sync::Mutex<Vec<JudgedEvent>> = std::sync::Mutex::new(Vec::new());
+
+    if let Some(run) = SHARED.lock().unwrap().iter().find(|run| run.event == event && run.shape == shape) {
+        return Ok(run.clone());
+    }
+    let run = event.judge(shape)?;
+    SHARED.lock().unwrap().push(run.clone());
     Ok(run)
 }
 

@@ -34,6 +34,12 @@ impl Tokens {
         self.0.as_deref().unwrap_or_default()
     }
 
+    /// How many tokens are in both lists.
+    #[doc(hidden)]
+    pub fn common_count(&self, other: &Self) -> usize {
+        self.iter().filter(|token| other.binary_search(token).is_ok()).count()
+    }
+
     /// Whether both lists share one allocation. Lists that don't may still be equal.
     pub(crate) fn shares_storage(&self, other: &Self) -> bool {
         match (&self.0, &other.0) {
