@@ -147,7 +147,11 @@ export RINGSIDE_SWEEPS ?= $(SWEEPS)
 WHOLE_RUN := $(if $(ONLY)$(ARGS),,CARGO_INCREMENTAL=0)
 
 test: rust ## Tests of the crates, the command line and the site generator; needs nothing but Rust; ONLY=whatif tests that crate, and ARGS=WORD the tests with that word in their path
-	$(WHOLE_RUN) cargo test --locked --quiet --no-fail-fast $(ONLY:%=--package ringside-%) -- $(ARGS)
+ifeq ($(ONLY)$(ARGS),)
+	@$(WHOLE_RUN) scripts/test.sh
+else
+	cargo test --locked --no-fail-fast $(addprefix --package ringside-,$(ONLY:engine=engine-tests)) -- --quiet $(ARGS)
+endif
 	@echo 'Left out: browsers, proxies$(if $(filter full,$(RINGSIDE_SWEEPS)), and promtool,$(comma) promtool and the full sweeps) (make test-all); Helm, Traefik, Node and Kubernetes (make help).'
 
 # The browser tests come last, so that no compiler takes their cores.
@@ -240,7 +244,7 @@ clippy-web: toolchain
 doc: toolchain
 	RUSTDOCFLAGS='--deny warnings --allow rustdoc::private_intra_doc_links' \
 		cargo doc --no-deps --document-private-items $(WEB) --profile wasm-release --lib \
-		$(patsubst crates/%,--package ringside-%,$(filter-out %/macros %/pack %/testing,$(wildcard crates/*)))
+		$(patsubst crates/%,--package ringside-%,$(filter-out %/engine-tests %/macros %/pack %/testing,$(wildcard crates/*)))
 
 # These scripts have no JSDoc types. All others are checked, including new ones.
 UNTYPED_JS := answer blocks embed ringside start theme upgrade whatif worker

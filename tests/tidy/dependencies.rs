@@ -28,7 +28,7 @@ fn the_page_and_the_site_generator_have_none_of_the_clis_dependencies() {
 
 #[test]
 fn the_engines_tests_need_neither_leptos_nor_the_kubernetes_client() {
-    let crates = crates_in(&["--package=ringside-engine"]);
+    let crates = crates_in(&["--package=ringside-engine-tests"]);
     assert!(crates.contains("proptest"), "{crates:?}");
     assert!(["ringside", "leptos", "kube"].iter().all(|name| !crates.contains(*name)), "{crates:?}");
 }
@@ -44,9 +44,8 @@ fn a_figure_needs_no_leptos_and_what_if_no_doctor() {
 
 #[test]
 fn the_tests_of_one_crate_turn_on_the_same_features_as_those_of_all() {
-    let with_features = |build: &[&str]| tree(&[&["--format={p} {f}"], build].concat());
     let of_all = with_features(&[]);
-    for package in ["config", "doctor", "draw", "engine", "figure", "simulator", "whatif"] {
+    for package in ["config", "doctor", "draw", "engine-tests", "figure", "simulator", "whatif"] {
         let of_one = with_features(&[&format!("--package=ringside-{package}")]);
         let differing: Vec<_> = of_one.difference(&of_all).collect();
         assert!(
@@ -54,6 +53,23 @@ fn the_tests_of_one_crate_turn_on_the_same_features_as_those_of_all() {
             "crates/testing/Cargo.toml must add features for {package}: {differing:#?}"
         );
     }
+}
+
+#[test]
+fn the_two_groups_of_make_test_cover_all_packages_with_the_same_features() {
+    let members = include_str!("../../Cargo.toml")
+        .lines()
+        .filter_map(|line| line.strip_prefix("    \"crates/")?.strip_suffix("\","));
+    let crates: Vec<_> = members.map(|name| format!("--package=ringside-{name}")).collect();
+
+    let of_crates = with_features(&crates.iter().map(String::as_str).collect::<Vec<_>>());
+    let of_root = with_features(&["--package=ringside"]);
+    let differing = &(&of_crates | &of_root) ^ &with_features(&[]);
+    assert!(differing.is_empty(), "{differing:#?}");
+}
+
+fn with_features(build: &[&str]) -> BTreeSet<String> {
+    tree(&[&["--format={p} {f}"], build].concat())
 }
 
 fn cli_crates_in(build: &[&str]) -> Vec<&'static str> {

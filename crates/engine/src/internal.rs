@@ -27,6 +27,7 @@ pub use crate::sim::lines::queries::QueryPlan;
 pub use crate::sim::lines::shares::{LineGap, LineShares};
 pub use crate::sim::lines::watcher::LineWatcher;
 pub use crate::sim::network::dns::DnsAnswer;
+pub use crate::sim::scenario::cost::MAX_WORK_PER_EVENT;
 pub use crate::sim::spec::RunSpec;
 pub use crate::sim::spec::change::{Change, ObjectStoreFault, PodSettings};
 pub use crate::sim::spec::condition::{LineCondition, RunCondition, RunExpectation};

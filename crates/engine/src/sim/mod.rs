@@ -22,7 +22,7 @@ pub(crate) mod kubernetes;
 pub(crate) mod lines;
 pub(crate) mod network;
 pub(crate) mod process;
-mod scenario;
+pub(crate) mod scenario;
 mod simulation;
 pub(crate) mod spec;
 mod timeline;

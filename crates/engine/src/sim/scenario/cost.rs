@@ -15,7 +15,7 @@ use crate::sim::{Command, GoDuration, Options, OptionsError, Scenario, Simulatio
 
 /// The work limit for one event. The web UI can't end an animation frame in the middle of an event, so each
 /// event must be short.
-const MAX_WORK_PER_EVENT: u128 = 25_000;
+pub const MAX_WORK_PER_EVENT: u128 = 25_000;
 /// The work limit for one simulated second.
 const MAX_WORK_PER_SECOND: u128 = 5_000_000;
 /// The memory limit of a run. A browser tab may use six times as much, but checkpoints need part of the
@@ -387,7 +387,6 @@ impl Simulation {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::base::time::Instant;
     use crate::sim::experiment::{catalog, swarm};
 
     fn parse_error(json: &str) -> String {
@@ -453,25 +452,6 @@ mod tests {
         ] {
             let text = parse_error(json);
             assert!(text.starts_with(expected_prefix) && text.ends_with(expected_advice), "{text}");
-        }
-    }
-
-    #[test]
-    fn advance_is_limited_by_work_not_by_event_count() {
-        let json = r#"{"name": "x", "until": "1m", "options": {"workload": {"pushes_per_second": 10,
-            "streams_per_push": 1000, "lines_per_stream": 3, "shards": 3}}}"#;
-        let mut simulation = Simulation::from_scenario(&Scenario::parse(json).unwrap()).unwrap();
-        simulation.run_until(Instant::START + Duration::from_secs(30));
-        let budget = 2_000;
-        for _ in 0..200 {
-            let (events_before, work_before) = (simulation.event_count(), simulation.total_work());
-            simulation.advance(Instant::NEVER, budget);
-            let (event_count, work) =
-                (simulation.event_count() - events_before, simulation.total_work() - work_before);
-            assert!(
-                u128::from(work) < u128::from(budget) + MAX_WORK_PER_EVENT,
-                "{work} for {event_count} events"
-            );
         }
     }
 }

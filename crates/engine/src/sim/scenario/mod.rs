@@ -1,6 +1,6 @@
 //! The scenario format, which describes a run. Files, links, tests and the CLI all use it.
 
-pub(super) mod cost;
+pub(crate) mod cost;
 mod describe;
 pub(super) mod error;
 pub(super) mod options;

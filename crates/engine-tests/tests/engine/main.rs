@@ -5,6 +5,7 @@
 
 mod behaviour;
 mod captures;
+mod catalog;
 mod cluster;
 mod conformance;
 mod convergence;
@@ -16,3 +17,4 @@ mod restarts;
 mod settled;
 mod swarm;
 mod timelines;
+mod work;
