@@ -62,6 +62,7 @@ fn the_reader_causes_each_fault_of_the_essay_on_log_lines_by_keyboard_or_reads_i
         ("#and-a-second-one", "[value=forget]", "ArrowRight", "Every line is back"),
         ("#one-at-a-time", "[name=restarted]", "End", "7 lines have no copy"),
         ("#the-index", "[data-play]", "Enter", "closes by itself"),
+        ("#without-an-object-store", "[data-play]", "Enter", "All 17 earlier lines are lost"),
     ] {
         press_on(&page, &format!("{step} .explainer {control}"), key);
         page.wait_for_text(&format!("{step} figcaption"), caption);

@@ -6,7 +6,8 @@ use ringside_engine::base::text::plural;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::lifecycle::RingKind;
 use ringside_engine::internal::{
-    Cause, CopyPlace, Fate, LineAccount, LineCopy, LineSpan, LineState, Outcome, Refusal,
+    Cause, ChunkStorage, CopyPlace, Fate, LineAccount, LineCopy, LineSpan, LineState, Outcome, Refusal,
+    run_settings,
 };
 use ringside_engine::sim::{Pod, Process, Simulation};
 
@@ -154,10 +155,12 @@ impl Line {
             Cell::Findable
         } else if has(CopyPlace::Flushed) {
             Cell::Unindexed
-        } else if self.fate.as_ref().is_some_and(|fate| fate.cause == Some(Cause::IndexLost)) {
-            Cell::IndexLost
         } else {
-            Cell::Missed
+            match self.fate.as_ref().and_then(|fate| fate.cause) {
+                Some(Cause::IndexLost) => Cell::IndexLost,
+                Some(Cause::ChunksLost) => Cell::Gone,
+                _ => Cell::Missed,
+            }
         }
     }
 
@@ -207,7 +210,7 @@ impl Copies {
             let cells = lines.iter().map(|line| line.pod_cell(|pod| !holders.contains(&pod)));
             rows.push(Row::new(Place::OtherPods, &name, cells));
         }
-        rows.push(store_row(&lines));
+        rows.push(store_row(&lines, run_settings(simulation).chunks));
         let result = match account.query_plans() {
             [] => Err("The query fails".to_owned()),
             _ => Ok(lines.iter().map(Line::state).collect()),
@@ -255,8 +258,17 @@ fn client_row(lines: &[Line]) -> Row {
     Row { note: note.into(), ..row }
 }
 
-fn store_row(lines: &[Line]) -> Row {
-    let row = Row::new(Place::Store, "Object store", lines.iter().map(Line::store_cell));
+fn store_row(lines: &[Line], storage: ChunkStorage) -> Row {
+    let name = match storage {
+        ChunkStorage::ObjectStore => "Object store",
+        ChunkStorage::Filesystem => "Chunk folder",
+    };
+    let cells = lines.iter().map(|line| match (storage, line.store_cell()) {
+        // The index stays on the same disk, so there is no upload to wait for.
+        (ChunkStorage::Filesystem, Cell::Unindexed) => Cell::Findable,
+        (_, cell) => cell,
+    });
+    let row = Row::new(Place::Store, name, cells);
     let note = match row.count(Cell::Unindexed) {
         0 if row.count(Cell::IndexLost) > 0 => "index destroyed".to_owned(),
         0 if row.count(Cell::Findable) == 0 => "has none of these".to_owned(),

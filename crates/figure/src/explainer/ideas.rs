@@ -26,7 +26,7 @@ const STATIC_IDEAS: [(&str, Draw); 13] = [
     ("forget", |query, width| forget::draw(query, clamp_width(width))),
 ];
 
-const SIMULATED_IDEAS: [(&str, Draw); 18] = [
+const SIMULATED_IDEAS: [(&str, Draw); 19] = [
     ("pods", deployment::pods),
     ("rings", deployment::rings),
     ("wave", wave::draw),
@@ -36,6 +36,7 @@ const SIMULATED_IDEAS: [(&str, Draw); 18] = [
     ("messages", messages::draw),
     ("memory", crashes::memory),
     ("wal", crashes::wal),
+    ("filesystem", crashes::filesystem),
     ("hole", replicas::hole),
     ("quorum", replicas::quorum),
     ("rollout", rollouts::rollout),

@@ -1,8 +1,8 @@
-//! One ingester crashes: without a write-ahead log, and with one.
+//! One ingester crashes: without a write-ahead log, with one, and with its chunks on its own disk.
 
 use ringside_draw::copies::grid::{Answer, Cell};
 use ringside_engine::base::text::plural;
-use ringside_engine::internal::{Change, LineState};
+use ringside_engine::internal::{Change, ChunkStorage, LineState};
 use serde_json::json;
 
 use super::run::{LINE_COUNT, Run, STORED_COUNT, draw, draw_with_two_answers, kill, start};
@@ -77,4 +77,40 @@ pub(in crate::explainer) fn wal(query: &Query, width: f64) -> Result<Drawing, Se
         ),
     };
     Ok(draw_with_two_answers(&copies, width, caption))
+}
+
+pub(in crate::explainer) fn filesystem(query: &Query, width: f64) -> Result<Drawing, SettingsError> {
+    let line = query.number("sent", STORED_COUNT + 1..=LINE_COUNT)?.unwrap_or(CRASH_LINE);
+    let storage = query
+        .choice("chunks", &[("disk", ChunkStorage::Filesystem), ("store", ChunkStorage::ObjectStore)])?;
+
+    let mut run = Run::single_binary(storage);
+    run.mark(STORED_COUNT, "flush");
+    run.mark(CRASH_LINE, "disk lost");
+    run.schedule(CRASH_LINE, 1, Change::LoseDisk { pod: ingester_name(0) });
+    run.schedule(CRASH_LINE, 2, start(0));
+
+    let copies = run.copies_at(line);
+    let stored = copies.count_cells(Cell::Findable);
+    let caption = match (storage, copies.count(LineState::Lost)) {
+        (ChunkStorage::Filesystem, 0) => {
+            format!(
+                "The flush moved {stored} lines to the chunk folder, which is on the same disk as the WAL."
+            )
+        }
+        (ChunkStorage::ObjectStore, 0) => {
+            format!("The flush moved {stored} lines to the object store, away from the ingester’s disk.")
+        }
+        (ChunkStorage::Filesystem, lost) => {
+            format!(
+                "The disk held the WAL and the chunks. All {lost} earlier lines are lost, flushed or not."
+            )
+        }
+        (ChunkStorage::ObjectStore, lost) => {
+            format!(
+                "The {lost} lines in the WAL are lost, but the object store keeps the {stored} flushed ones."
+            )
+        }
+    };
+    Ok(draw(&copies, width, caption, |_, height, _| height))
 }

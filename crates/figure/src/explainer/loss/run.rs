@@ -9,7 +9,7 @@ use ringside_draw::scene::Scene;
 use ringside_draw::svg::{SvgColours, render_svg};
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{
-    Change, IndexIntervals, LineAccount, LineState, RunAction, RunSpec, RunStep,
+    Change, ChunkStorage, IndexIntervals, LineAccount, LineState, RunAction, RunSpec, RunStep,
 };
 use ringside_engine::sim::{Command, GoDuration, Options, Simulation};
 use serde_json::{Value, json};
@@ -39,7 +39,19 @@ pub(super) struct Run {
 impl Run {
     /// `ingester` has the options of that name.
     pub(super) fn new(ingester_count: usize, ingester: Value, has_volumes: bool) -> Self {
-        let spec = json!({
+        Self::start(&Self::spec(ingester_count, ingester, has_volumes), QUERIER)
+    }
+
+    /// One pod runs all of Loki, because no other pod could read chunks from its disk.
+    pub(super) fn single_binary(chunks: ChunkStorage) -> Self {
+        let mut spec = Self::spec(1, json!({}), true);
+        spec["settings"]["chunks"] = json!(chunks);
+        spec["options"]["groups"] = json!([{ "name": "ingester", "count": 1, "target": "all" }]);
+        Self::start(&spec, &ingester_name(0))
+    }
+
+    fn spec(ingester_count: usize, ingester: Value, has_volumes: bool) -> Value {
+        json!({
             "name": "essay",
             "until": "30m",
             "settings": { "volumes": has_volumes },
@@ -58,11 +70,14 @@ impl Run {
                 "lifecycler": { "unregister_on_shutdown": false },
                 "deployment": { "restart_backoff": "0s" },
             },
-        });
-        Self::clone(&memoized(&spec.to_string(), || Self::store_first_lines(&spec)))
+        })
     }
 
-    fn store_first_lines(spec: &Value) -> Self {
+    fn start(spec: &Value, querier: &str) -> Self {
+        Self::clone(&memoized(&spec.to_string(), || Self::store_first_lines(spec, querier)))
+    }
+
+    fn store_first_lines(spec: &Value, querier: &str) -> Self {
         let simulation =
             RunSpec::from_value(spec).expect("the run is valid").start().expect("the run is valid");
         let account = LineAccount::new(&simulation);
@@ -71,7 +86,7 @@ impl Run {
         let key =
             (0..u32::MAX).step_by(1 << 22).find(is_on_first_pods).expect("any three pods share a range");
         let period = IndexIntervals::default().resync_interval.0.as_secs();
-        let querier = simulation.pod(QUERIER).and_then(|pod| pod.process.as_deref()).expect("it is running");
+        let querier = simulation.pod(querier).and_then(|pod| pod.process.as_deref()).expect("it is running");
         let third_download = 3 * period - querier.uptime(Instant::START).as_secs() % period;
         let mut run = Self {
             simulation,

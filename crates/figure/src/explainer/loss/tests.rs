@@ -8,7 +8,8 @@ use crate::explainer::ideas::draw_simulated;
 #[test]
 fn each_figure_opens_whole_and_then_shows_what_its_caption_says() {
     let whole = "0 sometimes hidden, 0 hidden and 0 lost";
-    let openings = ["memory", "wal", "hole", "quorum", "rollout", "index"].map(|idea| (idea, whole));
+    let openings =
+        ["memory", "wal", "hole", "quorum", "rollout", "index", "filesystem"].map(|idea| (idea, whole));
     let outcomes = [
         ("memory&sent=24", "13 safe, 0 sometimes hidden, 0 hidden and 11 lost"),
         ("wal&moment=starting", "(replaying): 6 flushed; 11 only on its disk"),
@@ -27,6 +28,10 @@ fn each_figure_opens_whole_and_then_shows_what_its_caption_says() {
         ("index&minutes=4", "4 sometimes hidden, 7 hidden and 0 lost"),
         ("index&minutes=5", "24 safe"),
         ("index&minutes=5&stop=lost", "7 lost"),
+        ("filesystem", "Chunk folder: 6 stored"),
+        ("filesystem&sent=24", "Chunk folder (has none of these): 6 gone"),
+        ("filesystem&sent=24", "7 safe, 0 sometimes hidden, 0 hidden and 17 lost"),
+        ("filesystem&sent=24&chunks=store", "13 safe, 0 sometimes hidden, 0 hidden and 11 lost"),
     ];
     for (settings, expected) in openings.into_iter().chain(outcomes) {
         let svg = draw_simulated(&format!("idea={settings}"), 720.0).unwrap().explanation.svg;
