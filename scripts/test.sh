@@ -27,6 +27,6 @@ run_tests --package=ringside 2>&1 | {
   if ((status != 0)); then
     echo 'Tests of the crates failed: see the end of step 2.' >&2
   fi
-  exit "$status"
+  ((status == 0))
 }
 echo 'All tests passed.'
