@@ -5,7 +5,8 @@ use super::{Span, Style};
 #[doc(hidden)]
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Inline {
-    /// Our sentences, in which text between backticks is code. The names in them can't become tags or links.
+    /// Our sentences, in which text between backticks is code. The names in them can't become tags or bracketed links,
+    /// but a git host may link a bare address or a mention.
     Words(Span),
     /// Text from the user's files or logs. No character of it has a meaning in Markdown.
     Literal(Span),

@@ -106,25 +106,25 @@ impl Markdown {
             _ => "",
         };
         self.write(&[marker]);
-        self.write_inlines(inlines);
+        for inline in inlines {
+            self.write_inline(inline);
+        }
         self.write(&["\n"]);
     }
 
     #[inline]
-    fn write_inlines(&mut self, inlines: &[Inline]) {
-        for inline in inlines {
-            match inline {
-                Inline::Link { title, address } => self.write(&["[", title, "](", address, ")"]),
-                Inline::Literal(Span { style: Style::Code, text }) => self.write(&[&inline_code(text)]),
-                Inline::Literal(Span { style, text }) => {
-                    self.write(&[emphasis(*style), &escape(text), emphasis(*style)]);
-                }
-                Inline::Words(Span { style: Style::Code, text }) => self.write(&["`", text, "`"]),
-                Inline::Words(Span { style, text }) => {
-                    self.write(&[emphasis(*style)]);
-                    self.write_sentences(text);
-                    self.write(&[emphasis(*style)]);
-                }
+    fn write_inline(&mut self, inline: &Inline) {
+        match inline {
+            Inline::Link { title, address } => self.write(&["[", title, "](", address, ")"]),
+            Inline::Literal(Span { style: Style::Code, text }) => self.write(&[&inline_code(text)]),
+            Inline::Literal(Span { style, text }) => {
+                self.write(&[emphasis(*style), &escape(text), emphasis(*style)]);
+            }
+            Inline::Words(Span { style: Style::Code, text }) => self.write(&["`", text, "`"]),
+            Inline::Words(Span { style, text }) => {
+                self.write(&[emphasis(*style)]);
+                self.write_sentences(text);
+                self.write(&[emphasis(*style)]);
             }
         }
     }
@@ -145,7 +145,7 @@ impl Markdown {
         let mut characters = words.chars().peekable();
         while let Some(character) = characters.next() {
             match (character, characters.peek()) {
-                ('<', Some(' ' | '\u{a0}' | '\u{202f}' | '0'..='9')) => self.text.push(character),
+                ('<', Some(' ' | '\u{a0}' | '\u{202f}')) => self.text.push(character),
                 ('<', _) => self.write(&["&lt;"]),
                 ('\\' | '`', _) | (']', Some('(' | ':') | None) => {
                     self.text.push('\\');
@@ -176,8 +176,8 @@ impl Markdown {
             let start = self.text.len();
             match cells.map(|cells| cells.get(column)) {
                 None => self.write(&[rule]),
-                Some(Some(cell)) if cell.inlines.is_empty() => self.write_sentences(&cell.text),
-                Some(Some(cell)) => self.write_inlines(&cell.inlines),
+                Some(Some(cell)) if cell.inlines.is_empty() => self.write_cell(&[Inline::words(&cell.text)]),
+                Some(Some(cell)) => self.write_cell(&cell.inlines),
                 Some(None) => {}
             }
 
@@ -192,6 +192,21 @@ impl Markdown {
             }
         }
         self.write(&["|\n"]);
+    }
+
+    /// A bare `|` ends the cell, even inside code or a link.
+    #[inline]
+    fn write_cell(&mut self, inlines: &[Inline]) {
+        for inline in inlines {
+            let start = self.text.len();
+            self.write_inline(inline);
+
+            let is_escaped = matches!(inline, Inline::Literal(span) if span.style != Style::Code);
+            if !is_escaped {
+                let written = self.text.split_off(start);
+                self.write(&[&written.replace('|', "\\|")]);
+            }
+        }
     }
 }
 
@@ -223,7 +238,7 @@ mod tests {
 
     fn write_inline(inline: Inline) -> String {
         let mut markdown = Markdown::default();
-        markdown.write_inlines(&[inline]);
+        markdown.write_inline(&inline);
         markdown.text
     }
 
@@ -247,9 +262,10 @@ mod tests {
     }
 
     #[test]
-    fn a_name_in_our_sentence_becomes_neither_a_tag_nor_a_link_nor_a_block() {
+    fn a_name_in_our_sentence_becomes_no_tag_bracketed_link_or_block() {
         let words = |text| write_inline(Inline::words(text));
 
+        assert_eq!(words("<1@a.b>"), "&lt;1@a.b>");
         assert_eq!(words("Read <i>/[a](b)\n# c"), "Read &lt;i>/[a\\](b) # c");
         assert_eq!(words("\\`<i>` and ```<i>``"), "\\\\`<i>` and `<i>`\\`");
     }
@@ -258,6 +274,16 @@ mod tests {
     fn our_code_keys_and_comparisons_stay_as_they_are() {
         let text = "Set flush_on_shutdown, run `ls <dir>`, and lose < 1 % of configs[0].";
         assert_eq!(write_inline(Inline::words(text)), text);
+    }
+
+    #[test]
+    fn a_bar_in_words_code_or_a_link_stays_in_its_cell() {
+        let mut table = Table::compact(&["a|b", "`c|d`"]);
+        table.add_row([vec![Inline::literal_code("e|f")], vec![Inline::link("g|h", "i.html")]]);
+        let mut markdown = Markdown::default();
+        markdown.add_table(table);
+
+        assert_eq!(markdown.text, "| a\\|b | `c\\|d` |\n| --- | --- |\n| ` e\\|f ` | [g\\|h](i.html) |\n");
     }
 
     #[test]
