@@ -31,7 +31,8 @@ impl BreakingCard {
     pub(super) fn new() -> Self {
         let losses = expect_context::<Losses>();
         // What a further loss would do is worked out for pods that are down, but one with a full disk answers queries.
-        let observed = move || losses.observed.get().filter(|_| losses.full_disks.with(Vec::is_empty));
+        let observed =
+            move || if losses.full_disks.with(Vec::is_empty) { losses.observed.get() } else { None };
         Self {
             cluster: Memo::new(move |_| observed()?.ok()),
             is_offered: Memo::new(move |_| {

@@ -31,7 +31,10 @@ pub(crate) fn SourceMenu(has_inputs: Memo<bool>) -> impl IntoView {
         session.tracked_sources.read().iter().any(|tracked| SourceStatus::of(tracked).class == PROBLEM_CLASS)
     });
     let last_read = move || {
-        let id = session.selected_source_id.get().filter(|_| session.is_live())?;
+        let id = session.selected_source_id.get()?;
+        if !session.is_live() {
+            return None;
+        }
         Some(format!("Read {} ago", format_coarse_age(session.response_age(id)?)))
     };
     Effect::new(move || menu::set_open(SOURCE_MENU_ID, !has_inputs.get()));

@@ -88,7 +88,7 @@ fn folded_finding(
 }
 
 fn finding_details(finding: Finding) -> impl IntoView {
-    let since = finding.since.filter(|_| finding.verdict.needs_attention());
+    let since = if finding.verdict.needs_attention() { finding.since } else { None };
     view! {
         {since.map(|at| view! { <p class="note">"Since about "{browser::format_time_of_day(at)}</p> })}
         <p>{render_text(finding.headline_parts().1)}" "{render_text(&finding.why)}</p>

@@ -302,8 +302,10 @@ impl Installation {
         for workload in self.ingesters().chain(clients) {
             let (name, count) = (workload.id.safe_name().to_owned(), workload.pod_count());
             // Names only repeat across roles, and across namespaces or kinds, which is a hazard of its own.
-            let is_new = groups.iter().all(|other| other.name != name);
-            let Some(target) = workload.main_target().filter(|_| is_new) else { continue };
+            if groups.iter().any(|other| other.name == name) {
+                continue;
+            }
+            let Some(target) = workload.main_target() else { continue };
             let zone = safe_name_or(workload.zone().unwrap_or(DEFAULT_ZONE), DEFAULT_ZONE);
             let zones = (has_zones && target.has_ingester()).then(|| zone.to_owned()).into_iter().collect();
             groups.push(PodGroup { name, target, count, zones, ..PodGroup::default() });

@@ -142,7 +142,8 @@ impl PodEvidence<'_> {
     }
 
     fn details(&self, observation: &Observation<'_>) -> PodDetails {
-        let readiness = self.source.filter(|_| self.copy.is_some()).and_then(|source| match source.kind {
+        let readiness = self.source.and_then(|source| match source.kind {
+            _ if self.copy.is_none() => None,
             SourceKind::Given => source.readiness,
             SourceKind::Polled | SourceKind::Recorded => source.history.readiness_at(observation.at),
         });

@@ -47,16 +47,15 @@ pub(crate) fn into_cluster(
         shape.options(facts.files.groups.clone()).check()?;
     }
 
+    let old_set = if installation.has_zones() { installation.ingesters().find(is_unzoned) } else { None };
     let mut cluster = DeployedCluster {
         text: String::new(),
         request_path: to_request_path(&installation),
-        migration: installation.ingesters().find(is_unzoned).filter(|_| installation.has_zones()).map(
-            |set| ZoneMigration {
-                old: Some(set.pod_count()),
-                pushes: is_aware(Target::has_distributor),
-                queries: is_aware(Target::has_querier),
-            },
-        ),
+        migration: old_set.map(|set| ZoneMigration {
+            old: Some(set.pod_count()),
+            pushes: is_aware(Target::has_distributor),
+            queries: is_aware(Target::has_querier),
+        }),
         strategy_source: Some(installation.field("spec.updateStrategy.type", ConfigValue::Text(name.into()))),
         report,
         facts,

@@ -52,7 +52,11 @@ impl DraftReport {
         let Some(DraftIncident { incident, target, symptom, .. }) = self.incidents.first() else {
             return OpenCauses::default();
         };
-        let symptom = symptom.as_deref().and_then(Symptom::find).filter(|_| !is_settled(incident, configs));
+        if is_settled(incident, configs) {
+            return OpenCauses::default();
+        }
+
+        let symptom = symptom.as_deref().and_then(Symptom::find);
         let evidence = Evidence { incident, log: report, configs, runtime: environment.runtime };
         let mut causes = symptom.map(|symptom| symptom.open_causes(&evidence)).unwrap_or_default();
         for (_, fix) in &mut causes.cases {
@@ -115,7 +119,9 @@ pub(super) fn final_environment(analysis: &LogAnalysis<'_>) -> Environment {
     let pods = analysis.processes.iter().map(|process| process.display_name.as_str());
     let peers = analysis.groups.all.iter().map(|group| strip_random_suffix(&group.peer));
     // A command that names one pod says nothing about the lines of other processes.
-    environment.pod = environment.pod.filter(|_| analysis.processes.len() == 1);
+    if analysis.processes.len() != 1 {
+        environment.pod = None;
+    }
     environment.port = shared_http_port(analysis.processes.iter().filter_map(|process| process.program));
     environment.or(&Environment::from_names(pods.chain(peers)))
 }
