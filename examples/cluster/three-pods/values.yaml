@@ -1,7 +1,7 @@
 # Three Loki pods on three nodes, for the community's chart.
 # helm.sh/chart: loki-18.11.0
 
-# Grafana's chart installs no Loki with this name. It needs SingleBinary.
+# If you use Grafana's chart instead, write SingleBinary, or it installs no Loki.
 deploymentMode: Monolithic
 
 loki:
