@@ -9,7 +9,7 @@ defaults:
   run: { shell: bash }
 env:
   REPOSITORY: ${{ github.server_url }}/${{ github.repository }}
-  DIST_INSTALLER: https://github.com/axodotdev/cargo-dist/releases/download/v0.33.0/cargo-dist-installer.sh
+  DIST_INSTALLER: https://github.com/axodotdev/cargo-dist/releases/download/v0.34.0/cargo-dist-installer.sh
 jobs:
   version:
     runs-on: ubuntu-24.04
