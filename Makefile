@@ -55,8 +55,12 @@ MODULES := $(MODULE_NAMES:%=--bin ringside-%)
 SITE := target/site-generator
 HOST = $(shell rustc -vV | sed -n 's/^host: //p')
 # What the published page is built from. Folders are included, because deleting a file changes their time.
+# A user's own file may have a name that make can't handle.
 SOURCES := Cargo.toml Cargo.lock Trunk.toml rust-toolchain.toml .cargo/config.toml \
-	$(shell find content crates docs examples index.html public src style -not -path 'docs/dev*' -not -path 'src/bin/cli*' 2>/dev/null)
+	$(shell find content crates docs examples index.html public src style -not -path 'docs/dev*' -not -path 'src/bin/cli*' \
+		-not -path '*[!A-Za-z0-9_./-]*' 2>/dev/null)
+# What the build wrote into dist/. The archive takes nothing that was put there later.
+SITE_FILES := target/site-files.txt
 # Every build has stretches that use only one core, so two of them run side by side.
 PARALLEL = $(MAKE) --no-print-directory --jobs=2
 
@@ -89,12 +93,13 @@ $(SITE) package dist target/release/package $(ADDRESS:%=--address '%')
 tar -czf $(1)/ringside-figure.tgz -C target/release package
 endef
 
-# Packing writes this file last.
-dist/index.html.br: $(SOURCES) | modules trunk wasm-bindgen $(SITE)
+# Packing writes this file last. Without its list of files, the page is built again.
+dist/index.html.br: $(SOURCES) $(if $(wildcard $(SITE_FILES)),,modules) | modules trunk wasm-bindgen $(SITE)
 	cargo fetch --quiet --locked
 	env -u NO_COLOR RUST_BACKTRACE=0 SITE=$(SITE) trunk build --release --offline
 	$(SITE) pack dist $(KEEP:%=--keep '%')
 	$(call write_package,dist)
+	(cd dist && find . -type f) >$(SITE_FILES)
 
 # The WASM modules. Trunk would compile them itself, but only once all tools are installed.
 modules: toolchain
@@ -125,7 +130,7 @@ package: page ## Figures as an npm package: target/release/ringside-figure.tgz
 
 site-archive: page
 	@mkdir -p target/release
-	tar -czf target/release/ringside-site.tar.gz -C dist .
+	tar -czf target/release/ringside-site.tar.gz -C dist -T - <$(SITE_FILES)
 
 release: package site-archive ## The site as an archive, figures as an npm package, and one static binary with the site inside, in target/release/
 	RINGSIDE_SITE='$(CURDIR)/target/release/ringside-site.tar.gz' RUSTFLAGS='-C target-feature=+crt-static $(REMAP)' \

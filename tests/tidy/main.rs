@@ -8,6 +8,7 @@ mod dependencies;
 mod imports;
 mod lexer;
 mod public_items;
+mod published;
 mod rules;
 mod sweeps;
 mod wording;

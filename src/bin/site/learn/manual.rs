@@ -7,6 +7,7 @@ use pulldown_cmark::{CowStr, Event, HeadingLevel, Options, Parser, Tag, TagEnd};
 
 use super::OutputFile;
 use super::page_layout::{PageHead, PageLayout};
+use super::published::published_files;
 use crate::pack::{self, SiteError};
 
 /// The page that opens the manual, on the site and on a git host.
@@ -70,7 +71,7 @@ impl Manual {
         let mut pages = Vec::new();
         for page in page_names() {
             let markdown = if page == EXAMPLES {
-                examples_markdown(&root.join("examples"))?
+                examples_markdown(root)?
             } else {
                 let markdown = pack::read(&root.join(format!("docs/{page}.md")))?;
                 repository.map(|address| with_remote_commands(&markdown, address)).unwrap_or(markdown)
@@ -83,7 +84,7 @@ impl Manual {
             let content = pack::read(&root.join("docs").join(picture))?;
             attachments.push(OutputFile { path: format!("manual/{picture}"), content });
         }
-        for file in pack::list_files(&root.join("docs/reference/schemas"))? {
+        for file in published_files(root, "docs/reference/schemas")? {
             let path = format!("manual/schemas/{}", file.file_name().unwrap_or_default().display());
             attachments.push(OutputFile { path, content: pack::read(&file)? });
         }
@@ -258,11 +259,11 @@ fn site_address(link: &str, repository: Option<&str>) -> Option<String> {
 }
 
 /// One page with every example as a block of code.
-fn examples_markdown(folder: &Path) -> Result<String, SiteError> {
+fn examples_markdown(root: &Path) -> Result<String, SiteError> {
     let mut markdown =
         "# Examples\n\nConfigurations to copy, for a cluster, proxies, hosting and CI.\n".to_owned();
-    for file in pack::list_files(folder)? {
-        let name = file.strip_prefix(folder).unwrap_or(&file).display();
+    for file in published_files(root, "examples")? {
+        let name = file.strip_prefix(root.join("examples")).unwrap_or(&file).display();
         markdown.push_str(&format!("\n## {name}\n\n```text\n{}```\n", pack::read(&file)?));
     }
     Ok(markdown)

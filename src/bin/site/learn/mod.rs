@@ -12,6 +12,7 @@ mod lesson;
 mod manual;
 mod moved;
 pub(crate) mod page_layout;
+mod published;
 mod search;
 mod source;
 #[cfg(test)]
@@ -26,6 +27,7 @@ use lesson::Lesson;
 use manual::Manual;
 use maud::html;
 use page_layout::{PageLayout, Section, SiteAddresses};
+use published::published_files;
 use ringside_whatif::cluster::examples::EXAMPLES;
 use source::LessonSource;
 
@@ -104,8 +106,8 @@ impl Content {
         }
 
         let glossary = parse_file(&content_dir.join("words.md"), |_, source| Ok(source))?;
-        let mut lesson_paths = pack::list_files(&content_dir.join("lessons"))?;
-        lesson_paths.sort();
+        let root = content_dir.join("..");
+        let lesson_paths = published_files(&root, "content/lessons")?;
         // Each lesson runs about a dozen simulations, so they are built in parallel.
         let (lessons, errors) = thread::scope(|scope| {
             let handles = lesson_paths.iter().map(|path| {
@@ -124,7 +126,7 @@ impl Content {
             })?,
             about_html: render_article("about.md")?,
             alerts_html: render_article("alerts.md")?,
-            manual: Manual::build(&content_dir.join(".."), layout.addresses().repository.as_deref())?,
+            manual: Manual::build(&root, layout.addresses().repository.as_deref())?,
             lessons: lessons?,
             errors: errors?,
             glossary,

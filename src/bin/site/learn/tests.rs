@@ -15,10 +15,31 @@ fn layouts() -> [PageLayout; 3] {
         .map(|section| PageLayout::from_index("", &SiteAddresses::default(), section))
 }
 
+const PRIVATE_TEXT: &str = "made-up-private-key";
+
+/// Copies the site's sources, and leaves a user's own files in each folder.
+fn write_used_working_copy(copy: &Path) {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    for folder in ["content", "docs", "examples"] {
+        for file in pack::list_files(&root.join(folder)).unwrap() {
+            let path = copy.join(file.strip_prefix(root).unwrap());
+            pack::write(&path, pack::read_bytes(&file).unwrap()).unwrap();
+            pack::write(&path.with_file_name(".DS_Store"), b"\0\xff").unwrap();
+            for name in [".env", "secrets.yaml", "9-notes.md", "keys.json", "own/compose.yaml"] {
+                pack::write(&path.with_file_name(name), PRIVATE_TEXT).unwrap();
+            }
+        }
+    }
+}
+
 static SITE: LazyLock<(Content, Vec<OutputFile>)> = LazyLock::new(|| {
     let layouts = layouts();
-    let content =
-        Content::build(&Path::new(env!("CARGO_MANIFEST_DIR")).join("content"), &layouts[0]).unwrap();
+    let copy = std::env::temp_dir().join(format!("ringside-sources-{}", std::process::id()));
+    write_used_working_copy(&copy);
+    let content = Content::build(&copy.join("content"), &layouts[0]);
+    std::fs::remove_dir_all(copy).unwrap();
+
+    let content = content.unwrap();
     let mut files = content.output_files(&layouts);
     files.extend(moved::pages(&layouts));
     files.push(OutputFile { path: "index.html".into(), content: layouts[0].complete_home_page(HOME_HTML) });
@@ -52,6 +73,13 @@ fn resolve(path: &str, link: &str) -> String {
         (None, Some(_)) if link.starts_with('#') => format!("{path}{link}"),
         (None, Some((folder, _))) if !link.contains("://") => format!("{folder}/{link}"),
         (None, _) => link.to_owned(),
+    }
+}
+
+#[test]
+fn a_users_own_files_are_not_published() {
+    for OutputFile { path, content } in &SITE.1 {
+        assert!(!content.contains(PRIVATE_TEXT) && !path.contains(".DS_Store"), "{path}");
     }
 }
 
