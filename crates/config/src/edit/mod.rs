@@ -5,6 +5,7 @@ pub(super) mod diff;
 pub(super) mod mask;
 pub mod redact;
 mod secret_lines;
+mod secret_places;
 pub mod secrets;
 pub mod trim;
 

@@ -36,6 +36,11 @@ pub(super) fn is_secret_name(name: &str) -> bool {
     last == "service_account" || ends_with(ENDINGS) || MARKERS.split(' ').any(|marker| word.contains(marker))
 }
 
+/// Traefik's label for `USER:HASH,USER:HASH`.
+fn is_login_list(name: &str) -> bool {
+    name.to_ascii_lowercase().ends_with("auth.users")
+}
+
 /// Whether an environment variable is known to hold a setting.
 pub(super) fn is_plain_variable(name: &str) -> bool {
     const LAST_WORDS: &str =
@@ -144,7 +149,8 @@ fn mask_assignments(line: &str, following: Following) -> String {
         masked += &rest[..end];
         rest = &rest[end..];
 
-        let is_secret = is_secret_name(name) || name == "value" && following == Following::Value;
+        let is_secret =
+            is_secret_name(name) || is_login_list(name) || name == "value" && following == Following::Value;
         if is_secret && let Some(value) = find_value(before, name, rest) {
             let text = &rest[value.clone()];
             masked.extend([&rest[..value.start], if reveals_nothing(text) { text } else { MASK }]);
@@ -159,6 +165,10 @@ fn find_value(before: &str, name: &str, after: &str) -> Option<Range<usize>> {
     if before.ends_with("${") {
         let default = after.strip_prefix(":-")?;
         return Some(2..2 + default.find('}').unwrap_or(default.len()));
+    }
+
+    if is_directive(before) && after.starts_with([' ', '\t']) {
+        return find_directive_value(after);
     }
 
     let unquoted = after.trim_start_matches(['\\', '"', '\'']);
@@ -194,6 +204,7 @@ fn find_value(before: &str, name: &str, after: &str) -> Option<Range<usize>> {
     let ends: &[char] = match before.trim_start_matches([' ', '\t', '-']) {
         "" if !name.starts_with('-') && !is_name_quoted => &[],
         "\"" | "'" if !is_name_quoted => &['"', '\''],
+        _ if is_shell && is_login_list(name) => &['"', '\'', ' ', ']'],
         _ if unquoted.starts_with(':') => &['"', '\'', '\\', ',', '}', ']'],
         _ => &['"', '\'', '\\', ',', ' ', ']'],
     };
@@ -206,24 +217,71 @@ fn find_value(before: &str, name: &str, after: &str) -> Option<Range<usize>> {
     (!is_expression).then_some(start..start + value.len())
 }
 
-/// Masks the secrets that have no name: in addresses, and in the arguments of curl and of MinIO's client.
+/// Whether the next word is a header or a variable that nginx, Caddy or HAProxy sets.
+fn is_directive(before: &str) -> bool {
+    ["_header", "-header", "header_up", "set $"].iter().any(|end| before.trim_end().ends_with(end))
+        && !before.trim_end().ends_with("--header")
+}
+
+fn find_directive_value(after: &str) -> Option<Range<usize>> {
+    const QUOTES: [char; 3] = ['\\', '"', '\''];
+
+    let value = after.trim_start().trim_start_matches(QUOTES);
+    // These are the proxy's variables, and Helm's actions.
+    if value.starts_with(['$', '{']) {
+        return None;
+    }
+    let start = after.len() - value.len();
+    Some(start..start + value.find(|c| c == ';' || QUOTES.contains(&c)).unwrap_or(value.len()))
+}
+
+/// Where the hash of a password begins, as in an entry of an htpasswd file.
+fn find_hash(word: &str) -> Option<usize> {
+    ["$apr1$", "$2a$", "$2b$", "$2y$", "$5$", "$6$", "{SHA}"].iter().find_map(|prefix| word.find(prefix))
+}
+
+/// Whether a word is a command that takes a password. A path that ends in `htpasswd` is usually its file.
+fn hashes_password(word: &str) -> bool {
+    let name = word.trim_start_matches(['[', '$', '(']).trim_start_matches("/usr/bin/");
+    matches!(name, "htpasswd" | "hash-password" | "passwd")
+}
+
+/// Masks the secrets that have no name: in addresses, in logins, and in the arguments of some programs.
 fn mask_words(line: &str) -> String {
     const SEPARATORS: [char; 5] = [' ', '"', '\'', ',', ';'];
 
     let logs_in_to_minio = line.contains("alias set ") || line.contains("host add ");
     let calls_curl = line.contains("curl");
+    let has_flags = line.split(SEPARATORS).any(|word| word.len() > 1 && word.starts_with('-'));
+    let has_basic_login = line.contains("\"Basic ") || line.contains("uthorization");
     let mut masked = String::new();
     let mut secret_count = 0;
     for piece in line.split_inclusive(SEPARATORS) {
-        let word = piece.trim_end_matches(SEPARATORS);
-        if secret_count > 0 && !word.is_empty() {
+        let mut word = piece.trim_end_matches(SEPARATORS);
+        let hash = find_hash(word);
+        if secret_count > 0 || hash.is_some() {
+            // These belong to the text around the secret.
+            word = word.trim_end_matches(['\\', ']']);
+        }
+
+        if matches!(word, "&&" | "||" | "|" | "}") {
+            secret_count = 0;
+            masked += word;
+        } else if secret_count > 0 && !word.is_empty() {
             secret_count -= 1;
             masked += if reveals_nothing(word) { word } else { MASK };
+        } else if let Some(start) = hash {
+            masked.extend([&word[..start], MASK]);
+        } else if has_flags && hashes_password(word) {
+            // Which argument is the password depends on the flags.
+            secret_count = line.len();
+            masked += word;
         } else if word.contains("://") {
             secret_count = if logs_in_to_minio { 2 } else { 0 };
             masked += &mask_address(word, word.contains("hook") || line.contains("alertmanager_url"));
         } else {
-            secret_count += usize::from(word == "Bearer" || calls_curl && matches!(word, "-u" | "--user"));
+            let is_scheme = word == "Bearer" || word == "Basic" && has_basic_login;
+            secret_count += usize::from(is_scheme || calls_curl && matches!(word, "-u" | "--user"));
             masked += word;
         }
         masked += &piece[word.len()..];

@@ -16,6 +16,7 @@ use super::diff::apply_edits;
 use super::secret_lines::{
     MASK, MASKED_LINE, is_plain_variable, is_secret_name, mask_lines, reveals_nothing,
 };
+use super::secret_places::find_relevant_nodes;
 use crate::source::recognise::opens_section;
 use crate::source::wrapper::{block_range, expand_embedded_yaml};
 use crate::syntax::yaml::{Node, NodeId, YamlTree};
@@ -36,8 +37,10 @@ pub fn has_masked_secrets(text: &str) -> bool {
 fn mask_nested(text: &str, nesting: usize) -> String {
     let mut tree = YamlTree::parse(text, 0..text.len()).unwrap_or_default();
     expand_embedded_yaml(&mut tree, text);
-    let mut masker = Masker { text, tree: &tree, nesting, edits: Vec::new(), shared: BTreeSet::new() };
+    let mut masker =
+        Masker { text, tree: &tree, nesting, edits: Vec::new(), shared: BTreeSet::new(), relevant: None };
     for document in &tree.documents {
+        masker.relevant = find_relevant_nodes(&tree, *document);
         masker.visit(*document, Content::Plain);
     }
 
@@ -77,6 +80,8 @@ struct Masker<'a> {
     edits: Vec<Edit>,
     /// The anchors that were visited as variables.
     shared: BTreeSet<NodeId>,
+    /// In a Compose file, all other nodes are masked.
+    relevant: Option<BTreeSet<NodeId>>,
 }
 
 impl Masker<'_> {
@@ -105,7 +110,9 @@ impl Masker<'_> {
                 self.mask_scalar(tree.node(child.node), content);
             }
         }
-        self.mask_scalar(node, content);
+
+        let is_relevant = self.relevant.as_ref().is_none_or(|nodes| nodes.contains(&id));
+        self.mask_scalar(node, if is_relevant { content } else { Content::Secret });
     }
 
     fn classify(&self, map: NodeId, key: &str) -> Content {
@@ -170,6 +177,16 @@ impl Masker<'_> {
 mod tests {
     use super::*;
 
+    fn assert_masked(text: &str) {
+        let masked = mask_secrets(text);
+        let is_yaml = |text: &str| YamlTree::parse(text, 0..text.len()).is_ok();
+
+        assert!(!masked.contains("hun") && has_masked_secrets(&masked), "{masked}");
+        assert_eq!(masked.lines().count(), text.lines().count(), "{masked}");
+        assert_eq!(mask_secrets(&masked), masked);
+        assert!(is_yaml(&masked) || !is_yaml(text), "{masked}");
+    }
+
     #[test]
     fn secrets_are_masked_once_and_lines_keep_their_numbers() {
         for text in [
@@ -199,14 +216,49 @@ mod tests {
             "broken: [\npassword: é hunter\nprivate_key: |\n  hunter\n",
             "tls:\n  key: |\n    -----BEGIN PRIVATE KEY-----\n    hunter\n    -----END PRIVATE KEY-----\n",
         ] {
-            let masked = mask_secrets(text);
-            let is_yaml = |text: &str| YamlTree::parse(text, 0..text.len()).is_ok();
-
-            assert!(!masked.contains("hun") && has_masked_secrets(&masked), "{masked}");
-            assert_eq!(masked.lines().count(), text.lines().count(), "{masked}");
-            assert_eq!(mask_secrets(&masked), masked);
-            assert!(is_yaml(&masked) || !is_yaml(text), "{masked}");
+            assert_masked(text);
         }
+    }
+
+    #[test]
+    fn the_secrets_of_a_proxy_and_of_other_programs_are_masked() {
+        let compose = [
+            "    labels:\n      - traefik.http.middlewares.a.basicauth.users=admin:hunter\n",
+            "    deploy:\n      labels: {name: a, caddy.basicauth.admin: hunter}\n",
+            "x-shop: &shop\n  STRIPE: hunter\n  more: [{a: hunter}]\n",
+            "    x-backup: {login: hunter}\n",
+            "  loki-proxy:\n    image: nginx\n    command: sh -c \"add-user admin hunter\"\n",
+            "  loki-proxy:\n    build: proxy\n    entrypoint: [login, hunter]\n",
+            "configs:\n  users:\n    content: |\n      admin:hunter\n      bob:hunter\n",
+            "configs:\n  users: {content: 'admin:hunter'}\n",
+        ];
+        let others = [
+            "services:\n  loki:\n    labels: {login: hunter}\n",
+            "snippet: |\n  proxy_set_header Authorization \"Basic hunter==\";\n",
+            "snippet: \"proxy_set_header X-Api-Key hunter; set $token \\\"hunter\\\";\"\n",
+            "snippet: \"if ($http_authorization != \\\"Basic hunter\\\") { return 401; }\"\n",
+            "header_up Authorization Token hunter\n",
+            "args: [sh, -c, \"htpasswd -bc /users admin hunter && nginx\"]\n",
+            "command: [htpasswd, -bc, /users, admin, hunter]\n",
+            "users: [admin:$apr1$hunter, 'bob:$$2y$$05$$hunter', eve:$6$hunter]\n",
+            "docker run -l traefik.http.middlewares.a.basicauth.users=admin:hunter,bob:hunter grafana/loki\n",
+        ];
+        let compose = compose.map(|rest| format!("services:\n  loki:\n    image: grafana/loki\n{rest}"));
+        let texts = compose.iter().map(String::as_str).chain(others);
+
+        let leaks: Vec<_> = texts.clone().map(mask_secrets).filter(|masked| masked.contains("hun")).collect();
+        assert_eq!(leaks, [""; 0]);
+        texts.for_each(assert_masked);
+    }
+
+    #[test]
+    fn what_loki_takes_from_elsewhere_in_a_compose_file_is_kept() {
+        let text = "x-loki: &loki\n  image: grafana/loki\n  command: -target=all\n\
+                    services:\n  a:\n    <<: *loki\n  b:\n    image: ${IMAGE}\n    command: [-config.file=/a]\n  \
+                    c:\n    command: -ingester.wal-dir=/wal\n\
+                    configs:\n  loki:\n    content: |\n      common:\n        path_prefix: /loki\n";
+
+        assert_eq!(mask_secrets(text), text);
     }
 
     #[test]

@@ -48,7 +48,7 @@ pub fn keep_lokis_parts(text: &str) -> String {
 }
 
 /// MinIO holds Loki's chunks, and the rollout operator restarts its pods.
-fn mentions_loki(text: &str) -> bool {
+pub(super) fn mentions_loki(text: &str) -> bool {
     let text = text.to_ascii_lowercase();
     ["loki", "enterprise-logs", "minio", "rollout-operator"].iter().any(|word| text.contains(word))
 }
