@@ -62,7 +62,8 @@ fn supplement(query: &WhatIfQuery) -> Supplement {
     let tenant = query.tenant();
     let text = match tenant.advise(tenant.outlook(&releases)) {
         Some(advice) => format!(
-            "{advice} With `use_owned_stream_count: true`, moved streams stop counting within a minute."
+            "{advice} With `use_owned_stream_count: true`, moved streams stop counting within a minute. \
+             If you reach the limit without new ingesters, drop a label that has many values."
         ),
         None => "It has room for these streams, although each ingester’s share of it falls.".into(),
     };

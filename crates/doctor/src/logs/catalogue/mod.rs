@@ -262,6 +262,20 @@ impl CatalogueEntry {
         [Level::Debug, Level::Info].iter().any(|quiet| Some(quiet.name()) == level)
     }
 
+    /// The title, the check and the fix of each case that a line's own text tells apart, worded for any line.
+    #[doc(hidden)]
+    pub fn cases(&self) -> Vec<[String; 3]> {
+        let mut cases = Vec::new();
+        for rule in self.rules.iter().filter(|rule| !rule.when.with.is_empty()) {
+            if let (Some(title), Some(fix)) = (&rule.title, &rule.fix) {
+                let check = rule.check.as_ref().unwrap_or(&self.check);
+                cases.push([title, check, fix].map(|text| Placeholders::default().fill(text)));
+            }
+        }
+        cases.dedup();
+        cases
+    }
+
     /// Returns the texts with placeholders, and leaves their general wording in the entry.
     fn take_texts(&mut self, past: Option<String>) -> EntryTexts {
         let [title, check, fix] = [&mut self.title, &mut self.check, &mut self.fix].map(|text| {

@@ -79,6 +79,11 @@ fn entry_details(entry: &CatalogueEntry) -> Markup {
                 @for (heading, text) in [("Check", &entry.check), ("Fix", &fix)] {
                     @if !text.is_empty() { h3 { (heading) } (paragraphs(text)) }
                 }
+                @for [title, check, fix] in entry.cases() {
+                    h3 { "Special case: " (inline(&title)) }
+                    (paragraphs(&check))
+                    (paragraphs(&fix))
+                }
                 @if let Some(page) = Catalogue::embedded().page_of(&entry.id) {
                     p { a href=(address_of(page)) { "More about this error" } }
                 } @else if let Some(scenario) = &entry.scenario {
@@ -109,6 +114,20 @@ mod tests {
         let page = render_page(&PageLayout::from_index("", &SiteAddresses::default(), Section::Learn), &[]);
         for entry in &Catalogue::embedded().entries {
             assert!(page.contains(&format!(" id=\"{}\"", entry.id.to_lowercase())), "{}", entry.id);
+        }
+    }
+
+    #[test]
+    fn a_message_with_several_causes_has_the_fix_for_each() {
+        let catalogue = Catalogue::embedded();
+        for (id, fix) in [
+            ("H42", "drop a label"),
+            ("H42", "Fix that clock"),
+            ("H78", "don’t delete it"),
+            ("H18", "Correct the credentials"),
+        ] {
+            let html = entry_details(&catalogue.entries[catalogue.index_of(id).unwrap()]).0;
+            assert!(html.contains(fix) && !html.contains("{Process}"), "{html}");
         }
     }
 }
