@@ -1,5 +1,4 @@
-//! Measures the engine on the same workloads as the Go benchmarks. `make bench` prints the times; the ratios
-//! to Go's results are in docs/benchmarks.md.
+//! Measures the engine on the same workloads as the Go benchmarks. `make bench` prints the times.
 
 mod workloads;
 

@@ -62,6 +62,27 @@ fn no_command_leaves_it_to_kubectl_whose_log_it_reads() {
     }));
 }
 
+/// In another namespace, kubectl finds nothing, and the reader concludes that a pod or a volume is gone.
+#[test]
+fn every_kubectl_command_of_a_page_or_an_example_names_its_namespace() {
+    // Prose names a command by its verb alone, or has no command at all.
+    let command = Regex::new(r"(?:^|[`($|;&]|\bdo|\bthen)\s*kubectl ((?:-\S+|[a-z-]+) [^`|;&]+)").unwrap();
+    let is_prose = |arguments: &str| arguments.trim_end().ends_with('.');
+    // `$pod` is a pod's path in the API.
+    let namespace =
+        Regex::new(r"(^| )(-n|--namespace)[ =]|/namespaces/|\$pod/|^(krew|create namespace) ").unwrap();
+
+    let mut files = text_files();
+    files.retain(|path, _| {
+        ["README.md", "content/", "docs/", "examples/"].iter().any(|it| path.starts_with(it))
+    });
+    files.values_mut().for_each(|text| *text = text.replace("\\\n", ""));
+
+    assert_no_violations(find_lines(&files, |line| {
+        command.captures_iter(line).any(|found| !is_prose(&found[1]) && !namespace.is_match(&found[1]))
+    }));
+}
+
 /// kubectl's default profile adds a capability that Pod Security's baseline refuses.
 #[test]
 fn every_debug_container_has_the_restricted_profile() {

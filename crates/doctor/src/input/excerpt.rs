@@ -78,6 +78,17 @@ const MARKERS: &[(&str, &str, Excerpt)] = &[
 
 /// The settings for which suggested commands search `/config`.
 const SEARCHED_KEYS: [&str; 4] = ["cluster_label", "grpc_listen", "heartbeat", "replication_factor"];
+/// The keys that the checks for missing logs print.
+const STORAGE_KEYS: [&str; 8] = [
+    "chunks_directory",
+    "dir",
+    "directory",
+    "enabled",
+    "max_query_lookback",
+    "path_prefix",
+    "retention_period",
+    "wal",
+];
 
 const RING_STATES: [&str; 6] = ["ACTIVE", "JOINING", "LEAVING", "LEFT", "PENDING", "UNHEALTHY"];
 
@@ -127,7 +138,9 @@ fn from_shape(lines: &[&str]) -> Option<Excerpt> {
     if lines == ["ready"] {
         return Some(Excerpt::Ready);
     }
-    if lines.iter().all(|line| is_searched_setting(line)) {
+    let is_about_storage =
+        |line: &str| line.split_once(':').is_some_and(|(key, _)| STORAGE_KEYS.contains(&key));
+    if lines.iter().all(|line| is_searched_setting(line) || is_about_storage(line)) {
         return Some(Excerpt::Other("single settings"));
     }
     if lines.contains(&"open") {
