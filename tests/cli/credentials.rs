@@ -101,3 +101,16 @@ fn plan_and_its_link_omit_webhook_tokens() {
         PlanRequest { old: old_values.into(), new: new_values, ..PlanRequest::default() }.to_link().unwrap();
     assert!(!PlanRequest::from_link(&link).unwrap().new.contains("hunter"));
 }
+
+#[test]
+fn no_command_quotes_a_file_that_is_not_meant_for_it() {
+    for input in
+        ["PASSWORD=hunter\n", "hunter\n", "404 hunter\n", "[\"hunter\"]\n", "[default]\nkey = hunter\n"]
+    {
+        for command in
+            ["ring -", "owner - --labels {a=\"b\"}", "whatif lose-ingesters --ring -", "run -", "figure -"]
+        {
+            assert_no_secret_printed(&command.split(' ').collect::<Vec<_>>(), input);
+        }
+    }
+}

@@ -94,6 +94,37 @@ fn an_error_says_what_to_type() {
 }
 
 #[test]
+fn a_command_for_files_recognises_an_address() {
+    for command in ["whatif", "figure", "run", "config", "decode", "plan", "owner --labels {a=\"b\"}"] {
+        for address in ["127.0.0.1:0", "localhost:0", "http://localhost:0/ring"] {
+            let error = refusal(&format!("{command} {address}"));
+            assert!(error.contains("not an address"), "{command}: {error}");
+        }
+    }
+}
+
+#[test]
+fn figure_says_that_it_only_writes_svg() {
+    let folder = crate::plan::empty_folder("other-formats");
+    let values = concat!(env!("CARGO_MANIFEST_DIR"), "/content/values.yaml");
+    for name in ["a.png", "a.JPG", "a.pdf"] {
+        let output = crate::command::run(&folder, &["figure", values, "--out", name], "");
+
+        assert!(expect_one_line_error(&output).contains("SVG"));
+        assert!(!folder.join(name).exists());
+    }
+}
+
+#[test]
+fn the_name_of_a_file_is_not_taken_for_a_pod() {
+    let folder = crate::plan::empty_folder("unnamed-ring");
+    fs::copy("public/samples/three-healthy.json", folder.join("r.json")).unwrap();
+    let text = String::from_utf8(crate::command::run(&folder, &["check", "r.json"], "").stdout).unwrap();
+
+    assert!(text.contains("one ring page") && !text.contains("according to r."), "{text}");
+}
+
+#[test]
 fn a_run_tells_what_was_done_and_ends_with_its_fingerprint() {
     let arguments = "run two-of-three-killed --until 1m";
     let story = answer(arguments);

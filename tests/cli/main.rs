@@ -20,6 +20,8 @@ mod guesses;
 mod helm;
 mod helm_facts;
 #[cfg(unix)]
+mod help_examples;
+#[cfg(unix)]
 mod install;
 #[cfg(unix)]
 mod missing_charts;
@@ -29,10 +31,13 @@ mod pasted;
 mod plan;
 mod plan_values;
 mod proof;
+#[cfg(unix)]
+mod recorded_loki;
 mod reference;
 #[cfg(unix)]
 mod release;
 mod repository;
+mod saved_time;
 #[cfg(target_os = "linux")]
 mod screen;
 mod terminal;

@@ -72,6 +72,16 @@ impl ProcessPages {
         self.ring.iter_mut().chain(others).for_each(|page| page.evaluate_at(now, heartbeat_timeout));
     }
 
+    /// Notes the reader's clock, which can confirm that of a process. It never dates a ring, because that may have
+    /// been saved long ago.
+    #[doc(hidden)]
+    pub fn note_local_time(&mut self, now: WallTime) {
+        let mut rings = self.ring.iter().chain(self.others.iter().map(|other| &other.page));
+        if rings.all(|page| page.now.is_some()) {
+            self.at.get_or_insert(now);
+        }
+    }
+
     /// Whether no endpoint of the process has returned a usable response.
     pub fn is_empty(&self) -> bool {
         let has_ring = self.ring.is_some() || !self.others.is_empty() || self.partitions.is_some();

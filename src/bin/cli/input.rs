@@ -9,6 +9,7 @@ use clap::Args;
 use ringside::base::go::duration;
 use ringside::base::redact::{redact, split_user_info};
 use ringside::base::time::WallTime;
+use ringside::cluster::endpoints::response::SavedResponse;
 use ringside::cluster::endpoints::ring::{self, RingPage};
 use ringside::cluster::pasted::ProcessPages;
 use ringside::doctor::case::UnusableInput;
@@ -20,6 +21,7 @@ use ringside::dskit::ring::Ring;
 use walkdir::WalkDir;
 
 pub(crate) use crate::clock::system_now;
+use crate::remote::is_address;
 use crate::terminal::{self, ProgressReader};
 
 /// Settings that no ring page contains.
@@ -34,7 +36,7 @@ pub(crate) struct RingSettingsArgs {
     /// How old a heartbeat may be (ring.heartbeat_timeout) [default: 1m]
     #[arg(long, value_name = "DURATION", value_parser = duration::parse)]
     heartbeat_timeout: Option<Duration>,
-    /// The time to evaluate at, RFC 3339. By default, the time in the data, or else this machine's clock
+    /// The time to evaluate at, RFC 3339. By default, the time in the data, or else its newest heartbeat
     #[arg(long, value_name = "RFC3339", value_parser = WallTime::parse_rfc3339)]
     now: Option<WallTime>,
 }
@@ -86,7 +88,11 @@ impl RingSettingsArgs {
     /// Parses the ring in `text`, and returns it with the time to evaluate it at.
     pub(crate) fn parse_ring(&self, path: &Path, text: &str) -> Result<(Ring, WallTime), InputError> {
         let page = parse_ring_page(path, text)?;
-        let now = self.now.or(page.now).unwrap_or_else(system_now);
+        let fetched_at = SavedResponse::parse(text).date();
+        if self.now.or(page.now).or(fetched_at).is_none() {
+            terminal::print_warning("the ring has no time, so its newest heartbeat is used: give --now");
+        }
+        let now = self.now.unwrap_or_else(|| page.evaluation_time(fetched_at));
         Ok((Ring::new(&page.desc, self.override_assumptions(RingAssumptions::default()).ring), now))
     }
 
@@ -106,9 +112,9 @@ impl RingSettingsArgs {
     }
 
     /// Sets the time at which the responses are evaluated. `--now` takes precedence, then the time in the
-    /// responses, then the system clock.
+    /// responses, then their newest heartbeat.
     pub(crate) fn set_evaluation_time(&self, pages: &mut ProcessPages) {
-        pages.at.get_or_insert_with(system_now);
+        pages.note_local_time(system_now());
         if let Some(now) = self.now {
             pages.evaluate_at(
                 now,
@@ -185,10 +191,12 @@ pub(crate) fn open(path: &Path) -> Result<Box<dyn std::io::Read>, InputError> {
             Ok(Box::new(ProgressReader::new(file, display_name(path), size)))
         }
         Err(error) if error.kind() != std::io::ErrorKind::NotFound => Err(InputError::in_file(path, error)),
-        Err(_) if path.to_str().is_some_and(|name| name.contains("://")) => Err(InputError::in_file(
-            path,
-            "this takes a file, and not an address: give the address to `ringside check`, or pipe it in with curl",
-        )),
+        Err(_) if path.to_str().is_some_and(|name| name.contains("://") || is_address(name)) => {
+            Err(InputError::in_file(
+                path,
+                "this takes a file, and not an address: give the address to `ringside check`, or pipe it in with curl",
+            ))
+        }
         Err(_) => Err(InputError::in_file(path, "No such file or directory. Check the path.")),
     }
 }

@@ -141,10 +141,10 @@ fn clock_and_timeout_decide_which_instances_are_unhealthy() {
     page.set_value("#setting-now", "");
     page.wait_for_verdict("no-spare");
 
-    // A raw KV value has no timestamp, so the browser's clock is used.
+    // A raw KV value has no timestamp, so its `Date` header is used.
     page.eval("document.querySelector('#start-over').click()", &[]);
     page.paste(&read_capture("02_healthy/loki-1.memberlist_viewKey_ring.json.http"));
-    page.wait_for_text("#now-used", "browser");
+    page.wait_for_text("#now-used", "when it was fetched");
     page.assert_console_is_clean();
 }
 

@@ -194,9 +194,8 @@ impl ClusterSession {
         if !is_newer {
             return id;
         }
-        // Use the page's own timestamp, but no later than now. Without a timestamp, use the current time.
-        let now = browser::wall_clock();
-        let at = at.or(page.now).map_or(now, |at| at.min(now));
+        // The history has no place for a time in the future.
+        let at = at.unwrap_or_else(|| page.evaluation_time(None)).min(browser::wall_clock());
         self.update_source(id, |tracked| {
             tracked.source.history.record(at, page, self.max_heartbeat_gap());
             tracked.source.clear_error();

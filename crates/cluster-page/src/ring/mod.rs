@@ -90,7 +90,7 @@ impl ClusterSession {
         let now_and_source = match (now_override, page.now) {
             (Some(time), _) => (time, "as typed"),
             (None, Some(now)) => (now, "from the data"),
-            (None, None) => (frame.at, "this browser’s clock, as the data has no time"),
+            (None, None) => (frame.at, "when it was fetched, or else its newest heartbeat"),
         };
         // Keep the selection if the previous ring came from the same source.
         let is_same_source = previous.as_ref().is_some_and(|previous| previous.source_id == source_id);

@@ -169,7 +169,7 @@ impl ClusterSession {
         }
         let mut processes = self.saved_pages.read().processes.clone();
         for pages in processes.iter_mut().filter_map(|process| process.answer.as_mut().ok()) {
-            pages.at.get_or_insert_with(browser::wall_clock);
+            pages.note_local_time(browser::wall_clock());
         }
         processes
     }

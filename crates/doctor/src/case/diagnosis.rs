@@ -8,7 +8,6 @@ use ringside_config as config;
 use ringside_config::upgrade_loss::UpgradeLoss;
 use ringside_config::{ConfigFinding, ConfigReport};
 use ringside_engine::base::text::format_short_list;
-use ringside_engine::base::time::WallTime;
 use ringside_engine::internal::sort;
 use ringside_finding::{Basis, Diagnostic, FindingKind, Step, Verdict};
 
@@ -31,13 +30,11 @@ pub struct CheckResult {
     pub together: Vec<ConfigFinding>,
 }
 
-/// Diagnoses processes, logs and configs together. A `/ring` response without a timestamp is assumed to be
-/// from `now`.
+/// Diagnoses processes, logs and configs together.
 pub(super) fn check_all(
     inputs: &ClusterInputs<'_>,
     assumptions: &RingAssumptions,
     log: Option<&LogReport>,
-    now: WallTime,
 ) -> CheckResult {
     let ClusterInputs { witnesses: processes, configs, census, unread, .. } = inputs;
     let config_reports: Vec<_> = configs.iter().map(|config| &config.examined).collect();
@@ -122,7 +119,7 @@ pub(super) fn check_all(
     {
         let observation = RingObservation {
             page: ring_page,
-            now: ring_page.now.or(pages.at).unwrap_or(now),
+            now: ring_page.evaluation_time(pages.at),
             is_calm: is_all_clear,
         };
         for finding in cross_check::compare_with_ring(&unconfirmed_configs, observation, log_facts.as_ref()) {

@@ -227,7 +227,7 @@ impl<'a> ClusterInputs<'a> {
         assumptions
     }
 
-    /// Diagnoses the cluster. A response without a timestamp is assumed to be from `now`.
+    /// Diagnoses the cluster. A ring is evaluated at its own time, and never at `now`.
     pub fn diagnose(self, now: WallTime) -> CheckResult {
         self.diagnose_in_full(now).0
     }
@@ -236,13 +236,13 @@ impl<'a> ClusterInputs<'a> {
     /// don't affect the verdict.
     pub fn diagnose_in_full(mut self, now: WallTime) -> (CheckResult, report::InputsReport) {
         for pages in self.witnesses.iter_mut().filter_map(|process| process.answer.as_mut().ok()) {
-            pages.at.get_or_insert(now);
+            pages.note_local_time(now);
         }
         self.identify_processes();
         self.finish_configs();
         let log = self.finish_logs().or_else(|| self.log_report.cloned());
         let log = if self.skips_logs() { None } else { log };
-        let result = diagnosis::check_all(&self, &self.assumptions(), log.as_ref(), now);
+        let result = diagnosis::check_all(&self, &self.assumptions(), log.as_ref());
         let report = report::InputsReport {
             log,
             configs: self.configs.into_owned(),
@@ -252,13 +252,13 @@ impl<'a> ClusterInputs<'a> {
     }
 
     /// Diagnoses the cluster with explicit ring settings, such as those the user entered. Unlike `diagnose`,
-    /// it doesn't fill in the missing timestamps of responses.
-    pub fn diagnose_with(mut self, assumptions: &RingAssumptions, now: WallTime) -> CheckResult {
+    /// it doesn't compare the processes' clocks with the reader's.
+    pub fn diagnose_with(mut self, assumptions: &RingAssumptions, _now: WallTime) -> CheckResult {
         self.identify_processes();
         self.finish_configs();
         let new_log_report = self.finish_logs();
         let log = if self.skips_logs() { None } else { new_log_report.as_ref().or(self.log_report) };
-        diagnosis::check_all(&self, assumptions, log, now)
+        diagnosis::check_all(&self, assumptions, log)
     }
 
     /// The report on the added logs, in the light of the other inputs, and the verdicts on observed lines.

@@ -15,6 +15,7 @@ use ringside_engine::loki::tally::RingStats;
 use ringside_finding::{Diagnostic, FindingKind as Kind, Stage, Step, Verdict};
 use serde::Deserialize;
 
+use super::ProcessEvidence;
 use super::membership::structure::check_read_only;
 use super::requests::partitions;
 use crate::rings::RingAssumptions;
@@ -62,10 +63,10 @@ pub(super) fn check<'a>(evidence: &'a ClusterEvidence<'a>) -> Vec<Diagnostic<'a>
     for process in evidence.processes {
         let Ok(pages) = &process.answer else { continue };
         for ring in pages.others.iter().filter(is_used) {
-            let Some(now) = ring.page.now.or(pages.at) else { continue };
+            let now = ring.page.evaluation_time(pages.at);
             // A process whose clock is ahead sees all others as UNHEALTHY in these rings as well.
             let now = WallTime::from_unix_secs(now.unix_secs() - evidence.skew_secs(process));
-            found.push((kind_of(ring), diagnose(evidence, &process.name, ring, now)));
+            found.push((kind_of(ring), diagnose(evidence, process, ring, now)));
             found.extend(check_read_only(&ring.page, ring.kind, now).map(|it| (it.kind, it)));
         }
         found.extend(partitions::check(evidence, process).into_iter().map(|it| (it.kind, it)));
@@ -79,13 +80,15 @@ fn kind_of(ring: &OtherRing) -> Kind {
     ring.kind.map_or(Kind::UnknownRing, Kind::AuxiliaryRing)
 }
 
-/// Diagnoses a ring as the process `name` shows it.
+/// Diagnoses a ring as `process` shows it.
 fn diagnose<'a>(
     evidence: &'a ClusterEvidence<'a>,
-    name: &'a str,
+    process: &'a ProcessEvidence,
     other_ring: &'a OtherRing,
     now: WallTime,
 ) -> Diagnostic<'a> {
+    let name = &process.name;
+    let is_dated = other_ring.page.now.is_some() || process.pages().is_some_and(|pages| pages.at.is_some());
     let assumptions = evidence.assumptions;
     let preset = other_ring.kind.unwrap_or(RingKind::Compactor).preset(false);
     let config = RingConfig {
@@ -150,6 +153,9 @@ fn diagnose<'a>(
             }
             (_, 1.., None) => {
                 text.state(format!("{down}, but the other {} {are} enough.", agree(count, one, many)))
+            }
+            _ if kind == Kind::Unverified && !is_dated => {
+                text.state(format!("{all} {are} ACTIVE, but the page doesn’t say when it was saved."));
             }
             _ if kind == Kind::Unverified => {
                 let were = agree(count, "was", "were");

@@ -142,15 +142,7 @@ impl CheckCommand {
 
 /// Diagnoses what was read from a running cluster together with the user's files.
 fn diagnose(files: &[&str], mut snapshot: Snapshot) -> Result<Diagnosed, InputError> {
-    let mut inputs = CheckInputs::default();
-    if let Some(access) = &snapshot.access {
-        inputs.cluster_inputs.set_live_access(access);
-    }
-    for (name, text) in &snapshot.files {
-        if let Err(error) = inputs.cluster_inputs.add_input(name, text.as_bytes()) {
-            inputs.unusable.push(InputError::unusable(name, error));
-        }
-    }
+    let mut inputs = CheckInputs::of_snapshot(&snapshot);
     inputs.add_paths(&files.iter().map(Path::new).collect::<Vec<_>>())?;
     let CheckInputs {
         cluster_inputs,

@@ -14,6 +14,7 @@ use crate::files::walk::{Walk, to_name};
 use crate::files::{ClusterFiles, Usage};
 use crate::input::{self, InputError, MAX_DEPTH};
 use crate::question::FilesQuestion;
+use crate::remote::Snapshot;
 
 const USAGE: Usage<'_> = Usage { command: "check", flag: None };
 
@@ -43,6 +44,19 @@ fn is_config(bytes: &[u8]) -> bool {
 }
 
 impl CheckInputs {
+    pub(super) fn of_snapshot(snapshot: &Snapshot) -> Self {
+        let mut inputs = Self::default();
+        if let Some(access) = &snapshot.access {
+            inputs.cluster_inputs.set_live_access(access);
+        }
+        for (name, text) in &snapshot.files {
+            if let Err(error) = inputs.cluster_inputs.add_input(name, text.as_bytes()) {
+                inputs.unusable.push(InputError::unusable(name, error));
+            }
+        }
+        inputs
+    }
+
     pub(super) fn add_paths(&mut self, paths: &[&Path]) -> Result<(), InputError> {
         let mut walk = Walk::default();
         let mut folders = Vec::new();

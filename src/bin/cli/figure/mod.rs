@@ -115,6 +115,9 @@ impl FigureCommand {
                 return Err(InputError::scenario("--check compares a folder of images: give that to --out"));
             }
             (Some(path), _) => save(self.draw()?, path)?,
+            (None, Some(path)) if is_other_image(path) => {
+                return Err(InputError::in_file(path, "figure only writes SVG: end the name with .svg"));
+            }
             (None, None) if !self.check => show(self.draw()?),
             (None, folder) => return self.run_on_pages(folder.as_deref()),
         };
@@ -263,6 +266,13 @@ impl FigureCommand {
         })?;
         Ok(render(&picture, self.colours(), block))
     }
+}
+
+fn is_other_image(path: &Path) -> bool {
+    const EXTENSIONS: &str = "avif bmp eps gif htm html jpeg jpg mp4 pdf png svgz tif tiff webp";
+
+    let extension = path.extension().unwrap_or_default();
+    EXTENSIONS.split(' ').any(|other| extension.eq_ignore_ascii_case(other)) && !path.is_dir()
 }
 
 fn show(drawing: Drawing) -> Document {

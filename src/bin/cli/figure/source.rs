@@ -14,6 +14,7 @@ use ringside_simulator::share::run_link::RunLink;
 use crate::files::ClusterFiles;
 use crate::files::walk::Walk;
 use crate::input::{self, InputError};
+use crate::remote::is_address;
 use crate::suggest::did_you_mean;
 use crate::terminal::print_notice;
 
@@ -132,7 +133,7 @@ pub(crate) fn load_permalink(name: &str) -> Result<RunLink, InputError> {
         return Ok(RunLink::new(scenario));
     }
     let path = Path::new(name);
-    if name != "-" && !path.exists() && path.extension().is_none() {
+    if name != "-" && !path.exists() && path.extension().is_none() && !is_address(name) {
         return Err(InputError::scenario(format!(
             "there is no scenario or file {:?}.{} For the scenarios, run `ringside scenarios`",
             input::display_name(path),
@@ -144,7 +145,12 @@ pub(crate) fn load_permalink(name: &str) -> Result<RunLink, InputError> {
 
 fn parse_permalink(path: &Path, text: &str) -> Result<RunLink, InputError> {
     RunLink::from_file(text).map_err(|error| {
-        let error = InputError::in_file(path, error);
+        // The parser's message would quote the first item, which may be a secret.
+        let error = if text.trim_start().starts_with('[') {
+            InputError::in_file(path, "this isn’t a scenario, which begins with {")
+        } else {
+            InputError::in_file(path, error)
+        };
         input::wrong_command_or(path, text, Err(UnsupportedInput::Simulation), error)
     })
 }

@@ -13,6 +13,7 @@ use crate::files::ClusterFiles;
 use crate::files::walk::Walk;
 use crate::input::{self, InputError};
 use crate::question::FilesQuestion;
+use crate::remote::is_address;
 use crate::suggest::did_you_mean;
 
 /// The size limit for a query file. Any real query or saved answer is far smaller.
@@ -73,7 +74,7 @@ fn identify(argument: &str) -> Result<FirstArgument, InputError> {
     if path.is_dir() {
         return Ok(FirstArgument::Folder);
     }
-    if argument != "-" && path.extension().is_none() && !path.exists() {
+    if argument != "-" && path.extension().is_none() && !path.exists() && !is_address(argument) {
         return Err(InputError::scenario(format!(
             "there is no question, file or folder {:?}.{} For the questions, run `ringside whatif`",
             input::display_name(path),

@@ -69,9 +69,9 @@ pub enum PageError {
     #[error("the server answered {status:?} instead of a ring")]
     Status { status: String },
     /// Not JSON at all.
-    #[error("this is not JSON: it starts with {start:?}")]
+    #[error("this is not JSON")]
     NotJson {
-        /// The first characters of the text, to help identify it.
+        /// The first characters of the text. The message leaves them out, because they may be a secret.
         start: String,
     },
     /// JSON that is cut off.
@@ -165,7 +165,9 @@ pub fn parse(text: &str) -> Result<RingPage, PageError> {
         Some('<') => return Err(unused_ring_reason(body).map_or(PageError::Html, PageError::Unused)),
         Some('{') => {}
         Some('[' | '"') => return Err(PageError::OtherJson { found: describe_other_json(body) }),
-        Some(_) if body.starts_with("404 ") => return Err(PageError::Status { status: excerpt }),
+        Some(_) if body.starts_with("404 ") => {
+            return Err(PageError::Status { status: "404 page not found".to_owned() });
+        }
         Some(_) => return Err(PageError::NotJson { start: excerpt }),
     }
 
@@ -307,6 +309,15 @@ impl RingPage {
             later.desc.ingesters.get(id).is_some_and(|later_desc| later_desc.timestamp < desc.timestamp)
         };
         self.now <= later.now && !self.desc.ingesters.iter().any(heartbeat_went_back)
+    }
+
+    /// The time to evaluate the ring at. If nothing says when it was fetched, that is its newest heartbeat.
+    #[doc(hidden)]
+    pub fn evaluation_time(&self, fetched_at: Option<WallTime>) -> WallTime {
+        self.now.or(fetched_at).unwrap_or_else(|| {
+            let heartbeats = self.desc.ingesters.values().map(|instance| instance.timestamp);
+            WallTime::from_unix_secs(heartbeats.max().unwrap_or_default())
+        })
     }
 
     /// Sets the clock to `now`, and recomputes which instances show as UNHEALTHY at that time.

@@ -73,7 +73,7 @@ fn each_kind_of_bad_input_has_its_own_message() {
             "HTTP/1.1 405 Method Not Allowed\n\n",
             "the server answered \"HTTP/1.1 405 Method Not Allowed\" instead of a ring",
         ),
-        ("level=error msg=x", "this is not JSON: it starts with \"level=error msg=x\""),
+        ("level=error msg=x", "this is not JSON"),
         (&ONE_INSTANCE_PAGE[..300], "the JSON is cut off at line 4, column 39: copy all of it"),
         ("{\"shards\":[}", "the JSON is broken at line 1, column 12: expected value"),
         (

@@ -279,9 +279,8 @@ fn merge_evidence(existing: &mut ProcessEvidence, incoming: ProcessEvidence) {
     }
     existing.readiness = incoming.readiness.or(existing.readiness);
     match (&mut existing.answer, incoming.answer) {
-        (Ok(existing), Ok(incoming)) if existing.pod.is_none() && incoming.pod.is_none() => {
-            existing.ring = existing.ring.take().into_iter().chain(incoming.ring).max_by_key(|it| it.now);
-            existing.others.extend(incoming.others);
+        (Ok(existing), Ok(mut incoming)) if existing.pod.is_none() && incoming.pod.is_none() => {
+            merge_rings(existing, &mut incoming);
             existing.partitions = incoming.partitions.or(existing.partitions.take());
             existing.memberlist = incoming.memberlist.or(existing.memberlist.take());
             existing.has_no_memberlist |= incoming.has_no_memberlist;
@@ -289,6 +288,23 @@ fn merge_evidence(existing: &mut ProcessEvidence, incoming: ProcessEvidence) {
         }
         (existing, incoming) if precedence(existing) > precedence(&incoming) => {}
         (existing, incoming) => *existing = incoming,
+    }
+}
+
+/// Keeps the newer ingester ring, and all other rings. Each keeps the time at which it was fetched.
+fn merge_rings(existing: &mut ProcessPages, incoming: &mut ProcessPages) {
+    for pages in [&mut *existing, &mut *incoming] {
+        for other in &mut pages.others {
+            other.page.now = other.page.now.or(pages.at);
+        }
+    }
+    existing.others.append(&mut incoming.others);
+
+    let recency =
+        |pages: &ProcessPages| pages.ring.as_ref().map(|ring| (ring.now, ring.evaluation_time(pages.at)));
+    if incoming.ring.is_some() && recency(incoming) >= recency(existing) {
+        existing.ring = incoming.ring.take();
+        existing.at = incoming.at;
     }
 }
 

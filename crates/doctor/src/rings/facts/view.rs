@@ -39,6 +39,11 @@ impl<'w> ProcessView<'w> {
         self.entry(self.own_id.as_ref()?)
     }
 
+    /// Whether `now` is only the time of the newest heartbeat.
+    pub(crate) fn is_undated(&self) -> bool {
+        self.page.now.is_none() && self.process.pages().is_some_and(|pages| pages.at.is_none())
+    }
+
     /// Seconds since an instance's heartbeat, by this view's ring and clock. Negative if the heartbeat is in
     /// the future.
     pub(crate) fn heartbeat_age(&self, id: &str) -> Option<i64> {
@@ -82,7 +87,7 @@ pub(crate) fn collect_views(
     let ring_responses = processes.iter().filter_map(|process| {
         let pages = process.answer.as_ref().ok()?;
         let page = pages.ring.as_ref()?;
-        let now = page.now.or(pages.at)?;
+        let now = page.evaluation_time(pages.at);
         Some((process, page, now))
     });
     let ring_responses: Vec<_> = ring_responses.into_iter().collect();

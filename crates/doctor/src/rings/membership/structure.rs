@@ -11,7 +11,9 @@ use ringside_engine::base::text::{
 };
 use ringside_engine::base::time::{WallTime, format_age};
 use ringside_engine::dskit::lifecycle::RingKind;
-use ringside_engine::dskit::ring::{DisplayedState, InstanceDesc, Ring, RingConfig, push_quorum};
+use ringside_engine::dskit::ring::{
+    DisplayedState, InstanceDesc, InstanceState, Ring, RingConfig, push_quorum,
+};
 use ringside_engine::internal::sort;
 use ringside_engine::loki::tally;
 use ringside_finding::{Diagnostic, FindingKind as Kind, Stage, Step, Verdict};
@@ -28,10 +30,10 @@ const TOKEN_SETTLE_SECS: i64 = 60;
 /// Products that use the same ring code, as they appear in their instances' names.
 const PRODUCTS: [&str; 6] = ["loki", "mimir", "tempo", "cortex", "pyroscope", "enterprise-logs"];
 
-/// The ring is empty, or the response has no time and only old heartbeats. Nothing else can be said then.
+/// The ring is empty, or the response has no time, and all heartbeats may be old. Nothing else can be said then.
 pub(crate) fn empty_or_stale_ring<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
     let views = &evidence.views;
-    let ProcessView { name, process, .. } = views.first()?;
+    let ProcessView { name, process, page, .. } = views.first()?;
     if views.iter().all(|view| view.page.desc.ingesters.is_empty()) {
         if views.iter().all(|view| view.process.readiness == Some(Readiness::Starting)) {
             let diagnostic = Diagnostic::new(Kind::NoneReady, Verdict::Wait, progress_step(name));
@@ -60,20 +62,37 @@ pub(crate) fn empty_or_stale_ring<'a>(evidence: &'a ClusterEvidence<'a>) -> Opti
             );
         }));
     }
+    let step = Step::new("Get the ring together with its time", fetch_command(Some(process), Action::Ring));
+    let shows_no_fault = |view: &ProcessView<'_>| {
+        let entries = &view.page.desc.ingesters;
+        let max_age = 2 * evidence.assumptions.heartbeat_period.as_secs() as i64;
+        let is_on_time = |id: &str| view.heartbeat_age(id).is_some_and(|age| age <= max_age);
+        entries.keys().eq(page.desc.ingesters.keys())
+            && entries.iter().all(|(id, desc)| {
+                desc.state == InstanceState::Active && is_on_time(id) && !view.marks_unhealthy(id)
+            })
+    };
+    let has_other_fault =
+        evidence.has_too_few_ingesters() || evidence.processes.iter().any(|it| it.is_unresponsive());
+    if !has_other_fault && views.iter().all(|view| view.is_undated() && shows_no_fault(view)) {
+        return Some(Diagnostic::new(Kind::StaleCopy, Verdict::CantTell, step).describe(|text| {
+            text.state("Every ingester is ACTIVE, but the page doesn’t say when it was saved.");
+            text.explain("Without that time, a ring looks the same if all its ingesters have stopped.");
+        }));
+    }
     let stale_age = |view: &ProcessView<'_>| {
         let newest = view.page.desc.ingesters.values().map(|desc| desc.timestamp).max()?;
         let age = view.now.since(WallTime::from_unix_secs(newest))?;
         (view.page.now.is_none() && age > evidence.assumptions.ring.heartbeat_timeout).then_some(age)
     };
     let age = views.iter().map(stale_age).collect::<Option<Vec<_>>>()?.into_iter().min()?;
-    let step = Step::new("Get the ring together with its time", fetch_command(Some(process), Action::Ring));
     Some(Diagnostic::new(Kind::StaleCopy, Verdict::CantTell, step).describe(move |text| {
         text.state(format!(
             "The last heartbeat was {} ago: all ingesters are down, or this page is that old.",
             format_age(age)
         ));
         text.explain(
-            "The page doesn’t have its own time, so its heartbeats are compared with this machine’s clock.",
+            "The page doesn’t have its own time, so its heartbeats are compared with when it was fetched.",
         );
         text.warn("Leave all entries in the ring.");
     }))

@@ -243,6 +243,10 @@ fn looks_healthy(evidence: &ClusterEvidence<'_>) -> bool {
 
 fn describe_views(evidence: &ClusterEvidence<'_>) -> String {
     match &evidence.views[..] {
+        // Such a name is only that of a file.
+        [view] if view.own_id.is_none() && view.process.host.is_none() && !evidence.census.is_polled => {
+            "one ring page".to_owned()
+        }
         [view] => view.name.clone(),
         views => format!("{} ring pages", views.len()),
     }

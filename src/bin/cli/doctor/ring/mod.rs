@@ -13,7 +13,6 @@ use ringside::cluster::endpoints::ring::{MAX_PAGE_BYTES, RingPage};
 use ringside::cluster::pasted::{self, ProcessPages};
 use ringside::cluster::pod_list;
 use ringside::cluster::recording::{self, MAX_RECORDING_BYTES};
-use ringside::doctor::case::ClusterInputs;
 use ringside::doctor::input::kind::InputKind;
 use ringside::doctor::rings::{ProcessEvidence, RingAssumptions};
 use ringside::draw::geometry::Size;
@@ -26,6 +25,7 @@ use ringside::loki::tally::{InstanceStats, RingStats};
 use ringside_engine::internal::Table;
 use serde_json::{Value, json};
 
+use super::gather::CheckInputs;
 use super::live::LiveCluster;
 use super::report;
 use crate::CommandOutcome;
@@ -73,10 +73,12 @@ struct RingCopy<'w> {
 
 impl RingCommand {
     pub(crate) fn run(&self) -> Result<(Document, CommandOutcome), InputError> {
-        let mut inputs = ClusterInputs::default();
         let snapshot = self.read_addresses()?;
-        for (name, text) in &snapshot.files {
-            inputs.add_page(name, text).map_err(|error| InputError::unusable(name, error))?;
+        let CheckInputs { cluster_inputs: mut inputs, mut unusable, .. } =
+            CheckInputs::of_snapshot(&snapshot);
+        // Otherwise the diagnosis names what couldn't be read.
+        if inputs.is_empty() && !unusable.is_empty() {
+            return Err(unusable.swap_remove(0));
         }
         for path in self.inputs.iter().filter(|path| !path.to_str().is_some_and(is_address)) {
             if path.is_dir() {
@@ -182,13 +184,13 @@ fn ring_copies<'w>(source: &'w ProcessEvidence, assumptions: &RingAssumptions) -
         if kind != Some(RingKind::Ingester) {
             config.strategy = kind.unwrap_or(RingKind::Compactor).preset(false).strategy;
         }
-        let (ring, now) = (Ring::new(&page.desc, config), page.now.or(pages.at)?);
+        let (ring, now) = (Ring::new(&page.desc, config), page.evaluation_time(pages.at));
         let stats = RingStats::new(&ring, now);
-        Some(RingCopy { source_name: &source.name, kind, ring, now, stats, has_tokens: !page.lacks_tokens() })
+        RingCopy { source_name: &source.name, kind, ring, now, stats, has_tokens: !page.lacks_tokens() }
     };
     let ProcessPages { ring, others, .. } = pages;
-    let ingester_ring = ring.iter().filter_map(|page| to_copy(Some(RingKind::Ingester), page));
-    ingester_ring.chain(others.iter().filter_map(|other| to_copy(other.kind, &other.page))).collect()
+    let ingester_ring = ring.iter().map(|page| to_copy(Some(RingKind::Ingester), page));
+    ingester_ring.chain(others.iter().map(|other| to_copy(other.kind, &other.page))).collect()
 }
 
 impl RingCopy<'_> {
