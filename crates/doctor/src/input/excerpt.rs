@@ -141,7 +141,7 @@ fn from_shape(lines: &[&str]) -> Option<Excerpt> {
     let is_about_storage =
         |line: &str| line.split_once(':').is_some_and(|(key, _)| STORAGE_KEYS.contains(&key));
     if lines.iter().all(|line| is_searched_setting(line) || is_about_storage(line)) {
-        return Some(Excerpt::Other("single settings"));
+        return Some(Excerpt::Other("a part of a configuration"));
     }
     if lines.contains(&"open") {
         return Some(Excerpt::Connected);
