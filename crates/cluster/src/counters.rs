@@ -255,7 +255,7 @@ impl CounterWatch {
             && !total.discarded.is_empty();
         // A write that hangs isn't counted until it times out.
         let may_hang = total.failed > 0 && (1..total.sent.len()).contains(&recent.sent.len());
-        may_be_rejected || may_hang || recent.failed > 0
+        may_be_rejected || may_hang || !recent.discarded.is_empty() || recent.failed > 0
     }
 
     /// One reading is only enough to show that there are no counters.

@@ -9,17 +9,26 @@ use super::write_counts::WriteCounts;
 const MANY_SHARE: f64 = 0.05;
 /// Fewer requests than this are too little to go by.
 const MIN_COUNT: u64 = 3;
+/// In a quiet cluster, a few stray lines are a large share.
+const MIN_LINES: u64 = 10;
 /// The processes are read at slightly different times, so a few writes may seem to have arrived.
 const MAX_STRAY_SHARE: f64 = 0.2;
 
-/// The pushes that Loki answered with 4xx.
+/// The reasons for which each ingester counts its own copy of a line. Distributors count the others once.
+const INGESTER_REASONS: [&str; 4] =
+    ["stream_limit", "per_stream_rate_limit", "too_far_behind", "out_of_order"];
+
+/// The pushes that Loki answered with 4xx, and the lines that it discarded. An ingester only answers for the last
+/// stream of a push, so there can be such lines without such pushes.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Rejections {
     pub pushes: u64,
     pub all_pushes: u64,
     /// Loki's reason for most of the lines, such as `rate_limited`.
     pub reason: Option<String>,
-    /// From 0 to 1. It is too high for the limits that each replica applies by itself.
+    /// It is too high if some ingesters keep a line that others discard.
+    pub lines: u64,
+    /// From 0 to 1.
     pub line_share: Option<f64>,
 }
 
@@ -31,13 +40,33 @@ impl Rejections {
 
     /// One bad line gets its whole push a 400, although Loki keeps the other lines.
     pub fn spare_most_lines(&self) -> bool {
-        self.reason.as_deref() != Some("rate_limited")
-            && self.line_share.is_some_and(|share| share < MANY_SHARE)
+        !self.is_by_rate() && self.line_share.is_some_and(|share| share < MANY_SHARE)
+    }
+
+    fn is_by_rate(&self) -> bool {
+        self.reason.as_deref() == Some("rate_limited")
+    }
+
+    /// Whether the answers to the pushes hide what is lost. The rate limit refuses a whole push, and says so.
+    pub fn are_silent(&self) -> bool {
+        self.lines > 0 && !self.is_by_rate() && (self.pushes < MIN_COUNT || self.share() < MANY_SHARE)
     }
 
     pub fn are_many(&self) -> bool {
+        if self.are_silent() {
+            return self.lines >= MIN_LINES && self.line_share >= Some(MANY_SHARE);
+        }
         let share = self.share().max(self.line_share.unwrap_or(0.0));
         self.pushes >= MIN_COUNT && share >= MANY_SHARE && !self.spare_most_lines()
+    }
+
+    /// Whether too little was counted to rule that out.
+    pub fn may_be_many(&self) -> bool {
+        let may_lose_lines = match self.line_share {
+            Some(share) => self.lines >= MIN_COUNT && share >= 0.5,
+            None => self.lines >= MIN_LINES,
+        };
+        self.are_silent() && may_lose_lines || self.share() >= 0.5 && !self.spare_most_lines()
     }
 }
 
@@ -65,23 +94,31 @@ pub struct Delivery {
 }
 
 impl TrafficSample {
-    pub fn rejections(&self) -> Option<Rejections> {
-        let [pushes, _] = self.totals();
-        if pushes.rejected == 0 {
-            return None;
-        }
-
+    /// Each line goes to `copies` ingesters.
+    pub fn rejections(&self, copies: usize) -> Option<Rejections> {
         let mut by_reason = BTreeMap::<&String, u64>::new();
         for (reason, count) in self.writes.values().flat_map(|counts| &counts.discarded) {
             let total = by_reason.entry(reason).or_default();
             *total = total.saturating_add(*count);
         }
+        for (reason, count) in &mut by_reason {
+            if INGESTER_REASONS.contains(&reason.as_str()) {
+                *count = count.div_ceil(copies.max(1) as u64);
+            }
+        }
+
+        let [pushes, _] = self.totals();
         let discarded = sum(by_reason.values().copied());
+        if pushes.rejected == 0 && discarded == 0 {
+            return None;
+        }
+
         let lines = sum(self.writes.values().map(|counts| counts.lines));
         Some(Rejections {
             pushes: pushes.rejected,
             all_pushes: sum([pushes.succeeded, pushes.failed, pushes.rejected].into_iter()),
             reason: by_reason.into_iter().max_by_key(|(_, count)| *count).map(|(reason, _)| reason.clone()),
+            lines: discarded,
             line_share: (discarded > 0 && lines > 0).then(|| (discarded as f64 / lines as f64).min(1.0)),
         })
     }
@@ -183,7 +220,7 @@ mod tests {
             let mut sample = TrafficSample::default();
             sample.processes.insert("a".into(), [pushes, RequestCounts::default()]);
             sample.writes.insert("a".into(), WriteCounts::parse(&metrics));
-            sample.rejections().unwrap().are_many()
+            sample.rejections(3).unwrap().are_many()
         };
 
         assert!(are_many(10, 90, "rate_limited", 10));

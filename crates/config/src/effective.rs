@@ -37,8 +37,16 @@ pub(super) const IPV6_FIELD: &str = "instance_enable_ipv6";
 pub(super) const COMMON_IPV6_SINCE: (u32, u32) = (3, 6);
 /// The first Loki version that is known to take a text for `join_members`.
 const JOIN_TEXT_SINCE: (u32, u32) = (3, 7);
-/// The only fraction among the settings. It is kept as a text.
-const RATE_KEY: &str = "limits_config.ingestion_rate_mb";
+/// The only fractions among the settings. They are kept as texts.
+const FRACTION_KEYS: [&str; 2] = ["limits_config.ingestion_rate_mb", BURST.name];
+/// No run needs it, but it explains a rejected push.
+const BURST: Setting = Setting {
+    name: "limits_config.ingestion_burst_size_mb",
+    kind: ValueKind::Text,
+    default: "6",
+    meaning: "How many megabytes a tenant may send to one distributor at once.",
+    since: None,
+};
 /// Defaults that have changed, as (key, the Loki version that changed it, the default before that).
 const FORMER_DEFAULTS: [(&str, (u32, u32), &str); 1] = [("memberlist.stream_timeout", (3, 1), "10s")];
 
@@ -54,6 +62,7 @@ pub(super) fn resolve(file: &ConfigFile<'_>) -> (Vec<EffectiveValue>, Vec<Invali
     resolver.derive_from("memberlist.advertise_addr", "common.instance_addr");
     resolver.derive_from("memberlist.rejoin_seed_nodes", "memberlist.join_members");
     resolver.resolve_section("", OTHER_SETTINGS);
+    resolver.resolve_section("", &[BURST]);
     resolver.resolve_scheduler_ring();
     let source = resolver.ring_settings_source();
     for ring in &RINGS {
@@ -139,7 +148,9 @@ impl ValueResolver<'_, '_> {
         let is_text = node.is_quoted();
         let parsed = match ConfigValue::from_node(kind, &self.file.tree, node) {
             Ok(ConfigValue::Int(_)) if is_text => Err("a number without quotes"),
-            Ok(ConfigValue::Text(_)) if is_text && key == RATE_KEY => Err("a number without quotes"),
+            Ok(ConfigValue::Text(_)) if is_text && FRACTION_KEYS.contains(&key) => {
+                Err("a number without quotes")
+            }
             Ok(ConfigValue::Bool(_)) if is_text => Err("true or false without quotes"),
             parsed => parsed,
         };

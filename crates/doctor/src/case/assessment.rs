@@ -55,6 +55,8 @@ pub enum Measured {
     Work,
     /// There were some, and they are neither known to work nor to fail.
     Unclear,
+    /// Pushes succeed, but many of their lines are discarded.
+    Discarded,
     SomeFail,
     Fail,
 }
@@ -73,6 +75,7 @@ impl RequestStatus {
         let lowercase = requests.to_lowercase();
         match (self.measured, self.predicted) {
             (Measured::Work, _) => format!("{requests} work"),
+            (Measured::Discarded, _) => format!("{requests} lose lines"),
             (Measured::SomeFail, _) => format!("Some {lowercase} fail"),
             (Measured::Fail, _) => format!("{requests} fail"),
             (Measured::Unclear, _) => format!("Some {lowercase} may fail"),
@@ -135,7 +138,7 @@ impl ClusterInputs<'_> {
         self.identify_processes();
         let assumptions = choices.apply(self.assumptions());
         let drawn_assumptions = self.with_factor_to_draw(assumptions.clone());
-        let (requests, deliveries) = self.read_requests(&drawn_assumptions);
+        let (requests, rejections, deliveries) = self.read_requests(&drawn_assumptions);
         let process_states = self.process_states(&assumptions);
         let full_disks = self.full_disks();
         let skips_logs = self.skips_logs();
@@ -185,7 +188,7 @@ impl ClusterInputs<'_> {
             full_disks,
             skips_logs,
             requests,
-            rejections: census.traffic.as_ref().and_then(TrafficSample::rejections),
+            rejections,
             traffic: census.traffic,
             deliveries,
             rollout: if is_rolling_out { census.watched.rollout } else { None },
@@ -204,7 +207,10 @@ impl ClusterInputs<'_> {
         assumptions
     }
 
-    fn read_requests(&self, assumptions: &RingAssumptions) -> ([RequestStatus; 2], Vec<Delivery>) {
+    fn read_requests(
+        &self,
+        assumptions: &RingAssumptions,
+    ) -> ([RequestStatus; 2], Option<Rejections>, Vec<Delivery>) {
         let configs: Vec<_> = self.configs.iter().map(|config| &config.examined).collect();
         let evidence = ClusterEvidence::new(&self.witnesses, assumptions, self.log_report)
             .with_background(self.census.clone(), &configs);
@@ -216,7 +222,7 @@ impl ClusterInputs<'_> {
         };
 
         let traffic = self.census.counted_traffic();
-        let rejections = traffic.and_then(TrafficSample::rejections);
+        let rejections = evidence.rejections();
         let status = |counts, rejections, predicted| {
             let measured =
                 if traffic.is_some() { measure(counts, rejections) } else { Measured::NotMeasured };
@@ -225,16 +231,18 @@ impl ClusterInputs<'_> {
         let [push_counts, query_counts] = self.census.request_counts();
         let pushes = status(push_counts, rejections.as_ref(), predicted.map(|[pushes, _]| pushes));
         let queries = status(query_counts, None, predicted.map(|[_, queries]| queries));
-        ([pushes, queries], deliveries)
+        ([pushes, queries], rejections, deliveries)
     }
 }
 
 fn measure(counts: RequestCounts, rejections: Option<&Rejections>) -> Measured {
     if counts == RequestCounts::default() {
         Measured::NoneSeen
+    } else if !counts.fails() && rejections.is_some_and(|it| it.are_silent() && it.are_many()) {
+        Measured::Discarded
     } else if counts.fails() || rejections.is_some_and(Rejections::are_many) {
         if counts.succeeded == 0 { Measured::Fail } else { Measured::SomeFail }
-    } else if counts.works() {
+    } else if counts.works() && !rejections.is_some_and(Rejections::may_be_many) {
         Measured::Work
     } else {
         Measured::Unclear

@@ -7,7 +7,11 @@ use ringside_finding::Verdict;
 use crate::input::file::is_named_like_dump;
 use crate::logs::catalogue::Catalogue;
 use crate::logs::report::commands::DraftReport;
+use crate::logs::report::rejections::{rate_limit, refused_bytes};
 use crate::logs::{CauseKind, ConfigClue, Incident, LogReport};
+
+const MEGABYTE: f64 = 1_048_576.0;
+const DEFAULT_BURST_MB: f64 = 6.0;
 
 /// The texts that explain an incident by a config setting: the cause, a check and a fix.
 struct ConfigExplanation {
@@ -21,7 +25,11 @@ type Explainer = fn(&Incident, &[(&str, &ConfigReport)]) -> Option<ConfigExplana
 /// If the report's verdict is `Act`, rewrites the cause, check and fix of its first incident to point to the
 /// config setting that is responsible.
 pub fn link_to_configs(report: LogReport, configs: &[(&str, &ConfigReport)]) -> LogReport {
-    link(report, configs, &[explain_shared_limit, explain_in_memory_ring, explain_by_config_finding])
+    link(
+        report,
+        configs,
+        &[explain_burst, explain_shared_limit, explain_in_memory_ring, explain_by_config_finding],
+    )
 }
 
 /// Renders and links a draft. Its ranked causes cover rings in memory.
@@ -32,7 +40,11 @@ pub fn render_with_configs(
     configs: &[NamedConfigReport],
 ) -> LogReport {
     let named: Vec<_> = configs.iter().map(|config| (config.name.as_str(), &config.examined)).collect();
-    link(draft.render(known, configs), &named, &[explain_shared_limit, explain_by_config_finding])
+    link(
+        draft.render(known, configs),
+        &named,
+        &[explain_burst, explain_shared_limit, explain_by_config_finding],
+    )
 }
 
 fn link(mut report: LogReport, configs: &[(&str, &ConfigReport)], explainers: &[Explainer]) -> LogReport {
@@ -108,12 +120,30 @@ fn explain_in_memory_ring(
     })
 }
 
+/// A push that is larger than the burst fails at any rate, although its error only names the rate.
+fn explain_burst(incident: &Incident, configs: &[(&str, &ConfigReport)]) -> Option<ConfigExplanation> {
+    let push_mb =
+        incident.evidence.iter().filter_map(|line| refused_bytes(&line.text)).max()? as f64 / MEGABYTE;
+    let configured = configs.iter().find_map(|(name, config)| {
+        Some((*name, config.value("limits_config.ingestion_burst_size_mb")?.as_text()?.parse().ok()?))
+    });
+    let (source, burst_mb) = configured.unwrap_or(("Loki’s default", DEFAULT_BURST_MB));
+
+    (push_mb > burst_mb).then(|| ConfigExplanation {
+        cause: format!(
+            "One push has {push_mb:.2} MB, and {source} allows {burst_mb} MB at once. Unless this tenant has a \
+             larger burst, such a push fails at any rate."
+        ),
+        check: "Is the client’s batch size above this tenant’s ingestion_burst_size_mb?".to_owned(),
+        fix: "Send smaller pushes, or raise loki.limits_config.ingestion_burst_size_mb (without Helm: \
+              limits_config.ingestion_burst_size_mb).".to_owned(),
+    })
+}
+
 /// Explains an unexpectedly low rate limit in the log: the distributors divide the global limit among
 /// themselves.
 fn explain_shared_limit(incident: &Incident, configs: &[(&str, &ConfigReport)]) -> Option<ConfigExplanation> {
-    const MEGABYTE: f64 = 1_048_576.0;
-    let Some(ConfigClue::SharedLimit(per_distributor_limit)) = incident.clue else { return None };
-    let per_distributor_limit = per_distributor_limit as f64;
+    let per_distributor_limit = incident.evidence.iter().find_map(|line| rate_limit(&line.text))? as f64;
 
     let (name, rate_mb) = configs.iter().find_map(|(name, config)| {
         let is_global = config.value("limits_config.ingestion_rate_strategy")?.as_text()? == "global";
@@ -125,7 +155,7 @@ fn explain_shared_limit(incident: &Incident, configs: &[(&str, &ConfigReport)]) 
     // Any large ratio is close to a whole number, and more likely comes from another limit.
     ((2.0..=500.0).contains(&distributor_count) && (implied_distributors - distributor_count).abs() < 0.05).then(|| ConfigExplanation {
         cause: format!(
-            "{name} allows {rate_mb} MB a second for all distributors together, so each of the {distributor_count} gets {:.1} MB.",
+            "{name} allows {rate_mb} MB a second for all distributors together, so each of the {distributor_count} gets {:.1} MB, unless this tenant has its own limit.",
             per_distributor_limit / MEGABYTE
         ),
         check: "Do all distributors get the same number of pushes?".to_owned(),
@@ -191,5 +221,34 @@ mod tests {
         let log = r#"level=warn msg="POST /loki/api/v1/push (500) 1ms Response: \"empty ring\n\"""#;
         let incident = first_incident(log, "common:\n  ring:\n    kvstore:\n      store: inmemory\n");
         assert!(incident.why.contains("in memory (loki.yaml at line 4)"), "{}", incident.why);
+    }
+
+    fn rate_limited(limit: u32, bytes: u32) -> String {
+        format!(
+            "level=error msg=\"write operation failed\" details=\"ingestion rate limit exceeded for user fake (limit: \
+             {limit} bytes/sec) while attempting to ingest '97' lines totaling '{bytes}' bytes, reduce log volume\""
+        )
+    }
+
+    #[test]
+    fn a_round_share_of_the_rate_is_traced_to_its_distributors() {
+        for count in [2, 4, 8] {
+            let log = rate_limited((4 << 20) / count, 1_000);
+            let incident = first_incident(&log, "limits_config:\n  ingestion_rate_mb: 4\n");
+            assert!(incident.why.contains(&format!("each of the {count} ")), "{}", incident.why);
+        }
+    }
+
+    #[test]
+    fn a_push_above_the_burst_is_not_blamed_on_the_rate() {
+        let log = rate_limited(1_398_101, 6_356_992);
+        let fix = |setting: &str| first_incident(&log, &format!("limits_config:\n  {setting}\n")).fix;
+
+        for setting in ["ingestion_rate_mb: 4", "ingestion_burst_size_mb: 0.5"] {
+            let fix = fix(setting);
+            assert!(fix.contains("ingestion_burst_size_mb") && !fix.contains("ingestion_rate_mb"), "{fix}");
+        }
+        assert!(fix("ingestion_burst_size_mb: 20").contains("ingestion_rate_mb"));
+        assert!(link_to_configs(analyze_log(&log), &[]).why.contains("6.06 MB"));
     }
 }

@@ -235,6 +235,7 @@ impl fmt::Display for Happening {
             Self::Ready(name) => write!(f, "{name} is Ready"),
             Self::Requests(kind, level) => {
                 let change = match level {
+                    RequestLevel::Discarded => "begin to lose lines",
                     RequestLevel::SomeRejected | RequestLevel::Rejected => "begin to be rejected",
                     RequestLevel::SomeFail | RequestLevel::Fail => "begin to fail",
                     _ => "work again",

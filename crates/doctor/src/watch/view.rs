@@ -93,6 +93,7 @@ pub fn request_levels(assessment: &Assessment) -> [RequestLevel; 2] {
             Measured::Unclear => RequestLevel::Unclear,
             Measured::Work if lacks_spare => RequestLevel::NoSpare,
             Measured::Work => RequestLevel::Work,
+            Measured::Discarded => RequestLevel::Discarded,
             Measured::SomeFail if are_rejected => RequestLevel::SomeRejected,
             Measured::SomeFail => RequestLevel::SomeFail,
             Measured::Fail if are_rejected => RequestLevel::Rejected,

@@ -114,6 +114,7 @@ fn request_bar(level: RequestLevel, time: &Range<Instant>) -> Bar {
         RequestLevel::Work => (QUIET, "work"),
         RequestLevel::NoSpare => (WARNING, "no spare"),
         RequestLevel::Unclear => (BLANK, "unclear"),
+        RequestLevel::Discarded => (PARTLY_FAILING, "lose lines"),
         RequestLevel::SomeRejected => (PARTLY_FAILING, "some are rejected"),
         RequestLevel::Rejected => (FAILING, "rejected"),
         RequestLevel::SomeFail => (PARTLY_FAILING, "some fail"),

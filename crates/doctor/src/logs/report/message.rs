@@ -106,6 +106,10 @@ pub(super) fn word(
     incident.check = placeholders.fill(check);
     incident.asks_rings = asks_rings;
     incident.fix = placeholders.fill(fix);
+    if is_general && matches!(&detail, Some(Detail::Quote(quote)) if rejections::rate_limit(quote).is_some())
+    {
+        rejections::RATE_LIMIT_FIX.clone_into(&mut incident.fix);
+    }
     incident.avoid.clone_from(avoid);
     incident.clue = shared_limit.map(ConfigClue::SharedLimit);
     let note = if shared_limit.is_some() && !is_told_by_error { SHARED_LIMIT_NOTE } else { "" };

@@ -9,7 +9,7 @@ pub mod lanes;
 mod message;
 pub(super) mod quote;
 mod ranking;
-mod rejections;
+pub(crate) mod rejections;
 pub(crate) mod ticket;
 pub(super) mod wording;
 

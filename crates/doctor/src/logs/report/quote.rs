@@ -8,7 +8,7 @@ use crate::logs::secrets::is_secret_name;
 
 /// Markers of the key parts that `shorten` keeps, each with its delimiters. A key part runs from its marker
 /// to the next delimiter.
-const KEY_MARKERS: [(&str, &[char]); 14] = [
+const KEY_MARKERS: [(&str, &[char]); 15] = [
     ("user: ", WORD_END),
     ("for user ", WORD_END),
     ("tenant: ", WORD_END),
@@ -17,6 +17,7 @@ const KEY_MARKERS: [(&str, &[char]); 14] = [
     ("org_id=", WORD_END),
     ("limit: ", CLAUSE_END),
     ("limit of ", CLAUSE_END),
+    ("lines totaling ", CLAUSE_END),
     ("not authorized to perform: ", WORD_END),
     ("does not have ", WORD_END),
     ("Permission '", WORD_END),

@@ -6,6 +6,9 @@ use ringside_engine::base::go::duration;
 
 use crate::logs::timestamp::LogTime;
 
+pub(crate) const RATE_LIMIT_FIX: &str = "Send less, spread the pushes evenly over the distributors, or raise \
+    ingestion_rate_mb for this tenant. A push above ingestion_burst_size_mb fails at any rate.";
+
 /// Returns how far a rejected log entry's timestamp was behind `now`, such as `4h28m`.
 pub(crate) fn format_lateness(text: &str, now: Option<LogTime>) -> Option<String> {
     let (_, time) = text.split_once("entry with timestamp ")?;
@@ -15,12 +18,23 @@ pub(crate) fn format_lateness(text: &str, now: Option<LogTime>) -> Option<String
     (minutes > 0).then(|| formatted.trim_end_matches("0s").to_owned())
 }
 
-/// Returns the rate limit in bytes per second if it isn't a whole number of KiB, which shows that it was
+/// Returns one distributor's rate limit, in bytes per second.
+pub(crate) fn rate_limit(text: &str) -> Option<u64> {
+    let (_, limit) = text.split_once("limit: ")?;
+    limit.split_once(" bytes/sec")?.0.parse().ok()
+}
+
+/// Returns the rate limit if it isn't a whole number of KiB. Without a configuration, only that shows that it was
 /// divided among distributors.
 pub(crate) fn divided_rate_limit(text: &str) -> Option<u64> {
-    let (_, limit) = text.split_once("(limit: ")?;
-    let (bytes, _) = limit.split_once(" bytes/sec)")?;
-    bytes.parse::<u64>().ok().filter(|bytes| bytes % 1024 != 0)
+    rate_limit(text).filter(|bytes| bytes % 1024 != 0)
+}
+
+/// Returns the size of a push that the rate limit refused.
+pub(crate) fn refused_bytes(text: &str) -> Option<u64> {
+    rate_limit(text)?;
+    let (_, size) = text.split_once("lines totaling '")?;
+    size.split_once('\'')?.0.parse().ok()
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@ use ringside_engine::loki::service::Availability;
 use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, Stage, Step, Verdict};
 
 use crate::logs::catalogue::Catalogue;
+use crate::logs::report::rejections::RATE_LIMIT_FIX;
 use crate::rings::facts::instances::{InstanceEvidence, find_instance};
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::pods::next_step::{grpc_port, grpc_port_step};
@@ -30,8 +31,24 @@ const REASONS: [(&str, &str, &str); 10] = [
     ),
 ];
 
+/// The catalogue's general fix suggests splitting a stream, which makes this worse.
+const STREAM_LIMIT_FIX: &str =
+    "Use fewer label values, or raise max_global_streams_per_user for this tenant.";
+
 pub(crate) fn add_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut Vec<Diagnostic<'a>>) {
-    found.extend(rejected(evidence));
+    if let Some(diagnostic) = rejected(evidence) {
+        let [pushes, _] = evidence.census.request_counts();
+        // A few failures that nothing explains mustn't hide the limit that rejects more.
+        if diagnostic.verdict == Verdict::Act
+            && pushes.rejected > pushes.failed
+            && !evidence.has_too_few_ingesters()
+        {
+            for other in found.iter_mut().filter(|it| it.kind == Kind::Requests && it.subjects.is_empty()) {
+                other.stage = Stage::Aside;
+            }
+        }
+        found.push(diagnostic);
+    }
     // A log has already shown it.
     if found.iter().any(|other| other.kind == Kind::GrpcPortClosed) {
         return;
@@ -47,16 +64,20 @@ pub(crate) fn add_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut Vec<Diag
 
 fn rejected<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
     let traffic = evidence.census.traffic.as_ref()?;
-    let rejections = traffic.rejections()?;
+    let rejections = evidence.rejections()?;
     let (verdict, stage) = if rejections.are_many() {
         (Verdict::Act, Stage::Installation)
-    } else if rejections.share() >= 0.5 && !rejections.spare_most_lines() {
+    } else if rejections.may_be_many() {
         (Verdict::CantTell, Stage::Installation)
     } else {
         (Verdict::Healthy, Stage::Note)
     };
     let step = match rejections.reason {
         _ if verdict == Verdict::Healthy => Step::default(),
+        // Loki may log nothing about these.
+        _ if rejections.are_silent() => {
+            Step::in_words("Find the tenant whose loki_discarded_samples_total grows, in Loki’s /metrics")
+        }
         Some(_) => Step::new("Find the tenant, and the error that its client gets", Action::RejectedPushes),
         None => Step::in_words("Read the error that a client gets"),
     };
@@ -67,26 +88,38 @@ fn rejected<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
 }
 
 fn describe_rejections(text: &mut Finding, rejections: &Rejections, seconds: u64) {
-    let Rejections { pushes, all_pushes, reason, line_share } = rejections;
+    let Rejections { pushes, all_pushes, reason, line_share, .. } = rejections;
+    let share_of_lines =
+        line_share.map(|share| format!("up to {} of the lines", format_short_percent(share * 100.0)));
+    let is_silent = rejections.are_silent();
+    let is_note = text.verdict == Verdict::Healthy;
+    let verb = if is_silent { "discards" } else { "rejects" };
     let what = match rejections.share() {
-        _ if rejections.spare_most_lines() => "a few lines",
-        _ if text.verdict == Verdict::Healthy => "a few pushes",
+        _ if rejections.spare_most_lines() || is_silent && is_note => "a few lines",
+        _ if is_silent => share_of_lines.as_deref().unwrap_or("lines"),
+        _ if is_note => "a few pushes",
         1.0.. if rejections.are_many() => "all pushes",
         _ => "some pushes",
     };
     let known = REASONS.iter().find(|(name, ..)| reason.as_deref() == Some(name));
     text.state(match (known, reason) {
-        (Some((_, meaning, _)), _) => format!("Loki rejects {what}, because {meaning}."),
-        (None, Some(reason)) => format!("Loki rejects {what}, with the reason {reason}."),
-        (None, None) => format!("Loki rejects {what}, and its metrics don’t say why."),
+        (Some((_, meaning, _)), _) => format!("Loki {verb} {what}, because {meaning}."),
+        (None, Some(reason)) => format!("Loki {verb} {what}, with the reason {reason}."),
+        (None, None) => format!("Loki {verb} {what}, and its metrics don’t say why."),
     });
-    text.state("The rejected lines are lost unless the clients send them again.");
+    text.state(if is_silent {
+        "A push can succeed without them, and then its client doesn’t send them again."
+    } else {
+        "The rejected lines are lost unless the clients send them again."
+    });
 
     let pushes = format_count(*pushes);
     let all_pushes = format_count(*all_pushes);
     text.explain(format!("In {seconds} s, {pushes} of {all_pushes} pushes got a 4xx."));
-    if let Some(share) = line_share {
-        text.explain(format!("Loki discarded up to {} of the lines.", format_short_percent(share * 100.0)));
+    if let Some(share) = share_of_lines
+        && (is_note || !is_silent)
+    {
+        text.explain(format!("Loki discarded {share}."));
     }
     text.explain("The ring isn’t the cause.");
 
@@ -94,11 +127,22 @@ fn describe_rejections(text: &mut Finding, rejections: &Rejections, seconds: u64
     if let Some(entry) = known.and_then(|(.., id)| catalogue.index_of(id))
         && text.verdict.needs_attention()
     {
-        text.fix.clone_from(&catalogue.texts(entry).fix);
+        text.fix = match reason.as_deref() {
+            Some("stream_limit") => STREAM_LIMIT_FIX,
+            Some("rate_limited") => RATE_LIMIT_FIX,
+            _ => &catalogue.texts(entry).fix,
+        }
+        .to_owned();
     }
 }
 
 impl ClusterEvidence<'_> {
+    pub(crate) fn rejections(&self) -> Option<Rejections> {
+        let factor = self.assumptions.ring.replication_factor;
+        let copies = if self.instances.is_empty() { factor } else { factor.min(self.instances.len()) };
+        self.census.traffic.as_ref()?.rejections(copies)
+    }
+
     /// The writes to each ingester whose counters were read.
     pub(crate) fn deliveries(&self) -> Vec<Delivery> {
         let Some(traffic) = &self.census.traffic else { return Vec::new() };

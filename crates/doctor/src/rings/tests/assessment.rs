@@ -108,6 +108,69 @@ fn a_few_rejections_are_only_a_note() {
     assert_eq!((shown.title, shown.other_findings()[0].kind()), ("Healthy", Kind::Rejected));
 }
 
+/// Three pods answer every push with 204. Each has discarded many lines before the first reading.
+fn assess_discards(reason: &str, discarded: u32, lines: u32) -> Assessment {
+    let pod = |name| {
+        let mut source = watch(name, "123 123");
+        for poll in 0..2 {
+            let metrics = format!(
+                "loki_request_duration_seconds_count{{route=\"api_v1_push\",status_code=\"204\"}} {}\n\
+                 loki_distributor_lines_received_total {}\n\
+                 loki_discarded_samples_total{{reason=\"{reason}\"}} {}\n",
+                poll * 20,
+                9_000 + poll * lines,
+                9_000 + poll * discarded
+            );
+            source.history.record_metrics(at(poll as usize), &metrics, Duration::from_secs(5));
+        }
+        source
+    };
+    assess(&["loki-1", "loki-2", "loki-3"].map(pod))
+}
+
+#[test]
+fn discarded_lines_are_an_alarm_although_every_push_succeeds() {
+    let shown = assess_discards("stream_limit", 2_700, 1_000);
+
+    assert_eq!(shown.verdict, Verdict::Act);
+    assert!(
+        shown.summary.contains("90") && shown.summary.contains("max_global_streams"),
+        "{}",
+        shown.summary
+    );
+    assert!(crate::watch::request_levels(&shown)[0].is_fault());
+}
+
+#[test]
+fn a_few_discarded_lines_are_only_a_note_and_each_copy_is_no_line() {
+    for (discarded, lines) in [(120, 1_000), (1, 2)] {
+        let shown = assess_discards("too_far_behind", discarded, lines);
+
+        assert_eq!((shown.title, shown.other_findings()[0].kind()), ("Healthy", Kind::Rejected));
+        assert!(!crate::watch::request_levels(&shown)[0].is_fault());
+    }
+    assert_eq!(assess_discards("line_too_long", 120, 1_000).verdict, Verdict::Act);
+    assert_eq!(assess_discards("stream_limit", 0, 1_000).rejections, None);
+}
+
+#[test]
+fn discarded_lines_need_a_check_if_their_share_is_unknown_or_rests_on_few() {
+    assert_eq!(assess_discards("stream_limit", 900, 0).verdict, Verdict::CantTell);
+    assert_eq!(assess_discards("stream_limit", 6, 2).verdict, Verdict::CantTell);
+}
+
+#[test]
+fn the_headline_is_about_the_status_that_most_lost_pushes_got() {
+    let is_about_rejections = |rejected, failed| {
+        let readings: [&[_]; 2] = [&[(204, 0)], &[(204, 10), (429, rejected), (500, failed)]];
+        let pod = |name| with_pushes(watch(name, "123 123"), &readings);
+        assess(&["loki-1", "loki-2", "loki-3"].map(pod)).has_headline_from(Kind::Rejected)
+    };
+
+    assert!(is_about_rejections(40, 2));
+    assert!(!is_about_rejections(2, 40));
+}
+
 #[test]
 fn a_rollout_is_an_incident_once_requests_fail_or_it_stalls() {
     let verdict = |answers: &str, status| {

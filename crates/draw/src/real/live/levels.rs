@@ -16,6 +16,8 @@ pub enum RequestLevel {
     NoSpare,
     /// There were requests, and the counters don’t show whether they work.
     Unclear,
+    /// Pushes succeed, but many of their lines are discarded.
+    Discarded,
     SomeRejected,
     Rejected,
     SomeFail,
@@ -24,7 +26,7 @@ pub enum RequestLevel {
 
 impl RequestLevel {
     pub const fn is_fault(self) -> bool {
-        matches!(self, Self::SomeRejected | Self::Rejected | Self::SomeFail | Self::Fail)
+        matches!(self, Self::Discarded | Self::SomeRejected | Self::Rejected | Self::SomeFail | Self::Fail)
     }
 
     /// How many of one process's requests are part of the fault that this level stands for.

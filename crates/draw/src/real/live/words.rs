@@ -125,6 +125,7 @@ impl MeasuredCluster {
             (_, RequestLevel::Rejected | RequestLevel::SomeRejected) => {
                 [counted(counts.rejected, "rejected (4xx)"), accepted]
             }
+            (_, RequestLevel::Discarded) => ["Lines discarded".to_owned(), accepted],
             _ if counts.failed > 0 => [accepted, counted(counts.failed, "failed")],
             _ if counts.rejected > 0 => [accepted, counted(counts.rejected, "rejected")],
             _ => [accepted, "none rejected".to_owned()],
