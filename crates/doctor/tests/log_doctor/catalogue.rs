@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 use std::fs;
 
-use ringside_doctor::logs::catalogue::{CATALOGUE_JSON, Catalogue};
+use ringside_doctor::logs::catalogue::{CATALOGUE_JSON, Catalogue, Rating};
+use ringside_finding::Urgency;
 use serde::Deserialize;
 
 use crate::{analyze_log, entry_id_of, fixture_path};
@@ -248,4 +249,41 @@ fn advice_to_enable_ipv6_also_names_the_keys_that_work_before_loki_3_6() {
             "{text}"
         );
     }
+}
+
+#[test]
+fn no_harmless_message_hides_an_error_that_it_does_not_expect() {
+    let samples = load_sample_lines();
+    for entry in Catalogue::embedded().entries.iter().filter(|entry| entry.verdict == Rating::Harmless) {
+        for line in
+            samples[&entry.id].hits.iter().filter(|line| line.contains("msg=") && !line.contains('\n'))
+        {
+            let message = line.split(" err=").next().unwrap();
+            let with_error = |error: &str| analyze_log(&format!("{message} err=\"{error}\""));
+
+            let known = with_error("grpc: received message larger than max (5100200 vs. 4194304)");
+            assert_eq!((known.verdict, &*known.incidents[0].id), (Urgency::Act, "H95"), "{line}");
+
+            let unknown = with_error("the flux is low");
+            assert!(unknown.headline.contains("the flux is low"), "{line}: {}", unknown.headline);
+        }
+    }
+}
+
+#[test]
+fn an_error_inside_a_harmless_message_must_be_expected_too() {
+    let unknown_count = |error: &str| {
+        analyze_log(&format!("level=error msg=\"failed to receive: {error} from=10.0.0.1:53122\""))
+            .totals
+            .unknown
+    };
+
+    assert_eq!(["EOF", "the flux is low"].map(unknown_count), [0, 1]);
+}
+
+#[test]
+fn a_harmless_error_says_why() {
+    let report = analyze_log("level=error msg=\"error notifying scheduler about finished query\" err=EOF");
+
+    assert!(report.why.starts_with(&report.incidents[0].why), "{}", report.why);
 }

@@ -78,7 +78,8 @@ impl LogAnalysis<'_> {
             extend_unique(&mut self.totals.versions, version);
         }
         self.record_exit((process, run), classified.may_explain_exit, fields);
-        let is_warn_or_above = fields.level >= Level::Warn;
+        let entry = if classified.has_unknown_error { None } else { entry };
+        let is_warn_or_above = fields.level >= Level::Warn || classified.has_unknown_error;
         let mut observed = ObservedLine { file: self.file_index, line: line_number, entry, group: None };
         if is_duplicate {
             self.totals.left_out.repeated += u64::from(is_warn_or_above || entry.is_some());
@@ -114,7 +115,9 @@ impl LogAnalysis<'_> {
                     classified.matches[1..].iter().map(|inner| inner.key.entry).filter(|_| index == 0);
                 let position = self.totals.lines + line_number;
                 let group = self.groups.add_line(key, peer, time, position, inner_entries, write_evidence);
-                observed.group.get_or_insert(group);
+                if entry.is_some() {
+                    observed.group.get_or_insert(group);
+                }
             }
             if is_warn_or_above && entry.is_none() {
                 self.unknown_lines.record(fields, write_evidence);

@@ -27,7 +27,7 @@ pub(crate) struct UnknownLineCounter {
 impl UnknownLineCounter {
     pub(crate) fn record(&mut self, fields: &LogFields<'_>, write_evidence: impl FnOnce(&mut EvidenceLine)) {
         self.total_count += 1;
-        let error = fields.errors().next().unwrap_or_default();
+        let error = fields.errors().find(|error| *error != "false").unwrap_or_default();
         let key = format!("{:?} {} {}", fields.level, normalize(&fields.msg), normalize(error));
         if let Some(line) = self.by_kind.get_mut(&key) {
             line.count += 1;

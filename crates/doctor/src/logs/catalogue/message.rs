@@ -21,6 +21,8 @@ pub(crate) struct ClassifiedLine {
     /// The catalogue entry that the line is counted under, followed by the entries that match the errors
     /// nested in it.
     pub(crate) matches: Vec<EntryMatch>,
+    /// Whether a harmless message has an error that no entry knows. Then all of `matches` count as nested.
+    pub(crate) has_unknown_error: bool,
     /// What the line says about the lifecycle of the process that logs it.
     pub(crate) mark: Option<LifecycleMark>,
     /// Whether the line says why a process exits, or reports a consequence of another failure.
@@ -67,9 +69,21 @@ impl MessageCache {
 
 impl ClassifiedLine {
     fn classify(catalogue: &'static Catalogue, fields: &LogFields<'_>) -> Self {
-        let hits = recognise(fields);
+        let mut hits = recognise(fields);
         let entry_of = |hit: &CatalogueHit<'_>| &catalogue.entries[hit.entry_index];
+        let mut has_unknown_error = false;
+        if let Some((hit, inner_hits)) = hits.split_first()
+            && hit.has_unexpected_error(fields, inner_hits)
+        {
+            // The error takes the place of the message.
+            match inner_hits.iter().position(|hit| entry_of(hit).verdict != Rating::Harmless) {
+                Some(index) => hits = hits.split_off(index + 1),
+                None => has_unknown_error = true,
+            }
+        }
+
         let mut classified = Self {
+            has_unknown_error,
             mark: hits.iter().find_map(|hit| entry_of(hit).mark),
             may_explain_exit: hits.iter().any(|hit| {
                 entry_of(hit).mark == Some(LifecycleMark::Crashed)
@@ -99,7 +113,7 @@ impl ClassifiedLine {
             classified.alias = Some((address.to_owned(), strip_random_suffix(peer).to_owned()));
         }
         let Some((hit, inner_hits)) = hits.split_first() else { return classified };
-        classified.matches.push(EntryMatch::from_hit(catalogue, fields, hit, inner_hits, false));
+        classified.matches.push(EntryMatch::from_hit(catalogue, fields, hit, inner_hits, has_unknown_error));
         // If a line reports the consequence of another failure, its nested error is that failure, and counts
         // as a match of its own. Otherwise the nested error only explains the line.
         let rating = |hit: &CatalogueHit<'_>| entry_of(hit).verdict;

@@ -84,6 +84,10 @@ struct CatalogueFile {
     /// Rules that apply if no other does.
     #[serde(default)]
     last_rules: Vec<ListedRule>,
+    /// Parts of the errors with which a message can be harmless, by entry ID. A harmless entry that isn't listed
+    /// expects no error.
+    #[serde(default)]
+    expected_errors: BTreeMap<String, Vec<String>>,
     /// The entries that each of the site's error pages explains, by the page's name.
     #[serde(default)]
     pages: BTreeMap<String, Vec<String>>,
@@ -523,7 +527,9 @@ impl Catalogue {
             resolve(id, "roles name it")?;
         }
         let rule_ids = file.first_rules.iter().chain(&file.last_rules).flat_map(|listed| &listed.entries);
-        for id in rule_ids.chain(file.pages.values().flatten()).chain(file.past.keys()).chain(&file.own_step)
+        let listed_ids = rule_ids.chain(file.expected_errors.keys());
+        for id in
+            listed_ids.chain(file.pages.values().flatten()).chain(file.past.keys()).chain(&file.own_step)
         {
             resolve(id, "a list at the top names it")?;
         }
@@ -595,6 +601,15 @@ impl Catalogue {
             rules.iter().filter(move |listed| listed.entries.contains(&entry.id)).map(|listed| &listed.rule)
         });
         first.chain(&entry.rules).chain(shared_list.into_iter().flatten()).chain(last)
+    }
+
+    /// `None` if the entry gives no comfort, so that any error may come with it.
+    fn expected_errors(&self, entry: usize) -> Option<&[String]> {
+        let entry = &self.entries[self.canonical_index(entry)];
+        match self.file.expected_errors.get(&entry.id) {
+            Some(errors) => Some(errors),
+            None => (entry.verdict == Rating::Harmless).then_some(&[]),
+        }
     }
 
     pub(crate) fn texts(&self, entry: usize) -> &EntryTexts {

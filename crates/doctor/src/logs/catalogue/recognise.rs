@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use super::pattern::PatternMatch;
-use super::{Catalogue, LinePart};
+use super::{Catalogue, LinePart, Rating};
 use crate::logs::parse::fields::LogFields;
 
 /// Only this much of each field is searched.
@@ -26,6 +26,31 @@ pub(crate) struct CatalogueHit<'l> {
 impl<'l> CatalogueHit<'l> {
     pub(crate) fn capture(&self, wanted: &str) -> Option<&'l str> {
         self.found.captures.iter().find(|(name, _)| *name == wanted).map(|(_, value)| *value)
+    }
+
+    /// Whether this is a harmless message, but its line has an error that the entry knows nothing about.
+    pub(super) fn has_unexpected_error(&self, fields: &LogFields<'_>, inner_hits: &[Self]) -> bool {
+        let catalogue = Catalogue::embedded();
+        let Some(expected) = catalogue.expected_errors(self.entry_index) else { return false };
+        let is_harmless = |hit: &Self| catalogue.entries[hit.entry_index].verdict == Rating::Harmless;
+        let has_rule_for = |error: &str| {
+            let mut rules = catalogue.rules(self.entry_index).filter(|rule| !rule.when.with.is_empty());
+            rules.any(|rule| rule.matches_line(|name| (name == "err").then_some(error), |_| false))
+        };
+
+        // Memberlist, and people who type a line, put the error behind a colon.
+        let in_message = match fields.msg.get(self.found.start..) {
+            Some(text) if self.field_index == 0 && !expected.is_empty() => text.split_once(": "),
+            _ => None,
+        };
+        let errors = std::iter::once(in_message.map_or("", |(_, error)| error)).chain(fields.errors());
+        errors.enumerate().any(|(index, error)| {
+            let mut hits = std::iter::once(self).chain(inner_hits);
+            let is_expected = matches!(error, "" | "false" | "null" | "nil" | "<nil>")
+                || expected.iter().any(|part| error.contains(part))
+                || index > 0 && hits.any(|hit| hit.field_index == index && is_harmless(hit));
+            !is_expected && !has_rule_for(error)
+        })
     }
 }
 

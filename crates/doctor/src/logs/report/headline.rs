@@ -186,7 +186,8 @@ fn is_error(line: &UnknownLine) -> bool {
 fn explain_incident(report: &LogReport, top: &Incident) -> String {
     match report.verdict() {
         _ if report.has_no_problem() => {
-            format!("{NO_PROOF_NOTE}{}", unknown_lines_note(report.totals.unknown))
+            let why = if top.routine { "" } else { &top.why };
+            join_sentences([why, NO_PROOF_NOTE]) + &unknown_lines_note(report.totals.unknown)
         }
         Verdict::Wait => {
             format!("{} Wait until {}.", top.why, top.until.as_deref().unwrap_or("these lines stop"))
