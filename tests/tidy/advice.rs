@@ -127,3 +127,33 @@ fn no_lesson_advises_a_key_that_some_charts_of_version_6_ignore() {
 
     assert_no_violations(find_lines(&lessons(), |line| keys.iter().any(|key| line.contains(key))));
 }
+
+/// In the namespace of the reader's context, a pod that exists could look gone.
+#[test]
+fn every_kubectl_command_in_a_message_names_its_namespace() {
+    const FOLDERS: [&str; 7] = [
+        "crates/cluster-page/src/",
+        "crates/config/src/",
+        "crates/doctor/src/",
+        "crates/plan/src/",
+        "crates/whatif/src/",
+        "src/bin/cli/",
+        "tests/snapshots/",
+    ];
+    let command =
+        Regex::new(r"kubectl (debug|delete|describe|exec|get|logs|port-forward|rollout|scale|top)\b[^`|;]*")
+            .unwrap();
+    let scope = Regex::new(" -n | -A| --raw |get (crd|nodes)").unwrap();
+
+    let mut files = text_files();
+    files.retain(|path, _| FOLDERS.iter().any(|it| path.starts_with(it)) && !path.contains("/tests"));
+    for text in files.values_mut() {
+        text.truncate(text.find("mod tests {").unwrap_or(text.len()));
+    }
+
+    assert_no_violations(find_lines(&files, |line| {
+        // The catalogue's `when` says whose output has a message.
+        let is_advice = !["//", "\"when\""].iter().any(|start| line.trim_start().starts_with(start));
+        is_advice && command.find_iter(line).any(|call| !scope.is_match(call.as_str()))
+    }));
+}

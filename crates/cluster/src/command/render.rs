@@ -160,7 +160,6 @@ impl Renderer<'_> {
                 "{cli} get --raw \"/api/v1/nodes/$({scoped} get pod {pod} -o 'jsonpath={{.spec.nodeName}}')/proxy/metrics\" \
                  | grep kubelet_volume_stats_available_bytes"
             ),
-            // A deletion doesn't rely on the namespace of the user's context.
             Action::OrphanPods => {
                 let workloads = &self.command.workloads;
                 let names = if workloads.is_empty() { "NAME".to_owned() } else { workloads.join(" ") };
@@ -383,18 +382,14 @@ impl Renderer<'_> {
         self.environment.path_prefix.as_deref().filter(|prefix| quote(prefix) == *prefix).unwrap_or_default()
     }
 
-    /// The CLI with the namespace. Without one, it uses that of the user's context.
+    /// The CLI with the namespace. In that of the user's context, a pod that exists could look gone.
     fn scoped(&self, cli: &str) -> String {
-        self.namespace().map_or_else(|| cli.to_owned(), |namespace| format!("{cli} -n {namespace}"))
-    }
-
-    fn namespace(&self) -> Option<&str> {
-        let namespace = self.command.namespace.as_deref().or(self.environment.namespace.as_deref());
-        namespace.filter(|name| is_valid_namespace(name))
+        format!("{cli} -n {}", self.namespace_or_word())
     }
 
     fn namespace_or_word(&self) -> &str {
-        self.namespace().unwrap_or("NAMESPACE")
+        let namespace = self.command.namespace.as_deref().or(self.environment.namespace.as_deref());
+        namespace.filter(|name| is_valid_namespace(name)).unwrap_or("NAMESPACE")
     }
 
     fn pod_name(&self) -> Option<&str> {

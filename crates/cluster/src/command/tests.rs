@@ -72,6 +72,24 @@ fn kubectl_commands_go_to_the_cluster_and_the_path_that_were_checked() {
 }
 
 #[test]
+fn every_kubectl_command_names_its_namespace() {
+    const CLUSTER_WIDE: [&str; 3] = [" -A", "get nodes", "/api/v1/nodes/"];
+
+    for (environment, namespace) in
+        [(Environment::example(), "loki"), (Runtime::Kubernetes.into(), "NAMESPACE")]
+    {
+        for (_, action) in all_actions() {
+            let line = action.on("loki-0").render(&environment).unwrap_or_default().replace("$ns", namespace);
+            for call in line.split("kubectl ").skip(1) {
+                let is_named =
+                    ["-n ", "/namespaces/"].iter().any(|flag| call.contains(&format!("{flag}{namespace}")));
+                assert!(is_named || CLUSTER_WIDE.iter().any(|part| call.contains(part)), "{line}");
+            }
+        }
+    }
+}
+
+#[test]
 fn every_command_is_listed_for_every_platform() {
     let listings = RUNTIMES.map(|(platform, runtime)| {
         let environment = Environment { unit: Some("loki".into()), ..environment_named(runtime, "logs") };
@@ -123,7 +141,7 @@ fn a_text_loses_the_commands_that_the_platform_lacks() {
     let text = "Does it list pods (`run:list-endpoints`)? Is it back? `run:list-pods` Then wait.";
     assert_eq!(
         fill_commands(text, &Runtime::Kubernetes.into()),
-        "Does it list pods (`kubectl get endpoints`)? Is it back? `kubectl get pods -o wide` Then wait."
+        "Does it list pods (`kubectl -n NAMESPACE get endpoints`)? Is it back? `kubectl -n NAMESPACE get pods -o wide` Then wait."
     );
     assert_eq!(
         fill_commands(text, &Runtime::Podman.into()),
@@ -140,8 +158,8 @@ fn a_copied_prompt_gives_the_platform_the_namespace_and_the_pod() {
             "me@host:~$ oc -n obs logs -f -c loki pod/write-1 | grep x",
             "oc -n obs logs write-1 --all-containers --tail=100",
         ),
-        ("$ kubectl logs -l app=loki --tail 5", "kubectl logs POD --all-containers --tail=100"),
-        ("$ kubectl logs deploy/loki", "kubectl logs POD --all-containers --tail=100"),
+        ("$ kubectl logs -l app=loki --tail 5", "kubectl -n NAMESPACE logs POD --all-containers --tail=100"),
+        ("$ kubectl logs deploy/loki", "kubectl -n NAMESPACE logs POD --all-containers --tail=100"),
         ("$ sudo podman logs --since=1h loki", "podman logs --tail=100 loki"),
         ("$ docker compose logs loki", "docker logs --tail=100 CONTAINER"),
         ("# journalctl -xeu grafana-loki.service", "journalctl -u grafana-loki.service --lines=100"),

@@ -48,7 +48,7 @@ fn a_log_shows_its_platform_by_its_prompt_or_its_prefixes() {
     for (prefix, command) in [
         ("$ kubectl logs write-1 -n tools\n", "`kubectl -n tools debug write-1 "),
         ("$ podman logs loki\n", "`podman run --rm --network container:loki "),
-        ("[pod/write-1/loki] ", "`kubectl debug write-1 "),
+        ("[pod/write-1/loki] ", "`kubectl -n NAMESPACE debug write-1 "),
         ("loki-1  | ", "--network container:$(docker ps -lq -f 'name=loki-1$') "),
         ("Dec 26 05:00:00 host loki[12]: ", "`ip addr`"),
     ] {

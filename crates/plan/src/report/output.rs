@@ -101,7 +101,7 @@ const ESTIMATE_NOTE: [&str; 3] = [
     "ringside plan OLD NEW --chart CHART",
     ".",
 ];
-const LIMITS_NOTE: &str = "Whether Kubernetes accepts every object (kubectl apply --dry-run=server -f \
+const LIMITS_NOTE: &str = "Whether Kubernetes accepts every object (kubectl apply -n NAMESPACE --dry-run=server -f \
     MANIFESTS), and the limits of your nodes, object storage and service mesh.";
 
 impl Plan {

@@ -130,12 +130,13 @@ impl Request<'_> {
 impl Client {
     /// Reads the kubeconfig and runs its plugin, if it has one. It sends no request.
     pub(crate) fn connect(flags: &KubernetesArgs) -> Result<Self, ConnectError> {
-        let (config, context) = kubeconfig::load(flags.kubeconfig.as_deref(), flags.context.as_deref())?;
+        let (mut config, context) = kubeconfig::load(flags.kubeconfig.as_deref(), flags.context.as_deref())?;
         let server = config.cluster_url.clone();
         let name =
             context.as_ref().map_or("this pod’s cluster".to_owned(), |name| format!("context {name}"));
         let description = format!("{name} at {}", server.to_string().trim_end_matches('/'));
         let namespace = flags.namespace.clone().unwrap_or_else(|| config.default_namespace.clone());
+        config.default_namespace.clone_from(&namespace);
         let namespace = Some(namespace).filter(|_| !flags.all_namespaces);
         let login = Mutex::new((kubeconfig::log_in(config)?, Instant::now()));
         Ok(Self { login, server, context, flags: flags.clone(), namespace, description })

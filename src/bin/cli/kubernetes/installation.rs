@@ -59,7 +59,9 @@ impl Installation {
         let cluster = client.description.clone();
         let mut installations = match list_pods(client, budget, client.namespace.as_deref()).await {
             Ok(pods) => group(pods),
-            Err(failure) => return Err(KubernetesError::List { cluster, failure }),
+            Err(failure) => {
+                return Err(KubernetesError::List { cluster, namespace: client.namespace.clone(), failure });
+            }
         };
         if installations.iter().any(|installation| installation.id.product == Product::Loki) {
             installations.retain(|installation| installation.id.product == Product::Loki);

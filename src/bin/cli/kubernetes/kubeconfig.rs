@@ -35,8 +35,8 @@ pub(crate) enum ConnectError {
         "the kubeconfig’s login plugin {program} can’t be started: {error}. Install it, or put it on your PATH"
     )]
     NoPlugin { program: String, error: std::io::Error },
-    #[error("{0}. Log in again, and check that `kubectl get pods` works")]
-    Login(Failure),
+    #[error("{failure}. Log in again, and check that `kubectl -n {namespace} get pods` works")]
+    Login { failure: Failure, namespace: String },
 }
 
 impl From<KubeconfigError> for ConnectError {
@@ -146,9 +146,10 @@ pub(super) fn log_in(mut config: Config) -> Result<kube::Client, ConnectError> {
     // It would repeat every request to a dead pod, whose status is 503.
     config.default_retry = false;
     let program = config.auth_info.exec.as_ref().and_then(|exec| exec.command.clone()).unwrap_or_default();
+    let namespace = config.default_namespace.clone();
     kube::Client::try_from(config).map_err(|error| match error {
         kube::Error::Auth(AuthError::AuthExecStart(error)) => ConnectError::NoPlugin { program, error },
-        kube::Error::Auth(error) => ConnectError::Login(login_failure(&error)),
+        kube::Error::Auth(error) => ConnectError::Login { failure: login_failure(&error), namespace },
         error => ConnectError::Unusable(error.to_string()),
     })
 }

@@ -70,25 +70,29 @@ impl KubernetesArgs {
 pub(crate) enum KubernetesError {
     #[error(transparent)]
     Connect(#[from] ConnectError),
-    #[error("can’t list pods ({cluster}): {failure}. {}", list_advice(.failure))]
-    List { cluster: String, failure: Failure },
+    #[error("can’t list pods ({cluster}): {failure}. {}", list_advice(.failure, .namespace.as_deref()))]
+    List { cluster: String, namespace: Option<String>, failure: Failure },
     #[error("no pod {scope} runs Loki ({cluster}). {advice}")]
     NoLoki { cluster: String, scope: String, advice: &'static str },
     #[error("there are several Lokis: {}. Choose one with -n or -l", format_short_list(.0, 5))]
     Several(Vec<String>),
 }
 
-const fn list_advice(failure: &Failure) -> &'static str {
+fn list_advice(failure: &Failure, namespace: Option<&str>) -> String {
+    let command =
+        namespace.map_or("kubectl get pods -A".to_owned(), |name| format!("kubectl -n {name} get pods"));
     match failure {
         Failure::Unauthorized | Failure::Login(_) => {
-            "Log in again, and check that `kubectl get pods` works. Loki itself wasn’t checked"
+            format!("Log in again, and check that `{command}` works. Loki itself wasn’t checked")
         }
-        Failure::Forbidden { .. } => "`ringside check` with the same flags prints the Role that you need",
-        Failure::Throttled(_) => "Try again later, or raise --timeout. Loki itself wasn’t checked",
-        Failure::Api { .. } => "Check that `kubectl get pods` works with the same flags",
-        _ => {
-            "Check the context, your VPN or tunnel, and whether `kubectl get pods` works. Loki itself wasn’t checked"
+        Failure::Forbidden { .. } => {
+            "`ringside check` with the same flags prints the Role that you need".to_owned()
         }
+        Failure::Throttled(_) => "Try again later, or raise --timeout. Loki itself wasn’t checked".to_owned(),
+        Failure::Api { .. } => format!("Check that `{command}` works with the same flags"),
+        _ => format!(
+            "Check the context, your VPN or tunnel, and whether `{command}` works. Loki itself wasn’t checked"
+        ),
     }
 }
 

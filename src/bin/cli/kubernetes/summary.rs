@@ -145,8 +145,8 @@ impl Survey {
         let (_, result) = self.processes.first().filter(|_| !self.has_response())?.results.first()?;
         let server = self.located.pods.first()?.server_for(Endpoint::RING);
         let forward = format!(
-            "Forward port {} of a pod with `kubectl port-forward`, and check that address",
-            server.port
+            "Forward a pod’s port with `kubectl -n {} port-forward POD {}`, and check that address",
+            self.installation.id.namespace, server.port
         );
         let (reason, step) = match result {
             Err(Failure::Forbidden { .. }) => ("you may not ask the pods".to_owned(), GRANT_STEP.to_owned()),

@@ -73,7 +73,7 @@ fn incidents() -> [IncidentCase; 2] {
             ],
             verdict: "act",
             headline_parts: &["loki-1", "loki-2"],
-            command_part: "kubectl describe pod loki-",
+            command_part: "kubectl -n NAMESPACE describe pod loki-",
             has_warning: true,
         },
         IncidentCase {

@@ -179,12 +179,13 @@ fn check_recovers(
     if has_changed { Ok(()) } else { Err(format!("{MAX_WAIT_SECS} s later it is the same")) }
 }
 
-const READ_ONLY_PREFIXES: [&str; 8] = [
+const READ_ONLY_PREFIXES: [&str; 9] = [
     "curl -sS -m 5 -H ",
     "curl -sS -m 5 http",
     "kubectl get ",
-    "kubectl describe ",
-    "kubectl logs ",
+    "kubectl -n NAMESPACE get ",
+    "kubectl -n NAMESPACE describe ",
+    "kubectl -n NAMESPACE logs ",
     "nc -vz ",
     "for pod in ",
     "ns=NAMESPACE; for pod in ",
