@@ -146,14 +146,19 @@ fn every_kubectl_command_in_a_message_names_its_namespace() {
     let scope = Regex::new(" -n | -A| --raw |get (crd|nodes)").unwrap();
 
     let mut files = text_files();
-    files.retain(|path, _| FOLDERS.iter().any(|it| path.starts_with(it)) && !path.contains("/tests"));
+    files.retain(|path, _| {
+        FOLDERS.iter().any(|it| path.starts_with(it))
+            && !path.contains("/tests/")
+            && !path.ends_with("tests.rs")
+    });
     for text in files.values_mut() {
         text.truncate(text.find("mod tests {").unwrap_or(text.len()));
     }
 
     assert_no_violations(find_lines(&files, |line| {
-        // The catalogue's `when` says whose output has a message.
-        let is_advice = !["//", "\"when\""].iter().any(|start| line.trim_start().starts_with(start));
+        // A prompt, and the catalogue's `when`, only say whose output something is.
+        let is_advice =
+            !["//", "$ kubectl", "\"when\""].iter().any(|start| line.trim_start().starts_with(start));
         is_advice && command.find_iter(line).any(|call| !scope.is_match(call.as_str()))
     }));
 }
