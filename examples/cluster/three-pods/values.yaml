@@ -1,7 +1,6 @@
 # Three Loki pods on three nodes, for the community's chart.
 # helm.sh/chart: loki-18.11.0
 
-# If you use Grafana's chart instead, write SingleBinary, or it installs no Loki.
 deploymentMode: Monolithic
 
 loki:
@@ -60,6 +59,13 @@ memberlist:
 
 gateway:
   replicas: 2
+  podDisruptionBudget:
+    maxUnavailable: 1
+
+# This sidecar loads alert rules, and may read every Secret in the cluster.
+sidecar:
+  rules:
+    enabled: false
 
 # The default asks for nearly 10 GB of memory.
 chunksCache:

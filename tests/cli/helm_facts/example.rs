@@ -36,4 +36,11 @@ fn the_example_renders_three_pods_that_follow_the_checklist() {
     ] {
         assert_eq!(facts[name]["value"], expected, "{name}");
     }
+
+    let of_kind = |kind: &str| {
+        let line = format!("\nkind: {kind}\n");
+        rendered.split("\n---").filter(move |object| object.contains(&line))
+    };
+    assert!(of_kind("PodDisruptionBudget").any(|budget| budget.contains("name: loki-gateway\n")));
+    assert!(!of_kind("ClusterRole").chain(of_kind("Role")).any(|role| role.contains("secrets")));
 }
