@@ -18,6 +18,7 @@ use super::helm::versions;
 use super::rules::build_finding;
 use super::source::file::ConfigFile;
 use super::source::flags::CommandLine;
+use super::source::helm_command::find_names;
 use super::source::service::{LokiService, find_services};
 use super::source::startup::Startup;
 use super::source::wrapper::ChartRef;
@@ -139,7 +140,8 @@ pub(super) fn examine_with(
         return Ok(examined);
     }
     if let Some(values) = helm_set::parse(text) {
-        let startup = Startup { chart: Some(ChartRef::from_text(text)), ..startup.clone() };
+        let startup =
+            Startup { chart: Some(ChartRef::from_text(text)), names: find_names(text), ..startup.clone() };
         return examine_generated_yaml(&values, &startup, false, certainty);
     }
     // A file that starts Loki may also start Prometheus or Tempo, which have flags of the same names.

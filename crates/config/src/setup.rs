@@ -3,7 +3,7 @@
 
 use std::mem::discriminant;
 
-use ringside_cluster::facts::{ClusterFacts, InstallMethod, Outline};
+use ringside_cluster::facts::{ClusterFacts, InstallMethod, Outline, ReleaseTool};
 use ringside_engine::internal::sort;
 use ringside_finding::Verdict;
 
@@ -79,9 +79,11 @@ impl SetupFile {
             && (!error.is_syntax() || terraform::has_variables(text))
         {
             let finding = match error {
-                ConfigError::Named { path, line } => {
-                    build_finding("VALUES-UNREAD", Some(*line), &[("names", path)])
-                }
+                ConfigError::Named { path, line } => build_finding(
+                    "VALUES-UNREAD",
+                    Some(*line),
+                    &[("names", path), ("manifests", &ReleaseTool::Helm.manifests_command())],
+                ),
                 _ if *kind == PartKind::Fragment => build_finding("VALUES-UNREAD/unused", None, &[]),
                 _ => build_finding("VALUES-UNREAD/none", None, &[]),
             };

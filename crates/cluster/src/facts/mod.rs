@@ -15,7 +15,7 @@ pub use durability::{
     flush_ends_in_time,
 };
 pub use fact::{Fact, Reason};
-pub use outline::{ChartChoice, Launcher, Outline, OutlineInstaller, ReleaseTool};
+pub use outline::{ChartChoice, Launcher, Outline, OutlineInstaller, ReleaseTool, ResourceNames};
 use ringside_engine::internal::Lifetime;
 use ringside_engine::sim::{Options, PodGroup, StoreKind, Target};
 use serde::{Deserialize, Serialize};

@@ -15,6 +15,21 @@ pub struct Outline {
     pub has_unread_values: bool,
     /// The settings that are only unknown because the chart's version is.
     pub open_without_version: Vec<String>,
+    #[serde(default)]
+    pub names: ResourceNames,
+}
+
+/// What the files call the things that commands act on. These are only names that need no quotes in a shell.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ResourceNames {
+    /// That of Loki's pods.
+    pub namespace: Option<String>,
+    /// The only workload of ingesters.
+    pub workload: Option<String>,
+    /// As its tool knows it, such as the name of an Application or a HelmRelease.
+    pub release: Option<String>,
+    /// That of the HelmRelease or the HelmChart itself.
+    pub release_namespace: Option<String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -51,6 +66,30 @@ pub enum ReleaseTool {
     K3s,
 }
 
+impl ReleaseTool {
+    /// Argo CD and Kustomize only let Helm render, so `helm list` and `helm get` find nothing.
+    pub const fn has_helm_release(self) -> bool {
+        !matches!(self, Self::Argo | Self::Kustomize)
+    }
+
+    pub const fn manifests_command(self) -> &'static str {
+        match self {
+            Self::Argo => "argocd app manifests",
+            Self::Kustomize => "kustomize build --enable-helm",
+            _ => "helm get manifest",
+        }
+    }
+
+    /// It shows the chart's version in a column `CHART`.
+    pub const fn version_command(self) -> &'static str {
+        if self.has_helm_release() {
+            "helm list -A"
+        } else {
+            "kubectl get statefulset -A -L helm.sh/chart,chart"
+        }
+    }
+}
+
 /// What starts a Loki without Helm.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Launcher {
@@ -84,6 +123,10 @@ impl Outline {
             OutlineInstaller::Chart(chart) => Some(chart),
             OutlineInstaller::Other(_) => None,
         }
+    }
+
+    pub fn tool(&self) -> ReleaseTool {
+        self.chart().map(|chart| chart.tool).unwrap_or_default()
     }
 
     pub const fn launcher(&self) -> Option<&Launcher> {

@@ -1,7 +1,9 @@
 //! Makes the `Outline` of a reader's files.
 
 use ringside_cluster::facts::tuning::Tunable;
-use ringside_cluster::facts::{ChartChoice, ClusterFacts, Launcher, Outline, OutlineInstaller, ReleaseTool};
+use ringside_cluster::facts::{
+    ChartChoice, ClusterFacts, Launcher, Outline, OutlineInstaller, ReleaseTool, ResourceNames,
+};
 use ringside_engine::base::go::duration;
 use serde_json::{Map, Value, json};
 
@@ -9,9 +11,10 @@ use crate::helm::retired;
 use crate::keys::flag_name;
 use crate::pod_spec::{HOSTNAME_LABEL, is_local_storage};
 use crate::release::documents::Cursor;
-use crate::release::installer::{Installer, Tool};
+use crate::release::installer::{Installer, RENAMING_FIELDS, Tool};
 use crate::reported::{RETRIES_FLAG, TIMEOUT_FLAG};
 use crate::source::file::ConfigFile;
+use crate::source::helm_command::find_names;
 use crate::syntax::terraform;
 use crate::syntax::yaml::{NodeId, NodeKind, YamlTree};
 use crate::value::{is_unknown, parse_bool};
@@ -139,16 +142,16 @@ pub(super) fn mask(tree: &YamlTree, id: NodeId) -> Option<Value> {
     Masker { tree, remaining_nodes: MAX_NODES }.mask(id, &mut Vec::new())
 }
 
-fn find_tool(file: &ConfigFile<'_>) -> ReleaseTool {
-    if terraform::has_release(file.text) {
+pub(crate) fn find_tool(text: &str, tree: &YamlTree) -> ReleaseTool {
+    if terraform::has_release(text) {
         return ReleaseTool::Terraform;
     }
 
     let tool_of = |document: &NodeId| {
-        if file.tree.text_at(*document, "kind") == Some("ApplicationSet") {
+        if tree.text_at(*document, "kind") == Some("ApplicationSet") {
             return Some(ReleaseTool::Argo);
         }
-        match Installer::read(Cursor::new(&file.tree, *document))?.tool {
+        match Installer::read(Cursor::new(tree, *document))?.tool {
             Tool::Argo => Some(ReleaseTool::Argo),
             Tool::Flux => Some(ReleaseTool::Flux),
             Tool::Helmfile => Some(ReleaseTool::Helmfile),
@@ -157,7 +160,28 @@ fn find_tool(file: &ConfigFile<'_>) -> ReleaseTool {
             Tool::WrapperChart => None,
         }
     };
-    file.tree.documents.iter().find_map(tool_of).unwrap_or_default()
+    tree.documents.iter().find_map(tool_of).unwrap_or_default()
+}
+
+/// A wrong name could send a command to another Loki, so one that something may override is left out.
+fn read_names(file: &ConfigFile<'_>) -> ResourceNames {
+    let tree = &file.tree;
+    let is_overridden = tree.all_entries().any(|entry| {
+        entry.key == "namespaceOverride"
+            && tree.node(entry.value.node).text().is_some_and(|it| !matches!(it, "" | "null"))
+    });
+    let is_renamed = tree.documents.iter().any(|root| {
+        tree.text_at(*root, "kind").is_none_or(|kind| kind == "Kustomization")
+            && RENAMING_FIELDS.iter().any(|field| tree.text_at(*root, field).is_some())
+    });
+
+    if is_overridden || is_renamed {
+        ResourceNames::default()
+    } else if file.layering.names != ResourceNames::default() {
+        file.layering.names.clone()
+    } else {
+        file.startup.names.clone().or_else(|| find_names(file.text)).unwrap_or_default()
+    }
 }
 
 /// `None` for a part of a configuration, and for what a running Loki prints.
@@ -178,7 +202,7 @@ pub(super) fn make_outline(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Optio
             range: [file.chart.range.min, file.chart.range.max],
             subchart: word(&file.layering.subchart),
             is_only_rendered: file.layering.is_only_rendered,
-            tool: find_tool(file),
+            tool: find_tool(file.text, &file.tree),
         })
     } else if file.is_partial || file.is_dump() {
         return None;
@@ -209,5 +233,6 @@ pub(super) fn make_outline(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Optio
         installer,
         has_unread_values: !facts.unread.is_empty(),
         open_without_version: Vec::new(),
+        names: read_names(file),
     })
 }

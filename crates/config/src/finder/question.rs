@@ -1,6 +1,7 @@
 //! What the reader has to add before files can be read.
 
 use ringside_cluster::command::quote;
+use ringside_cluster::facts::ReleaseTool;
 use ringside_engine::base::redact::redact;
 
 use super::file::File;
@@ -27,6 +28,7 @@ pub enum FileQuestion {
     /// This file installs the chart without values that can be read.
     Manifest {
         path: String,
+        tool: ReleaseTool,
     },
 }
 
@@ -67,7 +69,7 @@ impl FileQuestion {
             Self::Missing { path, .. }
             | Self::Merge { path, .. }
             | Self::Render { path }
-            | Self::Manifest { path } => path,
+            | Self::Manifest { path, .. } => path,
         }
     }
 
@@ -78,8 +80,8 @@ impl FileQuestion {
                 format!("{} {} {path}: add that file.", file_name(named_by), need.verb())
             }
             Self::Merge { .. } => "This needs merging: add the output of `docker compose config`.".to_owned(),
-            Self::Manifest { .. } => {
-                "The release’s values aren’t here: add the output of `helm get manifest`.".to_owned()
+            Self::Manifest { tool, .. } => {
+                format!("The release’s values aren’t here: add the output of `{}`.", tool.manifests_command())
             }
             Self::Render { .. } => "This chart is your own: add the output of `helm template`.".to_owned(),
         }
@@ -93,8 +95,10 @@ impl FileQuestion {
                 file_name(path),
                 reason.predicate()
             ),
-Self::Manifest { path } => format!("{} installs Loki’s chart, but has no values that Ringside can read.", file_name(path)),
-Self::Render { .. } => {
+            Self::Manifest { path, .. } => {
+                format!("{} installs Loki’s chart, but has no values that Ringside can read.", file_name(path))
+            }
+            Self::Render { .. } => {
                 "Only its templates know what its values mean. Run the command in the chart’s folder, with your values."
                     .to_owned()
             }
@@ -128,7 +132,14 @@ Self::Render { .. } => {
                 }
                 Some(command + " config")
             }
-            Self::Manifest { .. } => Some("helm get manifest RELEASE -n NAMESPACE".to_owned()),
+            Self::Manifest { tool, .. } => {
+                let arguments = match tool {
+                    ReleaseTool::Argo => "APPLICATION",
+                    ReleaseTool::Kustomize => "FOLDER",
+                    _ => "RELEASE -n NAMESPACE",
+                };
+                Some(format!("{} {arguments}", tool.manifests_command()))
+            }
             Self::Render { .. } => Some("helm template .".to_owned()),
         }
     }

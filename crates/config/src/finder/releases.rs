@@ -8,6 +8,7 @@ use super::installation::{FileRole, Installation, MAX_INSTALLATIONS};
 use super::kustomize::{Chain, Overlays};
 use super::paths::{ancestors, closeness, file_name, folder_of, to_pattern};
 use super::question::{FileQuestion, Need};
+use crate::facts::outline::find_tool;
 use crate::release::documents::{Cursor, OwnChart};
 use crate::release::installer::{Layer, ObjectSource, Tool, Yaml, is_loki};
 use crate::source::file::ConfigFile;
@@ -37,7 +38,8 @@ pub(super) fn follow(index: &Index<'_>, overlays: &Overlays, file: &Rc<File>) ->
             && ConfigFile::parse(&file.text).is_err()
             && release.variants[0].files.len() == 1
         {
-            release.first_missing.get_or_insert(FileQuestion::Manifest { path: file.path.clone() });
+            let tool = find_tool(&file.text, &file.documents().tree);
+            release.first_missing.get_or_insert(FileQuestion::Manifest { path: file.path.clone(), tool });
         }
         found.extend(release.finish());
     }

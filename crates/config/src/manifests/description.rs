@@ -3,7 +3,7 @@
 use ringside_cluster::facts::{
     ChartId, ChunkStore, ClaimDeletion, ClusterFacts, DisruptionBudget, Durability, Fact, FileFacts,
     FindingWords, InstallMethod, Mode, Named, Newer, OTHER_TARGETS, Outline, OutlineInstaller, Reason,
-    Recovery, StoppingFinding, Update, probe_limit_secs,
+    Recovery, ResourceNames, StoppingFinding, Update, probe_limit_secs,
 };
 use ringside_cluster::version::Version;
 use ringside_engine::base::go::duration;
@@ -17,6 +17,7 @@ use super::workload::{Replicas, UpdateStrategy, Workload};
 use super::yaml::Node;
 use crate::examine::examine_without_fixes;
 use crate::mounts::by_risk;
+use crate::release::installer::{RENAMING_FIELDS, to_resource_name};
 use crate::rules::cluster::report_unwritable;
 use crate::rules::stopping::summarize;
 use crate::{ConfigReport, ConfigValue, EffectiveValue, FACTOR_KEY, RETIRED_CHARTS, ValueOrigin};
@@ -354,7 +355,27 @@ impl Installation {
                 launcher.mounts.extend(self.storage.get(&set.id)?.chunk_folder.clone());
             }
         }
+        outline.names = self.resource_names();
         Some(outline)
+    }
+
+    fn resource_names(&self) -> ResourceNames {
+        let is_renamed = self.objects.iter().any(|(id, object)| {
+            id.kind == "Kustomization"
+                && RENAMING_FIELDS.iter().any(|field| object.at(field).text().is_some())
+        });
+
+        let mut names = ResourceNames::default();
+        if let [only] = self.ingesters().collect::<Vec<_>>()[..]
+            && !is_renamed
+        {
+            names.workload = to_resource_name(&only.id.name);
+            // That also stands for no namespace.
+            if only.id.namespace != "default" {
+                names.namespace = to_resource_name(&only.id.namespace);
+            }
+        }
+        names
     }
 
     pub fn claim_deletion(&self, set: &Workload) -> ClaimDeletion {

@@ -222,6 +222,7 @@ impl Documents {
             match (installer.tool, other.tool) {
                 (Tool::WrapperChart, tool) if tool != Tool::WrapperChart && !is_installed => {
                     is_installed = true;
+                    installer.names = other.names;
                     installer.layers.extend(other.layers);
                     installer.patches.extend(other.patches);
                 }
@@ -278,6 +279,9 @@ fn apply_patch(release: &mut TreeInstaller, patch: TreeInstaller) {
         Layer::Inline { values, place, .. } => Layer::Inline { values, nulls: Nulls::RemoveKey, place },
         other => other,
     }));
+    if patch.namespace.is_some() && patch.namespace != patch.own_namespace {
+        release.names.namespace = patch.names.namespace;
+    }
     release.version = patch.version.or(release.version.take());
     release.patches.extend(patch.patches);
 }

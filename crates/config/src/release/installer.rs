@@ -1,6 +1,9 @@
 //! Knows the files with which Flux, Argo CD, Kustomize, K3s, helmfile, Terraform and wrapper charts install a
 //! chart: which version they name, and in which order they pass values to Helm.
 
+use ringside_cluster::facts::ResourceNames;
+use ringside_cluster::platform::is_valid_namespace;
+
 use crate::syntax::merge::Nulls;
 use crate::value::display_value;
 
@@ -14,6 +17,10 @@ pub(crate) const PATCH_FIELDS: [&str; 7] = [
     "images",
     "components",
 ];
+
+/// The fields with which a kustomization moves or renames objects.
+pub(crate) const RENAMING_FIELDS: [&str; 4] =
+    ["namespace", "namePrefix", "nameSuffix", "spec.targetNamespace"];
 
 /// A YAML value, which is null if it is missing. The doctor's tree masks templates and has positions, while that
 /// of `plan` can be handed on to Helm.
@@ -58,6 +65,7 @@ pub struct Installer<H> {
     pub namespace: Option<String>,
     /// The namespace of a HelmRelease itself.
     pub(super) own_namespace: Option<String>,
+    pub(super) names: ResourceNames,
     /// False for a patch of a HelmRelease.
     pub(super) names_source: bool,
     /// The key under which a wrapper chart has the values of Loki's.
@@ -105,6 +113,26 @@ pub fn is_loki(name: &str) -> bool {
     name.starts_with("loki") && !matches!(name, "loki-canary" | "loki-operator")
 }
 
+/// `None` unless it is a plain name of Kubernetes, which a command can have as it is.
+pub(crate) fn to_resource_name(text: &str) -> Option<String> {
+    is_valid_namespace(text).then(|| text.to_owned())
+}
+
+fn name_at<'a>(node: impl Yaml<'a>, path: &str) -> Option<String> {
+    let name = node.at(path);
+    if name.is_template() { None } else { to_resource_name(name.text()?) }
+}
+
+/// The names in a HelmRelease or a HelmChart, which may be in another namespace than its pods.
+fn read_object_names<'a>(object: impl Yaml<'a>) -> ResourceNames {
+    ResourceNames {
+        namespace: name_at(object, "spec.targetNamespace"),
+        workload: None,
+        release: name_at(object, "metadata.name"),
+        release_namespace: name_at(object, "metadata.namespace"),
+    }
+}
+
 /// Whether the first of these fields that is there names Loki.
 fn names_loki<'a>(node: impl Yaml<'a>, fields: &[&str]) -> bool {
     let mut names = fields.iter().map(|field| node.at(field)).filter(|name| !name.is_template());
@@ -134,7 +162,7 @@ impl<H> Installer<H> {
         let single = match document.at("kind").text() {
             Some("HelmRelease") => Self::read_flux(document),
             Some("Application") => Self::read_argo(document),
-            Some("HelmChart") => Self::read_k3s(document.at("spec")),
+            Some("HelmChart") => Self::read_k3s(document),
             Some("HelmChartInflationGenerator") => Self::read_kustomize(document),
             _ => {
                 return list("helmCharts", Self::read_kustomize)
@@ -165,6 +193,7 @@ impl<H> Installer<H> {
             release_name: node.string("releaseName"),
             namespace: node.string("namespace"),
             own_namespace: node.string("namespace"),
+            names: ResourceNames { namespace: name_at(node, "namespace"), ..ResourceNames::default() },
             names_source: true,
             subchart: None,
             layers: Vec::new(),
@@ -228,6 +257,10 @@ impl<H> Installer<H> {
         installer.namespace = target.or(release.string("metadata.namespace"));
 
         installer.own_namespace = release.string("metadata.namespace");
+        installer.names = read_object_names(release);
+        if spec.at("targetNamespace").is_null() {
+            installer.names.namespace.clone_from(&installer.names.release_namespace);
+        }
         installer.names_source = installer.chart.is_some() || !spec.at("chartRef").is_null();
         installer.add_unread(chart, "valuesFiles");
         for source in spec.at("valuesFrom").list() {
@@ -265,6 +298,8 @@ impl<H> Installer<H> {
         }
         installer.release_name = helm.string("releaseName").or(application.string("metadata.name"));
         installer.namespace = application.string("spec.destination.namespace");
+        installer.names.namespace = name_at(application, "spec.destination.namespace");
+        installer.names.release = name_at(application, "metadata.name");
 
         installer.add_files(helm, "valueFiles");
         // Beside files from another source, this one is the chart's own.
@@ -304,11 +339,13 @@ impl<H> Installer<H> {
         Some(installer)
     }
 
-    fn read_k3s<'a>(spec: impl Yaml<'a, Handle = H>) -> Option<Self> {
+    fn read_k3s<'a>(chart: impl Yaml<'a, Handle = H>) -> Option<Self> {
+        let spec = chart.at("spec");
         if !names_loki(spec, &["chart"]) {
             return None;
         }
         let mut installer = Self::new(Tool::K3s, spec, ["chart", "repo", "version"]);
+        installer.names = read_object_names(chart);
         installer.add_inline(spec.at("valuesContent"), Nulls::Stay, "spec.valuesContent");
         installer.add_inline(spec.at("values"), Nulls::Stay, "spec.values");
         installer.add_unread(spec, "valuesSecrets");
@@ -337,6 +374,7 @@ impl<H> Installer<H> {
             return None;
         }
         let mut installer = Self::new(Tool::Helmfile, release, ["chart", "repository", "version"]);
+        installer.names.release = name_at(release, "name");
         installer.add_unread(release, "inherit");
         for field in ["valuesTemplate", "values", "secrets"] {
             installer.add_files(release, field);

@@ -1,5 +1,7 @@
 //! Finds each layer of a release among the given files, and merges them before any rule runs.
 
+use ringside_cluster::facts::ResourceNames;
+
 use super::documents::{Cursor, Documents, OwnChart, TreeInstaller, ValuesFile};
 use super::installer::{Layer, ObjectSource, PATCH_FIELDS, Tool, Yaml};
 use super::paths::likeness;
@@ -39,6 +41,7 @@ pub(crate) struct Layering {
     /// Argo CD is reported to lose them on the way to Helm.
     pub(crate) may_drop_nulls: bool,
     pub(crate) is_only_rendered: bool,
+    pub(crate) names: ResourceNames,
     /// Whether the file that installs the release is there, so that the values are no excerpt.
     pub(crate) has_installer: bool,
 }
@@ -111,6 +114,7 @@ impl Documents {
                 installer.repository.as_deref(),
             );
             merged.layering.has_installer = true;
+            merged.layering.names = installer.names.clone();
             merged.layering.is_only_rendered = matches!(installer.tool, Tool::Argo | Tool::Kustomize);
             merged.layering.may_drop_nulls = installer.tool == Tool::Argo && !merged.place.is_empty();
         }

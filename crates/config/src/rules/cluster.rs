@@ -2,7 +2,7 @@
 
 use ringside_cluster::facts::{
     ASSUMED_FLUSH_SECS, ChunkStore, ClaimDeletion, ClusterFacts, FileFacts, InstallMethod, Judgement,
-    LineHarm, Minio, Mode, Newer, Reason,
+    LineHarm, Minio, Mode, Newer, Outline, Reason,
 };
 use ringside_engine::base::text::{format_list, is_or_are, plural_without_separators};
 use ringside_engine::dskit::ring::push_quorum;
@@ -10,6 +10,7 @@ use ringside_finding::templates::TemplateArgs;
 
 use super::{build_finding, key_names};
 use crate::facts::storage::{TEST_SCHEMA_KEY, UnwritableFolder};
+use crate::helm::get_bool;
 use crate::helm::retired::RetiredChart;
 use crate::source::file::ConfigFile;
 use crate::value::display_value;
@@ -24,15 +25,22 @@ pub(crate) fn check(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Vec<ConfigFi
     findings.extend(check_temporary_folder(facts));
     findings.extend(check_newer(facts));
     findings.extend(check_retired_quorum(file, facts));
+    findings.extend(check_minio_images(file, facts));
+
+    let manifests = manifests_command(facts);
     let names: Vec<_> = file.layering.unread.iter().map(|unread| &unread.name).collect();
     if let Some(first) = file.layering.unread.first() {
-        findings.push(build_finding("VALUES-UNREAD", first.line, &[("names", &format_list(&names))]));
+        findings.push(build_finding(
+            "VALUES-UNREAD",
+            first.line,
+            &[("names", &format_list(&names)), ("manifests", &manifests)],
+        ));
     }
     if !file.layering.unused.is_empty() {
         findings.push(build_finding(
             "VALUES-UNREAD/given",
             None,
-            &[("names", &format_list(&file.layering.unused))],
+            &[("names", &format_list(&file.layering.unused)), ("manifests", &manifests)],
         ));
     }
     if file.layering.files.len() > 1 {
@@ -43,6 +51,38 @@ pub(crate) fn check(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Vec<ConfigFi
         ));
     }
     findings
+}
+
+fn manifests_command(facts: &ClusterFacts) -> &'static str {
+    facts.files.outline.as_ref().map(Outline::tool).unwrap_or_default().manifests_command()
+}
+
+/// A mirror keeps the path, but its host is rarely as short as that of a public registry.
+fn is_published_by_minio(image: &str) -> bool {
+    image.starts_with("minio/") || image.split_once(".io/minio/").is_some_and(|(host, _)| !host.contains('.'))
+}
+
+fn check_minio_images(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Option<ConfigFinding> {
+    /// Grafana's chart has images of a fork.
+    const CHART_WITH_FORK: u32 = 7;
+    const FIRST_CHART_WITHOUT_MINIO: u32 = 20;
+
+    let values = file.values();
+    if facts.files.charts.is_empty()
+        || get_bool(values, "minio.enabled", false) != Some(true)
+        || file.chart.range.min.major_minor().0 >= FIRST_CHART_WITHOUT_MINIO
+    {
+        return None;
+    }
+
+    let has_fork = facts.files.charts.iter().all(|chart| chart.version.major_minor().0 == CHART_WITH_FORK);
+    let is_official = |key: &str| match values.node_at(key).and_then(|node| node.text()) {
+        Some(image) => is_published_by_minio(image),
+        None => !has_fork,
+    };
+    let line = values.entry_at("minio.enabled").map(|entry| entry.line);
+    (is_official("minio.image.repository") || is_official("minio.mcImage.repository"))
+        .then(|| build_finding("MINIO-IMAGE", line, &[]))
 }
 
 /// A layer that wasn't read may add or replace any value, but it hardly removes a wrong key.
@@ -172,8 +212,12 @@ fn check_restart(facts: &ClusterFacts, flush_key: &str) -> Option<ConfigFinding>
     let line = durability.wal().line().or(facts.ingesters.line());
     let (rule, line) = match judgement.worst() {
         _ if let Judgement::Depends { best, worst, reason } = &judgement => {
-            let args: &TemplateArgs<'_> =
-                &[("best", &best.predicate()), ("worst", &worst.predicate()), ("reason", reason)];
+            let args: &TemplateArgs<'_> = &[
+                ("best", &best.predicate()),
+                ("worst", &worst.predicate()),
+                ("reason", reason),
+                ("manifests", &manifests_command(facts)),
+            ];
             return Some(build_finding("RESTART-LOSS/unknown", line, args));
         }
         LineHarm::AllLost if facts.files.has_old_chunks_on_disk => {

@@ -1,13 +1,16 @@
 //! Finds the commands of a script that install Loki's chart.
 
+use ringside_cluster::facts::ResourceNames;
+
 use super::helm_set;
-use crate::release::installer::is_loki;
+use crate::release::installer::{is_loki, to_resource_name};
 
 pub(crate) struct HelmInstall {
     pub(crate) line: usize,
     /// On one line.
     pub(crate) command: String,
     pub(crate) chart: String,
+    release: Option<String>,
 }
 
 pub(crate) fn find_installs(text: &str) -> Vec<HelmInstall> {
@@ -19,6 +22,19 @@ pub(crate) fn find_installs(text: &str) -> Vec<HelmInstall> {
         .collect()
 }
 
+/// `None` unless the text installs Loki exactly once.
+pub(crate) fn find_names(text: &str) -> Option<ResourceNames> {
+    let [HelmInstall { command, release, .. }] = &find_installs(text)[..] else { return None };
+    let words = command.split([' ', '\t', '=']).filter(|word| !word.is_empty());
+    let namespace = words.skip_while(|word| !matches!(*word, "-n" | "--namespace")).nth(1);
+
+    Some(ResourceNames {
+        namespace: namespace.and_then(|name| to_resource_name(name.trim_matches(['"', '\'']))),
+        release: release.clone(),
+        ..ResourceNames::default()
+    })
+}
+
 fn read_installs(lines: &[(&str, usize)]) -> Vec<HelmInstall> {
     let joined = lines.iter().map(|(line, _)| line.trim_end_matches('\\')).collect::<Vec<_>>().join(" ");
     let read = |part: &str| {
@@ -28,13 +44,19 @@ fn read_installs(lines: &[(&str, usize)]) -> Vec<HelmInstall> {
         if !is_run || !helm_set::has_command(&command) {
             return None;
         }
-        Some(HelmInstall { line: lines[0].1, chart: find_chart(&command)?.to_owned(), command })
+        let (release, chart) = find_release_and_chart(&command)?;
+        Some(HelmInstall {
+            line: lines[0].1,
+            chart: chart.to_owned(),
+            release: to_resource_name(release),
+            command,
+        })
     };
     joined.split([';', '&', '|']).filter_map(read).collect()
 }
 
 /// `None` unless it is Loki's. A namespace or a file may be called `loki` for any chart.
-fn find_chart(command: &str) -> Option<&str> {
+fn find_release_and_chart(command: &str) -> Option<(&str, &str)> {
     const SWITCHES: [&str; 9] = [
         "-i",
         "--install",
@@ -53,5 +75,5 @@ fn find_chart(command: &str) -> Option<&str> {
     let mut arguments = pairs.filter(|(before, word)| !takes_value(before) && !word.starts_with('-'));
     let (_, release) = arguments.next()?;
     let (_, chart) = arguments.next()?;
-    (is_loki(chart) || is_loki(release) && chart.starts_with(['$', '.'])).then_some(chart)
+    (is_loki(chart) || is_loki(release) && chart.starts_with(['$', '.'])).then_some((release, chart))
 }

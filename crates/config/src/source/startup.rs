@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ringside_cluster::facts::{Fact, InstallMethod, Recovery};
+use ringside_cluster::facts::{Fact, InstallMethod, Recovery, ResourceNames};
 use ringside_cluster::version::Version;
 
 use super::service::{ImageVersion, LokiService};
@@ -13,6 +13,8 @@ use crate::release::documents::SourceFile;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Startup {
+    /// Those in the command of Helm from which the values were made.
+    pub(crate) names: Option<ResourceNames>,
     pub(crate) version: Option<(u32, u32)>,
     /// The values of each flag; `None` if they differ between the processes, or have a variable.
     pub(crate) flags: BTreeMap<String, Option<Vec<String>>>,

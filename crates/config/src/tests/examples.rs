@@ -347,6 +347,10 @@ pub(super) const EXAMPLES: &[(&str, &str)] = &[
     ),
     ("CHART-RELEASE", "write:\n  replicas: 3\n"),
     ("CHART-CANARY", "deploymentMode: SimpleScalable\nlokiCanary:\n  enabled: false\n"),
+    (
+        "MINIO-IMAGE",
+        "# helm.sh/chart: loki-6.55.0\ndeploymentMode: SimpleScalable\nminio:\n  enabled: true\n",
+    ),
     ("CHART-MINIO", "deploymentMode: SimpleScalable\nminio:\n  enabled: true\n"),
     (
         "CHART-SCALERS",

@@ -11,7 +11,7 @@ use crate::rules::RULES;
 use crate::{Severity, examine, redact_changed_config};
 
 /// Rules without a fix, because none exists or because it would be a guess.
-pub(super) const RULES_WITHOUT_FIX: [&str; 34] = [
+pub(super) const RULES_WITHOUT_FIX: [&str; 35] = [
     "AUTOFORGET-THREE",
     "CHART-BUCKETS",
     "CHART-OLD",
@@ -34,6 +34,7 @@ pub(super) const RULES_WITHOUT_FIX: [&str; 34] = [
     "JOIN-NONE",
     "KEY-TWICE",
     "LIVENESS",
+    "MINIO-IMAGE",
     "NETWORK-POLICY",
     "OTHER-PRODUCT",
     "READ-ONLY",

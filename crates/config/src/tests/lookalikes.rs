@@ -29,6 +29,7 @@ const CORRECTIONS: [(&str, &str, &str); RULES_WITHOUT_FIX.len()] = [
     ("JOIN-NONE", "common:", "common:\n  replication_factor: 1"),
     ("KEY-TWICE", "bind_port: 7947", "advertise_port: 7946"),
     ("LIVENESS", "loki: {", "loki: {livenessProbe: {httpGet: {path: /metrics}}, "),
+    ("MINIO-IMAGE", "6.55.0", "7.3.0"),
     ("NETWORK-POLICY", "true", "false"),
     ("OTHER-PRODUCT", "receivers", "otlp_config"),
     ("READ-ONLY", "/srv/loki", "/var/loki"),

@@ -28,6 +28,8 @@ fn read_fixtures(directory: &str) -> Vec<(String, String)> {
 fn configs_shipped_with_loki_and_its_chart_have_no_false_positives() {
     for (name, text) in read_fixtures("shipped") {
         let expected: &[&str] = match &*name {
+            // It turns on the chart's MinIO.
+            "chart-distributed-single-copy.yaml" => &["MINIO-IMAGE", "ZONES-ROLLOUT"],
             // The chart rolls out zone-aware ingesters unsafely by default, so this finding is correct even
             // though these values don't configure the rollout.
             _ if name.starts_with("chart-distributed") => &["ZONES-ROLLOUT"],

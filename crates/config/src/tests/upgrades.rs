@@ -193,3 +193,27 @@ fn no_file_stands_in_for_the_layers_of_an_expression() {
         assert_eq!(findings("VALUES-UNREAD", &files).len(), unread.len(), "{layers}");
     }
 }
+
+#[test]
+fn minios_own_images_are_named_until_both_are_replaced() {
+    let check =
+        |chart, rest| in_values("MINIO-IMAGE", &values(chart, &format!("minio: {{enabled: true, {rest}}}")));
+
+    for chart in ["5.48.0", "6.55.0", "18.11.0"] {
+        assert_eq!(check(chart, ""), [Look], "{chart}");
+        assert_eq!(check(chart, "image: {repository: own/minio}"), [Look], "{chart}");
+        assert_eq!(check(chart, "image: {repository: own/minio}, mcImage: {repository: own/mc}"), []);
+    }
+    assert_eq!(check("7.3.0", ""), []);
+    assert_eq!(check("7.3.0", "image: {repository: minio/minio}"), [Look]);
+    assert_eq!(check("21.4.3", ""), []);
+    assert_eq!(in_values("MINIO-IMAGE", &values("6.55.0", "")), []);
+}
+
+#[test]
+fn a_health_check_without_its_tool_is_replaced_so_that_clients_still_start() {
+    let compose = compose("3.7.6", "    healthcheck: {test: wget localhost}\n");
+    let found = findings("HEALTH-TOOLS", &[("compose.yaml", &compose), ("loki.yaml", &config_with_bucket())]);
+
+    assert!(["-health", "3.6.5", "service_healthy"].iter().all(|part| found[0].advice.contains(part)));
+}

@@ -51,6 +51,9 @@ pub(crate) struct ConfigCommand {
 
 const USAGE: Usage<'_> = Usage { command: "config", flag: None };
 
+const NOT_VALIDATED: &str = "Loki’s own validation wasn’t run. To see whether it accepts the rendered configuration, \
+    run `loki -config.file=FILE -verify-config`.";
+
 /// The maximum number of rows in the table of values, chosen so that it fits on a screen together with the
 /// findings.
 const MAX_ROWS: usize = 20;
@@ -236,10 +239,13 @@ impl ConfigCommand {
                 }
             }
         }
+        if self.is_verbose()
+            || files.iter().flat_map(|(_, report)| &report.findings).any(|finding| self.shows(finding))
+        {
+            document.blank_line();
+        }
+        document.paragraph(NOT_VALIDATED);
         if !self.is_verbose() {
-            if files.iter().flat_map(|(_, report)| &report.findings).any(|finding| self.shows(finding)) {
-                document.blank_line();
-            }
             let hint = "Add --verbose to see what is good to know, and the values that Loki uses.";
             document.styled([], [Style::Faint.span(hint)]);
         }
