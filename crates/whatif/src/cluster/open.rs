@@ -4,8 +4,8 @@ use maud::{Markup, html};
 use ringside_change::judge::Prognosis;
 use ringside_cluster::facts::tuning::{Tunable, Tuned};
 use ringside_cluster::facts::{
-    ChunkStore, ClusterFacts, Fact, FindingWords, InstallMethod, LineHarm, Named, Newer, Outline, Storage,
-    UNREAD_VALUES,
+    ChunkStore, ClusterFacts, Fact, FindingWords, InstallMethod, LineHarm, Named, Newer, Outline,
+    ReleaseTool, Storage, UNREAD_VALUES,
 };
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::omissions::{
@@ -93,8 +93,11 @@ pub(crate) fn name_setting(name: &str) -> String {
 
 impl OpenQuestion {
     /// People can look that up, unlike the defaults that follow from it.
-    pub(crate) fn for_chart_version() -> Self {
-        let text = "Which version of the chart do you run? `helm list -A` shows it under CHART.".to_owned();
+    pub(crate) fn for_chart_version(tool: ReleaseTool) -> Self {
+        let text = format!(
+            "Which version of the chart do you run? `{}` shows it under CHART.",
+            tool.version_command()
+        );
         Self { setting: CHART_VERSION, text, outcomes: Vec::new() }
     }
 
@@ -181,15 +184,19 @@ impl WhatIfQuery {
         list_unknown(&self.cluster).iter().filter_map(to_question).collect()
     }
 
+    pub(crate) fn release_tool(&self) -> ReleaseTool {
+        self.outline.as_deref().map(Outline::tool).unwrap_or_default()
+    }
+
     /// Asks one question at a time, because its answer may settle the others.
     pub(crate) fn render_open_question(&self) -> Markup {
         html! {
             @if self.has_unread_values() {
                 p { (UNREAD) }
-                p { "If they may, paste the output of " code { "helm get manifest" } "." }
+                p { "If they may, paste the output of " code { (self.release_tool().manifests_command()) } "." }
                 p class="row" { button type="button" name=(UNREAD_VALUES) { "They change none of that" } }
             } @else if self.is_comparison() && self.depends_on_chart_version("chart") {
-                @let question = OpenQuestion::for_chart_version();
+                @let question = OpenQuestion::for_chart_version(self.release_tool());
                 p { (notes::text(&question.text)) }
                 (question.render_answers())
             } @else if let Some(OpenQuestion { setting, text, outcomes }) = self.open_questions().first() {

@@ -39,7 +39,7 @@ pub enum ReadingError {
     NoIngesters,
     #[error("this question can’t take {}", .0.join(" or "))]
     Refused(Vec<String>),
-    #[error("That isn’t a chart’s version. Give what helm list shows under CHART, such as loki-6.55.0.")]
+    #[error("That isn’t a chart’s version. Give what is listed under CHART, such as loki-6.55.0.")]
     ChartVersion,
     #[error("A chart’s version needs Helm values that Ringside can read with it.")]
     NoValues,
@@ -268,7 +268,8 @@ fn describe_facts(facts: &ClusterFacts) -> String {
     if !facts.unread.is_empty() {
         sentences.push(format!("Not read: {}.", format_list(&facts.unread)));
         if facts.files.workloads.is_empty() && !facts.files.charts.is_empty() {
-            sentences.push("For an exact answer, use the output of “helm get manifest”.".to_owned());
+            let tool = facts.files.outline.as_ref().map(Outline::tool).unwrap_or_default();
+            sentences.push(format!("For an exact answer, use the output of “{}”.", tool.manifests_command()));
         }
     }
     if !facts.files.skipped.is_empty() {

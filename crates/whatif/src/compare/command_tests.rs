@@ -4,12 +4,14 @@ use ringside_testing::printed_steps;
 
 use super::comparison_steps;
 use super::own_files_tests::{
-    BUCKET, MANIFESTS, ONE_POD, THREE, VOLUME, assert_steps_have, query, with_layer,
+    BUCKET, COMPOSE, CONFIG, IMAGE_ALONE, MANIFESTS, ONE_POD, THREE, VOLUME, assert_steps_have, query,
+    with_layer,
 };
 use crate::WhatIfQuery;
 
 const SCRIPT: &str =
     "helm upgrade --install loki grafana/loki-stack --version 2.10.3 --set grafana.enabled=true";
+const OWN_FILES: &str = "Put this into your own files";
 
 fn steps_of(settings: &str) -> String {
     comparison_steps(&WhatIfQuery::from_link(&format!("compare.html?{settings}")).unwrap())
@@ -55,7 +57,7 @@ fn every_action_of_a_step_has_its_command() {
         ("with its pods", "kubectl delete "),
         ("ready again", "kubectl delete pod "),
         ("follow its log", "kubectl logs "),
-        ("Stop the clients", r#""paused": "true""#),
+        ("Stop the clients", r#""nodeName": "paused""#),
         ("CRDs", "kubectl apply "),
         ("`/ring` lists", "proxy/ring"),
         ("an old line", "/query_range"),
@@ -72,7 +74,9 @@ fn every_action_of_a_step_has_its_command() {
             for (action, command) in COMMANDS {
                 assert!(!text.contains(action) || commands.contains(command), "{action}: {text}");
             }
-            if let Some((_, after_edit)) = text.rsplit_once("```yaml") {
+            // What goes into the reader's own values is deployed already.
+            let to_deploy = text.split(OWN_FILES).next().unwrap();
+            if let Some((_, after_edit)) = to_deploy.rsplit_once("```yaml") {
                 assert!(
                     after_edit.contains("\nhelm upgrade ") || after_edit.contains("\nkubectl apply "),
                     "{text}"
@@ -88,7 +92,10 @@ fn every_action_of_a_step_has_its_command() {
 #[test]
 fn whatever_stops_the_clients_warns_of_a_gap_and_starts_them_again() {
     for route in all_routes().iter().filter(|route| route.contains("Stop the clients")) {
-        assert_in_order(route, &["gap", "Alloy", r#""paused": "true""#, "Start again", r#""paused": null"#]);
+        assert_in_order(
+            route,
+            &["gap", "Alloy", r#""nodeName": "paused""#, "Start again", r#""nodeName": null"#],
+        );
     }
 }
 
@@ -191,4 +198,144 @@ fn requests_go_to_the_port_on_which_a_pod_listens() {
         assert_steps_have(&query, &["POD:8080/proxy/flush"]);
         assert!(!comparison_steps(&query).contains("3100"));
     }
+}
+
+#[test]
+fn both_exits_put_all_edits_so_far_into_the_readers_own_files() {
+    let text = comparison_steps(&query(&[("values.yaml", ONE_POD)], BUCKET));
+    let early = text.split("You can stop here").nth(1).unwrap().split("\n### ").next().unwrap();
+    let last = text.rsplit("\n### ").next().unwrap();
+
+    for exit in [early, last] {
+        assert_in_order(exit, &[OWN_FILES, "AutoDeletePVC: false", "YOUR_BUCKET", "2027-03-02"]);
+    }
+    assert!(early.contains("object_store: filesystem") && !last.contains("object_store: filesystem"));
+}
+
+#[test]
+fn what_the_first_step_turns_off_is_turned_on_at_both_exits() {
+    let values = ONE_POD.replace('\n', "\n        ");
+    let argo = "kind: Application\nspec:\n  source:\n    chart: loki\n    helm:\n      valuesObject:";
+    let flux = "kind: HelmRelease\nspec:\n  chart: {spec: {chart: loki}}\n  values:";
+
+    for (release, key) in [(argo, "`syncPolicy.automated`"), (flux, "`driftDetection`")] {
+        let text = comparison_steps(&query(&[("release.yaml", &format!("{release} {values}"))], BUCKET));
+
+        assert_in_order(&text, &[key, "You can stop here", key, "Check the logs", key]);
+    }
+}
+
+fn steps_for_manifests(metadata: &str, rest: &str) -> String {
+    let manifests = MANIFESTS.replace("metadata: {name: loki}", metadata) + rest;
+    comparison_steps(&query(&[("loki.yaml", &manifests)], BUCKET))
+}
+
+#[test]
+fn commands_have_the_names_that_manifests_give() {
+    let text = steps_for_manifests("metadata: {name: loki, namespace: records}", "");
+
+    assert_in_order(&text, &["/namespaces/records/", "restart statefulset -n records loki\n"]);
+    assert!(!text.contains("NAMESPACE") && !text.contains("YOUR_WORKLOAD"), "{text}");
+}
+
+#[test]
+fn commands_have_the_names_that_a_release_gives() {
+    for (file, command) in [
+        (&*format!("{SCRIPT} -n logs"), "helm upgrade -n logs loki "),
+        (&format!("{SCRIPT} --namespace=logs"), "helm upgrade -n logs loki "),
+        (
+            "kind: Application\nmetadata: {name: lines, namespace: argocd}\n\
+             spec: {destination: {namespace: logs}, source: {chart: loki-stack}}",
+            "argocd app sync lines\n",
+        ),
+        (
+            "kind: HelmRelease\nmetadata: {name: lines, namespace: flux}\n\
+             spec: {targetNamespace: logs, chart: {spec: {chart: loki-stack}}}",
+            "flux reconcile helmrelease -n flux lines\n",
+        ),
+        ("releases: [{name: lines, namespace: logs, chart: grafana/loki-stack}]", "name=lines sync"),
+        (
+            "kind: HelmChart\nmetadata: {namespace: kube-system}\nspec: {chart: loki-stack, targetNamespace: logs}",
+            "kubectl apply -n kube-system ",
+        ),
+    ] {
+        let text = comparison_steps(&query(&[("release", file)], VOLUME));
+
+        assert_in_order(&text, &["kubectl delete statefulset -n logs ", command]);
+        assert!(!text.contains("NAMESPACE"), "{text}");
+    }
+}
+
+#[test]
+fn a_namespace_that_is_missing_computed_or_overridden_stays_blank() {
+    let overlay = "---\napiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nnamespace: prod\n";
+    let releases = [
+        &*format!("{SCRIPT} -n $PLACE"),
+        &format!("{SCRIPT} -n logs --set namespaceOverride=other"),
+        "releases: [{name: loki, namespace: 'logs-{{ .Environment.Name }}', chart: grafana/loki-stack}]",
+        "resource \"helm_release\" \"loki\" {\n  chart = \"loki-stack\"\n  namespace = \"logs-${var.env}\"\n}",
+    ];
+    let mut routes = vec![
+        steps_for_manifests("metadata: {name: loki}", ""),
+        steps_for_manifests("metadata: {name: loki, namespace: 'a; b'}", ""),
+        steps_for_manifests("metadata: {name: loki, namespace: base}", overlay),
+    ];
+    routes.extend(releases.map(|file| comparison_steps(&query(&[("release", file)], VOLUME))));
+
+    for route in routes {
+        assert!(route.contains("/namespaces/NAMESPACE/"), "{route}");
+    }
+}
+
+#[test]
+fn every_kubectl_command_names_its_namespace() {
+    let k3s = comparison_steps(&query(&[("release", "kind: HelmChart\nspec: {chart: loki-stack}")], VOLUME));
+
+    for step in all_routes().iter().chain([&k3s]).flat_map(|route| printed_steps::parse(route)) {
+        let commands = step.blocks.iter().map(|block| &*block.text).chain(step.check.as_deref());
+        for line in commands.flat_map(str::lines).filter(|line| line.contains("kubectl ")) {
+            // CRDs belong to no namespace.
+            let is_named = line.contains(" -n ") || line.contains("/namespaces/");
+            assert!(is_named || step.title == "Apply the CRDs", "{line}");
+        }
+    }
+}
+
+#[test]
+fn an_older_chart_is_only_said_to_ignore_a_key_that_the_steps_set() {
+    let values = ONE_POD.replace("6.55.0", "18.5.4");
+    let opening = |text: String| text.split("\n### ").next().unwrap().to_owned();
+    let for_change = |change| opening(comparison_steps(&query(&[("values.yaml", &values)], change)));
+
+    assert!(!for_change(BUCKET).contains("ignore"), "{}", for_change(BUCKET));
+    assert_in_order(&for_change(THREE), &["ignore", "`singleBinary.service.publishNotReadyAddresses`"]);
+    assert_in_order(
+        &opening(steps_of(&format!("chart=older-community&volumes=off&{VOLUME}"))),
+        &["18.5", "`ingester.strategy.type`", "lose logs"],
+    );
+}
+
+#[test]
+fn the_communitys_gateways_get_a_budget_unless_they_have_one() {
+    const EDIT: &str = "gateway:\n  replicas: 2\n  podDisruptionBudget:\n    maxUnavailable: 1";
+    let has_edit = |values: &str| comparison_steps(&query(&[("values.yaml", values)], THREE)).contains(EDIT);
+    let values = ONE_POD.replace("6.55.0", "18.11.0");
+
+    assert!(has_edit(&values));
+    assert!(!has_edit(&(values + "gateway: {podDisruptionBudget: {minAvailable: 1}}")));
+    assert!(!has_edit(ONE_POD));
+}
+
+#[test]
+fn only_the_routes_that_never_ran_on_docker_are_called_untried() {
+    let config = CONFIG.replace("/srv/lines", "/loki");
+    let is_untried = |files: &[(&str, &str)], change| {
+        let text = comparison_steps(&query(files, change));
+        assert!(text.contains("docker compose"), "{text}");
+        text.contains("been tried")
+    };
+
+    assert!(!is_untried(&[("compose.yaml", IMAGE_ALONE)], VOLUME));
+    assert!(!is_untried(&[("compose.yaml", COMPOSE), ("loki.yaml", &config)], BUCKET));
+    assert!(is_untried(&[("compose.yaml", IMAGE_ALONE)], BUCKET));
 }

@@ -2,7 +2,8 @@
 
 use ringside_change::release::{Chart, Mode, Release};
 use ringside_change::route::step::Action;
-use ringside_cluster::facts::{ChunkStore, ClaimDeletion, InstallMethod, Reason, Storage};
+use ringside_cluster::facts::{ChunkStore, ClaimDeletion, InstallMethod, Reason, ResourceNames, Storage};
+use ringside_cluster::version::Version;
 use ringside_config::AUTO_DELETE_KEY;
 use ringside_engine::base::text::join_sentences;
 
@@ -25,6 +26,15 @@ const SWARM: &str =
 /// Grafana's chart also has old CRDs of the Prometheus operator, which must not replace the cluster's own.
 const ONLY_OPERATOR_CRDS: &str = r#"awk '/^---/ {n++} {crd[n] = crd[n] $0 "\n"}
   END {for (n in crd) if (crd[n] ~ /group: rollout-operator/) print crd[n]}'"#;
+/// The end of each key that older charts lack, the version from which all modes have it, and what happens without it.
+const NEWER_KEYS: [(&str, Version, &str); 2] = [
+    (".strategy.type", Version::new(18, 5, 0), "Pods then restart too early, which can lose logs."),
+    (
+        ".service.publishNotReadyAddresses",
+        Version::new(18, 10, 0),
+        "Some requests then need a retry while a pod restarts.",
+    ),
+];
 
 impl Comparison {
     /// It stands above the first step.
@@ -61,10 +71,14 @@ impl Comparison {
             Some(Chart::Community) => {
                 format!("These steps are for {mode} in the community’s Helm chart 18.11.")
             }
-            Some(Chart::OlderCommunity) => format!(
-                "These steps are for {mode} in the community’s Helm chart 18.11. Your chart is older than 18.10, and ignores \
-                 some of them, which can lose logs. Check each key in its values first."
-            ),
+            Some(Chart::OlderCommunity) => join_sentences([
+                &*format!("These steps are for {mode} in the community’s Helm chart."),
+                &self.describe_ignored_keys(),
+            ]),
+            _ if self.offer.evidence == Evidence::Checked => join_sentences([
+                &*format!("These steps assume {mode} in the community’s Helm chart 18.11."),
+                &self.describe_ignored_keys(),
+            ]),
             _ => format!(
                 "These steps assume {mode} in the community’s Helm chart 18.11. Grafana’s chart and older versions ignore \
                  some of its keys, which can lose logs, so choose your chart first."
@@ -92,12 +106,47 @@ impl Comparison {
             }
             Evidence::NoFiles => "The steps weren’t checked against any files.",
         };
-        let docker = if self.shapes[0].platform == InstallMethod::Compose {
-            "The Docker commands haven’t been tried with a Docker engine. Requests have to go to Loki’s own container, and not to a proxy."
-        } else {
+        let names = if self.offer.names == ResourceNames::default() {
             ""
+        } else {
+            "The commands have the names in your files, so correct any that an overlay changes."
         };
-        join_sentences([&*keys, storage, evidence, docker])
+        join_sentences([&*keys, storage, evidence, names, &self.describe_docker()])
+    }
+
+    fn describe_docker(&self) -> String {
+        let [now, after] = self.shapes;
+        if now.platform != InstallMethod::Compose {
+            return String::new();
+        }
+
+        let adds_bucket = now.storage != after.storage && after.storage == Storage::ObjectStore;
+        let adds_volume = now.has_volumes != after.has_volumes || now.chunks() == ChunkStore::Ephemeral;
+        let is_untried = adds_bucket && (adds_volume || self.offer.has_config_in_image);
+        join_sentences([
+            if is_untried { "This route hasn’t been tried with a Docker engine." } else { "" },
+            "Requests have to go to Loki’s own container, and not to a proxy.",
+        ])
+    }
+
+    /// Those keys of the steps that the reader's chart may be too old for.
+    fn describe_ignored_keys(&self) -> String {
+        let mut edits = self.preparation_edits().concat();
+        edits.extend(self.offer.edits.iter().flat_map(|step| step.edits.clone()));
+
+        let mut sentences = Vec::new();
+        for (ending, since, effect) in NEWER_KEYS {
+            let key = edits.iter().find_map(|edit| match edit {
+                ValueEdit::Set { key, .. } if key.ends_with(ending) => Some(key),
+                _ => None,
+            });
+            if let Some(key) = key
+                && self.offer.oldest_chart.is_none_or(|oldest| oldest < since)
+            {
+                sentences.push(format!("A chart before {since} may ignore `{key}`. {effect}"));
+            }
+        }
+        sentences.join(" ")
     }
 
     /// What holds for all steps.

@@ -7,15 +7,15 @@ use super::edits::{ValueEdit, to_pastes};
 use super::kubectl::APPLY_MANIFESTS;
 use super::model::Comparison;
 use super::requests::Requests;
-use super::step_text::{Caveat, Check, Paste, StepText};
+use super::step_text::{Caveat, Check, Paste, Pause, StepText};
 
 const VALUES_FILE: &str = "release-values.yaml";
 /// The chart's version is a label in each pod's template.
 const VERSION_RISK: &str =
     "Another chart version restarts the pods, which deletes any emptyDir with the logs on it.";
 const SAVED_VALUES: &str = "An upgrade drops each value that it isn’t given, also those from `--set`, so save them all. \
-    That file can hold secrets: keep it out of git. After the last step, copy the edits to your own values or script, or \
-    your next upgrade undoes them. If Argo CD, Flux or Terraform manages the release, make each edit there instead, and \
+    That file can hold secrets: keep it out of git. Don’t upgrade with your own values or script until the last step has \
+    put the edits there. If Argo CD, Flux or Terraform manages the release, make each edit there instead, and \
     give Ringside that file for its commands.";
 
 /// What the reader sets up, so that the tool only deploys what a step says.
@@ -24,7 +24,7 @@ const fn describe_pin(tool: ReleaseTool) -> &'static str {
         ReleaseTool::Helm => "Give every `helm upgrade` the `--version` that runs now.",
         ReleaseTool::Argo => {
             "Each step is an edit for Argo CD. Remove `syncPolicy.automated` from your Application until the last step is \
-             done, and name the exact chart version that runs now."
+             done, and name the exact chart version that runs now. If an ApplicationSet makes it, edit that one’s template."
         }
         ReleaseTool::Flux => {
             "Each step is an edit for Flux. Remove `driftDetection` and `upgrade.remediation` from your HelmRelease until the \
@@ -74,7 +74,7 @@ impl Comparison {
         let pod = self.requests().try_pod()?;
         let Some(tool) = self.tool() else { return Some(pod) };
 
-        let listing = if self.offer.is_only_rendered || tool == ReleaseTool::Argo {
+        let listing = if self.offer.is_only_rendered || !tool.has_helm_release() {
             "kubectl get statefulset -n NAMESPACE -L helm.sh/chart,chart"
         } else {
             "helm list -n NAMESPACE"
@@ -90,9 +90,61 @@ impl Comparison {
         if tool == ReleaseTool::Helm {
             self.save_values(&mut text);
         }
+        if matches!(tool, ReleaseTool::Flux | ReleaseTool::K3s)
+            && self.offer.names.release_namespace.is_none()
+        {
+            let answer =
+                "The namespace of your HelmRelease or HelmChart, which needn’t be that of Loki’s pods.";
+            text.caveats.push(Caveat::new("What is YOUR_OBJECTNS?", answer));
+        }
         text.pastes.extend(pod.pastes);
         text.caveats.extend(pod.caveats);
         Some(text)
+    }
+
+    /// Takes the edits of all steps. `None` if the first step left nothing to undo.
+    pub(super) fn last_step(&self, edits: &[ValueEdit]) -> Option<StepText> {
+        let reason = match self.tool()? {
+            ReleaseTool::Helm => return Some(self.keep_edits(edits)),
+            ReleaseTool::Argo => "Put `syncPolicy.automated` back, if you removed it.",
+            ReleaseTool::Flux => "Put `driftDetection` and `upgrade.remediation` back, if you removed them.",
+            ReleaseTool::Kustomize => "Turn automatic syncs on again, if you turned them off.",
+            ReleaseTool::Terraform | ReleaseTool::Helmfile | ReleaseTool::K3s => return None,
+        };
+        Some(StepText {
+            pastes: vec![Paste::shell("Run in your repository first", "git status --short --branch")],
+            check: Some(Check::new(
+                "every edit is committed and pushed",
+                "do that first, or a sync undoes the steps",
+            )),
+            ..StepText::new("Turn the automation back on", reason)
+        })
+    }
+
+    /// The last step, for the reader who doesn't go on.
+    pub(super) fn early_exit(&self, edits: &[ValueEdit]) -> Option<Pause> {
+        let StepText { title, reason, pastes, .. } = self.last_step(edits)?;
+        Some(Pause { heading: format!("{title} if you stop here"), reason, pastes })
+    }
+
+    fn keep_edits(&self, edits: &[ValueEdit]) -> StepText {
+        let reason = format!(
+            "Only `{VALUES_FILE}` has the edits, so an upgrade with your own values or script would undo them. Also copy \
+             whatever else you changed there, but keep secrets out of git."
+        );
+        let render = format!("helm template -n NAMESPACE YOUR_RELEASE {}", self.pinned_chart());
+        let check = Check::new(
+            "this shows no error, and no difference but generated passwords",
+            "copy what is missing before your next upgrade",
+        );
+        StepText {
+            caveats: vec![Caveat::new("What is YOUR_FLAGS?", "Each `-f` and `--set` of your usual upgrade.")],
+            pastes: to_pastes(edits, "Merge into your own values", self.offer.subchart.as_deref()),
+            check: Some(check.with(format!(
+                "diff \\\n  <({render} \\\n    -f {VALUES_FILE}) \\\n  <({render} \\\n    YOUR_FLAGS)"
+            ))),
+            ..StepText::new("Put this into your own files", reason)
+        }
     }
 
     /// The command replaces no file, and leaves no empty one if Helm fails.
@@ -153,14 +205,14 @@ impl Comparison {
             Some(ReleaseTool::Argo) => "argocd app sync YOUR_APPLICATION",
             Some(ReleaseTool::Flux) => {
                 "flux reconcile kustomization YOUR_KUSTOMIZATION --with-source &&\n\
-                 flux reconcile helmrelease -n NAMESPACE YOUR_RELEASE"
+                 flux reconcile helmrelease -n YOUR_OBJECTNS YOUR_RELEASE"
             }
             Some(ReleaseTool::Terraform) => "terraform apply",
             Some(ReleaseTool::Helmfile) => "helmfile -l name=YOUR_RELEASE sync",
             Some(ReleaseTool::Kustomize) => {
                 "kustomize build --enable-helm . | kubectl apply -n NAMESPACE -f -"
             }
-            Some(ReleaseTool::K3s) => "kubectl apply -f YOUR_FILE",
+            Some(ReleaseTool::K3s) => "kubectl apply -n YOUR_OBJECTNS -f YOUR_FILE",
             None => APPLY_MANIFESTS,
         };
         let place = match self.tool() {

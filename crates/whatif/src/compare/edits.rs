@@ -56,6 +56,16 @@ impl ValueEdit {
     }
 }
 
+/// A later value of a key replaces the earlier one.
+pub(super) fn add_edits(all: &mut Vec<ValueEdit>, later: &[ValueEdit]) {
+    for edit in later {
+        if let ValueEdit::Set { key, .. } = edit {
+            all.retain(|earlier| !matches!(earlier, ValueEdit::Set { key: other, .. } if other == key));
+        }
+        all.push(edit.clone());
+    }
+}
+
 pub(super) fn parse(yaml: &str) -> Option<Value> {
     let indented = yaml.replace('\n', "\n  ");
     let text =

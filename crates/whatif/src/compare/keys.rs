@@ -13,6 +13,7 @@ use super::model::{Comparison, LONGER_GRACE_SECS, Metric, needs_longer_grace};
 
 const ZONES: &str = "ingester.zoneAwareReplication";
 pub(super) const FACTOR_KEY: &str = "loki.commonConfig.replication_factor";
+pub(super) const GATEWAY_BUDGET_KEY: &str = "gateway.podDisruptionBudget.maxUnavailable";
 
 /// What the keys depend on besides the release.
 #[derive(Clone, Copy)]
@@ -61,6 +62,10 @@ pub(super) fn spare_edits(before: Release, after: Release) -> Vec<ValueEdit> {
         if count > 1 && shape.chart == Some(Chart::Retired) && shape.mode() == Mode::Distributed {
             edits.push(ValueEdit::set("gateway.maxUnavailable", 1));
         }
+    }
+    // The other charts give several gateways a budget by themselves.
+    if shape.gateway_pods > Some(1) && shape.assumed_chart() == Chart::Community {
+        edits.push(ValueEdit::set(GATEWAY_BUDGET_KEY, 1));
     }
     let max_unavailable = match shape.budget() {
         budget if budget == before.shape.budget() => return edits,

@@ -37,21 +37,22 @@ pub(super) fn follow_log(container: &str) -> Paste {
     )
 }
 
-/// A DaemonSet can't be scaled, so it gets a selector that no node matches.
-fn select_nodes(value: &str) -> String {
-    let patch = [r#"{"spec": {"template": {"spec": {"nodeSelector": {"paused": "#, value, "}}}}}"].concat();
+/// A DaemonSet can't be scaled, so it is tied to a node that doesn't exist. A patch of `nodeSelector` would take that
+/// whole field from Helm 4, whose next upgrade then fails.
+fn set_node_name(value: &str) -> String {
+    let patch = [r#"{"spec": {"template": {"spec": {"nodeName": "#, value, "}}}}"].concat();
     format!("kubectl patch daemonset -n YOUR_CLIENTNS YOUR_CLIENT \\\n  -p '{patch}'")
 }
 
 pub(super) fn stop_clients() -> Paste {
     Paste::shell(
         "Run for each client, with its namespace, and wait until its pods are gone",
-        select_nodes("\"true\""),
+        set_node_name("\"paused\""),
     )
 }
 
 pub(super) fn start_clients() -> Paste {
-    Paste::shell("Once all pods are Ready, start each client again", select_nodes("null"))
+    Paste::shell("Once all pods are Ready, start each client again", set_node_name("null"))
 }
 
 pub(super) fn client_caveats() -> [Caveat; 2] {

@@ -1,6 +1,6 @@
 //! The steps that the reader gets, and what they were checked against.
 
-use ringside_cluster::facts::ReleaseTool;
+use ringside_cluster::facts::{ReleaseTool, ResourceNames};
 use ringside_cluster::version::Version;
 use ringside_config::ConfigFinding;
 use ringside_engine::base::time::WallTime;
@@ -22,6 +22,11 @@ pub(super) struct Offer {
     /// Whether Helm has no release, because another tool applies what it renders.
     pub(super) is_only_rendered: bool,
     pub(super) tool: ReleaseTool,
+    pub(super) names: ResourceNames,
+    /// The oldest version of Loki's chart that the files allow.
+    pub(super) oldest_chart: Option<Version>,
+    /// Whether a container's configuration is in its image.
+    pub(super) has_config_in_image: bool,
     /// The exact version of the release's own chart, which isn't Loki's if that is a subchart.
     pub(super) chart_version: Option<Version>,
     /// The port on which Loki listens, or a placeholder.

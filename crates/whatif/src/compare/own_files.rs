@@ -11,7 +11,7 @@ use ringside_config::outline::{loki_version, read_with_warnings};
 use serde_json::Value;
 
 use super::edits::{ValueEdit, parse};
-use super::keys::{FACTOR_KEY, auto_delete_key, moves_onto_claim};
+use super::keys::{FACTOR_KEY, GATEWAY_BUDGET_KEY, auto_delete_key, moves_onto_claim};
 use super::obstacle::Mismatch;
 use super::storage::{THANOS_SWITCH, aws_values, keep_old_clients, leaves_disk, names_bucket, new_period};
 
@@ -261,6 +261,12 @@ impl OwnFiles {
             return Vec::new();
         }
         if key.ends_with(THANOS_SWITCH) && !self.may_have_thanos_switch() {
+            return Vec::new();
+        }
+        // Kubernetes refuses a budget with both fields.
+        if key == GATEWAY_BUDGET_KEY
+            && (self.outline.has(key) || self.outline.has("gateway.podDisruptionBudget.minAvailable"))
+        {
             return Vec::new();
         }
         let mut keys = vec![self.deciding_key(key)];

@@ -67,7 +67,7 @@ fn every_list_of_periods_keeps_the_old_ones() {
     let lists: Vec<_> =
         text.split("configs:").skip(1).map(|rest| rest.split_once("```").unwrap().0).collect();
 
-    assert_eq!(lists.len(), 2);
+    assert_eq!(lists.len(), 4, "two steps and both exits");
     for list in lists {
         assert!(
             ["2023-05-01", "old_", "2025-02-01", "2027-03-02"].iter().all(|it| list.contains(it)),

@@ -1,6 +1,7 @@
 //! A step as the reader gets it, on the page and in a document. Text between backticks is code.
 
 use maud::{Markup, html};
+use ringside_cluster::facts::ResourceNames;
 use ringside_engine::base::document::{BlockRole, DocumentWriter, Inline, Style};
 
 use crate::notes::text;
@@ -45,6 +46,42 @@ pub(super) struct Check {
 pub(super) struct Pause {
     pub(super) heading: String,
     pub(super) reason: String,
+    /// For the reader who ends here.
+    pub(super) pastes: Vec<Paste>,
+}
+
+/// Replaces the placeholders for which the reader's files have a name.
+pub(super) fn fill_in_names(steps: &mut [StepText], names: &ResourceNames) {
+    // A folder of the reader's may have the bare word.
+    let mut replacements = Vec::new();
+    if let Some(name) = &names.namespace {
+        replacements.push(("-n NAMESPACE", format!("-n {name}")));
+        replacements.push(("/namespaces/NAMESPACE", format!("/namespaces/{name}")));
+        replacements.push(("namespace: NAMESPACE", format!("namespace: \"{name}\"")));
+    }
+    for (placeholder, name) in [
+        ("YOUR_WORKLOAD", &names.workload),
+        ("YOUR_RELEASE", &names.release),
+        ("YOUR_APPLICATION", &names.release),
+        ("YOUR_OBJECTNS", &names.release_namespace),
+    ] {
+        replacements.extend(name.clone().map(|name| (placeholder, name)));
+    }
+
+    for step in steps {
+        let mut texts = vec![&mut step.reason];
+        texts.extend(step.caveats.iter_mut().map(|caveat| &mut caveat.answer));
+        texts.extend(step.pastes.iter_mut().map(|paste| &mut paste.text));
+        if let Some(check) = &mut step.check {
+            texts.push(&mut check.remedy);
+            texts.extend(&mut check.command);
+        }
+        for text in texts {
+            for (placeholder, name) in &replacements {
+                *text = text.replace(placeholder, name);
+            }
+        }
+    }
 }
 
 impl Caveat {
@@ -65,6 +102,17 @@ impl Paste {
     pub(super) fn command(text: impl Into<String>) -> Self {
         Self::shell("Run in your terminal", text)
     }
+
+    fn add_to(&self, document: &mut impl DocumentWriter) {
+        document.add_paragraph(&format!("{}:", self.place));
+        document.add_listing(self.language, &self.text);
+    }
+
+    fn render(&self, copy: &Markup) -> Markup {
+        html! {
+            div class="paste" { p { (text(&self.place)) } (copy) pre class=(self.language) tabindex="0" { (self.text) } }
+        }
+    }
 }
 
 impl Check {
@@ -79,7 +127,7 @@ impl Check {
 
 impl Pause {
     pub(super) fn new(heading: impl Into<String>, reason: impl Into<String>) -> Self {
-        Self { heading: heading.into(), reason: reason.into() }
+        Self { heading: heading.into(), reason: reason.into(), pastes: Vec::new() }
     }
 }
 
@@ -99,8 +147,7 @@ impl StepText {
             document.add_lead(BlockRole::Plain, Style::Faint, question, answer);
         }
         for paste in &self.pastes {
-            document.add_paragraph(&format!("{}:", paste.place));
-            document.add_listing(paste.language, &paste.text);
+            paste.add_to(document);
         }
         if let Some(Check { sign, command, remedy }) = &self.check {
             document.add_lead(
@@ -113,8 +160,11 @@ impl StepText {
                 document.add_listing("sh", command);
             }
         }
-        for Pause { heading, reason } in &self.pauses {
+        for Pause { heading, reason, pastes } in &self.pauses {
             document.add_lead(BlockRole::Plain, Style::Strong, &format!("{heading}."), reason);
+            for paste in pastes {
+                paste.add_to(document);
+            }
         }
     }
 
@@ -138,9 +188,7 @@ impl StepText {
                     @if !self.cost.is_empty() { p class="cost" { (self.cost) } }
                 }
                 div class="work" {
-                    @for paste in &self.pastes {
-                        div class="paste" { p { (text(&paste.place)) } (copy) pre class=(paste.language) tabindex="0" { (paste.text) } }
-                    }
+                    @for paste in &self.pastes { (paste.render(&copy)) }
                     @if let Some(Check { sign, command, remedy }) = &self.check {
                         div class="check" {
                             p { strong { "It worked if" } " " (text(sign)) "." }
@@ -149,8 +197,11 @@ impl StepText {
                         }
                     }
                 }
-                @for Pause { heading, reason } in &self.pauses {
+                @for Pause { heading, reason, pastes } in &self.pauses {
                     p class="pause" { strong { (heading) "." } " " (text(reason)) }
+                    @if !pastes.is_empty() {
+                        div class="work" { @for paste in pastes { (paste.render(&copy)) } }
+                    }
                 }
             }
         }

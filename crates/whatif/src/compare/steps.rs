@@ -11,14 +11,14 @@ use ringside_draw::rollout::{StepMark, short_name};
 use ringside_engine::base::text::{join_sentences, plural_without_separators as plural};
 use ringside_engine::base::time::DurationStyle;
 
-use super::edits::ValueEdit;
+use super::edits::{ValueEdit, add_edits};
 use super::keys::{describe_further_edits, moves_onto_claim};
 use super::kubectl;
 use super::manifests::volume_pastes;
 use super::model::Comparison;
 use super::offer::{Evidence, StepEdits, UNKNOWN_DAY};
 use super::requests::{DRAINED, KEEP_RUNNING, Requests, check_old_and_new_lines, missing_counter};
-use super::step_text::{Caveat, Check, Paste, Pause, StepText};
+use super::step_text::{Caveat, Check, Paste, Pause, StepText, fill_in_names};
 use super::storage::{StorageContext, describe_copy, describe_new_period, storage_caveats, wait_for_day};
 use super::words::{describe_size, describe_strategy};
 
@@ -42,8 +42,21 @@ impl Comparison {
     pub(super) fn step_texts(&self) -> Vec<StepText> {
         let steps = self.route.steps.iter().zip(&self.offer.edits);
         let mut texts = self.preparations();
-        texts.extend(steps.map(|(step, edits)| self.describe_step(step, edits)));
+        let mut all_edits = self.preparation_edits().concat();
+        for (step, edits) in steps {
+            let mut text = self.describe_step(step, edits);
+            add_edits(&mut all_edits, &edits.edits);
+            // Until this flush, Loki has only listed the bucket.
+            if step.action == Action::Flush && step.before.has_bucket_period {
+                text.pauses.push(self.offer_to_let_expire());
+                text.pauses.extend(self.early_exit(&all_edits));
+            }
+            texts.push(text);
+        }
         texts.extend(self.last_check());
+        texts.extend(self.last_step(&all_edits));
+
+        fill_in_names(&mut texts, &self.offer.names);
         texts
     }
 
@@ -125,7 +138,9 @@ impl Comparison {
         let kind = kubectl::workload_kind(step.before.shape.recovery);
         let workloads = kubectl::name_workloads(step.before);
         let mut delete = |place: &str, names: &[String], cascade| {
-            text.caveats.push(kubectl::explain_workload(kind));
+            if self.offer.names.workload.is_none() {
+                text.caveats.push(kubectl::explain_workload(kind));
+            }
             Paste::shell(place, self.if_valid(kubectl::delete_workloads(kind, names, cascade)))
         };
         let delete_pod = |place| Paste::shell(place, "kubectl delete pod -n NAMESPACE POD");
@@ -197,10 +212,6 @@ impl Comparison {
             _ => "Queriers need the index first. Stop no other ingester meanwhile.",
         };
         text.pauses.push(Pause::new(format!("Wait {time}"), reason));
-        // Until this flush, Loki has only listed the bucket.
-        if step.action == Action::Flush && step.before.has_bucket_period {
-            text.pauses.push(self.offer_to_let_expire());
-        }
     }
 
     fn offer_to_let_expire(&self) -> Pause {

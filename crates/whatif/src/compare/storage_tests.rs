@@ -243,7 +243,10 @@ fn letting_the_old_logs_expire_is_offered_before_their_copy() {
 #[test]
 fn every_route_that_moves_logs_ends_with_a_query_for_an_old_line_and_a_new_one() {
     for settings in routes_that_move_logs() {
-        let last = steps(&settings).pop().unwrap().to_markdown(0);
+        let mut steps = steps(&settings);
+        // That step changes nothing in the cluster.
+        steps.pop_if(|step| step.title == "Put this into your own files");
+        let last = steps.pop().unwrap().to_markdown(0);
         let starts_again = compare(&query(&settings)).route.has(&Action::Recreate);
 
         assert!(last.contains("an old line") && last.contains("a new line"), "{settings}: {last}");

@@ -393,11 +393,11 @@ fn every_disk_is_given_up_only_after_proof_of_a_flush() {
 }
 
 #[test]
-fn the_operator_gets_its_crds_first_and_is_checked_last() {
+fn the_operator_gets_its_crds_first_and_is_checked_after_the_last_upgrade() {
     let steps = compare(&query("compare", "zones=3&after_how=zone-after-zone")).step_texts();
 
     assert!(steps[1].pastes[0].text.contains("helm show crds"));
-    assert!(steps.last().unwrap().to_markdown(0).contains("operator’s pod is ready"));
+    assert!(steps[steps.len() - 2].to_markdown(0).contains("operator’s pod is ready"));
 }
 
 #[test]
@@ -555,7 +555,7 @@ fn comparisons_match_their_snapshots() {
 }
 
 #[test]
-fn restarts_like_any_upgrade_are_counted_and_only_a_longer_outage_is_called_unsafe() {
+fn restarts_like_any_upgrade_are_counted_and_a_longer_outage_is_an_alarming_cost() {
     let costs = |settings: &str| {
         compare(&query("compare", &format!("{ONE_POD}&storage=filesystem&{settings}")))
             .simulated(&mut |_| {})
@@ -564,7 +564,9 @@ fn restarts_like_any_upgrade_are_counted_and_only_a_longer_outage_is_called_unsa
 
     let bucket = costs("after_storage=object-store").remove(0);
     assert!(bucket.value.starts_with("Twice") && !bucket.is_alarming, "{bucket:?}");
-    assert!(costs("volumes=off&after_volumes=on")[0].is_alarming);
+    let volume = costs("volumes=off&after_volumes=on").remove(0);
+    assert!(volume.is_alarming && volume.note.contains("25"), "{volume:?}");
+    assert!(!volume.note.contains("no safe route"), "{volume:?}");
 }
 
 #[test]

@@ -158,7 +158,18 @@ impl Comparison {
         if route.start.shape.spare().is_none() {
             failures.note = describe_harm("Requests fail already. On the way", harm, route);
         } else if is_unsafe {
-            failures.note = describe_harm("Ringside finds no safe route. With these steps", harm, route);
+            // An outage, or lines that come back, may well be worth the change.
+            let [now, after] = self.shapes;
+            let does_lasting_harm = harm.lines.is_loss()
+                || harm.lines == LineHarm::Unknown
+                || harm.hidden.is_some_and(|hidden| hidden.is_lasting)
+                || harm.has_short_timeout && after.heartbeat_timeout_secs < now.heartbeat_timeout_secs;
+            let opening = if does_lasting_harm {
+                "Ringside finds no safe route. With these steps"
+            } else {
+                "With these steps"
+            };
+            failures.note = describe_harm(opening, harm, route);
             failures.kind = CostKind::Unsafe;
             failures.is_alarming = true;
         } else if outages.is_empty() && harm.can_fail_requests() {

@@ -16,6 +16,7 @@ use super::offer::{Evidence, Offer, StepEdits};
 use super::own_files::{OwnFiles, changes_files};
 use super::requests::listen_port;
 use super::standalone;
+use super::step_text::fill_in_names;
 use super::storage::{StorageContext, UNKNOWN_FOLDER, names_bucket, storage_edits};
 
 impl Comparison {
@@ -51,6 +52,11 @@ impl Comparison {
             is_only_rendered: chart.is_some_and(|chart| chart.is_only_rendered),
             tool: chart.map(|chart| chart.tool).unwrap_or_default(),
             chart_version: files.as_ref().and(chart).and_then(release_version),
+            names: files.as_ref().map(|files| files.outline.names.clone()).unwrap_or_default(),
+            oldest_chart: files.as_ref().and_then(|files| Some(files.facts.files.charts.first()?.version)),
+            has_config_in_image: outline
+                .and_then(Outline::launcher)
+                .is_some_and(|launcher| launcher.uses_config_of_image || launcher.has_config_built_in),
             port: listen_port(outline),
             container: outline.and_then(|outline| outline.launcher()?.service.clone()),
             ..Offer::default()
@@ -100,6 +106,7 @@ impl Comparison {
             || only_moves_wal
         {
             self.offer.standalone_steps = standalone::plan(self.shapes, files, &self.offer.day)?;
+            fill_in_names(&mut self.offer.standalone_steps, &self.offer.names);
             self.route.steps.clear();
             return Ok(());
         }

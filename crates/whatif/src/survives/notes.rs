@@ -17,7 +17,7 @@ pub(super) struct Guide {
 }
 
 pub(super) const LEAVE_MINIO: Guide = Guide {
-    reason: "All stored logs depend on the chart’s MinIO, which is deprecated. Keep both stores until the old logs have expired.",
+    reason: "All stored logs depend on the chart’s MinIO, which is deprecated. Keep both stores until the old logs have expired, and check that you can still pull MinIO’s images.",
     titles: &[(
         "Migrate to external object storage",
         "https://grafana.com/docs/loki/latest/setup/upgrade/upgrade-to-community/#migrate-to-external-object-storage",
@@ -76,7 +76,13 @@ pub(super) fn describe_beside_row(shape: ClusterShape, event: Event) -> String {
         } else {
             ""
         };
-    join_sentences([gateway, machines])
+    let first_pull = if shape.platform.is_kubernetes() { Event::Drain } else { Event::NodeLoss };
+    let minio = if shape.minio != Minio::Off && event == first_pull {
+        "This assumes that another machine can pull MinIO’s image. The official ones are reported to be gone, so try yours with docker pull."
+    } else {
+        ""
+    };
+    join_sentences([gateway, machines, minio])
 }
 
 /// Why a row differs from that of a usual cluster, and what its outcome rests on.

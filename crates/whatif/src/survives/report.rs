@@ -44,7 +44,7 @@ impl Table {
         let query = &self.given().query;
         let setting = self.open_setting();
         if setting.map_or(self.may_delete_only_disk(), |name| query.depends_on_chart_version(name)) {
-            return Some(OpenQuestion::for_chart_version());
+            return Some(OpenQuestion::for_chart_version(query.release_tool()));
         }
         let setting = setting?;
         let variants =

@@ -4,7 +4,7 @@ use ringside_change::judge::sample;
 use ringside_change::outcome::{AssumedTime, LineOutcome, Outcome};
 use ringside_change::words::pod_noun;
 use ringside_cluster::facts::{
-    ClaimDeletion, Fact, FindingWords, InstallMethod, LineHarm, Minio, Mode, Recovery,
+    Chart, ClaimDeletion, Fact, FindingWords, InstallMethod, LineHarm, Minio, Mode, Recovery,
 };
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::omissions::{describe_folders, describe_liveness};
@@ -299,6 +299,14 @@ impl Table {
         }
         if shape.ingesters > 1 && shape.platform.is_kubernetes() {
             sentences.push("Each ingester has a node of its own.".to_owned());
+        }
+        if shape.gateway_pods > Some(1)
+            && matches!(shape.chart, Some(Chart::Community | Chart::OlderCommunity))
+        {
+            sentences.push(
+                "The gateways are taken to have a disruption budget, which isn’t this chart’s default."
+                    .into(),
+            );
         }
         if shape.platform == InstallMethod::Process && shape.recovery == Recovery::InPlace {
             sentences.push("It also assumes that something restarts Loki after a crash or a reboot.".into());

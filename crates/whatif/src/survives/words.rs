@@ -6,7 +6,7 @@ use ringside_change::outcome::{
     AssumedTime, LineOutcome, Outcome, RequestLevel, RequestOutcome, Unsimulated, UntilRepaired,
 };
 use ringside_change::words::{describe_event, describe_until, pod_noun};
-use ringside_cluster::facts::{DisruptionBudget, InstallMethod, Minio, Mode, Storage};
+use ringside_cluster::facts::{ChunkStore, DisruptionBudget, InstallMethod, Minio, Mode, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::{
     capitalize, format_list, join_sentences, plural_without_separators as plural,
@@ -391,6 +391,9 @@ impl Recommendation {
             }
             Remedy::DisruptionBudget => {
                 "Drains take longer, because each waits until the last pod is Ready again."
+            }
+            Remedy::Volumes if self.now.chunks() == ChunkStore::Ephemeral => {
+                "Pushes stop for 25 minutes or more while you copy the logs. A plain upgrade deletes them, so read the steps first."
             }
             Remedy::Volumes => {
                 "You need a volume claim for each pod. The change itself replaces the pods and their disks, so read the steps first."
