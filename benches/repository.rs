@@ -40,11 +40,7 @@ fn main() {
     write_repository(&root);
 
     let ringside = env!("CARGO_BIN_EXE_ringside");
-    let commands = [
-        ("grep", "-r loki ."),
-        (ringside, "whatif survives -f compose.yaml"),
-        (ringside, "whatif survives -f ."),
-    ];
+    let commands = [("grep", "-r loki ."), (ringside, "whatif compose.yaml"), (ringside, "whatif .")];
     let mut times: [Vec<Duration>; 3] = Default::default();
     for _ in 0..ROUNDS {
         for ((program, arguments), times) in commands.iter().zip(&mut times) {

@@ -199,3 +199,74 @@ fn a_dockerfile_and_a_retired_chart_say_which_loki_runs() {
         assert_eq!(text.contains("shared_store"), is_refused, "{text}");
     }
 }
+
+const ONE_POD: &str = "deploymentMode: SingleBinary
+singleBinary: {replicas: 1}
+write: {replicas: 0}
+read: {replicas: 0}
+backend: {replicas: 0}
+loki: {useTestSchema: true, commonConfig: {replication_factor: 1}, storage: {type: filesystem}}
+";
+
+#[test]
+fn under_argo_cd_nothing_asks_for_a_release_of_helm() {
+    let source =
+        "source: {chart: loki, helm: {valueFiles: [values.yaml], fileParameters: [{name: a, path: b}]}}";
+    let set = format!("kind: ApplicationSet\nspec: {{template: {{spec: {{{source}}}}}}}\n");
+    let application = format!("kind: Application\nspec: {{{source}}}\n");
+
+    // `config` checks the values beside an ApplicationSet by themselves, and asks for nothing.
+    for (object, commands) in [(set, &["whatif ."][..]), (application, &["whatif .", "config --verbose ."])] {
+        let object = format!("apiVersion: argoproj.io/v1alpha1\nmetadata: {{name: loki}}\n{object}");
+        let folder = project("argo", &[("app.yaml", &object), ("values.yaml", ONE_POD)]);
+        for command in commands {
+            let text = run(&folder, command).split_whitespace().collect::<Vec<_>>().join(" ");
+
+            assert!(text.contains("argocd app manifests"), "{text}");
+            assert!(!text.contains("helm list") && !text.contains("helm get"), "{text}");
+        }
+    }
+}
+
+#[test]
+fn config_says_that_loki_has_not_validated_the_files() {
+    let folder = project("validation", &[("loki.yaml", &config())]);
+
+    for command in ["config .", "config --verbose ."] {
+        assert!(run(&folder, command).contains("-verify-config"), "{command}");
+    }
+}
+
+#[test]
+fn a_table_with_minio_says_how_to_check_its_image() {
+    let values = "# helm.sh/chart: loki-6.55.0\nloki: {schemaConfig: {configs: [{object_store: s3}]}}\nminio: {enabled: true}";
+    let text = run(&project("minio", &[("values.yaml", values)]), "whatif values.yaml");
+
+    assert!(text.contains("reported") && text.contains("docker pull"), "{text}");
+}
+
+#[test]
+fn compare_with_two_files_and_no_change_leads_to_plan() {
+    let folder = project(
+        "two-sides",
+        &[("old.yaml", ONE_POD), ("new.yaml", "gateway: {replicas: 2}\nloki: {auth_enabled: false}")],
+    );
+    let output = command::run(&folder, &["whatif", "compare", "old.yaml", "new.yaml"], "");
+    let text = crate::stdout_text(&output);
+
+    assert!(text.contains("ringside plan old.yaml new.yaml") && !text.contains("Nothing changes"), "{text}");
+    assert!(output.status.success());
+    let json = run(&folder, "whatif compare old.yaml new.yaml --json");
+    assert!(json.starts_with('{') && json.contains("ringside plan old.yaml new.yaml"), "{json}");
+    assert!(
+        !run(&folder, "whatif compare old.yaml new.yaml --set after_gateway=3").contains("ringside plan")
+    );
+}
+
+#[test]
+fn suggested_commands_give_their_files_as_the_help_does() {
+    let folder = project("spelling", &[("a/values.yaml", ONE_POD), ("b/values.yaml", ONE_POD)]);
+
+    assert!(run(&folder, "whatif .").contains("ringside whatif a/values.yaml\n"));
+    assert!(run(&folder, "whatif a").contains("ringside whatif compare a --set "));
+}

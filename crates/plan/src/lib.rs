@@ -291,7 +291,7 @@ impl PlanContext {
                 if value == COMPOSE_VALUE {
                     return format!(
                         "{file}: a plan doesn’t take Compose files, only {allowed}. To see what an upgrade does, run: \
-                         ringside whatif survives -f FOLDER"
+                         ringside whatif FOLDER"
                     );
                 }
                 format!("{file}: this has {value}; a plan takes {allowed}")

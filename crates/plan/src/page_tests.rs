@@ -119,6 +119,6 @@ fn a_compose_file_is_refused_with_the_command_that_takes_it() {
         let message = request.plan().unwrap_err().to_string();
 
         assert!(message.starts_with(&format!("{side}: a plan doesn’t take Compose files")), "{message}");
-        assert!(message.contains("ringside whatif survives -f"), "{message}");
+        assert!(message.contains("ringside whatif FOLDER"), "{message}");
     }
 }

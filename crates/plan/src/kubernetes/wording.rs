@@ -162,7 +162,7 @@ fn describe_flaw(flaw: Flaw) -> String {
         Flaw::TwoBudgets => "A budget may have minAvailable or maxUnavailable, but not both.".into(),
         Flaw::DefaultRollingUpdate => {
             "With server-side apply, as in Helm 4, the default rollingUpdate stays beside \
-            Recreate. Change the strategy with kubectl patch first."
+            Recreate. Change the strategy with kubectl patch -n NAMESPACE first."
                 .into()
         }
     }

@@ -101,8 +101,8 @@ const ESTIMATE_NOTE: [&str; 3] = [
     "ringside plan OLD NEW --chart CHART",
     ".",
 ];
-const LIMITS_NOTE: &str = "Whether Kubernetes accepts every object (kubectl apply -n NAMESPACE --dry-run=server -f \
-    MANIFESTS), and the limits of your nodes, object storage and service mesh.";
+const LIMITS_NOTE: &str = "Whether Kubernetes accepts every object (kubectl apply -n NAMESPACE \
+    --dry-run=server -f MANIFESTS), and the limits of your nodes, object storage and service mesh.";
 
 impl Plan {
     pub(crate) fn new(comparison: &ClusterComparison, fix: Option<Remedy>, is_preliminary: bool) -> Self {

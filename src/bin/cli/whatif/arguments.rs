@@ -95,6 +95,19 @@ fn identify(argument: &str) -> Result<FirstArgument, InputError> {
     Err(input::wrong_command_or(path, &text, Err(UnsupportedInput::Whatif), error))
 }
 
+pub(super) fn quote_path(path: &Path) -> String {
+    let path = path.to_string_lossy();
+    let is_like_flag = path.starts_with('-') && path != "-";
+    quote(&if is_like_flag { format!("./{path}") } else { path.into_owned() }).to_string()
+}
+
+pub(super) fn suggest_plan(paths: &[PathBuf]) -> String {
+    match paths {
+        [old, new] => format!("ringside plan {} {}", quote_path(old), quote_path(new)),
+        _ => "ringside plan OLD NEW".to_owned(),
+    }
+}
+
 pub(super) fn refuse_namespace(namespace: &str) -> FilesQuestion {
     let namespace = quote(namespace);
     FilesQuestion {

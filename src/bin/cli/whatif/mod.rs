@@ -20,14 +20,17 @@ use ringside_whatif::compare::comparison_document;
 use ringside_whatif::supplement::{AnswerTable, Supplement};
 use ringside_whatif::survives::report::SurvivalReport;
 
-use self::arguments::{Request, refuse_namespace};
-use self::questions::{SURVIVES, all_questions};
+use self::arguments::{Request, quote_path, refuse_namespace, suggest_plan};
+use self::questions::{COMPARE, SURVIVES, all_questions};
 use crate::clock::system_now;
 use crate::files::{ClusterFiles, Usage};
 use crate::input::{self, InputError};
 use crate::settings::{self, Setting, parse_setting, reference};
-use crate::terminal::{Progress, is_stdout_terminal};
+use crate::terminal::{Progress, is_stdout_terminal, print_warning};
 use crate::{CommandOutcome, parallel};
+
+const NOT_TWO_SIDES: &str = "`whatif compare` reads all its files as one cluster, and needs a change such as \
+    `--set after_ingesters=3`. To compare old files with new ones, run:";
 
 #[derive(Args)]
 pub(crate) struct WhatifCommand {
@@ -88,7 +91,7 @@ impl WhatifCommand {
             Some(namespace) => return Err(refuse_namespace(namespace).into()),
             None if self.lists_settings => self.in_format(reference::describe_all(&all_questions())),
             None if self.inputs.is_empty() && self.values.is_empty() => questions::list(),
-            None => self.answer(self.ask()?)?,
+            None => self.respond()?,
         };
         Ok((document, CommandOutcome::Healthy))
     }
@@ -97,8 +100,32 @@ impl WhatifCommand {
         if self.markdown { document.to_markdown().into() } else { document }
     }
 
-    fn ask(&self) -> Result<Asked, InputError> {
-        let Request { mut query, question, paths, files } = Request::read(&self.inputs, &self.values)?;
+    fn respond(&self) -> Result<Document, InputError> {
+        let request = Request::read(&self.inputs, &self.values)?;
+        let has_change = self.settings.iter().any(|setting| {
+            settings::for_question(&request.query, setting).is_ok_and(|(name, _)| name.starts_with("after_"))
+        });
+        if request.question != COMPARE || request.paths.len() < 2 || has_change {
+            return self.answer(self.ask(request)?);
+        }
+
+        let plan = suggest_plan(&request.paths);
+        match self.ask(request) {
+            Ok(_) if !self.json && !self.csv && self.values.is_empty() => {
+                let mut document = Document::default();
+                document.paragraph(NOT_TWO_SIDES);
+                document.command(2, plan);
+                Ok(self.in_format(document))
+            }
+            // Scripts keep their answer, and `-f` asks for layers as it does in Helm.
+            asked => {
+                print_warning(&format!("{NOT_TWO_SIDES} `{plan}`"));
+                self.answer(asked?)
+            }
+        }
+    }
+
+    fn ask(&self, Request { mut query, question, paths, files }: Request) -> Result<Asked, InputError> {
         let settings = self.settings.iter().map(|setting| settings::for_question(&query, setting));
         let mut settings = settings.collect::<Result<Vec<_>, _>>()?;
         let setting_flags: Vec<_> = settings
@@ -110,9 +137,13 @@ impl WhatifCommand {
         let chart = settings.extract_if(.., |(name, _)| name == CHART_VERSION).last().map(|(_, chart)| chart);
         let mut reading = None;
         if let Some(files) = &files {
-            let command =
-                [vec![format!("whatif {}", quote(&question))], setting_flags.clone()].concat().join(" ");
-            let mut found = files.read_cluster(Usage { command: &command, flag: Some("-f") })?;
+            let start = if question == SURVIVES {
+                "whatif".to_owned()
+            } else {
+                format!("whatif {}", quote(&question))
+            };
+            let command = [vec![start], setting_flags.clone()].concat().join(" ");
+            let mut found = files.read_cluster(Usage { command: &command, flag: None })?;
             if let Some(chart) = chart {
                 found = found.with_chart(&chart).map_err(InputError::scenario)?;
             }
@@ -135,8 +166,8 @@ impl WhatifCommand {
         query.seed = self.seed.unwrap_or(query.seed);
         query.runs = self.runs.unwrap_or(query.runs);
 
-        let file_flags = paths.iter().map(|path| format!("-f {}", quote(&path.to_string_lossy())));
-        let flags = file_flags.chain(setting_flags).collect::<Vec<_>>().join(" ");
+        let flags =
+            paths.iter().map(|path| quote_path(path)).chain(setting_flags).collect::<Vec<_>>().join(" ");
         let flags = (files.is_some() && question == SURVIVES).then_some(flags);
         Ok(Asked { query, files, reading, flags })
     }

@@ -6,9 +6,10 @@ use ringside::whatif::{QUESTIONS, Question, WhatIfQuery};
 use crate::settings::reference;
 
 pub(super) const SURVIVES: &str = "survives";
+pub(super) const COMPARE: &str = "compare";
 
 pub(crate) fn all_questions() -> Vec<&'static Question> {
-    let first = [SURVIVES, "compare"].into_iter().flat_map(WhatIfQuery::new).map(|query| query.question);
+    let first = [SURVIVES, COMPARE].into_iter().flat_map(WhatIfQuery::new).map(|query| query.question);
     first.chain(QUESTIONS).collect()
 }
 
