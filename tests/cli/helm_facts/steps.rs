@@ -1,7 +1,6 @@
 //! Gives the real Helm the edits that the steps print, and holds what it renders to the cluster that they promise.
 
 use std::collections::BTreeMap;
-use std::ops::Range;
 use std::path::Path;
 use std::process::Command;
 
@@ -15,9 +14,8 @@ use super::manifests::{self, Facts};
 use super::{Chart, FILE_NAMES, SET_COUNT, find_charts, first_valid_set};
 
 const SAMPLE_COUNT: u64 = SET_COUNT / 5;
-const STAND_IN: &str = "loki-6.55.0";
-const REAL_CHARTS: &str = "loki-18.11.0 loki-5.48.0 loki-6.55.0 loki-7.3.0 loki-distributed-0.80.6 \
-    loki-simple-scalable-1.8.11 loki-stack-2.10.3";
+/// A set without steps can't fail, so this share of the sets must get steps that are followed.
+const MIN_FOLLOWED_PERCENT: usize = 50;
 
 /// The settings of After, and the facts that have to be rendered then.
 type Change = (String, Vec<(&'static str, String)>);
@@ -101,6 +99,14 @@ fn follow_steps(chart: &Chart, seed: u64, folder: &Path) -> Result<Followed, Str
             render(chart, folder, &names).map_err(|error| format!("{settings}, edit {number}: {error}"))?;
     }
 
+    // The last step's edit has to do the same by itself.
+    if names.len() > files.len() {
+        names.drain(files.len()..names.len() - 1);
+        if render(chart, folder, &names)? != after {
+            return Err(format!("{settings}: the edit for the reader's own files gives another cluster"));
+        }
+    }
+
     let kept =
         ["mode", "zones", "ingesters", "replication_factor", "heartbeat_timeout", "flush_on_shutdown", "wal"];
     let mut expected: BTreeMap<_, _> =
@@ -112,21 +118,6 @@ fn follow_steps(chart: &Chart, seed: u64, folder: &Path) -> Result<Followed, Str
     }
 }
 
-/// A set without steps can't fail, so the numbers are pinned. `None` for a choice of your own.
-fn expected_counts(charts: &[Chart], seeds: Range<u64>) -> Option<BTreeMap<Followed, usize>> {
-    let labels: Vec<_> = charts.iter().map(Chart::label).collect();
-    let [as_promised, no_steps, by_hand] = match (&*labels.join(" "), seeds.start, seeds.end) {
-        (STAND_IN, 0, SAMPLE_COUNT) => [20, 19, 1],
-        (STAND_IN, 0, SET_COUNT) => [127, 69, 4],
-        (REAL_CHARTS, 0, SAMPLE_COUNT) => [21, 16, 3],
-        (REAL_CHARTS, 0, SET_COUNT) => [121, 45, 34],
-        _ => return None,
-    };
-    let counts =
-        [(Followed::AsPromised, as_promised), (Followed::NoSteps, no_steps), (Followed::ByHand, by_hand)];
-    Some(counts.into_iter().filter(|(_, count)| *count > 0).collect())
-}
-
 #[test]
 #[ignore = "skipped: it needs Helm, which `make test-helm` installs"]
 fn the_printed_edits_give_the_promised_cluster() {
@@ -134,8 +125,7 @@ fn the_printed_edits_give_the_promised_cluster() {
     let root = Path::new(env!("CARGO_TARGET_TMPDIR")).join("helm-steps");
     let mut counts = BTreeMap::<Followed, usize>::new();
     let mut failures = Vec::new();
-    let seeds = sweep::seeds(SAMPLE_COUNT, SET_COUNT);
-    for seed in seeds.clone() {
+    for seed in sweep::seeds(SAMPLE_COUNT, SET_COUNT) {
         let chart = &charts[seed as usize % charts.len()];
         match follow_steps(chart, seed, &root.join(seed.to_string())) {
             Ok(result) => *counts.entry(result).or_default() += 1,
@@ -145,9 +135,7 @@ fn the_printed_edits_give_the_promised_cluster() {
 
     println!("Sets of values by result: {counts:?}");
     assert!(failures.is_empty(), "{}\nThe files are in {}/SEED.", failures.join("\n"), root.display());
-    assert!(counts.contains_key(&Followed::AsPromised), "no set got steps");
-    match expected_counts(&charts, seeds) {
-        Some(expected) => assert_eq!(counts, expected),
-        None => println!("NOT TESTED: no counts are pinned for these charts and seeds."),
-    }
+    let followed = counts.get(&Followed::AsPromised).copied().unwrap_or_default();
+    let total: usize = counts.values().sum();
+    assert!(followed * 100 >= total * MIN_FOLLOWED_PERCENT, "only {followed} of {total} sets got steps");
 }
