@@ -138,6 +138,43 @@ fn an_internal_port_does_not_excuse_a_config_that_fails() {
 }
 
 #[test]
+fn the_example_for_kubectl_proxy_serves_the_site_and_only_the_status_pages() {
+    let cluster = Cluster::lock();
+    let loki = cluster.install("loki", &situation::healthy());
+    let ip = &api::get("/api/v1/namespaces/loki/pods/loki-0")["status"]["podIP"];
+    kubectl("-n loki create service clusterip loki-write --tcp 3100");
+    let address = json!({ "ip": ip, "targetRef": { "kind": "Pod", "namespace": "loki", "name": "loki-0" } });
+    let endpoints = json!({
+        "apiVersion": "v1", "kind": "Endpoints", "metadata": { "name": "loki-write" },
+        "subsets": [{ "addresses": [address], "ports": [{ "name": "3100", "port": 3100 }] }],
+    });
+    api::apply("/api/v1/namespaces/loki/endpoints", &endpoints);
+    fs::create_dir_all(file("SITE")).unwrap();
+    fs::write(file("SITE/index.html"), "<h1>Ringside</h1>").unwrap();
+
+    // The harness has a proxy of its own on kubectl's default port.
+    let example = include_str!("../../examples/proxy/kubectl-proxy.sh").replace(":8001", ":8002");
+    fs::write(
+        file("example.sh"),
+        example.replace("\nkubectl proxy", "\nexec kubectl --context admin proxy --port 8002"),
+    )
+    .unwrap();
+    api::spawn_server("sh example.sh");
+    let urls: Vec<_> = example.split_whitespace().filter(|word| word.starts_with("http://")).collect();
+    let [site, ring] = urls[..] else { panic!("{urls:?}") };
+    let status = |url: &str| http_client().get(url).call().map_or(0, |response| response.status().as_u16());
+    wait_for("the site", || status(site) == 200);
+
+    assert_eq!(status(ring), 200);
+    assert_eq!(status(&ring.replace("services/loki-write", "pods/loki-1")), 200);
+    for path in ["/config", "/flush", "/ingester/shutdown"] {
+        assert_eq!(status(&ring.replace("/ring", path)), 403, "{path}");
+    }
+    assert_eq!(http_client().post(ring).send_empty().unwrap().status(), 403);
+    assert_eq!(loki.requested_paths(), ["/ring"; 2]);
+}
+
+#[test]
 fn the_suggested_command_sends_a_flush_through_the_api_server() {
     let cluster = Cluster::lock();
     let loki = cluster.install("flush", &situation::healthy());

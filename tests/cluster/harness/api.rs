@@ -190,7 +190,7 @@ pub(crate) fn create_namespace(name: &str) {
     apply(&format!("/apis/rbac.authorization.k8s.io/v1/namespaces/{name}/rolebindings"), &binding);
 }
 
-#[allow(dead_code, reason = "only the tests with a real Loki read objects")]
+#[allow(dead_code, reason = "the benchmark reads no objects")]
 pub(crate) fn get(path: &str) -> Value {
     static CLIENT: LazyLock<Agent> = LazyLock::new(http_client);
 

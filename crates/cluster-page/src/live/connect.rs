@@ -75,16 +75,15 @@ pub(crate) fn FromKubernetes() -> impl IntoView {
     }
 }
 
-/// The connection instructions. The ways that need a relay or a change to a proxy are collapsed.
+/// The connection instructions. The ways that need the site’s files or a change to a proxy are collapsed.
 #[component]
 pub(crate) fn HowToConnect() -> impl IntoView {
     let mut remaining_snippets = access_snippets(LOCAL_ADDRESS, false).into_iter();
-    let relay = remaining_snippets.next().map(|ProxySnippet { text, note, .. }| {
+    let kubectl = remaining_snippets.next().map(|ProxySnippet { text, note, .. }| {
         view! {
             <details id="with-relay">
-                <summary>"To stay on this page: run a relay"</summary>
-                <p class="note">"Loki doesn’t let other sites read its pages. These commands open the ring pages of one pod, \
-                    and only to this page. Then enter the address that the last one prints."</p>
+                <summary>"Without the CLI: let kubectl serve this site"</summary>
+                <p class="note">"Loki doesn’t let other sites read its pages, so this needs "<a href="manual/hosting.html">"a copy of the site’s files"</a>"."</p>
                 <CommandBlock command=text />
                 <p class="note">{note}</p>
             </details>
@@ -95,7 +94,7 @@ pub(crate) fn HowToConnect() -> impl IntoView {
             <LocalServeStep command="ringside serve localhost:3100".to_owned() />
             <ServeStep />
             <div>
-                {relay}
+                {kubectl}
                 <SnippetList title="For a whole team: configure the proxy in front of Loki" options=remaining_snippets.collect() />
             </div>
         </section>

@@ -44,7 +44,7 @@ pub struct ProxySnippet {
 /// `with_auth` if the web UI sends a password or a tenant.
 pub fn snippets(origin: &Origin, upstream: &Origin, with_auth: bool) -> [ProxySnippet; 7] {
     [
-        tunnel_snippet(origin),
+        kubectl_snippet(),
         helm_snippet(origin, with_auth),
         nginx_snippet(origin, upstream, with_auth),
         caddy_snippet(origin, upstream, with_auth),
@@ -52,6 +52,22 @@ pub fn snippets(origin: &Origin, upstream: &Origin, with_auth: bool) -> [ProxySn
         envoy_snippet(origin, upstream, with_auth),
         same_origin_snippet(),
     ]
+}
+
+/// kubectl serves the site's files beside the API, so that both have one origin.
+fn kubectl_snippet() -> ProxySnippet {
+    ProxySnippet {
+        name: "kubectl proxy",
+        language: "sh",
+        text: "kubectl proxy --www SITE --www-prefix /site/ --reject-methods POST,PUT,PATCH,DELETE \\\n  \
+               --accept-paths '^/api/v1/namespaces/loki/(pods|services)/[a-z0-9-]+:3100/proxy/[a-z/-]*(ring|memberlist|metrics|ready)$'\n\
+               # Open http://127.0.0.1:8001/site/ and enter this address in My cluster:\n\
+               # http://127.0.0.1:8001/api/v1/namespaces/loki/services/loki-write:3100/proxy/ring\n"
+            .to_owned(),
+        note: "SITE is a folder with the files of Ringside's site. Use your own namespace and Service. This changes \
+               nothing in the cluster, and only opens the ring pages, /memberlist, /metrics and /ready for reading. \
+               You need permission to get services/proxy, or pods/proxy for the address of a pod.",
+    }
 }
 
 /// Shell commands that give access to the ring endpoints of one pod, through `kubectl proxy` and
@@ -322,7 +338,12 @@ mod tests {
             );
             let origin_count = snippet.text.matches("https://docs.example").count();
             assert!(origin_count <= rings_and_memberlist().count(), "{}", snippet.text);
-            assert_eq!(origin_count == 0, snippet.text == same_origin_snippet().text, "{}", snippet.text);
+            assert_eq!(
+                origin_count == 0,
+                [same_origin_snippet(), kubectl_snippet()].contains(&snippet),
+                "{}",
+                snippet.text
+            );
         }
     }
 

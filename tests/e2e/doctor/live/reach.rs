@@ -53,7 +53,7 @@ fn connect_shows_instructions_and_focuses_the_address_field() {
     page.click("#connect");
     page.wait_for_text("#how-to-connect pre", "ringside serve localhost:3100");
     page.wait_for_text("#how-to-connect", "ringside serve -n loki");
-    assert!(page.texts("#with-relay pre")[0].contains(site.address.trim_end_matches('/')));
+    assert!(page.texts("#with-relay pre")[0].contains("kubectl proxy --www"));
     page.wait_until("the field has the keyboard", |page| page.focused_element() == "given");
     pod.set_cors(CorsPolicy::Origin(site.address.trim_end_matches('/').to_owned()));
     page.type_into("#given", &pod.address);
