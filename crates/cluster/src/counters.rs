@@ -82,8 +82,10 @@ impl Reading {
             let ingester = &mut reading.ingester;
             match name {
                 "loki_ingester_wal_disk_usage_percent" => {
-                    ingester.disk_percent = (value() * 100.0).round() as u8
+                    ingester.disk_percent = (value() * 100.0).round() as u8;
+                    ingester.disk_permille = Some((value() * 1_000.0).round() as u16);
                 }
+                "loki_ingester_memory_chunks" => ingester.chunks = Some(value() as u64),
                 "loki_ingester_wal_replay_active" => ingester.is_replaying = value() > 0.0,
                 "loki_kv_request_duration_seconds_count" if line.contains("\"ingester-lifecycler\"") => {
                     ingester.has_ring_in_memory = line.contains("type=\"inmemory\"");

@@ -39,6 +39,10 @@ pub struct IngesterMetrics {
     /// How full the disk of the WAL is. Loki measures that from version 3.7.
     pub disk_percent: u8,
     pub disk: Option<DiskState>,
+    /// The same measurement in thousandths, for drawing. Unlike the other, it tells an empty disk from an unknown one.
+    pub disk_permille: Option<u16>,
+    /// In memory.
+    pub chunks: Option<u64>,
 }
 
 /// The worst first.
@@ -84,6 +88,9 @@ pub struct RequestCounts {
     /// Given up by their client.
     pub(crate) cancelled: u64,
     pub(crate) in_flight: u64,
+    /// The queries that were answered over HTTP. In the other counts, queriers add the parts of each query.
+    #[serde(default)]
+    from_clients: u64,
     /// In a sum: whether all requests to one process hang. The successes of the others would hide that.
     #[serde(skip)]
     has_hung_process: bool,
@@ -93,7 +100,11 @@ impl RequestCounts {
     /// The pushes and the queries since the process started. `None` if the metrics count no requests.
     pub(crate) fn parse(metrics: &str) -> Option<[Self; 2]> {
         let mut counts = None;
+        let mut client_queries = 0.0;
         for line in metrics.lines() {
+            if line.starts_with("loki_response_message_bytes_count{") && line.contains("api_v1_query") {
+                client_queries += metric_value(line).unwrap_or(0.0);
+            }
             let Some((name @ ("loki_request_duration_seconds_count" | "loki_inflight_requests"), rest)) =
                 line.split_once('{')
             else {
@@ -120,7 +131,7 @@ impl RequestCounts {
             };
             *count = count.saturating_add(metric_value(line)? as u64);
         }
-        counts
+        counts.map(|[pushes, queries]| [pushes, Self { from_clients: client_queries as u64, ..queries }])
     }
 
     /// What happened after `before`. Only requests that may have been in flight all that time count as such.
@@ -135,6 +146,7 @@ impl RequestCounts {
             rejected: operation(self.rejected, other.rejected),
             cancelled: operation(self.cancelled, other.cancelled),
             in_flight: operation(self.in_flight, other.in_flight),
+            from_clients: operation(self.from_clients, other.from_clients),
             has_hung_process: false,
         }
     }
@@ -248,12 +260,16 @@ impl TrafficSample {
             }
         };
         let [pushes, queries] = self.totals();
-        format!(
-            "In {} s: {}; {}",
-            self.seconds,
-            describe(pushes, "push", "pushes"),
-            describe(queries, "query", "queries")
-        )
+        // Only the counts that include the parts have a status.
+        let unsuccessful = RequestCounts { succeeded: 0, from_clients: 0, ..queries };
+        let queries = if unsuccessful == RequestCounts::default()
+            && (queries.from_clients > 0 || queries.succeeded == 0)
+        {
+            describe(RequestCounts { succeeded: queries.from_clients, ..queries }, "query", "queries")
+        } else {
+            describe(queries, "query", "queries and subqueries")
+        };
+        format!("In {} s: {}; {queries}", self.seconds, describe(pushes, "push", "pushes"),)
     }
 }
 
@@ -277,9 +293,24 @@ mod tests {
         let counts = [0, 1].map(|kind| after[kind].since(before[kind]));
         let traffic =
             TrafficSample { seconds: 3, processes: [("loki-0".into(), counts)].into(), ..Default::default() };
-        assert_eq!(traffic.describe(), "In 3 s: 42 pushes, none failed; 2 queries, 2 unanswered");
+        assert_eq!(
+            traffic.describe(),
+            "In 3 s: 42 pushes, none failed; 2 queries and subqueries, 2 unanswered"
+        );
         assert!(counts[0].works() && counts[1].is_stalled());
         assert_eq!(TrafficSample::parse(&serde_json::to_string(&traffic).unwrap()), Some(traffic));
         assert_eq!(RequestCounts::parse("loki_ring_members{} 3"), None);
+    }
+
+    #[test]
+    fn the_parts_of_a_query_are_not_called_queries() {
+        let counts = RequestCounts::parse(
+            "loki_request_duration_seconds_count{route=\"loki_api_v1_query_range\",status_code=\"200\"} 10\n\
+             loki_response_message_bytes_count{route=\"loki_api_v1_query_range\"} 5\n",
+        );
+        let traffic =
+            TrafficSample { processes: [("read".into(), counts.unwrap())].into(), ..Default::default() };
+
+        assert!(traffic.describe().ends_with("; 5 queries, none failed"), "{}", traffic.describe());
     }
 }

@@ -32,6 +32,7 @@ const KEPT: &[&str] = &[
     "loki_kv_request_duration_seconds_count",
     "loki_memberlist_client_cluster_members_count",
     "loki_request_duration_seconds_count",
+    "loki_response_message_bytes_count",
     "loki_ring_members",
     "process_start_time_seconds",
 ];

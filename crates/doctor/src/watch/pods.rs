@@ -190,6 +190,8 @@ impl PodEvidence<'_> {
         };
         let sampled_disk =
             ingester.filter(|it| it.disk_percent > 0).map(|it| f64::from(it.disk_percent) / 100.0);
+        let sampled_disk =
+            ingester.and_then(|it| Some(f64::from(it.disk_permille?) / 1_000.0)).or(sampled_disk);
         let doubt = traffic.and_then(|traffic| traffic.flushes.get(self.process)).copied();
         MeasuredPod {
             member: self.member.clone(),
@@ -199,7 +201,10 @@ impl PodEvidence<'_> {
             ring: self.copy.map(arcs),
             requests: traffic.and_then(|traffic| traffic.processes.get(self.process)).copied(),
             gets_writes: delivery.is_some_and(|it| it.arrived > 0 && !it.is_unreached),
-            chunks: self.value("loki_ingester_memory_chunks").map(|chunks| chunks as u64),
+            chunks: self
+                .value("loki_ingester_memory_chunks")
+                .map(|chunks| chunks as u64)
+                .or_else(|| ingester?.chunks),
             disk: self.value("loki_ingester_wal_disk_usage_percent").or(sampled_disk),
             flushes: doubt.map(Flushes::InDoubt).or_else(|| self.last_flush(observation)),
         }

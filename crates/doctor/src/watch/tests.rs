@@ -1,5 +1,6 @@
 use std::time::Duration;
 
+use ringside_cluster::counters::CounterWatch;
 use ringside_cluster::endpoints::ring;
 use ringside_cluster::recording;
 use ringside_cluster::watch::{Source, SourceKind};
@@ -196,4 +197,30 @@ fn only_a_counter_that_rises_shows_a_flush() {
         pods_at(&sources, time(60)).pods[0].flushes,
         Some(Flushes::Worked { ago: Duration::from_secs(10) })
     );
+}
+
+#[test]
+fn a_card_has_the_gauges_that_only_the_server_has_read() {
+    let mut counters = CounterWatch::default();
+    let metrics = "loki_ingester_memory_chunks 12\nloki_ingester_wal_disk_usage_percent 0.002\n";
+    counters.record(metrics, time(60), INTERVAL);
+    let sources = [&watch("loki-0", |_| &ALL)];
+    let mut served = PodCensus::default();
+    counters.add_to(served.traffic.get_or_insert_default(), "loki-0");
+    let inputs = ClusterInputs::default().with_census(served);
+    let assessment = Some(&inputs.assess(&UserChoices::default(), None, None, time(60)));
+    let census = &PodCensus::default();
+
+    let view = Observation {
+        sources: &sources,
+        at: time(60),
+        interval: INTERVAL,
+        assessment,
+        followed: None,
+        census,
+    }
+    .view();
+
+    let LivePicture::Pods(cluster) = view.unwrap().picture else { panic!("no pods") };
+    assert_eq!((cluster.pods[0].chunks, cluster.pods[0].disk), (Some(12), Some(0.002)));
 }
