@@ -55,6 +55,46 @@ fn what_is_over_or_ends_by_itself_is_not_urgent() {
     ]);
 }
 
+#[test]
+fn an_upgrade_of_several_workloads_is_waited_for() {
+    for moment in ["starting", "terminating", "read-pod", "metrics"] {
+        assert_verdicts(&[(&format!("kubelet/rollout-{moment}.tar.gz"), "WAIT", "rollout")]);
+    }
+}
+
+#[test]
+fn an_upgrade_is_an_incident_once_most_requests_fail() {
+    for (succeeded, failed, verdict) in [(20, 6, "WAIT"), (6, 20, "ACT NOW")] {
+        let counts = serde_json::json!({ "succeeded": succeeded, "failed": failed, "in_flight": 0, "rejected": 0, "cancelled": 0 });
+        let traffic = format!(r#"{{"ringside_traffic_seconds":3,"processes":{{"a":[{counts},{counts}]}}}}"#);
+        let text = output(&["check", "kubelet/rollout-starting.tar.gz", "-"], &traffic);
+        assert!(text.starts_with(verdict), "{text}");
+    }
+}
+
+#[test]
+fn a_stuck_upgrade_has_the_error_of_its_new_pod_as_the_headline() {
+    assert_verdicts(&[(
+        "kubelet/typo.tar.gz",
+        "ACT NOW\nThe upgrade is stuck",
+        "field ingestion_rate not found",
+    )]);
+}
+
+#[test]
+fn a_measurement_outranks_an_older_log_line() {
+    assert_verdicts(&[
+        (
+            "kubelet/port-after-crash.tar.gz",
+            "CHECK",
+            "loki-write-1 stopped without a clean shutdown at 17:49:38",
+        ),
+        ("kubelet/port-after-stall.tar.gz", "HEALTHY", "All 3 ingesters"),
+        ("kubelet/fresh-install.tar.gz", "HEALTHY", "All 3 ingesters"),
+        ("kubelet/flushed.tar.gz", "CHECK", "loki-0 left it"),
+    ]);
+}
+
 /// The client lost 19 of 58 pushes with `publishNotReadyAddresses`, and none of 84 without it.
 #[test]
 fn a_hung_write_pod_is_only_urgent_while_its_service_publishes_it() {

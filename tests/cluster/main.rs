@@ -9,3 +9,4 @@ mod cli;
 mod harness;
 mod kubectl;
 mod serve;
+mod upgrade;

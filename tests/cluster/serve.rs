@@ -2,7 +2,16 @@
 
 use std::fs;
 use std::process::{Child, Stdio};
+use std::time::{Duration, UNIX_EPOCH};
 
+use ringside::base::time::WallTime;
+use ringside_cluster::endpoints::ring;
+use ringside_cluster::follow::FollowedCluster;
+use ringside_cluster::follow::answer::{Answers, Reply, Response, parse_discovery};
+use ringside_cluster::watch::{Source, SourceKind};
+use ringside_doctor::case::ClusterInputs;
+use ringside_doctor::case::assessment::{Assessment, UserChoices};
+use ringside_doctor::case::followed::add_followed;
 use serde_json::{Value, json};
 use ureq::http::Request;
 
@@ -40,6 +49,36 @@ impl Server {
 
     pub(crate) fn can_list_pods(&self) -> bool {
         self.send("GET", "/relay/cluster", ADDRESS).0 == 200
+    }
+
+    /// Plays one round of My cluster.
+    pub(crate) fn assess(&self) -> Assessment {
+        let get = |path: &str| {
+            let (status, body) = self.send("GET", path, ADDRESS);
+            Response { status, body }
+        };
+        let listing = parse_discovery(Some(get("/relay/cluster")));
+        let now = WallTime::from_unix_secs(UNIX_EPOCH.elapsed().unwrap().as_secs().cast_signed());
+        let interval = Duration::from_secs(5);
+        let mut cluster = FollowedCluster::default();
+        cluster.on_listing(listing, now, interval);
+
+        let mut sources = Vec::new();
+        while let Some(visit) = cluster.next_visit(now) {
+            let ready = get(&visit.ring_path.replace("/ring", "/ready"));
+            let mut answers = Answers::new(Reply::from_ready(Some(&ready)));
+            answers.ring = ring::parse(&get(&visit.ring_path).body).ok().map(|page| (now, page));
+            cluster.on_answers(&visit, &answers, now);
+            let mut source = Source::new(&visit.pod, &visit.ring_path, SourceKind::Polled);
+            answers.record(&mut source, now, Duration::MAX);
+            sources.push(source);
+        }
+        cluster.publish(now, interval);
+
+        let (mut processes, mut census) = Default::default();
+        add_followed(&mut processes, &mut census, &cluster, &Vec::from_iter(&sources));
+        let inputs = ClusterInputs::new(processes, &[], None).with_census(census);
+        inputs.assess(&UserChoices::default(), cluster.coverage(), None, now)
     }
 
     fn get_json(&self, path: &str) -> Value {

@@ -40,6 +40,8 @@ pub mod shape;
 #[doc(hidden)]
 pub mod traffic;
 #[doc(hidden)]
+pub mod upgrade;
+#[doc(hidden)]
 pub mod version;
 pub mod watch;
 #[doc(hidden)]

@@ -1,6 +1,9 @@
-//! What a live check adds to its list of pods: how they were chosen, and which Services lead to them.
+//! What a live check adds to its list of pods: how they were chosen, which Services lead to them, and which are
+//! being replaced.
 
 use serde::{Deserialize, Serialize};
+
+use super::upgrade::Upgrade;
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PodSelection {
@@ -8,6 +11,8 @@ pub struct PodSelection {
     pub is_partial: bool,
     /// `None` if they weren't read.
     pub services: Option<Vec<HttpService>>,
+    /// `None` in the archives of earlier releases.
+    pub upgrade: Option<Upgrade>,
 }
 
 /// A Service that leads to the HTTP port of Loki's pods. It has their names, so that no label is saved.

@@ -89,6 +89,8 @@ pub struct Delivery {
     pub arrived: u64,
     /// Whether the writes of other processes fail to arrive.
     pub is_unreached: bool,
+    /// Whether other processes send it writes, and nearly all arrive.
+    pub is_reached: bool,
     /// Whether its own distributor reaches no other ingester, although others do.
     pub reaches_no_other: bool,
 }
@@ -151,6 +153,9 @@ impl TrafficSample {
                 is_unreached: failed >= MIN_COUNT
                     && failed >= sent / 2
                     && arrived as f64 <= sent as f64 * MAX_STRAY_SHARE,
+                is_reached: sent >= MIN_COUNT
+                    && failed == 0
+                    && arrived as f64 >= sent as f64 * (1.0 - MAX_STRAY_SHARE),
                 reaches_no_other: own.failed >= MIN_COUNT
                     && senders.iter().any(|it| it.process == recipient.process && is_cut_off(it)),
             })

@@ -75,6 +75,8 @@ finding_kinds! {
         Returning = "returning",
         /// Ingesters leave cleanly and come back, while requests work.
         Rollout = "rollout",
+        /// A pod with a workload's new template can't start.
+        StuckUpgrade = "stuck-upgrade",
     }
     Entries {
         EmptyRing = "empty-ring",

@@ -110,7 +110,8 @@ impl Loki {
         let Processes { situation, simulation, .. } = &*processes;
         processes.publish_logs(&self.namespace);
         api::apply(&self.collection("configmaps"), &objects::config_map(situation));
-        for group in 0..simulation.world.options.groups.len() {
+        let groups = &simulation.world.options.groups;
+        for group in (0..groups.len()).filter(|index| !objects::is_deployment(&groups[*index])) {
             api::apply(
                 &self.collection("statefulsets"),
                 &objects::stateful_set(situation, simulation, group),
@@ -159,7 +160,10 @@ impl Processes {
 
     fn publish_logs(&self, namespace: &str) {
         for pod in &self.simulation.pods {
-            let lines = objects::log_lines(&self.simulation, pod);
+            let lines = match objects::upgrade_of(&self.situation, pod).and_then(|upgrade| upgrade.error) {
+                Some(error) => error.lines().map(str::to_owned).collect(),
+                None => objects::log_lines(&self.simulation, pod),
+            };
             let log = ContainerLog { lines, has_restarted: !pod.is_up(), latency: self.situation.latency };
             kubelet::set_log(format!("{namespace}/{}/loki", pod.name), log);
         }

@@ -8,10 +8,12 @@ use serde_json::{Value, json};
 
 use super::api::NODE_IP;
 use super::kubelet::NODE_NAME;
-use super::situation::Situation;
+use super::situation::{Situation, Upgrade};
 
 const IMAGE: &str = "docker.io/grafana/loki:3.7.6";
 const SIDECAR_IMAGE: &str = "docker.io/kiwigrid/k8s-sidecar:2.10.1";
+const OLD_REVISION: &str = "65c766f84";
+const NEW_REVISION: &str = "7b9d4c5f6";
 const NO_NODE: &str = "0/3 nodes are available: 3 Insufficient memory.";
 
 /// The zone comes from a flag, so only a process's `/config` has it.
@@ -134,6 +136,8 @@ pub(super) fn stateful_set(situation: &Situation, simulation: &Simulation, group
     let labels = &template["metadata"]["labels"];
     let replicas = simulation.desired_count(group_index);
     let ready = simulation.pods.iter().filter(|pod| pod.group as usize == group_index && pod.ready).count();
+    let outdated = situation.upgrade.map_or(0, |upgrade| upgrade.first_new);
+    let revision = if situation.upgrade.is_some() { NEW_REVISION } else { OLD_REVISION };
     json!({
         "apiVersion": "apps/v1", "kind": "StatefulSet",
         "metadata": { "name": group.name, "labels": labels },
@@ -142,9 +146,9 @@ pub(super) fn stateful_set(situation: &Situation, simulation: &Simulation, group
             "serviceName": "loki-headless", "podManagementPolicy": "Parallel",
         },
         "status": {
-            "replicas": replicas, "currentReplicas": replicas, "updatedReplicas": replicas,
+            "replicas": replicas, "currentReplicas": replicas, "updatedReplicas": replicas - outdated,
             "readyReplicas": ready, "availableReplicas": ready,
-            "observedGeneration": 1, "currentRevision": "loki-65c766f84", "updateRevision": "loki-65c766f84",
+            "observedGeneration": 1, "currentRevision": OLD_REVISION, "updateRevision": revision,
         },
     })
 }
@@ -167,14 +171,30 @@ fn owner_references(kind: &str, name: &str) -> Value {
     json!([{ "apiVersion": "apps/v1", "kind": kind, "name": name, "uid": name, "controller": true }])
 }
 
+pub(super) fn is_deployment(group: &PodGroup) -> bool {
+    group.target == Target::Read
+}
+
+/// The upgrade that has replaced this pod.
+pub(super) fn upgrade_of(situation: &Situation, pod: &Pod) -> Option<Upgrade> {
+    let ordinal: usize = pod.name.rsplit('-').next()?.parse().ok()?;
+    situation.upgrade.filter(|upgrade| ordinal >= upgrade.first_new)
+}
+
 pub(super) fn loki_pod(situation: &Situation, simulation: &Simulation, pod: &Pod) -> Value {
     let group = &simulation.world.options.groups[pod.group as usize];
     let mut object = pod_template(situation, group);
     object["apiVersion"] = "v1".into();
     object["kind"] = "Pod".into();
     object["metadata"]["name"] = json!(*pod.name);
-    object["metadata"]["labels"]["controller-revision-hash"] = "loki-65c766f84".into();
-    object["metadata"]["ownerReferences"] = owner_references("StatefulSet", &group.name);
+    let revision = if upgrade_of(situation, pod).is_some() { NEW_REVISION } else { OLD_REVISION };
+    if is_deployment(group) {
+        object["metadata"]["ownerReferences"] =
+            owner_references("ReplicaSet", &format!("{}-{revision}", group.name));
+    } else {
+        object["metadata"]["labels"]["controller-revision-hash"] = revision.into();
+        object["metadata"]["ownerReferences"] = owner_references("StatefulSet", &group.name);
+    }
     if !pod.is_up() && situation.is_out_of_nodes {
         let condition = json!({
             "type": "PodScheduled", "status": "False", "reason": "Unschedulable", "message": NO_NODE,
@@ -196,10 +216,14 @@ fn running_status(situation: &Situation, simulation: &Simulation, pod: &Pod) -> 
         json!({ "name": name, "image": image, "imageID": "", "ready": is_ready, "restartCount": 0, "state": state })
     };
     let mut loki = container("loki", IMAGE, pod.ready);
-    if !pod.is_up() {
+    let upgrade = upgrade_of(situation, pod);
+    if !pod.is_up() && upgrade.is_some_and(|upgrade| upgrade.error.is_none()) {
+        loki["state"] = json!({ "waiting": { "reason": "ContainerCreating" } });
+    } else if !pod.is_up() {
+        let (code, reason) = if upgrade.is_some() { (1, "Error") } else { (137, "OOMKilled") };
         let message = format!("back-off 2m40s restarting failed container=loki pod={}", pod.name);
         loki["state"] = json!({ "waiting": { "reason": "CrashLoopBackOff", "message": message } });
-        loki["lastState"] = json!({ "terminated": { "exitCode": 137, "reason": "OOMKilled", "startedAt": start, "finishedAt": change } });
+        loki["lastState"] = json!({ "terminated": { "exitCode": code, "reason": reason, "startedAt": start, "finishedAt": change } });
         loki["restartCount"] = 4.into();
     }
     let (ready, since) = if pod.ready { ("True", &start) } else { ("False", &change) };

@@ -22,6 +22,16 @@ pub(crate) struct Situation {
     /// How long a pod takes to respond, and the kubelet to return a log.
     pub(crate) latency: Duration,
     pub(crate) canary_count: usize,
+    pub(crate) upgrade: Option<Upgrade>,
+}
+
+/// Each workload replaces its pods from the last to the first.
+#[derive(Clone, Copy)]
+pub(crate) struct Upgrade {
+    /// The pods from this ordinal on have the new template.
+    pub(crate) first_new: usize,
+    /// What those log before they exit. Without it, a new pod without a process is still being created.
+    pub(crate) error: Option<&'static str>,
 }
 
 /// A cluster that has run for 15 minutes. Each command comes with its time.
@@ -46,6 +56,7 @@ pub(crate) fn simulate(groups: Value, commands: &[(&str, Value)]) -> Situation {
         redirecting_pod: None,
         latency: Duration::ZERO,
         canary_count: 1,
+        upgrade: None,
     }
 }
 

@@ -134,9 +134,20 @@ pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
 /// The name and the replicas of each StatefulSet that is listed with the pods.
 #[doc(hidden)]
 pub fn stateful_sets(text: &str) -> Vec<(String, u32)> {
-    let list = looks_like_pod_json(text).then(|| serde_json::from_str::<KubeObject>(text).ok()).flatten();
-    let sets = list.into_iter().flat_map(|list| list.items).filter(|object| object.kind == "StatefulSet");
+    let sets = items(text).filter(|object| object.kind == "StatefulSet");
     sets.map(|set| (set.metadata.name, set.spec.replicas)).collect()
+}
+
+/// The pods that the kubelet was told to stop, according to the events that are listed with them.
+#[doc(hidden)]
+pub fn stopping_pods(text: &str) -> Vec<String> {
+    let events = items(text).filter(|object| object.message.starts_with("Stopping container "));
+    events.map(|event| event.involved_object.name).collect()
+}
+
+fn items(text: &str) -> impl Iterator<Item = KubePod> {
+    let list = looks_like_pod_json(text).then(|| serde_json::from_str::<KubeObject>(text).ok()).flatten();
+    list.into_iter().flat_map(|list| list.items)
 }
 
 /// The pods that the StatefulSets among `others` lack. Without this, their entries in the ring would look like

@@ -8,6 +8,7 @@ use ringside_cluster::watch::Source;
 use crate::rings::ProcessEvidence;
 use crate::rings::facts::background::PodCensus;
 use crate::rings::facts::gather;
+pub use crate::rings::membership::upgrade::find_start_error;
 
 /// Adds the cluster's pods to the evidence from other inputs. `sources` are the pods' histories. Results that
 /// aren't live add nothing, so that they can't pass for a healthy cluster.

@@ -113,7 +113,7 @@ fn supersedes(latest: &Finding, gravity: Gravity, held: &Sighting, do_requests_w
     match (latest.kind(), held.kind()) {
         (Returning | Rollout, Requests) if gravity.failing_request_kinds > 0 && do_requests_work => true,
         (Returning, Requests | Hung | Unresponsive) => !held.about.is_empty(),
-        (Rollout, Hung) => held.about.iter().all(|name| latest.about.contains(name)),
+        (Rollout, Hung | FindingKind::Unread) => held.about.iter().all(|name| latest.about.contains(name)),
         (Rollout, Requests | Unverified | Transient | PodBehindGateway) => {
             held.verdict != Verdict::Act && held.about.iter().all(|name| latest.about.contains(name))
         }

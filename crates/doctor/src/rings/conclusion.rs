@@ -5,6 +5,7 @@ use ringside_engine::base::text::{format_list, format_short_list, plural_without
 use ringside_finding::{Basis, Diagnostic, FindingKind as Kind, Verdict, rank};
 
 use super::membership::transient;
+use super::membership::upgrade::UpgradeState;
 use super::{ClusterDiagnosis, are_all_benign, checks, from_logs, installation};
 use crate::rings::ProcessEvidence;
 use crate::rings::facts::names::PodNames;
@@ -19,12 +20,17 @@ pub(crate) fn conclude<'a>(
     from_files: impl IntoIterator<Item = Diagnostic<'a>>,
 ) -> (ClusterDiagnosis, bool) {
     let mut found = checks::run(evidence);
-    let is_calm = are_all_benign(found.iter().map(|it| (it.kind, it.verdict)))
+    let upgrade = UpgradeState::of(evidence);
+    let is_calm = upgrade.is_none()
+        && are_all_benign(found.iter().map(|it| (it.kind, it.verdict)))
         && !evidence.log_failures.do_requests_fail();
     if let Some(log) = evidence.log {
-        from_logs::add_log_findings(log, evidence, &mut found);
+        from_logs::add_log_findings(log, evidence, upgrade.as_ref(), &mut found);
     }
-    found.extend(installation::just_started(evidence));
+    match upgrade {
+        Some(upgrade) => upgrade.add_to(evidence, &mut found),
+        None => found.extend(installation::just_started(evidence)),
+    }
     found.extend(from_files);
     if found.is_empty() {
         found.extend(transient::waiting_without_rings(evidence));

@@ -14,6 +14,7 @@ use ringside_finding::{
 
 use super::installation;
 use super::membership::join;
+use super::membership::upgrade::{UpgradeState, is_start_error};
 use crate::logs::catalogue::placeholders::Tense;
 use crate::logs::catalogue::{Catalogue, EntryRole, LifecycleMark};
 use crate::logs::{CauseKind, Incident, LogEventKind, LogHeadline, LogReport, PeerCount};
@@ -21,8 +22,9 @@ use crate::rings::facts::instances::InstanceEvidence;
 use crate::rings::facts::names::PodNames;
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::facts::recent_logs::{
-    MAX_LIVE_FAILURE_AGE_SECS, MAX_LOG_AGE_SECS, MAX_REQUEST_FAILURE_AGE_SECS, unix_secs,
+    MAX_LIVE_FAILURE_AGE_SECS, MAX_LOG_AGE_SECS, MAX_REQUEST_FAILURE_AGE_SECS, RECOVERY_SECS, unix_secs,
 };
+use crate::rings::facts::view::is_same_host;
 use crate::rings::wording::fetch_all_rings_step;
 
 const MAX_EARLIER_OUTAGES: usize = 3;
@@ -46,11 +48,16 @@ pub(super) fn shows_successful_start(report: &LogReport) -> bool {
 pub(super) fn add_log_findings<'a>(
     report: &'a LogReport,
     evidence: &'a ClusterEvidence<'a>,
+    upgrade: Option<&UpgradeState<'_>>,
     findings: &mut Vec<Diagnostic<'a>>,
 ) {
     let is_join_settled = join::settle(report, evidence, findings);
     let unsettled = report.incidents.iter().filter(|incident| !(is_join_settled && join::is_open(incident)));
+    // The log can only guess why the ring is empty.
+    let is_drained = findings.iter().any(|it| it.kind == Kind::EmptyRing && !it.subjects.is_empty());
     let (mut past, mut current): (Vec<_>, Vec<_>) = unsettled
+        .filter(|incident| !upgrade.is_some_and(|upgrade| is_part_of(upgrade, incident)))
+        .filter(|incident| !(is_drained && is_request_failure(incident)))
         .cloned()
         .partition(|incident| incident.verdict().needs_attention() && is_over(incident, evidence, findings));
     // A live check knows better than a log what requests meet now.
@@ -102,6 +109,21 @@ pub(super) fn add_log_findings<'a>(
                 text.explain("The logs also have errors that Ringside doesn’t know.");
             }
         }));
+    }
+}
+
+/// Whether the finding about the upgrade covers an incident. Pods that go away leave failed connections behind.
+fn is_part_of(upgrade: &UpgradeState<'_>, incident: &Incident) -> bool {
+    match upgrade {
+        UpgradeState::Stuck(pods) => {
+            is_start_error(incident, &Vec::from_iter(pods.iter().map(|pod| &*pod.name)))
+        }
+        UpgradeState::Progressing(_) => {
+            matches!(CauseKind::of(incident), Some(CauseKind::Lost | CauseKind::TooFew | CauseKind::Stopped))
+                || incident.verdict() == Verdict::Wait
+                || is_request_failure(incident)
+                || declares_member_dead(incident)
+        }
     }
 }
 
@@ -247,11 +269,30 @@ fn is_over(incident: &Incident, evidence: &ClusterEvidence<'_>, findings: &[Diag
         }
         // A live check has the logs up to now, so what still went wrong would be in them.
         None if are_all_ready && age_secs > MAX_REQUEST_FAILURE_AGE_SECS => {
-            is_settled_by_rings || is_request_failure(incident) || !is_urgent && census.do_requests_work()
+            let is_wait_over = is_whole && incident.verdict() == Verdict::Wait && age_secs > RECOVERY_SECS;
+            is_settled_by_rings
+                || is_wait_over
+                || is_request_failure(incident)
+                || !is_urgent && census.do_requests_work()
         }
         _ => is_whole_again,
     };
-    has_ended || age_secs > MAX_LOG_AGE_SECS
+
+    // A replaced pod takes its address with it. One that is only wrong would still be dialled.
+    let is_replaced = |peer: &PeerCount| {
+        let has_name = |name: &str| {
+            census.contains(name)
+                || census.listed().any(|pod| pod.ip.as_ref().is_some_and(|ip| is_same_host(ip, name)))
+        };
+        census.is_snapshot() && age_secs > MAX_LIVE_FAILURE_AGE_SECS && !peer.names().any(has_name)
+    };
+    let is_refuted = is_whole
+        && census.do_requests_work()
+        && (is_request_failure(incident) || declares_member_dead(incident))
+        && !incident.peers.is_empty()
+        && incident.peers.iter().all(|peer| is_back(peer) || is_replaced(peer));
+
+    has_ended || is_refuted || age_secs > MAX_LOG_AGE_SECS
 }
 
 fn describe(text: &mut Finding, report: &LogReport, evidence: &ClusterEvidence<'_>, awaits_rings: bool) {

@@ -18,7 +18,7 @@ pub mod facts;
 mod from_logs;
 mod heartbeats;
 mod installation;
-mod membership;
+pub(crate) mod membership;
 mod other_rings;
 mod pods;
 mod requests;

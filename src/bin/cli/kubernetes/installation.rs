@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use ringside::base::time::WallTime;
 use ringside::cluster::access::discovery::LiveAccess;
 use ringside_cluster::services::{HttpService, PodSelection};
+use ringside_cluster::upgrade::Upgrade;
 use serde_json::{Value, json};
 
 use super::KubernetesError;
@@ -100,11 +101,19 @@ impl Installation {
         client.list(budget, Listing::Services, Some(&self.id.namespace), |_| true).await
     }
 
-    /// The item that tells the diagnosis how the pods were chosen, and which Services lead to them.
-    pub(super) fn selection(&self, client: &Client, pods: &[LokiPod], services: Option<&[Service]>) -> Value {
+    /// The item that tells the diagnosis how the pods were chosen, which Services lead to them, and which are
+    /// being replaced.
+    pub(super) fn selection(
+        &self,
+        client: &Client,
+        pods: &[LokiPod],
+        services: Option<&[Service]>,
+        upgrade: Upgrade,
+    ) -> Value {
         let services =
             services.map(|all| all.iter().filter_map(|it| self.http_service(&it.spec, pods)).collect());
-        let selection = PodSelection { is_partial: client.flags.selector.is_some(), services };
+        let selection =
+            PodSelection { is_partial: client.flags.selector.is_some(), services, upgrade: Some(upgrade) };
         json!({ "kind": PodSelection::KIND, "metadata": { "name": "selection" }, "selection": selection })
     }
 

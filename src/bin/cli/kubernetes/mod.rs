@@ -11,6 +11,7 @@ mod role;
 mod server;
 mod summary;
 mod survey;
+mod upgrade;
 
 use std::path::PathBuf;
 

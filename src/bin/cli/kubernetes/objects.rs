@@ -37,6 +37,7 @@ pub(super) struct Metadata {
     generation: i64,
     pub(super) labels: BTreeMap<String, String>,
     pub(super) owner_references: Vec<Reference>,
+    creation_timestamp: Option<String>,
     pub(super) deletion_timestamp: Option<String>,
 }
 
@@ -153,8 +154,10 @@ pub(super) struct PodStatus {
 }
 
 #[derive(Clone, Default, Deserialize, Serialize)]
-#[serde(default)]
+#[serde(default, rename_all = "camelCase")]
 struct Condition {
+    #[serde(skip_serializing)]
+    last_transition_time: Option<String>,
     r#type: String,
     status: String,
     message: String,
@@ -278,6 +281,26 @@ impl ContainerStatus {
 }
 
 impl Pod {
+    pub(super) fn age_secs(&self, now: WallTime) -> i64 {
+        age_secs(self.metadata.creation_timestamp.as_deref(), now)
+    }
+
+    /// The seconds since the grace period of a deleted pod ended. They are negative until then.
+    pub(super) fn overdue_secs(&self, now: WallTime) -> Option<i64> {
+        Some(age_secs(Some(self.metadata.deletion_timestamp.as_deref()?), now))
+    }
+
+    /// For how long a condition has had this status.
+    pub(super) fn secs_with(&self, condition: &str, status: &str, now: WallTime) -> Option<i64> {
+        let condition =
+            self.status.conditions.iter().find(|it| it.r#type == condition && it.status == status)?;
+        Some(age_secs(Some(condition.last_transition_time.as_deref()?), now))
+    }
+
+    pub(super) fn owner(&self, kind: &str) -> Option<&str> {
+        Some(&self.metadata.owner_references.iter().find(|owner| owner.kind == kind)?.name)
+    }
+
     pub(super) fn is_ready(&self) -> bool {
         match self.status.conditions.iter().find(|condition| condition.r#type == "Ready") {
             Some(condition) => condition.status == "True",
@@ -317,10 +340,29 @@ impl Pod {
 impl StatefulSet {
     /// Whether some pods are still of an earlier revision, other than those that a partition holds back.
     pub(super) fn is_updating(&self) -> bool {
-        let partition = self.spec.update_strategy["rollingUpdate"]["partition"].as_u64().unwrap_or(0);
         self.status.observed_generation.is_some_and(|observed| observed < self.metadata.generation)
             || self.status.current_revision != self.status.update_revision
-                && u64::from(self.status.updated_replicas) + partition < u64::from(self.spec.replicas)
+                && u64::from(self.status.updated_replicas) + self.partition() < u64::from(self.spec.replicas)
+    }
+
+    fn partition(&self) -> u64 {
+        self.spec.update_strategy["rollingUpdate"]["partition"].as_u64().unwrap_or(0)
+    }
+
+    /// Whether Kubernetes itself replaces all pods. Only then does the new revision become the current one, once the
+    /// last pod is Ready.
+    pub(super) fn replaces_all_pods(&self) -> bool {
+        self.spec.update_strategy["type"] != "OnDelete" && self.partition() == 0
+    }
+
+    pub(super) fn has_two_revisions(&self) -> bool {
+        self.status.current_revision != self.status.update_revision
+    }
+
+    pub(super) fn is_outdated(&self, pod: &Pod) -> bool {
+        let wanted = &self.status.update_revision;
+        !wanted.is_empty()
+            && pod.metadata.labels.get("controller-revision-hash").is_some_and(|own| own != wanted)
     }
 
     pub(super) fn is_settled(&self) -> bool {

@@ -9,6 +9,7 @@ use super::objects::{Event, Pod, StatefulSet};
 use super::role::{self, Right};
 use super::server::{Product, find_container};
 use super::survey::{Config, ConfigSource, Survey};
+use super::upgrade;
 use crate::remote::{
     CONFIG_LABEL, Endpoint, Failure, Obstacle, ProcessResponses, RING_LABEL, Snapshot, check_endpoint,
     check_readiness, group_by_reason,
@@ -106,8 +107,13 @@ impl Survey {
         let has_response = self.has_response();
         let secrets = &self.located.secrets;
         let sets = self.stateful_sets.iter().flatten().map(StatefulSet::to_json);
+        let upgrade = upgrade::find(
+            &self.installation.pods,
+            self.stateful_sets.as_deref().unwrap_or_default(),
+            self.now,
+        );
         let selection =
-            self.installation.selection(client, &self.located.pods, self.services.as_deref().ok());
+            self.installation.selection(client, &self.located.pods, self.services.as_deref().ok(), upgrade);
         let others =
             sets.chain(self.events.iter().flatten().map(Event::to_json)).chain([selection]).collect();
         let pods = format!("{:#}\n", self.installation.to_json(others, self.now));

@@ -1,19 +1,25 @@
 //! Reads everything about one installation: its objects, its pods' endpoints, its configuration and its logs.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use futures_util::future::join_all;
 use ringside::base::time::WallTime;
 use ringside::cluster::access::discovery::MAX_DISCOVERED_PODS;
 use ringside::cluster::endpoints::memberlist;
 use ringside::doctor::config::{FLAGS_COMMENT, examine, mask_config};
+use ringside::doctor::logs::LogAnalyzer;
+use ringside_cluster::platform::neutralize_commands;
 use ringside_cluster::traffic::TrafficSample;
+use ringside_cluster::upgrade::{StartError, Upgrade};
+use ringside_doctor::case::followed::find_start_error;
 use serde_json::Value;
 
 use super::client::{Client, Listing, LogRange, MAX_LOG_LINES, RECENT_SECS, Request};
 use super::installation::Installation;
 use super::objects::{ConfigMap, Event, Pod, Service, StatefulSet};
 use super::server::{self, LokiPod, Product, ServerSettings};
+use super::upgrade;
 use crate::input;
 use crate::remote::{
     Budget, Endpoint, Failure, NoText, ProcessResponses, Response, Secrets, TrafficReader, response_text,
@@ -24,6 +30,9 @@ const MAX_LOGS: usize = 24;
 
 /// The most pods that are asked for a ring other than the ingesters'. That is enough to see them disagree.
 const MAX_OTHER_RING_COPIES: usize = 3;
+
+/// A page is waiting for the list of pods meanwhile.
+const START_ERROR_TIMEOUT: Duration = Duration::from_secs(2);
 
 pub(super) struct Survey {
     pub(super) now: WallTime,
@@ -164,9 +173,47 @@ pub(crate) async fn list_again(
         installation.services(client, budget),
         locate_pods(client, budget, installation),
     );
-    let selection = installation.selection(client, &located.pods, services.as_deref().ok());
+    let mut upgrade =
+        upgrade::find(&installation.pods, sets.as_deref().unwrap_or_default(), input::system_now());
+    upgrade.error = read_start_error(client, installation, &located, &upgrade).await;
+    let selection = installation.selection(client, &located.pods, services.as_deref().ok(), upgrade);
     let others = sets.iter().flatten().map(StatefulSet::to_json).chain([selection]).collect();
     Ok((installation.to_json(others, input::system_now()), located))
+}
+
+/// Reads why the first new pod that has crashed did so.
+async fn read_start_error(
+    client: &Client,
+    installation: &Installation,
+    located: &LocatedPods,
+    upgrade: &Upgrade,
+) -> Option<StartError> {
+    let has_exited = |pod: &LokiPod| {
+        let objects = installation.pods.iter().filter(|object| object.metadata.name == pod.name);
+        let mut statuses = objects.flat_map(|object| &object.status.container_statuses);
+        statuses.any(|it| {
+            it.name == pod.container && (it.state.terminated.is_some() || it.last_state.terminated.is_some())
+        })
+    };
+    let pod = located
+        .pods
+        .iter()
+        .find(|pod| upgrade.new.contains(&pod.name) && !pod.is_ready && has_exited(pod))?;
+    let range = if pod.is_running { LogRange::Previous } else { LogRange::End };
+    let budget = Budget::new(START_ERROR_TIMEOUT);
+    let log = response_text(budget.retry(|| client.get(Request::Log { pod, range })).await).ok()?;
+
+    let mut analyzer = LogAnalyzer::new();
+    analyzer.begin_file("log");
+    analyzer.feed(located.secrets.mask_log(&format!("[pod/{}/loki] ", pod.name), &log).as_bytes());
+    let mut error = find_start_error(&analyzer.finish(), &[&pod.name])?;
+    // The page trusts no command in its input, and has a step of its own.
+    for advice in [&mut error.check, &mut error.fix] {
+        if neutralize_commands(advice) != *advice {
+            advice.clear();
+        }
+    }
+    Some(error)
 }
 
 /// Whether an event is about one of the pods or their owners, and not about an earlier pod of the same name.

@@ -228,7 +228,10 @@ fn losses_from_own_log(
                 });
             }
         } else if next.is_some_and(|next| is_unclean_restart(run, next)) {
-            let precise_time = noticed_at.filter(|time| time.seconds_since(end) < SILENCE_SECS);
+            // The others may only notice a quick restart once it is over.
+            let restarted_at = next.and_then(|next| next.first_time);
+            let precise_time = noticed_at
+                .filter(|time| time.seconds_since(end) < SILENCE_SECS && Some(*time) <= restarted_at);
             losses.push(MemberLoss {
                 starting_since,
                 ..new_loss(MemberLossKind::Killed, precise_time.or(Some(end)), back_at)

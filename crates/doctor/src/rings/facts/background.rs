@@ -91,6 +91,8 @@ pub struct PodCensus {
     pub chosen_runtime: Option<Runtime>,
     /// The replicas of the StatefulSets that were listed with the pods.
     pub(crate) replicas: BTreeMap<String, u32>,
+    /// The pods that an event shows as shutting down.
+    pub(crate) stopping: BTreeSet<String>,
     pub traffic: Option<TrafficSample>,
     pub(crate) selection: PodSelection,
     /// What the processes' configurations say.
@@ -138,6 +140,7 @@ impl PodCensus {
             let queried = saved.name.and_then(|name| name.strip_prefix("pod/"));
             self.queried.extend(queried.map(str::to_owned));
             self.replicas.extend(pod_list::stateful_sets(response));
+            self.stopping.extend(pod_list::stopping_pods(response));
             if let Some(selection) = PodSelection::parse(response) {
                 self.selection = selection;
             }

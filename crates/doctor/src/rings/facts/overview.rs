@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use ringside_cluster::access::failure::host_of;
 use ringside_cluster::command::Environment;
+use ringside_cluster::writes::{Delivery, Recipient};
 use ringside_config::ConfigReport;
 use ringside_draw::snapshot::ProcessState;
 use ringside_engine::base::text::is_or_are;
@@ -104,7 +105,39 @@ impl<'w> ClusterEvidence<'w> {
                 .map(|it| it.addrs.first().filter(|addr| view::is_machine_address(addr)));
             environment.hosts = addrs.map(|addr| Some(host_of(addr?).to_owned())).collect();
         }
-        Self { census, background: Background::new(configs), environment, ..self }
+        Self { census, background: Background::new(configs), environment, ..self }.with_deliveries()
+    }
+
+    /// Writes that arrive are newer than the failed connections in a log.
+    fn with_deliveries(mut self) -> Self {
+        if self.log_failures.do_requests_fail() || !self.instances.iter().any(|it| it.is_cut_off) {
+            return self;
+        }
+        for delivery in self.deliveries().iter().filter(|delivery| delivery.is_reached) {
+            let is_starting = self.census.listed().any(|pod| pod.name == delivery.id && pod.is_unready);
+            for instance in self.instances.iter_mut().filter(|it| *it.id == *delivery.id) {
+                // Writes prove nothing about the way from a querier.
+                instance.is_cut_off &=
+                    !is_starting && instance.addrs.iter().any(|it| self.log_failures.keeps_failing(it));
+            }
+        }
+        self
+    }
+
+    /// The writes to each ingester whose counters were read.
+    pub(crate) fn deliveries(&self) -> Vec<Delivery> {
+        let Some(traffic) = &self.census.traffic else { return Vec::new() };
+        let mut recipients = Vec::new();
+        for instance in &self.instances {
+            let processes = self.own_views(instance).map(|view| view.process);
+            let names = processes.flat_map(|process| process.host.iter().chain([&process.name]));
+            let process =
+                names.map(String::as_str).chain([&*instance.id]).find(|it| traffic.writes.contains_key(*it));
+            if let (Some(process), Some(address)) = (process, instance.addrs.first()) {
+                recipients.push(Recipient { id: &instance.id, address, process });
+            }
+        }
+        traffic.deliveries(&recipients)
     }
 
     pub(crate) fn instances_where(

@@ -11,7 +11,7 @@ use crate::logs::{CauseKind, Incident, LogReport, LogTime, LoggedFailure, Recent
 pub(crate) const MAX_LOG_AGE_SECS: i64 = 120;
 
 /// A failure is over once the log has continued without it for this long.
-const RECOVERY_SECS: i64 = 60;
+pub(crate) const RECOVERY_SECS: i64 = 60;
 
 /// Clients retry within seconds, so failed requests that are older than this are in the past.
 pub(crate) const MAX_REQUEST_FAILURE_AGE_SECS: i64 = 30;
@@ -145,6 +145,14 @@ impl<'l> RecentLogFailures<'l> {
 
     pub(crate) const fn do_requests_fail(&self) -> bool {
         self.requests.pushes || self.requests.queries
+    }
+
+    /// Whether connections to an address have failed for longer than a stall explains, and until just now.
+    pub(crate) fn keeps_failing(&self, addr: &str) -> bool {
+        let times = self.connection_failure(addr).and_then(|(_, seen)| seen.first_seen.zip(seen.last_seen));
+        times.zip(self.now).is_some_and(|((first, last), now)| {
+            last - first > RECOVERY_SECS && now - last <= MAX_REQUEST_FAILURE_AGE_SECS
+        })
     }
 
     /// Finds failed connections to an address, ignoring the gossip port. The flag is true if they

@@ -9,3 +9,4 @@ pub(super) mod rollout;
 pub(super) mod split;
 pub(super) mod structure;
 pub(super) mod transient;
+pub(crate) mod upgrade;

@@ -57,7 +57,7 @@ pub(crate) fn add_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut Vec<Diag
 }
 
 /// Whether a rollout has this kind of finding as its effect.
-const fn is_described(kind: Kind) -> bool {
+pub(super) const fn is_described(kind: Kind) -> bool {
     matches!(
         kind,
         Kind::Requests
@@ -95,7 +95,7 @@ fn is_calm(evidence: &ClusterEvidence<'_>, rollout: &Rollout) -> bool {
         && evidence.census.listed().all(is_running_or_being_replaced)
 }
 
-fn is_running_or_being_replaced(pod: &ListedPod) -> bool {
+pub(super) fn is_running_or_being_replaced(pod: &ListedPod) -> bool {
     pod.is_down.as_deref().is_none_or(|status| {
         matches!(status, "Terminating" | "Pending" | "NotCreated")
             || reasons::lookup(pod).at == CauseLocation::Start

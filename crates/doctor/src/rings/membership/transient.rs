@@ -15,6 +15,7 @@ use crate::rings::wording::{
     LEAVING_EXPLANATION, SINGLE_PROCESS_ADVICE, agree, describe_states, fetch_command, format_names,
 };
 use crate::rings::{Check, ProcessEvidence, Readiness};
+use crate::role;
 
 pub(crate) const CHECKS: &[Check] = &[readiness_blocked, transient_states];
 
@@ -123,7 +124,9 @@ pub(crate) fn returning<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnos
 
 /// Waiting doesn't help while the entries of dead ingesters are UNHEALTHY.
 fn readiness_blocked<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
-    let is_waiting = |view: &&ProcessView<'_>| view.process.readiness == Some(Readiness::NotYet);
+    let is_waiting = |view: &&ProcessView<'_>| {
+        view.process.readiness == Some(Readiness::NotYet) && role::may_be_ingester(&view.name)
+    };
     let waiting: Vec<_> = evidence.views.iter().filter(is_waiting).collect();
     let is_blocking = |instance: &InstanceEvidence| {
         instance.is_down() && waiting.iter().any(|view| view.marks_unhealthy(&instance.id))

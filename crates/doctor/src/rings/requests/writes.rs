@@ -1,7 +1,7 @@
 //! What `/metrics` shows about pushes that Loki rejects, and about writes that don't reach an ingester.
 
 use ringside_cluster::command::Action;
-use ringside_cluster::writes::{Delivery, Recipient, Rejections};
+use ringside_cluster::writes::{Delivery, Rejections};
 use ringside_engine::base::text::{format_count, format_short_percent};
 use ringside_engine::loki::service::Availability;
 use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, Stage, Step, Verdict};
@@ -141,22 +141,6 @@ impl ClusterEvidence<'_> {
         let factor = self.assumptions.ring.replication_factor;
         let copies = if self.instances.is_empty() { factor } else { factor.min(self.instances.len()) };
         self.census.traffic.as_ref()?.rejections(copies)
-    }
-
-    /// The writes to each ingester whose counters were read.
-    pub(crate) fn deliveries(&self) -> Vec<Delivery> {
-        let Some(traffic) = &self.census.traffic else { return Vec::new() };
-        let mut recipients = Vec::new();
-        for instance in &self.instances {
-            let processes = self.own_views(instance).map(|view| view.process);
-            let names = processes.flat_map(|process| process.host.iter().chain([&process.name]));
-            let process =
-                names.map(String::as_str).chain([&*instance.id]).find(|it| traffic.writes.contains_key(*it));
-            if let (Some(process), Some(address)) = (process, instance.addrs.first()) {
-                recipients.push(Recipient { id: &instance.id, address, process });
-            }
-        }
-        traffic.deliveries(&recipients)
     }
 
     /// What the rings predict for pushes and queries, without the ingesters that writes don't reach.

@@ -12,7 +12,7 @@ use super::situations::NOW;
 use crate::case::ClusterInputs;
 use crate::case::assessment::{Assessment, UserChoices, majority_source};
 use crate::case::steady::SteadyVerdict;
-use crate::rings::{ProcessEvidence, Verdict};
+use crate::rings::{ProcessEvidence, Readiness, Verdict};
 
 fn at(poll: usize) -> WallTime {
     WallTime::from_unix_secs(NOW + 5 * poll as i64)
@@ -208,4 +208,25 @@ fn failing_requests_are_not_held_once_their_pods_are_back_and_pushes_work() {
     let verdicts: Vec<_> = shown.map(|it| it.verdict).collect();
 
     assert_eq!(verdicts[5..], [Verdict::Act, Verdict::Act, Verdict::Wait]);
+}
+
+#[test]
+fn only_an_ingester_waits_for_an_unhealthy_one_to_become_ready() {
+    let entry = |id: u8, state, age| {
+        format!(
+            r#"{{"id":"loki-write-{id}","state":"{state}","address":"10.0.0.{id}:9095","timestamp":{}}}"#,
+            NOW - age
+        )
+    };
+    let entries = [entry(1, "ACTIVE", 0), entry(2, "ACTIVE", 0), entry(3, "UNHEALTHY", 90)].join(",");
+    let page = ring::parse(&format!(r#"{{"shards":[{entries}],"now":{NOW}}}"#)).unwrap();
+    let is_blocked = |name| {
+        let mut source = Source::new(name, &format!("http://{name}/ring"), SourceKind::Polled);
+        source.history.record(at(0), &page, Duration::MAX);
+        let mut inputs = inputs(&[source], at(0));
+        inputs.witnesses[0].readiness = Some(Readiness::NotYet);
+        inputs.diagnose(at(0)).situation.findings.iter().any(|it| it.kind() == Kind::ReadinessBlocked)
+    };
+
+    assert_eq!(["loki-write-1", "loki-read-1"].map(is_blocked), [true, false]);
 }
