@@ -5,10 +5,12 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot run its programs has failed")]
 
 mod client;
+mod dns;
 mod faults;
 #[allow(dead_code, reason = "the tests with simulated pods need more of it")]
 #[path = "../cluster/harness/mod.rs"]
 mod harness;
+mod helm;
 mod live;
 mod plain;
 mod plan;

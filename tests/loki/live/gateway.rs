@@ -2,9 +2,9 @@
 //! another. With `UPDATE_EXPECT=1`, the runs replace the recordings on which `make test` tries the page's verdicts.
 
 use std::ffi::OsString;
+use std::fs;
 use std::process::Child;
 use std::sync::Arc;
-use std::{env, fs};
 
 use serde_json::json;
 
@@ -119,14 +119,6 @@ impl Run {
         self.spawn(index, binary, flags);
     }
 
-    fn save(&self, recorder: &Recorder) {
-        let file_name = format!("{}.jsonl.gz", self.name);
-        recorder.save(&harness::file(&file_name));
-        if env::var_os("UPDATE_EXPECT").is_some() {
-            recorder.save(format!("tests/fixtures/live/{file_name}").as_ref());
-        }
-    }
-
     /// `check` must give that key through both gateways. It runs after the recording, whose turns it would change.
     fn expect_key(&self, key: &str) {
         for gateway in &self.gateways {
@@ -152,7 +144,7 @@ fn record_fault(name: &'static str, key: &str, inject: impl FnOnce(&mut Run)) {
     inject(&mut run);
     wait(FAULT_SECS);
 
-    run.save(&recorder);
+    recorder.save_run(run.name);
     drop(recorder);
     run.expect_key(key);
 }
@@ -189,7 +181,7 @@ fn ten_healthy_minutes_are_recorded_through_a_gateway() {
     let recorder = Recorder::start(run.gateways.clone());
     wait(600);
 
-    run.save(&recorder);
+    recorder.save_run(run.name);
     drop(recorder);
     run.expect_key("unasked");
 }
@@ -218,6 +210,6 @@ fn a_rolling_restart_is_recorded_through_a_gateway() {
     recorder.add(json!({"requests": format!("{outcomes:?}")}));
     wait(70);
 
-    run.save(&recorder);
+    recorder.save_run(run.name);
     assert_eq!(check(&urls).0["verdict"], "healthy");
 }

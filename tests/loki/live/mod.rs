@@ -1,5 +1,6 @@
 //! Live mode as a new user meets it: one stock Loki, and then faults and their repairs.
 
+mod chart;
 mod clock;
 mod faults;
 mod gateway;

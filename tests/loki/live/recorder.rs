@@ -4,27 +4,28 @@ use std::fs::File;
 use std::io::Write as _;
 use std::path::Path;
 use std::sync::{Arc, Mutex};
-use std::thread;
 use std::time::{Duration, UNIX_EPOCH};
+use std::{env, thread};
 
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use serde_json::{Value, json};
 
 use crate::client::agent;
-use crate::wait;
+use crate::{harness, wait};
 
 const POLL_SECS: u64 = 5;
 const TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Parts of the names of the metrics that are kept.
-const METRICS: [&str; 16] = [
+const METRICS: [&str; 17] = [
     "loki_build_info",
     "loki_discarded_samples_total",
     "loki_distributor_ingester_appends_total",
     "loki_distributor_lines_received_total",
     "loki_ingester_memory_chunks",
     "loki_ingester_wal_recovered_entries_total",
+    "loki_querier_worker_concurrency",
     "process_start_time",
     "request_duration_seconds_count",
     "loki_inflight_requests",
@@ -61,6 +62,15 @@ impl Recorder {
         let mut entries = self.entries.lock().unwrap();
         entry["at"] = UNIX_EPOCH.elapsed().unwrap().as_secs().into();
         entries.push(entry);
+    }
+
+    /// With `UPDATE_EXPECT=1`, it also replaces the fixture of that name.
+    pub(super) fn save_run(&self, name: &str) {
+        let file_name = format!("{name}.jsonl.gz");
+        self.save(&harness::file(&file_name));
+        if env::var_os("UPDATE_EXPECT").is_some() {
+            self.save(format!("tests/fixtures/live/{file_name}").as_ref());
+        }
     }
 
     pub(super) fn save(&self, path: &Path) {

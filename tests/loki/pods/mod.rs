@@ -1,10 +1,9 @@
 //! Real Loki processes as pods of a real API server and its controllers, checked with `check -n`.
 //!
-//! `node` and `pod` stand in for the kubelet and kube-proxy, and `dns` for the cluster's DNS.
+//! `node` and `pod` stand in for the kubelet and kube-proxy.
 
 mod beyond_the_ring;
 mod chart;
-mod dns;
 mod installation;
 mod node;
 mod outages;

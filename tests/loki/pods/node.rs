@@ -7,11 +7,10 @@ use std::thread;
 
 use serde_json::{Value, json};
 
-use super::dns;
 use super::pod::{BRIDGE, BRIDGE_IP, Pod};
 use crate::client::Client;
 use crate::harness::api::{self, run};
-use crate::wait;
+use crate::{dns, wait};
 
 const CONTROLLERS: &str = "kube-controller-manager --kubeconfig kubeconfig --leader-elect=false --secure-port 0 \
     --controllers statefulset,deployment,replicaset --feature-gates WatchListClient=false \

@@ -1,11 +1,10 @@
 //! The reader's files, with each printed edit as a further layer. The real Helm renders those of a chart.
 
-use std::path::{self, Path};
-use std::{env, fs};
+use std::path::Path;
 
 use serde_json::{Value, json};
 
-use crate::harness;
+use crate::helm::{self, parse};
 
 /// It isn't the chart's default, so that a step which assumes that one fails.
 const CHUNKS: &str = "/var/loki/data";
@@ -80,25 +79,8 @@ impl Values {
             self.layers.iter().for_each(|layer| merge(&mut config, parse(layer)));
             return Rendered { config: format!("{config:#}"), replicas: 1, has_volumes: true };
         };
-        let charts = env::var("CHARTS").ok().filter(|charts| !charts.is_empty());
-        let charts = path::absolute(charts.as_deref().unwrap_or(".tools/charts")).unwrap();
-        let chart = charts.join(format!("loki-{chart_version}"));
-        assert!(chart.exists(), "{} is missing; CHARTS=FOLDER names your unpacked charts", chart.display());
-
-        let mut helm = harness::command("helm");
-        helm.args(["template", "loki"]).arg(chart);
-        for (index, layer) in self.layers.iter().enumerate() {
-            let file = folder.join(format!("values-{index}.yaml"));
-            fs::write(&file, layer).unwrap();
-            helm.arg("-f").arg(file);
-        }
-        let output = helm.output().unwrap();
-        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-
-        let objects: Vec<_> = str::from_utf8(&output.stdout).unwrap().split("\n---\n").map(parse).collect();
-        let find = |kind: &str| {
-            objects.iter().find(|it| it["kind"] == kind && it["metadata"]["name"] == "loki").unwrap()
-        };
+        let objects = helm::template(chart_version, "default", &self.layers, folder);
+        let find = |kind| helm::find(&objects, kind, "loki");
         let set = &find("StatefulSet")["spec"];
         Rendered {
             config: find("ConfigMap")["data"]["config.yaml"].as_str().unwrap().to_owned(),
@@ -106,12 +88,6 @@ impl Values {
             has_volumes: set["volumeClaimTemplates"].is_array(),
         }
     }
-}
-
-fn parse(yaml: &str) -> Value {
-    // Some charts repeat a label, which Helm tolerates.
-    let options = serde_saphyr::options! { duplicate_keys: serde_saphyr::DuplicateKeyPolicy::LastWins };
-    serde_saphyr::from_str_with_options(yaml, options).unwrap()
 }
 
 /// As with Helm, a list replaces the earlier one.

@@ -7,11 +7,11 @@ use std::thread;
 
 static RECORDS: Mutex<BTreeMap<String, Vec<Ipv4Addr>>> = Mutex::new(BTreeMap::new());
 
-pub(super) fn publish(name: String, addresses: Vec<Ipv4Addr>) {
+pub(crate) fn publish(name: String, addresses: Vec<Ipv4Addr>) {
     RECORDS.lock().unwrap().insert(name, addresses);
 }
 
-pub(super) fn start(address: Ipv4Addr) {
+pub(crate) fn start(address: Ipv4Addr) {
     let socket = UdpSocket::bind((address, 53)).unwrap();
     thread::spawn(move || {
         let mut query = [0; 512];
