@@ -24,6 +24,7 @@ GRAFANA_CHARTS_URL ?= https://grafana.github.io/helm-charts
 COMMUNITY_CHARTS_URL ?= https://grafana-community.github.io/helm-charts
 
 PORT ?= 8080
+LIVE_PORT ?= 8081
 # Where the site and its source are published. Pages leave out the links for which these are empty.
 export ADDRESS ?=
 CLONE := .
@@ -82,6 +83,12 @@ serve: toolchain ## Build the page quickly, serve it on http://127.0.0.1:8080/ o
 	@scripts/modules.sh first
 	env -u NO_COLOR PAGE=$(PAGE) SERVING=http://127.0.0.1:$(PORT)/ \
 		trunk serve --offline --no-spa --port $(PORT) --dist target/served target/modules/index.html
+
+# `ringside serve` with the site of `make serve`, so nothing has to be optimised.
+live: rust ## Beside `make serve`: show the Loki at localhost:3100 live, on LIVE_PORT; ARGS='-n loki' or ARGS=ADDRESS names another
+	@test -s target/served/ringside-web_bg.wasm || { echo 'Run `make serve` first, and wait until it has built all pages.' >&2; exit 1; }
+	@test -e target/debug/ringside || echo 'Compiling the command-line tool. The first time, that takes a few minutes.'
+	cargo cli serve --site target/served --listen 127.0.0.1:$(LIVE_PORT) $(or $(ARGS),localhost:3100)
 
 page: toolchain ## Build the page to publish into dist/, optimised and compressed, and print its sizes
 	@$(PARALLEL) dist/index.html.br $(SITE)

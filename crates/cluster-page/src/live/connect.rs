@@ -47,7 +47,7 @@ pub(crate) fn LocalServeStep(command: String) -> impl IntoView {
     view! {
         <h2>"For a Loki on this machine, run this and open the address that it prints"</h2>
         <CommandBlock command />
-        <p class="note">"It also works with a container’s published port, or a port-forward. "<a href="manual/install.html">"Install it"</a></p>
+        <p class="note">"It also works with a container’s published port, or a port-forward. "<a href="manual/install.html">"Install it"</a>", or use "<code>"make live"</code>" in a clone."</p>
     }
 }
 
