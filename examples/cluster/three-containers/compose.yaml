@@ -19,22 +19,29 @@ x-loki: &loki
     start_period: 15m
 
 # With a fixed host name, a new container takes over its ring entry.
+# To check all three: ringside check localhost:3111 localhost:3112 localhost:3113
 services:
   loki-1:
     <<: *loki
     hostname: loki-1
+    ports:
+      - 127.0.0.1:3111:3100
     volumes:
       - ./loki.yaml:/etc/loki/loki.yaml:ro
       - loki-1:/loki
   loki-2:
     <<: *loki
     hostname: loki-2
+    ports:
+      - 127.0.0.1:3112:3100
     volumes:
       - ./loki.yaml:/etc/loki/loki.yaml:ro
       - loki-2:/loki
   loki-3:
     <<: *loki
     hostname: loki-3
+    ports:
+      - 127.0.0.1:3113:3100
     volumes:
       - ./loki.yaml:/etc/loki/loki.yaml:ro
       - loki-3:/loki
