@@ -40,6 +40,7 @@ const QUEUE_LENGTH: &str = "loki_ingester_flush_queue_length";
 #[derive(Debug, Clone)]
 struct Reading {
     at: WallTime,
+    /// In milliseconds.
     process_start: u64,
     requests: Option<[RequestCounts; 2]>,
     flushes: RequestCounts,
@@ -86,6 +87,10 @@ impl Reading {
                     ingester.disk_permille = Some((value() * 1_000.0).round() as u16);
                 }
                 "loki_ingester_memory_chunks" => ingester.chunks = Some(value() as u64),
+                // Containers that start together only differ in the fraction.
+                "process_start_time_seconds" => reading.process_start = (value() * 1_000.0) as u64,
+                "loki_distributor_replication_factor" => ingester.has_distributor = true,
+                "loki_querier_worker_concurrency" => ingester.has_querier = true,
                 "loki_ingester_wal_replay_active" => ingester.is_replaying = value() > 0.0,
                 "loki_kv_request_duration_seconds_count" if line.contains("\"ingester-lifecycler\"") => {
                     ingester.has_ring_in_memory = line.contains("type=\"inmemory\"");
@@ -99,7 +104,6 @@ impl Reading {
                 _ if is_write && line.contains("status_code=\"success\"") => &mut reading.writes.succeeded,
                 _ if is_write && line.contains("status_code=\"error\"") => &mut reading.writes.failed,
                 "loki_ingester_wal_disk_full_failures_total" => &mut reading.full_disk_count,
-                "process_start_time_seconds" => &mut reading.process_start,
                 "loki_ingester_chunks_flush_requests_total" => &mut attempts,
                 "loki_ingester_chunks_flushed_total" => &mut reading.flushes.succeeded,
                 FLUSH_FAILURES => &mut reading.flushes.failed,
@@ -283,6 +287,16 @@ impl CounterWatch {
         self.flush_state() == Some(FlushState::FailedEarlier)
             && !self.requests().iter().flatten().any(|counts| counts.fails())
             && !self.readings.back().is_some_and(Reading::refuses_writes)
+    }
+
+    /// Whether the process is known to take pushes, and queries.
+    pub fn takes_requests(&self) -> [bool; 2] {
+        let Some(last) = self.readings.back() else { return [false; 2] };
+        let [pushes, queries] = last.requests.unwrap_or_default();
+        [
+            last.ingester.has_distributor || pushes.succeeded > 0,
+            last.ingester.has_querier || queries.succeeded > 0,
+        ]
     }
 
     /// As of the last reading, however old that is. `None` unless the address leads to one ingester.

@@ -38,6 +38,8 @@ pub mod settings;
 #[doc(hidden)]
 pub mod shape;
 #[doc(hidden)]
+pub mod silences;
+#[doc(hidden)]
 pub mod traffic;
 #[doc(hidden)]
 pub mod upgrade;

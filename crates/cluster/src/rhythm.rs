@@ -16,6 +16,9 @@ const MAX_SOURCES: usize = 4;
 const MAX_POLL_GAP: Duration = Duration::from_secs(16);
 /// Below Loki's shortest default, the delays of gossip would count as missed heartbeats.
 const MIN_PERIOD_SECS: i64 = 5;
+pub(crate) const MAX_PERIOD_SECS: i64 = 3_600;
+/// All ingesters have the same period, so a few of them show it.
+const SAMPLED_ENTRIES: usize = 12;
 
 /// The heartbeat period of the ingesters, as seen until `at`.
 pub fn cluster_period<'a>(sources: impl IntoIterator<Item = &'a Source>, at: WallTime) -> Option<Duration> {
@@ -23,18 +26,21 @@ pub fn cluster_period<'a>(sources: impl IntoIterator<Item = &'a Source>, at: Wal
     ingester_rings.filter_map(|source| period(&source.history, at)).take(MAX_SOURCES).max()
 }
 
+/// The usual time between two heartbeats, in seconds.
+pub(crate) fn interval_secs(history: &SourceHistory, at: WallTime) -> Option<i64> {
+    typical_interval(&mut renewals(history, at, SAMPLED_ENTRIES))
+}
+
+fn typical_interval(renewals: &mut [Renewal<'_>]) -> Option<i64> {
+    sort::by_key(renewals, |renewal| renewal.interval);
+    // A single interval may span a heartbeat that gossip has lost, or a restart.
+    Some(renewals.get(renewals.len().checked_sub(2)? / 2)?.interval.clamp(MIN_PERIOD_SECS, MAX_PERIOD_SECS))
+}
+
 /// It is longer than the configured period if some heartbeats always look old, as those of a slow clock do.
 fn period(history: &SourceHistory, at: WallTime) -> Option<Duration> {
-    let frames = history.frames().rev().skip_while(|frame| frame.at > at).take(MAX_FRAMES);
-    let mut renewals = Vec::new();
-    for (newer, older) in frames.clone().zip(frames.skip(1)) {
-        if newer.at.since(older.at) <= Some(MAX_POLL_GAP) {
-            renewals.extend(renewals_between(older, newer));
-        }
-    }
-    sort::by_key(&mut renewals, |renewal| renewal.interval);
-    // A single interval may span a heartbeat that gossip has lost, or a restart.
-    let typical = renewals.get(renewals.len().checked_sub(2)? / 2)?.interval;
+    let mut renewals = renewals(history, at, usize::MAX);
+    let typical = typical_interval(&mut renewals)?;
 
     let mut usual_ages = BTreeMap::new();
     for renewal in renewals.iter().filter(|renewal| renewal.interval <= typical) {
@@ -43,7 +49,7 @@ fn period(history: &SourceHistory, at: WallTime) -> Option<Duration> {
     }
     // Heartbeats are rounded down to seconds.
     let oldest = usual_ages.into_values().max()?.saturating_sub(1);
-    Some(Duration::from_secs(typical.max(oldest).clamp(MIN_PERIOD_SECS, 3_600) as u64))
+    Some(Duration::from_secs(typical.max(oldest).min(MAX_PERIOD_SECS) as u64))
 }
 
 /// One heartbeat that replaces another. Times are in seconds.
@@ -54,15 +60,31 @@ struct Renewal<'a> {
     age: i64,
 }
 
-fn renewals_between<'a>(older: &'a RingFrame, newer: &'a RingFrame) -> impl Iterator<Item = Renewal<'a>> {
-    older.roster.entries().iter().enumerate().filter_map(|(index, entry)| {
-        let interval =
-            newer.heartbeat(newer.roster.index_of(&entry.id)?).saturating_sub(older.heartbeat(index));
-        (interval > 0).then(|| Renewal { id: &entry.id, interval, age: heartbeat_age(older, index) })
-    })
+/// Only the newest heartbeat of each ingester counts. Behind a gateway, the step from a stale copy to a fresh one
+/// would otherwise pass for a long period.
+fn renewals(history: &SourceHistory, at: WallTime, max_entries: usize) -> Vec<Renewal<'_>> {
+    let frames: Vec<_> = history.frames().rev().skip_while(|frame| frame.at > at).take(MAX_FRAMES).collect();
+    let mut newest = BTreeMap::new();
+    let mut renewals = Vec::new();
+
+    for frame in frames.into_iter().rev() {
+        for (index, entry) in frame.roster.entries().iter().enumerate().take(max_entries) {
+            let known = newest.entry(&entry.id).or_insert((frame, index));
+            let (older, older_index) = *known;
+            let interval = frame.heartbeat(index).saturating_sub(older.heartbeat(older_index));
+
+            if interval > 0 && frame.at.since(older.at) <= Some(MAX_POLL_GAP) {
+                renewals.push(Renewal { id: &entry.id, interval, age: heartbeat_age(older, older_index) });
+            }
+            if interval >= 0 {
+                *known = (frame, index);
+            }
+        }
+    }
+    renewals
 }
 
-fn heartbeat_age(frame: &RingFrame, index: usize) -> i64 {
+pub(crate) fn heartbeat_age(frame: &RingFrame, index: usize) -> i64 {
     frame.now().unix_secs().saturating_sub(frame.heartbeat(index))
 }
 

@@ -9,7 +9,7 @@ use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::DisplayedState;
 use ringside_engine::internal::sort;
 
-use super::answers::{Answers, could_follow, may_be_gateway};
+use super::answers::Answers;
 use super::endpoints::ready::Readiness;
 use super::history::{ChangeKind, RingFrame};
 use super::watch::{Source, SourceKind};
@@ -18,8 +18,6 @@ use super::watch::{Source, SourceKind};
 pub const MAX_PAUSE: Duration = Duration::from_secs(300);
 /// The copies of a ring agree again within this time.
 const SETTLE_TIME: Duration = Duration::from_secs(30);
-/// An entry with an older heartbeat was forgotten, and didn't leave.
-const MAX_CLEAN_AGE_SECS: i64 = 20;
 /// One source may be the pod that restarts, but more than a few only cost time.
 const MAX_SOURCES: usize = 4;
 
@@ -152,12 +150,14 @@ fn events<'a>(sources: &[&'a Source], at: WallTime) -> Vec<Event<'a>> {
     let mut events = Vec::new();
     for source in watched(sources) {
         let history = &source.history;
-        let is_gateway = history.frame_at(at).is_some_and(|frame| may_be_gateway(source, frame, at));
+        let Some(Answers { address, freshness, .. }) = Answers::at(source, at) else { continue };
         for change in history.changes().take_while(|change| change.at <= at) {
             let Some((before, after)) = history.frames_around(change) else { continue };
+            // An entry with an older heartbeat was forgotten, and didn't leave.
             let was_alive = || {
                 let heartbeat = before.roster.index_of(&change.id).map(|index| before.heartbeat(index));
-                heartbeat.is_some_and(|it| before.now().unix_secs().saturating_sub(it) <= MAX_CLEAN_AGE_SECS)
+                heartbeat
+                    .is_some_and(|it| before.now().unix_secs().saturating_sub(it) <= freshness.max_age_secs())
             };
             let moves: &[_] = match change.what {
                 ChangeKind::State { to: DisplayedState::LEAVING, .. } => &[Move::BeginsToLeave],
@@ -177,7 +177,7 @@ fn events<'a>(sources: &[&'a Source], at: WallTime) -> Vec<Event<'a>> {
             };
             // A process that has just started may only know itself.
             let is_whole = after.roster.entries().len() * 2 >= before.roster.entries().len();
-            if is_whole && (!is_gateway || could_follow(before, after)) {
+            if is_whole && (address.is_one_process() || freshness.could_follow(before, after)) {
                 events.extend(moves.iter().map(|what| Event {
                     at: change.at,
                     id: &change.id,

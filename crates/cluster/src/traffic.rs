@@ -34,6 +34,11 @@ pub struct TrafficSample {
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct IngesterMetrics {
+    /// Whether its process is known to run these parts too.
+    #[serde(default)]
+    pub has_distributor: bool,
+    #[serde(default)]
+    pub has_querier: bool,
     pub has_ring_in_memory: bool,
     pub is_replaying: bool,
     /// How full the disk of the WAL is. Loki measures that from version 3.7.

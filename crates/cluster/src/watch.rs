@@ -121,6 +121,17 @@ impl Source {
         Arc::clone(id.unwrap_or(&self.name))
     }
 
+    /// The ingester that has this source's name or address.
+    #[doc(hidden)]
+    pub fn own_id(&self, at: WallTime) -> Option<&Arc<str>> {
+        // A pod that is on its way out or in is missing from its own ring.
+        let frames = [self.history.frame_at(at), self.history.frames().next(), self.history.latest_frame()];
+        frames
+            .into_iter()
+            .flatten()
+            .find_map(|it| Some(&it.roster.entries()[self.own_instance_index(it)?].id))
+    }
+
     /// The index in `frame` of this source's own instance. An instance matches if its ID is the source's name
     /// or a prefix of it (`loki-1` for `loki-1.json`), or else if it is the only one with the same host.
     pub fn own_instance_index(&self, frame: &RingFrame) -> Option<usize> {

@@ -74,7 +74,7 @@ impl WriteCounts {
         }
     }
 
-    pub(crate) fn sent_to(&self, address: &str) -> u64 {
+    pub fn sent_to(&self, address: &str) -> u64 {
         self.sent.get(address).copied().unwrap_or(0)
     }
 }

@@ -35,6 +35,17 @@ impl ConfigReport {
         self.value("target").and_then(ConfigValue::as_text).is_none_or(|target| user.is_in(target))
     }
 
+    /// `None` for a backend: Loki reports `mode: ring` for it, whatever its file says.
+    #[doc(hidden)]
+    pub fn queries_through_gateway_ring(&self) -> Option<bool> {
+        let text = |key| self.value(key).and_then(ConfigValue::as_text);
+        let mut targets = text("target").unwrap_or("all").split(',');
+        let has_ring = text("index_gateway.mode") == Some("ring");
+
+        (!has_ring || targets.any(|name| matches!(name.trim(), "all" | "read" | "querier")))
+            .then_some(has_ring)
+    }
+
     /// Whether the setting has any effect on a process with this configuration.
     pub(crate) fn uses(&self, key: &str) -> bool {
         match key {
@@ -85,6 +96,16 @@ pub fn is_disputed<'a>(configs: impl Iterator<Item = &'a ConfigReport>, key: &st
 mod tests {
     use super::*;
     use crate::examine;
+
+    #[test]
+    fn only_a_querier_shows_that_the_ring_of_index_gateways_is_used() {
+        let uses = [("backend", "ring"), ("read", "ring"), ("read", "simple")].map(|(target, mode)| {
+            let text = format!("auth_enabled: false\ntarget: {target}\nindex_gateway: {{mode: {mode}}}\n");
+            examine(&text).unwrap().queries_through_gateway_ring()
+        });
+
+        assert_eq!(uses, [None, Some(true), Some(false)]);
+    }
 
     #[test]
     fn zone_awareness_is_disputed_while_only_the_queriers_lack_it() {

@@ -263,8 +263,8 @@ impl ClusterSession {
                         *failure == FetchFailure::CorsMissing && tracked.responded_at.is_some();
                     if failure.process_may_be_down() || has_lost_cors {
                         // The headline rests on this pod, so it can't wait for the backoff.
-                        let may_be_gateway =
-                            Answers::at(&tracked.source, received_at).is_some_and(|it| it.may_be_gateway);
+                        let may_be_gateway = Answers::at(&tracked.source, received_at)
+                            .is_some_and(|it| !it.address.is_one_process());
                         if does_another_respond || may_be_gateway {
                             poller.poll_by(now + poller.interval());
                         } else if tracked.responded_at.is_some() {

@@ -115,8 +115,13 @@ pub fn display_name(address: &str) -> &str {
     let rest = without_scheme(address);
     let rest = rest.strip_prefix(RELAY_PREFIX).unwrap_or(rest);
     let rest = rest.strip_suffix("/ring").unwrap_or(rest);
-    let pod = rest.strip_suffix("/proxy").and_then(|path| path.rsplit_once("/pods/"));
-    pod.map_or(rest, |(_, pod)| pod)
+    if rest.ends_with("/proxy") { pod_in_path(rest).unwrap_or(rest) } else { rest }
+}
+
+/// The pod that a request through Kubernetes goes to.
+pub(crate) fn pod_in_path(address: &str) -> Option<&str> {
+    let (path, _) = address.rsplit_once("/proxy")?;
+    Some(path.rsplit_once("/pods/")?.1)
 }
 
 /// The host and port that a request ends at, also through `ringside serve`. Empty if the address doesn't show them.

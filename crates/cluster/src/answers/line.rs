@@ -1,21 +1,17 @@
 //! A line of answers, each of which could have followed from the one before, as those of one pod do.
 
 use std::cmp::Reverse;
-use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::Duration;
 
-use ringside_engine::dskit::ring::DisplayedState;
+use ringside_engine::base::time::WallTime;
 use ringside_engine::internal::sort;
 
-use crate::compare::{CopyDifference, disagreements};
+use super::freshness::{Freshness, clock_offset_millis, have_one_clock, is_clock_near};
 use crate::history::RingFrame;
 
-/// The age of a heartbeat, in seconds, while none is missing, and after gossip has lost one.
-const FRESH_SECS: RangeInclusive<i64> = -2..=20;
-const HEARD_SECS: RangeInclusive<i64> = -10..=35;
-/// Half the default heartbeat timeout. A smaller difference between clocks does no harm.
-const MAX_CLOCK_GAP_MILLIS: i64 = 30_000;
+/// Each pod of a rollout can return an empty ring as it starts.
+const MIN_EMPTY_ANSWERS: usize = 4;
 /// A new process finds a running cluster within this time.
 const SETTLE_SECS: i64 = 10;
 /// A line stands for the majority until this many answers in a row weren't its own. Twice as many, if it has come back
@@ -23,66 +19,33 @@ const SETTLE_SECS: i64 = 10;
 const MAX_MISSED_ANSWERS: usize = 6;
 const MAX_MAJORITY_AGE: Duration = Duration::from_secs(60);
 
-fn ids_with_age(frame: &RingFrame, ages: RangeInclusive<i64>) -> impl Iterator<Item = &Arc<str>> {
-    let now = frame.now().unix_secs();
-    let entries = frame.roster.entries().iter().enumerate().filter(move |(index, _)| {
-        frame.state(*index) != DisplayedState::Unhealthy
-            && ages.contains(&now.saturating_sub(frame.heartbeat(*index)))
-    });
-    entries.map(|(_, entry)| &entry.id)
-}
-
-pub(super) fn heard_ids(frame: &RingFrame) -> impl Iterator<Item = &Arc<str>> {
-    ids_with_age(frame, HEARD_SECS)
-}
-
-/// Sorted.
-fn fresh_ids(frame: &RingFrame) -> Vec<&Arc<str>> {
-    ids_with_age(frame, FRESH_SECS).collect()
-}
-
-/// Against this machine's clock.
-fn clock_offset_millis(frame: &RingFrame) -> i64 {
-    ((frame.now().unix_nanos() - frame.at.unix_nanos()) / 1_000_000) as i64
-}
-
-pub(super) fn have_one_clock(frame: &RingFrame, other: &RingFrame) -> bool {
-    is_clock_near(frame, clock_offset_millis(other))
-}
-
-fn is_clock_near(frame: &RingFrame, offset_millis: i64) -> bool {
-    clock_offset_millis(frame).abs_diff(offset_millis) < MAX_CLOCK_GAP_MILLIS as u64
-}
-
-/// Whether one pod could have given both answers, or two that gossip: the clock is the same, no heartbeat has gone
-/// far back, and most ingesters are still there.
-pub fn could_follow(earlier: &RingFrame, later: &RingFrame) -> bool {
-    let heard_count = heard_ids(earlier).count();
-    let missing_count = heard_ids(earlier).filter(|id| later.roster.index_of(id).is_none()).count();
-    if !have_one_clock(earlier, later) || missing_count * 2 > heard_count {
-        return false;
-    }
-    let differences = disagreements(&[Some(earlier), Some(later)]);
-    !differences.iter().any(|it| matches!(it.difference, CopyDifference::Older(_)) && it.sources == [1])
-}
-
-/// It is never empty, and has the oldest answer first.
 #[derive(Debug)]
-pub(super) struct Line<'a>(Vec<&'a RingFrame>);
+pub(super) struct Line<'a> {
+    /// It is never empty, and has the oldest first.
+    frames: Vec<&'a RingFrame>,
+    freshness: Freshness,
+}
 
 /// Returns the majority's line, and the others.
-pub(super) fn sort_out<'a>(frames: &[&'a RingFrame]) -> Option<(Line<'a>, Vec<Line<'a>>)> {
+pub(super) fn sort_out<'a>(
+    frames: &[&'a RingFrame],
+    freshness: Freshness,
+) -> Option<(Line<'a>, Vec<Line<'a>>)> {
     let mut lines = Vec::<Line<'_>>::new();
     for &frame in frames {
-        let fresh = fresh_ids(frame);
+        let fresh = freshness.fresh_ids(frame);
         let likeness = |line: &&mut Line<'_>| {
-            let other = fresh_ids(line.latest());
+            let other = freshness.fresh_ids(line.latest());
             let shared_count = other.iter().filter(|id| fresh.binary_search(id).is_ok()).count();
             (Reverse(fresh.len() + other.len() - 2 * shared_count), line.latest().at)
         };
-        match lines.iter_mut().filter(|line| could_follow(line.latest(), frame)).max_by_key(likeness) {
-            Some(line) => line.0.push(frame),
-            None => lines.push(Line(vec![frame])),
+        match lines
+            .iter_mut()
+            .filter(|line| freshness.could_follow(line.latest(), frame))
+            .max_by_key(likeness)
+        {
+            Some(line) => line.frames.push(frame),
+            None => lines.push(Line { frames: vec![frame], freshness }),
         }
     }
 
@@ -90,38 +53,44 @@ pub(super) fn sort_out<'a>(frames: &[&'a RingFrame]) -> Option<(Line<'a>, Vec<Li
     let is_current = |line: &Line<'_>| {
         let latest = line.latest();
         let mut later = lines.iter().map(Line::latest).filter(|other| other.at > latest.at);
-        let has_returned = lines.iter().any(|other| !std::ptr::eq(other, line) && other.0[0].at < latest.at);
+        let has_returned =
+            lines.iter().any(|other| !std::ptr::eq(other, line) && other.frames[0].at < latest.at);
         let missed_count = frames.iter().filter(|frame| frame.at > latest.at).count();
         missed_count <= MAX_MISSED_ANSWERS * if has_returned { 2 } else { 1 }
             && newest_at.since(latest.at) <= Some(MAX_MAJORITY_AGE)
-            && !later.any(|other| could_follow(latest, other))
+            && !later.any(|other| freshness.could_follow(latest, other))
     };
     let (main, _) =
         lines.iter().enumerate().filter(|(_, line)| is_current(line)).max_by_key(|(_, line)| {
             let has_our_clock = is_clock_near(line.latest(), 0);
-            let heard = || heard_ids(line.latest());
+            let heard = || freshness.heard_ids(line.latest());
             // Equal sides mustn't take turns.
-            (fresh_ids(line.latest()).len(), heard().count(), has_our_clock, Reverse(heard().next()))
+            (
+                freshness.fresh_ids(line.latest()).len(),
+                heard().count(),
+                has_our_clock,
+                Reverse(heard().next()),
+            )
         })?;
     Some((lines.remove(main), lines))
 }
 
 impl<'a> Line<'a> {
-    pub(super) fn of(frames: &[&'a RingFrame]) -> Option<Self> {
-        (!frames.is_empty()).then(|| Self(frames.to_vec()))
+    pub(super) fn of(frames: &[&'a RingFrame], freshness: Freshness) -> Option<Self> {
+        (!frames.is_empty()).then(|| Self { frames: frames.to_vec(), freshness })
     }
 
     pub(super) fn frames(&self) -> impl DoubleEndedIterator<Item = &'a RingFrame> + Clone {
-        self.0.iter().copied()
+        self.frames.iter().copied()
     }
 
     pub(super) fn latest(&self) -> &'a RingFrame {
-        self.0[self.0.len() - 1]
+        self.frames[self.frames.len() - 1]
     }
 
     /// The ingesters whose heartbeats arrive in this copy.
     pub(super) fn side(&self) -> Vec<Arc<str>> {
-        fresh_ids(self.latest()).into_iter().cloned().collect()
+        self.freshness.fresh_ids(self.latest()).into_iter().cloned().collect()
     }
 
     /// It is rounded, because the time that an answer takes varies.
@@ -138,32 +107,44 @@ impl<'a> Line<'a> {
     }
 
     /// One pod that has just started or was paused also gives an odd answer, so the lines have to alternate.
-    pub(super) fn is_separate_from(&self, main: &Self) -> bool {
+    /// `failed_at` is when a request last failed, as it does before either.
+    pub(super) fn is_separate_from(&self, main: &Self, failed_at: Option<WallTime>) -> bool {
         let latest = self.latest();
-        let side = fresh_ids(latest);
-        let Some(first) = self.frames().find(|frame| fresh_ids(frame) == side) else { return false };
-        let do_alternate = first.at < main.latest().at && main.0[0].at < latest.at;
+        let side = self.freshness.fresh_ids(latest);
+        let Some(first) = self.frames().find(|frame| self.freshness.fresh_ids(frame) == side) else {
+            return false;
+        };
+        let do_alternate = first.at < main.latest().at && main.frames[0].at < latest.at;
 
         let before = main.frames().rfind(|frame| frame.at < latest.at);
         let after = main.frames().find(|frame| frame.at > latest.at);
-        let do_conflict = before.is_some_and(|before| !could_follow(before, latest))
-            || after.is_some_and(|after| !could_follow(latest, after));
+        let do_conflict = before.is_some_and(|before| !self.freshness.could_follow(before, latest))
+            || after.is_some_and(|after| !self.freshness.could_follow(latest, after));
 
         let now = latest.now().unix_secs();
         let is_settled = !side.is_empty()
             && side
                 .iter()
                 .all(|id| now.saturating_sub(registration(latest, id).unwrap_or(now)) >= SETTLE_SECS);
-        let lacks_others = heard_ids(main.latest()).any(|id| latest.roster.index_of(id).is_none());
+        let lacks_others =
+            self.freshness.heard_ids(main.latest()).any(|id| latest.roster.index_of(id).is_none());
         let has_lasted = latest.at.unix_secs() - first.at.unix_secs() >= SETTLE_SECS;
         // Among many pods, one that is cut off may only answer once.
         let is_still_unheard = main.latest().at.unix_secs() - first.at.unix_secs() >= SETTLE_SECS
-            && heard_ids(main.latest()).all(|id| !side.contains(&id));
+            && self.freshness.heard_ids(main.latest()).all(|id| !side.contains(&id));
         let stands_apart = first.at < latest.at
             || lacks_others
             || is_still_unheard
             || !have_one_clock(latest, main.latest());
-        let is_sure = has_lasted || is_settled && stands_apart;
+        let is_sure = if latest.roster.entries().is_empty() {
+            has_lasted && self.frames().filter(|it| Some(it.at) > failed_at).count() >= MIN_EMPTY_ANSWERS
+        } else if side.is_empty() {
+            // Nothing else shows that such a copy has caught up.
+            let is_recent = main.frames().filter(|it| it.at > latest.at).count() <= 2 * MAX_MISSED_ANSWERS;
+            is_recent && (has_lasted || failed_at.is_none() && have_one_clock(latest, main.latest()))
+        } else {
+            has_lasted || is_settled && stands_apart
+        };
 
         do_alternate && do_conflict && is_sure && !self.has_merged_into(main, before)
     }
@@ -171,9 +152,9 @@ impl<'a> Line<'a> {
     /// Whether the majority has begun to hear this side since `before`.
     fn has_merged_into(&self, main: &Self, before: Option<&RingFrame>) -> bool {
         let latest = self.latest();
-        let side = fresh_ids(latest);
+        let side = self.freshness.fresh_ids(latest);
         let hears_side = |frame: &RingFrame| {
-            let fresh = fresh_ids(frame);
+            let fresh = self.freshness.fresh_ids(frame);
             // An older registration is that of a process that has ended.
             let is_same_process = |id| registration(frame, id) >= registration(latest, id);
             side.iter().all(|id| {

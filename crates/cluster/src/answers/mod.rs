@@ -1,6 +1,8 @@
 //! Sorts the recent answers of one address into copies of the ring. Behind a gateway, each answer may come from
 //! another pod, and none says from which.
 
+mod address;
+mod freshness;
 mod line;
 #[cfg(test)]
 mod tests;
@@ -9,26 +11,26 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-pub use line::could_follow;
-use line::{Line, heard_ids};
+pub use address::AddressKind;
+pub use freshness::{COMPARED_ANSWERS, Freshness};
+use line::Line;
 use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::DisplayedState;
 use ringside_engine::internal::sort;
 
-use super::access::address::is_relayed;
 use super::history::{ChangeKind, RingFrame};
-use super::watch::{Source, SourceKind};
+use super::rhythm::{self, heartbeat_age};
+use super::watch::Source;
 
 const SHOWN_ANSWERS: usize = 12;
-/// If a gateway picks among three pods at random, this many answers hardly ever lack one of them.
-pub const COMPARED_ANSWERS: usize = 24;
+/// Fewer answers in a row may all be from one of three pods. There are often only two read pods or distributors, for
+/// which it takes twice as many.
+const CONFIRMING_ANSWERS: usize = 6;
 const MAX_ANSWER_AGE: Duration = Duration::from_secs(150);
 /// Failed requests in a row may all have gone to one pod for this long, and for longer once some have alternated with
 /// good answers.
 const MAX_FIRST_SILENCE: Duration = Duration::from_secs(18);
 const MAX_LATER_SILENCE: Duration = Duration::from_secs(30);
-/// Each page is read at its own time, and may come from a pod that gossip hasn't reached.
-const JOIN_LAG: Duration = Duration::from_secs(15);
 /// Every healthy ingester sends a heartbeat within this time.
 const ADVANCE_WINDOW: Duration = Duration::from_secs(60);
 
@@ -59,8 +61,8 @@ pub struct RingCopy<'a> {
 
 #[derive(Debug, Clone)]
 pub struct Answers<'a> {
-    /// Whether nothing ties the address to one process.
-    pub may_be_gateway: bool,
+    pub address: AddressKind,
+    pub freshness: Freshness,
     /// The oldest first. Of failures in a row, a history only keeps the first and the last.
     pub recent: Vec<Answer>,
     /// The majority's first, and then those that are known to be separate from it.
@@ -71,33 +73,26 @@ pub struct Answers<'a> {
     at: WallTime,
 }
 
-pub(crate) fn may_be_gateway(source: &Source, frame: &RingFrame, at: WallTime) -> bool {
-    let is_pod = is_relayed(&source.address) && !source.name.contains([':', '.']);
-    let has_own_metrics = match source.history.metrics_at(at) {
-        Some(metrics) => !metrics.counters.leads_to_several(),
-        None => source.metrics.is_some(),
-    };
-    source.kind != SourceKind::Given
-        && !is_pod
-        && !has_own_metrics
-        && source.own_instance_index(frame).is_none()
-}
-
 impl<'a> Answers<'a> {
     /// `None` before the first ring.
     pub fn at(source: &'a Source, at: WallTime) -> Option<Self> {
         let latest = source.history.frame_at(at).filter(|frame| frame.at <= at)?;
-        let may_be_gateway = may_be_gateway(source, latest, at);
+        let address = AddressKind::of(source, at);
+        let freshness = Freshness::of(&source.history, at);
         let past = source.history.frames().rev().skip_while(|frame| frame.at > at);
         let is_recent = |frame: &&RingFrame| latest.at.since(frame.at) <= Some(MAX_ANSWER_AGE);
         let mut frames: Vec<_> = past.take(COMPARED_ANSWERS).take_while(is_recent).collect();
         frames.reverse();
 
-        let (main, others) =
-            if may_be_gateway { line::sort_out(&frames)? } else { (Line::of(&frames)?, Vec::new()) };
+        let (main, others) = if address.is_one_process() {
+            (Line::of(&frames, freshness)?, Vec::new())
+        } else {
+            line::sort_out(&frames, freshness)?
+        };
+        let failed_at = failure_times(source, frames[0].at, at).max();
         let mut copies = vec![RingCopy { frame: main.latest(), members: Vec::new(), clock_offset_secs: 0 }];
         let mut kinds: BTreeMap<_, _> = main.frames().map(|frame| (frame.at, AnswerKind::Copy(0))).collect();
-        for other in others.iter().filter(|other| other.is_separate_from(&main)) {
+        for other in others.iter().filter(|other| other.is_separate_from(&main, failed_at)) {
             let members = other.side();
             let known = copies.iter().skip(1).position(|copy| copy.members == members);
             let index = known.map_or(copies.len(), |index| index + 1);
@@ -108,7 +103,8 @@ impl<'a> Answers<'a> {
             kinds.extend(other.frames().map(|frame| (frame.at, AnswerKind::Copy(index))));
         }
         let is_elsewhere = |id: &Arc<str>| copies.iter().any(|copy| copy.members.contains(id));
-        copies[0].members = heard_ids(main.latest()).filter(|id| !is_elsewhere(id)).cloned().collect();
+        copies[0].members =
+            freshness.heard_ids(main.latest()).filter(|id| !is_elsewhere(id)).cloned().collect();
 
         let kind_of = |frame: &RingFrame| kinds.get(&frame.at).copied().unwrap_or(AnswerKind::Other);
         let mut recent: Vec<_> = frames.iter().map(|it| Answer { at: it.at, kind: kind_of(it) }).collect();
@@ -120,16 +116,21 @@ impl<'a> Answers<'a> {
 
         // Any other answer may be from a pod that is cut off, whose heartbeats would make the ring look whole.
         frames.retain(|frame| {
-            kind_of(frame) == AnswerKind::Copy(0) && line::have_one_clock(frame, main.latest())
+            kind_of(frame) == AnswerKind::Copy(0) && freshness::have_one_clock(frame, main.latest())
         });
-        Some(Self { may_be_gateway, recent, copies, agreeing: frames, source, at })
+        let do_rings_differ = copies.len() > 1 || recent.iter().any(|it| it.kind == AnswerKind::Other);
+        let mut answers = Self { address, freshness, recent, copies, agreeing: frames, source, at };
+        if do_rings_differ || answers.has_silent_pod(None) {
+            answers.address = AddressKind::Several;
+        }
+        Some(answers)
     }
 
     /// The majority's latest ring, with any newer heartbeats in earlier answers. Otherwise one pod that lags
     /// would make all others look late.
     pub fn majority_frame(&self) -> RingFrame {
         let frame = self.copies[0].frame;
-        if !self.may_be_gateway {
+        if self.address.is_one_process() {
             return frame.clone();
         }
 
@@ -150,18 +151,22 @@ impl<'a> Answers<'a> {
             .unwrap_or_else(|| frame.clone())
     }
 
-    /// Whether an ingester has joined so lately that the address's other pages may not know it yet.
-    pub fn has_new_member(&self) -> bool {
-        let changes = self.source.history.changes().rev().skip_while(|change| change.at > self.at);
-        let mut recent = changes.take_while(|change| self.at.since(change.at) < Some(JOIN_LAG));
-        self.may_be_gateway && recent.any(|change| matches!(change.what, ChangeKind::Joined(_)))
-    }
-
-    /// Whether the answers can't all be from one pod that has kept running.
-    pub fn are_of_several_pods(&self) -> bool {
-        self.copies.len() > 1
-            || self.recent.iter().any(|it| it.kind == AnswerKind::Other)
-            || self.has_silent_pod()
+    /// Whether the address's `/memberlist` can be read together with its ring. It may be from another pod, which is cut
+    /// off or hasn't heard of a join yet.
+    pub fn does_memberlist_fit(&self) -> bool {
+        let Some(list) = &self.source.memberlist else { return false };
+        match self.address {
+            AddressKind::OneProcess => true,
+            AddressKind::Several => false,
+            AddressKind::Unknown => {
+                let frame = self.majority_frame();
+                let fresh = self.freshness.fresh_ids(&frame);
+                let mut entries = frame.roster.entries().iter();
+                entries.all(|it| {
+                    fresh.binary_search(&&it.id).is_err() || list.member_of(&it.id, &it.addr).is_some()
+                })
+            }
+        }
     }
 
     /// Whether the address counts as responding although its latest requests failed, because they may all have gone
@@ -171,18 +176,58 @@ impl<'a> Answers<'a> {
         let has_alternated = self.failures().any(|failed_at| Some(failed_at) < last_answer);
         let limit = if has_alternated { MAX_LATER_SILENCE } else { MAX_FIRST_SILENCE };
         let is_alone = self.copies.len() == 1 && self.copies[0].frame.roster.entries().len() <= 1;
-        self.may_be_gateway && !is_alone && last_answer.and_then(|at| self.at.since(at)) < Some(limit)
+        !self.address.is_one_process()
+            && !is_alone
+            && last_answer.and_then(|at| self.at.since(at)) < Some(limit)
     }
 
-    /// Whether requests fail between good answers, since the last pod came back.
-    pub fn has_silent_pod(&self) -> bool {
-        let changes = self.source.history.changes().rev().skip_while(|change| change.at > self.at);
-        let mut changes =
-            changes.take_while(|change| self.recent.first().is_some_and(|it| change.at >= it.at));
-        let arrival = changes.find(|it| matches!(it.what, ChangeKind::Joined(_) | ChangeKind::Registered));
-        let failures: Vec<_> = self.failures().filter(|at| arrival.is_none_or(|it| *at > it.at)).collect();
-        let last_answer = self.last_answered_at();
-        self.may_be_gateway && failures.len() > 1 && Some(failures[0]) < last_answer
+    /// Whether requests have failed in two separate runs since the last pod came back. One run may be an outage of the
+    /// gateway itself. `resumed_at` is when an ingester's heartbeats last resumed.
+    pub fn has_silent_pod(&self, resumed_at: Option<WallTime>) -> bool {
+        if self.address.is_one_process() || self.failures().next().is_none() {
+            return false;
+        }
+        let history = &self.source.history;
+        let start = self.at.add_nanos(-(MAX_ANSWER_AGE.as_nanos() as i64));
+        let changes = history.changes().rev().skip_while(|change| change.at > self.at);
+        let arrival = (changes.take_while(|change| change.at >= start))
+            .find(|change| matches!(change.what, ChangeKind::Joined(_) | ChangeKind::Registered));
+        let start = arrival.map_or(start, |change| change.at).max(resumed_at.unwrap_or(start));
+
+        let runs = history.failure_runs(start, self.at);
+        runs.iter().filter(|run| run.end().since(*run.start()) <= Some(MAX_LATER_SILENCE)).count() > 1
+    }
+
+    /// Whether requests have failed more than once just now, whatever the cause is.
+    pub fn do_polls_fail(&self) -> bool {
+        self.failures().count() > 1 && self.failures().any(|at| self.at.since(at) <= Some(MAX_LATER_SILENCE))
+    }
+
+    /// If most ingesters have missed a heartbeat, the answers since then may all be from one pod that is cut off.
+    /// Returns those ingesters, until enough answers agree or Loki marks them all.
+    pub fn unconfirmed_losses(&self) -> Option<Vec<Arc<str>>> {
+        if self.address.is_one_process() {
+            return None;
+        }
+        let history = &self.source.history;
+        let period = rhythm::interval_secs(history, self.at)?;
+        let frame = self.majority_frame();
+        let entries = frame.roster.entries();
+        let late: Vec<_> =
+            (0..entries.len()).filter(|index| heartbeat_age(&frame, *index) > period + 1).collect();
+
+        let confirms = |answer: &&RingFrame| {
+            let mut indices = late.iter().filter_map(|index| answer.roster.index_of(&entries[*index].id));
+            indices.all(|index| heartbeat_age(answer, index) > period)
+        };
+        let needed = CONFIRMING_ANSWERS * if late.len() == entries.len() { 2 } else { 1 };
+        let past = history.frames().rev().skip_while(|answer| answer.at > self.at);
+        let is_confirmed = past.take(needed).take_while(confirms).count() == needed
+            || late.iter().all(|index| frame.state(*index) == DisplayedState::Unhealthy);
+
+        let are_most_late = late.len() > 1 && late.len() * 2 > entries.len();
+        (are_most_late && !is_confirmed)
+            .then(|| late.iter().map(|index| entries[*index].id.clone()).collect())
     }
 
     /// Whether several ingesters are all ACTIVE and heard of, by a clock that runs.

@@ -1,5 +1,6 @@
 use super::*;
 use crate::endpoints::ring;
+use crate::watch::SourceKind;
 
 const START: i64 = 1_000_000;
 
@@ -43,6 +44,8 @@ fn answers_that_alternate_are_separate_copies() {
         ("abC ABc abC ABc", "ab|c"),
         ("abc ABc abc ABc", "ab|c"),
         ("abC ABc abC abC", "ab|c"),
+        ("abc ABC abc", "abc|"),
+        ("abc ~ abc ~ ~ abc ~", "abc|"),
         ("a b c a b c", "a|b|c"),
         ("abc ABC abc abc ABC", "abc|"),
     ] {
@@ -52,7 +55,14 @@ fn answers_that_alternate_are_separate_copies() {
 
 #[test]
 fn what_one_ring_can_go_through_is_one_copy() {
-    for answers in ["abc ab abc ac abc bc abc", "abc ABc abc abc", "abc abc ~c abc", "abC abC abc"] {
+    for answers in [
+        "abc ab abc ac abc bc abc",
+        "abc ABc abc abc",
+        "abc ! ABC abc",
+        "abc ! ~ abc abc ! ~ abc",
+        "abc abc ~c abc",
+        "abC abC abc",
+    ] {
         assert_eq!(sides(answers), "abc", "{answers}");
     }
 }
@@ -84,12 +94,13 @@ fn a_copy_with_another_clock_has_its_offset() {
 
 #[test]
 fn failures_between_good_answers_are_those_of_one_pod() {
-    let judge = |answers| at_end(answers, |it| (it.may_hide_other_pods(), it.has_silent_pod()));
+    let judge = |answers| at_end(answers, |it| (it.may_hide_other_pods(), it.has_silent_pod(None)));
 
     assert_eq!(judge("abc abc !"), (true, false));
     assert_eq!(judge("abc ! abc"), (true, false));
     assert_eq!(judge("abc ! abc ! ! ! !"), (true, true));
     assert_eq!(judge("abc ! ! ! !"), (false, false));
+    assert_eq!(judge("abc ! ! ! ! abc"), (true, false));
     assert_eq!(judge("a a !"), (false, false));
 }
 
@@ -99,4 +110,48 @@ fn heartbeats_only_advance_if_all_of_them_do() {
         .map(|it| at_end(it, |answers| answers.do_heartbeats_advance()));
 
     assert_eq!(advances, [false, true, false, false]);
+}
+
+#[test]
+fn an_address_leads_to_several_processes_once_its_answers_show_that() {
+    let kinds = ["abc abc", "abc ! ! abc", "abc ! abc !", "ab c ab"].map(|it| at_end(it, |it| it.address));
+
+    assert_eq!(
+        kinds,
+        [AddressKind::Unknown, AddressKind::Unknown, AddressKind::Several, AddressKind::Several]
+    );
+}
+
+#[test]
+fn an_address_is_one_process_by_its_path_or_while_its_metrics_agree() {
+    let kind = |address: &str, start_times: &[f64]| {
+        let at = WallTime::from_unix_secs(START);
+        let mut source = Source { address: address.into(), ..watch("abc") };
+        for time in start_times {
+            source.history.record_metrics(at, &format!("process_start_time_seconds {time}"), Duration::ZERO);
+        }
+        Answers::at(&source, at).unwrap().address
+    };
+
+    assert_eq!(kind("/relay/gateway/ring", &[]), AddressKind::Unknown);
+    assert_eq!(kind("/api/v1/namespaces/loki/pods/read:3100/proxy/ring", &[]), AddressKind::OneProcess);
+    assert_eq!(kind("/ring", &[7.5, 7.5]), AddressKind::OneProcess);
+    assert_eq!(kind("/ring", &[7.5, 7.25]), AddressKind::Several);
+}
+
+#[test]
+fn a_slow_heartbeat_does_not_hide_a_separate_ring_from_quick_polls() {
+    let entry = |id, age| {
+        format!(r#"{{"id":"{id}","state":"ACTIVE","timestamp":{},"registered_timestamp":1000}}"#, START - age)
+    };
+    let rings = [[entry("a", 1), entry("b", 5)].join(","), entry("c", 29)];
+    let mut source = Source::new("gateway", "http://gateway/ring", SourceKind::Polled);
+    for (ring, nanos) in rings.iter().cycle().zip(0..6) {
+        let page = ring::parse(&format!(r#"{{"shards":[{ring}],"now":{START}}}"#)).unwrap();
+        source.history.record(WallTime::from_unix_secs(START).add_nanos(nanos), &page, Duration::MAX);
+    }
+
+    let answers = Answers::at(&source, WallTime::from_unix_secs(START + 1)).unwrap();
+
+    assert_eq!(answers.copies.iter().map(|copy| copy.members.concat()).collect::<Vec<_>>(), ["ab", "c"]);
 }

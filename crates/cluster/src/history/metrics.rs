@@ -31,6 +31,7 @@ const KEPT: &[&str] = &[
     "loki_ingester_wal_replay_active",
     "loki_kv_request_duration_seconds_count",
     "loki_memberlist_client_cluster_members_count",
+    "loki_querier_worker_concurrency",
     "loki_request_duration_seconds_count",
     "loki_response_message_bytes_count",
     "loki_ring_members",

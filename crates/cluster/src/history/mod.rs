@@ -10,7 +10,7 @@ mod metrics;
 mod readings;
 
 use std::collections::VecDeque;
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -139,6 +139,19 @@ impl SourceHistory {
         let failure = self.failures().rev().find(|failure| failure.at <= at)?;
         let frame = self.frame_at(at).filter(|frame| frame.at <= at);
         frame.is_none_or(|frame| frame.at < failure.at).then_some(failure)
+    }
+
+    /// The first and the last time of each run of failures that no ring interrupts, oldest first.
+    pub(crate) fn failure_runs(&self, after: WallTime, until: WallTime) -> Vec<RangeInclusive<WallTime>> {
+        let first = self.failures.partition_point(|failure| failure.at <= after);
+        let ring_count = |at| self.frames.partition_point(|frame| frame.at <= at);
+
+        let mut runs = Vec::<RangeInclusive<WallTime>>::new();
+        for failure in self.failures.range(first..).take_while(|failure| failure.at <= until) {
+            let continued = runs.pop_if(|run| ring_count(*run.start()) == ring_count(failure.at));
+            runs.push(continued.map_or(failure.at, |run| *run.start())..=failure.until.min(until));
+        }
+        runs
     }
 
     /// The times without responses, such as those of a hidden tab. Each begins when a response was due.

@@ -18,7 +18,7 @@ use ringside_finding::FindingKind;
 
 use super::ClusterInputs;
 use super::live::healthy_lead;
-use super::steady::SteadyVerdict;
+use super::steady::{SteadyVerdict, urgency};
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::{ClusterDiagnosis, Finding, NextStep, RingAssumptions, Verdict};
 
@@ -53,7 +53,7 @@ pub enum Measured {
     NotMeasured,
     NoneSeen,
     Work,
-    /// There were some, and they are neither known to work nor to fail.
+    /// They are neither known to work nor to fail, and there is a reason for doubt.
     Unclear,
     /// Pushes succeed, but many of their lines are discarded.
     Discarded,
@@ -70,6 +70,18 @@ pub struct RequestStatus {
 }
 
 impl RequestStatus {
+    /// No pod counts a request that never arrives.
+    fn doubt(&mut self) {
+        let sounds_fine = match self.measured {
+            Measured::Work => true,
+            Measured::NotMeasured => self.predicted.is_some_and(|it| it != Availability::Fails),
+            _ => false,
+        };
+        if sounds_fine {
+            self.measured = Measured::Unclear;
+        }
+    }
+
     /// `requests` is `Pushes` or `Queries`.
     pub fn title(&self, requests: &str) -> String {
         let lowercase = requests.to_lowercase();
@@ -138,7 +150,7 @@ impl ClusterInputs<'_> {
         self.identify_processes();
         let assumptions = choices.apply(self.assumptions());
         let drawn_assumptions = self.with_factor_to_draw(assumptions.clone());
-        let (requests, rejections, deliveries) = self.read_requests(&drawn_assumptions);
+        let (mut requests, rejections, deliveries) = self.read_requests(&drawn_assumptions);
         let process_states = self.process_states(&assumptions);
         let full_disks = self.full_disks();
         let skips_logs = self.skips_logs();
@@ -147,16 +159,13 @@ impl ClusterInputs<'_> {
         let result = self.diagnose_with(&assumptions, now);
         let mut diagnosis = result.situation;
         wait_for_unasked_pods(&mut diagnosis, coverage);
-        let latest_verdict = diagnosis.verdict;
+        let latest_verdict = urgency(&diagnosis);
         if let Some(steady) = steady {
             if census.watched.has_separate_copies() {
                 steady.confirm_disagreement();
             }
-            let held = steady.update(diagnosis.clone(), census.request_counts(), now);
-            // Nothing can flap between two ways of looking healthy.
-            if healthy_lead(&held).is_none() || healthy_lead(&diagnosis).is_none() {
-                diagnosis = held;
-            }
+            let kept = if census.watched.awaits_rings { steady.until_next_ring(&diagnosis) } else { None };
+            diagnosis = kept.unwrap_or_else(|| steady.update(diagnosis, census.request_counts(), now));
         }
 
         let top = diagnosis.findings.first();
@@ -174,13 +183,21 @@ impl ClusterInputs<'_> {
             None => (diagnosis.verdict, diagnosis.verdict.title()),
         };
         let is_rolling_out = diagnosis.findings.iter().any(|finding| finding.kind() == FindingKind::Rollout);
+        // A pod that has left cleanly is out of its Service too, unless our own requests show otherwise.
+        if !is_rolling_out || census.watched.do_polls_fail {
+            requests
+                .iter_mut()
+                .zip(census.may_miss_requests())
+                .filter(|(_, it)| *it)
+                .for_each(|(status, _)| status.doubt());
+        }
         Assessment {
             verdict,
             title,
             summary,
             consequence,
             are_steps_optional: healthy_lead(&diagnosis).is_some(),
-            is_held: diagnosis.verdict.is_more_urgent_than(latest_verdict),
+            is_held: urgency(&diagnosis).is_more_urgent_than(latest_verdict) && !census.watched.awaits_rings,
             diagnosis,
             contradictions: result.together,
             assumptions: drawn_assumptions,

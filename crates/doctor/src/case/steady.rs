@@ -10,6 +10,7 @@ use ringside_engine::base::time::WallTime;
 use ringside_engine::internal::sort;
 use ringside_finding::{Diagnostic, Finding, FindingKind, Step};
 
+use super::live::healthy_lead;
 use crate::rings::{ClusterDiagnosis, Verdict};
 
 /// Bridges the time between two heartbeats, and usually that between two pods of a rollout.
@@ -41,6 +42,7 @@ pub struct SteadyVerdict {
     started_at: Option<WallTime>,
     disagrees_since: Option<WallTime>,
     recent: BTreeMap<Gravity, Sighting>,
+    shown: Option<ClusterDiagnosis>,
 }
 
 impl SteadyVerdict {
@@ -77,12 +79,13 @@ impl SteadyVerdict {
                 .retain(|gravity, sighting| !supersedes(finding, *gravity, sighting, do_requests_work));
         }
         let gravity = Gravity {
-            verdict: Reverse(latest.verdict),
+            verdict: Reverse(urgency(&latest)),
             is_about_flushes: top == Some(FindingKind::Flushes),
             failing_request_kinds,
         };
         let is_incomplete = is_within(*self.started_at.get_or_insert(now), WARM_UP)
             || is_unconfirmed
+            || healthy_lead(&latest).is_some()
             || matches!(
                 top,
                 None | Some(FindingKind::Uncounted | FindingKind::Returning | FindingKind::Rollout)
@@ -99,8 +102,21 @@ impl SteadyVerdict {
         }
 
         let worst = self.recent.range(gravity..).next_back();
-        worst.map_or(latest, |(_, sighting)| sighting.diagnosis.clone())
+        self.shown.insert(worst.map_or(latest, |(_, sighting)| sighting.diagnosis.clone())).clone()
     }
+
+    /// A pod that has just gone silent may have left cleanly. Unless that is urgent, the headline stays as it is for the
+    /// few seconds until the next ring tells.
+    pub(super) fn until_next_ring(&self, latest: &ClusterDiagnosis) -> Option<ClusterDiagnosis> {
+        let can_wait = latest.verdict == Verdict::CantTell
+            && matches!(top_kind(latest), Some(FindingKind::Requests | FindingKind::DownWithoutEntry));
+        if can_wait { self.shown.clone() } else { None }
+    }
+}
+
+/// A healthy ring proves no request, so its verdict is Check. It is still better than any other Check.
+pub(super) fn urgency(diagnosis: &ClusterDiagnosis) -> Verdict {
+    if healthy_lead(diagnosis).is_some() { Verdict::Harmless } else { diagnosis.verdict }
 }
 
 /// A return lasts as long as what came before would be held, and is truer. So is a rollout.
@@ -114,6 +130,7 @@ fn supersedes(latest: &Finding, gravity: Gravity, held: &Sighting, do_requests_w
         (Returning | Rollout, Requests) if gravity.failing_request_kinds > 0 && do_requests_work => true,
         (Returning, Requests | Hung | Unresponsive) => !held.about.is_empty(),
         (Rollout, Hung | FindingKind::Unread) => held.about.iter().all(|name| latest.about.contains(name)),
+        (Rollout, FindingKind::DownWithoutEntry) => true,
         (Rollout, Requests | Unverified | Transient | PodBehindGateway) => {
             held.verdict != Verdict::Act && held.about.iter().all(|name| latest.about.contains(name))
         }

@@ -6,7 +6,7 @@ use ringside_finding::{Diagnostic, FindingKind as Kind, Stage, Verdict, rank};
 
 use super::heartbeats::{history, skew, stale};
 use super::membership::{absent, counts, duplicates, gateway, rollout, split, structure, transient};
-use super::requests::{counters, disk, forget, service, writes};
+use super::requests::{counters, disk, forget, service, undelivered, writes};
 use super::{excerpts, installation, other_rings, pods};
 use crate::rings::Check;
 use crate::rings::facts::overview::ClusterEvidence;
@@ -35,6 +35,7 @@ pub(super) fn run<'a>(evidence: &'a ClusterEvidence<'a>) -> Vec<Diagnostic<'a>> 
     disk::add_to(evidence, &mut found);
     writes::add_to(evidence, &mut found);
     gateway::add_to(evidence, &mut found);
+    undelivered::add_to(evidence, &mut found);
     rollout::add_to(evidence, &mut found);
     found
 }

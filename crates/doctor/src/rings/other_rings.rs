@@ -54,19 +54,16 @@ fn purpose_of(kind: Option<RingKind>) -> &'static RingPurpose {
 
 /// One diagnostic for each ring: the most urgent, if several processes show it.
 pub(super) fn check<'a>(evidence: &'a ClusterEvidence<'a>) -> Vec<Diagnostic<'a>> {
-    let is_used = |ring: &&OtherRing| {
-        ring.kind != Some(RingKind::IndexGateway)
-            || !evidence.background.is_gateway_ring_unused
-            || evidence.views.is_empty()
-    };
     let mut found = Vec::new();
     for process in evidence.processes {
         let Ok(pages) = &process.answer else { continue };
-        for ring in pages.others.iter().filter(is_used) {
+        for ring in &pages.others {
             let now = ring.page.evaluation_time(pages.at);
             // A process whose clock is ahead sees all others as UNHEALTHY in these rings as well.
             let now = WallTime::from_unix_secs(now.unix_secs() - evidence.skew_secs(process));
-            found.push((kind_of(ring), diagnose(evidence, process, ring, now)));
+            let diagnostic = diagnose(evidence, process, ring, now);
+            let Some(diagnostic) = as_far_as_used(evidence, ring, diagnostic) else { continue };
+            found.push((kind_of(ring), diagnostic));
             found.extend(check_read_only(&ring.page, ring.kind, now).map(|it| (it.kind, it)));
         }
         found.extend(partitions::check(evidence, process).into_iter().map(|it| (it.kind, it)));
@@ -74,6 +71,27 @@ pub(super) fn check<'a>(evidence: &'a ClusterEvidence<'a>) -> Vec<Diagnostic<'a>
     sort::by_key(&mut found, |(_, diagnostic)| diagnostic.verdict);
     let mut seen = BTreeSet::new();
     found.into_iter().filter_map(|(ring, diagnostic)| seen.insert(ring).then_some(diagnostic)).collect()
+}
+
+/// Beside the ingesters' ring, that of the index gateways only counts against queries that use it.
+fn as_far_as_used<'a>(
+    evidence: &ClusterEvidence<'_>,
+    ring: &OtherRing,
+    mut diagnostic: Diagnostic<'a>,
+) -> Option<Diagnostic<'a>> {
+    if ring.kind != Some(RingKind::IndexGateway) || evidence.views.is_empty() {
+        return Some(diagnostic);
+    }
+    match evidence.background.is_gateway_ring_used {
+        Some(true) => Some(diagnostic),
+        None if !diagnostic.subjects.is_empty() => {
+            diagnostic.verdict = diagnostic.verdict.at_most(Verdict::CantTell);
+            Some(diagnostic.describe(|text| {
+                text.state("Queriers only use this ring if their index_gateway.mode is ring.")
+            }))
+        }
+        _ => None,
+    }
 }
 
 fn kind_of(ring: &OtherRing) -> Kind {

@@ -48,25 +48,17 @@ impl PodNames {
 }
 
 fn own_id(source: &Source, observation: &Observation<'_>) -> Option<Arc<str>> {
-    if source.has_other_ring() {
+    let answers = Answers::at(source, observation.at);
+    if source.has_other_ring() || answers.is_some_and(|it| !it.address.is_one_process()) {
         return None;
     }
     let history = &source.history;
-    // A pod that is on its way out or in is missing from its own ring.
-    let frames = [history.frame_at(observation.at), history.frames().next(), history.latest_frame()];
-    let listed = frames
-        .into_iter()
-        .flatten()
-        .find_map(|frame| Some(frame.roster.entries()[source.own_instance_index(frame)?].id.clone()));
+    let listed = source.own_id(observation.at).cloned();
     let keys = [&*source.name, process_host(&source.address)];
     let configured = || keys.into_iter().find_map(|key| observation.census.ingester_ids.get(key));
     // An ingester lists itself, so a ring of one tells its ID.
     let alone = || match history.frame_at(observation.at)?.roster.entries() {
-        [only] => {
-            let is_one_process = Answers::at(source, observation.at)?.copies.len() == 1;
-            let runs_ingester = history.metrics_at(observation.at)?.counters.ingester().is_some();
-            (is_one_process && runs_ingester).then(|| only.id.clone())
-        }
+        [only] => history.metrics_at(observation.at)?.counters.ingester().map(|_| only.id.clone()),
         _ => None,
     };
     listed.or_else(|| Some(configured()?.as_str().into())).or_else(alone)
@@ -122,7 +114,7 @@ impl RingCopies {
             let Some(answers) = Answers::at(source, observation.at) else { continue };
             let Some(latest) = source.history.frame_at(observation.at) else { continue };
             // Behind a gateway, one failed request among good ones is one pod's.
-            let is_silent = observation.is_silent(source) && (owner.is_some() || !answers.may_be_gateway);
+            let is_silent = observation.is_silent(source) && answers.address.is_one_process();
             let copy = RingCopy { owner: owner.clone(), frame: answers.majority_frame(), is_separate: false };
             if observation.is_recent(source, latest.at) && !is_silent {
                 copies.push(copy)

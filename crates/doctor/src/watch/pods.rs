@@ -193,7 +193,11 @@ impl PodEvidence<'_> {
         let sampled_disk =
             ingester.and_then(|it| Some(f64::from(it.disk_permille?) / 1_000.0)).or(sampled_disk);
         let doubt = traffic.and_then(|traffic| traffic.flushes.get(self.process)).copied();
+        // A pod that is down keeps the parts that it had.
+        let last_metrics = self.source.and_then(|source| source.history.metrics_at(observation.at));
+        let sampled_parts = ingester.map_or([false; 2], |it| [it.has_distributor, it.has_querier]);
         MeasuredPod {
+            parts: last_metrics.map_or(sampled_parts, |metrics| metrics.counters.takes_requests()),
             member: self.member.clone(),
             condition: self.condition(observation, copies, details, uptime),
             is_responding: self.is_responding(),

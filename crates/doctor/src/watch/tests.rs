@@ -224,3 +224,36 @@ fn a_card_has_the_gauges_that_only_the_server_has_read() {
     let LivePicture::Pods(cluster) = view.unwrap().picture else { panic!("no pods") };
     assert_eq!((cluster.pods[0].chunks, cluster.pods[0].disk), (Some(12), Some(0.002)));
 }
+
+#[test]
+fn an_address_with_a_configuration_but_no_metrics_is_not_taken_for_that_pod() {
+    let gateway = watch("gateway", |_| &ALL);
+    let mut census = PodCensus::default();
+    census.ingester_ids.insert("gateway".into(), "loki-1".into());
+    let observation = Observation {
+        sources: &[&gateway],
+        at: time(60),
+        interval: INTERVAL,
+        assessment: None,
+        followed: None,
+        census: &census,
+    };
+
+    assert!(matches!(observation.view().unwrap().picture, LivePicture::Answers(_)));
+}
+
+#[test]
+fn a_pod_has_only_the_parts_that_its_metrics_show() {
+    let mut sources = ALL.map(|name| watch(name, |_| &ALL));
+    let write = "loki_distributor_replication_factor 3\n";
+    sources[0].history.record_metrics(time(60), write, INTERVAL);
+    sources[1].history.record_metrics(
+        time(60),
+        &format!("{write}loki_querier_worker_concurrency 4"),
+        INTERVAL,
+    );
+
+    let parts: Vec<_> = pods_at(&sources, time(60)).pods.iter().map(|pod| pod.parts).collect();
+
+    assert_eq!(parts, [[true, false], [true, true], [false, false]]);
+}

@@ -5,7 +5,7 @@ use std::time::Duration;
 use ringside::cluster::endpoints::ring::{self, RingPage};
 use ringside::cluster::recording;
 use ringside::cluster::watch::{Source, SourceKind};
-use ringside_cluster::answers::{Answers, COMPARED_ANSWERS};
+use ringside_cluster::answers::{AddressKind, Answers, COMPARED_ANSWERS};
 use tokio::time::{Instant, sleep};
 
 use super::{Endpoint, Failure, ProcessResponses, Response};
@@ -13,8 +13,8 @@ use crate::clock::system_now;
 
 const QUICK_PAUSE: Duration = Duration::from_millis(20);
 const SLOW_PAUSE: Duration = Duration::from_secs(1);
-/// The chart's heartbeat period, and a moment for gossip.
-const MAX_TIME: Duration = Duration::from_secs(18);
+/// With a longer heartbeat period, the ring is only called healthy as far as it was seen.
+const MAX_TIME: Duration = Duration::from_secs(35);
 /// A gateway with this many errors in a row has no working pod.
 const MAX_FIRST_ERRORS: usize = 8;
 
@@ -39,7 +39,10 @@ pub(super) async fn watch(
         let is_worth_asking = match Answers::at(&source, system_now()) {
             None => count < MAX_FIRST_ERRORS,
             Some(answers) => {
-                answers.may_be_gateway && (is_quick || has_only_ring && awaits_heartbeats(&answers))
+                let is_in_time = (started.elapsed().as_secs() as i64) < answers.freshness.max_age_secs();
+                is_in_time
+                    && !answers.address.is_one_process()
+                    && (is_quick || has_only_ring && awaits_heartbeats(&answers))
             }
         };
         if !is_worth_asking || started.elapsed() > MAX_TIME {
@@ -59,7 +62,7 @@ pub(super) async fn watch(
 
     let answers = Answers::at(&source, source.history.last_poll_at()?)?;
     let is_sound = has_only_ring && answers.do_heartbeats_advance();
-    if !(answers.are_of_several_pods() || is_sound || !process.has_read(Endpoint::RING)) {
+    if !(answers.address == AddressKind::Several || is_sound || !process.has_read(Endpoint::RING)) {
         return None;
     }
     process.results.retain(|(endpoint, _)| *endpoint != Endpoint::RING);
@@ -87,5 +90,5 @@ fn record(source: &mut Source, result: &Result<Response, Failure>) -> bool {
 
 /// Whether the ring looks sound, and only has to be seen to move.
 fn awaits_heartbeats(answers: &Answers<'_>) -> bool {
-    !answers.are_of_several_pods() && answers.look_sound() && !answers.do_heartbeats_advance()
+    answers.address == AddressKind::Unknown && answers.look_sound() && !answers.do_heartbeats_advance()
 }

@@ -35,8 +35,9 @@ pub(super) const RETURN_TIME: Duration = Duration::from_secs(30);
 pub(crate) struct Background {
     /// `None` unless a config says how Kafka is used.
     pub(crate) kafka: Option<KafkaUse>,
-    /// Whether the configurations find index gateways through DNS. A backend joins their ring all the same.
-    pub(crate) is_gateway_ring_unused: bool,
+    /// Whether a querier finds index gateways in their ring. A backend joins it even if all use DNS.
+    /// `None` unless a config says so.
+    pub(crate) is_gateway_ring_used: Option<bool>,
     pub(crate) needs_scheduler: bool,
 }
 
@@ -45,8 +46,10 @@ impl Background {
         let values = |key| configs.iter().filter_map(move |config| Some(&config.get(key)?.value));
         Self {
             kafka: KafkaUse::from_configs(configs),
-            is_gateway_ring_unused: !configs.is_empty()
-                && values("index_gateway.mode").all(|mode| *mode == ConfigValue::Text("simple".into())),
+            is_gateway_ring_used: configs
+                .iter()
+                .filter_map(|config| config.queries_through_gateway_ring())
+                .max(),
             needs_scheduler: values("query_scheduler.use_scheduler_ring")
                 .any(|value| *value == ConfigValue::Bool(true))
                 || values("frontend.scheduler_address")
@@ -60,7 +63,9 @@ impl Background {
 pub(crate) struct SilentProcess {
     pub(crate) last_response_at: WallTime,
     pub(crate) last_ring: Vec<Arc<str>>,
-    runs_ingester: bool,
+    pub(crate) runs_ingester: bool,
+    /// Whether it took pushes, and queries. `None` without its metrics.
+    pub(crate) takes_requests: Option<[bool; 2]>,
 }
 
 /// The pods that the user listed or queried. A process's response replaces its pod's status in
@@ -205,9 +210,14 @@ impl PodCensus {
         if frame.at < failure.at {
             let last_ring = frame.roster.entries().iter().map(|entry| Arc::clone(&entry.id)).collect();
             let runs_ingester = ingester.is_some();
-            self.silent.insert(name, SilentProcess { last_response_at: frame.at, last_ring, runs_ingester });
+            let takes_requests = history.metrics_at(at).map(|metrics| metrics.counters.takes_requests());
+            self.silent.insert(
+                name,
+                SilentProcess { last_response_at: frame.at, last_ring, runs_ingester, takes_requests },
+            );
         } else if at.since(failure.until) < Some(RETURN_TIME) || ingester.is_some_and(|it| it.is_replaying) {
-            self.returning.insert(name);
+            // Its first ring may be empty, and so not have its name.
+            self.returning.insert(source.own_id(at).map_or(name, |id| id.to_string()));
         }
     }
 

@@ -412,12 +412,10 @@ impl ProcessEvidence {
         // A `/ready` result is only saved once, so it is out of date for a source that is polled.
         let readiness = source.readiness.filter(|_| source.kind != SourceKind::Polled);
         let answers = Answers::at(source, at);
-        let may_not_fit_ring =
-            answers.as_ref().is_some_and(|it| it.are_of_several_pods() || it.has_new_member());
+        let does_memberlist_fit = answers.as_ref().is_none_or(Answers::does_memberlist_fit);
         let recorded_metrics = || metrics::parse(source.history.metrics_at(at)?.text());
         let non_ring_pages = || ProcessPages {
-            // It may be from another pod than the ring, or from before a join.
-            memberlist: if may_not_fit_ring { None } else { source.memberlist.clone() },
+            memberlist: if does_memberlist_fit { source.memberlist.clone() } else { None },
             has_no_memberlist: source.has_no_memberlist,
             metrics: source.metrics.clone().or_else(recorded_metrics),
             partitions: source.partitions.clone(),

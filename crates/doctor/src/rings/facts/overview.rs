@@ -137,6 +137,15 @@ impl<'w> ClusterEvidence<'w> {
                 recipients.push(Recipient { id: &instance.id, address, process });
             }
         }
+
+        // Loki doesn't count failed writes by ingester. Those that a dead one explains say nothing against the others.
+        let is_down = |it: &InstanceEvidence| it.may_be_down() || self.census.returning.contains(&*it.id);
+        let mut traffic = traffic.clone();
+        for address in self.instances_where(is_down).iter().flat_map(|instance| &instance.addrs) {
+            for counts in traffic.writes.values_mut() {
+                counts.failed = counts.failed.saturating_sub(counts.sent_to(address));
+            }
+        }
         traffic.deliveries(&recipients)
     }
 

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use ringside_cluster::answers::Answers;
 use ringside_cluster::rollout::{self, Rollout};
+use ringside_cluster::silences::Silences;
 use ringside_cluster::watch::Source;
 use ringside_engine::base::time::WallTime;
 
@@ -23,18 +24,24 @@ pub(crate) struct Side {
     pub(crate) clock_offset_secs: i64,
 }
 
-/// An address that has shown itself to lead to several pods.
+/// An address that responds, and isn't known to be one process.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct Gateway {
     pub(crate) name: String,
     /// The majority's first.
     pub(crate) sides: Vec<Side>,
     pub(crate) has_silent_pod: bool,
+    /// They may only be missing in the copy of one pod.
+    pub(crate) unconfirmed_losses: Option<Vec<Arc<str>>>,
 }
 
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Watched {
     pub(crate) gateways: Vec<Gateway>,
+    /// Whether our own requests through such an address fail repeatedly.
+    pub(crate) do_polls_fail: bool,
+    /// The ingesters that keep stopping and coming back.
+    pub(crate) looping: BTreeSet<Arc<str>>,
     pub(crate) rollout: Option<Rollout>,
     pub(crate) do_heartbeats_advance: bool,
     /// Whether a process has just gone silent, and no ring has shown yet if it left cleanly.
@@ -48,8 +55,11 @@ impl Watched {
         self.rollout = self.rollout.take().or_else(|| Rollout::at(sources, at));
         self.departed.extend(rollout::departed_with_lines(sources, at, INDEX_DELAY));
 
+        let Silences { looping, resumed_at } = Silences::at(sources, at);
+        self.looping.extend(looping);
+
         let read_at = sources.iter().filter_map(|source| Some(source.history.frame_at(at)?.at)).max();
-        let silent_since = sources.iter().filter_map(|source| Some(source.history.failure_at(at)?.at)).min();
+        let silent_since = sources.iter().filter_map(|source| Some(source.history.failure_at(at)?.at)).max();
         self.awaits_rings |= silent_since
             .is_some_and(|since| read_at < Some(since) && at.since(since) < Some(MAX_WAIT_FOR_RINGS));
 
@@ -57,9 +67,15 @@ impl Watched {
             let Some(answers) = Answers::at(source, at) else { continue };
             self.do_heartbeats_advance = self.do_heartbeats_advance || answers.do_heartbeats_advance();
 
-            let has_silent_pod = answers.has_silent_pod();
+            if answers.address.is_one_process() {
+                continue;
+            }
+
+            let has_silent_pod = answers.has_silent_pod(resumed_at);
+            self.do_polls_fail |= has_silent_pod || answers.do_polls_fail();
             let is_responding = source.history.failure_at(at).is_none() || answers.may_hide_other_pods();
-            if is_responding && (has_silent_pod || answers.copies.len() > 1) {
+            if is_responding {
+                let unconfirmed_losses = answers.unconfirmed_losses();
                 let copies = answers.copies.into_iter();
                 let sides =
                     copies.map(|it| Side { members: it.members, clock_offset_secs: it.clock_offset_secs });
@@ -67,6 +83,7 @@ impl Watched {
                     name: source.name.to_string(),
                     sides: sides.collect(),
                     has_silent_pod,
+                    unconfirmed_losses,
                 });
             }
         }

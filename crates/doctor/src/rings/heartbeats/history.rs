@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use ringside_cluster::answers::could_follow;
+use ringside_cluster::answers::Freshness;
 use ringside_cluster::command::{Action, Environment};
 use ringside_cluster::history::{ChangeKind, InstanceChange, RingFrame, SourceHistory};
 use ringside_engine::base::time::{WallTime, format_age};
@@ -93,10 +93,12 @@ fn health_changes<'h>(
     let is_about_health = |change: &&InstanceChange| matches!(change.what, ChangeKind::State { from, to } if [from, to].contains(&DisplayedState::Unhealthy));
     // The changes between two frames are next to each other, and comparing large rings takes time.
     let mut last = None;
+    let freshness = Freshness::of(history, frame.at);
     recent_changes(history, frame, window).filter(is_about_health).filter(move |change| {
         last.take_if(|(at, _)| *at != change.at);
-        let is_real =
-            || history.frames_around(change).is_none_or(|(before, after)| could_follow(before, after));
+        let is_real = || {
+            history.frames_around(change).is_none_or(|(before, after)| freshness.could_follow(before, after))
+        };
         last.get_or_insert_with(|| (change.at, is_real())).1
     })
 }
@@ -247,8 +249,13 @@ fn time_in_state(
 
 fn check_flapping<'a>(history: &'a SourceHistory, frame: &RingFrame) -> Option<Diagnostic<'a>> {
     let mut counts = BTreeMap::<&str, usize>::new();
+    let mut last_changes = BTreeMap::new();
     for change in health_changes(history, frame, FLAPPING_WINDOW) {
-        *counts.entry(&change.id).or_default() += 1;
+        // Behind a gateway, a fresh copy after a stale one looks like a recovery, so that needs a real fall before it.
+        let count = counts.entry(&change.id).or_default();
+        let is_fall = matches!(change.what, ChangeKind::State { to: DisplayedState::Unhealthy, .. });
+        let was_fall = last_changes.insert(&change.id, is_fall);
+        *count += usize::from(was_fall != Some(is_fall));
     }
     // If the reading process's timeout is too short, that is reported instead.
     let premature = premature_timeouts(history, frame);

@@ -20,6 +20,7 @@ pub(crate) const CHECKS: &[Check] = &[
     memberlist_only,
     pods::not_running,
     only_ingester_gone,
+    connection_lost,
     unresponsive,
     no_memberlist,
     no_ring_endpoint,
@@ -56,6 +57,19 @@ fn only_ingester_gone<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnosti
     }))
 }
 
+/// One address has stopped responding, which says nothing about the pods behind it or beside it.
+fn connection_lost<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
+    let [process] = evidence.processes else { return None };
+    let silent = evidence.census.silent.get(&process.name)?;
+
+    let step = Step::new("Try the address from a terminal", fetch_command(Some(process), Action::Ring));
+    let diagnostic = Diagnostic::new(Kind::Unresponsive, Verdict::CantTell, step).about([&process.name]);
+    Some(diagnostic.since(Some(silent.last_response_at.unix_secs())).describe(move |text| {
+        text.state(not_responding(&[process]));
+        text.state("Loki may be down, or only your gateway or port-forward.");
+    }))
+}
+
 fn unresponsive<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
     let processes: Vec<_> = evidence.processes.iter().filter(|process| process.is_unresponsive()).collect();
     let error = processes.first()?.answer.as_ref().err().filter(|error| !error.is_empty());
@@ -75,11 +89,12 @@ fn unresponsive<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>>
         }
         if matches!(processes[..], [only] if only.host.as_deref().is_some_and(is_loopback)) {
             text.state("Either Loki is down or hung, or a port-forward to it has ended.");
+        } else {
+            let it = agree(processes.len(), "it", "they");
+            text.explain(format!("Either {it_is} down, or {it} can’t be reached from here."));
         }
-        let it = agree(processes.len(), "it", "they");
-        text.explain(format!("Either {it_is} down, or {it} can’t be reached from here."));
         if let Some(error) = error {
-            text.explain(format!("The error is: {error}."));
+            text.explain(format!("The error is: {}.", error.trim_end_matches('.')));
         }
     }))
 }

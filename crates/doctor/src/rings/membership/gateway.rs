@@ -1,12 +1,15 @@
 //! Checks an address that leads to several pods. Its answers show what their copies of the ring are like, but not
 //! which pod has which.
 
+use std::sync::Arc;
+
 use ringside_cluster::command::Action;
 use ringside_cluster::platform::neutralize_commands;
 use ringside_engine::base::text::is_or_are;
 use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, RESTART_COST, Step, Verdict};
 
 use super::split::GOSSIP_CHECKLIST;
+use crate::rings::facts::instances::InstanceEvidence;
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::facts::watched::{Gateway, Side};
 use crate::rings::wording::{MAX_NAMES, agree, format_names, format_secs};
@@ -20,19 +23,28 @@ pub(crate) fn add_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut Vec<Diag
             |name: &String| gateway.sides[1..].iter().flat_map(|side| &side.members).any(|id| **id == **name);
         found.retain(|other| match other.kind {
             Kind::ClockSkew => skewed.is_empty() && !other.subjects.iter().all(is_explained),
-            Kind::Requests
-            | Kind::Unverified
-            | Kind::SingleIngester
-            | Kind::ZoneAwarenessUnknown
-            | Kind::Forgettable
-            | Kind::Flapping
-            | Kind::Transient => !other.subjects.iter().all(is_explained),
+            kind if is_about_losses(kind) => {
+                !other.subjects.is_empty() && !other.subjects.iter().any(is_explained)
+            }
+            Kind::Isolated | Kind::StaleCopy => false,
+            Kind::SingleIngester | Kind::Forgettable | Kind::Flapping | Kind::Transient => {
+                !other.subjects.iter().all(is_explained)
+            }
             _ => true,
         });
         found.extend(skewed.first().map(|side| wrong_clock(gateway, side)));
         if !split.is_empty() && found.iter().all(|other| other.kind != Kind::Split) {
-            found.push(separate_rings(gateway, split));
+            found.push(separate_rings(evidence, gateway, split));
         }
+    } else if let ([gateway], [_]) = (&gateways[..], &evidence.views[..])
+        && let Some(unheard) = &gateway.unconfirmed_losses
+        && let Some(verdict) = verdict_on_unconfirmed(evidence, gateway)
+    {
+        found.retain(|other| {
+            !is_about_losses(other.kind)
+                && !matches!(other.kind, Kind::Isolated | Kind::StaleCopy | Kind::Forgettable)
+        });
+        found.push(down_or_cut_off(gateway, unheard, verdict));
     }
 
     if let Some(gateway) = gateways.iter().find(|gateway| gateway.has_silent_pod) {
@@ -41,9 +53,38 @@ pub(crate) fn add_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut Vec<Diag
     }
 }
 
+const fn is_about_losses(kind: Kind) -> bool {
+    matches!(kind, Kind::Requests | Kind::Unverified | Kind::ZoneAwarenessUnknown)
+}
+
+/// `None` if no pod would get the blame, or one has more against it. The others may only have lost a heartbeat.
+fn verdict_on_unconfirmed(evidence: &ClusterEvidence<'_>, gateway: &Gateway) -> Option<Verdict> {
+    match evidence.instances_where(InstanceEvidence::may_be_down)[..] {
+        [] => None,
+        [only] if only.is_down() || gateway.has_silent_pod => None,
+        [_] => Some(Verdict::CantTell),
+        _ => Some(Verdict::Act),
+    }
+}
+
+fn down_or_cut_off<'a>(gateway: &'a Gateway, unheard: &'a [Arc<str>], verdict: Verdict) -> Diagnostic<'a> {
+    let step = Step::new("See whether all {pods} are running", Action::ListPods);
+    Diagnostic::new(Kind::Requests, verdict, step).describe(move |text| {
+        text.state("Heartbeats are missing from the latest answers.");
+        text.state(format!(
+            "Either the pod that answered is cut off, or {} have stopped. Requests may fail.",
+            format_names(unheard)
+        ));
+
+        explain_source(text, gateway);
+        text.explain("The next answers will show which it is.");
+        text.warn("Don’t restart any ingester yet.");
+    })
+}
+
 fn explain_source(text: &mut Finding, gateway: &Gateway) {
     text.explain(format!(
-        "{} leads to several pods, and an answer doesn’t say which one sent it.",
+        "{} may lead to several pods, and an answer doesn’t say which one sent it.",
         neutralize_commands(&gateway.name)
     ));
 }
@@ -77,7 +118,11 @@ fn wrong_clock<'a>(gateway: &'a Gateway, side: &'a Side) -> Diagnostic<'a> {
     })
 }
 
-fn separate_rings<'a>(gateway: &'a Gateway, others: Vec<&'a Side>) -> Diagnostic<'a> {
+fn separate_rings<'a>(
+    evidence: &'a ClusterEvidence<'a>,
+    gateway: &'a Gateway,
+    others: Vec<&'a Side>,
+) -> Diagnostic<'a> {
     let step = Step::new(
         "See whether all pods have the same cluster_label and join_members",
         Action::AllClusterLabels,
@@ -99,6 +144,11 @@ fn separate_rings<'a>(gateway: &'a Gateway, others: Vec<&'a Side>) -> Diagnostic
                 format!("There are {} rings instead of 1: {}.", others.len() + 1, sides.join("; "))
             }
         });
+        let is_heard = |id| gateway.sides.iter().any(|side| side.members.contains(id));
+        let unheard: Vec<_> = evidence.instances.iter().map(|it| &it.id).filter(|id| !is_heard(id)).collect();
+        if !unheard.is_empty() {
+            text.state(format!("No ring hears {}.", format_names(unheard)));
+        }
         text.state("Requests through a ring with too few ingesters fail, and queries miss the logs of other rings.");
 
         explain_source(text, gateway);

@@ -9,7 +9,7 @@ use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::InstanceState;
 use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, Stage, Step, Verdict, rank};
 
-use crate::rings::facts::instances::InstanceEvidence;
+use crate::rings::facts::instances::{InstanceEvidence, find_instance};
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::facts::view::instance_id_of;
 use crate::rings::facts::watched::INDEX_DELAY;
@@ -48,6 +48,9 @@ pub(crate) fn add_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut Vec<Diag
     found.retain(|other| !is_described(other.kind));
     let step = match rollout.phase {
         Phase::Back => Step::default(),
+        Phase::Leaving | Phase::Away if rollout.number().is_none() => {
+            Step::in_words(format!("Wait for {}, unless you scaled down", format_names(&rollout.current)))
+        }
         _ => Step::in_words(format!("Wait for {}", format_names(&rollout.current))),
     };
     let diagnostic = Diagnostic::new(Kind::Rollout, Verdict::Wait, step).about(&rollout.current);
@@ -84,15 +87,28 @@ fn is_calm(evidence: &ClusterEvidence<'_>, rollout: &Rollout) -> bool {
             !instance.may_be_unreachable() && instance.state == InstanceState::Active
         }
     };
-    let silent = evidence.processes.iter().filter(|process| process.is_unresponsive());
+    // The chart replaces read and backend pods along with the ingesters.
+    let may_be_ingester = |name| {
+        evidence.census.silent.get(name).is_none_or(|it| it.runs_ingester || it.takes_requests.is_none())
+    };
+    let silent = evidence.processes.iter().filter(|it| it.is_unresponsive() && may_be_ingester(&it.name));
     let max_silent = if rollout.phase == Phase::Back { 0 } else { rollout.current.len() };
+    let [pushes, queries] = evidence.census.request_counts();
 
     !evidence.views.is_empty()
         && !evidence.log_failures.do_requests_fail()
-        && !evidence.census.request_counts().iter().any(|counts| counts.hangs())
+        && !pushes.hangs()
+        && (!queries.hangs() || is_other_pod_restarting(evidence))
         && evidence.instances.iter().all(is_well)
         && silent.count() <= max_silent
         && evidence.census.listed().all(is_running_or_being_replaced)
+}
+
+/// Queries wait while the only backend pod is away. That has its own finding, and is no fault of the ingesters.
+fn is_other_pod_restarting(evidence: &ClusterEvidence<'_>) -> bool {
+    let census = &evidence.census;
+    census.silent.values().any(|silent| !silent.runs_ingester)
+        || census.returning.iter().any(|name| find_instance(&evidence.instances, name).is_none())
 }
 
 pub(super) fn is_running_or_being_replaced(pod: &ListedPod) -> bool {
@@ -143,6 +159,8 @@ fn describe(text: &mut Finding, rollout: &Rollout) {
     text.state(format!("{}{names} {} {state}.", turn.as_deref().unwrap_or_default(), is_or_are(count)));
     text.state(if turn.is_some() {
         "This looks like a normal rollout."
+    } else if rollout.phase <= Phase::Away {
+        "This looks like a planned restart, or a scale-down."
     } else {
         "This looks like a planned restart."
     });

@@ -8,4 +8,5 @@ mod losses;
 pub(super) mod partitions;
 pub(super) mod service;
 mod undecided;
+pub(super) mod undelivered;
 pub(super) mod writes;

@@ -325,7 +325,7 @@ impl ClusterEvidence<'_> {
         }
         text.explain(if self.is_alone_without_quorum() {
             SINGLE_PROCESS_ADVICE
-        } else if self.has_ring_in_memory() {
+        } else if self.has_ring_in_memory() || self.census.do_requests_work() {
             "If requests fail anyway, add Loki’s log."
         } else {
             "A ring doesn’t show whether the ingesters’ gRPC port, 9095, can be reached, or whether the \

@@ -18,8 +18,8 @@ use crate::rings::pods::next_step::step_for_lost_instance;
 use crate::rings::requests::assessment::are_all_stopping;
 use crate::rings::wording::{
     FORGET_WARNING, LEAVING_EXPLANATION, agree, all_instances_subject, describe_requests,
-    fetch_all_rings_step, fetch_command, format_names, format_secs, not_responding_text, staleness_caveat,
-    with_forget_cost,
+    fetch_all_rings_step, fetch_command, format_names, format_secs, not_responding_text, requests_at_risk,
+    staleness_caveat, with_forget_cost,
 };
 use crate::role::workload_of;
 
@@ -202,7 +202,15 @@ pub(super) fn unverified_ingesters<'a>(
                 && let Some(worst) = evidence.worst_if_down(InstanceEvidence::may_be_unreachable)
                 && !worst.harms_requests()
             {
-                text.state(format!("If that still holds, {}.", worst.describe()));
+                text.state(if evidence.census.watched.gateways.is_empty() {
+                    format!("If that still holds, {}.", worst.describe())
+                } else {
+                    // A gateway may still send requests to a pod that is down.
+                    format!(
+                        "One more loss breaks {}.",
+                        requests_at_risk(&worst.outcome, "pushes and queries")
+                    )
+                });
             }
             let verb = if evidence.census.is_polled { "watch" } else { "add" };
             return text.explain(format!("To be sure, also {verb} /ring of {names}."));

@@ -31,7 +31,7 @@ const REASONS: [(&str, &str, &str); 10] = [
     ),
 ];
 
-/// The catalogue's general fix suggests splitting a stream, which makes this worse.
+/// The catalogue's fix covers several limits, and the counter says which it is.
 const STREAM_LIMIT_FIX: &str =
     "Use fewer label values, or raise max_global_streams_per_user for this tenant.";
 

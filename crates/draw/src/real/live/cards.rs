@@ -43,23 +43,23 @@ impl MeasuredPod {
             Mark::Failed.paint(badge, scene);
         }
     }
-}
 
-impl MeasuredCluster {
-    /// Whether the ingesters' own processes take these requests.
-    fn has_pills(&self, kind: RequestKind) -> bool {
-        self.other_receivers[kind as usize] == 0 || self.pods.iter().any(|pod| is_used(pod.counts(kind)))
+    fn has_pill(&self, kind: RequestKind) -> bool {
+        self.parts[kind as usize] || is_used(self.counts(kind))
     }
 
-    fn is_wire_used(&self, pod: &MeasuredPod, kind: RequestKind) -> bool {
-        if self.has_pills(kind) { is_used(pod.counts(kind)) } else { kind == Push && pod.gets_writes }
+    fn is_wire_used(&self, kind: RequestKind) -> bool {
+        if self.has_pill(kind) { is_used(self.counts(kind)) } else { kind == Push && self.gets_writes }
     }
 }
 
 impl Canvas<'_> {
     pub(super) fn paint_wide_cards(&mut self, cluster: &MeasuredCluster, max_height: f64) {
         let count = cluster.pods.len().max(1) as f64;
-        let height = ((max_height - FIXED_HEIGHT) / count - GAP).clamp(88.0, 112.0).floor();
+        // In a low window, the legend goes beside the store.
+        let is_low = max_height < FIXED_HEIGHT + count * (88.0 + GAP);
+        let fixed_height = if is_low { FIXED_HEIGHT - 72.0 } else { FIXED_HEIGHT };
+        let height = ((max_height - fixed_height) / count - GAP).clamp(78.0, 112.0).floor();
         let margin = ((self.width - 724.0) / 2.0).max(136.0).round();
         let foot = if cluster.describe_copies().0.is_empty() { 6.0 } else { 26.0 };
         let island = Rect::new(
@@ -116,14 +116,20 @@ impl Canvas<'_> {
         self.paint_side_sender(cluster, Query, Point::new(self.width - sender_x, middle));
         self.y = store_top;
         self.paint_store(cluster, island.to.x - 16.0 - STORE_WIDTH);
-        self.y = self.y.max(bottom - 20.0);
-        self.paint_legend(cluster, true);
+        if is_low {
+            let store_bottom = std::mem::replace(&mut self.y, (island.to.y + 16.0).max(bottom - 20.0));
+            self.paint_legend(cluster, true, island.to.x - 32.0 - STORE_WIDTH);
+            self.y = self.y.max(store_bottom);
+        } else {
+            self.y = self.y.max(bottom - 20.0);
+            self.paint_legend(cluster, true, self.width);
+        }
     }
 
     /// Each distributor sends to all ingesters of its ring.
     fn paint_trunk(&mut self, cluster: &MeasuredCluster, frames: &[Rect]) {
         let joints: Vec<_> = (cluster.pods.iter().zip(frames))
-            .filter(|(pod, _)| cluster.has_pills(Push) && pod.gets_writes && !pod.is_separate())
+            .filter(|(pod, _)| pod.has_pill(Push) && pod.gets_writes && !pod.is_separate())
             .map(|(_, frame)| Point::new(frame.from.x + TRUNK_X, frame.center().y))
             .collect();
         if let [first, .., last] = joints[..] {
@@ -139,25 +145,24 @@ impl Canvas<'_> {
         let sender_x = (frame.from.x - 16.0 - 96.0).max(60.0) + SENDER_RADIUS;
         for kind in RequestKind::ALL {
             let on_side = |x: f64, y: f64| Point::new(if kind == Push { x } else { self.width - x }, y);
-            let has_pill = cluster.has_pills(kind);
+            let has_pill = pod.has_pill(kind);
             let end = frame.from.x + if has_pill { 15.0 } else { -1.0 };
             let fork = frame.from.x - 30.0;
             let points =
                 [on_side(sender_x, middle), on_side(fork, middle), on_side(fork, y), on_side(end, y)];
             let pill = on_side(end + 1.0 + PILL_WIDTH / 2.0, y);
-            paint_wire(&points, cluster.is_wire_used(pod, kind), self.scene);
+            paint_wire(&points, pod.is_wire_used(kind), self.scene);
             if has_pill {
                 pod.paint_pill(kind, cluster.levels[kind as usize], pill, self.scene);
             }
         }
-        let start =
-            Point::new(frame.from.x + if cluster.has_pills(Push) { 16.0 + PILL_WIDTH } else { 0.0 }, y);
+        let start = Point::new(frame.from.x + if pod.has_pill(Push) { 16.0 + PILL_WIDTH } else { 0.0 }, y);
         if let Some(mark) = pod.arrival() {
             paint_wire(&[start, Point::new(frame.from.x + EMBLEM_X - 33.0, y)], true, self.scene);
             mark.paint_on_wire(Point::new(frame.from.x + TRUNK_X + 23.0, y), self.scene);
         }
         if let Some(counts) = pod.counts(Push)
-            && cluster.has_pills(Push)
+            && pod.has_pill(Push)
         {
             let (text, role) = describe_pushes(cluster.levels[Push as usize], counts);
             note_in(role).centred().write(&text, start.offset(-PILL_WIDTH / 2.0 + 2.0, 26.0), self.scene);
@@ -191,7 +196,7 @@ impl Canvas<'_> {
         let count = cluster.pods.len().max(1) as f64;
         let pitch =
             ((self.width - PADDING - 3.0) / count).min(if cluster.pods.len() == 1 { 330.0 } else { 190.0 });
-        let has_pills = cluster.has_pills(Push) && pitch > PILL_WIDTH + 12.0;
+        let has_pills = cluster.pods.iter().any(|pod| pod.has_pill(Push)) && pitch > PILL_WIDTH + 12.0;
         let head = if has_pills { 58.0 } else { 0.0 };
         let left = (self.width - count * pitch + 5.0) / 2.0;
         let island_width = (count * pitch - 5.0 + 2.0 * PADDING).max(STORE_WIDTH);
@@ -207,14 +212,11 @@ impl Canvas<'_> {
             pod.paint_frame(frame, self.scene);
             self.pods.push((pod.member.name.clone(), frame));
 
-            let end = top.offset(0.0, if has_pills { 11.0 } else { -1.0 });
+            let has_pill = has_pills && pod.has_pill(Push);
+            let end = top.offset(0.0, if has_pill { 11.0 } else { -1.0 });
             let fork = start.offset(0.0, 13.0);
-            paint_wire(
-                &[start, fork, Point::new(top.x, fork.y), end],
-                cluster.is_wire_used(pod, Push),
-                self.scene,
-            );
-            if has_pills {
+            paint_wire(&[start, fork, Point::new(top.x, fork.y), end], pod.is_wire_used(Push), self.scene);
+            if has_pill {
                 let level = cluster.levels[Push as usize];
                 pod.paint_pill(Push, level, top.offset(0.0, 24.0), self.scene);
                 if let Some((text, role)) = pod.counts(Push).map(|counts| describe_pushes(level, counts)) {
@@ -236,7 +238,7 @@ impl Canvas<'_> {
             note_in(role).centred().write(&copies, Point::new(store.x, self.y + 20.0), self.scene);
             self.y += 20.0;
         }
-        self.paint_legend(cluster, true);
+        self.paint_legend(cluster, true, self.width);
     }
 
     fn paint_upright_ingester(

@@ -111,7 +111,7 @@ impl Canvas<'_> {
         self.y = exit.y + 36.0;
         self.paint_store(cluster, exit.x - STORE_WIDTH / 2.0);
         self.y = self.y.max(bottom - 20.0);
-        self.paint_legend(cluster, false);
+        self.paint_legend(cluster, false, self.width);
     }
 
     /// Returns the y below the senders.

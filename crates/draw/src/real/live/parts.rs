@@ -291,7 +291,7 @@ impl Canvas<'_> {
     }
 
     /// Explains only what the picture has. `has_gauges` says whether it shows the pods' memory.
-    pub(super) fn paint_legend(&mut self, cluster: &MeasuredCluster, has_gauges: bool) {
+    pub(super) fn paint_legend(&mut self, cluster: &MeasuredCluster, has_gauges: bool, width: f64) {
         let chunks = match cluster.chunks_per_square() {
             1 => "a chunk".to_owned(),
             count => format!("up to {count} chunks"),
@@ -318,9 +318,14 @@ impl Canvas<'_> {
             ));
         }
 
-        self.y = legend::paint(&entries, self.width, self.y + 4.0, self.scene);
+        self.y = legend::paint(&entries, width, self.y + 4.0, self.scene);
         let [long, short] = cluster.describe_counting();
-        self.write_line(NOTE.choose([&long, &short], self.width));
+        NOTE.centred().write(
+            NOTE.choose([&long, &short], width),
+            Point::new(width / 2.0, self.y + 11.0),
+            self.scene,
+        );
+        self.y += 20.0;
     }
 
     pub(super) fn write_line(&mut self, text: &str) {

@@ -56,6 +56,8 @@ pub struct MeasuredPod {
     pub has_restarted: bool,
     /// Its own copy of the ring.
     pub ring: Option<Vec<RingArc>>,
+    /// Whether it is known to run a distributor, and a querier.
+    pub parts: [bool; 2],
     /// The pushes and queries that clients sent to it.
     pub requests: Option<[RequestCounts; 2]>,
     /// Whether writes from distributors arrived at its ingester.

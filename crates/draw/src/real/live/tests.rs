@@ -30,6 +30,7 @@ fn healthy(count: u32) -> MeasuredCluster {
         has_restarted: false,
         ring: Some(ring_arcs((0..count).map(|index| (Role::owner(index), DisplayedState::ACTIVE)))),
         requests: Some([counts(15, 0), counts(2, 0)]),
+        parts: [true; 2],
         gets_writes: true,
         chunks: Some(9),
         disk: Some(0.12),

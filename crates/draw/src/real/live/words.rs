@@ -113,7 +113,10 @@ impl MeasuredCluster {
                 return (fixed("Not measured", ""), Role::InkSoft);
             }
             (_, RequestLevel::NoneSeen) => return (fixed("None seen", ""), Role::InkSoft),
-            (_, RequestLevel::Unclear) => return (fixed("Unclear", "few got through"), Role::InkSoft),
+            (_, RequestLevel::Unclear) => {
+                let doubt = if counts.is_stalled() { "few got through" } else { "some may fail" };
+                return (fixed("Unclear", doubt), Role::InkSoft);
+            }
             (RequestKind::Query, RequestLevel::Fail) => fixed("They fail", ""),
             (RequestKind::Query, _) if level.is_fault() => fixed("Some fail", "others 200 OK"),
             (RequestKind::Query, _) => {

@@ -12,7 +12,7 @@ use ringside_finding::FindingKind as Kind;
 use ringside_testing::snapshots::assert_snapshot;
 use serde_json::Value;
 
-use super::page::{Page, assess, read_entries};
+use super::page::{Page, assess, headline, read_entries, time_of};
 use crate::case::assessment::{Assessment, Measured};
 use crate::rings::Verdict;
 
@@ -32,18 +32,6 @@ const GATEWAYS: [Way; 2] = [
     Way { name: "at random", port: ":3102", limit_secs: 90 },
 ];
 const EVERY_POD: Way = Way { name: "every pod", port: ":3100", limit_secs: 30 };
-
-fn time_of(entry: &Value) -> i64 {
-    entry["at"].as_i64().unwrap()
-}
-
-/// Headlines count as one if only their durations differ.
-fn headline(shown: &Assessment) -> String {
-    let words = shown.summary.split(' ').chain(shown.consequence.split(' '));
-    let is_duration = |word: &str| word.starts_with(|c: char| c.is_ascii_digit()) && word.ends_with('s');
-    let words: Vec<_> = words.map(|word| if is_duration(word) { "…" } else { word }).collect();
-    format!("{}: {}", shown.title, words.join(" "))
-}
 
 /// What the page showed after each poll.
 fn replay(entries: &[Value], way: &Way) -> Vec<(i64, Assessment)> {

@@ -14,8 +14,8 @@ use crate::case::ClusterInputs;
 use crate::case::assessment::{Assessment, UserChoices};
 use crate::case::steady::SteadyVerdict;
 use crate::input::archive::decode_text;
-use crate::rings::ProcessEvidence;
 use crate::rings::tests::snapshots::fixtures_path;
+use crate::rings::{ProcessEvidence, Verdict};
 
 pub(super) fn read_entries(name: &str) -> Vec<Value> {
     let bytes = fs::read(fixtures_path().join(format!("live/{name}.jsonl.gz"))).unwrap();
@@ -31,18 +31,22 @@ pub(super) fn assess(sources: &[&Source], steady: Option<&mut SteadyVerdict>, at
 }
 
 #[derive(Default)]
-pub(super) struct Page {
+pub(crate) struct Page {
     pub(super) sources: BTreeMap<String, Source>,
     steady: SteadyVerdict,
 }
 
 impl Page {
-    pub(super) fn record(&mut self, url: &str, poll: &Value, at: WallTime) {
+    pub(crate) fn record(&mut self, url: &str, poll: &Value, at: WallTime) {
         let address = format!("{url}/ring");
         let new = || Source::new(display_name(&address), &address, SourceKind::Polled);
         let source = self.sources.entry(address.clone()).or_insert_with(new);
         if let Some(error) = poll["error"].as_str() {
-            return source.history.record_failure(at, error);
+            // A frontend or a compactor has no ring to show, and the page doesn't take it for down.
+            if !error.ends_with("404") {
+                source.history.record_failure(at, error);
+            }
+            return;
         }
 
         source.history.record(at, &ring::parse(poll["ring"].as_str().unwrap()).unwrap(), Duration::MAX);
@@ -56,7 +60,26 @@ impl Page {
         }
     }
 
-    pub(super) fn show(&mut self, at: WallTime) -> Assessment {
+    pub(crate) fn show(&mut self, at: WallTime) -> Assessment {
         assess(&self.sources.values().collect::<Vec<_>>(), Some(&mut self.steady), at)
     }
+}
+
+pub(super) fn time_of(entry: &Value) -> i64 {
+    entry["at"].as_i64().unwrap()
+}
+
+/// Headlines count as one if only their durations differ.
+pub(crate) fn headline(shown: &Assessment) -> String {
+    let words = shown.summary.split(' ').chain(shown.consequence.split(' '));
+    let is_duration = |word: &str| word.starts_with(|c: char| c.is_ascii_digit()) && word.ends_with('s');
+    let words: Vec<_> = words.map(|word| if is_duration(word) { "…" } else { word }).collect();
+    format!("{}: {}", shown.title, words.join(" "))
+}
+
+/// The subjects of all findings that ask the reader to do more than wait.
+pub(crate) fn blamed(shown: &Assessment) -> Vec<&str> {
+    let findings = shown.diagnosis.findings.iter();
+    let alarms = findings.filter(|it| it.verdict.needs_attention() && it.verdict != Verdict::Wait);
+    alarms.flat_map(|finding| &finding.about).map(String::as_str).collect()
 }

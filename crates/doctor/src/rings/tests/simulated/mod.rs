@@ -2,6 +2,7 @@
 //! succeed.
 
 mod fault_kinds;
+mod gateway;
 pub(super) mod harmless_advice;
 mod log_tails;
 mod scenarios;
