@@ -15,10 +15,10 @@ use crate::session::{ClusterSession, FileContent, Layout};
 use crate::share::ShareMenu;
 use crate::stage::Stage;
 use crate::stage::pods::RingSummary;
-use crate::verdict::DiagnosisSummary;
 use crate::verdict::background::{About, Basis, OtherFindings};
 use crate::verdict::diagnosis::DiagnosisMemo;
 use crate::verdict::steps::StepList;
+use crate::verdict::{DiagnosisSummary, FoldedReason};
 
 #[component]
 pub(super) fn FullView() -> impl IntoView {
@@ -42,6 +42,7 @@ pub(super) fn FullView() -> impl IntoView {
         Layout::Live => "live",
         Layout::OnCall => "on-call",
     };
+    let is_live = Memo::new(move |_| layout.get() == Layout::Live);
     provide_context(BreakingCard::new());
 
     view! {
@@ -51,12 +52,13 @@ pub(super) fn FullView() -> impl IntoView {
                 <div class="cluster-answer">
                     <InputProblems />
                     <LogProgress />
-                    <DiagnosisSummary />
+                    <DiagnosisSummary is_reason_folded=is_live />
                     <Show when=move || has_ring.get() && layout.get() == Layout::OnCall><RingSummary /></Show>
                     <StepList />
                     <SourceFailures />
                     <Show when=move || has_history.get()><EventList /></Show>
                     <div class="fold-list">
+                        <Show when=move || is_live.get()><FoldedReason /></Show>
                         <OtherFindings />
                         <About />
                         <YourLines />

@@ -169,7 +169,7 @@ fn serve_sees_the_failing_pushes_that_check_sees_and_says_so_on_one_screen() {
             page.texts("#verdict-basis").concat().contains(" failed; no queries")
         });
         page.wait_for_picture("failed (5xx)");
-        let script = "return ['#verdict-first', '#verdict-why', '.pods-pane', '#lanes']
+        let script = "return ['#verdict-first', '#verdict-lead', '.pods-pane', '#lanes']
             .filter(part => document.querySelector(part).getBoundingClientRect().bottom > innerHeight)";
         assert_eq!(page.eval(script, &[]), json!([]));
         assert_eq!(page.count(".cluster .fold[open]"), 0);

@@ -29,13 +29,19 @@ pub(crate) fn SourceFailures() -> impl IntoView {
     });
     // If no source has returned a ring, this is the most important section, so it starts open.
     let has_ring = Memo::new(move |_| session.has_ring());
+    // For a Loki on this machine, the headline already has the reason and the command.
+    let is_explained = move || {
+        failing.read().iter().all(|(_, _, request, failure, _)| {
+            failure.needs_cors_help() && local_serve_command(&request.address).is_some()
+        })
+    };
     let title = move || {
         let names = failing.with(|failing| failing.iter().map(|source| source.1.clone()).collect::<Vec<_>>());
         format!("Why {} can’t be read from here, and what to do", format_short_list(&names, 3))
     };
     view! {
         <Show when=move || failing.with(|failing| !failing.is_empty())>
-            <div class="fold-list"><Fold id="unread" title=Signal::derive(title) open=Signal::derive(move || !has_ring.get())>
+            <div class="fold-list"><Fold id="unread" title=Signal::derive(title) open=Signal::derive(move || !has_ring.get() && !is_explained())>
                 <div class="failures" role="alert" id="failures">
                     // Keyed by content, so that an unchanged panel stays open.
                     <For each=move || failing.get() key=|source| (source.0, source.3.summary(), source.4.sends_cookies)

@@ -20,12 +20,13 @@ use steps::StepsMemo;
 
 use super::live::pods::ClusterGaps;
 use super::session::ClusterSession;
+use super::widgets::fold::Fold;
 
 /// Beside the picture, a longer headline gets smaller letters.
 const MAX_SHORT_HEADLINE: usize = 60;
 
 #[component]
-pub(super) fn DiagnosisSummary() -> impl IntoView {
+pub(super) fn DiagnosisSummary(#[prop(optional, into)] is_reason_folded: Signal<bool>) -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let diagnosis = expect_context::<DiagnosisMemo>();
     let announcement = diagnosis.select(|result| {
@@ -42,7 +43,7 @@ pub(super) fn DiagnosisSummary() -> impl IntoView {
         <section class="answer" aria-labelledby="verdict-headline" id="verdict">
             <Show when=move || has_diagnosis.get() fallback=NoVerdict>
                 {(!session.page.is_embedded).then(StatusRows)}
-                <Headline />
+                <Headline is_reason_folded />
                 <ClusterGaps />
             </Show>
             <Show when=move || session.has_only_examples()>
@@ -80,7 +81,7 @@ fn StatusRows() -> impl IntoView {
 }
 
 #[component]
-fn Headline() -> impl IntoView {
+fn Headline(is_reason_folded: Signal<bool>) -> impl IntoView {
     let diagnosis = expect_context::<DiagnosisMemo>();
     let summary = diagnosis.select(|result| result.summary.clone());
     let finding_key = diagnosis.select(|result| result.diagnosis.findings.first().map(|finding| finding.key));
@@ -99,7 +100,8 @@ fn Headline() -> impl IntoView {
             {move || verdict.get().map(|(verdict, title)| view! {
                 <strong id="verdict-word" data-verdict=verdict.key()>{title}</strong>" "
             })}
-            {prose(consequence)}" "<span id="verdict-why">{prose(reason)}</span>
+            {prose(consequence)}" "
+            <Show when=move || !is_reason_folded.get()><span id="verdict-why">{prose(reason)}</span></Show>
         </p>
         {move || quote.get().flatten().filter(|quote| !quote.is_empty()).map(|quote| view! {
             <p class="mono" id="verdict-quote">{quote}</p>
@@ -107,6 +109,18 @@ fn Headline() -> impl IntoView {
         <SinceLine />
         <Show when=move || is_held.get() == Some(true)>
             <p class="note" id="verdict-held">{format!("Looks better now. That has to last {} s.", HOLD.as_secs())}</p>
+        </Show>
+    }
+}
+
+/// Beside the picture, the column only has room for the consequence and the first step.
+#[component]
+pub(super) fn FoldedReason() -> impl IntoView {
+    let StepsMemo(steps) = expect_context();
+    let reason = Memo::new(move |_| steps.read().reason.clone());
+    view! {
+        <Show when=move || !reason.read().is_empty()>
+            <Fold id="reason" title="Why"><p id="verdict-why">{move || render_prose(&reason.read())}</p></Fold>
         </Show>
     }
 }

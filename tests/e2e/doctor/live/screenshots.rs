@@ -101,3 +101,21 @@ fn every_state_fits_every_screen() {
     check_layout(&page, "two-pods", &SCREENS);
     page.assert_only_network_errors();
 }
+
+#[test]
+fn a_low_laptop_shows_the_picture_the_headline_and_the_first_step_whole() {
+    let site = Site::start();
+    let pod = MockPod::start(
+        &captured_body("06_killed_after_heartbeat_timeout/loki-1.ring.json.http"),
+        &site.address,
+    );
+    let page = ClusterPage::open_empty(&site);
+    page.set_screen(Screen { width: 1366, height: 650, ..Screen::DESKTOP });
+    page.watch(&pod.address);
+    page.wait_for_verdict("no-spare");
+    page.wait_for_picture("UNHEALTHY");
+
+    let script = "const bottom = part => document.querySelector(part).getBoundingClientRect().bottom;
+        return ['#verdict-lead', '.step-cards > li', '#pods-picture'].filter(it => bottom(it) > bottom('.cluster-answer'))";
+    assert_eq!(page.eval(script, &[]), json!([]));
+}
