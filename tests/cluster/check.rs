@@ -5,6 +5,7 @@ use std::io::Read as _;
 use std::process::Stdio;
 
 use flate2::read::GzDecoder;
+use ringside_cluster::upgrade::Upgrade;
 use serde_json::{Value, json};
 
 use crate::cli::{Run, assert_no_secret, ringside, run};
@@ -138,7 +139,10 @@ fn an_archive_has_the_services_for_http_and_notes_a_selector() {
         let list: Value =
             serde_json::from_reader(archive.entries().unwrap().next().unwrap().unwrap()).unwrap();
         let saved = &list["items"].as_array().unwrap().last().unwrap()["selection"];
-        assert_eq!(*saved, json!({ "is_partial": is_partial, "services": services }));
+        assert_eq!(
+            *saved,
+            json!({ "is_partial": is_partial, "upgrade": Upgrade::default(), "services": services })
+        );
     }
 }
 

@@ -134,7 +134,7 @@ fn an_explicit_default_is_never_a_finding() {
         let original_rules = sorted_triggered_rules(&text);
         // The rate is kept as a text, but Loki only takes a number.
         let unquote = |line: &str| {
-            if line.contains("ingestion_rate_mb") { line.replace('"', "") } else { line.to_owned() }
+            if line.contains("_mb:") { line.replace('"', "") } else { line.to_owned() }
         };
         let dump: String = dump_effective_config(&text).split_inclusive('\n').map(unquote).collect();
         let dump_report = examine(&dump).unwrap();
