@@ -14,6 +14,8 @@ use crate::rhythm::{self, MAX_PERIOD_SECS, heartbeat_age};
 pub const COMPARED_ANSWERS: usize = 24;
 /// One copy can lag by this much however short the period is, because gossip gets no faster with it.
 const MIN_PERIOD_SECS: i64 = 15;
+/// The default heartbeat timeout. An older heartbeat has more likely stopped.
+const MAX_GUESSED_PERIOD_SECS: i64 = 60;
 const GOSSIP_SECS: i64 = 5;
 /// Half the default heartbeat timeout. A smaller difference between clocks does no harm.
 const MAX_CLOCK_GAP_MILLIS: u64 = 30_000;
@@ -70,7 +72,7 @@ fn oldest_heartbeat_secs(history: &SourceHistory, at: WallTime) -> Option<i64> {
             }
         }
     }
-    ages.into_values().max()
+    ages.into_values().filter(|age| *age <= MAX_GUESSED_PERIOD_SECS).max()
 }
 
 fn ids_with_age(frame: &RingFrame, ages: RangeInclusive<i64>) -> impl Iterator<Item = &Arc<str>> {

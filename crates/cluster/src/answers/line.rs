@@ -41,7 +41,7 @@ pub(super) fn sort_out<'a>(
         };
         match lines
             .iter_mut()
-            .filter(|line| freshness.could_follow(line.latest(), frame))
+            .filter(|line| freshness.could_follow(line.latest(), frame) && !line.has_outrun(frame))
             .max_by_key(likeness)
         {
             Some(line) => line.frames.push(frame),
@@ -93,6 +93,23 @@ impl<'a> Line<'a> {
         self.freshness.fresh_ids(self.latest()).into_iter().cloned().collect()
     }
 
+    /// Whether `frame` is a stale copy: it has no fresh heartbeat, and an earlier answer had newer ones. Such a copy falls
+    /// behind slowly, so each of its answers could follow from the one before.
+    fn has_outrun(&self, frame: &RingFrame) -> bool {
+        let entries = frame.roster.entries();
+        let is_newer = |earlier: &RingFrame| {
+            let newer = entries.iter().enumerate().filter(|(index, entry)| {
+                earlier
+                    .roster
+                    .index_of(&entry.id)
+                    .is_some_and(|it| earlier.heartbeat(it) > frame.heartbeat(*index))
+            });
+            newer.count() * 2 > entries.len()
+        };
+        self.freshness.fresh_ids(frame).is_empty()
+            && self.frames().filter(|it| it.at < frame.at).any(is_newer)
+    }
+
     /// It is rounded, because the time that an answer takes varies.
     pub(super) fn clock_offset_from(&self, main: &Self) -> i64 {
         let median = |line: &Self| {
@@ -119,7 +136,8 @@ impl<'a> Line<'a> {
         let before = main.frames().rfind(|frame| frame.at < latest.at);
         let after = main.frames().find(|frame| frame.at > latest.at);
         let do_conflict = before.is_some_and(|before| !self.freshness.could_follow(before, latest))
-            || after.is_some_and(|after| !self.freshness.could_follow(latest, after));
+            || after.is_some_and(|after| !self.freshness.could_follow(latest, after))
+            || main.has_outrun(latest);
 
         let now = latest.now().unix_secs();
         let is_settled = !side.is_empty()

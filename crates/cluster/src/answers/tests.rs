@@ -6,7 +6,7 @@ const START: i64 = 1_000_000;
 
 /// Polls every 5 seconds. Each answer is `!` for a failure, or has a letter for each entry: a capital if its
 /// heartbeats have stopped at the start. After `+`, the pod's clock is 3 minutes ahead, and after `~` it has just
-/// started.
+/// started. After `=`, its copy hasn't changed since the start.
 fn watch(answers: &str) -> Source {
     let mut source = Source::new("gateway", "http://gateway/ring", SourceKind::Polled);
     for (at, answer) in (START..).step_by(5).zip(answers.split(' ')) {
@@ -16,8 +16,8 @@ fn watch(answers: &str) -> Source {
         }
         let now = if answer.starts_with('+') { at + 180 } else { at };
         let registered = if answer.starts_with('~') { at } else { 1000 };
-        let entries = answer.trim_start_matches(['+', '~']).chars().map(|letter| {
-            let heartbeat = if letter.is_uppercase() { START - 60 } else { now };
+        let entries = answer.trim_start_matches(['+', '~', '=']).chars().map(|letter| {
+            let heartbeat = if letter.is_uppercase() { START - 60 } else if answer.starts_with('=') { START } else { now };
             let id = letter.to_ascii_lowercase();
             format!(r#"{{"id":"{id}","state":"ACTIVE","timestamp":{heartbeat},"registered_timestamp":{registered}}}"#)
         });
@@ -45,6 +45,7 @@ fn answers_that_alternate_are_separate_copies() {
         ("abc ABc abc ABc", "ab|c"),
         ("abC ABc abC abC", "ab|c"),
         ("abc ABC abc", "abc|"),
+        ("abc abc abc =abc =abc =abc =abc abc", "abc|"),
         ("abc ~ abc ~ ~ abc ~", "abc|"),
         ("a b c a b c", "a|b|c"),
         ("abc ABC abc abc ABC", "abc|"),
