@@ -113,7 +113,7 @@ fn in_heartbeats(frames: &[&RingFrame], id: &str, max_age: i64) -> Vec<Silence> 
     silences
 }
 
-/// An ingester's own address shows a crash before any heartbeat is missing. A silence that has ended only counts if a
+/// An ingester's own address shows a crash before any heartbeat is missing. The first silence only counts if a
 /// new process took over the old entry, because the way to the pod may have failed instead.
 fn in_polls(history: &SourceHistory, id: &str, start: WallTime, at: WallTime) -> Vec<Silence> {
     let started_at = |time| history.metrics_at(time)?.value("process_start_time_seconds");
@@ -124,16 +124,21 @@ fn in_polls(history: &SourceHistory, id: &str, start: WallTime, at: WallTime) ->
 
     let runs = history.failure_runs(start, at);
     let next_starts = runs.iter().skip(1).map(|run| Some(*run.start())).chain([None]);
-    let silences = runs.iter().zip(next_starts).filter_map(|(run, next_start)| {
+    let mut silences = Vec::new();
+    for (run, next_start) in runs.iter().zip(next_starts) {
         let (before, after) = (*run.start(), next_start.unwrap_or(at));
-        if next_start.is_none() && history.failure_at(at).is_some() {
-            return Some(Silence { start: before, end: None });
-        }
+        let is_ongoing = next_start.is_none() && history.failure_at(at).is_some();
         let is_new_process = started_at(before).is_some_and(|old| started_at(after) > Some(old));
-        let has_crashed = is_new_process && registered_at(before)? == registered_at(after)?;
-        has_crashed.then_some(Silence { start: before, end: Some(*run.end()) })
-    });
-    silences.collect()
+        let has_crashed =
+            is_new_process && registered_at(before).is_some_and(|old| registered_at(after) == Some(old));
+
+        silences.push(Silence { start: before, end: (!is_ongoing).then_some(*run.end()) });
+        // Once a loop has begun, a process may end before its metrics are read.
+        if !has_crashed && !is_looping(&silences, before) {
+            silences.clear();
+        }
+    }
+    silences
 }
 
 fn is_looping(silences: &[Silence], at: WallTime) -> bool {

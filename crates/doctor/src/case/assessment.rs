@@ -164,7 +164,7 @@ impl ClusterInputs<'_> {
             if census.watched.has_separate_copies() {
                 steady.confirm_disagreement();
             }
-            let kept = if census.watched.awaits_rings { steady.until_next_ring(&diagnosis) } else { None };
+            let kept = steady.postpone(&diagnosis, &census.watched, now);
             diagnosis = kept.unwrap_or_else(|| steady.update(diagnosis, census.request_counts(), now));
         }
 

@@ -11,6 +11,7 @@ use ringside_engine::internal::sort;
 use ringside_finding::{Diagnostic, Finding, FindingKind, Step};
 
 use super::live::healthy_lead;
+use crate::rings::facts::watched::Watched;
 use crate::rings::{ClusterDiagnosis, Verdict};
 
 /// Bridges the time between two heartbeats, and usually that between two pods of a rollout.
@@ -21,6 +22,8 @@ pub const GOSSIP_LAG: Duration = Duration::from_secs(10);
 const WARM_UP: Duration = Duration::from_secs(10);
 /// So do those of each later round, and each of them can change the headline.
 const REWORDING_DELAY: Duration = Duration::from_secs(2);
+/// Long enough for the next poll.
+const UNREAD_DELAY: Duration = Duration::from_secs(8);
 
 /// More is worse, and the first field counts most.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -42,6 +45,7 @@ pub struct SteadyVerdict {
     started_at: Option<WallTime>,
     disagrees_since: Option<WallTime>,
     recent: BTreeMap<Gravity, Sighting>,
+    unread_since: Option<WallTime>,
     shown: Option<ClusterDiagnosis>,
 }
 
@@ -105,12 +109,29 @@ impl SteadyVerdict {
         self.shown.insert(worst.map_or(latest, |(_, sighting)| sighting.diagnosis.clone())).clone()
     }
 
-    /// A pod that has just gone silent may have left cleanly. Unless that is urgent, the headline stays as it is for the
-    /// few seconds until the next ring tells.
-    pub(super) fn until_next_ring(&self, latest: &ClusterDiagnosis) -> Option<ClusterDiagnosis> {
-        let can_wait = latest.verdict == Verdict::CantTell
-            && matches!(top_kind(latest), Some(FindingKind::Requests | FindingKind::DownWithoutEntry));
-        if can_wait { self.shown.clone() } else { None }
+    /// Returns what is shown already, if `latest` isn't urgent and the next polls will say more.
+    pub(super) fn postpone(
+        &mut self,
+        latest: &ClusterDiagnosis,
+        watched: &Watched,
+        now: WallTime,
+    ) -> Option<ClusterDiagnosis> {
+        let top = top_kind(latest);
+        if top != Some(FindingKind::Unread) {
+            self.unread_since = None;
+        }
+
+        let can_wait = match top? {
+            // The pod may have left cleanly.
+            FindingKind::Requests | FindingKind::DownWithoutEntry => watched.awaits_rings,
+            // The pod may have stopped just after it sent its ring.
+            FindingKind::Unread => {
+                let since = *self.unread_since.get_or_insert(now);
+                since.since(self.started_at?) >= Some(WARM_UP) && now.since(since) < Some(UNREAD_DELAY)
+            }
+            _ => watched.do_polls_fail && healthy_lead(latest).is_some(),
+        };
+        if can_wait && latest.verdict == Verdict::CantTell { self.shown.clone() } else { None }
     }
 }
 
