@@ -14,7 +14,7 @@ use super::service_gaps;
 use crate::{Plan, PlanRequest, PlanVerdict};
 
 const METHODS_PAGE: &str = include_str!("../../../../docs/dev/measuring.md");
-const README: &str = include_str!("../../../../README.md");
+const ACCURACY_PAGE: &str = include_str!("../../../../docs/accuracy.md");
 /// The streams in each push of the real runs.
 const STREAMS_PER_PUSH: usize = 20;
 
@@ -115,7 +115,7 @@ fn as_many_requests_fail_as_in_real_rollouts_and_the_docs_say_so() {
     let calm_count = runs.len() - overloaded_count + 1;
     assert!(METHODS_PAGE.contains(&format!("In the {calm_count} runs during which")));
     assert!(METHODS_PAGE.contains(&format!("In {miss_count} of the {overloaded_count} overloaded runs")));
-    assert!(README.contains(&format!("[{calm_count} real rollouts]")));
+    assert!(ACCURACY_PAGE.contains(&format!("In {calm_count} rollouts,")));
 
     let table = rows.join("\n");
     assert!(METHODS_PAGE.contains(&table), "docs/dev/measuring.md needs these rows:\n{table}");
