@@ -76,8 +76,8 @@ pub enum ConfigError {
     /// A Kubernetes object of this `kind` that contains no Loki configuration.
     #[error(
         "this Kubernetes {kind} contains no Loki configuration: get it from a running process, `curl -s \
-         http://LOKI:3100/config`, or from its ConfigMap or Secret, `kubectl get configmap NAME \
-         -n NAMESPACE -o yaml`"
+         http://LOKI:3100/config`, or from its ConfigMap or Secret, `kubectl -n NAMESPACE get configmap NAME -o \
+         yaml`"
     )]
     Wrapped { kind: String },
     /// Values for an unmaintained chart that don't contain Loki's configuration.
