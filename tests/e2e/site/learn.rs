@@ -26,7 +26,7 @@ fn an_old_address_opens_the_new_place_of_its_section() {
         ("ingester-states.html#who-gets-pushes-who-is-asked", "states"),
         ("rolling-out.html#leaving-simple-scalable-mode", "Leaving simple scalable"),
         ("restarting-a-pod.html#draining-nodes", "drain several nodes"),
-        ("what-can-i-lose.html#lines-show-twice", "Replication doesn’t cause"),
+        ("what-can-i-lose.html#lines-show-twice", "A live tail can show a line twice"),
     ] {
         page.navigate(&format!("learn/{address}"));
         page.wait_for_text("h1:target, h2:target, :target > h2, [open]:target > p", heading);
