@@ -162,7 +162,7 @@ fn examples_and_rule_files_have_the_address_of_the_site() {
     }
     page.navigate("manual/examples.html");
     let origin = page.eval("return location.origin", &[]);
-    page.wait_for_text("main", &format!("--allow-origin {}", origin.as_str().unwrap()));
+    page.wait_for_text("main", &format!("Access-Control-Allow-Origin {}", origin.as_str().unwrap()));
     page.assert_console_is_clean();
 }
 
