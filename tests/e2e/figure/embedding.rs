@@ -103,7 +103,8 @@ fn a_handbook_made_by_docusaurus_has_figures() {
 #[test]
 fn iframe_works_in_a_host_page_that_allows_no_scripts() {
     let site = Site::start();
-    let iframe_html = "<iframe src=\"RINGSIDE/embed.html?scenario=second-ghost&amp;t=4m30s&amp;theme=dark\" width=360 height=300></iframe>";
+    // Queries work again at 5:00, so the figure must not play while the second browser starts.
+    let iframe_html = "<iframe src=\"RINGSIDE/embed.html?scenario=second-ghost&amp;t=4m30s&amp;play=click&amp;theme=dark\" width=360 height=300></iframe>";
     let address = serve_host_page(&site, iframe_html, "default-src 'none'; frame-src RINGSIDE/");
     for page in [Page::open(&address, Screen::DESKTOP), Page::open_in_firefox(&address)] {
         let reply = page.eval(POST_TO_IFRAME_SCRIPT, &[json!({ "do": "ask", "with": "queries" })]);
