@@ -190,6 +190,12 @@ impl FindingKind {
         matches!(self, Self::Split | Self::Isolated | Self::MissingHeartbeats | Self::StaleCopy)
     }
 
+    /// Whether it says what missing ingesters do to requests.
+    #[doc(hidden)]
+    pub const fn is_about_losses(self) -> bool {
+        matches!(self, Self::Requests | Self::Unverified | Self::ZoneAwarenessUnknown)
+    }
+
     /// Whether `other` follows from this kind, or proves nothing beside it, and so isn't shown.
     pub(super) const fn explains(self, other: Self) -> bool {
         use FindingKind::*;

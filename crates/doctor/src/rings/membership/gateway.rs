@@ -23,7 +23,7 @@ pub(crate) fn add_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut Vec<Diag
             |name: &String| gateway.sides[1..].iter().flat_map(|side| &side.members).any(|id| **id == **name);
         found.retain(|other| match other.kind {
             Kind::ClockSkew => skewed.is_empty() && !other.subjects.iter().all(is_explained),
-            kind if is_about_losses(kind) => {
+            kind if kind.is_about_losses() => {
                 !other.subjects.is_empty() && !other.subjects.iter().any(is_explained)
             }
             Kind::Isolated | Kind::StaleCopy => false,
@@ -41,7 +41,7 @@ pub(crate) fn add_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut Vec<Diag
         && let Some(verdict) = verdict_on_unconfirmed(evidence, gateway)
     {
         found.retain(|other| {
-            !is_about_losses(other.kind)
+            !other.kind.is_about_losses()
                 && !matches!(other.kind, Kind::Isolated | Kind::StaleCopy | Kind::Forgettable)
         });
         found.push(down_or_cut_off(gateway, unheard, verdict));
@@ -51,10 +51,6 @@ pub(crate) fn add_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut Vec<Diag
         found.retain(|other| other.kind != Kind::Unverified || !other.subjects.is_empty());
         found.push(silent_pod(gateway));
     }
-}
-
-const fn is_about_losses(kind: Kind) -> bool {
-    matches!(kind, Kind::Requests | Kind::Unverified | Kind::ZoneAwarenessUnknown)
 }
 
 /// `None` if no pod would get the blame, or one has more against it. The others may only have lost a heartbeat.

@@ -107,7 +107,12 @@ fn is_calm(evidence: &ClusterEvidence<'_>, rollout: &Rollout) -> bool {
 /// Queries wait while the only backend pod is away. That has its own finding, and is no fault of the ingesters.
 fn is_other_pod_restarting(evidence: &ClusterEvidence<'_>) -> bool {
     let census = &evidence.census;
-    census.silent.values().any(|silent| !silent.runs_ingester)
+    let is_recent = |at| evidence.now().is_some_and(|now| now.since(at) < Some(MAX_PAUSE));
+
+    census
+        .silent
+        .values()
+        .any(|it| !it.runs_ingester && it.takes_requests.is_some() && is_recent(it.last_response_at))
         || census.returning.iter().any(|name| find_instance(&evidence.instances, name).is_none())
 }
 

@@ -28,11 +28,12 @@ pub(crate) fn add_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut Vec<Diag
     }
 
     // An outage keeps its own words.
-    let loss =
-        found.iter().find(|it| is_about_loss(it) && !it.subjects.is_empty() && it.verdict != Verdict::Wait);
+    let loss = found
+        .iter()
+        .find(|it| is_bearable_loss(it) && !it.subjects.is_empty() && it.verdict != Verdict::Wait);
     if let Some(diagnostic) = crash_loop(evidence).or_else(|| ingester_down(evidence, loss?)) {
         found.retain(|other| {
-            let is_same_trouble = is_about_loss(other)
+            let is_same_trouble = is_bearable_loss(other)
                 || matches!(other.kind, Kind::PodBehindGateway | Kind::Returning | Kind::Flapping);
             !is_same_trouble || other.subjects.iter().any(|name| !diagnostic.subjects.contains(name))
         });
@@ -40,8 +41,8 @@ pub(crate) fn add_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut Vec<Diag
     }
 }
 
-fn is_about_loss(diagnostic: &Diagnostic<'_>) -> bool {
-    matches!(diagnostic.kind, Kind::Requests | Kind::Unverified) && diagnostic.verdict != Verdict::Act
+fn is_bearable_loss(diagnostic: &Diagnostic<'_>) -> bool {
+    diagnostic.kind.is_about_losses() && diagnostic.verdict != Verdict::Act
 }
 
 impl PodCensus {
