@@ -6,6 +6,7 @@
 //!
 //! Start at `driver.rs`.
 
+pub mod assumptions;
 pub mod cluster;
 pub mod course;
 pub mod driver;

@@ -3,7 +3,6 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use ringside_cluster::facts::ClusterFacts;
 use ringside_cluster::version::Version;
@@ -13,7 +12,8 @@ use ringside_engine::internal::sort;
 use ringside_finding::templates::TemplateArgs;
 
 use super::edit::YamlEditor;
-use super::facts::{apply_common_ring, find_unwritable, read_facts};
+use super::facts::effective::Settings;
+use super::facts::{find_unwritable, read_facts, read_settings};
 use super::helm::versions;
 use super::rules::build_finding;
 use super::source::file::ConfigFile;
@@ -26,8 +26,8 @@ use super::source::{flags, helm_set, recognise};
 use super::syntax::{encoded, indent};
 use super::value::display_value;
 use super::{
-    ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, FACTOR_KEY, Fix, Severity,
-    ValueOrigin, assumed_version, effective, rules,
+    ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, Fix, Severity, ValueOrigin, assumed_version,
+    leftovers, rules,
 };
 use ringside_engine::internal::CollectTree;
 
@@ -166,7 +166,7 @@ fn conclude(mut file: ConfigFile<'_>, mut report: ConfigReport, certainty: Certa
     }
     // What stops Loki in the values that were read still replaces an answer, which then names its condition.
     if let Some(facts) = &mut facts {
-        apply_common_ring(facts, &report);
+        leftovers::add_unused_findings(facts, &report);
         if let Some(folder) = find_unwritable(&file, facts) {
             report
                 .findings
@@ -187,36 +187,8 @@ fn conclude(mut file: ConfigFile<'_>, mut report: ConfigReport, certainty: Certa
             let index = report.findings.iter().position(|other| other.severity <= finding.severity);
             report.findings.insert(index.unwrap_or(report.findings.len()), finding);
         }
-        fill_in(&mut report, facts);
     }
     Examined { report, facts }
-}
-
-/// Gives the report those values of a retired chart that only the facts have.
-fn fill_in(report: &mut ConfigReport, facts: &ClusterFacts) {
-    if report.topology.is_some() || facts.files.charts.is_empty() {
-        return;
-    }
-    for effective in &mut report.effective {
-        let value = match &*effective.key {
-            FACTOR_KEY => facts.replication_factor.as_read().map(|factor| ConfigValue::Int(factor as i64)),
-            "ingester.lifecycler.ring.zone_awareness_enabled" => {
-                facts.zones.as_read().map(|zones| ConfigValue::Bool(zones > 0))
-            }
-            "ingester.lifecycler.ring.heartbeat_timeout" => facts
-                .heartbeat_timeout_secs
-                .as_read()
-                .map(|secs| ConfigValue::Span(Duration::from_secs(secs as u64))),
-            "ingester.wal.flush_on_shutdown" => {
-                facts.durability.flush_on_shutdown.as_read().map(ConfigValue::Bool)
-            }
-            _ => None,
-        };
-        if let Some(value) = value.filter(|value| *value != effective.value) {
-            effective.value = value;
-            effective.origin = ValueOrigin::chart();
-        }
-    }
 }
 
 /// Returns a fix that sets `key` to `value`. The key may belong to Loki's configuration or to the Helm chart.
@@ -245,7 +217,7 @@ pub fn syntax_error_report(name: &str, error: &ConfigError) -> Option<ConfigRepo
 }
 
 fn examine_file(file: &ConfigFile<'_>) -> ConfigReport {
-    let (mut values, invalid_values) = effective::resolve(file);
+    let Settings { mut values, invalid_values, .. } = read_settings(file);
     let by_key = values.iter().map(|value| (value.key.as_str(), value)).collect_tree();
     let mut findings = rules::check_all(&rules::RuleContext { values: by_key, file, invalid_values });
     mention_removed_lines(&mut findings);

@@ -16,7 +16,7 @@ pub(crate) mod compare;
 mod compat;
 #[doc(hidden)]
 pub mod edit;
-mod effective;
+
 #[doc(hidden)]
 pub mod examine;
 mod facts;
@@ -27,6 +27,7 @@ mod kafka;
 mod keys;
 #[doc(hidden)]
 pub mod layout;
+mod leftovers;
 #[doc(hidden)]
 pub mod manifests;
 mod minio;
@@ -36,8 +37,7 @@ pub mod outline;
 mod pod_spec;
 #[doc(hidden)]
 pub mod release;
-#[doc(hidden)]
-pub mod reported;
+
 mod request_path;
 mod rules;
 mod scenario;

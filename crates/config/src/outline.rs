@@ -54,7 +54,10 @@ fn examine_outline(outline: &Outline) -> Option<Examined> {
             startup.has_all_mounts = launcher.has_all_mounts;
         }
     }
-    examine_with(&format!("{:#}", outline.document), &startup, Certainty::Proven).ok()
+    let mut examined = examine_with(&format!("{:#}", outline.document), &startup, Certainty::Proven).ok()?;
+    // Masks make every command look unknown. `has_unread_values` says whether the files had leftovers.
+    examined.facts.iter_mut().for_each(|facts| facts.unread.clear());
+    Some(examined)
 }
 
 /// Takes a version such as `6.55.0`, a chart such as `loki-6.55.0`, or the whole line of `helm list` with it.

@@ -70,3 +70,8 @@ pub(crate) fn is_local_storage(name: &str) -> bool {
 
     name == "local" || PARTS.iter().any(|part| name.contains(part))
 }
+
+/// Takes a probe's path and its command. `loki -health` requests `/ready`.
+pub(crate) fn asks_ready<'a>(path: &str, mut command: impl Iterator<Item = &'a str>) -> bool {
+    path == "/ready" || command.any(|part| part.contains("/ready") || part.ends_with("-health"))
+}

@@ -2,14 +2,15 @@
 //! other. No page uses it.
 
 use ringside_cluster::facts::tuning::{Tunable, Tuned, Tuning};
-use ringside_cluster::facts::{ClusterFacts, Named};
+use ringside_cluster::facts::{Fact, Named};
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::format_list;
 use ringside_engine::dskit::settings::{MEMBERLIST, RingSection};
 use ringside_engine::sim::{GoDuration, LifecyclerOptions, Options, OptionsError, Scenario, StoreKind};
 
-use super::effective::rings_in_use;
+use super::facts::effective::rings_in_use;
+use super::facts::settings::STORE_KEY;
 use super::layout::{Layout, member_ip};
-use super::reported::{STORE_KEY, settle};
 use super::value::{ConfigValue, display_value};
 use super::{ConfigReport, FACTOR_KEY};
 
@@ -34,7 +35,7 @@ const GOSSIP_SERVICE: &str = "gossip-ring";
 pub fn build_scenario(report: &ConfigReport) -> Result<ConfigScenario, OptionsError> {
     let mut builder = ScenarioBuilder { report, assumptions: Vec::new(), omissions: Vec::new() };
     // Its pods are new, so they have no WAL to replay.
-    let mut shape = settle(&ClusterFacts::BLANK, report);
+    let mut shape = shape_of(report);
     shape.replay_secs = 0;
     shape.flush_secs = Options::default().ingester.flush_duration.0.as_secs();
     if builder.value(FACTOR_KEY).as_int().is_none() {
@@ -82,6 +83,31 @@ pub fn build_scenario(report: &ConfigReport) -> Result<ConfigScenario, OptionsEr
         expect: Vec::new(),
     };
     Ok(ConfigScenario { scenario, assumed: assumptions, left_out: omissions })
+}
+
+/// What the report doesn't know gets Loki's default, which the scenario's notes say.
+fn shape_of(report: &ConfigReport) -> ClusterShape {
+    let mut facts = report.to_facts();
+    if facts.tuning.get(Tunable::PersistTokens) == Tuned::Usual {
+        facts.tuning.set(Tunable::PersistTokens, Tuned::switch(false));
+    }
+    let usual = Options::default();
+    let grace_secs =
+        report.topology.as_ref().and_then(|it| it.updates.grace_seconds.value.as_int()?.try_into().ok());
+    facts.durability.grace_secs =
+        Fact::Default(grace_secs.unwrap_or(usual.deployment.termination_grace_period.0.as_secs() as usize));
+
+    ClusterShape {
+        replication_factor: report
+            .value(FACTOR_KEY)
+            .and_then(ConfigValue::as_int)
+            .map_or(usual.replication_factor, |it| it.try_into().unwrap_or(0)),
+        is_zone_aware: facts.zone_awareness.known() == Some(true),
+        flushes_on_shutdown: facts.durability.flush_on_shutdown.known() == Some(true),
+        // The layout may change the defaults.
+        tuning: facts.tuning,
+        ..ClusterShape::settle(&facts)
+    }
 }
 
 struct ScenarioBuilder<'a> {

@@ -358,7 +358,7 @@ fn apply_launchers(files: &[SetupFile], results: Vec<Examined>) -> Setup {
         let of_services =
             files.iter().flat_map(|file| &file.services).flat_map(|service| service.unread.clone());
         for name in with_flags.map(|file| display_value(&file.name)).chain(of_services).take(MAX_LINKS) {
-            if !facts.unread.contains(&name) {
+            if !facts.unread_names().contains(&name) {
                 facts.add_unread(name, true);
             }
         }

@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
+use ringside_change::assumptions::assume_worst;
 use ringside_change::cluster::Cluster;
 use ringside_change::release::to_cluster;
 use ringside_change::tolerance::{RingMember, Rings};
-use ringside_cluster::facts::{Chart, ClusterFacts, Durability, Fact, Judgement, Mode, Reason, Update, Wal};
+use ringside_cluster::facts::{Chart, ClusterFacts, Durability, Fact, Judgement, Mode, Reason, Wal};
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_cluster::version::Version;
 use ringside_config::examine::{Examined, examine_without_fixes};
@@ -14,7 +15,6 @@ use ringside_config::manifests::installation::Installation;
 pub(super) use ringside_config::manifests::settings::{
     HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, STORE_KEY, ZONE_AWARENESS_KEY,
 };
-use ringside_config::reported;
 use ringside_config::setup::read_layers;
 use ringside_config::{
     ChartValues, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, EffectiveValue, RequestPath,
@@ -43,13 +43,17 @@ pub(super) struct DeployedCluster {
     pub(super) report: ConfigReport,
     /// Without a [`Self::description`], it only has the pod groups.
     pub(super) facts: ClusterFacts,
-    /// The facts, with what they leave open settled for the one chart version of `report`.
+    /// That of What if's table, with the pods that the file lays out.
     pub(super) shape: ClusterShape,
     pub(super) request_path: RequestPath,
     /// During a migration to zones, the old ingesters without zones also run.
     pub(super) migration: Option<ZoneMigration>,
     pub(super) strategy_source: Option<EffectiveValue>,
 }
+
+/// An unknown factor is a doubt of its own. The worst one would blame the change for what nobody has seen.
+pub(super) const ASSUMED_FACTOR: usize = 3;
+const UNREGISTER_KEY: &str = "ingester.lifecycler.unregister_on_shutdown";
 
 /// How ingesters restart.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -74,11 +78,18 @@ impl DeployedCluster {
         ingesters: Option<usize>,
     ) -> Result<Self, PlanError> {
         let topology = report.topology.as_ref();
-        let mut facts = facts.unwrap_or(ClusterFacts::BLANK);
+        let mut facts = facts.unwrap_or_else(|| report.to_facts());
         if facts.files.charts.is_empty() {
-            facts = ClusterFacts { tuning: facts.tuning, ..ClusterFacts::BLANK };
+            // A plan is about Kubernetes, even where a configuration could run anywhere.
+            facts = ClusterFacts { tuning: facts.tuning, ..report.to_facts() };
         }
-        let mut shape = settle(&facts, &report);
+        let mut shape = ClusterShape {
+            replication_factor: facts.replication_factor.as_read().unwrap_or(ASSUMED_FACTOR),
+            // During a migration, pods have their zones before the ring uses them.
+            is_zone_aware: report.value(ZONE_AWARENESS_KEY) == Some(&ConfigValue::Bool(true)),
+            given_unregister: report.value(UNREGISTER_KEY).and_then(ConfigValue::as_bool),
+            ..ClusterShape::settle(&assume_worst(&facts))
+        };
 
         facts.files.groups = Layout::of(&report, shape.replication_factor).groups;
         shape.options(facts.files.groups.clone()).check()?;
@@ -400,20 +411,6 @@ pub(super) fn resize_members(members: &[RingMember], old_count: usize, new_count
         }
     }
     resized
-}
-
-/// `report` is for the one chart version that a plan assumes, and decides where the charts differ.
-pub(super) fn settle(facts: &ClusterFacts, report: &ConfigReport) -> ClusterShape {
-    let mut settled = facts.clone();
-    // A first probe without a delay comes too early, and the pod waits for a later one.
-    if matches!(settled.readiness_delay_secs.as_read(), None | Some(0)) {
-        settled.readiness_delay_secs = ClusterFacts::BLANK.readiness_delay_secs;
-    }
-    // The newest chart comes last. A strategy without candidates is a doubt of its own.
-    let update = facts.update.candidates().last().copied().unwrap_or(Update::Rolling);
-    settled.update.update(update);
-
-    ClusterShape { is_updated_by_hand: update == Update::OneAtATime, ..reported::settle(&settled, report) }
 }
 
 pub(super) fn is_excerpt(cluster: &DeployedCluster) -> bool {

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+pub(super) use ringside_change::assumptions::MAX_STREAMS;
 use ringside_cluster::facts::times::{SETTINGS_IN_SECONDS, parse_time_in};
 use ringside_simulator::share::MAX_LINK_BYTES;
 
@@ -50,7 +51,7 @@ pub(super) const INGEST_RATE_MB: Parameter =
     Parameter::new("megabytes", "MB/s of new logs", AllowedValues::Number(1, 100_000), "10");
 /// Replaces the rate with a daily volume, such as `5 TB`.
 pub(super) const PER_DAY: Parameter = Parameter::text("per_day", "or GB or TB a day", Vec::new, "");
-pub(super) const MAX_STREAMS: usize = 100_000_000;
+
 pub(super) const STREAMS: Parameter =
     Parameter::new("streams", "active streams", AllowedValues::Number(1, MAX_STREAMS), "4000");
 /// Loki's `max_global_streams_per_user`.

@@ -7,6 +7,7 @@
 
 mod advice;
 mod example;
+mod flags;
 mod generator;
 mod manifests;
 mod pages;

@@ -3,6 +3,7 @@
 
 mod durability;
 mod fact;
+mod leftover;
 mod lifetimes;
 mod outline;
 pub mod spelling;
@@ -15,6 +16,7 @@ pub use durability::{
     flush_ends_in_time,
 };
 pub use fact::{Fact, Reason};
+pub use leftover::Leftover;
 pub use outline::{ChartChoice, Launcher, Outline, OutlineInstaller, ReleaseTool, ResourceNames};
 use ringside_engine::internal::Lifetime;
 use ringside_engine::sim::{Options, PodGroup, StoreKind, Target};
@@ -95,8 +97,8 @@ pub struct ClusterFacts {
     pub flush_secs: Fact<usize>,
     pub replay_secs: Fact<usize>,
     pub tuning: Tuning,
-    /// The names of the files, Secrets, patches and releases that may also decide, but weren't used.
-    pub unread: Vec<String>,
+    /// What may also decide, but wasn't used.
+    pub unread: Vec<Leftover>,
     pub stopped_by: Option<StoppingFinding>,
     pub files: FileFacts,
 }
@@ -412,6 +414,21 @@ impl ClusterFacts {
             outline: None,
         },
     };
+
+    pub fn add_leftovers(&mut self, leftovers: impl IntoIterator<Item = Leftover>) {
+        /// Further ones would add nothing to the warning.
+        const MAX_LEFTOVERS: usize = 20;
+
+        for leftover in leftovers {
+            if self.unread.len() < MAX_LEFTOVERS && !self.unread.contains(&leftover) {
+                self.unread.push(leftover);
+            }
+        }
+    }
+
+    pub fn unread_names(&self) -> Vec<String> {
+        self.unread.iter().map(Leftover::to_string).collect()
+    }
 
     /// Takes what a run has.
     pub fn update_from(&mut self, options: &Options) {

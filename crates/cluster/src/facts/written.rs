@@ -9,8 +9,8 @@ use ringside_engine::sim::StoreKind;
 use super::fact::distinct;
 use super::tuning::Tuning;
 use super::{
-    Chart, ClaimDeletion, ClusterFacts, DisruptionBudget, Fact, FindingWords, InstallMethod, Minio, Mode,
-    Newer, Reason, Recovery, StoppingFinding, Storage, Update,
+    Chart, ClaimDeletion, ClusterFacts, DisruptionBudget, Fact, FindingWords, InstallMethod, Leftover, Minio,
+    Mode, Newer, Reason, Recovery, StoppingFinding, Storage, Update,
 };
 
 /// The setting that says how the others are known, such as `zones,volumes:off:on,unread-values`. A name alone is a
@@ -177,12 +177,13 @@ macro_rules! settings {
             pub fn widen(&mut self, other: &Self, reason: &Reason) {
                 self.files.widen(&other.files);
                 self.tuning.widen(&other.tuning);
+                self.add_leftovers(other.unread.clone());
                 $(self.$($field).+$([$index])?.widen(&other.$($field).+$([$index])?, reason);)*
             }
 
             /// Records something that wasn't used. If it `is_on_top` of what was, it may also replace what that states.
             pub fn add_unread(&mut self, name: String, is_on_top: bool) {
-                self.unread.push(name);
+                self.unread.push(Leftover::Input(name));
                 $(self.$($field).+$([$index])?.doubt(is_on_top);)*
             }
         }
@@ -373,7 +374,7 @@ impl ClusterFacts {
     fn read_source<'a>(&mut self, item: &str, lookup: &dyn Fn(&str) -> &'a str) -> Option<()> {
         let is_unset = |name| lookup(name).is_empty();
         match item {
-            UNREAD_VALUES => self.unread.push("some values".to_owned()),
+            UNREAD_VALUES => self.unread.push(Leftover::Input("some values".to_owned())),
             _ if item.split(':').next() == Some(UNMOUNTED) => {}
             "own-strategy" => return self.read_source("how:", lookup),
             "unreadable-grace" => return self.read_source("grace_period:", lookup),

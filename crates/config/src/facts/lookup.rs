@@ -1,15 +1,14 @@
-//! Looks up a chart's values and Loki's settings for one chart, and remembers where each came from.
+//! Looks up a chart's values for one chart, and remembers where each came from.
 
 use ringside_cluster::facts::{Fact, Mode, Reason};
 use ringside_cluster::version::Version;
 
 use crate::helm::retired::RetiredChart;
-use crate::helm::versions;
+
 use crate::source::file::ConfigFile;
-use crate::source::flags::scan_command;
+use crate::source::shared_flags::SharedFlags;
 use crate::syntax::yaml::{Node, NodeId};
 use crate::value::{is_unknown, parse_bool};
-use crate::{helm, keys};
 
 /// From this chart version on, write pods and ingesters also get the lists in `global`.
 const GLOBAL_LISTS_SINCE: Version = Version::new(6, 27, 0);
@@ -29,6 +28,15 @@ pub(super) struct Reader<'a> {
     pub(super) file: &'a ConfigFile<'a>,
     pub(super) deployer: Deployer,
     pub(super) mode: Mode,
+    pub(super) launch: &'a Launch,
+}
+
+/// What every lookup of one of Loki's settings needs.
+#[derive(Default)]
+pub(super) struct Launch {
+    pub(super) flags: SharedFlags,
+    /// Why Loki's configuration or its flags aren't in the values.
+    pub(super) hidden_by: Option<Reason>,
 }
 
 /// A value, with its line unless it is a default.
@@ -155,6 +163,11 @@ impl<'a> Reader<'a> {
 
     /// The items of a list for the ingesters' pods, after those that all pods get.
     pub(super) fn pod_list(self, key: &str) -> Result<Vec<NodeId>, Reason> {
+        self.list_for(&self.pod_key(""), key)
+    }
+
+    /// The same for the pods whose keys begin with `pods`.
+    pub(super) fn list_for(self, pods: &str, key: &str) -> Result<Vec<NodeId>, Reason> {
         let shared: &[&str] = if self.has_shared_template() {
             &["global", "defaults"]
         } else if self.mode != Mode::SingleBinary && self.is_chart_since(GLOBAL_LISTS_SINCE) {
@@ -164,163 +177,12 @@ impl<'a> Reader<'a> {
         };
         let mut items = Vec::new();
         let present = shared.iter().filter(|section| !matches!(self.entry(section), Ok(Entry::Missing)));
-        for path in present.map(|section| format!("{section}.{key}")).chain([self.pod_key(key)]) {
+        for path in present.map(|section| format!("{section}.{key}")).chain([[pods, key].concat()]) {
             if let Entry::Found(list) = self.entry(&path)? {
                 items.extend(self.node(list).items().iter().map(|item| item.node));
             }
         }
         Ok(items)
-    }
-
-    /// The value of a flag of the ingesters.
-    pub(super) fn flag(self, name: &str) -> Result<Option<Located<String>>, Reason> {
-        let unknown = || Reason::Key(format!("the flag -{name}"));
-        if self.deployer == Deployer::Other {
-            return match self.file.startup.flags.get(name) {
-                Some(values) => {
-                    Ok(values.as_ref().ok_or_else(unknown)?.last().cloned().map(Located::default))
-                }
-                None if self.file.flags.contains(name) => Err(unknown()),
-                None => Ok(None),
-            };
-        }
-        // The oldest charts take a mapping.
-        if let Entry::Found(map) = self.entry(&self.pod_key("extraArgs"))?
-            && let Some(entry) = self.file.tree.get(map, name)
-        {
-            let value = self.node(entry.value.node).literal().ok_or_else(unknown)?.to_owned();
-            return Ok(Some(Located { value, line: Some(entry.line) }));
-        }
-        let arguments: Vec<_> = self.pod_list("extraArgs")?.into_iter().map(|id| self.node(id)).collect();
-        if arguments
-            .iter()
-            .any(|node| is_unknown(node) && node.text().is_some_and(|text| text.contains(name)))
-        {
-            return Err(unknown());
-        }
-        let flags = scan_command(arguments.iter().filter_map(|node| Some((node.text()?, node.line))));
-        let flag = flags.into_iter().rfind(|flag| flag.name == name);
-        Ok(flag.map(|flag| Located { value: flag.value, line: Some(flag.line) }))
-    }
-
-    /// One of Loki's settings; `None` if Loki's own default applies.
-    pub(super) fn setting(self, key: &str) -> Result<Option<Located<String>>, Reason> {
-        if let Some(flag) = self.flag(&keys::flag_name(key))? {
-            return Ok(Some(flag));
-        }
-        let default = match (self.setting_entry(key)?, self.deployer) {
-            (Entry::Found(id), _) => {
-                let value = self.node(id).text().ok_or_else(|| unreadable(key))?.to_owned();
-                return Ok(Some(Located { value, line: Some(self.node(id).line) }));
-            }
-            (Entry::Removed(_), _) | (_, Deployer::Other) => None,
-            (Entry::Missing, Deployer::Chart(version)) => versions::config_default(version, key),
-            (Entry::Missing, Deployer::Retired(chart, _)) => {
-                chart.defaults.iter().find(|(other, _)| *other == key).map(|(_, value)| *value)
-            }
-        };
-        Ok(default.map(|value| Located::default(value.to_owned())))
-    }
-
-    /// The first of these settings that is there, or else Loki's default.
-    pub(super) fn parsed_setting<T>(
-        self,
-        keys: &[&str],
-        parse: fn(&str) -> Option<T>,
-        default: T,
-    ) -> Read<T> {
-        for key in keys {
-            if let Some(text) = self.setting(key)? {
-                return Ok(text.with(parse(&text.value).ok_or_else(|| unreadable(key))?));
-            }
-        }
-        Ok(Located::default(default))
-    }
-
-    /// `Missing` means that the chart's default applies, and `Removed` that it doesn't.
-    pub(super) fn setting_entry(self, key: &str) -> Result<Entry, Reason> {
-        let free_form = match self.deployer {
-            Deployer::Other => {
-                return match self.entry(key)? {
-                    Entry::Missing if self.file.is_partial => Err(Reason::NotInFiles),
-                    entry => Ok(entry),
-                };
-            }
-            Deployer::Chart(_) => "loki.structuredConfig",
-            Deployer::Retired(chart, _) => chart.settings,
-        };
-        self.check_config_is_in_values()?;
-        if self.is_set(free_form)
-            && let entry = self.entry(&format!("{free_form}.{key}"))
-            && !matches!(entry, Ok(Entry::Missing))
-        {
-            return match (entry, self.deployer) {
-                // Helm may pass such a null on. Loki then takes zero for all below it, and not its defaults.
-                (Ok(Entry::Removed(_)), Deployer::Chart(_)) => {
-                    Err(unreadable("a null in loki.structuredConfig"))
-                }
-                (entry, _) => entry,
-            };
-        }
-
-        let (section, rest) = key.split_once('.').unwrap_or((key, ""));
-        let path = self.section_path(section);
-        match (self.file.own_config.as_ref(), path) {
-            (Some(own), path)
-                if !path.as_ref().is_some_and(|path| own.source.contains(&format!(".Values.{path}"))) =>
-            {
-                match self.entry_below(own.root.ok_or_else(|| unreadable("loki.config"))?, key)? {
-                    Entry::Missing => Ok(Entry::Removed(0)),
-                    // The line of a template may have stood there.
-                    Entry::Removed(_) if own.source.contains("{{") => Err(unreadable("loki.config")),
-                    entry => Ok(entry),
-                }
-            }
-            (_, Some(path)) => match self.entry(&format!("{path}.{rest}"))? {
-                // That value replaces the chart's own section.
-                Entry::Missing if path == "loki.memberlistConfig" => Ok(Entry::Removed(0)),
-                entry => Ok(entry),
-            },
-            (_, None) => Ok(Entry::Missing),
-        }
-    }
-
-    /// The value with which the chart fills a section of Loki's configuration.
-    fn section_path(self, section: &str) -> Option<String> {
-        match self.deployer {
-            Deployer::Chart(version) => {
-                let name = match section {
-                    "schema_config" => "schemaConfig",
-                    "memberlist" if self.is_set("loki.memberlistConfig") => "memberlistConfig",
-                    "memberlist" => "extraMemberlistConfig",
-                    _ => helm::section_name(section),
-                };
-                let path = format!("loki.{name}");
-                versions::first_ignored_value(version, |value| value == path).is_none().then_some(path)
-            }
-            Deployer::Retired(chart, _) => {
-                chart.sections.iter().find(|(name, _)| *name == section).map(|(_, path)| (*path).to_owned())
-            }
-            Deployer::Other => None,
-        }
-    }
-
-    fn check_config_is_in_values(self) -> Result<(), Reason> {
-        let secrets = ["loki.existingSecretForConfig", "loki.config.existingSecret", "config.existingSecret"];
-        if let Some(key) = secrets.into_iter().find(|key| self.is_set(key)) {
-            return Err(unreadable(key));
-        }
-        let [mounted, generated] = ["loki.configObjectName", "loki.generatedConfigObjectName"]
-            .map(|key| self.text(key, "loki").map_or("loki", |name| name.value));
-        if mounted != generated {
-            return Err(unreadable("loki.configObjectName"));
-        }
-        match self.flag("config.file")? {
-            Some(path) if path.value != "/etc/loki/config/config.yaml" => {
-                Err(unreadable("the flag -config.file"))
-            }
-            _ => Ok(()),
-        }
     }
 }
 

@@ -1,30 +1,36 @@
 //! The one reader of `ClusterFacts`. It reads the merged values for every chart that fits them. A fact on which
 //! those charts differ is unknown.
 
+pub(super) mod effective;
 mod installation;
+mod leftovers;
 mod lookup;
 pub(super) mod outline;
 mod pods;
 mod probes;
+mod process;
+pub(super) mod settings;
 pub(super) mod storage;
 mod tuning;
 mod volumes;
 
-use lookup::{Deployer, Read, Reader, parse_count, to_fact};
+use effective::Settings;
+use lookup::{Deployer, Reader, to_fact};
+use process::read_with;
 use ringside_cluster::facts::{
-    ChartId, ClaimDeletion, ClusterFacts, Fact, FileFacts, Mode, Named, OTHER_TARGETS, Reason, Update,
+    ChartId, ClaimDeletion, ClusterFacts, Fact, FileFacts, Mode, OTHER_TARGETS, Reason, Update,
 };
 use ringside_cluster::version::Version;
-use ringside_engine::base::go::duration;
 use ringside_engine::dskit::ring::push_quorum;
-use ringside_engine::sim::{StoreKind, Target};
+use ringside_engine::dskit::settings::RINGS;
+use ringside_engine::sim::Target;
 use storage::{StorageFacts, UnwritableFolder};
 
 use super::helm::{self, retired, versions};
 use super::layout::list_groups;
 use super::source::file::ConfigFile;
 use super::syntax::yaml::Subtree;
-use super::{ConfigFlavour, ConfigReport, ConfigValue, FACTOR_KEY, Topology, ValueOrigin, keys};
+use super::{ConfigFlavour, ConfigValue, Topology, ValueOrigin};
 
 /// `None` if the file is for another product, or for a chart whose keys aren't known.
 pub(super) fn read_facts(file: &ConfigFile<'_>) -> Option<ClusterFacts> {
@@ -48,21 +54,6 @@ pub(super) fn read_facts(file: &ConfigFile<'_>) -> Option<ClusterFacts> {
     Some(facts)
 }
 
-/// Any key of `common.ring` gives the ingesters that section's defaults as well, which include Consul.
-pub(super) fn apply_common_ring(facts: &mut ClusterFacts, report: &ConfigReport) {
-    let derived = |key| report.get(key).filter(|it| it.origin != ValueOrigin::Default).map(|it| &it.value);
-    let store =
-        derived("ingester.lifecycler.ring.kvstore.store").and_then(|it| StoreKind::named(it.as_text()?));
-    let period = derived("ingester.lifecycler.heartbeat_period").and_then(ConfigValue::as_duration);
-
-    if let (Fact::Default(_), Some(store)) = (&facts.ring_store, store) {
-        facts.ring_store = Fact::Default(store);
-    }
-    if let (Fact::Default(_), Some(period)) = (&facts.heartbeat_period_secs, period) {
-        facts.heartbeat_period_secs = Fact::Default(period.as_secs() as usize);
-    }
-}
-
 /// A folder to which Loki can't write, with any chart that fits.
 pub(super) fn find_unwritable(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Option<UnwritableFolder> {
     if facts.files.charts.is_empty() {
@@ -75,7 +66,7 @@ pub(super) fn find_unwritable(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Op
         } else {
             Deployer::Chart(chart.version)
         };
-        Reader { file, deployer, mode }.storage().unwritable
+        read_with(file, deployer, mode, |reader| reader.storage().unwritable)
     };
     facts.files.charts.iter().map(in_chart).collect::<Option<Vec<_>>>()?.pop()
 }
@@ -96,10 +87,12 @@ pub(super) fn read_env_expansion(file: &ConfigFile<'_>, facts: &ClusterFacts) ->
     }
 
     let expands = |deployer| {
-        let reader = Reader { file, deployer, mode: facts.mode.assumed()? };
-        Some(match reader.flag("config.expand-env").ok()? {
-            Some(flag) => flag.value != "false",
-            None => reader.is_chart_since(DEFAULT_SINCE),
+        read_with(file, deployer, facts.mode.assumed()?, |reader| {
+            reader.pod_list("extraArgs").ok()?;
+            Some(match reader.flag("config.expand-env").ok()? {
+                Some(flag) => flag.value != "false",
+                None => reader.is_chart_since(DEFAULT_SINCE),
+            })
         })
     };
     deployers.into_iter().filter_map(expands).collect()
@@ -107,24 +100,58 @@ pub(super) fn read_env_expansion(file: &ConfigFile<'_>, facts: &ClusterFacts) ->
 
 /// For Loki's own configuration, with the flags and the mounts of its `startup`.
 pub(super) fn read_storage(file: &ConfigFile<'_>) -> StorageFacts {
-    Reader { file, deployer: Deployer::Other, mode: Mode::SingleBinary }.storage()
+    read_with(file, Deployer::Other, Mode::SingleBinary, |reader| reader.storage())
+}
+
+/// The same for all facts that its settings decide.
+pub(super) fn read_setting_facts(file: &ConfigFile<'_>) -> ClusterFacts {
+    read_with(file, Deployer::Other, Mode::SingleBinary, |reader| reader.setting_facts(None))
+}
+
+/// The settings of all rings, with the one chart version that the file is taken to be for.
+pub(super) fn read_settings(file: &ConfigFile<'_>) -> Settings {
+    let topology = file.topology.as_ref();
+    let (deployer, mode) = match (topology, file.retired_chart) {
+        (Some(topology), _) => {
+            let mut mode =
+                Mode::ALL.into_iter().find(|mode| topology.ingesters_key.starts_with(mode.component()));
+
+            // An excerpt often leaves out the mode, and only has the section of its pods.
+            let has_section = |mode: &Mode| file.entry_at(mode.component()).is_some();
+            if topology.mode_line.is_none() && file.chart.version.is_none() {
+                mode = mode.into_iter().chain(Mode::ALL).find(has_section).or(mode);
+            }
+            (Deployer::Chart(file.chart_version), mode.unwrap_or(Mode::SingleBinary))
+        }
+        (None, Some(chart)) if file.chart_values.is_some() => {
+            (Deployer::Retired(chart, chart.last_version), chart.mode)
+        }
+        _ => (Deployer::Other, Mode::SingleBinary),
+    };
+
+    let mut settings = read_with(file, deployer, mode, |reader| effective::resolve(reader, topology, &RINGS));
+    if file.is_partial {
+        // Of what a retired chart writes, only the ingesters' part is known.
+        let others = settings.values.iter_mut().filter(|it| !it.key.starts_with("ingester."));
+        others.filter(|it| it.origin == ValueOrigin::Default).for_each(|it| it.value = ConfigValue::Unknown);
+    }
+    settings
 }
 
 fn read_configuration(file: &ConfigFile<'_>) -> ClusterFacts {
-    let mut reader = Reader { file, deployer: Deployer::Other, mode: Mode::SingleBinary };
     let own_target = file.tree.text_at(file.root, "target");
     let target = file.startup.ingester_target.as_deref().or(own_target).unwrap_or("all");
-    reader.mode = match target.split(',').next() {
+    let mode = match target.split(',').next() {
         Some("all") => Mode::SingleBinary,
         Some("read" | "write" | "backend") => Mode::SimpleScalable,
         _ => Mode::Distributed,
     };
-    reader.facts(None)
+    read_with(file, Deployer::Other, mode, |reader| reader.facts(None))
 }
 
 fn read_retired(file: &ConfigFile<'_>, chart: &'static retired::RetiredChart) -> ClusterFacts {
     let version = file.chart.range.max.min(chart.last_version);
-    Reader { file, deployer: Deployer::Retired(chart, version), mode: chart.mode }.facts(None)
+    read_with(file, Deployer::Retired(chart, version), chart.mode, |reader| reader.facts(None))
 }
 
 fn read_for_any_chart(file: &ConfigFile<'_>) -> Option<ClusterFacts> {
@@ -197,7 +224,7 @@ fn read_for_chart(
             modes.retain(may_run);
         }
     }
-    let read = |mode| Reader { file, deployer: Deployer::Chart(version), mode }.facts(Some(&topology));
+    let read = |mode| read_with(file, Deployer::Chart(version), mode, |reader| reader.facts(Some(&topology)));
     combine(modes.into_iter().map(read).collect(), &Reason::Key("deploymentMode".into()))
 }
 
@@ -217,24 +244,8 @@ fn count_pods(topology: Option<&Topology>, target: Target) -> Fact<usize> {
 }
 
 impl Reader<'_> {
-    /// `apply_common_ring` needs a report with the chart's whole configuration, which a retired chart doesn't get.
-    fn unless_common_ring<T>(self, fact: Fact<T>) -> Fact<T> {
-        match (fact, self.deployer, self.setting_entry("common.ring")) {
-            (Fact::Default(_), Deployer::Retired(..), Ok(lookup::Entry::Found(_))) => {
-                Fact::Unknown(Reason::Key("common.ring".to_owned()), Vec::new())
-            }
-            (fact, ..) => fact,
-        }
-    }
-
     fn facts(self, topology: Option<&Topology>) -> ClusterFacts {
-        const TIMEOUT_KEYS: [&str; 2] =
-            ["ingester.lifecycler.ring.heartbeat_timeout", "common.ring.heartbeat_timeout"];
-        const PERIOD_KEYS: [&str; 2] =
-            ["ingester.lifecycler.heartbeat_period", "common.ring.heartbeat_period"];
-        const STORE_KEYS: [&str; 2] = ["ingester.lifecycler.ring.kvstore.store", "common.ring.kvstore.store"];
-        const LIMIT_KEY: &str = "limits_config.max_global_streams_per_user";
-
+        let settings = self.setting_facts(topology);
         let chart = match self.deployer {
             Deployer::Chart(version) => Some(ChartId { name: "loki", version, is_retired: false }),
             Deployer::Retired(chart, version) => {
@@ -243,11 +254,9 @@ impl Reader<'_> {
             Deployer::Other => None,
         };
         let update = to_fact(self.update(), &[]);
-        let parse_secs = |text: &str| duration::parse(text).ok()?.as_secs().try_into().ok();
-        let secs = |keys: &[&str], default| to_fact(self.parsed_setting(keys, parse_secs, default), &[]);
         let deletions =
             [false, true].map(|deletes| ClaimDeletion { when_deleted: deletes, when_scaled: deletes });
-        let ingesters = self.ingesters(topology);
+        let ingesters = self.ingesters(topology, &settings.ring_store);
         let budget = match (ingesters.assumed(), ingesters.reason()) {
             (Some(pods), _) => self.disruption_budget(pods),
             (None, reason) => Err(reason.cloned().unwrap_or(Reason::NotInFiles)),
@@ -265,9 +274,9 @@ impl Reader<'_> {
                 line => Fact::Stated(self.mode, line),
             },
             ingesters,
-            zones: to_fact(self.zones(), &[0, 3]),
-            replication_factor: to_fact(self.replication_factor(), &[1, 2, 3]),
-            durability: self.durability(&storage),
+            zones: to_fact(self.zones(&settings.zone_awareness), &[0, 3]),
+            unread: self.leftovers(&storage),
+            durability: self.durability(&storage, &settings.durability.flush_on_shutdown),
             wal_lifetime: storage.wal_lifetime,
             chunk_lifetime: storage.chunk_lifetime,
             is_pinned: self.is_pinned(),
@@ -276,21 +285,16 @@ impl Reader<'_> {
             update: update.clone(),
             zone_percent: to_fact(self.zone_percent(), &[]),
             is_manual: update.map(&|update| update == Update::OneAtATime),
-            heartbeat_timeout_secs: secs(&TIMEOUT_KEYS, 60),
-            heartbeat_period_secs: self.unless_common_ring(secs(&PERIOD_KEYS, 5)),
-            max_chunk_age_secs: secs(&["ingester.max_chunk_age"], 7_200),
-            chunk_idle_secs: secs(&["ingester.chunk_idle_period"], 1_800),
             readiness_delay_secs: to_fact(self.readiness_delay_secs(), &[]),
             liveness_limit_secs: to_fact(self.liveness_limit_secs(), &[]),
-            ring_store: self.unless_common_ring(to_fact(
-                self.parsed_setting(&STORE_KEYS, StoreKind::named, StoreKind::Memberlist),
-                &[],
-            )),
-            unregisters: self.unregisters(),
+            zone_awareness: ClusterFacts::BLANK.zone_awareness,
+            unregisters: match &settings.unregisters {
+                Fact::Default(_) | Fact::Unknown(Reason::NotInFiles, _) => Fact::ABSENT,
+                given => given.clone(),
+            },
             other_pods: OTHER_TARGETS.map(|target| count_pods(topology, target)),
-            stream_limit: to_fact(self.parsed_setting(&[LIMIT_KEY], parse_count, 5_000), &[]),
             lists_unready_pods: to_fact(self.lists_unready_pods(), &[true, false]),
-            tuning: self.tuning(topology),
+
             files: FileFacts {
                 charts: Vec::from_iter(chart),
                 layers: self.file.layering.files.clone(),
@@ -299,19 +303,7 @@ impl Reader<'_> {
                 has_old_chunks_on_disk: storage.has_old_chunks_on_disk,
                 ..self.storage_details()
             },
-            ..ClusterFacts::BLANK
+            ..settings
         }
-    }
-
-    fn replication_factor(self) -> Read<usize> {
-        // Distributors and queriers each use their own, so the flag of some pods settles nothing.
-        let flag = keys::flag_name(FACTOR_KEY);
-        let values = self.file.chart_values.map(|root| Subtree { tree: &self.file.tree, root });
-        if self.mode != Mode::SingleBinary
-            && values.is_some_and(|values| helm::extra_arg_names(values).contains(&flag))
-        {
-            return Err(Reason::Key(format!("the flag -{flag}")));
-        }
-        self.parsed_setting(&[FACTOR_KEY, "common.replication_factor"], parse_count, 3)
     }
 }

@@ -12,7 +12,7 @@ use crate::keys::flag_name;
 use crate::pod_spec::{HOSTNAME_LABEL, is_local_storage};
 use crate::release::documents::Cursor;
 use crate::release::installer::{Installer, RENAMING_FIELDS, Tool};
-use crate::reported::{RETRIES_FLAG, TIMEOUT_FLAG};
+
 use crate::source::file::ConfigFile;
 use crate::source::helm_command::find_names;
 use crate::syntax::terraform;
@@ -57,8 +57,18 @@ const KEPT_KEYS: [&str; 29] = [
     "whenDeleted",
     "whenScaled",
 ];
-const KEPT_FLAGS: [&str; 6] =
-    ["-common.path-prefix=", "-config.", "-distributor.", "-ingester.", "-local.", "-target="];
+const KEPT_FLAGS: [&str; 10] = [
+    "-common.path-prefix=",
+    "-common.storage.filesystem.",
+    "-common.storage.ring.heartbeat-",
+    "-common.storage.ring.store=",
+    "-ring.",
+    "-config.",
+    "-distributor.",
+    "-ingester.",
+    "-local.",
+    "-target=",
+];
 const VOLUME_LISTS: [&str; 4] = ["claims", "extraVolumeClaimTemplates", "extraVolumeMounts", "extraVolumes"];
 
 /// Whether it can stand in a command and in YAML without quotes.
@@ -108,8 +118,7 @@ impl Masker<'_> {
 
 fn is_tuning_flag(argument: &str) -> bool {
     let name = argument.trim_start_matches('-').split('=').next().unwrap_or_default();
-    matches!(name, RETRIES_FLAG | TIMEOUT_FLAG)
-        || Tunable::ALL.iter().any(|setting| flag_name(setting.row().key) == name)
+    Tunable::ALL.iter().any(|setting| flag_name(setting.row().key) == name)
 }
 
 fn mask_scalar(text: &str, is_plain: bool, keys: &[String]) -> Value {
@@ -208,8 +217,8 @@ pub(super) fn make_outline(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Optio
         return None;
     } else {
         let startup = &file.startup;
-        if let Some(values) = startup.flags.get("server.http-listen-port") {
-            let port = values.as_ref().and_then(|values| values.last()?.parse::<u16>().ok());
+        if let Some(flag) = startup.flags.get("server.http-listen-port") {
+            let port = flag.values.as_ref().and_then(|values| values.last()?.parse::<u16>().ok());
             let server = json!({ "http_listen_port": port.map_or(MASK.into(), Value::from) });
             document.as_object_mut()?.insert("server".to_owned(), server);
         }

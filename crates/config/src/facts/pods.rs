@@ -2,21 +2,25 @@
 
 use ringside_cluster::facts::{Fact, Mode, Reason, Update};
 use ringside_cluster::version::Version;
-use ringside_engine::sim::Target;
+use ringside_engine::sim::{StoreKind, Target};
 
 use super::lookup::{Deployer, Entry, Located, Read, Reader, to_fact, unreadable};
+use crate::Topology;
 use crate::helm::versions;
 use crate::request_path::{UNREADY_KEY_SINCE, publishes_unready_pods};
 use crate::value::parse_bool;
-use crate::{Topology, keys};
 
 const CHART_ZONES: usize = 3;
 
 impl Reader<'_> {
-    pub(super) fn ingesters(self, topology: Option<&Topology>) -> Fact<usize> {
+    pub(super) fn ingesters(self, topology: Option<&Topology>, store: &Fact<StoreKind>) -> Fact<usize> {
         let replicas_key = self.pod_key("replicas");
         let count = match (self.deployer, topology) {
-            (Deployer::Other, _) => self.process_count(),
+            // A process with its ring in memory never finds another.
+            (Deployer::Other, _) if store.known() == Some(StoreKind::Inmemory) => return store.map(&|_| 1),
+            (Deployer::Other, _) => {
+                self.file.startup.ingester_count.map(Located::default).ok_or(Reason::NotInFiles)
+            }
             _ if let Some(counts) = self.autoscaled_counts(topology) => return counts,
             (Deployer::Retired(chart, _), _) => match self.switch(&self.pod_key("enabled"), true) {
                 Ok(off @ Located { value: false, .. }) if chart.pods == "loki." => Ok(off.with(0)),
@@ -57,31 +61,19 @@ impl Reader<'_> {
         Some(Fact::Unknown(Reason::Autoscaler, limits.collect()))
     }
 
-    /// A process with its ring in memory never finds another.
-    fn process_count(self) -> Read<usize> {
-        let keys = ["ingester.lifecycler.ring.kvstore.store", "common.ring.kvstore.store"];
-        match self.parsed_setting(&keys, |store| Some(store == "inmemory"), false) {
-            Ok(is_alone @ Located { value: true, .. }) => Ok(is_alone.with(1)),
-            _ => self.file.startup.ingester_count.map(Located::default).ok_or(Reason::NotInFiles),
-        }
-    }
-
-    pub(super) fn zones(self) -> Read<usize> {
-        const KEYS: [&str; 2] =
-            ["ingester.lifecycler.ring.zone_awareness_enabled", "common.ring.zone_awareness_enabled"];
-
+    pub(super) fn zones(self, awareness: &Fact<bool>) -> Read<usize> {
         let has_chart_zones = self.has_chart_zones()?;
-        if has_chart_zones.value {
-            return Ok(has_chart_zones.with(CHART_ZONES));
+        match (has_chart_zones.value, awareness) {
+            (true, &Fact::Stated(false, line)) => Ok(Located { value: 0, line }),
+            (true, _) => Ok(has_chart_zones.with(CHART_ZONES)),
+            (false, Fact::Unknown(reason, _)) => Err(reason.clone()),
+            // The pods' zones come from flags or variables then.
+            (false, _) if awareness.known() == Some(true) => Err(Reason::NotInFiles),
+            (false, _) => Ok(has_chart_zones.with(0)),
         }
-        // The pods' zones come from flags or variables then.
-        if self.parsed_setting(&KEYS, parse_bool, false)?.value {
-            return Err(Reason::NotInFiles);
-        }
-        Ok(has_chart_zones.with(0))
     }
 
-    fn has_chart_zones(self) -> Read<bool> {
+    pub(super) fn has_chart_zones(self) -> Read<bool> {
         match (self.deployer, self.mode) {
             (Deployer::Chart(_), Mode::Distributed) => {
                 self.switch("ingester.zoneAwareReplication.enabled", true)
@@ -134,19 +126,6 @@ impl Reader<'_> {
             // The template takes 0 for no value.
             _ if self.has_shared_template() && self.count(&key, default)?.value == 0 => Err(Reason::Key(key)),
             _ => self.count(&key, default),
-        }
-    }
-
-    pub(super) fn unregisters(self) -> Fact<bool> {
-        const KEY: &str = "ingester.lifecycler.unregister_on_shutdown";
-
-        // With zones, the chart passes a flag, which only a later flag overrides.
-        let is_overridden = self.has_chart_zones().is_ok_and(|zones| zones.value);
-        let setting = if is_overridden { self.flag(&keys::flag_name(KEY)) } else { self.setting(KEY) };
-        match setting {
-            Ok(None) | Err(Reason::NotInFiles) => Fact::ABSENT,
-            Ok(Some(text)) if let Some(is_on) = parse_bool(&text.value) => Fact::Stated(is_on, text.line),
-            _ => Fact::Unknown(unreadable(KEY), vec![true, false]),
         }
     }
 

@@ -4,6 +4,7 @@ use ringside_cluster::facts::{Mode, Reason, probe_limit_secs};
 use ringside_cluster::version::Version;
 
 use super::lookup::{Deployer, Entry, Located, Read, Reader};
+use crate::pod_spec::asks_ready;
 
 /// Before this chart version, the first readiness probe comes after 30 s, and from it on after 15 s.
 const EARLIER_PROBE_SINCE: Version = Version::new(6, 45, 0);
@@ -36,7 +37,12 @@ impl Reader<'_> {
             let delay = if has_defaults { default_delay } else { None };
             let path =
                 self.text(&format!("{key}.httpGet.path"), if delay.is_some() { "/ready" } else { "" })?;
-            if path.value != "/ready" {
+            let command = self
+                .file
+                .chart_values
+                .into_iter()
+                .flat_map(|root| self.file.tree.texts_at(root, &format!("{key}.exec.command")));
+            if !asks_ready(path.value, command) {
                 continue;
             }
 

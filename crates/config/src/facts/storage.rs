@@ -45,6 +45,12 @@ pub(crate) struct UnwritableFolder {
     pub(crate) line: Option<usize>,
 }
 
+impl StorageFacts {
+    pub(crate) fn folders(&self) -> impl Iterator<Item = &String> {
+        self.wal_folder.iter().chain(&self.chunk_folder)
+    }
+}
+
 impl<'a> Reader<'a> {
     pub(super) fn storage(self) -> StorageFacts {
         let wal = to_fact(self.wal(), &[Wal::Persistent, Wal::Ephemeral]);
@@ -81,11 +87,11 @@ impl<'a> Reader<'a> {
         }
     }
 
-    pub(super) fn durability(self, storage: &StorageFacts) -> Durability {
+    pub(super) fn durability(self, storage: &StorageFacts, flushes: &Fact<bool>) -> Durability {
         Durability::new(
             &storage.wal,
             &storage.chunks,
-            to_fact(self.flush_on_shutdown(), &[true, false]),
+            self.with_flush_hooks(flushes),
             to_fact(self.grace_secs(), &[]),
         )
     }
@@ -173,23 +179,22 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn flush_on_shutdown(self) -> Read<bool> {
-        let flushes = self.parsed_setting(&["ingester.wal.flush_on_shutdown"], parse_bool, false)?;
+    fn with_flush_hooks(self, flushes: &Fact<bool>) -> Fact<bool> {
         // A hook may ask for a flush, and the chart adds one to autoscaled write pods.
         let mut hooks = vec![self.pod_key("lifecycle.preStop")];
         if self.mode == Mode::SimpleScalable && self.is_chart_since(Version::new(5, 5, 6)) {
             hooks.push(self.pod_key("autoscaling.enabled"));
         }
         for key in hooks {
-            if !flushes.value && self.switch(&key, false)?.value {
-                return Err(Reason::Key(key));
+            if flushes.known() == Some(false) && self.switch(&key, false).map_or(true, |hook| hook.value) {
+                return Fact::Unknown(Reason::Key(key), vec![true, false]);
             }
         }
-        Ok(flushes)
+        flushes.clone()
     }
 
     fn wal(self) -> Read<Wal> {
-        let is_enabled = self.parsed_setting(&["ingester.wal.enabled"], parse_bool, true)?;
+        let is_enabled = self.parsed_setting("ingester.wal.enabled", parse_bool, true)?;
         if !is_enabled.value {
             return Ok(is_enabled.with(Wal::Off));
         }

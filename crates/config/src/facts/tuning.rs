@@ -1,15 +1,18 @@
-//! Reads a cluster's `Tuning` from values, Compose files and Loki's own configuration.
+//! Adds to a cluster's `Tuning` what the ingesters' settings don't decide.
 
 use ringside_cluster::facts::Reason;
 use ringside_cluster::facts::tuning::{Tunable, Tuned, Tuning};
 use ringside_cluster::version::Version;
+use ringside_engine::base::go::duration;
 use ringside_engine::sim::Target;
 
+use super::effective::Settings;
 use super::lookup::{Deployer, Reader};
 use crate::Topology;
-use crate::effective::former_default;
-use crate::reported::{RETRIES_FLAG, RETRIES_WAIT_SINCE, TIMEOUT_FLAG, TOKENS_FILE_KEY, parse_tuned};
+use crate::value::parse_int;
 
+/// An older query frontend tries again at once, which bridges no gap.
+const RETRIES_WAIT_SINCE: (u32, u32) = (3, 0);
 /// From this chart version on, the default image is Loki 3.
 const LOKI_3_SINCE: Version = Version::new(6, 0, 0);
 
@@ -20,50 +23,49 @@ fn lacks_frontend(topology: &Topology) -> bool {
 }
 
 impl Reader<'_> {
-    pub(super) fn tuning(self, topology: Option<&Topology>) -> Tuning {
+    pub(super) fn complete_tuning(
+        self,
+        tuning: &mut Tuning,
+        settings: &Settings,
+        topology: Option<&Topology>,
+    ) {
         // No configuration has this key, so what hides it hides them all.
         let hidden_by = self.setting_entry("none.none").err();
-        let mut tuning = Tuning::from_fn(&|setting| match self.tuned(setting) {
-            Ok(value) => value,
-            Err(reason) if Some(&reason) == hidden_by.as_ref() => Tuned::Usual,
-            Err(_) => Tuned::Unread,
-        });
-        tuning.are_others_unread = matches!(hidden_by, Some(Reason::Key(_)));
-        if topology.is_some_and(lacks_frontend) {
-            tuning.set(Tunable::QueryTries, Tuned::To(1));
-        }
-        tuning
-    }
-
-    fn tuned(self, setting: Tunable) -> Result<Tuned, Reason> {
-        let key = setting.row().key;
-        let text = match setting {
-            Tunable::PublishNotReadyAddresses if self.deployer == Deployer::Other => None,
-            Tunable::PublishNotReadyAddresses => return Ok(Tuned::switch(self.switch(key, false)?.value)),
-            Tunable::PersistTokens if self.has_tokens_file()? => return Ok(Tuned::switch(true)),
-            Tunable::QueryTries if self.retries_at_once() => return Ok(Tuned::To(1)),
-            Tunable::QueryTries if self.has_flag(RETRIES_FLAG) => return Ok(Tuned::Unread),
-            Tunable::RemoteTimeout if self.has_flag(TIMEOUT_FLAG) => return Ok(Tuned::Unread),
-            Tunable::ExactHeartbeatPeriod => {
-                self.setting(key)?.or(self.setting("common.ring.heartbeat_period")?)
-            }
-            Tunable::ExactHeartbeatTimeout => {
-                self.setting(key)?.or(self.setting("common.ring.heartbeat_timeout")?)
-            }
-            _ => self.setting(key)?,
+        let unread =
+            |reason: &Reason| if Some(reason) == hidden_by.as_ref() { Tuned::Usual } else { Tuned::Unread };
+        let read = |setting: Tunable, parse: fn(&str) -> Option<Tuned>| {
+            self.parsed_setting(setting.row().key, parse, Tuned::Usual)
+                .map_or_else(|it| unread(&it), |it| it.value)
         };
 
-        let text = text.as_ref().map(|text| &*text.value).or(former_default(self.file, key));
-        Ok(match (text, setting) {
-            (Some(text), _) => parse_tuned(setting, text),
-            (None, Tunable::PublishNotReadyAddresses | Tunable::PersistTokens) => Tuned::Usual,
-            // The values may have removed the chart's default.
-            (None, _) => Tuned::To(setting.default_number()),
-        })
-    }
+        tuning.are_others_unread = matches!(hidden_by, Some(Reason::Key(_)));
+        for (key, reason) in &settings.reasons {
+            if let Some(&setting) = Tunable::ALL.iter().find(|setting| setting.row().key == key)
+                && tuning.get(setting) == Tuned::Usual
+            {
+                tuning.set(setting, unread(reason));
+            }
+        }
 
-    fn has_tokens_file(self) -> Result<bool, Reason> {
-        Ok(self.setting(TOKENS_FILE_KEY)?.is_some_and(|path| !path.value.is_empty()))
+        let tries = if self.retries_at_once() || topology.is_some_and(lacks_frontend) {
+            Tuned::To(1)
+        } else {
+            // Without retries, there is still the first try.
+            read(Tunable::QueryTries, |text| Some(Tuned::To(u32::try_from(parse_int(text)?).ok()?.max(1))))
+        };
+        tuning.set(Tunable::QueryTries, tries);
+        tuning.set(
+            Tunable::RemoteTimeout,
+            read(Tunable::RemoteTimeout, |text| duration::parse(text).ok().map(Tuned::time)),
+        );
+
+        if self.deployer != Deployer::Other {
+            let setting = Tunable::PublishNotReadyAddresses;
+            tuning.set(
+                setting,
+                self.switch(setting.row().key, false).map_or(Tuned::Unread, |it| Tuned::switch(it.value)),
+            );
+        }
     }
 
     fn retries_at_once(self) -> bool {
@@ -71,11 +73,5 @@ impl Reader<'_> {
             Some(version) => version < RETRIES_WAIT_SINCE,
             None => self.file.retired_chart.is_some() || self.file.chart_version < LOKI_3_SINCE,
         }
-    }
-
-    /// It may apply to only some of the pods.
-    fn has_flag(self, name: &str) -> bool {
-        let file = self.file;
-        file.flags.contains(name) || file.startup.flags.contains_key(name)
     }
 }

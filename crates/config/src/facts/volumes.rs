@@ -75,7 +75,7 @@ impl Reader<'_> {
         let find = |key: &str| Some(tree.find(root, key)?.value.node).filter(|id| self.node(*id).is_filled());
 
         let mut selectors = vec![self.pod_key("nodeSelector")];
-        if self.zones().is_ok_and(|zones| zones.value > 1) {
+        if self.has_chart_zones().is_ok_and(|zones| zones.value) {
             selectors = vec![self.pod_key("zoneAwareReplication.zoneA.nodeSelector")];
         } else if self.has_shared_template() {
             selectors.extend(["defaults.nodeSelector", "loki.nodeSelector"].map(str::to_owned));

@@ -260,7 +260,7 @@ fn values_that_an_application_passes_to_an_umbrella_chart_are_not_left_out() {
     ];
     let found = find(&sources(&files, Origin::Folder));
     assert_eq!(
-        crate::setup::read_layers(&found.installations[0].texts()).unwrap().unread,
+        crate::setup::read_layers(&found.installations[0].texts()).unwrap().unread_names(),
         ["the Application"]
     );
 }

@@ -9,8 +9,6 @@ pub(super) mod retired;
 pub(super) mod updates;
 pub(super) mod versions;
 
-use std::collections::BTreeSet;
-
 use ringside_cluster::version::Version;
 use ringside_engine::sim::Target;
 use updates::RolloutSettings;
@@ -18,7 +16,6 @@ use versions::ComponentSpec;
 
 use super::syntax::yaml::{Node, Subtree};
 use super::value::parse_bool;
-use ringside_engine::internal::CollectTree;
 
 /// The chart's `deploymentMode`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -266,17 +263,23 @@ pub(super) fn candidate_paths(values: Subtree<'_>, key: &str) -> Vec<String> {
         "memberlist" if rest == "join_members" && !overrides_memberlist(values) => {}
         "memberlist" if overrides_memberlist(values) => paths.push(path_under("memberlistConfig")),
         "memberlist" => paths.push(path_under("extraMemberlistConfig")),
-        _ => paths.push(path_under(section_name(section))),
+        _ => paths.extend(section_name(section).map(path_under)),
     }
     paths
 }
 
-/// The key below `loki` that fills a section of Loki's configuration.
-pub(super) fn section_name(section: &str) -> &str {
+/// The key below `loki` that fills a section of Loki's configuration. `None` if the chart has none.
+pub(super) fn section_name(section: &str) -> Option<&str> {
+    const PASSED_ON: &str = "analytics auth_enabled block_builder bloom_build bloom_gateway compactor \
+        compactor_grpc_client distributor frontend frontend_worker index_gateway ingester ingester_client \
+        limits_config operational_config pattern_ingester querier query_range query_scheduler server \
+        storage_config tracing ui";
+
     match section {
-        "common" => "commonConfig",
-        "ruler" => "rulerConfig",
-        other => other,
+        "common" => Some("commonConfig"),
+        "ruler" => Some("rulerConfig"),
+        "schema_config" => Some("schemaConfig"),
+        _ => PASSED_ON.split(' ').find(|name| *name == section),
     }
 }
 
@@ -288,14 +291,4 @@ pub(super) fn overrides_memberlist(values: Subtree<'_>) -> bool {
 /// Whether `loki.config` replaces the configuration that the chart would write.
 pub(super) fn overrides_config(values: Subtree<'_>) -> bool {
     values.node_at("loki.config").is_some_and(Node::is_map)
-}
-
-/// Returns the names of the flags in all `extraArgs` lists, without leading dashes.
-pub(super) fn extra_arg_names(values: Subtree<'_>) -> BTreeSet<String> {
-    let sections = ["loki", "global", "defaults"].into_iter().chain(versions::component_names());
-    let args =
-        sections.flat_map(|section| values.tree.texts_at(values.root, &format!("{section}.extraArgs")));
-    args.filter_map(|arg| arg.trim_start_matches('-').split(['=', ' ']).next())
-        .map(str::to_owned)
-        .collect_tree()
 }

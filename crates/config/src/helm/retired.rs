@@ -33,6 +33,8 @@ pub struct RetiredChart {
     pub(crate) defaults: &'static [(&'static str, &'static str)],
 }
 
+const JOINS_ITS_SERVICE: (&str, &str) = ("memberlist.join_members", "<release>-memberlist");
+
 /// Up to version 2, the chart `loki` was the subchart of `loki-stack`.
 pub(crate) const LOKI_2: RetiredChart = RetiredChart {
     name: "loki 2",
@@ -50,6 +52,7 @@ pub(crate) const LOKI_2: RetiredChart = RetiredChart {
     sections: &[],
     defaults: &[
         ("ingester.lifecycler.ring.replication_factor", "1"),
+        JOINS_ITS_SERVICE,
         ("ingester.chunk_idle_period", "3m"),
         ("ingester.wal.dir", "/data/loki/wal"),
         ("storage_config.filesystem.directory", "/data/loki/chunks"),
@@ -81,6 +84,9 @@ pub(crate) const DISTRIBUTED: RetiredChart = RetiredChart {
     sections: &[("schema_config", "loki.schemaConfig"), ("storage_config", "loki.storageConfig")],
     defaults: &[
         ("ingester.lifecycler.ring.replication_factor", "1"),
+        JOINS_ITS_SERVICE,
+        ("ingester.lifecycler.ring.kvstore.store", "memberlist"),
+        ("distributor.ring.kvstore.store", "memberlist"),
         ("ingester.wal.dir", "/var/loki/wal"),
         ("storage_config.filesystem.directory", "/var/loki/chunks"),
     ],
@@ -100,7 +106,7 @@ const SIMPLE_SCALABLE: RetiredChart = RetiredChart {
         ("schema_config", "loki.schemaConfig"),
         ("storage_config", "loki.storage_config"),
     ],
-    defaults: &[("common.path_prefix", "/var/loki")],
+    defaults: &[JOINS_ITS_SERVICE, ("common.path_prefix", "/var/loki")],
     ..DISTRIBUTED
 };
 

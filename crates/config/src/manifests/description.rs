@@ -1,30 +1,39 @@
 //! Reads the description of a cluster from its manifests.
 
+use ringside_cluster::facts::tuning::{Tunable, Tuned};
 use ringside_cluster::facts::{
     ChartId, ChunkStore, ClaimDeletion, ClusterFacts, DisruptionBudget, Durability, Fact, FileFacts,
-    FindingWords, InstallMethod, Mode, Named, Newer, OTHER_TARGETS, Outline, OutlineInstaller, Reason,
-    Recovery, ResourceNames, StoppingFinding, Update, probe_limit_secs,
+    FindingWords, InstallMethod, Mode, Newer, OTHER_TARGETS, Outline, OutlineInstaller, Reason, Recovery,
+    ResourceNames, StoppingFinding, Update, probe_limit_secs,
 };
 use ringside_cluster::version::Version;
-use ringside_engine::base::go::duration;
-use ringside_engine::sim::{StoreKind, Target};
+use ringside_engine::sim::Target;
 use serde_json::json;
 
-use super::installation::{IMAGE_CONFIG_NAME, Installation, RingProblem, proxies, read_installations};
+use super::installation::{IMAGE_CONFIG_NAME, Installation, proxies, read_installations};
 use super::object::{ObjectId, file_content, mentions_workload};
-use super::settings::{HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, STORE_KEY, ZONE_AWARENESS_KEY};
-use super::workload::{Replicas, UpdateStrategy, Workload};
+
+use super::workload::{Replicas, UpdateStrategy, Workload, has_frontend};
 use super::yaml::Node;
 use crate::examine::examine_without_fixes;
+use crate::leftovers::add_unused_findings;
 use crate::mounts::by_risk;
+use crate::pod_spec::asks_ready;
 use crate::release::installer::{RENAMING_FIELDS, to_resource_name};
 use crate::rules::cluster::report_unwritable;
 use crate::rules::stopping::summarize;
-use crate::{ConfigReport, ConfigValue, EffectiveValue, FACTOR_KEY, RETIRED_CHARTS, ValueOrigin};
+use crate::{ConfigReport, ConfigValue, EffectiveValue, RETIRED_CHARTS, ValueOrigin};
+
+/// The manifests of several files, as one text.
+pub struct JoinedManifests {
+    pub text: String,
+    /// The names of the patches and files that it lacks.
+    pub unread: Vec<String>,
+    installation: Installation,
+}
 
 /// Takes names and texts. One that has no manifests may be Loki's configuration, from which Kustomize makes a ConfigMap.
-/// `None` unless they run ingesters whose configuration is there.
-pub fn read_manifests(files: &[(&str, &str)]) -> Option<ClusterFacts> {
+pub fn join_manifests(files: &[(&str, &str)]) -> Option<JoinedManifests> {
     let has_objects = |text: &str| text.contains("apiVersion") && text.contains("kind");
     let (manifests, mut others): (Vec<_>, Vec<_>) =
         files.iter().copied().partition(|(_, text)| has_objects(text));
@@ -46,18 +55,26 @@ pub fn read_manifests(files: &[(&str, &str)]) -> Option<ClusterFacts> {
     if installation.config.is_none() && others.is_empty() {
         installation.use_config_of_image();
     }
+
+    let mut unread = installation.list_unused();
+    unread.extend(others.into_iter().map(|(name, _)| name.to_owned()));
+    Some(JoinedManifests { text, unread, installation })
+}
+
+/// `None` unless they run ingesters whose configuration is there.
+pub fn read_manifests(files: &[(&str, &str)]) -> Option<ClusterFacts> {
+    let JoinedManifests { unread, installation, .. } = join_manifests(files)?;
     if installation.config.is_none() || !installation.has(Target::has_ingester) {
         return None;
     }
 
-    let unused = installation.list_unused();
     let stopped_by = installation.find_missing_role();
-    let mut facts = installation.describe(&installation.to_report())?;
+    let mut facts = installation.describe()?;
     let unwritable = installation.storage.values().find_map(|storage| storage.unwritable.as_ref());
     facts.stopped_by =
         stopped_by.or_else(|| Some(summarize(&report_unwritable(unwritable?, &facts.files, None))));
     facts.files.outline = installation.outline(&facts);
-    for name in unused.into_iter().chain(others.into_iter().map(|(name, _)| name.to_owned())) {
+    for name in unread {
         facts.add_unread(name, true);
     }
     Some(facts)
@@ -76,24 +93,11 @@ fn unreadable<T>(what: &str, candidates: Vec<T>) -> Fact<T> {
     Fact::Unknown(Reason::Key(what.to_owned()), candidates)
 }
 
-fn is_on(report: &ConfigReport, key: &str, by_default: bool) -> bool {
-    report.value(key).and_then(ConfigValue::as_bool).unwrap_or(by_default)
-}
-
-fn from_report<T>(report: &ConfigReport, key: &str, convert: fn(&ConfigValue) -> Option<T>) -> Fact<T> {
-    match report.get(key).and_then(|setting| Some((convert(&setting.value)?, setting.is_default()))) {
-        Some((value, true)) => Fact::Default(value),
-        Some((value, false)) => stated(value),
-        None => unreadable(key, Vec::new()),
-    }
-}
-
 impl Installation {
-    /// `report` is that of the ingesters. Where their workloads differ, the worst counts.
-    pub fn describe(&self, report: &ConfigReport) -> Option<ClusterFacts> {
+    /// Where the ingesters' workloads differ, the worst counts.
+    pub fn describe(&self) -> Option<ClusterFacts> {
         let main = self.ingesters().next()?;
-        let secs = |value: &ConfigValue| value.as_duration()?.as_secs().try_into().ok();
-        let parse_secs = |text: &str| duration::parse(text).ok()?.as_secs().try_into().ok();
+        let settings = self.read_setting_facts()?;
         let update = self.update();
         let chart = self.chart(main);
         let percent = |set: &Workload| set.operator_batch.unwrap_or(1).saturating_mul(100) / set.pod_count();
@@ -105,7 +109,8 @@ impl Installation {
         } else {
             without_line(&worst_chunks.chunks)
         };
-        let flushes = self.has_shutdown_hook() || is_on(report, "ingester.wal.flush_on_shutdown", false);
+        let [flushes, unregisters] = [&settings.durability.flush_on_shutdown, &settings.unregisters]
+            .map(|fact| if self.has_shutdown_hook() { stated(true) } else { without_line(fact) });
 
         let mut facts = ClusterFacts {
             platform: stated(if chart.is_some() { InstallMethod::Helm } else { InstallMethod::Manifests }),
@@ -123,16 +128,16 @@ impl Installation {
             }),
             mode: stated(self.mode()),
             ingesters: count_pods(self.ingesters()),
-            zones: self.zones(report),
+            zones: self.zones(settings.zone_awareness.known()),
             other_pods: OTHER_TARGETS.map(|target| {
                 count_pods(self.running(|_| true).filter(move |it| it.main_target() == Some(target)))
             }),
-            replication_factor: from_report(report, FACTOR_KEY, |it| it.as_int()?.try_into().ok()),
-            ring_store: from_report(report, STORE_KEY, |it| StoreKind::named(it.as_text()?)),
+            zone_awareness: ClusterFacts::BLANK.zone_awareness,
+            unregisters: Fact::ABSENT,
             durability: Durability::new(
                 &without_line(&worst_wal.wal),
                 &chunks,
-                stated(flushes),
+                flushes,
                 stated(self.grace_secs() as usize),
             ),
             wal_lifetime: without_line(&worst_wal.wal_lifetime),
@@ -143,32 +148,7 @@ impl Installation {
             is_manual: update.map(&|update| update == Update::OneAtATime),
             update,
             lists_unready_pods: self.lists_unready_pods(),
-            stream_limit: self.setting(
-                main,
-                ("ingester.max-global-streams-per-user", "limits_config.max_global_streams_per_user"),
-                |text| {
-                    text.parse::<f64>()
-                        .ok()
-                        .filter(|limit| (0.0..1e9).contains(limit))
-                        .map(|limit| limit as usize)
-                },
-                5_000,
-            ),
-            heartbeat_timeout_secs: from_report(report, HEARTBEAT_TIMEOUT_KEY, secs),
-            heartbeat_period_secs: from_report(report, HEARTBEAT_PERIOD_KEY, secs),
-            max_chunk_age_secs: self.setting(
-                main,
-                ("ingester.max-chunk-age", "ingester.max_chunk_age"),
-                parse_secs,
-                7_200,
-            ),
-            chunk_idle_secs: self.setting(
-                main,
-                ("ingester.chunks-idle-period", "ingester.chunk_idle_period"),
-                parse_secs,
-                1_800,
-            ),
-            tuning: self.tuning(report),
+
             files: FileFacts {
                 charts: Vec::from_iter(chart),
                 workloads: self.ingesters().map(|set| set.id.to_string()).collect(),
@@ -176,24 +156,27 @@ impl Installation {
                 has_old_chunks_on_disk: worst_chunks.has_old_chunks_on_disk,
                 ..FileFacts::default()
             },
-            ..ClusterFacts::BLANK
+            ..settings
         };
-        if facts.replication_factor.known().is_none() {
-            facts.replication_factor = unreadable(FACTOR_KEY, vec![1, 2, 3]);
+        if let Some(service) = self.gossip_service() {
+            facts.tuning.set(Tunable::PublishNotReadyAddresses, Tuned::switch(service.publishes_unready));
+        }
+        if !self.has(has_frontend) {
+            facts.tuning.set(Tunable::QueryTries, Tuned::To(1));
         }
         if self.plain_update() == Update::Operator {
             facts.zone_percent = stated(self.ingesters().map(percent).max().unwrap_or(0).clamp(1, 100));
         }
-        let unregisters =
-            self.has_shutdown_hook() || is_on(report, "ingester.lifecycler.unregister_on_shutdown", true);
-        if unregisters == self.has_zones() {
-            facts.unregisters = stated(unregisters);
+        if unregisters.known() != Some(!self.has_zones()) {
+            facts.unregisters = unregisters;
         }
         if let Some(container) = main.loki.as_ref().and_then(|loki| loki.container.as_ref()) {
             facts.readiness_delay_secs =
                 stated(container.at("readinessProbe.initialDelaySeconds").count().unwrap_or(0));
             facts.liveness_limit_secs = stated(liveness_limit_secs(container));
         }
+        facts.add_leftovers(self.leftovers());
+        add_unused_findings(&mut facts, &self.report);
         Some(facts)
     }
 
@@ -216,16 +199,6 @@ impl Installation {
     /// The ingesters' settings. It has no fixes, which would quote the file.
     pub fn to_report(&self) -> ConfigReport {
         let mut report = self.report.clone();
-        report.findings.iter_mut().for_each(|finding| finding.fix = None);
-        // Zone awareness is a setting of the ring's clients, and the chart only gives it to them.
-        if let Some(distributors) = self.running(Target::has_distributor).next()
-            && let Some(awareness) = self.setting_of(distributors, ZONE_AWARENESS_KEY)
-            && let Some(own) = report.effective.iter_mut().find(|value| value.key == ZONE_AWARENESS_KEY)
-            && own.value != *awareness
-        {
-            own.value = awareness.clone();
-            own.origin = ValueOrigin::derived("a flag of the distributors", None);
-        }
         let fixed = self.ingesters().find(|set| set.autoscaler.is_none());
         let replicas = fixed.and_then(|set| set.pod_count().try_into().ok());
         report.effective.extend(replicas.map(|count| self.field("spec.replicas", ConfigValue::Int(count))));
@@ -242,24 +215,6 @@ impl Installation {
             (true, true) if self.has_zones() && groups().min() == groups().max() => Update::Operator,
             // Without zones, or in separate rollout groups, the operator restarts pods as Kubernetes would.
             _ => Update::Rolling,
-        }
-    }
-
-    /// Takes a flag and its key in the configuration.
-    fn text_of<'a>(&'a self, workload: &'a Workload, (flag, key): (&str, &str)) -> Option<&'a str> {
-        workload.flag(flag).or(self.config_at(key).text())
-    }
-
-    fn setting(
-        &self,
-        workload: &Workload,
-        names: (&str, &str),
-        parse: fn(&str) -> Option<usize>,
-        default: usize,
-    ) -> Fact<usize> {
-        match self.text_of(workload, names) {
-            None => Fact::Default(default),
-            Some(text) => parse(text).map_or(unreadable(names.1, Vec::new()), stated),
         }
     }
 
@@ -289,10 +244,10 @@ impl Installation {
         }
     }
 
-    fn zones(&self, report: &ConfigReport) -> Fact<usize> {
+    fn zones(&self, is_aware: Option<bool>) -> Fact<usize> {
         let mut zones: Vec<_> = self.ingesters().filter_map(Workload::zone).collect();
         zones.dedup();
-        match report.value(ZONE_AWARENESS_KEY).and_then(ConfigValue::as_bool) {
+        match is_aware {
             // Only distributors get the chart's flag, so without them the ingesters' zones decide.
             Some(false) if zones.len() > 1 && !self.has(Target::has_distributor) => stated(zones.len()),
             Some(false) => stated(0),
@@ -406,28 +361,6 @@ impl Installation {
         Some(json!({ "apiVersion": "v1", "kind": id.kind, "metadata": metadata, "stringData": { key: config } }).to_string())
     }
 
-    /// What is among the manifests, and may make the cluster another.
-    fn list_unused(&self) -> Vec<String> {
-        const PATCH_FIELDS: [&str; 6] =
-            ["patches", "patchesStrategicMerge", "patchesJson6902", "replicas", "transformers", "components"];
-
-        let has_patches = |object: &Node| {
-            PATCH_FIELDS.iter().any(|it| {
-                !object.get(it).items().is_empty() || !object.get("spec").get(it).items().is_empty()
-            })
-        };
-        let mut kustomizations = self.objects.iter().filter(|(id, _)| id.kind == "Kustomization");
-        let patches = kustomizations
-            .any(|(_, object)| has_patches(object))
-            .then(|| "the patches of a kustomization".to_owned());
-        let repeated = self.repeated.as_ref().map(|id| format!("a second manifest of the {id}"));
-        let ring = self.ring_problem.as_ref().map(|problem| match problem {
-            RingProblem::SeveralRings(_, other) => format!("the {other}, which has another ring"),
-            RingProblem::UnreadableConfig(_) => "the configuration of some pods".to_owned(),
-        });
-        [patches, repeated, ring].into_iter().flatten().collect()
-    }
-
     fn find_missing_role(&self) -> Option<StoppingFinding> {
         let what = self.describe_missing_role()?.to_owned();
         let explanation = "Their workload has 0 replicas. Run at least one.".to_owned();
@@ -474,7 +407,13 @@ fn count_pods<'a>(workloads: impl Iterator<Item = &'a Workload> + Clone) -> Fact
 /// Only a probe of `/ready` fails while a pod starts, and a liveness probe only begins once the startup probe has passed.
 fn liveness_limit_secs(container: &Node) -> usize {
     let probes = [container.get("startupProbe"), container.get("livenessProbe")];
-    probes.into_iter().find(|probe| probe.text_at("httpGet.path") == "/ready").map_or(0, |probe| {
+    let is_of_ready = |probe: &&Node| {
+        asks_ready(
+            probe.text_at("httpGet.path"),
+            probe.at("exec.command").items().iter().filter_map(Node::text),
+        )
+    };
+    probes.into_iter().find(is_of_ready).map_or(0, |probe| {
         let number = |key| probe.get(key).count().unwrap_or(0);
         probe_limit_secs(number("initialDelaySeconds"), number("periodSeconds"), number("failureThreshold"))
     })

@@ -10,10 +10,11 @@ use ringside_engine::sim::{PodGroup, Target};
 use serde_json::json;
 
 use super::object::{self, ObjectId, Objects};
-use super::settings::{ConfigFile, FileId, ZONE_AWARENESS_KEY, apply_flags, locate_config, unknown_report};
+use super::settings::{ConfigFile, FileId, ZONE_AWARENESS_KEY, locate_config, to_startup, unknown_report};
 use super::workload::{Autoscaler, DEFAULT_ZONE, Labels, Workload, read_labels};
 use super::yaml::{Node, parse_documents};
 use crate::facts::storage::StorageFacts;
+use crate::source::startup::Startup;
 use crate::{ConfigError, ConfigReport, ConfigValue, config_of_image};
 
 /// The maximum size of one side's manifests, in bytes.
@@ -43,9 +44,9 @@ pub struct Installation {
     pub services: BTreeMap<ObjectId, Service>,
     /// The ingesters' configuration; `None` if it isn't in the manifests or can't be read.
     pub config: Option<(FileId, ConfigFile)>,
-    /// The ingesters' settings: their configuration, overridden by their flags.
+    /// The cluster's settings: the ingesters' configuration, overridden by the flags that count.
     pub report: ConfigReport,
-    /// The same for each workload that uses the ring.
+    /// Those of each workload that uses the ring, with its own flags.
     ring_reports: BTreeMap<ObjectId, ConfigReport>,
     /// Of each workload with ingesters.
     pub(super) storage: BTreeMap<ObjectId, StorageFacts>,
@@ -172,20 +173,26 @@ impl Installation {
         let Some(&main) = members.first() else { return Ok(()) };
         let mut files = BTreeMap::<FileId, Option<ConfigFile>>::new();
         let mut problems = Vec::new();
+        let startup = self.startup();
         for (index, workload) in members.iter().enumerate().take(MAX_RING_WORKLOADS) {
             let version = workload.loki.as_ref().and_then(|loki| loki.version);
             let file = locate_config(workload, &self.objects).and_then(|id| {
-                let file =
-                    files.entry(id.clone()).or_insert_with(|| ConfigFile::read(&id, &self.objects, version));
+                let file = files
+                    .entry(id.clone())
+                    .or_insert_with(|| ConfigFile::read(&id, &self.objects, version, &startup));
                 Some((id, file.clone()?))
             });
             problems.extend(file.is_none().then(|| RingProblem::UnreadableConfig(workload.id.clone())));
-            let report = file.as_ref().map(|(_, file)| apply_flags(file.report.clone(), workload));
+            let report = file.as_ref().map(|(_, file)| ConfigReport {
+                effective: file.values_for(workload),
+                ..file.report.clone()
+            });
             let report = report.map_or_else(unknown_report, Ok)?;
             if index == 0 {
-                (self.config, self.report) = (file, report.clone());
+                self.report = file.as_ref().map_or(&report, |(_, file)| &file.report).clone();
+                self.config = file;
             } else if index + 1 == MAX_RING_WORKLOADS
-                || !share_ring((main, &self.report), (workload, &report))
+                || !share_ring((main, &self.ring_reports[&main.id]), (workload, &report))
             {
                 problems.push(RingProblem::SeveralRings(main.id.clone(), workload.id.clone()));
             }
@@ -214,13 +221,20 @@ impl Installation {
         let config = config_of_image(version.is_some_and(|(major, _)| major < 3));
         let object = json!({ "data": { "config.yaml": config } }).to_string();
         self.objects.insert(id.0.clone(), parse_documents(&object).ok()?.pop()?);
-        let file = ConfigFile::read(&id, &self.objects, version)?;
-        self.report = apply_flags(file.report.clone(), &set);
+        let file = ConfigFile::read(&id, &self.objects, version, &self.startup())?;
+        self.report = file.report.clone();
         self.ring_reports.insert(set.id, self.report.clone());
         self.config = Some((id, file));
         self.ring_problem = None;
         self.storage = self.read_storage();
         Some(())
+    }
+
+    /// In a move to zones, the old ingesters don't count.
+    pub(super) fn startup(&self) -> Startup {
+        let has_zones = self.ingesters().any(|set| set.zone().is_some());
+        let counts = |it: &&Workload| !has_zones || it.zone().is_some() || !it.runs(Target::has_ingester);
+        to_startup(&self.running(|_| true).filter(counts).take(MAX_RING_WORKLOADS).collect::<Vec<_>>())
     }
 
     fn runs_loki(&self) -> bool {

@@ -2,10 +2,11 @@
 
 pub mod description;
 pub mod installation;
+mod leftovers;
 pub mod object;
 pub mod settings;
 mod storage;
-mod tuning;
+
 mod volumes;
 pub mod workload;
 pub mod yaml;

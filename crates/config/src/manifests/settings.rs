@@ -3,14 +3,17 @@
 use super::object::{ObjectId, Objects, file_content};
 use super::workload::Workload;
 use super::yaml::{Node, parse_documents};
-use crate::{
-    ConfigChange, ConfigError, ConfigFlavour, ConfigReport, ConfigValue, MAX_BYTES, ValueOrigin, examine,
+use crate::examine::{Certainty, examine_with};
+use crate::facts::read_settings;
+pub use crate::facts::settings::{
+    HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, STORE_KEY, ZONE_AWARENESS_KEY,
 };
-
-pub const ZONE_AWARENESS_KEY: &str = "ingester.lifecycler.ring.zone_awareness_enabled";
-pub const HEARTBEAT_TIMEOUT_KEY: &str = "ingester.lifecycler.ring.heartbeat_timeout";
-pub const STORE_KEY: &str = "ingester.lifecycler.ring.kvstore.store";
-pub const HEARTBEAT_PERIOD_KEY: &str = "ingester.lifecycler.heartbeat_period";
+use crate::source::shared_flags::{Process, share};
+use crate::source::startup::Startup;
+use crate::{
+    ConfigChange, ConfigError, ConfigFlavour, ConfigReport, ConfigValue, EffectiveValue, MAX_BYTES,
+    ValueOrigin, examine, source,
+};
 
 /// Loki's configuration file, as found in a ConfigMap or Secret.
 #[derive(Debug, Clone)]
@@ -45,7 +48,12 @@ pub fn locate_config(workload: &Workload, objects: &Objects) -> Option<FileId> {
 
 impl ConfigFile {
     /// `None` if the file isn't Loki's configuration, or can't be parsed.
-    pub fn read((id, key): &FileId, objects: &Objects, version: Option<(u32, u32)>) -> Option<Self> {
+    pub(super) fn read(
+        (id, key): &FileId,
+        objects: &Objects,
+        version: Option<(u32, u32)>,
+        startup: &Startup,
+    ) -> Option<Self> {
         let (text, node) =
             file_content(id, objects.get(id)?, key).filter(|(text, _)| text.len() <= MAX_BYTES)?;
         let is_verbatim = node.is_literal_block() && node.text() == Some(&text);
@@ -55,7 +63,10 @@ impl ConfigFile {
         // Which keys Loki accepts depends on its version, which the doctor takes from an image in the text.
         let image = version.map(|(major, minor)| format!("\n# grafana/loki:{major}.{minor}.0\n"));
         let text = text + &image.unwrap_or_default();
-        let report = examine(&text).ok().filter(|report| report.flavour == ConfigFlavour::Loki)?;
+        let report = examine_with(&text, startup, Certainty::Likely)
+            .ok()
+            .map(|it| it.report)
+            .filter(|report| report.flavour == ConfigFlavour::Loki)?;
         let root = parse_documents(&without_variable_braces(&text)).ok()?.pop()?;
         let first_line = node.line.saturating_sub(blank_lines);
         let file = Self { text, root, report, first_line, is_verbatim };
@@ -68,6 +79,12 @@ impl ConfigFile {
             }
         }
         Some(Self { report, ..file })
+    }
+
+    /// What one workload makes of it.
+    pub(super) fn values_for(&self, workload: &Workload) -> Vec<EffectiveValue> {
+        let file = source::file::ConfigFile::read(&self.text, &to_startup(&[workload]));
+        file.map(|file| read_settings(&file).values).unwrap_or_default()
     }
 
     pub fn manifest_line(&self, line: usize) -> usize {
@@ -91,23 +108,11 @@ pub fn unknown_report() -> Result<ConfigReport, ConfigError> {
     Ok(report)
 }
 
-/// Overrides the values of `report` with the workload's flags.
-pub fn apply_flags(mut report: ConfigReport, workload: &Workload) -> ConfigReport {
-    let flags = workload.loki.iter().flat_map(|loki| &loki.flags).filter(|(name, _)| *name != "config.file");
-    // Kubernetes replaces `$(NAME)`, so to the doctor it is a template like `${NAME}`.
-    let flags = flags
-        .map(|(name, value)| format!(" -{name}={}", if value.contains("$(") { "${NAME}" } else { value }));
-    let Ok(from_flags) = examine(&format!("loki{}", flags.collect::<String>())) else { return report };
-    for value in &mut report.effective {
-        let Some(flag) = from_flags.get(&value.key) else { continue };
-        let is_from_common_flag = matches!(&flag.origin, ValueOrigin::Derived { from, line: Some(_) }
-            if from.starts_with("common.") && !value.is_explicit() && !flag.is_default());
-        if flag.is_explicit() || is_from_common_flag {
-            value.value = flag.value.clone();
-            value.origin = ValueOrigin::derived(format!("a flag of {}", workload.id.safe_name()), None);
-        }
-    }
-    report
+/// The flags that count where these workloads run together.
+pub(super) fn to_startup(workloads: &[&Workload]) -> Startup {
+    let containers = workloads.iter().flat_map(|workload| &workload.loki);
+    let processes: Vec<_> = containers.map(|loki| Process::new(loki.flags.clone().into_iter())).collect();
+    Startup { flags: share(&processes), omits_fixes: true, ..Startup::default() }
 }
 
 /// Whether `change`, of the setting `key` of Loki's configuration, decides where logs are or how Loki is reached.

@@ -1,36 +1,43 @@
-//! Hands the ingesters' configuration, flags and mounts to the reader of storage, and looks up its answers.
+//! Hands the ingesters' configuration, flags and mounts to the reader of facts, and looks up its answers.
 
 use std::collections::BTreeMap;
 
-use ringside_cluster::facts::ChunkStore;
+use ringside_cluster::facts::{ChunkStore, ClusterFacts};
 use ringside_engine::internal::CollectTree;
 
 use super::installation::{Installation, MAX_RING_WORKLOADS};
 use super::object::ObjectId;
+use super::settings::to_startup;
 use super::volumes::PodVolumes;
 use super::workload::{Workload, command_words, image_name};
 use super::yaml::Node;
-use crate::facts::read_storage;
 use crate::facts::storage::StorageFacts;
+use crate::facts::{read_setting_facts, read_storage};
 use crate::minio::MinioServer;
-use crate::mounts::{Mounts, has_variable};
+use crate::mounts::Mounts;
 use crate::source::file::ConfigFile;
 
 impl Installation {
-    pub(super) fn read_storage(&self) -> BTreeMap<ObjectId, StorageFacts> {
+    fn parse_config(&self) -> Option<ConfigFile<'_>> {
         let text = self.config.as_ref().map_or("common: {}", |(_, file)| &file.text);
-        let Ok(mut file) = ConfigFile::parse(text).or_else(|_| ConfigFile::parse("common: {}")) else {
-            return BTreeMap::new();
-        };
+        let mut file = ConfigFile::parse(text).or_else(|_| ConfigFile::parse("common: {}")).ok()?;
         file.is_partial |= self.config.is_none();
+        Some(file)
+    }
+
+    pub(super) fn read_setting_facts(&self) -> Option<ClusterFacts> {
+        let mut file = self.parse_config()?;
+        file.startup = self.startup();
+        Some(read_setting_facts(&file))
+    }
+
+    pub(super) fn read_storage(&self) -> BTreeMap<ObjectId, StorageFacts> {
+        let Some(mut file) = self.parse_config() else { return BTreeMap::new() };
         file.startup.minio_servers =
             self.workloads.values().filter_map(|it| self.minio_server(it)).take(MAX_RING_WORKLOADS).collect();
 
         let read = |set: &Workload| {
-            let flags = set.loki.iter().flat_map(|loki| loki.flags.clone());
-            file.startup.flags = flags
-                .map(|(name, value)| (name, (!has_variable(&value)).then(|| vec![value])))
-                .collect_tree();
+            file.startup.flags = to_startup(&[set]).flags;
             file.startup.mounts = vec![self.mounts(set)];
             (set.id.clone(), read_storage(&file))
         };

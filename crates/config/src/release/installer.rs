@@ -8,8 +8,9 @@ use crate::syntax::merge::Nulls;
 use crate::value::display_value;
 
 /// The fields of a kustomization that change what Helm renders.
-pub(crate) const PATCH_FIELDS: [&str; 7] = [
+pub(crate) const PATCH_FIELDS: [&str; 8] = [
     "patches",
+    "replacements",
     "patchesStrategicMerge",
     "patchesJson6902",
     "transformers",
@@ -106,6 +107,11 @@ pub struct ObjectSource {
     pub name: String,
     pub key: String,
     pub target_path: Option<String>,
+}
+
+/// Where a kustomization has its patches, and where Flux and Argo CD have those that they add.
+pub(crate) fn patch_holders<'a, Y: Yaml<'a>>(document: Y) -> [Y; 3] {
+    [document, document.at("spec"), document.at("spec.source.kustomize")]
 }
 
 pub fn is_loki(name: &str) -> bool {

@@ -6,7 +6,7 @@ use ringside_engine::base::text::{format_list, plural_without_separators};
 use ringside_engine::dskit::settings::{RINGS, RingSection};
 
 use super::{MemberAddress, RuleContext, key_names};
-use crate::effective::{COMMON_IPV6_SINCE, IPV6_FIELD};
+use crate::facts::effective::{COMMON_IPV6_SINCE, IPV6_FIELD};
 use crate::value::display_value;
 use crate::{ConfigFinding, ValueOrigin};
 

@@ -50,7 +50,9 @@ fn chart_section(key: &str) -> Option<&str> {
 
 fn in_values(key: &str) -> String {
     match chart_section(key) {
-        Some(section) => format!("loki.{}{}", helm::section_name(section), &key[section.len()..]),
+        Some(section) => {
+            format!("loki.{}{}", helm::section_name(section).unwrap_or(section), &key[section.len()..])
+        }
         None => format!("loki.structuredConfig.{key}"),
     }
 }

@@ -7,7 +7,7 @@ use ringside_engine::dskit::settings::{KVSTORE_KEYS, MEMBERLIST, SECTIONS, STORE
 
 use super::{MAX_KEYS_PER_SECTION, RuleContext, TemplateArgs, build_finding, misplaced, yaml_scalar};
 use crate::Severity::Look;
-use crate::effective::{FIXED_RING_VALUES, InvalidValue};
+use crate::facts::effective::{FIXED_RING_VALUES, InvalidValue};
 use crate::helm::LAST_WITHOUT_MODES;
 use crate::keys::KEY_LISTS;
 use crate::syntax::paste;

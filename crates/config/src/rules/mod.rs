@@ -44,7 +44,7 @@ pub(super) use table::{ConfigRule, RULES, basis};
 
 use super::edit::diff::Fix;
 use super::edit::{Edit, YamlEditor};
-use super::effective::{InvalidValue, rings_in_use};
+use super::facts::effective::{InvalidValue, rings_in_use};
 use super::source::file::ConfigFile;
 use super::value::ConfigValue;
 use super::{ConfigFinding, ConfigFlavour, EffectiveValue, FACTOR_KEY, Topology};

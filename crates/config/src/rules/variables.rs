@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ringside_cluster::facts::{ChunkStore, ClusterFacts, InstallMethod, Minio};
+use ringside_cluster::facts::{ChunkStore, ClusterFacts, InstallMethod, Leftover, Minio};
 use ringside_finding::templates::TemplateArgs;
 
 use super::build_finding;
@@ -55,14 +55,15 @@ pub(crate) fn check(file: &ConfigFile<'_>, facts: &mut ClusterFacts) -> Option<C
     let affects_flushes = variable.is_for_store
         && facts.durability.chunks().candidates().contains(&ChunkStore::ObjectStore)
         && !has_charts_minio;
-    let lacks_flag = !expansions.contains(&true) && facts.unread.is_empty() && !file.startup.is_guess;
+    let lacks_flag =
+        !expansions.contains(&true) && !facts.unread.iter().any(Leftover::is_input) && !file.startup.is_guess;
     let stops_flushes = affects_flushes && lacks_flag && filler == Filler::Loki;
 
     let key = display_value(variable.key);
     if affects_flushes && !stops_flushes {
-        facts
-            .unread
-            .push(format!("the variable in {key} (Loki only replaces it with -config.expand-env=true)"));
+        facts.unread.push(Leftover::Input(format!(
+            "the variable in {key} (Loki only replaces it with -config.expand-env=true)"
+        )));
     }
     let place = match file.retired_chart {
         _ if file.chart_values.is_none() => "the command".to_owned(),

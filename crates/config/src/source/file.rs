@@ -1,7 +1,6 @@
 //! A parsed configuration file. Maps each key of Loki's configuration to the position in the text where it is
 //! set, or would be added.
 
-use std::collections::BTreeSet;
 use std::ops::Range;
 
 use ringside_cluster::version::Version;
@@ -36,8 +35,6 @@ pub(crate) struct ConfigFile<'a> {
     pub(crate) root: NodeId,
     pub(crate) flavour: ConfigFlavour,
     pub(crate) topology: Option<Topology>,
-    /// The names of the command-line flags that the process gets. Each overrides the key of the same name.
-    pub(crate) flags: BTreeSet<String>,
     /// Whether the Helm values supply Loki's configuration as a template of their own, which is not examined.
     pub(crate) has_config_template: bool,
     /// Whether the rest of the configuration is in another file.
@@ -160,7 +157,7 @@ impl<'a> ConfigFile<'a> {
             root: location.root,
             flavour: location.flavour,
             topology: None,
-            flags: super::flags::names_in_comment(text),
+
             has_config_template: false,
             is_partial: excerpt_section.is_some(),
             chart_values: None,
@@ -182,6 +179,9 @@ impl<'a> ConfigFile<'a> {
                 Some(chart) => file.read_retired_settings(chart),
                 None => file.read_chart_settings(),
             }
+        }
+        for name in super::flags::names_in_comment(text) {
+            file.startup.flags.entry(name).or_default();
         }
         file.loki_version = startup.version.or(file.loki_version);
         Ok(file)
@@ -275,7 +275,6 @@ impl<'a> ConfigFile<'a> {
         let guess =
             || helm::guess_chart_version(self.values(), is_copy_of_defaults).clamp(range.min, range.max);
         self.set_chart_version(self.chart.version.unwrap_or_else(guess));
-        self.flags = helm::extra_arg_names(self.values());
     }
 
     /// Whether this is the output of `/config`. It comes from a running process, so its keys and values are valid.
@@ -327,7 +326,8 @@ impl<'a> ConfigFile<'a> {
         if self.flavour != ConfigFlavour::Helm {
             return key.to_owned();
         }
-        let paths = helm::candidate_paths(self.values(), key);
+        let mut paths = helm::candidate_paths(self.values(), key);
+        paths.retain(|path| self.entry_at(path).is_some() || !is_ignored(path, self.chart_version));
         let section = format!("loki.structuredConfig.{}", key.split('.').next().unwrap_or(key));
         let new_path = if self.entry_at(&section).is_some() { paths.first() } else { paths.last() };
         paths.iter().find(|path| self.entry_at(path).is_some()).or(new_path).cloned().unwrap_or_default()
@@ -339,8 +339,16 @@ impl<'a> ConfigFile<'a> {
         if self.flavour != ConfigFlavour::Helm {
             return self.entry_at(path).into_iter().collect();
         }
-        helm::candidate_paths(self.values(), path).iter().filter_map(|path| self.entry_at(path)).collect()
+        let mut paths = helm::candidate_paths(self.values(), path);
+        if let Some(version) = self.chart.version {
+            paths.retain(|path| !is_ignored(path, version));
+        }
+        paths.iter().filter_map(|path| self.entry_at(path)).collect()
     }
+}
+
+fn is_ignored(path: &str, chart: Version) -> bool {
+    versions::first_ignored_value(chart, |value| path.split('.').take(2).eq(value.split('.'))).is_some()
 }
 
 fn find_repair(text: &str, clean_text: &str, range: Range<usize>) -> Option<(Repair, usize)> {

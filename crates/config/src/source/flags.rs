@@ -102,7 +102,7 @@ impl CommandLine {
 }
 
 /// Returns all ring-related settings with their full paths.
-fn all_settings() -> impl Iterator<Item = (String, ValueKind)> {
+pub(crate) fn all_settings() -> impl Iterator<Item = (String, ValueKind)> {
     let sections =
         [("memberlist.", MEMBERLIST), ("common.", COMMON), ("common.ring.", RING), ("", OTHER_SETTINGS)];
     let general_settings = sections.into_iter().flat_map(|(path, settings)| {

@@ -11,6 +11,7 @@ pub(super) mod other_tool;
 pub(super) mod product;
 pub(super) mod recognise;
 pub(super) mod service;
+pub(super) mod shared_flags;
 pub(super) mod startup;
 pub(super) mod unread;
 pub(super) mod wrapper;

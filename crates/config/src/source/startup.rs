@@ -1,11 +1,12 @@
 //! What is known about a configuration besides its text: the version, the flags and the number of processes.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use ringside_cluster::facts::{Fact, InstallMethod, Recovery, ResourceNames};
 use ringside_cluster::version::Version;
 
 use super::service::{ImageVersion, LokiService};
+use super::shared_flags::{Process, SharedFlags, share};
 use super::wrapper::ChartRef;
 use crate::minio::MinioServer;
 use crate::mounts::{MAX_MOUNTS, Mounts, Root, Volume};
@@ -16,8 +17,7 @@ pub(crate) struct Startup {
     /// Those in the command of Helm from which the values were made.
     pub(crate) names: Option<ResourceNames>,
     pub(crate) version: Option<(u32, u32)>,
-    /// The values of each flag; `None` if they differ between the processes, or have a variable.
-    pub(crate) flags: BTreeMap<String, Option<Vec<String>>>,
+    pub(crate) flags: SharedFlags,
     /// The number of Loki's processes in the setup, whichever configuration they read.
     pub(crate) process_count: Option<usize>,
     /// How many of those run an ingester, and with which `-target`.
@@ -59,19 +59,14 @@ impl Startup {
     pub(crate) fn new(readers: &[(&LokiService, &[LokiService])], is_guess: bool) -> Self {
         let mut startup = Self { is_guess, ..Self::default() };
         let mut versions = BTreeSet::new();
-        let mut values_by_flag = BTreeMap::<&str, BTreeMap<usize, Vec<String>>>::new();
-        for (index, (service, all)) in readers.iter().enumerate() {
+        let mut processes = Vec::new();
+        for (service, all) in readers {
             if let ImageVersion::Known(version) = service.version {
                 versions.insert(version);
             }
-            for flag in &service.flags {
-                values_by_flag
-                    .entry(&flag.name)
-                    .or_default()
-                    .entry(index)
-                    .or_default()
-                    .push(flag.value.clone());
-            }
+            processes
+                .push(Process::new(service.flags.iter().map(|flag| (flag.name.clone(), flag.value.clone()))));
+
             // Two files may be alternatives, or one may override the other, so their numbers don't add up.
             let process_count = all.iter().map(|service| service.replicas).sum();
             startup.process_count = startup.process_count.max(process_count);
@@ -84,12 +79,7 @@ impl Startup {
         if versions.len() == 1 {
             startup.version = versions.pop_first();
         }
-        for (name, by_service) in values_by_flag {
-            let values = by_service.values().next().cloned().unwrap_or_default();
-            let is_shared = by_service.values().filter(|other| **other == values).count() == readers.len();
-            let has_variable = values.iter().any(|value| value.contains(['$', '{', '%']));
-            startup.flags.insert(name.to_owned(), (is_shared && !has_variable).then_some(values));
-        }
+        startup.flags = share(&processes);
         startup
     }
 

@@ -188,7 +188,7 @@ fn no_file_stands_in_for_the_layers_of_an_expression() {
     ] {
         let files = [("values.yaml", ONE_POD), ("main.tf", &terraform(layers))];
         let facts = read_layers(&files).unwrap();
-        assert_eq!(facts.unread, unread, "{layers}");
+        assert_eq!(facts.unread_names(), unread, "{layers}");
         assert_eq!(facts.files.layers, ["values.yaml"], "{layers}");
         assert_eq!(findings("VALUES-UNREAD", &files).len(), unread.len(), "{layers}");
     }

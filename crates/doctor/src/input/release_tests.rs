@@ -63,7 +63,7 @@ fn a_wrapper_chart_passes_on_the_section_with_its_alias() {
 fn a_missing_layer_is_named_and_puts_those_below_it_in_doubt() {
     let facts = facts(&[("helmfile.yaml", HELMFILE), ("b.yaml", BASE)]);
 
-    assert_eq!(facts.unread, ["a.yaml"]);
+    assert_eq!(facts.unread_names(), ["a.yaml"]);
     assert_eq!(facts.ingesters, Fact::Unknown(Reason::UnreadValues, vec![4]));
 }
 

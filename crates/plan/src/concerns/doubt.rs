@@ -1,5 +1,6 @@
 //! The reasons why values alone don't settle a plan.
 
+use ringside_cluster::facts::Leftover;
 use ringside_cluster::version::Version;
 use ringside_config::BlindSpot;
 
@@ -30,6 +31,7 @@ pub(crate) enum Doubt {
     UnknownKeys(Vec<String>),
     /// This key didn't change, but it decides how the ingesters restart or what they keep.
     UnreadSetting(String),
+    Leftover(Leftover),
     /// This key has the chart recreate a StatefulSet that Kubernetes wouldn't change.
     RecreateJob(String),
     /// No visible change restarts the ingesters, but a masked secret may.
@@ -49,6 +51,7 @@ impl Doubt {
             | Self::UnknownKeys(_)
             | Self::MayNotRestart
             | Self::MaskedSecrets => false,
+            Self::Leftover(leftover) => leftover.is_input() && scope == Scope::Restart,
             Self::UnreadSetting(_) | Self::GuessedVersion(_, Scope::Restart) => scope == Scope::Restart,
             _ => true,
         }

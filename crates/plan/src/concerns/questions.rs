@@ -128,6 +128,16 @@ pub(crate) fn to_question(doubt: &Doubt) -> Option<Concern> {
             "It affects how many restart at once, or whether their recent logs survive.",
             WITH_HELM,
         ),
+        Doubt::Leftover(leftover) => (
+            UNREAD_SETTING_KEY,
+            format!("the plan doesn’t take {leftover} into account"),
+            "It can change what a restart does to requests and to recent logs.",
+            if leftover.is_input() {
+                WITH_HELM
+            } else {
+                "Check yourself what it does when an ingester restarts.".into()
+            },
+        ),
         Doubt::RecreateJob(key) => (
             "recreate-job",
             format!("the volumes change, and {key} may recreate the StatefulSet for that"),

@@ -1,7 +1,7 @@
 //! Finds what a comparison of values can't know. Without these doubts, the plan would take what it doesn't
 //! understand for harmless.
 
-use ringside_cluster::facts::Reason;
+use ringside_cluster::facts::{Leftover, Reason};
 use ringside_config::{
     BlindSpot, CHART_KEY, ChartValues, ConfigChange, ConfigFlavour, DeploymentMode, known_component,
 };
@@ -12,10 +12,24 @@ use crate::deployment::{DeployedCluster, RolloutStrategy, is_excerpt};
 use crate::values::facts::Effect;
 
 pub(crate) fn find_doubts(comparison: &ClusterComparison) -> Vec<Doubt> {
-    if comparison.old.is_none() {
-        let unread = comparison.new.facts_of_values().and_then(|facts| facts.unread.first().cloned());
-        return Vec::from_iter(unread_strategy(comparison).or(unread.map(Doubt::UnreadSetting)));
+    let mut doubts = find_doubts_about_values(comparison);
+
+    // In a change, values that weren't read are a blind spot. The plan runs an autoscaler at its minimum.
+    let matters = |leftover: &&Leftover| match leftover {
+        Leftover::LowMinimum(_) => false,
+        _ => comparison.old.is_none() || !leftover.is_input() && comparison.restarts_pods(),
+    };
+    if !doubts.iter().any(|doubt| matches!(doubt, Doubt::UnreadSetting(_))) {
+        doubts.extend(comparison.new.facts.unread.iter().find(matters).cloned().map(Doubt::Leftover));
     }
+    doubts
+}
+
+fn find_doubts_about_values(comparison: &ClusterComparison) -> Vec<Doubt> {
+    if comparison.old.is_none() {
+        return Vec::from_iter(unread_strategy(comparison));
+    }
+
     let differs = !comparison.transition.changes.is_empty() || comparison.unanalyzed_change.is_some();
     let Some(old) = comparison.old_values().filter(|_| differs) else { return Vec::new() };
     let new = &comparison.new;

@@ -1,6 +1,7 @@
 //! Translates an installation into the terms of the simulation.
 
-use ringside_cluster::facts::{ClusterFacts, Fact, Update};
+use ringside_change::assumptions::assume_worst;
+use ringside_cluster::facts::{Fact, Update};
 use ringside_cluster::shape::ClusterShape;
 use ringside_config::manifests::installation::Installation;
 use ringside_config::manifests::workload::Workload;
@@ -8,7 +9,7 @@ use ringside_config::{ConfigValue, RequestPath, ServingComponent, ZoneMigration}
 use ringside_engine::sim::Target;
 
 use crate::PlanError;
-use crate::deployment::{DeployedCluster, settle};
+use crate::deployment::{ASSUMED_FACTOR, DeployedCluster, ZONE_AWARENESS_KEY};
 
 /// The targets that requests pass, each with the chart's name for it.
 const SERVING_TARGETS: [(Target, &str); 6] = [
@@ -30,19 +31,20 @@ pub(crate) fn into_cluster(
     let is_unzoned = |set: &&Workload| set.zone().is_none() && set.main_target() == Some(Target::Ingester);
     let name = if installation.plain_update() == Update::Rolling { "RollingUpdate" } else { "OnDelete" };
     let report = installation.to_report();
-    let mut facts = installation.describe(&report).unwrap_or(ClusterFacts::BLANK);
+    let mut facts = installation.describe().unwrap_or_else(|| report.to_facts());
     facts.files.groups = installation.pod_groups();
     // A strategy that the description can't name is a hazard of its own.
     let mut planned = facts.clone();
     planned.update = Fact::Stated(installation.plain_update(), None);
-    let mut shape = ClusterShape {
+    let shape = ClusterShape {
+        replication_factor: facts.replication_factor.as_read().unwrap_or(ASSUMED_FACTOR),
         given_mode: installation.mode(),
         zones: if installation.has_zones() { installation.ingesters().count().max(2) } else { 1 },
-        ..settle(&planned, &report)
+        is_zone_aware: report.value(ZONE_AWARENESS_KEY) == Some(&ConfigValue::Bool(true)),
+        is_updated_by_hand: installation.plain_update() == Update::OneAtATime,
+        ..ClusterShape::settle(&assume_worst(&planned))
     };
-    if installation.has_shutdown_hook() {
-        shape.given_unregister = Some(true);
-    }
+
     if !facts.files.groups.is_empty() {
         shape.options(facts.files.groups.clone()).check()?;
     }

@@ -1,6 +1,6 @@
 //! Decides a plan's verdict, and writes its headline and reason.
 
-use ringside_cluster::facts::Minio;
+use ringside_cluster::facts::{Leftover, Minio};
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::omissions::{describe_liveness, describe_lone_pods, describe_newer};
 use ringside_engine::base::text::{capitalize, join_sentences, plural_without_separators};
@@ -222,6 +222,9 @@ fn evaluate_single_file(
         Some(_) if stoppage.is_some() => STOPPED.to_owned(),
         _ if new.description().is_some_and(|facts| facts.replication_factor.as_read().is_none()) => {
             "What you may lose depends on the replication factor".to_owned()
+        }
+        None if new.facts.unread.iter().any(|it| matches!(it, Leftover::LowMinimum(_))) => {
+            "Whether pushes work depends on the autoscaler, whose minimum is too low".to_owned()
         }
         None => "Every push or query fails".to_owned(),
         Some(0) if new.ingester_count() == 1 => "Requests fail whenever its pod is down".to_owned(),

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_change::assumptions::assume_worst;
 use ringside_change::cluster::Cluster;
 use ringside_change::tolerance::{RingMember, Rings};
 use ringside_cluster::facts::tuning::{Tunable, Tuned};
@@ -25,7 +26,7 @@ use ringside_simulator::share::RunLink;
 use serde::{Deserialize, Serialize};
 
 use super::line::Fault;
-use crate::cluster::settings::{assume_worst, to_settings};
+use crate::cluster::settings::to_settings;
 
 /// How long the simulated cluster runs before the fault, so that its timeline shows the difference.
 const LEAD_TIME: Duration = Duration::from_secs(2);

@@ -3,7 +3,7 @@
 use ringside_cluster::facts::tuning::{Tunable, Tuned};
 use ringside_cluster::facts::{ClusterFacts, Durability, Fact};
 use ringside_cluster::shape::ClusterShape;
-use ringside_config::reported::{read_tuning, update_facts};
+
 use ringside_config::target::RingUser;
 use ringside_config::{ConfigFlavour, ConfigReport, ConfigValue, KafkaUse, ValueOrigin};
 use ringside_engine::dskit::ring::RingConfig;
@@ -75,21 +75,30 @@ fn is_set(config: &ConfigReport, key: &str) -> bool {
     })
 }
 
+fn take_if_known<T: Clone + PartialEq>(fact: &mut Fact<T>, running: &Fact<T>) {
+    if let Some(value) = running.known() {
+        fact.update(value);
+    }
+}
+
 fn take_settings(cluster: &mut ClusterFacts, config: &ConfigReport, has_files: bool) {
     const UNREGISTER_KEY: &str = "ingester.lifecycler.unregister_on_shutdown";
 
-    cluster.tuning = cluster.tuning.or(&read_tuning(config));
+    let running = config.to_facts();
+    cluster.tuning = cluster.tuning.or(&running.tuning);
     if !config.may_run(RingUser::Ingester) {
         return;
     }
     // What an ingester runs with counts more than its values. Its report lacks what other pods decide.
     if config.is_of_dump() || !has_files {
-        let of_files = std::mem::replace(&mut cluster.tuning, read_tuning(config));
+        let of_files = std::mem::replace(&mut cluster.tuning, running.tuning);
         for setting in [Tunable::PublishNotReadyAddresses, Tunable::QueryTries, Tunable::RemoteTimeout] {
             cluster.tuning.set(setting, of_files.get(setting));
         }
-        cluster.durability.flush_on_shutdown = Fact::ABSENT;
-        update_facts(cluster, config);
+        cluster.durability.flush_on_shutdown = running.durability.flush_on_shutdown;
+        take_if_known(&mut cluster.durability.has_wal, &running.durability.has_wal);
+        take_if_known(&mut cluster.ring_store, &running.ring_store);
+        take_if_known(&mut cluster.heartbeat_period_secs, &running.heartbeat_period_secs);
     }
     if is_set(config, UNREGISTER_KEY) {
         cluster.unregisters =

@@ -40,7 +40,7 @@ fn flux_patch(values: &str) -> String {
 
 #[track_caller]
 fn assert_is_named(files: &[(&str, &str)], name: &str) {
-    let unread = facts(files).unread;
+    let unread = facts(files).unread_names();
     assert!(unread.iter().any(|unread| unread.contains(name)), "{unread:?}");
     assert!(headline(files).contains("read"), "{}", headline(files));
 
@@ -90,7 +90,7 @@ fn config_does_not_take_a_script_for_a_cluster_of_its_own() {
     let files = [("install.sh", script), ("values.yaml", ONE_POD)];
     let setup = read_setup(&files.map(|(name, text)| SetupFile::read(name, text).unwrap()));
 
-    assert_eq!(setup.facts.unwrap().unread, ["the --set of a command"]);
+    assert_eq!(setup.facts.unwrap().unread_names(), ["the --set of a command"]);
     assert!(setup.reports[0].examined.effective.is_empty());
 }
 
@@ -284,7 +284,7 @@ fn a_chart_yaml_gives_the_version_or_shows_that_the_chart_is_unknown() {
     let home_made = read_layers(&with("{apiVersion: v2, name: loki, version: 1.0.0}"));
     assert!(matches!(home_made, Err(LayersError::UnknownChart)));
     assert_eq!(
-        facts(&with("{apiVersion: v2, name: logs, version: 1.0.0}")).unread,
+        facts(&with("{apiVersion: v2, name: logs, version: 1.0.0}")).unread_names(),
         ["the unknown chart logs"]
     );
 }

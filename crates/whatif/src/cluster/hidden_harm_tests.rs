@@ -1,5 +1,6 @@
 //! Clusters whose counts and volumes look fine, but that don't work, or lose logs for another reason.
 
+use ringside_change::assumptions::assume_worst;
 use ringside_config::setup::{SetupFile, read_setup};
 use ringside_config::{ConfigFinding, Severity, examine};
 use ringside_plan::{Plan, PlanRequest, PlanVerdict};
@@ -8,7 +9,7 @@ use serde_json::{Value, json};
 use super::agreement_tests::fixture;
 use super::page;
 use super::reading::ClusterReading;
-use super::settings::{assume_worst, to_settings};
+use super::settings::to_settings;
 use crate::supplement::Supplement;
 use crate::survives::report::SurvivalReport;
 use crate::survives::tests::upgrade_row;

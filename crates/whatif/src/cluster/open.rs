@@ -1,6 +1,7 @@
 //! Words what a query's cluster leaves open, and what was taken from defaults.
 
 use maud::{Markup, html};
+use ringside_change::assumptions::list_unknown;
 use ringside_change::judge::Prognosis;
 use ringside_cluster::facts::tuning::{Tunable, Tuned};
 use ringside_cluster::facts::{
@@ -16,7 +17,6 @@ use ringside_engine::base::text::{
 };
 use serde::Serialize;
 
-use super::settings::list_unknown;
 use crate::{WhatIfQuery, notes};
 
 /// It is no setting of a cluster: the reader's values are read again for that chart.

@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
+use ringside_change::assumptions::{assume_worst, list_unknown};
 use ringside_cluster::endpoints::ring;
 use ringside_cluster::endpoints::ring::RingPage;
 use ringside_cluster::facts::{
-    ClusterFacts, Fact, FindingWords, InstallMethod, Minio, Outline, OutlineInstaller, Reason,
+    ClusterFacts, Fact, FindingWords, InstallMethod, Leftover, Minio, Outline, OutlineInstaller, Reason,
 };
 use ringside_config::manifests::description::read_manifests;
 use ringside_config::outline::{parse_chart, read_outline};
@@ -21,7 +22,7 @@ use serde_json::{Map, Value, json};
 
 use super::Settings;
 use super::open::{OpenQuestion, name_setting};
-use super::settings::{assume_worst, list_unknown, to_settings};
+use super::settings::to_settings;
 use crate::compare::COMPARE;
 use crate::compare::ring_state::{NOT_ACTIVE, describe_inactive};
 use crate::output::{number_or_string, ring_to_json};
@@ -266,8 +267,11 @@ fn describe_facts(facts: &ClusterFacts) -> String {
         sentences.push(format!("Merged: {}.", facts.files.layers.join(", then ")));
     }
     if !facts.unread.is_empty() {
-        sentences.push(format!("Not read: {}.", format_list(&facts.unread)));
-        if facts.files.workloads.is_empty() && !facts.files.charts.is_empty() {
+        sentences.push(format!("Not read: {}.", format_list(&facts.unread_names())));
+        if facts.unread.iter().any(Leftover::is_input)
+            && facts.files.workloads.is_empty()
+            && !facts.files.charts.is_empty()
+        {
             let tool = facts.files.outline.as_ref().map(Outline::tool).unwrap_or_default();
             sentences.push(format!("For an exact answer, use the output of “{}”.", tool.manifests_command()));
         }

@@ -1,6 +1,7 @@
 //! The strip of facts above an answer: each with its value, and where that came from.
 
 use maud::{Markup, html};
+use ringside_change::assumptions::list_unknown;
 use ringside_cluster::facts::{ClusterFacts, InstallMethod, Named};
 use ringside_engine::base::text::{capitalize, plural_without_separators as plural};
 use serde_json::{Map, Value};
@@ -9,7 +10,6 @@ use super::Settings;
 use super::carry::{decode, value};
 use super::examples::{EXAMPLES, Example};
 use super::open::describe_setting;
-use super::settings::list_unknown;
 use crate::WhatIfQuery;
 use crate::survives::notes::list_questions_about;
 

@@ -1,6 +1,7 @@
 //! What a tab stores of its files. That includes their HTML, so that no page has to read them again.
 
 use maud::html;
+use ringside_cluster::facts::ClusterFacts;
 use ringside_config::setup::LayersError;
 use ringside_engine::base::text::capitalize;
 use serde_json::{Value, json};
@@ -35,7 +36,7 @@ pub(crate) fn to_stored(mut tab: TabFiles, reading: Option<&Result<ClusterReadin
     let parts = json!({
         "open-source": render_button(&tab).0,
         "file-question": question.0,
-        "file-list": render_list(&tab, facts.map_or(&[], |facts| &facts.unread)).0,
+        "file-list": render_list(&tab, &facts.map(ClusterFacts::unread_names).unwrap_or_default()).0,
         "file-command": render_command(open.and_then(|question| question.command.as_deref())).0,
         "finding-count": findings.render_count().0,
         "findings": findings.render().0,

@@ -1,5 +1,6 @@
 //! The outcome of each event, for the cluster and for each other value that an unknown setting may have.
 
+use ringside_change::assumptions::list_unknown;
 use ringside_change::event::Event;
 use ringside_change::judge::JudgedEvent;
 use ringside_change::outcome::Outcome;
@@ -9,7 +10,6 @@ use ringside_engine::sim::SimulationError;
 
 use super::runs;
 use crate::WhatIfQuery;
-use crate::cluster::settings::list_unknown;
 
 pub(super) const ROW_COUNT: usize = 8;
 /// Each costs a whole table. An answer to one question makes room for the next.

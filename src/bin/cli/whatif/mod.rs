@@ -226,7 +226,7 @@ impl WhatifCommand {
         let source = match (files, facts) {
             (Some(files), Some(facts)) if !facts.unread.is_empty() => join_sentences([
                 &*files.describe_briefly(),
-                &format!("Not read: {}.", facts.unread.join(", ")),
+                &format!("Not read: {}.", facts.unread_names().join(", ")),
             ]),
             (Some(files), _) => files.describe_briefly(),
             (None, _) if self.settings.is_empty() && self.inputs == [SURVIVES] => {

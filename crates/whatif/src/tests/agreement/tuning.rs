@@ -1,5 +1,6 @@
 //! Follows the engine's settings from each kind of file into the run of each page.
 
+use ringside_change::assumptions::assume_worst;
 use ringside_change::event::Event;
 use ringside_change::release::to_run;
 use ringside_cluster::facts::ClusterFacts;
@@ -20,7 +21,6 @@ use super::files::{Files, TAG};
 use super::pages;
 use crate::breaking_points::tests::{card_input, read_settings};
 use crate::cluster::reading::ClusterReading;
-use crate::cluster::settings::assume_worst;
 use crate::cluster::test_clusters::Base;
 
 /// The engine's sections that Loki has too, each with its place in Loki's configuration.
@@ -166,7 +166,7 @@ fn retries_only_count_if_they_are_known_to_wait() {
         ("loki.query_range.max_retries", json!(3), 3),
         ("loki.structuredConfig.query_range.max_retries", json!(0), 1),
         ("loki.query_range.max_retries", json!("${TRIES}"), 1),
-        ("queryFrontend.extraArgs", json!(["-querier.max-retries-per-request=2"]), 1),
+        ("queryFrontend.extraArgs", json!(["-querier.max-retries-per-request=2"]), 2),
         ("queryFrontend.replicas", json!(0), 1),
     ] {
         assert_eq!(run_of_text(&cluster.with(key, value).text()).settings.query_tries, tries, "{key}");

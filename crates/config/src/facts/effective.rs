@@ -3,28 +3,39 @@
 //!
 //! Models Loki's pkg/loki/config_wrapper.go:71-212, 305-313, 391-512, 567-579, 783-789 and dskit's defaults.
 
+use ringside_cluster::facts::Reason;
 use ringside_engine::dskit::settings::{
     COMMON, MEMBERLIST, OTHER_SETTINGS, RING, RINGS, RingSection, Setting, ValueKind,
 };
 use ringside_engine::internal::sort;
 
-use super::helm::versions;
-use super::source::file::ConfigFile;
-use super::value::ConfigValue;
-use super::{ConfigFlavour, EffectiveValue, ValueOrigin, helm, keys};
+use super::lookup::{Entry, Reader};
+use super::process::Given;
+use crate::source::file::ConfigFile;
+use crate::value::ConfigValue;
+use crate::{EffectiveValue, Topology, ValueOrigin, helm, keys};
+
+/// The one result from which both the report and the facts are made.
+#[derive(Default)]
+pub(crate) struct Settings {
+    pub(crate) values: Vec<EffectiveValue>,
+    pub(crate) invalid_values: Vec<InvalidValue>,
+    /// Why the values of these keys are unknown.
+    pub(super) reasons: Vec<(String, Reason)>,
+}
 
 /// A value that Loki would reject.
 #[derive(Debug, Clone)]
-pub(super) struct InvalidValue {
-    pub(super) key: String,
-    pub(super) kind: ValueKind,
+pub(crate) struct InvalidValue {
+    pub(crate) key: String,
+    pub(crate) kind: ValueKind,
     /// Describes what a valid value looks like.
-    pub(super) expected: &'static str,
+    pub(crate) expected: &'static str,
 }
 
 /// The keys whose value is fixed, with that value: replication factors and token counts of some rings. Loki
 /// refuses to start with any other value.
-pub(super) const FIXED_RING_VALUES: [(&str, i64); 5] = [
+pub(crate) const FIXED_RING_VALUES: [(&str, i64); 5] = [
     ("query_scheduler.scheduler_ring.replication_factor", 2),
     ("query_scheduler.scheduler_ring.num_tokens", 1),
     ("compactor.compactor_ring.replication_factor", 1),
@@ -32,9 +43,9 @@ pub(super) const FIXED_RING_VALUES: [(&str, i64); 5] = [
     ("index_gateway.ring.num_tokens", 128),
 ];
 
-pub(super) const IPV6_FIELD: &str = "instance_enable_ipv6";
+pub(crate) const IPV6_FIELD: &str = "instance_enable_ipv6";
 /// The first Loki version that copies `IPV6_FIELD` from `common.ring` to the rings.
-pub(super) const COMMON_IPV6_SINCE: (u32, u32) = (3, 6);
+pub(crate) const COMMON_IPV6_SINCE: (u32, u32) = (3, 6);
 /// The first Loki version that is known to take a text for `join_members`.
 const JOIN_TEXT_SINCE: (u32, u32) = (3, 7);
 /// The only fractions among the settings. They are kept as texts.
@@ -50,9 +61,9 @@ const BURST: Setting = Setting {
 /// Defaults that have changed, as (key, the Loki version that changed it, the default before that).
 const FORMER_DEFAULTS: [(&str, (u32, u32), &str); 1] = [("memberlist.stream_timeout", (3, 1), "10s")];
 
-/// Returns all effective values in display order, and the values that Loki would reject.
-pub(super) fn resolve(file: &ConfigFile<'_>) -> (Vec<EffectiveValue>, Vec<InvalidValue>) {
-    let mut resolver = ValueResolver { file, values: Vec::new(), invalid_values: Vec::new() };
+/// Only `rings` get their values. The first must be that of the ingesters.
+pub(super) fn resolve(reader: Reader<'_>, topology: Option<&Topology>, rings: &[RingSection]) -> Settings {
+    let mut resolver = ValueResolver { reader, topology, settings: Settings::default() };
     resolver.resolve_chart();
     resolver.resolve_section("common.", COMMON);
     resolver.resolve_section("common.ring.", RING);
@@ -65,18 +76,18 @@ pub(super) fn resolve(file: &ConfigFile<'_>) -> (Vec<EffectiveValue>, Vec<Invali
     resolver.resolve_section("", &[BURST]);
     resolver.resolve_scheduler_ring();
     let source = resolver.ring_settings_source();
-    for ring in &RINGS {
+    for ring in rings {
         resolver.resolve_ring(ring, &source);
     }
     resolver.resolve_replication_factors();
     resolver.resolve_tokens_files();
     resolver.apply_zone_flags();
-    sort::by_cached_key(&mut resolver.values, |value| display_rank(&value.key));
-    (resolver.values, resolver.invalid_values)
+    sort::by_cached_key(&mut resolver.settings.values, |value| display_rank(&value.key));
+    resolver.settings
 }
 
 /// The default in the file's version of Loki, if that has changed since.
-pub(super) fn former_default(file: &ConfigFile<'_>, key: &str) -> Option<&'static str> {
+fn former_default(file: &ConfigFile<'_>, key: &str) -> Option<&'static str> {
     let former = FORMER_DEFAULTS.iter().find(|(other, until, _)| *other == key && file.predates(*until));
     former.map(|(.., default)| *default)
 }
@@ -100,53 +111,69 @@ enum RingSettingsSource {
 
 /// Computes the effective values one section at a time. Later steps may override the defaults of earlier
 /// ones.
-struct ValueResolver<'a, 'b> {
-    file: &'a ConfigFile<'b>,
-    values: Vec<EffectiveValue>,
-    invalid_values: Vec<InvalidValue>,
+struct ValueResolver<'a> {
+    reader: Reader<'a>,
+    topology: Option<&'a Topology>,
+    settings: Settings,
 }
 
-impl ValueResolver<'_, '_> {
+impl ValueResolver<'_> {
     fn get(&self, key: &str) -> Option<&EffectiveValue> {
-        self.values.iter().find(|value| value.key == key)
+        self.settings.values.iter().find(|value| value.key == key)
     }
 
     fn push(&mut self, key: &str, value: ConfigValue, origin: ValueOrigin, note: &str) {
-        self.values.push(EffectiveValue { key: key.to_owned(), value, origin, note: note.to_owned() });
+        self.settings.values.push(EffectiveValue {
+            key: key.to_owned(),
+            value,
+            origin,
+            note: note.to_owned(),
+        });
     }
 
-    fn flag_values(&self, key: &str) -> Option<&Option<Vec<String>>> {
-        let flags = &self.file.startup.flags;
-        if flags.is_empty() { None } else { flags.get(&keys::flag_name(key)) }
+    fn has_flag(&self, key: &str) -> bool {
+        let flags = &self.reader.launch.flags;
+        !flags.is_empty() && flags.contains_key(&keys::flag_name(key))
     }
 
     /// Whether the file or a flag sets the value.
     fn is_set(&self, value: &EffectiveValue) -> bool {
-        value.is_explicit() || self.flag_values(&value.key).is_some()
+        value.is_explicit() || self.has_flag(&value.key)
     }
 
-    /// Returns the value that the file sets for `key`, if any. It is `Unknown` if it may be set elsewhere,
-    /// such as by a flag. An invalid value is also `Unknown`, and is recorded in `invalid_values`.
+    /// The value that a flag, the file or the chart gives to `key`. One that Loki would reject is `Unknown`.
     fn explicit_value(&mut self, key: &str, kind: ValueKind) -> Option<(ConfigValue, ValueOrigin)> {
-        if let Some(values) = self.flag_values(key) {
-            let text = values.as_ref().and_then(|values| match kind {
-                ValueKind::List => Some(values.join(",")),
-                _ => values.last().cloned(),
-            });
-            let value = text.and_then(|text| ConfigValue::from_text(kind, &text));
-            let origin = ValueOrigin::derived(format!("-{}", keys::flag_name(key)), None);
-            return Some((value.unwrap_or(ConfigValue::Unknown), origin));
-        }
-        let flags = &self.file.flags;
-        if self.file.has_config_template || !flags.is_empty() && flags.contains(&keys::flag_name(key)) {
-            return Some((ConfigValue::Unknown, ValueOrigin::Default));
-        }
-        let Some(entry) = self.file.explicit_entry(key) else {
-            return self.file.is_partial.then_some((ConfigValue::Unknown, ValueOrigin::Default));
+        let parse = |text: &str| ConfigValue::from_text(kind, text).unwrap_or(ConfigValue::Unknown);
+        let of_flag = |line| ValueOrigin::derived(format!("-{}", keys::flag_name(key)), line);
+        let file = self.reader.file;
+        let key_line = || Some(file.explicit_entry(key)?.line);
+
+        let node = match self.reader.given(key) {
+            Ok(Given::Nothing) => return None,
+            Ok(Given::Chart(text)) => return Some((parse(text), ValueOrigin::chart())),
+            Ok(Given::Flag(flag)) => {
+                let value = match (kind, &**flag.value.last()?) {
+                    (ValueKind::List, _) => parse(&flag.value.join(",")),
+                    (ValueKind::Bool, "1" | "t" | "T") => ConfigValue::Bool(true),
+                    (ValueKind::Bool, "0" | "f" | "F") => ConfigValue::Bool(false),
+                    (_, text) => parse(text),
+                };
+                return Some((value, of_flag(flag.line)));
+            }
+            Ok(Given::Key(node)) => node,
+            Err(reason) => {
+                self.settings.reasons.push((key.to_owned(), reason));
+                let origin = match key_line() {
+                    _ if self.has_flag(key) => of_flag(None),
+                    Some(line) => ValueOrigin::Given { line },
+                    None => ValueOrigin::Default,
+                };
+                return Some((ConfigValue::Unknown, origin));
+            }
         };
-        let node = self.file.tree.node(entry.value.node);
+
         let is_text = node.is_quoted();
-        let parsed = match ConfigValue::from_node(kind, &self.file.tree, node) {
+        let parsed = match ConfigValue::from_node(kind, &self.reader.file.tree, node) {
             Ok(ConfigValue::Int(_)) if is_text => Err("a number without quotes"),
             Ok(ConfigValue::Text(_)) if is_text && FRACTION_KEYS.contains(&key) => {
                 Err("a number without quotes")
@@ -156,56 +183,38 @@ impl ValueResolver<'_, '_> {
         };
         let takes_text = key == "memberlist.join_members"
             && node.text().is_some()
-            && self.file.loki_version >= Some(JOIN_TEXT_SINCE);
+            && self.reader.file.loki_version >= Some(JOIN_TEXT_SINCE);
         let value = match parsed {
             Ok(value) => value,
             // `/config` writes some lists as one text with commas.
-            Err(_) if self.file.is_dump() || takes_text => node
+            Err(_) if self.reader.file.is_dump() || takes_text => node
                 .text()
                 .and_then(|text| ConfigValue::from_text(kind, text))
                 .unwrap_or(ConfigValue::Unknown),
             Err(expected) => {
-                self.invalid_values.push(InvalidValue { key: key.to_owned(), kind, expected });
+                self.settings.invalid_values.push(InvalidValue { key: key.to_owned(), kind, expected });
                 ConfigValue::Unknown
             }
         };
-        Some((value, ValueOrigin::Given { line: entry.line }))
+        Some((value, ValueOrigin::Given { line: key_line().unwrap_or(node.line) }))
     }
 
     fn resolve_section(&mut self, prefix: &str, settings: &[Setting]) {
         for setting in settings {
             let key = format!("{prefix}{}", setting.name);
             let (value, origin) = self.explicit_value(&key, setting.kind).unwrap_or_else(|| {
-                let (default, origin) = match self.chart_default(&key) {
-                    Some(default) => (default, ValueOrigin::chart()),
-                    None => {
-                        (former_default(self.file, &key).unwrap_or(setting.default), ValueOrigin::Default)
-                    }
-                };
-                (ConfigValue::from_default(&Setting { default, ..*setting }), origin)
+                let default = former_default(self.reader.file, &key).unwrap_or(setting.default);
+                (ConfigValue::from_default(&Setting { default, ..*setting }), ValueOrigin::Default)
             });
             self.push(&key, value, origin, "");
         }
     }
 
-    /// Returns the value that the Helm chart writes into Loki's configuration for a key that the values file
-    /// doesn't set.
-    fn chart_default(&self, key: &str) -> Option<&'static str> {
-        if self.file.flavour != ConfigFlavour::Helm {
-            return None;
-        }
-        let default = versions::config_default(self.file.chart_version, key)?;
-        let values = self.file.values();
-        let is_replaced = helm::overrides_config(values)
-            || key.starts_with("memberlist.") && helm::overrides_memberlist(values);
-        (!is_replaced).then_some(default)
-    }
-
     fn resolve_chart(&mut self) {
-        let Some(topology) = &self.file.topology else { return };
+        let Some(topology) = self.topology else { return };
         let origin_from_line =
             |line: Option<usize>| line.map_or(ValueOrigin::Default, |line| ValueOrigin::Given { line });
-        let mode = helm::mode_name(self.file.values(), self.file.chart_version);
+        let mode = helm::mode_name(self.reader.file.values(), self.reader.file.chart_version);
         let mode = mode.map_or(ConfigValue::Unknown, |name| ConfigValue::Text(name.to_owned()));
         self.push("deploymentMode", mode, origin_from_line(topology.mode_line), "from the chart");
         for replicas in &topology.pods {
@@ -218,7 +227,7 @@ impl ValueResolver<'_, '_> {
             self.push(&format!("{}.replicas", replicas.name), count, origin_from_line(replicas.line), note);
         }
         let key = "memberlist.service.publishNotReadyAddresses";
-        let line = helm::get_scalar(self.file.values(), key).map(|node| node.line);
+        let line = helm::get_scalar(self.reader.file.values(), key).map(|node| node.line);
         let value = topology.publish_not_ready.map_or(ConfigValue::Unknown, ConfigValue::Bool);
         self.push(key, value, origin_from_line(line), "from the chart");
     }
@@ -233,11 +242,13 @@ impl ValueResolver<'_, '_> {
 
     /// Replaces the value of `key`, unless it is set explicitly or unknown.
     fn override_default(&mut self, key: &str, value: ConfigValue, origin: ValueOrigin) {
-        if self.flag_values(key).is_some() {
+        if self.has_flag(key) {
             return;
         }
-        let entry = self.values.iter_mut().find(|entry| entry.key == key && !entry.is_explicit());
-        if let Some(entry) = entry.filter(|entry| entry.value != ConfigValue::Unknown) {
+        let entry = self.settings.values.iter_mut().find(|entry| entry.key == key && !entry.is_explicit());
+        if let Some(entry) =
+            entry.filter(|entry| entry.value != ConfigValue::Unknown && entry.origin != ValueOrigin::chart())
+        {
             (entry.value, entry.origin) = (value, origin);
         }
     }
@@ -260,7 +271,7 @@ impl ValueResolver<'_, '_> {
     }
 
     fn ring_settings_source(&self) -> RingSettingsSource {
-        let mut common = self.values.iter().filter(|value| value.key.starts_with("common.ring."));
+        let mut common = self.settings.values.iter().filter(|value| value.key.starts_with("common.ring."));
         if let Some(customized) = common.find(|value| !value.is_default()) {
             return RingSettingsSource::Common(origin_of_copy(customized));
         }
@@ -268,10 +279,11 @@ impl ValueResolver<'_, '_> {
         // setting in it.
         let store_keys = ["consul", "etcd", "multi"].map(|store| format!("common.ring.kvstore.{store}"));
         for from in store_keys {
-            if let Some(entry) = self.file.explicit_entry(&from)
-                && !self.file.tree.node(entry.value.node).entries().is_empty()
+            if let Ok(Entry::Found(section)) = self.reader.setting_entry(&from)
+                && !self.reader.node(section).entries().is_empty()
             {
-                return RingSettingsSource::Common(ValueOrigin::derived(from, Some(entry.line)));
+                let line = self.reader.file.explicit_entry(&from).map(|entry| entry.line);
+                return RingSettingsSource::Common(ValueOrigin::derived(from, line));
             }
         }
         match self.get("memberlist.join_members") {
@@ -299,8 +311,10 @@ impl ValueResolver<'_, '_> {
         }
         match source {
             RingSettingsSource::Common(reason) => {
-                for field in
-                    RING.iter().map(|setting| setting.name).filter(|field| is_inherited(self.file, field))
+                for field in RING
+                    .iter()
+                    .map(|setting| setting.name)
+                    .filter(|field| is_inherited(self.reader.file, field))
                 {
                     let Some(common) = self.get(&format!("common.ring.{field}")) else { continue };
                     let is_default = common.origin == ValueOrigin::Default;
@@ -360,7 +374,7 @@ impl ValueResolver<'_, '_> {
 
     /// Applies the command-line flags that the chart sets when the ingesters are deployed in zones.
     fn apply_zone_flags(&mut self) {
-        let Some(topology) = self.file.topology.as_ref().filter(|topology| topology.has_zones) else {
+        let Some(topology) = self.topology.filter(|topology| topology.has_zones) else {
             return;
         };
         let is_zone_aware =
@@ -377,7 +391,10 @@ impl ValueResolver<'_, '_> {
         for (name, value) in flags {
             let key = format!("ingester.lifecycler.{name}");
             let origin = ValueOrigin::derived(&zones.key, zones.line());
-            if let Some(entry) = self.values.iter_mut().find(|entry| entry.key == key) {
+            // `extraArgs` come after the chart's own flags.
+            if !self.has_flag(&key)
+                && let Some(entry) = self.settings.values.iter_mut().find(|entry| entry.key == key)
+            {
                 (entry.value, entry.origin) = (value, origin);
             }
         }
@@ -401,7 +418,7 @@ fn is_inherited(file: &ConfigFile<'_>, field: &str) -> bool {
 
 /// Returns the rings that the configuration is known to enable. `lookup` returns the effective value of a
 /// key.
-pub(super) fn rings_in_use<'a>(lookup: impl Fn(&str) -> &'a ConfigValue) -> Vec<&'static RingSection> {
+pub(crate) fn rings_in_use<'a>(lookup: impl Fn(&str) -> &'a ConfigValue) -> Vec<&'static RingSection> {
     let is_used =
         |ring: &&RingSection| ring.switch.is_none_or(|switch| lookup(switch.key).to_string() == switch.on);
     RINGS.iter().filter(is_used).collect()
