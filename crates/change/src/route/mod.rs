@@ -131,24 +131,21 @@ impl ChangeRoute {
         recorded.harm.lacks_spare = self.lacks_spare;
         recorded.harm.has_short_timeout =
             [self.start, self.end()].iter().any(|release| release.shape.short_pause_secs().is_some());
-        if let Some(hidden) = &mut recorded.harm.hidden {
-            hidden.share =
-                with_unlucky_tokens(hidden.share, self.start.shape.ingesters.max(self.end().shape.ingesters));
-        }
         Ok(recorded)
+    }
+
+    /// A run has one draw of tokens, and the reader's ring another. This adds two standard deviations to a share of streams.
+    pub fn with_unlucky_tokens(&self, share: f64) -> f64 {
+        const TOKENS: usize = 128;
+
+        // Both the number of affected ranges and their lengths vary.
+        let ingesters = self.start.shape.ingesters.max(self.end().shape.ingesters);
+        let variance = 2.0 * share * (1.0 - share).max(0.0) / (ingesters * TOKENS) as f64;
+        (share + 2.0 * variance.sqrt()).min(1.0)
     }
 
     /// What the page says about this route.
     pub fn harm(&self) -> Result<Harm, SimulationError> {
         Ok(self.record(&mut |_| {})?.harm)
     }
-}
-
-/// A run has one draw of tokens, and the reader's ring another. This adds two standard deviations.
-fn with_unlucky_tokens(share: f64, ingesters: usize) -> f64 {
-    const TOKENS: usize = 128;
-
-    // Both the number of affected ranges and their lengths vary.
-    let variance = 2.0 * share * (1.0 - share).max(0.0) / (ingesters * TOKENS) as f64;
-    (share + 2.0 * variance.sqrt()).min(1.0)
 }

@@ -49,7 +49,11 @@ fn another_run_of_a_route_ends_at_its_goal_and_is_no_worse_than_its_words() {
     let routes: Vec<_> = random_routes(6).take(sweep::seeds(4, 200).end as usize).collect();
     for seed in sweep::seeds(4, 200) {
         let (route, goal) = &routes[seed as usize];
-        let words = route.harm().unwrap();
+        let mut words = route.harm().unwrap();
+        // The page gives this share as its worst case.
+        if let Some(hidden) = words.hidden.as_mut().filter(|it| !it.has_earlier && !it.is_lasting) {
+            hidden.share = route.with_unlucky_tokens(hidden.share);
+        }
         // Other tokens, delays and requests, and the index's timers as luck has them.
         let mut script = route.script();
         script.cluster.seed = seed + 2;
