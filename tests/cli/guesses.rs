@@ -42,7 +42,7 @@ fn a_question_comes_before_a_folder_of_its_name() {
 }
 
 #[test]
-fn plan_takes_a_folder_with_one_file_and_names_those_of_any_other() {
+fn plan_takes_a_folder_for_kubernetes_and_names_the_files_of_any_other() {
     let folder = "examples/cluster/three-pods";
     assert_eq!(
         answer(&format!("plan {folder} --json")),

@@ -12,6 +12,7 @@ mod command;
 mod compose;
 mod config;
 mod credentials;
+mod environments;
 mod examples;
 mod false_alarms;
 mod figure;

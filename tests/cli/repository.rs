@@ -23,7 +23,7 @@ fn config() -> String {
     ringside_config::config_of_image(false)
 }
 
-fn project(name: &str, files: &[(&str, &str)]) -> PathBuf {
+pub(crate) fn project(name: &str, files: &[(&str, &str)]) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("repositories").join(name);
     let _ = fs::remove_dir_all(&folder);
     fs::create_dir_all(folder.join(".git")).unwrap();
@@ -36,7 +36,7 @@ fn project(name: &str, files: &[(&str, &str)]) -> PathBuf {
 }
 
 /// Both streams, which never have the secret.
-fn run(folder: &Path, line: &str) -> String {
+pub(crate) fn run(folder: &Path, line: &str) -> String {
     let output = command::run(folder, &line.split(' ').collect::<Vec<_>>(), "");
     let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
     assert!(!text.contains(SECRET), "{text}");
@@ -265,7 +265,8 @@ fn compare_with_two_files_and_no_change_leads_to_plan() {
 
 #[test]
 fn suggested_commands_give_their_files_as_the_help_does() {
-    let folder = project("spelling", &[("a/values.yaml", ONE_POD), ("b/values.yaml", ONE_POD)]);
+    let larger = format!("{ONE_POD}gateway: {{replicas: 2}}\n");
+    let folder = project("spelling", &[("a/values.yaml", ONE_POD), ("b/values.yaml", &larger)]);
 
     assert!(run(&folder, "whatif .").contains("ringside whatif a/values.yaml\n"));
     assert!(run(&folder, "whatif a").contains("ringside whatif compare a --set "));

@@ -23,6 +23,7 @@ use ringside_cluster::poller::Poller;
 use ringside_cluster::settings::RingSettings;
 use ringside_cluster::watch::{Source, max_heartbeat_gap_for, time_range};
 use ringside_components::page::PageContext;
+use ringside_config::release::grouping::layer_rank;
 use ringside_config::setup::{Setup, SetupFile, read_setup};
 use ringside_doctor::case::config_causes::render_with_configs;
 use ringside_doctor::case::report::NamedConfigReport;
@@ -37,6 +38,7 @@ use ringside_doctor::watch::Chronicle;
 use ringside_draw::RealRingFocus;
 use ringside_engine::base::text::capitalize;
 use ringside_engine::base::time::{Instant, WallTime};
+use ringside_engine::internal::sort;
 use ringside_engine::loki::trace::StreamTrace;
 use web_sys::{AbortController, Blob};
 
@@ -500,5 +502,9 @@ fn setup_files(files: &[InputFile]) -> Vec<SetupFile> {
         FileContent::Config(file) => Some(SetupFile::clone(file)),
         _ => None,
     });
-    setup.collect()
+
+    // Dropped files have no order.
+    let mut setup: Vec<_> = setup.collect();
+    sort::by_key(&mut setup, |file| file.source().map(|(name, _)| layer_rank(name)));
+    setup
 }

@@ -4,7 +4,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use ringside_cluster::facts::ClusterFacts;
+use ringside_cluster::facts::{ClusterFacts, Leftover};
 use ringside_cluster::version::Version;
 use ringside_engine::base::redact::redact;
 use ringside_engine::base::text::plural_without_separators;
@@ -18,7 +18,7 @@ use super::helm::versions;
 use super::rules::build_finding;
 use super::source::file::ConfigFile;
 use super::source::flags::CommandLine;
-use super::source::helm_command::find_names;
+use super::source::helm_command::{find_installs, find_names};
 use super::source::service::{LokiService, find_services};
 use super::source::startup::Startup;
 use super::source::wrapper::ChartRef;
@@ -142,7 +142,12 @@ pub(super) fn examine_with(
     if let Some(values) = helm_set::parse(text) {
         let startup =
             Startup { chart: Some(ChartRef::from_text(text)), names: find_names(text), ..startup.clone() };
-        return examine_generated_yaml(&values, &startup, false, certainty);
+        let mut examined = examine_generated_yaml(&values, &startup, false, certainty)?;
+        if let Some(facts) = &mut examined.facts {
+            let unread = find_installs(text).into_iter().flat_map(|install| install.arguments.unread);
+            facts.add_leftovers(unread.map(Leftover::Input));
+        }
+        return Ok(examined);
     }
     // A file that starts Loki may also start Prometheus or Tempo, which have flags of the same names.
     let command = match &find_services(text)[..] {

@@ -6,6 +6,7 @@ use ringside_cluster::facts::{ClusterFacts, Fact, Leftover, Mode, Reason};
 use ringside_engine::dskit::ring::push_quorum;
 
 use crate::keys::flag_name;
+use crate::mounts::{is_inside, is_temporary};
 use crate::release::installer::Yaml;
 use crate::source::flags::all_settings;
 use crate::value::display_value;
@@ -89,6 +90,18 @@ pub(crate) fn of_container<'a, Y: Yaml<'a>>(container: Y, volumes: &[&str]) -> O
         parts @ [first, ..] if !first.starts_with('-') => of_command(&name, parts),
         _ => Some(Leftover::Command(display_value(&name))),
     }
+}
+
+/// Every container has this folder in memory, without a mount in any file.
+pub(crate) fn of_folder(folder: &str) -> Option<Leftover> {
+    const SHARED_MEMORY: &str = "/dev/shm";
+
+    is_inside(folder, SHARED_MEMORY).then(|| Leftover::TemporaryFolder(SHARED_MEMORY.to_owned()))
+}
+
+pub(crate) fn of_volume<'a>(volume: impl Yaml<'a>, volumes: &[&str]) -> Option<Leftover> {
+    let path = volume.at("hostPath.path").text().filter(|path| is_temporary(path))?;
+    volumes.contains(&volume.at("name").text()?).then(|| Leftover::TemporaryFolder(display_value(path)))
 }
 
 pub(crate) fn of_hooks<'a>(lifecycle: impl Yaml<'a>) -> impl Iterator<Item = Leftover> {

@@ -80,9 +80,7 @@ impl Mounts {
             (None, Root::Container) => Fact::Default(Some(Lifetime::Container)),
             (None, Root::SwarmTask) => Fact::Default(Some(Lifetime::Process)),
             (None, Root::ReadOnly) => Fact::Default(None),
-            (None, Root::Machine) if TEMPORARY_FOLDERS.iter().any(|it| is_inside(&folder, it)) => {
-                Fact::ABSENT
-            }
+            (None, Root::Machine) if is_temporary(&folder) => Fact::ABSENT,
             (None, Root::Machine) => Fact::Default(Some(Lifetime::Claim)),
         }
     }
@@ -110,6 +108,10 @@ impl Mounts {
 /// Orders folders from the greatest risk. One that is unknown may be lost, but a known loss comes first.
 pub(crate) fn by_risk(lifetime: &Fact<Option<Lifetime>>) -> (Option<Lifetime>, bool) {
     lifetime.known().map_or((Some(Lifetime::Pod), true), |known| (known, false))
+}
+
+pub(crate) fn is_temporary(folder: &str) -> bool {
+    folder.starts_with('/') && TEMPORARY_FOLDERS.iter().any(|it| is_inside(folder, it))
 }
 
 pub(crate) fn has_variable(text: &str) -> bool {

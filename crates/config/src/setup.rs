@@ -3,7 +3,7 @@
 
 use std::mem::discriminant;
 
-use ringside_cluster::facts::{ClusterFacts, InstallMethod, Outline, ReleaseTool};
+use ringside_cluster::facts::{ClusterFacts, InstallMethod, Leftover, Outline, ReleaseTool};
 use ringside_engine::internal::sort;
 use ringside_finding::Verdict;
 
@@ -11,7 +11,7 @@ use super::examine::{
     Certainty, Examined, examine, examine_service_flags, examine_with, syntax_error_report,
     unknown_config_report,
 };
-use super::release::grouping::{self, Part, PartKind};
+use super::release::grouping::{MAX_FILES, Part, PartKind};
 use super::release::installer::Tool;
 use super::release::joined::JoinedFiles;
 use super::release::paths::segments;
@@ -73,10 +73,11 @@ impl SetupFile {
         {
             return Err(error);
         }
-        let part = Part::read(text);
+        let is_command = text.trim_start().starts_with("helm ");
+        let part = if is_command { Part::of_script(text) } else { Part::read(text) };
         if let (Err(error), Some(Part { kind, .. })) = (&result, &part)
             && *kind != PartKind::Values
-            && (!error.is_syntax() || terraform::has_variables(text))
+            && (!error.is_syntax() || is_command || terraform::has_variables(text))
         {
             let finding = match error {
                 ConfigError::Named { path, line } => build_finding(
@@ -232,13 +233,36 @@ pub struct Setup {
     pub facts: Option<ClusterFacts>,
 }
 
+/// The indexes of the files that are merged, in the given order. Only a user can name several releases at once.
+fn list_releases(files: &[SetupFile]) -> Vec<Vec<usize>> {
+    let parts: Vec<_> =
+        files.iter().zip(0..).filter_map(|(file, index)| Some((index, file.part.as_ref()?))).collect();
+    let count = |test: fn(&Part) -> bool| parts.iter().filter(|(_, part)| test(part)).count();
+    if !(2..=MAX_FILES).contains(&parts.len()) {
+        return Vec::new();
+    }
+
+    let names: Vec<_> = files.iter().map(|file| &*file.name).collect();
+    let installers = parts.iter().filter(|(_, part)| part.names_files());
+    let listed: Vec<_> = installers
+        .filter_map(|(index, part)| Some([vec![*index], part.locate_files(names[*index], &names)?].concat()))
+        .collect();
+
+    let other_count = count(|part| !matches!(part.kind, PartKind::Values | PartKind::Fragment));
+    let whole_count =
+        if other_count == 0 { count(Part::is_whole) } else { count(|it| it.is_installer() && it.is_whole()) };
+    let leaves_values_out = other_count == 1 && listed.first().is_some_and(|own| own.len() < parts.len());
+    if count(Part::starts_release) > 1 || whole_count > 1 || leaves_values_out {
+        return listed;
+    }
+    vec![parts.iter().map(|(index, _)| *index).collect()]
+}
+
 /// What each file shows together with the others of its release.
 fn examine_releases(files: &[SetupFile]) -> Vec<Examined> {
     let mut results: Vec<_> = files.iter().map(|file| file.alone.clone()).collect();
-    let parts =
-        files.iter().enumerate().filter_map(|(index, file)| Some((index, &*file.name, file.part.as_ref()?)));
     let mut is_merged = vec![false; files.len()];
-    for group in grouping::group(parts.collect()) {
+    for group in list_releases(files) {
         let texts: Vec<_> = group.iter().map(|index| (&*files[*index].name, &*files[*index].text)).collect();
         for (index, merged) in group.into_iter().zip(JoinedFiles::new(&texts).examine().unwrap_or_default()) {
             if std::mem::replace(&mut is_merged[index], true) {
@@ -362,9 +386,18 @@ fn apply_launchers(files: &[SetupFile], results: Vec<Examined>) -> Setup {
                 facts.add_unread(name, true);
             }
         }
-        let other_releases =
-            all_facts.filter(|(.., other)| !other.files.charts.is_empty()).map(|(index, ..)| index);
-        for index in other_releases.chain(unused).take(MAX_LINKS) {
+        facts.add_leftovers(files.iter().flat_map(|file| &file.services).flat_map(|it| it.leftovers.clone()));
+
+        let mut other_releases = Vec::new();
+        let own = facts.clone();
+        for (index, is_ingester, other) in all_facts {
+            if !other.files.charts.is_empty() {
+                other_releases.push(index);
+            } else if is_ingester && own.files.charts.is_empty() && !has_same_ring_and_folders(&own, &other) {
+                facts.add_leftovers([Leftover::Process(display_value(&files[index].name))]);
+            }
+        }
+        for index in other_releases.into_iter().chain(unused).take(MAX_LINKS) {
             facts.add_unread(display_value(&files[index].name), true);
         }
     }
@@ -376,6 +409,20 @@ fn apply_launchers(files: &[SetupFile], results: Vec<Examined>) -> Setup {
         facts.stopped_by = used.find_map(|report| report.examined.stopping_finding());
     }
     Setup { reports, facts }
+}
+
+fn has_same_ring_and_folders(own: &ClusterFacts, other: &ClusterFacts) -> bool {
+    const NAMES: [&str; 7] = [
+        "replication_factor",
+        "ring_store",
+        "heartbeat_timeout",
+        "volumes",
+        "storage",
+        "wal",
+        "flush_on_shutdown",
+    ];
+
+    NAMES.iter().all(|name| own.get(name).as_read() == other.get(name).as_read())
 }
 
 /// `None` unless all services run with the configuration in their image.

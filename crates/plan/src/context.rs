@@ -1,6 +1,7 @@
 //! What the command line knows beyond the two texts: where they came from, and what the real Loki said.
 
 use ringside_engine::base::redact::redact;
+use ringside_engine::base::text::format_short_list;
 
 use super::concerns::{Concern, open_question, regression};
 
@@ -18,6 +19,10 @@ pub struct PlanContext {
     pub other_files: Vec<String>,
     /// The other files of a diff, which seem to have nothing to do with Loki.
     pub unrelated_files: Vec<String>,
+    /// The patches, files and arguments of an installation that its text lacks.
+    pub unread: Vec<String>,
+    /// Whether the two sides install releases with other names, or into other namespaces.
+    pub is_other_release: bool,
     /// The names of the old and the new file.
     pub names: [String; 2],
     /// A workload with which Loki doesn't start, and Loki's error.
@@ -45,6 +50,19 @@ impl PlanContext {
             found.push(
                 open_question("no-base", "the file is new, so nothing was compared", explanation).fatal(),
             );
+        }
+        if !self.unread.is_empty() {
+            let summary =
+                format!("the plan doesn’t take {} into account", quote(&format_short_list(&self.unread, 3)));
+            found.push(open_question("unread-files", summary, "Give the rendered manifests instead."));
+        }
+        if self.is_other_release {
+            let summary = "the release’s name or namespace changes";
+            found.push(open_question(
+                "other-release",
+                summary,
+                "That installs a second Loki, with empty volumes.",
+            ));
         }
         if let Some(name) = &self.shared_file
             && (self.is_borrowed || !has_changes)

@@ -51,7 +51,7 @@ pub(super) struct DeployedCluster {
     pub(super) strategy_source: Option<EffectiveValue>,
 }
 
-/// An unknown factor is a doubt of its own. The worst one would blame the change for what nobody has seen.
+/// An unknown factor is a doubt of its own. The worst one would blame the change without evidence.
 pub(super) const ASSUMED_FACTOR: usize = 3;
 const UNREGISTER_KEY: &str = "ingester.lifecycler.unregister_on_shutdown";
 

@@ -183,7 +183,7 @@ fn run(command: Command) -> Result<CommandOutcome, InputError> {
         Command::Man(man) => done(man.run(Cli::command())),
         Command::Owner(owner) => print(owner.run()?),
         Command::Page(page) => print(page.run()?),
-        Command::Plan(plan) => print(plan.with_found_files()?.run()?),
+        Command::Plan(plan) => print(plan.run()?),
         Command::Relay(relay) => print(relay.run()?),
         Command::Ring(ring) => print(ring.run()?),
         Command::Run(run) => print(run.run()?),

@@ -15,8 +15,10 @@ pub enum Leftover {
     Process(String),
     /// The name of its rule.
     Finding(&'static str),
-    /// A folder of the host that a reboot may empty.
+    /// It is in memory, or on the host where a reboot may empty it.
     TemporaryFolder(String),
+    /// The only service with Loki has `replicas: 0`.
+    NoReplicas,
     /// An autoscaler may run this many ingesters, which are too few for a push.
     LowMinimum(usize),
 }
@@ -38,7 +40,8 @@ impl fmt::Display for Leftover {
             Self::Finding(rule) => {
                 write!(f, "the finding {rule} (the pods may not form one ring: see `ringside config`)")
             }
-            Self::TemporaryFolder(path) => write!(f, "the host’s {path} (a reboot may empty it)"),
+            Self::TemporaryFolder(path) => write!(f, "the temporary folder {path} (a reboot may empty it)"),
+            Self::NoReplicas => f.write_str("replicas: 0 (Loki only runs if you scale it up)"),
             Self::LowMinimum(count) => {
                 write!(f, "the autoscaler (at its minimum of {count}, every push fails)")
             }

@@ -96,7 +96,10 @@ impl Reader<'_> {
             Ok(values.collect::<Result<Vec<_>, _>>()?.into_iter().find(|text| !text.value.is_empty()))
         };
         let min = field("minAvailable")?;
-        let by_default = (!is_single_binary && min.is_none()).then_some(Located::default("1"));
+        // Only the versions of loki-distributed that make no budget then take values without one.
+        let lacks_default = is_single_binary
+            || matches!(self.deployer, Deployer::Retired(..)) && self.mode == Mode::Distributed;
+        let by_default = (!lacks_default && min.is_none()).then_some(Located::default("1"));
         let max = field("maxUnavailable")?.or(by_default);
 
         let budget = DisruptionBudget::of(pods, max.map(|it| it.value), min.map(|it| it.value));

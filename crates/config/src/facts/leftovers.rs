@@ -4,7 +4,7 @@ use ringside_cluster::facts::{Leftover, Mode};
 
 use super::lookup::Reader;
 use super::storage::StorageFacts;
-use crate::leftovers::{of_command, of_container, of_flag, of_hooks, texts};
+use crate::leftovers::{of_command, of_container, of_flag, of_folder, of_hooks, of_volume, texts};
 use crate::mounts::is_inside;
 use crate::release::documents::Cursor;
 use crate::release::installer::Yaml;
@@ -13,6 +13,12 @@ use crate::value::is_unknown;
 impl Reader<'_> {
     pub(super) fn leftovers(self, storage: &StorageFacts) -> Vec<Leftover> {
         let mut leftovers: Vec<_> = self.launch.flags.keys().filter_map(|name| of_flag(name)).collect();
+        leftovers.extend(storage.folders().filter_map(|it| of_folder(it)));
+        for (mount, leftover) in &self.file.startup.leftovers_by_mount {
+            leftovers
+                .extend(storage.folders().any(|folder| is_inside(folder, mount)).then(|| leftover.clone()));
+        }
+
         let Some(root) = self.file.chart_values else { return leftovers };
         let values = Cursor::new(&self.file.tree, root);
         let of_pods = |key| values.at(&self.pod_key(key));
@@ -28,6 +34,7 @@ impl Reader<'_> {
         for key in ["initContainers", "extraContainers"] {
             leftovers.extend(of_pods(key).list().into_iter().filter_map(|it| of_container(it, &volumes)));
         }
+        leftovers.extend(of_pods("extraVolumes").list().into_iter().filter_map(|it| of_volume(it, &volumes)));
         leftovers.extend(of_hooks(of_pods("lifecycle")));
 
         let commands = [of_pods("command"), values.at("defaults.command"), values.at("loki.command")];

@@ -292,7 +292,9 @@ impl Reader<'_> {
                 Fact::Default(_) | Fact::Unknown(Reason::NotInFiles, _) => Fact::ABSENT,
                 given => given.clone(),
             },
-            other_pods: OTHER_TARGETS.map(|target| count_pods(topology, target)),
+            other_pods: OTHER_TARGETS.map(|target| {
+                self.count_retired_pods(target).unwrap_or_else(|| count_pods(topology, target))
+            }),
             lists_unready_pods: to_fact(self.lists_unready_pods(), &[true, false]),
 
             files: FileFacts {

@@ -43,6 +43,22 @@ impl Reader<'_> {
         to_fact(count, &[])
     }
 
+    /// The pods of a retired chart that requests pass, unless an autoscaler sets their number.
+    pub(super) fn count_retired_pods(self, target: Target) -> Option<Fact<usize>> {
+        let Deployer::Retired(chart, _) = self.deployer else { return None };
+        let section = match (chart.mode, target) {
+            (Mode::SimpleScalable, Target::Read) => "read",
+            (Mode::Distributed, Target::Distributor) => "distributor",
+            (Mode::Distributed, Target::Querier) => "querier",
+            (Mode::Distributed, Target::QueryFrontend) => "queryFrontend",
+            _ => return None,
+        };
+
+        let is_scaled = self.switch(&format!("{section}.autoscaling.enabled"), false).ok()?.value;
+        let count = self.count(&format!("{section}.replicas"), chart.replicas).ok()?.value;
+        (count > 0 && !is_scaled).then_some(Fact::Stated(count, None))
+    }
+
     /// The fewest and the most, as far as the values state them. Each StatefulSet has its own autoscaler.
     fn autoscaled_counts(self, topology: Option<&Topology>) -> Option<Fact<usize>> {
         let key = |scaler: &str, name: &str| self.pod_key(&format!("{scaler}.{name}"));

@@ -5,8 +5,9 @@ use std::rc::Rc;
 use super::file::{File, Kind};
 use super::index::Index;
 use super::installation::{FileRole, Installation, MAX_INSTALLATIONS};
-use super::paths::{file_name, folder_of, join, to_pattern, without_template_suffix};
+use super::paths::{file_name, folder_of, join, to_pattern, without_shared_folders, without_template_suffix};
 use super::question::{FileQuestion, MergeReason, Need};
+use crate::mounts::{Root, has_variable};
 use crate::release::documents::Cursor;
 use crate::release::installer::Yaml;
 use crate::source::compose_keys::is_harmless;
@@ -82,8 +83,9 @@ fn is_automatic(file: &File, base: &File) -> bool {
 /// A file that could run alone is an alternative, unless its name or the user says otherwise.
 fn is_override_of(file: &File, base: &File) -> bool {
     let are_named = file.is_named() && base.is_named();
-    let is_near = are_named || folder_of(&file.path) == folder_of(&base.path);
-    if std::ptr::eq(file, base) || !is_near {
+    let [is_above, is_below] =
+        [(file, base), (base, file)].map(|(outer, inner)| inner.path.starts_with(folder_of(&outer.path)));
+    if std::ptr::eq(file, base) || !(are_named || is_above || is_below) {
         return false;
     }
 
@@ -91,15 +93,44 @@ fn is_override_of(file: &File, base: &File) -> bool {
         let lacks = |keys: &[&str]| keys.iter().all(|key| service.at(key).is_null());
         lacks(&["image", "build", "extends"]) || lacks(&["command", "volumes", "build", "ports", "extends"])
     };
-    let own = definitions(file, base);
-    let is_meant =
-        file.path.contains("override") || are_named && folder_of(&file.path) == folder_of(&base.path);
-    !own.is_empty() && (is_meant || own.iter().all(is_partial))
+    let own = || definitions(file, base);
+    if !(are_named || is_above && is_below) {
+        // `COMPOSE_FILE` and `include` reach into other folders, but a Loki with an image may run there alone.
+        return file.mentions("loki")
+            && !own().is_empty()
+            && own().iter().all(|it| ["image", "build", "extends"].iter().all(|key| it.at(key).is_null()));
+    }
+
+    let own = own();
+    let is_meant = file_name(&file.path).contains("override") || are_named && is_above && is_below;
+    if own.is_empty() { changes_volume(file, base) } else { is_meant || own.iter().all(is_partial) }
+}
+
+/// Whether it redefines a volume that Loki mounts.
+fn changes_volume(file: &File, base: &File) -> bool {
+    if !file.has_section(&["volumes"]) {
+        return false;
+    }
+
+    let mounts = definitions(base, base).into_iter().flat_map(|service| service.at("volumes").list());
+    let names: Vec<_> =
+        mounts.filter_map(|it| it.text().or(it.at("source").text())?.split(':').next()).collect();
+    let mut volumes = file.objects().into_iter().flat_map(|document| document.at("volumes").pairs());
+    volumes.any(|(name, volume)| names.contains(&name) && !volume.at("driver_opts").is_null())
 }
 
 fn find_overrides(index: &Index<'_>, base: &File) -> Vec<Rc<File>> {
     let mut overrides: Vec<_> =
         index.files.iter().filter(|file| is_override_of(file, base)).cloned().collect();
+    // One beside another Loki is that one's.
+    overrides.retain(|file| {
+        let is_beside =
+            |other: &File| other.path != file.path && folder_of(&other.path) == folder_of(&file.path);
+        let is_base = |other: &Rc<File>| is_beside(other) && !is_override_of(other, base);
+        file.is_named()
+            || is_beside(base)
+            || !index.of_kind(Kind::Compose).take(MAX_INSTALLATIONS).any(is_base)
+    });
     if index.files.len() == 1 {
         let beside =
             DEFAULT_NAMES.iter().filter_map(|name| index.beside(base, &name.replace('.', ".override.")));
@@ -115,6 +146,7 @@ fn changes_answer(file: &File, base: &File) -> bool {
         key => !is_harmless(key),
     };
     definitions(file, base).iter().any(|service| service.pairs().iter().any(matters))
+        || changes_volume(file, base)
 }
 
 fn question(file: &File, reason: MergeReason) -> FileQuestion {
@@ -125,13 +157,16 @@ fn question(file: &File, reason: MergeReason) -> FileQuestion {
 }
 
 fn ask_to_merge(mut installation: Installation, base: &File, overrides: &[Rc<File>]) -> Installation {
-    let mut files = vec![file_name(&base.path).to_owned()];
+    // The command runs in the folder of the first override.
+    let [own, of_base] = without_shared_folders(&overrides[0].path, &base.path);
+    let mut files = vec!["../".repeat(own.matches('/').count()) + of_base];
     for file in overrides {
         installation.add(file, FileRole::Override);
         files.push(file_name(&file.path).to_owned());
     }
     let has_flags = files.iter().all(|name| name.contains('.'))
-        && overrides.iter().all(|file| folder_of(&file.path) == folder_of(&base.path))
+        && overrides.iter().all(|file| folder_of(&file.path) == folder_of(&overrides[0].path))
+        && !own.contains("../")
         && !overrides.iter().all(|file| is_automatic(file, base));
     if !has_flags {
         files.clear();
@@ -168,6 +203,13 @@ fn follow(index: &Index<'_>, file: &File) -> Vec<Installation> {
             if let Some(config) = built_in {
                 installation.add(&config, FileRole::LOOSE_CONFIG);
             } else if !file.has_config() {
+                if shows_all_files(file, service) {
+                    return vec![installation.asking(FileQuestion::missing(
+                        file,
+                        service.config_path(),
+                        Need::Unmounted,
+                    ))];
+                }
                 let guesses = index.matching(file, service.config_path(), Kind::Config);
                 let missing = FileQuestion::missing(file, service.config_path(), Need::Config);
                 return guess_or_ask(installation, &guesses, missing);
@@ -182,6 +224,17 @@ fn follow(index: &Index<'_>, file: &File) -> Vec<Installation> {
         }
     }
     vec![installation]
+}
+
+/// Whether only the stock image and the mounts that were read can put a configuration into the container.
+fn shows_all_files(file: &File, service: &LokiService) -> bool {
+    service.mounts.root != Root::Unknown
+        && service.leftovers.is_empty()
+        && service.config_path().starts_with('/')
+        && !has_variable(service.config_path())
+        && definitions(file, file)
+            .iter()
+            .all(|it| ["configs", "secrets", "entrypoint"].iter().all(|key| it.at(key).is_null()))
 }
 
 /// A path on the server may end like that of the file which is copied there. A relative one is simply missing.

@@ -1,6 +1,6 @@
 //! One file, and what it has to do with Loki. Most files of a repository are never parsed.
 
-use std::cell::OnceCell;
+use std::cell::{Cell, OnceCell};
 
 use serde::{Deserialize, Serialize};
 
@@ -55,9 +55,11 @@ pub(super) struct File {
     pub(super) path: String,
     pub(super) text: String,
     pub(super) origin: Origin,
+    pub(super) is_overlay_by_place: Cell<bool>,
     documents: OnceCell<Box<Documents>>,
     services: OnceCell<Vec<LokiService>>,
     kind: OnceCell<Kind>,
+    is_fragment: OnceCell<bool>,
 }
 
 impl File {
@@ -66,9 +68,11 @@ impl File {
             path,
             text,
             origin,
+            is_overlay_by_place: Cell::new(false),
             documents: OnceCell::new(),
             services: OnceCell::new(),
             kind: OnceCell::new(),
+            is_fragment: OnceCell::new(),
         }
     }
 
@@ -131,7 +135,47 @@ impl File {
         self.mentions_any(&["schema_config", "auth_enabled"])
     }
 
+    /// Whether a line begins with one of these keys. It parses nothing.
+    pub(super) fn has_section(&self, keys: &[&str]) -> bool {
+        let is_key = |(at, key): (usize, &str)| {
+            (at == 0 || self.text[..at].ends_with('\n')) && self.text[at + key.len()..].starts_with(':')
+        };
+        keys.iter().any(|key| self.mentions(key) && self.text.match_indices(key).any(is_key))
+    }
+
+    pub(super) fn is_malformed(&self) -> bool {
+        self.documents().all().next().is_none()
+            && ConfigFile::parse(&self.text).is_err_and(|it| it.is_syntax())
+    }
+
+    /// Whether these are values that the chart refuses without others.
+    pub(super) fn is_fragment(&self) -> bool {
+        *self.is_fragment.get_or_init(|| self.lacks_schema())
+    }
+
+    fn lacks_schema(&self) -> bool {
+        const OF_SCHEMA: [&str; 6] = [
+            "loki.schemaConfig",
+            "loki.useTestSchema",
+            "loki.structuredConfig.schema_config",
+            "loki.config",
+            "loki.existingSecretForConfig",
+            "loki.configObjectName",
+        ];
+
+        let Ok(file) = ConfigFile::parse(&self.text) else { return self.is_overlay_by_place.get() };
+        let has_any = |paths: &[&str]| paths.iter().any(|path| file.entry_at(path).is_some());
+        // The charts without modes bring a schema of their own.
+        let suits_old_chart =
+            !has_any(&["deploymentMode"]) && has_any(&["loki.storage.type", "minio.enabled"]);
+        file.retired_chart.is_none() && !has_any(&OF_SCHEMA) && !suits_old_chart
+    }
+
     pub(super) fn kind(&self) -> Kind {
+        if self.is_overlay_by_place.get() {
+            return Kind::Values;
+        }
+
         *self.kind.get_or_init(|| {
             let of_launcher = if self.names_loki() { self.kind_of_launcher() } else { None };
             of_launcher.unwrap_or_else(|| self.kind_of_settings())
@@ -149,14 +193,18 @@ impl File {
     }
 
     fn kind_of_launcher(&self) -> Option<Kind> {
-        if self.mentions_any(&["chart", "Chart", "helm", "dependencies"]) {
+        if self.mentions_any(&["chart", "Chart", "helm", "HELM", "dependencies"]) {
             match self.documents().installers.first() {
                 Some((_, installer)) if installer.tool == Tool::WrapperChart => {
                     return Some(Kind::WrapperChart);
                 }
                 Some(_) => return Some(Kind::Release),
                 None if self.installs_with_other_tool() => return Some(Kind::Release),
-                None if !find_installs(&self.text).is_empty() => return Some(Kind::HelmScript),
+                // Values only quote a command.
+                None if file_name(&self.path).starts_with("values.") => {}
+                None if find_installs(&self.text).iter().any(|it| it.arguments.names_loki()) => {
+                    return Some(Kind::HelmScript);
+                }
                 None => {}
             }
         }
@@ -197,7 +245,11 @@ impl File {
 
     fn kind_of_settings(&self) -> Kind {
         let is_called_loki = self.path.contains("loki");
-        if !is_called_loki && !self.mentions_any(&["schema_config", "singleBinary"]) && !self.names_loki() {
+        if !is_called_loki
+            && !self.mentions_any(&["schema_config", "singleBinary"])
+            && !self.names_loki()
+            && !self.has_section(&["write"])
+        {
             return Kind::Other;
         }
         if self.has_values(is_called_loki) {
@@ -216,8 +268,12 @@ impl File {
 
     /// Other charts and programs also have a `gateway`, or a `loki` with its address.
     fn has_values(&self, is_called_loki: bool) -> bool {
-        const OWN_KEYS: [&str; 9] = [
+        const OWN_KEYS: [&str; 13] = [
             "singleBinary",
+            "write.replicas",
+            "write.persistence",
+            "write.extraArgs",
+            "loki.write",
             "lokiCanary",
             "loki.loki",
             "loki.singleBinary",

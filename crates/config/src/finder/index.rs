@@ -6,6 +6,7 @@ use std::rc::Rc;
 
 use super::file::{File, Kind, Origin, SourceFile};
 use super::installation::MAX_INSTALLATIONS;
+use super::neighbours::{Relation, relate};
 use super::paths::{ancestors, closeness, count_matching, folder_of, is_sample, join, to_pattern};
 use crate::release::documents::OwnChart;
 
@@ -14,6 +15,10 @@ pub(super) struct Index<'a> {
     pub(super) files: Vec<Rc<File>>,
     /// Those that run or configure Loki. Samples come last.
     pub(super) of_loki: Vec<Rc<File>>,
+    /// Those that lie beside its values and are named like them, but have other keys.
+    pub(super) lookalikes: Vec<Rc<File>>,
+    /// The one that the user asks about.
+    pub(super) folder: &'a str,
     common_folder: String,
     /// `None` for a path that couldn't be loaded.
     by_path: RefCell<BTreeMap<String, Option<Rc<File>>>>,
@@ -21,26 +26,58 @@ pub(super) struct Index<'a> {
 }
 
 impl<'a> Index<'a> {
-    pub(super) fn new(sources: Vec<SourceFile>, load: &'a dyn Fn(&str) -> Option<String>) -> Self {
+    pub(super) fn new(
+        sources: Vec<SourceFile>,
+        folder: &'a str,
+        load: &'a dyn Fn(&str) -> Option<String>,
+    ) -> Self {
         let first = sources.first().map_or("", |file| &file.path);
         let common_folder =
             ancestors(first).find(|folder| sources.iter().all(|file| file.path.starts_with(folder)));
         let common_folder = common_folder.unwrap_or_default().to_owned();
 
-        let mut index =
-            Self { common_folder, files: Vec::new(), of_loki: Vec::new(), by_path: RefCell::default(), load };
+        let mut index = Self {
+            folder,
+            lookalikes: Vec::new(),
+            common_folder,
+            files: Vec::new(),
+            of_loki: Vec::new(),
+            by_path: RefCell::default(),
+            load,
+        };
         for source in sources {
             let file = Rc::new(File::new(source));
             index.by_path.get_mut().insert(join("", &file.path), Some(Rc::clone(&file)));
             index.files.push(file);
         }
 
-        let of_loki =
-            index.files.iter().filter(|file| file.kind() != Kind::Other && !index.is_inside_chart(file));
-        let (samples, others): (Vec<_>, Vec<_>) =
-            of_loki.cloned().partition(|file| index.is_sample(&file.path));
-        index.of_loki = [others, samples].concat();
+        index.of_loki = index.list_lokis_files();
+        index.lookalikes = index.mark_overlays();
+        index.of_loki = index.list_lokis_files();
         index
+    }
+
+    fn list_lokis_files(&self) -> Vec<Rc<File>> {
+        let of_loki =
+            self.files.iter().filter(|file| file.kind() != Kind::Other && !self.is_inside_chart(file));
+        let (samples, others): (Vec<_>, Vec<_>) =
+            of_loki.cloned().partition(|file| self.is_sample(&file.path));
+        [others, samples].concat()
+    }
+
+    /// Returns the files that are only named like overlays.
+    fn mark_overlays(&self) -> Vec<Rc<File>> {
+        let values: Vec<_> = self.of_kind(Kind::Values).take(MAX_INSTALLATIONS).map(|file| &**file).collect();
+        let mut lookalikes = Vec::new();
+
+        for file in self.files.iter().filter(|file| !values.is_empty() && file.kind() == Kind::Other) {
+            match relate(file, &values) {
+                Some(Relation::Overlay) => file.is_overlay_by_place.set(true),
+                Some(Relation::Lookalike) => lookalikes.push(Rc::clone(file)),
+                None => {}
+            }
+        }
+        lookalikes
     }
 
     /// The folder that the user gave may have any name.
@@ -49,8 +86,10 @@ impl<'a> Index<'a> {
     }
 
     /// A copy of Loki's chart comes with templates, subcharts and sample values.
-    fn is_inside_chart(&self, file: &File) -> bool {
-        const SHIPPED: [&str; 8] = [
+    pub(super) fn is_inside_chart(&self, file: &File) -> bool {
+        const SHIPPED: [&str; 10] = [
+            "Makefile",
+            "test/",
             "templates/",
             "ci/",
             "scenarios/",

@@ -1,11 +1,13 @@
 //! The files of one Loki, each with the reason for which it is used.
 
 use std::fmt;
+use std::ops::RangeInclusive;
 use std::rc::Rc;
 
 use super::file::File;
 use super::paths::{file_name, folder_of};
 use super::question::FileQuestion;
+use crate::source::helm_command::HelmInstall;
 
 /// Each is compared with all files, so the search ends here.
 pub const MAX_INSTALLATIONS: usize = 64;
@@ -18,6 +20,11 @@ pub struct Installation {
     pub files: Vec<UsedFile>,
     /// The files give no answer until it is settled.
     pub question: Option<FileQuestion>,
+    /// The lines of its command, if that script also installs another Loki.
+    pub script_lines: Option<RangeInclusive<usize>>,
+    pub(super) command: Option<HelmInstall>,
+    /// The kustomizations and applications that lead to it, even if they change nothing.
+    pub(super) included_by: Vec<String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -78,6 +85,51 @@ impl Installation {
         self.files.iter().any(|file| file.path == path)
     }
 
+    /// False for values, a chart or a configuration that no file was seen to use.
+    pub fn is_deployed(&self) -> bool {
+        let is_chart = |file: &UsedFile| matches!(file_name(&file.path), "Chart.yaml" | "requirements.yaml");
+        !self.included_by.is_empty()
+            || self.files.iter().any(|file| file.role == FileRole::Runs && !is_chart(file))
+    }
+
+    /// For a list of several.
+    pub fn label(&self) -> String {
+        match &self.question {
+            Some(FileQuestion::Missing { path, .. }) => format!("{} (it needs {path})", self.name),
+            _ if self.is_deployed() => self.name.clone(),
+            _ => format!("{} (nothing found deploys it)", self.name),
+        }
+    }
+
+    /// The path of the script with its command.
+    pub fn script(&self) -> Option<&str> {
+        let command = &self.command.as_ref()?.command;
+        Some(&self.files.iter().find(|file| file.text.trim_start() == command)?.path)
+    }
+
+    pub const fn lacks_base(&self) -> bool {
+        matches!(self.question, Some(FileQuestion::Base { .. }))
+    }
+
+    pub(super) fn paths(&self) -> impl Iterator<Item = &String> {
+        self.files
+            .iter()
+            .filter(|file| file.role != FileRole::Supports)
+            .map(|file| &file.path)
+            .chain(&self.included_by)
+    }
+
+    pub(super) fn touches(&self, folder: &str) -> bool {
+        self.paths().any(|path| path.starts_with(folder))
+    }
+
+    pub fn rename_files(&mut self, rename: &dyn Fn(&str) -> String) {
+        let paths = self.files.iter_mut().map(|file| &mut file.path);
+        for path in paths.chain(self.question.as_mut().map(FileQuestion::source_mut)) {
+            *path = rename(path);
+        }
+    }
+
     pub(super) fn add(&mut self, file: &File, role: FileRole) {
         if !self.has(&file.path) {
             self.files.push(UsedFile { path: file.path.clone(), text: file.text.clone(), role });
@@ -103,20 +155,33 @@ impl Installation {
     }
 }
 
-pub(super) fn name_all(installations: &mut [Installation]) {
+pub(super) fn name_all(installations: &mut [Installation], given_folder: &str) {
     let own_path = |installation: &Installation| {
         let paths = installation.files.iter().map(|file| &file.path);
         paths
             .min_by_key(|path| installations.iter().filter(|it| it.has(path)).count())
-            .cloned()
-            .unwrap_or_default()
+            .map_or("", |path| path.strip_prefix(given_folder).unwrap_or(path))
+            .to_owned()
     };
     let paths: Vec<_> = installations.iter().map(own_path).collect();
 
     for (index, path) in paths.iter().enumerate() {
         let folder = folder_of(path);
         let neighbours = paths.iter().filter(|other| folder_of(other) == folder).count();
+        let namespace_of = |it: &Installation| it.command.as_ref()?.arguments.namespace.clone();
+        let namespace = namespace_of(&installations[index]).filter(|own| {
+            installations.iter().filter(|it| namespace_of(it).as_ref() == Some(own)).count() == 1
+        });
+
         installations[index].name = match paths[..index].iter().filter(|other| *other == path).count() {
+            _ if let Some(lines) = &installations[index].script_lines => match namespace {
+                Some(namespace) => format!("namespace {namespace}"),
+                None => format!(
+                    "{}:{}",
+                    installations[index].script().unwrap_or(path).trim_start_matches(given_folder),
+                    lines.start()
+                ),
+            },
             0 if neighbours == 1 && !folder.is_empty() => folder.to_owned(),
             0 => path.clone(),
             earlier => format!("{path} ({})", earlier + 1),

@@ -6,9 +6,10 @@ use std::rc::Rc;
 use super::file::{File, Kind};
 use super::index::Index;
 use super::installation::{FileRole, Installation, MAX_INSTALLATIONS};
-use super::paths::{file_name, folder_of, join};
+use super::patches::{Targets, names_loki, patches_deployer};
+use super::paths::{ancestors, file_name, folder_of, join};
 use crate::release::documents::Cursor;
-use crate::release::installer::{PATCH_FIELDS, Yaml};
+use crate::release::installer::{PATCH_FIELDS, Yaml, patch_holders};
 
 const MAX_DEPTH: usize = 8;
 
@@ -18,8 +19,8 @@ pub(super) struct Overlays {
     parents: BTreeMap<String, Vec<Rc<File>>>,
     /// The same for patches.
     patched: BTreeMap<String, Vec<Rc<File>>>,
-    /// Flux's own objects of that name, if they patch Loki.
-    of_flux: Vec<Rc<File>>,
+    /// For a folder in a repository, the files with objects of Flux or Argo CD that deploy it.
+    deployers: BTreeMap<String, Vec<Rc<File>>>,
 }
 
 /// A file, and then the kustomizations that include it, from the innermost.
@@ -47,7 +48,11 @@ fn path_of(item: Cursor<'_>) -> Option<&str> {
 impl Overlays {
     pub(super) fn new(index: &Index<'_>) -> Self {
         let mut overlays = Self::default();
-        if !index.of_loki.iter().any(|file| matches!(file.kind(), Kind::Workload | Kind::Release)) {
+        if !index
+            .of_loki
+            .iter()
+            .any(|file| matches!(file.kind(), Kind::Workload | Kind::Release | Kind::WrapperChart))
+        {
             return overlays;
         }
 
@@ -61,13 +66,27 @@ impl Overlays {
                         map.entry(join(folder_of(&file.path), path)).or_default().push(Rc::clone(file));
                     }
                 }
-            } else if file.mentions("kustomize.toolkit")
-                && list(file, &["spec.patches"]).into_iter().any(names_loki)
-            {
-                overlays.of_flux.push(Rc::clone(file));
+            } else if file.mentions("kustomize.toolkit") || file.mentions("argoproj.io") {
+                // Only those that lead to Loki are ever parsed.
+                for rest in file.text.split("path: ").skip(1) {
+                    let path = rest.split(['\n', '\r', ' ', ',', '}']).next().unwrap_or_default();
+                    let files =
+                        overlays.deployers.entry(join("", path.trim_matches(['"', '\'']))).or_default();
+                    if !files.last().is_some_and(|last| Rc::ptr_eq(last, file)) {
+                        files.push(Rc::clone(file));
+                    }
+                }
             }
         }
         overlays
+    }
+
+    /// The given files may start above the repository.
+    pub(super) fn deployers_at(&self, folder: &str) -> &[Rc<File>] {
+        let folder = join("", folder);
+        let mut endings =
+            [&*folder].into_iter().chain(folder.match_indices('/').map(|(at, _)| &folder[at + 1..]));
+        endings.find_map(|path| self.deployers.get(path)).map_or(&[], Vec::as_slice)
     }
 
     pub(super) fn is_patch(&self, file: &File) -> bool {
@@ -76,12 +95,15 @@ impl Overlays {
 
     fn parents_of(&self, file: &File) -> Vec<Rc<File>> {
         let path = join("", if is_kustomization(file) { folder_of(&file.path) } else { &file.path });
-        let deploys = |object: &Cursor<'_>| {
-            object.at("spec.path").text().is_some_and(|it| path.contains(&join("", it)))
-        };
+
         match self.parents.get(&path) {
+            Some(parents) if is_kustomization(file) => [parents, self.deployers_at(&path)].concat(),
             Some(parents) => parents.clone(),
-            None => self.of_flux.iter().filter(|it| it.objects().iter().any(deploys)).cloned().collect(),
+            None => ancestors(&file.path)
+                .map(|it| self.deployers_at(it))
+                .find(|it| !it.is_empty())
+                .unwrap_or_default()
+                .to_vec(),
         }
     }
 
@@ -125,21 +147,6 @@ impl Overlays {
     }
 }
 
-fn names_loki(item: Cursor<'_>) -> bool {
-    let inline = item.at("patch");
-    let names =
-        [item.at("target.name"), item.at("name"), inline.at("metadata.name"), item.at("metadata.name")];
-    names.into_iter().filter_map(Yaml::text).any(|name| name.contains("loki"))
-        || inline.text().or(item.text()).is_some_and(|text| text.contains("name: loki"))
-}
-
-/// A patch without a name goes to every object of its kind.
-fn may_change_any(item: Cursor<'_>, root: &File, patch: &str) -> bool {
-    item.at("target.name").is_null()
-        && item.at("target.kind").text().is_some_and(|kind| root.mentions(kind))
-        && ["replicas", "olume", "values", "args", "strategy"].iter().any(|word| patch.contains(word))
-}
-
 /// A patch may give an Application further values files.
 fn find_named_values(index: &Index<'_>, kustomization: &File, patch: &str) -> Vec<Rc<File>> {
     let words = patch.split(|c: char| c.is_whitespace() || "\"'[],".contains(c));
@@ -165,33 +172,80 @@ impl Chain {
     /// Adds the kustomizations that patch Loki. The readers apply patches of a release, and name all others as unread.
     pub(super) fn add_patches(&self, index: &Index<'_>, installation: &mut Installation) {
         let root = &self.0[0];
-        let components = self.0.iter().flat_map(|file| {
-            let paths = list(file, &["components"]).into_iter().filter_map(Yaml::text);
-            paths.filter_map(|path| index.beside(file, &format!("{path}/kustomization.yaml")))
-        });
-        for file in self.0.iter().cloned().chain(components) {
-            let fields = ["patches", "patchesStrategicMerge", "patchesJson6902", "replicas", "spec.patches"];
-            for item in list(&file, &fields) {
-                let path = path_of(item);
-                let patch = path.and_then(|path| index.beside(&file, path));
-                let text = patch.as_ref().map(|it| &*it.text).or(item.at("patch").text()).unwrap_or_default();
-                let is_for_loki = match &patch {
-                    Some(patch) => patch.objects().into_iter().any(names_loki),
-                    None => path.is_some(),
+        let files: Vec<_> = installation.files.iter().filter_map(|file| index.get("", &file.path)).collect();
+        let targets = Targets::new(&files, &self.0);
+        installation.included_by = self.0[1..].iter().map(|file| file.path.clone()).collect();
+
+        for (file, child, sees_loki) in self.with_components(index) {
+            let holders = holders(&file, &child);
+            let items = PATCH_FIELDS.into_iter().flat_map(|field| {
+                holders.iter().flat_map(move |it| it.at(field).list()).map(move |item| (field, item))
+            });
+
+            for (field, item) in items.filter(|(field, _)| *field != "components") {
+                let patch = path_of(item).and_then(|path| index.beside(&file, path));
+                let documents = patch.as_ref().map(|it| it.objects()).unwrap_or_default();
+                let is_missing = patch.is_none() && path_of(item).is_some() && field.starts_with("patches");
+                let is_for_loki = (field.starts_with("patches") || field == "replicas")
+                    && (names_loki(item)
+                        || documents.iter().copied().any(names_loki)
+                        || targets.has_name_of(item));
+
+                let matters = if sees_loki {
+                    is_for_loki || is_missing || targets.may_change(field, item, &documents)
+                } else {
+                    patches_deployer(&targets, item, &documents)
                 };
-                let targets_root = item.at("target.kind").text().zip(item.at("target.name").text());
-                let targets_root = targets_root.is_some_and(|(kind, name)| root.defines(kind, name));
-                if !is_for_loki && !targets_root && !names_loki(item) && !may_change_any(item, root, text) {
+                if !matters {
                     continue;
                 }
+
                 installation.add(&file, FileRole::Override);
-                if root.kind() != Kind::Release {
-                    continue;
-                }
-                for values in patch.iter().cloned().chain(find_named_values(index, &file, text)) {
-                    installation.add(&values, FileRole::values_of(&file));
+                if root.kind() == Kind::Release && sees_loki && (is_for_loki || !root.mentions("HelmRelease"))
+                {
+                    let text =
+                        patch.as_ref().map(|it| &*it.text).or(item.at("patch").text()).unwrap_or_default();
+                    for values in patch.iter().cloned().chain(find_named_values(index, &file, text)) {
+                        installation.add(&values, FileRole::values_of(&file));
+                    }
                 }
             }
         }
     }
+
+    /// Each file with the one that it includes, and whether it gets Loki's objects. Those above Flux's or Argo CD's
+    /// object only get that.
+    fn with_components(&self, index: &Index<'_>) -> Vec<(Rc<File>, Rc<File>, bool)> {
+        let mut links = Vec::new();
+        for (at, file) in self.0.iter().enumerate() {
+            let sees_loki = self.0[..at].iter().skip(1).all(|inner| is_kustomization(inner));
+            links.push((Rc::clone(file), Rc::clone(&self.0[at.saturating_sub(1)]), sees_loki));
+        }
+
+        for at in 0..MAX_INSTALLATIONS {
+            let Some((file, child, sees_loki)) = links.get(at).cloned() else { break };
+            let place = if is_kustomization(&file) { &file } else { &child };
+            let paths = holders(&file, &child)
+                .into_iter()
+                .flat_map(|it| it.at("components").list())
+                .filter_map(Yaml::text);
+            for component in
+                paths.filter_map(|path| index.beside(place, &format!("{path}/kustomization.yaml")))
+            {
+                if links.iter().all(|(known, ..)| !Rc::ptr_eq(known, &component)) {
+                    links.push((component, Rc::clone(&child), sees_loki));
+                }
+            }
+        }
+        links
+    }
+}
+
+/// The mappings of `file` whose patches apply to `child`. One file may deploy several folders.
+fn holders<'a>(file: &'a File, child: &File) -> Vec<Cursor<'a>> {
+    let applies = |object: &Cursor<'_>| {
+        let path = object.at("spec.path").text().or(object.at("spec.source.path").text());
+        path.is_none_or(|path| child.path.contains(&join("", path)))
+    };
+    file.objects().into_iter().filter(applies).flat_map(patch_holders).collect()
 }

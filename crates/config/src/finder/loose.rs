@@ -1,33 +1,33 @@
 //! Makes installations of the values and configurations that nothing in a folder names.
 
+use std::iter::successors;
 use std::rc::Rc;
 
 use super::file::{File, Kind};
 use super::index::Index;
 use super::installation::{FileRole, Installation, MAX_INSTALLATIONS};
-use super::paths::{closeness, file_name, folder_of};
+use super::paths::{closeness, file_name, folder_of, without_shared_folders};
+use super::question::FileQuestion;
 use super::releases::add_chart;
 use crate::release::documents::OwnChart;
 use crate::release::grouping::{Part, layer_rank};
 
+/// Such as common values, those of production, and those of one region.
+const MAX_LAYERS: usize = 4;
+
 fn list_free<'a>(index: &'a Index<'_>, kind: Kind, found: &[Installation]) -> Vec<&'a Rc<File>> {
     let is_free = |file: &&Rc<File>| !file.is_named() && !found.iter().any(|it| it.has(&file.path));
-    index.of_kind(kind).filter(is_free).take(MAX_INSTALLATIONS).collect()
+    let is_asked_for = |file: &&Rc<File>| kind == Kind::Values || file.path.starts_with(index.folder);
+    index.of_kind(kind).filter(is_asked_for).filter(is_free).take(MAX_INSTALLATIONS).collect()
 }
 
 /// Two overlays are never merged: each makes an installation with its base.
 pub(super) fn group_values(index: &Index<'_>, found: &[Installation]) -> Vec<Installation> {
     let mut files = list_free(index, Kind::Values, found);
     files.retain(|file| !is_helmfile_environment(index, file));
-    let bases: Vec<_> = files.iter().map(|file| find_base(index, file)).collect();
 
     let mut groups = Vec::new();
-    for (file, base) in files.iter().zip(&bases) {
-        let is_base = bases.iter().flatten().any(|base| Rc::ptr_eq(base, file));
-        if is_base && layer_rank(&file.path) == 0 {
-            continue;
-        }
-
+    for file in files {
         let mut installation = Installation::default();
         if let Some(chart) = index.beside(file, "Chart.yaml") {
             // The chart of another program may have a section about Loki.
@@ -38,7 +38,13 @@ pub(super) fn group_values(index: &Index<'_>, found: &[Installation]) -> Vec<Ins
             }
             add_chart(index, &chart, &mut installation);
         }
-        if let Some(base) = base {
+
+        let layers: Vec<_> =
+            successors(Some(file), |layer| find_base(index, layer)).take(MAX_LAYERS).collect();
+        if installation.files.is_empty() && layers.iter().all(|layer| layer.is_fragment()) {
+            installation.question = Some(FileQuestion::Base { path: file.path.clone() });
+        }
+        for base in layers.iter().rev().filter(|base| base.path != file.path) {
             installation.add(base, FileRole::LOOSE_VALUES);
         }
         groups.push(installation.with(file, FileRole::LOOSE_VALUES));
@@ -55,26 +61,33 @@ fn is_helmfile_environment(index: &Index<'_>, file: &File) -> bool {
 }
 
 fn find_base<'a>(index: &'a Index<'_>, file: &File) -> Option<&'a Rc<File>> {
-    if !Part::read(&file.text)?.is_overlay() {
+    if Part::read(&file.text).is_some_and(|part| !part.is_overlay()) && !file.is_fragment() {
         return None;
     }
-    let is_base = |other: &&Rc<File>| {
-        let stem = other.path.rsplit_once('.').map_or("", |(stem, _)| stem);
-        let is_above =
-            file.path.starts_with(folder_of(&other.path)) && file_name(&other.path).starts_with("values.");
-        let is_common = layer_rank(&other.path) == 0 && layer_rank(&file.path) > 0;
-        other.path != file.path && (is_common || is_above || file.path.starts_with(stem))
+
+    let others = || index.of_kind(Kind::Values).filter(|other| other.path != file.path);
+    let is_named_as_base = |other: &&Rc<File>| {
+        let [own, other] = without_shared_folders(&file.path, &other.path);
+        let is_extended = other.rsplit_once('.').is_some_and(|(stem, _)| own.starts_with(stem));
+        is_extended || layer_rank(own) > 0 && (layer_rank(other) == 0 || other.starts_with("values."))
     };
-    index.of_kind(Kind::Values).filter(is_base).max_by_key(|other| closeness(&other.path, &file.path))
+    let only_whole_above = || {
+        let above = others().filter(|other| file.path.starts_with(folder_of(&other.path)));
+        let mut whole = above.take(MAX_INSTALLATIONS).filter(|other| !other.is_fragment());
+        whole.next().filter(|_| whole.next().is_none() && file.is_fragment())
+    };
+
+    let named = others().filter(is_named_as_base).max_by_key(|other| closeness(&other.path, &file.path));
+    named.or_else(only_whole_above)
 }
 
-/// Numbered files, such as `loki-1.yaml` and `loki-2.yaml`, are the processes of one cluster.
+/// Numbered files in one folder, such as `loki-1.yaml` and `loki-2.yaml`, are the processes of one cluster.
 pub(super) fn group_configs(index: &Index<'_>, found: &[Installation]) -> Vec<Installation> {
-    let without_digits = |path: &str| path.replace(|c: char| c.is_ascii_digit(), "");
+    let series =
+        |path: &str| [folder_of(path), &file_name(path).replace(|c: char| c.is_ascii_digit(), "")].concat();
     let mut groups: Vec<Installation> = Vec::new();
     for file in list_free(index, Kind::Config, found) {
-        let peers =
-            groups.iter_mut().find(|it| without_digits(&it.files[0].path) == without_digits(&file.path));
+        let peers = groups.iter_mut().find(|it| series(&it.files[0].path) == series(&file.path));
         if file.mentions("join_members")
             && let Some(peers) = peers
         {

@@ -2,12 +2,15 @@
 //! What the files mean is left to their readers.
 
 mod compose;
+mod distinct;
 mod file;
 mod index;
 mod installation;
 mod kustomize;
 mod loose;
 mod named;
+mod neighbours;
+mod patches;
 mod paths;
 mod question;
 mod releases;
@@ -38,17 +41,20 @@ pub struct Found {
 }
 
 pub fn find(files: &[SourceFile]) -> Found {
-    find_with(files.to_vec(), &|_| None)
+    find_with(files.to_vec(), "", &|_| None)
 }
 
-/// `load` gets the path of a file that another names, unless it is among `files`.
-pub fn find_with(files: Vec<SourceFile>, load: &dyn Fn(&str) -> Option<String>) -> Found {
-    let index = Index::new(named::prepare(files), load);
-    let mut installations = named::include(&index, discover(&index));
-    installation::name_all(&mut installations);
+/// Only lists the installations that have a file in `folder`, which is empty or ends with a slash. `load` gets the
+/// path of a file that another names, unless it is among `files`.
+pub fn find_with(files: Vec<SourceFile>, folder: &str, load: &dyn Fn(&str) -> Option<String>) -> Found {
+    let index = Index::new(named::prepare(files), folder, load);
+    let mut installations = named::include(&index, distinct::merge_equal(&index, discover(&index)));
+    installation::name_all(&mut installations, folder);
 
-    let unused = index.of_loki.iter().filter(|file| !installations.iter().any(|it| it.has(&file.path)));
-    Found { unused: unused.map(|file| file.path.clone()).collect(), installations }
+    let paths = index.of_loki.iter().chain(&index.lookalikes).map(|file| &file.path);
+    let unused =
+        paths.filter(|path| path.starts_with(folder) && !installations.iter().any(|it| it.has(path)));
+    Found { unused: unused.cloned().collect(), installations }
 }
 
 fn discover(index: &Index<'_>) -> Vec<Installation> {
@@ -66,43 +72,31 @@ fn discover(index: &Index<'_>) -> Vec<Installation> {
     for file in roots(Kind::Release) {
         found.extend(releases::follow(index, &overlays, file));
     }
-    for file in roots(Kind::HelmScript) {
-        add_if_new(&mut found, scripts::follow_helm(index, file));
-    }
+    found.extend(scripts::find_helm(index));
     for file in roots(Kind::WrapperChart) {
         if is_free(file, &found) {
-            found.extend(releases::follow_wrapper(index, file));
+            found.extend(releases::follow_wrapper(index, &overlays, file));
         }
     }
-    for file in roots(Kind::Template) {
-        add_if_new(&mut found, releases::ask_to_render(index, file).into_iter().collect());
+    for chart in roots(Kind::Template).filter_map(|file| index.around(file, "Chart.yaml")) {
+        if is_free(&chart, &found) {
+            found.extend(releases::ask_to_render(index, &chart));
+        }
     }
     for file in roots(Kind::Command) {
-        add_if_new(&mut found, scripts::follow_command(index, file));
+        if !scripts::is_entrypoint(file, &found) {
+            found.extend(scripts::follow_command(index, file));
+        }
     }
     found.extend(loose::group_values(index, &found));
+
+    found.retain(|installation| installation.touches(index.folder));
     if found.iter().all(is_sample) {
         found.extend(loose::group_configs(index, &found));
     }
-
     if !found.iter().all(is_sample) {
         found.retain(|installation| !is_sample(installation));
     }
-    let mut distinct = Vec::new();
-    for installation in found {
-        if distinct.len() < MAX_INSTALLATIONS && !distinct.contains(&installation) {
-            distinct.push(installation);
-        }
-    }
-    distinct
-}
-
-/// Scripts often repeat each other, or only try out what another tool deploys.
-fn add_if_new(found: &mut Vec<Installation>, candidates: Vec<Installation>) {
-    for candidate in candidates {
-        let settings = if candidate.files.len() > 1 { &candidate.files[1..] } else { &candidate.files[..] };
-        if !found.iter().any(|other| settings.iter().all(|file| other.has(&file.path))) {
-            found.push(candidate);
-        }
-    }
+    releases::ask_about_argo_overrides(index, &mut found);
+    found
 }

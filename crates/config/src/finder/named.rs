@@ -4,7 +4,7 @@ use super::file::{File, Kind, Origin, SourceFile};
 use super::index::Index;
 use super::installation::{FileRole, Installation, UsedFile};
 use super::paths::file_name;
-use super::question::{FileQuestion, MergeReason};
+use super::question::{FileQuestion, MergeReason, Need};
 use crate::manifests::object::mentions_workload;
 use crate::source::file::ConfigFile;
 use crate::source::recognise::has_known_section;
@@ -41,7 +41,9 @@ pub(super) fn prepare(mut files: Vec<SourceFile>) -> Vec<SourceFile> {
     let is_rendered = |file: &SourceFile| {
         is_paste(file) && file.text.contains("# Source: ") && mentions_workload(&file.text)
     };
-    if files.iter().any(|file| file_name(&file.path) == "Chart.yaml") && files.iter().any(is_rendered) {
+    if files.iter().any(|file| matches!(file_name(&file.path), "Chart.yaml" | ".argocd-source.yaml"))
+        && files.iter().any(is_rendered)
+    {
         files.retain(is_rendered);
     }
     files
@@ -69,9 +71,11 @@ pub(super) fn include(index: &Index<'_>, mut found: Vec<Installation>) -> Vec<In
         return found;
     }
     if named.len() == index.files.len() || found.is_empty() {
-        let mut joined = choose(&named, found);
-        add_stand_ins(&mut joined, &named);
-        return vec![in_given_order(joined, &named)];
+        let complete = |mut installation| {
+            add_stand_ins(&mut installation, &named);
+            in_given_order(installation, &named)
+        };
+        return choose(&named, found).into_iter().map(complete).collect();
     }
 
     let is_chosen = |installation: &Installation| named.iter().any(|file| installation.has(&file.path));
@@ -86,11 +90,17 @@ pub(super) fn include(index: &Index<'_>, mut found: Vec<Installation>) -> Vec<In
     found
 }
 
-/// If the files allow several installations, only the one that has most of them is followed.
-fn choose(named: &[&File], found: Vec<Installation>) -> Installation {
+/// Only the installation that has most of the files is followed. Between a script's commands, the user has to choose.
+fn choose(named: &[&File], mut found: Vec<Installation>) -> Vec<Installation> {
     let count_named =
         |installation: &Installation| named.iter().filter(|file| installation.has(&file.path)).count();
-    found.into_iter().rev().max_by_key(count_named).unwrap_or_default()
+    let most = found.iter().map(count_named).max();
+    found.retain(|installation| Some(count_named(installation)) == most);
+
+    if found.is_empty() || found.iter().any(|it| it.script_lines.is_none()) {
+        found.resize_with(1, Installation::default);
+    }
+    found
 }
 
 fn role_of(file: &File) -> FileRole {
@@ -128,7 +138,7 @@ fn add_stand_ins(installation: &mut Installation, named: &[&File]) {
         let asks_for_file = matches!(
             installation.question,
             Some(
-                FileQuestion::Missing { .. }
+                FileQuestion::Missing { need: Need::Mounted | Need::Config | Need::Values, .. }
                     | FileQuestion::Manifest { .. }
                     | FileQuestion::Merge { reason: MergeReason::Variable, .. }
             )
@@ -137,6 +147,12 @@ fn add_stand_ins(installation: &mut Installation, named: &[&File]) {
             && (matches!(role, FileRole::Config { .. } | FileRole::Values { .. }) || file.has_config())
         {
             installation.question = None;
+        }
+        if installation.lacks_base() && role == FileRole::LOOSE_VALUES && !file.is_fragment() {
+            installation.question = None;
+            installation
+                .files
+                .insert(0, UsedFile { path: file.path.clone(), text: file.text.clone(), role: role.clone() });
         }
         installation.add(file, role);
     }

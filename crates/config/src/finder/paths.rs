@@ -28,6 +28,7 @@ pub fn is_candidate(path: &str) -> bool {
         Some(_) => name.starts_with("dockerfile"),
         None => {
             plain != name
+                || plain.ends_with("config")
                 || matches!(
                     plain,
                     "dockerfile" | "containerfile" | "makefile" | "justfile" | "deploy" | "install"
@@ -55,6 +56,12 @@ pub(super) fn file_name(path: &str) -> &str {
 /// It is empty, or ends with a slash.
 pub(super) fn folder_of(path: &str) -> &str {
     &path[..path.rfind('/').map_or(0, |slash| slash + 1)]
+}
+
+/// What the folders above two files are called says nothing about how they relate.
+pub(super) fn without_shared_folders<'a>(a: &'a str, b: &'a str) -> [&'a str; 2] {
+    let shared = ancestors(a).find(|folder| b.starts_with(folder)).map_or(0, str::len);
+    [&a[shared..], &b[shared..]]
 }
 
 /// The folders around a file, from the innermost.

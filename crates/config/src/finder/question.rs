@@ -30,6 +30,15 @@ pub enum FileQuestion {
         path: String,
         tool: ReleaseTool,
     },
+    /// This file chooses or changes values in a way that only its tool knows.
+    Variants {
+        path: String,
+        tool: ReleaseTool,
+    },
+    /// These values are too few to be installed alone.
+    Base {
+        path: String,
+    },
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -37,6 +46,8 @@ pub enum Need {
     Mounted,
     /// A command names it, or an image of the user's own has it.
     Config,
+    /// A command names it, but neither the stock image nor a mount has it.
+    Unmounted,
     Values,
 }
 
@@ -69,13 +80,34 @@ impl FileQuestion {
             Self::Missing { path, .. }
             | Self::Merge { path, .. }
             | Self::Render { path }
-            | Self::Manifest { path, .. } => path,
+            | Self::Manifest { path, .. }
+            | Self::Variants { path, .. }
+            | Self::Base { path } => path,
+        }
+    }
+
+    /// The file that raises it.
+    pub(super) const fn source_mut(&mut self) -> &mut String {
+        match self {
+            Self::Missing { named_by: path, .. }
+            | Self::Merge { path, .. }
+            | Self::Render { path }
+            | Self::Manifest { path, .. }
+            | Self::Variants { path, .. }
+            | Self::Base { path } => path,
         }
     }
 
     /// Text between backticks is code.
     pub fn headline(&self) -> String {
         match self {
+            Self::Missing { path, named_by, need: Need::Unmounted, .. } => {
+                format!("{} starts Loki with {path}, but mounts nothing at that path.", file_name(named_by))
+            }
+            Self::Base { path } => format!("{} looks like an overlay: add its base values.", file_name(path)),
+            Self::Variants { tool, .. } => {
+                format!("This needs rendering: add the output of `{}`.", tool.manifests_command())
+            }
             Self::Missing { path, named_by, need, .. } => {
                 format!("{} {} {path}: add that file.", file_name(named_by), need.verb())
             }
@@ -89,6 +121,16 @@ impl FileQuestion {
 
     pub fn detail(&self) -> String {
         match self {
+            Self::Missing { need: Need::Unmounted, .. } => {
+                "Loki exits without that file. Make the mount and -config.file name the same path.".to_owned()
+            }
+            Self::Base { .. } => {
+                "It has no schema, which the chart needs since version 6. Alone, it would describe another cluster."
+                    .to_owned()
+            }
+            Self::Variants { path, .. } => {
+                format!("{} has further values, and Ringside doesn’t know which apply.", file_name(path))
+            }
             Self::Missing { .. } => "It says where Loki keeps your logs, so the answer depends on it.".to_owned(),
             Self::Merge { path, reason, .. } => format!(
                 "{} {}. Run the command in its folder, with the options that you give Compose.",
@@ -113,6 +155,8 @@ impl FileQuestion {
                 format!("Missing: {line}{} {} it", file_name(named_by), need.verb())
             }
             Self::Merge { reason, .. } => format!("Not merged: it {}", reason.predicate()),
+            Self::Base { .. } => "Not enough: it only changes other values".to_owned(),
+            Self::Variants { .. } => "Not read: only its tool knows which values apply".to_owned(),
             Self::Manifest { .. } => "Not enough: it has no values for Loki".to_owned(),
             Self::Render { .. } => "Not read: only Helm can render its templates".to_owned(),
         }
@@ -121,7 +165,7 @@ impl FileQuestion {
     /// It runs in the folder of `path`, and prints what is needed.
     pub fn command(&self) -> Option<String> {
         match self {
-            Self::Missing { .. } => None,
+            Self::Missing { .. } | Self::Base { .. } => None,
             Self::Merge { files, reason, .. } => {
                 let mut command = "docker compose".to_owned();
                 for file in files {
@@ -132,7 +176,7 @@ impl FileQuestion {
                 }
                 Some(command + " config")
             }
-            Self::Manifest { tool, .. } => {
+            Self::Manifest { tool, .. } | Self::Variants { tool, .. } => {
                 let arguments = match tool {
                     ReleaseTool::Argo => "APPLICATION",
                     ReleaseTool::Kustomize => "FOLDER",
@@ -149,7 +193,7 @@ impl Need {
     const fn verb(self) -> &'static str {
         match self {
             Self::Mounted => "mounts",
-            Self::Config => "starts Loki with",
+            Self::Config | Self::Unmounted => "starts Loki with",
             Self::Values => "takes values from",
         }
     }

@@ -2,11 +2,13 @@
 
 use std::rc::Rc;
 
+use ringside_cluster::facts::ReleaseTool;
+
 use super::file::{File, Kind};
 use super::index::Index;
 use super::installation::{FileRole, Installation, MAX_INSTALLATIONS};
 use super::kustomize::{Chain, Overlays};
-use super::paths::{ancestors, closeness, file_name, folder_of, to_pattern};
+use super::paths::{closeness, file_name, folder_of, to_pattern};
 use super::question::{FileQuestion, Need};
 use crate::facts::outline::find_tool;
 use crate::release::documents::{Cursor, OwnChart};
@@ -47,15 +49,17 @@ pub(super) fn follow(index: &Index<'_>, overlays: &Overlays, file: &Rc<File>) ->
 }
 
 /// Nothing says which of the further values beside a wrapper chart are used, so each makes an installation.
-pub(super) fn follow_wrapper(index: &Index<'_>, chart: &File) -> Vec<Installation> {
+pub(super) fn follow_wrapper(index: &Index<'_>, overlays: &Overlays, chart: &File) -> Vec<Installation> {
     let mut base = Installation::of(chart, FileRole::Runs);
     add_chart(index, chart, &mut base);
 
     let is_overlay = |file: &&Rc<File>| {
         !file.is_named() && file.path.starts_with(folder_of(&chart.path)) && !base.has(&file.path)
     };
-    let overlays = index.of_kind(Kind::Values).filter(is_overlay).take(MAX_INSTALLATIONS);
-    let mut found: Vec<_> = overlays.map(|file| base.clone().with(file, FileRole::LOOSE_VALUES)).collect();
+    let layers = index.of_kind(Kind::Values).filter(is_overlay).take(MAX_INSTALLATIONS);
+    let mut found: Vec<_> = layers.map(|file| base.clone().with(file, FileRole::LOOSE_VALUES)).collect();
+    base.included_by =
+        overlays.deployers_at(folder_of(&chart.path)).iter().map(|it| it.path.clone()).collect();
     if let Some(application) = find_application(index, chart) {
         for installation in found.iter_mut().chain([&mut base]) {
             installation.add(application, FileRole::Override);
@@ -78,11 +82,28 @@ fn find_application<'a>(index: &'a Index<'_>, chart: &File) -> Option<&'a Rc<Fil
     index.files.iter().find(|file| has_values(file) && file.text.lines().any(is_its_path))
 }
 
-pub(super) fn ask_to_render(index: &Index<'_>, template: &File) -> Option<Installation> {
-    let chart = ancestors(&template.path).find_map(|folder| index.get(folder, "Chart.yaml"))?;
+pub(super) fn ask_to_render(index: &Index<'_>, chart: &File) -> Option<Installation> {
     let mut installation = Installation::default();
-    add_chart(index, &chart, &mut installation);
+    add_chart(index, chart, &mut installation);
     installation.question.is_some().then_some(installation)
+}
+
+/// Argo CD applies such a file in an application's folder, although nothing names it.
+pub(super) fn ask_about_argo_overrides(index: &Index<'_>, found: &mut [Installation]) {
+    for file in index.files.iter().filter(|file| file.path.contains(".argocd-source")) {
+        let is_for_all = file.mentions("valueFiles")
+            || index.beside(file, "Chart.yaml").is_some_and(|it| it.kind() != Kind::WrapperChart);
+        if !is_for_all && !file.mentions("loki") {
+            continue;
+        }
+
+        let is_beside = |path: &String| folder_of(path) == folder_of(&file.path);
+        for installation in found.iter_mut().filter(|it| it.paths().any(is_beside)) {
+            installation.add(file, FileRole::Override);
+            installation.question =
+                Some(FileQuestion::Variants { path: file.path.clone(), tool: ReleaseTool::Argo });
+        }
+    }
 }
 
 /// Adds a chart that is in the repository, with its own values.
@@ -189,16 +210,44 @@ impl<'a> Release<'a> {
         let lists = tree
             .all_entries()
             .filter(|entry| matches!(&*entry.key, "valueFiles" | "values_files" | "valuesFiles"));
-        let items = lists.flat_map(|entry| Cursor::new(tree, entry.value.node).list());
-        for path in items.filter_map(|item| file.source_of(item)).take(MAX_LAYERS) {
-            match self.index.around(file, path) {
-                Some(values) if values.kind() != Kind::Values => {}
-                Some(values) => self.add_values(path, Some(values)),
-                None => self.add_guesses(path),
+        let mut sources = Vec::new();
+        for list in lists.take(MAX_LAYERS) {
+            let items = Cursor::new(tree, list.value.node).list().into_iter().take(MAX_LAYERS);
+            let mut paths: Vec<_> = items.filter_map(|item| file.source_of(item)).collect();
+            paths.retain(|path| self.add_if_values(path));
+            if !paths.is_empty() && !sources.contains(&paths) {
+                sources.push(paths);
+            }
+        }
+
+        // The reader names an object as unread, but would take any other mapping for values.
+        let inline =
+            tree.all_entries().filter(|entry| entry.key == "values" && tree.node(entry.value.node).is_map());
+        let inline_count = if file.documents().first_values().is_some() { inline.count() } else { 0 };
+        if sources.len() + inline_count > 1 && !file.is_named() {
+            let question =
+                FileQuestion::Variants { path: file.path.clone(), tool: find_tool(&file.text, tree) };
+            for variant in &mut self.variants {
+                variant.question = Some(question.clone());
             }
         }
         if !self.has_values && !file.mentions("loki:") {
             self.add_guesses("*");
+        }
+    }
+
+    /// Returns whether the path leads to values for Loki.
+    fn add_if_values(&mut self, path: &str) -> bool {
+        match self.index.around(self.file, path) {
+            Some(values) if values.kind() != Kind::Values => false,
+            Some(values) => {
+                self.add_values(path, Some(values));
+                true
+            }
+            None => {
+                self.add_guesses(path);
+                !self.index.matching(self.file, path, Kind::Values).is_empty()
+            }
         }
     }
 

@@ -1,34 +1,90 @@
 //! Follows the commands in scripts and units. Their working folder is unknown, so their paths are only hints.
 
+use ringside_cluster::facts::ReleaseTool;
+
 use super::compose::guess_or_ask;
 use super::file::{File, Kind};
 use super::index::Index;
 use super::installation::{FileRole, Installation, MAX_INSTALLATIONS};
+use super::paths::{file_name, folder_of};
 use super::question::{FileQuestion, Need};
 use super::releases::Release;
-use crate::source::helm_command::find_installs;
-use crate::source::helm_set;
+use crate::source::helm_command::{Arguments, HelmInstall, find_possible_installs};
 
-pub(super) fn follow_helm(index: &Index<'_>, file: &File) -> Vec<Installation> {
+pub(super) fn find_helm(index: &Index<'_>) -> Vec<Installation> {
+    // Such a script needn't have the word "loki", but only counts if it names Loki's files.
+    let has_values = index.of_kind(Kind::Values).next().is_some();
+    let others = index.files.iter().filter(|file| {
+        has_values
+            && file.kind() == Kind::Other
+            && !file_name(&file.path).starts_with("values.")
+            && (file.mentions("helm") || file.mentions("HELM"))
+            && !index.is_inside_chart(file)
+    });
+
+    let scripts = index.of_kind(Kind::HelmScript).chain(others);
+    scripts
+        .map(|file| follow_helm(index, file))
+        .filter(|it| !it.is_empty())
+        .take(MAX_INSTALLATIONS)
+        .flatten()
+        .collect()
+}
+
+fn follow_helm(index: &Index<'_>, file: &File) -> Vec<Installation> {
+    let is_kind = |path: &str, kind| index.around(file, path).is_some_and(|it| it.kind() == kind);
+    let is_for_loki = |HelmInstall { arguments, .. }: &HelmInstall| {
+        let chart = index.around(file, &format!("{}/Chart.yaml", arguments.chart));
+        arguments.names_loki()
+            || match chart {
+                Some(chart) => chart.kind() == Kind::WrapperChart,
+                None => arguments.files.iter().any(|path| is_kind(path, Kind::Values)),
+            }
+    };
+    let installs: Vec<_> =
+        find_possible_installs(&file.text).into_iter().filter(is_for_loki).take(MAX_INSTALLATIONS).collect();
+
     let mut found = Vec::new();
-    for install in find_installs(&file.text).into_iter().take(MAX_INSTALLATIONS) {
+    for install in &installs {
+        let Arguments { chart, files, assignments, unread, .. } = &install.arguments;
         let mut release = Release::new(index, file);
+        let own = &mut release.variants[0];
         // The script's other commands have values and flags for other charts.
-        release.variants[0].files[0].text = "\n".repeat(install.line - 1) + &install.command;
-        release.add_local_chart(&install.chart);
+        own.files[0].text = "\n".repeat(install.lines.start() - 1) + &install.command;
+        own.script_lines = (installs.len() > 1).then(|| install.lines.clone());
+        own.command = Some(install.clone());
 
-        let paths: Vec<_> = helm_set::values_files(&install.command).collect();
-        for path in &paths {
+        // A task may run in the chart's folder, which only its values give away.
+        if release.add_local_chart(chart).is_none()
+            && chart.trim_end_matches('/') == "."
+            && let Some(path) = files.first()
+            && let [values] = &index.matching(file, path, Kind::Values)[..]
+        {
+            release.add_local_chart(folder_of(&values.path));
+        }
+        for path in files {
             release.add_values(path, index.around(file, path));
         }
+
         let is_alone = release.variants[0].files.len() == 1;
-        if is_alone && !paths.is_empty() && file.mentions("\nloki:") {
+        if is_alone && !files.is_empty() && file.mentions("\nloki:") {
             found.push(Installation::of(file, FileRole::Runs));
-        } else if !is_alone || !paths.is_empty() || install.command.contains("--set") {
+        } else if !is_alone || !files.is_empty() || !assignments.is_empty() {
             found.extend(release.finish());
+        } else if !unread.is_empty() || !chart.ends_with("/loki") {
+            // That chart refuses its bare defaults, but the retired ones run with theirs.
+            let question = FileQuestion::Manifest { path: file.path.clone(), tool: ReleaseTool::Helm };
+            found.push(release.variants.remove(0).asking(question));
         }
     }
     found
+}
+
+/// Whether a container of another installation starts with this script, and has it as a leftover.
+pub(super) fn is_entrypoint(file: &File, found: &[Installation]) -> bool {
+    let mut files =
+        found.iter().flat_map(|it| &it.files).filter(|it| it.text.contains(file_name(&file.path)));
+    files.any(|it| ["ENTRYPOINT", "CMD", "entrypoint:", "command:"].iter().any(|key| it.text.contains(key)))
 }
 
 pub(super) fn follow_command(index: &Index<'_>, file: &File) -> Vec<Installation> {

@@ -11,6 +11,7 @@ const COMPOSE: &str = "services:
 ";
 const VALUES: &str = "deploymentMode: SingleBinary\nloki:\n  useTestSchema: true\n";
 const OVERLAY: &str = "singleBinary: {replicas: 3}\n";
+const OTHER_OVERLAY: &str = "singleBinary: {replicas: 2}\n";
 const WORKLOAD: &str = "apiVersion: apps/v1
 kind: StatefulSet
 metadata: {name: loki}
@@ -126,7 +127,8 @@ fn the_merged_output_replaces_the_compose_files_and_keeps_the_configuration() {
 
 #[test]
 fn each_overlay_of_values_makes_an_installation_with_its_base() {
-    let files = [("values-prod.yaml", OVERLAY), ("values-stage.yaml", OVERLAY), ("values.yaml", VALUES)];
+    let files =
+        [("values-prod.yaml", OVERLAY), ("values-stage.yaml", OTHER_OVERLAY), ("values.yaml", VALUES)];
     assert_eq!(
         in_folder(&files),
         ["values.yaml values-prod.yaml", "values.yaml values-stage.yaml", "values.yaml"]
@@ -139,7 +141,7 @@ fn a_path_with_a_variable_makes_an_installation_for_each_environment() {
     let helmfile = "releases:\n- name: loki\n  chart: grafana/loki\n  values: [loki.yaml, 'env/{{ .Environment.Name }}.yaml']\n";
     let files = [
         ("env/prod.yaml", OVERLAY),
-        ("env/stage.yaml", OVERLAY),
+        ("env/stage.yaml", OTHER_OVERLAY),
         ("helmfile.yaml", helmfile),
         ("loki.yaml", VALUES),
     ];
@@ -158,7 +160,7 @@ fn kustomize_overlays_keep_their_patches_apart_and_a_loop_of_them_ends() {
         ("prod/kustomization.yaml", overlay),
         ("prod/patch.yaml", RELEASE),
         ("stage/kustomization.yaml", overlay),
-        ("stage/patch.yaml", RELEASE),
+        ("stage/patch.yaml", &format!("{RELEASE}  interval: 1h\n")),
     ];
     let expected =
         ["prod", "stage"].map(|it| format!("base/release.yaml {it}/kustomization.yaml {it}/patch.yaml"));
@@ -262,5 +264,124 @@ fn values_that_an_application_passes_to_an_umbrella_chart_are_not_left_out() {
     assert_eq!(
         crate::setup::read_layers(&found.installations[0].texts()).unwrap().unread_names(),
         ["the Application"]
+    );
+}
+
+#[test]
+fn a_copy_and_a_repeated_command_count_once() {
+    let install = "helm install loki grafana/loki -n logs -f values.yaml\n";
+    let again = "helm upgrade --wait loki grafana/loki --values=./values.yaml\n";
+
+    assert_eq!(in_folder(&[("build/values.yaml", VALUES), ("values.yaml", VALUES)]).len(), 1);
+    assert_eq!(
+        in_folder(&[("a.sh", install), ("b.sh", again), ("values.yaml", VALUES)]),
+        ["a.sh values.yaml"]
+    );
+}
+
+#[test]
+fn a_command_whose_chart_is_a_variable_counts_if_it_names_lokis_values() {
+    let script = "$(HELM) upgrade $(NAME) $(CHART) -f values.yaml\nhelm upgrade web $WEB -f web.yaml\n";
+
+    assert_eq!(
+        in_folder(&[("Makefile", script), ("values.yaml", VALUES), ("web.yaml", "a: b")]),
+        ["Makefile values.yaml"]
+    );
+}
+
+#[test]
+fn an_overlay_is_told_by_its_place_and_another_programs_values_are_not() {
+    let values = "deploymentMode: Distributed\nloki: {useTestSchema: true}\ningester: {replicas: 3}\n";
+    let with = |name, text| in_folder(&[(name, text), ("values.yaml", values)]);
+    let larger = "ingester: {replicas: 6}\n";
+
+    assert_eq!(with("prod.yaml", larger), ["values.yaml prod.yaml", "values.yaml"]);
+    assert_eq!(with("values-prod.yaml", "gateway:\n  a: [b\n  c: d\n"), ["values.yaml values-prod.yaml"]);
+    assert_eq!(with("values-tempo.yaml", larger), ["values.yaml"]);
+    assert_eq!(with("values-prod.yaml", "gateway: {ingress: {enabled: true}}\n"), ["values.yaml"]);
+}
+
+#[test]
+fn numbered_files_are_one_cluster_but_numbered_folders_are_not() {
+    let [a, b] = ["a", "b"].map(|host| format!("{CONFIG}memberlist: {{join_members: [{host}]}}\n"));
+
+    assert_eq!(in_folder(&[("loki-1.yaml", &a), ("loki-2.yaml", &b)]).len(), 1);
+    assert_eq!(in_folder(&[("dc1/loki.yaml", &a), ("dc2/loki.yaml", &b)]).len(), 2);
+}
+
+#[test]
+fn a_patch_is_a_leftover_unless_it_is_for_other_objects_or_harmless_fields() {
+    let release = format!("{RELEASE}  values: {{deploymentMode: SingleBinary}}\n")
+        .replace("{name: loki}", "{name: loki, labels: {tier: logs}}");
+    let patches = |target: &str, path: &str| {
+        format!("patches: [{{target: {{{target}}}, patch: '- {{op: remove, path: /spec/{path}}}'}}]")
+    };
+
+    for (field, is_left_over) in [
+        (patches("kind: HelmRelease", "values/write"), true),
+        (patches("name: 'l.*'", "values/write"), true),
+        (patches("labelSelector: tier=logs", "chart/spec/version"), true),
+        (
+            "replacements: [{targets: [{select: {kind: HelmRelease}, fieldPaths: [spec.values.a]}]}]".into(),
+            true,
+        ),
+        (patches("kind: HelmRelease", "install/crds"), false),
+        (patches("kind: Deployment", "replicas"), false),
+        (patches("name: '(web|db)'", "values/write"), false),
+        (patches("labelSelector: team=web", "values/write"), false),
+    ] {
+        let of_kustomize = format!("resources: [../base]\n{field}\n");
+        let of_flux = format!(
+            "apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nspec:\n  path: ./base\n  {field}\n"
+        );
+
+        for overlay in [("prod/kustomization.yaml", &*of_kustomize), ("sync.yaml", &of_flux)] {
+            let files = [
+                ("base/kustomization.yaml", "resources: [release.yaml]\n"),
+                ("base/release.yaml", &release),
+                overlay,
+            ];
+            let found = find(&sources(&files, Origin::Folder));
+
+            let facts = crate::setup::read_layers(&found.installations[0].texts()).unwrap();
+            assert_eq!(!facts.unread.is_empty(), is_left_over, "{overlay:?}");
+        }
+    }
+}
+
+#[test]
+fn values_that_only_a_tool_can_choose_ask_for_its_output() {
+    let fleet =
+        "helm: {chart: loki, valuesFiles: [values.yaml]}\ntargets: [{helm: {valuesFiles: [prod.yaml]}}]\n";
+    let source = "helm: {parameters: [{name: loki.write.replicas, value: '1'}]}\n";
+
+    let of_fleet = in_folder(&[("fleet.yaml", fleet), ("prod.yaml", OVERLAY), ("values.yaml", VALUES)]);
+    let of_argo =
+        in_folder(&[(".argocd-source.yaml", source), ("Chart.yaml", WRAPPER), ("values.yaml", VALUES)]);
+
+    assert!(of_fleet[0].contains("? helm get manifest"), "{of_fleet:?}");
+    assert!(of_argo[0].contains("? argocd app manifests"), "{of_argo:?}");
+}
+
+#[test]
+fn a_compose_override_counts_from_another_folder_and_for_a_volume_alone() {
+    let compose = COMPOSE.replace("volumes: [", "volumes: ['data:/loki', ");
+    let with =
+        |name, text| in_folder(&[("compose.yaml", &compose), ("conf/loki.yaml", CONFIG), (name, text)]);
+
+    let deeper = with("deploy/prod.yaml", "services:\n  loki: {tmpfs: /loki}\n");
+    let in_memory = with("compose.override.yaml", "volumes:\n  data: {driver_opts: {type: tmpfs}}\n");
+
+    assert!(deeper[1].ends_with("? docker compose -f ../compose.yaml -f prod.yaml config"));
+    assert!(in_memory[0].ends_with("? docker compose config"));
+}
+
+#[test]
+fn the_stock_image_has_no_configuration_where_nothing_is_mounted() {
+    let compose = COMPOSE.replace("=/etc/loki/", "=/etc/");
+
+    assert_eq!(
+        in_folder(&[("compose.yaml", &compose), ("conf/loki.yaml", CONFIG)]),
+        ["compose.yaml ? /etc/loki.yaml"]
     );
 }

@@ -28,9 +28,10 @@ pub(super) fn follow(index: &Index<'_>, overlays: &Overlays, file: &Rc<File>) ->
 
     let mut found = Vec::new();
     for chain in overlays.chains(file) {
-        let mut installation = base.clone();
-        chain.add_patches(index, &mut installation);
-        found.extend(add_config(index, overlays, &chain, (file, service), installation));
+        for mut installation in add_config(index, overlays, &chain, (file, service), base.clone()) {
+            chain.add_patches(index, &mut installation);
+            found.push(installation);
+        }
     }
     found
 }

@@ -10,9 +10,10 @@ use ringside_cluster::version::Version;
 use ringside_engine::sim::Target;
 use serde_json::json;
 
-use super::installation::{IMAGE_CONFIG_NAME, Installation, proxies, read_installations};
-use super::object::{ObjectId, file_content, mentions_workload};
-
+use super::installation::{
+    IMAGE_CONFIG_NAME, Installation, MAX_MANIFEST_BYTES, MAX_WORKLOADS, proxies, read_installations,
+};
+use super::object::{ObjectId, file_content, is_workload_kind, mentions_workload};
 use super::workload::{Replicas, UpdateStrategy, Workload, has_frontend};
 use super::yaml::Node;
 use crate::examine::examine_without_fixes;
@@ -30,6 +31,16 @@ pub struct JoinedManifests {
     /// The names of the patches and files that it lacks.
     pub unread: Vec<String>,
     installation: Installation,
+}
+
+/// Takes names and texts, and parses none.
+pub fn exceeds_limits(files: &[(&str, &str)]) -> bool {
+    let lines = files.iter().flat_map(|(_, text)| text.lines());
+    let workloads =
+        lines.filter_map(|line| line.strip_prefix("kind: ")).filter(|kind| is_workload_kind(kind.trim()));
+
+    files.iter().map(|(_, text)| text.len()).sum::<usize>() > MAX_MANIFEST_BYTES
+        || workloads.count() > MAX_WORKLOADS
 }
 
 /// Takes names and texts. One that has no manifests may be Loki's configuration, from which Kustomize makes a ConfigMap.

@@ -4,7 +4,7 @@ use ringside_cluster::facts::Leftover;
 
 use super::installation::{Installation, RingProblem};
 use super::yaml::Node;
-use crate::leftovers::{command_of, of_command, of_container, of_flag, of_hooks};
+use crate::leftovers::{command_of, of_command, of_container, of_flag, of_folder, of_hooks, of_volume};
 use crate::mounts::is_inside;
 use crate::release::installer::{PATCH_FIELDS, patch_holders};
 
@@ -25,6 +25,8 @@ impl Installation {
             let pod = self.object(id).at("spec.template.spec");
             let others = ["initContainers", "containers"].into_iter().flat_map(|key| pod.get(key).items());
             leftovers.extend(others.filter(|it| *it != loki).filter_map(|it| of_container(it, &volumes)));
+            leftovers.extend(storage.folders().filter_map(|it| of_folder(it)));
+            leftovers.extend(pod.get("volumes").items().iter().filter_map(|it| of_volume(it, &volumes)));
             leftovers.extend(of_hooks(loki.get("lifecycle")));
             leftovers.extend(of_command("Loki’s container", &command_of(loki)));
         }

@@ -113,12 +113,17 @@ impl Documents {
     }
 
     fn add_file(&mut self, text: &str, file: &SourceFile) -> Result<(), ConfigError> {
-        const OTHER_KEYS: [&str; 10] = [
+        const OTHER_KEYS: [&str; 15] = [
             "apiVersion",
             "nameReference",
             "kind",
             "helmCharts",
             "configMapGenerator",
+            "patches",
+            "patchesJson6902",
+            "patchesStrategicMerge",
+            "replacements",
+            "transformers",
             "dependencies",
             "releases",
             "repositories",
@@ -137,9 +142,11 @@ impl Documents {
 
         let start = self.tree.documents.len();
         let parsed = self.tree.add_documents(text, file.range.clone());
-        // A script only gives the chart's version. It is no error that it isn't YAML.
+        // A script is read as a command. It is no error that it isn't YAML.
         let has_map = self.tree.documents[start..].iter().any(|root| self.tree.node(*root).is_map());
-        if !file.name.is_empty() && !has_map && helm_set::has_command(source) {
+        if !file.name.is_empty()
+            && (!has_map && helm_set::has_command(source) || source.trim_start().starts_with("helm "))
+        {
             self.tree.documents.truncate(start);
             return Ok(());
         }

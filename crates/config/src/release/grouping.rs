@@ -1,17 +1,15 @@
-//! Decides which of several files are layers of one release, and which are clusters of their own.
-
-use ringside_engine::internal::sort;
+//! Says what a file adds to a Helm release.
 
 use super::documents::{Cursor, Documents, OwnChart, SourceFile};
 use super::installer::{Layer, Tool, Yaml, is_loki, read_oci_repository};
 use super::paths::{likeness, segments};
-use crate::source::helm_set;
+use crate::source::helm_command::find_installs;
 use crate::source::recognise::is_chart_values;
 use crate::syntax::error::MAX_BYTES;
 use crate::syntax::terraform;
 
-/// Installers are compared with every file, so a larger heap of files isn't grouped.
-const MAX_FILES: usize = 64;
+/// Installers are compared with every file, so a larger heap of files isn't merged.
+pub(crate) const MAX_FILES: usize = 64;
 
 /// What a file adds to a release.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -94,10 +92,30 @@ impl Part {
         Some(Self { kind, extent: extent.unwrap_or(Extent::Partial), paths })
     }
 
-    /// A script belongs to the release whose values files it passes to Helm.
-    pub(crate) fn of_script(text: &str) -> Option<Self> {
-        let paths: Vec<_> = helm_set::values_files(text).take(MAX_FILES).map(str::to_owned).collect();
-        (!paths.is_empty()).then_some(Self { kind: PartKind::Accessory, extent: Extent::Partial, paths })
+    /// A script that installs Loki's chart.
+    pub fn of_script(text: &str) -> Option<Self> {
+        let mut paths = find_installs(text).pop()?.arguments.files;
+        paths.truncate(MAX_FILES);
+        Some(Self { kind: PartKind::Accessory, extent: Extent::Partial, paths })
+    }
+
+    /// A HelmRelease may be a patch, and another tool may install a wrapper chart.
+    pub(crate) const fn starts_release(&self) -> bool {
+        matches!(self.kind, PartKind::Installer(tool) if !matches!(tool, Tool::Flux | Tool::WrapperChart))
+    }
+
+    pub(crate) fn is_whole(&self) -> bool {
+        self.extent == Extent::Whole
+    }
+
+    /// The places among `names` of the values files that it lists. `None` unless all are there.
+    pub(crate) fn locate_files(&self, own_name: &str, names: &[&str]) -> Option<Vec<usize>> {
+        let locate = |path: &String| {
+            let path = format!("{own_name}/../{path}");
+            let (score, index) = names.iter().map(|name| likeness(name, &path)).zip(0..).max()?;
+            (score > 0).then_some(index)
+        };
+        self.paths.iter().map(locate).collect()
     }
 
     pub const fn is_installer(&self) -> bool {
@@ -169,40 +187,4 @@ pub fn layer_rank(name: &str) -> usize {
     } else {
         usize::MAX
     }
-}
-
-/// Takes the index and the name of each part. Returns the indexes of each release that has several files.
-pub(crate) fn group(mut parts: Vec<(usize, &str, &Part)>) -> Vec<Vec<usize>> {
-    if parts.len() > MAX_FILES {
-        return Vec::new();
-    }
-    sort::by_key(&mut parts, |(_, name, _)| layer_rank(name));
-    let mut groups: Vec<Vec<usize>> = Vec::new();
-    let has_wrapper = parts.iter().any(|(.., part)| part.kind == PartKind::Installer(Tool::WrapperChart));
-    for (index, name, installer) in parts.iter().filter(|(.., part)| part.names_files() && !has_wrapper) {
-        let find = |path: &String| {
-            let path = format!("{name}/../{path}");
-            let values =
-                parts.iter().filter(|(.., part)| matches!(part.kind, PartKind::Values | PartKind::Fragment));
-            let (score, index) = values.map(|(index, name, _)| (likeness(name, &path), *index)).max()?;
-            (score > 0).then_some(index)
-        };
-        let named = installer.paths.iter().map(find);
-        groups.extend([Some(*index)].into_iter().chain(named).collect::<Option<Vec<_>>>());
-    }
-
-    parts.retain(|(index, _, part)| {
-        part.kind != PartKind::Fragment && groups.iter().all(|group| !group.contains(index))
-    });
-    // A HelmRelease may be a patch, and another tool may install a wrapper chart.
-    let is_release =
-        |kind| matches!(kind, PartKind::Installer(tool) if !matches!(tool, Tool::Flux | Tool::WrapperChart));
-    let release_count = parts.iter().filter(|(.., part)| is_release(part.kind)).count();
-    let count = |extent| parts.iter().filter(|(.., part)| part.extent == extent).count();
-    if parts.len() > 1 && release_count <= 1 && count(Extent::Whole) <= 1 && count(Extent::ChartDefaults) <= 1
-    {
-        sort::by_key(&mut parts, |(.., part)| part.extent != Extent::ChartDefaults);
-        groups.push(parts.into_iter().map(|(index, ..)| index).collect());
-    }
-    groups
 }

@@ -2,6 +2,7 @@
 
 use super::documents::SourceFile;
 use crate::examine::{Certainty, Examined, examine_with};
+use crate::source::file::ConfigFile;
 use crate::source::startup::Startup;
 use crate::{ConfigError, ConfigFinding, ConfigReport, ValueOrigin};
 
@@ -28,6 +29,10 @@ impl JoinedFiles {
             line_count += text.matches('\n').count() + 1;
         }
         joined
+    }
+
+    pub(super) fn parse(&self) -> Result<ConfigFile<'_>, ConfigError> {
+        ConfigFile::read(&self.text, &self.startup)
     }
 
     /// The index of the file with this line, and the line's number there.

@@ -5,8 +5,9 @@ use ringside_cluster::facts::ResourceNames;
 use super::documents::{Cursor, Documents, OwnChart, TreeInstaller, ValuesFile};
 use super::installer::{Layer, ObjectSource, PATCH_FIELDS, Tool, Yaml};
 use super::paths::likeness;
-use crate::source::wrapper;
+use crate::source::helm_command::{Assignment, HelmInstall, find_installs};
 use crate::source::wrapper::ChartRef;
+use crate::source::{helm_set, wrapper};
 use crate::syntax::merge::Nulls;
 use crate::syntax::yaml::{Node, NodeId, NodeKind, YamlTree};
 use crate::value::display_value;
@@ -132,8 +133,9 @@ impl Documents {
             }
         }
         self.add_remaining_files(&mut steps);
+        steps.extend(self.read_command(text, names));
         self.apply(steps, &mut merged);
-        self.name_leftovers(installer.as_ref(), text, names, &mut merged.layering);
+        self.name_leftovers(installer.as_ref(), &mut merged.layering);
 
         if let Some((root, subchart)) = merged.root.zip(installer.and_then(|installer| installer.subchart)) {
             let section = self.tree.get(root, &subchart).map(|entry| entry.value.node);
@@ -143,6 +145,30 @@ impl Documents {
             merged.layering.subchart = Some(subchart);
         }
         merged
+    }
+
+    /// The `--set` of the one command that installs Loki. Of several, or of another, only the names are kept.
+    fn read_command(&mut self, text: &str, names: &[&str]) -> Vec<Step> {
+        let [HelmInstall { arguments, lines, .. }] = &find_installs(text)[..] else {
+            self.unused.extend(helm_set::find_flag(text).map(|flag| format!("the {flag} of a command")));
+            self.name_missing(helm_set::values_files(text), names);
+            return Vec::new();
+        };
+
+        self.unused.extend(arguments.unread.iter().cloned());
+        self.name_missing(arguments.files.iter().map(String::as_str), names);
+        if arguments.assignments.len() > MAX_LAYERS {
+            return vec![Step::Unreadable(Unread::of_field("further layers"))];
+        }
+
+        let to_step = |Assignment { path, value, is_string }: &Assignment| {
+            let line = *lines.start();
+            let node = self
+                .tree
+                .push(value.as_ref().map_or(Node::unknown("xxxx", line), |it| Node::scalar(it, line)));
+            Step::Assign(path.clone(), self.typed_value(Some(node), *is_string))
+        };
+        arguments.assignments.iter().map(to_step).collect()
     }
 
     fn plan_steps(&mut self, installer: &TreeInstaller, text: &str, merged: &mut MergedValues) -> Vec<Step> {

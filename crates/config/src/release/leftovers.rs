@@ -3,11 +3,11 @@
 use ringside_engine::base::text::format_list;
 
 use super::documents::{Cursor, Documents, TreeInstaller};
-use super::installer::{Layer, PATCH_FIELDS, Tool, Yaml, is_loki, read_oci_repository};
+use super::installer::{Layer, PATCH_FIELDS, Tool, Yaml, is_loki, patch_holders, read_oci_repository};
 use super::layers::Layering;
 use super::paths::likeness;
 use crate::ConfigFlavour;
-use crate::source::helm_set;
+
 use crate::source::recognise::detect_nested_flavour;
 use crate::syntax::error::is_harmless_kind;
 use crate::syntax::yaml::NodeId;
@@ -19,13 +19,16 @@ const MAX_VISITED_NODES: usize = 2_000;
 
 impl Documents {
     /// `names` are those of the given files.
-    pub(super) fn name_leftovers(
-        &mut self,
-        installer: Option<&TreeInstaller>,
-        text: &str,
-        names: &[&str],
-        layering: &mut Layering,
-    ) {
+    pub(super) fn name_missing<'a>(&mut self, paths: impl Iterator<Item = &'a str>, names: &[&str]) {
+        let is_missing = |path: &&str| names.len() > 1 && names.iter().all(|name| likeness(name, path) == 0);
+        let missing = paths
+            .filter(is_missing)
+            .take(MAX_NAMES)
+            .filter_map(|path| path.split('?').next()?.rsplit('/').next());
+        self.unused.extend(missing.map(display_value));
+    }
+
+    pub(super) fn name_leftovers(&mut self, installer: Option<&TreeInstaller>, layering: &mut Layering) {
         let mut unused = std::mem::take(&mut self.unused);
         for &root in &self.others {
             let document = Cursor::new(&self.tree, root);
@@ -48,12 +51,6 @@ impl Documents {
             }
         }
 
-        unused.extend(helm_set::find_flag(text).map(|flag| format!("the {flag} of a command")));
-        if names.len() > 1 {
-            let is_missing = |path: &&str| names.iter().all(|name| likeness(name, path) == 0);
-            let missing = helm_set::values_files(text).filter(is_missing).take(MAX_NAMES);
-            unused.extend(missing.map(|path| display_value(path.rsplit('/').next().unwrap_or(path))));
-        }
         unused.truncate(MAX_NAMES);
         layering.skipped.truncate(MAX_NAMES);
         layering.unused = unused;
@@ -92,11 +89,14 @@ impl Documents {
 /// A kustomization's own patches of a HelmRelease are applied if their files are given, and named elsewhere if not.
 fn unapplied_patches(document: Cursor<'_>, installer: Option<&TreeInstaller>) -> Option<String> {
     let is_of_flux = installer.is_some_and(|installer| installer.tool == Tool::Flux);
-    let is_kustomization =
-        document.at("kind").text().is_none_or(|kind| matches!(kind, "Kustomization" | "Component"));
+    let is_kustomization = document
+        .at("kind")
+        .text()
+        .is_none_or(|kind| matches!(kind, "Kustomization" | "Component" | "Application"));
     let has_patches = |field: &&str| {
         let is_own_applied = is_of_flux && field.starts_with("patches") || *field == "components";
-        !document.at("spec").at(field).list().is_empty()
+        *field != "components"
+            && patch_holders(document)[1..].iter().any(|it| !it.at(field).list().is_empty())
             || !is_own_applied && !document.at(field).list().is_empty()
     };
     let fields: Vec<_> =

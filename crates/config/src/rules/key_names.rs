@@ -5,27 +5,6 @@ use ringside_cluster::facts::InstallMethod;
 use crate::source::file::ConfigFile;
 use crate::{ConfigFlavour, helm};
 
-/// The sections for which the chart has a value below `loki`.
-const CHART_SECTIONS: [&str; 17] = [
-    "analytics",
-    "auth_enabled",
-    "common",
-    "compactor",
-    "distributor",
-    "frontend",
-    "frontend_worker",
-    "index_gateway",
-    "ingester",
-    "limits_config",
-    "pattern_ingester",
-    "querier",
-    "query_range",
-    "query_scheduler",
-    "ruler",
-    "server",
-    "storage_config",
-];
-
 pub(super) fn for_file(file: &ConfigFile<'_>, key: &str) -> String {
     let is_embedded = !file.root_path.is_empty() && file.startup.platform != Some(InstallMethod::Compose);
     match (file.flavour, file.retired_chart) {
@@ -45,14 +24,12 @@ pub(super) fn for_any_file(key: &str) -> String {
 }
 
 fn chart_section(key: &str) -> Option<&str> {
-    key.split('.').next().filter(|section| CHART_SECTIONS.contains(section))
+    helm::section_name(key.split('.').next()?)
 }
 
 fn in_values(key: &str) -> String {
     match chart_section(key) {
-        Some(section) => {
-            format!("loki.{}{}", helm::section_name(section).unwrap_or(section), &key[section.len()..])
-        }
+        Some(section) => format!("loki.{section}{}", key.trim_start_matches(|c| c != '.')),
         None => format!("loki.structuredConfig.{key}"),
     }
 }

@@ -23,6 +23,12 @@ pub(crate) fn detect_flavour(tree: &YamlTree, root: NodeId) -> Option<(ConfigFla
         "ingester.zoneAwareReplication",
         "ingester.persistence",
         "ingester.resources",
+        "ingester.autoscaling",
+        "ingester.extraArgs",
+        "ingester.initContainers",
+        "ingester.nodeSelector",
+        "ingester.terminationGracePeriodSeconds",
+        "distributor.extraArgs",
     ];
     let nested_chart_key_count = chart_paths.iter().filter(|path| tree.find(root, path).is_some()).count();
     let loki_score = count_keys(tree, root, &KEY_LISTS.only_loki);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ringside_cluster::facts::{Fact, InstallMethod, Recovery, ResourceNames};
+use ringside_cluster::facts::{Fact, InstallMethod, Leftover, Recovery, ResourceNames};
 use ringside_cluster::version::Version;
 
 use super::service::{ImageVersion, LokiService};
@@ -26,6 +26,7 @@ pub(crate) struct Startup {
     /// Those of each service with ingesters.
     pub(crate) mounts: Vec<Mounts>,
     pub(crate) has_all_mounts: bool,
+    pub(crate) leftovers_by_mount: Vec<(String, Leftover)>,
     pub(crate) platform: Option<InstallMethod>,
     /// The first of them in a Compose file.
     pub(crate) ingester_service: Option<String>,
@@ -71,6 +72,9 @@ impl Startup {
             let process_count = all.iter().map(|service| service.replicas).sum();
             startup.process_count = startup.process_count.max(process_count);
             startup.add_ingesters(all);
+            if service.has_ingester() {
+                startup.leftovers_by_mount.extend(service.leftovers_by_mount.iter().cloned());
+            }
             startup.hosts.extend(all.iter().flat_map(|service| service.hosts.clone()));
             let target = service.flag("target").map(|flag| flag.value.as_str());
             startup.is_one_cluster |= service.replicas > Some(1)

@@ -258,11 +258,17 @@ fn chart_from_label(text: &str) -> Option<(&str, Version)> {
 
 /// Finds the chart version in a command such as `helm upgrade loki … --version 6.55.0`.
 fn version_from_helm_command(text: &str) -> Option<Version> {
-    let mut lines = text.lines().filter(|line| line.contains("helm") && line.contains("loki"));
+    let mut lines =
+        text.lines().filter(|line| line.contains("helm") && line.contains("loki") || is_own_install(line));
     lines.find_map(|line| {
         let (_, version) = line.split_once("--version")?;
         Version::parse(version.split(['=', ' ', '"']).find(|word| !word.is_empty())?)
     })
+}
+
+/// The finder leaves only Loki's command of a script, whose chart may be a variable.
+fn is_own_install(line: &str) -> bool {
+    line.starts_with("helm ") && !super::helm_command::find_installs(line).is_empty()
 }
 
 /// Finds Loki's version in an image or a label next to the configuration.

@@ -8,6 +8,7 @@ pub(super) mod json;
 pub(crate) mod merge;
 pub(super) mod paste;
 pub(super) mod repair;
+pub(super) mod shell;
 pub(super) mod template_mask;
 pub(super) mod terraform;
 pub(super) mod yaml;

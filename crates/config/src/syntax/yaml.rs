@@ -88,7 +88,7 @@ impl Node {
         Self::generated(NodeKind::Map { entries: Vec::new(), is_flow: false }, line)
     }
 
-    pub(super) fn scalar(text: &str, line: usize) -> Self {
+    pub(crate) fn scalar(text: &str, line: usize) -> Self {
         Self::generated(NodeKind::Scalar { text: text.to_owned(), is_plain: true }, line)
     }
 

@@ -7,6 +7,7 @@ mod examples;
 mod fixes;
 mod hostile;
 mod invariants;
+mod leftovers;
 mod lookalikes;
 mod reference;
 mod setups;

@@ -161,6 +161,10 @@ impl ClusterDiagnosis {
             other.verdict == Verdict::Act || other.verdict.needs_attention() && other.steps().next().is_some()
         };
         if !self.findings.iter().any(|other| *other != finding && has_fix(other)) {
+            // The rules for configurations don't see the volumes in manifests.
+            if has_only_files && !self.findings.contains(&finding) {
+                self.lead_with(finding);
+            }
             return;
         }
 

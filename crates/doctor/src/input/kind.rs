@@ -126,6 +126,7 @@ pub fn identify(prefix: &[u8], is_whole: bool) -> Result<InputKind, UnsupportedI
                 || !config::find_services(text).is_empty()
                 || config::is_of_other_tool(text)
                 || Part::read(text).is_some()
+                || text.trim_start().starts_with("helm ") && Part::of_script(text).is_some()
         }
     });
     Ok(if is_config {

@@ -210,7 +210,8 @@ fn evaluate_single_file(
     let new = &comparison.new;
     let context = &comparison.context;
     let fatal: Vec<_> = concerns.iter().filter(|concern| concern.is_fatal).cloned().collect();
-    let is_restart_unknown = fatal.iter().any(|concern| concern.key == UNREAD_SETTING_KEY);
+    let is_restart_unknown = fatal.iter().any(|concern| concern.key == UNREAD_SETTING_KEY)
+        && comparison.rings_after.push_tolerance().is_some();
     if (context.loki_error.is_some() || context.missing_old.is_some() || is_restart_unknown)
         && let Some(main) = main_concern(&fatal, &comparison.gate)
     {

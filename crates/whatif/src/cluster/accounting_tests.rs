@@ -78,9 +78,21 @@ fn a_file_with_another_name_does_not_stand_in_for_a_missing_one() {
 }
 
 #[test]
-fn the_set_flag_of_a_script_is_named() {
-    let script = "#!/bin/sh\nhelm upgrade --install loki grafana/loki --version 6.55.0 \\\n  -f values.yaml --set a=b\n";
-    assert_is_named(&[("install.sh", script), ("values.yaml", ONE_POD)], "--set");
+fn the_set_flag_of_a_script_is_read_and_an_unknown_argument_is_named() {
+    let script =
+        |rest| format!("#!/bin/sh\nhelm upgrade -i loki grafana/loki --wait \\\n  -f values.yaml {rest}\n");
+
+    let read = facts(&[
+        ("up.sh", &script("--set 'a=b;c,gateway.replicas=2' --set d=$(cat e)")),
+        ("values.yaml", ONE_POD),
+    ]);
+    assert_eq!((read.gateway_pods.known(), read.unread), (Some(2), Vec::new()));
+
+    for (rest, name) in
+        [("--set-json x=1", "--set-json"), ("--set $PAIR", "--set"), ("\"$@\"", "further arguments")]
+    {
+        assert_is_named(&[("up.sh", &script(rest)), ("values.yaml", ONE_POD)], name);
+    }
 }
 
 #[test]
@@ -90,7 +102,7 @@ fn config_does_not_take_a_script_for_a_cluster_of_its_own() {
     let files = [("install.sh", script), ("values.yaml", ONE_POD)];
     let setup = read_setup(&files.map(|(name, text)| SetupFile::read(name, text).unwrap()));
 
-    assert_eq!(setup.facts.unwrap().unread_names(), ["the --set of a command"]);
+    assert_eq!(setup.facts.unwrap().durability.has_volumes.known(), Some(false));
     assert!(setup.reports[0].examined.effective.is_empty());
 }
 

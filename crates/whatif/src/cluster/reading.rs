@@ -8,7 +8,8 @@ use ringside_cluster::endpoints::ring::RingPage;
 use ringside_cluster::facts::{
     ClusterFacts, Fact, FindingWords, InstallMethod, Leftover, Minio, Outline, OutlineInstaller, Reason,
 };
-use ringside_config::manifests::description::read_manifests;
+use ringside_config::manifests::description::{exceeds_limits, read_manifests};
+use ringside_config::manifests::installation::{MAX_MANIFEST_BYTES, MAX_WORKLOADS};
 use ringside_config::outline::{parse_chart, read_outline};
 use ringside_config::release::grouping::Part;
 use ringside_config::setup::{LayersError, SetupFile, read_layers, read_setup};
@@ -44,6 +45,8 @@ pub enum ReadingError {
     ChartVersion,
     #[error("A chart’s version needs Helm values that Ringside can read with it.")]
     NoValues,
+    #[error("these files have more than {} MiB or {MAX_WORKLOADS} workloads: give only those of one Loki", MAX_MANIFEST_BYTES >> 20)]
+    TooLarge,
 }
 
 #[derive(Debug)]
@@ -64,6 +67,9 @@ impl ClusterReading {
             && let Ok(page) = ring::parse(text)
         {
             return Ok(Self::of_ring(page)?);
+        }
+        if exceeds_limits(files) {
+            return Err(ReadingError::TooLarge);
         }
         Self::of_facts(read_manifests_of(files).map_or_else(|| read_layers(files), Ok)?)
     }
@@ -187,7 +193,7 @@ pub fn read_manifests_of(files: &[(&str, &str)]) -> Option<ClusterFacts> {
 }
 
 /// Reads the files as `config` does, and leaves out those that it refuses.
-pub(crate) fn read_as_setup(files: &[(&str, &str)]) -> Option<ClusterFacts> {
+fn read_as_setup(files: &[(&str, &str)]) -> Option<ClusterFacts> {
     let setup: Vec<_> = files.iter().filter_map(|(name, text)| SetupFile::read(name, text).ok()).collect();
     read_setup(&setup).facts
 }

@@ -57,22 +57,26 @@ pub(super) struct KeptQuestion {
     pub(super) path: String,
     pub(super) status: String,
     is_missing: bool,
+    #[serde(default)]
+    pub(super) lacks_base: bool,
 }
 
 impl KeptInstallation {
     fn new(found: Installation) -> Self {
+        let name = found.label();
         let question = found.question.map(|question| KeptQuestion {
             headline: question.headline(),
             detail: question.detail(),
             command: question.command(),
             path: question.path().to_owned(),
             status: question.status(),
-            is_missing: matches!(question, FileQuestion::Missing { .. }),
+            is_missing: matches!(question, FileQuestion::Missing { .. } | FileQuestion::Base { .. }),
+            lacks_base: matches!(question, FileQuestion::Base { .. }),
         });
         let files = found.files.into_iter();
         let files =
             files.map(|file| KeptFile { reason: file.role.to_string(), name: file.path, text: file.text });
-        Self { name: found.name, files: files.collect(), question }
+        Self { name, files: files.collect(), question }
     }
 
     pub(super) fn texts(&self) -> Vec<(&str, &str)> {
@@ -133,13 +137,24 @@ impl TabFiles {
 
         let starts_over =
             origin == Origin::Folder || is_example || self.is_example || change["startsOver"] == true;
-        let mut files = if starts_over { Vec::new() } else { self.take_companions(&added)? };
+        let is_values = |file: &SourceFile| {
+            matches!(FileKind::of(&file.path, &file.text), FileKind::Values | FileKind::Overlay)
+        };
+        let lacked_base = self.current().and_then(|it| it.question.as_ref()).is_some_and(|it| it.lacks_base);
+        let mut files = if starts_over {
+            Vec::new()
+        } else if lacked_base && added.iter().all(is_values) {
+            self.take_overlays(&added)
+        } else {
+            self.take_companions(&added)?
+        };
         if files.is_empty() {
             let others = names(&change["others"]);
             let unopened = names(&change["unopened"]);
             *self = Self { other_count: others.len(), others, unopened, is_example, ..Self::default() };
         }
         let are_picked_together = origin == Origin::Named && added.len() > 1;
+        let overlay_count = if lacked_base { files.len() } else { 0 };
         for mut file in added {
             if file.path.is_empty() {
                 file.path = name_paste(&files);
@@ -147,8 +162,10 @@ impl TabFiles {
             files.push(file);
         }
 
-        let rivals = if are_picked_together { find_rivals(&files) } else { None };
-        self.insert(&files, rivals.unwrap_or_else(|| find(&files)));
+        files.rotate_left(overlay_count);
+
+        let open = if are_picked_together { find_rivals(&files) } else { find_lone_overlay(&files) };
+        self.insert(&files, open.unwrap_or_else(|| find(&files)));
         if self.installations.is_empty() { Err(LayersError::NoLoki.into()) } else { Ok(()) }
     }
 
@@ -175,6 +192,16 @@ impl TabFiles {
                 .all(|(new, kind)| new.path != file.path && kind.keeps(earlier, is_wanted))
         });
         Ok(files)
+    }
+
+    /// A base often has its overlay's name, in another folder.
+    fn take_overlays(&mut self, bases: &[SourceFile]) -> Vec<SourceFile> {
+        let mut files = self.take_current();
+        files.retain(|file| bases.iter().all(|base| base.text != file.text));
+        for file in files.iter_mut().filter(|file| bases.iter().any(|base| base.path == file.path)) {
+            file.path.insert_str(0, "overlay/");
+        }
+        files
     }
 
     fn take_current(&mut self) -> Vec<SourceFile> {
@@ -220,9 +247,20 @@ fn name_paste(files: &[SourceFile]) -> String {
 
 /// A file that was chosen along with Loki's, such as a `.env` or another program's configuration.
 fn is_unrelated(KeptFile { name, text, .. }: &KeptFile) -> bool {
-    let may_matter =
-        ["apiVersion", "services:", "loki"].iter().any(|word| text.contains(word)) || name.contains("values");
+    let may_matter = ["apiVersion", "services:", "loki"].iter().any(|word| text.contains(word))
+        || ["values", "kustomization"].iter().any(|word| name.contains(word));
     name.ends_with(".env") || !may_matter && SetupFile::read(name, text).is_err()
+}
+
+/// A paste may be an excerpt on purpose, but a file is whole.
+fn find_lone_overlay(files: &[SourceFile]) -> Option<Found> {
+    let [file @ SourceFile { origin: Origin::Named, .. }] = files else { return None };
+    if !file.path.contains('.') {
+        return None;
+    }
+
+    let found = find(&[SourceFile { origin: Origin::Folder, ..file.clone() }]);
+    found.installations.first()?.lacks_base().then_some(found)
 }
 
 /// Files that are picked together have no order, so staging must not become a layer of production.

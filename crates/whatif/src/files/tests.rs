@@ -134,3 +134,20 @@ fn what_the_tab_keeps_describes_the_same_cluster() {
         assert_eq!(read(&mask_secrets(&keep_lokis_parts(&text))), read(&text), "{text}");
     }
 }
+
+#[test]
+fn a_dropped_overlay_asks_for_its_base_and_then_lies_on_top_of_it() {
+    let overlay = "singleBinary: {persistence: {enabled: false}}\n";
+    let as_file = json!({ "add": [{ "name": "values.yaml", "text": overlay }] });
+    let base = json!({ "add": [{ "name": "values.yaml", "text": ONE_POD }] });
+
+    for dropped in [folder(&[("values.yaml", overlay)]), as_file] {
+        assert_shows(&after(std::slice::from_ref(&dropped)), "file-question", "add its base values");
+
+        for base in [base.clone(), paste(ONE_POD)] {
+            let state = after(&[dropped.clone(), base]);
+            assert_eq!(state["tab"]["isAsking"], false);
+            assert_eq!(state["tab"]["installations"][0]["files"][1]["text"], overlay);
+        }
+    }
+}

@@ -43,6 +43,7 @@ pub(crate) fn to_stored(mut tab: TabFiles, reading: Option<&Result<ClusterReadin
     });
     let hint = open.map(|question| match question.command {
         Some(_) => "Paste what it prints.".to_owned(),
+        None if question.lacks_base => "Paste the base values, or drop the whole repository.".to_owned(),
         None => format!("Paste {}, or drop the whole folder.", question.path),
     });
 

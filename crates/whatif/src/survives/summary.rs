@@ -1,7 +1,8 @@
 //! The table's headline for the commands that get files, but show no table: `check` and `config`.
 
 use ringside_cluster::facts::{ChunkStore, ClusterFacts};
-use ringside_config::release::grouping::Part;
+
+use ringside_config::manifests::description::exceeds_limits;
 use ringside_config::setup::read_layers;
 use ringside_config::upgrade_loss::UpgradeLoss;
 use serde::{Deserialize, Serialize};
@@ -9,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::SURVIVES;
 use super::table::Table;
 use crate::WhatIfQuery;
-use crate::cluster::reading::{ClusterReading, read_as_setup, read_manifests_of};
+use crate::cluster::reading::{ClusterReading, read_manifests_of};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Summary {
@@ -35,24 +36,16 @@ fn knows_its_storage(facts: &ClusterFacts) -> bool {
     !facts.files.charts.is_empty() || chunks.as_read().is_some() || are_on_a_disk
 }
 
-/// Unless an installer orders them, several values files may be clusters of their own, or come sorted by name.
-fn read_unordered(files: &[(&str, &str)]) -> Option<ClusterFacts> {
-    let has_installer =
-        || files.iter().any(|(_, text)| Part::read(text).is_some_and(|part| part.is_installer()));
-    match read_layers(files) {
-        Ok(facts) if facts.files.layers.len() < 2 || !facts.unread.is_empty() || has_installer() => {
-            Some(facts)
-        }
-        _ => read_as_setup(files),
-    }
-}
-
 impl Summary {
     /// Takes the names and texts of one installation. `None` unless they show where the logs are.
     pub fn of_files(files: &[(&str, &str)]) -> Option<Self> {
+        if exceeds_limits(files) {
+            return None;
+        }
+
         let of_manifests = read_manifests_of(files);
         let upgrade_loss = of_manifests.as_ref().and_then(UpgradeLoss::of_manifests);
-        let facts = of_manifests.or_else(|| read_unordered(files).filter(knows_its_storage))?;
+        let facts = of_manifests.or_else(|| read_layers(files).ok().filter(knows_its_storage))?;
         let mut query = WhatIfQuery::new(SURVIVES.name).ok()?;
         ClusterReading::of_facts(facts).ok()?.apply(&mut query, &[]).ok()?;
 

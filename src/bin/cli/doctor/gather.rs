@@ -7,6 +7,8 @@ use ringside::doctor::case::{ClusterInputs, DetectedInput, UnusableInput};
 use ringside::doctor::input::archive;
 use ringside::doctor::input::kind::{self, DETECTION_BYTES, InputKind};
 use ringside_config::finder::{FileQuestion, FileRole, Installation, Origin, is_candidate, is_sample};
+use ringside_config::manifests::installation::MAX_MANIFEST_BYTES;
+use ringside_config::manifests::object::mentions_workload;
 use ringside_doctor::case::live::add_found_file;
 use ringside_doctor::input::saved::{SNIFF_BYTES, is_document_or_code, is_output_of_loki, may_be_output};
 
@@ -69,7 +71,17 @@ impl CheckInputs {
             }
             let name = input::display_name(path);
             let mut reader = input::open(path)?;
-            let start = read_start(&mut reader, path, DETECTION_BYTES)?;
+            let mut start = read_start(&mut reader, path, DETECTION_BYTES)?;
+            if start.len() == DETECTION_BYTES
+                && mentions_workload(&String::from_utf8_lossy(&start))
+                && !is_output_of_loki(&name, &start)
+            {
+                start.extend(read_start(&mut reader, path, MAX_MANIFEST_BYTES)?);
+                walk.add_named(path, String::from_utf8_lossy(&start).into_owned());
+                named.push((name, start));
+                continue;
+            }
+
             let is_plain = start.len() < DETECTION_BYTES && !archive::is_archive(&start);
             let is_evidence =
                 || kind::detect(&start, true) == InputKind::Page || is_output_of_loki(&name, &start);
@@ -140,7 +152,11 @@ impl CheckInputs {
     }
 
     /// `named` has the names and the bytes of the user's own choice.
-    fn add_setup(&mut self, files: &ClusterFiles, named: Vec<(String, Vec<u8>)>) -> Result<(), InputError> {
+    fn add_setup(
+        &mut self,
+        files: &ClusterFiles,
+        mut named: Vec<(String, Vec<u8>)>,
+    ) -> Result<(), InputError> {
         match files.choose(USAGE) {
             Ok(installation) => {
                 self.installation = Some(installation.clone());
@@ -157,16 +173,19 @@ impl CheckInputs {
             }
         };
 
-        for (name, bytes) in named {
-            let is_script =
-                installation.files.iter().any(|file| file.path == name && file.role == FileRole::Runs);
-            if !is_script || is_config(&bytes) {
-                self.add(name, &*bytes, Origin::Named)?;
-            }
-        }
-        for file in installation.files.iter().filter(|file| !files.is_named(&file.path)) {
-            if matches!(file.role, FileRole::Config { .. }) || is_config(file.text.as_bytes()) {
-                self.add(file.path.clone(), file.text.as_bytes(), Origin::Folder)?;
+        for file in &installation.files {
+            let typed = named.iter().position(|(name, _)| *name == file.path).map(|at| named.remove(at).1);
+            let origin = if typed.is_some() { Origin::Named } else { Origin::Folder };
+            // Of a script, only the command for this Loki counts.
+            let bytes = typed
+                .as_deref()
+                .filter(|_| installation.script() != Some(&file.path))
+                .unwrap_or(file.text.as_bytes());
+
+            let is_wanted = matches!(file.role, FileRole::Config { .. })
+                || origin == Origin::Named && file.role != FileRole::Runs;
+            if bytes.len() < DETECTION_BYTES && (is_wanted || is_config(bytes)) {
+                self.add(file.path.clone(), bytes, origin)?;
             }
         }
         Ok(())

@@ -1,5 +1,6 @@
 //! Turns the files and folders of a command line into the files of one Loki, or into a question.
 
+mod scope;
 pub(crate) mod walk;
 
 use std::path::{Path, PathBuf};
@@ -7,9 +8,12 @@ use std::path::{Path, PathBuf};
 use ringside::base::text::{format_list, format_short_list, join_sentences, plural};
 use ringside::doctor::config::MAX_BYTES;
 use ringside_cluster::command::quote;
-use ringside_config::finder::{self, FileQuestion, FileRole, Found, Installation, MAX_INSTALLATIONS, Origin};
+use ringside_config::finder::{
+    self, FileQuestion, FileRole, Found, Installation, MAX_INSTALLATIONS, Need, Origin,
+};
 use ringside_whatif::cluster::reading::ClusterReading;
 
+use self::scope::Scope;
 use self::walk::Walk;
 use crate::input::{self, InputError};
 use crate::question::FilesQuestion;
@@ -61,12 +65,22 @@ impl ClusterFiles {
 
     pub(crate) fn find(mut walk: Walk) -> Self {
         let sources = std::mem::take(&mut walk.sources);
-        let named = sources
+        let named: Vec<_> = sources
             .iter()
             .filter(|file| file.origin == Origin::Named)
             .map(|file| file.path.clone())
             .collect();
-        Self { found: finder::find_with(sources, &|path| walk.load(path)), walk, named }
+
+        let found = match &walk.folders[..] {
+            [folder]
+                if named.is_empty()
+                    && let Some(scope) = Scope::new(folder) =>
+            {
+                scope.find(sources, &walk)
+            }
+            _ => finder::find_with(sources, "", &|path| walk.load(path.as_ref())),
+        };
+        Self { found, walk, named }
     }
 
     pub(crate) fn is_named(&self, path: &str) -> bool {
@@ -93,14 +107,17 @@ impl ClusterFiles {
                     commands: vec![(String::new(), command_for(only, usage))],
                 }),
             },
-            all => {
-                let bound = if all.len() < MAX_INSTALLATIONS { "" } else { "at least " };
-                Err(FilesQuestion {
-                    headline: "Which Loki do you mean?".to_owned(),
-                    detail: format!("These files describe {bound}{} installations.", all.len()),
-                    commands: all.iter().map(|it| (label(it), command_for(it, usage))).collect(),
-                })
-            }
+            _ => Err(self.ask_which(&|it| command_for(it, usage))),
+        }
+    }
+
+    pub(crate) fn ask_which(&self, command_for: &dyn Fn(&Installation) -> String) -> FilesQuestion {
+        let all = &self.found.installations;
+        let bound = if all.len() < MAX_INSTALLATIONS { "" } else { "at least " };
+        FilesQuestion {
+            headline: "Which Loki do you mean?".to_owned(),
+            detail: format!("These files describe {bound}{}.", plural(all.len() as u64, "installation")),
+            commands: all.iter().map(|it| (it.label(), command_for(it))).collect(),
         }
     }
 
@@ -156,25 +173,32 @@ impl ClusterFiles {
     }
 }
 
-fn label(installation: &Installation) -> String {
-    match &installation.question {
-        Some(question @ FileQuestion::Missing { .. }) => {
-            format!("{} (it needs {})", installation.name, question.path())
-        }
-        _ => installation.name.clone(),
-    }
-}
-
 fn command_for(installation: &Installation, usage: Usage<'_>) -> String {
     let stdin = input::display_name(Path::new("-"));
-    let paths = installation.files.iter().map(|file| if file.path == stdin { "-" } else { &file.path });
-    let Some(question) = &installation.question else { return usage.with(paths) };
-    let Some(producer) = question.command() else { return usage.with(paths.chain(["FILE"])) };
+    let excerpt = installation.script().zip(installation.script_lines.as_ref());
+    let is_piped = |path: &str| path == stdin || excerpt.is_some_and(|(script, _)| script == path);
+    let mut paths: Vec<_> =
+        installation.files.iter().map(|file| if is_piped(&file.path) { "-" } else { &file.path }).collect();
+
+    let Some((question, producer)) = installation.question.as_ref().and_then(|it| Some((it, it.command()?)))
+    else {
+        match installation.question {
+            None | Some(FileQuestion::Missing { need: Need::Unmounted, .. }) => {}
+            Some(FileQuestion::Base { .. }) => paths.insert(0, "BASE"),
+            Some(_) => paths.push("FILE"),
+        }
+        let pipe = excerpt.map(|(script, lines)| {
+            format!("sed -n {},{}p <{} | ", lines.start(), lines.end(), quote(script))
+        });
+        return pipe.unwrap_or_default() + &usage.with(paths.into_iter());
+    };
 
     // An override may mount another configuration, so the output decides which is read.
     let consumer = usage.with(["-"].into_iter());
     match question.path().rsplit_once('/') {
-        Some((folder, _)) if !matches!(question, FileQuestion::Manifest { .. }) => {
+        Some((folder, _))
+            if !matches!(question, FileQuestion::Manifest { .. } | FileQuestion::Variants { .. }) =>
+        {
             format!("(cd -- {} && {producer} | {consumer})", quote(folder))
         }
         _ => format!("{producer} | {consumer}"),

@@ -1,5 +1,6 @@
 //! Reads folders, and the files that other files name. It only opens regular files, and stays in the repository.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::io::{self, Read as _};
 use std::path::{MAIN_SEPARATOR, Path, PathBuf};
@@ -19,6 +20,9 @@ pub(crate) struct Walk {
     pub(crate) paths: Vec<PathBuf>,
     /// Each with its reason.
     pub(crate) unread: Vec<String>,
+    /// Texts that count in place of those on the disk. `None` hides a file.
+    pub(crate) replaced: BTreeMap<PathBuf, Option<String>>,
+    pub(super) folders: Vec<PathBuf>,
     boundaries: Vec<PathBuf>,
     byte_count: usize,
 }
@@ -27,18 +31,22 @@ pub(crate) fn to_name(path: &Path) -> String {
     path.strip_prefix(".").unwrap_or(path).to_string_lossy().replace(MAIN_SEPARATOR, "/")
 }
 
-fn is_skipped(entry: &DirEntry) -> bool {
-    entry.depth() > 0
-        && entry.file_type().is_dir()
-        && SKIPPED_FOLDERS.iter().any(|name| entry.file_name() == *name)
+/// Whether a tool has downloaded or built this folder.
+pub(super) fn is_generated(folder: &Path) -> bool {
+    let name = folder.file_name().unwrap_or_default();
+    SKIPPED_FOLDERS.iter().any(|skipped| name == *skipped)
+        || name == "target" && folder.with_file_name("Cargo.toml").exists()
+}
+
+pub(super) fn find_repository(folder: &Path) -> Option<&Path> {
+    folder.ancestors().find(|folder| folder.join(".git").exists())
 }
 
 impl Walk {
     /// Lets names lead to this folder's repository or, without one, to the folder itself.
     fn allow(&mut self, folder: &Path) {
         let Ok(folder) = Path::new(".").join(folder).canonicalize() else { return };
-        let repository = folder.ancestors().find(|folder| folder.join(".git").exists());
-        self.boundaries.push(repository.unwrap_or(&folder).to_owned());
+        self.boundaries.push(find_repository(&folder).unwrap_or(&folder).to_owned());
     }
 
     fn is_allowed(&self, path: &Path) -> bool {
@@ -56,11 +64,35 @@ impl Walk {
     }
 
     pub(crate) fn add_folder(&mut self, folder: &Path) -> Result<(), InputError> {
+        self.add_folder_without(folder, None)
+    }
+
+    pub(super) fn add_folder_without(
+        &mut self,
+        folder: &Path,
+        except: Option<&Path>,
+    ) -> Result<(), InputError> {
+        /// Files that are only listed, such as the chunks of a Loki that runs here, cost little.
+        const MAX_LISTED: usize = 5 * MAX_ENTRIES;
+
         self.allow(folder);
+        self.folders.push(folder.to_owned());
+        let is_skipped = |entry: &DirEntry| {
+            entry.depth() > 0
+                && entry.file_type().is_dir()
+                && (is_generated(entry.path()) || Some(entry.path()) == except)
+        };
+
         let mut buffer = Vec::new();
         let entries = WalkDir::new(folder).sort_by(|a, b| a.path().as_os_str().cmp(b.path().as_os_str()));
         for (count, entry) in entries.into_iter().filter_entry(|entry| !is_skipped(entry)).enumerate() {
-            if count > MAX_ENTRIES || self.byte_count > MAX_TOTAL_BYTES {
+            if count > MAX_LISTED {
+                return Err(InputError::in_file(
+                    folder,
+                    format!("it has more than {MAX_LISTED} files: name Loki’s files, or a smaller folder"),
+                ));
+            }
+            if self.sources.len() > MAX_ENTRIES || self.byte_count > MAX_TOTAL_BYTES {
                 let limits =
                     format!("{MAX_ENTRIES} files, or {} MiB of YAML and scripts", MAX_TOTAL_BYTES >> 20);
                 return Err(InputError::in_file(
@@ -101,8 +133,10 @@ impl Walk {
         }
     }
 
-    pub(super) fn load(&self, name: &str) -> Option<String> {
-        let path = Path::new(name);
+    pub(super) fn load(&self, path: &Path) -> Option<String> {
+        if let Some(text) = self.replaced.get(path) {
+            return text.clone();
+        }
         if self.is_allowed(path) { read_text(path, &mut Vec::new()).ok() } else { None }
     }
 }

@@ -8,9 +8,13 @@ use std::process::Command;
 
 use ringside::doctor::config::MAX_BYTES;
 use ringside::plan::HelmInput;
+use ringside_config::finder::{Installation, is_candidate};
 
 use super::process::Scratch;
+use crate::files::ClusterFiles;
+use crate::files::walk::{Walk, to_name};
 use crate::input::{self, InputError};
+use crate::question::FilesQuestion;
 
 /// How the working tree differs from a commit.
 pub(super) struct Base {
@@ -121,6 +125,45 @@ impl Base {
             }
         }
         Ok(Some(in_scratch(&resolved)).filter(|copy| copy.exists()))
+    }
+
+    /// Runs the finder on the folder as it was. `None` if it had no Loki.
+    pub(super) fn old_installation(
+        &self,
+        folder: &Path,
+        new: &Installation,
+        pick: &dyn Fn(&mut ClusterFiles) -> Result<Installation, FilesQuestion>,
+    ) -> Result<Option<Installation>, InputError> {
+        let paths_of = |it: &Installation| -> Vec<_> {
+            it.files.iter().map(|file| resolve(file.path.as_ref())).collect()
+        };
+        let mut paths = paths_of(new);
+        if !paths.iter().any(|path| self.knows(path)) {
+            return Ok(None);
+        }
+
+        let mut walk = Walk::default();
+        walk.add_folder(folder)?;
+        for (path, old) in &self.changes {
+            if is_candidate(&to_name(path)) || paths.contains(path) {
+                let was_there = old.as_ref().is_some_and(|old| self.root.join(old) == *path);
+                walk.replaced.insert(path.clone(), self.old_text(path).filter(|_| was_there));
+            }
+        }
+
+        let mut files = ClusterFiles::find(walk);
+        if files.found.installations.is_empty() {
+            return Ok(None);
+        }
+        let old = pick(&mut files)?;
+
+        paths.extend(paths_of(&old));
+        // A kustomization that isn't among the files may have chosen others.
+        if old.texts() != new.texts() || paths.iter().any(|path| self.changes.contains_key(path)) {
+            self.used.borrow_mut().extend(paths.iter().cloned());
+        }
+        self.inputs.borrow_mut().extend(paths);
+        Ok(Some(old))
     }
 
     fn old_text(&self, file: &Path) -> Option<String> {

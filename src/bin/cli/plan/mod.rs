@@ -1,10 +1,11 @@
 //! The `plan` command: predicts how a change to Loki's Helm values affects the cluster.
 
 mod base;
-mod folder;
+
 pub(crate) mod helm;
 mod loki;
 mod process;
+mod side;
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -14,15 +15,16 @@ use ringside::base::document::Document;
 use ringside::base::go::duration;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use ringside::doctor::config;
-use ringside::plan::{FailOn, Gate, MAX_MANIFEST_BYTES, PlanRequest, PlanReview, PlanVerdict};
+use ringside::plan::{FailOn, Gate, PlanRequest, PlanReview, PlanVerdict};
 use ringside_plan::context::{MissingOld, PlanContext};
 
 use self::base::{Base, resolve};
 use self::helm::{HelmArgs, RenderFailure};
+use self::side::Side;
 use crate::CommandOutcome;
 use crate::input::{self, InputError};
 use crate::settings::{self, parse_setting};
-use crate::terminal::Progress;
+use crate::terminal::{Progress, is_stdout_terminal, print_notice};
 
 /// Say what a change of Loki's manifests or Helm values does to the cluster, before it is merged.
 ///
@@ -31,15 +33,19 @@ use crate::terminal::Progress;
 /// Exit status: 0 passes, 1 something fails or gets weaker, 2 unusable input, 3 the files don't show enough.
 #[derive(Args)]
 pub(crate) struct PlanCommand {
-    /// The current file, or a folder that has it; `-` reads standard input. Alone, it is explained
+    /// The current file or folder; `-` reads standard input. Alone, it is explained
     #[arg(value_name = "OLD")]
     old: PathBuf,
-    /// The new file, or a diff
+    /// The new file or folder, or a diff
     #[arg(value_name = "NEW", group = "other_side")]
     new: Option<PathBuf>,
     /// Compare the one file, its layers and a local chart with their state at the merge base with this branch or commit. Prints nothing if none of them changed
     #[arg(long, value_name = "REF", group = "other_side")]
     base: Option<String>,
+    /// Which Loki to take, if a folder has several
+    #[arg(long, value_name = "NAME")]
+    installation: Option<String>,
+
     /// Let Loki verify each workload's configuration: its binary, or docker or podman to run the workload's own image
     #[arg(long, value_name = "COMMAND")]
     loki: Option<String>,
@@ -93,35 +99,26 @@ impl PlanCommand {
         self.helm.has_old_chart() || old.is_some() && old != new
     }
 
-    pub(crate) fn with_found_files(mut self) -> Result<Self, InputError> {
-        self.old = folder::find_file(&self.old)?;
-        self.new = self.new.as_deref().map(folder::find_file).transpose()?;
-        Ok(self)
-    }
-
     pub(crate) fn run(&self) -> Result<(Document, CommandOutcome), InputError> {
         let new_path = self.new.as_deref();
         let inputs = [Some(self.old.as_path()), new_path, self.ring.as_deref()];
         if inputs.into_iter().flatten().filter(|path| *path == Path::new("-")).count() > 1 {
             return Err(InputError::scenario("standard input can be only one of the files"));
         }
-        let read_values = |path: &Path| input::read(path, MAX_MANIFEST_BYTES);
         let base = self.base.as_deref().map(Base::open).transpose()?;
-        let old_path = match &base {
-            Some(base) => base.old_path(&self.old)?.filter(|_| base.knows(&self.old)),
-            None => new_path.map(|_| self.old.clone()),
-        };
+        let (old, new) = self.read_sides(base.as_ref())?;
+        let first = old.as_ref().unwrap_or(&new);
         let mut request = PlanRequest {
-            old: old_path.as_deref().map(read_values).transpose()?.unwrap_or_default(),
-            new: read_values(new_path.unwrap_or(&self.old))?,
-            old_name: input::display_name(&self.old),
-            new_name: input::display_name(new_path.unwrap_or(&self.old)),
+            old: old.as_ref().map(|old| old.text.clone()).unwrap_or_default(),
+            new: new.text.clone(),
+            old_name: first.name.clone(),
+            new_name: new.name.clone(),
             ring: self.ring.as_deref().map(|path| input::read(path, MAX_PAGE_BYTES)).transpose()?,
             settings: self.settings.iter().map(settings::for_plan).collect(),
         };
         let is_same_file =
             new_path.map(resolve) == Some(resolve(&self.old)) && !self.has_two_versions(&request);
-        let missing_old = match (&base, old_path) {
+        let missing_old = match (&base, &old) {
             (Some(_), None) => Some(MissingOld::NotInBase),
             (Some(_), _) if is_broken_yaml(&request.old) && !is_broken_yaml(&request.new) => {
                 request.old.clear();
@@ -129,12 +126,16 @@ impl PlanCommand {
             }
             _ => None,
         };
+        let only_old = first.unread.iter().filter(|name| !new.unread.contains(name));
         let context = PlanContext {
+            unread: new.unread.iter().chain(only_old).cloned().collect(),
+            other_files: new.other_changes.clone(),
+            is_other_release: first.is_other_release(&new),
             missing_old,
             shared_file: is_same_file.then(|| request.new_name.clone()),
             ..PlanContext::default()
         };
-        let Some(plan) = self.review(request, context, base.as_ref())? else {
+        let Some(plan) = self.review(request, context, [&first.path, &new.path], base.as_ref())? else {
             return Ok((Document::default(), CommandOutcome::Healthy));
         };
         let outcome = match plan.gated_verdict() {
@@ -148,6 +149,9 @@ impl PlanCommand {
                 let slash = if self.address.is_empty() || self.address.ends_with('/') { "" } else { "/" };
                 plan.to_markdown(&format!("{}{slash}", self.address)).into()
             }
+            _ if old.is_none() && base.is_none() && self.settings.is_empty() && !self.helm.is_requested() => {
+                after_headline(&new, plan.to_document())
+            }
             _ => plan.to_document(),
         };
         Ok((text, outcome))
@@ -158,12 +162,12 @@ impl PlanCommand {
         &self,
         mut request: PlanRequest,
         mut context: PlanContext,
+        paths: [&Path; 2],
         base: Option<&Base>,
     ) -> Result<Option<PlanReview>, InputError> {
         let gate = self.gate();
         let mut obstacle = None;
         if self.helm.is_requested() && !request.needs_other_files(&gate) {
-            let paths = [&*self.old, self.new.as_deref().unwrap_or(&self.old)];
             match self.helm.render(request.clone(), paths, base, &mut context) {
                 Ok(rendered) => request = rendered,
                 Err(RenderFailure::Obstacle(found)) => obstacle = Some(found.review(&gate)),
@@ -171,9 +175,13 @@ impl PlanCommand {
             }
         }
         if let Some(base) = base {
-            context.other_files = base.related_files(&self.old);
-            let is_unchanged =
-                base.knows(&self.old) && !base.was_any_change_read() && context.other_files.is_empty();
+            if !paths[1].is_dir() {
+                context.other_files.extend(base.related_files(paths[1]));
+            }
+            let is_unchanged = context.missing_old != Some(MissingOld::NotInBase)
+                && !base.was_any_change_read()
+                && context.other_files.is_empty()
+                && (context.unread.is_empty() || !base.differs(paths[1]));
             if is_unchanged && !self.has_two_versions(&request) {
                 return Ok(None);
             }
@@ -191,6 +199,23 @@ impl PlanCommand {
         let names = [&*request.old_name, &request.new_name, &ring];
         review.map(Some).map_err(|error| InputError::scenario(PlanContext::describe_error(&error, names)))
     }
+}
+
+/// Scripts take the first line of a piped plan for its verdict. A folder's notes are on standard error, so it goes there.
+fn after_headline(side: &Side, plan: Document) -> Document {
+    let mut document = Document::default();
+    if is_stdout_terminal()
+        && let Some(headline) = side.headline()
+    {
+        document.heading(headline);
+        document.blank_line();
+    } else if side.installation.is_some()
+        && let Some(headline) = side.headline()
+    {
+        print_notice(&headline);
+    }
+    document.append(plan);
+    document
 }
 
 /// Whether Helm can't read the text, as opposed to a template that something else fills in first.
