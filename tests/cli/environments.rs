@@ -191,7 +191,11 @@ fn plan_compares_an_installation_with_its_state_in_git() {
 
 #[test]
 fn plan_passes_no_change_that_the_merged_values_hide() {
-    for (argument, key) in [("-n b", "other-release"), ("-n a --post-renderer x", "unread-files")] {
+    for (argument, key) in [
+        ("-n b", "other-release"),
+        ("--set gateway.replicas=$N", "unread-files"),
+        ("-n a --post-renderer x", "unread-files"),
+    ] {
         let [old, new] = ["-n a", argument].map(|rest| format!("{INSTALL} {rest}\n"));
         let root = project(key, &[("base/values.yaml", BASE), ("old/up.sh", &old), ("new/up.sh", &new)]);
 
@@ -199,4 +203,26 @@ fn plan_passes_no_change_that_the_merged_values_hide() {
 
         assert!(text.contains("Can’t tell") && text.contains(key), "{text}");
     }
+}
+
+#[test]
+fn plan_does_not_overlook_a_tag_that_a_kustomization_changes() {
+    let [old, new] = [("old", "3.5.1"), ("new", "3.5.2")].map(|(side, tag)| {
+        let text =
+            format!("resources: [map.yaml, set.yaml]\nimages: [{{name: grafana/loki, newTag: {tag}}}]\n");
+        [Layout::Manifests.files(BASE, side, 3), vec![(format!("{side}/kustomization.yaml"), text)]].concat()
+    });
+
+    let text = run(&write("new-tag", &[old, new].concat()), "plan old new");
+
+    assert!(text.contains("Can’t tell") && text.contains("kustomization.yaml"), "{text}");
+}
+
+#[test]
+fn check_gives_manifests_the_advice_about_an_upgrade_that_loses_logs() {
+    let manifests = MANIFESTS.replace("path_prefix: /data", "path_prefix: /tmp").replace("/data/", "/tmp/");
+
+    let text = run(&project("upgrade-loss", &[("loki.yaml", &manifests)]), "check .");
+
+    assert!(text.starts_with("CHECK") && text.contains("first copy the folder"), "{text}");
 }

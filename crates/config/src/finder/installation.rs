@@ -24,7 +24,7 @@ pub struct Installation {
     pub script_lines: Option<RangeInclusive<usize>>,
     pub(super) command: Option<HelmInstall>,
     /// The kustomizations and applications that lead to it, even if they change nothing.
-    pub(super) included_by: Vec<String>,
+    pub included_by: Vec<String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -124,7 +124,7 @@ impl Installation {
     }
 
     pub fn rename_files(&mut self, rename: &dyn Fn(&str) -> String) {
-        let paths = self.files.iter_mut().map(|file| &mut file.path);
+        let paths = self.files.iter_mut().map(|file| &mut file.path).chain(&mut self.included_by);
         for path in paths.chain(self.question.as_mut().map(FileQuestion::source_mut)) {
             *path = rename(path);
         }
@@ -157,9 +157,11 @@ impl Installation {
 
 pub(super) fn name_all(installations: &mut [Installation], given_folder: &str) {
     let own_path = |installation: &Installation| {
-        let paths = installation.files.iter().map(|file| &file.path);
+        let paths = installation.files.iter().map(|file| &file.path).chain(&installation.included_by);
         paths
-            .min_by_key(|path| installations.iter().filter(|it| it.has(path)).count())
+            .min_by_key(|path| {
+                installations.iter().filter(|it| it.has(path) || it.included_by.contains(path)).count()
+            })
             .map_or("", |path| path.strip_prefix(given_folder).unwrap_or(path))
             .to_owned()
     };

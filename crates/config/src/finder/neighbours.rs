@@ -25,6 +25,11 @@ fn top_keys(file: &File) -> Vec<&str> {
     file.objects().into_iter().flat_map(Yaml::pairs).map(|(key, _)| key).collect()
 }
 
+/// Also true for an empty file.
+pub(super) fn has_only_chart_keys(file: &File) -> bool {
+    top_keys(file).iter().all(|key| KEY_LISTS.only_chart.contains(key)) && !file.is_malformed()
+}
+
 /// What `file` is to the nearest of Loki's values files.
 pub(super) fn relate(file: &File, values: &[&File]) -> Option<Relation> {
     let is_object =

@@ -8,9 +8,11 @@ use super::file::{File, Kind};
 use super::index::Index;
 use super::installation::{FileRole, Installation, MAX_INSTALLATIONS};
 use super::kustomize::{Chain, Overlays};
-use super::paths::{closeness, file_name, folder_of, to_pattern};
+use super::neighbours::has_only_chart_keys;
+use super::paths::{closeness, count_matching, file_name, folder_of, to_pattern};
 use super::question::{FileQuestion, Need};
 use crate::facts::outline::find_tool;
+use crate::mounts::has_variable;
 use crate::release::documents::{Cursor, OwnChart};
 use crate::release::installer::{Layer, ObjectSource, Tool, Yaml, is_loki};
 use crate::source::file::ConfigFile;
@@ -194,7 +196,7 @@ impl<'a> Release<'a> {
         }
     }
 
-    pub(super) fn add_local_chart(&mut self, folder: &str) -> Option<Rc<File>> {
+    fn add_local_chart(&mut self, folder: &str) -> Option<Rc<File>> {
         let chart = self.index.around(self.file, &format!("{folder}/Chart.yaml"))?;
         for variant in &mut self.variants {
             add_chart(self.index, &chart, variant);
@@ -270,6 +272,22 @@ impl<'a> Release<'a> {
 
     fn add_guesses(&mut self, path: &str) {
         let mut guesses = self.index.matching(self.file, path, Kind::Values);
+        if let Some(first) = guesses.first()
+            && file_name(path).contains('.')
+            && has_variable(path)
+        {
+            // An environment that changes nothing of Loki is still one.
+            let pattern = to_pattern(path);
+            let score = count_matching(&first.path, &pattern);
+            let fits = |file: &&Rc<File>| {
+                file.kind() == Kind::Other
+                    && count_matching(&file.path, &pattern) == score
+                    && file.path.matches('/').count() == first.path.matches('/').count()
+                    && has_only_chart_keys(file)
+            };
+            let others: Vec<_> = self.index.files.iter().filter(fits).take(MAX_LAYERS).cloned().collect();
+            guesses.extend(others.into_iter().filter(|_| self.has_values));
+        }
         guesses.retain(|guess| !self.variants[0].has(&guess.path));
         self.has_values |= !guesses.is_empty();
         self.add_one_of(&guesses, &FileRole::LOOSE_VALUES);

@@ -1,14 +1,16 @@
 //! Follows the commands in scripts and units. Their working folder is unknown, so their paths are only hints.
 
+use std::rc::Rc;
+
 use ringside_cluster::facts::ReleaseTool;
 
 use super::compose::guess_or_ask;
 use super::file::{File, Kind};
 use super::index::Index;
 use super::installation::{FileRole, Installation, MAX_INSTALLATIONS};
-use super::paths::{file_name, folder_of};
+use super::paths::file_name;
 use super::question::{FileQuestion, Need};
-use super::releases::Release;
+use super::releases::{Release, add_chart};
 use crate::source::helm_command::{Arguments, HelmInstall, find_possible_installs};
 
 pub(super) fn find_helm(index: &Index<'_>) -> Vec<Installation> {
@@ -32,13 +34,13 @@ pub(super) fn find_helm(index: &Index<'_>) -> Vec<Installation> {
 }
 
 fn follow_helm(index: &Index<'_>, file: &File) -> Vec<Installation> {
-    let is_kind = |path: &str, kind| index.around(file, path).is_some_and(|it| it.kind() == kind);
-    let is_for_loki = |HelmInstall { arguments, .. }: &HelmInstall| {
-        let chart = index.around(file, &format!("{}/Chart.yaml", arguments.chart));
+    let is_for_loki = |install @ HelmInstall { arguments, .. }: &HelmInstall| {
+        let is_values =
+            |path: &String| locate(index, file, install, path).is_some_and(|it| it.kind() == Kind::Values);
         arguments.names_loki()
-            || match chart {
+            || match locate(index, file, install, &format!("{}/Chart.yaml", arguments.chart)) {
                 Some(chart) => chart.kind() == Kind::WrapperChart,
-                None => arguments.files.iter().any(|path| is_kind(path, Kind::Values)),
+                None => arguments.files.iter().any(is_values),
             }
     };
     let installs: Vec<_> =
@@ -54,16 +56,12 @@ fn follow_helm(index: &Index<'_>, file: &File) -> Vec<Installation> {
         own.script_lines = (installs.len() > 1).then(|| install.lines.clone());
         own.command = Some(install.clone());
 
-        // A task may run in the chart's folder, which only its values give away.
-        if release.add_local_chart(chart).is_none()
-            && chart.trim_end_matches('/') == "."
-            && let Some(path) = files.first()
-            && let [values] = &index.matching(file, path, Kind::Values)[..]
-        {
-            release.add_local_chart(folder_of(&values.path));
+        if let Some(chart) = locate(index, file, install, &format!("{chart}/Chart.yaml")) {
+            add_chart(index, &chart, own);
+            release.has_values = true;
         }
         for path in files {
-            release.add_values(path, index.around(file, path));
+            release.add_values(path, locate(index, file, install, path));
         }
 
         let is_alone = release.variants[0].files.len() == 1;
@@ -78,6 +76,12 @@ fn follow_helm(index: &Index<'_>, file: &File) -> Vec<Installation> {
         }
     }
     found
+}
+
+fn locate(index: &Index<'_>, script: &File, install: &HelmInstall, path: &str) -> Option<Rc<File>> {
+    let in_folder =
+        install.folder.as_ref().and_then(|folder| index.around(script, &format!("{folder}/{path}")));
+    in_folder.or_else(|| index.around(script, path))
 }
 
 /// Whether a container of another installation starts with this script, and has it as a leftover.

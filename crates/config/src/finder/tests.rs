@@ -385,3 +385,27 @@ fn the_stock_image_has_no_configuration_where_nothing_is_mounted() {
         ["compose.yaml ? /etc/loki.yaml"]
     );
 }
+
+#[test]
+fn an_environment_whose_values_are_empty_is_listed_too() {
+    let script = "helm upgrade loki grafana/loki -f values.yaml -f env/$STAGE.yaml\n";
+    let files =
+        [("env/dev.yaml", OVERLAY), ("env/prod.yaml", "{}\n"), ("up.sh", script), ("values.yaml", VALUES)];
+
+    assert_eq!(in_folder(&files), ["up.sh values.yaml env/dev.yaml", "up.sh values.yaml env/prod.yaml"]);
+}
+
+#[test]
+fn a_script_leads_to_the_chart_in_its_working_folder_and_leaves_its_other_changes_over() {
+    let script = "cd logs\nhelm upgrade logs . --set 'loki.write.extraArgs={-ring.a=1}'\nkubectl scale sts loki-write --replicas=1\n";
+    let files = [
+        ("logs/Chart.yaml", WRAPPER),
+        ("logs/values.yaml", "loki:\n  write: {replicas: 3}\n"),
+        ("up.sh", script),
+    ];
+
+    let found = find(&sources(&files, Origin::Folder));
+
+    let facts = crate::setup::read_layers(&found.installations[0].texts()).unwrap();
+    assert_eq!(facts.unread_names(), ["Loki’s flag -ring.a", "the kubectl scale of a script"]);
+}

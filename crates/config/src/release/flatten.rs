@@ -1,5 +1,7 @@
 //! Writes the files of an installation as the one text that each side of a plan is.
 
+use std::collections::BTreeSet;
+
 use ringside_cluster::facts::ResourceNames;
 
 use super::joined::JoinedFiles;
@@ -7,7 +9,8 @@ use crate::source::file::ConfigFile;
 use crate::source::helm_command::find_names;
 use crate::source::wrapper::block_range;
 use crate::syntax::error::{MAX_BYTES, MAX_DEPTH};
-use crate::syntax::yaml::{NodeId, NodeKind};
+use crate::syntax::yaml::{MapEntry, NodeId, NodeKind};
+use crate::value::{display_value, is_unknown};
 
 pub struct FlatValues {
     pub text: String,
@@ -34,7 +37,26 @@ pub fn flatten(files: &[(&str, &str)]) -> Option<FlatValues> {
     let mut unread: Vec<_> =
         layering.unread.iter().map(|it| &it.name).chain(&layering.unused).cloned().collect();
     unread.extend(file.tree.has_template_branches.then(|| "the lines with templates".to_owned()));
+    unread.extend(list_variables(&file));
     Some(FlatValues { text, unread, names: find_names(file.text).unwrap_or_else(|| layering.names.clone()) })
+}
+
+/// They look the same on both sides, even if their values change.
+fn list_variables(file: &ConfigFile<'_>) -> BTreeSet<String> {
+    const DECISIVE: [&str; 4] = ["enabled", "replica", "tag", "mode"];
+    const CREDENTIALS: [&str; 4] = ["key", "password", "secret", "token"];
+
+    let matters = |entry: &&MapEntry| {
+        let value = file.tree.node(entry.value.node);
+        let has_any = |words: &[&str]| words.iter().any(|word| entry.key.to_lowercase().contains(word));
+        value.text().is_some()
+            && is_unknown(value)
+            && (has_any(&DECISIVE) || value.span.is_empty() && !has_any(&CREDENTIALS))
+    };
+
+    let mut keys: Vec<_> = file.tree.all_entries().filter(matters).map(|entry| &*entry.key).collect();
+    keys.extend((file.chart.version.is_none() && file.text.contains("--version")).then_some("--version"));
+    keys.into_iter().map(|key| format!("the variable for {}", display_value(key))).collect()
 }
 
 /// `None` if aliases make it too large.

@@ -25,7 +25,8 @@ impl Documents {
             .filter(is_missing)
             .take(MAX_NAMES)
             .filter_map(|path| path.split('?').next()?.rsplit('/').next());
-        self.unused.extend(missing.map(display_value));
+        self.unused
+            .extend(missing.map(|name| display_value(if name == "-" { "the piped values" } else { name })));
     }
 
     pub(super) fn name_leftovers(&mut self, installer: Option<&TreeInstaller>, layering: &mut Layering) {

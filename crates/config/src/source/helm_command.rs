@@ -9,6 +9,8 @@ use crate::release::installer::{is_loki, to_resource_name};
 use crate::syntax::shell::split_command;
 use crate::value::display_value;
 
+/// The time for each grows with the length of its line.
+const MAX_INSTALLS: usize = 128;
 const PROGRAMS: [&str; 4] = ["$(HELM) ", "${HELM} ", "$HELM ", "helm3 "];
 const HARMLESS_SWITCHES: &str = "-g -i --atomic --cleanup-on-fail --create-namespace --debug --dependency-update --devel \
     --disable-openapi-validation --force --force-conflicts --force-replace --generate-name --hide-notes --include-crds \
@@ -22,8 +24,10 @@ const HARMLESS_OPTIONS: &str = "-l -o --burst-limit --ca-file --cert-file --desc
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct HelmInstall {
     pub(crate) lines: RangeInclusive<usize>,
-    /// On one line.
+    /// On one line, and then the bare names of the commands around it that change its result.
     pub(crate) command: String,
+    /// The working folder, if a line just before it names one.
+    pub(crate) folder: Option<String>,
     pub(crate) arguments: Arguments,
 }
 
@@ -70,7 +74,52 @@ pub(crate) fn find_possible_installs(text: &str) -> Vec<HelmInstall> {
     };
     let lines: Vec<_> = text.lines().map(str::trim).zip(1..).collect();
     let has_helm = |(line, _): &(&str, usize)| line.contains("helm") || line.contains("HELM");
-    lines.chunk_by(is_continued).filter(|lines| lines.iter().any(has_helm)).flat_map(read_installs).collect()
+    let commands = lines.chunk_by(is_continued).filter(|lines| lines.iter().any(has_helm));
+    let mut installs: Vec<_> = commands.flat_map(read_installs).take(MAX_INSTALLS).collect();
+
+    let lines: Vec<_> = text.lines().collect();
+    installs.iter_mut().for_each(|install| install.look_around(&lines));
+    installs
+}
+
+impl HelmInstall {
+    fn look_around(&mut self, lines: &[&str]) {
+        const REACH: usize = 8;
+
+        // A target of Make, or another step of a workflow, has commands of its own.
+        let is_same_task = |line: &&&str| {
+            let is_target =
+                !line.starts_with([' ', '\t']) && line.split(' ').next().is_some_and(|it| it.ends_with(':'));
+            !is_target && !line.contains("- name:") && !line.contains("desc:")
+        };
+        let (before, after) = lines.split_at(*self.lines.start());
+        let before = before.iter().rev().take(REACH).take_while(is_same_task);
+        let after = after.iter().skip(self.lines.clone().count() - 1).take(REACH).take_while(is_same_task);
+
+        self.folder = before.clone().find_map(|line| {
+            let mut words = line.split([' ', '\t', '"', ';', '(', '@']).filter(|word| !word.is_empty());
+            words.find(|word| matches!(*word, "cd" | "pushd" | "dir:" | "working-directory:"))?;
+            words.next().map(str::to_owned)
+        });
+
+        for line in
+            before.chain(after).filter(|line| !line.trim_start().starts_with('#') && !line.contains("echo"))
+        {
+            let has = |word| line.split_whitespace().any(|it| it == word);
+            let file = self.arguments.files.iter().find(|path| line.contains(*path));
+            let (name, target) = match file {
+                Some(path) if has("yq") && has("-i") => ("yq -i", &**path),
+                _ if !has("kubectl") || !line.contains("loki") => continue,
+                _ if has("scale") => ("kubectl scale", "loki"),
+                _ if has("patch") && (line.contains("sts") || line.contains("statefulset")) => {
+                    ("kubectl patch", "sts loki")
+                }
+                _ => continue,
+            };
+            self.command += &format!("\n{name} {target}");
+            self.arguments.unread.push(format!("the {name} of a script"));
+        }
+    }
 }
 
 /// `None` unless the text installs Loki exactly once.
@@ -105,7 +154,7 @@ fn read_installs(lines: &[(&str, usize)]) -> Vec<HelmInstall> {
         let is_printed = before.rsplit([';', '&', '|']).next().is_some_and(|it| it.contains("echo"));
         if !is_printed && let Some(arguments) = Arguments::read(&words[1..]) {
             let lines = lines[0].1..=lines[lines.len() - 1].1;
-            installs.push(HelmInstall { lines, command: command.trim().to_owned(), arguments });
+            installs.push(HelmInstall { lines, command: command.trim().to_owned(), folder: None, arguments });
         }
     }
     installs
@@ -172,6 +221,17 @@ impl Arguments {
 
         for pair in list.split(is_separator).filter(|pair| !pair.is_empty()) {
             match pair.split_once('=') {
+                Some((path, value))
+                    if let Some(items) = value.strip_prefix('{').and_then(|it| it.strip_suffix('}'))
+                        && !has_variable(items)
+                        && !items.is_empty() =>
+                {
+                    // A list replaces the earlier one.
+                    self.assign("--set", &format!("{path}=null"));
+                    for (index, item) in items.split(',').enumerate() {
+                        self.assign(flag, &format!("{path}[{index}]={item}"));
+                    }
+                }
                 Some((path, value)) if !has_variable(path) => self.assignments.push(Assignment {
                     path: path.replace("\\\\", "\\").replace("\\[", "[").replace("\\]", "]"),
                     value: (flag != "--set-file" && !value.contains(['$', '{', '`']))

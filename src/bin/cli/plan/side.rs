@@ -27,7 +27,7 @@ pub(super) struct Side {
     pub(super) name: String,
     pub(super) text: String,
     pub(super) unread: Vec<String>,
-    /// Loki's files that changed, but belong to no installation.
+    /// Loki's files that changed, but aren't part of the text.
     pub(super) other_changes: Vec<String>,
     pub(super) names: Option<ResourceNames>,
     pub(super) installation: Option<Installation>,
@@ -130,7 +130,7 @@ impl PlanCommand {
         Choice { name: self.installation.as_deref(), command }
     }
 
-    /// `None` for a file. `unused` gets Loki's files that belong to no installation.
+    /// `None` for a file. `unused` gets the files about Loki that it leaves out.
     fn find_installation(
         &self,
         path: &Path,
@@ -144,7 +144,16 @@ impl PlanCommand {
         let mut files = ClusterFiles::read(&[path.to_owned()])?;
         let installation = self.choice().pick(&mut files)?;
         notes.push(files.describe());
-        *unused = files.found.unused;
+        // What is harmless for the table, such as a new tag, may still restart pods.
+        let may_restart = |path: &&String| {
+            let text = fs::read_to_string(path).unwrap_or_default();
+            !installation.has(path)
+                && ["images", "patches", "postBuild", "name", "common", "labels"]
+                    .iter()
+                    .any(|key| text.lines().any(|line| line.trim_start().starts_with(key)))
+        };
+        *unused =
+            installation.included_by.iter().filter(may_restart).cloned().chain(files.found.unused).collect();
         Ok(Some(installation))
     }
 
