@@ -55,6 +55,18 @@ pub(super) fn read(manifests: &str, has_operator: bool) -> Result<Facts, String>
     };
 
     let factor_keys = ["ingester.lifecycler.ring.replication_factor", "common.replication_factor"];
+    // The distributors decide how many copies a line gets.
+    let containers =
+        objects.iter().flat_map(|object| list(&object["spec"]["template"]["spec"]["containers"]));
+    let mut commands = containers.map(|container| list(&container["args"]));
+    let factor = match commands.find(|arguments| arguments.iter().any(|it| it == "-target=distributor")) {
+        Some(arguments) => {
+            let mut flags = arguments.iter().rev().filter_map(Value::as_str);
+            let flag = flags.find_map(|it| it.strip_prefix("-distributor.replication-factor="));
+            flag.map(str::to_owned).or_else(|| look_up(&config, &factor_keys, "3"))
+        }
+        None => setting("distributor.replication-factor", &factor_keys, "3"),
+    };
     let timeout_keys = ["ingester.lifecycler.ring.heartbeat_timeout", "common.ring.heartbeat_timeout"];
     let flush_keys = ["ingester.wal.flush_on_shutdown"];
     let limit_keys = ["limits_config.max_global_streams_per_user"];
@@ -76,7 +88,7 @@ pub(super) fn read(manifests: &str, has_operator: bool) -> Result<Facts, String>
         ("mode", workload.mode().map(String::from)),
         ("ingesters", Some(workloads.iter().map(Workload::replicas).sum::<u64>().to_string())),
         ("zones", Some(zones.to_string())),
-        ("replication_factor", setting("distributor.replication-factor", &factor_keys, "3")),
+        ("replication_factor", factor),
         ("wal", wal().map(String::from)),
         ("chunks", chunks().map(String::from)),
         ("flush_on_shutdown", setting("ingester.flush-on-shutdown", &flush_keys, "false")),

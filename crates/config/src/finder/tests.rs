@@ -407,5 +407,5 @@ fn a_script_leads_to_the_chart_in_its_working_folder_and_leaves_its_other_change
     let found = find(&sources(&files, Origin::Folder));
 
     let facts = crate::setup::read_layers(&found.installations[0].texts()).unwrap();
-    assert_eq!(facts.unread_names(), ["Loki’s flag -ring.a", "the kubectl scale of a script"]);
+    assert_eq!(facts.unread_names(), ["Loki’s flag -ring.a", "a script’s call of kubectl"]);
 }

@@ -107,17 +107,17 @@ impl HelmInstall {
         {
             let has = |word| line.split_whitespace().any(|it| it == word);
             let file = self.arguments.files.iter().find(|path| line.contains(*path));
-            let (name, target) = match file {
-                Some(path) if has("yq") && has("-i") => ("yq -i", &**path),
+            let [program, verb, target] = match file {
+                Some(path) if has("yq") && has("-i") => ["yq", "-i", path],
                 _ if !has("kubectl") || !line.contains("loki") => continue,
-                _ if has("scale") => ("kubectl scale", "loki"),
+                _ if has("scale") => ["kubectl", "scale", "loki"],
                 _ if has("patch") && (line.contains("sts") || line.contains("statefulset")) => {
-                    ("kubectl patch", "sts loki")
+                    ["kubectl", "patch", "sts loki"]
                 }
                 _ => continue,
             };
-            self.command += &format!("\n{name} {target}");
-            self.arguments.unread.push(format!("the {name} of a script"));
+            self.command += &format!("\n{program} {verb} {target}");
+            self.arguments.unread.push(format!("a script’s call of {program}"));
         }
     }
 }
