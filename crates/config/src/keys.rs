@@ -78,6 +78,11 @@ pub(super) fn flag_name(key: &str) -> String {
     format!("{prefix}{}", name.replace("kvstore.", "").replace('_', "-"))
 }
 
+/// `list` has spaces between its words.
+pub(crate) fn is_in(list: &str, word: &str) -> bool {
+    list.split(' ').any(|known| known == word)
+}
+
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeSet;

@@ -17,6 +17,7 @@ use super::release::joined::JoinedFiles;
 use super::release::paths::segments;
 use super::rules::{build_finding, cluster, health, text};
 use super::source::file::ConfigFile;
+use super::source::helm_command::starts_with_helm;
 use super::source::other_tool::{is_of_other_tool, only_copies_files};
 use super::source::service::{LokiService, find_compose_error, find_services};
 use super::source::startup::Startup;
@@ -73,7 +74,7 @@ impl SetupFile {
         {
             return Err(error);
         }
-        let is_command = text.trim_start().starts_with("helm ");
+        let is_command = starts_with_helm(text);
         let part = if is_command { Part::of_script(text) } else { Part::read(text) };
         if let (Err(error), Some(Part { kind, .. })) = (&result, &part)
             && *kind != PartKind::Values
@@ -382,18 +383,21 @@ fn apply_launchers(files: &[SetupFile], results: Vec<Examined>) -> Setup {
         let of_services =
             files.iter().flat_map(|file| &file.services).flat_map(|service| service.unread.clone());
         for name in with_flags.map(|file| display_value(&file.name)).chain(of_services).take(MAX_LINKS) {
-            if !facts.unread_names().contains(&name) {
+            if !facts.unread.contains(&Leftover::Input(name.clone())) {
                 facts.add_unread(name, true);
             }
         }
         facts.add_leftovers(files.iter().flat_map(|file| &file.services).flat_map(|it| it.leftovers.clone()));
 
         let mut other_releases = Vec::new();
-        let own = facts.clone();
+
         for (index, is_ingester, other) in all_facts {
             if !other.files.charts.is_empty() {
                 other_releases.push(index);
-            } else if is_ingester && own.files.charts.is_empty() && !has_same_ring_and_folders(&own, &other) {
+            } else if is_ingester
+                && facts.files.charts.is_empty()
+                && !has_same_ring_and_folders(facts, &other)
+            {
                 facts.add_leftovers([Leftover::Process(display_value(&files[index].name))]);
             }
         }

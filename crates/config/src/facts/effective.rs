@@ -24,6 +24,12 @@ pub(crate) struct Settings {
     pub(super) reasons: Vec<(String, Reason)>,
 }
 
+impl Settings {
+    pub(super) fn get(&self, key: &str) -> Option<&EffectiveValue> {
+        self.values.iter().find(|value| value.key == key)
+    }
+}
+
 /// A value that Loki would reject.
 #[derive(Debug, Clone)]
 pub(crate) struct InvalidValue {
@@ -119,7 +125,7 @@ struct ValueResolver<'a> {
 
 impl ValueResolver<'_> {
     fn get(&self, key: &str) -> Option<&EffectiveValue> {
-        self.settings.values.iter().find(|value| value.key == key)
+        self.settings.get(key)
     }
 
     fn push(&mut self, key: &str, value: ConfigValue, origin: ValueOrigin, note: &str) {

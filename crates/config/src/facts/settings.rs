@@ -25,10 +25,6 @@ impl ConfigReport {
 }
 
 impl Settings {
-    fn get(&self, key: &str) -> Option<&EffectiveValue> {
-        self.values.iter().find(|value| value.key == key)
-    }
-
     fn reason(&self, setting: &EffectiveValue) -> Reason {
         let of_key = |key: &str| Some(self.reasons.iter().find(|(other, _)| other == key)?.1.clone());
         of_key(&setting.key).unwrap_or_else(|| match &setting.origin {

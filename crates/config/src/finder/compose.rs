@@ -93,15 +93,18 @@ fn is_override_of(file: &File, base: &File) -> bool {
         let lacks = |keys: &[&str]| keys.iter().all(|key| service.at(key).is_null());
         lacks(&["image", "build", "extends"]) || lacks(&["command", "volumes", "build", "ports", "extends"])
     };
-    let own = || definitions(file, base);
-    if !(are_named || is_above && is_below) {
-        // `COMPOSE_FILE` and `include` reach into other folders, but a Loki with an image may run there alone.
-        return file.mentions("loki")
-            && !own().is_empty()
-            && own().iter().all(|it| ["image", "build", "extends"].iter().all(|key| it.at(key).is_null()));
+    let is_near = are_named || is_above && is_below;
+    if !is_near && !file.mentions("loki") {
+        return false;
     }
 
-    let own = own();
+    let own = definitions(file, base);
+    if !is_near {
+        // `COMPOSE_FILE` and `include` reach into other folders, but a Loki with an image may run there alone.
+        return !own.is_empty()
+            && own.iter().all(|it| ["image", "build", "extends"].iter().all(|key| it.at(key).is_null()));
+    }
+
     let is_meant = file_name(&file.path).contains("override") || are_named && is_above && is_below;
     if own.is_empty() { changes_volume(file, base) } else { is_meant || own.iter().all(is_partial) }
 }

@@ -74,11 +74,12 @@ fn find_base<'a>(index: &'a Index<'_>, file: &File) -> Option<&'a Rc<File>> {
     let only_whole_above = || {
         let above = others().filter(|other| file.path.starts_with(folder_of(&other.path)));
         let mut whole = above.take(MAX_INSTALLATIONS).filter(|other| !other.is_fragment());
-        whole.next().filter(|_| whole.next().is_none() && file.is_fragment())
+        let first = whole.next()?;
+        whole.next().is_none().then_some(first)
     };
 
     let named = others().filter(is_named_as_base).max_by_key(|other| closeness(&other.path, &file.path));
-    named.or_else(only_whole_above)
+    if named.is_none() && file.is_fragment() { only_whole_above() } else { named }
 }
 
 /// Numbered files in one folder, such as `loki-1.yaml` and `loki-2.yaml`, are the processes of one cluster.

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use super::file::{File, Kind, Origin, SourceFile};
 use crate::helm::versions::parse_loki_version;
+use crate::keys::is_in;
 use crate::release::documents::Cursor;
 use crate::release::installer::Yaml;
 use crate::source::wrapper::find_loki_version;
@@ -148,7 +149,7 @@ fn may_match(pattern: &str, text: &str) -> bool {
 }
 
 fn is_harmless_key(key: &str) -> bool {
-    HARMLESS_KEYS.split(' ').any(|known| known == key)
+    is_in(HARMLESS_KEYS, key)
 }
 
 /// Among a chart's values, the same words have other meanings.
@@ -166,7 +167,8 @@ fn is_harmless(patch: Cursor<'_>) -> bool {
     let mut pending = vec![patch];
     for _ in 0..MAX_NODES {
         let Some(node) = pending.pop() else { return true };
-        let (pairs, items) = (node.pairs(), node.list());
+        let pairs = node.pairs();
+        let items = node.list();
         if pairs.is_empty() && items.is_empty() || pairs.iter().any(|(key, _)| key.starts_with("values")) {
             return false;
         }

@@ -275,6 +275,7 @@ impl<'a> Release<'a> {
         if let Some(first) = guesses.first()
             && file_name(path).contains('.')
             && has_variable(path)
+            && self.has_values
         {
             // An environment that changes nothing of Loki is still one.
             let pattern = to_pattern(path);
@@ -286,7 +287,7 @@ impl<'a> Release<'a> {
                     && has_only_chart_keys(file)
             };
             let others: Vec<_> = self.index.files.iter().filter(fits).take(MAX_LAYERS).cloned().collect();
-            guesses.extend(others.into_iter().filter(|_| self.has_values));
+            guesses.extend(others);
         }
         guesses.retain(|guess| !self.variants[0].has(&guess.path));
         self.has_values |= !guesses.is_empty();

@@ -11,7 +11,7 @@ use super::installation::{FileRole, Installation, MAX_INSTALLATIONS};
 use super::paths::file_name;
 use super::question::{FileQuestion, Need};
 use super::releases::{Release, add_chart};
-use crate::source::helm_command::{Arguments, HelmInstall, find_possible_installs};
+use crate::source::helm_command::{Arguments, HelmInstall, find_possible_installs, mentions_helm};
 
 pub(super) fn find_helm(index: &Index<'_>) -> Vec<Installation> {
     // Such a script needn't have the word "loki", but only counts if it names Loki's files.
@@ -20,7 +20,7 @@ pub(super) fn find_helm(index: &Index<'_>) -> Vec<Installation> {
         has_values
             && file.kind() == Kind::Other
             && !file_name(&file.path).starts_with("values.")
-            && (file.mentions("helm") || file.mentions("HELM"))
+            && mentions_helm(&file.text)
             && !index.is_inside_chart(file)
     });
 

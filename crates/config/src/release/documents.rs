@@ -7,6 +7,7 @@ use ringside_engine::internal::sort;
 use super::installer::{Installer, Layer, Tool, Yaml, read_oci_repository};
 use super::paths::likeness;
 use crate::ConfigError;
+use crate::source::helm_command::starts_with_helm;
 use crate::source::recognise::is_chart_values;
 use crate::source::wrapper::ChartRef;
 use crate::source::{helm_set, wrapper};
@@ -144,9 +145,7 @@ impl Documents {
         let parsed = self.tree.add_documents(text, file.range.clone());
         // A script is read as a command. It is no error that it isn't YAML.
         let has_map = self.tree.documents[start..].iter().any(|root| self.tree.node(*root).is_map());
-        if !file.name.is_empty()
-            && (!has_map && helm_set::has_command(source) || source.trim_start().starts_with("helm "))
-        {
+        if !file.name.is_empty() && (!has_map && helm_set::has_command(source) || starts_with_helm(source)) {
             self.tree.documents.truncate(start);
             return Ok(());
         }

@@ -1,5 +1,6 @@
 //! The keys of a Compose service. One that is neither read nor harmless is named as unread.
 
+use crate::keys::is_in;
 use crate::syntax::yaml::{NodeId, YamlTree};
 use crate::value::display_value;
 
@@ -17,10 +18,6 @@ const MOUNT_OPTIONS: &str =
 
 /// Further ones would add nothing to the warning.
 const MAX_NAMES: usize = 5;
-
-fn is_in(list: &str, word: &str) -> bool {
-    list.split(' ').any(|known| known == word)
-}
 
 pub(crate) fn is_harmless(key: &str) -> bool {
     is_in(HARMLESS, key) || HARMLESS_PREFIXES.iter().any(|prefix| key.starts_with(prefix))

@@ -4,6 +4,7 @@ use std::ops::RangeInclusive;
 
 use ringside_cluster::facts::ResourceNames;
 
+use crate::keys::is_in;
 use crate::mounts::has_variable;
 use crate::release::installer::{is_loki, to_resource_name};
 use crate::syntax::shell::split_command;
@@ -52,6 +53,15 @@ pub(crate) struct Assignment {
     pub(crate) is_string: bool,
 }
 
+pub(crate) fn mentions_helm(text: &str) -> bool {
+    text.contains("helm") || text.contains("HELM")
+}
+
+/// That is all that the finder leaves of a script.
+pub(crate) fn starts_with_helm(text: &str) -> bool {
+    text.trim_start().starts_with("helm ")
+}
+
 /// Those that name Loki or, without any, those whose chart is a variable or a folder.
 pub(crate) fn find_installs(text: &str) -> Vec<HelmInstall> {
     let mut installs = find_possible_installs(text);
@@ -63,7 +73,7 @@ pub(crate) fn find_installs(text: &str) -> Vec<HelmInstall> {
 
 /// All but those that name another chart.
 pub(crate) fn find_possible_installs(text: &str) -> Vec<HelmInstall> {
-    if !text.contains("helm") && !text.contains("HELM") {
+    if !mentions_helm(text) {
         return Vec::new();
     }
 
@@ -73,8 +83,9 @@ pub(crate) fn find_possible_installs(text: &str) -> Vec<HelmInstall> {
         line.ends_with('\\') || has_flag
     };
     let lines: Vec<_> = text.lines().map(str::trim).zip(1..).collect();
-    let has_helm = |(line, _): &(&str, usize)| line.contains("helm") || line.contains("HELM");
-    let commands = lines.chunk_by(is_continued).filter(|lines| lines.iter().any(has_helm));
+
+    let commands =
+        lines.chunk_by(is_continued).filter(|lines| lines.iter().any(|(line, _)| mentions_helm(line)));
     let mut installs: Vec<_> = commands.flat_map(read_installs).take(MAX_INSTALLS).collect();
 
     let lines: Vec<_> = text.lines().collect();
@@ -162,7 +173,6 @@ fn read_installs(lines: &[(&str, usize)]) -> Vec<HelmInstall> {
 
 impl Arguments {
     fn read(words: &[String]) -> Option<Self> {
-        let is_in = |list: &str, flag: &str| list.split(' ').any(|known| known == flag);
         let mut arguments = Self::default();
         let mut names = Vec::new();
         let mut words = words.iter().map(String::as_str);

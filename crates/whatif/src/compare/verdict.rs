@@ -293,7 +293,8 @@ fn describe_new_lines(hidden: Option<HiddenLines>, route: &ChangeRoute) -> Strin
         Some(hidden) => format!(
             "Some lines that arrive on the way get fewer copies, so queries can miss them for a while: at worst {} of \
              logs in {}, and for up to {} in all.",
-            describe_time(hidden.sent_within), describe_streams(route.with_unlucky_tokens(hidden.share)),
+            describe_time(hidden.sent_within),
+            describe_streams(route.with_unlucky_tokens(hidden.share)),
             describe_time(hidden.lasts),
         ),
         // A run has one line a second, and a stop without a flush can be shorter.

@@ -177,10 +177,10 @@ impl CheckInputs {
             let typed = named.iter().position(|(name, _)| *name == file.path).map(|at| named.remove(at).1);
             let origin = if typed.is_some() { Origin::Named } else { Origin::Folder };
             // Of a script, only the command for this Loki counts.
-            let bytes = typed
-                .as_deref()
-                .filter(|_| installation.script() != Some(&file.path))
-                .unwrap_or(file.text.as_bytes());
+            let bytes = match &typed {
+                Some(bytes) if installation.script() != Some(&file.path) => bytes,
+                _ => file.text.as_bytes(),
+            };
 
             let is_wanted = matches!(file.role, FileRole::Config { .. })
                 || origin == Origin::Named && file.role != FileRole::Runs;

@@ -147,7 +147,7 @@ impl Base {
         for (path, old) in &self.changes {
             if is_candidate(&to_name(path)) || paths.contains(path) {
                 let was_there = old.as_ref().is_some_and(|old| self.root.join(old) == *path);
-                walk.replaced.insert(path.clone(), self.old_text(path).filter(|_| was_there));
+                walk.replaced.insert(path.clone(), if was_there { self.old_text(path) } else { None });
             }
         }
 

@@ -20,6 +20,8 @@ use crate::input::{self, InputError};
 use crate::question::FilesQuestion;
 use crate::terminal::print_notice;
 
+const MAX_LISTED: usize = 5;
+
 #[derive(Default)]
 pub(super) struct Side {
     /// Its only file, or else its folder.
@@ -95,7 +97,8 @@ impl Side {
             let facts = ClusterReading::of_files(&files).map_err(InputError::scenario)?.facts;
             let values = facts.filter(|it| !it.files.charts.is_empty()).and_then(|_| flatten(&files));
             let FlatValues { text, unread, names } = values.ok_or_else(|| {
-                let names = format_short_list(&Vec::from_iter(files.iter().map(|(name, _)| *name)), 5);
+                let paths: Vec<_> = files.iter().map(|(path, _)| *path).collect();
+                let names = format_short_list(&paths, MAX_LISTED);
                 let advice = "Name Loki’s configuration, or use `ringside whatif`";
                 InputError::in_file(
                     folder,
