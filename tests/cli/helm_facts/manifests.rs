@@ -103,7 +103,9 @@ pub(super) fn read(manifests: &str, has_operator: bool) -> Result<Facts, String>
 
 fn parse_objects(manifests: &str) -> Result<Vec<Value>, String> {
     let kinds = ["kind: StatefulSet", "kind: ConfigMap", "kind: Secret", "kind: Service"];
-    let is_needed = |document: &&str| document.lines().any(|line| kinds.contains(&line));
+    let is_needed = |document: &&str| {
+        document.contains("-target=distributor") || document.lines().any(|line| kinds.contains(&line))
+    };
     manifests.split("\n---\n").filter(is_needed).map(parse).collect()
 }
 
