@@ -202,6 +202,7 @@ fn plan_passes_no_change_that_the_merged_values_hide() {
         let text = run(&root, "plan old new");
 
         assert!(text.contains("Can’t tell") && text.contains(key), "{text}");
+        assert_eq!(run(&root, "plan new").contains("Can’t tell"), key == "unread-files");
     }
 }
 
@@ -225,4 +226,14 @@ fn check_gives_manifests_the_advice_about_an_upgrade_that_loses_logs() {
     let text = run(&project("upgrade-loss", &[("loki.yaml", &manifests)]), "check .");
 
     assert!(text.starts_with("CHECK") && text.contains("first copy the folder"), "{text}");
+}
+
+#[test]
+fn check_reads_large_manifests_and_says_what_it_left_out() {
+    let padding = format!("# {}\n", "a".repeat(1_000)).repeat(2_200);
+
+    let text =
+        run(&project("large-manifests", &[("all.yaml", &[MANIFESTS, &padding].concat())]), "check all.yaml");
+
+    assert!(text.contains("Based on the files") && text.contains("wasn’t searched for mistakes"), "{text}");
 }

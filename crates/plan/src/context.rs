@@ -54,7 +54,8 @@ impl PlanContext {
         if !self.unread.is_empty() {
             let summary =
                 format!("the plan doesn’t take {} into account", quote(&format_short_list(&self.unread, 3)));
-            found.push(open_question("unread-files", summary, "Give the rendered manifests instead."));
+            found
+                .push(open_question("unread-files", summary, "Give the rendered manifests instead.").fatal());
         }
         if self.is_other_release {
             let summary = "the release’s name or namespace changes";

@@ -212,7 +212,10 @@ fn evaluate_single_file(
     let fatal: Vec<_> = concerns.iter().filter(|concern| concern.is_fatal).cloned().collect();
     let is_restart_unknown = fatal.iter().any(|concern| concern.key == UNREAD_SETTING_KEY)
         && comparison.rings_after.push_tolerance().is_some();
-    if (context.loki_error.is_some() || context.missing_old.is_some() || is_restart_unknown)
+    if (context.loki_error.is_some()
+        || context.missing_old.is_some()
+        || !context.unread.is_empty()
+        || is_restart_unknown)
         && let Some(main) = main_concern(&fatal, &comparison.gate)
     {
         return judge_concerns(main, &fatal, &comparison.gate);

@@ -3,6 +3,7 @@
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
+use ringside::base::text::join_sentences;
 use ringside::doctor::case::{ClusterInputs, DetectedInput, UnusableInput};
 use ringside::doctor::input::archive;
 use ringside::doctor::input::kind::{self, DETECTION_BYTES, InputKind};
@@ -184,7 +185,14 @@ impl CheckInputs {
 
             let is_wanted = matches!(file.role, FileRole::Config { .. })
                 || origin == Origin::Named && file.role != FileRole::Runs;
-            if bytes.len() < DETECTION_BYTES && (is_wanted || is_config(bytes)) {
+            if bytes.len() >= DETECTION_BYTES {
+                let gap = format!(
+                    "{} has over {} MiB, so it wasn’t searched for mistakes.",
+                    file.path,
+                    DETECTION_BYTES >> 20
+                );
+                self.note = join_sentences([&*self.note, &gap]);
+            } else if is_wanted || is_config(bytes) {
                 self.add(file.path.clone(), bytes, origin)?;
             }
         }
