@@ -131,11 +131,12 @@ fn no_lesson_advises_a_key_that_some_charts_of_version_6_ignore() {
 /// In the namespace of the reader's context, a pod that exists could look gone.
 #[test]
 fn every_kubectl_command_in_a_message_names_its_namespace() {
-    const FOLDERS: [&str; 7] = [
+    const FOLDERS: [&str; 8] = [
         "crates/cluster-page/src/",
         "crates/config/src/",
         "crates/doctor/src/",
         "crates/plan/src/",
+        "crates/survival/src/",
         "crates/whatif/src/",
         "src/bin/cli/",
         "tests/snapshots/",

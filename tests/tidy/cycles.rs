@@ -7,7 +7,8 @@ use crate::{Files, assert_no_violations, fake_files, rust_files};
 
 /// The crates in which not only files, but also folders, must be free of dependency cycles. That keeps the layers of
 /// the engine in order.
-const CRATES_WITH_ACYCLIC_FOLDERS: [&str; 4] = ["doctor", "engine", "simulate-page", "simulator"];
+const CRATES_WITH_ACYCLIC_FOLDERS: [&str; 6] =
+    ["doctor", "engine", "simulate-page", "simulator", "survival", "whatif"];
 
 #[test]
 fn no_files_or_folders_form_a_cycle() {
@@ -60,7 +61,9 @@ fn find_cycles(files: &Files) -> Vec<String> {
     let graph_of_files = file_graph(files);
     let mut graph_of_folders = DependencyGraph::new();
     for (module, targets) in &graph_of_files {
-        if CRATES_WITH_ACYCLIC_FOLDERS.contains(&module[0]) && !module.contains(&"tests") {
+        if CRATES_WITH_ACYCLIC_FOLDERS.contains(&module[0])
+            && !module.iter().any(|name| name.ends_with("tests"))
+        {
             let folder_depth = |path: &ModulePath<'_>| path.len().min(2);
             let target_folders = targets.iter().map(|target| target[..folder_depth(target)].to_vec());
             graph_of_folders

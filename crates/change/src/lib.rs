@@ -7,6 +7,7 @@
 //! Start at `driver.rs`.
 
 pub mod assumptions;
+pub mod cell;
 pub mod cluster;
 pub mod course;
 pub mod driver;

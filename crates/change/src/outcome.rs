@@ -162,3 +162,23 @@ impl Outcome {
         self.lines >= LineOutcome::UnflushedLost
     }
 }
+
+/// The three parts of an outcome.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Column {
+    Pushes,
+    Queries,
+    Lines,
+}
+
+impl Column {
+    pub const ALL: [Self; 3] = [Self::Pushes, Self::Queries, Self::Lines];
+
+    pub const fn title(self) -> &'static str {
+        match self {
+            Self::Pushes => "Pushes",
+            Self::Queries => "Queries",
+            Self::Lines => "Log lines",
+        }
+    }
+}

@@ -2,6 +2,7 @@
 
 use ringside_cluster::facts::{InstallMethod, Mode};
 use ringside_cluster::shape::ClusterShape;
+use ringside_engine::base::text::plural_without_separators as plural;
 use ringside_engine::internal::Repair;
 use ringside_engine::sim::Options;
 
@@ -124,4 +125,28 @@ impl Unsimulated {
             }
         }
     }
+}
+
+pub fn count_pods(shape: ClusterShape, count: usize) -> String {
+    match pod_noun(shape) {
+        "process" if count != 1 => format!("{count} processes"),
+        noun => plural(count, noun),
+    }
+}
+
+/// Lengths rest on assumed times, so they must not look exact.
+pub fn format_outage(secs: u64) -> String {
+    round_outage(secs).map_or_else(|| "a few seconds".into(), |time| format!("about {time}"))
+}
+
+/// `None` if it is too short for a figure.
+pub fn round_outage(secs: u64) -> Option<String> {
+    Some(match secs {
+        ..8 => return None,
+        8..55 => format!("{}\u{202f}s", (secs + 5) / 10 * 10),
+        55..75 => "1\u{202f}min".into(),
+        75..105 => "90\u{202f}s".into(),
+        105..900 => format!("{}\u{202f}min", (secs + 30) / 60),
+        _ => format!("{}\u{202f}min", (secs + 150) / 300 * 5),
+    })
 }

@@ -9,6 +9,7 @@
 
 #[doc(hidden)]
 pub mod breaking_points;
+mod change_list;
 mod chart;
 #[doc(hidden)]
 pub mod cluster;
@@ -23,6 +24,7 @@ mod load;
 mod metrics;
 pub(crate) mod notes;
 mod output;
+mod page_state;
 mod parameter;
 mod questions;
 mod request;
@@ -362,8 +364,8 @@ impl WhatIfQuery {
             self.settle(name);
         }
         if self.is_comparison() {
-            let count = compare::ring_state::inactive_entries(&page).len();
-            self.set(compare::ring_state::NOT_ACTIVE.name, &count.to_string())?;
+            let count = cluster::ring_state::inactive_entries(&page).len();
+            self.set(cluster::ring_state::NOT_ACTIVE.name, &count.to_string())?;
             // Only the entries that need repair have to be named.
             self.ring = (count > 0).then(|| Arc::new(page));
         } else {
@@ -371,6 +373,14 @@ impl WhatIfQuery {
             self.ring = Some(Arc::new(page));
         }
         Ok(())
+    }
+
+    fn blank_comparison() -> Self {
+        Self::of(&compare::COMPARE)
+    }
+
+    fn blank_survival() -> Self {
+        Self::of(&survives::SURVIVES)
     }
 
     fn is_comparison(&self) -> bool {

@@ -66,23 +66,6 @@ pub(super) fn describe_short_grace(shape: ClusterShape) -> String {
     )
 }
 
-/// Lengths rest on assumed times, so they must not look exact.
-pub(super) fn format_outage(secs: u64) -> String {
-    round_outage(secs).map_or_else(|| "a few seconds".into(), |time| format!("about {time}"))
-}
-
-/// `None` if it is too short for a figure.
-pub(super) fn round_outage(secs: u64) -> Option<String> {
-    Some(match secs {
-        ..8 => return None,
-        8..55 => format!("{}\u{202f}s", (secs + 5) / 10 * 10),
-        55..75 => "1\u{202f}min".into(),
-        75..105 => "90\u{202f}s".into(),
-        105..900 => format!("{}\u{202f}min", (secs + 30) / 60),
-        _ => format!("{}\u{202f}min", (secs + 150) / 300 * 5),
-    })
-}
-
 /// For how long a line can stay unflushed. A chunk can reach its age first, and then stay idle.
 pub(super) fn describe_unflushed_time(shape: ClusterShape) -> String {
     let (age, idle) = (shape.max_chunk_age_secs, shape.chunk_idle_secs);

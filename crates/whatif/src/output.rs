@@ -13,7 +13,6 @@ use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
 use super::cluster::examples::EXAMPLES;
-use super::survives::SURVIVES;
 use super::{Estimate, WhatIfAnswer, WhatIfQuery, WhatifError};
 
 /// The maximum number of runs per data point. More runs would take longer without improving the estimate.
@@ -67,7 +66,7 @@ impl WhatIfQuery {
             Some(example) if matches!(query_string, "" | "example") => example.settings,
             _ => query_string,
         };
-        let mut parsed_query = Self::new(if example.is_some() { SURVIVES.name } else { name })?;
+        let mut parsed_query = if example.is_some() { Self::blank_survival() } else { Self::new(name)? };
         // `embed` and `theme` only control how the web UI looks in an iframe.
         let settings = query::decode(query_string).filter(|(name, _)| !matches!(*name, "embed" | "theme"));
         for (name, value) in settings {

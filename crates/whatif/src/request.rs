@@ -31,18 +31,18 @@ use ringside_simulator::share::Permalink;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
+use super::change_list::take_list_step;
 use super::chart::BarChart;
 use super::chart::heat_map::HeatMap;
-use super::cluster::{page, reading};
+use super::cluster::reading;
 use super::compare::{self, Depth};
 use super::files::folder::select_candidates;
 use super::output::QueryJson;
 use super::run_view::cards::render_linked_cards;
 use super::supplement::{AnswerTable, Supplement};
-use super::survives::change_list::take_list_step;
 use super::survives::page::take_step;
 use super::survives::summary::Summary;
-use super::{Estimate, Samples, WhatIfAnswer, WhatIfQuery, WhatifError};
+use super::{Estimate, Samples, WhatIfAnswer, WhatIfQuery, WhatifError, page_state};
 
 /// Charts come in two fixed sizes, which the web UI scales, so that a new chart is never larger than the
 /// previous one.
@@ -96,7 +96,7 @@ pub fn respond_with_progress(request: &str, report_progress: &mut dyn FnMut(Dura
     let mut handle = |json: Value| match json["read"].as_str() {
         Some(text) => reading::read_cluster(text).map_err(|error| error.to_string()),
         None if let Some(edits) = json["edits"].as_array() => {
-            page::apply(&json["state"], edits).map_err(|error| error.to_string())
+            page_state::apply(&json["state"], edits).map_err(|error| error.to_string())
         }
         None if let Some(files) = json["summarize"].as_array() => {
             let files: Vec<_> =

@@ -9,7 +9,7 @@ use ringside::whatif::{
     Parameter, QUESTIONS, Question, SITE_PLACEHOLDER, WhatIfAnswer, WhatIfQuery, WhatifError,
 };
 use ringside_whatif::cluster::examples::EXAMPLES;
-use ringside_whatif::cluster::page::comparison_query;
+use ringside_whatif::compare::comparison_query;
 use ringside_whatif::supplement::{AnswerTable, Supplement};
 use serde_json::json;
 

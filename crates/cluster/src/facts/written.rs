@@ -264,6 +264,22 @@ impl ClusterFacts {
         }
     }
 
+    /// The same cluster with another value of a setting. One that is unknown stays so, and only assumes that value.
+    pub fn with(&self, name: &str, value: &str) -> Self {
+        let earlier = self.get(name);
+        let fact = match &earlier {
+            Fact::Unknown(reason, others) if !others.is_empty() || *reason != Reason::NotInFiles => {
+                let others = others.iter().map(String::as_str);
+                Fact::Unknown(reason.clone(), distinct([value].into_iter().chain(others)))
+            }
+            _ => Fact::Stated(value, None),
+        };
+
+        let mut cluster = self.clone();
+        cluster.put(name, fact);
+        cluster
+    }
+
     /// Makes a run take this candidate of an unknown setting.
     pub fn assume(&mut self, name: &str, index: usize) {
         if let Some(field) = self.field_mut(name) {

@@ -16,13 +16,12 @@ use ringside_simulator::share::RunLink;
 use ringside_testing::sweep;
 use serde_json::json;
 
-use super::page;
 use super::reading::ClusterReading;
 use super::test_clusters::{Base, TestCluster};
 use crate::breaking_points::tests::{read_settings, restart_harm};
 use crate::survives::summary::Summary;
 use crate::survives::tests::upgrade_row;
-use crate::{WhatIfQuery, all_questions};
+use crate::{WhatIfQuery, all_questions, page_state};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Loss {
@@ -171,9 +170,11 @@ impl Restarter {
 }
 
 pub(super) fn run_in_simulate(values: &str) -> RunSpec {
-    let state =
-        page::apply(&json!({ "name": "survives" }), &[json!({ "change": { "add": [{ "text": values }] } })])
-            .unwrap();
+    let state = page_state::apply(
+        &json!({ "name": "survives" }),
+        &[json!({ "change": { "add": [{ "text": values }] } })],
+    )
+    .unwrap();
     let carried = ClusterFacts::try_from(state["cluster"].as_str().unwrap().to_owned()).unwrap();
     to_run(ClusterShape::settle(&carried))
 }

@@ -9,7 +9,7 @@ use super::open::describe_setting;
 use crate::WhatIfQuery;
 
 /// What the clients send. It goes along with the cluster.
-pub(super) const WORKLOAD_SETTINGS: [&str; 3] = ["megabytes", "per_day", "streams"];
+pub(crate) const WORKLOAD_SETTINGS: [&str; 3] = ["megabytes", "per_day", "streams"];
 
 /// All settings of a cluster but its size, its zones and its replication factor, which a question may refuse.
 fn further_settings() -> impl Iterator<Item = &'static str> {
@@ -18,7 +18,7 @@ fn further_settings() -> impl Iterator<Item = &'static str> {
     ClusterFacts::written_names().filter(is_further)
 }
 
-pub(super) fn decode(text: &str) -> Settings {
+pub(crate) fn decode(text: &str) -> Settings {
     // A value that can't be decoded becomes U+FFFD, which no parameter takes.
     query::decode(text)
         .map(|(name, value)| (name.to_owned(), value.unwrap_or("\u{fffd}".into())))
@@ -29,12 +29,12 @@ pub(crate) fn value<'a>(settings: &'a Settings, name: &str) -> &'a str {
     settings.get(name).map_or("", String::as_str)
 }
 
-pub(super) fn number(settings: &Settings, name: &str) -> Option<usize> {
+pub(crate) fn number(settings: &Settings, name: &str) -> Option<usize> {
     value(settings, name).parse::<u16>().ok().map(usize::from)
 }
 
 /// Makes `cluster` that of a question, if the question has one.
-pub(super) fn update_cluster(cluster: &mut Settings, settings: &Settings) {
+pub(crate) fn update_cluster(cluster: &mut Settings, settings: &Settings) {
     if settings.contains_key("ingesters") {
         cluster.retain(|name, _| further_settings().all(|other| other != name));
     }
@@ -55,7 +55,7 @@ pub(super) fn update_cluster(cluster: &mut Settings, settings: &Settings) {
 
 impl WhatIfQuery {
     /// Returns the numbers that this question can't take, in words.
-    pub(super) fn take_cluster(&mut self, cluster: &Settings) -> Vec<String> {
+    pub(crate) fn take_cluster(&mut self, cluster: &Settings) -> Vec<String> {
         let mut refused = Vec::new();
         for name in further_settings().chain(WORKLOAD_SETTINGS) {
             if let Some(value) = cluster.get(name)
@@ -110,4 +110,8 @@ impl WhatIfQuery {
             own => format!("{words} (it uses {own})"),
         }
     }
+}
+
+pub(crate) fn encode(settings: &Settings) -> String {
+    query::encode(settings.iter().map(|(name, value)| (&**name, &**value)))
 }

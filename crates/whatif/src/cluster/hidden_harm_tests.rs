@@ -7,13 +7,12 @@ use ringside_plan::{Plan, PlanRequest, PlanVerdict};
 use serde_json::{Value, json};
 
 use super::agreement_tests::fixture;
-use super::page;
 use super::reading::ClusterReading;
 use super::settings::to_settings;
 use crate::supplement::Supplement;
 use crate::survives::report::SurvivalReport;
 use crate::survives::tests::upgrade_row;
-use crate::{WhatIfQuery, respond};
+use crate::{WhatIfQuery, page_state, respond};
 
 const STOPPED: [&str; 3] = ["ring-in-memory.yaml", "slow-heartbeat.yaml", "no-read-pods.yaml"];
 const REPLAY_LINK: &str = "#what-a-wal-replay-can-miss";
@@ -125,7 +124,7 @@ fn the_json_of_a_cluster_that_does_not_work_has_every_row_with_failing_outcomes(
 #[test]
 fn the_page_shows_the_finding_and_its_link_only_names_the_rule() {
     let paste = |state: &Value, name| {
-        page::apply(state, &[json!({ "change": { "add": [{ "text": fixture(name) }] } })]).unwrap()
+        page_state::apply(state, &[json!({ "change": { "add": [{ "text": fixture(name) }] } })]).unwrap()
     };
     let first_step = |state: &Value| {
         let settings = super::carry::decode(state["settings"].as_str().unwrap());

@@ -12,10 +12,10 @@ mod hidden_harm_tests;
 #[cfg(test)]
 mod mutation_tests;
 pub mod open;
-pub mod page;
 pub mod reading;
 #[cfg(test)]
 mod recovery_tests;
+pub(crate) mod ring_state;
 pub mod settings;
 #[cfg(test)]
 mod storage_tests;

@@ -24,12 +24,11 @@ use serde_json::{Map, Value, json};
 use super::Settings;
 use super::open::{OpenQuestion, name_setting};
 use super::settings::to_settings;
-use crate::compare::COMPARE;
-use crate::compare::ring_state::{NOT_ACTIVE, describe_inactive};
+use crate::cluster::ring_state::{NOT_ACTIVE, describe_inactive};
 use crate::output::{number_or_string, ring_to_json};
 use crate::{WhatIfQuery, WhatifError};
 
-pub(super) const PASTED_NAME: &str = "The pasted text";
+pub(crate) const PASTED_NAME: &str = "The pasted text";
 
 #[derive(Debug, thiserror::Error)]
 pub enum ReadingError {
@@ -51,13 +50,13 @@ pub enum ReadingError {
 
 #[derive(Debug)]
 pub struct ClusterReading {
-    pub(super) settings: Settings,
+    pub(crate) settings: Settings,
     /// What was read, and what wasn't.
     pub note: String,
     /// `None` for a ring.
     pub facts: Option<ClusterFacts>,
     /// A ring with ingesters that aren't ACTIVE.
-    pub(super) ring: Option<Value>,
+    pub(crate) ring: Option<Value>,
 }
 
 impl ClusterReading {
@@ -79,7 +78,7 @@ impl ClusterReading {
         Self::of_outline(self.outline().ok_or(ReadingError::NoValues)?.clone(), chart)
     }
 
-    pub(super) fn of_outline(mut outline: Outline, chart: &str) -> Result<Self, ReadingError> {
+    pub(crate) fn of_outline(mut outline: Outline, chart: &str) -> Result<Self, ReadingError> {
         let (name, version) = parse_chart(chart).ok_or(ReadingError::ChartVersion)?;
         let OutlineInstaller::Chart(choice) = &mut outline.installer else {
             return Err(ReadingError::NoValues);
@@ -96,7 +95,7 @@ impl ClusterReading {
         Self::of_facts(facts)
     }
 
-    pub(super) fn outline(&self) -> Option<&Outline> {
+    pub(crate) fn outline(&self) -> Option<&Outline> {
         self.facts.as_ref()?.files.outline.as_ref()
     }
 
@@ -121,7 +120,7 @@ impl ClusterReading {
     }
 
     fn of_ring(page: RingPage) -> Result<Self, WhatifError> {
-        let mut query = WhatIfQuery::new(COMPARE.name)?;
+        let mut query = WhatIfQuery::blank_comparison();
         query.use_real_ring(page)?;
         let [ingesters, zones, not_active] =
             ["ingesters", "zones", NOT_ACTIVE.name].map(|name| query.number_value(name));
@@ -175,7 +174,7 @@ impl ClusterReading {
     }
 
     /// An example's streams must not exceed the user's own limit.
-    pub(super) fn fitting_streams(&self, streams: usize) -> Option<(String, String)> {
+    pub(crate) fn fitting_streams(&self, streams: usize) -> Option<(String, String)> {
         let limit = self.facts.as_ref()?.stream_limit.known()?;
         (1..streams).contains(&limit).then(|| ("streams".to_owned(), (limit * 4 / 5).max(1).to_string()))
     }
@@ -218,7 +217,7 @@ pub fn describe_sources(query: &WhatIfQuery) -> (String, Vec<OpenQuestion>) {
 /// The response to a worker's request `read`.
 pub(crate) fn read_cluster(text: &str) -> Result<Value, ReadingError> {
     let reading = ClusterReading::of_files(&[(PASTED_NAME, &restore_indent(text))])?;
-    let mut query = WhatIfQuery::new(COMPARE.name)?;
+    let mut query = WhatIfQuery::blank_comparison();
     query.take_cluster(&reading.settings);
     let settings: Map<_, _> =
         reading.settings.iter().map(|(name, value)| (name.clone(), number_or_string(value))).collect_tree();

@@ -2,7 +2,8 @@
 
 use maud::{Markup, html};
 use ringside_change::assumptions::list_unknown;
-use ringside_cluster::facts::{ClusterFacts, InstallMethod, Named};
+use ringside_cluster::facts::{ClusterFacts, InstallMethod, Named, Storage};
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::{capitalize, plural_without_separators as plural};
 use serde_json::{Map, Value};
 
@@ -11,11 +12,10 @@ use super::carry::{decode, value};
 use super::examples::{EXAMPLES, Example};
 use super::open::describe_setting;
 use crate::WhatIfQuery;
-use crate::survives::notes::list_questions_about;
 
 /// The entries of the tab's cluster that hold settings: as they were read from files, and as they were before any edit.
-pub(super) const AS_READ: &str = "as_read";
-pub(super) const UNEDITED: &str = "unedited";
+pub(crate) const AS_READ: &str = "as_read";
+pub(crate) const UNEDITED: &str = "unedited";
 
 #[derive(Debug)]
 pub struct StripFact {
@@ -138,7 +138,7 @@ pub(crate) fn describe_facts(query: &WhatIfQuery) -> String {
 }
 
 /// The content of the strip's elements, by ID. `cluster` is that of the tab.
-pub(super) fn render_strip(query: &WhatIfQuery, cluster: &Settings) -> Map<String, Value> {
+pub(crate) fn render_strip(query: &WhatIfQuery, cluster: &Settings) -> Map<String, Value> {
     let unedited_text = value(cluster, UNEDITED);
     let unedited = decode(unedited_text);
     let earlier_cluster = ClusterFacts::read(&|name| value(&unedited, name)).unwrap_or(ClusterFacts::BLANK);
@@ -223,4 +223,20 @@ pub(super) fn render_strip(query: &WhatIfQuery, cluster: &Settings) -> Map<Strin
         html.insert(id.into(), content.0.into());
     }
     html
+}
+
+/// The names and titles of the questions that say more about a fact.
+fn list_questions_about(shape: ClusterShape, setting: &str) -> Vec<(&'static str, &'static str)> {
+    /// Gossip reaches fewer pods at once.
+    const MANY_PODS: usize = 30;
+
+    let can_grow = shape.storage == Storage::ObjectStore;
+    let questions = [
+        ("ingesters", can_grow, "add-ingesters", "What if I add ingesters?"),
+        ("ingesters", shape.ingesters > shape.replica_count(), "hot-stream", "Why is the load uneven?"),
+        ("ingesters", shape.ingesters >= MANY_PODS, "size", "How fast is gossip among many pods?"),
+        ("replication_factor", shape.ingesters > 1, "replication-factor", "Which factor is best?"),
+    ];
+    let applying = questions.into_iter().filter(|(fact, applies, ..)| *fact == setting && *applies);
+    applying.map(|(_, _, name, title)| (name, title)).collect()
 }

@@ -2,22 +2,21 @@ use serde_json::{Value, json};
 
 use super::agreement_tests::{fixture, query_for};
 use super::examples::EXAMPLES;
-use super::page;
-use crate::WhatIfQuery;
+use crate::{WhatIfQuery, page_state};
 
 fn open(name: &str, link: &str, cluster: &Value) -> Value {
     let settings = WhatIfQuery::new(name).unwrap().to_query_string();
     let state = json!({ "name": name, "settings": settings, "cluster": cluster, "isExample": true });
-    page::apply(&state, &[json!({ "open": link })]).unwrap()
+    page_state::apply(&state, &[json!({ "open": link })]).unwrap()
 }
 
 fn with_files(names: &[&str]) -> Value {
     let files: Value = names.iter().map(|name| json!({ "name": name, "text": fixture(name) })).collect();
-    page::apply(&open("compare", "", &Value::Null), &[json!({ "change": { "add": files } })]).unwrap()
+    page_state::apply(&open("compare", "", &Value::Null), &[json!({ "change": { "add": files } })]).unwrap()
 }
 
 fn edit(state: &Value, name: &str, value: &str) -> Value {
-    page::apply(state, &[json!({ "name": name, "value": value })]).unwrap()
+    page_state::apply(state, &[json!({ "name": name, "value": value })]).unwrap()
 }
 
 #[track_caller]
@@ -62,9 +61,11 @@ fn the_base_comes_first_however_files_are_picked() {
 #[test]
 fn files_that_cannot_be_read_change_nothing() {
     let before = with_files(&["own-claim.yaml"]);
-    let after =
-        page::apply(&before, &[json!({ "change": { "add": [{ "name": "a.yaml", "text": "loki: [" }] } })])
-            .unwrap();
+    let after = page_state::apply(
+        &before,
+        &[json!({ "change": { "add": [{ "name": "a.yaml", "text": "loki: [" }] } })],
+    )
+    .unwrap();
 
     assert_has(&after["unreadable"], "a.yaml");
     assert_eq!(after["settings"], before["settings"]);
@@ -100,7 +101,7 @@ fn facts_keep_their_sources_through_an_edit_a_reload_and_an_undo() {
     let read = open("survives", "", &with_files(&["stack-with-volume.yaml"])["cluster"]);
     let edited = edit(&read, "flush_on_shutdown", "on");
     let reloaded = open("survives", edited["settings"].as_str().unwrap(), &edited["cluster"]);
-    let undone = page::apply(&reloaded, &[json!({ "undo": true })]).unwrap();
+    let undone = page_state::apply(&reloaded, &[json!({ "undo": true })]).unwrap();
 
     for state in [&edited, &reloaded] {
         assert_has(&state["strip"]["fact-volumes"], "in your files");
@@ -115,7 +116,7 @@ fn facts_keep_their_sources_through_an_edit_a_reload_and_an_undo() {
 fn the_example_does_not_complete_a_cluster_from_another_question() {
     let cluster = &open("lose-ingesters", "ingesters=8", &Value::Null)["cluster"];
     let state = json!({ "name": "survives", "settings": EXAMPLES[0].settings, "cluster": cluster });
-    let strip = &page::apply(&state, &[json!({ "open": "" })]).unwrap()["strip"];
+    let strip = &page_state::apply(&state, &[json!({ "open": "" })]).unwrap()["strip"];
 
     assert_has(&strip["fact-mode"], "Simple scalable");
     assert_has(&strip["fact-volumes"], "assumed");

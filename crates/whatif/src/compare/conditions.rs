@@ -2,17 +2,17 @@
 
 use ringside_change::release::{Chart, Mode, Release};
 use ringside_change::route::step::Action;
-use ringside_cluster::facts::{ChunkStore, ClaimDeletion, InstallMethod, Reason, ResourceNames, Storage};
+use ringside_cluster::facts::{ChunkStore, InstallMethod, Reason, ResourceNames, Storage};
 use ringside_cluster::version::Version;
 use ringside_config::AUTO_DELETE_KEY;
 use ringside_engine::base::text::join_sentences;
+use ringside_survival::steps::edits::ValueEdit;
+use ringside_survival::steps::keys::retired_chart;
+use ringside_survival::steps::obstacle::{Mismatch, Obstacle};
+use ringside_survival::steps::offer::Evidence;
+use ringside_survival::steps::step_text::{Check, Paste, StepText};
 
-use super::edits::ValueEdit;
-use super::keys::{retired_chart, service_edits, unready_components};
 use super::model::{Comparison, Metric, Row};
-use super::obstacle::{Mismatch, Obstacle};
-use super::offer::Evidence;
-use super::step_text::{Check, Paste, StepText};
 use super::steps::{NO_RESTART, check_services};
 use super::words::format_ratio;
 use crate::cluster::open::describe_setting;
@@ -294,16 +294,6 @@ impl Comparison {
         steps.into_iter().flatten().collect()
     }
 
-    pub(super) fn preparation_edits(&self) -> [Vec<ValueEdit>; 2] {
-        let has_service_keys = self.fits_chart() && self.shapes[0].assumed_chart() == Chart::Community;
-        let mut services = Vec::new();
-        if self.needs_ready_pods_only() && has_service_keys {
-            services = service_edits(&unready_components(&self.route), false);
-        }
-        let claims = self.describe_claims().map(|_| ValueEdit::set(AUTO_DELETE_KEY, false));
-        [claims.into_iter().collect(), services]
-    }
-
     fn repair_ring(&self) -> Option<StepText> {
         let reason = format!("{} Keep the volumes of pods that are down.", self.inactive.as_ref()?);
         let check = Check::new(
@@ -328,36 +318,17 @@ impl Comparison {
         })
     }
 
-    fn deletes_claims(&self) -> Option<bool> {
-        self.shapes[0].claim_deletion.map(ClaimDeletion::may_happen)
-    }
-
     pub(super) fn describe_claims(&self) -> Option<&'static str> {
-        let [now, after] = self.shapes;
-        let removes_pods = after.ingesters < now.ingesters || self.route.start.shape.mode() != self.mode();
-        if self.mode() != Mode::SingleBinary
-            || now.platform != InstallMethod::Helm
-            || !now.has_volumes
-            // The claim then has no chunks, and an upgrade before their copy could delete them.
-            || now.chunks() == ChunkStore::Ephemeral
-            || !(removes_pods || self.route.copies_chunks())
-        {
-            return None;
-        }
-        match now.chart {
-            _ if self.is_retired() || self.deletes_claims() == Some(false) => None,
+        self.may_lose_claims().then(|| match self.shapes[0].chart {
             _ if self.deletes_claims() == Some(true) => {
-                Some("With your values, the chart deletes a volume claim when its pod is removed.")
+                "With your values, the chart deletes a volume claim when its pod is removed."
             }
-            Some(Chart::Community) => None,
-            Some(Chart::Grafana) => {
-                Some("Grafana’s chart deletes a single binary’s volume claim when its pod is removed.")
-            }
-            _ => Some(
+            Some(Chart::Grafana) => "Grafana’s chart deletes a single binary’s volume claim when its pod is removed.",
+            _ => {
                 "Grafana’s chart, and the community’s before 18.3, delete a single binary’s volume claim when its pod is \
-                 removed.",
-            ),
-        }
+                 removed."
+            }
+        })
     }
 
     fn apply_crds(&self) -> Option<StepText> {
@@ -372,16 +343,6 @@ impl Comparison {
             check: Some(check),
             ..StepText::new("Apply the CRDs", reason)
         })
-    }
-
-    pub(super) fn needs_ready_pods_only(&self) -> bool {
-        let stay_listed = if self.assumptions.are_services_assumed {
-            self.shapes[0].assumed_chart() == Chart::Community
-        } else {
-            self.shapes.iter().all(|shape| shape.lists_unready_pods)
-        };
-        // After a halt, no client sends requests until the pods are back, and an earlier upgrade could delete their logs.
-        stay_listed && !unready_components(&self.route).is_empty() && !self.route.has(&Action::Halt)
     }
 
     fn skip_unready_pods(&self) -> Option<StepText> {

@@ -2,12 +2,12 @@
 
 use ringside_cluster::facts::{InstallMethod, ReleaseTool};
 use ringside_engine::base::text::join_sentences;
+use ringside_survival::steps::edits::{ValueEdit, to_pastes};
+use ringside_survival::steps::kubectl::APPLY_MANIFESTS;
+use ringside_survival::steps::requests::Requests;
+use ringside_survival::steps::step_text::{Caveat, Check, Paste, Pause, StepText};
 
-use super::edits::{ValueEdit, to_pastes};
-use super::kubectl::APPLY_MANIFESTS;
 use super::model::Comparison;
-use super::requests::Requests;
-use super::step_text::{Caveat, Check, Paste, Pause, StepText};
 
 const VALUES_FILE: &str = "release-values.yaml";
 /// The chart's version is a label in each pod's template.

@@ -1,9 +1,13 @@
 //! Finds the question that explains a row of the table.
 
-use ringside_cluster::facts::Named;
+use ringside_cluster::facts::{ClusterFacts, Named};
 
+use super::COMPARE;
 use super::model::{Comparison, Metric};
 use crate::WhatIfQuery;
+use crate::cluster::Settings;
+use crate::cluster::carry::{decode, encode, number, update_cluster, value};
+use crate::cluster::strip::{AS_READ, UNEDITED};
 
 /// `None` unless some question has this row's number for the second cluster.
 pub(super) fn question_behind(
@@ -55,4 +59,32 @@ pub(super) fn question_behind(
         }
     }
     Some(query)
+}
+
+/// The query string with which Compare starts from a question's cluster.
+pub fn comparison_query(query: &WhatIfQuery) -> String {
+    start_comparison(Settings::new(), &decode(&query.to_query_string()))
+}
+
+pub(crate) fn start_comparison(mut cluster: Settings, settings: &Settings) -> String {
+    update_cluster(&mut cluster, settings);
+    if value(&cluster, "zone_awareness") != "on" {
+        cluster.insert("zones".into(), "0".into());
+    }
+    cluster.retain(|name, value| {
+        let has_field = COMPARE.knobs.iter().any(|parameter| parameter.name == name);
+        let is_needed = if has_field && name != "platform" {
+            value != "default"
+        } else {
+            !ClusterFacts::is_implied(name, value)
+        };
+        is_needed && !matches!(&**name, "zone_awareness" | "from" | "new" | AS_READ | UNEDITED)
+    });
+    for name in ["streams_per_push", "down_minutes", "not_active"] {
+        cluster.extend(settings.get(name).map(|value| (name.to_owned(), value.clone())));
+    }
+    if let Some((count, added)) = number(settings, "ingesters").zip(number(settings, "added")) {
+        cluster.insert("after_ingesters".into(), (count + added).to_string());
+    }
+    encode(&cluster)
 }

@@ -1,56 +1,46 @@
 //! "From this cluster to that one": two clusters side by side, and the steps from one to the other.
 //!
-//! `model` compares the clusters, `offer` and `own_files` choose and check the edits, `steps` and `standalone` word the
-//! steps, and `trade` and `views` lay it out.
+//! `model` compares the clusters, `steps` words the steps that `ringside_survival` chooses, and `trade` and `views` lay
+//! it out.
 
+mod changes;
 #[cfg(test)]
 mod command_tests;
 #[cfg(test)]
 mod compose_tests;
 mod conditions;
 mod deploy;
-mod edits;
-mod keys;
-mod kubectl;
 mod links;
-mod manifests;
 mod model;
-mod obstacle;
-mod offer;
-mod own_files;
 #[cfg(test)]
 mod own_files_tests;
 mod quote;
-mod requests;
 #[cfg(test)]
 mod result_tests;
-pub(super) mod ring_state;
 mod size;
-mod standalone;
-mod step_text;
+mod step_html;
 mod steps;
-mod storage;
 #[cfg(test)]
 mod storage_tests;
 #[cfg(test)]
 mod tests;
 mod trade;
 mod verdict;
-mod vetting;
 mod views;
 mod words;
 
 use std::time::Duration;
 
+pub use links::comparison_query;
+pub(crate) use links::start_comparison;
 use maud::Markup;
 use model::{Assumptions, Comparison, Metric};
-use offer::{UNKNOWN_DAY, first_day};
-use ring_state::NOT_ACTIVE;
 use ringside_change::release::{Mode, Release};
 use ringside_change::route::ChangeRoute;
 use ringside_cluster::facts::{Chart, Fact, Named};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::document::{Document, Markdown};
+use ringside_survival::steps::offer::{UNKNOWN_DAY, first_day};
 use serde_json::{Value, json};
 
 use super::counting::multi_stream_pushes::STREAMS_PER_PUSH;
@@ -62,8 +52,8 @@ use super::parameter::{
 };
 use super::{AllowedValues, ChartUnit, DataPoint, Estimate, Parameter, Question, WhatIfAnswer, WhatIfQuery};
 use crate::SITE_PLACEHOLDER;
+use crate::cluster::ring_state::{self, NOT_ACTIVE};
 use crate::supplement::Supplement;
-use crate::survives::SURVIVES;
 
 pub(crate) const MAX_INGESTERS: usize = 100;
 const INGESTERS: Parameter =
@@ -267,7 +257,7 @@ pub fn comparison_document(query: &WhatIfQuery) -> Option<Document> {
 
 /// `None` unless the query is a comparison.
 pub fn comparison_route(query: &WhatIfQuery) -> Option<ChangeRoute> {
-    query.is_comparison().then(|| compare(query).route)
+    query.is_comparison().then(|| compare(query).proposal.route)
 }
 
 /// Why a comparison has no steps, if something keeps them from being offered.
@@ -295,7 +285,7 @@ pub fn comparison_steps(query: &WhatIfQuery) -> String {
 impl WhatIfQuery {
     /// The table of Now, or with the prefix `after_` that of After.
     pub(crate) fn to_survival(&self, prefix: &str) -> Self {
-        let mut table = Self::of(&SURVIVES);
+        let mut table = Self::blank_survival();
         let own_settings = self.all_settings().filter(|(name, _)| !name.starts_with("after_"));
         let changes =
             self.all_settings().filter_map(|(name, value)| Some((name.strip_prefix(prefix)?, value)));

@@ -1,6 +1,7 @@
 //! The numbers of two clusters, and which difference between them should decide. Each number comes from the
 //! code that the other questions and `plan` use for it.
 
+use std::ops::Deref;
 use std::time::Duration;
 
 use ringside_change::driver::RecordedRun;
@@ -9,18 +10,18 @@ use ringside_change::judge::JudgedEvent;
 use ringside_change::route::ChangeRoute;
 use ringside_change::route::step::Action;
 use ringside_change::upgrade::SampleCache;
-use ringside_cluster::facts::{Chart, LineHarm, Mode, Storage};
+use ringside_cluster::facts::{LineHarm, Outline, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::internal::{IndexIntervals, sort};
+use ringside_survival::steps::keys::{LONGER_GRACE_SECS, needs_longer_grace};
+use ringside_survival::steps::proposal::{Premises, Proposal};
 
-use super::obstacle::Obstacle;
-use super::offer::Offer;
+use super::changes::TableChanges;
 use crate::counting::independent_failures::DowntimeModel;
 use crate::counting::random_ring::rings_of;
 use crate::counting::zone_sizes::even_zone_sizes;
 use crate::load::streams::{LimitOutlook, Tenant};
 use crate::questions::restart::{rollout_minutes, typical_restart};
-use crate::survives::changes::TableChanges;
 use crate::unit::MINUTES_PER_MONTH;
 
 /// Values within this factor of each other count as the same, because random tokens differ as much.
@@ -39,14 +40,6 @@ pub(super) struct Assumptions {
     pub(super) are_services_assumed: bool,
     /// No file says how many streams there are.
     pub(super) are_streams_assumed: bool,
-}
-
-/// The chart gives single binaries 30 s, and other ingesters this.
-pub(super) const LONGER_GRACE_SECS: u64 = Mode::Distributed.default_grace_secs();
-
-/// Whether the steps that lead to this cluster set its grace period to `LONGER_GRACE_SECS`.
-pub(super) fn needs_longer_grace(shape: ClusterShape) -> bool {
-    shape.mode() == Mode::SingleBinary && shape.restart_lines_with_time() == LineHarm::EarlierHidden
 }
 
 /// What a row measures, the most important first. Times are in minutes.
@@ -87,17 +80,11 @@ pub(super) struct Row {
 
 #[derive(Debug)]
 pub(super) struct Comparison {
-    pub(super) asked: [ClusterShape; 2],
-    /// What the Helm chart makes of `asked`.
-    pub(super) shapes: [ClusterShape; 2],
+    pub(super) proposal: Proposal,
     pub(super) assumptions: Assumptions,
     /// The row that should decide comes first, and the unchanged ones last.
     pub(super) rows: Vec<Row>,
     pub(super) has_restart_costs: bool,
-    /// It has no steps if there is an obstacle.
-    pub(super) route: ChangeRoute,
-    pub(super) obstacle: Option<Obstacle>,
-    pub(super) offer: Offer,
     /// Sentences about the ingesters that aren't ACTIVE now. All numbers are for a ring without any.
     pub(super) inactive: Option<String>,
     /// What the headline begins with, if it rests on something unknown.
@@ -161,6 +148,14 @@ impl Row {
     fn of_spare(metric: Metric, [now, after]: [Option<usize>; 2]) -> Self {
         let values = [now, after].map(|spare| spare.map(|count| count as f64));
         Self { metric, values, trend: Trend::of_cost([after, now], Trend::Same) }
+    }
+}
+
+impl Deref for Comparison {
+    type Target = Proposal;
+
+    fn deref(&self) -> &Proposal {
+        &self.proposal
     }
 }
 
@@ -243,29 +238,32 @@ impl Comparison {
         sort::by_key(&mut rows[1..], |row| {
             (row.trend == Trend::Same, row.metric == Metric::LostLines, row.metric)
         });
-        let mut route = ChangeRoute::between(now, after);
-        let obstacle = Obstacle::find(&route, assumptions.is_storage_assumed);
-        if obstacle.is_some() {
-            route.steps.clear();
-        }
+
+        let premises = Premises {
+            is_storage_assumed: assumptions.is_storage_assumed,
+            are_services_assumed: assumptions.are_services_assumed,
+            bytes_per_second: load.busiest[0].max(load.busiest[1]) * assumptions.bytes_per_second,
+        };
+        let proposal = Proposal::new(asked, premises);
+        let route = &proposal.route;
         // Recreated ingesters count no streams from before.
         let releases = if route.has(&Action::Recreate) { vec![route.end()] } else { route.releases() };
         let limit = assumptions.tenant.outlook(&releases);
         Self {
             limit,
-            asked,
-            shapes,
+            proposal,
             assumptions,
             rows,
             has_restart_costs: false,
-            route,
-            obstacle,
-            offer: Offer::default(),
             inactive: None,
             condition: String::new(),
             runs: None,
             changes: None,
         }
+    }
+
+    pub(super) fn with_offer(self, outline: Option<&Outline>, day: &str) -> Self {
+        Self { proposal: self.proposal.with_offer(outline, day), ..self }
     }
 
     /// Whether a restart of either cluster only keeps its recent lines because every copy is replayed.
@@ -333,18 +331,14 @@ impl Comparison {
         now != after
     }
 
+    /// Without any change, the size is all there is to show.
+    pub(super) fn is_about_size(&self) -> bool {
+        self.is_resized() || !self.has_steps() && self.obstacle.is_none()
+    }
+
     /// Now, and what the steps leave.
     pub(super) fn ends(&self) -> [ClusterShape; 2] {
         with_grace_of_steps(self.shapes)
-    }
-
-    /// The mode that the reader has named, even if the zones don't fit it.
-    pub(super) const fn mode(&self) -> Mode {
-        self.asked[0].given_mode
-    }
-
-    pub(super) fn is_retired(&self) -> bool {
-        self.asked[0].chart == Some(Chart::Retired)
     }
 
     pub(super) fn row(&self, metric: Metric) -> Option<&Row> {

@@ -1,6 +1,6 @@
 use ringside_engine::base::time::WallTime;
+use ringside_survival::steps::obstacle::{Mismatch, Obstacle};
 
-use super::obstacle::{Mismatch, Obstacle};
 use super::{compare, comparison_steps};
 use crate::WhatIfQuery;
 use crate::cluster::reading::{ClusterReading, set_time};
@@ -332,7 +332,7 @@ fn a_bucket_is_not_recommended_again_once_the_last_period_has_one() {
 
 #[test]
 fn no_bucket_is_named_that_the_charts_minio_would_replace() {
-    let obstacle = |layer| compare(&with_layer(layer, BUCKET)).obstacle;
+    let obstacle = |layer| compare(&with_layer(layer, BUCKET)).proposal.obstacle;
 
     assert_eq!(obstacle("minio: {enabled: true}"), Some(Obstacle::OtherBucket("minio.enabled")));
     assert_eq!(obstacle("minio: {enabled: false}"), None);

@@ -1,13 +1,12 @@
 //! A comparison in two cells, for its row in the list of changes.
 
 use maud::{Markup, html};
-use ringside_change::words::pod_noun;
+use ringside_change::words::{count_pods, pod_noun};
 use ringside_engine::base::text::capitalize;
 
 use super::model::{Comparison, Metric, Row, Trend};
 use super::verdict::{Cost, CostKind};
 use crate::notes::text;
-use crate::survives::words::count_pods;
 
 impl Comparison {
     /// A lost safeguard comes before any gain.

@@ -6,10 +6,10 @@ use ringside_engine::base::document::Document;
 use ringside_testing::printed_steps;
 use serde_json::Value;
 
+use super::changes::TableChanges;
 use super::own_files_tests::{BUCKET, COMPOSE, CONFIG, ONE_POD, THREE, VOLUME, assert_steps_have, query};
 use super::{compare, comparison_steps};
 use crate::WhatIfQuery;
-use crate::survives::changes::TableChanges;
 
 const EMPTY_DIR: &str = "singleBinary:
   persistence: {enabled: false}

@@ -6,29 +6,28 @@ use ringside_change::release::{Awareness, Chart, Mode, Release};
 use ringside_change::route::ChangeRoute;
 use ringside_change::route::step::{Action, Farewell, Purpose, RouteTimers, Step, Transfer, Wait};
 use ringside_cluster::facts::InstallMethod;
-use ringside_cluster::shape::ClusterShape;
 use ringside_draw::rollout::{StepMark, short_name};
 use ringside_engine::base::text::{join_sentences, plural_without_separators as plural};
 use ringside_engine::base::time::DurationStyle;
+use ringside_survival::steps::edits::{ValueEdit, add_edits};
+use ringside_survival::steps::keys::{describe_further_edits, moves_onto_claim};
+use ringside_survival::steps::kubectl;
+use ringside_survival::steps::manifests::volume_pastes;
+use ringside_survival::steps::offer::{Evidence, StepEdits, UNKNOWN_DAY};
+use ringside_survival::steps::requests::{
+    DRAINED, INDEX_PROOF, INDEX_UPLOAD, KEEP_RUNNING, Requests, check_old_and_new_lines,
+    describe_probe_change, missing_counter, warn_of_probe,
+};
+use ringside_survival::steps::step_text::{Caveat, Check, Paste, Pause, StepText, fill_in_names};
+use ringside_survival::steps::storage::{
+    StorageContext, describe_copy, describe_new_period, storage_caveats, wait_for_day,
+};
 
-use super::edits::{ValueEdit, add_edits};
-use super::keys::{describe_further_edits, moves_onto_claim};
-use super::kubectl;
-use super::manifests::volume_pastes;
 use super::model::Comparison;
-use super::offer::{Evidence, StepEdits, UNKNOWN_DAY};
-use super::requests::{DRAINED, KEEP_RUNNING, Requests, check_old_and_new_lines, missing_counter};
-use super::step_text::{Caveat, Check, Paste, Pause, StepText, fill_in_names};
-use super::storage::{StorageContext, describe_copy, describe_new_period, storage_caveats, wait_for_day};
 use super::words::{describe_size, describe_strategy};
 
 pub(super) const NO_RESTART: &str = "With the same chart version, this restarts nothing.";
 const EACH_INGESTER: &str = "Run for each ingester’s pod";
-/// Loki exits with status 0 even if this upload fails.
-pub(super) const INDEX_UPLOAD: &str =
-    "A pod uploads its index as it exits, so don’t force-delete it, and follow its log.";
-pub(super) const INDEX_PROOF: &str =
-    "`finished uploading table` follows `stopping table manager` in the log of each pod that exits";
 /// The release may have values that the files don't show, and `helm template` accepts two mounts at one path.
 const LEFTOVER_MOUNTS: &str = "If the edited values still have an emptyDir at or below `/var/loki` in the ingesters’ \
     `extraVolumeMounts`, remove it before you delete anything.";
@@ -276,22 +275,6 @@ fn describe_cost(step: &Step) -> &'static str {
 /// An old Loki lacks the endpoint. And `/ready` fails after a shutdown, so a probe of it would restart the container.
 fn can_shut_down(step: &Step, chart: Chart) -> bool {
     chart != Chart::Retired && step.before.shape.liveness_limit_secs == 0
-}
-
-pub(super) const fn warn_of_probe(shape: ClusterShape) -> &'static str {
-    if shape.liveness_limit_secs == 0 {
-        return "";
-    }
-    "A liveness probe of `/ready` soon restarts such a pod, which then takes new lines. If it has restarted, send \
-     the request again before the pod goes."
-}
-
-pub(super) const fn describe_probe_change([now, after]: [ClusterShape; 2]) -> &'static str {
-    if now.liveness_limit_secs == after.liveness_limit_secs {
-        return "";
-    }
-    "In the same change, remove any `livenessProbe` or `startupProbe` of `/ready`. Yours would kill Loki while it \
-     replays its WAL."
 }
 
 fn request_pastes(step: &Step, chart: Chart, requests: &Requests) -> Vec<Paste> {

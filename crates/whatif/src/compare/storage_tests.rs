@@ -1,12 +1,13 @@
 use ringside_change::release::Release;
 use ringside_change::route::step::{Action, Purpose};
 use ringside_cluster::facts::LineHarm;
+use ringside_survival::steps::obstacle::Obstacle;
+use ringside_survival::steps::proposal::Proposal;
+use ringside_survival::steps::step_text::StepText;
 use ringside_testing::snapshots::assert_snapshots;
 use ringside_testing::sweep;
 
-use super::model::{Comparison, Metric, Trend};
-use super::obstacle::Obstacle;
-use super::step_text::StepText;
+use super::model::{Metric, Trend};
 use super::{compare, comparison_document, comparison_steps};
 use crate::WhatIfQuery;
 
@@ -51,7 +52,7 @@ fn each_usual_improvement_has_a_route_in_every_mode_and_chart() {
         "ingesters=3&replication_factor=3&zones=3&after_how=zone-after-zone",
     ];
     for settings in others.into_iter().flat_map(in_every_deployment).chain(moves_off_a_disk()) {
-        let Comparison { route, shapes, .. } = compare(&query(&settings));
+        let Proposal { route, shapes, .. } = compare(&query(&settings)).proposal;
 
         assert!(!route.steps.is_empty(), "{settings}");
         assert_eq!(route.end(), Release::new(shapes[1].in_mode(route.start.shape.mode())), "{settings}");

@@ -14,13 +14,14 @@ use ringside_engine::base::time::{Instant, WallTime};
 use ringside_engine::sim::GoDuration;
 use ringside_plan::PlanRequest;
 use ringside_simulator::share::{Permalink, RunLink};
+use ringside_survival::steps::edits::ValueEdit;
+use ringside_survival::steps::obstacle::Obstacle;
 use ringside_testing::snapshots::assert_snapshots;
 use ringside_testing::sweep;
 use serde_json::json;
 use shapes::random_shape;
 
 use super::model::{Metric, Trend};
-use super::obstacle::Obstacle;
 use super::*;
 use crate::cluster::reading::{ClusterReading, read_cluster};
 use crate::load::streams::Tenant;
@@ -267,7 +268,7 @@ fn steps_of(settings: &str) -> String {
     let comparison = compare(&query("compare", settings));
     let edits = comparison.offer.edits.iter().flat_map(|step| step.edits.clone());
     let keys = comparison.preparation_edits().into_iter().flatten().chain(edits).map(|edit| match edit {
-        edits::ValueEdit::Set { key, value } => format!("`{key}: {value}`"),
+        ValueEdit::Set { key, value } => format!("`{key}: {value}`"),
         _ => String::new(),
     });
     comparison.step_texts().iter().map(|step| step.to_markdown(0)).chain(keys).collect()

@@ -1,16 +1,16 @@
 //! "What you gain" and "What it costs", on the page and in a document.
 
 use maud::{Markup, html};
+use ringside_change::cell::Cell;
 use ringside_change::outcome::LineOutcome;
 use ringside_cluster::facts::{InstallMethod, Mode};
 use ringside_engine::base::document::{BlockRole, DocumentWriter, Inline, Style};
 use ringside_engine::base::text::capitalize;
 
+use super::changes::CellChange;
 use super::model::{Comparison, Metric, Trend};
 use super::verdict::{Cost, CostKind};
 use crate::notes::describe_unflushed_time;
-use crate::survives::changes::CellChange;
-use crate::survives::words::Cell;
 
 /// The table has the rest.
 const MAX_GAINS: usize = 3;

@@ -6,15 +6,16 @@ use ringside_change::driver::RecordedRun;
 use ringside_change::harm::{Harm, HiddenLines};
 use ringside_change::route::ChangeRoute;
 use ringside_change::route::step::{Action, Purpose, Transfer, Wait};
+use ringside_change::words::format_outage;
 use ringside_cluster::facts::{ChunkStore, LineHarm, Storage};
 use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::internal::sort;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
+use ringside_survival::steps::standalone::only_moves_wal;
 
 use super::model::{Comparison, Runs};
-use super::standalone::only_moves_wal;
-use crate::notes::{REFUSED_LINES, describe_streams, format_outage};
+use crate::notes::{REFUSED_LINES, describe_streams};
 
 const CLIENTS_RETRY: &str = "No line is lost, as long as clients retry.";
 

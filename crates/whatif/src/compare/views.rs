@@ -9,11 +9,12 @@ use ringside_engine::base::document::{BlockRole, DocumentWriter, Style};
 use ringside_engine::base::text::{capitalize, join_sentences, plural_without_separators as plural};
 use ringside_engine::internal::Table;
 use ringside_simulator::share::{Permalink, RunLink};
+use ringside_survival::steps::step_text::StepText;
 
 use super::links::question_behind;
 use super::model::{Comparison, Row, Trend};
 use super::size;
-use super::step_text::StepText;
+use super::step_html::render_step;
 use super::steps::mark_steps;
 use super::words::{describe_size, describe_strategy};
 use crate::cluster::open::describe_setting;
@@ -86,7 +87,7 @@ pub(super) fn steps(comparison: &Comparison) -> Markup {
     html! {
         @if comparison.has_steps() {
             p class="assumes" { (text(&comparison.describe_assumptions())) " Type your own names into the outlined boxes." }
-            ol { (with_steps(comparison, |steps| html! { @for step in steps { (step.render()) } })) }
+            ol { (with_steps(comparison, |steps| html! { @for step in steps { (render_step(step)) } })) }
         }
     }
 }

@@ -8,9 +8,9 @@ use ringside_draw::timeline::format_share;
 use ringside_engine::base::text::{join_sentences, plural_without_separators as plural};
 use ringside_engine::dskit::ring::push_quorum;
 use ringside_engine::internal::format_short_number;
+use ringside_survival::steps::obstacle::Obstacle;
 
 use super::model::{Comparison, Metric, Row, Trend};
-use super::obstacle::Obstacle;
 use crate::ChartUnit;
 use crate::notes::describe_short_grace;
 use crate::unit::MINUTES_PER_MONTH;

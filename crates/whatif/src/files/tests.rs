@@ -4,8 +4,8 @@ use ringside_config::edit::secrets::mask_secrets;
 use ringside_config::edit::trim::keep_lokis_parts;
 use serde_json::{Value, json};
 
-use crate::cluster::page;
 use crate::cluster::reading::ClusterReading;
+use crate::page_state;
 
 const COMPOSE: &str = include_str!("../../../../tests/fixtures/tab/project/compose.yaml");
 const CONFIG: &str = include_str!("../../../../tests/fixtures/tab/project/conf/loki.yaml");
@@ -14,7 +14,7 @@ const ONE_POD: &str = include_str!("../../../../tests/fixtures/clusters/one-pod.
 
 fn after(changes: &[Value]) -> Value {
     let edits: Vec<_> = changes.iter().map(|change| json!({ "change": change })).collect();
-    page::apply(&json!({ "name": "survives", "isExample": true }), &edits).unwrap()
+    page_state::apply(&json!({ "name": "survives", "isExample": true }), &edits).unwrap()
 }
 
 fn paste(text: &str) -> Value {

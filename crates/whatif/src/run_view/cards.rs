@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use maud::{Markup, PreEscaped, html};
-use ringside_change::outcome::LineOutcome;
+use ringside_change::outcome::{Column, LineOutcome};
 use ringside_cluster::facts::Storage;
 use ringside_draw::pods::picture::PodStatus;
 use ringside_engine::base::time::Instant;
@@ -12,8 +12,8 @@ use ringside_simulator::pods::ingester_cards;
 use ringside_simulator::run::record::RunRecord;
 use ringside_simulator::share::RunLink;
 
+use super::RunView;
 use super::axis::simulated_second;
-use super::{Column, RunView};
 use crate::WhatifError;
 
 pub(crate) const MAX_CARDS: usize = 3;

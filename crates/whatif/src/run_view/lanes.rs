@@ -6,7 +6,7 @@ use maud::{Markup, html};
 use ringside_change::driver::ChangeRun;
 use ringside_change::event::Event;
 use ringside_change::judge::JudgedEvent;
-use ringside_change::outcome::{LineOutcome, RequestLevel};
+use ringside_change::outcome::{Column, LineOutcome, RequestLevel};
 use ringside_draw::text_width::text_width;
 use ringside_draw::timeline::LineLevel;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
@@ -17,13 +17,6 @@ use super::axis::Axis;
 const LABEL_CLASSES: [(f64, &str); 3] =
     [(245.0, "from-small"), (420.0, "from-medium"), (860.0, "from-large")];
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Column {
-    Pushes,
-    Queries,
-    Lines,
-}
-
 pub(super) struct Bar {
     pub(super) positions: Range<i64>,
     /// A class of the style sheet.
@@ -33,56 +26,44 @@ pub(super) struct Bar {
     pub(super) is_failure: bool,
 }
 
-impl Column {
-    pub(crate) const ALL: [Self; 3] = [Self::Pushes, Self::Queries, Self::Lines];
-
-    pub(crate) const fn title(self) -> &'static str {
-        match self {
-            Self::Pushes => "Pushes",
-            Self::Queries => "Queries",
-            Self::Lines => "Log lines",
+/// They cover the whole axis.
+pub(super) fn list_bars(column: Column, judged: &JudgedEvent, axis: &Axis) -> Vec<Bar> {
+    let lanes = &judged.recorded.lanes;
+    let mut bars: Vec<Bar> = Vec::new();
+    let mut add = |second, (tone, word), is_failure| {
+        let start = if bars.is_empty() { axis.start } else { axis.position(second) };
+        match bars.last_mut() {
+            Some(last) if last.word == word => return,
+            Some(last) => last.positions.end = start,
+            None => {}
         }
+        bars.push(Bar { positions: start..axis.end, tone, word, is_failure });
+    };
+    if column == Column::Lines {
+        for (seconds, mark) in lanes.lines.spans(lanes.end + 1) {
+            add(seconds.start, describe_lines(mark.level, judged), mark.level == LineLevel::Lost);
+        }
+        return bars;
     }
 
-    /// They cover the whole axis.
-    pub(super) fn bars(self, judged: &JudgedEvent, axis: &Axis) -> Vec<Bar> {
-        let lanes = &judged.recorded.lanes;
-        let mut bars: Vec<Bar> = Vec::new();
-        let mut add = |second, (tone, word), is_failure| {
-            let start = if bars.is_empty() { axis.start } else { axis.position(second) };
-            match bars.last_mut() {
-                Some(last) if last.word == word => return,
-                Some(last) => last.positions.end = start,
-                None => {}
-            }
-            bars.push(Bar { positions: start..axis.end, tone, word, is_failure });
+    let kind = if column == Column::Pushes { RequestKind::Pushes } else { RequestKind::Queries };
+    let ChangeRun { course, stretch, .. } = &judged.recorded.run;
+    for (time, moment) in course.spans(stretch.clone()) {
+        let level = moment.level(kind);
+        let look = match level {
+            RequestLevel::Work => ("works", "work"),
+            RequestLevel::Incomplete => ("warns", "lack flushed logs"),
+            RequestLevel::Unknown => ("warns", "may fail"),
+            // A cluster that never has a spare would be amber all the time.
+            RequestLevel::NoSpare if judged.shape.spare() == Some(0) => ("works", "work"),
+            RequestLevel::NoSpare => ("works thin", "no spare"),
+            RequestLevel::Retried => ("warns", "retried"),
+            RequestLevel::SomeFail => ("fails partly", "some fail"),
+            RequestLevel::Fail => ("fails", "fail"),
         };
-        if self == Self::Lines {
-            for (seconds, mark) in lanes.lines.spans(lanes.end + 1) {
-                add(seconds.start, describe_lines(mark.level, judged), mark.level == LineLevel::Lost);
-            }
-            return bars;
-        }
-
-        let kind = if self == Self::Pushes { RequestKind::Pushes } else { RequestKind::Queries };
-        let ChangeRun { course, stretch, .. } = &judged.recorded.run;
-        for (time, moment) in course.spans(stretch.clone()) {
-            let level = moment.level(kind);
-            let look = match level {
-                RequestLevel::Work => ("works", "work"),
-                RequestLevel::Incomplete => ("warns", "lack flushed logs"),
-                RequestLevel::Unknown => ("warns", "may fail"),
-                // A cluster that never has a spare would be amber all the time.
-                RequestLevel::NoSpare if judged.shape.spare() == Some(0) => ("works", "work"),
-                RequestLevel::NoSpare => ("works thin", "no spare"),
-                RequestLevel::Retried => ("warns", "retried"),
-                RequestLevel::SomeFail => ("fails partly", "some fail"),
-                RequestLevel::Fail => ("fails", "fail"),
-            };
-            add(time.start.since(*stretch.start()).as_secs(), look, level.has_failures());
-        }
-        bars
+        add(time.start.since(*stretch.start()).as_secs(), look, level.has_failures());
     }
+    bars
 }
 
 fn describe_lines(level: LineLevel, judged: &JudgedEvent) -> (&'static str, &'static str) {

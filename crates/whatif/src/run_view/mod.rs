@@ -7,11 +7,11 @@ mod lanes;
 use std::time::Duration;
 
 use axis::Axis;
-pub(super) use lanes::Column;
-use lanes::{Bar, render_lane};
+use lanes::{Bar, list_bars, render_lane};
 use maud::{Markup, html};
 use ringside_change::event::Event;
 use ringside_change::judge::{JudgedEvent, sample};
+use ringside_change::outcome::Column;
 use ringside_change::release::add_other_pods;
 use ringside_cluster::shape::omissions::describe_omissions;
 use ringside_engine::base::text::join_sentences;
@@ -88,7 +88,7 @@ impl<'a> RunView<'a> {
                         }
                     }
                 }
-                @for column in Column::ALL { (render_lane(column.title(), &column.bars(self.judged, &self.axis), &self.axis)) }
+                @for column in Column::ALL { (render_lane(column.title(), &list_bars(column, self.judged, &self.axis), &self.axis)) }
                 (self.axis.render_ticks())
                 input type="range" min=(self.axis.start) max=(self.axis.end) value=(self.opening_position()) aria-label="Moment of the run";
             }
@@ -98,7 +98,7 @@ impl<'a> RunView<'a> {
     /// One element for each bar of a lane, of which only that at the playhead shows.
     fn render_frames(&self, column: Column, render: &dyn Fn(&Bar) -> Markup) -> Markup {
         html! {
-            @for bar in column.bars(self.judged, &self.axis) {
+            @for bar in list_bars(column, self.judged, &self.axis) {
                 @let end = bar.positions.end + i64::from(bar.positions.end == self.axis.end);
                 div data-from=(bar.positions.start) data-to=(end) hidden[!bar.positions.contains(&self.opening_position())] { (render(&bar)) }
             }
@@ -112,7 +112,7 @@ pub(super) fn render_now_and_after(column: Column, runs: [&JudgedEvent; 2]) -> M
     let axis = Axis::of(if after.end > now.end { after } else { now });
     html! {
         div class="tracks" {
-            @for (name, judged) in ["Now", "After"].into_iter().zip(runs) { (render_lane(name, &column.bars(judged, &axis), &axis)) }
+            @for (name, judged) in ["Now", "After"].into_iter().zip(runs) { (render_lane(name, &list_bars(column, judged, &axis), &axis)) }
             (axis.render_ticks())
         }
     }

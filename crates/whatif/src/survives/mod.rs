@@ -1,16 +1,13 @@
 //! "What your cluster survives": eight events, what each does to the cluster, and the change that helps most.
 //!
-//! `table` and `remedy` decide with types, `words` and `verdict` phrase the result, and `page`, `report` and `terminal` lay it out.
+//! `ringside_survival` decides, `words` and `verdict` phrase the result, and `page`, `report` and `terminal` lay it out.
 
-pub(super) mod change_list;
-pub(crate) mod changes;
-pub(crate) mod notes;
+mod notes;
 pub(super) mod page;
-mod remedy;
+pub(super) mod remedy;
 pub mod report;
-mod runs;
 pub mod summary;
-mod table;
+pub(super) mod table;
 mod terminal;
 #[cfg(test)]
 pub(super) mod tests;
@@ -19,7 +16,7 @@ pub(crate) mod words;
 
 use report::SurvivalReport;
 
-use super::compare::ring_state::NOT_ACTIVE;
+use super::cluster::ring_state::NOT_ACTIVE;
 use super::counting::zone_sizes::ZONES;
 use super::parameter::{
     CHART, FACTOR, FLUSH_ON_SHUTDOWN, HEARTBEAT_TIMEOUT, HOW, MODE, PLATFORM, STORAGE, STREAM_LIMIT, STREAMS,

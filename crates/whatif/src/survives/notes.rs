@@ -3,7 +3,7 @@
 use ringside_change::event::Event;
 use ringside_change::outcome::{AssumedTime, LineOutcome, Outcome, Unsimulated, UntilRepaired};
 use ringside_change::words::explain_repair;
-use ringside_cluster::facts::{InstallMethod, Minio, Mode, Storage};
+use ringside_cluster::facts::{InstallMethod, Minio, Mode};
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::omissions::describe_folders;
 use ringside_engine::base::text::join_sentences;
@@ -48,18 +48,6 @@ pub(super) fn list_guides(shape: ClusterShape, recommended: Option<(&str, &str)>
     }
     guides.retain(|guide| Some(guide.titles[0]) != recommended);
     guides
-}
-
-/// A lost node may or may not hold MinIO.
-pub(super) fn may_lose_minio(shape: ClusterShape, event: Event) -> bool {
-    match shape.minio {
-        Minio::Off => false,
-        Minio::OnClaims => event == Event::NodeLoss,
-        Minio::Ephemeral => {
-            event == Event::NodeLoss
-                || shape.platform.is_kubernetes() && matches!(event, Event::NodeOutage | Event::ZoneOutage)
-        }
-    }
 }
 
 /// Kubernetes evicts a pod from a silent node after 50 and then 300 seconds.
@@ -121,20 +109,4 @@ pub(super) fn list_questions(shape: ClusterShape, event: Event) -> Vec<(&'static
         questions.push(("store", "What if Consul or etcd is down?"));
     }
     questions
-}
-
-/// The same for a fact of the strip.
-pub(crate) fn list_questions_about(shape: ClusterShape, setting: &str) -> Vec<(&'static str, &'static str)> {
-    /// Gossip reaches fewer pods at once.
-    const MANY_PODS: usize = 30;
-
-    let can_grow = shape.storage == Storage::ObjectStore;
-    let questions = [
-        ("ingesters", can_grow, "add-ingesters", "What if I add ingesters?"),
-        ("ingesters", shape.ingesters > shape.replica_count(), "hot-stream", "Why is the load uneven?"),
-        ("ingesters", shape.ingesters >= MANY_PODS, "size", "How fast is gossip among many pods?"),
-        ("replication_factor", shape.ingesters > 1, "replication-factor", "Which factor is best?"),
-    ];
-    let applying = questions.into_iter().filter(|(fact, applies, ..)| *fact == setting && *applies);
-    applying.map(|(_, _, name, title)| (name, title)).collect()
 }

@@ -3,26 +3,27 @@
 use maud::{Markup, PreEscaped, html};
 use ringside_change::event::Event;
 use ringside_change::judge::{JudgedEvent, sample};
-use ringside_change::outcome::{LineOutcome, Outcome};
+use ringside_change::outcome::{Column, LineOutcome, Outcome};
 use ringside_change::release::to_cluster;
-use ringside_change::words::describe_event;
+use ringside_change::words::{count_pods, describe_event};
 use ringside_cluster::facts::{FindingWords, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::document::Markdown;
 use ringside_engine::base::text::plural_without_separators as plural;
 use ringside_simulator::pods::ingester_cards;
+use ringside_survival::runs;
+use ringside_survival::table::ROW_COUNT;
 use serde_json::{Map, Value, json};
 
 use super::notes::{Guide, list_guides, list_questions};
 use super::remedy::Recommendation;
 use super::report::SurvivalReport;
-use super::runs;
-use super::table::{ROW_COUNT, Table};
-use super::words::{NO_REMEDY, count_pods, explain, explain_absence};
-use crate::cluster::page::comparison_query;
+use super::table::QueryTable;
+use super::words::{NO_REMEDY, explain, explain_absence};
+use crate::compare::comparison_query;
 use crate::notes::{ACCURACY_PAGE, describe_unflushed_time, render_replay_exception, text};
 use crate::run_view::cards::MAX_CARDS;
-use crate::run_view::{Column, RunView, render_now_and_after};
+use crate::run_view::{RunView, render_now_and_after};
 use crate::{SITE_PLACEHOLDER, WhatIfQuery, WhatifError};
 
 /// Without `rows`, it lays out the empty table. Then it adds a row, and after the last one the best change, with `share`.
@@ -32,7 +33,7 @@ pub(crate) fn take_step(
     rows: Option<Vec<Vec<Option<Outcome>>>>,
     finding: Option<FindingWords>,
 ) -> Result<Value, WhatifError> {
-    let mut table = Table::new(query);
+    let mut table = QueryTable::new(query);
     let shape = table.given().shape;
     let mut html = Map::new();
     let mut set = |id: &str, content: Markup| html.insert(id.to_owned(), content.0.into());
@@ -62,7 +63,7 @@ pub(crate) fn take_step(
     }
 
     // Only the page gets the finding's words, because what is shared has none of the reader's text.
-    table.variants[0].query.finding = finding;
+    table.query.finding = finding;
     let [headline, detail] = if table.is_complete() || table.is_broken() {
         table.verdict()
     } else {
@@ -77,7 +78,7 @@ pub(crate) fn take_step(
     Ok(json!({ "html": html, "rows": table.rows }))
 }
 
-fn finish(query: &WhatIfQuery, table: Table) -> Result<Value, WhatifError> {
+fn finish(query: &WhatIfQuery, table: QueryTable) -> Result<Value, WhatifError> {
     let report = SurvivalReport::finish(table);
     let mut share = json!(report.to_answer().share_snippets(query));
     let link = share["link"].as_str().unwrap_or_default();
@@ -117,7 +118,7 @@ fn render_first_fix(best: &Recommendation) -> Option<Markup> {
     )
 }
 
-pub(super) fn render_emblems(shape: ClusterShape) -> Markup {
+pub(crate) fn render_emblems(shape: ClusterShape) -> Markup {
     let sample = sample(shape);
     let cards =
         to_cluster(sample).to_spec().start().map(|run| ingester_cards(&run, None)).unwrap_or_default();
@@ -146,12 +147,12 @@ fn render_guides(shape: ClusterShape, recommended: Option<(&str, &str)>) -> Mark
     }
 }
 
-fn render_note(table: &Table, row: usize) -> Markup {
+fn render_note(table: &QueryTable, row: usize) -> Markup {
     let note = table.note_beside(row);
     html! { @if !note.is_empty() { p class="beside" { (note) } } }
 }
 
-fn render_empty_row(table: &Table, row: usize) -> Markup {
+fn render_empty_row(table: &QueryTable, row: usize) -> Markup {
     html! {
         @if table.is_broken() {
         } @else if table.is_left_out(row) {
@@ -163,7 +164,7 @@ fn render_empty_row(table: &Table, row: usize) -> Markup {
     }
 }
 
-fn render_row(table: &Table, row: usize, run: Option<&JudgedEvent>) -> Markup {
+fn render_row(table: &QueryTable, row: usize, run: Option<&JudgedEvent>) -> Markup {
     let title = table.title(row);
     let shape = table.given().shape;
     let event = Event::of_table(shape)[row];
@@ -202,8 +203,8 @@ fn render_row(table: &Table, row: usize, run: Option<&JudgedEvent>) -> Markup {
     }
 }
 
-fn render_question(table: &Table) -> Markup {
-    let query = &table.given().query;
+fn render_question(table: &QueryTable) -> Markup {
+    let query = &table.query;
     html! {
         @if query.has_unread_values() || table.is_broken() {
             (query.render_open_question())
@@ -221,7 +222,7 @@ fn render_question(table: &Table) -> Markup {
     }
 }
 
-fn render_waiting_remedy(table: &Table) -> Markup {
+fn render_waiting_remedy(table: &QueryTable) -> Markup {
     let factor = table.given().shape.replica_count();
     html! {
         div {

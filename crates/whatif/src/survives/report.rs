@@ -1,24 +1,25 @@
 //! The whole table at once, as a document and as JSON.
 
+use ringside_change::cell::Cell;
 use ringside_change::event::Event;
 use ringside_change::outcome;
-use ringside_change::outcome::{LineOutcome, RequestLevel, RequestOutcome, UNTIL_REPAIRED_SECS};
+use ringside_change::outcome::{Column, LineOutcome, RequestLevel, RequestOutcome, UNTIL_REPAIRED_SECS};
 use ringside_cluster::facts::InstallMethod;
 use ringside_engine::base::document::{BlockRole, DocumentWriter, Markdown, Style};
 use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_engine::internal::Table as TextTable;
 use ringside_engine::sim::SimulationError;
+use ringside_survival::table::{Outcomes, ROW_COUNT, may_lose_minio};
 use serde_json::{Value, json};
 
-use super::notes::{Guide, describe_beside_row, describe_conditions, list_guides, may_lose_minio};
+use super::notes::{Guide, describe_beside_row, describe_conditions, list_guides};
 use super::remedy::Recommendation;
-use super::table::{Outcomes, ROW_COUNT, Table};
-use super::words::{Cell, NO_REMEDY};
+use super::table::QueryTable;
+use super::words::NO_REMEDY;
 use crate::cluster::open::{OpenQuestion, Outcome, ask, describe_choice};
 use crate::cluster::strip::describe_facts;
 use crate::notes::{SERVED_ACCURACY_PAGE, describe_replay_exception};
 use crate::questions::store_outage::FAILURE_TIME_METRICS;
-use crate::run_view::Column;
 use crate::{ChartUnit, DataPoint, Estimate, WhatIfAnswer, WhatIfQuery};
 
 /// Such a cluster fails until it is repaired, for which an hour stands.
@@ -35,13 +36,13 @@ const BROKEN: outcome::Outcome = outcome::Outcome {
 };
 
 pub struct SurvivalReport {
-    pub(super) table: Table,
+    pub(super) table: QueryTable,
     pub(super) recommendation: Result<Option<Recommendation>, SimulationError>,
 }
 
-impl Table {
+impl QueryTable {
     pub(super) fn open_question(&self) -> Option<OpenQuestion> {
-        let query = &self.given().query;
+        let query = &self.query;
         let setting = self.open_setting();
         if setting.map_or(self.may_delete_only_disk(), |name| query.depends_on_chart_version(name)) {
             return Some(OpenQuestion::for_chart_version(query.release_tool()));
@@ -151,10 +152,10 @@ impl SurvivalReport {
     }
 
     pub(super) fn new(query: &WhatIfQuery) -> Self {
-        Self::finish(Table::new(query))
+        Self::finish(QueryTable::new(query))
     }
 
-    pub(super) fn finish(mut table: Table) -> Self {
+    pub(super) fn finish(mut table: QueryTable) -> Self {
         if table.is_broken() {
             return Self { table, recommendation: Ok(None) };
         }
@@ -215,7 +216,7 @@ impl SurvivalReport {
         let WhatIfAnswer { headline, detail, .. } = self.to_answer();
         let mut document = W::default();
         document.add_lead(BlockRole::Plain, Style::Strong, &headline, &detail);
-        document.add_paragraph(&describe_facts(&self.table.given().query));
+        document.add_paragraph(&describe_facts(&self.table.query));
         if !self.table.is_complete() {
             return document;
         }
@@ -243,7 +244,7 @@ impl SurvivalReport {
     /// The same as plain texts, from which a page makes HTML.
     pub(super) fn table_to_json(&self) -> Value {
         let headline = self.to_answer().headline;
-        json!({ "headline": headline, "facts": describe_facts(&self.table.given().query), "rows": self.rows() })
+        json!({ "headline": headline, "facts": describe_facts(&self.table.query), "rows": self.rows() })
     }
 
     fn rows(&self) -> Vec<[String; 4]> {
@@ -288,7 +289,7 @@ impl SurvivalReport {
             let worst: Option<outcome::Outcome> = outcomes.iter().max().copied().flatten();
             let mut outcome = worst.map(|outcome| self.table.for_scripts(row, outcome));
             if let Some(outcome) = &mut outcome
-                && self.table.given().query.has_unread_values()
+                && self.table.query.has_unread_values()
             {
                 outcome.lines = outcome.lines.max(LineOutcome::Unknown);
             }

@@ -8,7 +8,7 @@ use ringside_config::upgrade_loss::UpgradeLoss;
 use serde::{Deserialize, Serialize};
 
 use super::SURVIVES;
-use super::table::Table;
+use super::table::QueryTable;
 use crate::WhatIfQuery;
 use crate::cluster::reading::{ClusterReading, read_manifests_of};
 
@@ -49,7 +49,7 @@ impl Summary {
         let mut query = WhatIfQuery::new(SURVIVES.name).ok()?;
         ClusterReading::of_facts(facts).ok()?.apply(&mut query, &[]).ok()?;
 
-        let mut table = Table::new(&query);
+        let mut table = QueryTable::new(&query);
         while !table.is_complete() && !table.is_broken() {
             table.add_row().ok()?;
         }

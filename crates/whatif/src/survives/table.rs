@@ -1,169 +1,51 @@
-//! The outcome of each event, for the cluster and for each other value that an unknown setting may have.
+//! The table of a query's cluster.
 
-use ringside_change::assumptions::list_unknown;
-use ringside_change::event::Event;
-use ringside_change::judge::JudgedEvent;
-use ringside_change::outcome::Outcome;
-use ringside_cluster::facts::{Fact, Named, Reason, Storage};
-use ringside_cluster::shape::ClusterShape;
-use ringside_engine::sim::SimulationError;
+use std::ops::{Deref, DerefMut};
 
-use super::runs;
+use ringside_cluster::facts::Fact;
+use ringside_survival::table::Table;
+
 use crate::WhatIfQuery;
 
-pub(super) const ROW_COUNT: usize = 8;
-/// Each costs a whole table. An answer to one question makes room for the next.
-const MAX_VARIANTS: usize = 8;
-
-/// `None` for an event that can't happen to the cluster.
-pub(super) type Outcomes = [Option<Outcome>; ROW_COUNT];
-
-pub(super) struct Table {
-    /// The first is the cluster as it was given.
-    pub(super) variants: Vec<Variant>,
-    /// Unknown settings that may have a value for which there is no variant.
-    pub(super) untried: Vec<&'static str>,
-    /// The rows that are done, each with an outcome for each variant.
-    pub(super) rows: Vec<Vec<Option<Outcome>>>,
+pub(crate) struct QueryTable {
+    /// It assumes what the table's first variant does.
+    pub(crate) query: WhatIfQuery,
+    table: Table,
 }
 
-pub(super) struct Variant {
-    pub(super) query: WhatIfQuery,
-    pub(super) shape: ClusterShape,
-    /// The unknown setting in which it differs from the first.
-    pub(super) setting: Option<&'static str>,
-}
-
-pub(super) fn judge_if_possible(
-    shape: ClusterShape,
-    event: Event,
-) -> Result<Option<JudgedEvent>, SimulationError> {
-    event.is_possible(shape).then(|| runs::judge_alike(event, shape)).transpose()
-}
-
-pub(super) fn judge_all(
-    shape: ClusterShape,
-    events: [Event; ROW_COUNT],
-) -> Result<Vec<Option<JudgedEvent>>, SimulationError> {
-    events.into_iter().map(|event| judge_if_possible(shape, event)).collect()
-}
-
-impl Variant {
-    pub(super) fn new(query: WhatIfQuery, setting: Option<&'static str>) -> Self {
-        Self { shape: query.shape().deployed(), query, setting }
-    }
-
-    /// The query itself leaves out a value that is implied.
-    pub(super) fn value(&self, name: &str) -> String {
-        self.query.cluster.get(name).assumed().unwrap_or_default()
-    }
-}
-
-impl WhatIfQuery {
-    /// The same query, in which a setting is unknown, and taken to have its first candidate.
-    fn doubting(&self, name: &str, candidates: [&str; 2]) -> Self {
-        let mut query = self.with(&[(name, candidates[0])]);
-        query.edit_cluster(|cluster| cluster.put(name, Fact::Unknown(Reason::NotInFiles, candidates.into())));
-        query
-    }
-}
-
-impl Table {
-    pub(super) fn new(query: &WhatIfQuery) -> Self {
+impl QueryTable {
+    pub(crate) fn new(query: &WhatIfQuery) -> Self {
+        let table = Table::new(&query.cluster, &|name, value| query.clone().set(name, value).is_ok());
         let mut query = query.clone();
-        // A lone ingester often keeps its chunks on its disk. The chart refuses that for several.
-        if query.cluster.durability.storage == Fact::ABSENT && query.number_value("ingesters") == 1 {
-            query = query.doubting("storage", [Storage::Filesystem, Storage::ObjectStore].map(Named::name));
-        }
-        if query.cluster.lists_unready_pods == Fact::ABSENT {
-            query = query.doubting("unready_pods", ["on", "off"]);
-        }
-        let mut unknown = list_unknown(&query.cluster);
-        let has_service =
-            query.shape().has_ingesters_behind_service() && query.shape().platform.is_kubernetes();
-        unknown.retain(|(name, _)| *name != "unready_pods" || has_service);
-
-        let mut variants = vec![Variant::new(query.clone(), None)];
-        let mut untried = Vec::new();
-        for (name, mut candidates) in unknown {
-            if candidates.is_empty() && matches!(name, "replication_factor" | "zones") {
-                candidates = vec!["1".into(), "3".into()];
-            }
-            // No event reaches the stream limit.
-            if candidates.is_empty() && name != "stream_limit" {
-                untried.push(name);
-            }
-            for value in candidates {
-                let variant = Variant::new(query.with(&[(name, &value)]), Some(name));
-                // The cluster runs, so a value with which every push fails isn't the right one.
-                if variant.shape != variants[0].shape && variant.shape.spare().is_some() {
-                    variants.push(variant);
-                }
+        for name in ["storage", "unready_pods"] {
+            if query.cluster.get(name) == Fact::ABSENT {
+                query = query.with(&[(name, &table.given().value(name))]);
             }
         }
-        untried.extend(variants.iter().skip(MAX_VARIANTS).filter_map(|variant| variant.setting));
-        untried.dedup();
-        variants.truncate(MAX_VARIANTS);
-        Self { variants, untried, rows: Vec::new() }
+        query.edit_cluster(|cluster| cluster.clone_from(&table.given().cluster));
+        Self { query, table }
     }
 
-    pub(super) fn given(&self) -> &Variant {
-        &self.variants[0]
+    /// The query of the variant on which the verdict rests.
+    pub(crate) fn worst_query(&self) -> WhatIfQuery {
+        let variant = &self.variants[self.worst_variant()];
+        match variant.setting {
+            Some(name) => self.query.with(&[(name, &variant.value(name))]),
+            None => self.query.clone(),
+        }
     }
+}
 
-    /// Whether requests fail without any fault.
-    pub(super) fn is_broken(&self) -> bool {
-        self.is_stopped() || self.given().shape.spare().is_none()
+impl Deref for QueryTable {
+    type Target = Table;
+
+    fn deref(&self) -> &Table {
+        &self.table
     }
+}
 
-    /// Whether a finding stops Loki or its requests.
-    pub(super) fn is_stopped(&self) -> bool {
-        self.given().query.cluster.stopped_by.is_some()
-    }
-
-    /// Whether some cell may call lines safe because every copy is replayed from a WAL.
-    pub(super) fn rests_on_replay(&self) -> bool {
-        let events = Event::of_table(self.given().shape);
-        let replays = |variant: &Variant| events.iter().any(|event| event.replays_every_copy(variant.shape));
-        !self.is_broken() && self.variants.iter().any(replays)
-    }
-
-    pub(super) fn is_complete(&self) -> bool {
-        self.rows.len() >= ROW_COUNT
-    }
-
-    /// Returns the event, and the cluster for which its outcome is worst.
-    pub(super) fn add_row(&mut self) -> Result<Option<(Event, ClusterShape)>, SimulationError> {
-        let event = Event::of_table(self.given().shape)[self.rows.len()];
-        let runs: Vec<_> =
-            self.variants.iter().map(|it| judge_if_possible(it.shape, event)).collect::<Result<_, _>>()?;
-        self.rows.push(runs.iter().map(|run| Some(run.as_ref()?.outcome)).collect());
-        Ok(runs.into_iter().flatten().rev().max_by_key(|run| run.outcome).map(|run| (event, run.shape)))
-    }
-
-    pub(super) fn outcomes(&self, variant: usize) -> Outcomes {
-        std::array::from_fn(|row| *self.rows.get(row)?.get(variant)?)
-    }
-
-    /// The index of the variant on which the verdict rests. Lost lines decide first, and then the earlier rows.
-    pub(super) fn worst_variant(&self) -> usize {
-        let harm = |index: &usize| {
-            let outcomes = self.outcomes(*index);
-            let losses = outcomes.map(|outcome| outcome.filter(|it| it.loses_lines()).map(|it| it.lines));
-            (losses, outcomes.map(|outcome| outcome.is_some_and(Outcome::has_failures)), outcomes)
-        };
-        (0..self.variants.len()).rev().max_by_key(harm).unwrap_or(0)
-    }
-
-    /// The unknown setting to ask for: one that changes a cell, and best one that decides whether lines are lost.
-    pub(super) fn open_setting(&self) -> Option<&'static str> {
-        let losses = |index| self.outcomes(index).map(|outcome| outcome.is_some_and(Outcome::loses_lines));
-        let differing = (1..self.variants.len()).filter(|index| {
-            self.outcomes(*index).into_iter().zip(self.outcomes(0)).any(|pair| match pair {
-                (Some(a), Some(b)) => a.is_far_worse_anywhere_than(b) || b.is_far_worse_anywhere_than(a),
-                (a, b) => a != b,
-            })
-        });
-        self.variants[differing.min_by_key(|index| losses(*index) == losses(0))?].setting
+impl DerefMut for QueryTable {
+    fn deref_mut(&mut self) -> &mut Table {
+        &mut self.table
     }
 }

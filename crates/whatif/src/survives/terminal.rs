@@ -1,59 +1,59 @@
 //! The table for the command line: all of it, or as much as fits on one screen. No WASM module uses this.
 
+use ringside_change::cell::Cell;
 use ringside_change::event::Event;
 use ringside_change::footnotes::Footnotes;
-use ringside_change::outcome::{LineOutcome, Outcome, RequestLevel, RequestOutcome, Unsimulated};
+use ringside_change::outcome::{Column, LineOutcome, Outcome, RequestLevel, RequestOutcome, Unsimulated};
+use ringside_change::words::round_outage;
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::document::{BlockRole, Document, DocumentWriter as _, Style};
 use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_engine::internal::{Mark, Table as TextTable, TableCell};
+use ringside_survival::table::ROW_COUNT;
 
 use super::report::SurvivalReport;
-use super::table::{ROW_COUNT, Table};
-use super::words::{Cell, NO_REMEDY};
+use super::table::QueryTable;
+use super::words::NO_REMEDY;
 use crate::WhatIfAnswer;
 use crate::cluster::strip::describe_value;
-use crate::notes::{SERVED_ACCURACY_PAGE, round_outage};
-use crate::run_view::Column;
+use crate::notes::SERVED_ACCURACY_PAGE;
 
 const FIRST: &str = "First: ";
 
-impl Cell {
-    /// Like `of`, in fewer words. Every condition stays.
-    fn brief(column: Column, event: Event, outcome: Outcome, shape: ClusterShape) -> Self {
-        let cell = Self::of(column, event, outcome, shape);
-        let text = match column {
-            Column::Lines => shorten_lines(event, outcome),
-            _ if outcome.unsimulated == Some(Unsimulated::OverlappingPods) => None,
-            Column::Pushes => shorten_requests(event, outcome.pushes, shape),
-            Column::Queries if outcome.queries.level == RequestLevel::Retried => None,
-            Column::Queries => shorten_requests(event, outcome.queries, shape),
-        };
-        match text {
-            Some(text) => Self { text, detail: "", ..cell },
-            None => cell,
-        }
+/// Like `of`, in fewer words. Every condition stays.
+fn word_briefly(column: Column, event: Event, outcome: Outcome, shape: ClusterShape) -> Cell {
+    let cell = Cell::of(column, event, outcome, shape);
+    let text = match column {
+        Column::Lines => shorten_lines(event, outcome),
+        _ if outcome.unsimulated == Some(Unsimulated::OverlappingPods) => None,
+        Column::Pushes => shorten_requests(event, outcome.pushes, shape),
+        Column::Queries if outcome.queries.level == RequestLevel::Retried => None,
+        Column::Queries => shorten_requests(event, outcome.queries, shape),
+    };
+    match text {
+        Some(text) => Cell { text, detail: "", ..cell },
+        None => cell,
     }
+}
 
-    fn mark(&self) -> Mark {
-        match self.tone {
-            "works" => Mark::Good,
-            "warns" => Mark::Warning,
-            _ => Mark::Bad,
-        }
+fn mark_of(cell: &Cell) -> Mark {
+    match cell.tone {
+        "works" => Mark::Good,
+        "warns" => Mark::Warning,
+        _ => Mark::Bad,
     }
+}
 
-    /// Capitals set a loss apart from an outage, which has the same mark.
-    fn to_phrase(&self) -> String {
-        let mut cell = Self { text: self.text.clone(), condition: None, ..*self };
-        if let Some(first) = cell.text.get_mut(..1) {
-            first.make_ascii_lowercase();
-        }
-        if self.tone == "loses" {
-            cell.text = cell.text.replacen("lost", "LOST", 1);
-        }
-        cell.to_text().replace(" · ", ", ")
+/// Capitals set a loss apart from an outage, which has the same mark.
+fn to_phrase(worded: &Cell) -> String {
+    let mut cell = Cell { text: worded.text.clone(), condition: None, ..*worded };
+    if let Some(first) = cell.text.get_mut(..1) {
+        first.make_ascii_lowercase();
     }
+    if worded.tone == "loses" {
+        cell.text = cell.text.replacen("lost", "LOST", 1);
+    }
+    cell.to_text().replace(" · ", ", ")
 }
 
 fn shorten_requests(event: Event, requests: RequestOutcome, shape: ClusterShape) -> Option<String> {
@@ -96,18 +96,18 @@ fn shorten_lines(event: Event, outcome: Outcome) -> Option<String> {
     Some(text.to_owned())
 }
 
-impl Table {
+impl QueryTable {
     /// `None` if the event can't happen. Of two outcomes, it has the worse one, and a footnote has their conditions.
     fn marked_cell(&self, row: usize, column: Column, notes: &mut Footnotes) -> Option<TableCell> {
-        let cells = self.cells_worded_by(row, column, Cell::brief);
+        let cells = self.cells_worded_by(row, column, word_briefly);
         let (worst, others) = cells.split_first()?;
         let mut sentences = Vec::new();
         sentences.extend(worst.condition.as_deref().map(|condition| format!("{}.", capitalize(condition))));
         for other in others {
             let condition = other.condition.as_deref().unwrap_or("or");
-            sentences.push(format!("{}: {}.", capitalize(condition), other.to_phrase()));
+            sentences.push(format!("{}: {}.", capitalize(condition), to_phrase(other)));
         }
-        Some(worst.mark().cell(worst.to_phrase() + &notes.add(sentences.join(" "))))
+        Some(mark_of(worst).cell(to_phrase(worst) + &notes.add(sentences.join(" "))))
     }
 
     fn add_brief_table(&self, document: &mut Document) {
@@ -130,7 +130,7 @@ impl Table {
     }
 
     fn describe_brief_facts(&self) -> String {
-        let query = &self.given().query;
+        let query = &self.query;
         let value = |name| describe_value(query, name).to_lowercase();
         format!(
             "Ingesters: {} · copies: {} · chunks: {} · volumes: {}",
@@ -176,7 +176,7 @@ impl SurvivalReport {
         }
         if self.table.is_complete() {
             self.table.add_brief_table(&mut document);
-            let caveats = self.table.given().query.describe_caveats();
+            let caveats = self.table.query.describe_caveats();
             document.paragraph(join_sentences([&*caveats, &self.table.describe_brief_method()]));
         }
         document

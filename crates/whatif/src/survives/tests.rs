@@ -1,22 +1,23 @@
 use std::sync::LazyLock;
 
 use ringside_change::event::Event;
-use ringside_change::outcome::{LineOutcome, Outcome, RequestLevel, RequestOutcome};
+use ringside_change::outcome::{Column, LineOutcome, Outcome, RequestLevel, RequestOutcome};
 use ringside_engine::base::prng::Prng;
 use ringside_engine::base::time::Instant;
 use ringside_simulator::share::RunLink;
+use ringside_survival::remedy::Remedy;
+use ringside_survival::table::judge_if_possible;
 use ringside_testing::sweep;
 use serde_json::{Value, json};
 
-use super::remedy::Remedy;
 use super::report::SurvivalReport;
-use super::table::{Table, judge_if_possible};
+use super::table::QueryTable;
 use crate::cluster::examples::EXAMPLES;
 use crate::cluster::reading::ClusterReading;
 use crate::compare::comparison_route;
 use crate::notes::{ACCURACY_PAGE, SERVED_ACCURACY_PAGE};
+use crate::run_view::RunView;
 use crate::run_view::cards::render_linked_cards;
-use crate::run_view::{Column, RunView};
 use crate::{SITE_PLACEHOLDER, WhatIfQuery, respond};
 
 const ONE_POD: &str = "mode=single-binary&ingesters=1&replication_factor=1";
@@ -38,7 +39,7 @@ fn outcome(settings: &str, event: Event) -> Outcome {
 
 /// The outcomes that an upgrade may have, and the words for the worst that it does to log lines.
 pub(crate) fn upgrade_row(query: &WhatIfQuery) -> (Vec<Outcome>, String) {
-    let mut table = Table::new(query);
+    let mut table = QueryTable::new(query);
     table.add_row().unwrap();
     (table.rows[0].iter().flatten().copied().collect(), table.cells(0, Column::Lines).remove(0).text)
 }
@@ -280,7 +281,7 @@ fn an_unknown_fact_without_values_to_try_is_named() {
 fn unknown_facts_for_which_the_table_has_no_room_count_as_untried() {
     let facts = "ingesters:4:5:6,replication_factor:1:2,heartbeat_timeout:30:90,volumes:on:off";
 
-    assert_eq!(Table::new(&query(&format!("facts={facts}"))).untried, ["volumes", "unready_pods"]);
+    assert_eq!(QueryTable::new(&query(&format!("facts={facts}"))).untried, ["volumes", "unready_pods"]);
 }
 
 #[test]

@@ -1,8 +1,8 @@
 //! The headline above the table: the worst that an everyday event does.
 
 use ringside_change::judge::sample;
-use ringside_change::outcome::{AssumedTime, LineOutcome, Outcome};
-use ringside_change::words::pod_noun;
+use ringside_change::outcome::{AssumedTime, LineOutcome};
+use ringside_change::words::{count_pods, pod_noun};
 use ringside_cluster::facts::{
     Chart, ClaimDeletion, Fact, FindingWords, InstallMethod, LineHarm, Minio, Mode, Recovery,
 };
@@ -12,165 +12,117 @@ use ringside_config::outline::read_outline;
 use ringside_engine::base::text::{
     format_list, is_or_are, join_sentences, plural_without_separators as plural,
 };
-use ringside_engine::internal::{Lifetime, Repair};
+use ringside_engine::internal::Lifetime;
+use ringside_survival::table::Outcomes;
+use ringside_survival::verdict::Verdict;
 
-use super::table::{Outcomes, Table, Variant};
-use super::words::count_pods;
+use super::table::QueryTable;
 use crate::cluster::open::{UNREAD_CONDITION, name_setting};
-use crate::compare::ring_state::NOT_ACTIVE;
+use crate::cluster::ring_state::NOT_ACTIVE;
 use crate::notes::{describe_short_grace, describe_unflushed_time};
 
-/// In the order in which they decide.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Verdict {
-    UpgradeLosesAll,
-    UpgradeLosesUnflushed,
-    CrashLosesUnflushed,
-    ReplayNeverEnds,
-    MoveLosesAll,
-    DiskLosesAll,
-    DiskLosesUnflushed,
-    LinesUnknown,
-    CrashFailsRequests,
-    UpgradeFailsRequests,
-    SurvivesOne,
-    SurvivesMore,
-}
-
-impl Verdict {
-    fn of(outcomes: Outcomes) -> Self {
-        let [Some(upgrade), Some(crash), Some(node_loss), worse_loss, .., drain] = outcomes else {
-            return Self::LinesUnknown;
-        };
-        match (upgrade.lines, node_loss.lines) {
-            (LineOutcome::AllLost, _) => Self::UpgradeLosesAll,
-            (LineOutcome::UnflushedLost, _) => Self::UpgradeLosesUnflushed,
-            _ if crash.loses_lines() => Self::CrashLosesUnflushed,
-            _ if crash.awaits == Some(Repair::FixProbe) => Self::ReplayNeverEnds,
-            (_, LineOutcome::AllLost) if drain.is_some_and(|it| it.lines == LineOutcome::AllLost) => {
-                Self::MoveLosesAll
-            }
-            (_, LineOutcome::AllLost) => Self::DiskLosesAll,
-            (_, LineOutcome::UnflushedLost) => Self::DiskLosesUnflushed,
-            _ if outcomes.iter().flatten().any(|it| it.lines == LineOutcome::Unknown) => Self::LinesUnknown,
-            _ if crash.has_failures() => Self::CrashFailsRequests,
-            _ if upgrade.has_failures() => Self::UpgradeFailsRequests,
-            _ if worse_loss.is_none_or(Outcome::has_failures) => Self::SurvivesOne,
-            _ => Self::SurvivesMore,
+/// The headline, without its conditions and its full stop.
+fn state_claim(verdict: Verdict, shape: ClusterShape) -> String {
+    let noun = pod_noun(shape);
+    let spare = if shape.is_zone_aware { "a zone".to_owned() } else { format!("one {noun}") };
+    match verdict {
+        Verdict::UpgradeLosesAll if shape.platform == InstallMethod::Compose => {
+            "A new container loses all stored logs".into()
         }
-    }
-
-    fn premise(self, [upgrade, crash, ..]: Outcomes) -> Option<AssumedTime> {
-        match self {
-            Self::UpgradeLosesUnflushed => upgrade?.rests_on.filter(|time| *time == AssumedTime::Flush),
-            Self::ReplayNeverEnds => crash?.rests_on,
-            _ => None,
+        Verdict::UpgradeLosesAll if shape.platform == InstallMethod::Process => {
+            "You can lose all stored logs".into()
         }
-    }
-
-    /// The headline, without its conditions and its full stop.
-    fn claim(self, shape: ClusterShape) -> String {
-        let noun = pod_noun(shape);
-        let spare = if shape.is_zone_aware { "a zone".to_owned() } else { format!("one {noun}") };
-        match self {
-            Self::UpgradeLosesAll if shape.platform == InstallMethod::Compose => {
-                "A new container loses all stored logs".into()
-            }
-            Self::UpgradeLosesAll if shape.platform == InstallMethod::Process => {
-                "You can lose all stored logs".into()
-            }
-            Self::UpgradeLosesAll => "Each upgrade loses all stored logs".into(),
-            Self::UpgradeLosesUnflushed => "Each upgrade loses your recent logs".into(),
-            Self::CrashLosesUnflushed => "A crash loses your recent logs".into(),
-            Self::ReplayNeverEnds => format!("After a crash, the {noun} never becomes Ready"),
-            Self::MoveLosesAll => format!("On another node, the {noun} starts without its stored logs"),
-            Self::DiskLosesAll if shape.needs_shared_disk() => {
-                "Queries may lack your stored logs, and a lost disk takes them with it".into()
-            }
-            Self::DiskLosesAll => "Stored logs survive a restart, but not a lost disk".into(),
-            Self::DiskLosesUnflushed => "A lost disk takes recent logs with it".into(),
-            Self::LinesUnknown => "Queries may lack some of your logs".into(),
-            Self::CrashFailsRequests => "One crash is enough to make requests fail".into(),
-            Self::UpgradeFailsRequests => format!("You can lose {spare}, but requests fail in upgrades"),
-            Self::SurvivesOne => format!("You can lose {spare}, but not two"),
-            Self::SurvivesMore if shape.is_zone_aware => {
-                "You can lose a zone, and upgrade without an outage".into()
-            }
-            Self::SurvivesMore => format!("You can lose {} at once", count_pods(shape, 2)),
+        Verdict::UpgradeLosesAll => "Each upgrade loses all stored logs".into(),
+        Verdict::UpgradeLosesUnflushed => "Each upgrade loses your recent logs".into(),
+        Verdict::CrashLosesUnflushed => "A crash loses your recent logs".into(),
+        Verdict::ReplayNeverEnds => format!("After a crash, the {noun} never becomes Ready"),
+        Verdict::MoveLosesAll => format!("On another node, the {noun} starts without its stored logs"),
+        Verdict::DiskLosesAll if shape.needs_shared_disk() => {
+            "Queries may lack your stored logs, and a lost disk takes them with it".into()
         }
-    }
-
-    fn reason(self, shape: ClusterShape, outcomes: Outcomes) -> String {
-        let reason = match self {
-            Self::UpgradeLosesAll | Self::UpgradeLosesUnflushed | Self::CrashLosesUnflushed
-                if shape.folders().has(Lifetime::Process) =>
-            {
-                describe_folders(shape)
-            }
-            Self::MoveLosesAll => "They are in a folder of its node, and nothing ties the pod to that node.",
-            Self::UpgradeLosesAll if shape.platform == InstallMethod::Compose => {
-                "No volume holds Loki’s folder, so the logs go with the container: in each upgrade, and with docker compose down."
-            }
-            Self::UpgradeLosesAll if shape.platform == InstallMethod::Process => {
-                "In a container, a folder is only kept if it is on a volume."
-            }
-            Self::UpgradeLosesUnflushed if !shape.platform.is_kubernetes() => {
-                "The WAL has no volume, so all unflushed lines go with its folder."
-            }
-            Self::DiskLosesAll if !shape.platform.is_kubernetes() && !shape.needs_shared_disk() => {
-                "Requests fail while Loki is away. And one disk holds the only copy of every log line."
-            }
-            Self::UpgradeLosesAll if shape.platform == InstallMethod::Manifests => {
-                "The chunks are on no persistent volume, so they go whenever Kubernetes replaces the pod."
-            }
-            Self::UpgradeLosesAll => {
-                "The chunks are on an emptyDir, which Kubernetes deletes whenever it replaces the pod."
-            }
-            Self::UpgradeLosesUnflushed => {
-                "The WAL has no volume, so all unflushed lines go when the pods are replaced."
-            }
-            Self::CrashLosesUnflushed if shape.has_wal => {
-                "The WAL’s folder has no mount, so it goes with the container."
-            }
-            Self::CrashLosesUnflushed => {
-                "The WAL is off, so recent lines are only in memory. Turn on ingester.wal.enabled."
-            }
-            Self::DiskLosesAll | Self::LinesUnknown if shape.needs_shared_disk() => {
-                "The chunks are on a disk. Unless all pods share it, queries can’t read all flushed lines."
-            }
-            Self::DiskLosesAll => {
-                "Requests fail while the pod is away. And one disk holds the only copy of every log line."
-            }
-            Self::DiskLosesUnflushed => &format!(
-                "Older logs are in the object store. But the newest have only one copy for {}.",
-                describe_unflushed_time(shape)
-            ),
-            Self::ReplayNeverEnds => &format!(
-                "The liveness probe kills it after {}\u{202f}s, before it is Ready. Remove that probe, or give it more time.",
-                shape.liveness_limit_secs
-            ),
-            Self::LinesUnknown => "The simulator couldn’t follow the log lines through every event.",
-            Self::CrashFailsRequests => {
-                "The cluster has no spare. If an outage lasts more than 4 minutes, clients start to drop lines."
-            }
-            Self::UpgradeFailsRequests if shape.restart_breaks_quorum() => {
-                "The chart restarts one ingester in every zone at once, and requests can’t spare that many."
-            }
-            _ if outcomes.iter().flatten().any(|it| it.lines >= LineOutcome::Dropped) => {
-                "Some events below cost log lines."
-            }
-            _ => "The others have copies of recent logs, so none is lost if clients retry refused pushes.",
-        };
-        reason.to_owned()
+        Verdict::DiskLosesAll => "Stored logs survive a restart, but not a lost disk".into(),
+        Verdict::DiskLosesUnflushed => "A lost disk takes recent logs with it".into(),
+        Verdict::LinesUnknown => "Queries may lack some of your logs".into(),
+        Verdict::CrashFailsRequests => "One crash is enough to make requests fail".into(),
+        Verdict::UpgradeFailsRequests => format!("You can lose {spare}, but requests fail in upgrades"),
+        Verdict::SurvivesOne => format!("You can lose {spare}, but not two"),
+        Verdict::SurvivesMore if shape.is_zone_aware => {
+            "You can lose a zone, and upgrade without an outage".into()
+        }
+        Verdict::SurvivesMore => format!("You can lose {} at once", count_pods(shape, 2)),
     }
 }
 
-impl Table {
+fn give_reason(verdict: Verdict, shape: ClusterShape, outcomes: Outcomes) -> String {
+    let reason = match verdict {
+        Verdict::UpgradeLosesAll | Verdict::UpgradeLosesUnflushed | Verdict::CrashLosesUnflushed
+            if shape.folders().has(Lifetime::Process) =>
+        {
+            describe_folders(shape)
+        }
+        Verdict::MoveLosesAll => "They are in a folder of its node, and nothing ties the pod to that node.",
+        Verdict::UpgradeLosesAll if shape.platform == InstallMethod::Compose => {
+            "No volume holds Loki’s folder, so the logs go with the container: in each upgrade, and with docker compose down."
+        }
+        Verdict::UpgradeLosesAll if shape.platform == InstallMethod::Process => {
+            "In a container, a folder is only kept if it is on a volume."
+        }
+        Verdict::UpgradeLosesUnflushed if !shape.platform.is_kubernetes() => {
+            "The WAL has no volume, so all unflushed lines go with its folder."
+        }
+        Verdict::DiskLosesAll if !shape.platform.is_kubernetes() && !shape.needs_shared_disk() => {
+            "Requests fail while Loki is away. And one disk holds the only copy of every log line."
+        }
+        Verdict::UpgradeLosesAll if shape.platform == InstallMethod::Manifests => {
+            "The chunks are on no persistent volume, so they go whenever Kubernetes replaces the pod."
+        }
+        Verdict::UpgradeLosesAll => {
+            "The chunks are on an emptyDir, which Kubernetes deletes whenever it replaces the pod."
+        }
+        Verdict::UpgradeLosesUnflushed => {
+            "The WAL has no volume, so all unflushed lines go when the pods are replaced."
+        }
+        Verdict::CrashLosesUnflushed if shape.has_wal => {
+            "The WAL’s folder has no mount, so it goes with the container."
+        }
+        Verdict::CrashLosesUnflushed => {
+            "The WAL is off, so recent lines are only in memory. Turn on ingester.wal.enabled."
+        }
+        Verdict::DiskLosesAll | Verdict::LinesUnknown if shape.needs_shared_disk() => {
+            "The chunks are on a disk. Unless all pods share it, queries can’t read all flushed lines."
+        }
+        Verdict::DiskLosesAll => {
+            "Requests fail while the pod is away. And one disk holds the only copy of every log line."
+        }
+        Verdict::DiskLosesUnflushed => &format!(
+            "Older logs are in the object store. But the newest have only one copy for {}.",
+            describe_unflushed_time(shape)
+        ),
+        Verdict::ReplayNeverEnds => &format!(
+            "The liveness probe kills it after {}\u{202f}s, before it is Ready. Remove that probe, or give it more time.",
+            shape.liveness_limit_secs
+        ),
+        Verdict::LinesUnknown => "The simulator couldn’t follow the log lines through every event.",
+        Verdict::CrashFailsRequests => {
+            "The cluster has no spare. If an outage lasts more than 4 minutes, clients start to drop lines."
+        }
+        Verdict::UpgradeFailsRequests if shape.restart_breaks_quorum() => {
+            "The chart restarts one ingester in every zone at once, and requests can’t spare that many."
+        }
+        _ if outcomes.iter().flatten().any(|it| it.lines >= LineOutcome::Dropped) => {
+            "Some events below cost log lines."
+        }
+        _ => "The others have copies of recent logs, so none is lost if clients retry refused pushes.",
+    };
+    reason.to_owned()
+}
+
+impl QueryTable {
     /// The headline and its reason.
-    pub(super) fn verdict(&self) -> [String; 2] {
+    pub(crate) fn verdict(&self) -> [String; 2] {
         let worst = self.worst_variant();
         let shape = self.variants[worst].shape;
-        let query = &self.variants[worst].query;
+        let query = &self.worst_query();
         if let Some(FindingWords { what, explanation }) = query.stopping_finding() {
             let condition = if query.has_unread_values() { UNREAD_CONDITION } else { "" };
             return [format!("{condition}{what}"), explanation];
@@ -232,10 +184,10 @@ impl Table {
         {
             &format!(
                 "Many machines empty /tmp when they restart. {}",
-                verdict.reason(shape, self.outcomes(worst))
+                give_reason(verdict, shape, self.outcomes(worst))
             )
         } else {
-            &verdict.reason(shape, self.outcomes(worst))
+            &give_reason(verdict, shape, self.outcomes(worst))
         };
         let mut warning = String::new();
         if let count @ 1.. = query.number_value(NOT_ACTIVE.name) {
@@ -249,12 +201,12 @@ impl Table {
 
         let headline = match premise {
             Some(time @ AssumedTime::Flush) => {
-                format!("{}, {}.", verdict.claim(shape), time.describe(shape.flush_secs))
+                format!("{}, {}.", state_claim(verdict, shape), time.describe(shape.flush_secs))
             }
             Some(time @ AssumedTime::Replay) => {
-                format!("{}, {}.", verdict.claim(shape), time.describe(shape.replay_secs))
+                format!("{}, {}.", state_claim(verdict, shape), time.describe(shape.replay_secs))
             }
-            None => format!("{}.", verdict.claim(shape)),
+            None => format!("{}.", state_claim(verdict, shape)),
         };
         let minio = if shape.platform == InstallMethod::Helm { "The chart’s MinIO" } else { "Your MinIO" };
         let [headline, reason] = match shape.minio {
@@ -272,19 +224,19 @@ impl Table {
     }
 
     fn has_chunks_in_tmp(&self) -> bool {
-        let facts = self.given().query.outline.as_deref().and_then(read_outline);
+        let facts = self.query.outline.as_deref().and_then(read_outline);
         facts.and_then(|facts| facts.files.chunk_folder).is_some_and(|folder| folder.starts_with("/tmp/"))
     }
 
     /// Whether the chart's version decides that, and isn't known.
     pub(super) fn may_delete_only_disk(&self) -> bool {
-        let Variant { shape, query, .. } = self.given();
+        let (shape, query) = (self.given().shape, &self.query);
         query.depends_on_chart_version("claims") && shape.ingesters == 1 && shape.has_volumes
     }
 
     /// What the table rests on, besides the times to flush and to replay.
     pub(super) fn describe_limits(&self) -> String {
-        let Variant { shape, ref query, .. } = *self.given();
+        let (shape, query) = (self.given().shape, &self.query);
         let mut sentences = Vec::new();
         if !self.untried.is_empty() {
             let values: Vec<_> =

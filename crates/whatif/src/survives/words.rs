@@ -1,139 +1,32 @@
 //! The words for events, cells and changes.
 
+use ringside_change::cell::Cell;
 use ringside_change::event::Event;
 use ringside_change::judge::JudgedEvent;
 use ringside_change::outcome::{
-    AssumedTime, LineOutcome, Outcome, RequestLevel, RequestOutcome, Unsimulated, UntilRepaired,
+    AssumedTime, Column, LineOutcome, Outcome, RequestLevel, RequestOutcome, UntilRepaired,
 };
-use ringside_change::words::{describe_event, describe_until, pod_noun};
-use ringside_cluster::facts::{ChunkStore, DisruptionBudget, InstallMethod, Minio, Mode, Storage};
+use ringside_change::words::{describe_event, format_outage, pod_noun};
+use ringside_cluster::facts::{ChunkStore, DisruptionBudget, InstallMethod, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::{
     capitalize, format_list, join_sentences, plural_without_separators as plural,
 };
 use ringside_engine::internal::Repair;
+use ringside_survival::remedy::Remedy;
+use ringside_survival::table::may_lose_minio;
 
-use super::notes::{LEAVE_MINIO, describe_conditions, may_lose_minio};
-use super::remedy::{Recommendation, Remedy};
-use super::table::Table;
+use super::notes::{LEAVE_MINIO, describe_conditions};
+use super::remedy::Recommendation;
+use super::table::QueryTable;
 use crate::cluster::open::describe_choice;
-use crate::notes::{REFUSED_LINES, describe_unflushed_time, format_outage};
-use crate::run_view::Column;
+use crate::notes::{REFUSED_LINES, describe_unflushed_time};
 
-pub(super) const NO_REMEDY: &str = "None of the usual changes improves these answers";
-
-#[derive(Debug, PartialEq, Eq)]
-pub(crate) struct Cell {
-    /// A class of the style sheet.
-    pub(super) tone: &'static str,
-    pub(crate) text: String,
-    /// Phones leave it out.
-    pub(crate) detail: &'static str,
-    /// The value of an unknown setting for which it holds.
-    pub(super) condition: Option<String>,
-}
+pub(crate) const NO_REMEDY: &str = "None of the usual changes improves these answers";
 
 type Wording = fn(Column, Event, Outcome, ClusterShape) -> Cell;
 
-impl Cell {
-    fn new(tone: &'static str, text: &str, detail: &'static str) -> Self {
-        Self { tone, text: text.to_owned(), detail, condition: None }
-    }
-
-    pub(super) fn of(column: Column, event: Event, outcome: Outcome, shape: ClusterShape) -> Self {
-        match column {
-            Column::Pushes | Column::Queries if outcome.unsimulated == Some(Unsimulated::OverlappingPods) => {
-                Self::new("warns", "May fail briefly", "· not simulated")
-            }
-            Column::Pushes => Self::of_requests(event, outcome.pushes, shape),
-            // The query frontend tries again by itself, unless it is in the pod that is down.
-            Column::Queries
-                if outcome.queries.level == RequestLevel::Retried && shape.mode() != Mode::SingleBinary =>
-            {
-                Self::new("warns", "Slow at times", "")
-            }
-            Column::Queries => Self::of_requests(event, outcome.queries, shape),
-            Column::Lines => Self::of_lines(event, outcome, shape),
-        }
-    }
-
-    fn of_requests(event: Event, requests: RequestOutcome, shape: ClusterShape) -> Self {
-        let verb = match requests.level {
-            RequestLevel::NoSpare if shape.spare() > Some(0) => {
-                return Self::new("works", "Work", "· no spare");
-            }
-            RequestLevel::Work | RequestLevel::NoSpare => {
-                let detail = if event == Event::ObjectStoreOutage { "while memory lasts" } else { "" };
-                return Self::new("works", "Work", detail);
-            }
-            RequestLevel::Retried => return Self::new("warns", "Some need a retry", ""),
-            RequestLevel::Incomplete => {
-                return Self::new("warns", "Lack flushed logs", "· time out if the store hangs");
-            }
-            RequestLevel::Unknown => return Self::new("warns", "May fail", "· not simulated"),
-            RequestLevel::SomeFail => "Some fail",
-            RequestLevel::Fail => "Fail",
-        };
-        // When a repair comes is up to the reader, so the run's time would say nothing.
-        match requests.until.map(UntilRepaired::repair) {
-            Some(Repair::ReplacePod) if !shape.platform.is_kubernetes() => {
-                Self::new("fails", verb, "until Loki runs elsewhere")
-            }
-            Some(repair) => Self::new("fails", verb, describe_until(repair)),
-            None => {
-                Self::new("fails", &format!("{verb} for {}", format_outage(requests.failing_seconds)), "")
-            }
-        }
-    }
-
-    fn of_lines(event: Event, outcome: Outcome, shape: ClusterShape) -> Self {
-        let (tone, text, detail) = match (outcome.lines, event) {
-            (LineOutcome::AllLost, Event::Drain) if shape.minio == Minio::Ephemeral => {
-                ("loses", "All lost", "· with MinIO’s pod")
-            }
-            (LineOutcome::AllLost, Event::NodeLoss) if shape.ingesters > 1 => {
-                ("loses", "All of its lines lost", "")
-            }
-            (LineOutcome::AllLost, _) => ("loses", "All lost", ""),
-            (LineOutcome::UnflushedLost, _) if outcome.rests_on == Some(AssumedTime::Flush) => {
-                ("loses", &*format!("Recent ones lost {}", AssumedTime::Flush.describe(shape.flush_secs)), "")
-            }
-            (LineOutcome::UnflushedLost, _) => ("loses", "Recent ones lost", ""),
-            (LineOutcome::Dropped, _) => ("fails", "Clients drop some", "after 4–9 min"),
-            (LineOutcome::Unknown, _) if shape.needs_shared_disk() => {
-                ("warns", "Unknown", "· needs a shared disk")
-            }
-            (LineOutcome::Unknown, _) => ("warns", "Unknown", ""),
-            (LineOutcome::Hidden, Event::ObjectStoreOutage) => ("warns", "Older ones hidden", "· none lost"),
-            (LineOutcome::Hidden, _) => ("warns", "Recent ones hidden", "· none lost"),
-            (LineOutcome::NewHidden, _) => ("warns", "Some new ones hidden", "· none lost"),
-            (LineOutcome::Safe, _) if outcome.pushes.until.is_some() => {
-                ("warns", "Safe while clients retry", "· then they drop some")
-            }
-            (LineOutcome::Safe, _) if outcome.pushes.has_failures() => (
-                "works",
-                &*format!("Safe if clients retry for {}", format_outage(outcome.pushes.failing_seconds)),
-                "",
-            ),
-            (LineOutcome::Safe, _) if outcome.pushes.level == RequestLevel::Retried => {
-                ("works", "Safe if clients retry", "")
-            }
-            (LineOutcome::Safe, Event::NodeLoss | Event::ZoneOutage) => {
-                ("works", "Safe", "· the others have copies")
-            }
-            (LineOutcome::Safe, _) => ("works", "Safe", ""),
-        };
-        let is_hidden = matches!(outcome.lines, LineOutcome::Hidden | LineOutcome::NewHidden);
-        let needs_retries = is_hidden && outcome.pushes.level >= RequestLevel::Retried;
-        Self::new(tone, text, if needs_retries { "· none lost if clients retry" } else { detail })
-    }
-
-    pub(crate) fn to_text(&self) -> String {
-        join_sentences([&*self.text, self.condition.as_deref().unwrap_or(self.detail)])
-    }
-}
-
-impl Table {
+impl QueryTable {
     pub(super) fn title(&self, row: usize) -> String {
         let shape = self.given().shape;
         capitalize(&describe_event(shape, Event::of_table(shape)[row]))
@@ -168,7 +61,7 @@ impl Table {
             Column::Queries => worst.1.queries.is_far_worse_than(best.1.queries),
             Column::Lines => worst.1.lines > best.1.lines,
         };
-        if column == Column::Lines && self.given().query.has_unread_values() {
+        if column == Column::Lines && self.query.has_unread_values() {
             for (cell, (_, outcome)) in cells.iter_mut().zip(pair) {
                 if outcome.lines < LineOutcome::Unknown {
                     *cell = Cell::new("warns", "Unknown", "· none lost as read");
@@ -208,13 +101,6 @@ pub(super) const fn explain_absence(shape: ClusterShape, event: Event) -> &'stat
         Event::Drain if shape.platform.is_kubernetes() => "The disruption budget blocks every drain.",
         Event::Drain => "Doesn’t apply without Kubernetes.",
         _ => "Doesn’t apply: this cluster has no object store.",
-    }
-}
-
-pub(crate) fn count_pods(shape: ClusterShape, count: usize) -> String {
-    match pod_noun(shape) {
-        "process" if count != 1 => format!("{count} processes"),
-        noun => plural(count, noun),
     }
 }
 
@@ -342,7 +228,7 @@ fn explain_without_kubernetes(shape: ClusterShape, event: Event) -> Option<&'sta
 }
 
 impl Recommendation {
-    pub(super) fn title(&self) -> String {
+    pub(crate) fn title(&self) -> String {
         let noun = pod_noun(self.now);
         match self.remedy {
             Remedy::Volumes if self.has_unused_volume => "Move Loki’s folders onto its volume".into(),
@@ -375,7 +261,7 @@ impl Recommendation {
     }
 
     /// Text between backticks is code.
-    pub(super) fn describe_cost(&self) -> &'static str {
+    pub(crate) fn describe_cost(&self) -> &'static str {
         match self.remedy {
             Remedy::Volumes if self.has_unused_volume => {
                 "Persistence is on, but the folders are elsewhere. The change itself deletes them, so read the steps first."
@@ -423,7 +309,7 @@ impl Recommendation {
     }
 
     /// The title and the address of Loki's own guide, if that takes the place of steps.
-    pub(super) fn guide(&self) -> Option<(&'static str, &'static str)> {
+    pub(crate) fn guide(&self) -> Option<(&'static str, &'static str)> {
         (self.remedy == Remedy::LeaveMinio).then_some(LEAVE_MINIO.titles[0])
     }
 

@@ -1,16 +1,21 @@
 //! Decides which steps the reader gets, and with which edits.
 
 use ringside_change::release::Chart;
+use ringside_change::route::ChangeRoute;
 use ringside_change::route::step::{Action, Purpose, Step};
-use ringside_cluster::facts::{ChartChoice, InstallMethod, Newer, Outline, Storage};
+use ringside_cluster::facts::{
+    ChartChoice, ChunkStore, ClaimDeletion, InstallMethod, Mode, Newer, Outline, Storage,
+};
+use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::version::Version;
+use ringside_config::AUTO_DELETE_KEY;
 use ringside_engine::internal::Lifetime;
 
 use super::edits::ValueEdit;
 use super::keys::{
-    KeyContext, changed_values, service_edits, serving_components, spare_edits, volume_gibibytes,
+    KeyContext, changed_values, service_edits, serving_components, spare_edits, unready_components,
+    volume_gibibytes,
 };
-use super::model::Comparison;
 use super::obstacle::Obstacle;
 use super::offer::{Evidence, Offer, StepEdits};
 use super::own_files::{OwnFiles, changes_files};
@@ -19,25 +24,112 @@ use super::standalone;
 use super::step_text::fill_in_names;
 use super::storage::{StorageContext, UNKNOWN_FOLDER, names_bucket, storage_edits};
 
-impl Comparison {
+/// The way from one cluster to another, as far as it can be offered.
+#[derive(Debug)]
+pub struct Proposal {
+    pub asked: [ClusterShape; 2],
+    /// What the Helm chart makes of `asked`.
+    pub shapes: [ClusterShape; 2],
+    /// It has no steps if there is an obstacle.
+    pub route: ChangeRoute,
+    pub obstacle: Option<Obstacle>,
+    pub offer: Offer,
+    pub volume_gibibytes: u64,
+    are_services_assumed: bool,
+}
+
+/// What the choice of steps needs, and no cluster's shape says.
+#[derive(Debug, Clone, Copy)]
+pub struct Premises {
+    /// Whether Now, and After, only have an object store by assumption.
+    pub is_storage_assumed: [bool; 2],
+    /// Whether neither cluster says if its Services list unready pods.
+    pub are_services_assumed: bool,
+    /// What the busiest ingester of either cluster takes.
+    pub bytes_per_second: f64,
+}
+
+impl Proposal {
+    pub fn new(asked: [ClusterShape; 2], premises: Premises) -> Self {
+        let shapes @ [now, after] = asked.map(ClusterShape::deployed);
+        let mut route = ChangeRoute::between(now, after);
+        let obstacle = Obstacle::find(&route, premises.is_storage_assumed);
+        if obstacle.is_some() {
+            route.steps.clear();
+        }
+
+        Self {
+            asked,
+            shapes,
+            route,
+            obstacle,
+            offer: Offer::default(),
+            volume_gibibytes: volume_gibibytes(premises.bytes_per_second),
+            are_services_assumed: premises.are_services_assumed,
+        }
+    }
+
+    /// The mode that the reader has named, even if the zones don't fit it.
+    pub const fn mode(&self) -> Mode {
+        self.asked[0].given_mode
+    }
+
+    pub fn is_retired(&self) -> bool {
+        self.asked[0].chart == Some(Chart::Retired)
+    }
+
+    pub fn preparation_edits(&self) -> [Vec<ValueEdit>; 2] {
+        let has_service_keys = self.fits_chart() && self.shapes[0].assumed_chart() == Chart::Community;
+        let mut services = Vec::new();
+        if self.needs_ready_pods_only() && has_service_keys {
+            services = service_edits(&unready_components(&self.route), false);
+        }
+        let claims = self.may_lose_claims().then(|| ValueEdit::set(AUTO_DELETE_KEY, false));
+        [claims.into_iter().collect(), services]
+    }
+
+    pub fn needs_ready_pods_only(&self) -> bool {
+        let stay_listed = if self.are_services_assumed {
+            self.shapes[0].assumed_chart() == Chart::Community
+        } else {
+            self.shapes.iter().all(|shape| shape.lists_unready_pods)
+        };
+        // After a halt, no client sends requests until the pods are back, and an earlier upgrade could delete their logs.
+        stay_listed && !unready_components(&self.route).is_empty() && !self.route.has(&Action::Halt)
+    }
+
+    pub fn deletes_claims(&self) -> Option<bool> {
+        self.shapes[0].claim_deletion.map(ClaimDeletion::may_happen)
+    }
+
+    /// Whether the chart may delete a single binary's claim on the way.
+    pub fn may_lose_claims(&self) -> bool {
+        let [now, after] = self.shapes;
+        let removes_pods = after.ingesters < now.ingesters || self.route.start.shape.mode() != self.mode();
+
+        self.mode() == Mode::SingleBinary
+            && now.platform == InstallMethod::Helm
+            && now.has_volumes
+            // The claim then has no chunks, and an upgrade before their copy could delete them.
+            && now.chunks() != ChunkStore::Ephemeral
+            && (removes_pods || self.route.copies_chunks())
+            && !self.is_retired()
+            && self.deletes_claims().unwrap_or(now.chart != Some(Chart::Community))
+    }
+
     /// The chart has three zones or none, and only in Distributed mode.
-    pub(super) fn fits_chart(&self) -> bool {
+    pub fn fits_chart(&self) -> bool {
         self.shapes[0].platform == InstallMethod::Helm
             && self.route.start.shape.mode() == self.mode()
             && !self.is_retired()
             && self.shapes.iter().all(|shape| matches!(shape.zones, 1 | 3))
     }
 
-    pub(super) fn has_steps(&self) -> bool {
+    pub fn has_steps(&self) -> bool {
         !self.route.steps.is_empty() || !self.offer.standalone_steps.is_empty()
     }
 
-    /// Without any change, the size is all there is to show.
-    pub(super) fn is_about_size(&self) -> bool {
-        self.is_resized() || !self.has_steps() && self.obstacle.is_none()
-    }
-
-    pub(super) fn with_offer(mut self, outline: Option<&Outline>, day: &str) -> Self {
+    pub fn with_offer(mut self, outline: Option<&Outline>, day: &str) -> Self {
         let chart = outline.and_then(Outline::chart);
         let mut files = outline.and_then(|outline| OwnFiles::open(outline, self.route.start));
         self.offer = Offer {
@@ -181,7 +273,7 @@ impl Comparison {
     /// For a release that has the chart's defaults in all that the cluster's facts don't say.
     fn usual_edits(&self, step: &Step, folder: &str) -> Vec<ValueEdit> {
         let chart = self.shapes[0].assumed_chart();
-        let context = KeyContext { chart, gibibytes: volume_gibibytes(self) };
+        let context = KeyContext { chart, gibibytes: self.volume_gibibytes };
         let Step { before, after, .. } = *step;
         let mut edits = match step.action {
             _ if after.shape.platform != InstallMethod::Helm => return Vec::new(),

@@ -19,7 +19,7 @@ fn find(event: Event, test: &dyn Fn(ClusterShape) -> bool) -> Option<JudgedEvent
     RUNS.with_borrow(|runs| runs.iter().find(|run| run.event == event && test(run.shape)).cloned())
 }
 
-pub(super) fn judge(event: Event, shape: ClusterShape) -> Result<JudgedEvent, SimulationError> {
+pub fn judge(event: Event, shape: ClusterShape) -> Result<JudgedEvent, SimulationError> {
     if let Some(run) = find(event, &|other| other == shape) {
         return Ok(run);
     }
@@ -34,26 +34,32 @@ pub(super) fn judge(event: Event, shape: ClusterShape) -> Result<JudgedEvent, Si
     Ok(run)
 }
 
-#[cfg(not(test))]
+#[cfg(target_arch = "wasm32")]
 fn simulate(event: Event, shape: ClusterShape) -> Result<JudgedEvent, SimulationError> {
     event.judge(shape)
 }
 
-/// Each test has a thread of its own. They only share identical runs, so that their order can't matter.
-#[cfg(test)]
+/// Threads only share identical runs, so that their order can't matter.
+#[cfg(not(target_arch = "wasm32"))]
 fn simulate(event: Event, shape: ClusterShape) -> Result<JudgedEvent, SimulationError> {
-    static SHARED: std::sync::Mutex<Vec<JudgedEvent>> = std::sync::Mutex::new(Vec::new());
+    use std::sync::{Mutex, PoisonError};
 
-    if let Some(run) = SHARED.lock().unwrap().iter().find(|run| run.event == event && run.shape == shape) {
+    static SHARED: Mutex<Vec<JudgedEvent>> = Mutex::new(Vec::new());
+
+    let lock = || SHARED.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some(run) = lock().iter().find(|run| run.event == event && run.shape == shape) {
         return Ok(run.clone());
     }
     let run = event.judge(shape)?;
-    SHARED.lock().unwrap().push(run.clone());
+    let mut shared = lock();
+    if shared.len() < 16 * MAX_RUNS {
+        shared.push(run.clone());
+    }
     Ok(run)
 }
 
 /// Its outcome is that of `judge`. But its run may have other settings, so no link may lead to it.
-pub(super) fn judge_alike(event: Event, shape: ClusterShape) -> Result<JudgedEvent, SimulationError> {
+pub fn judge_alike(event: Event, shape: ClusterShape) -> Result<JudgedEvent, SimulationError> {
     let wanted = without_irrelevant(event, shape);
     let mut known = find(event, &|other| without_irrelevant(event, other) == wanted);
     if known.is_none() && event == Event::Drain {
@@ -81,23 +87,23 @@ fn without_irrelevant(event: Event, mut shape: ClusterShape) -> ClusterShape {
 
 #[cfg(test)]
 mod tests {
+    use ringside_cluster::facts::ClusterFacts;
     use ringside_testing::sweep;
 
     use super::*;
-    use crate::WhatIfQuery;
 
     #[test]
     fn a_shared_run_has_the_outcome_of_a_run_of_its_own() {
         let clusters = [
             "ingesters=1&replication_factor=1&mode=single-binary&volumes=on",
             "ingesters=1&replication_factor=1&mode=single-binary&volumes=off",
-            "ingesters=3&volumes=off",
+            "ingesters=3&mode=simple-scalable&volumes=off",
             "ingesters=3&zones=3&mode=distributed&volumes=on&how=zone-after-zone",
             "ingesters=6&zones=3&mode=distributed&volumes=off&how=zone-after-zone",
         ];
         let cases = clusters.into_iter().flat_map(|settings| {
-            let link = format!("survives.html?{settings}&storage=object-store&flush_on_shutdown=on");
-            let shape = WhatIfQuery::from_link(&link).unwrap().shape().deployed();
+            let written = format!("{settings}&storage=object-store&flush_on_shutdown=on");
+            let shape = ClusterShape::settle(&ClusterFacts::try_from(written).unwrap()).deployed();
             Event::of_table(shape).map(|event| (settings, shape, event))
         });
 

@@ -5,14 +5,14 @@ use ringside_cluster::facts::Recovery;
 
 use super::step_text::{Caveat, Paste};
 
-pub(super) const APPLY_MANIFESTS: &str = "kubectl apply -n NAMESPACE -f YOUR_MANIFESTS";
+pub const APPLY_MANIFESTS: &str = "kubectl apply -n NAMESPACE -f YOUR_MANIFESTS";
 
-pub(super) const fn workload_kind(recovery: Recovery) -> &'static str {
+pub const fn workload_kind(recovery: Recovery) -> &'static str {
     if recovery.is_deployment() { "deployment" } else { "statefulset" }
 }
 
 /// One for each zone, and one for the ingesters without a zone.
-pub(super) fn name_workloads(release: Release) -> Vec<String> {
+pub fn name_workloads(release: Release) -> Vec<String> {
     let mut names = Vec::new();
     for set in release.ingester_sets() {
         let suffix = set.group.zones.first().map(|zone| format!("-{zone}")).unwrap_or_default();
@@ -21,16 +21,16 @@ pub(super) fn name_workloads(release: Release) -> Vec<String> {
     names
 }
 
-pub(super) fn explain_workload(kind: &str) -> Caveat {
+pub fn explain_workload(kind: &str) -> Caveat {
     let answer = format!("The ingesters’ name in `kubectl get {kind} -n NAMESPACE`, without any zone.");
     Caveat::new("What is YOUR_WORKLOAD?", answer)
 }
 
-pub(super) fn delete_workloads(kind: &str, names: &[String], cascade: &str) -> String {
+pub fn delete_workloads(kind: &str, names: &[String], cascade: &str) -> String {
     format!("kubectl delete {kind} -n NAMESPACE --cascade={cascade} \\\n  {}", names.join(" "))
 }
 
-pub(super) fn follow_log(container: &str) -> Paste {
+pub fn follow_log(container: &str) -> Paste {
     Paste::shell(
         "Run in another terminal, for each pod that is about to exit",
         format!("kubectl logs -n NAMESPACE POD -c {container} -f --tail=10"),
@@ -44,18 +44,18 @@ fn set_node_name(value: &str) -> String {
     format!("kubectl patch daemonset -n YOUR_CLIENTNS YOUR_CLIENT \\\n  -p '{patch}'")
 }
 
-pub(super) fn stop_clients() -> Paste {
+pub fn stop_clients() -> Paste {
     Paste::shell(
         "Run for each client, with its namespace, and wait until its pods are gone",
         set_node_name("\"paused\""),
     )
 }
 
-pub(super) fn start_clients() -> Paste {
+pub fn start_clients() -> Paste {
     Paste::shell("Once all pods are Ready, start each client again", set_node_name("null"))
 }
 
-pub(super) fn client_caveats() -> [Caveat; 2] {
+pub fn client_caveats() -> [Caveat; 2] {
     [
         Caveat::new(
             "Will the clients catch up?",

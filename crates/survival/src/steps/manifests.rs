@@ -17,12 +17,12 @@ spec:
       storage: 10Gi";
 
 /// Two pods must not use the volume at once.
-pub(super) const RECREATE: &str = "
+pub const RECREATE: &str = "
   strategy:
     type: Recreate
     rollingUpdate: null";
 
-pub(super) fn volume_pastes(container: &str, folders: &[String], recovery: Recovery) -> [Paste; 2] {
+pub fn volume_pastes(container: &str, folders: &[String], recovery: Recovery) -> [Paste; 2] {
     let container = format_text(container);
     let strategy = if recovery.is_deployment() { RECREATE } else { "" };
     let mut workload = format!(

@@ -8,7 +8,7 @@ use super::step_text::Paste;
 
 /// Keys are paths with dots, and values are YAML.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum ValueEdit {
+pub enum ValueEdit {
     Set {
         key: String,
         value: String,
@@ -30,16 +30,16 @@ pub(super) enum ValueEdit {
 }
 
 impl ValueEdit {
-    pub(super) fn set(key: impl Into<String>, value: impl ToString) -> Self {
+    pub fn set(key: impl Into<String>, value: impl ToString) -> Self {
         Self::Set { key: key.into(), value: value.to_string() }
     }
 
-    pub(super) fn set_list(key: impl Into<String>, items: &[Value]) -> Self {
+    pub fn set_list(key: impl Into<String>, items: &[Value]) -> Self {
         Self::set(key, items.iter().map(|item| format!("\n{}", format_item(item))).collect::<String>())
     }
 
     /// `None` if the document has something else where a mapping or a list should be.
-    pub(super) fn apply(&self, document: &mut Value) -> Option<()> {
+    pub fn apply(&self, document: &mut Value) -> Option<()> {
         match self {
             Self::Set { key, value } => *entry(document, key)? = parse(value)?,
             Self::Append { list, item } => list_at(document, list)?.extend(parse(item)?.as_array()?.clone()),
@@ -57,7 +57,7 @@ impl ValueEdit {
 }
 
 /// A later value of a key replaces the earlier one.
-pub(super) fn add_edits(all: &mut Vec<ValueEdit>, later: &[ValueEdit]) {
+pub fn add_edits(all: &mut Vec<ValueEdit>, later: &[ValueEdit]) {
     for edit in later {
         if let ValueEdit::Set { key, .. } = edit {
             all.retain(|earlier| !matches!(earlier, ValueEdit::Set { key: other, .. } if other == key));
@@ -66,7 +66,7 @@ pub(super) fn add_edits(all: &mut Vec<ValueEdit>, later: &[ValueEdit]) {
     }
 }
 
-pub(super) fn parse(yaml: &str) -> Option<Value> {
+pub fn parse(yaml: &str) -> Option<Value> {
     let indented = yaml.replace('\n', "\n  ");
     let text =
         if yaml.starts_with("- ") { format!("value:\n  {indented}") } else { format!("value: {indented}") };
@@ -88,7 +88,7 @@ fn list_at<'a>(document: &'a mut Value, key: &str) -> Option<&'a mut Vec<Value>>
 }
 
 /// A mapping as an item of a list.
-pub(super) fn format_item(item: &Value) -> String {
+pub fn format_item(item: &Value) -> String {
     const ORDER: [&str; 5] = ["from", "store", "object_store", "schema", "index"];
 
     let mut entries: Vec<_> = item.as_object().into_iter().flatten().collect();
@@ -98,7 +98,7 @@ pub(super) fn format_item(item: &Value) -> String {
 }
 
 /// Quotes a text unless every version of YAML reads it as one.
-pub(super) fn format_text(text: &str) -> String {
+pub fn format_text(text: &str) -> String {
     const KEYWORDS: [&str; 9] = ["y", "n", "yes", "no", "on", "off", "true", "false", "null"];
 
     let is_word = text.starts_with(|c: char| c.is_ascii_alphabetic())
@@ -121,7 +121,7 @@ fn format_entry(key: &str, value: &Value) -> String {
 }
 
 /// The assignments as nested YAML, in the order in which their sections first appear.
-pub(super) fn format_nested(assignments: &[(&str, &str)], indent: usize) -> String {
+pub fn format_nested(assignments: &[(&str, &str)], indent: usize) -> String {
     let margin = " ".repeat(indent);
     let mut text = String::new();
     let mut remaining = assignments.to_vec();
@@ -141,7 +141,7 @@ pub(super) fn format_nested(assignments: &[(&str, &str)], indent: usize) -> Stri
 }
 
 /// `place` says where the assignments go. `parent` is the key under which a parent chart has the values.
-pub(super) fn to_pastes(edits: &[ValueEdit], place: &str, parent: Option<&str>) -> Vec<Paste> {
+pub fn to_pastes(edits: &[ValueEdit], place: &str, parent: Option<&str>) -> Vec<Paste> {
     let full = |key: &str| parent.map_or(key.to_owned(), |parent| format!("{parent}.{key}"));
     let mut assignments = Vec::new();
     let mut pastes = Vec::new();

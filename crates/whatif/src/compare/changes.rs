@@ -1,15 +1,13 @@
 //! The cells that differ between the tables of two clusters.
 
+use ringside_change::cell::Cell;
 use ringside_change::event::Event;
-use ringside_change::outcome::LineOutcome;
+use ringside_change::outcome::{Column, LineOutcome};
 use ringside_change::words::describe_event;
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::internal::sort;
-
-use super::remedy::{Difference, find_worse_cells};
-use super::table::{Outcomes, ROW_COUNT, judge_all};
-use super::words::Cell;
-use crate::run_view::Column;
+use ringside_survival::difference::{Difference, find_worse_cells};
+use ringside_survival::table::{Outcomes, ROW_COUNT, judge_all};
 
 /// Both lists begin with what matters most.
 #[derive(Debug, Default)]

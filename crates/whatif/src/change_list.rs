@@ -1,18 +1,20 @@
 //! The named changes with which Change it opens. The number of rows needs no simulation, so they fill in without moving.
 
 use maud::{Markup, html};
+use ringside_change::words::count_pods;
 use ringside_cluster::facts::{Named, Storage, Update};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::format_list;
+use ringside_survival::remedy::Remedy;
 use serde_json::{Map, Value, json};
 
-use super::page::render_emblems;
-use super::remedy::{Recommendation, Remedy};
-use super::table::Table;
-use super::words::{NO_REMEDY, count_pods};
 use crate::cluster::open::describe_setting;
 use crate::compare::{MAX_INGESTERS, quote_change};
 use crate::notes::text;
+use crate::survives::page::render_emblems;
+use crate::survives::remedy::Recommendation;
+use crate::survives::table::QueryTable;
+use crate::survives::words::NO_REMEDY;
 use crate::{WhatIfQuery, WhatifError};
 
 const MAX_ROWS: usize = 4;
@@ -22,7 +24,7 @@ const SIZE_ROW: &str = "option-size";
 struct ChangeList {
     /// A comparison without any change.
     query: WhatIfQuery,
-    table: Table,
+    table: QueryTable,
     shape: ClusterShape,
 }
 
@@ -90,10 +92,10 @@ impl ChangeList {
 
         let mut table_query = query.to_survival("");
         table_query.outline.clone_from(&query.outline);
-        let table = Table::new(&table_query);
+        let table = QueryTable::new(&table_query);
         let shape = table.given().shape;
         if shape.ingesters == 1 {
-            query = with_cluster_of(&query, &table.given().query);
+            query = with_cluster_of(&query, &table.query);
         }
         Self { query, table, shape }
     }
@@ -138,7 +140,7 @@ impl ChangeList {
             while !self.table.is_complete() {
                 self.table.add_row()?;
             }
-            ranking = self.table.rank_remedies()?;
+            ranking = self.table.list_recommendations()?;
         }
         let [headline, _] = self.table.verdict();
         response.set("detail", html! { "Now: " (headline) });
@@ -149,7 +151,7 @@ impl ChangeList {
         }
         ranking.retain(|candidate| !self.is_first_size(candidate.remedy));
 
-        let query = with_cluster_of(&self.query, &self.table.variants[self.table.worst_variant()].query);
+        let query = with_cluster_of(&self.query, &self.table.worst_query());
         for index in 0..self.count_remedy_rows() {
             let row = remedy_row(index);
             if let Some(candidate) = ranking.get(index) {

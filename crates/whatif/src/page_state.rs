@@ -4,17 +4,16 @@
 use std::sync::Arc;
 
 use ringside_cluster::facts::{ClusterFacts, Outline};
-use ringside_engine::base::query;
 use ringside_engine::base::text::join_sentences;
 use serde_json::{Value, json};
 
-use super::Settings;
-use super::carry::{WORKLOAD_SETTINGS, decode, number, update_cluster, value};
-use super::examples::EXAMPLES;
-use super::open::CHART_VERSION;
-use super::reading::{ClusterReading, ReadingError};
-use super::strip::{AS_READ, UNEDITED, render_strip};
-use crate::compare::{COMPARE, SPARES};
+use crate::cluster::Settings;
+use crate::cluster::carry::{WORKLOAD_SETTINGS, decode, encode, number, update_cluster, value};
+use crate::cluster::examples::EXAMPLES;
+use crate::cluster::open::CHART_VERSION;
+use crate::cluster::reading::{ClusterReading, ReadingError};
+use crate::cluster::strip::{AS_READ, UNEDITED, render_strip};
+use crate::compare::{SPARES, start_comparison};
 use crate::files::tab::TabFiles;
 use crate::files::view::{has_findings, to_stored};
 use crate::{WhatIfQuery, WhatifError};
@@ -78,10 +77,6 @@ fn text(value: &Value) -> &str {
 
 fn is_example(link: &str) -> bool {
     EXAMPLES.iter().any(|example| decode(example.settings) == decode(link))
-}
-
-fn encode(settings: &Settings) -> String {
-    query::encode(settings.iter().map(|(name, value)| (&**name, &**value)))
 }
 
 impl<'a> Edit<'a> {
@@ -395,32 +390,4 @@ impl PageState {
         }
         self.undo();
     }
-}
-
-/// The query string with which Compare starts from a question's cluster.
-pub fn comparison_query(query: &WhatIfQuery) -> String {
-    start_comparison(Settings::new(), &decode(&query.to_query_string()))
-}
-
-fn start_comparison(mut cluster: Settings, settings: &Settings) -> String {
-    update_cluster(&mut cluster, settings);
-    if value(&cluster, "zone_awareness") != "on" {
-        cluster.insert("zones".into(), "0".into());
-    }
-    cluster.retain(|name, value| {
-        let has_field = COMPARE.knobs.iter().any(|parameter| parameter.name == name);
-        let is_needed = if has_field && name != "platform" {
-            value != "default"
-        } else {
-            !ClusterFacts::is_implied(name, value)
-        };
-        is_needed && !matches!(&**name, "zone_awareness" | "from" | "new" | AS_READ | UNEDITED)
-    });
-    for name in ["streams_per_push", "down_minutes", "not_active"] {
-        cluster.extend(settings.get(name).map(|value| (name.to_owned(), value.clone())));
-    }
-    if let Some((count, added)) = number(settings, "ingesters").zip(number(settings, "added")) {
-        cluster.insert("after_ingesters".into(), (count + added).to_string());
-    }
-    encode(&cluster)
 }

@@ -13,9 +13,11 @@ use super::kubectl::{APPLY_MANIFESTS, follow_log, workload_kind};
 use super::manifests::{RECREATE, volume_pastes};
 use super::obstacle::Obstacle;
 use super::own_files::{OwnFiles, is_within};
-use super::requests::{Requests, check_old_and_new_lines, listen_port, missing_counter};
+use super::requests::{
+    INDEX_PROOF, INDEX_UPLOAD, Requests, check_old_and_new_lines, describe_probe_change, listen_port,
+    missing_counter, warn_of_probe,
+};
 use super::step_text::{Caveat, Check, Paste, Pause, StepText};
-use super::steps::{INDEX_PROOF, INDEX_UPLOAD, describe_probe_change, warn_of_probe};
 use super::storage::{
     aws_values, bucket_caveats, describe_new_period, explain_thanos_switch, keep_old_clients, new_period,
     wait_for_day,
@@ -34,7 +36,7 @@ struct Standalone<'a> {
     steps: Vec<StepText>,
 }
 
-pub(super) fn plan(
+pub fn plan(
     [now, after]: [ClusterShape; 2],
     files: Option<&mut OwnFiles>,
     day: &str,
@@ -70,7 +72,7 @@ pub(super) fn plan(
 }
 
 /// Whether one pod without a chart gets a volume, and has its chunks in a safe place already.
-pub(super) fn only_moves_wal([now, after]: [ClusterShape; 2]) -> bool {
+pub fn only_moves_wal([now, after]: [ClusterShape; 2]) -> bool {
     now.platform == InstallMethod::Manifests
         && now.ingesters == 1
         && now.chunks() != ChunkStore::Ephemeral
@@ -99,7 +101,7 @@ fn to_absolute(folder: &str) -> String {
 }
 
 /// The outermost folders with logs, their index or the WAL that are on no volume.
-pub(super) fn list_unkept_folders(files: &OwnFiles) -> Option<Vec<String>> {
+pub fn list_unkept_folders(files: &OwnFiles) -> Option<Vec<String>> {
     const KEYS: [&str; 3] =
         ["common.path_prefix", ".active_index_directory", "storage_config.boltdb.directory"];
 

@@ -7,7 +7,7 @@ use ringside_cluster::shape::ClusterShape;
 
 /// Why no steps are printed.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Obstacle {
+pub enum Obstacle {
     /// The chunks are on an emptyDir, which a restart deletes.
     ChunksInPod,
     /// The change takes their volume away.
@@ -48,7 +48,7 @@ pub(super) enum Obstacle {
 
 /// Why edited files don't give the promised cluster.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Mismatch {
+pub enum Mismatch {
     /// With the reason, if the setting is unknown instead of different.
     Setting {
         name: &'static str,
@@ -64,12 +64,12 @@ pub(super) enum Mismatch {
 
 impl Obstacle {
     /// Whether the change itself endangers the logs on a disk. Otherwise, only its steps are missing.
-    pub(super) const fn endangers_disk(&self) -> bool {
+    pub const fn endangers_disk(&self) -> bool {
         matches!(self, Self::ChunksInPod | Self::VolumeRemoved | Self::ChunksNotShared)
     }
 
     /// `is_storage_assumed` is for Now and for After.
-    pub(super) fn find(route: &ChangeRoute, is_storage_assumed: [bool; 2]) -> Option<Self> {
+    pub fn find(route: &ChangeRoute, is_storage_assumed: [bool; 2]) -> Option<Self> {
         let needs_endpoints = route.steps.iter().any(|step| {
             matches!(
                 step.action,

@@ -31,9 +31,9 @@ const OWN_FACTOR_KEYS: [&str; 2] = [
 
 /// The reader's files, after the steps so far.
 #[derive(Debug, Clone)]
-pub(super) struct OwnFiles {
-    pub(super) outline: Outline,
-    pub(super) facts: ClusterFacts,
+pub struct OwnFiles {
+    pub outline: Outline,
+    pub facts: ClusterFacts,
     warnings: Vec<ConfigFinding>,
     /// The rules that warned before the first step.
     earlier_rules: Vec<&'static str>,
@@ -61,7 +61,7 @@ fn promises(release: Release) -> Vec<(&'static str, String)> {
     settings
 }
 
-pub(super) fn changes_files(step: &Step) -> bool {
+pub fn changes_files(step: &Step) -> bool {
     promises(step.before) != promises(step.after)
 }
 
@@ -96,7 +96,7 @@ fn list_scalars<'a>(value: &'a Value, path: &str, scalars: &mut Vec<(String, &'a
     }
 }
 
-pub(super) fn is_within(folder: &str, parent: &str) -> bool {
+pub fn is_within(folder: &str, parent: &str) -> bool {
     folder
         .strip_prefix(parent.trim_end_matches('/'))
         .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
@@ -104,7 +104,7 @@ pub(super) fn is_within(folder: &str, parent: &str) -> bool {
 
 impl OwnFiles {
     /// `None` unless the outline describes this release. The reader may have changed a fact by hand.
-    pub(super) fn open(outline: &Outline, release: Release) -> Option<Self> {
+    pub fn open(outline: &Outline, release: Release) -> Option<Self> {
         let (facts, warnings) = read_with_warnings(outline)?;
         let earlier_rules = warnings.iter().map(|warning| warning.rule).collect();
         let files = Self { outline: outline.clone(), facts, warnings, earlier_rules };
@@ -114,7 +114,7 @@ impl OwnFiles {
             .then_some(files)
     }
 
-    pub(super) fn into_new_warnings(mut self) -> Vec<ConfigFinding> {
+    pub fn into_new_warnings(mut self) -> Vec<ConfigFinding> {
         self.warnings.retain(|warning| !self.earlier_rules.contains(&warning.rule));
         self.warnings.dedup_by_key(|warning| warning.rule);
         self.warnings
@@ -136,7 +136,7 @@ impl OwnFiles {
         is_open || fact.candidates().iter().any(|candidate| candidate == value)
     }
 
-    pub(super) fn apply(&mut self, edits: &[ValueEdit]) -> Result<(), Mismatch> {
+    pub fn apply(&mut self, edits: &[ValueEdit]) -> Result<(), Mismatch> {
         if edits.is_empty() {
             return Ok(());
         }
@@ -146,7 +146,7 @@ impl OwnFiles {
         self.read_again()
     }
 
-    pub(super) fn read_again(&mut self) -> Result<(), Mismatch> {
+    pub fn read_again(&mut self) -> Result<(), Mismatch> {
         let earlier_rule = self.facts.stopped_by.take().map(|finding| finding.rule);
         (self.facts, self.warnings) = read_with_warnings(&self.outline).ok_or(Mismatch::Unreadable)?;
         match &self.facts.stopped_by {
@@ -161,7 +161,7 @@ impl OwnFiles {
         }
     }
 
-    pub(super) fn expect(&self, name: &'static str, promised: &str) -> Result<(), Mismatch> {
+    pub fn expect(&self, name: &'static str, promised: &str) -> Result<(), Mismatch> {
         let fact = self.read(name);
         if fact.candidates() == [promised] {
             return Ok(());
@@ -175,7 +175,7 @@ impl OwnFiles {
     }
 
     /// What the step changes has to be certain. What it keeps may stay as open as it was.
-    pub(super) fn verify(&self, &Step { before, after, .. }: &Step) -> Result<(), Mismatch> {
+    pub fn verify(&self, &Step { before, after, .. }: &Step) -> Result<(), Mismatch> {
         let kept = [promises(before), further_promises(before)].concat();
         let gains_peers = before.shape.ingesters == 1 && after.shape.ingesters > 1;
         for setting @ (name, value) in &promises(after) {
@@ -192,7 +192,7 @@ impl OwnFiles {
     }
 
     /// The texts of Loki's own settings and of the chart's values for them, each with its path.
-    pub(super) fn scalars(&self) -> Vec<(String, &str)> {
+    pub fn scalars(&self) -> Vec<(String, &str)> {
         let mut scalars = Vec::new();
         list_scalars(&self.outline.document, "", &mut scalars);
         if self.outline.chart().is_some() {
@@ -226,7 +226,7 @@ impl OwnFiles {
     }
 
     /// Takes the edits for a release with the chart's defaults.
-    pub(super) fn fit(&self, edits: Vec<ValueEdit>, day: &str) -> Vec<ValueEdit> {
+    pub fn fit(&self, edits: Vec<ValueEdit>, day: &str) -> Vec<ValueEdit> {
         let mut fitted = Vec::new();
         for edit in edits {
             match edit {
@@ -277,7 +277,7 @@ impl OwnFiles {
     }
 
     /// Helm replaces a list, so the whole list is printed where it is known.
-    pub(super) fn fit_periods(&self, edit: &ValueEdit, list: String, day: &str) -> Vec<ValueEdit> {
+    pub fn fit_periods(&self, edit: &ValueEdit, list: String, day: &str) -> Vec<ValueEdit> {
         let mut periods = self.facts.files.schema_periods.clone();
         let mut edits = Vec::new();
         match edit.clone() {
@@ -350,7 +350,7 @@ impl OwnFiles {
         ])
     }
 
-    pub(super) fn may_have_thanos_switch(&self) -> bool {
+    pub fn may_have_thanos_switch(&self) -> bool {
         loki_version(&self.outline).is_none_or(|version| version >= (3, 3))
     }
 
@@ -359,7 +359,7 @@ impl OwnFiles {
     }
 
     /// The edits for what only these files have, and the step can't keep.
-    pub(super) fn further_edits(&self, step: &Step) -> Vec<ValueEdit> {
+    pub fn further_edits(&self, step: &Step) -> Vec<ValueEdit> {
         let [before, after] = [step.before.shape, step.after.shape];
         let gains_volume = !before.has_volumes && after.has_volumes;
         let moves_chunks = before.chunks() == ChunkStore::Ephemeral && after.chunks() == ChunkStore::OnVolume;
@@ -439,7 +439,7 @@ impl OwnFiles {
     }
 
     /// A key that would send the logs elsewhere than to the bucket of the steps.
-    pub(super) fn find_other_bucket(&self) -> Option<&'static str> {
+    pub fn find_other_bucket(&self) -> Option<&'static str> {
         const KEYS: [&str; 6] = [
             "minio.enabled",
             "loki.storage.s3.s3",
@@ -452,12 +452,12 @@ impl OwnFiles {
             .find(|key| self.outline.get(key).is_some_and(|value| *value != false && *value != ""))
     }
 
-    pub(super) fn has_local_index(&self) -> bool {
+    pub fn has_local_index(&self) -> bool {
         self.facts.files.schema_periods.iter().any(|period| period["store"] == "boltdb")
     }
 
     /// Whether the chart's values for a bucket would give Loki two kinds of storage in `common`, which it refuses.
-    pub(super) fn has_own_common_storage(&self) -> bool {
+    pub fn has_own_common_storage(&self) -> bool {
         !self.has_own_config()
             && ["loki.commonConfig.storage", "loki.structuredConfig.common.storage"]
                 .iter()

@@ -10,8 +10,8 @@ use super::keys::retired_chart;
 use super::step_text::{Caveat, Check, Paste, Pause, StepText};
 
 /// What stands for a folder that no file names.
-pub(super) const UNKNOWN_FOLDER: &str = "YOUR_CHUNKS";
-pub(super) const THANOS_SWITCH: &str = "use_thanos_objstore";
+pub const UNKNOWN_FOLDER: &str = "YOUR_CHUNKS";
+pub const THANOS_SWITCH: &str = "use_thanos_objstore";
 const PERIODS_KEY: &str = "loki.schemaConfig.configs";
 const FOLDER_KEY: &str = "loki.storage_config.filesystem.directory";
 
@@ -35,24 +35,24 @@ fn adds_period(step: &Step) -> bool {
     step.action == Action::Upgrade(Purpose::AddBucket)
 }
 
-pub(super) fn leaves_disk(step: &Step) -> bool {
+pub fn leaves_disk(step: &Step) -> bool {
     step.before.shape.storage != Storage::ObjectStore && step.after.shape.storage == Storage::ObjectStore
 }
 
 /// Whether the bucket enters the values in this step.
-pub(super) fn names_bucket(step: &Step) -> bool {
+pub fn names_bucket(step: &Step) -> bool {
     adds_period(step) || leaves_disk(step) && !step.before.has_bucket_period
 }
 
-pub(super) struct StorageContext<'a> {
-    pub(super) chart: Chart,
-    pub(super) folder: &'a str,
+pub struct StorageContext<'a> {
+    pub chart: Chart,
+    pub folder: &'a str,
     /// When a new period begins.
-    pub(super) day: &'a str,
+    pub day: &'a str,
 }
 
 /// It keeps the index and the schema of `model`.
-pub(super) fn new_period(model: Option<&Value>, day: &str) -> Value {
+pub fn new_period(model: Option<&Value>, day: &str) -> Value {
     let usual = json!({ "store": "tsdb", "schema": "v13", "index": { "prefix": "index_", "period": "24h" } });
     let mut period = model.filter(|period| period.is_object()).cloned().unwrap_or(usual);
     period["from"] = day.into();
@@ -61,17 +61,17 @@ pub(super) fn new_period(model: Option<&Value>, day: &str) -> Value {
 }
 
 /// From Loki 4 on, the keys of `aws_values` only count with this.
-pub(super) fn keep_old_clients(section: &str) -> ValueEdit {
+pub fn keep_old_clients(section: &str) -> ValueEdit {
     ValueEdit::set(format!("{section}.{THANOS_SWITCH}"), false)
 }
 
 /// Loki refuses a key that it doesn't know.
-pub(super) fn explain_thanos_switch() -> Caveat {
+pub fn explain_thanos_switch() -> Caveat {
     Caveat::new("Is your Loki older than 3.3?", format!("Leave out `{THANOS_SWITCH}`, or it won’t start."))
 }
 
 /// The bucket in Loki's own keys, below `section`.
-pub(super) fn aws_values(section: &str) -> Vec<ValueEdit> {
+pub fn aws_values(section: &str) -> Vec<ValueEdit> {
     let values = [
         ("bucketnames", "YOUR_BUCKET"),
         ("region", "YOUR_REGION"),
@@ -81,7 +81,7 @@ pub(super) fn aws_values(section: &str) -> Vec<ValueEdit> {
     values.map(|(key, value)| ValueEdit::set(format!("{section}.aws.{key}"), value)).into()
 }
 
-pub(super) fn storage_edits(step: &Step, context: &StorageContext<'_>) -> Vec<ValueEdit> {
+pub fn storage_edits(step: &Step, context: &StorageContext<'_>) -> Vec<ValueEdit> {
     let mode = step.before.shape.mode();
     let list = match context.chart {
         Chart::Retired => format!("{}.schema_config.configs", retired_chart(mode).settings),
@@ -147,13 +147,7 @@ fn debug_command(platform: InstallMethod, container: &str, options: &str, comman
 }
 
 /// Loki's image has no shell, so a second container reaches its files through its process.
-pub(super) fn describe_copy(
-    step: &Step,
-    transfer: Transfer,
-    container: &str,
-    folder: &str,
-    text: &mut StepText,
-) {
+pub fn describe_copy(step: &Step, transfer: Transfer, container: &str, folder: &str, text: &mut StepText) {
     let release = step.before;
     let platform = release.shape.platform;
     let pod = if release.shape.ingesters == 1 { "the pod" } else { "each ingester’s pod" };
@@ -223,21 +217,21 @@ pub(super) fn describe_copy(
     }
 }
 
-pub(super) fn describe_new_period(day: &str) -> String {
+pub fn describe_new_period(day: &str) -> String {
     format!(
         "From {day}, new logs go to the bucket, and older ones stay on the disk. Deploy before that day begins in UTC, or \
          pick a later one: a past date hides logs."
     )
 }
 
-pub(super) fn wait_for_day(day: &str) -> Pause {
+pub fn wait_for_day(day: &str) -> Pause {
     Pause::new(
         format!("Wait until {day}, 00:00 UTC"),
         "Any later time is fine, once your clients have sent the earlier lines.",
     )
 }
 
-pub(super) fn bucket_caveats(platform: InstallMethod) -> Vec<Caveat> {
+pub fn bucket_caveats(platform: InstallMethod) -> Vec<Caveat> {
     let variables = match platform {
         InstallMethod::Helm => {
             "Put them in a Secret, and name that in `extraEnvFrom` of each kind of Loki pod, in this same upgrade."
@@ -266,7 +260,7 @@ pub(super) fn bucket_caveats(platform: InstallMethod) -> Vec<Caveat> {
 }
 
 /// What the keys of a step can't say. Some of it is settled by the reader's files.
-pub(super) fn storage_caveats(step: &Step, context: &StorageContext<'_>, has_files: bool) -> Vec<Caveat> {
+pub fn storage_caveats(step: &Step, context: &StorageContext<'_>, has_files: bool) -> Vec<Caveat> {
     let Step { before, after, .. } = *step;
 
     let mut caveats = Vec::new();

@@ -9,42 +9,42 @@ use super::edits::ValueEdit;
 use super::step_text::StepText;
 
 /// What stands for the day of a new schema period if there is no clock.
-pub(super) const UNKNOWN_DAY: &str = "TOMORROW";
+pub const UNKNOWN_DAY: &str = "TOMORROW";
 
 #[derive(Debug, Default)]
-pub(super) struct Offer {
-    pub(super) evidence: Evidence,
+pub struct Offer {
+    pub evidence: Evidence,
     /// When a new schema period begins.
-    pub(super) day: String,
+    pub day: String,
     /// The key under which a parent chart has the values.
-    pub(super) subchart: Option<String>,
-    pub(super) chart_name: Option<&'static str>,
+    pub subchart: Option<String>,
+    pub chart_name: Option<&'static str>,
     /// Whether Helm has no release, because another tool applies what it renders.
-    pub(super) is_only_rendered: bool,
-    pub(super) tool: ReleaseTool,
-    pub(super) names: ResourceNames,
+    pub is_only_rendered: bool,
+    pub tool: ReleaseTool,
+    pub names: ResourceNames,
     /// The oldest version of Loki's chart that the files allow.
-    pub(super) oldest_chart: Option<Version>,
+    pub oldest_chart: Option<Version>,
     /// Whether a container's configuration is in its image.
-    pub(super) has_config_in_image: bool,
+    pub has_config_in_image: bool,
     /// The exact version of the release's own chart, which isn't Loki's if that is a subchart.
-    pub(super) chart_version: Option<Version>,
+    pub chart_version: Option<Version>,
     /// The port on which Loki listens, or a placeholder.
-    pub(super) port: String,
+    pub port: String,
     /// What `config` only warns of after the last step.
-    pub(super) new_warnings: Vec<ConfigFinding>,
+    pub new_warnings: Vec<ConfigFinding>,
     /// The name of Loki's container in the reader's manifests.
-    pub(super) container: Option<String>,
+    pub container: Option<String>,
     /// The folders at which those get a volume.
-    pub(super) new_mounts: Vec<String>,
+    pub new_mounts: Vec<String>,
     /// One for each step of the route.
-    pub(super) edits: Vec<StepEdits>,
+    pub edits: Vec<StepEdits>,
     /// The steps for one Loki without Helm, in place of a route.
-    pub(super) standalone_steps: Vec<StepText>,
+    pub standalone_steps: Vec<StepText>,
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(super) enum Evidence {
+pub enum Evidence {
     #[default]
     NoFiles,
     /// They describe another cluster than Now.
@@ -53,14 +53,14 @@ pub(super) enum Evidence {
 }
 
 #[derive(Debug)]
-pub(super) struct StepEdits {
-    pub(super) edits: Vec<ValueEdit>,
+pub struct StepEdits {
+    pub edits: Vec<ValueEdit>,
     /// Where the chunks are when the step begins.
-    pub(super) folder: String,
+    pub folder: String,
 }
 
 /// The first midnight UTC that leaves two hours for the upgrade.
-pub(super) fn first_day(now: WallTime) -> String {
+pub fn first_day(now: WallTime) -> String {
     const DAY_SECS: i64 = 86_400;
 
     let midnight = (now.unix_secs().saturating_add(2 * 3_600 + DAY_SECS - 1)) / DAY_SECS * DAY_SECS;

@@ -2,32 +2,30 @@
 
 use ringside_change::release::{Awareness, Chart, Migration, Mode, Release};
 use ringside_change::route::ChangeRoute;
-use ringside_cluster::facts::{ChunkStore, DisruptionBudget};
-use ringside_cluster::shape::ClusterShape;
-use ringside_cluster::shape::Strategy;
+use ringside_cluster::facts::{ChunkStore, DisruptionBudget, LineHarm};
+use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_config::{RETIRED_CHARTS, RetiredChart};
 use ringside_engine::base::text::{format_list, join_sentences};
 
 use super::edits::ValueEdit;
-use super::model::{Comparison, LONGER_GRACE_SECS, Metric, needs_longer_grace};
 
 const ZONES: &str = "ingester.zoneAwareReplication";
-pub(super) const FACTOR_KEY: &str = "loki.commonConfig.replication_factor";
-pub(super) const GATEWAY_BUDGET_KEY: &str = "gateway.podDisruptionBudget.maxUnavailable";
+pub const FACTOR_KEY: &str = "loki.commonConfig.replication_factor";
+pub const GATEWAY_BUDGET_KEY: &str = "gateway.podDisruptionBudget.maxUnavailable";
 
 /// What the keys depend on besides the release.
 #[derive(Clone, Copy)]
-pub(super) struct KeyContext {
-    pub(super) chart: Chart,
+pub struct KeyContext {
+    pub chart: Chart,
     /// The size of a new volume.
-    pub(super) gibibytes: u64,
+    pub gibibytes: u64,
 }
 
 /// A flag in the `extraArgs` of these components.
 #[derive(PartialEq)]
 struct Flag(String, &'static [&'static str]);
 
-pub(super) fn changed_values(before: Release, after: Release, context: KeyContext) -> Vec<ValueEdit> {
+pub fn changed_values(before: Release, after: Release, context: KeyContext) -> Vec<ValueEdit> {
     let old_values = values(before, context);
     let mut edits = values(after, context);
     edits.retain(|value| !old_values.contains(value));
@@ -42,16 +40,16 @@ pub(super) fn changed_values(before: Release, after: Release, context: KeyContex
 }
 
 /// Whether the WAL or the chunks begin to depend on a volume claim.
-pub(super) fn moves_onto_claim(before: ClusterShape, after: ClusterShape) -> bool {
+pub fn moves_onto_claim(before: ClusterShape, after: ClusterShape) -> bool {
     !before.has_volumes && after.has_volumes
         || before.chunks() == ChunkStore::Ephemeral && after.chunks() == ChunkStore::OnVolume
 }
 
-pub(super) fn auto_delete_key(mode: Mode) -> String {
+pub fn auto_delete_key(mode: Mode) -> String {
     format!("{}.persistence.enableStatefulSetAutoDeletePVC", mode.component())
 }
 
-pub(super) fn spare_edits(before: Release, after: Release) -> Vec<ValueEdit> {
+pub fn spare_edits(before: Release, after: Release) -> Vec<ValueEdit> {
     let shape = after.shape;
     let mut edits = Vec::new();
     if let Some(count) = shape.gateway_pods
@@ -84,7 +82,7 @@ pub(super) fn spare_edits(before: Release, after: Release) -> Vec<ValueEdit> {
 }
 
 /// Sentences about what differs besides `changed_values`.
-pub(super) fn describe_further_edits(before: Release, after: Release) -> String {
+pub fn describe_further_edits(before: Release, after: Release) -> String {
     let mut sentences = Vec::from_iter(describe_batch(before, after));
     let [old, new] = [before, after].map(flags);
     for (flags, others, verb, preposition) in [(&old, &new, "Remove", "from"), (&new, &old, "Add", "to")] {
@@ -115,17 +113,16 @@ fn describe_batch(before: Release, after: Release) -> Option<String> {
 }
 
 /// Twice what Loki's guide to the WAL measured, which is up to 15 GB at 5 MB/s, in steps of the chart's default.
-pub(super) fn volume_gibibytes(comparison: &Comparison) -> u64 {
+pub fn volume_gibibytes(bytes_per_second: f64) -> u64 {
     const GIBIBYTES_PER_MEGABYTE: f64 = 2.0 * 15.0 / 5.0;
 
-    let loads = comparison.row(Metric::Load).into_iter().flat_map(|row| row.values).flatten();
-    let needed = loads.fold(0.0, f64::max) / 1e6 * GIBIBYTES_PER_MEGABYTE;
+    let needed = bytes_per_second / 1e6 * GIBIBYTES_PER_MEGABYTE;
     (needed.ceil() as u64).max(1).next_multiple_of(10)
 }
 
 /// The components behind the clients' Services. The query frontend isn't among them, because it may only become ready
 /// once queriers have found it.
-pub(super) const fn serving_components(mode: Mode) -> &'static [&'static str] {
+pub const fn serving_components(mode: Mode) -> &'static [&'static str] {
     match mode {
         Mode::Distributed => &["distributor"],
         Mode::SimpleScalable => &["write", "read"],
@@ -134,7 +131,7 @@ pub(super) const fn serving_components(mode: Mode) -> &'static [&'static str] {
 }
 
 /// Those that start or stop on the way, while another pod could take their requests.
-pub(super) fn unready_components(route: &ChangeRoute) -> Vec<&'static str> {
+pub fn unready_components(route: &ChangeRoute) -> Vec<&'static str> {
     let mode = route.start.shape.mode();
     let has_one_pod = route.releases().iter().all(|release| release.shape.ingesters == 1);
     let mut components = serving_components(mode).to_vec();
@@ -142,14 +139,14 @@ pub(super) fn unready_components(route: &ChangeRoute) -> Vec<&'static str> {
     components
 }
 
-pub(super) fn service_edits(components: &[&str], lists_unready_pods: bool) -> Vec<ValueEdit> {
+pub fn service_edits(components: &[&str], lists_unready_pods: bool) -> Vec<ValueEdit> {
     let to_edit =
         |name| ValueEdit::set(format!("{name}.service.publishNotReadyAddresses"), lists_unready_pods);
     components.iter().map(to_edit).collect()
 }
 
 /// The usual one for the mode.
-pub(super) fn retired_chart(mode: Mode) -> &'static RetiredChart {
+pub fn retired_chart(mode: Mode) -> &'static RetiredChart {
     RETIRED_CHARTS.into_iter().find(|chart| chart.mode == mode).unwrap_or(RETIRED_CHARTS[0])
 }
 
@@ -247,4 +244,12 @@ fn flags(release: Release) -> Vec<Flag> {
         flags.push(Flag("-distributor.zone-awareness-enabled=true".into(), &["ruler"]));
     }
     flags
+}
+
+/// The chart gives single binaries 30 s, and other ingesters this.
+pub const LONGER_GRACE_SECS: u64 = Mode::Distributed.default_grace_secs();
+
+/// Whether the steps that lead to this cluster set its grace period to `LONGER_GRACE_SECS`.
+pub fn needs_longer_grace(shape: ClusterShape) -> bool {
+    shape.mode() == Mode::SingleBinary && shape.restart_lines_with_time() == LineHarm::EarlierHidden
 }
