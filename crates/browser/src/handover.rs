@@ -82,9 +82,9 @@ impl CarriedCluster {
     pub fn facts_of(spec: &RunSpec, described: Option<ClusterFacts>) -> ClusterFacts {
         let mut facts = described.unwrap_or_else(|| {
             let mut facts = ClusterFacts::BLANK;
-            facts.durability.has_volumes = Fact::Stated(spec.settings.volumes, None);
+            facts.set_volumes(&Fact::Stated(spec.settings.volumes, None));
             if spec.settings.chunks == ChunkStorage::Filesystem {
-                facts.durability.storage = Fact::Stated(Storage::Filesystem, None);
+                facts.set_storage(&Fact::Stated(Storage::Filesystem, None));
             }
             facts
         });

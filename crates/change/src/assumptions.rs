@@ -47,16 +47,16 @@ pub fn list_unknown(cluster: &ClusterFacts) -> Vec<(&'static str, Vec<String>)> 
 }
 
 fn prepare_storage(cluster: &mut ClusterFacts) {
-    let durability = &mut cluster.durability;
-    let chunks = durability.chunks();
-    let has_volumes = durability.has_volumes.as_read();
+    let chunks = cluster.durability.chunks();
+    let has_volumes = cluster.durability.has_volumes().as_read();
     // Chunks that are where the WAL is follow it through an edit.
-    durability.storage = chunks.map(&|store| match (store, has_volumes) {
+    cluster.set_storage(&chunks.map(&|store| match (store, has_volumes) {
         (ChunkStore::ObjectStore, _) => Storage::ObjectStore,
         (_, None) if chunks.as_read().is_none() => Storage::Filesystem,
         (ChunkStore::OnVolume, Some(true)) | (ChunkStore::Ephemeral, Some(false)) => Storage::Filesystem,
         _ => Storage::of_chunks(store),
-    });
+    }));
+    let durability = &mut cluster.durability;
     if durability.has_wal.as_read() == Some(false) {
         durability.flush_on_shutdown = Fact::Stated(true, None);
     }
@@ -65,12 +65,12 @@ fn prepare_storage(cluster: &mut ClusterFacts) {
     let is_default = matches!(chunks, Fact::Default(_)) && cluster.minio.candidates().contains(&Minio::Off);
     if chunks.as_read() == Some(ChunkStore::ObjectStore) && (files.has_old_chunks_on_disk || is_default) {
         // The steps then warn that a disk may hold logs. Values without any storage are mostly an excerpt.
-        durability.storage = Fact::ABSENT;
-    } else if let Fact::Default(storage) = durability.storage
+        durability.chunk_folder = Fact::ABSENT;
+    } else if let Fact::Default(folder) = durability.chunk_folder
         && files.charts.iter().all(|chart| !chart.is_retired)
     {
         // The current charts only use a disk when told to, even if its volume is a default.
-        durability.storage = Fact::Stated(storage, None);
+        durability.chunk_folder = Fact::Stated(folder, None);
     }
 }
 
@@ -147,10 +147,8 @@ fn drop_unaskable(cluster: &mut ClusterFacts) {
 
     let worst_minio = cluster.minio.candidates().iter().max().copied();
     keep_if_read(&mut cluster.minio, worst_minio.map_or(Fact::ABSENT, Fact::Default));
-    let shortest_wal = cluster.given_wal_lifetime();
-    keep_if_read(&mut cluster.wal_lifetime, shortest_wal.map_or(Fact::ABSENT, Fact::Default));
-    let shortest_chunks = cluster.given_chunk_lifetime();
-    keep_if_read(&mut cluster.chunk_lifetime, shortest_chunks.map_or(Fact::ABSENT, Fact::Default));
+    let shortest_index = cluster.durability.index_lifetime.candidates().iter().min().copied();
+    keep_if_read(&mut cluster.durability.index_lifetime, shortest_index.map_or(Fact::ABSENT, Fact::Default));
     keep_if_read(&mut cluster.chart, Fact::ABSENT);
     // Helm values that leave it open also leave their update strategy open, which is named.
     if !cluster.files.charts.is_empty() {
@@ -193,7 +191,8 @@ fn choose_worst(cluster: &ClusterFacts) -> ClusterFacts {
         let prognosis = Prognosis::of(shape.deployed());
         // A lone pod is away for longer if requests wait until it is Ready.
         let has_worse_services = shape.lists_unready_pods == (shape.ingesters > 1);
-        (prognosis, !shape.has_volumes, !shape.flushes_on_shutdown, shape.storage, has_worse_services)
+        let storage = cluster.durability.storage().assumed().unwrap_or(Storage::ObjectStore);
+        (prognosis, !shape.has_volumes(), !shape.flushes_on_shutdown, storage, has_worse_services)
     };
 
     let count = unknown.iter().map(|(_, candidates)| candidates.len()).fold(1, usize::saturating_mul);

@@ -72,7 +72,7 @@ impl Event {
 
     pub fn is_possible(self, shape: ClusterShape) -> bool {
         match self {
-            Self::ObjectStoreOutage => shape.storage == Storage::ObjectStore,
+            Self::ObjectStoreOutage => shape.storage() == Storage::ObjectStore,
             Self::ZoneOutage => shape.is_zone_aware,
             Self::Drain => shape.platform.is_kubernetes() && shape.budget() != DisruptionBudget::Blocks,
             _ => true,

@@ -67,7 +67,7 @@ impl Unsimulated {
         if ingesters.next().is_some() || is_cordoned(first) || first.awaited_repair().is_some() {
             return None;
         }
-        let Folders { wal, chunks } = settings.folders?;
+        let Folders { wal, chunks, .. } = settings.folders?;
         let has_volume = wal.max(chunks.unwrap_or(wal)).is_persistent();
         Some(if has_volume { Self::SharedVolume } else { Self::OverlappingPods })
     }

@@ -55,7 +55,7 @@ impl JudgedEvent {
     /// `None` unless this is an upgrade that does the same as a drain, which then needs no run.
     pub fn to_drain(&self) -> Option<Self> {
         let shape = self.shape;
-        let depends_on_node = shape.is_pinned || shape.folders().has(Lifetime::Node);
+        let depends_on_node = shape.is_pinned || shape.folders.has(Lifetime::Node);
         let is_same = self.event == Event::Upgrade
             && self.outcome.unsimulated.is_none()
             && !depends_on_node

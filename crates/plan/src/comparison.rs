@@ -10,7 +10,7 @@ use ringside_config::{
     is_loki_value,
 };
 use ringside_engine::dskit::ring::DisplayedState;
-use ringside_engine::internal::LoadChange;
+use ringside_engine::internal::{Lifetime, LoadChange};
 use ringside_engine::sim::PodGroup;
 use ringside_engine::sim::experiment::rolling_update::RolloutOutcome;
 
@@ -246,9 +246,9 @@ impl ClusterComparison {
     pub(super) fn judge_lines(&self) -> Option<Judgement> {
         let mut durability = self.current().durability()?.clone();
         if self.transition.loses_wal && durability.wal().as_read() == Some(Wal::Persistent) {
-            durability.has_volumes = match self.new.durability().map(|new| &new.has_volumes) {
+            durability.wal_lifetime = match self.new.durability().map(|new| &new.wal_lifetime) {
                 Some(unknown) if unknown.as_read().is_none() => unknown.clone(),
-                _ => Fact::Stated(false, None),
+                _ => Fact::Stated(Lifetime::Pod, None),
             };
         }
         Some(durability.judge_restart_with(self.flush_secs()))

@@ -50,9 +50,9 @@ impl Remedy {
 
     /// Empty if the cluster has it already, or can't have it.
     pub fn settings(self, shape: ClusterShape) -> Vec<(&'static str, &'static str)> {
-        let has_object_store = shape.storage == Storage::ObjectStore;
+        let has_object_store = shape.storage() == Storage::ObjectStore;
         match self {
-            Self::Volumes if shape.has_wal && !shape.has_volumes => vec![("volumes", "on")],
+            Self::Volumes if shape.has_wal && !shape.has_volumes() => vec![("volumes", "on")],
             Self::ObjectStore if !has_object_store => vec![("storage", Storage::ObjectStore.name())],
             Self::LeaveMinio if shape.minio != Minio::Off => vec![("minio", Minio::Off.name())],
             _ if !shape.platform.is_kubernetes() => Vec::new(),
@@ -61,7 +61,7 @@ impl Remedy {
             {
                 vec![("disruption_budget", DisruptionBudget::OneAtATime.name())]
             }
-            Self::FlushOnShutdown if !shape.has_volumes && !shape.flushes_on_shutdown => {
+            Self::FlushOnShutdown if !shape.has_volumes() && !shape.flushes_on_shutdown => {
                 vec![("flush_on_shutdown", "on")]
             }
             Self::ReadyPodsOnly if shape.lists_unready_pods && shape.has_ingesters_behind_service() => {
@@ -92,7 +92,7 @@ impl Table {
         // The table counts the old logs that are still on the disk.
         let has_later_bucket = files.is_some_and(|facts| {
             facts.files.has_old_chunks_on_disk
-                && facts.durability.storage.as_read() == Some(Storage::ObjectStore)
+                && facts.durability.storage().as_read() == Some(Storage::ObjectStore)
         });
         let mut candidates = Vec::new();
         for remedy in Remedy::ALL {

@@ -59,9 +59,9 @@ impl Table {
     pub fn new(cluster: &ClusterFacts, can_try: &dyn Fn(&str, &str) -> bool) -> Self {
         let mut cluster = cluster.clone();
         // A lone ingester often keeps its chunks on its disk. The chart refuses that for several.
-        if cluster.durability.storage == Fact::ABSENT && cluster.ingesters.assumed() == Some(1) {
+        if cluster.durability.storage() == Fact::ABSENT && cluster.ingesters.assumed() == Some(1) {
             let stores = vec![Storage::Filesystem, Storage::ObjectStore];
-            cluster.durability.storage = Fact::Unknown(Reason::NotInFiles, stores);
+            cluster.set_storage(&Fact::Unknown(Reason::NotInFiles, stores));
         }
         if cluster.lists_unready_pods == Fact::ABSENT {
             cluster.lists_unready_pods = Fact::Unknown(Reason::NotInFiles, vec![true, false]);

@@ -171,7 +171,7 @@ impl ChangeList {
 
     fn add_zones(&self) -> Option<NamedChange> {
         let shape = self.shape;
-        let can_have_zones = shape.platform.is_kubernetes() && shape.storage == Storage::ObjectStore;
+        let can_have_zones = shape.platform.is_kubernetes() && shape.storage() == Storage::ObjectStore;
         if !can_have_zones || shape.zones > 1 || shape.ingesters < 3 {
             return None;
         }
@@ -234,7 +234,7 @@ impl ChangeList {
             settings: vec![("ingesters", size.to_string())],
             ..NamedChange::default()
         };
-        if now.storage != Storage::ObjectStore {
+        if now.storage() != Storage::ObjectStore {
             change.include("storage", Storage::ObjectStore.name());
         }
         if now.ingesters == 1 && now.replication_factor != 3 {

@@ -58,6 +58,9 @@ use ringside_engine::sim::SimulationError;
 pub use share::{AnswerSnippets, SITE_PLACEHOLDER};
 pub use unit::ChartUnit;
 
+/// The parameters that spell the lifetimes of Loki's folders.
+const FOLDER_SETTINGS: [&str; 2] = ["volumes", "storage"];
+
 /// A question together with the values of its parameters.
 #[derive(Debug, Clone)]
 pub struct WhatIfQuery {
@@ -395,9 +398,24 @@ impl WhatIfQuery {
     fn with(&self, settings: &[(&str, &str)]) -> Self {
         let mut query = self.clone();
         for (name, value) in settings {
-            let _ = query.set(name, value);
+            let _ = query.change(name, value);
         }
         query
+    }
+
+    /// Unlike `set`, it replaces the lifetimes that the earlier `volumes` or `storage` stood for.
+    fn change(&mut self, name: &str, value: &str) -> Result<(), WhatifError> {
+        let earlier = self.cluster.clone();
+        let earlier_value = self.text_value(name).to_owned();
+        self.set(name, value)?;
+
+        let value = self.text_value(name);
+        let is_overruled = self.cluster.get(name).assumed().is_some_and(|read| read != value);
+        if FOLDER_SETTINGS.contains(&name) && (value != earlier_value || is_overruled && name == "volumes") {
+            let changed = earlier.with(name, value);
+            self.edit_cluster(|cluster| *cluster = changed);
+        }
+        Ok(())
     }
 
     /// Each parameter with its current value.
@@ -422,16 +440,30 @@ impl WhatIfQuery {
 
     /// A setting whose name starts with `prefix` replaces the one without it, unless it is empty.
     fn read_cluster(&self, prefix: &str) -> Result<ClusterFacts, SettingError> {
-        ClusterFacts::read(&|name| match self.text_value(&format!("{prefix}{name}")) {
+        let value = |name: &str| match self.text_value(&format!("{prefix}{name}")) {
             "" => self.text_value(name),
             given => given,
-        })
+        };
+        let mut cluster = ClusterFacts::read(&|name| {
+            if FOLDER_SETTINGS.contains(&name) { self.text_value(name) } else { value(name) }
+        })?;
+        for name in FOLDER_SETTINGS.into_iter().filter(|name| value(name) != self.text_value(name)) {
+            cluster = cluster.with(name, value(name));
+        }
+        Ok(cluster)
     }
 
     /// Changes the sources, or the settings for which the question has no parameter.
     fn edit_cluster(&mut self, edit: impl FnOnce(&mut ClusterFacts)) {
         edit(&mut self.cluster);
-        let further = self.cluster.write().into_iter().filter(|(name, _)| self.setting(name).is_none());
+        let written = self.cluster.write();
+        // A stated lifetime may have overruled these.
+        for (name, value) in written.iter().filter(|(name, _)| FOLDER_SETTINGS.contains(name)) {
+            if let Some(index) = self.question.knobs.iter().position(|parameter| parameter.name == *name) {
+                self.values[index].clone_from(value);
+            }
+        }
+        let further = written.into_iter().filter(|(name, _)| self.setting(name).is_none());
         self.further = further.map(|(name, value)| (name.to_owned(), value)).collect_tree();
     }
 

@@ -121,7 +121,7 @@ pub(super) fn describe_lost_lines(
 
     let gone = map.share_with_copies_up_to(0, lost);
     let mut destroyed = match gone {
-        Some(share) if shape.storage != Storage::ObjectStore => format!(
+        Some(share) if shape.storage() != Storage::ObjectStore => format!(
             "All lines of {} are lost, even the flushed ones, because the chunks were on those disks.",
             describe_streams(mean_lost_share.unwrap_or(share))
         ),

@@ -16,7 +16,7 @@ use crate::cluster::strip::{AS_READ, UNEDITED, render_strip};
 use crate::compare::{SPARES, start_comparison};
 use crate::files::tab::TabFiles;
 use crate::files::view::{has_findings, to_stored};
-use crate::{WhatIfQuery, WhatifError};
+use crate::{FOLDER_SETTINGS, WhatIfQuery, WhatifError};
 
 /// The settings that each of the two clusters of a comparison has. Those of the second start with `after_`.
 const PAIRED: [&str; 9] = [
@@ -273,6 +273,16 @@ impl PageState {
     fn settle(&mut self, name: &str) {
         let (mut query, _) = self.to_query();
         query.settle(name);
+        self.take_folders(query);
+    }
+
+    /// Takes the settings that the query may have rewritten.
+    fn take_folders(&mut self, query: WhatIfQuery) {
+        for name in FOLDER_SETTINGS {
+            if self.settings.contains_key(name) && query.setting(name).is_some() {
+                self.set(name, query.text_value(name));
+            }
+        }
         self.set_further(query.further);
     }
 
@@ -286,6 +296,9 @@ impl PageState {
         }
         let is_setting = self.blank.setting(name).is_some();
         if is_setting {
+            if FOLDER_SETTINGS.contains(&name) {
+                self.take_folders(self.to_query().0.with(&[(name, new_value)]));
+            }
             self.set(name, new_value);
         }
         self.settle(name);

@@ -123,7 +123,7 @@ fn describe(files: &[(&str, &str)]) -> Vec<String> {
     vec![
         format!("{:?}", numbers.map(|fact| fact.known())),
         format!("{:?}", switches.map(|fact| fact.known())),
-        format!("{:?}", (facts.ring_store.known(), facts.wal_lifetime.known())),
+        format!("{:?}", (facts.ring_store.known(), facts.durability.wal_lifetime.known())),
         format!("{:?}", tuned.collect::<Vec<_>>()),
     ]
 }

@@ -56,7 +56,7 @@ impl ChangeRoute {
         let before = self.start;
         let after = self.end();
         let keeps_sets = before.shape.is_zone_aware == after.shape.is_zone_aware;
-        if self.copies_chunks() || keeps_sets && before.shape.has_volumes != after.shape.has_volumes {
+        if self.copies_chunks() || keeps_sets && before.shape.has_volumes() != after.shape.has_volumes() {
             return None;
         }
         let mut steps =

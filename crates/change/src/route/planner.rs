@@ -137,7 +137,7 @@ impl Planner {
         match (shape.chunks(), self.goal.chunks()) {
             // Before Loki 2.8, all periods have their index in the same store.
             (ChunkStore::OnVolume, ChunkStore::ObjectStore)
-                if shape.has_volumes && self.goal.assumed_chart() != Chart::Retired =>
+                if shape.has_volumes() && self.goal.assumed_chart() != Chart::Retired =>
             {
                 self.move_by_period();
             }
@@ -155,7 +155,7 @@ impl Planner {
     /// Once new logs go to the bucket, the old ones can be copied while Loki runs.
     fn move_by_period(&mut self) {
         let start = self.current;
-        let shape = ClusterShape { storage: Storage::ObjectStore, ..start.shape };
+        let shape = start.shape.with_storage(Storage::ObjectStore);
         self.count_stops(shape, 2 * shape.ingesters);
 
         let with_period = Release { has_bucket_period: true, ..start };
@@ -168,7 +168,7 @@ impl Planner {
     /// Whether a restart takes the disks from ingesters that can't be drained.
     fn needs_halt(&self) -> bool {
         let shape = self.current.shape;
-        let keeps_disks = shape.has_volumes && self.goal.has_volumes;
+        let keeps_disks = shape.has_volumes() && self.goal.has_volumes();
         let keeps_pods = shape.zones == self.goal.zones && shape.ingesters <= self.goal.ingesters;
         self.goal.assumed_chart() == Chart::Retired
             && !keeps_disks
@@ -306,7 +306,7 @@ impl Planner {
         }
         self.store_thin_lines();
         let shape = self.current.shape;
-        let keeps_disks = shape.has_volumes && self.goal.has_volumes;
+        let keeps_disks = shape.has_volumes() && self.goal.has_volumes();
         let restarts_all_zones = shape.is_zone_aware && shape.strategy == Strategy::Rolling;
         let can_hold = self.goal.assumed_chart().strategy_key(self.current.shape.mode()).is_some();
         if can_hold && (!keeps_disks || restarts_all_zones && self.goal.strategy == Strategy::Rolling) {
@@ -325,7 +325,7 @@ impl Planner {
             self.flush(Wait::IndexAfterFlush);
         }
         // Kubernetes never updates a pod that lacks a claim, which holds the restarts on any chart.
-        let is_manual = self.current.is_manual || !shape.has_volumes && self.goal.has_volumes;
+        let is_manual = self.current.is_manual || !shape.has_volumes() && self.goal.has_volumes();
         if !is_manual && !keeps_disks {
             // A single binary may be killed before it has uploaded the index of what it flushed.
             let wait = (self.current.shape.mode() == Mode::SingleBinary).then_some(Wait::IndexAfterFlush);

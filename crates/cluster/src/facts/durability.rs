@@ -1,5 +1,6 @@
 //! Where a cluster keeps log lines, and the one rule for what a restart does to them.
 
+use ringside_engine::internal::Lifetime;
 use serde::{Deserialize, Serialize};
 
 use super::fact::{Fact, Reason};
@@ -31,7 +32,7 @@ pub enum ChunkStore {
     Ephemeral,
 }
 
-/// Where the chunks go.
+/// Where the chunks go, as the setting `storage` spells it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Storage {
     ObjectStore,
@@ -57,6 +58,35 @@ impl Storage {
             (Self::ObjectStore, _) => ChunkStore::ObjectStore,
             (Self::OwnVolume, _) | (Self::Filesystem, true) => ChunkStore::OnVolume,
             (Self::EmptyDir, _) | (Self::Filesystem, false) => ChunkStore::Ephemeral,
+        }
+    }
+}
+
+/// How long the chunks last.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ChunkFolder {
+    /// They are in an object store.
+    None,
+    /// It has the WAL's lifetime, also after that is edited.
+    BesideWal,
+    Own(Lifetime),
+}
+
+impl ChunkFolder {
+    pub const fn lifetime(self, wal: Lifetime) -> Option<Lifetime> {
+        match self {
+            Self::None => None,
+            Self::BesideWal => Some(wal),
+            Self::Own(lifetime) => Some(lifetime),
+        }
+    }
+
+    pub fn storage(self) -> Storage {
+        match self {
+            Self::None => Storage::ObjectStore,
+            Self::BesideWal => Storage::Filesystem,
+            Self::Own(lifetime) if lifetime.is_persistent() => Storage::OwnVolume,
+            Self::Own(_) => Storage::EmptyDir,
         }
     }
 }
@@ -123,9 +153,10 @@ impl LineHarm {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Durability {
     pub has_wal: Fact<bool>,
-    /// Whether the WAL is on a persistent volume.
-    pub has_volumes: Fact<bool>,
-    pub storage: Fact<Storage>,
+    pub wal_lifetime: Fact<Lifetime>,
+    pub chunk_folder: Fact<ChunkFolder>,
+    /// That of the index which isn't uploaded yet. Absent unless it ends before the WAL's folder.
+    pub index_lifetime: Fact<Lifetime>,
     pub flush_on_shutdown: Fact<bool>,
     pub grace_secs: Fact<usize>,
 }
@@ -152,42 +183,37 @@ impl Judgement {
 }
 
 impl Durability {
-    pub fn new(
-        wal: &Fact<Wal>,
-        chunks: &Fact<ChunkStore>,
-        flush_on_shutdown: Fact<bool>,
-        grace_secs: Fact<usize>,
-    ) -> Self {
+    pub fn unknown() -> Self {
+        let folders =
+            vec![ChunkFolder::None, ChunkFolder::Own(Lifetime::Claim), ChunkFolder::Own(Lifetime::Pod)];
         Self {
-            has_wal: wal.map(&|wal| wal != Wal::Off),
-            has_volumes: wal.map(&|wal| wal == Wal::Persistent),
-            storage: chunks.map(&Storage::of_chunks),
-            flush_on_shutdown,
-            grace_secs,
+            has_wal: Fact::Unknown(Reason::NotInFiles, vec![true]),
+            wal_lifetime: Fact::Unknown(Reason::NotInFiles, vec![Lifetime::Claim, Lifetime::Pod]),
+            chunk_folder: Fact::Unknown(Reason::NotInFiles, folders),
+            index_lifetime: Fact::ABSENT,
+            flush_on_shutdown: Fact::Unknown(Reason::NotInFiles, vec![false, true]),
+            grace_secs: Fact::ABSENT,
         }
     }
 
-    pub fn unknown() -> Self {
-        Self::new(
-            &Fact::Unknown(Reason::NotInFiles, vec![Wal::Persistent, Wal::Ephemeral]),
-            &Fact::Unknown(
-                Reason::NotInFiles,
-                vec![ChunkStore::ObjectStore, ChunkStore::OnVolume, ChunkStore::Ephemeral],
-            ),
-            Fact::Unknown(Reason::NotInFiles, vec![false, true]),
-            Fact::ABSENT,
-        )
+    /// Whether the WAL is on a persistent volume.
+    pub fn has_volumes(&self) -> Fact<bool> {
+        self.wal_lifetime.map(&Lifetime::is_persistent)
+    }
+
+    pub fn storage(&self) -> Fact<Storage> {
+        self.chunk_folder.map(&ChunkFolder::storage)
     }
 
     pub fn wal(&self) -> Fact<Wal> {
         if self.has_wal.as_read() == Some(false) {
             return self.has_wal.map(&|_| Wal::Off);
         }
-        self.has_volumes.map(&|has_volumes| if has_volumes { Wal::Persistent } else { Wal::Ephemeral })
+        self.has_volumes().map(&|has_volumes| if has_volumes { Wal::Persistent } else { Wal::Ephemeral })
     }
 
     pub fn chunks(&self) -> Fact<ChunkStore> {
-        self.storage.map(&|storage| storage.chunks(self.has_volumes.candidates() == [true]))
+        self.storage().map(&|storage| storage.chunks(self.has_volumes().candidates() == [true]))
     }
 
     /// Whether the values set a grace period that can't be evaluated. Several candidates are the defaults of several
@@ -242,14 +268,14 @@ impl Durability {
             }
         }
 
-        let chunks_reason = if worst == LineHarm::AllLost { self.storage.reason() } else { None };
+        let chunks_reason = if worst == LineHarm::AllLost { self.chunk_folder.reason() } else { None };
         let grace_reason = if harms.contains(&LineHarm::EarlierHidden) { flush_ends.reason() } else { None };
         let reasons = [
-            self.has_volumes.reason(),
+            self.wal_lifetime.reason(),
             chunks_reason,
             self.flush_on_shutdown.reason(),
             grace_reason,
-            self.storage.reason(),
+            self.chunk_folder.reason(),
         ];
         match reasons.into_iter().flatten().find(|reason| **reason != Reason::UnreadValues) {
             Some(reason) if best != worst => Judgement::Depends { best, worst, reason: reason.clone() },

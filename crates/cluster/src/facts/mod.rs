@@ -12,13 +12,12 @@ pub mod tuning;
 mod written;
 
 pub use durability::{
-    ASSUMED_FLUSH_SECS, ChunkStore, Durability, Judgement, LineHarm, MAX_GRACE_SECS, Minio, Storage, Wal,
-    flush_ends_in_time,
+    ASSUMED_FLUSH_SECS, ChunkFolder, ChunkStore, Durability, Judgement, LineHarm, MAX_GRACE_SECS, Minio,
+    Storage, Wal, flush_ends_in_time,
 };
 pub use fact::{Fact, Reason};
 pub use leftover::Leftover;
 pub use outline::{ChartChoice, Launcher, Outline, OutlineInstaller, ReleaseTool, ResourceNames};
-use ringside_engine::internal::Lifetime;
 use ringside_engine::sim::{Options, PodGroup, StoreKind, Target};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -68,9 +67,6 @@ pub struct ClusterFacts {
     pub replication_factor: Fact<usize>,
     pub ring_store: Fact<StoreKind>,
     pub durability: Durability,
-    /// `durability` overrides a lifetime that contradicts it.
-    pub wal_lifetime: Fact<Lifetime>,
-    pub chunk_lifetime: Fact<Lifetime>,
     /// Whether an ingester can only run on its own node.
     pub is_pinned: Fact<bool>,
     pub minio: Fact<Minio>,
@@ -370,13 +366,12 @@ impl ClusterFacts {
         ring_store: Fact::Default(StoreKind::Memberlist),
         durability: Durability {
             has_wal: Fact::Default(true),
-            has_volumes: Fact::ABSENT,
-            storage: Fact::ABSENT,
+            wal_lifetime: Fact::ABSENT,
+            chunk_folder: Fact::ABSENT,
+            index_lifetime: Fact::ABSENT,
             flush_on_shutdown: Fact::ABSENT,
             grace_secs: Fact::ABSENT,
         },
-        wal_lifetime: Fact::ABSENT,
-        chunk_lifetime: Fact::ABSENT,
         is_pinned: Fact::Default(false),
         minio: Fact::Default(Minio::Off),
         claim_deletion: Fact::ABSENT,

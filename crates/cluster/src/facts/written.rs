@@ -18,6 +18,8 @@ use super::{
 pub const SOURCES: &str = "facts";
 /// A released setting, which stands for some pairs of lifetimes.
 pub(super) const UNMOUNTED: &str = "unmounted";
+/// They refine `volumes` and `storage`, so they are read after those.
+const LIFETIMES: [&str; 2] = ["wal_lifetime", "chunk_lifetime"];
 pub const UNREAD_VALUES: &str = "unread-values";
 const STOPPED_BY: &str = "stopped-by:";
 const MAX_SOURCES: usize = 64;
@@ -152,25 +154,26 @@ impl<T: Written> Field for Fact<T> {
     }
 }
 
-/// Declares each setting once, so that whatever treats all of them can't forget one.
+/// Declares each stored setting once, so that whatever treats all of them can't forget one. A name without a field is a
+/// spelling of the folders' lifetimes.
 macro_rules! settings {
-    ($($name:literal => $($field:ident).+ $([$index:literal])?,)*) => {
+    ($($name:literal $(=> $($field:ident).+ $([$index:literal])?)?,)*) => {
         impl ClusterFacts {
             /// In the order in which unknown ones are asked for.
             pub const NAMES: &[&str] = &[$($name),*];
 
             fn field(&self, name: &str) -> Option<&dyn Field> {
-                match name {
-                    $($name => Some(&self.$($field).+$([$index])?),)*
-                    _ => None,
-                }
+                $($(if name == $name {
+                    return Some(&self.$($field).+$([$index])?);
+                })?)*
+                None
             }
 
             fn field_mut(&mut self, name: &str) -> Option<&mut dyn Field> {
-                match name {
-                    $($name => Some(&mut self.$($field).+$([$index])?),)*
-                    _ => None,
-                }
+                $($(if name == $name {
+                    return Some(&mut self.$($field).+$([$index])?);
+                })?)*
+                None
             }
 
             /// Allows for `other` as well. Where the two differ, `reason` is why the fact is unknown.
@@ -178,13 +181,17 @@ macro_rules! settings {
                 self.files.widen(&other.files);
                 self.tuning.widen(&other.tuning);
                 self.add_leftovers(other.unread.clone());
-                $(self.$($field).+$([$index])?.widen(&other.$($field).+$([$index])?, reason);)*
+                self.durability.wal_lifetime.widen(&other.durability.wal_lifetime, reason);
+                self.durability.chunk_folder.widen(&other.durability.chunk_folder, reason);
+                $($(self.$($field).+$([$index])?.widen(&other.$($field).+$([$index])?, reason);)?)*
             }
 
             /// Records something that wasn't used. If it `is_on_top` of what was, it may also replace what that states.
             pub fn add_unread(&mut self, name: String, is_on_top: bool) {
                 self.unread.push(Leftover::Input(name));
-                $(self.$($field).+$([$index])?.doubt(is_on_top);)*
+                self.durability.wal_lifetime.doubt(is_on_top);
+                self.durability.chunk_folder.doubt(is_on_top);
+                $($(self.$($field).+$([$index])?.doubt(is_on_top);)?)*
             }
         }
     };
@@ -195,8 +202,8 @@ settings! {
     "zones" => zones,
     "replication_factor" => replication_factor,
     "heartbeat_timeout" => heartbeat_timeout_secs,
-    "volumes" => durability.has_volumes,
-    "storage" => durability.storage,
+    "volumes",
+    "storage",
     "flush_on_shutdown" => durability.flush_on_shutdown,
     "mode" => mode,
     "stream_limit" => stream_limit,
@@ -211,8 +218,9 @@ settings! {
     "unregister_on_shutdown" => unregisters,
     "wal" => durability.has_wal,
     "grace_period" => durability.grace_secs,
-    "wal_lifetime" => wal_lifetime,
-    "chunk_lifetime" => chunk_lifetime,
+    "wal_lifetime",
+    "chunk_lifetime",
+    "index_lifetime" => durability.index_lifetime,
     "pinned" => is_pinned,
     "minio" => minio,
     "claims" => claim_deletion,
@@ -250,24 +258,63 @@ impl ClusterFacts {
 
     /// Whether leaving a setting out means the same as this value.
     pub fn is_implied(name: &str, value: &str) -> bool {
-        matches!(value, "" | "unknown" | "default") || Self::BLANK.get(name).candidates() == [value]
+        is_left_open(value) || Self::BLANK.get(name).candidates() == [value]
     }
 
     pub fn get(&self, name: &str) -> Fact<String> {
-        self.field(name).map_or(Fact::ABSENT, Field::write)
+        match name {
+            "volumes" => self.durability.has_volumes().write(),
+            "storage" => self.durability.storage().write(),
+            "wal_lifetime" => self.wal_lifetime().write(),
+            "chunk_lifetime" => self.chunk_lifetime().write(),
+            _ => self.field(name).map_or(Fact::ABSENT, Field::write),
+        }
+    }
+
+    /// Gives `edit` the setting, unless there is none of that name.
+    fn edit(&mut self, name: &str, edit: &mut dyn FnMut(&mut dyn Field)) {
+        fn changed<T: Written>(fact: &Fact<T>, edit: &mut dyn FnMut(&mut dyn Field)) -> Option<Fact<T>> {
+            let mut edited = fact.clone();
+            edit(&mut edited);
+            (edited != *fact).then_some(edited)
+        }
+
+        match name {
+            "volumes" if let Some(volumes) = changed(&self.durability.has_volumes(), edit) => {
+                self.set_volumes(&volumes);
+            }
+            "storage" if let Some(storage) = changed(&self.durability.storage(), edit) => {
+                self.set_storage(&storage);
+            }
+            "wal_lifetime" if let Some(given) = changed(&Fact::ABSENT, edit).and_then(|it| it.assumed()) => {
+                self.refine_wal_lifetime(given);
+            }
+            "chunk_lifetime"
+                if let Some(given) = changed(&Fact::ABSENT, edit).and_then(|it| it.assumed()) =>
+            {
+                self.refine_chunk_lifetime(given);
+            }
+            _ => self.field_mut(name).into_iter().for_each(edit),
+        }
+    }
+
+    /// The error says what is allowed.
+    fn try_put(&mut self, name: &str, fact: Fact<&str>) -> Result<(), String> {
+        let mut result = Ok(());
+        self.edit(name, &mut |field| result = field.parse(fact.clone()));
+        result
     }
 
     /// It ignores what isn't a value of that setting.
     pub fn put(&mut self, name: &str, fact: Fact<&str>) {
-        if let Some(field) = self.field_mut(name) {
-            let _ = field.parse(fact);
-        }
+        let _ = self.try_put(name, fact);
     }
 
     /// The same cluster with another value of a setting. One that is unknown stays so, and only assumes that value.
     pub fn with(&self, name: &str, value: &str) -> Self {
         let earlier = self.get(name);
         let fact = match &earlier {
+            _ if is_left_open(value) => Fact::ABSENT,
             Fact::Unknown(reason, others) if !others.is_empty() || *reason != Reason::NotInFiles => {
                 let others = others.iter().map(String::as_str);
                 Fact::Unknown(reason.clone(), distinct([value].into_iter().chain(others)))
@@ -282,17 +329,13 @@ impl ClusterFacts {
 
     /// Makes a run take this candidate of an unknown setting.
     pub fn assume(&mut self, name: &str, index: usize) {
-        if let Some(field) = self.field_mut(name) {
-            field.assume(index);
-        }
+        self.edit(name, &mut |field| field.assume(index));
     }
 
     /// Equal candidates leave nothing open.
     pub fn state_only_candidates(&mut self) {
         for name in Self::NAMES {
-            if let Some(field) = self.field_mut(name) {
-                field.state_only_candidate();
-            }
+            self.edit(name, &mut |field| field.state_only_candidate());
         }
     }
 
@@ -321,10 +364,13 @@ impl ClusterFacts {
         let mut settings = Vec::new();
         let mut sources = Vec::new();
         for &name in Self::NAMES {
+            let given =
+                |lifetime: Option<Lifetime>| lifetime.map_or(Fact::ABSENT, |it| Fact::Stated(it, None));
             let fact = match name {
                 "wal_lifetime" | "chunk_lifetime" if unmounted.is_some() => continue,
-                "wal_lifetime" if self.given_wal_lifetime().is_none() => continue,
-                "chunk_lifetime" if self.given_chunk_lifetime().is_none() => continue,
+                "wal_lifetime" => given(self.given_wal_lifetime()).write(),
+                "chunk_lifetime" => given(self.given_chunk_lifetime()).write(),
+                "storage" => self.written_storage().write(),
                 _ => self.get(name),
             };
             let value = fact.assumed().unwrap_or_default();
@@ -359,21 +405,20 @@ impl ClusterFacts {
     /// `lookup` gives the value of a setting, or an empty text.
     pub fn read<'a>(lookup: &dyn Fn(&str) -> &'a str) -> Result<Self, SettingError> {
         let mut cluster = Self::BLANK;
-        for &name in Self::NAMES {
-            let value = lookup(name);
-            if let Some(field) = cluster.field_mut(name)
-                && !matches!(value, "" | "unknown" | "default")
-            {
-                field.parse(Fact::Stated(value, None)).map_err(|allowed| invalid(name, value, allowed))?;
-            }
+        let read_setting = |cluster: &mut Self, name| match lookup(name) {
+            value if is_left_open(value) => Ok(()),
+            value => cluster
+                .try_put(name, Fact::Stated(value, None))
+                .map_err(|allowed| invalid(name, value, allowed)),
+        };
+
+        // The platform says what `volumes` and `storage` stand for.
+        read_setting(&mut cluster, "platform")?;
+        for name in Self::NAMES.iter().filter(|name| !LIFETIMES.contains(name)) {
+            read_setting(&mut cluster, name)?;
         }
         cluster.tuning =
             Tuning::read(lookup).map_err(|(name, allowed)| invalid(name, lookup(name), allowed.into()))?;
-
-        let unmounted = lookup(UNMOUNTED);
-        if !Self::is_implied(UNMOUNTED, unmounted) && cluster.read_unmounted(unmounted).is_none() {
-            return Err(invalid(UNMOUNTED, unmounted, "nothing, wal and chunks".into()));
-        }
 
         for (index, item) in lookup(SOURCES).split(',').filter(|item| !item.is_empty()).enumerate() {
             if index >= MAX_SOURCES || cluster.read_source(item, lookup).is_none() {
@@ -384,6 +429,14 @@ impl ClusterFacts {
                 ));
             }
         }
+
+        let unmounted = lookup(UNMOUNTED);
+        if !Self::is_implied(UNMOUNTED, unmounted) && cluster.read_unmounted(unmounted).is_none() {
+            return Err(invalid(UNMOUNTED, unmounted, "nothing, wal and chunks".into()));
+        }
+        for name in LIFETIMES {
+            read_setting(&mut cluster, name)?;
+        }
         Ok(cluster)
     }
 
@@ -391,7 +444,10 @@ impl ClusterFacts {
         let is_unset = |name| lookup(name).is_empty();
         match item {
             UNREAD_VALUES => self.unread.push(Leftover::Input("some values".to_owned())),
-            _ if item.split(':').next() == Some(UNMOUNTED) => {}
+            _ if item
+                .split(':')
+                .next()
+                .is_some_and(|name| name == UNMOUNTED || LIFETIMES.contains(&name)) => {}
             "own-strategy" => return self.read_source("how:", lookup),
             "unreadable-grace" => return self.read_source("grace_period:", lookup),
             _ if let Some(rule) = item.strip_prefix(STOPPED_BY) => self.stopped_by = Some(stopped_by(rule)?),
@@ -408,7 +464,7 @@ impl ClusterFacts {
             _ if OLDER_ITEMS.iter().any(|(older, ..)| *older == item) => {}
             _ => {
                 let (name, candidates) = item.split_once(':').unwrap_or((item, ""));
-                let value = self.field(name)?.write().assumed();
+                let value = self.get(Self::NAMES.iter().find(|known| **known == name)?).assumed();
                 let others = candidates.split(':').filter(|other| !other.is_empty()).take(MAX_CANDIDATES);
                 let fact = match value.as_deref() {
                     Some(value) if name == item => Fact::Default(value),
@@ -418,11 +474,15 @@ impl ClusterFacts {
                         distinct(value.into_iter().chain(others)),
                     ),
                 };
-                self.field_mut(name)?.parse(fact).ok()?;
+                self.try_put(name, fact).ok()?;
             }
         }
         Some(())
     }
+}
+
+fn is_left_open(value: &str) -> bool {
+    matches!(value, "" | "unknown" | "default")
 }
 
 fn invalid(name: &'static str, value: &str, allowed: String) -> SettingError {
@@ -463,6 +523,7 @@ impl TryFrom<String> for ClusterFacts {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::shape::ClusterShape;
 
     fn rewrite(text: &str) -> String {
         ClusterFacts::try_from(text.to_owned()).unwrap().into()
@@ -474,7 +535,36 @@ mod tests {
             rewrite("ingesters=3&volumes=off&wal=off&read=2&facts=ingesters,volumes:on:off,unread-values");
 
         assert_eq!(text, rewrite(&text));
-        assert_eq!(ClusterFacts::try_from(text).unwrap().durability.has_volumes.candidates(), [false, true]);
+        assert_eq!(
+            ClusterFacts::try_from(text).unwrap().durability.has_volumes().candidates(),
+            [false, true]
+        );
+    }
+
+    #[test]
+    fn of_two_spellings_that_conflict_the_shorter_lifetime_counts() {
+        use Lifetime::{Claim, Container, Pod, Process};
+
+        for (text, wal, chunks) in [
+            ("volumes=on&chunk_lifetime=pod", Claim, Pod),
+            ("volumes=on&wal_lifetime=process", Process, Claim),
+            ("volumes=on&unmounted=chunks&platform=compose", Container, Container),
+            ("volumes=off&wal_lifetime=claim&chunk_lifetime=claim", Pod, Pod),
+            ("volumes=off&unmounted=wal", Container, Pod),
+        ] {
+            let text = format!("storage=filesystem&{text}");
+            for written in [rewrite(&text), text] {
+                let folders = ClusterShape::settle(&ClusterFacts::try_from(written.clone()).unwrap()).folders;
+                assert_eq!((folders.wal, folders.chunks), (wal, Some(chunks)), "{written}");
+            }
+        }
+    }
+
+    #[test]
+    fn turning_volumes_on_replaces_the_lifetimes_that_went_without() {
+        let unmounted = ClusterFacts::try_from("volumes=off&storage=filesystem&unmounted=wal".to_owned());
+
+        assert_eq!(String::from(unmounted.unwrap().with("volumes", "on")), "volumes=on&storage=filesystem");
     }
 
     #[test]

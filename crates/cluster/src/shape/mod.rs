@@ -35,12 +35,8 @@ pub struct ClusterShape {
     pub replication_factor: usize,
     pub ring_store: StoreKind,
     pub has_wal: bool,
-    pub has_volumes: bool,
-    pub storage: Storage,
+    pub folders: Folders,
     pub flushes_on_shutdown: bool,
-    /// `has_volumes` and `storage` override these two: see `folders`.
-    pub given_wal_lifetime: Option<Lifetime>,
-    pub given_chunk_lifetime: Option<Lifetime>,
     /// Whether an ingester can only run on its own node.
     pub is_pinned: bool,
     pub minio: Minio,
@@ -84,11 +80,8 @@ impl ClusterShape {
             replication_factor: 3,
             ring_store: StoreKind::Memberlist,
             has_wal: true,
-            has_volumes: true,
-            storage: Storage::ObjectStore,
+            folders: Folders { wal: Lifetime::Claim, chunks: None, index: None },
             flushes_on_shutdown: false,
-            given_wal_lifetime: None,
-            given_chunk_lifetime: None,
             is_pinned: false,
             minio: Minio::Off,
             claim_deletion: None,
@@ -121,6 +114,7 @@ impl ClusterShape {
         let usual = Self::new(1, 1);
         let secs = |fact: &Fact<usize>, usual| fact.assumed().map_or(usual, |secs| secs as u64);
         let durability = &facts.durability;
+        let wal = durability.wal_lifetime.assumed().unwrap_or(usual.folders.wal);
         let ingesters = facts.ingesters.assumed().unwrap_or(usual.ingesters);
         let zones = facts.zones.assumed().unwrap_or(usual.zones).clamp(1, MAX_ZONES);
         let usual_mode = if ingesters == 1 { Mode::SingleBinary } else { Mode::Distributed };
@@ -138,11 +132,12 @@ impl ClusterShape {
             replication_factor: facts.replication_factor.assumed().unwrap_or(usual.replication_factor),
             ring_store: facts.ring_store.assumed().unwrap_or(usual.ring_store),
             has_wal: durability.has_wal.assumed().unwrap_or(usual.has_wal),
-            has_volumes: durability.has_volumes.assumed().unwrap_or(usual.has_volumes),
-            storage: durability.storage.assumed().unwrap_or(usual.storage),
+            folders: Folders {
+                wal,
+                chunks: durability.chunk_folder.assumed().and_then(|folder| folder.lifetime(wal)),
+                index: durability.index_lifetime.assumed().filter(|index| *index < wal),
+            },
             flushes_on_shutdown: durability.flush_on_shutdown.assumed().unwrap_or(usual.flushes_on_shutdown),
-            given_wal_lifetime: facts.given_wal_lifetime(),
-            given_chunk_lifetime: facts.given_chunk_lifetime(),
             is_pinned: facts.is_pinned.assumed().unwrap_or(usual.is_pinned),
             minio: facts.minio.assumed().unwrap_or(usual.minio),
             claim_deletion: facts.claim_deletion.assumed(),
@@ -173,31 +168,48 @@ impl ClusterShape {
         }
         // Without a WAL, no volume keeps recent lines, and Loki always flushes on shutdown.
         if !shape.has_wal {
-            if shape.chunks() == ChunkStore::OnVolume {
-                shape.storage = Storage::OwnVolume;
-            }
-            shape.has_volumes = false;
+            shape.folders.wal = wal.min(shape.platform.usual_lifetime(false));
             shape.flushes_on_shutdown = true;
         }
         shape
     }
 
-    pub fn folders(self) -> Folders {
-        let settle = |given: Option<Lifetime>, is_persistent| match given {
-            Some(lifetime) if lifetime.is_persistent() == is_persistent => lifetime,
-            _ => self.platform.usual_lifetime(is_persistent),
-        };
-        let given_for_chunks = match self.storage {
-            Storage::Filesystem => self.given_chunk_lifetime.or(self.given_wal_lifetime),
-            _ => self.given_chunk_lifetime,
-        };
-        Folders {
-            wal: settle(self.given_wal_lifetime, self.has_volumes),
-            chunks: match self.chunks() {
-                ChunkStore::ObjectStore => None,
-                store => Some(settle(given_for_chunks, store == ChunkStore::OnVolume)),
-            },
+    /// Whether the WAL is on a persistent volume.
+    pub fn has_volumes(self) -> bool {
+        self.folders.wal.is_persistent()
+    }
+
+    pub fn storage(self) -> Storage {
+        match self.folders.chunks {
+            Some(chunks) if chunks.is_persistent() == self.has_volumes() => Storage::Filesystem,
+            _ => Storage::of_chunks(self.chunks()),
         }
+    }
+
+    /// Chunks on the same kind of disk follow the WAL.
+    pub fn with_volumes(mut self, has_volumes: bool) -> Self {
+        if has_volumes != self.has_volumes() {
+            let wal = self.platform.usual_lifetime(has_volumes);
+            if self.storage() == Storage::Filesystem {
+                self.folders.chunks = Some(wal);
+            }
+            self.folders.wal = wal;
+        }
+        self
+    }
+
+    pub fn with_storage(mut self, storage: Storage) -> Self {
+        let chunks = storage.chunks(self.has_volumes());
+        if chunks != self.chunks() {
+            let lifetime = self.platform.usual_lifetime(chunks == ChunkStore::OnVolume);
+            self.folders.chunks = (chunks != ChunkStore::ObjectStore).then_some(lifetime);
+        }
+        self
+    }
+
+    /// Whether a change to `after` puts the chunks elsewhere, other than along with the WAL.
+    pub fn moves_chunks_for(self, after: Self) -> bool {
+        ![self, self.with_volumes(after.has_volumes())].iter().any(|it| it.chunks() == after.chunks())
     }
 
     /// Whether a crash deletes a folder with this lifetime. Docker restarts a container with its files.
@@ -207,11 +219,11 @@ impl ClusterShape {
 
     /// Whether both the WAL and the chunks outlast an upgrade.
     pub fn keeps_disks(self) -> bool {
-        self.has_volumes && self.chunks() != ChunkStore::Ephemeral
+        self.has_volumes() && self.chunks() != ChunkStore::Ephemeral
     }
 
     pub fn replays_after_crash(self) -> bool {
-        self.has_wal && !self.crash_ends(self.folders().wal)
+        self.has_wal && !self.crash_ends(self.folders.wal)
     }
 
     /// Whether clients only reach an ingester's pod once it is Ready.
@@ -240,7 +252,7 @@ impl ClusterShape {
             }
         }
         // With a volume, every restart has a WAL to replay.
-        if self.has_volumes && !before.has_volumes && self.kills_replay() {
+        if self.has_volumes() && !before.has_volumes() && self.kills_replay() {
             self.liveness_limit_secs = 0;
         }
         self
@@ -330,13 +342,17 @@ impl ClusterShape {
         Some(self.heartbeat_timeout_secs.saturating_sub(period)).filter(|pause| *pause < 2 * period)
     }
 
-    pub const fn chunks(self) -> ChunkStore {
-        self.storage.chunks(self.has_volumes)
+    pub fn chunks(self) -> ChunkStore {
+        match self.folders.chunks {
+            None => ChunkStore::ObjectStore,
+            Some(lifetime) if lifetime.is_persistent() => ChunkStore::OnVolume,
+            Some(_) => ChunkStore::Ephemeral,
+        }
     }
 
     /// Whether some querier only finds flushed lines if the pods share one folder, which no setting says.
     pub fn needs_shared_disk(self) -> bool {
-        self.storage != Storage::ObjectStore && (self.ingesters > 1 || self.mode() != Mode::SingleBinary)
+        self.storage() != Storage::ObjectStore && (self.ingesters > 1 || self.mode() != Mode::SingleBinary)
     }
 
     /// Whether the clients' Service chooses among several pods with ingesters.
@@ -349,8 +365,8 @@ impl ClusterShape {
     }
 
     /// What it does to earlier lines that every pod is replaced, if each has enough time to flush.
-    pub const fn restart_lines_with_time(self) -> LineHarm {
-        let wal = match (self.has_wal, self.has_volumes) {
+    pub fn restart_lines_with_time(self) -> LineHarm {
+        let wal = match (self.has_wal, self.has_volumes()) {
             (false, _) => Wal::Off,
             (true, false) => Wal::Ephemeral,
             (true, true) => Wal::Persistent,

@@ -18,6 +18,7 @@ pub const fn explain_omission(omission: Omission) -> &'static str {
             "This run assumes an object store. If the chunks are on a disk, they go with it."
         }
         Omission::SharedDisk => SHARED_DISK,
+        Omission::ConflictingLines => "The settings for Loki’s folders contradict each other.",
         Omission::ChunkVolume => {
             "The chunks have a volume of their own. If that is lost too, so are all stored logs."
         }
@@ -131,13 +132,15 @@ const fn describe_minio(shape: ClusterShape) -> &'static str {
 
 /// What sets the cluster's folders apart from a volume or an emptyDir.
 pub fn describe_folders(shape: ClusterShape) -> &'static str {
-    let folders = shape.folders();
+    let folders = shape.folders;
     if folders.has(Lifetime::Process) {
         "Loki keeps logs in a folder that is emptied whenever it stops, such as a tmpfs."
     } else if folders.has(Lifetime::Container) && shape.crash_ends(Lifetime::Container) {
         CONTAINER_FILES
     } else if folders.has(Lifetime::Node) && shape.platform.is_kubernetes() && !shape.is_pinned {
         "Loki keeps logs in a folder of its node. On another node, it starts without them, and even an upgrade can move it."
+    } else if folders.index.is_some_and(|index| !index.is_persistent()) {
+        "The index’s folder has no volume. If it goes before Loki has uploaded it, no query finds the lines of the last flushes."
     } else {
         ""
     }

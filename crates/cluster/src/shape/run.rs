@@ -36,17 +36,17 @@ impl ClusterShape {
 
         RunSettings {
             volumes: self.keeps_disks(),
-            chunks: if self.storage == Storage::ObjectStore {
+            chunks: if self.storage() == Storage::ObjectStore {
                 ChunkStorage::ObjectStore
             } else {
                 ChunkStorage::Filesystem
             },
             unready_pods_get_requests: self.lists_unready_pods,
-            folders: Some(self.folders()),
+            folders: Some(self.folders),
             deletes_claims: self.claim_deletion.is_some_and(|deletion| deletion.when_scaled),
             pinned: self.is_pinned,
             skips_empty_wal: true,
-            stored_logs: self.storage != Storage::ObjectStore && !self.needs_shared_disk(),
+            stored_logs: self.storage() != Storage::ObjectStore && !self.needs_shared_disk(),
             liveness_limit: (self.liveness_limit_secs > 0)
                 .then(|| GoDuration::secs(self.liveness_limit_secs.min(MAX_GRACE_SECS))),
             supervisor: Some(self.supervisor()),

@@ -18,7 +18,7 @@ use effective::Settings;
 use lookup::{Deployer, Reader, to_fact};
 use process::read_with;
 use ringside_cluster::facts::{
-    ChartId, ClaimDeletion, ClusterFacts, Fact, FileFacts, Mode, OTHER_TARGETS, Reason, Update,
+    ChartId, ClaimDeletion, ClusterFacts, Durability, Fact, FileFacts, Mode, OTHER_TARGETS, Reason, Update,
 };
 use ringside_cluster::version::Version;
 use ringside_engine::dskit::ring::push_quorum;
@@ -262,7 +262,7 @@ impl Reader<'_> {
             (None, reason) => Err(reason.cloned().unwrap_or(Reason::NotInFiles)),
         };
         let storage = self.storage();
-        ClusterFacts {
+        let mut facts = ClusterFacts {
             platform: self.platform(),
             recovery: self.recovery(),
             newer: Fact::Default(self.newer()),
@@ -276,11 +276,13 @@ impl Reader<'_> {
             ingesters,
             zones: to_fact(self.zones(&settings.zone_awareness), &[0, 3]),
             unread: self.leftovers(&storage),
-            durability: self.durability(&storage, &settings.durability.flush_on_shutdown),
-            wal_lifetime: storage.wal_lifetime,
-            chunk_lifetime: storage.chunk_lifetime,
+            durability: Durability {
+                flush_on_shutdown: self.with_flush_hooks(&settings.durability.flush_on_shutdown),
+                grace_secs: to_fact(self.grace_secs(), &[]),
+                ..ClusterFacts::BLANK.durability
+            },
             is_pinned: self.is_pinned(),
-            minio: storage.minio,
+            minio: storage.minio.clone(),
             claim_deletion: to_fact(self.claim_deletion(), &deletions),
             update: update.clone(),
             zone_percent: to_fact(self.zone_percent(), &[]),
@@ -306,6 +308,8 @@ impl Reader<'_> {
                 ..self.storage_details()
             },
             ..settings
-        }
+        };
+        storage.add_to(&mut facts);
+        facts
     }
 }

@@ -1,7 +1,7 @@
 //! Reads where the WAL and the chunks really are: in which folder, and for how long. It does so for
 //! values, manifests and Compose files alike.
 
-use ringside_cluster::facts::{ChunkStore, Durability, Fact, FileFacts, Minio, Mode, Reason, Wal};
+use ringside_cluster::facts::{ChunkStore, ClusterFacts, Fact, FileFacts, Minio, Mode, Reason, Storage, Wal};
 use ringside_cluster::version::Version;
 use ringside_engine::internal::Lifetime;
 use serde_json::{Value, json};
@@ -30,6 +30,7 @@ pub(crate) struct StorageFacts {
     pub(crate) chunks: Fact<ChunkStore>,
     pub(crate) wal_lifetime: Fact<Lifetime>,
     pub(crate) chunk_lifetime: Fact<Lifetime>,
+    pub(crate) index_lifetime: Fact<Lifetime>,
     pub(crate) minio: Fact<Minio>,
     pub(crate) wal_folder: Option<String>,
     pub(crate) chunk_folder: Option<String>,
@@ -48,6 +49,23 @@ pub(crate) struct UnwritableFolder {
 impl StorageFacts {
     pub(crate) fn folders(&self) -> impl Iterator<Item = &String> {
         self.wal_folder.iter().chain(&self.chunk_folder)
+    }
+
+    pub(crate) fn add_to(&self, facts: &mut ClusterFacts) {
+        facts.durability.has_wal = self.wal.map(&|wal| wal != Wal::Off);
+        facts.set_volumes(&self.wal.map(&|wal| wal == Wal::Persistent));
+        facts.set_storage(&self.chunks.map(&Storage::of_chunks));
+
+        if let Some(lifetime) = self.wal.known().and(self.wal_lifetime.known()) {
+            facts.refine_wal_lifetime(lifetime);
+        }
+        if let Some(lifetime) = self.chunk_lifetime.known() {
+            facts.refine_chunk_lifetime(lifetime);
+        }
+        if self.index_lifetime.known().zip(self.wal_lifetime.known()).is_some_and(|(index, wal)| index < wal)
+        {
+            facts.durability.index_lifetime = self.index_lifetime.clone();
+        }
     }
 }
 
@@ -77,6 +95,7 @@ impl<'a> Reader<'a> {
         StorageFacts {
             wal_lifetime: to_fact(lifetime(&wal_folder), &[]),
             chunk_lifetime: to_fact(lifetime(&chunk_folder), &[]),
+            index_lifetime: to_fact(lifetime(&self.index_folder()), &[]),
             minio: self.minio(&chunks),
             wal_folder: self.wal_folder().ok().map(|folder| folder.value),
             chunk_folder: chunk_folder.ok().map(|folder| folder.value),
@@ -87,13 +106,21 @@ impl<'a> Reader<'a> {
         }
     }
 
-    pub(super) fn durability(self, storage: &StorageFacts, flushes: &Fact<bool>) -> Durability {
-        Durability::new(
-            &storage.wal,
-            &storage.chunks,
-            self.with_flush_hooks(flushes),
-            to_fact(self.grace_secs(), &[]),
-        )
+    /// Where the index is until Loki uploads it.
+    fn index_folder(self) -> Read<String> {
+        let periods = self.schema_periods()?;
+        let (section, name) = match periods.last().and_then(|period| self.file.tree.text_at(*period, "store"))
+        {
+            Some("tsdb") => ("tsdb_shipper", "tsdb-shipper-active"),
+            Some("boltdb-shipper") => ("boltdb_shipper", "boltdb-shipper-active"),
+            _ => return Err(Reason::NotInFiles),
+        };
+        if let Some(folder) = self.setting(&format!("storage_config.{section}.active_index_directory"))? {
+            return Ok(folder);
+        }
+
+        let prefix = self.setting("common.path_prefix")?.ok_or(Reason::NotInFiles)?;
+        Ok(prefix.with(format!("{}/{name}", prefix.value)))
     }
 
     /// What the steps of a change need to know.
@@ -179,7 +206,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn with_flush_hooks(self, flushes: &Fact<bool>) -> Fact<bool> {
+    pub(super) fn with_flush_hooks(self, flushes: &Fact<bool>) -> Fact<bool> {
         // A hook may ask for a flush, and the chart adds one to autoscaled write pods.
         let mut hooks = vec![self.pod_key("lifecycle.preStop")];
         if self.mode == Mode::SimpleScalable && self.is_chart_since(Version::new(5, 5, 6)) {

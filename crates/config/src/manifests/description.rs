@@ -17,6 +17,7 @@ use super::object::{ObjectId, file_content, is_workload_kind, mentions_workload}
 use super::workload::{Replicas, UpdateStrategy, Workload, has_frontend};
 use super::yaml::Node;
 use crate::examine::examine_without_fixes;
+use crate::facts::storage::StorageFacts;
 use crate::leftovers::add_unused_findings;
 use crate::mounts::by_risk;
 use crate::pod_spec::asks_ready;
@@ -145,14 +146,11 @@ impl Installation {
             }),
             zone_awareness: ClusterFacts::BLANK.zone_awareness,
             unregisters: Fact::ABSENT,
-            durability: Durability::new(
-                &without_line(&worst_wal.wal),
-                &chunks,
-                flushes,
-                stated(self.grace_secs() as usize),
-            ),
-            wal_lifetime: without_line(&worst_wal.wal_lifetime),
-            chunk_lifetime: without_line(&worst_chunks.chunk_lifetime),
+            durability: Durability {
+                flush_on_shutdown: flushes,
+                grace_secs: stated(self.grace_secs() as usize),
+                ..ClusterFacts::BLANK.durability
+            },
             is_pinned: stated(self.is_pinned()),
             minio: without_line(&worst_chunks.minio),
             claim_deletion: stated(self.claim_deletion(main)),
@@ -169,6 +167,14 @@ impl Installation {
             },
             ..settings
         };
+        let worst = StorageFacts {
+            wal: without_line(&worst_wal.wal),
+            index_lifetime: without_line(&worst_wal.index_lifetime),
+            chunks,
+            chunk_lifetime: worst_chunks.chunk_lifetime.clone(),
+            ..worst_wal.clone()
+        };
+        worst.add_to(&mut facts);
         if let Some(service) = self.gossip_service() {
             facts.tuning.set(Tunable::PublishNotReadyAddresses, Tuned::switch(service.publishes_unready));
         }

@@ -59,7 +59,7 @@ fn a_loki_with_the_images_configuration_is_no_part_of_the_cluster() {
     let facts = of_compose(&format!("{COMPOSE}  spare: {{image: 'grafana/loki:3.7.6'}}\n"));
 
     assert_eq!(facts.unread, [Leftover::Process("the service spare".into())]);
-    assert_eq!(facts.durability.has_volumes.known(), Some(true));
+    assert_eq!(facts.durability.has_volumes().known(), Some(true));
 }
 
 #[test]

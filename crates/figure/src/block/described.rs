@@ -9,7 +9,7 @@ use ringside_change::upgrade::Upgrade;
 use ringside_cluster::facts::spelling::to_written_word;
 use ringside_cluster::facts::times::{SETTINGS_IN_SECONDS, parse_time};
 use ringside_cluster::facts::{
-    ClusterFacts, Fact, FileFacts, Minio, Named, OTHER_TARGETS, SOURCES, SettingError, UNREAD_VALUES,
+    ClusterFacts, Fact, FileFacts, Minio, Named, OTHER_TARGETS, SOURCES, SettingError, Storage, UNREAD_VALUES,
 };
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::query;
@@ -146,7 +146,7 @@ pub fn read_cluster(block: &FigureBlock) -> Result<ClusterFacts, BlockError> {
 pub(super) fn list_warnings(block: &FigureBlock, spec: &RunSpec) -> Vec<Warning> {
     let Ok(facts) = read_cluster(block) else { return Vec::new() };
     let mode = ClusterShape::settle(&facts).mode();
-    let mut warnings = Vec::new();
+    let mut warnings = list_conflicts(block, &facts);
     if let Some(entry) = block.entry("mode")
         && facts.mode.assumed().is_some_and(|written| written != mode)
     {
@@ -163,6 +163,32 @@ pub(super) fn list_warnings(block: &FigureBlock, spec: &RunSpec) -> Vec<Warning>
     warnings
 }
 
+/// The lines about Loki's folders that another one overrules.
+fn list_conflicts(block: &FigureBlock, facts: &ClusterFacts) -> Vec<Warning> {
+    let find_conflict = |name| {
+        let key = to_key(name);
+        let entry = block.entry(&key)?;
+        let written = read_value(name, &entry.value()).ok()?;
+        let doubt = match facts.get(name).known() {
+            None if name == "chunk_lifetime"
+                && facts.durability.storage().known()? == Storage::ObjectStore =>
+            {
+                Doubt::NoChunkFolder
+            }
+            // That names no lifetime of its own.
+            _ if written == Storage::Filesystem.name() => return None,
+            Some(simulated)
+                if simulated != written && bool::named(&written).is_none_or(|it| it.name() != simulated) =>
+            {
+                Doubt::Overruled { key: key.clone(), simulated }
+            }
+            _ => return None,
+        };
+        Some(Warning { line: entry.line, doubt })
+    };
+    ["volumes", "storage", "wal_lifetime", "chunk_lifetime"].into_iter().filter_map(find_conflict).collect()
+}
+
 /// The cluster at the moment when readers see it, and how its ingesters restart.
 pub(super) fn build_run(block: &FigureBlock) -> Result<(RunLink, Restarts), BlockError> {
     let facts = read_cluster(block)?;
@@ -171,8 +197,11 @@ pub(super) fn build_run(block: &FigureBlock) -> Result<(RunLink, Restarts), Bloc
     }
     let shape = ClusterShape::settle(&facts).deployed();
     let mut spec = to_run(shape);
-    if facts.durability.storage == Fact::ABSENT {
+    if facts.durability.storage() == Fact::ABSENT {
         spec.settings.omission.get_or_insert(Omission::UnknownStorage);
+    }
+    if !list_conflicts(block, &facts).is_empty() {
+        spec.settings.omission = Some(Omission::ConflictingLines);
     }
     spec.about = join_sentences([&*describe_unknown(&facts), &*spec.about]);
 

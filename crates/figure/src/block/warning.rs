@@ -32,6 +32,12 @@ pub enum Doubt {
     SiteWithoutTable,
     #[error("This cluster is simulated as {simulated}, because it has zones.")]
     OtherMode { simulated: &'static str },
+    #[error("Another line contradicts this one, so the run has “{key}: {simulated}”. Remove one of them.")]
+    Overruled { key: String, simulated: String },
+    #[error(
+        "This has no effect, because the chunks go to an object store. For a folder, write “storage: filesystem”."
+    )]
+    NoChunkFolder,
     #[error("This has no effect, because a {mode} cluster has no such pods.")]
     NoSuchPods { mode: &'static str },
     #[error(

@@ -25,7 +25,7 @@ const A_WHILE: StageEnd = StageEnd::Elapsed(Duration::from_secs(100));
 
 fn read_cluster(query: &Query, shape: ClusterShape) -> Result<Cluster, SettingsError> {
     let has_volumes = query.choice("volumes", &[("on", true), ("off", false)])?;
-    let mut cluster = to_cluster(ClusterShape { has_volumes, ..shape });
+    let mut cluster = to_cluster(shape.with_volumes(has_volumes));
     cluster.settings.index.worst_case = true;
     if has_volumes && let Some(seconds) = query.number("replay", 0..=300)? {
         cluster.options.ingester.wal_replay = GoDuration::secs(seconds);

@@ -9,7 +9,6 @@ use std::time::Duration;
 use ringside_change::cluster::POD_REPLACEMENT;
 use ringside_change::outcome::LineOutcome;
 use ringside_change::upgrade::{MAX_PODS_PER_SET, Upgrade};
-use ringside_cluster::facts::{Judgement, LineHarm, Storage};
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::internal::CLIENT_PATIENCE_SECS;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
@@ -41,12 +40,10 @@ impl ClusterComparison {
         }
         let sets = new.stateful_sets().chain(old.sets_missing_from(new));
         let sets = sets.map(|set| PodGroup { count: old.set_size(&set.name), ..set.clone() });
-        let loses_chunks = old.judge_restart() == Some(Judgement::Known(LineHarm::AllLost));
         // The pods that stop still have the old settings and disks.
         let shape = ClusterShape {
             flushes_on_shutdown: old.shape.flushes_on_shutdown,
-            has_volumes: old.is_persistent(),
-            storage: if loses_chunks { Storage::EmptyDir } else { old.shape.storage },
+            folders: old.shape.folders,
             flush_secs: self.flush_secs(),
             // A run has one grace period, and it matters most to the pods that don't come back to leave the ring.
             given_grace_secs: self.transition.leaving_grace_seconds.or(new.shape.given_grace_secs),

@@ -41,7 +41,7 @@ pub fn changed_values(before: Release, after: Release, context: KeyContext) -> V
 
 /// Whether the WAL or the chunks begin to depend on a volume claim.
 pub fn moves_onto_claim(before: ClusterShape, after: ClusterShape) -> bool {
-    !before.has_volumes && after.has_volumes
+    !before.has_volumes() && after.has_volumes()
         || before.chunks() == ChunkStore::Ephemeral && after.chunks() == ChunkStore::OnVolume
 }
 
@@ -161,7 +161,7 @@ fn retired_values(Release { shape, .. }: Release) -> Vec<ValueEdit> {
         ValueEdit::set(format!("{settings}.ingester.wal.flush_on_shutdown"), shape.flushes_on_shutdown),
     ];
     if mode != Mode::SimpleScalable {
-        values.push(ValueEdit::set(format!("{pods}persistence.enabled"), shape.has_volumes));
+        values.push(ValueEdit::set(format!("{pods}persistence.enabled"), shape.has_volumes()));
     }
     if mode == Mode::Distributed && shape.ingesters > 1 {
         values.push(ValueEdit::set(format!("{pods}maxUnavailable"), 1));
@@ -171,7 +171,7 @@ fn retired_values(Release { shape, .. }: Release) -> Vec<ValueEdit> {
 
 /// Without persistence, Grafana's chart mounts nothing at `/var/loki` in a single binary, whose root is read-only.
 fn needs_own_empty_dir(release: Release, chart: Chart) -> bool {
-    chart == Chart::Grafana && release.shape.mode() == Mode::SingleBinary && !release.shape.has_volumes
+    chart == Chart::Grafana && release.shape.mode() == Mode::SingleBinary && !release.shape.has_volumes()
 }
 
 fn values(release: Release, KeyContext { chart, gibibytes }: KeyContext) -> Vec<ValueEdit> {
@@ -195,7 +195,7 @@ fn values(release: Release, KeyContext { chart, gibibytes }: KeyContext) -> Vec<
             format!("{}s", shape.heartbeat_timeout_secs),
         ),
         ValueEdit::set("loki.ingester.wal.flush_on_shutdown", shape.flushes_on_shutdown),
-        ValueEdit::set(own(volumes_key), shape.has_volumes),
+        ValueEdit::set(own(volumes_key), shape.has_volumes()),
         ValueEdit::set(format!("{ZONES}.migration.enabled"), migration.is_some()),
         ValueEdit::set(format!("{ZONES}.migration.writePath"), has_reached(Awareness::Writers)),
         ValueEdit::set(format!("{ZONES}.migration.readPath"), has_reached(Awareness::All)),
@@ -210,7 +210,7 @@ fn values(release: Release, KeyContext { chart, gibibytes }: KeyContext) -> Vec<
     }
     values.push(ValueEdit::set("rollout_operator.enabled", has_operator));
     match mode {
-        _ if !shape.has_volumes => {}
+        _ if !shape.has_volumes() => {}
         // The chart ignores `ingester.persistence.size`.
         Mode::Distributed => values.push(ValueEdit::set(
             "ingester.persistence.claims",

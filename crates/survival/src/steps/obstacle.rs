@@ -88,23 +88,23 @@ impl Obstacle {
     fn find_on_disks(route: &ChangeRoute, [is_assumed, is_later_assumed]: [bool; 2]) -> Option<Self> {
         let now = route.start.shape;
         let after = route.end().shape;
-        let uses_filesystem = now.storage != Storage::ObjectStore;
+        let uses_filesystem = now.storage() != Storage::ObjectStore;
         let may_use_filesystem = uses_filesystem || is_assumed && now.ingesters == 1;
         let is_copied = route.copies_chunks();
         if is_assumed && !is_later_assumed {
             return Some(Self::UnknownStorage);
         }
-        if is_copied && after.storage == Storage::ObjectStore {
+        if is_copied && after.storage() == Storage::ObjectStore {
             return None;
         }
-        if now.storage != after.storage && !(is_copied && after.storage == Storage::Filesystem) {
+        if now.moves_chunks_for(after) && !(is_copied && after.storage() == Storage::Filesystem) {
             return Some(Self::OtherDisk);
         }
         if !may_use_filesystem || route.steps.iter().all(|step| step.action.leaves_pods_alone()) {
             return None;
         }
         let is_in_pod = |shape: ClusterShape| {
-            if is_assumed { !shape.has_volumes } else { shape.chunks() == ChunkStore::Ephemeral }
+            if is_assumed { !shape.has_volumes() } else { shape.chunks() == ChunkStore::Ephemeral }
         };
         if is_in_pod(now) && !is_copied {
             Some(Self::ChunksInPod)

@@ -55,7 +55,7 @@ fn promises(release: Release) -> Vec<(&'static str, String)> {
         settings.push(("ingesters", shape.ingesters.to_string()));
     }
     if shape.has_wal {
-        settings.push(("volumes", shape.has_volumes.name().to_owned()));
+        settings.push(("volumes", shape.has_volumes().name().to_owned()));
         settings.push(("flush_on_shutdown", shape.flushes_on_shutdown.name().to_owned()));
     }
     settings
@@ -361,7 +361,7 @@ impl OwnFiles {
     /// The edits for what only these files have, and the step can't keep.
     pub fn further_edits(&self, step: &Step) -> Vec<ValueEdit> {
         let [before, after] = [step.before.shape, step.after.shape];
-        let gains_volume = !before.has_volumes && after.has_volumes;
+        let gains_volume = !before.has_volumes() && after.has_volumes();
         let moves_chunks = before.chunks() == ChunkStore::Ephemeral && after.chunks() == ChunkStore::OnVolume;
         let gains_peers = before.ingesters == 1 && after.ingesters > 1;
         let is_on_data_disk = self.is_retired() && after.mode() == Mode::SingleBinary;

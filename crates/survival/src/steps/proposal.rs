@@ -109,7 +109,7 @@ impl Proposal {
 
         self.mode() == Mode::SingleBinary
             && now.platform == InstallMethod::Helm
-            && now.has_volumes
+            && now.has_volumes()
             // The claim then has no chunks, and an upgrade before their copy could delete them.
             && now.chunks() != ChunkStore::Ephemeral
             && (removes_pods || self.route.copies_chunks())
@@ -167,7 +167,7 @@ impl Proposal {
         let now = self.shapes[0];
         if now.platform.is_kubernetes() || self.route.steps.is_empty() {
             Ok(())
-        } else if now.folders().has(Lifetime::Process) {
+        } else if now.folders.has(Lifetime::Process) {
             Err(Obstacle::VolatileFolder)
         } else if outline.and_then(Outline::launcher).is_some_and(|launcher| launcher.is_for_swarm) {
             Err(Obstacle::Swarm)
@@ -178,7 +178,7 @@ impl Proposal {
 
     fn add_steps(&mut self, mut files: Option<&mut OwnFiles>) -> Result<(), Obstacle> {
         let [now, after] = self.shapes;
-        let adds_bucket = now.storage != Storage::ObjectStore && after.storage == Storage::ObjectStore;
+        let adds_bucket = now.storage() != Storage::ObjectStore && after.storage() == Storage::ObjectStore;
         if self.route.steps.is_empty() {
             return Ok(());
         }
@@ -186,7 +186,7 @@ impl Proposal {
             self.check_bucket_keys(files.as_deref())?;
         }
         let only_moves_wal = standalone::only_moves_wal(self.shapes);
-        let moves_data = self.route.copies_chunks() || now.has_volumes != after.has_volumes;
+        let moves_data = self.route.copies_chunks() || now.has_volumes() != after.has_volumes();
         if now.platform.is_kubernetes()
             && moves_data
             && files.as_deref().is_some_and(OwnFiles::has_local_index)

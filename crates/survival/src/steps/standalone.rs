@@ -41,12 +41,12 @@ pub fn plan(
     files: Option<&mut OwnFiles>,
     day: &str,
 ) -> Result<Vec<StepText>, Obstacle> {
-    let adds_bucket = now.storage != after.storage && after.storage == Storage::ObjectStore;
+    let adds_bucket = now.storage() != after.storage() && after.storage() == Storage::ObjectStore;
     let moves_wal = only_moves_wal([now, after]);
-    let needs_volume = !now.has_volumes && after.has_volumes || now.chunks() == ChunkStore::Ephemeral;
+    let needs_volume = !now.has_volumes() && after.has_volumes() || now.chunks() == ChunkStore::Ephemeral;
     let is_offered = now.ingesters == 1
-        && (after.has_volumes || !now.has_volumes)
-        && after == ClusterShape { has_volumes: after.has_volumes, storage: after.storage, ..now };
+        && (after.has_volumes() || !now.has_volumes())
+        && after == ClusterShape { folders: after.folders, ..now };
     if !moves_wal && (!is_offered || needs_volume && now.platform != InstallMethod::Compose) {
         return Err(Obstacle::WithoutHelm);
     }
@@ -76,8 +76,8 @@ pub fn only_moves_wal([now, after]: [ClusterShape; 2]) -> bool {
     now.platform == InstallMethod::Manifests
         && now.ingesters == 1
         && now.chunks() != ChunkStore::Ephemeral
-        && !now.has_volumes
-        && after == ClusterShape { has_volumes: true, ..now }.completed_from(now)
+        && !now.has_volumes()
+        && after == now.with_volumes(true).completed_from(now)
 }
 
 /// Where Loki builds the index of its last period, unless the configuration names a folder for that.
@@ -224,7 +224,8 @@ impl Standalone<'_> {
             if let OutlineInstaller::Other(launcher) = &mut files.outline.installer {
                 launcher.mounts.extend(folders.clone());
             }
-            let chunks = if now.storage == Storage::ObjectStore { now.storage } else { Storage::OwnVolume };
+            let chunks =
+                if now.storage() == Storage::ObjectStore { now.storage() } else { Storage::OwnVolume };
             files
                 .read_again()
                 .and_then(|()| files.expect("storage", chunks.name()))

@@ -36,7 +36,7 @@ fn adds_period(step: &Step) -> bool {
 }
 
 pub fn leaves_disk(step: &Step) -> bool {
-    step.before.shape.storage != Storage::ObjectStore && step.after.shape.storage == Storage::ObjectStore
+    step.before.shape.storage() != Storage::ObjectStore && step.after.shape.storage() == Storage::ObjectStore
 }
 
 /// Whether the bucket enters the values in this step.
@@ -126,7 +126,7 @@ fn bucket_values(mode: Mode, chart: Chart) -> Vec<ValueEdit> {
 /// A wrong folder hides the old logs without an error.
 fn explain_folder(release: Release, chart: Chart) -> Caveat {
     let source = "It is the `directory` that the pod’s `/config` shows under `storage_config.filesystem`";
-    let default = match (release.shape.storage, chart, release.shape.mode()) {
+    let default = match (release.shape.storage(), chart, release.shape.mode()) {
         (Storage::Filesystem, Chart::Retired, Mode::SingleBinary) => ", by default `/data/loki/chunks`",
         (Storage::Filesystem, ..) => ", by default `/var/loki/chunks`",
         _ => "",
@@ -302,8 +302,8 @@ pub fn storage_caveats(step: &Step, context: &StorageContext<'_>, has_files: boo
     } else if leaves_disk(step) {
         caveats
             .push(Caveat::new("Is retention on?", "Set the compactor’s `delete_request_store` to `s3` too."));
-    } else if !before.shape.has_volumes
-        && after.shape.has_volumes
+    } else if !before.shape.has_volumes()
+        && after.shape.has_volumes()
         && before.shape.platform == InstallMethod::Helm
     {
         caveats.push(Caveat::new(

@@ -62,7 +62,7 @@ fn a_release_that_is_not_installed_is_left_out() {
          - {{name: loki, chart: grafana/loki, version: 6.55.0, values: [values.yaml]}}\n"
     );
     let facts = facts(&[("helmfile.yaml", &helmfile), ("values.yaml", ONE_POD)]);
-    assert_eq!((facts.durability.has_volumes.known(), facts.unread), (Some(true), Vec::new()));
+    assert_eq!((facts.durability.has_volumes().known(), facts.unread), (Some(true), Vec::new()));
 }
 
 #[test]
@@ -102,7 +102,7 @@ fn config_does_not_take_a_script_for_a_cluster_of_its_own() {
     let files = [("install.sh", script), ("values.yaml", ONE_POD)];
     let setup = read_setup(&files.map(|(name, text)| SetupFile::read(name, text).unwrap()));
 
-    assert_eq!(setup.facts.unwrap().durability.has_volumes.known(), Some(false));
+    assert_eq!(setup.facts.unwrap().durability.has_volumes().known(), Some(false));
     assert!(setup.reports[0].examined.effective.is_empty());
 }
 
@@ -110,8 +110,8 @@ fn config_does_not_take_a_script_for_a_cluster_of_its_own() {
 #[track_caller]
 fn assert_is_applied_or_named(files: &[(&str, &str)]) {
     let facts = facts(files);
-    assert_ne!(facts.durability.has_volumes.known(), Some(true));
-    assert!(facts.durability.has_volumes.known() == Some(false) || !facts.unread.is_empty());
+    assert_ne!(facts.durability.has_volumes().known(), Some(true));
+    assert!(facts.durability.has_volumes().known() == Some(false) || !facts.unread.is_empty());
 }
 
 #[test]
@@ -174,7 +174,7 @@ fn patches_apply_in_the_order_of_their_kustomization_and_without_one_their_order
         ("kustomization.yaml", kustomization),
     ];
 
-    assert_eq!(facts(&files).durability.has_volumes.known(), Some(false));
+    assert_eq!(facts(&files).durability.has_volumes().known(), Some(false));
     assert_is_named(&files[..3], "the order");
 }
 
@@ -208,7 +208,7 @@ fn manifests_give_the_volumes_and_the_probes_and_a_claim_beside_them_changes_not
     let claim = "apiVersion: v1\nkind: PersistentVolumeClaim\nmetadata: {name: loki}\nspec: {accessModes: [ReadWriteOnce]}\n";
     let read = facts(&[("loki.yaml", MANIFESTS), ("claim.yaml", claim)]);
 
-    assert_eq!(read.durability.has_volumes.known(), Some(true));
+    assert_eq!(read.durability.has_volumes().known(), Some(true));
     assert_eq!(read.durability.chunks().known(), Some(ChunkStore::OnVolume));
     assert_eq!(read.readiness_delay_secs.known(), Some(20));
     assert_eq!(read, facts(&[("loki.yaml", MANIFESTS)]));

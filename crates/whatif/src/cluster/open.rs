@@ -72,7 +72,7 @@ pub(crate) fn describe_setting(name: &str, value: &str) -> String {
 
 /// Outside Kubernetes there is no emptyDir, and a folder in /tmp is "filesystem storage" too.
 pub(crate) fn describe_choice(name: &str, value: &str, shape: ClusterShape) -> String {
-    match Storage::named(value).map(|storage| storage.chunks(shape.has_volumes)) {
+    match Storage::named(value).map(|storage| storage.chunks(shape.has_volumes())) {
         _ if name != "storage" || shape.platform.is_kubernetes() => describe_setting(name, value),
         Some(ChunkStore::OnVolume) => "chunks in a folder that is kept".into(),
         Some(ChunkStore::Ephemeral) => "chunks in a folder that isn’t kept".into(),
@@ -273,7 +273,7 @@ impl WhatIfQuery {
         // One pod often has none. The table and Compare try both.
         let has_own_field = self.is_survival() || self.is_comparison();
         let is_alone = self.number_value("ingesters") == 1;
-        if is_alone && !has_own_field && self.cluster.durability.storage == Fact::ABSENT {
+        if is_alone && !has_own_field && self.cluster.durability.storage() == Fact::ABSENT {
             sentences.push("The chunks are taken to be in an object store.");
         }
         if !self.is_survival() && shape.tuning.get(Tunable::NumTokens) != Tuned::Usual {

@@ -199,7 +199,7 @@ fn read_as_setup(files: &[(&str, &str)]) -> Option<ClusterFacts> {
 
 /// Sets a parameter for the user, after which it is neither a default nor unknown.
 pub fn state_setting(query: &mut WhatIfQuery, name: &str, value: &str) -> Result<(), WhatifError> {
-    query.set(name, value)?;
+    query.change(name, value)?;
     query.settle(name);
     Ok(())
 }
@@ -263,7 +263,7 @@ fn describe_facts(facts: &ClusterFacts) -> String {
             format!("Read as values of any chart from {} to {}.", first.version, last.version)
         }
     }];
-    if facts.files.has_old_chunks_on_disk && facts.durability.storage == Fact::ABSENT {
+    if facts.files.has_old_chunks_on_disk && facts.durability.storage() == Fact::ABSENT {
         sentences.push(
             "Your last schema period uses a bucket, but the logs from before it are on the disk.".to_owned(),
         );

@@ -85,10 +85,7 @@ fn under_kubernetes_a_crash_deletes_what_is_on_no_mount() {
         let lines = |shape| Event::Crash { pods: 1 }.judge(shape).unwrap().outcome.lines;
 
         assert_eq!(lines(shape), expected, "{mount}");
-        assert_eq!(
-            lines(ClusterShape { has_volumes: true, storage: Storage::Filesystem, ..shape }),
-            LineOutcome::Safe
-        );
+        assert_eq!(lines(shape.with_volumes(true).with_storage(Storage::Filesystem)), LineOutcome::Safe);
     }
 }
 

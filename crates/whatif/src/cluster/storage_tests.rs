@@ -70,7 +70,7 @@ fn query(reading: &ClusterReading) -> WhatIfQuery {
 
 /// Those of the WAL and of the chunks.
 fn lifetimes(shape: ClusterShape) -> [Lifetime; 2] {
-    [shape.folders().wal, shape.folders().chunks.unwrap()]
+    [shape.folders.wal, shape.folders.chunks.unwrap()]
 }
 
 fn shape(reading: &ClusterReading) -> ClusterShape {

@@ -230,7 +230,7 @@ fn list_questions_about(shape: ClusterShape, setting: &str) -> Vec<(&'static str
     /// Gossip reaches fewer pods at once.
     const MANY_PODS: usize = 30;
 
-    let can_grow = shape.storage == Storage::ObjectStore;
+    let can_grow = shape.storage() == Storage::ObjectStore;
     let questions = [
         ("ingesters", can_grow, "add-ingesters", "What if I add ingesters?"),
         ("ingesters", shape.ingesters > shape.replica_count(), "hot-stream", "Why is the load uneven?"),

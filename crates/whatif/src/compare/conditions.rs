@@ -89,8 +89,8 @@ impl Comparison {
                 "The steps also assume an object store. With `filesystem` storage, a flush saves nothing, and removing \
                      a disk deletes its logs."
             }
-            _ if self.shapes[0].storage == Storage::ObjectStore
-                || self.shapes[1].storage != Storage::ObjectStore =>
+            _ if self.shapes[0].storage() == Storage::ObjectStore
+                || self.shapes[1].storage() != Storage::ObjectStore =>
             {
                 ""
             }
@@ -120,8 +120,8 @@ impl Comparison {
             return String::new();
         }
 
-        let adds_bucket = now.storage != after.storage && after.storage == Storage::ObjectStore;
-        let adds_volume = now.has_volumes != after.has_volumes || now.chunks() == ChunkStore::Ephemeral;
+        let adds_bucket = now.storage() != after.storage() && after.storage() == Storage::ObjectStore;
+        let adds_volume = now.has_volumes() != after.has_volumes() || now.chunks() == ChunkStore::Ephemeral;
         let is_untried = adds_bucket && (adds_volume || self.offer.has_config_in_image);
         join_sentences([
             if is_untried { "This route hasn’t been tried with a Docker engine." } else { "" },
@@ -242,10 +242,10 @@ impl Comparison {
                 "each pod only reads its own logs, so further pods give incomplete results."
             }
         };
-        let advice = match (!self.assumptions.is_storage_assumed[0]).then_some(self.shapes[0].storage) {
+        let advice = match (!self.assumptions.is_storage_assumed[0]).then_some(self.shapes[0].storage()) {
             None => "Say where your chunks go today to get the steps.".to_owned(),
             Some(_)
-                if self.shapes[0].has_volumes
+                if self.shapes[0].has_volumes()
                     && self.shapes[0].platform == InstallMethod::Helm
                     && !self.is_retired()
                     && self.deletes_claims() != Some(false) =>
@@ -256,7 +256,7 @@ impl Comparison {
             }
             Some(_) => String::new(),
         };
-        let way = if self.shapes[0].storage != Storage::ObjectStore {
+        let way = if self.shapes[0].storage() != Storage::ObjectStore {
             "Also move the chunks to an object store to get steps that keep the logs."
         } else {
             ""

@@ -39,11 +39,11 @@ pub(super) fn question_behind(
         ("replication_factor", after.replication_factor.to_string()),
         ("heartbeat_timeout", after.heartbeat_timeout_secs.to_string()),
         ("how", after.strategy.update().name().into()),
-        ("volumes", after.has_volumes.name().into()),
+        ("volumes", after.has_volumes().name().into()),
         ("flush_on_shutdown", after.flushes_on_shutdown.name().into()),
         ("unready_pods", after.lists_unready_pods.name().into()),
     ];
-    settings.extend((now.storage != after.storage).then(|| ("storage", after.storage.name().into())));
+    settings.extend((now.moves_chunks_for(after)).then(|| ("storage", after.storage().name().into())));
     settings.extend(end.given_grace_secs.map(|secs| ("grace_period", secs.to_string())));
     match name {
         "add-ingesters" => settings.push(("added", after.ingesters.checked_sub(now.ingesters)?.to_string())),

@@ -118,7 +118,7 @@ fn compare(query: &WhatIfQuery) -> Comparison {
         tenant: query.tenant(),
         streams_per_push: query.number_value(STREAMS_PER_PUSH.name),
         down_minutes: query.number_value(DOWN_MINUTES.name),
-        is_storage_assumed: sides.map(|side| side.durability.storage == Fact::ABSENT),
+        is_storage_assumed: sides.map(|side| side.durability.storage() == Fact::ABSENT),
         are_services_assumed: sides.iter().all(|side| side.lists_unready_pods == Fact::ABSENT),
         are_streams_assumed: query.text_value(STREAMS.name) == STREAMS.default,
     };
@@ -130,10 +130,8 @@ fn compare(query: &WhatIfQuery) -> Comparison {
         now.lists_unready_pods = query.cluster.lists_unready_pods.assumed().unwrap_or(by_default);
         after.lists_unready_pods = later.lists_unready_pods.assumed().unwrap_or(now.lists_unready_pods);
     }
-    // The name of the same storage depends on whether the WAL has a volume.
-    let unmoved = ClusterShape { storage: now.storage, ..after };
-    if assumptions.is_storage_assumed.contains(&true) || unmoved.chunks() == after.chunks() {
-        after = unmoved;
+    if assumptions.is_storage_assumed.contains(&true) {
+        after.folders.chunks = now.with_volumes(after.has_volumes()).folders.chunks;
     }
     after = after.completed_from(now);
 
@@ -293,7 +291,8 @@ impl WhatIfQuery {
             own_settings.chain(changes.filter(|(_, value)| !prefix.is_empty() && !value.is_empty()))
         {
             let is_changed = table.text_value(name) != value && self.text_value(name) != value;
-            if table.set(name, value).is_ok() && is_changed {
+            let result = if is_changed { table.change(name, value) } else { table.set(name, value) };
+            if result.is_ok() && is_changed {
                 table.settle(name);
             }
         }

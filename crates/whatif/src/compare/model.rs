@@ -214,7 +214,7 @@ impl Comparison {
             });
         }
         for (metric, [now, after]) in [
-            (Metric::StoredLines, shapes.map(|shape| shape.storage != Storage::ObjectStore)),
+            (Metric::StoredLines, shapes.map(|shape| shape.storage() != Storage::ObjectStore)),
             (Metric::UnreadyPods, shapes.map(|shape| shape.lists_unready_pods)),
         ] {
             if now != after {

@@ -71,7 +71,7 @@ impl Comparison {
             Action::Remove | Action::Drain(_) | Action::Replace(_, Farewell::Drain) => {
                 warn_of_probe(self.shapes[0])
             }
-            _ if step.before.shape.has_volumes != step.after.shape.has_volumes => {
+            _ if step.before.shape.has_volumes() != step.after.shape.has_volumes() => {
                 describe_probe_change(self.shapes)
             }
             _ => "",
@@ -257,8 +257,8 @@ impl Comparison {
 }
 
 /// An upgrade can't change the volumes of a StatefulSet. The pods of a Deployment would stay behind as orphans.
-const fn needs_orphans(before: Release, after: Release) -> bool {
-    before.shape.has_volumes != after.shape.has_volumes && !before.shape.recovery.is_deployment()
+fn needs_orphans(before: Release, after: Release) -> bool {
+    before.shape.has_volumes() != after.shape.has_volumes() && !before.shape.recovery.is_deployment()
 }
 
 fn describe_cost(step: &Step) -> &'static str {
@@ -351,7 +351,7 @@ fn check_step(step: &Step, chart: Chart, requests: &Requests) -> Check {
             )
             .with(STRATEGIES)
         }
-        Action::Recreate if step.after.shape.has_volumes => Check::new(
+        Action::Recreate if step.after.shape.has_volumes() => Check::new(
             format!(
                 "all pods are Ready, each ingester has a claim that is Bound, and {ring} lists each as ACTIVE"
             ),
@@ -569,7 +569,7 @@ fn describe_upgrade(purpose: Purpose, before: Release, after: Release) -> String
         ),
         Purpose::HoldRestarts => "Make ingesters restart only when you delete them.".into(),
         Purpose::Configure if needs_orphans(before, after) => {
-            let effect = if after.shape.has_volumes {
+            let effect = if after.shape.has_volumes() {
                 "Pause node drains until all pods are replaced: meanwhile, Kubernetes may not recreate one that is lost. An \
                  upgrade can’t change the size later, and from 90\u{202f}% full, an ingester refuses pushes."
             } else if after.is_manual {

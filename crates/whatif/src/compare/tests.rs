@@ -96,10 +96,11 @@ fn the_link_of_a_route_plays_and_skips_its_waits() {
 
 /// Helm values for a single binary, or for several ingesters in Distributed mode.
 fn values_for(shape: ClusterShape, grace_secs: u64) -> String {
-    let ClusterShape { ingesters, has_volumes, flushes_on_shutdown, .. } = shape;
+    let ClusterShape { ingesters, flushes_on_shutdown, .. } = shape;
+    let has_volumes = shape.has_volumes();
     let (mode, component) =
         if ingesters == 1 { ("SingleBinary", "singleBinary") } else { ("Distributed", "ingester") };
-    let store = if shape.storage == Storage::ObjectStore { "s3" } else { "filesystem" };
+    let store = if shape.storage() == Storage::ObjectStore { "s3" } else { "filesystem" };
     format!(
         "# helm.sh/chart: loki-6.55.0
 deploymentMode: {mode}
@@ -134,9 +135,8 @@ fn the_table_says_of_log_lines_what_a_simulated_restart_does() {
             (false, false, 300),
         ] {
             let shape = ClusterShape {
-                has_volumes,
+                folders: ClusterShape::new(1, 1).with_volumes(has_volumes).with_storage(storage).folders,
                 flushes_on_shutdown,
-                storage,
                 ..ClusterShape::replicated(ingesters, 1, ingesters)
             };
             let mode = if ingesters == 1 { Mode::SingleBinary } else { Mode::Distributed };
@@ -165,7 +165,7 @@ fn the_table_says_of_log_lines_what_a_simulated_restart_does() {
 
 #[test]
 fn the_steps_are_simulated_with_the_grace_period_of_the_values() {
-    let shape = ClusterShape { has_volumes: false, flushes_on_shutdown: true, ..ClusterShape::new(3, 1) };
+    let shape = ClusterShape { flushes_on_shutdown: true, ..ClusterShape::new(3, 1).with_volumes(false) };
     let mut asked = query("compare", "after_heartbeat_timeout=120");
     ClusterReading::of_files(&[("values.yaml", &values_for(shape, 1))])
         .unwrap()
@@ -380,7 +380,7 @@ fn every_disk_is_given_up_only_after_proof_of_a_flush() {
         };
 
         for (index, Step { action, before, after, .. }) in comparison.route.steps.iter().enumerate() {
-            let keeps_disks = before.shape.has_volumes && after.shape.has_volumes;
+            let keeps_disks = before.shape.has_volumes() && after.shape.has_volumes();
             let is_proven = match action {
                 Action::Remove | Action::Replace(_, Farewell::Drain) => has_proof(index),
                 Action::Replace(_, Farewell::Nothing) => keeps_disks,

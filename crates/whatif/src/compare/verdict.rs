@@ -113,8 +113,8 @@ impl Comparison {
         }
 
         let [now, after] = self.shapes;
-        let copies = now.has_volumes != after.has_volumes || now.chunks() == ChunkStore::Ephemeral;
-        let adds_bucket = now.storage != after.storage && after.storage == Storage::ObjectStore;
+        let copies = now.has_volumes() != after.has_volumes() || now.chunks() == ChunkStore::Ephemeral;
+        let adds_bucket = now.storage() != after.storage() && after.storage() == Storage::ObjectStore;
         let copy_note =
             "No accepted line is lost. Clients drop new ones if the copy takes more than 4 minutes.";
         let failures = match (copies, adds_bucket) {

@@ -69,7 +69,7 @@ pub(super) fn change(now: &WhatIfQuery, after: &WhatIfQuery, comparison: &Compar
         }
         small {
             (describe_value(now, "mode")) " · " (describe_size(shapes[0])) " · "
-            (describe_setting("volumes", shapes[0].has_volumes.name()))
+            (describe_setting("volumes", shapes[0].has_volumes().name()))
         }
     }
 }
@@ -228,10 +228,10 @@ fn add_size(document: &mut impl DocumentWriter, comparison: &Comparison) {
         |label: &str, [now, after]: [String; 2]| table.add_texts(&[label, &now, &after, ""]);
     add_setting("Cluster", shapes.map(describe_size));
     add_setting("Replication factor", shapes.map(|shape| shape.replication_factor.to_string()));
-    add_setting("Volumes", shapes.map(|shape| shape.has_volumes.name().into()));
+    add_setting("Volumes", shapes.map(|shape| shape.has_volumes().name().into()));
     add_setting("Flush on shutdown", shapes.map(|shape| shape.flushes_on_shutdown.name().into()));
-    if shapes[0].storage != shapes[1].storage {
-        add_setting("Storage", shapes.map(|shape| shape.storage.name().replace('-', " ")));
+    if shapes[0].moves_chunks_for(shapes[1]) {
+        add_setting("Storage", shapes.map(|shape| shape.storage().name().replace('-', " ")));
     }
     if shapes.iter().any(|shape| shape.is_zone_aware) {
         let pace = shapes.map(|shape| {

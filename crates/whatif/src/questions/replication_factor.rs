@@ -109,10 +109,10 @@ fn supplement(query: &WhatIfQuery) -> Supplement {
         "No accepted line is lost: each pod replays its WAL when it returns."
     };
     let lost = match shape.replica_count() {
-        1 if shape.storage != Storage::ObjectStore => {
+        1 if shape.storage() != Storage::ObjectStore => {
             "Each lost disk takes all its lines with it, even the flushed ones, because the chunks are also there.".into()
         }
-        copies if shape.storage != Storage::ObjectStore => {
+        copies if shape.storage() != Storage::ObjectStore => {
             format!("A line is lost if all its {copies} disks go, even after its flush, because the chunks are also there.")
         }
         1 => "Each lost disk takes its unflushed lines with it.".into(),

@@ -232,14 +232,14 @@ fn supplement(query: &WhatIfQuery) -> Supplement {
     let mut supplement = Supplement::default();
     for (has_volumes, title) in [(true, "Log lines, with volumes"), (false, "Log lines, without volumes")] {
         let plan = RestartPlan::new(
-            ClusterShape { has_volumes, ..asked.resized(count, asked.zones) },
+            asked.resized(count, asked.zones).with_volumes(has_volumes),
             query.text_value("pace"),
         );
         let Ok(recorded) = plan.record() else { continue };
         supplement.notes.push(AnswerNote { title, text: describe_lines(&recorded.harm, plan.shape) });
         supplement.rests_on_replay |=
             plan.shape.spare().is_some() && Event::Upgrade.replays_every_copy(plan.shape);
-        if has_volumes == asked.has_volumes {
+        if has_volumes == asked.has_volumes() {
             supplement.picture = html! {
                 (PreEscaped(recorded.lanes.to_html(&plan.describe())))
                 @if plan.shape.ingesters < asked.ingesters { p class="note" { "Drawn with only " (plan.shape.ingesters) " ingesters." } }
@@ -256,11 +256,11 @@ fn describe_lines(harm: &Harm, shape: ClusterShape) -> String {
         LineHarm::UnflushedLost if shape.cuts_flush_short() => format!("The unflushed lines are lost. {}", describe_short_grace(shape)),
         LineHarm::UnflushedLost => format!("The unflushed lines of {} are lost.", describe_streams(harm.lost_share)),
         LineHarm::Unknown => "The simulator couldn’t follow them to the end.".into(),
-        LineHarm::EarlierHidden if !shape.has_volumes => format!(
+        LineHarm::EarlierHidden if !shape.has_volumes() => format!(
             "No accepted line is lost if the flush ends within the grace period, but queries can lack recent lines until their index arrives, up to {} later.",
             DurationStyle::Short.format(IndexIntervals::default().max_download_delay())
         ),
-        _ if shape.storage != Storage::ObjectStore && shape.ingesters > 1 => "No accepted line is lost, but unless the pods share one disk, queries can lack flushed lines.".into(),
+        _ if shape.storage() != Storage::ObjectStore && shape.ingesters > 1 => "No accepted line is lost, but unless the pods share one disk, queries can lack flushed lines.".into(),
         LineHarm::EarlierHidden => "No accepted line is lost, but queries can lack recent lines while pods are out of the ring.".into(),
         _ if shape.ingesters == 1 => "No accepted line is lost: the pod replays its WAL.".into(),
         _ => "No accepted line is lost. A line that arrives while a pod is stopping gets one copy fewer, so a query can miss it for a while.".into(),
@@ -301,7 +301,7 @@ impl RestartPlan {
         let shape = shape.deployed();
         let mut cluster = to_cluster(shape);
         cluster.options.workload.streams_per_push = 20;
-        let replay_secs = if shape.has_volumes { shape.replay_secs } else { 0 };
+        let replay_secs = if shape.has_volumes() { shape.replay_secs } else { 0 };
         Self {
             shape,
             cluster,
@@ -438,7 +438,7 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         _ if lines == LineOutcome::AllLost => ". All stored logs are lost".into(),
         _ if lines == LineOutcome::UnflushedLost => ". All unflushed logs are lost".into(),
         _ if lines == LineOutcome::Dropped => ". Clients drop some lines".into(),
-        _ if lines == LineOutcome::Hidden && !plan.shape.has_volumes => {
+        _ if lines == LineOutcome::Hidden && !plan.shape.has_volumes() => {
             ". Recent logs are hidden for minutes".into()
         }
         0.0 if plan.interval_secs.is_some()

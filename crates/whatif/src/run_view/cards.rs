@@ -72,7 +72,7 @@ impl RunView<'_> {
             html! {
                 strong { @if is_lost { "The lost disk" } @else { "Its disk" } }
                 @if shape.has_wal { p class=(sign(is_lost)) { "WAL" small { "recent lines" } } }
-                @if shape.storage == Storage::ObjectStore {
+                @if shape.storage() == Storage::ObjectStore {
                     small { "Older lines are in the object store." }
                 } @else {
                     @let class = sign(is_lost && self.judged.outcome.lines == LineOutcome::AllLost);

@@ -82,7 +82,7 @@ pub(super) fn describe_conditions(shape: ClusterShape, event: Event, outcome: Ou
     };
     let depends_on_folders = match event {
         Event::Crash { .. } => outcome.lines > LineOutcome::NewHidden,
-        Event::Upgrade | Event::Drain => shape.folders().has(Lifetime::Node),
+        Event::Upgrade | Event::Drain => shape.folders.has(Lifetime::Node),
         _ => false,
     };
     join_sentences([

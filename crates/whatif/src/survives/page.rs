@@ -127,7 +127,7 @@ pub(crate) fn render_emblems(shape: ClusterShape) -> Markup {
     } else {
         (1, count_pods(shape, shape.ingesters))
     };
-    let (icon, store) = if shape.storage == Storage::ObjectStore {
+    let (icon, store) = if shape.storage() == Storage::ObjectStore {
         ("M17 19c0-4 14-4 14 0s-14 4-14 0v10c0 4 14 4 14 0V19M17 24c0 4 14 4 14 0", "object store")
     } else {
         ("M16 25l3-7h10l3 7v5H16zh16M27 27.500h2", "disk")

@@ -52,7 +52,7 @@ impl QueryTable {
             self.variants.iter().filter(|variant| variant.setting.is_none_or(|name| name == setting));
         let outcomes = variants.map(|variant| {
             let value = variant.value(setting);
-            let answer = match (setting, variant.shape.platform, variant.shape.has_volumes) {
+            let answer = match (setting, variant.shape.platform, variant.shape.has_volumes()) {
                 ("volumes", InstallMethod::Process, true) => "It is kept".to_owned(),
                 ("volumes", InstallMethod::Process, false) => "It isn’t kept".to_owned(),
                 _ => capitalize(&describe_choice(setting, &value, variant.shape)),

@@ -56,7 +56,7 @@ fn state_claim(verdict: Verdict, shape: ClusterShape) -> String {
 fn give_reason(verdict: Verdict, shape: ClusterShape, outcomes: Outcomes) -> String {
     let reason = match verdict {
         Verdict::UpgradeLosesAll | Verdict::UpgradeLosesUnflushed | Verdict::CrashLosesUnflushed
-            if shape.folders().has(Lifetime::Process) =>
+            if shape.folders.has(Lifetime::Process) =>
         {
             describe_folders(shape)
         }
@@ -231,7 +231,7 @@ impl QueryTable {
     /// Whether the chart's version decides that, and isn't known.
     pub(super) fn may_delete_only_disk(&self) -> bool {
         let (shape, query) = (self.given().shape, &self.query);
-        query.depends_on_chart_version("claims") && shape.ingesters == 1 && shape.has_volumes
+        query.depends_on_chart_version("claims") && shape.ingesters == 1 && shape.has_volumes()
     }
 
     /// What the table rests on, besides the times to flush and to replay.
@@ -271,7 +271,7 @@ impl QueryTable {
                 "Only ingesters restart here: a component that runs only once adds a short outage.".into(),
             );
         }
-        if query.cluster.durability.storage == Fact::ABSENT {
+        if query.cluster.durability.storage() == Fact::ABSENT {
             sentences.push("All chunks are taken to be in an object store, also the old ones.".into());
         }
         if query.text_value("chart") != "community" {

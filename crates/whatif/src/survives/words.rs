@@ -143,7 +143,7 @@ pub(crate) fn explain(&JudgedEvent { event, shape, outcome, .. }: &JudgedEvent) 
             "A silent node refuses nothing, so requests to it time out. A StatefulSet starts no new pod until you delete the \
              node or force the pod’s deletion. Delete its claim too, and have a free node. Here, that takes you 3 minutes."
         }
-        Event::NodeOutage | Event::ZoneOutage if !shape.has_volumes => {
+        Event::NodeOutage | Event::ZoneOutage if !shape.has_volumes() => {
             "Pods come back without their emptyDirs."
         }
         Event::NodeOutage | Event::ZoneOutage => {
@@ -180,7 +180,7 @@ pub(crate) fn explain(&JudgedEvent { event, shape, outcome, .. }: &JudgedEvent) 
         LineOutcome::Hidden if event == Event::ObjectStoreOutage => {
             "If the store refuses, queries can succeed without older lines. If it hangs, they time out."
         }
-        LineOutcome::Hidden if event == Event::Upgrade && !shape.has_volumes => {
+        LineOutcome::Hidden if event == Event::Upgrade && !shape.has_volumes() => {
             "If each flush ends within the grace period, queries only miss recent lines for about 6 minutes."
         }
         LineOutcome::Hidden | LineOutcome::NewHidden => {
@@ -239,7 +239,7 @@ impl Recommendation {
             Remedy::DisruptionBudget => "Add a disruption budget".into(),
             Remedy::Volumes
                 if self.now.platform == InstallMethod::Manifests
-                    && self.now.storage != Storage::Filesystem =>
+                    && self.now.storage() != Storage::Filesystem =>
             {
                 "Give the WAL a volume".into()
             }

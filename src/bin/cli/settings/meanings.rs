@@ -71,8 +71,12 @@ pub(super) const GROUPS: &[Group] = &[
             ),
             ("volumes", "Whether the WAL’s disk is kept when its pod is replaced."),
             ("wal", "Whether the write-ahead log is on."),
-            ("wal_lifetime", "What the WAL’s folder ends with."),
-            ("chunk_lifetime", "What the chunks’ folder ends with."),
+            (
+                "wal_lifetime",
+                "What the WAL’s folder ends with. If `volumes` disagrees, the shorter lifetime counts.",
+            ),
+            ("chunk_lifetime", "The same for the chunks’ folder, unless they go to an object store."),
+            ("index_lifetime", "What the index’s folder ends with, if that comes before the WAL’s end."),
             ("unmounted", "Which folders have no mount: the WAL’s, or with `chunks` both."),
             ("pinned", "Whether a pod can only run on one node."),
             (

@@ -126,7 +126,7 @@ fn shrinking_is_only_safe_with_the_whole_wait() {
 
 #[test]
 fn turning_the_flush_on_without_volumes_loses_every_stream_unless_the_steps_are_followed() {
-    let now = ClusterShape { has_volumes: false, ..SIX.resized(3, 1) };
+    let now = SIX.resized(3, 1).with_volumes(false);
     let route =
         between(now, ClusterShape { flushes_on_shutdown: true, ..now }, Mode::Distributed, Chart::Community);
 
@@ -154,7 +154,7 @@ fn single_binaries_store_their_lines_before_they_get_more_copies() {
 #[test]
 fn on_grafanas_chart_write_pods_keep_their_lines_without_a_key_that_holds_restarts() {
     let with_volumes = SIX.resized(3, 1);
-    let without = ClusterShape { has_volumes: false, ..with_volumes };
+    let without = with_volumes.with_volumes(false);
     let flushing = ClusterShape { flushes_on_shutdown: true, ..without };
     for (now, after) in [(without, flushing), (without, with_volumes), (with_volumes, without)] {
         let route = between(now, after, Mode::SimpleScalable, Chart::Grafana);

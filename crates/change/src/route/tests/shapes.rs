@@ -10,7 +10,7 @@ pub(super) fn random_shape(prng: &mut Prng, max_ingesters: usize) -> ClusterShap
     ClusterShape {
         heartbeat_timeout_secs: [10, 30, 60, 60, 60, 60, 60, 60, 120, 300][prng.index(10)],
         strategy: Strategy::ALL[prng.index(3)],
-        has_volumes: prng.index(3) > 0,
+        folders: ClusterShape::new(1, 1).with_volumes(prng.index(3) > 0).folders,
         flushes_on_shutdown: prng.index(3) == 0,
         ..ClusterShape::replicated(ingesters, zones, factor)
     }

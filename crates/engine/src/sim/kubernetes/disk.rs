@@ -10,11 +10,11 @@ impl Pod {
         let usual = if self.has_volume { Lifetime::Claim } else { Lifetime::Pod };
         let has_chunks = !world.settings.chunks.is_shared();
         // A pod can gain or lose its volume during a run.
-        let Folders { wal, chunks } = match world.settings.folders {
+        let Folders { wal, chunks, index } = match world.settings.folders {
             Some(folders) if folders.are_persistent() == self.has_volume => folders,
-            _ => Folders { wal: usual, chunks: None },
+            _ => Folders { wal: usual, chunks: None, index: None },
         };
-        Folders { wal, chunks: has_chunks.then_some(chunks.unwrap_or(wal)) }
+        Folders { wal, chunks: has_chunks.then_some(chunks.unwrap_or(wal)), index }
     }
 
     /// The pod has to be down.
@@ -30,6 +30,9 @@ impl Pod {
             world.record_storage(self.index, StorageEvent::WalLost);
         } else if loses_chunks {
             world.record_storage(self.index, StorageEvent::ChunksLost);
+        }
+        if folders.index.is_some_and(|lifetime| ended.contains(&lifetime)) {
+            world.record_storage(self.index, StorageEvent::IndexLost);
         }
     }
 

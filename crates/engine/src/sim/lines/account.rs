@@ -284,6 +284,7 @@ impl<'a> LineAccount<'a> {
     pub(super) fn cause_of_copy(&self, pod: u32, copy: CopyState) -> Cause {
         match (copy.chunk, copy.index) {
             (_, Index::LostWithDisk) if self.ledger.timing.is_storage_shared => Cause::IndexLost,
+            (_, Index::LostWithIndexFolder) => Cause::IndexLost,
             (_, Index::LostWithDisk) => Cause::ChunksLost,
             (_, Index::OwnQuerierOnly) if self.queriers.contains(&pod) => Cause::OwnDirectory,
             (Chunk::LostWithDisk, Index::Unflushed) => Cause::DiskLost,

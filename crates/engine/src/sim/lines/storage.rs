@@ -27,9 +27,10 @@ pub(crate) enum StorageEvent {
     Paused,
     Resumed,
     DiskLost,
-    /// One folder is emptied, and the other stays. Both only happen without shared storage.
+    /// One folder is emptied, and the others stay.
     WalLost,
     ChunksLost,
+    IndexLost,
     ObjectStoreFailed,
     ObjectStoreRecovered,
 }
@@ -72,6 +73,8 @@ pub(super) enum Index {
     Local {
         upload_at: Option<Nanos>,
     },
+    /// It had reached the pod's own chunk folder when the index's folder was emptied.
+    BesideChunks,
     Uploaded {
         at: Nanos,
         is_on_disk: bool,
@@ -81,13 +84,18 @@ pub(super) enum Index {
     /// It is in the pod's own directory, and so old that only that pod's querier looks for it.
     OwnQuerierOnly,
     LostWithDisk,
+    LostWithIndexFolder,
 }
 
 impl StorageEvent {
     pub(crate) const fn destroys_copies(self) -> bool {
         matches!(
             self,
-            Self::DiskLost | Self::WalLost | Self::ChunksLost | Self::MemoryDropped { keeps_wal: false }
+            Self::DiskLost
+                | Self::WalLost
+                | Self::ChunksLost
+                | Self::IndexLost
+                | Self::MemoryDropped { keeps_wal: false }
         )
     }
 }
@@ -157,12 +165,17 @@ impl StorageLog {
         let mut copy = CopyState { chunk: Chunk::Memory, index: Index::Unflushed };
         let first = self.0.partition_point(|entry| entry.at < arrived).saturating_sub(1);
         let mut requested_flush_end = None;
+        // Without shared storage, this is when the index reaches the chunks' folder.
+        let mut shipped_at = Nanos::MAX;
         for (index, entry) in self.0.iter().enumerate().skip(first) {
             let next = self.0.get(index + 1);
             let until = next.map_or(now, |next| next.at);
             let due = requested_flush_end.unwrap_or(Nanos::MAX).min(arrived + timing.flush_after);
             let flush_at = entry.at.max(due);
             if flush_at <= until && entry.is_running && !entry.do_writes_fail {
+                if copy.chunk == Chunk::Memory && copy.is_unflushed() {
+                    shipped_at = timing.upload_time(flush_at, entry.started);
+                }
                 copy.flush(flush_at, entry, timing);
             }
             if let Index::Local { upload_at: Some(at) } = copy.index
@@ -177,6 +190,13 @@ impl StorageLog {
             let Some(next) = next else { break };
             if copy.is_lost() {
                 break;
+            }
+            match next.event {
+                StorageEvent::Exited if !copy.is_unflushed() => shipped_at = shipped_at.min(next.at),
+                StorageEvent::IndexLost => {
+                    copy.lose_index(!timing.is_storage_shared && shipped_at <= next.at)
+                }
+                _ => {}
             }
             copy.apply(next, timing);
             requested_flush_end = next.requested_flush_end(requested_flush_end, timing);
@@ -286,7 +306,8 @@ impl Entry {
 impl CopyState {
     pub(crate) fn is_lost(self) -> bool {
         let has_chunk = matches!(self.chunk, Chunk::Memory | Chunk::Wal);
-        !has_chunk && matches!(self.index, Index::Unflushed | Index::LostWithDisk)
+        !has_chunk
+            && matches!(self.index, Index::Unflushed | Index::LostWithDisk | Index::LostWithIndexFolder)
     }
 
     pub(crate) fn is_unflushed(self) -> bool {
@@ -298,7 +319,10 @@ impl CopyState {
     }
 
     pub(super) fn has_index_on_disk(self) -> bool {
-        matches!(self.index, Index::Local { .. } | Index::Uploaded { is_on_disk: true, .. })
+        matches!(
+            self.index,
+            Index::Local { .. } | Index::BesideChunks | Index::Uploaded { is_on_disk: true, .. }
+        )
     }
 
     fn flush(&mut self, at: Nanos, process: &Entry, timing: &Timing) {
@@ -310,6 +334,17 @@ impl CopyState {
             let upload_at = timing.is_storage_shared.then(|| timing.upload_time(at, process.started));
             self.index = Index::Local { upload_at };
         }
+    }
+
+    fn lose_index(&mut self, is_beside_chunks: bool) {
+        self.index = match self.index {
+            Index::Local { .. } if is_beside_chunks => Index::BesideChunks,
+            // The next process flushes it again.
+            Index::Local { .. } if self.chunk == Chunk::Wal => Index::Unflushed,
+            Index::Local { .. } => Index::LostWithIndexFolder,
+            Index::Uploaded { at, .. } => Index::Uploaded { at, is_on_disk: false },
+            unchanged => unchanged,
+        };
     }
 
     fn apply(&mut self, entry: &Entry, timing: &Timing) {
@@ -328,7 +363,10 @@ impl CopyState {
         self.index = match (entry.event, self.index) {
             // The next process flushes it again.
             (StorageEvent::ChunksLost, Index::Local { .. }) if self.chunk == Chunk::Wal => Index::Unflushed,
-            (StorageEvent::DiskLost | StorageEvent::ChunksLost, Index::Local { .. }) => Index::LostWithDisk,
+            (
+                StorageEvent::DiskLost | StorageEvent::ChunksLost,
+                Index::Local { .. } | Index::BesideChunks,
+            ) => Index::LostWithDisk,
             (_, unchanged) if !timing.is_storage_shared => unchanged,
             // A new process builds an index file from what the last one left on the disk.
             (StorageEvent::Started, Index::Local { .. }) => {

@@ -24,11 +24,14 @@ pub enum Lifetime {
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Folders {
-    /// It also has the tokens file, and the index that isn't uploaded yet.
+    /// It also has the tokens file.
     pub wal: Lifetime,
     /// Omitted with an object store.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub chunks: Option<Lifetime>,
+    /// That of the index which isn't uploaded yet. Omitted unless it ends before the WAL's folder.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub index: Option<Lifetime>,
 }
 
 /// What starts a Loki that has died.

@@ -66,6 +66,8 @@ pub enum Omission {
     UnknownStorage,
     /// The chunks are on disks that several pods would have to share.
     SharedDisk,
+    /// The lines that describe the folders contradict each other.
+    ConflictingLines,
     /// The chunks are on a volume of their own.
     ChunkVolume,
     /// A liveness probe kills a pod before it has replayed its WAL.

@@ -54,7 +54,7 @@ fn summarize(shape: ClusterShape) -> String {
     };
     let size = if shape.zones > 1 { shape.short_label() } else { plural(shape.ingesters as u64, "ingester") };
     let storage = match shape.storage {
-        _ if !shape.has_volumes => "no volumes",
+        _ if !shape.has_volumes() => "no volumes",
         Storage::ObjectStore => "object store",
         _ => "its own disk",
     };

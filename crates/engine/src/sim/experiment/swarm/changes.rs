@@ -92,7 +92,8 @@ impl ScenarioGenerator {
         use Lifetime::{Claim, Container, Node, Pod, Process};
 
         let lifetimes = [Process, Container, Pod, Node, Claim];
-        let folders = Folders { wal: self.one_of(&lifetimes), chunks: Some(self.one_of(&lifetimes)) };
+        let folders =
+            Folders { wal: self.one_of(&lifetimes), chunks: Some(self.one_of(&lifetimes)), index: None };
         spec.settings = RunSettings {
             volumes: folders.are_persistent(),
             folders: Some(folders),
