@@ -1,6 +1,8 @@
 //! Prepares what was read for a run. An unknown setting gets its worst candidate first.
 
-use ringside_cluster::facts::{ChunkStore, ClusterFacts, Fact, Minio, Named, Reason, Storage, Update};
+use ringside_cluster::facts::{
+    ChunkStore, ClusterFacts, Fact, Machines, Minio, Named, Reason, Storage, Update,
+};
 use ringside_cluster::shape::ClusterShape;
 
 use ringside_engine::sim::StoreKind;
@@ -149,6 +151,9 @@ fn drop_unaskable(cluster: &mut ClusterFacts) {
     keep_if_read(&mut cluster.minio, worst_minio.map_or(Fact::ABSENT, Fact::Default));
     let shortest_index = cluster.durability.index_lifetime.candidates().iter().min().copied();
     keep_if_read(&mut cluster.durability.index_lifetime, shortest_index.map_or(Fact::ABSENT, Fact::Default));
+    // Where the candidates differ, the files allow either.
+    let is_open = cluster.machines != Fact::ABSENT;
+    keep_if_read(&mut cluster.machines, if is_open { Fact::Default(Machines::Either) } else { Fact::ABSENT });
     keep_if_read(&mut cluster.chart, Fact::ABSENT);
     // Helm values that leave it open also leave their update strategy open, which is named.
     if !cluster.files.charts.is_empty() {

@@ -1,6 +1,6 @@
 //! `Cell`: one part of an outcome in words.
 
-use ringside_cluster::facts::{Minio, Mode};
+use ringside_cluster::facts::{Machines, Minio, Mode};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::join_sentences;
 use ringside_engine::internal::Repair;
@@ -78,7 +78,9 @@ impl Cell {
             (LineOutcome::AllLost, Event::Drain) if shape.minio == Minio::Ephemeral => {
                 ("loses", "All lost", "· with MinIO’s pod")
             }
-            (LineOutcome::AllLost, Event::NodeLoss) if shape.ingesters > 1 => {
+            (LineOutcome::AllLost, Event::NodeLoss)
+                if shape.ingesters > 1 && shape.machines() != Machines::One =>
+            {
                 ("loses", "All of its lines lost", "")
             }
             (LineOutcome::AllLost, _) => ("loses", "All lost", ""),

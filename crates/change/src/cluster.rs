@@ -21,6 +21,8 @@ pub struct Cluster {
     pub settings: RunSettings,
     /// How ingesters get a new template. `None` if they have to be deleted by hand.
     pub strategy: Option<Strategy>,
+    /// Whether all ingesters stop together, whatever the strategy.
+    pub is_replaced_at_once: bool,
     /// The pods that are down, and whose entries are UNHEALTHY.
     pub lost: BTreeSet<String>,
 }
@@ -59,7 +61,11 @@ impl Cluster {
         options.deployment.replacement = POD_REPLACEMENT;
         options.workload.pushes_per_second = 5;
         options.workload.queries_per_second = 2;
-        Self { settings, ..Self::new(options, shape.strategy) }
+        Self {
+            settings,
+            is_replaced_at_once: shape.is_replaced_at_once(),
+            ..Self::new(options, shape.strategy)
+        }
     }
 
     pub fn new(mut options: Options, strategy: Strategy) -> Self {
@@ -69,6 +75,7 @@ impl Cluster {
             options: Options { settled: true, ..options },
             settings: RunSettings { query_tries: DEFAULT_TRIES, ..RunSettings::default() },
             strategy: Some(strategy),
+            is_replaced_at_once: false,
             lost: BTreeSet::new(),
         }
     }
@@ -111,6 +118,9 @@ impl Cluster {
     /// The ingesters that restart together, in their order.
     pub fn batches(&self) -> Vec<Vec<String>> {
         let sets: Vec<_> = self.ingester_sets().map(PodSet::pod_names).collect();
+        if self.is_replaced_at_once {
+            return vec![sets.concat()];
+        }
         if self.strategy != Some(Strategy::Rolling) {
             return sets.iter().flat_map(|pods| pods.chunks(self.batch_size()).map(<[_]>::to_vec)).collect();
         }
@@ -148,7 +158,10 @@ impl Cluster {
         let mut commands = Vec::new();
         let mut groups = Vec::new();
         for PodSet { group, .. } in next.sets.iter().filter(is_outdated) {
-            if !group.target.has_ingester() || next.strategy == Some(Strategy::Rolling) {
+            if next.is_replaced_at_once {
+                let groups = vec![group.name.clone()];
+                commands.push(Command::OperatorRollout { groups, max_unavailable: Some(group.count.max(1)) });
+            } else if !group.target.has_ingester() || next.strategy == Some(Strategy::Rolling) {
                 commands.push(Command::Rollout { group: group.name.clone() });
             } else if next.strategy.is_some() {
                 groups.push(group.name.clone());

@@ -179,6 +179,9 @@ impl Event {
             Self::Drain => {
                 return cluster.ingester_sets().map(|set| format!("group:{}", set.group.name)).collect();
             }
+            Self::NodeLoss | Self::NodeOutage if cluster.settings.one_machine => {
+                return cluster.ingester_names();
+            }
             Self::ZoneOutage => (1, 0),
             Self::Crash { pods } => (0, pods),
             Self::Death { zones, pods } => (zones, pods),

@@ -1,6 +1,6 @@
 //! The phrases for events and for an outcome's conditions, so that every page names them in the same way.
 
-use ringside_cluster::facts::{InstallMethod, Mode};
+use ringside_cluster::facts::{InstallMethod, Machines, Mode};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::plural_without_separators as plural;
 use ringside_engine::internal::Repair;
@@ -42,6 +42,7 @@ pub fn describe_event(shape: ClusterShape, event: Event) -> String {
         Event::Crash { pods: 2 } if noun == "process" => "two processes crash at once".into(),
         Event::Crash { pods: 2 } => format!("two {noun}s crash at once"),
         Event::Crash { .. } | Event::Death { .. } => format!("{article} {noun} crashes"),
+        Event::NodeLoss if shape.machines() == Machines::One => format!("their {node} and disk are lost"),
         Event::NodeLoss if is_alone => format!("its {node} and disk are lost"),
         Event::NodeLoss => format!("a {node} and its disk are lost"),
         Event::NodeOutage => format!("its {node} is down for an hour"),

@@ -4,6 +4,8 @@ use crate::mounts::Volume;
 use crate::release::installer::Yaml;
 
 pub(crate) const HOSTNAME_LABEL: &str = "kubernetes.io/hostname";
+pub(crate) const REQUIRED_ANTI_AFFINITY: &str =
+    "podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution";
 
 /// `None` for a source that may or may not outlast its pod, such as an inline CSI volume.
 pub(crate) fn read_volume<'a>(volume: impl Yaml<'a>) -> Option<Volume> {
@@ -36,19 +38,34 @@ pub(crate) fn read_volume<'a>(volume: impl Yaml<'a>) -> Option<Volume> {
 }
 
 pub(crate) fn selects_one_node<'a>(node_selector: impl Yaml<'a>) -> bool {
-    node_selector.pairs().into_iter().any(|(label, value)| label == HOSTNAME_LABEL && !value.is_null())
+    selected_node(node_selector).is_some()
 }
 
-pub(crate) fn requires_one_node<'a, Y: Yaml<'a>>(affinity: Y) -> bool {
-    let names_one = |requirement: Y| {
+pub(crate) fn selected_node<'a, Y: Yaml<'a>>(node_selector: Y) -> Option<Y> {
+    let mut labels = node_selector.pairs().into_iter();
+    labels.find(|(label, value)| *label == HOSTNAME_LABEL && !value.is_null()).map(|(_, value)| value)
+}
+
+pub(crate) fn requires_one_node<'a>(affinity: impl Yaml<'a>) -> bool {
+    required_node(affinity).is_some()
+}
+
+pub(crate) fn required_node<'a, Y: Yaml<'a>>(affinity: Y) -> Option<Y> {
+    let names_one = |requirement: &Y| {
         matches!(requirement.at("key").text(), Some(HOSTNAME_LABEL | "metadata.name"))
             && requirement.at("operator").text() == Some("In")
             && requirement.at("values").list().len() == 1
     };
     // Several terms are alternatives.
     let terms = affinity.at("nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms");
-    let [term] = terms.list()[..] else { return false };
-    ["matchExpressions", "matchFields"].iter().flat_map(|key| term.at(key).list()).any(names_one)
+    let [term] = terms.list()[..] else { return None };
+    let mut requirements = ["matchExpressions", "matchFields"].iter().flat_map(|key| term.at(key).list());
+    requirements.find(names_one)?.at("values").list().pop()
+}
+
+/// Whether one of these `topologySpreadConstraints` is more than a wish.
+pub(crate) fn requires_spread<'a>(constraints: impl Yaml<'a>) -> bool {
+    constraints.list().into_iter().any(|it| it.at("whenUnsatisfiable").text() == Some("DoNotSchedule"))
 }
 
 /// Whether a storage class or a provisioner has a name that is usual for volumes on one node's disk.

@@ -69,6 +69,8 @@ pub struct ClusterFacts {
     pub durability: Durability,
     /// Whether an ingester can only run on its own node.
     pub is_pinned: Fact<bool>,
+    /// Absent if the platform implies it.
+    pub machines: Fact<Machines>,
     pub minio: Fact<Minio>,
     pub claim_deletion: Fact<ClaimDeletion>,
     pub disruption_budget: Fact<DisruptionBudget>,
@@ -133,6 +135,15 @@ pub enum InstallMethod {
     Compose,
     /// Nothing but its configuration or its command is known.
     Process,
+}
+
+/// On how many machines the ingesters stand.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Machines {
+    One,
+    /// The scheduler may put several on one. A run keeps them apart.
+    Either,
+    Separate,
 }
 
 /// Who brings a dead Loki back.
@@ -249,6 +260,10 @@ impl FileFacts {
 impl InstallMethod {
     pub const fn is_kubernetes(self) -> bool {
         matches!(self, Self::Helm | Self::Manifests)
+    }
+
+    pub const fn usual_machines(self) -> Machines {
+        if matches!(self, Self::Compose) { Machines::One } else { Machines::Separate }
     }
 }
 
@@ -373,6 +388,7 @@ impl ClusterFacts {
             grace_secs: Fact::ABSENT,
         },
         is_pinned: Fact::Default(false),
+        machines: Fact::ABSENT,
         minio: Fact::Default(Minio::Off),
         claim_deletion: Fact::ABSENT,
         disruption_budget: Fact::ABSENT,

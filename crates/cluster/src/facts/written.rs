@@ -9,8 +9,8 @@ use ringside_engine::sim::StoreKind;
 use super::fact::distinct;
 use super::tuning::Tuning;
 use super::{
-    Chart, ClaimDeletion, ClusterFacts, DisruptionBudget, Fact, FindingWords, InstallMethod, Leftover, Minio,
-    Mode, Newer, Reason, Recovery, StoppingFinding, Storage, Update,
+    Chart, ClaimDeletion, ClusterFacts, DisruptionBudget, Fact, FindingWords, InstallMethod, Leftover,
+    Machines, Minio, Mode, Newer, Reason, Recovery, StoppingFinding, Storage, Update,
 };
 
 /// The setting that says how the others are known, such as `zones,volumes:off:on,unread-values`. A name alone is a
@@ -70,6 +70,7 @@ names! {
     Chart { Self::Grafana => "grafana", Self::Community => "community", Self::OlderCommunity => "older-community", Self::Retired => "retired" }
     InstallMethod { Self::Helm => "helm", Self::Manifests => "manifests", Self::Compose => "compose", Self::Process => "process" }
     Recovery { Self::InPlace => "in-place", Self::Deployment => "deployment", Self::RollingDeployment => "rolling-deployment", Self::AfterCrash => "after-crash", Self::ByHand => "by-hand" }
+    Machines { Self::One => "one", Self::Either => "either", Self::Separate => "separate" }
     Newer { Self::Nothing => "nothing", Self::Chart => "chart", Self::Loki => "loki" }
     DisruptionBudget { Self::Loose => "none", Self::OneAtATime => "one", Self::Blocks => "zero" }
     Storage { Self::ObjectStore => "object-store", Self::Filesystem => "filesystem", Self::OwnVolume => "own-volume", Self::EmptyDir => "empty-dir" }
@@ -222,6 +223,7 @@ settings! {
     "chunk_lifetime",
     "index_lifetime" => durability.index_lifetime,
     "pinned" => is_pinned,
+    "machines" => machines,
     "minio" => minio,
     "claims" => claim_deletion,
     "disruption_budget" => disruption_budget,

@@ -11,8 +11,8 @@ use ringside_engine::sim::StoreKind;
 use crate::facts::tuning::{Tunable, Tuning};
 use crate::facts::{
     ASSUMED_FLUSH_SECS, Chart, ChunkStore, ClaimDeletion, ClusterFacts, DisruptionBudget, Fact,
-    InstallMethod, LineHarm, MAX_GRACE_SECS, Minio, Mode, Newer, OTHER_TARGETS, Recovery, Storage, Update,
-    Wal, flush_ends_in_time,
+    InstallMethod, LineHarm, MAX_GRACE_SECS, Machines, Minio, Mode, Newer, OTHER_TARGETS, Recovery, Storage,
+    Update, Wal, flush_ends_in_time,
 };
 
 /// Zones are named after the letters of the alphabet.
@@ -39,6 +39,8 @@ pub struct ClusterShape {
     pub flushes_on_shutdown: bool,
     /// Whether an ingester can only run on its own node.
     pub is_pinned: bool,
+    /// `None` if the platform implies it: see `machines`.
+    pub given_machines: Option<Machines>,
     pub minio: Minio,
     pub claim_deletion: Option<ClaimDeletion>,
     /// `None` for the chart's default: see `budget`.
@@ -83,6 +85,7 @@ impl ClusterShape {
             folders: Folders { wal: Lifetime::Claim, chunks: None, index: None },
             flushes_on_shutdown: false,
             is_pinned: false,
+            given_machines: None,
             minio: Minio::Off,
             claim_deletion: None,
             given_budget: None,
@@ -139,6 +142,7 @@ impl ClusterShape {
             },
             flushes_on_shutdown: durability.flush_on_shutdown.assumed().unwrap_or(usual.flushes_on_shutdown),
             is_pinned: facts.is_pinned.assumed().unwrap_or(usual.is_pinned),
+            given_machines: facts.machines.assumed(),
             minio: facts.minio.assumed().unwrap_or(usual.minio),
             claim_deletion: facts.claim_deletion.assumed(),
             given_budget: facts.disruption_budget.assumed(),
@@ -210,6 +214,18 @@ impl ClusterShape {
     /// Whether a change to `after` puts the chunks elsewhere, other than along with the WAL.
     pub fn moves_chunks_for(self, after: Self) -> bool {
         ![self, self.with_volumes(after.has_volumes())].iter().any(|it| it.chunks() == after.chunks())
+    }
+
+    pub fn machines(self) -> Machines {
+        if self.ingesters <= 1 {
+            return Machines::Separate;
+        }
+        self.given_machines.unwrap_or(self.platform.usual_machines())
+    }
+
+    /// Whether an upgrade stops all ingesters together, as `docker compose up` does.
+    pub fn is_replaced_at_once(self) -> bool {
+        self.platform == InstallMethod::Compose && self.machines() == Machines::One
     }
 
     /// Whether a crash deletes a folder with this lifetime. Docker restarts a container with its files.
@@ -332,7 +348,7 @@ impl ClusterShape {
     /// Whether a restart takes down more than the cluster can spare.
     pub fn restart_breaks_quorum(self) -> bool {
         let down = if self.strategy == Strategy::Rolling { self.zones } else { 1 };
-        self.spare() < Some(down)
+        self.spare() < Some(down) || self.is_replaced_at_once()
     }
 
     /// For how many seconds an ingester can hang before it may be marked UNHEALTHY, if that is less than two

@@ -5,7 +5,7 @@ use ringside_engine::internal::{Lifetime, Omission};
 use ringside_engine::sim::Target;
 
 use super::{ClusterShape, Strategy};
-use crate::facts::{ClaimDeletion, Minio, Mode, Newer, OTHER_TARGETS, Recovery};
+use crate::facts::{ClaimDeletion, Machines, Minio, Mode, Newer, OTHER_TARGETS, Recovery};
 
 const SHARED_DISK: &str =
     "The chunks are on a disk. Unless all pods share it, queries can’t read all flushed lines.";
@@ -34,10 +34,19 @@ pub fn describe_risks(shape: ClusterShape) -> String {
     join_sentences([
         &describe_omissions(shape),
         describe_folders(shape),
+        describe_machines(shape),
         describe_claims(shape),
         describe_recovery(shape),
         &describe_liveness(shape),
     ])
+}
+
+fn describe_machines(shape: ClusterShape) -> &'static str {
+    match shape.machines() {
+        Machines::One => "All ingesters are on one machine, whose loss takes every copy.",
+        Machines::Either => "Nothing keeps the ingesters on separate machines, so one loss may take several.",
+        Machines::Separate => "",
+    }
 }
 
 pub fn describe_newer(shape: ClusterShape) -> String {

@@ -7,7 +7,7 @@ use ringside_engine::sim::{GoDuration, Options, PodGroup};
 
 use super::ClusterShape;
 use crate::facts::tuning::{Tunable, Tuned, Tuning};
-use crate::facts::{Chart, MAX_GRACE_SECS, Mode, Recovery, Storage};
+use crate::facts::{Chart, MAX_GRACE_SECS, Machines, Mode, Recovery, Storage};
 
 impl ClusterShape {
     /// Gives a run the settings of this cluster. `options` has the run's pods.
@@ -45,6 +45,7 @@ impl ClusterShape {
             folders: Some(self.folders),
             deletes_claims: self.claim_deletion.is_some_and(|deletion| deletion.when_scaled),
             pinned: self.is_pinned,
+            one_machine: self.machines() == Machines::One,
             skips_empty_wal: true,
             stored_logs: self.storage() != Storage::ObjectStore && !self.needs_shared_disk(),
             liveness_limit: (self.liveness_limit_secs > 0)

@@ -273,6 +273,7 @@ impl Reader<'_> {
                 None => Fact::Default(self.mode),
                 line => Fact::Stated(self.mode, line),
             },
+            machines: self.machines(&ingesters),
             ingesters,
             zones: to_fact(self.zones(&settings.zone_awareness), &[0, 3]),
             unread: self.leftovers(&storage),

@@ -1,11 +1,14 @@
 //! Lists what a chart mounts in the ingesters' containers, and what becomes of their claims.
 
-use ringside_cluster::facts::{ClaimDeletion, Fact, Mode, Reason};
+use ringside_cluster::facts::{ClaimDeletion, Fact, InstallMethod, Machines, Mode, Reason};
 use ringside_cluster::version::Version;
 
 use super::lookup::{Deployer, Entry, Located, Read, Reader, to_fact};
 use crate::mounts::{MAX_MOUNTS, Mount, Mounts, Root, Volume};
-use crate::pod_spec::{HOSTNAME_LABEL, is_local_storage, read_volume, requires_one_node, selects_one_node};
+use crate::pod_spec::{
+    HOSTNAME_LABEL, REQUIRED_ANTI_AFFINITY, is_local_storage, read_volume, requires_one_node,
+    requires_spread, selects_one_node,
+};
 use crate::release::documents::Cursor;
 use crate::syntax::yaml::NodeId;
 
@@ -69,27 +72,71 @@ impl Reader<'_> {
             && self.is_persistence_on()?.value)
     }
 
-    pub(super) fn is_pinned(self) -> Fact<bool> {
-        let Some(root) = self.file.chart_values else { return Fact::Default(false) };
-        let tree = &self.file.tree;
-        let find = |key: &str| Some(tree.find(root, key)?.value.node).filter(|id| self.node(*id).is_filled());
+    fn find_filled(self, key: &str) -> Option<NodeId> {
+        let id = self.file.tree.find(self.file.chart_values?, key)?.value.node;
+        self.node(id).is_filled().then_some(id)
+    }
 
+    /// Whether the values name the node of the ingesters, or with zones that of the first zone's.
+    fn names_node(self) -> bool {
         let mut selectors = vec![self.pod_key("nodeSelector")];
         if self.has_chart_zones().is_ok_and(|zones| zones.value) {
             selectors = vec![self.pod_key("zoneAwareReplication.zoneA.nodeSelector")];
         } else if self.has_shared_template() {
             selectors.extend(["defaults.nodeSelector", "loki.nodeSelector"].map(str::to_owned));
         }
-        let selector = selectors.iter().find_map(|key| find(key));
-        let affinity = find(&self.pod_key("affinity"));
-        if self.has_local_claim()
-            || selector.is_some_and(|id| selects_one_node(Cursor::new(tree, id)))
-            || affinity.is_some_and(|id| requires_one_node(Cursor::new(tree, id)))
+
+        let cursor = |id| Cursor::new(&self.file.tree, id);
+        selectors.iter().find_map(|key| self.find_filled(key)).map(cursor).is_some_and(selects_one_node)
+            || self.find_filled(&self.pod_key("affinity")).map(cursor).is_some_and(requires_one_node)
+    }
+
+    /// The charts keep the ingesters apart, unless the values take that rule away.
+    fn drops_anti_affinity(self) -> bool {
+        let key = self.pod_key("affinity");
+        if let Ok(Entry::Found(id)) = self.entry(&key)
+            && let Some(template) = self.node(id).text()
         {
+            return !template.contains("requiredDuringScheduling");
+        }
+        match self.entry(&format!("{key}.{REQUIRED_ANTI_AFFINITY}")) {
+            Ok(Entry::Missing) => false,
+            Ok(Entry::Found(terms)) => self.node(terms).items().is_empty(),
+            Ok(Entry::Removed(_)) | Err(_) => true,
+        }
+    }
+
+    pub(super) fn machines(self, ingesters: &Fact<usize>) -> Fact<Machines> {
+        let startup = &self.file.startup;
+        let machines = match ingesters.known() {
+            Some(..=1) => None,
+            // One container of a larger ring has its peers elsewhere.
+            count if startup.platform == Some(InstallMethod::Compose) => {
+                let is_swarm = startup.mounts.iter().any(|mounts| mounts.root == Root::SwarmTask);
+                (is_swarm || count.is_none()).then_some(Machines::Either)
+            }
+            _ if self.file.chart_values.is_none() || self.has_chart_zones().is_ok_and(|it| it.value) => None,
+            _ if self.names_node() => Some(Machines::One),
+            _ => {
+                let constraints = self.find_filled(&self.pod_key("topologySpreadConstraints"));
+                let is_spread =
+                    constraints.is_some_and(|id| requires_spread(Cursor::new(&self.file.tree, id)));
+                (self.drops_anti_affinity() && !is_spread).then_some(Machines::Either)
+            }
+        };
+        machines.map_or(Fact::ABSENT, |machines| Fact::Stated(machines, None))
+    }
+
+    pub(super) fn is_pinned(self) -> Fact<bool> {
+        if self.file.chart_values.is_none() {
+            return Fact::Default(false);
+        }
+        if self.has_local_claim() || self.names_node() {
             return Fact::Stated(true, None);
         }
 
         // The older charts take the affinity as a template.
+        let affinity = self.find_filled(&self.pod_key("affinity"));
         let template = affinity.and_then(|id| self.node(id).text()).unwrap_or_default();
         if template.contains(&format!(" key: {HOSTNAME_LABEL}")) {
             return Fact::Unknown(Reason::Key(self.pod_key("affinity")), vec![true, false]);

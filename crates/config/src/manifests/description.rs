@@ -152,6 +152,7 @@ impl Installation {
                 ..ClusterFacts::BLANK.durability
             },
             is_pinned: stated(self.is_pinned()),
+            machines: self.machines(),
             minio: without_line(&worst_chunks.minio),
             claim_deletion: stated(self.claim_deletion(main)),
             is_manual: update.map(&|update| update == Update::OneAtATime),

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ringside_cluster::facts::{ChunkStore, ClusterFacts};
+use ringside_cluster::facts::{ChunkStore, ClusterFacts, Fact, Machines};
 use ringside_engine::internal::CollectTree;
 
 use super::installation::{Installation, MAX_RING_WORKLOADS};
@@ -56,6 +56,26 @@ impl Installation {
         let is_pinned =
             |set| loki_container(set).is_some_and(|container| self.volumes(set).is_pinned(container));
         self.ingesters().take(MAX_RING_WORKLOADS).any(is_pinned)
+    }
+
+    pub(super) fn machines(&self) -> Fact<Machines> {
+        let sets: Vec<_> = self.ingesters().take(MAX_RING_WORKLOADS).collect();
+        let nodes: Vec<_> = sets.iter().map(|set| self.volumes(set).node_name()).collect();
+        let has_own_node = |index: usize| {
+            let is_only_one = nodes.iter().filter(|node| **node == nodes[index]).count() == 1;
+            nodes[index].is_some() && is_only_one && sets[index].max_pod_count() == 1
+        };
+
+        match sets[..] {
+            [only] if only.max_pod_count() <= 1 => Fact::ABSENT,
+            _ if nodes.iter().all(|node| node.is_some() && *node == nodes[0]) => {
+                Fact::Stated(Machines::One, None)
+            }
+            _ if (0..sets.len()).all(|it| has_own_node(it) || self.volumes(sets[it]).keeps_pods_apart()) => {
+                Fact::ABSENT
+            }
+            _ => Fact::Stated(Machines::Either, None),
+        }
     }
 
     fn minio_server(&self, workload: &Workload) -> Option<MinioServer> {

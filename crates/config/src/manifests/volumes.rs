@@ -5,7 +5,10 @@ use ringside_cluster::facts::{Fact, Reason};
 use super::object::{ObjectId, Objects};
 use super::yaml::Node;
 use crate::mounts::{MAX_MOUNTS, Mount, Mounts, Root, Volume};
-use crate::pod_spec::{is_local_storage, read_volume, requires_one_node, selects_one_node};
+use crate::pod_spec::{
+    REQUIRED_ANTI_AFFINITY, is_local_storage, read_volume, required_node, requires_one_node, requires_spread,
+    selected_node, selects_one_node,
+};
 
 /// A workload, among the objects that may define its claims.
 #[derive(Clone, Copy)]
@@ -47,6 +50,20 @@ impl<'a> PodVolumes<'a> {
             || selects_one_node(pod.get("nodeSelector"))
             || requires_one_node(pod.get("affinity"))
             || mounts.filter_map(|mount| self.claim(mount.text_at("name"))).any(|claim| self.is_local(claim))
+    }
+
+    /// The only node on which the pods may run.
+    pub(super) fn node_name(self) -> Option<&'a str> {
+        let pod = self.spec().at("template.spec");
+        let named = Some(pod.get("nodeName")).filter(|name| name.text().is_some_and(|name| !name.is_empty()));
+        named.or(selected_node(pod.get("nodeSelector"))).or(required_node(pod.get("affinity")))?.text()
+    }
+
+    pub(super) fn keeps_pods_apart(self) -> bool {
+        let pod = self.spec().at("template.spec");
+        self.id.kind == "DaemonSet"
+            || !pod.get("affinity").at(REQUIRED_ANTI_AFFINITY).items().is_empty()
+            || requires_spread(pod.get("topologySpreadConstraints"))
     }
 
     fn spec(self) -> &'a Node {

@@ -43,7 +43,11 @@ impl Simulation {
         self.world.record(None, JournalEvent::Fault { text: change.describe(), hurts: change.is_harmful() });
         match change {
             Change::LoseDisk { pod } => {
-                for index in self.select_pods(pod)? {
+                let mut pods = self.select_pods(pod)?;
+                if pods.iter().any(|pod| self.world.hosts[*pod as usize].dark) {
+                    pods = self.add_neighbours(pods);
+                }
+                for index in pods {
                     self.pods[index as usize].destroy_disk(&mut self.world);
                 }
                 Ok(())

@@ -265,10 +265,20 @@ impl Simulation {
         Ok(())
     }
 
+    /// These pods, and all others on their machines.
+    pub(super) fn add_neighbours(&self, mut pods: Vec<u32>) -> Vec<u32> {
+        if self.world.settings.one_machine && pods.iter().any(|pod| self.pods[*pod as usize].is_ingester()) {
+            pods.retain(|pod| !self.pods[*pod as usize].is_ingester());
+            pods.extend(self.pods.iter().filter(|pod| pod.is_ingester()).map(|pod| pod.index));
+        }
+        pods
+    }
+
     fn apply_to_pods(&mut self, command: &Command) -> Result<(), CommandError> {
         match command {
             Command::Kill { pod, dark: is_host_down } => {
-                for pod in self.select_pods(pod)? {
+                let selected = self.select_pods(pod)?;
+                for pod in if *is_host_down { self.add_neighbours(selected) } else { selected } {
                     self.pods[pod as usize].exit(ExitReason::Killed, &mut self.world);
                     self.world.hosts[pod as usize].dark = *is_host_down;
                     self.pods[pod as usize].hold_down();

@@ -8,6 +8,7 @@ use ringside_change::judge::eviction_order;
 use ringside_change::outcome::{LineOutcome, Outcome};
 use ringside_change::release::to_cluster;
 use ringside_change::words::{describe_event, pod_noun};
+use ringside_cluster::facts::Machines;
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::capitalize;
 use ringside_engine::base::time::Instant;
@@ -153,7 +154,11 @@ impl Subject {
 
     /// The lines of the fault, and those of its repair if it has one.
     fn write_actions(&self, (event, outcome): Row) -> (String, String) {
-        let pods = self.victims(if let Event::Crash { pods } = event { pods } else { 1 });
+        let pods = self.victims(match event {
+            Event::Crash { pods } => pods,
+            Event::NodeLoss if self.shape.machines() == Machines::One => self.shape.ingesters,
+            _ => 1,
+        });
         let each =
             |verb: &str| pods.iter().flat_map(|pod| ["do: ", verb, " ", pod, "\n"]).collect::<String>();
         let zone = self.zone(0).unwrap_or_default();

@@ -58,19 +58,13 @@ pub(super) fn describe_beside_row(shape: ClusterShape, event: Event) -> String {
     } else {
         ""
     };
-    let machines =
-        if event == Event::NodeLoss && shape.platform == InstallMethod::Compose && shape.ingesters > 1 {
-            "This assumes one machine for each. Compose runs them all on one, whose loss takes every copy."
-        } else {
-            ""
-        };
     let first_pull = if shape.platform.is_kubernetes() { Event::Drain } else { Event::NodeLoss };
     let minio = if shape.minio != Minio::Off && event == first_pull {
         "This assumes that another machine can pull MinIO’s image. The official ones are reported to be gone, so try yours with docker pull."
     } else {
         ""
     };
-    join_sentences([gateway, machines, minio])
+    join_sentences([gateway, minio])
 }
 
 /// Why a row differs from that of a usual cluster, and what its outcome rests on.

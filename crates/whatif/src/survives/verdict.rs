@@ -4,7 +4,7 @@ use ringside_change::judge::sample;
 use ringside_change::outcome::{AssumedTime, LineOutcome};
 use ringside_change::words::{count_pods, pod_noun};
 use ringside_cluster::facts::{
-    Chart, ClaimDeletion, Fact, FindingWords, InstallMethod, LineHarm, Minio, Mode, Recovery,
+    Chart, ClaimDeletion, Fact, FindingWords, InstallMethod, LineHarm, Machines, Minio, Mode, Recovery,
 };
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::omissions::{describe_folders, describe_liveness};
@@ -41,6 +41,9 @@ fn state_claim(verdict: Verdict, shape: ClusterShape) -> String {
             "Queries may lack your stored logs, and a lost disk takes them with it".into()
         }
         Verdict::DiskLosesAll => "Stored logs survive a restart, but not a lost disk".into(),
+        Verdict::DiskLosesUnflushed if shape.machines() == Machines::One => {
+            "A lost machine takes recent logs with it".into()
+        }
         Verdict::DiskLosesUnflushed => "A lost disk takes recent logs with it".into(),
         Verdict::LinesUnknown => "Queries may lack some of your logs".into(),
         Verdict::CrashFailsRequests => "One crash is enough to make requests fail".into(),
@@ -94,6 +97,10 @@ fn give_reason(verdict: Verdict, shape: ClusterShape, outcomes: Outcomes) -> Str
         Verdict::DiskLosesAll => {
             "Requests fail while the pod is away. And one disk holds the only copy of every log line."
         }
+        Verdict::DiskLosesUnflushed if shape.machines() == Machines::One => &format!(
+            "Older logs are in the object store. But all copies of the newest are on one machine for {}.",
+            describe_unflushed_time(shape)
+        ),
         Verdict::DiskLosesUnflushed => &format!(
             "Older logs are in the object store. But the newest have only one copy for {}.",
             describe_unflushed_time(shape)
@@ -249,7 +256,7 @@ impl QueryTable {
         if shape.liveness_limit_secs > 0 && Verdict::of(self.outcomes(0)) != Verdict::ReplayNeverEnds {
             sentences.push(describe_liveness(shape));
         }
-        if shape.ingesters > 1 && shape.platform.is_kubernetes() {
+        if shape.ingesters > 1 && shape.platform.is_kubernetes() && shape.machines() == Machines::Separate {
             sentences.push("Each ingester has a node of its own.".to_owned());
         }
         if shape.gateway_pods > Some(1)

@@ -208,6 +208,9 @@ pub(crate) fn explain(&JudgedEvent { event, shape, outcome, .. }: &JudgedEvent) 
 fn explain_without_kubernetes(shape: ClusterShape, event: Event) -> Option<&'static str> {
     let is_container = shape.platform == InstallMethod::Compose;
     Some(match event {
+        Event::Upgrade if shape.is_replaced_at_once() => {
+            "docker compose up replaces all changed containers at once. Only their volumes stay."
+        }
         Event::Upgrade if is_container => {
             "A new image, a changed Compose file or docker compose down replaces the container. Only its volumes stay."
         }

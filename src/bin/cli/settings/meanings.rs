@@ -80,6 +80,10 @@ pub(super) const GROUPS: &[Group] = &[
             ("unmounted", "Which folders have no mount: the WAL’s, or with `chunks` both."),
             ("pinned", "Whether a pod can only run on one node."),
             (
+                "machines",
+                "Whether the ingesters share one machine, as under Compose, are kept apart, or may do either.",
+            ),
+            (
                 "claims",
                 "Whether Kubernetes deletes volume claims with their StatefulSet, in a scale-down, or in both cases.",
             ),

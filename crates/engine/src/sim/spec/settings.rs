@@ -38,6 +38,9 @@ pub struct RunSettings {
     /// Whether an ingester can only run on its own node, as with a local volume.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub pinned: bool,
+    /// Whether all ingesters are on one machine. They are lost with it, and so are their disks.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub one_machine: bool,
     /// Whether a process that finds no WAL starts without the time for a replay.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub skips_empty_wal: bool,
@@ -138,6 +141,7 @@ impl Default for RunSettings {
             folders: None,
             deletes_claims: false,
             pinned: false,
+            one_machine: false,
             skips_empty_wal: false,
             stored_logs: false,
             liveness_limit: None,

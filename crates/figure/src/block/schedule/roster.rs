@@ -204,6 +204,12 @@ impl Roster {
             Process::Unknown
         };
         let is_deployment = run_settings(simulation).supervisor.is_some_and(Supervisor::is_deployment);
+        if let RunAction::Command(Command::Kill { pod, dark: true }) = &step.action
+            && run_settings(simulation).one_machine
+            && self.select(pod).any(Member::is_ingester)
+        {
+            self.members.iter_mut().filter(|it| it.is_ingester()).for_each(|member| member.process = killed);
+        }
         let mut set = |selector: &str, next: &dyn Fn(&Member) -> Process| {
             self.update(selector, &mut |member| member.process = next(member));
         };
