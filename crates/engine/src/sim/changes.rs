@@ -7,6 +7,7 @@ use std::sync::Arc;
 use super::kubernetes::pod_names::is_multi_pod_selector;
 use super::lines::storage::StorageEvent;
 use super::spec::change::{Change, ObjectStoreFault, PodSettings};
+use super::spec::hosting::Supervisor;
 use super::{
     CommandError, GoDuration, JournalEvent, Pod, Process, RingRole, ServiceState, Simulation, World,
 };
@@ -60,6 +61,10 @@ impl Simulation {
                 }
                 Ok(())
             }
+            Change::Restart { pod } => {
+                self.select_pods(pod)?.into_iter().for_each(|index| self.restart(index));
+                Ok(())
+            }
             Change::Cordon { pod } => {
                 for index in self.select_pods(pod)? {
                     self.pods[index as usize].supervision.is_cordoned = true;
@@ -96,6 +101,18 @@ impl Simulation {
                 Ok(())
             }
         }
+    }
+
+    fn restart(&mut self, index: u32) {
+        if self.is_scaled_down(&self.pods[index as usize]) {
+            return;
+        }
+        if self.world.settings.supervisor.is_none_or(Supervisor::is_kubernetes) {
+            self.terminate(index);
+        } else {
+            self.send_sigterm(index);
+        }
+        self.pods[index as usize].start_once_down(&mut self.world);
     }
 
     fn set_object_store_fault(&mut self, fault: ObjectStoreFault) {

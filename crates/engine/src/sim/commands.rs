@@ -408,9 +408,13 @@ impl Simulation {
 
     /// Sends SIGTERM, then SIGKILL when the grace period ends.
     pub(super) fn terminate(&mut self, index: u32) {
+        self.pods[index as usize].delete(&mut self.world);
+        self.send_sigterm(index);
+    }
+
+    pub(super) fn send_sigterm(&mut self, index: u32) {
         let pod = &mut self.pods[index as usize];
         pod.hold_down();
-        pod.delete(&mut self.world);
         if !pod.is_up() {
             return;
         }

@@ -248,6 +248,7 @@ impl Simulation {
             wal_count: 0,
             has_volume: self.world.settings.volumes,
             has_wal_files: false,
+            is_restarting: false,
             is_claim_deleted: false,
             was_flush_cut_short: false,
             supervision: Supervision::default(),

@@ -78,6 +78,9 @@ impl Pod {
         world.add_to_fingerprint(u64::from(self.index) << 8 | reason as u64);
         world.record(Some(self.index), JournalEvent::Exited { reason });
         self.set_ready(false, String::new(), world);
+        if self.is_restarting {
+            return self.start_once_down(world);
+        }
         let backoff = world.options.deployment.restart_backoff.0;
         // A pod that received SIGTERM is not restarted, even if it was killed when its grace period ended.
         if reason != ExitReason::Stopped && !process.stop_received && backoff > Duration::ZERO {

@@ -58,6 +58,8 @@ pub struct Pod {
     pub(crate) has_shutdown_marker: bool,
     /// Whether Kubernetes removes the pod once its process has ended.
     pub(crate) is_deleted: bool,
+    /// Whether it starts again as soon as its process has ended.
+    pub(crate) is_restarting: bool,
     /// What the next process starts with.
     pub(crate) settings: Arc<PodSettings>,
     /// Overrides the duration of the next WAL replay.

@@ -18,6 +18,7 @@ const PROBE_PERIOD: Duration = Duration::from_secs(10);
 const TOLERATED_FAILURES: u32 = 2;
 /// One kill may take the WAL with it, after which the pod starts in time.
 const KILLS_IN_A_LOOP: u32 = 2;
+const MIN_RESTART_TIME: Duration = Duration::from_secs(5);
 
 impl Pod {
     fn plan(&mut self, at: Instant, task: Task, world: &mut World) {
@@ -79,6 +80,15 @@ impl Pod {
     pub(crate) fn hold_down(&mut self) {
         self.supervision.task.take_if(|(_, task)| *task != Task::ReplaceElsewhere);
         self.supervision.liveness_kills = 0;
+        self.is_restarting = false;
+    }
+
+    pub(crate) fn start_once_down(&mut self, world: &mut World) {
+        self.is_restarting = self.is_up();
+        if !self.is_up() {
+            let pause = world.options.deployment.replacement.0.max(MIN_RESTART_TIME);
+            self.plan(world.now + pause, Task::Restart, world);
+        }
     }
 
     /// The process has already ended.

@@ -46,6 +46,8 @@ pub enum Change {
     /// Closes a pod's node to new pods, as a drain does. Its successor starts on another node, or waits for `start`
     /// if it is pinned.
     Cordon { pod: String },
+    /// Stops a pod, and starts it again once it has ended. Kubernetes replaces the pod, and Docker keeps the container.
+    Restart { pod: String },
 }
 
 /// The requests that the object store fails.
@@ -74,6 +76,7 @@ impl Extension for Change {
         "slow",
         "recover",
         "cordon",
+        "restart",
     ];
 }
 
@@ -113,6 +116,7 @@ impl Change {
             | Self::Configure { pod, .. }
             | Self::Recover { pod }
             | Self::Cordon { pod }
+            | Self::Restart { pod }
             | Self::Slow { pod, .. } => pod,
             Self::Skip { .. } | Self::ObjectStore { .. } => "",
         }
@@ -120,7 +124,7 @@ impl Change {
 
     pub const fn is_harmful(&self) -> bool {
         match self {
-            Self::LoseDisk { .. } | Self::Shutdown { .. } => true,
+            Self::LoseDisk { .. } | Self::Shutdown { .. } | Self::Restart { .. } => true,
             Self::ObjectStore { fails } => !matches!(fails, ObjectStoreFault::Nothing),
             Self::Slow { delay, .. } => !delay.0.is_zero(),
             _ => false,
@@ -145,6 +149,7 @@ impl Change {
             Self::ObjectStore { fails: ObjectStoreFault::Writes } => "the object store refuses writes".into(),
             Self::ObjectStore { fails: ObjectStoreFault::Everything } => "the object store goes down".into(),
             Self::Recover { .. } => format!("{pods} is left to its restart policy"),
+            Self::Restart { .. } => format!("{pods} restarts"),
             Self::Cordon { .. } => format!("the node of {pods} is cordoned"),
             Self::Slow { delay: GoDuration::ZERO, .. } => format!("{pods} responds on time again"),
             Self::Slow { delay, .. } => format!("{pods} responds {delay} late"),

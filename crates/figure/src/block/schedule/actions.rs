@@ -43,7 +43,6 @@ impl ActionError {
 /// What one written action stands for.
 #[derive(Default)]
 pub(super) struct Meaning {
-    /// Only a restart takes time.
     pub(super) actions: Vec<(Instant, RunAction)>,
     /// The pods that keep crashing from then on.
     pub(super) crashing: Vec<String>,
@@ -84,16 +83,6 @@ impl Context<'_> {
         let text = self.normalize(text);
         let mut meaning = Meaning::default();
         match text.split(' ').collect::<Vec<_>>()[..] {
-            ["restart", ref target @ ..] if !target.is_empty() => {
-                let parse = |verb: &str| match self.parse(&[&[verb], target].concat()) {
-                    Err(ActionError::Words(_)) => Err(ActionError::Words(list_choices(&text))),
-                    actions => actions,
-                };
-                meaning.actions = at(self.at, parse("stop")?);
-                meaning
-                    .actions
-                    .extend(at(self.at + self.longest_stop() + POD_REPLACEMENT.0, parse("start")?));
-            }
             ["crash-loop" | "crashloop", pod] | ["crash", "loop", pod] => {
                 if !self.simulation.world.options.deployment.restart_backoff.0.is_zero() {
                     return Err(ActionError::of_cluster(
@@ -142,6 +131,7 @@ impl Context<'_> {
             [verb @ ("kill" | "crash" | "lose"), pod] => {
                 Command::Kill { pod: named(pod), dark: verb == "lose" }
             }
+            ["restart", pod] => return change(Change::Restart { pod: named(pod) }),
             ["stop", pod] => Command::Terminate { pod: named(pod) },
             ["start", pod] => Command::Start { pod: named(pod), rename: None, address: None },
             ["replace", pod] => return self.replace(&named(pod), None),

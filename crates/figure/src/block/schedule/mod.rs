@@ -205,7 +205,7 @@ impl Schedule {
         let (RunAction::Command(
             Command::Start { pod, .. } | Command::Terminate { pod } | Command::Kill { pod, .. },
         )
-        | RunAction::Change(Change::Recover { pod })) = &step.action
+        | RunAction::Change(Change::Recover { pod } | Change::Restart { pod })) = &step.action
         else {
             return;
         };

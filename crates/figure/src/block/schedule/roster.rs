@@ -236,6 +236,7 @@ impl Roster {
             RunAction::Change(Change::Recover { pod } | Change::Shutdown { pod, .. }) => {
                 set(pod, &|_| Process::Recovering);
             }
+            RunAction::Change(Change::Restart { pod }) => set(pod, &|_| Process::Running),
             RunAction::Command(Command::Rollout { group }) => set(&format!("group:{group}"), &rolled),
             RunAction::Command(Command::OperatorRollout { groups, .. }) => {
                 groups.iter().for_each(|group| set(&format!("group:{group}"), &rolled));
