@@ -32,7 +32,7 @@ pub struct Cluster {
 pub struct PodSet {
     pub group: PodGroup,
     /// What its new pods start with.
-    pub(crate) template: PodSettings,
+    pub template: PodSettings,
     /// Stands for the rest of the template, such as the image. Pods restart when it changes.
     pub revision: usize,
 }

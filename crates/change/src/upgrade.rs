@@ -93,13 +93,22 @@ impl Upgrade {
         let sample = self.sample();
         let mut script = sample.script();
         script.cluster.seed = seed;
-        let mut run = cache.run(script)?;
-        let [total, simulated] = [self, &sample].map(|upgrade| upgrade.to.batches().len() as u32);
+        Ok(self.extend(cache.run(script)?, &sample))
+    }
+
+    /// Like `estimate`, but slower, because it also follows the log lines.
+    pub fn estimate_with_lines(&self) -> Result<ChangeRun, SimulationError> {
+        let sample = self.sample();
+        Ok(self.extend(sample.script().record(&mut |_| {})?.run, &sample))
+    }
+
+    fn extend(&self, mut run: ChangeRun, sample: &Self) -> ChangeRun {
+        let [total, simulated] = [self, sample].map(|upgrade| upgrade.to.batches().len() as u32);
         if self.restarts_pods() && total > simulated && run.judge().awaits.is_none() {
             extrapolate(&mut run.outcome, total, simulated);
             extrapolate(&mut run.first_tries, total, simulated);
         }
-        Ok(run)
+        run
     }
 
     fn restarts_pods(&self) -> bool {

@@ -89,6 +89,14 @@ impl Mounts {
         if folder.starts_with('/') { folder.to_owned() } else { format!("{}/{folder}", self.working_dir) }
     }
 
+    /// The path of a folder below its mount, which stays the same if both move together.
+    pub(crate) fn path_on_volume(&self, folder: &str) -> String {
+        let folder = self.resolve(folder);
+        let around = self.list.iter().filter(|mount| is_inside(&folder, &mount.path));
+        let depth = around.map(|mount| segments(&mount.path).len()).max().unwrap_or(0);
+        segments(&folder)[depth..].join("/")
+    }
+
     /// Whether the folder is known to outlast an upgrade.
     pub(crate) fn keeps(&self, folder: &str) -> bool {
         self.lifetime_of(folder).known().flatten().is_some_and(Lifetime::is_persistent)

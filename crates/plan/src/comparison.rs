@@ -22,6 +22,7 @@ use super::deployment::{
 };
 use super::gate::Gate;
 use super::kubernetes::transition::Transition;
+use super::rollout::folders::FolderChanges;
 use super::settings::PlanSettings;
 use super::values::ValueEffects;
 
@@ -30,7 +31,6 @@ use super::values::ValueEffects;
 pub(super) struct SimulatedUpgrade {
     pub(super) upgrade: Upgrade,
     pub(super) outcome: RolloutOutcome,
-    /// Its run doesn't follow the log lines.
     pub(super) verdict: Outcome,
     /// For how long queries only succeed because the query frontend retries them.
     pub(super) slow_queries: std::time::Duration,
@@ -50,6 +50,7 @@ pub(crate) struct ClusterComparison {
     pub(super) transition: Transition,
     /// What the changed values do; empty unless two files of values or configurations are compared.
     pub(super) effects: ValueEffects,
+    pub(super) folders: FolderChanges,
     pub(super) settings: PlanSettings,
     pub(super) gate: Gate,
     pub(super) context: PlanContext,
@@ -131,6 +132,7 @@ impl ClusterComparison {
         let rings_with_stale_entries =
             (!stale_entries.is_empty()).then(|| new.build_rings(&[final_members, stale_entries].concat()));
         Ok(Self {
+            folders: FolderChanges::between(current, &new),
             old,
             new,
             unanalyzed_change,
@@ -240,36 +242,6 @@ impl ClusterComparison {
 
     pub(super) fn load_change(&self) -> LoadChange {
         self.rings_after.typical_load_change(&self.rings_before)
-    }
-
-    /// What this upgrade's restart does to log lines. A WAL that the new pods don't mount is as good as deleted.
-    pub(super) fn judge_lines(&self) -> Option<Judgement> {
-        let mut durability = self.current().durability()?.clone();
-        if self.transition.loses_wal && durability.wal().as_read() == Some(Wal::Persistent) {
-            durability.wal_lifetime = match self.new.durability().map(|new| &new.wal_lifetime) {
-                Some(unknown) if unknown.as_read().is_none() => unknown.clone(),
-                _ => Fact::Stated(Lifetime::Pod, None),
-            };
-        }
-        Some(durability.judge_restart_with(self.flush_secs()))
-    }
-
-    /// Whether restarted ingesters come back empty after they have flushed. Queriers then only find those logs
-    /// after their next download of the index (`resync_interval`, 5 minutes by default).
-    pub(super) fn hides_flushed_logs(&self) -> bool {
-        self.restarts_pods()
-            && self.judge_lines().is_some_and(|it| it.worst() == LineHarm::EarlierHidden)
-            && !self.transition.loses_chunks()
-    }
-
-    /// Whether a restarting ingester loses its volume, and with it the logs that aren't in object storage
-    /// yet.
-    pub(super) fn loses_volumes(&self) -> bool {
-        self.transition.loses_wal
-            && self.judge_lines().is_some_and(|it| {
-                it.worst() == LineHarm::UnflushedLost
-                    || matches!(it, Judgement::Depends { best: LineHarm::UnflushedLost, .. })
-            })
     }
 
     /// The old cluster, if values or configurations are compared.

@@ -81,7 +81,9 @@ impl DeployedCluster {
         let mut facts = facts.unwrap_or_else(|| report.to_facts());
         if facts.files.charts.is_empty() {
             // A plan is about Kubernetes, even where a configuration could run anywhere.
+            let wal_folder = facts.files.wal_folder;
             facts = ClusterFacts { tuning: facts.tuning, ..report.to_facts() };
+            facts.files.wal_folder = wal_folder;
         }
         let mut shape = ClusterShape {
             replication_factor: facts.replication_factor.as_read().unwrap_or(ASSUMED_FACTOR),

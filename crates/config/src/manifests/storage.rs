@@ -97,6 +97,14 @@ impl Installation {
         if mounts.keeps(folder) { set.loki.as_ref()?.volume_source(&mounts.resolve(folder)) } else { None }
     }
 
+    /// Where the folders of the WAL and of the chunks are on their volumes.
+    pub fn folder_paths(&self, set: &Workload) -> [Option<String>; 2] {
+        let Some(storage) = self.storage.get(&set.id) else { return [None, None] };
+        let mounts = self.mounts(set);
+        [&storage.wal_folder, &storage.chunk_folder]
+            .map(|folder| Some(mounts.path_on_volume(folder.as_ref()?)))
+    }
+
     /// Those of an earlier schema period count too.
     pub fn has_chunks_on_disk(&self, set: &Workload) -> bool {
         self.storage.get(&set.id).is_some_and(|it| {

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use ringside_change::outcome::{AssumedTime, LineOutcome};
 use ringside_change::route::step::Wait;
 use ringside_cluster::facts::{Judgement, Minio, Reason, flush_ends_in_time};
 use ringside_engine::base::text::{capitalize, format_short_list, join_sentences};
@@ -11,8 +12,9 @@ use ringside_engine::dskit::ring::push_quorum;
 use super::concern::{Concern, open_question, regression};
 use super::questions::{UNREAD_SETTING_KEY, WITH_MANIFESTS, WITH_VERSION};
 use crate::comparison::ClusterComparison;
-use crate::deployment::RolloutStrategy;
+use crate::deployment::{DeployedCluster, RolloutStrategy};
 use crate::report::format::describe_share;
+use crate::rollout::folders::FolderChange;
 use crate::step::Step;
 
 /// Loki's image has no curl, so the request goes through the API server.
@@ -71,40 +73,80 @@ pub(crate) fn describe_removal_from(comparison: &ClusterComparison) -> String {
     }
 }
 
-/// Unflushed logs are lost, because the ingesters that hold them lose their volumes or are removed.
-pub(super) fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Concern> {
-    // A flush to the pod's own disk saves nothing.
-    if comparison.transition.loses_chunks() {
+/// The new pods look for the stored logs in another folder.
+pub(super) fn chunks_left_behind(comparison: &ClusterComparison) -> Option<Concern> {
+    let is_lost =
+        comparison.folders.are_chunks_moved && comparison.restart_outcome().lines == LineOutcome::AllLost;
+    is_lost.then(|| {
+        let explanation = "The chunks get another folder, and nothing moves them there.";
+        regression("lost-logs", "afterwards, no query finds the stored logs", explanation)
+            .with_steps(&["Keep the folder, or copy the chunks while Loki is stopped.", "Merge."])
+    })
+}
+
+/// A fact that the files leave open decides whether a restart loses logs. No run can settle that.
+fn loss_unknown(comparison: &ClusterComparison) -> Option<Concern> {
+    let depends =
+        |cluster: &DeployedCluster| match cluster.durability()?.judge_restart_with(comparison.flush_secs()) {
+            Judgement::Depends { best, worst, reason } if worst.is_loss() && !best.is_loss() => {
+                Some((best, worst, reason))
+            }
+            _ => None,
+        };
+    let may_be_unmounted =
+        comparison.folders.wal == Some(FolderChange::Unmounted) && comparison.restart_outcome().loses_lines();
+    let (best, worst, reason) =
+        depends(comparison.current()).or_else(|| may_be_unmounted.then(|| depends(&comparison.new))?)?;
+
+    let outcomes = format!(
+        "{}. At best, it {}. At worst, it {}.",
+        capitalize(&reason.to_string()),
+        best.predicate(),
+        worst.predicate()
+    );
+    let is_version = reason == Reason::Chart;
+    let question = open_question(UNREAD_SETTING_KEY, "a restart may lose logs", outcomes)
+        .usual_if(is_version, "restart-chart-version");
+    Some(question.with_step(if is_version { WITH_VERSION } else { WITH_MANIFESTS }))
+}
+
+fn lost_in_restart(comparison: &ClusterComparison) -> Option<Concern> {
+    if !comparison.restart_outcome().loses_lines() || flush_cut_short(comparison).is_some() {
         return None;
     }
-    if let Some(Judgement::Depends { best, worst, reason }) = comparison.judge_lines()
-        && comparison.restarts_pods()
-        && worst.is_loss()
-        && !best.is_loss()
+
+    let upgrade_phrase = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
+    let summary = format!("{upgrade_phrase} can lose logs that are not in object storage yet");
+    let cause = match comparison.folders.wal {
+        Some(FolderChange::Moved) => "The WAL gets another folder, so the new pods replay nothing",
+        Some(FolderChange::TurnedOff) => "The new pods don’t replay the WAL of the old ones",
+        Some(FolderChange::Unmounted) | None => "The ingesters’ volumes are deleted with their pods",
+    };
+    let flush = if comparison.current().shape.flushes_on_shutdown {
+        "the grace period ends before a flush begins"
+    } else {
+        "nothing is flushed before"
+    };
+    let explanation = join_sentences([&*comparison.restart_reason(), &format!("{cause}, and {flush}.")]);
+    let concern = regression("lost-logs", summary, explanation)
+        .with_step(flush_step(comparison))
+        .with_step("Merge.".into());
+    Some(concern.usual_if(comparison.folders.wal.is_none(), "restart-loses-logs"))
+}
+
+/// Unflushed logs are lost, because the ingesters that hold them lose their WAL or are removed.
+pub(super) fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Concern> {
+    // A flush to a folder that nobody reads saves nothing.
+    if comparison.transition.loses_chunks() || comparison.folders.are_chunks_moved {
+        return None;
+    }
+    if comparison.restarts_pods()
+        && let Some(concern) = loss_unknown(comparison).or_else(|| lost_in_restart(comparison))
     {
-        let summary = "a restart may lose logs";
-        let outcomes = format!(
-            "{}. At best, it {}. At worst, it {}.",
-            capitalize(&reason.to_string()),
-            best.predicate(),
-            worst.predicate()
-        );
-        let is_version = reason == Reason::Chart;
-        let question = open_question(UNREAD_SETTING_KEY, summary, outcomes)
-            .usual_if(is_version, "restart-chart-version");
-        return Some(question.with_step(if is_version { WITH_VERSION } else { WITH_MANIFESTS }));
+        return Some(concern);
     }
-    if comparison.restarts_pods() && comparison.loses_volumes() && flush_cut_short(comparison).is_none() {
-        let upgrade_phrase = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
-        let summary = format!("{upgrade_phrase} can lose logs that are not in object storage yet");
-        let volumes_sentence =
-            "The ingesters’ volumes are deleted with their pods, and nothing is flushed before.";
-        let explanation = join_sentences([&*comparison.restart_reason(), volumes_sentence]);
-        let concern = regression("lost-logs", summary, explanation)
-            .with_step(flush_step(comparison))
-            .with_step("Merge.".into());
-        return Some(concern.usual_if(!comparison.current().is_persistent(), "restart-loses-logs"));
-    }
+
+    // A sample of the pods can't show what only the removed ones may have.
     let removed_names: Vec<_> = comparison.removed_members.iter().map(|member| &member.name).collect();
     if comparison.current().shape.flushes_on_shutdown
         || comparison.strategy == RolloutStrategy::Replaced
@@ -156,19 +198,19 @@ pub(super) fn flush_cut_short(comparison: &ClusterComparison) -> Option<Concern>
     );
     let flush = Duration::from_secs(comparison.flush_secs());
     // A flush to the pod's own disk saves nothing, however long it may take.
-    if !current.shape.flushes_on_shutdown
-        || flush_ends_in_time(flush.as_secs(), grace.as_secs())
-        || comparison.transition.loses_chunks()
-    {
+    if comparison.transition.loses_chunks() {
         return None;
     }
 
     // On an assumption alone, a flush that is cut short counts no more than a missing one.
     let is_assumed = comparison.settings.count("flush").is_none();
-    let removes_copies =
-        !comparison.removed_members.is_empty() && (!is_assumed || removes_quorum(comparison));
-    let restarts_without_wal = comparison.restarts_pods() && comparison.transition.loses_wal;
-    if !removes_copies && !restarts_without_wal {
+    let removes_copies = current.shape.flushes_on_shutdown
+        && !flush_ends_in_time(flush.as_secs(), grace.as_secs())
+        && !comparison.removed_members.is_empty()
+        && (!is_assumed || removes_quorum(comparison));
+    let is_cut_in_restart =
+        comparison.restarts_pods() && comparison.restart_outcome().rests_on == Some(AssumedTime::Flush);
+    if !removes_copies && !is_cut_in_restart {
         return None;
     }
 

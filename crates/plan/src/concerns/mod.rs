@@ -11,7 +11,9 @@ pub(super) mod questions;
 pub(super) mod values_alone;
 
 pub(super) use concern::{Concern, open_question, regression};
-use lost_logs::{DRAIN_PROOF, DRAIN_REQUEST, flush_cut_short, minio_removed, unflushed_logs_lost};
+use lost_logs::{
+    DRAIN_PROOF, DRAIN_REQUEST, chunks_left_behind, flush_cut_short, minio_removed, unflushed_logs_lost,
+};
 pub(super) use lost_logs::{describe_removal, describe_removal_from, flush_step};
 use migrations::{stateful_sets_replaced, unsafe_migration_step, zones_mixed};
 pub(super) use outages::pods_unreachable;
@@ -68,6 +70,7 @@ fn estimate_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
         stateful_sets_replaced(comparison),
         unsafe_migration_step(comparison),
         stale_entries_left(comparison),
+        chunks_left_behind(comparison),
         unflushed_logs_lost(comparison),
         flush_cut_short(comparison),
         zones_mixed(comparison),
@@ -93,7 +96,10 @@ fn kubernetes_hazards(comparison: &ClusterComparison) -> impl Iterator<Item = Co
             concern.steps = vec![
                 "Copy the pod’s data before you replace it: its disk has the only copy of all logs.".into(),
             ];
-        } else if concern.key == "refused" && !concern.steps.is_empty() && comparison.loses_volumes() {
+        } else if concern.key == "refused"
+            && !concern.steps.is_empty()
+            && comparison.restart_outcome().loses_lines()
+        {
             concern.steps.insert(1, flush_step(comparison));
         }
         concern
@@ -306,7 +312,7 @@ fn unanalyzed_difference(comparison: &ClusterComparison) -> Option<Concern> {
     let difference = comparison.unanalyzed_change.as_ref()?;
     let explanation = "That change may affect the ingesters.";
     let mut summary = format!("the files differ in {difference}, which the plan doesn’t read");
-    if let Some(Judgement::Known(harm)) = comparison.judge_lines()
+    if let Some(Judgement::Known(harm)) = comparison.current().judge_restart()
         && harm.is_loss()
         && !comparison.restarts_pods()
     {

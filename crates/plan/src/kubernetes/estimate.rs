@@ -29,7 +29,6 @@ impl Transition {
             hazards,
             updated_sets: cluster.stateful_sets().map(|set| set.name.clone()).collect(),
             restarted_targets: Target::ALL.into(),
-            loses_wal: !cluster.is_persistent(),
             ..Self::default()
         }
     }
@@ -72,7 +71,6 @@ impl Transition {
             restarted_targets: Target::ALL.into_iter().filter(restarts).collect(),
             restarts_any_pod: effects.iter().any(|(_, effect)| *effect > Effect::Nothing),
             replaces_ingesters,
-            loses_wal: !(old.is_persistent() && new.is_persistent()),
             hazards: hazards.into_iter().flatten().collect(),
             ..Self::default()
         }

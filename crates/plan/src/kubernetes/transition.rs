@@ -2,8 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ringside_cluster::facts::ChunkStore;
-use ringside_cluster::facts::Update;
+use ringside_cluster::facts::{ChunkStore, Update};
 use ringside_config::manifests::installation::{Installation, proxies};
 use ringside_config::manifests::object::{ObjectId, hook_events, is_workload_kind};
 use ringside_config::manifests::settings::{is_risky_setting, locate_config};
@@ -63,8 +62,6 @@ pub(crate) struct Transition {
     pub(crate) restarts_any_pod: bool,
     /// Whether none of the ingesters' workloads stays.
     pub(crate) replaces_ingesters: bool,
-    /// Whether an ingester that restarts doesn't find its WAL again.
-    pub(crate) loses_wal: bool,
     /// The shortest grace period of the ingesters that go away; `None` if none does.
     pub(crate) leaving_grace_seconds: Option<u64>,
     /// The workloads whose new template a `partition` keeps from all pods.
@@ -105,9 +102,6 @@ impl Transition {
         }
         changes.extend(object_changes(old, new, &sides.changed));
         let restarted = || sides.updated.iter().map(|(_, after)| *after);
-        let loses_wal = |(before, after): (&Workload, &Workload)| {
-            old.wal_volume(before).and(new.wal_volume(after)).is_none()
-        };
         let is_rerouted = |proxy: &&Workload| {
             proxy.references.iter().any(|id| id.kind == "ConfigMap" && sides.content_differs(id))
         };
@@ -126,7 +120,6 @@ impl Transition {
             restarted_targets: restarted().filter_map(Workload::main_target).collect(),
             restarts_any_pod: restarted().next().is_some(),
             replaces_ingesters: old.has(Target::has_ingester) && sides.lasting_ingesters().next().is_none(),
-            loses_wal: sides.updated_ingesters().any(loses_wal),
             held_back: held_back.into_iter().map(|(_, after)| after.id.clone()).collect(),
             rerouted: proxies(new).into_iter().filter(is_rerouted).map(|proxy| proxy.id.clone()).collect(),
             hazards,

@@ -63,13 +63,15 @@ pub(super) fn find_costs(comparison: &ClusterComparison) -> Vec<Cost> {
         costs.push(Cost::new(Subject::Clients, "Some retries", &retries));
     }
 
-    if comparison.transition.loses_chunks() {
+    let lines =
+        if comparison.restarts_pods() { comparison.restart_outcome().lines } else { LineOutcome::Safe };
+    if comparison.transition.loses_chunks() || lines == LineOutcome::AllLost {
         costs.push(Cost::failure(Subject::Lines, "Stored ones can be lost", ""));
-    } else if comparison.restarts_pods() && comparison.loses_volumes() {
+    } else if lines == LineOutcome::UnflushedLost {
         costs.push(Cost::failure(Subject::Lines, "Unflushed ones can be lost", ""));
-    } else if comparison.hides_flushed_logs() {
+    } else if lines == LineOutcome::Hidden {
         let note =
-            "The ingesters have no volumes, so queries can omit them until the new index is downloaded.";
+            "The new ingesters replay no WAL, so queries can omit them until the new index is downloaded.";
         costs.push(Cost::new(Subject::Lines, "Earlier ones hidden for about 5\u{a0}min", note));
     }
     if comparison.simulation.as_ref().is_some_and(|run| run.verdict.lines == LineOutcome::Dropped) {

@@ -1,5 +1,6 @@
 //! The plan as data, and as JSON.
 
+use ringside_change::outcome::LineOutcome;
 use ringside_config::{ConfigChange, ConfigFlavour};
 use ringside_engine::base::document::{Span, Style};
 use ringside_engine::base::text::{format_short_list, join_sentences};
@@ -219,7 +220,8 @@ pub(crate) fn manual_steps(comparison: &ClusterComparison, concerns: &[Concern])
             count => format!("{0}-0 to {0}-{1}", set.name, count - 1),
         });
         let delete = |pods| Step::Words(format!("Delete {pods}, and wait until all ingesters are Ready."));
-        let flush = comparison.loses_volumes().then(|| concerns::flush_step(comparison));
+        let flush = (comparison.restart_outcome().lines == LineOutcome::UnflushedLost)
+            .then(|| concerns::flush_step(comparison));
         flush.into_iter().chain(pod_ranges.map(delete)).collect()
     } else {
         main_concern(concerns, &comparison.gate).map(|concern| concern.steps.clone()).unwrap_or_default()

@@ -1,6 +1,7 @@
 //! Words what users notice of a rollout besides the requests that fail in the ring: pods that don't accept
 //! requests, slow queries, and queries that lack recent logs.
 
+use ringside_change::outcome::LineOutcome;
 use ringside_engine::base::text::{format_list, join_sentences};
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
@@ -57,8 +58,9 @@ pub(crate) fn describe_side_effects(comparison: &ClusterComparison) -> String {
             DurationStyle::Words.format(time)
         )
     });
-    let missing_logs_note = if comparison.hides_flushed_logs() {
-        "The ingesters have no volumes. For about 5 minutes after a restart, queries can succeed but omit earlier logs, until the new index is downloaded."
+    let hides_logs = comparison.restarts_pods() && comparison.restart_outcome().lines == LineOutcome::Hidden;
+    let missing_logs_note = if hides_logs {
+        "The new ingesters replay no WAL. For about 5 minutes after a restart, queries can succeed but omit earlier logs, until the new index is downloaded."
     } else {
         ""
     };

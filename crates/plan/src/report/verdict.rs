@@ -3,7 +3,8 @@
 use ringside_cluster::facts::{Leftover, Minio};
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::omissions::{describe_liveness, describe_lone_pods, describe_newer};
-use ringside_engine::base::text::{capitalize, join_sentences, plural_without_separators};
+use ringside_config::is_loki_value;
+use ringside_engine::base::text::{capitalize, format_short_list, join_sentences, plural_without_separators};
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::internal::format_whole_percent;
 
@@ -39,11 +40,19 @@ pub(crate) fn evaluate_plan(
         let claim = if is_available { "The ring stays available" } else { NO_WORSE };
         let store_note = ineffective_store_note(comparison).unwrap_or_default();
         let stoppage = stoppage.map(|what| format!("{STOPPED}. {what}")).unwrap_or_default();
-        let reason = join_sentences([&*stoppage, &reason, &store_note, retries, &risk_note(&comparison.new)]);
+        let reason = join_sentences([
+            &*stoppage,
+            &reason,
+            &store_note,
+            retries,
+            &risk_note(&comparison.new),
+            &name_unchecked_keys(comparison),
+        ]);
         return (PlanVerdict::Safe, format!("{claim}: {summary}."), reason);
     };
     let (verdict, headline, reason) = judge_concerns(main_concern, concerns, &comparison.gate);
-    let reason = join_sentences([&*reason, retries, &risk_note(&comparison.new)]);
+    let reason =
+        join_sentences([&*reason, retries, &risk_note(&comparison.new), &name_unchecked_keys(comparison)]);
     let is_usual = |it: &Concern| it.scope == Scope::Restart && comparison.gate.lets_pass(it.key, it.scope);
     if concerns.iter().all(is_usual)
         && comparison.new.has_quorum() != Some(false)
@@ -168,6 +177,30 @@ fn ineffective_store_note(comparison: &ClusterComparison) -> Option<String> {
         "But the ring stays in {effective}: {key}: {requested} is Loki’s default, so join_members decides. Set the address of \
          the store as well."
     ))
+}
+
+/// Loki doesn't start with a key that it doesn't know, and Ringside only knows some.
+fn name_unchecked_keys(comparison: &ClusterComparison) -> String {
+    let report = &comparison.new.report;
+    let is_of_loki = |key: &str| match key.strip_prefix("loki.") {
+        Some(rest) => rest.split('.').next().is_some_and(is_loki_value),
+        // The changes of Kubernetes objects begin with their kind and their name.
+        None => report.topology.is_none() && comparison.new.facts_of_values().is_none() && !key.contains(' '),
+    };
+    let is_checked = |key: &str| {
+        report.effective.iter().any(|setting| setting.key.rsplit('.').next() == key.rsplit('.').next())
+    };
+
+    let added = comparison.transition.changes.iter().filter(|change| change.was.is_none());
+    let keys: Vec<_> =
+        added.map(|change| &*change.key).filter(|key| is_of_loki(key) && !is_checked(key)).collect();
+    if keys.is_empty() || comparison.context.loki_gaps.is_some() {
+        return String::new();
+    }
+    format!(
+        "Ringside doesn’t check {}. Run Loki with -verify-config to see whether it accepts that.",
+        format_short_list(&keys, 3)
+    )
 }
 
 /// What can cost logs or keep a pod down, and no rollout shows.

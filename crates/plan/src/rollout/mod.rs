@@ -1,5 +1,6 @@
 //! Simulates an upgrade from the first restart until all pods are ready.
 
+pub(super) mod folders;
 #[cfg(test)]
 mod measured_tests;
 pub(super) mod service_gaps;
@@ -7,7 +8,7 @@ pub(super) mod service_gaps;
 use std::time::Duration;
 
 use ringside_change::cluster::POD_REPLACEMENT;
-use ringside_change::outcome::LineOutcome;
+use ringside_change::outcome::{AssumedTime, LineOutcome, Outcome};
 use ringside_change::upgrade::{MAX_PODS_PER_SET, Upgrade};
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::internal::CLIENT_PATIENCE_SECS;
@@ -23,6 +24,30 @@ const POD_REPLACEMENT_SECS: u64 = POD_REPLACEMENT.0.as_secs();
 const MAX_LINK_LEN: usize = 4_000;
 
 impl ClusterComparison {
+    /// The new cluster, with the folders and the settings with which the old pods stop.
+    fn stopping_shape(&self) -> ClusterShape {
+        let old = self.current().shape;
+        ClusterShape {
+            has_wal: old.has_wal,
+            folders: old.folders,
+            flushes_on_shutdown: old.flushes_on_shutdown,
+            flush_secs: self.flush_secs(),
+            // A run has one grace period, and it matters most to the pods that don't come back to leave the ring.
+            given_grace_secs: self.transition.leaving_grace_seconds.or(Some(old.grace_secs())),
+            ..self.new.shape
+        }
+    }
+
+    /// What it does to log lines that the ingesters restart, even if that is left to the user. A rule only says it where
+    /// no run does.
+    pub(crate) fn restart_outcome(&self) -> Outcome {
+        match &self.simulation {
+            _ if self.transition.updated_sets.is_empty() => Outcome::default(),
+            Some(run) if self.restarts_pods() && run.outcome.finished => run.verdict,
+            _ => predict_restart(self.folders.end_with_pods(self.stopping_shape())),
+        }
+    }
+
     /// `None` if nothing happens, or if a simulation would be misleading.
     fn upgrade(&self) -> Option<Upgrade> {
         let (old, new) = (self.current(), &self.new);
@@ -40,21 +65,16 @@ impl ClusterComparison {
         }
         let sets = new.stateful_sets().chain(old.sets_missing_from(new));
         let sets = sets.map(|set| PodGroup { count: old.set_size(&set.name), ..set.clone() });
-        // The pods that stop still have the old settings and disks.
         let shape = ClusterShape {
-            flushes_on_shutdown: old.shape.flushes_on_shutdown,
-            folders: old.shape.folders,
-            flush_secs: self.flush_secs(),
-            // A run has one grace period, and it matters most to the pods that don't come back to leave the ring.
-            given_grace_secs: self.transition.leaving_grace_seconds.or(new.shape.given_grace_secs),
             strategy: if self.strategy == RolloutStrategy::Operator {
                 new.shape.strategy
             } else {
                 Strategy::Rolling
             },
-            ..new.shape
+            ..self.stopping_shape()
         };
         let mut from = new.to_cluster(shape, sets.collect());
+        from.options.lifecycler.final_sleep = old.options().lifecycler.final_sleep;
         // A time that the user states also counts without a volume.
         from.options.ingester.wal_replay = GoDuration::secs(self.wal_replay_secs());
         from.settings.skips_empty_wal = self.settings.count("wal_replay").is_none();
@@ -70,6 +90,8 @@ impl ClusterComparison {
             set.group.count = new.set_size(&set.group.name);
             if self.restarts_pods() && self.restarting_sets(new).any(|group| group.name == set.group.name) {
                 set.revision += 1;
+                set.template.new_wal_folder = self.folders.wal.is_some();
+                set.template.new_chunk_folder = self.folders.are_chunks_moved;
             }
         }
         Some(Upgrade { from, to })
@@ -77,7 +99,10 @@ impl ClusterComparison {
 
     pub(super) fn run_rollout(&self) -> Option<SimulatedUpgrade> {
         let upgrade = self.upgrade()?;
-        let mut run = upgrade.estimate(1).ok()?;
+        // Following the lines is slow, and none can go missing while every folder is read again.
+        let ends_folders =
+            self.restarts_pods() && !self.folders.end_with_pods(self.stopping_shape()).keeps_disks();
+        let mut run = if ends_folders { upgrade.estimate_with_lines() } else { upgrade.estimate(1) }.ok()?;
         if upgrade.sample().to.ingester_names().len() < self.new.ingester_count() {
             let unwritable_share = self.worst_impact_during_upgrade(&self.new).unwritable_share;
             let push_failures =
@@ -95,13 +120,8 @@ impl ClusterComparison {
             .filter(|link| link.len() <= MAX_LINK_LEN);
 
         let mut verdict = run.judge();
-        // Following the lines takes a second run, and only a long outage can outlast the clients.
-        if verdict.pushes.until.is_some() || verdict.pushes.failing_seconds > CLIENT_PATIENCE_SECS as u64 {
-            // If that run fails, the outage still stands, and nothing shows that the clients outlast it.
-            let recorded = upgrade.sample().script().record(&mut |_| {});
-            verdict.lines = recorded.map_or(LineOutcome::Dropped, |recorded| recorded.run.judge().lines);
-        } else if self.hides_flushed_logs() {
-            verdict.lines = LineOutcome::Hidden;
+        if !ends_folders {
+            verdict.lines = follow_refused_lines(&upgrade, verdict);
         }
         Some(SimulatedUpgrade {
             slow_queries: run.slow_queries(),
@@ -111,4 +131,25 @@ impl ClusterComparison {
             upgrade,
         })
     }
+}
+
+/// Only a long outage can outlast the clients, and so needs a second run.
+fn follow_refused_lines(upgrade: &Upgrade, outcome: Outcome) -> LineOutcome {
+    if outcome.pushes.until.is_none() && outcome.pushes.failing_seconds <= CLIENT_PATIENCE_SECS as u64 {
+        return LineOutcome::Safe;
+    }
+    // If that run fails, the outage still stands, and nothing shows that the clients outlast it.
+    upgrade.estimate_with_lines().map_or(LineOutcome::Dropped, |run| run.judge().lines)
+}
+
+fn predict_restart(shape: ClusterShape) -> Outcome {
+    let lines = match shape.restart_lines() {
+        LineHarm::None => LineOutcome::Safe,
+        LineHarm::NewHidden => LineOutcome::NewHidden,
+        LineHarm::EarlierHidden => LineOutcome::Hidden,
+        LineHarm::Unknown => LineOutcome::Unknown,
+        LineHarm::UnflushedLost => LineOutcome::UnflushedLost,
+        LineHarm::AllLost => LineOutcome::AllLost,
+    };
+    Outcome { lines, rests_on: shape.cuts_flush_short().then_some(AssumedTime::Flush), ..Outcome::default() }
 }

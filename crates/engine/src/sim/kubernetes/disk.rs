@@ -1,8 +1,11 @@
 //! Empties a pod's folders when their lifetimes end.
 
+use std::sync::Arc;
+
 use super::pod::Pod;
 use crate::sim::World;
 use crate::sim::lines::storage::StorageEvent;
+use crate::sim::spec::change::PodSettings;
 use crate::sim::spec::hosting::{Folders, Lifetime};
 
 impl Pod {
@@ -23,6 +26,24 @@ impl Pod {
         let loses_wal = ended.contains(&folders.wal);
         let loses_chunks = folders.chunks.map_or(loses_wal, |lifetime| ended.contains(&lifetime));
 
+        self.empty_folders(loses_wal, loses_chunks, world);
+        if folders.index.is_some_and(|lifetime| ended.contains(&lifetime)) {
+            world.record_storage(self.index, StorageEvent::IndexLost);
+        }
+    }
+
+    /// What the last process left in the old folders is out of the next one's sight.
+    pub(super) fn move_folders(&mut self, world: &mut World) {
+        let PodSettings { new_wal_folder, new_chunk_folder, .. } = *self.settings;
+        if new_wal_folder || new_chunk_folder {
+            self.empty_folders(new_wal_folder, new_chunk_folder && !world.settings.chunks.is_shared(), world);
+
+            let settings = Arc::make_mut(&mut self.settings);
+            (settings.new_wal_folder, settings.new_chunk_folder) = (false, false);
+        }
+    }
+
+    fn empty_folders(&mut self, loses_wal: bool, loses_chunks: bool, world: &mut World) {
         if loses_wal && loses_chunks {
             self.lose_disk(world);
         } else if loses_wal {
@@ -30,9 +51,6 @@ impl Pod {
             world.record_storage(self.index, StorageEvent::WalLost);
         } else if loses_chunks {
             world.record_storage(self.index, StorageEvent::ChunksLost);
-        }
-        if folders.index.is_some_and(|lifetime| ended.contains(&lifetime)) {
-            world.record_storage(self.index, StorageEvent::IndexLost);
         }
     }
 

@@ -21,6 +21,7 @@ impl Pod {
             self.has_volume = !self.has_volume;
             self.lose_disk(world);
         }
+        self.move_folders(world);
         self.epoch += 1;
         self.paused = false;
         self.ready = false;

@@ -100,6 +100,12 @@ pub struct PodSettings {
     /// A pod that gains or loses its volume starts with an empty disk.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub volume: Option<bool>,
+    /// The next process finds the WAL's folder empty, because its path has changed or it isn't used.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub new_wal_folder: bool,
+    /// The same for the chunks' folder.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub new_chunk_folder: bool,
     /// The tokens with which one ingester joins the ring. If the ring still has its entry, it keeps those tokens.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tokens: Option<Vec<u32>>,
@@ -168,6 +174,8 @@ impl PodSettings {
             flush_on_shutdown: self.flush_on_shutdown.or(earlier.flush_on_shutdown),
             unregister_on_shutdown: self.unregister_on_shutdown.or(earlier.unregister_on_shutdown),
             volume: self.volume.or(earlier.volume),
+            new_wal_folder: self.new_wal_folder || earlier.new_wal_folder,
+            new_chunk_folder: self.new_chunk_folder || earlier.new_chunk_folder,
             tokens: self.tokens.or(earlier.tokens),
         }
     }
@@ -192,6 +200,8 @@ impl PodSettings {
                 earlier.unregister_on_shutdown.as_ref(),
             ),
             volume: changed(self.volume, earlier.volume.as_ref()),
+            new_wal_folder: self.new_wal_folder && !earlier.new_wal_folder,
+            new_chunk_folder: self.new_chunk_folder && !earlier.new_chunk_folder,
             tokens: changed(self.tokens, earlier.tokens.as_ref()),
         }
     }
@@ -229,6 +239,8 @@ impl PodSettings {
             self.flush_on_shutdown.map(|is_on| switch("flush_on_shutdown", is_on)),
             self.unregister_on_shutdown.map(|is_on| switch("unregister_on_shutdown", is_on)),
             self.volume.map(|has_one| if has_one { "a volume" } else { "no volume" }.to_owned()),
+            self.new_wal_folder.then(|| "an empty folder for its WAL".to_owned()),
+            self.new_chunk_folder.then(|| "an empty folder for its chunks".to_owned()),
             self.tokens.is_some().then(|| "other tokens".to_owned()),
         ];
         format_list(&parts.into_iter().flatten().collect::<Vec<_>>())

@@ -4,11 +4,13 @@ mod answer;
 mod cases;
 mod files;
 mod pages;
+mod pairs;
 mod tuning;
 
 use answer::{Answer, Requests};
 use cases::Case;
 use files::Files;
+use pairs::Pair;
 use ringside_change::event::Event;
 use ringside_change::outcome::{LineOutcome, Outcome, RequestOutcome, Unsimulated};
 use ringside_testing::sweep;
@@ -92,6 +94,16 @@ fn all_pages_are_right_about_three_pods() {
 #[test]
 fn all_pages_are_right_about_zones() {
     assert_one_right_answer(cases::zones());
+}
+
+#[test]
+fn a_plan_is_right_about_each_pair_of_files() {
+    let mut failures = Vec::new();
+    for Pair { name, old, new, lines } in sweep::one_in(2, pairs::all()) {
+        let planned = Answer::from(pages::plan_change(&old, &new)).lines;
+        failures.extend((planned != lines).then(|| format!("{name}: {planned:?}")));
+    }
+    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
 }
 
 /// For the events that only a story has.

@@ -71,13 +71,15 @@ pub(super) fn story(reading: &ClusterReading, actions: &str) -> Outcome {
     outcome
 }
 
-/// A plan says whether accepted lines are lost, and nothing else about them. `None` for Compose, which it doesn't take.
+/// `None` for Compose, which a plan doesn't take.
 pub(super) fn plan(files: &Files) -> Option<Outcome> {
-    if matches!(files, Files::Compose { .. }) {
-        return None;
-    }
-    let (_, old) = files.render().remove(0);
-    let request = PlanRequest { new: old.replace(TAG, "3.5.2"), old, ..PlanRequest::default() };
+    (!matches!(files, Files::Compose { .. })).then(|| plan_change(files, files))
+}
+
+/// The change always has a new image. Its findings have to say what its run does.
+pub(super) fn plan_change(old: &Files, new: &Files) -> Outcome {
+    let [old, new] = [old, new].map(|files| files.render().remove(0).1);
+    let request = PlanRequest { new: new.replace(TAG, "3.5.2"), old, ..PlanRequest::default() };
     let review = request.review(&Gate::default()).unwrap();
     let outcome = review.outcome().unwrap_or_else(|| panic!("{}", review.to_text()));
 
@@ -85,21 +87,13 @@ pub(super) fn plan(files: &Files) -> Option<Outcome> {
     let has = |key: &str| json["findings"].as_array().unwrap().iter().any(|finding| finding["key"] == key);
     let is_interrupted =
         outcome.awaits.is_none() && (outcome.has_failures() || outcome.unsimulated.is_some());
+    let losses =
+        ["lost-logs", "flush-cut-short", "restart-loses-chunks", "restart-loses-logs", "restart-cuts-flush"];
     assert_eq!(
-        [has("crash-loop"), has("restart-outage")],
-        [outcome.awaits.is_some(), is_interrupted],
+        [has("crash-loop"), has("restart-outage"), losses.into_iter().any(has)],
+        [outcome.awaits.is_some(), is_interrupted, outcome.loses_lines()],
         "{}",
         review.to_text()
     );
-
-    let lines = if has("restart-loses-chunks") {
-        LineOutcome::AllLost
-    } else if has("restart-loses-logs") || has("restart-cuts-flush") {
-        LineOutcome::UnflushedLost
-    } else if matches!(outcome.lines, LineOutcome::Dropped | LineOutcome::Hidden) {
-        outcome.lines
-    } else {
-        LineOutcome::Safe
-    };
-    Some(Outcome { lines, ..outcome })
+    outcome
 }
