@@ -41,7 +41,7 @@ impl Moment {
     pub fn new(simulation: &Simulation, in_ring: [RequestLevel; 2], lines: LineVerdict) -> Self {
         let awaits = simulation.awaited_repair();
         let mut moment =
-            Self { lines, awaits, unsimulated: Unsimulated::find(simulation), ..Self::default() };
+            Self { lines, awaits, unsimulated: Unsimulated::list(simulation).next(), ..Self::default() };
         if lines.is_flush_cut_short {
             moment.rests_on = Some(AssumedTime::Flush);
         } else if awaits == Some(Repair::FixProbe) && has_time_without_replay(simulation) {

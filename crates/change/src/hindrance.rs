@@ -14,18 +14,23 @@ pub enum Hindrance {
     Unsimulated(Unsimulated),
     StaleEndpoint(StaleEndpoint),
     ObjectStoreDown,
+    /// It also replaces the pods that answer queries, which a run leaves alone.
+    Rollout,
 }
 
 impl Hindrance {
     /// The one that matters most.
     pub fn find(simulation: &Simulation, kind: RequestKind) -> Option<Self> {
         let is_store_down = object_store_fault(simulation) == Some(ObjectStoreFault::Everything);
+        let is_on_kubernetes = run_settings(simulation).supervisor.is_some_and(Supervisor::is_kubernetes);
         let found = [
+            (is_on_kubernetes && simulation.is_rollout_in_progress()).then_some(Self::Rollout),
             simulation.stale_endpoint(kind).map(Self::StaleEndpoint),
             is_store_down.then_some(Self::ObjectStoreDown),
-            Unsimulated::find(simulation).map(Self::Unsimulated),
         ];
-        let hindering = found.into_iter().flatten().filter(|it| it.level(kind) > RequestLevel::Work);
+        let unsimulated = Unsimulated::list(simulation).map(Self::Unsimulated);
+        let hindering =
+            found.into_iter().flatten().chain(unsimulated).filter(|it| it.level(kind) > RequestLevel::Work);
         hindering.max_by_key(|it| it.level(kind))
     }
 
@@ -38,9 +43,19 @@ impl Hindrance {
             (Self::StaleEndpoint(_) | Self::Unsimulated(Unsimulated::OverlappingPods), _) => {
                 RequestLevel::Retried
             }
-            (Self::Unsimulated(Unsimulated::SharedVolume), _) | (_, RequestKind::Pushes) => {
-                RequestLevel::Work
-            }
+            (Self::Rollout, RequestKind::Queries) => RequestLevel::Retried,
+            (Self::Unsimulated(Unsimulated::NoDns | Unsimulated::LonePods), _)
+            | (
+                Self::Unsimulated(Unsimulated::ClockBehind | Unsimulated::LoneDistributor),
+                RequestKind::Pushes,
+            ) => RequestLevel::Unknown,
+            (
+                Self::Unsimulated(
+                    Unsimulated::SharedVolume | Unsimulated::ClockBehind | Unsimulated::LoneDistributor,
+                ),
+                _,
+            )
+            | (_, RequestKind::Pushes) => RequestLevel::Work,
             (Self::Unsimulated(_), RequestKind::Queries) => RequestLevel::Unknown,
             (Self::ObjectStoreDown, RequestKind::Queries) => RequestLevel::Incomplete,
         }
@@ -48,14 +63,44 @@ impl Hindrance {
 }
 
 impl Unsimulated {
-    pub fn find(simulation: &Simulation) -> Option<Self> {
-        if is_out_of_reach(simulation, Target::QueryFrontend) {
-            return Some(Self::NoQueryFrontend);
-        }
-        if is_out_of_reach(simulation, Target::IndexGateway) {
-            return Some(Self::NoIndexGateway);
-        }
+    pub fn list(simulation: &Simulation) -> impl Iterator<Item = Self> + use<> {
+        /// Loki's default for `creation_grace_period`, in nanoseconds.
+        const MAX_CLOCK_LAG: i64 = 600_000_000_000;
 
+        let is_behind = |pod: &Pod| {
+            pod.clock_offset < -MAX_CLOCK_LAG && !pod.foreign && pod.target.has_distributor() && pod.is_up()
+        };
+        // If no scheduler runs, simulated queries fail too.
+        let is_scheduler_cut_off = !simulation.world.network.is_healthy()
+            && [Target::Backend, Target::QueryScheduler].iter().any(|it| is_out_of_reach(simulation, *it))
+            && !simulation.lacks_scheduler();
+        // Only a described cluster has Services.
+        let lacks_dns = simulation.world.dns.is_down() && run_settings(simulation).supervisor.is_some();
+
+        let found = [
+            is_out_of_reach(simulation, Target::QueryFrontend).then_some(Self::NoQueryFrontend),
+            is_out_of_reach(simulation, Target::IndexGateway).then_some(Self::NoIndexGateway),
+            is_scheduler_cut_off.then_some(Self::NoScheduler),
+            lacks_dns.then_some(Self::NoDns),
+            simulation.pods.iter().any(is_behind).then_some(Self::ClockBehind),
+            Self::find_in_drain(simulation),
+            Self::find_overlap(simulation),
+        ];
+        found.into_iter().flatten()
+    }
+
+    fn find_in_drain(simulation: &Simulation) -> Option<Self> {
+        let settings = run_settings(simulation);
+        let part = match (settings.lone_distributor, settings.lone_query_pod) {
+            (true, true) => Self::LonePods,
+            (true, false) => Self::LoneDistributor,
+            (false, true) => Self::LoneQueryPod,
+            (false, false) => return None,
+        };
+        (simulation.is_rollout_in_progress() && simulation.pods.iter().any(is_cordoned)).then_some(part)
+    }
+
+    fn find_overlap(simulation: &Simulation) -> Option<Self> {
         let settings = run_settings(simulation);
         if settings.supervisor != Some(Supervisor::RollingDeployment) || !simulation.is_rollout_in_progress()
         {

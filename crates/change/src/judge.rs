@@ -59,6 +59,7 @@ impl JudgedEvent {
         let is_same = self.event == Event::Upgrade
             && self.outcome.unsimulated.is_none()
             && !depends_on_node
+            && shape.lone_pods().next().is_none()
             && eviction_order(shape) == shape.strategy;
         is_same.then(|| self.clone().into_drain())
     }

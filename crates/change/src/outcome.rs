@@ -84,6 +84,15 @@ pub enum AssumedTime {
 pub enum Unsimulated {
     NoQueryFrontend,
     NoIndexGateway,
+    /// It runs, but no querier can reach it.
+    NoScheduler,
+    NoDns,
+    /// A distributor's clock is so far behind that lines seem to be from the future.
+    ClockBehind,
+    /// A drain also evicts the only distributor, the only pod of a kind that queries need, or both.
+    LoneDistributor,
+    LoneQueryPod,
+    LonePods,
     /// A Deployment's new pod runs before the old one stops.
     OverlappingPods,
     /// The same, but both want one volume. The outcome is that of stopping the old one first.

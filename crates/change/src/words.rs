@@ -118,6 +118,18 @@ impl Unsimulated {
             Self::NoIndexGateway => {
                 "No index gateway can be reached. Real queries need it, but simulated ones don’t."
             }
+            Self::NoScheduler => {
+                "No query scheduler can be reached. Real queries wait for one, but simulated ones don’t."
+            }
+            Self::NoDns => {
+                "Clients, a gateway and Loki’s parts find each other by name. Here, only gossip needs DNS."
+            }
+            Self::ClockBehind => {
+                "By default, Loki rejects lines that are over 10 minutes ahead of its clock. That isn’t simulated."
+            }
+            Self::LoneDistributor | Self::LoneQueryPod | Self::LonePods => {
+                "A drain also evicts a component that runs only once, which adds a short outage."
+            }
             Self::OverlappingPods => {
                 "The Deployment starts the new pod first, which isn’t simulated. If it has no readiness probe, requests fail while Loki starts."
             }

@@ -6,7 +6,7 @@ mod run;
 
 use ringside_engine::dskit::ring::{push_quorum, query_quorum, query_spare_zones};
 use ringside_engine::internal::{Folders, Lifetime};
-use ringside_engine::sim::StoreKind;
+use ringside_engine::sim::{StoreKind, Target};
 
 use crate::facts::tuning::{Tunable, Tuning};
 use crate::facts::{
@@ -226,6 +226,12 @@ impl ClusterShape {
     /// Whether an upgrade stops all ingesters together, as `docker compose up` does.
     pub fn is_replaced_at_once(self) -> bool {
         self.platform == InstallMethod::Compose && self.machines() == Machines::One
+    }
+
+    /// The kinds with a single pod that requests pass.
+    pub fn lone_pods(self) -> impl Iterator<Item = Target> {
+        let lone = OTHER_TARGETS.into_iter().zip(self.other_pods).filter(|(_, count)| *count == Some(1));
+        lone.map(|(target, _)| target).filter(|target| !matches!(target, Target::Compactor | Target::Ruler))
     }
 
     /// Whether a crash deletes a folder with this lifetime. Docker restarts a container with its files.

@@ -64,10 +64,8 @@ pub fn describe_newer(shape: ClusterShape) -> String {
 
 /// The kinds with a single pod that requests pass, except for those whose restart a page has `counted`.
 pub fn describe_lone_pods(shape: ClusterShape, counted: &[Target]) -> String {
-    let is_named =
-        |target: &Target| !counted.contains(target) && !matches!(target, Target::Compactor | Target::Ruler);
-    let lone = OTHER_TARGETS.into_iter().zip(shape.other_pods).filter(|(_, count)| *count == Some(1));
-    let names: Vec<_> = lone.map(|(target, _)| target).filter(is_named).map(Target::name).collect();
+    let names: Vec<_> =
+        shape.lone_pods().filter(|target| !counted.contains(target)).map(Target::name).collect();
     if names.is_empty() {
         return String::new();
     }

@@ -4,10 +4,11 @@
 use ringside_change::outcome::LineOutcome;
 use ringside_engine::base::text::{format_list, join_sentences};
 use ringside_engine::base::time::DurationStyle;
+use ringside_engine::sim::Target;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
 
 use super::format::describe_share;
-use crate::comparison::ClusterComparison;
+use crate::comparison::{ClusterComparison, SimulatedUpgrade};
 use crate::rollout::service_gaps;
 use crate::rollout::service_gaps::ServiceGap;
 
@@ -69,8 +70,8 @@ pub(crate) fn describe_side_effects(comparison: &ClusterComparison) -> String {
 
 /// A clause for a rollout in which nothing fails in the ring. Requests may still fail before they reach it.
 pub(crate) fn describe_availability(comparison: &ClusterComparison) -> &'static str {
-    let reaches_ring = service_gaps::find_gaps(comparison).is_empty()
-        && service_gaps::components_needing_client_retries(comparison).is_empty();
+    let reaches_ring =
+        service_gaps::find_gaps(comparison).is_empty() && describe_client_retries(comparison).is_empty();
     if reaches_ring { "no request fails" } else { "the ingesters stay available" }
 }
 
@@ -78,10 +79,24 @@ pub(crate) fn describe_availability(comparison: &ClusterComparison) -> &'static 
 /// none.
 pub(crate) fn describe_client_retries(comparison: &ClusterComparison) -> String {
     match &service_gaps::components_needing_client_retries(comparison)[..] {
+        [] if replaces_query_pods(comparison) => {
+            "The pods that answer queries restart too, so some queries need a retry.".to_owned()
+        }
         [] => String::new(),
         names => format!(
             "Requests are also sent to {} pods that aren’t ready (publishNotReadyAddresses), so clients have to retry some.",
             format_list(names)
         ),
     }
+}
+
+/// Where queries fail anyway, that says more.
+fn replaces_query_pods(comparison: &ClusterComparison) -> bool {
+    let answers_queries = |target: &Target| target.has_querier() || *target == Target::QueryFrontend;
+    let do_queries_work = |run: &SimulatedUpgrade| !run.verdict.queries.has_failures();
+
+    comparison.restarts_pods()
+        && comparison.transition.restarted_targets.iter().any(answers_queries)
+        && comparison.simulation.as_ref().is_some_and(do_queries_work)
+        && service_gaps::find_gaps(comparison).is_empty()
 }

@@ -15,7 +15,7 @@ use ringside_engine::sim::experiment::rolling_update::RequestKind::{Pushes, Quer
 use serde::Serialize;
 
 use super::format::describe_share;
-use super::side_effects::describe_gaps;
+use super::side_effects::{describe_client_retries, describe_gaps};
 use crate::comparison::{ClusterComparison, SimulatedUpgrade};
 use crate::deployment::{
     DeployedCluster, HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, REPLICATION_FACTOR_KEY, RolloutStrategy,
@@ -177,8 +177,10 @@ fn rollout_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
     };
     let failures = describe_rollout_failures(comparison);
     let is_worse = !failures.is_empty();
+    let nothing =
+        if describe_client_retries(comparison).is_empty() { "nothing" } else { "nothing, if clients retry" };
     let failure_text =
-        if is_worse { Some(failures.join("; ")) } else { simulation.map(|_| "nothing".to_owned()) };
+        if is_worse { Some(failures.join("; ")) } else { simulation.map(|_| nothing.to_owned()) };
     let simulator_link = simulation.and_then(|run| run.simulator_link.clone());
     let is_stuck = simulation.is_some_and(|run| !run.outcome.finished);
     let row = |key, what| PlanRow { watch: simulator_link.clone(), ..new_row(key, what, cause) };

@@ -56,6 +56,9 @@ pub fn cause_sentences(
         Cause::NotReady => "The Service waits until a pod is Ready.".to_owned(),
         Cause::Retrying => "First tries fail, and the query frontend tries again.".to_owned(),
         Cause::Hindered(Hindrance::Unsimulated(part)) => part.explain().to_owned(),
+        Cause::Hindered(Hindrance::Rollout) => {
+            "A real upgrade also replaces the pods that answer queries.".to_owned()
+        }
         Cause::Hindered(Hindrance::ObjectStoreDown) => return describe_object_store(simulation),
         Cause::Hindered(Hindrance::StaleEndpoint(endpoint)) if unit == Unit::Container => {
             format!("Some are still sent to {}.", name(&endpoint.pod))

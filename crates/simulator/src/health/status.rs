@@ -225,7 +225,7 @@ impl RequestHealth {
                     format!("{requests} may fail briefly")
                 }
                 Hindrance::Unsimulated(_) | Hindrance::ObjectStoreDown => format!("{requests} may fail"),
-                Hindrance::StaleEndpoint(_) => format!("some {requests} need a retry"),
+                Hindrance::StaleEndpoint(_) | Hindrance::Rollout => format!("some {requests} need a retry"),
             },
             _ if self.stray_failure_at().is_some() => format!("some {requests} failed"),
             _ if self.cause == Some(Cause::Unheard) => format!("{requests} work for now"),

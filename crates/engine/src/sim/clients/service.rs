@@ -149,18 +149,18 @@ impl Simulation {
 
     /// Fails a request that no pod can take, unless the simulated cluster has no pods for its kind at all.
     fn refuse(&mut self, request: &Request) {
-        const NO_QUERIER: &str = "no querier is running";
+        const REFUSED: &str = "connect: connection refused";
 
         let is_missed = |has_job| self.have_clients_begun() && self.has_group(has_job);
         match request {
             Request::Push(_) if is_missed(Target::has_distributor) => {
-                self.world.fail_at_client(request, "no distributor is running");
+                self.world.fail_at_client(request, REFUSED);
             }
             Request::Query { failed_tries } if self.world.settings.query_tries > 1 && self.has_frontend() => {
-                self.world.end_query_try(*failed_tries, Some(NO_QUERIER));
+                self.world.end_query_try(*failed_tries, Some("context deadline exceeded"));
             }
             Request::Query { .. } if is_missed(Target::has_querier) => {
-                self.world.fail_at_client(request, NO_QUERIER);
+                self.world.fail_at_client(request, REFUSED);
             }
             Request::Push(_) | Request::Query { .. } => {}
         }

@@ -53,6 +53,12 @@ pub struct RunSettings {
     /// What restarts Loki. With it, `scale` leaves a killed pod down, and Services notice a silent node late.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub supervisor: Option<Supervisor>,
+    /// Whether the cluster has only one distributor. It changes no run, but in a drain, pushes aren't said to work.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub lone_distributor: bool,
+    /// The same for a kind of pod that queries need.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub lone_query_pod: bool,
     /// What isn't known of the cluster. It changes no run, but log lines aren't called safe.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub omission: Option<Omission>,
@@ -146,6 +152,8 @@ impl Default for RunSettings {
             stored_logs: false,
             liveness_limit: None,
             supervisor: None,
+            lone_distributor: false,
+            lone_query_pod: false,
             omission: None,
         }
     }
