@@ -9,6 +9,7 @@
 pub mod assumptions;
 pub mod cell;
 pub mod cluster;
+pub mod condition;
 pub mod course;
 pub mod driver;
 pub mod event;

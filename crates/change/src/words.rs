@@ -9,6 +9,9 @@ use ringside_engine::sim::Options;
 use super::event::Event;
 use super::outcome::{AssumedTime, Outcome, Unsimulated};
 
+/// The sentence for a total loss.
+pub const ALL_LOST: &str = "all stored logs are lost";
+
 /// What the reader calls a pod with an ingester.
 pub const fn pod_noun(shape: ClusterShape) -> &'static str {
     match (shape.mode(), shape.platform) {

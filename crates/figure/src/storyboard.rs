@@ -33,6 +33,7 @@ pub struct Storyboard {
     pub panels: Vec<Panel>,
     /// What the run assumes or leaves out, and what qualifies a verdict.
     notes: String,
+    may_have_long_outage: bool,
 }
 
 pub struct Panel {
@@ -63,6 +64,7 @@ impl Storyboard {
             steps: block.steps().to_vec(),
             times,
             panels: Vec::new(),
+            may_have_long_outage: false,
         })
     }
 
@@ -119,6 +121,10 @@ impl Storyboard {
             (None, Duration::ZERO) => "at the start".to_owned(),
             (None, _) => format!("after {}", describe_time(elapsed)),
         };
+        // A label may stand for a week, and the run only has its minutes.
+        self.may_have_long_outage |= label.is_some() && stretch.ends_in_outage();
+        let verdicts =
+            if self.may_have_long_outage { stretch.verdicts_after_long_outage() } else { stretch.verdicts() };
         self.panels.push(Panel {
             elapsed,
             clock: label.unwrap_or_else(|| (Instant::START + elapsed).format_stopwatch(0)),
@@ -127,7 +133,7 @@ impl Storyboard {
                 caption: step.caption.spans(),
                 time,
                 content,
-                verdicts: stretch.verdicts(),
+                verdicts,
                 errors: stretch.errors(),
             },
         });

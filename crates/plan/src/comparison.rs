@@ -4,13 +4,13 @@ use ringside_change::outcome::Outcome;
 use ringside_change::tolerance::{LossImpact, RingMember, Rings};
 use ringside_change::upgrade::Upgrade;
 use ringside_cluster::endpoints::ring::RingPage;
-use ringside_cluster::facts::{ASSUMED_FLUSH_SECS, Fact, Judgement, LineHarm, Mode, Wal};
+use ringside_cluster::facts::{ASSUMED_FLUSH_SECS, Mode};
 use ringside_config::{
     CHART_KEY, ConfigChange, ConfigValue, EffectiveValue, diff_configs, find_unexplained_change,
     is_loki_value,
 };
 use ringside_engine::dskit::ring::DisplayedState;
-use ringside_engine::internal::{Lifetime, LoadChange};
+use ringside_engine::internal::LoadChange;
 use ringside_engine::sim::PodGroup;
 use ringside_engine::sim::experiment::rolling_update::RolloutOutcome;
 

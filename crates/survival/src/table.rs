@@ -64,7 +64,9 @@ impl Table {
             cluster.set_storage(&Fact::Unknown(Reason::NotInFiles, stores));
         }
         if cluster.lists_unready_pods == Fact::ABSENT {
-            cluster.lists_unready_pods = Fact::Unknown(Reason::NotInFiles, vec![true, false]);
+            // A lone pod is away for longer if requests wait until it is Ready.
+            let lists_them = cluster.ingesters.assumed() != Some(1);
+            cluster.lists_unready_pods = Fact::Unknown(Reason::NotInFiles, vec![lists_them, !lists_them]);
         }
         let shape = ClusterShape::settle(&cluster);
         let has_service = shape.has_ingesters_behind_service() && shape.platform.is_kubernetes();

@@ -37,7 +37,7 @@ fn values_become_a_story_and_back_undoes_that() {
     page.click("#mine [value=read]");
     page.wait_for_text(CAPTION, "The pod is running.");
     page.click("ringside-figure >> nav > button:last-child");
-    page.wait_for_text(VERDICTS, "Stored logs are lost");
+    page.wait_for_text(VERDICTS, "All stored logs are lost");
     page.wait_for_text("#mirror .current", "Its node and disk are lost");
 
     page.click("#destinations [value=github]");

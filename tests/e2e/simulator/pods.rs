@@ -129,7 +129,7 @@ fn the_one_pod_of_what_if_has_no_store_and_loses_every_line_with_its_disk() {
     page.wait_for_text("[data-testid=side-cluster]", "One pod");
     page.wait_for_text("[data-testid=suggestion-0]", "Lose its disk");
     page.click("[data-testid=suggestion-0]");
-    page.wait_for_text(SUMMARY, "All earlier logs are lost");
+    page.wait_for_text(SUMMARY, "All stored logs are lost");
     assert!(!page.text(SUMMARY).contains("are flushed"));
     assert_eq!(page.count("#object-store"), 0);
     assert_eq!(

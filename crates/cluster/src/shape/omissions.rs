@@ -5,7 +5,7 @@ use ringside_engine::internal::{Lifetime, Omission};
 use ringside_engine::sim::Target;
 
 use super::{ClusterShape, Strategy};
-use crate::facts::{ClaimDeletion, Machines, Minio, Mode, Newer, OTHER_TARGETS, Recovery};
+use crate::facts::{ClaimDeletion, Machines, Minio, Mode, Newer, Recovery};
 
 const SHARED_DISK: &str =
     "The chunks are on a disk. Unless all pods share it, queries can’t read all flushed lines.";

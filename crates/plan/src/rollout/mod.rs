@@ -10,6 +10,7 @@ use std::time::Duration;
 use ringside_change::cluster::POD_REPLACEMENT;
 use ringside_change::outcome::{AssumedTime, LineOutcome, Outcome};
 use ringside_change::upgrade::{MAX_PODS_PER_SET, Upgrade};
+use ringside_cluster::facts::LineHarm;
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::internal::CLIENT_PATIENCE_SECS;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;

@@ -2,6 +2,7 @@
 
 use ringside_change::lines::LineVerdict;
 use ringside_change::outcome::{AssumedTime, LineOutcome};
+use ringside_change::words::ALL_LOST;
 use ringside_cluster::shape::omissions::explain_omission;
 use ringside_draw::pods::unit::Unit;
 use ringside_draw::timeline::{LineLevel, format_share};
@@ -29,7 +30,7 @@ impl LineStatus {
             LineLevel::Dropped if !self.has_refused => "clients may have dropped log lines",
             LineLevel::Dropped => "clients may drop log lines",
             LineLevel::Hidden => "some log lines are hidden",
-            LineLevel::Lost if self.are_all_lost() => "all earlier logs are lost",
+            LineLevel::Lost if self.are_all_lost() => ALL_LOST,
             LineLevel::Lost => "some log lines are lost",
         }
     }

@@ -27,7 +27,7 @@ use std::time::Duration;
 
 use losses::describe_still_lost;
 use outlook::{failure_clause, has_observed_failures, is_all_well, next_loss_warning, observed_note};
-use ringside_change::words::{describe_standstill, describe_until};
+use ringside_change::words::{ALL_LOST, describe_standstill, describe_until};
 use ringside_draw::pods::unit::Unit;
 use ringside_draw::ring::{
     FaultyLink, IngesterView, LinkFaultKind, MAX_COLOURED, MAX_INGESTERS_FOR_GOSSIP, RingEntry, RingView,
@@ -249,8 +249,8 @@ impl<'r> Narrator<'r> {
         let have_given_up = lines.level == LineLevel::Dropped && !lines.has_refused;
         let text = match (text, lines.level) {
             _ if self.has_headline && lines.are_all_lost() => {
-                let text =
-                    Sentences::new("All earlier logs are lost.").chain(lines.advice(self.simulation()));
+                let text = Sentences::new(format!("{}.", capitalize_ascii(ALL_LOST)))
+                    .chain(lines.advice(self.simulation()));
                 return Some(text.then(self.describe_outage()));
             }
             (Some(text), _) if self.has_headline && have_given_up => text.then(DROPPED_LINES),

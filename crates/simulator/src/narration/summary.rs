@@ -3,11 +3,12 @@
 use std::ops::Range;
 use std::time::Duration;
 
+use ringside_change::condition::Condition;
 use ringside_change::course::Moment;
 use ringside_change::outcome::{
     AssumedTime, LineOutcome, Outcome, RequestLevel, RequestOutcome, Unsimulated, UntilRepaired,
 };
-use ringside_change::words::{describe_standstill, describe_until};
+use ringside_change::words::{ALL_LOST, describe_standstill, describe_until};
 use ringside_cluster::shape::omissions::explain_omission;
 use ringside_draw::pods::strip::PodStrip;
 use ringside_draw::pods::unit::Unit;
@@ -17,6 +18,7 @@ use ringside_engine::base::text::plural;
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{ChunkStorage, Omission, Repair, capitalize_ascii, run_settings};
 use ringside_engine::loki::service::Availability;
+use ringside_engine::sim::experiment::rolling_update::RequestKind;
 use ringside_engine::sim::{Simulation, Target};
 
 use super::split::explain_lasting_split;
@@ -28,6 +30,9 @@ use crate::pods::strip::make_strip;
 use crate::run::branch::Branch;
 use crate::run::health_history::HealthProbe;
 use crate::view::cluster_picture::ClusterDiagram;
+
+/// Requests can fail once more while the news of a repair spreads.
+const MIN_RECOVERY: Duration = Duration::from_secs(20);
 
 /// For example, `simple scalable · 3 ingesters · replication factor 3 · object store`.
 pub fn describe_cluster(simulation: &Simulation) -> String {
@@ -124,9 +129,6 @@ impl<'a> Stretch<'a> {
     }
 
     fn failure(&self, request: ClientRequest) -> Option<Failure> {
-        /// Requests can fail once more while the news of a repair spreads.
-        const MIN_RECOVERY: Duration = Duration::from_secs(20);
-
         let kind = request.kind();
         if self.last.level(kind).has_failures() {
             return Some(Failure::Lasting);
@@ -194,6 +196,23 @@ impl<'a> Stretch<'a> {
         requests.into_iter().chain(self.run.line_status().map(|lines| self.describe_lines(lines))).collect()
     }
 
+    /// Whether pushes still fail at the end.
+    pub fn ends_in_outage(&self) -> bool {
+        self.failure(ClientRequest::Push) == Some(Failure::Lasting)
+    }
+
+    /// The verdicts if an outage may have been far longer than in the run.
+    pub fn verdicts_after_long_outage(&self) -> Vec<Verdict> {
+        let mut verdicts = self.verdicts();
+        if let Some(lines) =
+            verdicts.get_mut(ClientRequest::ALL.len()).filter(|lines| lines.tone == Tone::Works)
+        {
+            *lines =
+                verdict(Tone::Warns, "some log lines may be missing", "if the outage outlasted the retries");
+        }
+        verdicts
+    }
+
     /// The sentences that qualify the verdicts.
     pub fn notes(&self) -> Vec<String> {
         let mut notes = vec![describe_standstill(self.outcome, &self.run.simulation().world.options)];
@@ -249,6 +268,18 @@ impl<'a> Stretch<'a> {
             _ if last == RequestLevel::Retried || health.cause == Some(Cause::Unheard) => {
                 verdict(Tone::Warns, &health.label(request), "")
             }
+            _ if first == RequestLevel::Incomplete
+                && let Some(secs) = self.has_lasted(request.kind(), first) =>
+            {
+                verdict(
+                    Tone::Warns,
+                    &format!("{name} are complete again"),
+                    &format!("after {}", format_outage(secs)),
+                )
+            }
+            _ if first == RequestLevel::Unknown && self.has_lasted(request.kind(), first).is_some() => {
+                self.describe_past_hindrance(request, first)
+            }
             _ if worst > first.max(RequestLevel::NoSpare) && !first.has_failures() => {
                 self.describe_past_hindrance(request, worst)
             }
@@ -281,6 +312,23 @@ impl<'a> Stretch<'a> {
         verdict(Tone::Warns, &format!("{name} work"), note)
     }
 
+    /// For how many seconds requests were at this level, if that is more than the news of a repair takes to spread.
+    fn has_lasted(&self, kind: RequestKind, level: RequestLevel) -> Option<u64> {
+        let spans = self.spans.iter().filter(|(_, moment)| moment.level(kind) == level);
+        let time: Duration = spans.map(|(time, _)| time.end.since(time.start)).sum();
+        (time >= MIN_RECOVERY).then_some(time.as_secs())
+    }
+
+    /// A step may only have a part of an outage, whose length then says nothing about the clients.
+    fn condition(&self, lines: &LineStatus) -> Option<Condition> {
+        let is_whole = !lines.has_refused && self.failure(ClientRequest::Push) == Some(Failure::Passing);
+        match Condition::of_requests(self.outcome) {
+            Some(Condition::RetryFor { .. }) if !is_whole => Some(Condition::Retry),
+            None if lines.has_refused => Some(Condition::Retry),
+            condition => condition,
+        }
+    }
+
     fn describe_lines(&self, lines: &LineStatus) -> Verdict {
         let tone = match lines.severity() {
             Availability::Works => Tone::Works,
@@ -290,13 +338,21 @@ impl<'a> Stretch<'a> {
         let were_hidden =
             self.outcome.lines == LineOutcome::Hidden && self.first.lines.outcome != LineOutcome::Hidden;
         match lines.level {
-            _ if self.outcome.lines == LineOutcome::AllLost => {
-                verdict(Tone::Fails, "stored logs are lost", "all that were on the disk")
-            }
+            _ if self.outcome.lines == LineOutcome::AllLost => verdict(Tone::Fails, ALL_LOST, ""),
             LineLevel::Safe if were_hidden => {
                 verdict(Tone::Warns, "no log lines are lost", "some were hidden for a while")
             }
-            LineLevel::Safe if lines.has_refused => verdict(tone, "log lines are safe", "if accepted"),
+            LineLevel::Safe if self.has_lasted(RequestKind::Queries, RequestLevel::Incomplete).is_some() => {
+                verdict(Tone::Warns, "no log lines are lost", "some were hidden for a while")
+            }
+            LineLevel::Safe if let Some(condition) = self.condition(lines) => {
+                let exception = if lines.rests_on_replay { ", with one exception" } else { "" };
+                let tone = if condition.is_usual() { tone } else { Tone::Warns };
+                verdict(tone, "log lines are safe", &format!("if {}{exception}", condition.describe()))
+            }
+            LineLevel::Hidden if lines.verdict.outcome == LineOutcome::Dropped => {
+                verdict(tone, lines.label(), "and clients may have dropped others")
+            }
             LineLevel::Dropped if !lines.has_refused => {
                 verdict(tone, "some log lines may be missing", "clients may have given up")
             }

@@ -113,6 +113,9 @@ fn list_run_settings(settings: RunSettings) -> [String; 11] {
         skips_empty_wal: _,
         stored_logs: _,
         supervisor: _,
+        one_machine: _,
+        lone_distributor: _,
+        lone_query_pod: _,
         omission: _,
     } = settings;
     [

@@ -104,32 +104,37 @@ fn is_unknown(query: &WhatIfQuery, name: &str) -> bool {
 }
 
 pub(crate) fn describe_value(query: &WhatIfQuery, name: &str) -> String {
+    capitalize(&name_value(query, name))
+}
+
+/// For the middle of a sentence.
+pub(crate) fn name_value(query: &WhatIfQuery, name: &str) -> String {
     let shape = query.shape().deployed();
     let words = match (name, query.text_value(name)) {
-        ("storage", "unknown") if shape.ingesters > 1 => "An object store",
+        ("storage", "unknown") if shape.ingesters > 1 => "an object store",
         ("chart", _) if shape.platform == InstallMethod::Compose => "Compose",
-        ("chart", _) if shape.platform == InstallMethod::Manifests => "Manifests",
-        ("chart", _) if shape.platform == InstallMethod::Process => "A configuration",
+        ("chart", _) if shape.platform == InstallMethod::Manifests => "manifests",
+        ("chart", _) if shape.platform == InstallMethod::Process => "a configuration",
         ("chart", "unknown") => "Helm",
         ("unready_pods", _) if !shape.platform.is_kubernetes() => "Loki’s port",
-        _ if is_unknown(query, name) => "Unknown",
+        _ if is_unknown(query, name) => "unknown",
         ("ingesters", _) if shape.zones > 1 => &format!("{} in {} zones", shape.ingesters, shape.zones),
         ("mode", _) => shape.mode().name(),
-        ("storage", "object-store") => "An object store",
-        ("storage", "filesystem") if !shape.platform.is_kubernetes() => "A local folder",
-        ("storage", "empty-dir") if !shape.platform.is_kubernetes() => "A folder that isn’t kept",
-        ("storage", "filesystem") => "The pod’s disk",
-        ("storage", "own-volume") => "Their own volume",
-        ("storage", _) => "An emptyDir",
-        ("unready_pods", "on") => "All pods",
+        ("storage", "object-store") => "an object store",
+        ("storage", "filesystem") if !shape.platform.is_kubernetes() => "a local folder",
+        ("storage", "empty-dir") if !shape.platform.is_kubernetes() => "a folder that isn’t kept",
+        ("storage", "filesystem") => "the pod’s disk",
+        ("storage", "own-volume") => "their own volume",
+        ("storage", _) => "an emptyDir",
+        ("unready_pods", "on") => "all pods",
         ("unready_pods", _) => "Ready pods",
         ("chart", "grafana") => "Grafana’s chart",
-        ("chart", "community") => "Community chart",
-        ("chart", "retired") => "A retired chart",
-        ("chart", "older-community") => "Community, before 18.10",
+        ("chart", "community") => "community chart",
+        ("chart", "retired") => "a retired chart",
+        ("chart", "older-community") => "community, before 18.10",
         (_, value) => value,
     };
-    capitalize(&words.replace('-', " "))
+    words.replace('-', " ")
 }
 
 /// All facts in one line.

@@ -68,7 +68,7 @@ pub(super) fn list_bars(column: Column, judged: &JudgedEvent, axis: &Axis) -> Ve
 
 fn describe_lines(level: LineLevel, judged: &JudgedEvent) -> (&'static str, &'static str) {
     match level {
-        LineLevel::Lost if judged.outcome.lines == LineOutcome::AllLost => ("fails", "all earlier ones lost"),
+        LineLevel::Lost if judged.outcome.lines == LineOutcome::AllLost => ("fails", "all stored ones lost"),
         LineLevel::Lost => ("fails", "recent ones lost"),
         LineLevel::Dropped => ("fails partly", "some dropped"),
         LineLevel::Hidden => ("warns", "some hidden"),

@@ -1,11 +1,8 @@
 //! The table for the command line: all of it, or as much as fits on one screen. No WASM module uses this.
 
 use ringside_change::cell::Cell;
-use ringside_change::event::Event;
 use ringside_change::footnotes::Footnotes;
-use ringside_change::outcome::{Column, LineOutcome, Outcome, RequestLevel, RequestOutcome, Unsimulated};
-use ringside_change::words::round_outage;
-use ringside_cluster::shape::ClusterShape;
+use ringside_change::outcome::Column;
 use ringside_engine::base::document::{BlockRole, Document, DocumentWriter as _, Style};
 use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_engine::internal::{Mark, Table as TextTable, TableCell};
@@ -15,26 +12,10 @@ use super::report::SurvivalReport;
 use super::table::QueryTable;
 use super::words::NO_REMEDY;
 use crate::WhatIfAnswer;
-use crate::cluster::strip::describe_value;
+use crate::cluster::strip::name_value;
 use crate::notes::SERVED_ACCURACY_PAGE;
 
 const FIRST: &str = "First: ";
-
-/// Like `of`, in fewer words. Every condition stays.
-fn word_briefly(column: Column, event: Event, outcome: Outcome, shape: ClusterShape) -> Cell {
-    let cell = Cell::of(column, event, outcome, shape);
-    let text = match column {
-        Column::Lines => shorten_lines(event, outcome),
-        _ if outcome.unsimulated == Some(Unsimulated::OverlappingPods) => None,
-        Column::Pushes => shorten_requests(event, outcome.pushes, shape),
-        Column::Queries if outcome.queries.level == RequestLevel::Retried => None,
-        Column::Queries => shorten_requests(event, outcome.queries, shape),
-    };
-    match text {
-        Some(text) => Cell { text, detail: "", ..cell },
-        None => cell,
-    }
-}
 
 fn mark_of(cell: &Cell) -> Mark {
     match cell.tone {
@@ -44,70 +25,18 @@ fn mark_of(cell: &Cell) -> Mark {
     }
 }
 
-/// Capitals set a loss apart from an outage, which has the same mark.
-fn to_phrase(worded: &Cell) -> String {
-    let mut cell = Cell { text: worded.text.clone(), condition: None, ..*worded };
-    if let Some(first) = cell.text.get_mut(..1) {
-        first.make_ascii_lowercase();
-    }
-    if worded.tone == "loses" {
-        cell.text = cell.text.replacen("lost", "LOST", 1);
-    }
-    cell.to_text().replace(" · ", ", ")
-}
-
-fn shorten_requests(event: Event, requests: RequestOutcome, shape: ClusterShape) -> Option<String> {
-    let time = match round_outage(requests.failing_seconds) {
-        Some(time) => format!("~{time}"),
-        None => "briefly".to_owned(),
-    };
-    Some(match requests.level {
-        RequestLevel::NoSpare if shape.spare() > Some(0) => "no spare".to_owned(),
-        RequestLevel::Work | RequestLevel::NoSpare if event == Event::ObjectStoreOutage => {
-            "while memory lasts".to_owned()
-        }
-        RequestLevel::Retried => "some retry".to_owned(),
-        RequestLevel::Incomplete => "partial, fail if it hangs".to_owned(),
-        RequestLevel::SomeFail if requests.until.is_none() => format!("some fail {time}"),
-        RequestLevel::Fail if requests.until.is_none() => format!("fail {time}"),
-        RequestLevel::SomeFail => "some fail until fixed".to_owned(),
-        // With “fail”, the labels would wrap, and the table would outgrow a screen.
-        RequestLevel::Fail => "until fixed".to_owned(),
-        _ => return None,
-    })
-}
-
-fn shorten_lines(event: Event, outcome: Outcome) -> Option<String> {
-    let needs_retries = outcome.pushes.has_failures() || outcome.pushes.level == RequestLevel::Retried;
-    let text = match outcome.lines {
-        LineOutcome::Safe if outcome.pushes.until.is_some() => return None,
-        LineOutcome::Safe if needs_retries => "safe if retried",
-        LineOutcome::Safe => "safe",
-        LineOutcome::Hidden | LineOutcome::NewHidden if outcome.pushes.level >= RequestLevel::Retried => {
-            "some hidden, kept if retried"
-        }
-        LineOutcome::Hidden if event == Event::ObjectStoreOutage => "older hidden",
-        LineOutcome::Hidden => "recent hidden",
-        LineOutcome::NewHidden => "new ones hidden",
-        LineOutcome::Dropped => "some dropped",
-        LineOutcome::UnflushedLost if outcome.rests_on.is_none() => "recent lost",
-        _ => return None,
-    };
-    Some(text.to_owned())
-}
-
 impl QueryTable {
     /// `None` if the event can't happen. Of two outcomes, it has the worse one, and a footnote has their conditions.
     fn marked_cell(&self, row: usize, column: Column, notes: &mut Footnotes) -> Option<TableCell> {
-        let cells = self.cells_worded_by(row, column, word_briefly);
+        let cells = self.cells(row, column);
         let (worst, others) = cells.split_first()?;
         let mut sentences = Vec::new();
         sentences.extend(worst.condition.as_deref().map(|condition| format!("{}.", capitalize(condition))));
         for other in others {
             let condition = other.condition.as_deref().unwrap_or("or");
-            sentences.push(format!("{}: {}.", capitalize(condition), to_phrase(other)));
+            sentences.push(format!("{}: {}.", capitalize(condition), other.short));
         }
-        Some(mark_of(worst).cell(to_phrase(worst) + &notes.add(sentences.join(" "))))
+        Some(mark_of(worst).cell(worst.short.clone() + &notes.add(sentences.join(" "))))
     }
 
     fn add_brief_table(&self, document: &mut Document) {
@@ -131,12 +60,12 @@ impl QueryTable {
 
     fn describe_brief_facts(&self) -> String {
         let query = &self.query;
-        let value = |name| describe_value(query, name).to_lowercase();
+        let value = |name| name_value(query, name);
         format!(
             "Ingesters: {} · copies: {} · chunks: {} · volumes: {}",
             value("ingesters"),
             value("replication_factor"),
-            value("storage").replace("emptydir", "emptyDir"),
+            value("storage"),
             value("volumes")
         )
     }

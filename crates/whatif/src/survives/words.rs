@@ -24,8 +24,6 @@ use crate::notes::{REFUSED_LINES, describe_unflushed_time};
 
 pub(crate) const NO_REMEDY: &str = "None of the usual changes improves these answers";
 
-type Wording = fn(Column, Event, Outcome, ClusterShape) -> Cell;
-
 impl QueryTable {
     pub(super) fn title(&self, row: usize) -> String {
         let shape = self.given().shape;
@@ -34,10 +32,6 @@ impl QueryTable {
 
     /// The worst outcome, and then a better one if an unknown setting allows that. Empty if the event can't happen.
     pub(super) fn cells(&self, row: usize, column: Column) -> Vec<Cell> {
-        self.cells_worded_by(row, column, Cell::of)
-    }
-
-    pub(super) fn cells_worded_by(&self, row: usize, column: Column, word: Wording) -> Vec<Cell> {
         let event = Event::of_table(self.given().shape)[row];
         let outcomes =
             self.variants.iter().zip(&self.rows[row]).filter_map(|(it, outcome)| Some((it, (*outcome)?)));
@@ -55,7 +49,8 @@ impl QueryTable {
         let best = comparable.min_by_key(harm).unwrap_or(worst);
 
         let pair = [worst, best];
-        let mut cells = Vec::from(pair.map(|(variant, outcome)| word(column, event, outcome, variant.shape)));
+        let mut cells =
+            Vec::from(pair.map(|(variant, outcome)| Cell::of(column, event, outcome, variant.shape)));
         let differ = match column {
             Column::Pushes => worst.1.pushes.is_far_worse_than(best.1.pushes),
             Column::Queries => worst.1.queries.is_far_worse_than(best.1.queries),
@@ -64,7 +59,8 @@ impl QueryTable {
         if column == Column::Lines && self.query.has_unread_values() {
             for (cell, (_, outcome)) in cells.iter_mut().zip(pair) {
                 if outcome.lines < LineOutcome::Unknown {
-                    *cell = Cell::new("warns", "Unknown", "· none lost as read");
+                    *cell =
+                        Cell::new("warns", "Unknown", "· none lost as read", "unknown, none lost as read");
                 }
             }
         }
@@ -86,10 +82,7 @@ impl QueryTable {
         {
             cells.truncate(1);
             cells[0].condition = Some("otherwise".into());
-            cells.insert(
-                0,
-                Cell { condition: Some("if that takes MinIO".into()), ..Cell::new("loses", "All lost", "") },
-            );
+            cells.insert(0, Cell { condition: Some("if that takes MinIO".into()), ..Cell::all_lost() });
         }
         cells
     }

@@ -4,6 +4,7 @@ use ringside::base::document::{Document, DocumentWriter as _, Style};
 use ringside::base::text::{capitalize, plural};
 use ringside::sim::experiment::ScenarioReport;
 use ringside_draw::sheet::{RequestError, Tone, Verdict};
+use ringside_engine::base::text::join_sentences;
 use ringside_engine::internal::{Mark, Table, TableCell};
 use ringside_figure::storyboard::{Panel, Storyboard};
 use ringside_simulator::narration::retelling::{Chapter, Retelling};
@@ -43,7 +44,8 @@ pub(super) fn to_document(story: &Retelling, report: &ScenarioReport) -> Documen
     add_events(&mut document, &story.events);
     add_errors(&mut document, &story.chapters);
     document.add_paragraph(story.notes.join(" ").trim());
-    add_totals(&mut document, report);
+    let loses_lines = |it: &Chapter| it.verdicts.get(2).is_some_and(|lines| lines.tone == Tone::Fails);
+    add_totals(&mut document, report, story.chapters.iter().any(loses_lines));
     document
 }
 
@@ -96,7 +98,8 @@ fn add_errors(document: &mut Document, chapters: &[Chapter]) {
     }
 }
 
-fn add_totals(document: &mut Document, report: &ScenarioReport) {
+/// The totals leave out lines that are lost outside the run, such as those in MinIO.
+fn add_totals(document: &mut Document, report: &ScenarioReport, has_loss: bool) {
     let summary = report.to_json();
     let totals = &report.simulation.world.ledger.tally;
     let pushes = totals.pushes_ok + totals.pushes_failed;
@@ -104,13 +107,15 @@ fn add_totals(document: &mut Document, report: &ScenarioReport) {
     document.blank_line();
     if pushes + queries > 0 {
         let lines = match totals.lines_lost {
+            0 if has_loss => String::new(),
             0 => "No accepted line was lost.".to_owned(),
             lost => format!("Accepted lines lost: {lost} of {}.", totals.lines_accepted),
         };
-        document.paragraph(format!(
-            "{} of {pushes} pushes and {} of {queries} queries failed. {lines}",
+        let requests = format!(
+            "{} of {pushes} pushes and {} of {queries} queries failed.",
             totals.pushes_failed, totals.queries_failed
-        ));
+        );
+        document.paragraph(join_sentences([&*requests, &lines]));
     }
 
     let expectations = summary["expectations"].as_array().map_or(&[][..], Vec::as_slice);

@@ -43,7 +43,7 @@ impl FlowPicture {
 
     pub(super) fn describe_loss(&self) -> String {
         let amount = if self.lines.are_all_lost {
-            "All earlier logs".to_owned()
+            "All stored logs".to_owned()
         } else {
             format_amount(self.lines.lost)
         };

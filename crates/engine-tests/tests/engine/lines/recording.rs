@@ -135,6 +135,8 @@ impl Recording {
         let bytes = packed.map(|packed| BASE64_STANDARD.decode(packed).unwrap());
         PodSettings {
             volume: None,
+            new_wal_folder: false,
+            new_chunk_folder: false,
             replication_factor: start.rf,
             zone: start.flag("-ingester.availability-zone").map(str::to_owned),
             zone_awareness_enabled: switch("-distributor.zone-awareness-enabled"),

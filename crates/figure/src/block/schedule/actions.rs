@@ -6,7 +6,6 @@
 use std::net::Ipv4Addr;
 use std::time::Duration;
 
-use ringside_change::cluster::POD_REPLACEMENT;
 use ringside_cluster::facts::times::parse_time;
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{Change, ObjectStoreFault, RunAction, RunStep, run_settings, run_steps};

@@ -135,7 +135,7 @@ fn in_random_runs_the_drawn_amounts_equal_the_engines_account() {
                 assert_eq!(drawn, amount, "{context}: {name}");
                 if amount > 0 && is_shown {
                     let is_all = name == "lost" && lines.are_all_lost;
-                    let amount = if is_all { "All earlier logs".to_owned() } else { format_amount(amount) };
+                    let amount = if is_all { "All stored logs".to_owned() } else { format_amount(amount) };
                     assert!(has_label(&(amount + suffix)), "{context}: {name}");
                     seen.insert(name);
                 }

@@ -2,7 +2,7 @@
 
 use ringside_change::event::Event;
 use ringside_change::judge::JudgedEvent;
-use ringside_change::outcome::{LineOutcome, Outcome};
+use ringside_change::outcome::Outcome;
 use ringside_draw::sheet::Tone;
 use ringside_engine::base::time::Instant;
 use ringside_figure::block::templates::write_row;

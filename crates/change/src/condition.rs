@@ -1,0 +1,72 @@
+//! `Condition`: what has to hold for log lines to fare as an outcome says.
+
+use ringside_cluster::facts::Machines;
+use ringside_cluster::shape::ClusterShape;
+use ringside_engine::internal::Lifetime;
+
+use super::event::Event;
+use super::outcome::{Outcome, RequestLevel};
+use super::words::format_outage;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Condition {
+    /// Pushes may be refused for a reason that no run has.
+    Accepted,
+    Retry,
+    RetryFor {
+        secs: u64,
+    },
+    SeparateMachines,
+    /// On k3s, for one, the default storage class ties a volume to its node.
+    MovableVolume,
+}
+
+impl Condition {
+    /// The one that follows from the run alone.
+    pub fn of_requests(outcome: Outcome) -> Option<Self> {
+        match (outcome.pushes.level, outcome.queries.level) {
+            (RequestLevel::SomeFail | RequestLevel::Fail, _) => {
+                Some(Self::RetryFor { secs: outcome.pushes.failing_seconds })
+            }
+            (RequestLevel::Unknown, _) => Some(Self::Accepted),
+            // What makes a query need a retry can cost a push too.
+            (RequestLevel::Retried, _) | (_, RequestLevel::Retried) => Some(Self::Retry),
+            _ => None,
+        }
+    }
+
+    /// The one that a run takes for granted, although the files allow otherwise.
+    pub fn of_cluster(event: Event, outcome: Outcome, shape: ClusterShape) -> Option<Self> {
+        let needs_claim = shape.folders.has(Lifetime::Claim) && !shape.is_pinned;
+        match event {
+            Event::NodeLoss if shape.machines() == Machines::Either => Some(Self::SeparateMachines),
+            Event::Drain if needs_claim && outcome.pushes.has_failures() => Some(Self::MovableVolume),
+            _ => None,
+        }
+    }
+
+    /// Whether it holds in nearly every cluster, and so leaves a tick.
+    pub const fn is_usual(self) -> bool {
+        !matches!(self, Self::Accepted | Self::SeparateMachines)
+    }
+
+    /// What follows "if".
+    pub fn describe(self) -> String {
+        match self {
+            Self::Accepted => "Loki accepts them".into(),
+            Self::Retry => "clients retry".into(),
+            Self::RetryFor { secs } => format!("clients retry for {}", format_outage(secs)),
+            Self::SeparateMachines => "the ingesters are on separate nodes".into(),
+            Self::MovableVolume => "the volume can move".into(),
+        }
+    }
+
+    pub const fn describe_briefly(self) -> &'static str {
+        match self {
+            Self::Accepted => "accepted",
+            Self::Retry | Self::RetryFor { .. } => "retried",
+            Self::SeparateMachines => "on separate nodes",
+            Self::MovableVolume => "the volume moves",
+        }
+    }
+}
