@@ -19,6 +19,8 @@ pub enum Leftover {
     TemporaryFolder(String),
     /// The only service with Loki has `replicas: 0`.
     NoReplicas,
+    /// A Compose file's Loki shares its ring through an address outside the file.
+    OutsideRing,
     /// An autoscaler may run this many ingesters, which are too few for a push.
     LowMinimum(usize),
 }
@@ -42,6 +44,9 @@ impl fmt::Display for Leftover {
             }
             Self::TemporaryFolder(path) => write!(f, "the temporary folder {path} (a reboot may empty it)"),
             Self::NoReplicas => f.write_str("replicas: 0 (Loki only runs if you scale it up)"),
+            Self::OutsideRing => {
+                f.write_str("the ring’s other members (Loki finds them outside the Compose file)")
+            }
             Self::LowMinimum(count) => {
                 write!(f, "the autoscaler (at its minimum of {count}, every push fails)")
             }

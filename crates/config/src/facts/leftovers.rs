@@ -1,8 +1,8 @@
 //! Lists what runs in the ingesters' pods, or reaches Loki as a flag, without being read.
 
-use ringside_cluster::facts::{Leftover, Mode};
+use ringside_cluster::facts::{InstallMethod, Leftover, Mode};
 
-use super::lookup::Reader;
+use super::lookup::{Entry, Reader};
 use super::storage::StorageFacts;
 use crate::leftovers::{of_command, of_container, of_flag, of_folder, of_hooks, of_volume, texts};
 use crate::mounts::is_inside;
@@ -18,6 +18,8 @@ impl Reader<'_> {
             leftovers
                 .extend(storage.folders().any(|folder| is_inside(folder, mount)).then(|| leftover.clone()));
         }
+
+        leftovers.extend(self.has_outside_ring().then_some(Leftover::OutsideRing));
 
         let Some(root) = self.file.chart_values else { return leftovers };
         let values = Cursor::new(&self.file.tree, root);
@@ -40,6 +42,35 @@ impl Reader<'_> {
         let commands = [of_pods("command"), values.at("defaults.command"), values.at("loki.command")];
         leftovers.extend(commands.into_iter().find_map(|it| of_command("Loki’s container", &texts(it))));
         leftovers
+    }
+
+    /// Each machine may have a Compose file of its own. A service's name has no dot.
+    fn has_outside_ring(self) -> bool {
+        if self.file.startup.platform != Some(InstallMethod::Compose) {
+            return false;
+        }
+
+        let mut addresses = Vec::new();
+        for ring in ["ingester.lifecycler.ring.kvstore", "common.ring.kvstore"] {
+            addresses.extend(self.texts_of(&format!("{ring}.consul.host")));
+            addresses.extend(self.texts_of(&format!("{ring}.etcd.endpoints")));
+        }
+        // Several containers may list each other by their fixed addresses.
+        if self.file.startup.ingester_count == Some(1) {
+            addresses.extend(self.texts_of("memberlist.join_members"));
+        }
+        addresses
+            .iter()
+            .any(|it| it.contains('.') && !["127.", "0.0.0.0", "tasks."].iter().any(|own| it.contains(own)))
+    }
+
+    fn texts_of(self, key: &str) -> Vec<String> {
+        match self.setting_entry(key) {
+            Ok(Entry::Found(id)) => {
+                texts(Cursor::new(&self.file.tree, id)).into_iter().map(str::to_owned).collect()
+            }
+            _ => Vec::new(),
+        }
     }
 
     fn has_other_target(self) -> bool {

@@ -221,7 +221,11 @@ impl<'a> Reader<'a> {
     }
 
     fn wal(self) -> Read<Wal> {
-        let is_enabled = self.parsed_setting("ingester.wal.enabled", parse_bool, true)?;
+        /// Earlier versions have no WAL, or leave it off.
+        const ON_BY_DEFAULT_SINCE: (u32, u32) = (2, 4);
+
+        let default = self.file.loki_version.is_none_or(|version| version >= ON_BY_DEFAULT_SINCE);
+        let is_enabled = self.parsed_setting("ingester.wal.enabled", parse_bool, default)?;
         if !is_enabled.value {
             return Ok(is_enabled.with(Wal::Off));
         }

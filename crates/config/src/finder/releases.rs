@@ -36,6 +36,7 @@ pub(super) fn follow(index: &Index<'_>, overlays: &Overlays, file: &Rc<File>) ->
         release.add_layers(overlays, &chain);
         for variant in &mut release.variants {
             chain.add_patches(index, variant);
+            add_autoscalers(index, file, variant);
         }
         if !file.is_named()
             && !release.has_values
@@ -48,6 +49,25 @@ pub(super) fn follow(index: &Index<'_>, overlays: &Overlays, file: &Rc<File>) ->
         found.extend(release.finish());
     }
     found
+}
+
+/// One beside the release overrules its number of ingesters. The reader names it as unread.
+fn add_autoscalers(index: &Index<'_>, release: &File, installation: &mut Installation) {
+    let scales_ingesters = |object: &Cursor<'_>| {
+        let name = object.at("spec.scaleTargetRef.name").text().unwrap_or_default();
+        name.contains("loki")
+            && (name.ends_with("loki") || name.contains("-ingester") || name.ends_with("-write"))
+    };
+    let is_near = |file: &File| {
+        let mut places = installation.included_by.iter().chain([&release.path]);
+        places.any(|path| folder_of(path) == folder_of(&file.path))
+    };
+
+    let mut autoscalers: Vec<_> = index.files.iter().filter(|file| is_near(file)).collect();
+    autoscalers.retain(|file| file.mentions("scaleTargetRef") && file.objects().iter().any(scales_ingesters));
+    for file in autoscalers {
+        installation.add(file, FileRole::Override);
+    }
 }
 
 /// Nothing says which of the further values beside a wrapper chart are used, so each makes an installation.
@@ -67,6 +87,9 @@ pub(super) fn follow_wrapper(index: &Index<'_>, overlays: &Overlays, chart: &Fil
             installation.add(application, FileRole::Override);
         }
     }
+    if let Some(question) = ask_about_terraform(index, chart) {
+        base.question.get_or_insert(question);
+    }
     if index.beside(chart, "values.yaml").is_some() {
         found.insert(0, base);
     } else if found.is_empty() {
@@ -82,6 +105,29 @@ fn find_application<'a>(index: &'a Index<'_>, chart: &File) -> Option<&'a Rc<Fil
         |line: &str| line.contains("path:") && line.trim_end_matches(['/', '"', '\'']).ends_with(name);
     let has_values = |file: &File| ["argoproj.io", "helm:", "loki:"].iter().all(|text| file.mentions(text));
     index.files.iter().find(|file| has_values(file) && file.text.lines().any(is_its_path))
+}
+
+/// Terraform may install a wrapper chart by its path, with values that only Terraform can work out.
+fn ask_about_terraform(index: &Index<'_>, chart: &File) -> Option<FileQuestion> {
+    let name = folder_of(&chart.path).rsplit('/').nth(1)?;
+    let is_its_path = |line: &str| {
+        let (key, value) = line.split_once('=').unwrap_or_default();
+        matches!(key.trim(), "path" | "chart")
+            && value
+                .trim()
+                .trim_end_matches(['/', '"'])
+                .strip_suffix(name)
+                .is_some_and(|it| it.ends_with(['/', '"']))
+    };
+    let installs_it = |file: &&Rc<File>| {
+        file.path.ends_with(".tf")
+            && ["value", "parameter"].iter().any(|word| file.mentions(word))
+            && file.text.lines().any(is_its_path)
+    };
+
+    let file = index.files.iter().find(installs_it)?;
+    let tool = if file.mentions("argocd_application") { ReleaseTool::Argo } else { ReleaseTool::Terraform };
+    Some(FileQuestion::Variants { path: file.path.clone(), tool })
 }
 
 pub(super) fn ask_to_render(index: &Index<'_>, chart: &File) -> Option<Installation> {

@@ -409,3 +409,28 @@ fn a_script_leads_to_the_chart_in_its_working_folder_and_leaves_its_other_change
     let facts = crate::setup::read_layers(&found.installations[0].texts()).unwrap();
     assert_eq!(facts.unread_names(), ["Loki’s flag -ring.a", "a script’s call of kubectl"]);
 }
+
+#[test]
+fn a_wrapper_chart_that_terraform_gives_values_has_to_be_rendered() {
+    let application =
+        "resource \"argocd_application\" \"a\" {\n  path = \"charts/logs\"\n  values = local.values\n}\n";
+    let files =
+        [("charts/logs/Chart.yaml", WRAPPER), ("charts/logs/values.yaml", ""), ("main.tf", application)];
+
+    assert_eq!(
+        in_folder(&files),
+        ["charts/logs/Chart.yaml charts/logs/values.yaml ? argocd app manifests APPLICATION"]
+    );
+}
+
+#[test]
+fn an_autoscaler_of_the_ingesters_comes_with_the_release_beside_it() {
+    let release = format!("{RELEASE}  values: {{loki: {{useTestSchema: true}}}}\n");
+    let scaling = |name| format!("kind: ScaledObject\nspec: {{scaleTargetRef: {{name: {name}}}}}\n");
+    let (ingesters, gateway) = (scaling("loki-write"), scaling("loki-gateway"));
+
+    assert_eq!(
+        in_folder(&[("a.yaml", &release), ("b.yaml", &ingesters), ("c.yaml", &gateway)]),
+        ["a.yaml b.yaml"]
+    );
+}

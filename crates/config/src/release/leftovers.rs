@@ -70,7 +70,9 @@ impl Documents {
         for _ in 0..MAX_VISITED_NODES {
             let Some(node) = pending.pop() else {
                 let is_of_loki = document.at("kind").text() == Some("LokiStack")
-                    || document.at("metadata.name").text().is_some_and(|name| name.contains("loki"));
+                    || ["metadata.name", "spec.scaleTargetRef.name"]
+                        .iter()
+                        .any(|key| document.at(key).text().is_some_and(|name| name.contains("loki")));
                 let holds_data = matches!(document.at("kind").text(), Some("ConfigMap" | "Secret"));
                 return !names_other_chart && (has_values || is_of_loki && !holds_data);
             };

@@ -84,3 +84,31 @@ fn only_a_real_overlay_network_means_swarm() {
 fn a_key_that_the_chart_drops_does_not_stop_loki() {
     assert_eq!(with_overlay("loki: {chunk_store_config: {max_look_back_period: 0s}}").stopped_by, None);
 }
+
+#[test]
+fn a_ring_that_reaches_beyond_the_compose_file_has_unread_members() {
+    for (host, is_outside) in [("192.0.2.7:8500", true), ("consul:8500", false), ("127.0.0.1:8500", false)] {
+        let config = format!(
+            "auth_enabled: false\ncommon: {{ring: {{kvstore: {{store: consul, consul: {{host: '{host}'}}}}}}}}\n"
+        );
+        let facts = read_layers(&[("compose.yaml", COMPOSE), ("loki.yaml", &config)]).unwrap();
+
+        assert_eq!(facts.unread.contains(&Leftover::OutsideRing), is_outside, "{host}");
+    }
+}
+
+#[test]
+fn an_autoscaler_beside_the_values_is_left_over() {
+    let facts = with_overlay(
+        "apiVersion: keda.sh/v1alpha1\nkind: ScaledObject\nmetadata: {name: a}\nspec: {scaleTargetRef: {name: loki}}\n",
+    );
+
+    assert_eq!(facts.unread_names(), ["the ScaledObject a"]);
+}
+
+#[test]
+fn an_old_loki_has_no_wal_by_default() {
+    let has_wal = |tag| of_compose(&COMPOSE.replace("3.7.6", tag)).durability.has_wal.known();
+
+    assert_eq!(["2.2.1", "2.4.0"].map(has_wal), [Some(false), Some(true)]);
+}
