@@ -29,7 +29,7 @@ fn ask(text: &str, question: &str) -> String {
     run(resolve(text)).evaluate(&question.parse().unwrap()).unwrap_or_else(|| "gone".into())
 }
 
-fn review(text: &str) -> Review {
+pub(super) fn review(text: &str) -> Review {
     Draft::parse(text).review(Ok(None))
 }
 

@@ -2,10 +2,12 @@
 
 mod language;
 mod random_walk;
+mod settings;
 mod snippets;
 mod steps;
 mod stories;
 mod templates;
+mod ticks;
 
 use ringside_engine::internal::{Change, ObjectStoreFault};
 use ringside_simulator::share::Permalink;

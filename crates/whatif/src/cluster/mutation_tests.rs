@@ -63,12 +63,17 @@ const IRRELEVANT: &[(&[&str], &[&str], &str)] = &[
         &["storage", "volumes", "pinned", "unready_pods"],
         "no disk is lost, and no pod moves or hangs",
     ),
-    (&["plan"], &["recovery", "pinned"], "it loses no node, and reads the update strategy itself"),
+    (
+        &["plan"],
+        &["recovery", "pinned", "machines"],
+        "it loses no node, and reads the update strategy itself",
+    ),
     (
         &["plan"],
         &["wal_lifetime", "chunk_lifetime"],
         "an upgrade deletes an emptyDir just as it does the container's own files",
     ),
+    (&["plan"], &["index_lifetime"], "a Loki that stops cleanly uploads its index"),
     (&["plan"], &["storage", "claims", "minio"], "a new image keeps every volume claim"),
     (
         &["My cluster"],
@@ -94,6 +99,8 @@ const NAMED_BY: &[(&[&str], &[&str])] = &[
     (&["gateway"], &["gateway pod"]),
     (&["liveness_limit"], &["A probe kills"]),
     (&["wal_lifetime", "chunk_lifetime"], &["without a mount"]),
+    (&["index_lifetime"], &["The index’s folder"]),
+    (&["machines"], &["separate machines"]),
     (&["recovery"], &["Your Deployment"]),
     (&["wal"], &["The WAL is off"]),
     (&["how", "zone_percent"], &["rollout operator"]),

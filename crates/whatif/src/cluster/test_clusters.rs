@@ -115,6 +115,9 @@ impl Base {
                     &on_disk,
                     on_disk.with("loki.storage.filesystem.chunks_directory", "/loki/chunks"),
                 );
+                let lenient = usual.with("loki.containerSecurityContext.readOnlyRootFilesystem", false);
+                let index_key = "loki.storage_config.tsdb_shipper.active_index_directory";
+                add("index_lifetime", &lenient, lenient.with(index_key, "/index"));
                 add("pinned", &usual, usual.with_pods("persistence.storageClass", "local-path"));
                 let movable = newest.with_pods("persistence.enabled", false);
                 add("recovery", &movable, movable.with_pods("kind", "Deployment"));
@@ -129,6 +132,7 @@ impl Base {
                 add("replication_factor", &usual, one_copy.clone());
                 add("unregister_on_shutdown", &one_copy, staying);
                 add("disruption_budget", &usual, usual.with_pods("maxUnavailable", 2));
+                add("machines", &usual, usual.with_pods("affinity", Value::Null));
                 add("read", &usual, usual.with("read.replicas", 1));
                 add("backend", &usual, usual.with("backend.replicas", 1));
                 add("mode", &usual, Self::Zones.cluster().with_pods("zoneAwareReplication.enabled", false));

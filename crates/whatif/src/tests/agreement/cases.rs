@@ -22,6 +22,8 @@ const TWO_CRASHES: Event = Event::Crash { pods: 2 };
 const HANG: Event = Event::Hang { secs: 120 };
 
 const HARMLESS: Answer = Answer::new(Work, Work, Safe);
+/// The pods that answer queries are replaced too.
+const ROLLED_OUT: Answer = Answer::new(Work, Retry, Safe);
 const LIVENESS_PROBE: &str = "spec.template.spec.containers.0.livenessProbe";
 const MOUNT_PATH: &str = "spec.template.spec.containers.0.volumeMounts.0.mountPath";
 
@@ -97,6 +99,11 @@ pub(super) fn folders() -> Vec<Case> {
             &[(CRASH, outage(UnflushedLost)), (Upgrade, outage(UnflushedLost))],
         ),
         case("only the WAL mounted", &manifests.with(MOUNT_PATH, "/data/wal"), &with_process[..2]),
+        case(
+            "the index in the container",
+            &manifests.with_setting("storage_config.tsdb_shipper.active_index_directory", "/tmp/index"),
+            &[(CRASH, outage(UnflushedLost)), (Upgrade, outage(Safe))],
+        ),
         case("a hostPath", &host_path, &[(Drain, outage(AllLost)), (CRASH, outage(Safe))]),
         case(
             "a hostPath on one node",
@@ -160,16 +167,16 @@ pub(super) fn three_pods() -> Vec<Case> {
         (FullDisk, HARMLESS),
         (ObjectStoreOutage, Answer::new(Work, LackLogs, Hidden)),
     ];
-    let with_service = [&anywhere[..], &[(Upgrade, HARMLESS), (CRASH, HARMLESS)]].concat();
+    let with_service = [&anywhere[..], &[(Upgrade, ROLLED_OUT), (CRASH, HARMLESS)]].concat();
     // Clients also reach a write pod for pushes, and a single binary for queries too.
     let of_write_pods = [
         (NodeLoss, Answer::new(Retry, Work, Safe)),
         (HANG, Answer::new(Fail, Work, Safe)),
-        (Drain, HARMLESS),
+        (Drain, ROLLED_OUT),
     ];
     let of_single_binaries = [(NodeLoss, Answer::new(Retry, Fail, Safe)), (HANG, outage(Safe))];
-    let stalling = [(Upgrade, HARMLESS.awaiting(FixProbe)), (CRASH, HARMLESS.awaiting(FixProbe))];
-    let losing = [(Upgrade, Answer::new(Work, Work, UnflushedLost))];
+    let stalling = [(Upgrade, ROLLED_OUT.awaiting(FixProbe)), (CRASH, HARMLESS.awaiting(FixProbe))];
+    let losing = [(Upgrade, Answer::new(Work, Retry, UnflushedLost))];
     vec![
         case("values", &values, &[&with_service[..], &of_write_pods].concat()),
         case("manifests", &manifests, &[&with_service[..], &of_single_binaries].concat()),
@@ -178,11 +185,21 @@ pub(super) fn three_pods() -> Vec<Case> {
             &Files::compose(Base::ThreePods),
             &[&anywhere[..], &[(CRASH, Answer::new(Retry, Retry, Safe))]].concat(),
         ),
+        case(
+            "three containers on one machine",
+            &Files::compose(Base::ThreePods),
+            &[(Upgrade, outage(Safe)), (NodeLoss, outage_until(ReplacePod, UnflushedLost))],
+        ),
+        case(
+            "three pods on one node",
+            &values.with("write.nodeSelector", json!({ "kubernetes.io/hostname": "a" })),
+            &[(NodeLoss, outage_until(ReplacePod, UnflushedLost))],
+        ),
         case("values with a probe", &values.with("loki.livenessProbe", short_probe()), &stalling),
         case("manifests with a probe", &manifests.with(LIVENESS_PROBE, short_probe()), &stalling),
         case("values with emptyDirs", &empty_dirs, &losing),
         case("manifests with emptyDirs", &manifests.with_volume("emptyDir", json!({})), &losing),
-        case("a flush on shutdown", &flushing, &[(Upgrade, Answer::new(Work, Work, Hidden))]),
+        case("a flush on shutdown", &flushing, &[(Upgrade, Answer::new(Work, Retry, Hidden))]),
         case(
             "a flush without the time for it",
             &flushing.with("write.terminationGracePeriodSeconds", 10),
@@ -191,7 +208,7 @@ pub(super) fn three_pods() -> Vec<Case> {
         case(
             "no WAL",
             &values.with_setting("ingester.wal.enabled", false),
-            &[(Upgrade, Answer::new(Work, Work, Hidden))],
+            &[(Upgrade, Answer::new(Work, Retry, Hidden))],
         ),
         case(
             "one copy, and entries that stay",
@@ -220,7 +237,7 @@ pub(super) fn zones() -> Vec<Case> {
     vec![
         case("values", &values, &usual),
         case("manifests", &Files::manifests(Base::Zones), &usual),
-        case("the rollout operator", &operated, &[(Upgrade, HARMLESS), (Drain, HARMLESS)]),
+        case("the rollout operator", &operated, &[(Upgrade, ROLLED_OUT), (Drain, ROLLED_OUT)]),
         // Without a replay, the pods are back before the query frontend gives up.
         case(
             "emptyDirs",
