@@ -266,7 +266,7 @@ pub(crate) fn span_to_json(Span { style, text }: &Span) -> Value {
     json!({ "style": style, "text": text })
 }
 
-pub(crate) fn verdict_to_json(Verdict { tone, text, note, recovery }: &Verdict) -> Value {
+pub(crate) fn verdict_to_json(Verdict { tone, text, note, recovery, .. }: &Verdict) -> Value {
     json!({ "tone": tone.name(), "text": text, "note": note, "recovery": recovery })
 }
 

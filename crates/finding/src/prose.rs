@@ -26,19 +26,33 @@ pub struct Passage<'a> {
 
 /// Splits a text at its commands, so that each can be shown on its own line.
 pub fn split_into_passages(text: &str) -> Vec<Passage<'_>> {
+    let mut passages = split_at_commands(text);
+    for passage in passages.iter_mut().filter(|it| it.command.is_some() && is_open(&it.words)) {
+        passage.words.push(':');
+    }
+    passages
+}
+
+/// The words before the first command, for where that command isn't shown.
+#[doc(hidden)]
+pub fn words_before_command(text: &str) -> String {
+    split_at_commands(text).into_iter().next().map(|passage| passage.words).unwrap_or_default()
+}
+
+fn split_at_commands(text: &str) -> Vec<Passage<'_>> {
     let (mut passages, mut words) = (Vec::<Passage<'_>>::new(), String::new());
     for span in parse_spans(text) {
         match (span, passages.last_mut().filter(|_| words.is_empty())) {
             (TextSpan::Code(command), _) if is_runnable(command) => {
-                passages
-                    .push(Passage { words: lead_in(&std::mem::take(&mut words)), command: Some(command) });
+                let words = std::mem::take(&mut words).trim_end_matches([' ', '(']).to_owned();
+                passages.push(Passage { words, command: Some(command) });
             }
             (TextSpan::Code(code), _) => words.extend(["`", code, "`"]),
             // A line can't start with the punctuation that followed the command. A question keeps its mark.
             (TextSpan::Words(after), Some(previous)) => {
                 let after = after.trim_start_matches(')');
-                if after.starts_with('?') && previous.words.ends_with(':') {
-                    previous.words.replace_range(previous.words.len() - 1.., "?");
+                if after.starts_with('?') && (is_open(&previous.words) || previous.words.ends_with(':')) {
+                    previous.words = format!("{}?", previous.words.trim_end_matches(':'));
                 }
                 words.push_str(after.trim_start_matches(['?', '.', ',', ';', ':']).trim_start());
             }
@@ -49,11 +63,9 @@ pub fn split_into_passages(text: &str) -> Vec<Passage<'_>> {
     passages
 }
 
-/// The words before a command, with a colon unless they end in punctuation.
-fn lead_in(words: &str) -> String {
-    let words = words.trim_end_matches([' ', '(']);
-    let is_open = words.ends_with(|last: char| last.is_alphanumeric() || last == '`');
-    if is_open { format!("{words}:") } else { words.to_owned() }
+/// Whether the words end without punctuation.
+fn is_open(words: &str) -> bool {
+    words.ends_with(|last: char| last.is_alphanumeric() || last == '`')
 }
 
 /// Splits a semicolon-separated list of source references. URLs become `TextSpan::Code`, and references to

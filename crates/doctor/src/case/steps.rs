@@ -4,7 +4,7 @@
 use ringside_cluster::command::{Action, Command, Environment};
 use ringside_engine::base::document::{BlockRole, Document, DocumentWriter as _, Inline, Style};
 use ringside_engine::base::text::capitalize;
-use ringside_finding::prose::split_into_passages;
+use ringside_finding::prose::{split_into_passages, words_before_command};
 use ringside_finding::{FindingKind, Verdict};
 
 use crate::logs::catalogue::Catalogue;
@@ -134,10 +134,10 @@ impl Steps {
         }
         check.takes_output = check.has_command();
 
-        let OpenCauses { cases, listed } = inputs.causes;
+        let OpenCauses { cases, reason } = inputs.causes;
         let fix = match cases[..] {
             [_, _, ..] if incident.is_some() && !fix.is_empty() => {
-                steps.reason = steps.reason.replace(listed, "").trim_end().to_owned();
+                steps.reason.clone_from(reason);
                 let cases = cases.iter().cloned().map(|(sign, fix)| Work::Case { sign, fix });
                 StepCard::new("Fix what you find", cases.collect())
             }
@@ -187,9 +187,7 @@ fn describe_check(check: &mut StepCard, incident: &Incident, has_own_command: bo
     } else if !inputs.has_ring && (incident.asks_rings || incident.waits_for_rings) {
         check.title = "Read every ring".to_owned();
         // The check's own command reads only one of them.
-        let question =
-            if incident.asks_rings { split_into_passages(&incident.check).into_iter().next() } else { None };
-        check.note = question.map(|it| it.words.trim_end_matches(':').to_owned()).unwrap_or_default();
+        check.note = if incident.asks_rings { words_before_command(&incident.check) } else { String::new() };
     }
 }
 

@@ -17,6 +17,8 @@ const STRONG_NOTE: Font = Font { is_bold: true, ..NOTE };
 pub struct Verdict {
     pub tone: Tone,
     pub text: String,
+    /// The same below a heading that names its subject.
+    pub short: String,
     /// A few words that qualify the text.
     pub note: String,
     /// The good news that ends the note of a failure. Empty while that lasts.

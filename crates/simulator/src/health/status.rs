@@ -215,22 +215,25 @@ impl RequestHealth {
 
     /// The text of a chip, such as `some queries fail`.
     pub fn label(&self, request: ClientRequest) -> String {
-        let requests = request.plural();
+        let (is_of_some, predicate) = self.predicate();
+        format!("{}{} {predicate}", if is_of_some { "some " } else { "" }, request.plural())
+    }
+
+    /// Whether it is only said of some requests, and what is said.
+    pub(crate) fn predicate(&self) -> (bool, &'static str) {
         match self.level {
-            ServiceLevel::Fails => format!("{requests} fail"),
-            ServiceLevel::SomeFail => format!("some {requests} fail"),
-            _ if self.cause == Some(Cause::Retrying) => format!("{requests} are slow"),
+            ServiceLevel::Fails => (false, "fail"),
+            ServiceLevel::SomeFail => (true, "fail"),
+            _ if self.cause == Some(Cause::Retrying) => (false, "are slow"),
             _ if let Some(Cause::Hindered(hindrance)) = self.cause => match hindrance {
-                Hindrance::Unsimulated(Unsimulated::OverlappingPods) => {
-                    format!("{requests} may fail briefly")
-                }
-                Hindrance::Unsimulated(_) | Hindrance::ObjectStoreDown => format!("{requests} may fail"),
-                Hindrance::StaleEndpoint(_) | Hindrance::Rollout => format!("some {requests} need a retry"),
+                Hindrance::Unsimulated(Unsimulated::OverlappingPods) => (false, "may fail briefly"),
+                Hindrance::Unsimulated(_) | Hindrance::ObjectStoreDown => (false, "may fail"),
+                Hindrance::StaleEndpoint(_) | Hindrance::Rollout => (true, "need a retry"),
             },
-            _ if self.stray_failure_at().is_some() => format!("some {requests} failed"),
-            _ if self.cause == Some(Cause::Unheard) => format!("{requests} work for now"),
-            ServiceLevel::NoSpare => format!("{requests} work, no spare"),
-            ServiceLevel::Works => format!("{requests} work"),
+            _ if self.stray_failure_at().is_some() => (true, "failed"),
+            _ if self.cause == Some(Cause::Unheard) => (false, "work for now"),
+            ServiceLevel::NoSpare => (false, "work, no spare"),
+            ServiceLevel::Works => (false, "work"),
         }
     }
 }

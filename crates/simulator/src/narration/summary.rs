@@ -24,7 +24,6 @@ use ringside_engine::sim::{Simulation, Target};
 use super::split::explain_lasting_split;
 use crate::health::errors::most_frequent_error;
 use crate::health::lines::{LineStatus, REPLAY_EXCEPTION};
-use crate::health::reasons::LACKING_FLUSHED_LOGS;
 use crate::health::status::{Cause, ClientRequest, ServiceStatus};
 use crate::pods::strip::make_strip;
 use crate::run::branch::Branch;
@@ -232,7 +231,6 @@ impl<'a> Stretch<'a> {
         /// A shorter wait after a repair is only that for gossip.
         const MIN_NAMED_SECS: u64 = 5;
 
-        let name = request.plural();
         let health = self.status.of(request);
         let RequestOutcome { level: worst, failing_seconds, until } = self.outcome.requests(request.kind());
         let first = self.first.level(request.kind());
@@ -250,30 +248,39 @@ impl<'a> Stretch<'a> {
                     }
                     _ => "",
                 };
-                return verdict(Tone::Fails, &health.label(request), note);
+                return request_verdict(Tone::Fails, request, health.predicate(), note);
             }
             Some(Failure::Passing) => {
-                let some = if worst == RequestLevel::SomeFail { "some " } else { "" };
                 return Verdict {
                     recovery: if last < RequestLevel::Incomplete { "work again" } else { "" },
-                    ..verdict(Tone::Fails, &format!("{some}{name} failed"), &format!("for {time}"))
+                    ..request_verdict(
+                        Tone::Fails,
+                        request,
+                        (worst == RequestLevel::SomeFail, "failed"),
+                        &format!("for {time}"),
+                    )
                 };
             }
             Some(Failure::Ending) | None => {}
         }
 
         match last {
-            RequestLevel::Incomplete => verdict(Tone::Warns, LACKING_FLUSHED_LOGS, ""),
-            RequestLevel::Unknown => verdict(Tone::Warns, &health.label(request), "not simulated"),
+            RequestLevel::Incomplete => {
+                request_verdict(Tone::Warns, request, (false, "lack flushed logs"), "")
+            }
+            RequestLevel::Unknown => {
+                request_verdict(Tone::Warns, request, health.predicate(), "not simulated")
+            }
             _ if last == RequestLevel::Retried || health.cause == Some(Cause::Unheard) => {
-                verdict(Tone::Warns, &health.label(request), "")
+                request_verdict(Tone::Warns, request, health.predicate(), "")
             }
             _ if first == RequestLevel::Incomplete
                 && let Some(secs) = self.has_lasted(request.kind(), first) =>
             {
-                verdict(
+                request_verdict(
                     Tone::Warns,
-                    &format!("{name} are complete again"),
+                    request,
+                    (false, "are complete again"),
                     &format!("after {}", format_outage(secs)),
                 )
             }
@@ -284,32 +291,30 @@ impl<'a> Stretch<'a> {
                 self.describe_past_hindrance(request, worst)
             }
             _ => {
-                let again = if first.has_failures() { " again" } else { "" };
-                let text = format!("{name} work{again}");
+                let predicate = (false, if first.has_failures() { "work again" } else { "work" });
                 if health.only_lacks_spare() && failing_seconds < MIN_NAMED_SECS {
-                    verdict(Tone::NoSpare, &text, "no spare")
+                    request_verdict(Tone::NoSpare, request, predicate, "no spare")
                 } else if failing_seconds < MIN_NAMED_SECS {
-                    verdict(Tone::Works, &text, "")
+                    request_verdict(Tone::Works, request, predicate, "")
                 } else if health.only_lacks_spare() {
-                    verdict(Tone::NoSpare, &text, &format!("after {time}, no spare"))
+                    request_verdict(Tone::NoSpare, request, predicate, &format!("after {time}, no spare"))
                 } else {
-                    verdict(Tone::Works, &text, &format!("after {time}"))
+                    request_verdict(Tone::Works, request, predicate, &format!("after {time}"))
                 }
             }
         }
     }
 
     fn describe_past_hindrance(&self, request: ClientRequest, worst: RequestLevel) -> Verdict {
-        let name = request.plural();
         if worst == RequestLevel::Unknown || self.outcome.unsimulated == Some(Unsimulated::OverlappingPods) {
-            return verdict(Tone::Warns, &format!("{name} may have failed"), "not simulated");
+            return request_verdict(Tone::Warns, request, (false, "may have failed"), "not simulated");
         }
         let note = if worst == RequestLevel::Incomplete {
             "some lacked flushed logs"
         } else {
             "some needed a retry"
         };
-        verdict(Tone::Warns, &format!("{name} work"), note)
+        request_verdict(Tone::Warns, request, (false, "work"), note)
     }
 
     /// For how many seconds requests were at this level, if that is more than the news of a repair takes to spread.
@@ -348,7 +353,7 @@ impl<'a> Stretch<'a> {
             LineLevel::Safe if let Some(condition) = self.condition(lines) => {
                 let exception = if lines.rests_on_replay { ", with one exception" } else { "" };
                 let tone = if condition.is_usual() { tone } else { Tone::Warns };
-                verdict(tone, "log lines are safe", &format!("if {}{exception}", condition.describe()))
+                line_verdict(tone, "are safe", &format!("if {}{exception}", condition.describe()))
             }
             LineLevel::Hidden if lines.verdict.outcome == LineOutcome::Dropped => {
                 verdict(tone, lines.label(), "and clients may have dropped others")
@@ -361,6 +366,11 @@ impl<'a> Stretch<'a> {
                 lines.label(),
                 &AssumedTime::Flush.describe_for(&self.run.simulation().world.options),
             ),
+            LineLevel::Safe => {
+                line_verdict(tone, "are safe", if lines.rests_on_replay { "with one exception" } else { "" })
+            }
+            LineLevel::Unknown if lines.omission.is_some() => line_verdict(tone, "may not be safe", ""),
+            LineLevel::Unknown => line_verdict(tone, "aren’t counted", ""),
             _ if lines.rests_on_replay => verdict(tone, lines.label(), "with one exception"),
             _ => verdict(tone, lines.label(), &lines.extent().unwrap_or_default()),
         }
@@ -368,7 +378,32 @@ impl<'a> Stretch<'a> {
 }
 
 fn verdict(tone: Tone, text: &str, note: &str) -> Verdict {
-    Verdict { tone, text: capitalize_ascii(text), note: note.to_owned(), recovery: "" }
+    Verdict {
+        tone,
+        text: capitalize_ascii(text),
+        short: text.to_owned(),
+        note: note.to_owned(),
+        recovery: "",
+    }
+}
+
+fn request_verdict(
+    tone: Tone,
+    request: ClientRequest,
+    (is_of_some, predicate): (bool, &str),
+    note: &str,
+) -> Verdict {
+    if is_of_some {
+        return verdict(tone, &format!("some {} {predicate}", request.plural()), note);
+    }
+    Verdict {
+        short: predicate.to_owned(),
+        ..verdict(tone, &format!("{} {predicate}", request.plural()), note)
+    }
+}
+
+fn line_verdict(tone: Tone, predicate: &str, note: &str) -> Verdict {
+    Verdict { short: predicate.to_owned(), ..verdict(tone, &format!("log lines {predicate}"), note) }
 }
 
 pub(crate) fn format_outage(secs: u64) -> String {

@@ -36,7 +36,7 @@ pub(super) fn to_document(story: &Retelling, report: &ScenarioReport) -> Documen
 
     let mut table = Table::new(&["", "", COLUMNS[0], COLUMNS[1], COLUMNS[2]]);
     for Chapter { time, caption, verdicts, .. } in &story.chapters {
-        let cells = verdicts.iter().zip(COLUMNS).map(|(verdict, heading)| to_cell(verdict, heading));
+        let cells = verdicts.iter().map(to_cell);
         table.add_row([time.clone().into(), caption.clone().into()].into_iter().chain(cells));
     }
     document.add_table(table);
@@ -49,12 +49,8 @@ pub(super) fn to_document(story: &Retelling, report: &ScenarioReport) -> Documen
     document
 }
 
-/// A cell goes on from its heading, and doesn't repeat it.
-fn to_cell(verdict: &Verdict, heading: &str) -> TableCell {
-    let mut text = verdict.text.strip_prefix(heading).unwrap_or(&verdict.text).trim_start().to_owned();
-    if let Some(first) = text.get_mut(..1) {
-        first.make_ascii_lowercase();
-    }
+fn to_cell(verdict: &Verdict) -> TableCell {
+    let mut text = verdict.short.clone();
     let note = verdict.full_note();
     if !note.is_empty() {
         text += &format!(" ({note})");

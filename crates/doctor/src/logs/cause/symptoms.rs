@@ -114,7 +114,7 @@ impl Symptom {
     pub(crate) fn open_causes(&self, evidence: &Evidence<'_>) -> OpenCauses {
         let causes = self.rank(evidence);
         let cases = causes.iter().map(|cause| (cause.sign.clone(), cause.fix.clone())).collect();
-        OpenCauses { cases, listed: list_causes(&causes) }
+        OpenCauses { cases, reason: evidence.incident.why.clone() }
     }
 
     /// Returns the incident with the causes that are left, and with what to do about them.
@@ -137,8 +137,8 @@ impl Symptom {
 pub struct OpenCauses {
     /// The sign and the fix of each.
     pub(crate) cases: Vec<(String, String)>,
-    /// The sentence with which the incident's explanation lists them.
-    pub(crate) listed: String,
+    /// The incident's explanation, without a list of them.
+    pub(crate) reason: String,
 }
 
 fn list_causes(causes: &[&PossibleCause]) -> String {

@@ -59,8 +59,8 @@ impl DraftReport {
         let symptom = symptom.as_deref().and_then(Symptom::find);
         let evidence = Evidence { incident, log: report, configs, runtime: environment.runtime };
         let mut causes = symptom.map(|symptom| symptom.open_causes(&evidence)).unwrap_or_default();
-        for (_, fix) in &mut causes.cases {
-            *fix = fill_commands_about(fix, target, environment);
+        for text in causes.cases.iter_mut().map(|(_, fix)| fix).chain([&mut causes.reason]) {
+            *text = fill_commands_about(text, target, environment);
         }
         causes
     }
