@@ -57,7 +57,7 @@ pub(super) fn add_observed_failures(
 
 /// A rollout closes its own gaps, so its queries only fail once a gap outlasts the query frontend's tries.
 fn is_still_retried(queries: &RequestHealth, simulation: &Simulation, course: &HealthHistory) -> bool {
-    if !queries.lacks_ingesters() || !simulation.is_rollout_in_progress() {
+    if !queries.lacks_ingesters() || !is_rolling(simulation) {
         return false;
     }
     let now = simulation.now();
@@ -65,6 +65,13 @@ fn is_still_retried(queries: &RequestHealth, simulation: &Simulation, course: &H
         course.transitions(now).iter().rev().take_while(|(_, health)| health.fails(ClientRequest::Query));
     let began_at = gap.last().map_or(now, |(at, _)| *at);
     now.since(began_at) < retry_window(run_settings(simulation).query_tries)
+}
+
+/// Compose replaces all containers of a machine at once, and their query frontends with them.
+pub(super) fn is_rolling(simulation: &Simulation) -> bool {
+    let settings = run_settings(simulation);
+    let is_at_once = settings.one_machine && !settings.supervisor.is_some_and(|it| it.is_kubernetes());
+    simulation.is_rollout_in_progress() && !is_at_once
 }
 
 /// A running pod for which a heartbeat times out before the next one is sent.

@@ -21,7 +21,7 @@ use ringside_engine::sim::{ExitReason, JournalEntry, JournalEvent, Pod, Simulati
 use super::health_history::HealthHistory;
 use super::line_history::LineHistory;
 use super::log_store::{LogStore, StoredLogLine};
-use super::observed_failures::add_observed_failures;
+use super::observed_failures::{add_observed_failures, is_rolling};
 use super::ownership::{CloudMode, OwnershipHistory};
 use super::pod_events::{PodChange, PodEvent};
 use crate::health::reasons::cause_sentences;
@@ -160,7 +160,7 @@ impl RunRecord {
         let mut moment =
             Moment::new(simulation, status.requests.each_ref().map(RequestHealth::level_in_ring), lines);
         // In a rollout, the status has already allowed for that time.
-        if status.of(ClientRequest::Query).lacks_ingesters() && !simulation.is_rollout_in_progress() {
+        if status.of(ClientRequest::Query).lacks_ingesters() && !is_rolling(simulation) {
             moment.retry_time = retry_window(run_settings(simulation).query_tries);
         }
         moment
