@@ -10,6 +10,7 @@ use crate::pod_spec::{
     requires_spread, selects_one_node,
 };
 use crate::release::documents::Cursor;
+use crate::release::grouping::copies_chart_defaults;
 use crate::syntax::yaml::NodeId;
 
 /// From this chart version on, either of the two keys for persistence turns it on.
@@ -100,7 +101,11 @@ impl Reader<'_> {
             return !template.contains("requiredDuringScheduling");
         }
         match self.entry(&format!("{key}.{REQUIRED_ANTI_AFFINITY}")) {
-            Ok(Entry::Missing) => false,
+            // In a copy of the chart itself, deleting the default removes the rule.
+            Ok(Entry::Missing) => {
+                let values = self.file.chart_values.map(|id| Cursor::new(&self.file.tree, id));
+                matches!(self.entry(&key), Ok(Entry::Missing)) && values.is_some_and(copies_chart_defaults)
+            }
             Ok(Entry::Found(terms)) => self.node(terms).items().is_empty(),
             Ok(Entry::Removed(_)) | Err(_) => true,
         }

@@ -169,12 +169,17 @@ impl Extent {
         ]);
         if !has_storage || !has_pods {
             Self::Partial
-        } else if has_any(&["loki.config"]) && has_any(&["enterprise.config"]) {
+        } else if copies_chart_defaults(values) {
             Self::ChartDefaults
         } else {
             Self::Whole
         }
     }
+}
+
+/// Only the chart's own values have both templates.
+pub(crate) fn copies_chart_defaults(values: Cursor<'_>) -> bool {
+    ["loki.config", "enterprise.config"].iter().all(|path| !values.at(path).is_null())
 }
 
 /// Folders and file dialogs sort by name, which puts `values-prod.yaml` before `values.yaml`.

@@ -1,6 +1,6 @@
 //! What can touch Loki's rings, folders or processes is read, known to be harmless, or left over.
 
-use ringside_cluster::facts::{ClusterFacts, Leftover, Recovery};
+use ringside_cluster::facts::{ClusterFacts, Leftover, Machines, Recovery};
 
 use crate::config_of_image;
 use crate::setup::read_layers;
@@ -111,4 +111,16 @@ fn an_old_loki_has_no_wal_by_default() {
     let has_wal = |tag| of_compose(&COMPOSE.replace("3.7.6", tag)).durability.has_wal.known();
 
     assert_eq!(["2.2.1", "2.4.0"].map(has_wal), [Some(false), Some(true)]);
+}
+
+#[test]
+fn a_copy_of_the_charts_values_without_its_affinity_may_let_pods_share_a_node() {
+    let values = "deploymentMode: SimpleScalable\nwrite: {replicas: 3}\nloki: {config: 'auth_enabled: false', useTestSchema: true}\n";
+    let machines = |more| {
+        let facts = read_layers(&[("values.yaml", &format!("{values}{more}"))]).unwrap();
+        facts.machines.known()
+    };
+
+    assert_eq!(machines("enterprise: {config: 'a: b'}"), Some(Machines::Either));
+    assert_eq!(machines(""), None);
 }
