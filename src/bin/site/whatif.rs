@@ -143,7 +143,7 @@ fn settings_form(query: &WhatIfQuery) -> Markup {
     html! {
         form id="knobs" class="settings" {
             div {
-                @if has_cluster(query) { (fact("Your cluster", "fact-cluster", state["strip"]["fact-cluster"].as_str().unwrap_or_default(), &editor)) }
+                @if has_cluster(query) { (fact("Cluster", "fact-cluster", state["strip"]["fact-cluster"].as_str().unwrap_or_default(), &editor)) }
                 @for (parameter, value) in usual { (field(parameter, value)) }
                 @if !rare.is_empty() {
                     (more_button())

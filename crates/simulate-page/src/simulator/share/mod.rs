@@ -113,7 +113,13 @@ fn open_first_run(session: SimulatorSession, restore: RestoreContext, uses_stora
     session.error_message.set(link_error);
     let carried = uses_storage.then(CarriedCluster::take_new).flatten();
     let carried = carried.as_ref().map(ClusterShape::settle).filter(|shape| shape.is_valid());
-    if !opened_stored && carried.is_some_and(|shape| session.open_and_play(to_run(shape))) {
+    let open_carried = |shape| {
+        let mut spec = to_run(shape);
+        // It may be one of the examples.
+        spec.title = "The cluster from What if".into();
+        session.open_and_play(spec)
+    };
+    if !opened_stored && carried.is_some_and(open_carried) {
         return restore.status.set(Some(RestoreStatus::CarriedOver));
     }
     if !opened_stored && let Some(scenario) = catalog::find(DEFAULT_SCENARIO) {
@@ -311,7 +317,7 @@ pub(super) fn MismatchWarning() -> impl IntoView {
             session.edit_count.track();
             let scenario = session.with(|state| state.simulator.current().spec().base())?;
             (scenario.name == DESCRIBED_NAME).then(|| {
-                format!("This is your cluster from What if: {}. {}", cluster_label(&scenario), scenario.about)
+                format!("This is the cluster from What if: {}. {}", cluster_label(&scenario), scenario.about)
             })
         }
         RestoreStatus::Checked(FingerprintCheck::Other { shared, here }) => Some(format!(

@@ -53,7 +53,7 @@ fn summarize(shape: ClusterShape) -> String {
         Mode::Distributed => "Distributed",
     };
     let size = if shape.zones > 1 { shape.short_label() } else { plural(shape.ingesters as u64, "ingester") };
-    let storage = match shape.storage {
+    let storage = match shape.storage() {
         _ if !shape.has_volumes() => "no volumes",
         Storage::ObjectStore => "object store",
         _ => "its own disk",
@@ -88,13 +88,14 @@ pub(super) fn ClusterMenu() -> impl IntoView {
             </button>
         }
     };
-    let own = CarriedCluster::load()
-        .map(|carried| ClusterShape::settle(&carried.facts))
-        .filter(|shape| shape.is_valid());
     let examples = EXAMPLES.iter().filter_map(|example| {
         let facts = ClusterFacts::try_from(example.settings.to_owned()).ok()?;
-        Some(render_cluster(EXAMPLE_NAME, example.title, ClusterShape::settle(&facts)))
+        Some((example.title, ClusterShape::settle(&facts)))
     });
+    let own = CarriedCluster::load()
+        .map(|carried| ClusterShape::settle(&carried.facts))
+        .filter(|shape| shape.is_valid() && examples.clone().all(|(_, example)| example != *shape));
+    let examples = examples.map(|(title, shape)| render_cluster(EXAMPLE_NAME, title, shape));
     view! {
         <div class="lab-clusters lab-choices">
             {own.map(|shape| render_cluster(DESCRIBED_NAME, "Your cluster", shape))}
