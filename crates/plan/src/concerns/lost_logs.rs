@@ -136,7 +136,7 @@ fn lost_in_restart(comparison: &ClusterComparison) -> Option<Concern> {
 
 /// Unflushed logs are lost, because the ingesters that hold them lose their WAL or are removed.
 pub(super) fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Concern> {
-    // A flush to a folder that nobody reads saves nothing.
+    // A flush to a folder that is never read saves nothing.
     if comparison.transition.loses_chunks() || comparison.folders.are_chunks_moved {
         return None;
     }

@@ -183,6 +183,8 @@ fn ineffective_store_note(comparison: &ClusterComparison) -> Option<String> {
 fn name_unchecked_keys(comparison: &ClusterComparison) -> String {
     let report = &comparison.new.report;
     let is_of_loki = |key: &str| match key.strip_prefix("loki.") {
+        // -verify-config doesn't read that file.
+        Some(rest) if rest.starts_with("runtimeConfig") => false,
         Some(rest) => rest.split('.').next().is_some_and(is_loki_value),
         // The changes of Kubernetes objects begin with their kind and their name.
         None => report.topology.is_none() && comparison.new.facts_of_values().is_none() && !key.contains(' '),

@@ -42,7 +42,7 @@ impl FolderChanges {
         Self { wal, are_chunks_moved: keeps_chunks(old) && keeps_chunks(new) && is_moved(1) }
     }
 
-    /// For a rule, a folder that nobody reads is one that ends with its pod.
+    /// For a rule, a folder that is never read is one that ends with its pod.
     pub(crate) fn end_with_pods(self, mut shape: ClusterShape) -> ClusterShape {
         if self.wal.is_some() {
             shape.folders.wal = Lifetime::Pod;
