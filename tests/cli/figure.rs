@@ -73,7 +73,7 @@ fn values_give_the_story_of_their_worst_row() {
     let values = fs::read_to_string(ONE_POD).unwrap();
     let (_, svg) = run_in(".".as_ref(), &["figure", "-f", "-", "--view", "story"], &values);
 
-    assert!(svg.contains(">If ") && svg.contains(">All stored logs are lost<"), "{svg}");
+    assert!(svg.contains(">If ") && svg.contains(" All stored logs are lost."), "{svg}");
 }
 
 #[test]

@@ -116,6 +116,8 @@ fn describe(files: &[(&str, &str)]) -> Vec<String> {
         &facts.chunk_idle_secs,
     ];
     let switches = [&facts.unregisters, &durability.has_wal, &durability.flush_on_shutdown];
+    // Without a WAL, it is the platform's shortest.
+    let wal_lifetime = durability.wal_lifetime.known().filter(|_| durability.has_wal.known() != Some(false));
     let tuned = Tunable::ALL.iter().map(|it| (*it, facts.tuning.get(*it)));
     let tuned =
         tuned.filter(|(it, value)| *it != Tunable::PublishNotReadyAddresses && *value != Tuned::Usual);
@@ -123,7 +125,7 @@ fn describe(files: &[(&str, &str)]) -> Vec<String> {
     vec![
         format!("{:?}", numbers.map(|fact| fact.known())),
         format!("{:?}", switches.map(|fact| fact.known())),
-        format!("{:?}", (facts.ring_store.known(), facts.durability.wal_lifetime.known())),
+        format!("{:?}", (facts.ring_store.known(), wal_lifetime)),
         format!("{:?}", tuned.collect::<Vec<_>>()),
     ]
 }

@@ -14,7 +14,7 @@ const ZONES: &str = "mode: distributed\ningesters: 6\nzones: 3\n";
 const OPERATOR: &str = "mode: distributed\ningesters: 6\nzones: 3\nhow: zone-after-zone\n";
 
 /// A cluster, and lines that each change it.
-const CHANGES: [(&str, &str); 6] = [
+const CHANGES: [(&str, &str); 7] = [
     ("storage: object-store\n", "mode: distributed"),
     (
         WRITE_PODS,
@@ -22,9 +22,10 @@ const CHANGES: [(&str, &str); 6] = [
          flush-on-shutdown: on, unready-pods: on, chart: community, platform: compose, newer: loki, manual-updates: on, \
          unregister-on-shutdown: off, wal: off, grace-period: 10s, pinned: on, machines: one, minio: volume, \
          claims: deleted, disruption-budget: none, recovery: deployment, ring-store: consul, heartbeat-period: 10s, \
-         max-chunk-age: 5m, chunk-idle-period: 5m, readiness-delay: 1m, liveness-limit: 1m, flush-time: 1m, \
+         chunk-idle-period: 1h, readiness-delay: 1m, liveness-limit: 1m, flush-time: 1m, \
          wal-replay: 1m, read: 2, backend: 2",
     ),
+    ("mode: simple-scalable\nchunk-idle-period: 3h\n", "max-chunk-age: 1h"),
     (ON_DISK, "wal-lifetime: node, chunk-lifetime: pod, index-lifetime: pod, unmounted: chunks"),
     (
         DISTRIBUTED,

@@ -279,7 +279,7 @@ fn each_example_says_what_it_survives() {
         headlines,
         [
             "Stored logs survive a restart, but not a lost disk.",
-            "You can lose one container, but not two.",
+            "A lost machine takes recent logs with it.",
             "You can lose one pod, but not two.",
         ]
     );

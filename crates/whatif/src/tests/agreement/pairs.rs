@@ -1,7 +1,7 @@
 //! Changes from one file to another, and what each does to the log lines.
 
 use ringside_change::outcome::LineOutcome;
-use ringside_change::outcome::LineOutcome::{AllLost, Hidden, Safe, UnflushedLost};
+use ringside_change::outcome::LineOutcome::{AllLost, Safe, UnflushedLost};
 
 use super::files::Files;
 use crate::cluster::test_clusters::Base;
@@ -43,7 +43,8 @@ pub(super) fn all() -> Vec<Pair> {
         );
         // The pods that stop still have the old setting.
         add(format!("{cluster}, a flush too late"), &old, with_wal_in(&patient, "ahead"), UnflushedLost);
-        add(format!("{cluster}, a flush in time"), &patient, with_wal_in(&patient, "ahead"), Hidden);
+        // The index of that flush stays on the volume, so queries find the lines at once.
+        add(format!("{cluster}, a flush in time"), &patient, with_wal_in(&patient, "ahead"), Safe);
     }
 
     let one_pod = Files::manifests(Base::OnePod);
