@@ -88,8 +88,14 @@ pub(super) const GROUPS: &[Group] = &[
                 "Whether Kubernetes deletes volume claims with their StatefulSet, in a scale-down, or in both cases.",
             ),
             ("minio", "Whether the chunks are in a MinIO of the same installation, and on what disk."),
-            ("max_chunk_age", "The age at which a chunk is flushed."),
-            ("chunk_idle_period", "How long a chunk gets no lines before it is flushed."),
+            (
+                "max_chunk_age",
+                "The age at which a chunk is flushed. Less than 30 minutes is simulated as 30.",
+            ),
+            (
+                "chunk_idle_period",
+                "How long a chunk gets no lines before it is flushed. Less than 30 minutes is simulated as 30.",
+            ),
         ],
     ),
     (
