@@ -63,6 +63,11 @@ fn give_reason(verdict: Verdict, shape: ClusterShape, outcomes: Outcomes) -> Str
         {
             describe_folders(shape)
         }
+        Verdict::UpgradeLosesUnflushed | Verdict::CrashLosesUnflushed
+            if shape.has_wal && shape.folders.index.is_some() && shape.has_volumes() =>
+        {
+            "The index’s folder has no volume, so queries don’t find the lines of the last flushes."
+        }
         Verdict::MoveLosesAll => "They are in a folder of its node, and nothing ties the pod to that node.",
         Verdict::UpgradeLosesAll if shape.platform == InstallMethod::Compose => {
             "No volume holds Loki’s folder, so the logs go with the container: in each upgrade, and with docker compose down."
@@ -274,9 +279,8 @@ impl QueryTable {
             sentences.push("Each zone must run in its own cloud zone.".into());
         }
         if shape.mode() != Mode::SingleBinary {
-            sentences.push(
-                "Only ingesters restart here: a component that runs only once adds a short outage.".into(),
-            );
+            sentences
+                .push("A component that runs only once adds a short outage to an upgrade or a drain.".into());
         }
         if query.cluster.durability.storage() == Fact::ABSENT {
             sentences.push("All chunks are taken to be in an object store, also the old ones.".into());
