@@ -145,7 +145,7 @@ fn an_answer_settles_a_cell_and_the_cluster_follows_to_the_other_questions() {
     let table_top = || page.eval("return document.querySelector('#events').offsetTop", &[]);
     let first_top = table_top();
     paste(&page, include_str!("../fixtures/clusters/no-version.yaml"));
-    page.wait_for_text("#event-0", "without a flush");
+    page.wait_for_text("#event-0", "At worst");
     page.wait_for_text("#ask", "helm list");
     assert_eq!(table_top(), first_top);
     page.fill("#chart-version", "loki-18.11.0");
@@ -189,7 +189,7 @@ fn the_files_reach_the_steps_which_ask_for_the_charts_version_if_they_need_it() 
     let site = Site::start();
     let page = Page::open(&format!("{}whatif/index.html", site.address), Screen::DESKTOP);
     paste(&page, include_str!("../fixtures/clusters/no-version.yaml"));
-    page.wait_for_text("#event-0", "without a flush");
+    page.wait_for_text("#event-0", "At worst");
     page.wait_for_text("#remedy", "volumes");
 
     page.click("#remedy .primary");

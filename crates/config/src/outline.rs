@@ -6,7 +6,7 @@ use ringside_cluster::version::Version;
 use crate::examine::{Certainty, Examined, examine_with};
 use crate::helm::constraint::VersionRange;
 use crate::helm::retired;
-use crate::helm::versions::{bundled_loki_version, parse_loki_version};
+use crate::helm::versions::{boundaries, bundled_loki_version, parse_loki_version};
 use crate::mounts::{Mount, Mounts, Root, Volume};
 use crate::source::startup::Startup;
 use crate::source::wrapper::ChartRef;
@@ -15,6 +15,22 @@ use crate::{ConfigFinding, Severity};
 /// It leaves out that some values may be unread.
 pub fn read_outline(outline: &Outline) -> Option<ClusterFacts> {
     examine_outline(outline)?.facts
+}
+
+/// The facts with each chart that the values may be for, oldest first. Each holds until the next one's version.
+pub fn read_for_each_chart(outline: &Outline) -> Vec<(Version, ClusterFacts)> {
+    let Some(&ChartChoice { range: [min, max], .. }) = outline.chart() else { return Vec::new() };
+    let mode = outline.get("deploymentMode").and_then(|mode| mode.as_str()).unwrap_or_default();
+    let mut outline = outline.clone();
+
+    let versions = boundaries(VersionRange { min, max }, |key| outline.has(key), mode);
+    let readings = versions.into_iter().filter_map(|version| {
+        if let OutlineInstaller::Chart(choice) = &mut outline.installer {
+            (choice.version, choice.range) = (Some(version), [version; 2]);
+        }
+        Some((version, read_outline(&outline)?))
+    });
+    readings.filter(|(_, facts)| facts.ingesters.known() != Some(0)).collect()
 }
 
 /// Also what `config` would warn of, as far as that shows without the masked texts.

@@ -20,6 +20,8 @@ struct ChartTables {
     newest: Version,
     /// Further versions that changed a cluster's facts, and the last of Grafana's major versions.
     milestones: Vec<Version>,
+    /// Versions that changed a fact to a value which some milestone has too. They only tell where that value begins.
+    boundaries: Vec<Version>,
     /// The Loki version that each chart version deploys by default, oldest first.
     loki: Vec<BundledLoki>,
     /// Helm values that older chart versions ignore.
@@ -261,6 +263,15 @@ pub(crate) fn candidates(range: VersionRange, is_set: impl Fn(&str) -> bool, mod
     if min > Version::default() || versions.is_empty() {
         versions.push(min);
     }
+    sort::by(&mut versions, Version::cmp);
+    versions
+}
+
+/// The candidates, and each version between them with which a fact changes.
+pub(crate) fn boundaries(range: VersionRange, is_set: impl Fn(&str) -> bool, mode: &str) -> Vec<Version> {
+    let mut versions = candidates(range, is_set, mode);
+    let oldest = versions.first().copied().unwrap_or_default();
+    versions.extend(TABLES.boundaries.iter().filter(|version| oldest < **version && **version <= range.max));
     sort::by(&mut versions, Version::cmp);
     versions
 }

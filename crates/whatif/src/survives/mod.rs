@@ -2,6 +2,7 @@
 //!
 //! `ringside_survival` decides, `words` and `verdict` phrase the result, and `page`, `report` and `terminal` lay it out.
 
+mod charts;
 mod notes;
 pub(super) mod page;
 pub(super) mod remedy;

@@ -94,7 +94,11 @@ impl QueryTable {
         if (0..row).any(|earlier| conditions_of(earlier) == conditions) {
             conditions = None;
         }
-        join_sentences([&*conditions.unwrap_or_default(), &describe_beside_row(shape, events[row])])
+        join_sentences([
+            &*self.describe_worst_charts(row),
+            &conditions.unwrap_or_default(),
+            &describe_beside_row(shape, events[row]),
+        ])
     }
 
     /// A row that no cluster of this kind has.

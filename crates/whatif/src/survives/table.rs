@@ -1,8 +1,10 @@
 //! The table of a query's cluster.
 
 use std::ops::{Deref, DerefMut};
+use std::sync::OnceLock;
 
-use ringside_cluster::facts::Fact;
+use ringside_cluster::facts::{ClusterFacts, Fact};
+use ringside_cluster::version::Version;
 use ringside_survival::table::Table;
 
 use crate::WhatIfQuery;
@@ -11,6 +13,8 @@ pub(crate) struct QueryTable {
     /// It assumes what the table's first variant does.
     pub(crate) query: WhatIfQuery,
     table: Table,
+    /// The files, read for each chart. Few tables need that.
+    pub(super) charts: OnceLock<Vec<(Version, ClusterFacts)>>,
 }
 
 impl QueryTable {
@@ -23,7 +27,7 @@ impl QueryTable {
             }
         }
         query.edit_cluster(|cluster| cluster.clone_from(&table.given().cluster));
-        Self { query, table }
+        Self { query, table, charts: OnceLock::new() }
     }
 
     /// The query of the variant on which the verdict rests.

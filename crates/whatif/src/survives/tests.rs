@@ -115,13 +115,14 @@ fn rows_agree_with_the_recorded_faults_of_one_and_three_pods() {
 #[test]
 fn rows_agree_with_the_recorded_losses_of_three_pods() {
     // These recordings leave out the requests to the pod that was hit, so the ingesters run alone here.
+    // They are of plain processes, so no other pod is replaced with them.
     for (name, event) in [
         ("one-restarted", Event::Upgrade),
         ("one-of-three", Event::Crash { pods: 1 }),
         ("two-of-three", Event::Crash { pods: 2 }),
         ("one-paused", Event::Hang { secs: 120 }),
     ] {
-        let outcome = outcome("mode=distributed", event);
+        let outcome = outcome("mode=distributed&platform=process", event);
         for (kind, counts) in fixture(&format!("whatif/{name}"))["recorded"].as_object().unwrap() {
             let requests = if kind == "pushes" { outcome.pushes } else { outcome.queries };
             assert_eq!(requests.level <= RequestLevel::NoSpare, counts[0] == 0, "{name}: {kind}");
@@ -138,10 +139,14 @@ fn the_upgrade_agrees_with_the_recorded_rollouts_of_three_pods() {
         ("3 single binaries, new image", "mode=single-binary&unready_pods=on"),
     ] {
         let measured = &runs.as_array().unwrap().iter().find(|run| run["name"] == name).unwrap()["measured"];
+        // The recordings only replace ingesters. On Kubernetes, the row also allows for the pods that answer queries.
+        let is_distributed = settings.contains("distributed");
+        let platform = if is_distributed { "&platform=process" } else { "" };
+        let of_ingesters = outcome(&format!("{settings}{platform}"), Event::Upgrade);
         let outcome = outcome(settings, Event::Upgrade);
 
         assert_eq!(outcome.pushes.level >= RequestLevel::Retried, measured["pushes"] != 0, "{name}");
-        assert_eq!(outcome.queries.level >= RequestLevel::Retried, measured["queries"] != 0, "{name}");
+        assert_eq!(of_ingesters.queries.level >= RequestLevel::Retried, measured["queries"] != 0, "{name}");
     }
 }
 
@@ -408,4 +413,29 @@ fn the_best_change_improves_a_cell_names_those_that_it_worsens_and_has_steps() {
         }
     }
     assert_eq!(without_steps, Vec::<(Remedy, String)>::new());
+}
+
+#[test]
+fn without_the_charts_version_a_cell_has_its_worst_answer_and_the_row_names_the_charts() {
+    let values = include_str!("../../../../tests/fixtures/clusters/no-version.yaml");
+    let table = table_of(&[("values.yaml", values)]).table;
+    let cells: Vec<_> = table.cells(0, Column::Lines).iter().map(|cell| cell.to_text()).collect();
+
+    assert_eq!(cells, ["Recent ones lost at worst"]);
+    assert!(
+        table.note_beside(0).contains("charts before 9.5.8 (no flush on shutdown)"),
+        "{}",
+        table.note_beside(0)
+    );
+    assert_eq!(table.describe_worst_charts(1), "");
+
+    let values = "deploymentMode: SingleBinary
+singleBinary: {replicas: 3}
+write: {replicas: 0}
+read: {replicas: 0}
+backend: {replicas: 0}
+loki: {useTestSchema: true, storage: {type: s3, bucketNames: {chunks: logs}}}
+";
+    let note = table_of(&[("values.yaml", values)]).table.describe_worst_charts(1);
+    assert!(note.contains("charts from 8.1.1 on (requests to all pods)"), "{note}");
 }

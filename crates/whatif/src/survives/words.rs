@@ -16,6 +16,7 @@ use ringside_engine::internal::Repair;
 use ringside_survival::remedy::Remedy;
 use ringside_survival::table::may_lose_minio;
 
+use super::charts::AT_WORST;
 use super::notes::{LEAVE_MINIO, describe_conditions};
 use super::remedy::Recommendation;
 use super::table::QueryTable;
@@ -31,7 +32,33 @@ impl QueryTable {
     }
 
     /// The worst outcome, and then a better one if an unknown setting allows that. Empty if the event can't happen.
+    /// The chart's version is asked for above the table, so until then a cell only has the worst.
     pub(super) fn cells(&self, row: usize, column: Column) -> Vec<Cell> {
+        let (mut cells, setting) = self.compare_variants(row, column);
+        if setting.is_some_and(|(name, _)| self.query.depends_on_chart_version(name)) {
+            cells.truncate(1);
+            cells[0].condition = Some(AT_WORST.into());
+        }
+
+        let shape = self.given().shape;
+        let worst_lines = self.rows[row].iter().flatten().map(|outcome| outcome.lines).max();
+        if column == Column::Lines
+            && worst_lines.is_some_and(|lines| lines != LineOutcome::AllLost)
+            && may_lose_minio(shape, Event::of_table(shape)[row])
+        {
+            cells.truncate(1);
+            cells[0].condition = Some("otherwise".into());
+            cells.insert(0, Cell { condition: Some("if that takes MinIO".into()), ..Cell::all_lost() });
+        }
+        cells
+    }
+
+    /// With two cells, it also returns the setting on which they depend, and its value in the first.
+    pub(super) fn compare_variants(
+        &self,
+        row: usize,
+        column: Column,
+    ) -> (Vec<Cell>, Option<(&'static str, String)>) {
         let event = Event::of_table(self.given().shape)[row];
         let outcomes =
             self.variants.iter().zip(&self.rows[row]).filter_map(|(it, outcome)| Some((it, (*outcome)?)));
@@ -42,7 +69,7 @@ impl QueryTable {
             Column::Lines if outcome.lines == LineOutcome::Safe => (0, outcome.pushes.nominal_seconds()),
             Column::Lines => (outcome.lines as u8, 0),
         };
-        let Some(worst) = outcomes.clone().rev().max_by_key(harm) else { return Vec::new() };
+        let Some(worst) = outcomes.clone().rev().max_by_key(harm) else { return (Vec::new(), None) };
         // Both outcomes must hang on the same setting, because the cell only names one.
         let comparable =
             outcomes.filter(|(it, _)| it.setting.zip(worst.0.setting).is_none_or(|(a, b)| a == b));
@@ -76,15 +103,8 @@ impl QueryTable {
                 });
             }
         }
-        if column == Column::Lines
-            && worst.1.lines != LineOutcome::AllLost
-            && may_lose_minio(self.given().shape, event)
-        {
-            cells.truncate(1);
-            cells[0].condition = Some("otherwise".into());
-            cells.insert(0, Cell { condition: Some("if that takes MinIO".into()), ..Cell::all_lost() });
-        }
-        cells
+        let worst_setting = worst.0.setting.or(best.0.setting).filter(|_| cells.len() == 2);
+        (cells, worst_setting.map(|name| (name, worst.0.value(name))))
     }
 }
 
