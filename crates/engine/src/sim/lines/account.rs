@@ -239,7 +239,8 @@ impl<'a> LineAccount<'a> {
             Fate { state, cause: None, safe_at: None, copies: copies.iter().map(to_line_copy).collect() };
         if state != LineState::Safe {
             fate.cause = Some(self.cause(copies));
-            fate.safe_at = self.first_upload(copies, second).map(|uploaded| self.downloaded_at(uploaded));
+            let first_upload = copies.iter().filter_map(|(pod, _)| self.upload_time(*pod, second)).min();
+            fate.safe_at = first_upload.map(|uploaded| self.downloaded_at(uploaded));
         }
         fate
     }
@@ -318,13 +319,11 @@ impl<'a> LineAccount<'a> {
         }
     }
 
-    pub(super) fn first_upload(&self, copies: &[(u32, CopyState)], second: i64) -> Option<Nanos> {
+    pub(super) fn upload_time(&self, pod: u32, second: i64) -> Option<Nanos> {
         if self.do_chunk_reads_fail() {
             return None;
         }
-        let upload_time =
-            |pod: u32| self.ledger.storage(pod).upload_time(second * SECOND, self.now, &self.ledger.timing);
-        copies.iter().filter_map(|(pod, _)| upload_time(*pod)).min()
+        self.ledger.storage(pod).upload_time(second * SECOND, self.now, &self.ledger.timing)
     }
 
     /// When the last reader gets an index file.

@@ -70,6 +70,21 @@ struct GapBuilder {
     last_upload: Option<Nanos>,
 }
 
+/// For each pod, when it uploads the index of some seconds' lines. Hundreds of key ranges ask for the same ones.
+#[derive(Default)]
+struct Uploads(Vec<Vec<(i64, Option<Nanos>)>>);
+
+impl Uploads {
+    fn get(&mut self, account: &LineAccount<'_>, pod: u32, second: i64) -> Option<Nanos> {
+        self.0.resize(self.0.len().max(pod as usize + 1), Vec::new());
+        let known = &mut self.0[pod as usize];
+        match known.iter().find(|(other, _)| *other == second) {
+            Some((_, upload)) => *upload,
+            None => known.push_mut((second, account.upload_time(pod, second))).1,
+        }
+    }
+}
+
 impl LineAccount<'_> {
     pub fn shares(&self) -> LineShares {
         self.shares_of(self.seconds())
@@ -153,6 +168,7 @@ impl LineAccount<'_> {
         let has_enough_replicas = spare < replica_count && route.quorum() <= replica_count;
         let mut accepted = KeySet::default();
         let mut holders = Vec::new();
+        let mut uploads = Uploads::default();
         cache.get(route).for_each_range(|keys, replicas| {
             if has_enough_replicas && !replicas.iter().any(|member| is_doubtful[*member as usize]) {
                 return accepted.push(keys);
@@ -167,7 +183,7 @@ impl LineAccount<'_> {
             let steady_holders = holders.iter().copied().filter(|pod| is_steady[*pod as usize]);
             if !self.plans.iter().all(|plan| plan.always_uses_one_of(steady_holders.clone())) {
                 for_each_span(&holders, &spans, |seconds, copies| {
-                    self.add_to_gaps(&keys, seconds, copies, gaps)
+                    self.add_to_gaps(&keys, seconds, copies, &mut uploads, gaps)
                 });
             }
         });
@@ -210,6 +226,7 @@ impl LineAccount<'_> {
         keys: &Range<u64>,
         seconds: Range<i64>,
         copies: &[(u32, CopyState)],
+        uploads: &mut Uploads,
         gaps: &mut Vec<GapBuilder>,
     ) {
         let state = self.state(copies);
@@ -217,7 +234,7 @@ impl LineAccount<'_> {
             return;
         }
         let cause = self.cause(copies);
-        let upload = self.first_upload(copies, seconds.end - 1);
+        let upload = copies.iter().filter_map(|(pod, _)| uploads.get(self, *pod, seconds.end - 1)).min();
         let gap = find_or_add_gap(gaps, state, cause, upload);
         gap.new_keys.push(keys.clone());
         gap.new_seconds = Some(gap.new_seconds.take().into_iter().fold(seconds, hull));
