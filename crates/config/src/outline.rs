@@ -4,10 +4,12 @@ use ringside_cluster::facts::{ChartChoice, ClusterFacts, InstallMethod, Outline,
 use ringside_cluster::version::Version;
 
 use crate::examine::{Certainty, Examined, examine_with};
+use crate::facts::read_for_chart;
 use crate::helm::constraint::VersionRange;
 use crate::helm::retired;
 use crate::helm::versions::{boundaries, bundled_loki_version, parse_loki_version};
 use crate::mounts::{Mount, Mounts, Root, Volume};
+use crate::source::file::ConfigFile;
 use crate::source::startup::Startup;
 use crate::source::wrapper::ChartRef;
 use crate::{ConfigFinding, Severity};
@@ -20,16 +22,13 @@ pub fn read_outline(outline: &Outline) -> Option<ClusterFacts> {
 /// The facts with each chart that the values may be for, oldest first. Each holds until the next one's version.
 pub fn read_for_each_chart(outline: &Outline) -> Vec<(Version, ClusterFacts)> {
     let Some(&ChartChoice { range: [min, max], .. }) = outline.chart() else { return Vec::new() };
-    let mode = outline.get("deploymentMode").and_then(|mode| mode.as_str()).unwrap_or_default();
-    let mut outline = outline.clone();
+    let text = format!("{:#}", outline.document);
+    let Ok(file) = ConfigFile::read(&text, &to_startup(outline)) else { return Vec::new() };
 
+    let mode = outline.get("deploymentMode").and_then(|mode| mode.as_str()).unwrap_or_default();
     let versions = boundaries(VersionRange { min, max }, |key| outline.has(key), mode);
-    let readings = versions.into_iter().filter_map(|version| {
-        if let OutlineInstaller::Chart(choice) = &mut outline.installer {
-            (choice.version, choice.range) = (Some(version), [version; 2]);
-        }
-        Some((version, read_outline(&outline)?))
-    });
+    let readings =
+        versions.into_iter().filter_map(|version| Some((version, read_for_chart(&file, version)?)));
     readings.filter(|(_, facts)| facts.ingesters.known() != Some(0)).collect()
 }
 
@@ -51,7 +50,7 @@ pub fn loki_version(outline: &Outline) -> Option<(u32, u32)> {
     }
 }
 
-fn examine_outline(outline: &Outline) -> Option<Examined> {
+fn to_startup(outline: &Outline) -> Startup {
     let mut startup = Startup { omits_fixes: true, omits_other_charts: true, ..Startup::default() };
     match outline.installer.clone() {
         OutlineInstaller::Chart(ChartChoice { name, version, range: [min, max], .. }) => {
@@ -70,7 +69,12 @@ fn examine_outline(outline: &Outline) -> Option<Examined> {
             startup.has_all_mounts = launcher.has_all_mounts;
         }
     }
-    let mut examined = examine_with(&format!("{:#}", outline.document), &startup, Certainty::Proven).ok()?;
+    startup
+}
+
+fn examine_outline(outline: &Outline) -> Option<Examined> {
+    let text = format!("{:#}", outline.document);
+    let mut examined = examine_with(&text, &to_startup(outline), Certainty::Proven).ok()?;
     // Masks make every command look unknown. `has_unread_values` says whether the files had leftovers.
     examined.facts.iter_mut().for_each(|facts| facts.unread.clear());
     Some(examined)

@@ -156,23 +156,11 @@ fn read_retired(file: &ConfigFile<'_>, chart: &'static retired::RetiredChart) ->
 
 fn read_for_any_chart(file: &ConfigFile<'_>) -> Option<ClusterFacts> {
     let values = file.values();
-    let mode = file.tree.text_at(file.root, "deploymentMode");
-    let versions = versions::candidates(
-        file.chart.range,
-        |key| values.entry_at(key).is_some(),
-        mode.unwrap_or_default(),
-    );
-    // An excerpt often leaves out the mode, but the pods that it describes show which one is meant.
-    let is_excerpt =
-        mode.is_none() && values.entry_at("loki.schemaConfig").is_none() && file.chart.name.is_none();
-    let implied_mode = match stated_mode(values) {
-        Some(Mode::Distributed) if mode.is_none() && file.chart.name.is_none() => Some("Distributed"),
-        Some(Mode::SimpleScalable) if is_excerpt => Some("SimpleScalable"),
-        _ => None,
-    };
-    let mut readings: Vec<_> =
-        versions.into_iter().filter_map(|it| read_for_chart(file, it, implied_mode)).collect();
-    if is_excerpt && stated_mode(values) == Some(Mode::Distributed) && !helm::has_current_keys(values) {
+    let mode = file.tree.text_at(file.root, "deploymentMode").unwrap_or_default();
+    let versions = versions::candidates(file.chart.range, |key| values.entry_at(key).is_some(), mode);
+
+    let mut readings: Vec<_> = versions.into_iter().filter_map(|it| read_for_chart(file, it)).collect();
+    if is_excerpt(file) && stated_mode(values) == Some(Mode::Distributed) && !helm::has_current_keys(values) {
         readings.push(read_retired(file, &retired::DISTRIBUTED));
     }
 
@@ -199,12 +187,26 @@ fn stated_mode(values: Subtree<'_>) -> Option<Mode> {
     Mode::ALL.into_iter().rev().find(has_pods).or(has_only_zones.then_some(Mode::Distributed))
 }
 
-fn read_for_chart(
-    file: &ConfigFile<'_>,
-    version: Version,
-    implied_mode: Option<&str>,
-) -> Option<ClusterFacts> {
-    let mode_name = implied_mode.or(helm::mode_name(file.values(), version));
+fn is_excerpt(file: &ConfigFile<'_>) -> bool {
+    file.tree.text_at(file.root, "deploymentMode").is_none()
+        && file.values().entry_at("loki.schemaConfig").is_none()
+        && file.chart.name.is_none()
+}
+
+/// An excerpt often leaves out the mode, but the pods that it describes show which one is meant.
+fn implied_mode(file: &ConfigFile<'_>) -> Option<&'static str> {
+    if file.tree.text_at(file.root, "deploymentMode").is_some() || file.chart.name.is_some() {
+        return None;
+    }
+    match stated_mode(file.values())? {
+        Mode::Distributed => Some("Distributed"),
+        Mode::SimpleScalable if is_excerpt(file) => Some("SimpleScalable"),
+        _ => None,
+    }
+}
+
+pub(super) fn read_for_chart(file: &ConfigFile<'_>, version: Version) -> Option<ClusterFacts> {
+    let mode_name = implied_mode(file).or(helm::mode_name(file.values(), version));
     let topology = helm::topology_in_mode(file.values(), version, mode_name);
     let running = topology.pods.iter().filter_map(|pods| match pods.target {
         Target::Ingester => Some(Mode::Distributed),

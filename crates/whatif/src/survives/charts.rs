@@ -13,8 +13,12 @@ pub(super) const AT_WORST: &str = "at worst";
 impl QueryTable {
     /// Empty unless the chart's version changes a cell of the row.
     pub(super) fn describe_worst_charts(&self, row: usize) -> String {
+        if row >= self.rows.len() {
+            return String::new();
+        }
+
         let mut clauses = Vec::new();
-        for column in Column::ALL.into_iter().filter(|_| row < self.rows.len()) {
+        for column in Column::ALL {
             let Some((name, value)) = self.compare_variants(row, column).1 else { continue };
             if self.query.depends_on_chart_version(name) {
                 let clause =
