@@ -22,9 +22,8 @@ impl Hindrance {
     /// The one that matters most.
     pub fn find(simulation: &Simulation, kind: RequestKind) -> Option<Self> {
         let is_store_down = object_store_fault(simulation) == Some(ObjectStoreFault::Everything);
-        let is_on_kubernetes = run_settings(simulation).supervisor.is_some_and(Supervisor::is_kubernetes);
         let found = [
-            (is_on_kubernetes && simulation.is_rollout_in_progress()).then_some(Self::Rollout),
+            replaces_query_pods(simulation).then_some(Self::Rollout),
             simulation.stale_endpoint(kind).map(Self::StaleEndpoint),
             is_store_down.then_some(Self::ObjectStoreDown),
         ];
@@ -116,6 +115,15 @@ impl Unsimulated {
         let has_volume = wal.max(chunks.unwrap_or(wal)).is_persistent();
         Some(if has_volume { Self::SharedVolume } else { Self::OverlappingPods })
     }
+}
+
+/// Single binaries answer queries themselves, so their run leaves nothing out.
+fn replaces_query_pods(simulation: &Simulation) -> bool {
+    let is_query_pod = |pod: &Pod| !pod.foreign && pod.target.has_querier() && !pod.target.has_ingester();
+
+    simulation.is_rollout_in_progress()
+        && run_settings(simulation).supervisor.is_some_and(Supervisor::is_kubernetes)
+        && simulation.pods.iter().any(is_query_pod)
 }
 
 /// Whether pods of this kind have run, and no querier can use any.

@@ -90,9 +90,10 @@ pub(crate) fn describe_client_retries(comparison: &ClusterComparison) -> String 
     }
 }
 
-/// Where queries fail anyway, that says more.
+/// The run only replaces pods with an ingester. Where queries fail anyway, that says more.
 fn replaces_query_pods(comparison: &ClusterComparison) -> bool {
-    let answers_queries = |target: &Target| target.has_querier() || *target == Target::QueryFrontend;
+    let answers_queries =
+        |target: &Target| target.has_querier() && !target.has_ingester() || *target == Target::QueryFrontend;
     let do_queries_work = |run: &SimulatedUpgrade| !run.verdict.queries.has_failures();
 
     comparison.restarts_pods()

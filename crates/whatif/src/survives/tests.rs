@@ -55,6 +55,14 @@ fn the_examples_have_their_tables() {
 }
 
 #[test]
+fn an_upgrade_needs_query_retries_only_where_other_pods_answer_queries() {
+    let queries = |mode| outcome(&format!("mode={mode}&unready_pods=off"), Event::Upgrade).queries.level;
+
+    assert_eq!(queries("single-binary"), RequestLevel::NoSpare);
+    assert_eq!(queries("simple-scalable"), RequestLevel::Retried);
+}
+
+#[test]
 fn no_query_is_retried_while_every_single_binary_is_down() {
     let settings = "mode=single-binary&ingesters=2&replication_factor=1&unready_pods=on&wal_replay=1";
     let Outcome { pushes, queries, .. } = outcome(settings, Event::Crash { pods: 2 });
