@@ -452,6 +452,17 @@ fn damaged_files_do_not_cause_a_panic() {
 }
 
 #[test]
+fn a_new_key_is_named_as_unchecked_even_if_another_section_has_one_like_it() {
+    let reason = |setting: &str| {
+        let new = SCALABLE_VALUES.replace("  useTestSchema", &format!("  {setting}\n  useTestSchema"));
+        plan_request(SCALABLE_VALUES, &new).plan().unwrap().reason
+    };
+
+    assert!(reason("querier: {heartbeat_timeout: 2m}").contains("check loki.querier.heartbeat_timeout"));
+    assert!(!reason("commonConfig: {ring: {heartbeat_timeout: 2m}}").contains("-verify-config"));
+}
+
+#[test]
 fn an_ineffective_store_change_is_reported() {
     let new = apply_edits(
         SCALABLE_VALUES,

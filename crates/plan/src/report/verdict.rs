@@ -3,7 +3,7 @@
 use ringside_cluster::facts::{Leftover, Minio};
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::omissions::{describe_liveness, describe_lone_pods, describe_newer};
-use ringside_config::is_loki_value;
+use ringside_config::{ValueOrigin, is_loki_value};
 use ringside_engine::base::text::{capitalize, format_short_list, join_sentences, plural_without_separators};
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::internal::format_whole_percent;
@@ -189,8 +189,12 @@ fn name_unchecked_keys(comparison: &ClusterComparison) -> String {
         // The changes of Kubernetes objects begin with their kind and their name.
         None => report.topology.is_none() && comparison.new.facts_of_values().is_none() && !key.contains(' '),
     };
+    // The chart and `common` have other paths to a setting, so only the last part of its key is the same.
     let is_checked = |key: &str| {
-        report.effective.iter().any(|setting| setting.key.rsplit('.').next() == key.rsplit('.').next())
+        let mut given = report.effective.iter().filter(|setting| {
+            matches!(setting.origin, ValueOrigin::Given { .. } | ValueOrigin::Derived { line: Some(_), .. })
+        });
+        given.any(|setting| setting.key.rsplit('.').next() == key.rsplit('.').next())
     };
 
     let added = comparison.transition.changes.iter().filter(|change| change.was.is_none());
