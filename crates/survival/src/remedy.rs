@@ -3,7 +3,7 @@
 use ringside_change::event::Event;
 use ringside_change::judge::JudgedEvent;
 use ringside_change::outcome::LineOutcome;
-use ringside_cluster::facts::{ClusterFacts, DisruptionBudget, Minio, Named, Storage, Update};
+use ringside_cluster::facts::{ClusterFacts, DisruptionBudget, Machines, Minio, Named, Storage, Update};
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::internal::sort;
 use ringside_engine::sim::SimulationError;
@@ -56,6 +56,8 @@ impl Remedy {
             Self::ObjectStore if !has_object_store => vec![("storage", Storage::ObjectStore.name())],
             Self::LeaveMinio if shape.minio != Minio::Off => vec![("minio", Minio::Off.name())],
             _ if !shape.platform.is_kubernetes() => Vec::new(),
+            // Pods that are pinned to one node can't leave it one by one.
+            Self::DisruptionBudget if shape.machines() == Machines::One => Vec::new(),
             Self::DisruptionBudget
                 if shape.spare() > Some(0) && shape.budget() == DisruptionBudget::Loose =>
             {
