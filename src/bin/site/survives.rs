@@ -59,7 +59,7 @@ pub(crate) fn build_page(layout: &PageLayout, example: &Example) -> Result<Strin
                     }
                     @for id in (0..).map(|row| format!("event-{row}")).take_while(|id| parts.contains_key(id)) { div id=(id) { (part(&id)) } }
                 }
-                p class="assumed" {
+                div class="assumed" {
                     @let [flush, replay] = TIMES.map(|name| time_field(&query, name));
                     span id="assumptions" {
                         "Assumes " (flush) " s to flush, " (replay) " s to replay the WAL, and clients that retry like Alloy or Promtail. "

@@ -35,7 +35,7 @@ const CHANGES: [(&str, &str); 7] = [
     (ZONES, "zone-awareness: off, how: zone-after-zone"),
     (OPERATOR, "zone-percent: 100"),
 ];
-/// Only the table and its links have a gateway, or a number of streams.
+/// Only the table and its links have a gateway, or a number of streams. What if's tests show their effect.
 const OF_TABLE: [&str; 2] = ["gateway", "stream_limit"];
 
 fn list_changes() -> impl Iterator<Item = (&'static str, &'static str)> {

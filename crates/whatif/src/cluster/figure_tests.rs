@@ -6,6 +6,7 @@ use ringside_figure::block::{FigureBlock, described};
 use super::reading::ClusterReading;
 use super::test_clusters::{Base, TestCluster};
 use crate::WhatIfQuery;
+use crate::survives::table::QueryTable;
 
 fn all_clusters() -> Vec<TestCluster> {
     let mutated = Base::ALL.into_iter().flat_map(Base::mutations).map(|(.., after)| after);
@@ -30,4 +31,23 @@ fn a_block_loses_no_fact_of_the_values() {
         assert_eq!(table.unwrap().shape(), expected, "{lines}");
         assert_eq!(block.list_warnings(None), [], "{lines}");
     }
+}
+
+#[test]
+fn the_gateway_and_the_stream_limit_of_a_block_change_its_table_and_the_questions_behind_it() {
+    let ask = |question: &str, line: &str| {
+        let block = FigureBlock::parse(&format!("view: survives\nmode: simple-scalable\n{line}")).unwrap();
+        assert_eq!(block.list_warnings(None), [], "{line}");
+
+        let link = format!("{question}.html?{}", described::to_query_string(&block).unwrap());
+        WhatIfQuery::from_link(&link).unwrap()
+    };
+    let names_gateway = |line| {
+        let table = QueryTable::new(&ask("survives", line));
+        table.note_beside(2).contains("only gateway pod")
+    };
+    let growth = |line| ask("add-ingesters", line).answer().unwrap().detail;
+
+    assert!(names_gateway("gateway: 1") && !names_gateway("gateway: 2"));
+    assert_ne!(growth("stream-limit: 100"), growth("stream-limit: 1000000"));
 }

@@ -43,10 +43,7 @@ pub(crate) fn take_step(
             for row in 0..ROW_COUNT {
                 set(&format!("event-{row}"), render_empty_row(&table, row));
             }
-            set(
-                "limits",
-                html! { (table.describe_limits()) @if table.rests_on_replay() { (render_replay_exception()) } },
-            );
+            set("limits", render_limits(&table));
             set("remedy", render_waiting_remedy(&table));
             set("guides", render_guides(shape, None));
         }
@@ -144,6 +141,15 @@ fn render_guides(shape: ClusterShape, recommended: Option<(&str, &str)>) -> Mark
         @for Guide { reason, titles } in list_guides(shape, recommended) {
             p { (reason) @for (title, address) in titles { " " a href=(address) rel="noreferrer" { (title) } } }
         }
+    }
+}
+
+/// What can lose lines stays unfolded.
+fn render_limits(table: &QueryTable) -> Markup {
+    let limits = table.describe_limits();
+    html! {
+        @if table.rests_on_replay() { (render_replay_exception()) }
+        @if !limits.is_empty() { details { summary { "Other assumptions" } (limits) } }
     }
 }
 

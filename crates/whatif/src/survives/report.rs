@@ -84,7 +84,7 @@ impl QueryTable {
         outcome
     }
 
-    pub(super) fn note_beside(&self, row: usize) -> String {
+    pub(crate) fn note_beside(&self, row: usize) -> String {
         let shape = self.given().shape;
         let events = Event::of_table(shape);
         let outcomes = self.outcomes(0);

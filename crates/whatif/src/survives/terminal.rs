@@ -30,6 +30,10 @@ impl QueryTable {
     fn marked_cell(&self, row: usize, column: Column, notes: &mut Footnotes) -> Option<TableCell> {
         let cells = self.cells(row, column);
         let (worst, others) = cells.split_first()?;
+        if let ([], Some(condition)) = (others, &worst.condition) {
+            return Some(mark_of(worst).cell(format!("{} {condition}", worst.short)));
+        }
+
         let mut sentences = Vec::new();
         sentences.extend(worst.condition.as_deref().map(|condition| format!("{}.", capitalize(condition))));
         for other in others {
