@@ -138,7 +138,9 @@ impl<'l> IntoIterator for &'l Labels {
 
 impl fmt::Display for Labels {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut out = String::from("{");
+        let length: usize = self.0.iter().map(|label| label.name.len() + label.value.len() + 5).sum();
+        let mut out = String::with_capacity(length + 2);
+        out.push('{');
         for (i, label) in self.0.iter().enumerate() {
             if i > 0 {
                 out.push_str(", ");

@@ -8,8 +8,11 @@ use std::fmt::Write as _;
 pub fn append_quote(out: &mut String, bytes: &[u8]) {
     out.push('"');
     for chunk in bytes.utf8_chunks() {
-        for c in chunk.valid().chars() {
-            append_escaped(out, c, '"');
+        // Each simulated push quotes its labels, which rarely need an escape.
+        if chunk.valid().bytes().all(|byte| matches!(byte, b' '..=b'~') && !matches!(byte, b'"' | b'\\')) {
+            out.push_str(chunk.valid());
+        } else {
+            chunk.valid().chars().for_each(|c| append_escaped(out, c, '"'));
         }
         for byte in chunk.invalid() {
             let _ = write!(out, "\\x{byte:02x}");
