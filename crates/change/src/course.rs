@@ -166,7 +166,9 @@ fn sum_up_requests(spans: &[(Range<Instant>, Moment)], kind: RequestKind) -> Req
     let mut level = spans.iter().map(|(_, moment)| moment.level(kind)).max().unwrap_or_default();
     let is_over = spans.last().is_some_and(|(_, moment)| !moment.level(kind).has_failures());
     if level.has_failures() && is_over && failing.is_zero() {
-        level = RequestLevel::Retried;
+        // Retries make up for the failures, but not for what the run leaves out.
+        let is_unknown = spans.iter().any(|(_, moment)| moment.level(kind) == RequestLevel::Unknown);
+        level = if is_unknown { RequestLevel::Unknown } else { RequestLevel::Retried };
     }
 
     let mut until = None;

@@ -88,14 +88,19 @@ impl Unsimulated {
         found.into_iter().flatten()
     }
 
+    /// What a drain evicts besides the ingesters, if that runs only once.
+    pub(crate) const fn of_lone_pods(has_distributor: bool, has_query_pod: bool) -> Option<Self> {
+        match (has_distributor, has_query_pod) {
+            (true, true) => Some(Self::LonePods),
+            (true, false) => Some(Self::LoneDistributor),
+            (false, true) => Some(Self::LoneQueryPod),
+            (false, false) => None,
+        }
+    }
+
     fn find_in_drain(simulation: &Simulation) -> Option<Self> {
         let settings = run_settings(simulation);
-        let part = match (settings.lone_distributor, settings.lone_query_pod) {
-            (true, true) => Self::LonePods,
-            (true, false) => Self::LoneDistributor,
-            (false, true) => Self::LoneQueryPod,
-            (false, false) => return None,
-        };
+        let part = Self::of_lone_pods(settings.lone_distributor, settings.lone_query_pod)?;
         (simulation.is_rollout_in_progress() && simulation.pods.iter().any(is_cordoned)).then_some(part)
     }
 

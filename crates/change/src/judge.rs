@@ -3,12 +3,14 @@
 use ringside_cluster::facts::{DisruptionBudget, LineHarm, Minio, Mode};
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::internal::Lifetime;
-use ringside_engine::sim::SimulationError;
+use ringside_engine::sim::experiment::rolling_update::RequestKind;
+use ringside_engine::sim::{SimulationError, Target};
 
 use super::driver::{ChangeRun, RecordedRun};
 use super::event::Event;
 use super::harm::Harm;
-use super::outcome::{LineOutcome, Outcome, RequestLevel};
+use super::hindrance::Hindrance;
+use super::outcome::{LineOutcome, Outcome, RequestLevel, Unsimulated};
 use super::release::to_cluster;
 use super::upgrade::Upgrade;
 
@@ -59,9 +61,22 @@ impl JudgedEvent {
         let is_same = self.event == Event::Upgrade
             && self.outcome.unsimulated.is_none()
             && !depends_on_node
-            && shape.lone_pods().next().is_none()
             && eviction_order(shape) == shape.strategy;
-        is_same.then(|| self.clone().into_drain())
+        is_same.then(|| self.clone().evict_lone_pods().into_drain())
+    }
+
+    /// A drain's own run only differs in that it names them.
+    fn evict_lone_pods(mut self) -> Self {
+        let has =
+            |is_distributor| self.shape.lone_pods().any(|it| (it == Target::Distributor) == is_distributor);
+        let Some(part) = Unsimulated::of_lone_pods(has(true), has(false)) else { return self };
+
+        let Outcome { pushes, queries, unsimulated, .. } = &mut self.outcome;
+        *unsimulated = Some(part);
+        for (requests, kind) in [(pushes, RequestKind::Pushes), (queries, RequestKind::Queries)] {
+            requests.level = requests.level.max(Hindrance::Unsimulated(part).level(kind));
+        }
+        self
     }
 
     /// No run has MinIO's pod, which a drain also evicts.

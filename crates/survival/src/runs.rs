@@ -98,6 +98,8 @@ mod tests {
             "ingesters=1&replication_factor=1&mode=single-binary&volumes=on",
             "ingesters=1&replication_factor=1&mode=single-binary&volumes=off",
             "ingesters=3&mode=simple-scalable&volumes=off",
+            "ingesters=3&mode=simple-scalable&volumes=on&unready_pods=on&backend=1",
+            "ingesters=3&mode=distributed&volumes=on&distributor=1&querier=1",
             "ingesters=3&zones=3&mode=distributed&volumes=on&how=zone-after-zone",
             "ingesters=6&zones=3&mode=distributed&volumes=off&how=zone-after-zone",
         ];
