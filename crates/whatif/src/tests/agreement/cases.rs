@@ -167,15 +167,19 @@ pub(super) fn three_pods() -> Vec<Case> {
         (FullDisk, HARMLESS),
         (ObjectStoreOutage, Answer::new(Work, LackLogs, Hidden)),
     ];
-    let with_service = [&anywhere[..], &[(Upgrade, ROLLED_OUT), (CRASH, HARMLESS)]].concat();
+    let with_service = [&anywhere[..], &[(CRASH, HARMLESS)]].concat();
     // Clients also reach a write pod for pushes, and a single binary for queries too.
     let of_write_pods = [
         (NodeLoss, Answer::new(Retry, Work, Safe)),
         (HANG, Answer::new(Fail, Work, Safe)),
+        (Upgrade, ROLLED_OUT),
         (Drain, ROLLED_OUT),
     ];
-    let of_single_binaries = [(NodeLoss, Answer::new(Retry, Fail, Safe)), (HANG, outage(Safe))];
-    let stalling = [(Upgrade, ROLLED_OUT.awaiting(FixProbe)), (CRASH, HARMLESS.awaiting(FixProbe))];
+    // The manifests have single binaries, so an upgrade replaces no other pod that answers queries.
+    let of_single_binaries =
+        [(NodeLoss, Answer::new(Retry, Fail, Safe)), (HANG, outage(Safe)), (Upgrade, HARMLESS)];
+    let stalling =
+        |upgrade: Answer| [(Upgrade, upgrade.awaiting(FixProbe)), (CRASH, HARMLESS.awaiting(FixProbe))];
     let losing = [(Upgrade, Answer::new(Work, Retry, UnflushedLost))];
     vec![
         case("values", &values, &[&with_service[..], &of_write_pods].concat()),
@@ -195,10 +199,14 @@ pub(super) fn three_pods() -> Vec<Case> {
             &values.with("write.nodeSelector", json!({ "kubernetes.io/hostname": "a" })),
             &[(NodeLoss, outage_until(ReplacePod, UnflushedLost))],
         ),
-        case("values with a probe", &values.with("loki.livenessProbe", short_probe()), &stalling),
-        case("manifests with a probe", &manifests.with(LIVENESS_PROBE, short_probe()), &stalling),
+        case("values with a probe", &values.with("loki.livenessProbe", short_probe()), &stalling(ROLLED_OUT)),
+        case("manifests with a probe", &manifests.with(LIVENESS_PROBE, short_probe()), &stalling(HARMLESS)),
         case("values with emptyDirs", &empty_dirs, &losing),
-        case("manifests with emptyDirs", &manifests.with_volume("emptyDir", json!({})), &losing),
+        case(
+            "manifests with emptyDirs",
+            &manifests.with_volume("emptyDir", json!({})),
+            &[(Upgrade, Answer::new(Work, Work, UnflushedLost))],
+        ),
         case("a flush on shutdown", &flushing, &[(Upgrade, Answer::new(Work, Retry, Hidden))]),
         case(
             "a flush without the time for it",
