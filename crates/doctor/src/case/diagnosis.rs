@@ -9,7 +9,7 @@ use ringside_config::upgrade_loss::UpgradeLoss;
 use ringside_config::{ConfigFinding, ConfigReport};
 use ringside_engine::base::text::format_short_list;
 use ringside_engine::internal::sort;
-use ringside_finding::{Basis, Diagnostic, FindingKind, Step, Verdict};
+use ringside_finding::{Basis, Diagnostic, FindingKind, Stage, Step, Verdict};
 
 use super::cross_check::{LogFacts, RingObservation};
 use super::live::healthy_lead;
@@ -17,6 +17,7 @@ use super::{ClusterInputs, config_causes, cross_check, unknown_lines};
 use crate::input::file::is_named_like_dump;
 use crate::logs::{LogReport, strip_random_suffix};
 use crate::rings::conclusion::conclude;
+use crate::rings::facts::names::PodNames;
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::facts::recent_logs::wrong_join_address;
 use crate::rings::{ClusterDiagnosis, Finding, ProcessEvidence, RingAssumptions};
@@ -56,7 +57,7 @@ pub(super) fn check_all(
     // and a log may predate a change of `cluster_label`.
     let named_configs: Vec<_> =
         configs.iter().map(|config| (config.name.as_str(), &config.examined)).collect();
-    let mut contradictions = config::compare(&named_configs);
+    let mut contradictions = compare_by_pod(&named_configs, &PodNames::new(&evidence));
     // A running process shows the name of its machine as its ID, and two addresses may lead to one process.
     if !processes.is_empty() && configs.iter().any(|config| is_named_like_dump(&config.name)) {
         let files: Vec<_> =
@@ -73,8 +74,15 @@ pub(super) fn check_all(
     let own_findings = distinct_findings(&config_reports, told_by_log, &is_watched).filter(|finding| {
         finding.verdict == Verdict::Act || is_only_input && finding.verdict.needs_attention()
     });
-    let differences =
-        contradictions.iter().map(|finding| finding.to_diagnostic(FindingKind::Rule(finding.rule)));
+    let are_running = !processes.is_empty() && configs.iter().all(|config| is_named_like_dump(&config.name));
+    let differences = contradictions.iter().map(|finding| {
+        let mut diagnostic = finding.to_diagnostic(FindingKind::Rule(finding.rule));
+        // Running processes with different labels can't share a ring, so this comes before their split.
+        if are_running && finding.rule == "FILES-LABEL" {
+            diagnostic.stage = Stage::RootCause;
+        }
+        diagnostic
+    });
     let differences = differences.filter(|finding| finding.verdict == Verdict::Act);
     let from_files = own_findings
         .chain(differences)
@@ -135,6 +143,17 @@ pub(super) fn check_all(
     contradictions.retain(|finding| !is_already_reported || finding.rule != "LOG-PAST");
     sort::by_key(&mut contradictions, |finding| Verdict::from(finding.severity));
     CheckResult { situation: diagnosis, together: contradictions }
+}
+
+/// Names a configuration that was read at an address after its pod. Those go first, so that a finding names them.
+fn compare_by_pod(configs: &[(&str, &ConfigReport)], pods: &PodNames) -> Vec<ConfigFinding> {
+    let pod_of = |name: &str| pods.pod_at(name.strip_suffix("/config")?).map(|pod| format!("{pod}/config"));
+    let renamed: Vec<_> =
+        configs.iter().filter_map(|(name, report)| Some((pod_of(name)?, *report))).collect();
+
+    let others = configs.iter().copied().filter(|(name, _)| pod_of(name).is_none());
+    let all: Vec<_> = renamed.iter().map(|(name, report)| (name.as_str(), *report)).chain(others).collect();
+    config::compare(&all)
 }
 
 /// Processes that share a file share its mistakes. Of equal findings, the one with the best proof stays.

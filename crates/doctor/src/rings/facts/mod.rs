@@ -5,7 +5,7 @@ pub mod background;
 pub mod gather;
 pub(crate) mod identity;
 pub(super) mod instances;
-pub(super) mod names;
+pub(crate) mod names;
 pub(crate) mod overview;
 pub(super) mod process_outcome;
 pub(crate) mod recent_logs;

@@ -2,6 +2,8 @@
 
 use std::fmt::Write as _;
 
+use ringside_cluster::watch::Source;
+use ringside_config::{NamedConfigReport, examine};
 use ringside_engine::base::time::WallTime;
 use ringside_finding::FindingKind as Kind;
 use ringside_testing::snapshots::assert_snapshot;
@@ -141,4 +143,43 @@ fn a_failed_join_is_named() {
         expect_named(&shown);
         assert_eq!(shown.last().unwrap().verdict, Verdict::Act);
     }
+}
+
+/// The recording has no `/config`, which a page reads again when a process has restarted.
+#[test]
+fn a_cluster_label_that_differs_stays_the_headline_of_a_failed_join_and_names_its_pod() {
+    let mut entries = read_entries("chart-failed-join");
+    entries.retain(|entry| entry["url"].as_str().is_some_and(|url| url.ends_with(":3100")));
+
+    let mut page = Page::default();
+    let mut headlines = Vec::new();
+    for polls in entries.chunk_by(|a, b| time_of(a) == time_of(b)) {
+        let at = WallTime::from_unix_secs(time_of(&polls[0]));
+        for poll in polls {
+            page.record(poll["url"].as_str().unwrap(), poll, at);
+
+            let ring = poll["ring"].as_str().unwrap_or_default();
+            if ring.contains(VICTIM) && !ring.contains("loki-write-0") && page.configs.is_empty() {
+                page.configs = list_configs(&page, poll["url"].as_str().unwrap());
+            }
+        }
+        if !page.configs.is_empty() {
+            headlines.push(page.show(at).summary);
+        }
+    }
+
+    headlines.dedup();
+    assert_eq!(
+        headlines,
+        ["memberlist.cluster_label is not set in loki-write-0/config, but other in loki-write-2/config."]
+    );
+}
+
+fn list_configs(page: &Page, labelled_url: &str) -> Vec<NamedConfigReport> {
+    let to_config = |(address, source): (&String, &Source)| {
+        let label = if address.starts_with(labelled_url) { "other" } else { "''" };
+        let text = format!("memberlist: {{cluster_label: {label}, join_members: [loki-memberlist]}}\n");
+        NamedConfigReport { name: format!("{}/config", source.name), examined: examine(&text).unwrap() }
+    };
+    page.sources.iter().map(to_config).collect()
 }

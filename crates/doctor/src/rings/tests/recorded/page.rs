@@ -7,6 +7,7 @@ use std::time::Duration;
 use ringside_cluster::access::address::display_name;
 use ringside_cluster::endpoints::{memberlist, metrics, ready, ring};
 use ringside_cluster::watch::{Source, SourceKind};
+use ringside_config::NamedConfigReport;
 use ringside_engine::base::time::WallTime;
 use serde_json::Value;
 
@@ -24,8 +25,17 @@ pub(super) fn read_entries(name: &str) -> Vec<Value> {
 }
 
 pub(super) fn assess(sources: &[&Source], steady: Option<&mut SteadyVerdict>, at: WallTime) -> Assessment {
+    assess_with(sources, &[], steady, at)
+}
+
+fn assess_with(
+    sources: &[&Source],
+    configs: &[NamedConfigReport],
+    steady: Option<&mut SteadyVerdict>,
+    at: WallTime,
+) -> Assessment {
     let processes = sources.iter().filter_map(|source| ProcessEvidence::from_source(source, at));
-    let mut inputs = ClusterInputs::new(processes.collect(), &[], None);
+    let mut inputs = ClusterInputs::new(processes.collect(), configs, None);
     inputs.add_histories(sources, at);
     inputs.assess(&UserChoices::default(), None, steady, at)
 }
@@ -33,6 +43,7 @@ pub(super) fn assess(sources: &[&Source], steady: Option<&mut SteadyVerdict>, at
 #[derive(Default)]
 pub(crate) struct Page {
     pub(super) sources: BTreeMap<String, Source>,
+    pub(super) configs: Vec<NamedConfigReport>,
     steady: SteadyVerdict,
 }
 
@@ -61,7 +72,7 @@ impl Page {
     }
 
     pub(crate) fn show(&mut self, at: WallTime) -> Assessment {
-        assess(&self.sources.values().collect::<Vec<_>>(), Some(&mut self.steady), at)
+        assess_with(&self.sources.values().collect::<Vec<_>>(), &self.configs, Some(&mut self.steady), at)
     }
 }
 
