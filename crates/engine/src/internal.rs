@@ -8,6 +8,7 @@ pub use crate::base::go::json::{OptionalTime, OrNull, UnixSeconds, parse_go_time
 pub use crate::base::numbers::{format_short_number, format_whole_percent, parse_number};
 pub use crate::base::table::{Mark, Table, TableCell};
 pub use crate::dskit::ring::partition_json::{PartitionStateJson, parse_partition_state};
+pub use crate::loki::limits::stream_share;
 pub use crate::loki::load::{LoadChange, key_shares, sample_keys};
 pub use crate::loki::query_retry::{DEFAULT_TRIES, retry_window};
 pub use crate::sim::clients::requests::QUERY_TIMEOUT;

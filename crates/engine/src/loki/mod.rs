@@ -7,6 +7,7 @@ mod label_lexer;
 mod label_parser;
 mod label_token;
 mod labels;
+pub(crate) mod limits;
 pub(crate) mod load;
 pub mod odds;
 pub mod partitions;

@@ -3,6 +3,7 @@
 
 use super::drawing::Drawing;
 use super::gossip::{clocks, first_pod, forget, lists, messages, probe, wave};
+use super::limits::{rate, streams};
 use super::loss::{crashes, replicas, rollouts};
 use super::query::Query;
 use super::settings::Settings;
@@ -10,7 +11,7 @@ use super::{Explanation, SettingsError, bend, deployment, lanes, lines, piles, r
 
 type Draw = fn(&Query, f64) -> Result<Drawing, SettingsError>;
 
-const STATIC_IDEAS: [(&str, Draw); 13] = [
+const STATIC_IDEAS: [(&str, Draw); 16] = [
     ("walk", |query, width| about_ring(query, width, rings::walk)),
     ("capacity", |query, width| about_ring(query, width, piles::capacity)),
     ("hash", |query, width| about_ring(query, width, piles::hash)),
@@ -24,6 +25,9 @@ const STATIC_IDEAS: [(&str, Draw); 13] = [
     ("lines", |query, width| about_ring(query, width, lines::draw)),
     ("lists", |query, width| lists::draw(query, clamp_width(width))),
     ("forget", |query, width| forget::draw(query, clamp_width(width))),
+    ("cardinality", |query, width| streams::cardinality(query, clamp_width(width))),
+    ("metadata", |query, width| streams::metadata(query, clamp_width(width))),
+    ("rate", |query, width| rate::draw(query, clamp_width(width))),
 ];
 
 const SIMULATED_IDEAS: [(&str, Draw); 19] = [

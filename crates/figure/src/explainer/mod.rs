@@ -1,4 +1,4 @@
-//! Explainers: diagrams that each show one idea of the ring, of gossip or of log lines, for the lessons.
+//! Explainers: diagrams that each show one idea of the ring, of gossip, of log lines or of limits, for the lessons.
 //!
 //! An explainer is a function from a few settings to an SVG and a caption, so
 //! the site generator and the browser draw the same picture. Tokens and lookups are those of `dskit`.
@@ -11,6 +11,7 @@ mod gossip;
 #[doc(hidden)]
 pub mod ideas;
 mod lanes;
+mod limits;
 mod lines;
 mod loss;
 mod memo;

@@ -280,7 +280,10 @@ fn the_steps_name_the_waits_and_the_keys_of_the_mode() {
         ("after_ingesters=3", &["6 minutes", "`ingester.replicas: 3`"][..]),
         ("zones=3&after_ingesters=3", &["25 minutes"]),
         ("zones=3&after_zones=0", &["25 minutes"]),
-        ("mode=simple-scalable&replication_factor=1&after_replication_factor=3", &["status 429"]),
+        (
+            "mode=simple-scalable&replication_factor=1&after_replication_factor=3",
+            &["new streams would be refused"],
+        ),
         ("ingesters=12&zones=3&after_how=one-at-a-time", &["maxUnavailablePct: 1`"]),
         ("after_zones=3", &["`ingester.zoneAwareReplication.migration.enabled: false`"]),
         ("after_ingesters=9", &["max_global_streams_per_user"]),

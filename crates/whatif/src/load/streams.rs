@@ -11,6 +11,7 @@ use ringside_change::release::Release;
 use ringside_draw::timeline::format_share;
 use ringside_engine::base::text::{format_count, plural_without_separators as plural};
 use ringside_engine::dskit::ring::push_quorum;
+use ringside_engine::internal::stream_share;
 
 use super::bars::{BarGroup, Line, LoadBar, draw_bars};
 use crate::counting::random_ring::rings_of_release;
@@ -58,7 +59,7 @@ struct PodKeys {
 /// The part of the tenant's limit that each ingester of `set` allows.
 fn limit_share(release: Release, set: &PodSet) -> f64 {
     let zone_count = release.shape.zones + usize::from(release.migration.is_some());
-    release.shape.replication_factor as f64 / (zone_count * set.group.count) as f64
+    stream_share(1.0, release.shape.replication_factor, zone_count, set.group.count)
 }
 
 /// While one upgrade raises the factor, restarted distributors send more copies to ingesters that have the old limit.
@@ -157,7 +158,7 @@ impl Tenant {
         }
         let risk = match outlook.refused_share {
             0.0 => "an ingester can reach its share of the stream limit".to_owned(),
-            share => format!("up to {} of new streams would be refused with status 429", format_share(share)),
+            share => format!("up to {} of new streams would be refused", format_share(share)),
         };
         // The limit grows as the need does, so that as many new streams fit as before.
         let scaled = self.limit as f64 * outlook.needed_limit / outlook.needed_limit_at_start;
