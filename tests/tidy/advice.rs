@@ -91,13 +91,27 @@ fn every_debug_container_has_the_restricted_profile() {
     }));
 }
 
+/// A runbook has its own link, so its reader may see nothing else of the page.
 #[test]
-fn a_lesson_that_advises_a_restart_warns_of_an_empty_dir() {
-    const ADVICE: [&str; 3] = ["restart the pod", "restart one pod after", "Raise the memory limit"];
+fn a_page_or_a_runbook_warns_of_an_empty_dir_once_and_unfolded_before_it_replaces_a_pod() {
+    const WARNING: &str = "any logs on an emptyDir";
 
-    assert_no_violations(find_lines(&lessons(), |line| {
-        ADVICE.iter().any(|advice| line.contains(advice)) && !line.contains("emptyDir")
-    }));
+    let advice = "restart the pod|restart one pod after|Raise the memory limit|Give the pod more|delete pod |\
+        --force-recreate|ingester/shutdown|PodDisruptionBudget|type: OnDelete|longer grace period|\
+        Fix:\\*\\* (put them|add a volume)|Give each pod a persistent volume";
+    let advice = Regex::new(advice).unwrap();
+    let is_folded = |before: &str| before.matches("<details").count() > before.matches("</details>").count();
+
+    let mut violations = Vec::new();
+    for (path, text) in lessons() {
+        for part in text.split("<details id=").filter(|part| advice.is_match(part)) {
+            let (before, after) = part.split_once(WARNING).unwrap_or((part, WARNING));
+            if advice.is_match(before) || after.contains(WARNING) || is_folded(before) {
+                violations.push(format!("{path}: {}", part.lines().next().unwrap_or_default()));
+            }
+        }
+    }
+    assert_no_violations(violations);
 }
 
 #[test]

@@ -13,6 +13,7 @@ use ringside_figure::block::{BlockError, FigureBlock};
 use ringside_figure::player::{Player, Status};
 
 use crate::learn::page_layout::{PageHead, PageLayout, Section, SiteAddresses, home_picture};
+use crate::learn::path::PATH;
 use crate::pack::{self, SiteError};
 
 /// The room of the picture on a laptop.
@@ -127,34 +128,37 @@ fn render_spans(spans: &[Span]) -> Markup {
     }
 }
 
-/// Its cards have the pictures of those on the home page.
 fn render_ending(block: &str) -> Markup {
-    let card = |page: &str, title: &str, text: &str, link: Markup| {
-        html! { li { (home_picture(&format!("<a href=\"{page}\">"))) h2 { (title) } p class="lead" { (text) } (link) } }
+    let next = &PATH[1];
+    let card = |page: &str, fragment: &str, title: &str, text: &str| {
+        html! {
+            a href={ "../" (page) (fragment) } {
+                (home_picture(&format!("<a href=\"{page}\">")))
+                span { strong { (title) } " " (text) }
+            }
+        }
     };
+    let tour = format!("#{}", query::encode([("block", block)]));
+
     html! {
         section id="ending" aria-label="The end of the tour" {
             h1 { span { "The ring says who keeps each line." } " " span { "Gossip tells every pod." } }
-            p class="lead" { "One last word: Loki calls the part of a pod that keeps lines, in memory and on disk, an " strong { "ingester" } "." }
-            ul {
-                (card(
-                    "whatif/index.html",
-                    "Try your own Loki",
-                    "Paste its settings, and test a crash or a lost disk. They stay in your browser.",
-                    html! { a class="button primary" href="../whatif/index.html" { "See what it survives" } },
-                ))
-                (card(
-                    "learn/failed-to-fast-join.html",
-                    "Saw “failed to fast-join”?",
-                    "Loki logs this error if a starting pod finds no others. It’s often harmless.",
-                    html! { a class="button" href="../learn/failed-to-fast-join.html" { "Read about this error" } },
-                ))
-                (card(
-                    "embed/index.html",
-                    "Write your own story",
-                    "This tour is one block of text. Change it for your talk or your docs.",
-                    html! { a class="button" href={ "../embed/index.html#" (query::encode([("block", block)])) } { "Edit this tour" } },
-                ))
+            p class="lead" {
+                "In Loki’s settings and errors, the part of a pod that keeps lines is an " strong { "ingester" }
+                ", and gossip is " strong { "memberlist" } "."
+            }
+            nav aria-label="Ways on" {
+                div {
+                    (next.picture)
+                    div {
+                        p { "Next in Learn · " (next.minutes) " minutes" }
+                        h2 { (next.title) }
+                        p { (next.summary) }
+                        a class="button primary" rel="next" href=(next.address()) { "Read on" }
+                    }
+                }
+                (card("whatif/index.html", "", "Try your own Loki", "See what it survives."))
+                (card("embed/index.html", &tour, "Edit this tour", "Change it for your talk or your docs."))
             }
         }
     }

@@ -17,7 +17,7 @@ const MEASUREMENTS: &str = include_str!("kit.js");
 /// Each route, with an element of the part that arrives last.
 const MAIN_PAGES: [(&str, &str); 11] = [
     ("#/", ".figure-chip"),
-    ("learn/index.html", ".cards"),
+    ("learn/index.html", ".path"),
     ("learn/who-keeps-my-logs.html", ".explainer"),
     ("errors/empty-ring.html", ".figure-chip"),
     ("#/simulate", ".lab-verdict-text"),
@@ -63,7 +63,7 @@ fn the_main_pages_share_one_kit_and_keep_still_while_they_load() {
 fn a_stray_button_that_arrives_late_shows_in_every_measurement() {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
-    load(&page, "learn/index.html", ".cards");
+    load(&page, "learn/index.html", ".path");
 
     let add_button = "const button = Object.assign(document.createElement('button'), { id: 'stray', textContent: 'Stray' });
         Object.assign(button.style, { fontSize: '19px', height: '400px' });

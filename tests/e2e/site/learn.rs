@@ -26,11 +26,55 @@ fn an_old_address_opens_the_new_place_of_its_section() {
         ("ingester-states.html#who-gets-pushes-who-is-asked", "states"),
         ("rolling-out.html#leaving-simple-scalable-mode", "Leaving simple scalable"),
         ("restarting-a-pod.html#draining-nodes", "drain several nodes"),
+        ("who-uses-which-ring.html#a-lost-node", "machine is really off"),
         ("what-can-i-lose.html#lines-show-twice", "A live tail can show a line twice"),
     ] {
         page.navigate(&format!("learn/{address}"));
         page.wait_for_text("h1:target, h2:target, :target > h2, [open]:target > p", heading);
     }
+}
+
+#[test]
+fn the_main_button_of_each_page_leads_through_the_six_parts() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    page.click(".home-tour .primary");
+    page.wait_until("the tour", |page| page.count("#picture canvas") == 1);
+    page.navigate("tour/index.html#step=end");
+    page.wait_for_text("#ending", "Gossip tells every pod.");
+    page.click("#ending .primary");
+
+    for place in 2..=5 {
+        page.wait_for_text("main > header > .note", &format!("{place} of 6"));
+        let script = "const { top } = document.querySelector('.explainer-picture').getBoundingClientRect();
+            return innerHeight - top";
+        let shown_height = page.eval(script, &[]).as_f64().unwrap();
+        assert!(shown_height > 100.0, "part {place} shows {shown_height} px of its first figure");
+
+        page.click(".next-part .primary");
+    }
+    page.wait_until("the first drill", |page| page.count(".drill-calls") == 1);
+}
+
+#[test]
+fn the_figures_about_limits_follow_their_controls_and_answer_a_guess() {
+    let site = Site::start();
+    let page = open_lesson(&site.address, "why-do-i-get-429", Screen::PHONE);
+    page.wait_for_explainer("#streams");
+    page.eval("document.querySelector('#streams [name=users]').focus()", &[]);
+    page.press("End");
+    page.wait_for_text("#streams figcaption", "all new streams are refused");
+
+    page.click("#streams .predict label:last-of-type");
+    page.click("#streams .predict button");
+    page.wait_for_text("#streams .predict [role=status]", "You were right.");
+
+    page.click("#metadata [value=moved]");
+    page.wait_for_text("#metadata figcaption", "still hold every place");
+    page.click("#rate [value=spread]");
+    page.wait_for_text("#rate figcaption", "All 36 pushes are accepted.");
+    assert_no_violation(&page, "the page on limits");
+    page.assert_console_is_clean();
 }
 
 #[test]
@@ -52,7 +96,7 @@ fn a_wrong_prediction_by_keyboard_is_explained_and_the_essay_is_marked_as_read()
         page.eval("return (localStorage.getItem('ringside-read') ?? '').includes('gossip')", &[]) == true
     });
     page.eval("location.href = new URL('index.html', location.href)", &[]);
-    page.wait_for_text(".cards .read", "How do they agree?");
+    page.wait_for_text(".path .read", "How do they agree?");
     page.assert_console_is_clean();
 }
 

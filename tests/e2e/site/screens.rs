@@ -15,13 +15,15 @@ use crate::page::{Page, Screen, artefact_dir};
 use crate::server::Site;
 
 /// The site's routes, each with the name of its screenshots.
-pub(crate) const ROUTES: [(&str, &str); 27] = [
+pub(crate) const ROUTES: [(&str, &str); 29] = [
     ("#/", "home"),
     ("learn/index.html", "learn"),
     ("learn/failed-to-fast-join.html", "lesson-1"),
     ("learn/what-can-i-lose.html", "lesson-4"),
     ("learn/who-keeps-my-logs.html", "essay"),
     ("learn/how-gossip-spreads.html", "essay-on-gossip"),
+    ("learn/who-uses-which-ring.html", "setup"),
+    ("learn/why-do-i-get-429.html", "limits"),
     ("errors/empty-ring.html", "error"),
     ("errors/suspect-has-failed-no-acks-received.html", "error-with-messages"),
     ("learn/about.html", "about"),

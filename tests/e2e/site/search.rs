@@ -7,7 +7,7 @@ use crate::page::{Page, Screen};
 use crate::server::{Site, serve_as_static_host};
 
 /// What people type, and the end of the address that must come first.
-const SEARCHES: [(&str, &str); 34] = [
+const SEARCHES: [(&str, &str); 36] = [
     ("too many unhealthy", "too-many-unhealthy-instances-in-the-ring.html"),
     ("to many unhelthy instances", "too-many-unhealthy-instances-in-the-ring.html"),
     ("empty ring", "errors/empty-ring.html"),
@@ -32,7 +32,9 @@ const SEARCHES: [(&str, &str); 34] = [
     ("who keeps my logs", "who-keeps-my-logs.html"),
     ("tombstone", "words.html#tombstone"),
     ("incarnation", "words.html#incarnation"),
-    ("data loss", "what-can-i-lose.html"),
+    ("data loss", "missing-logs.html"),
+    ("429", "why-do-i-get-429.html"),
+    ("cardinality", "why-do-i-get-429.html#streams"),
     ("uneven load", "whatif/hot-stream.html#picture"),
     ("sizing", "steps.html#load-and-size"),
     ("How many ingesters for 2 TB a day?", "compare.html#size"),

@@ -12,7 +12,7 @@ use super::diagnosis::DiagnosisMemo;
 use crate::live::pods::describe_coverage;
 use crate::session::ClusterSession;
 use crate::widgets::fold::Fold;
-use crate::widgets::links::{error_page_link, rule_link, scenario_link};
+use crate::widgets::links::{error_page_link, limits_link, rule_link, scenario_link};
 use crate::widgets::prose::{CommandBlock, expandable_list, external_link, labelled_text, render_text};
 
 const INITIAL_INCIDENT_ROWS: usize = 5;
@@ -132,13 +132,17 @@ pub(crate) fn About() -> impl IntoView {
     let diagnosis = expect_context::<DiagnosisMemo>();
     let scenario = diagnosis.select(|result| result.diagnosis.findings.first()?.scenario.clone());
     let is_from_log = diagnosis.select(|result| result.has_headline_from(FindingKind::Log));
+    let is_rejected = diagnosis.select(|result| result.has_headline_from(FindingKind::Rejected));
     let content = Memo::new(move |_| {
         let incident = session.log_report.get().and_then(|report| report.incidents.first().cloned());
         (scenario.get().flatten(), if is_from_log.get() == Some(true) { incident } else { None })
     });
     move || {
         let (scenario, incident) = content.get();
-        let error_page = incident.as_ref().and_then(error_page_link);
+        let error_page = match is_rejected.get() {
+            Some(true) => Some(limits_link()),
+            _ => incident.as_ref().and_then(error_page_link),
+        };
         let title = if incident.is_some() { "About this message" } else { "About this finding" };
         let Incident { links, versions, .. } = incident.unwrap_or_default();
         (scenario.is_some() || error_page.is_some() || !links.is_empty() || versions.is_some()).then(|| {

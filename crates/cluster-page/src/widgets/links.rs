@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use ringside_doctor::logs::Incident;
-use ringside_doctor::logs::catalogue::Catalogue;
+use ringside_doctor::logs::catalogue::{Catalogue, LIMITS_ENTRY};
 use ringside_engine::base::query;
 use ringside_engine::sim::experiment::catalog;
 
@@ -15,16 +15,23 @@ pub(crate) fn scenario_link(scenario: &str) -> impl IntoView + use<> {
 
 /// The error page about an incident's message. An inferred cause has none of its own, so it takes that of a
 /// line from which it was inferred.
-pub(crate) fn error_page_link(incident: &Incident) -> Option<impl IntoView + use<>> {
+pub(crate) fn error_page_link(incident: &Incident) -> Option<AnyView> {
+    if incident.id == LIMITS_ENTRY {
+        return Some(limits_link());
+    }
     let related = incident.symptoms.iter().chain(&incident.reasons).map(|lines| &lines.id);
     let page =
         std::iter::once(&incident.id).chain(related).find_map(|id| Catalogue::embedded().page_of(id))?;
-    // A new tab, because leaving this page would drop what the user has pasted.
-    Some(view! {
-        <a class="show-me" data-testid="error-page" href=format!("errors/{page}.html") target="_blank">
-            "More about this error"
-        </a>
-    })
+    Some(page_link(format!("errors/{page}.html"), "More about this error"))
+}
+
+pub(crate) fn limits_link() -> AnyView {
+    page_link("learn/why-do-i-get-429.html".to_owned(), "How Loki’s limits work")
+}
+
+/// It opens a new tab, because leaving this page would drop what the user has pasted.
+fn page_link(address: String, text: &'static str) -> AnyView {
+    view! { <a class="show-me" data-testid="error-page" href=address target="_blank">{text}</a> }.into_any()
 }
 
 pub(crate) fn rule_link(rule: &str) -> impl IntoView + use<> {

@@ -1,74 +1,97 @@
-//! Renders the list of lessons, which is served at `learn/`.
+//! Renders Learn's front page: the path, the pages that fix or set up something, and the references.
 
-use maud::{Markup, PreEscaped, html};
+use maud::{Markup, html};
 
 use super::errors::index::MESSAGES_FILE;
 use super::gallery::GALLERY_FILE;
 use super::glossary::GLOSSARY_FILE;
 use super::html::render_inline;
-use super::lesson::{Cover, Lesson};
-use super::page_layout::{PageHead, PageLayout};
+use super::lesson::Lesson;
+use super::page_layout::{PageHead, PageLayout, home_picture};
+use super::path::PATH;
+
+const FAST_JOIN: &str = "failed-to-fast-join";
+
+/// The other lessons under "Fix or set up", each with what it offers.
+const FIXES: [(&str, &str); 5] = [
+    ("missing-logs", "Pick what you see, and run its check."),
+    ("is-my-ring-healthy", "One check, and five root causes."),
+    ("why-do-i-get-429", "Limits, labels and cardinality."),
+    ("who-uses-which-ring", "A checklist, and files to start from."),
+    ("runbooks", "Upgrade, drain, scale down or replace a pod."),
+];
 
 pub(super) fn render_page(layout: &PageLayout, lessons: &[Lesson]) -> String {
-    let (essays, references): (Vec<_>, Vec<_>) = lessons.iter().partition(|lesson| lesson.is_essay);
     let main_html = html! {
         main class="wide lessons" id="main" tabindex="-1" {
             h1 { "Learn how Loki’s ring works" }
-            section {
-                h2 { "Five essays" }
-                ul class="cards essays" { @for (essay, number) in essays.iter().zip(1..) { (card(essay, Some(number))) } }
-            }
-            section {
-                h2 { "Three references" }
-                ul class="cards" {
-                    @for reference in references { (card(reference, None)) }
-                    li {
-                        a href=(GLOSSARY_FILE) {
-                            (cover(&Cover::Text(["ACTIVE", "LEAVING", "UNHEALTHY"].map(String::from).into())))
-                            strong { "Glossary" }
-                            span { "The words, an ingester’s states, and how to read a figure." }
-                        }
-                    }
-                }
-            }
-            section {
-                h2 { "Look it up, or try it" }
-                ul class="link-rows" {
-                    li { a href=(MESSAGES_FILE) { "Errors and log messages" span { "with their fixes" } } }
-                    li { a href="alerts.html" { "Alerts" span { "for Prometheus" } } }
-                    li { a href=(GALLERY_FILE) { "Scenarios" span { "by question" } } }
-                    li { a href="../#/drill" { "Drills" span { "an alert, and one decision" } } }
-                }
-            }
+            p class="to-fixes" { a href="#fix" { "Need to fix or set up something?" } }
+            (render_path())
+            (render_fixes(lessons))
         }
     };
     let head = PageHead {
         file: "index.html",
         title: "How the hash ring of Loki works",
-        description: "Five essays with clusters that you can break: the errors at start, who keeps your logs, what you can lose.",
-        assets: &["story.css", "lists.css", "progress.js"],
+        description: "A tour, four essays with clusters that you can break, and a drill. Or go straight to the page that fixes your problem.",
+        assets: &["lists.css", "progress.js"],
     };
     layout.render_page(&head, &main_html)
 }
 
-fn card(lesson: &Lesson, number: Option<usize>) -> Markup {
+fn render_path() -> Markup {
+    let minutes: u32 = PATH.iter().map(|part| part.minutes).sum();
     html! {
-        li {
-            a href=(lesson.file_name()) data-lesson=(lesson.name) {
-                (cover(&lesson.cover))
-                strong { @if let Some(number) = number { (number) ". " } (render_inline(&lesson.heading)) }
-                span { (render_inline(&lesson.description)) }
-                span class="note" { (lesson.reading_minutes) " minutes" }
+        section id="understand" {
+            h2 { "Understand" }
+            p { "Each part leads to the next. Together, they take about " (minutes) " minutes." }
+            ol class="path" {
+                @for (index, part) in PATH.iter().enumerate() {
+                    li {
+                        a class="card" href=(part.address()) data-lesson=[part.lesson()] {
+                            (part.picture)
+                            span { strong { (part.title) } " " (part.summary) }
+                            span class="length" {
+                                (part.minutes) " min"
+                                @if index == 0 { " " span class="button primary" { "Start here" } }
+                            }
+                        }
+                    }
+                }
             }
         }
     }
 }
 
-fn cover(cover: &Cover) -> Markup {
+fn render_fixes(lessons: &[Lesson]) -> Markup {
+    let find = |name| lessons.iter().find(|lesson| lesson.name == name);
     html! {
-        @match cover {
-            Cover::Picture(svg) => span class="cover" aria-hidden="true" { (PreEscaped(svg)) },
-            Cover::Text(lines) => span class="cover text" aria-hidden="true" { @for line in lines { span { (line) } } },
+        section id="fix" {
+            h2 { "Fix or set up" }
+            p { "Go straight to the one you need." }
+            a class="card" href={ (FAST_JOIN) ".html" } data-lesson=(FAST_JOIN) {
+                (home_picture(&format!("<a href=\"learn/{FAST_JOIN}.html\">")))
+                span { strong { "Saw “failed to fast-join”?" } " It’s usually harmless. One check settles it." }
+            }
+            ul class="fixes" {
+                @for (name, summary) in FIXES {
+                    @if let Some(lesson) = find(name) {
+                        li {
+                            a href=(lesson.file_name()) data-lesson=(name) {
+                                span { strong { (render_inline(&lesson.heading)) } " " (summary) }
+                            }
+                        }
+                    }
+                }
+            }
+
+            h3 { "Look it up" }
+            ul class="references" {
+                li { a href=(MESSAGES_FILE) { "Errors and log messages" } }
+                li { a href=(GLOSSARY_FILE) { "Glossary" } }
+                li { a href="alerts.html" { "Alerts" } }
+                li { a href=(GALLERY_FILE) { "Scenarios" } }
+            }
         }
     }
 }

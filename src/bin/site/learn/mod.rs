@@ -12,6 +12,7 @@ mod lesson;
 mod manual;
 mod moved;
 pub(crate) mod page_layout;
+pub(crate) mod path;
 mod published;
 mod search;
 mod source;
@@ -146,7 +147,7 @@ impl Content {
             OutputFile { path: "messages.json".into(), content: errors::index::messages_json() },
         ];
         for lesson in lessons {
-            files.push(in_learn(&lesson.file_name(), lesson.render_page(layout, lessons)));
+            files.push(in_learn(&lesson.file_name(), lesson.render_page(layout)));
         }
         files.extend(errors.iter().map(|page| OutputFile {
             path: format!("{}/{}", Section::Errors.folder(), page.file_name()),

@@ -15,6 +15,8 @@ pub(super) enum BlockKind {
     Losses,
     Fate,
     Example,
+    /// The picture of a cluster that is set up well.
+    Cluster,
     /// The alert rules, and the table of when they fire.
     Alerts,
     Outages,

@@ -107,15 +107,6 @@ fn every_link_to_a_lesson_an_error_or_a_scenario_resolves() {
 }
 
 #[test]
-fn the_home_page_has_the_real_reading_times() {
-    for card in HOME_HTML.split("<a href=\"learn/").filter(|link| link.contains("Essay ·")) {
-        let lesson = SITE.0.lessons.iter().find(|lesson| card.starts_with(&lesson.file_name())).unwrap();
-        assert!(card.contains(&format!("<strong>{}<", lesson.heading)), "{card}");
-        assert!(card.contains(&format!("· {}&nbsp;minutes", lesson.reading_minutes)), "{card}");
-    }
-}
-
-#[test]
 fn released_addresses_keep_working() {
     let targets = targets();
     let missing: Vec<_> =
@@ -222,18 +213,26 @@ fn no_page_has_a_placeholder_for_the_site_or_its_source() {
 }
 
 #[test]
-fn the_five_essays_come_first_and_each_leads_to_the_next() {
-    let essays = [
-        "failed-to-fast-join",
-        "who-keeps-my-logs",
-        "how-gossip-spreads",
-        "what-can-i-lose",
-        "restarting-a-pod",
-    ];
-    assert_eq!(values_after(page("learn/index.html"), "data-lesson=\"")[..5], essays);
-    for pair in essays.windows(2) {
-        let next = values_after(page(&format!("learn/{}.html", pair[0])), "rel=\"next\" href=\"");
-        assert_eq!(next, [format!("{}.html", pair[1])]);
+fn each_essay_of_the_path_has_its_title_and_leads_to_the_next_part() {
+    for (part, next) in path::PATH.iter().zip(&path::PATH[1..]) {
+        let Some(name) = part.lesson() else { continue };
+        let html = page(&format!("learn/{name}.html"));
+
+        assert!(html.contains(&format!("<h1>{}</h1>", part.title)), "{name}");
+        assert_eq!(values_after(html, "rel=\"next\" href=\""), [next.address().replace('&', "&amp;")]);
+    }
+}
+
+#[test]
+fn learn_lists_every_lesson_once_and_only_those_of_the_path_have_a_next_one() {
+    let listed = values_after(page("learn/index.html"), "data-lesson=\"");
+    assert_eq!(listed.len(), SITE.0.lessons.len());
+
+    for Lesson { name, .. } in &SITE.0.lessons {
+        let has_next = page(&format!("learn/{name}.html")).contains("rel=\"next\"");
+
+        assert!(listed.contains(&name.as_str()), "{name}");
+        assert_eq!(has_next, path::position_of(name).is_some(), "{name}");
     }
 }
 
@@ -250,7 +249,7 @@ fn the_runs_behind_the_symptoms_fit_their_advice() {
         ("two-disks-were-lost", "hidden"),
         ("three-disks-were-lost", "lost"),
     ] {
-        let (_, row) = page("learn/what-can-i-lose.html").split_once(&format!(" id=\"{symptom}\"")).unwrap();
+        let (_, row) = page("learn/missing-logs.html").split_once(&format!(" id=\"{symptom}\"")).unwrap();
         assert_eq!(values_after(row, "<b data-fate=\"")[0], fate, "{symptom}");
     }
 }
@@ -259,11 +258,11 @@ fn the_runs_behind_the_symptoms_fit_their_advice() {
 fn every_symptom_has_one_check_and_its_own_place_in_the_search() {
     let index = search::build_index(SITE.1.iter(), &[], &SITE.0.gallery);
     let items: Vec<[String; 6]> = serde_json::from_str(&index).unwrap();
-    let symptoms = values_after(page("learn/what-can-i-lose.html"), "class=\"symptom\" id=\"");
+    let symptoms = values_after(page("learn/missing-logs.html"), "class=\"symptom\" id=\"");
     assert!(!symptoms.is_empty());
 
     for symptom in symptoms {
-        let address = format!("../learn/what-can-i-lose.html#{symptom}");
+        let address = format!("../learn/missing-logs.html#{symptom}");
         let [_, _, _, text, ..] = items.iter().find(|item| item[1] == address).unwrap();
         assert_eq!(text.matches("\nCheck: ").count(), 1, "{symptom}");
         assert!(text.lines().next().unwrap().ends_with('.'), "the preview is the cause: {text}");

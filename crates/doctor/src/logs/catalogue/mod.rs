@@ -25,6 +25,10 @@ use serde::Deserialize;
 /// The contents of the built-in `catalogue.json`.
 pub const CATALOGUE_JSON: &str = include_str!("catalogue.json");
 
+/// The entry for pushes that a limit rejects. The site explains it in a lesson, and not on an error page.
+#[doc(hidden)]
+pub const LIMITS_ENTRY: &str = "H42";
+
 /// The parsed catalogue, with its patterns compiled.
 #[derive(Debug, Default)]
 pub struct Catalogue {

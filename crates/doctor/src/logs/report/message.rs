@@ -36,8 +36,8 @@ const MAX_NAMED_MEMBERS: usize = 4;
 /// often than the most frequently reported one.
 const NOISE_RATIO: u64 = 10;
 
-const SHARED_LIMIT_NOTE: &str = "The limit isn’t a round number, so it’s a share: with ingestion_rate_strategy: \
-    global, which is Loki’s default, the distributors divide ingestion_rate_mb among themselves.";
+const SHARED_LIMIT_NOTE: &str = "The error names one distributor’s share of ingestion_rate_mb, as with Loki’s default \
+    ingestion_rate_strategy: global.";
 
 /// What a title says after its statement.
 enum Detail {

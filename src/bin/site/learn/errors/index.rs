@@ -3,6 +3,7 @@
 use maud::{Markup, html};
 use ringside::base::text::join_sentences;
 use ringside::doctor::logs::catalogue::{Catalogue, CatalogueEntry};
+use ringside_doctor::logs::catalogue::LIMITS_ENTRY;
 use serde_json::json;
 
 use super::prose::{inline, message_text, paragraphs, rating_badge};
@@ -86,6 +87,8 @@ fn entry_details(entry: &CatalogueEntry) -> Markup {
                 }
                 @if let Some(page) = Catalogue::embedded().page_of(&entry.id) {
                     p { a href=(address_of(page)) { "More about this error" } }
+                } @else if entry.id == LIMITS_ENTRY {
+                    p { a href="why-do-i-get-429.html" { "Why do I get 429?" } }
                 } @else if let Some(scenario) = &entry.scenario {
                     p { a href={ "../#/simulate?scenario=" (scenario) } { "See it happen" } }
                 }

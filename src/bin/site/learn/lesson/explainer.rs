@@ -25,13 +25,13 @@ pub(in crate::learn) struct Explainer {
     /// The slider that moves by itself at first sight, from its start to its initial value.
     sweep: Option<String>,
     /// Whether the diagram is wider than the text.
-    pub(super) is_wide: bool,
+    is_wide: bool,
     /// Whether it is only a picture, without a caption or controls.
     is_still: bool,
     /// What the reader can do in the diagram itself.
     hint: Option<String>,
-    /// The settings after the reader has acted, as a query string. They are for the cover, and for readers without scripts.
-    pub(super) outcome: String,
+    /// The settings after the reader has acted, as a query string. They are for readers without scripts.
+    outcome: String,
 }
 
 impl Explainer {

@@ -18,15 +18,6 @@ use steps::StepRenderer;
 
 use super::source::LessonSource;
 
-/// What stands for a lesson in the list of lessons.
-#[derive(Debug)]
-pub(super) enum Cover {
-    /// A figure, as SVG in the colours of the page.
-    Picture(String),
-    /// Lines as Loki or a command prints them.
-    Text(Vec<String>),
-}
-
 /// A lesson whose simulations have been run.
 #[derive(Debug)]
 pub(super) struct Lesson {
@@ -36,10 +27,8 @@ pub(super) struct Lesson {
     title: String,
     pub(super) heading: String,
     pub(super) description: String,
-    pub(super) reading_minutes: String,
-    /// Otherwise it is a reference.
-    pub(super) is_essay: bool,
-    pub(super) cover: Cover,
+    /// The anchors that are on another page, and that page.
+    moved: Option<(String, Vec<String>)>,
     /// For each question, the index of the right choice and the number of choices.
     #[cfg(test)]
     pub(super) right_choices: Vec<(usize, usize)>,
@@ -58,27 +47,20 @@ impl Lesson {
     pub(super) fn build(file_stem: &str, source: &LessonSource) -> Result<Self, String> {
         let name = file_stem.split_once('-').ok_or("its file begins with its number: `1-name.md`")?.1;
         let metadata = |key| source.required_field(key).map(str::to_owned);
-        let cover_step = source.front_matter.get("picture").map(|step| step.parse()).transpose();
-        let cover_step = cover_step.map_err(|_| "`picture` is the number of a step, such as 2")?;
-        let mut renderer = StepRenderer { cover_step, ..StepRenderer::default() };
+        let moved = source.front_matter.get("moved").map(|line| line.split_once(' '));
+        let moved =
+            moved.map(|parts| parts.ok_or("`moved` names a page, and then its anchors")).transpose()?;
+
+        let mut renderer = StepRenderer::default();
         let intro_html = renderer.render_intro(&source.intro)?;
         let steps_html = renderer.render_steps(&source.steps)?;
-        let cover = match source.front_matter.get("cover") {
-            Some(text) => Cover::Text(text.split(" | ").map(str::to_owned).collect()),
-            None => Cover::Picture(
-                renderer
-                    .cover
-                    .ok_or("the head needs `cover`, or `picture` with a step that has an explainer")?,
-            ),
-        };
+
         Ok(Self {
             name: name.to_owned(),
             title: metadata("title")?,
             heading: metadata("heading")?,
             description: metadata("description")?,
-            reading_minutes: metadata("minutes")?,
-            is_essay: source.front_matter.contains_key("essay"),
-            cover,
+            moved: moved.map(|(page, anchors)| (page.into(), anchors.split(' ').map(Into::into).collect())),
             #[cfg(test)]
             right_choices: renderer.right_choices,
             loki_versions: metadata("loki")?,

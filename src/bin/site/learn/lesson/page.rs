@@ -5,21 +5,21 @@ use maud::{Markup, html};
 use super::Lesson;
 use crate::learn::html::{anchor_id, heading_text, render_inline};
 use crate::learn::page_layout::{PageHead, PageLayout};
+use crate::learn::path;
 
 impl Lesson {
-    /// Renders the lesson's page. `lessons` are all lessons, in order.
-    pub(in crate::learn) fn render_page(&self, layout: &PageLayout, lessons: &[Self]) -> String {
-        let index = lessons.iter().position(|lesson| lesson.name == self.name).unwrap_or_default();
-        let essay_count = lessons.iter().filter(|lesson| lesson.is_essay).count();
+    pub(in crate::learn) fn render_page(&self, layout: &PageLayout) -> String {
+        let position = path::position_of(&self.name);
         let main_html = html! {
             main class="lesson" id="main" tabindex="-1" data-lesson=(self.name) {
                 header {
                     p class="note" {
                         a href="index.html" { "Learn" }
-                        @if self.is_essay { " · essay " (index + 1) " of " (essay_count) } @else { " · reference" }
-                        " · " (self.reading_minutes) " minutes"
+                        " · "
+                        @if let Some(index) = position { (path::describe_place(index)) } @else { "Fix or set up" }
                     }
                     h1 { (render_inline(&self.heading)) }
+                    (self.forwarding_links())
                     (self.intro_html)
                     (self.contents())
                 }
@@ -30,7 +30,7 @@ impl Lesson {
                         "Applies to " (render_inline(&self.loki_versions)) ". "
                         a href="words.html#the-picture" { "How to read a figure" }
                     }
-                    (Self::onward_links(lessons, index))
+                    @if let Some(index) = position { (path::render_onward(index)) }
                 }
             }
         };
@@ -62,17 +62,11 @@ impl Lesson {
         }
     }
 
-    fn onward_links(lessons: &[Self], index: usize) -> Markup {
-        let link_to = |lesson: &Self| (lesson.file_name(), lesson.heading.clone());
-        let previous = index.checked_sub(1).and_then(|index| lessons.get(index)).map(link_to);
-        let (next_address, next_title) =
-            lessons.get(index + 1).map_or(("../#/drill".into(), "Try a drill".into()), link_to);
-        let (previous_address, previous_title) =
-            previous.unwrap_or(("index.html".into(), "All lessons".into()));
+    /// `lesson.js` follows the one that the address names.
+    fn forwarding_links(&self) -> Markup {
         html! {
-            nav class="onward" aria-label="Lessons" {
-                a rel="prev" href=(previous_address) { span class="note" { "Previous" } " " (render_inline(&previous_title)) }
-                a rel="next" href=(next_address) { span class="note" { "Next" } " " (render_inline(&next_title)) }
+            @if let Some((page, anchors)) = &self.moved {
+                @for anchor in anchors { a id=(anchor) data-moved href={ (page) "#" (anchor) } hidden {} }
             }
         }
     }

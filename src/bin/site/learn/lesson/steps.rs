@@ -1,6 +1,6 @@
 //! Renders the steps of a lesson, and the blocks in them.
 
-use maud::{Markup, html};
+use maud::{Markup, PreEscaped, html};
 
 use super::explainer::Explainer;
 use super::prediction::Prediction;
@@ -10,17 +10,9 @@ use crate::learn::alerts;
 use crate::learn::html::{anchor_id, heading_text, render, render_inline};
 use crate::learn::source::{BlockKind, ContentPart, LessonStep};
 
-/// The width of a lesson's cover, in CSS pixels.
-const COVER_WIDTH: f64 = 380.0;
-/// A wide explainer would stack its parts in less room.
-const WIDE_COVER_WIDTH: f64 = 700.0;
-
 /// Renders the steps of a lesson in order, and holds the state that carries over from one step to the next.
 #[derive(Default)]
 pub(in crate::learn) struct StepRenderer {
-    /// The number of the step whose figure is the cover.
-    pub(super) cover_step: Option<usize>,
-    pub(super) cover: Option<String>,
     pub(super) right_choices: Vec<(usize, usize)>,
 }
 
@@ -31,19 +23,16 @@ impl StepRenderer {
 
     pub(in crate::learn) fn render_steps(&mut self, steps: &[LessonStep]) -> Result<Markup, String> {
         Ok(html! {
-            @for (step, number) in steps.iter().zip(1..) {
-                (self.render_step(number, step).map_err(|error| format!("step \"{}\": {error}", step.heading))?)
+            @for step in steps {
+                (self.render_step(step).map_err(|error| format!("step \"{}\": {error}", step.heading))?)
             }
         })
     }
 
-    /// Renders one step as a `<section>`. `number` starts at 1.
-    fn render_step(&mut self, number: usize, step: &LessonStep) -> Result<Markup, String> {
+    /// Renders one step as a `<section>`.
+    fn render_step(&mut self, step: &LessonStep) -> Result<Markup, String> {
         let explainer = step.block(BlockKind::Explainer).map(Explainer::parse).transpose()?;
         let body = self.render_parts(&step.parts, explainer.as_ref())?;
-        if self.cover_step == Some(number) {
-            self.cover = explainer.as_ref().map(draw_cover).transpose()?;
-        }
         Ok(html! {
             section class="lesson-step" id=(anchor_id(&step.heading)) {
                 h2 { (render_inline(heading_text(&step.heading))) }
@@ -92,15 +81,16 @@ fn render_block(kind: BlockKind, lines: &[String]) -> Result<Markup, String> {
         BlockKind::Losses => Ok(losses::render()),
         BlockKind::Fate => fate::render(lines),
         BlockKind::Example => example::render(lines),
+        BlockKind::Cluster => Ok(html! {
+            div class="cluster-picture" {
+                (PreEscaped(include_str!("../pictures/cluster-wide.svg")))
+                (PreEscaped(include_str!("../pictures/cluster-narrow.svg")))
+            }
+        }),
         BlockKind::Alerts => Ok(alerts::render_rules()),
         BlockKind::Outages => alerts::render_outages(),
         BlockKind::Predict | BlockKind::Error => Ok(html! {}),
     }
-}
-
-fn draw_cover(explainer: &Explainer) -> Result<String, String> {
-    let width = if explainer.is_wide { WIDE_COVER_WIDTH } else { COVER_WIDTH };
-    Ok(explainer.draw(&explainer.outcome, width)?.explanation.svg)
 }
 
 #[cfg(test)]

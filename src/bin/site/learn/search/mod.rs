@@ -4,7 +4,6 @@ mod sections;
 
 use ringside::base::markdown::{TextSpan, parse_spans};
 use ringside::doctor::logs::catalogue::{Catalogue, CatalogueEntry};
-use ringside::drill::{Difficulty, DrillSet};
 use ringside_whatif::cluster::examples::Example;
 use sections::{between, unescape};
 use serde_json::{Value, json};
@@ -15,6 +14,7 @@ use super::errors::index::MESSAGES_FILE;
 use super::errors::prose::message_text;
 use super::gallery::{GALLERY_FILE, Gallery};
 use super::glossary::GLOSSARY_FILE;
+use super::path::PATH;
 use crate::questions;
 
 /// An essay's headings tell a story, and say little out of their order. These titles name the subject instead.
@@ -62,9 +62,9 @@ pub(super) fn build_index<'f>(
     }
 
     // The web UI has no text until it runs.
-    let drills = format!("../#/drill?{}", DrillSet::first(Difficulty::ALL[0]).to_query_string());
+    let [.., drill] = &PATH;
     items.extend([
-        item("Page", ["Drills", &drills, "", "Practice on-call incidents, alone or with your team."]),
+        item("Page", ["Drills", &drill.address(), "", "Practice on-call incidents, alone or with your team."]),
         item("Page", ["Simulate", "../#/simulate", "", "Break a cluster in the simulator."]),
         item("Page", ["My cluster", "../#/cluster", "", "Check a log, a configuration or a ring."]),
         item(

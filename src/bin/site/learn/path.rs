@@ -1,0 +1,116 @@
+//! The path through Learn: six parts, of which each leads to the next.
+
+use maud::{Markup, PreEscaped, html};
+use ringside::drill::{Difficulty, DrillSet};
+
+pub(crate) struct Part {
+    target: Target,
+    pub(crate) title: &'static str,
+    pub(crate) summary: &'static str,
+    pub(crate) minutes: u32,
+    pub(crate) picture: PreEscaped<&'static str>,
+}
+
+#[derive(Clone, Copy)]
+enum Target {
+    Tour,
+    Lesson(&'static str),
+    Drill,
+}
+
+pub(crate) const PATH: [Part; 6] = [
+    Part {
+        target: Target::Tour,
+        title: "The tour",
+        summary: "See the whole idea, step by step. You don’t need to know Loki.",
+        minutes: 2,
+        picture: PreEscaped(include_str!("pictures/tour.svg")),
+    },
+    Part {
+        target: Target::Lesson("who-keeps-my-logs"),
+        title: "Who keeps my logs?",
+        summary: "Why a ring, of all things? Start with one server, and invent it yourself.",
+        minutes: 12,
+        picture: PreEscaped(include_str!("pictures/ring.svg")),
+    },
+    Part {
+        target: Target::Lesson("how-gossip-spreads"),
+        title: "How do they agree?",
+        summary: "Every pod has its own copy of the ring. Invent the gossip that keeps the copies in sync.",
+        minutes: 11,
+        picture: PreEscaped(include_str!("pictures/gossip.svg")),
+    },
+    Part {
+        target: Target::Lesson("what-can-i-lose"),
+        title: "The life of a log line",
+        summary: "Three pods have your line. Follow it to the object store, and try to lose it on the way.",
+        minutes: 7,
+        picture: PreEscaped(include_str!("pictures/line.svg")),
+    },
+    Part {
+        target: Target::Lesson("restarting-a-pod"),
+        title: "Restarting a pod",
+        summary: "Every upgrade stops pods that hold lines. See why they take turns.",
+        minutes: 10,
+        picture: PreEscaped(include_str!("pictures/restart.svg")),
+    },
+    Part {
+        target: Target::Drill,
+        title: "Your turn: a drill",
+        summary: "An alert wakes you at night. Do you wait, or act?",
+        minutes: 3,
+        picture: PreEscaped(include_str!("pictures/drill.svg")),
+    },
+];
+
+impl Part {
+    /// From a page in any of the site's folders.
+    pub(crate) fn address(&self) -> String {
+        match self.target {
+            Target::Tour => "../tour/index.html".to_owned(),
+            Target::Lesson(name) => format!("../learn/{name}.html"),
+            Target::Drill => format!("../#/drill?{}", DrillSet::first(Difficulty::ALL[0]).to_query_string()),
+        }
+    }
+
+    pub(super) fn lesson(&self) -> Option<&'static str> {
+        match self.target {
+            Target::Lesson(name) => Some(name),
+            Target::Tour | Target::Drill => None,
+        }
+    }
+}
+
+/// A lesson's index in the path.
+pub(super) fn position_of(lesson: &str) -> Option<usize> {
+    PATH.iter().position(|part| part.lesson() == Some(lesson))
+}
+
+pub(super) fn describe_place(index: usize) -> String {
+    format!("{} of {} · {} minutes", index + 1, PATH.len(), PATH[index].minutes)
+}
+
+/// The end of the lesson at `index`.
+pub(super) fn render_onward(index: usize) -> Markup {
+    let (previous, next) = (&PATH[index - 1], &PATH[index + 1]);
+    html! {
+        nav class="next-part" aria-label="The path through Learn" {
+            div {
+                (next.picture)
+                div {
+                    p { "Next · " (describe_place(index + 1)) }
+                    h2 { (next.title) }
+                    p { (next.summary) }
+                    a class="button primary" rel="next" href=(next.address()) {
+                        @if next.lesson().is_some() { "Read on" } @else { "Start the drill" }
+                    }
+                }
+            }
+            p {
+                a rel="prev" href=(previous.address()) { "← " (previous.title) }
+                a href="../#/simulate?scenario=six-ingesters" { "Take a ring apart in Simulate" }
+                a href="index.html" { "All six parts" }
+            }
+        }
+    }
+}
