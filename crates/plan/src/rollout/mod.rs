@@ -7,12 +7,12 @@ pub(super) mod service_gaps;
 
 use std::time::Duration;
 
-use ringside_change::cluster::POD_REPLACEMENT;
+use ringside_change::cluster::{POD_REPLACEMENT, PodSet};
 use ringside_change::outcome::{AssumedTime, LineOutcome, Outcome};
 use ringside_change::upgrade::{MAX_PODS_PER_SET, Upgrade};
 use ringside_cluster::facts::LineHarm;
 use ringside_cluster::shape::{ClusterShape, Strategy};
-use ringside_engine::internal::CLIENT_PATIENCE_SECS;
+use ringside_engine::internal::{CLIENT_PATIENCE_SECS, PodSettings};
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
 use ringside_engine::sim::{GoDuration, PodGroup};
 
@@ -74,7 +74,9 @@ impl ClusterComparison {
             },
             ..self.stopping_shape()
         };
-        let mut from = new.to_cluster(shape, sets.collect());
+        let first_shape = if self.restarts_pods() { with_ring_settings_of(old.shape, shape) } else { shape };
+        let ring_changes = ring_settings(shape).changed_since(&ring_settings(first_shape));
+        let mut from = new.to_cluster(first_shape, sets.collect());
         from.options.lifecycler.final_sleep = old.options().lifecycler.final_sleep;
         // A time that the user states also counts without a volume.
         from.options.ingester.wal_replay = GoDuration::secs(self.wal_replay_secs());
@@ -86,13 +88,23 @@ impl ClusterComparison {
         let tries = old.shape.tuning.query_tries().min(new.shape.tuning.query_tries());
         from.settings.query_tries = if keeps_frontend { tries } else { 1 };
 
+        let do_clients_change =
+            ring_changes.replication_factor.is_some() || ring_changes.heartbeat_timeout.is_some();
+        let is_changed_client = |set: &&mut PodSet| do_clients_change && !set.group.target.has_ingester();
+        // A Deployment starts a new pod before it stops an old one. Here, a second pod serves meanwhile.
+        from.sets.iter_mut().filter(is_changed_client).for_each(|set| set.group.count = 2);
+
         let mut to = from.clone();
+        to.sets.iter_mut().filter(is_changed_client).for_each(|set| set.template = ring_changes.clone());
         for set in to.sets.iter_mut().filter(|set| set.group.target.has_ingester()) {
             set.group.count = new.set_size(&set.group.name);
             if self.restarts_pods() && self.restarting_sets(new).any(|group| group.name == set.group.name) {
                 set.revision += 1;
-                set.template.new_wal_folder = self.folders.wal.is_some();
-                set.template.new_chunk_folder = self.folders.are_chunks_moved;
+                set.template = PodSettings {
+                    new_wal_folder: self.folders.wal.is_some(),
+                    new_chunk_folder: self.folders.are_chunks_moved,
+                    ..ring_changes.clone()
+                };
             }
         }
         Some(Upgrade { from, to })
@@ -131,6 +143,25 @@ impl ClusterComparison {
             simulator_link,
             upgrade,
         })
+    }
+}
+
+/// What a pod keeps until it is replaced.
+fn ring_settings(shape: ClusterShape) -> PodSettings {
+    PodSettings {
+        replication_factor: Some(shape.replication_factor),
+        heartbeat_timeout: Some(GoDuration::secs(shape.heartbeat_timeout_secs)),
+        unregister_on_shutdown: Some(shape.unregisters()),
+        ..PodSettings::default()
+    }
+}
+
+fn with_ring_settings_of(old: ClusterShape, shape: ClusterShape) -> ClusterShape {
+    ClusterShape {
+        replication_factor: old.replication_factor,
+        heartbeat_timeout_secs: old.heartbeat_timeout_secs,
+        given_unregister: Some(old.unregisters()),
+        ..shape
     }
 }
 
