@@ -4,6 +4,7 @@
 //! the next, and the browser can move it to its new pile.
 
 use maud::{Markup, html};
+use ringside_draw::geometry::Size;
 use ringside_draw::palette::Role;
 use ringside_engine::base::text::{ellipsize, format_count};
 use ringside_simulator::run::ownership::stream_keys;
@@ -81,15 +82,18 @@ impl Row {
     }
 
     pub(super) fn explanation(&self, caption: String, shapes: &Markup) -> Explanation {
-        let Self { width, height, .. } = *self;
-        let svg = html! {
-            svg width=(width) height=(height) viewBox={ "0 0 " (width) " " (height) } role="img" text-anchor="middle" {
-                title { (caption) }
-                (shapes)
-            }
-        };
-        Explanation { svg: svg.into_string(), caption, ..Explanation::default() }
+        explain(Size { width: self.width, height: self.height }, caption, shapes)
     }
+}
+
+pub(super) fn explain(Size { width, height }: Size, caption: String, shapes: &Markup) -> Explanation {
+    let svg = html! {
+        svg width=(width) height=(height) viewBox={ "0 0 " (width) " " (height) } role="img" text-anchor="middle" {
+            title { (caption) }
+            (shapes)
+        }
+    };
+    Explanation { svg: svg.into_string(), caption, ..Explanation::default() }
 }
 
 #[derive(Clone, Copy)]

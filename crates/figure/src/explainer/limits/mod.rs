@@ -9,6 +9,7 @@ mod tests;
 use maud::{Markup, html};
 use ringside_draw::geometry::Point;
 use ringside_draw::palette::Role;
+use ringside_draw::text_width::text_width;
 
 use super::piles::colour;
 
@@ -29,13 +30,13 @@ impl Term {
     }
 
     fn width(&self) -> f64 {
-        (self.unit.len() as f64 * 6.8).max(self.value.len() as f64 * 15.0 + 14.0)
+        text_width(self.unit, 13.0, false).max(text_width(&self.value, 24.0, true))
     }
 }
 
 /// Draws the sum at the top of a diagram.
 fn draw_sum(terms: &[Term], width: f64) -> Markup {
-    const SIGN_WIDTH: f64 = 28.0;
+    const SIGN_WIDTH: f64 = 26.0;
 
     let total: f64 = terms.iter().map(|term| term.width() + SIGN_WIDTH).sum();
     let mut left = (width - total + SIGN_WIDTH) / 2.0;

@@ -5,12 +5,12 @@
 use std::fmt::Write as _;
 
 use maud::{Markup, html};
-use ringside_draw::geometry::Point;
+use ringside_draw::geometry::{Point, Size};
 use ringside_draw::palette::Role;
 
 use super::{NARROW_WIDTH, SUM_HEIGHT, Term, draw_cross, draw_sum, round};
 use crate::explainer::drawing::Drawing;
-use crate::explainer::piles::{Row, colour};
+use crate::explainer::piles::{colour, explain};
 use crate::explainer::query::Query;
 use crate::explainer::{Explanation, SettingsError};
 
@@ -96,7 +96,7 @@ pub(in crate::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, S
         }
     };
 
-    let explanation = Row { width, height: bottom + 6.0, count: 1 }.explanation(caption, &shapes);
+    let explanation = explain(Size { width, height: bottom + 6.0 }, caption, &shapes);
     Ok(Explanation { has_failures: refused > 0, answer: refused.to_string(), ..explanation }.into())
 }
 

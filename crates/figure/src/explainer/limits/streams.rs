@@ -3,14 +3,15 @@
 use std::f64::consts::TAU;
 
 use maud::{Markup, html};
-use ringside_draw::geometry::Point;
+use ringside_draw::geometry::{KEY_COUNT, Point, Size};
 use ringside_draw::palette::Role;
 use ringside_draw::ring::polar;
+use ringside_engine::base::text::is_or_are;
 
 use super::admission::{APPS, Admission, COPIES, ENVIRONMENTS, LIMIT};
 use super::{NARROW_WIDTH, SUM_HEIGHT, Term, draw_cross, draw_sum, round};
 use crate::explainer::drawing::Drawing;
-use crate::explainer::piles::{Row, colour};
+use crate::explainer::piles::{Row, colour, explain};
 use crate::explainer::query::Query;
 use crate::explainer::rings::build_ring;
 use crate::explainer::settings::Settings;
@@ -21,7 +22,6 @@ const RING: &str = "tokens=4&seed=11&copies=3";
 const MAX_INGESTERS: usize = 6;
 const MAX_USERS: usize = 16;
 
-const KEY_COUNT: f64 = 4_294_967_296.0;
 /// Streams with nearly the same hash are stacked in one of this many directions.
 const STACK_COUNT: usize = 72;
 /// Around the ring, for the highest stack.
@@ -51,8 +51,7 @@ pub(in crate::explainer) fn cardinality(query: &Query, width: f64) -> Result<Dra
     admission.send_all(user_count);
 
     let full_count = (0..ingester_count).filter(|index| admission.is_full(*index)).count();
-    let verb = if full_count == 1 { "is" } else { "are" };
-    let fullness = format!("{full_count} of {ingester_count} ingesters {verb} full");
+    let fullness = format!("{full_count} of {ingester_count} ingesters {} full", is_or_are(full_count));
     let caption = match admission.counts() {
         _ if full_count == 0 => "Every ingester has room.".to_owned(),
         [_, 0] => format!("{fullness}, but every stream still got at least two copies."),
@@ -108,7 +107,7 @@ fn draw(admission: &Admission, user_count: usize, caption: String, width: f64) -
     };
 
     let [accepted, _] = admission.counts();
-    let explanation = Row { width, height, count: 1 }.explanation(caption, &shapes);
+    let explanation = explain(Size { width, height }, caption, &shapes);
     Explanation { answer: accepted.to_string(), ..explanation }.into()
 }
 
