@@ -182,6 +182,8 @@ impl Event {
             Self::NodeLoss | Self::NodeOutage if cluster.settings.one_machine => {
                 return cluster.ingester_names();
             }
+            // Containers on one machine have their volumes on its disk.
+            Self::FullDisk if cluster.is_replaced_at_once => return cluster.ingester_names(),
             Self::ZoneOutage => (1, 0),
             Self::Crash { pods } => (0, pods),
             Self::Death { zones, pods } => (zones, pods),

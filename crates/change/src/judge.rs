@@ -3,8 +3,8 @@
 use ringside_cluster::facts::{DisruptionBudget, LineHarm, Minio, Mode};
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::internal::Lifetime;
+use ringside_engine::sim::SimulationError;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
-use ringside_engine::sim::{SimulationError, Target};
 
 use super::driver::{ChangeRun, RecordedRun};
 use super::event::Event;
@@ -67,9 +67,9 @@ impl JudgedEvent {
 
     /// A drain's own run only differs in that it names them.
     fn evict_lone_pods(mut self) -> Self {
-        let has =
-            |is_distributor| self.shape.lone_pods().any(|it| (it == Target::Distributor) == is_distributor);
-        let Some(part) = Unsimulated::of_lone_pods(has(true), has(false)) else { return self };
+        let part =
+            Unsimulated::of_lone_pods(self.shape.has_lone_distributor(), self.shape.has_lone_query_pod());
+        let Some(part) = part else { return self };
 
         let Outcome { pushes, queries, unsimulated, .. } = &mut self.outcome;
         *unsimulated = Some(part);

@@ -51,6 +51,7 @@ pub fn describe_event(shape: ClusterShape, event: Event) -> String {
         Event::NodeOutage => format!("its {node} is down for an hour"),
         Event::ZoneOutage => "a zone is down".into(),
         Event::FullDisk if is_alone => "the disk fills".into(),
+        Event::FullDisk if shape.is_replaced_at_once() => "their disk fills".into(),
         Event::FullDisk => "one disk fills".into(),
         Event::Hang { secs } => format!("{article} {noun} hangs for {} minutes", secs / 60),
         Event::ObjectStoreOutage => "the object store is down".into(),

@@ -228,6 +228,14 @@ impl ClusterShape {
         self.platform == InstallMethod::Compose && self.machines() == Machines::One
     }
 
+    pub fn has_lone_distributor(self) -> bool {
+        self.lone_pods().any(|target| target == Target::Distributor)
+    }
+
+    pub fn has_lone_query_pod(self) -> bool {
+        self.lone_pods().any(|target| target != Target::Distributor)
+    }
+
     /// The kinds with a single pod that requests pass.
     pub fn lone_pods(self) -> impl Iterator<Item = Target> {
         let lone = OTHER_TARGETS.into_iter().zip(self.other_pods).filter(|(_, count)| *count == Some(1));

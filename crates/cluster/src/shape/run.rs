@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use ringside_engine::internal::{ChunkStorage, Omission, RunSettings, Supervisor};
-use ringside_engine::sim::{GoDuration, Options, PodGroup, Target};
+use ringside_engine::sim::{GoDuration, Options, PodGroup};
 
 use super::ClusterShape;
 use crate::facts::tuning::{Tunable, Tuned, Tuning};
@@ -51,8 +51,8 @@ impl ClusterShape {
             liveness_limit: (self.liveness_limit_secs > 0)
                 .then(|| GoDuration::secs(self.liveness_limit_secs.min(MAX_GRACE_SECS))),
             supervisor: Some(self.supervisor()),
-            lone_distributor: self.lone_pods().any(|target| target == Target::Distributor),
-            lone_query_pod: self.lone_pods().any(|target| target != Target::Distributor),
+            lone_distributor: self.has_lone_distributor(),
+            lone_query_pod: self.has_lone_query_pod(),
             omission: self.has_unread_values.then_some(Omission::UnreadValues),
             ..RunSettings::default()
         }

@@ -157,6 +157,7 @@ impl Subject {
         let pods = self.victims(match event {
             Event::Crash { pods } => pods,
             Event::NodeLoss if self.shape.machines() == Machines::One => self.shape.ingesters,
+            Event::FullDisk if self.shape.is_replaced_at_once() => self.shape.ingesters,
             _ => 1,
         });
         let each =

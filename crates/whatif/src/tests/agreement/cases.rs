@@ -162,12 +162,8 @@ pub(super) fn three_pods() -> Vec<Case> {
     let empty_dirs = Files::Values(Base::ThreePods.cluster().on_empty_dirs());
     let flushing = empty_dirs.with_setting("ingester.wal.flush_on_shutdown", true);
 
-    let anywhere = [
-        (TWO_CRASHES, outage(Safe)),
-        (FullDisk, HARMLESS),
-        (ObjectStoreOutage, Answer::new(Work, LackLogs, Hidden)),
-    ];
-    let with_service = [&anywhere[..], &[(CRASH, HARMLESS)]].concat();
+    let anywhere = [(TWO_CRASHES, outage(Safe)), (ObjectStoreOutage, Answer::new(Work, LackLogs, Hidden))];
+    let with_service = [&anywhere[..], &[(FullDisk, HARMLESS), (CRASH, HARMLESS)]].concat();
     // Clients also reach a write pod for pushes, and a single binary for queries too.
     let of_write_pods = [
         (NodeLoss, Answer::new(Retry, Work, Safe)),
@@ -192,7 +188,11 @@ pub(super) fn three_pods() -> Vec<Case> {
         case(
             "three containers on one machine",
             &Files::compose(Base::ThreePods),
-            &[(Upgrade, outage(Safe)), (NodeLoss, outage_until(ReplacePod, UnflushedLost))],
+            &[
+                (Upgrade, outage(Safe)),
+                (NodeLoss, outage_until(ReplacePod, UnflushedLost)),
+                (FullDisk, Answer::new(FailUntil(FreeSpace), Work, Dropped)),
+            ],
         ),
         case(
             "three pods on one node",
