@@ -35,6 +35,15 @@ pub fn assume_worst(facts: &ClusterFacts) -> ClusterFacts {
     worst
 }
 
+/// Gives Services of which nothing is known both candidates, with the worse one first.
+pub fn assume_services(cluster: &mut ClusterFacts) {
+    if cluster.lists_unready_pods == Fact::ABSENT {
+        // A lone pod is away for longer if requests wait until it is Ready.
+        let lists_them = cluster.ingesters.assumed() != Some(1);
+        cluster.lists_unready_pods = Fact::Unknown(Reason::NotInFiles, vec![lists_them, !lists_them]);
+    }
+}
+
 /// Each unknown setting with the values that are worth trying. There are none if only the assumed one is known.
 pub fn list_unknown(cluster: &ClusterFacts) -> Vec<(&'static str, Vec<String>)> {
     let to_unknown = |name: &&'static str| match cluster.get(name) {

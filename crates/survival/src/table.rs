@@ -1,6 +1,6 @@
 //! The outcome of each event, for the cluster and for each other value that an unknown setting may have.
 
-use ringside_change::assumptions::list_unknown;
+use ringside_change::assumptions::{assume_services, list_unknown};
 use ringside_change::event::Event;
 use ringside_change::judge::JudgedEvent;
 use ringside_change::outcome::Outcome;
@@ -63,11 +63,7 @@ impl Table {
             let stores = vec![Storage::Filesystem, Storage::ObjectStore];
             cluster.set_storage(&Fact::Unknown(Reason::NotInFiles, stores));
         }
-        if cluster.lists_unready_pods == Fact::ABSENT {
-            // A lone pod is away for longer if requests wait until it is Ready.
-            let lists_them = cluster.ingesters.assumed() != Some(1);
-            cluster.lists_unready_pods = Fact::Unknown(Reason::NotInFiles, vec![lists_them, !lists_them]);
-        }
+        assume_services(&mut cluster);
         let shape = ClusterShape::settle(&cluster);
         let has_service = shape.has_ingesters_behind_service() && shape.platform.is_kubernetes();
         let mut unknown = list_unknown(&cluster);

@@ -2,6 +2,7 @@
 
 use std::ops::RangeInclusive;
 
+use ringside_change::assumptions::assume_services;
 use ringside_change::event::Event;
 use ringside_change::judge::eviction_order;
 use ringside_change::release::{to_cluster, to_run};
@@ -191,7 +192,11 @@ fn list_conflicts(block: &FigureBlock, facts: &ClusterFacts) -> Vec<Warning> {
 
 /// The cluster at the moment when readers see it, and how its ingesters restart.
 pub(super) fn build_run(block: &FigureBlock) -> Result<(RunLink, Restarts), BlockError> {
-    let facts = read_cluster(block)?;
+    let mut facts = read_cluster(block)?;
+    let given = ClusterShape::settle(&facts);
+    if given.platform.is_kubernetes() && given.has_ingesters_behind_service() {
+        assume_services(&mut facts);
+    }
     if let (Some(finding), Some(entry)) = (&facts.stopped_by, block.entry(SOURCES)) {
         return Err(entry.error(join_sentences([&*finding.words.what, &*finding.words.explanation])));
     }

@@ -42,7 +42,10 @@ fn a_killed_pod_stays_down_in_the_next_steps() {
     use Tone::{Fails, NoSpare, Works};
 
     let steps = "step: a\ndo: kill loki-write-2\nwait: 2m\nstep: b\ndo: stop loki-write-1\nwait: 1m";
-    assert_eq!(tones(&format!("{THREE_PODS}{steps}")), [[NoSpare, NoSpare, Works], [Fails, Fails, Works]]);
+    assert_eq!(
+        tones(&format!("{THREE_PODS}unready-pods: off\n{steps}")),
+        [[NoSpare, NoSpare, Works], [Fails, Fails, Works]]
+    );
 }
 
 #[test]
@@ -200,7 +203,7 @@ fn three_rings_in_memory_are_no_cluster() {
 fn a_pod_with_an_empty_disk_has_nothing_to_replay() {
     let pushes = |fault| {
         tones(&format!(
-            "{THREE_PODS}wal-replay: 5m\nstep: x\ndo: {fault} loki-write-0; start loki-write-0\nwait: 1m"
+            "{THREE_PODS}unready-pods: off\nwal-replay: 5m\nstep: x\ndo: {fault} loki-write-0; start loki-write-0\nwait: 1m"
         ))[0][0]
     };
     assert_eq!(["lose the disk of", "kill"].map(pushes), [Tone::Works, Tone::NoSpare]);

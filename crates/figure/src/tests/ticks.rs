@@ -91,3 +91,12 @@ fn a_client_without_any_loki_is_refused() {
 
     assert_eq!(story.panels[0].shown.errors[0].text, "connect: connection refused");
 }
+
+#[test]
+fn services_of_which_nothing_is_known_are_the_worse_ones_as_in_the_table() {
+    let pushes = |lines| {
+        tones(&format!("mode: simple-scalable\n{lines}step: x\ndo: kill loki-write-0\nwait: 30s"))[0][0]
+    };
+
+    assert_eq!(["", "unready-pods: on\n", "unready-pods: off\n"].map(pushes), [Warns, Warns, NoSpare]);
+}

@@ -8,7 +8,7 @@ use ringside_change::course::Moment;
 use ringside_change::outcome::{
     AssumedTime, LineOutcome, Outcome, RequestLevel, RequestOutcome, Unsimulated, UntilRepaired,
 };
-use ringside_change::words::{ALL_LOST, describe_standstill, describe_until};
+use ringside_change::words::{ALL_LOST, describe_standstill, describe_until, format_outage};
 use ringside_cluster::shape::omissions::explain_omission;
 use ringside_draw::pods::strip::PodStrip;
 use ringside_draw::pods::unit::Unit;
@@ -404,11 +404,4 @@ fn request_verdict(
 
 fn line_verdict(tone: Tone, predicate: &str, note: &str) -> Verdict {
     Verdict { short: predicate.to_owned(), ..verdict(tone, &format!("log lines {predicate}"), note) }
-}
-
-pub(crate) fn format_outage(secs: u64) -> String {
-    match secs {
-        ..90 => format!("{}\u{202f}s", secs.max(1)),
-        _ => format!("{}\u{202f}min", (secs + 30) / 60),
-    }
 }

@@ -13,8 +13,9 @@ use ringside_engine::base::time::Instant;
 
 use crate::health::status::ClientRequest;
 use crate::narration::events::{Event, list_events};
-use crate::narration::summary::{Stretch, describe_cluster, format_outage};
+use crate::narration::summary::{Stretch, describe_cluster};
 use crate::run::branch::Branch;
+use ringside_change::words::format_outage;
 
 /// How long before the trouble the first picture is.
 const LEAD_TIME: Duration = Duration::from_secs(1);
@@ -147,7 +148,7 @@ fn describe_failures(whole: &Stretch<'_>, run: &Branch) -> String {
     capitalize(&text)
 }
 
-/// Such as `queries and some pushes failed for 85 s`.
+/// Such as `queries and some pushes failed for about 90 s`.
 fn name_failures(outcome: Outcome, failed: &str) -> Option<String> {
     let mut failing: Vec<_> = ClientRequest::ALL.map(|it| (it, outcome.requests(it.kind()))).into();
     failing.retain(|(_, requests)| requests.has_failures());
@@ -156,11 +157,7 @@ fn name_failures(outcome: Outcome, failed: &str) -> Option<String> {
 
     let mut named = failing.into_iter().map(|(request, requests)| {
         let some = if requests.level == RequestLevel::SomeFail { "some " } else { "" };
-        let time = match requests.failing_seconds {
-            0 => "a moment".to_owned(),
-            secs => format_outage(secs),
-        };
-        (format!("{some}{}", request.plural()), time)
+        (format!("{some}{}", request.plural()), format_outage(requests.failing_seconds))
     });
     let (what, time) = named.next()?;
     Some(match named.next() {
@@ -275,9 +272,12 @@ mod tests {
             let text = name_failures(Outcome { pushes, queries, ..Outcome::default() }, "failed");
             text.unwrap().replace('\u{202f}', " ")
         };
-        assert_eq!(name([(Work, 0), (Fail, 40)]), "queries failed for 40 s");
-        assert_eq!(name([(SomeFail, 120), (Fail, 120)]), "queries and some pushes failed for 2 min");
-        assert_eq!(name([(Fail, 30), (Fail, 140)]), "pushes failed for 30 s, and queries for 2 min");
+        assert_eq!(name([(Work, 0), (Fail, 40)]), "queries failed for about 40 s");
+        assert_eq!(name([(SomeFail, 120), (Fail, 120)]), "queries and some pushes failed for about 2 min");
+        assert_eq!(
+            name([(Fail, 30), (Fail, 140)]),
+            "pushes failed for about 30 s, and queries for about 2 min"
+        );
     }
 
     #[test]
@@ -322,7 +322,7 @@ mod tests {
             run.timeline_mut().apply(Command::Kill { pod: pod.into(), dark: false }).unwrap();
         }
         run.advance(run.now() + Duration::from_millis(1), || true);
-        assert_eq!(tell(&run).headline, "So far, pushes and queries have failed for a moment");
+        assert_eq!(tell(&run).headline, "So far, pushes and queries have failed for a few seconds");
     }
 
     #[test]
