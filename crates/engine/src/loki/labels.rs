@@ -166,7 +166,8 @@ fn is_legacy_name(name: &str) -> bool {
 
 /// Hashes the names and values, each followed by `SEPARATOR`.
 fn hash_separated<'l>(labels: impl Iterator<Item = &'l Label>) -> u64 {
-    let mut bytes = Vec::new();
+    // Each simulated push hashes its labels, and growing would take longer than the hash.
+    let mut bytes = Vec::with_capacity(128);
     for label in labels {
         bytes.extend_from_slice(&label.name);
         bytes.push(SEPARATOR);

@@ -5,6 +5,7 @@
 //! each process uses its own copy of the ring. Differences from Loki: an ingester has no limits,
 //! log lines are counted but have no content, and gRPC connections are already open.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -93,13 +94,13 @@ impl Process {
         addr: &str,
         timeout: Duration,
         request: EventKind,
-        on_error: impl FnOnce(String) -> EventKind,
+        on_error: impl FnOnce(&str) -> EventKind,
         world: &mut World,
     ) {
         let host = HostPort::parse(addr).ip().and_then(|ip| world.host_at(address_with_port(ip, None)));
         let live_host = host.filter(|host| !world.hosts[*host as usize].dark);
         let route = live_host.and_then(|host| Some((host, world.network.one_way_latency(self.pod, host)?)));
-        let (delay, error) = match route {
+        let (delay, error): (_, Cow<str>) = match route {
             Some((host, latency)) if world.hosts[host as usize].serves => {
                 let epoch = world.hosts[host as usize].epoch;
                 // Only the client limits how long a query waits for a slow ingester.
@@ -110,10 +111,10 @@ impl Process {
                 // If the receiver dies or is paused before it responds, the request times out.
                 (timeout, DEADLINE_ERROR.into())
             }
-            Some((_, latency)) => (latency * 2, connection_refused(addr)),
+            Some((_, latency)) => (latency * 2, connection_refused(addr).into()),
             None => (timeout, DEADLINE_ERROR.into()),
         };
-        world.schedule(world.now + delay, self.pod, self.epoch, on_error(error));
+        world.schedule(world.now + delay, self.pod, self.epoch, on_error(&error));
     }
 
     /// Handles a push from a client.
@@ -212,7 +213,7 @@ impl Process {
                 instance: target_index,
                 records: target_records,
             };
-            let on_error = |error: String| EventKind::PushBack {
+            let on_error = |error: &str| EventKind::PushBack {
                 push: id,
                 instance: target_index,
                 error: Some(error.into()),
@@ -269,8 +270,7 @@ impl Process {
         if error.is_none() {
             push.accepted_by.push(Arc::clone(&target.ingester_id));
         }
-        let streams = target.stream_indices.clone();
-        match push.tracker.record(target_index as usize, &streams, response) {
+        match push.tracker.record(target_index as usize, &target.stream_indices, response) {
             None => {}
             Some(BatchOutcome::Success) => {
                 let push = self.requests.pushes.swap_remove(index);
@@ -341,7 +341,7 @@ impl Process {
                 from: self.pod,
                 from_epoch: self.epoch,
             };
-            let on_error = |_| EventKind::QueryBack { query: id, instance: target_index, ok: false };
+            let on_error = |_: &str| EventKind::QueryBack { query: id, instance: target_index, ok: false };
             self.call_grpc(addr, timeout, request, on_error, world);
         }
         let responses: Vec<_> = targets.iter().map(|(group, _)| (*group, None)).collect();

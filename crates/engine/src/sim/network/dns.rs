@@ -49,7 +49,7 @@ impl<'a> HostPort<'a> {
     /// Parses `host:port` or `host`.
     pub(crate) fn parse(text: &'a str) -> Self {
         match text.rsplit_once(':') {
-            Some((host, port)) if port.parse::<u16>().is_ok() => Self { host, port: port.parse().ok() },
+            Some((host, port)) if let Ok(port) = port.parse() => Self { host, port: Some(port) },
             _ => Self { host: text, port: None },
         }
     }
