@@ -1,28 +1,33 @@
 // The player: one step of a story in the whole window. The address holds the step and, outside the tour, the block.
 
 import { all, create, messageOf, one } from "./dom.js";
+import { offerHandle } from "./player-stream.js";
 import { load } from "./ringside.js";
 
 /** @typedef {import("./story.js").Span} Span */
 /** @typedef {import("./story.js").Verdict} Verdict */
 /** @typedef {{headline: Span[], body: Span[], button: string, when: string}} Step */
-/** @typedef {{verdicts: Verdict[], outcome: string, description: string, notes: string, simulated: string}} Status */
+/** @typedef {{verdicts: Verdict[], outcome: string, description: string, copies: string, notes: string, simulated: string}} Status */
 /**
- * @typedef {object} Player
+ * @typedef {object} Playback
  * @property {() => string} outline
  * @property {(index: number) => void} play
  * @property {(index: number) => void} jumpTo
  * @property {(milliseconds: number, isMotionReduced: boolean) => string | undefined} advance
  * @property {(canvas: HTMLCanvasElement, width: number, height: number) => void} paint
  * @property {() => number | undefined} progress
+ * @property {() => number} fade
  * @property {() => boolean} isSeeking
  * @property {() => string | undefined} simulateQuery
  * @property {() => void} free
  */
+/** @typedef {Playback & import("./player-stream.js").MovableStream} Player */
 
 /** A longer headline is set in smaller type. */
 const MAX_HEADLINE_CHARS = 80;
 const ENDING = "end";
+/** @type {Map<string, string>} Links to the tour have these steps too. */
+const MOVED_TOUR_STEPS = new Map([["9", "8"], ["10", "5"]]);
 
 /** @param {string} id */
 const element = (id) => one(document, `#${id}`, HTMLElement);
@@ -33,6 +38,8 @@ const back = one(main, "#back", HTMLButtonElement);
 const takeOver = one(main, "#take-over", HTMLAnchorElement);
 const about = one(main, "#about", HTMLDetailsElement);
 const canvas = create("canvas", { role: "img" });
+/** The picture of the step before, which fades out above a new one. */
+const previousPicture = create("canvas", {});
 const hasEnding = Boolean(main.querySelector("#ending"));
 const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
 
@@ -47,6 +54,8 @@ let index = 0;
 let frameRequest = 0;
 /** @type {number | undefined} */
 let lastFrameAt;
+
+const handle = offerHandle(picture, canvas, () => player, () => requestFrame());
 
 const readAddress = () => new URLSearchParams(location.hash.slice(1));
 
@@ -131,16 +140,18 @@ const linkToSimulate = () => {
 };
 
 /** @param {Status} status */
-const showStatus = ({ verdicts, outcome, description, notes, simulated }) => {
+const showStatus = ({ verdicts, outcome, description, copies, notes, simulated }) => {
   /** @param {Verdict} verdict */
   const toRow = ({ tone, text, note, recovery }) => {
     const ending = recovery ? [", ", create("b", { className: "good" }, recovery)] : [];
     return create("li", { className: `lab-verdict ${tone}` }, create("span", {}, text, " ", create("small", {}, note, ...ending)));
   };
   element("verdicts").replaceChildren(...verdicts.map(toRow));
+  element("verdicts").classList.remove("pending");
   // Beside the picture, the verdicts take their room from the words.
   if (!isPlaying()) fitWords();
   canvas.ariaLabel = description;
+  handle.describe(copies);
   setText(one(about, "summary", HTMLElement), simulated);
   setText(one(about, "p", HTMLElement), notes);
   if (isPlaying()) return;
@@ -157,6 +168,17 @@ const offerScrolling = () => {
   }
 };
 
+/** @param {number} opacity */
+const paintPreviousPicture = (opacity) => {
+  const context = canvas.getContext("2d");
+  if (!context || opacity <= 0) return;
+  context.save();
+  context.resetTransform();
+  context.globalAlpha = opacity;
+  context.drawImage(previousPicture, (canvas.width - previousPicture.width) / 2, (canvas.height - previousPicture.height) / 2);
+  context.restore();
+};
+
 /** @param {number} now */
 const drawFrame = (now) => {
   frameRequest = 0;
@@ -168,7 +190,9 @@ const drawFrame = (now) => {
   if (!isSeeking && picture.clientWidth) {
     // The height is rounded, and a fraction too much would bring a scroll bar.
     player.paint(canvas, picture.clientWidth, picture.clientHeight - 1);
+    paintPreviousPicture(player.fade());
     if (!canvas.isConnected) picture.replaceChildren(canvas);
+    handle.place();
   }
   picture.ariaBusy = String(isSeeking);
   showButton();
@@ -193,6 +217,9 @@ const requestFrame = () => {
  */
 const goTo = (target, way) => {
   if (!player || target < 0) return;
+  // The verdicts of another step would be wrong under this caption.
+  element("verdicts").classList.toggle("pending", target !== index);
+  Object.assign(previousPicture, { width: canvas.width, height: canvas.height }).getContext("2d")?.drawImage(canvas, 0, 0);
   index = target;
   if (steps[index] && way === "play" && !reducedMotion.matches) player.play(index);
   else player.jumpTo(Math.min(index, steps.length - 1));
@@ -242,7 +269,8 @@ const openAddress = (program) => {
   } catch (error) {
     return fail(messageOf(error));
   }
-  const step = readAddress().get("step") ?? "1";
+  const asked = readAddress().get("step") ?? "1";
+  const step = (main.dataset.block && MOVED_TOUR_STEPS.get(asked)) || asked;
   const target = hasEnding && step === ENDING ? steps.length : steps.findIndex((_, place) => String(place + 1) === step);
   if (target >= 0) return goTo(target, "jumpTo");
   player?.free();

@@ -4,7 +4,11 @@ use std::time::Duration;
 
 use ringside_draw::geometry::Point;
 use ringside_draw::ring::Rect;
+use ringside_engine::base::text::format_list;
 use ringside_engine::loki::Labels;
+use ringside_engine::loki::service::Availability;
+use ringside_simulator::health::verdicts::AffectedStreams;
+use ringside_simulator::run::ownership::sample_streams;
 use ringside_simulator::view::cluster_picture::DiagramPart;
 use ringside_simulator::view::traced_stream::key_in_adjacent_slice;
 
@@ -19,6 +23,29 @@ impl Figure {
     /// The key that the stream was moved to; `None` while it is at the hash of its labels.
     pub fn stream_position(&self) -> Option<u32> {
         self.diagram.stream_handle.position
+    }
+
+    /// The names of the ingesters that get the stream, as a list.
+    pub(crate) fn describe_copies(&self) -> String {
+        let view = self.ring_view();
+        let copies = view.stream.iter().flat_map(|stream| &stream.copies);
+        format_list(&copies.map(|(index, _)| &*view.ingesters[*index as usize].name).collect::<Vec<_>>())
+    }
+
+    /// If only some streams can't be pushed, traces one of those, so that the picture shows what the verdict says.
+    pub(crate) fn trace_failing_stream(&mut self) {
+        if !self.request_statuses().any(|status| status.failing == AffectedStreams::Some) {
+            return;
+        }
+
+        let own = self.stream_labels().clone();
+        for labels in [own.clone()].into_iter().chain(sample_streams()) {
+            self.trace_stream(labels);
+            if self.worst_push_and_query().0 == Availability::Fails {
+                return;
+            }
+        }
+        self.trace_stream(own);
     }
 
     /// Where the box with the stream’s labels was last painted.

@@ -74,6 +74,7 @@ pub(super) fn make_flow(watcher: &mut PodsWatcher, figure: &Figure, pace: Pace) 
     let mut picture = watcher.flow(figure.branch(), figure.stream_labels(), figure.look.node, pace);
     let workloads = picture.pods.areas.iter_mut().flat_map(|area| &mut area.workloads);
     figure.annotations().relabel(workloads.flat_map(|workload| &mut workload.tiles), figure.now());
+    picture.lines.hides_amounts = figure.annotations().hides_ages;
     picture
 }
 

@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use ringside_browser::{browser, canvas2d, surface};
-use ringside_draw::geometry::Size;
+use ringside_draw::geometry::{Point, Size};
 use ringside_draw::scene::Scene;
 use ringside_figure::block::FigureBlock;
 use ringside_figure::player::{self, Fit};
@@ -21,6 +21,8 @@ pub struct Player {
     model: player::Player,
     scene: Scene,
     pixel_buffer: Vec<u8>,
+    /// From the scene to the canvas, in CSS pixels.
+    scale: f64,
 }
 
 #[wasm_bindgen]
@@ -28,7 +30,7 @@ impl Player {
     #[wasm_bindgen(constructor)]
     pub fn new(text: &str) -> Result<Self, JsError> {
         let model = player::Player::new(&FigureBlock::parse(text)?)?;
-        Ok(Self { model, scene: Scene::default(), pixel_buffer: Vec::new() })
+        Ok(Self { model, scene: Scene::default(), pixel_buffer: Vec::new(), scale: 1.0 })
     }
 
     /// The title and the steps, as JSON.
@@ -60,6 +62,7 @@ impl Player {
         let screen_ratio = browser::pixel_ratio();
         self.scene.pixel_ratio = screen_ratio;
         let Fit { size, scale } = self.model.paint(Size { width, height }, &mut self.scene);
+        self.scale = scale;
         // A fraction too much would bring a scroll bar.
         let [columns, rows] = [size.width, size.height].map(|side| (side * scale * screen_ratio) as u32);
         if [canvas.width(), canvas.height()] != [columns, rows] {
@@ -78,6 +81,27 @@ impl Player {
     /// How much of the step has played, from 0 to 1, while it plays.
     pub fn progress(&self) -> Option<f64> {
         self.model.progress()
+    }
+
+    /// The opacity of the previous step's picture above this one's.
+    pub fn fade(&self) -> f64 {
+        self.model.fade()
+    }
+
+    /// The x and y on the canvas of a stream that the reader can move.
+    #[wasm_bindgen(js_name = streamHandle)]
+    pub fn stream_handle(&self) -> Option<Vec<f64>> {
+        self.model.stream_handle().map(|Point { x, y }| vec![x * self.scale, y * self.scale])
+    }
+
+    #[wasm_bindgen(js_name = moveStream)]
+    pub fn move_stream(&mut self, x: f64, y: f64, is_held: bool) -> bool {
+        self.model.move_stream(Point::new(x / self.scale, y / self.scale), is_held)
+    }
+
+    #[wasm_bindgen(js_name = stepStream)]
+    pub fn step_stream(&mut self, step: isize) {
+        self.model.step_stream(step);
     }
 
     #[wasm_bindgen(js_name = isSeeking)]

@@ -1,7 +1,7 @@
 //! Tests the player, with the tour and with an author's story.
 
 use ringside_engine::base::query;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::accessibility::assert_no_violation;
 use crate::doctor::reader::WAIT_FOR_PAINT_SCRIPT;
@@ -46,10 +46,8 @@ fn the_home_page_leads_to_the_tour_which_plays_by_keyboard_and_hands_over_to_sim
     let first_frame = page.eval(CANVAS_DATA_SCRIPT, &[]);
     page.wait_until("requests move", |page| page.eval(CANVAS_DATA_SCRIPT, &[]) != first_frame);
 
-    page.click("#go");
-    wait_for_step(&page, 2);
     page.record_texts("#go");
-    page.press("Enter");
+    page.click("#go");
     page.wait_for_recorded_text("Skip ahead");
     page.wait_for_text("#go:focus", "Kill loki-1");
     page.wait_for_text("#verdicts", "no spare");
@@ -58,9 +56,11 @@ fn the_home_page_leads_to_the_tour_which_plays_by_keyboard_and_hands_over_to_sim
     assert_no_violation(&page, "the tour");
 
     page.press("ArrowLeft");
+    wait_for_step(&page, 1);
+    page.press("Enter");
     wait_for_step(&page, 2);
-    page.click("#steps li:nth-child(4) a");
-    wait_for_step(&page, 4);
+    page.click("#steps li:nth-child(3) a");
+    wait_for_step(&page, 3);
     page.click("#take-over");
     page.wait_for_text("[data-testid=verdict-0]", "fail");
     page.wait_until("the Pods view", |page| page.count("[data-testid=pods]") == 1);
@@ -74,7 +74,7 @@ fn with_reduced_motion_each_step_stands_still_and_nothing_is_cut_off_on_any_scre
     for (width, height) in [(1366, 650), (1920, 1080), (390, 844)] {
         page.set_screen(Screen { width, height, ..Screen::DESKTOP });
         reduce_motion(&page);
-        for step in 1..=10 {
+        for step in 1..=8 {
             wait_for_step(&page, step);
             assert_eq!(page.eval(CUT_OFF_SCRIPT, &[]), json!([]), "step {step} at {width}×{height}");
             page.press("ArrowRight");
@@ -90,6 +90,56 @@ fn with_reduced_motion_each_step_stands_still_and_nothing_is_cut_off_on_any_scre
     page.reload();
     wait_for_step(&page, 2);
     assert!(page.eval(CANVAS_DATA_SCRIPT, &[]) == picture, "the step's link has another picture");
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn released_links_to_the_last_two_steps_open_the_cut_and_the_six_pods() {
+    let site = Site::start();
+    let page = Page::open(&format!("{}tour/", site.address), Screen::DESKTOP);
+
+    for (released, step) in [(9, 8), (10, 5)] {
+        page.navigate(&format!("#step={released}"));
+        wait_for_step(&page, step);
+    }
+}
+
+#[test]
+fn the_stream_moves_with_the_arrow_keys_a_tap_and_a_finger() {
+    const HANDLE_SCRIPT: &str =
+        "const { x, y } = document.querySelector('#handle').getBoundingClientRect(); return [x + 22, y + 22]";
+
+    let site = Site::start();
+    let page = Page::open(&format!("{}tour/#step=6", site.address), Screen::PHONE);
+    wait_for_step(&page, 6);
+    let wait_for_copies = |first: &str| {
+        let script = "return document.querySelector('#handle').ariaValueText";
+        page.wait_until(first, |page| {
+            page.eval(script, &[]).as_str().unwrap().starts_with(&format!("Copies go to {first}"))
+        });
+        page.eval(WAIT_FOR_PAINT_SCRIPT, &[]);
+    };
+    let touch = |kind: &str, at: Option<&Value>| {
+        let points = Vec::from_iter(at.map(|at| json!({ "x": at[0], "y": at[1] })));
+        page.devtools("Input.dispatchTouchEvent", json!({ "type": kind, "touchPoints": points }));
+    };
+    let start = page.eval(HANDLE_SCRIPT, &[]);
+
+    page.eval("document.querySelector('#handle').focus()", &[]);
+    for first in ["loki-4", "loki-0", "loki-3", "loki-2"] {
+        page.press("ArrowRight");
+        wait_for_copies(first);
+    }
+    assert_no_violation(&page, "the stream's handle");
+    let end = page.eval(HANDLE_SCRIPT, &[]);
+
+    touch("touchStart", Some(&start));
+    wait_for_copies("loki-1");
+    touch("touchMove", Some(&end));
+    wait_for_copies("loki-2");
+    touch("touchEnd", None);
+
+    wait_for_step(&page, 6);
     page.assert_console_is_clean();
 }
 
@@ -149,14 +199,12 @@ fn the_tour_for_those_who_have_not_opened_it() {
     page.navigate("tour/");
     tick_until_settled();
     record(33, 120);
-    page.press("ArrowRight");
-    record(36, 120);
-    for step in [3, 4, 5, 10] {
-        page.navigate(&format!("tour/#step={}", step - 1));
-        tick_until_settled();
+    // The run of a step takes five seconds, which are shown at twice the speed.
+    for (run_frames, rest_frames) in [(20, 16), (22, 22), (22, 16), (22, 16), (3, 28), (3, 36), (22, 22)] {
         page.press("ArrowRight");
-        record(20, 250);
+        record(run_frames, 250);
+        record(1, 500);
         tick_until_settled();
-        record(22, 120);
+        record(rest_frames, 120);
     }
 }

@@ -90,7 +90,7 @@ fn a_push_is_drawn_over_the_pods_that_it_passes() {
 fn the_tour_fills_the_window_and_nothing_is_cut_off() {
     let site = Site::start();
     let page = Page::open_in_webkit(&format!("{}tour/", site.address));
-    for step in [4, 10] {
+    for step in [4, 6, 7, 8] {
         page.navigate(&format!("#step={step}"));
         wait_for_step(&page, step);
         assert!(edge(&page, "canvas", "height") > edge(&page, "main", "height") / 2.0);

@@ -71,7 +71,11 @@ impl PodCard {
             let thickness = if self.ring_use == RingUse::Bystander { 2.0 } else { (radius * 0.27).max(4.5) };
             paint_ring(arcs, center, radius, thickness, scene);
         }
-        let disc_radius = (radius * 0.5).max(10.0);
+        self.paint_disc(center, (radius * 0.5).max(10.0), scene);
+    }
+
+    pub(super) fn paint_disc(&self, center: Point, disc_radius: f64, scene: &mut Scene) {
+        let is_large = disc_radius > 20.0;
         let is_running = self.status.is_running();
         if !is_running {
             scene.add_layer(self.colour, Style::Stroke(1.5)).disc(center, disc_radius);
@@ -81,11 +85,12 @@ impl PodCard {
         let number = self.name.rsplit(|letter: char| !letter.is_ascii_digit()).next().unwrap_or_default();
         if self.has_ingester() && number.len() <= 3 {
             let role = if is_running { self.colour.text_role() } else { Role::InkSoft };
-            let size = if number.len() == 3 { 9.0 } else { 12.0 };
+            let size = if number.len() == 3 { 9.0 } else { 12.0 } * if is_large { 1.5 } else { 1.0 };
             Font { size, role, ..NAME.centred() }.write(number, center, scene);
         }
         if self.status.is_crash() {
-            let badge = center.offset(disc_radius + 1.0, -disc_radius - 1.0);
+            let shift = if is_large { disc_radius * 0.8 } else { disc_radius + 1.0 };
+            let badge = center.offset(shift, -shift);
             scene.add_layer(Role::Bad, Style::Fill).disc(badge, 6.5);
             scene.add_layer(Role::Ground, Style::Stroke(1.4)).cross(badge, 2.4);
         }

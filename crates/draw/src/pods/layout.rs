@@ -3,6 +3,7 @@
 
 use ringside_engine::sim::Target;
 
+use super::parts::PodParts;
 use super::picture::RequestKind::{self, Push, Query};
 use super::picture::{Mark, PodsPicture, Request, RequestOutcome, Tile, Workload};
 use super::shapes::{PILL_HEIGHT, PILL_WIDTH};
@@ -36,6 +37,8 @@ pub enum Captions {
 
 pub(super) struct Grid {
     pub(super) captions: Captions,
+    /// `None` for a picture with every detail.
+    pub(super) parts: Option<PodParts>,
     pub(super) arrangement: Arrangement,
     pub(super) width: f64,
     /// The room on each side of the tiles.
@@ -106,6 +109,7 @@ impl Grid {
             is_split || ingester_workloads.flat_map(|workload| &workload.tiles).count() > TILES_ABREAST;
         Self {
             captions,
+            parts: None,
             arrangement,
             width,
             margin,
@@ -126,8 +130,20 @@ impl Grid {
     }
 
     /// Rows have no room for both the query and the log lines.
-    pub(super) fn shows(&self, kind: RequestKind) -> bool {
+    fn has_room_for(&self, kind: RequestKind) -> bool {
         kind == Push || !(self.has_rows() && self.has_lines)
+    }
+
+    pub(super) fn shows(&self, kind: RequestKind) -> bool {
+        self.has_room_for(kind) && self.parts.is_none_or(|parts| parts.has(kind))
+    }
+
+    pub(super) fn shows_storage(&self) -> bool {
+        self.parts.is_none_or(|parts| parts.storage)
+    }
+
+    pub(super) const fn has_details(&self) -> bool {
+        self.parts.is_none()
     }
 
     pub(super) fn inner_width(&self) -> f64 {
@@ -242,12 +258,16 @@ impl Grid {
         let target = workload.target;
         let [above, below] = RequestKind::ALL.map(|kind| match span(target) {
             None => 3.0,
-            Some(_) if target.has_ingester() && !self.shows(kind) => 6.0,
+            Some(_) if target.has_ingester() && !self.has_room_for(kind) => 6.0,
             Some(_) if target.has_ingester() && !has_pill(target, kind) => 46.0,
             Some(_) => 22.0,
         });
         let [head, foot] =
-            RequestKind::ALL.map(|kind| if has_pill(target, kind) && self.shows(kind) { 84.0 } else { 0.0 });
+            RequestKind::ALL.map(|kind| match has_pill(target, kind) && self.has_room_for(kind) {
+                true if self.has_details() => 84.0,
+                true => 60.0,
+                false => 0.0,
+            });
         let width_for = |count: usize| ((self.inner_width() + 6.0) / count as f64).floor() - 6.0;
         let count = match workload.tiles.len() {
             // A row for one more tile would double the height.
@@ -297,7 +317,14 @@ impl Grid {
 
     /// The point at a share of a request's way through a pill.
     pub(super) fn in_pill(&self, place: &Place<'_>, kind: RequestKind, share: f64) -> Point {
-        self.inside(place.frame, kind, 10.0 + share * if self.has_rows() { PILL_HEIGHT } else { PILL_WIDTH })
+        let depth = match (self.has_details(), self.has_rows()) {
+            (true, true) => share * PILL_HEIGHT,
+            (true, false) => share * PILL_WIDTH,
+            // Without its pill, the wire runs through.
+            (false, true) => 0.0,
+            (false, false) => PILL_WIDTH / 4.0,
+        };
+        self.inside(place.frame, kind, 10.0 + depth)
     }
 
     /// The wire from a request's sender, at `start`, to a pod that can get it.

@@ -7,6 +7,7 @@ mod layout;
 pub(crate) mod legend;
 pub mod members;
 pub mod paint;
+mod parts;
 pub mod picture;
 pub mod setback;
 pub(crate) mod shapes;
@@ -17,3 +18,4 @@ pub mod wire;
 mod words;
 
 pub use layout::Captions;
+pub use parts::PodParts;

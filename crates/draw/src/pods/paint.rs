@@ -1,6 +1,7 @@
 //! Paints the Pods view from top to bottom: the ring's store, each area, the object store and the legend.
 
 use ringside_engine::internal::ObjectStoreFault;
+use ringside_engine::sim::Target;
 
 use super::layout::{AreaLayout, Arrangement, Captions, Grid, has_pill};
 use super::legend::{self, LegendEntry, paint_small_ring, symbol_of};
@@ -88,7 +89,7 @@ impl<'p> Painter<'p> {
     }
 
     /// Paints the wires over everything else, and then the legend and a note in one of two lengths.
-    pub(super) fn finish(mut self, legend: Vec<LegendEntry<'_>>, notes: [&str; 2]) -> PaintedPods {
+    pub(super) fn finish(&mut self, legend: Vec<LegendEntry<'_>>, notes: [&str; 2]) -> PaintedPods {
         self.painted.wires.iter().for_each(|wires| paint_wires(wires, self.scene));
         if self.grid.captions == Captions::HiddenWithLegend {
             self.y += 4.0;
@@ -97,7 +98,10 @@ impl<'p> Painter<'p> {
             self.y -= 6.0;
             self.write_line(NOTE.choose(notes, self.grid.width), NOTE);
         }
-        PaintedPods { size: Size { width: self.grid.width, height: self.y.ceil() }, ..self.painted }
+        PaintedPods {
+            size: Size { width: self.grid.width, height: self.y.ceil() },
+            ..std::mem::take(&mut self.painted)
+        }
     }
 
     fn middle(&self) -> Point {
@@ -192,7 +196,9 @@ impl<'p> Painter<'p> {
                 }
                 _ => top - SENDER_HEIGHT / 2.0 - 4.0,
             };
-            self.paint_pills(&layout, request);
+            if self.grid.has_details() {
+                self.paint_pills(&layout, request);
+            }
             let start = self.paint_sender(request, y);
             self.painted.wires[kind as usize].extend(self.grid.wires(&layout, request, start));
             starts.push((request, start));
@@ -242,9 +248,12 @@ impl<'p> Painter<'p> {
 
     fn paint_heading(&mut self, workload: &Workload, room: Rect) {
         let at = room.from.offset(0.0, 16.0);
-        let name = NAME.shorten(&workload.name, room.width() - 30.0);
+        let is_all_of_loki = !self.grid.has_details()
+            && workload.target == Target::All
+            && workload.ring_use == RingUse::Member;
+        let name = NAME.shorten(if is_all_of_loki { "Loki" } else { &workload.name }, room.width() - 30.0);
         NAME.write(&name, at, self.scene);
-        if workload.ring_use != RingUse::EntryOnly {
+        if workload.ring_use != RingUse::EntryOnly && self.grid.has_details() {
             let indent = NAME.width(&name) + 10.0;
             let count = format!("{}/{}", workload.ready_count, workload.pod_count);
             NOTE.write(
@@ -277,16 +286,25 @@ impl<'p> Painter<'p> {
         let center = inwards(0.0);
         let (name, anchor) = match kind {
             RequestKind::Push => ("Client", Anchor::Start),
-            RequestKind::Query => ("Grafana", Anchor::End),
+            RequestKind::Query if self.grid.has_details() => ("Grafana", Anchor::End),
+            RequestKind::Query => ("Queries", Anchor::End),
         };
         paint_sender_icon(kind, center, self.scene);
 
-        let mut lines = request.lines(self.picture);
+        let mut lines = if self.grid.has_details() {
+            request.lines(self.picture)
+        } else {
+            request.plain_lines(self.picture)
+        };
         let (anchor, first_line) = if is_wide {
             NAME.centred().write(name, center.offset(0.0, -34.0), self.scene);
             (Anchor::Middle, center.offset(0.0, 36.0))
         } else {
-            lines[0].0 = format!("{name}’s {}: {}", kind.name(), lines[0].0);
+            lines[0].0 = if self.grid.has_details() {
+                format!("{name}’s {}: {}", kind.name(), lines[0].0)
+            } else {
+                format!("{name}: {}", lines[0].0)
+            };
             (anchor, inwards(30.0).offset(0.0, 8.0 - 8.0 * lines.len() as f64))
         };
         for (index, (text, role)) in lines.into_iter().enumerate() {

@@ -16,9 +16,10 @@ pub struct Wire {
 }
 
 pub(super) fn paint_wires(wires: &[Wire], scene: &mut Scene) {
-    for wire in wires {
+    for (index, wire) in wires.iter().enumerate() {
+        let runs_on = wires.get(index + 1).is_some_and(|next| next.points.first() == wire.points.last());
         let style = if wire.mark == Some(Mark::NotAsked) { Style::Dashed(1.2) } else { Style::Stroke(1.5) };
-        wire.paint(Role::LineStrong, style, scene);
+        wire.paint_with(Role::LineStrong, style, !runs_on, scene);
     }
 }
 
@@ -32,6 +33,10 @@ impl Wire {
     }
 
     pub(crate) fn paint(&self, role: Role, style: Style, scene: &mut Scene) {
+        self.paint_with(role, style, true, scene);
+    }
+
+    fn paint_with(&self, role: Role, style: Style, has_head: bool, scene: &mut Scene) {
         let mut points = self.points.clone();
         points.dedup_by(|a, b| a.distance(*b) < 0.5);
         let [.., bend, ref mut end] = points[..] else { return };
@@ -39,7 +44,7 @@ impl Wire {
         let mark_at = towards(bend, tip, MARK_DISTANCE, 1.0);
         if matches!(self.mark, Some(Mark::NotAsked | Mark::Failed)) {
             *end = mark_at;
-        } else {
+        } else if has_head {
             *end = towards(tip, bend, 7.0, 0.9);
             let wing = Point::new((tip.y - end.y) * 0.55, (end.x - tip.x) * 0.55);
             let head = [tip, end.offset(wing.x, wing.y), end.offset(-wing.x, -wing.y)];

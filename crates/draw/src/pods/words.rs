@@ -308,6 +308,22 @@ impl Request {
         }
     }
 
+    /// The same without a status code, and without the quorum while every ingester answers.
+    pub(super) fn plain_lines(&self, picture: &PodsPicture) -> Vec<(String, Role)> {
+        let mut lines = self.lines(picture);
+        match (self.outcome, self.remark) {
+            (_, Some(Remark::NotSimulated | Remark::Retried)) => {}
+            (RequestOutcome::Succeeded(quorum), _) => {
+                lines[0].0 = if self.kind == RequestKind::Push { "Accepted" } else { "Answered" }.into();
+                let is_unremarkable = quorum.available == quorum.total && lines[2].1 == Role::InkSoft;
+                lines.truncate(if is_unremarkable { 2 } else { 3 });
+            }
+            (RequestOutcome::Failed(_) | RequestOutcome::Rejected(_), _) => lines[0].0 = "Refused".into(),
+            _ => {}
+        }
+        lines
+    }
+
     fn verb(&self) -> &'static str {
         if matches!(self.outcome, RequestOutcome::Succeeded(_)) { "succeeds" } else { "fails" }
     }

@@ -103,7 +103,7 @@ fn gap_after(slice: Slice, view: &RingView, layout: &RingLayout) -> f64 {
 }
 
 /// Paints slices in their owners’ shades. Slices of owners that are gone are pale and hatched.
-fn paint_slices(
+pub(super) fn paint_slices(
     slices: &[Slice],
     (view, shades): (&RingView, &[Shade]),
     opacity: f64,
@@ -223,7 +223,7 @@ fn slice_at(view: &RingView, index: usize) -> Option<Slice> {
     Some(Slice { from: f64::from(previous_token), key_count, owner, token_index: index })
 }
 
-fn slice_containing(view: &RingView, key: u32) -> Option<Slice> {
+pub(super) fn slice_containing(view: &RingView, key: u32) -> Option<Slice> {
     slice_at(view, view.tokens.partition_point(|(token, _)| *token <= key))
 }
 
@@ -267,7 +267,7 @@ fn slices_of<'v>(
 }
 
 /// The visible slices, or samples of them if they are too thin to see.
-fn drawn_slices(view: &RingView, layout: &RingLayout) -> Vec<Slice> {
+pub(super) fn drawn_slices(view: &RingView, layout: &RingLayout) -> Vec<Slice> {
     if token_spacing(view, layout) < SAMPLE_WIDTH {
         sampled_slices(view, layout)
     } else {

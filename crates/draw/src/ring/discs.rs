@@ -151,7 +151,12 @@ fn paint_rim(entry: RingEntry, center: Point, radius: f64, scene: &mut Scene) {
 }
 
 /// Draws a badge on a process that is down, paused or in an unknown state.
-fn paint_badge(ingester: &IngesterView, badge_center: Point, badge_radius: f64, scene: &mut Scene) {
+pub(super) fn paint_badge(
+    ingester: &IngesterView,
+    badge_center: Point,
+    badge_radius: f64,
+    scene: &mut Scene,
+) {
     let role = match ingester.process {
         ProcessState::Up | ProcessState::Waiting => return,
         ProcessState::Down => Role::Bad,

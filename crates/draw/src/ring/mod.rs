@@ -16,6 +16,7 @@ mod network;
 mod newcomers;
 mod occupancy;
 mod outlook;
+mod plain;
 mod stream;
 #[cfg(test)]
 mod tests;
@@ -44,6 +45,8 @@ pub use newcomers::Newcomer;
 use occupancy::Occupancy;
 #[doc(hidden)]
 pub use outlook::Outlook;
+#[doc(hidden)]
+pub use plain::{HANDLE_RADIUS, Heartbeat, Hop, RingParts};
 use ringside_engine::internal::IngesterPhase;
 #[doc(hidden)]
 pub use stream::StreamInteraction;

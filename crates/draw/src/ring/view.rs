@@ -204,7 +204,11 @@ impl IngesterView {
 
     /// Whether its process is down, or the ring has given up on it.
     pub(super) fn is_gone(&self) -> bool {
-        self.process == ProcessState::Down || self.entry.is_some_and(|entry| entry.is_unhealthy())
+        self.process == ProcessState::Down || self.is_unhealthy()
+    }
+
+    pub(super) fn is_unhealthy(&self) -> bool {
+        self.entry.is_some_and(|entry| entry.is_unhealthy())
     }
 
     pub(super) fn is_active(&self) -> bool {

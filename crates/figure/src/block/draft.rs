@@ -83,6 +83,10 @@ impl Draft {
             }
             draft.errors.extend(result.err());
         }
+        let view = draft.block.get("view");
+        for step in &mut draft.block.steps {
+            draft.errors.extend(step.read_parts(view.as_deref()).err());
+        }
         draft.errors.extend(draft.check_combination());
         draft
     }

@@ -69,7 +69,7 @@ pub(super) fn check_key(entry: &Entry, keys: &str) -> Result<(), UnknownKey> {
     let reason = match meant {
         Some(key) => format!("There is no such key. Did you mean “{key}”?"),
         None if is_figure => format!(
-            "There is no such key. These are: mode, storage, step, button, picture, when, {keys}, and What if’s other settings."
+            "There is no such key. These are: mode, storage, step, button, draw, picture, when, {keys}, and What if’s other settings."
         ),
         None => format!("There is no such key. These are: {keys}."),
     };

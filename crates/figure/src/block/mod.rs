@@ -11,6 +11,7 @@ mod keys;
 mod limits;
 pub mod log;
 pub mod page;
+pub mod parts;
 pub mod quiz;
 pub(super) mod schedule;
 pub mod step;
@@ -186,7 +187,18 @@ impl FigureBlock {
         if !is_plain && let Err(error) = limits::check_length(self, &spec.shared) {
             schedule.mistakes.push(Mistake { error, depends_on_cluster: true });
         }
+        schedule.mistakes.extend(self.check_heartbeats(&spec.shared));
         Ok((spec, schedule))
+    }
+
+    /// Finds the lines `draw` that name a pod which the story doesn't have.
+    fn check_heartbeats(&self, run: &RunLink) -> Vec<Mistake> {
+        let check = |step: &Step| {
+            let pod = step.parts.as_ref()?.heartbeat.clone()?;
+            let error = run.scenario.start().ok()?.check(&Command::Ready { pod }).err()?;
+            Some(Mistake { error: step.draw.as_ref()?.error(error.to_string()), depends_on_cluster: true })
+        };
+        self.steps.iter().filter_map(check).collect()
     }
 
     /// What is doubtful in a block that draws.

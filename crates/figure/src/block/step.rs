@@ -4,9 +4,10 @@ use ringside_engine::base::text::capitalize;
 
 use super::caption::Caption;
 use super::error::BlockError;
+use super::parts::Parts;
 use super::syntax::Entry;
 
-pub(super) const STEP_KEYS: [&str; 3] = ["button", "picture", "when"];
+pub(super) const STEP_KEYS: [&str; 4] = ["button", "draw", "picture", "when"];
 const MAX_CAPTION_CHARS: usize = 1_000;
 const MAX_BUTTON_CHARS: usize = 60;
 const MAX_WHEN_CHARS: usize = 20;
@@ -22,6 +23,10 @@ pub struct Step {
     pub picture: Option<StepPicture>,
     /// The author's label for its time, such as “14:02”. It changes no run.
     pub when: Option<String>,
+    /// The only ones that the player draws.
+    pub parts: Option<Parts>,
+    /// It can only be read once the step's picture is known.
+    pub(super) draw: Option<Entry>,
     button: Option<String>,
     /// As they are written, without the waits.
     pub(super) actions: Vec<String>,
@@ -34,6 +39,10 @@ pub enum StepPicture {
 }
 
 impl StepPicture {
+    fn named(name: &str) -> Option<Self> {
+        [Self::Ring, Self::Pods].into_iter().find(|picture| name.eq_ignore_ascii_case(picture.name()))
+    }
+
     /// The name of its view.
     pub const fn name(self) -> &'static str {
         match self {
@@ -52,6 +61,8 @@ impl Step {
             source: text,
             picture: None,
             when: None,
+            parts: None,
+            draw: None,
             button: None,
             actions: Vec::new(),
         }
@@ -76,16 +87,27 @@ impl Step {
         }
     }
 
+    pub(crate) fn has_actions(&self) -> bool {
+        !self.actions.is_empty()
+    }
+
+    /// `view` is the story's own.
+    pub(super) fn read_parts(&mut self, view: Option<&str>) -> Result<(), BlockError> {
+        let picture = self.picture.or(view.map_or(Some(StepPicture::Pods), StepPicture::named));
+        self.parts = self.draw.as_ref().map(|entry| Parts::read(entry, picture)).transpose()?;
+        Ok(())
+    }
+
     /// `entry` has one of `STEP_KEYS`.
     pub(super) fn set(&mut self, entry: &Entry) -> Result<(), BlockError> {
         let was_set = match &*entry.key {
             "button" => {
                 self.button.replace(read_label(entry, MAX_BUTTON_CHARS, "Start both pods")?).is_some()
             }
+            "draw" => self.draw.replace(entry.clone()).is_some(),
             "when" => self.when.replace(read_label(entry, MAX_WHEN_CHARS, "a week later")?).is_some(),
             _ => {
-                let mut pictures = [StepPicture::Ring, StepPicture::Pods].into_iter();
-                let picture = pictures.find(|picture| entry.value().eq_ignore_ascii_case(picture.name()));
+                let picture = StepPicture::named(&entry.value());
                 self.picture.replace(picture.ok_or_else(|| entry.error("Enter ring or pods."))?).is_some()
             }
         };

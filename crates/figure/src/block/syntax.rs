@@ -10,7 +10,7 @@ const PROSE_KEYS: [&str; 6] = ["caption", "step", "hint", "idle", "button", "whe
 /// A line of a text, with its number.
 pub(super) type Line<'a> = (usize, &'a str);
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Entry {
     pub(super) line: usize,
     pub(super) key: String,

@@ -130,6 +130,7 @@ fn write_action(action: &RunAction) -> Option<String> {
         RunAction::Change(Change::ObjectStore { fails: ObjectStoreFault::Everything }) => {
             ("stop", "the object store")
         }
+        RunAction::Change(Change::ObjectStore { fails: ObjectStoreFault::Writes }) => ("fail", "the flushes"),
         RunAction::Change(Change::ObjectStore { fails: ObjectStoreFault::Nothing }) => {
             ("start", "the object store")
         }

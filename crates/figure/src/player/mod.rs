@@ -2,13 +2,14 @@
 //!
 //! The caller reports how much real time has passed, and gets words and a scene. `stage` paints the scene.
 
+mod plain_ring;
 mod stage;
 #[cfg(test)]
 mod tests;
 
 use std::time::Duration;
 
-use ringside_draw::geometry::Size;
+use ringside_draw::geometry::{Point, Size};
 use ringside_draw::scene::Scene;
 use ringside_draw::sheet::Verdict;
 use ringside_engine::base::text::{capitalize, join_sentences};
@@ -28,6 +29,8 @@ use super::storyboard::{describe_time, span_to_json, verdict_to_json};
 
 /// In real time. A shorter step isn't slowed down.
 const PLAY_TIME: Duration = Duration::from_secs(5);
+/// The parts that a step adds take this long to appear. Its run waits for them.
+const FADE_TIME: Duration = Duration::from_millis(500);
 /// While a step plays, its words and its picture are renewed this often. What moves is painted for every frame.
 const REFRESH_PERIOD: Duration = Duration::from_millis(125);
 /// A longer frame means that the tab was hidden, and the step shouldn't pass unseen.
@@ -41,14 +44,20 @@ pub struct Player {
     times: Vec<Instant>,
     /// The story's own `view`.
     view: Option<String>,
+    /// Set unless the story names its stream.
+    chooses_stream: bool,
     index: usize,
     phase: Phase,
     stage: Stage,
+    /// Whether the reader has moved the stream since the last status.
+    has_stream_moved: bool,
 }
 
 /// Each duration is the real time since the phase began.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Phase {
+    /// The previous step's picture gives way to this one's.
+    Fading(Duration),
     Playing(Duration),
     /// The run is on its way to the step's end, as fast as it can.
     Seeking,
@@ -61,6 +70,8 @@ pub struct Status {
     pub verdicts: Vec<Verdict>,
     /// The picture's text alternative.
     pub description: String,
+    /// The pods that get the stream.
+    pub copies: String,
     /// Says that this is a simulation. With time labels, also of how much time.
     pub simulated: String,
     /// Which cluster it is, what the run assumes, and what qualifies a verdict.
@@ -74,6 +85,7 @@ impl Status {
             "verdicts": self.verdicts.iter().map(verdict_to_json).collect::<Value>(),
             "outcome": outcome.join(" "),
             "description": self.description,
+            "copies": self.copies,
             "simulated": self.simulated,
             "notes": self.notes,
         })
@@ -99,7 +111,8 @@ impl Player {
         }
 
         let view = block.get("view");
-        let stage = Stage::new(view.as_deref().unwrap_or("pods")).map_err(|error| block.locate(error))?;
+        let stage = Stage::new(view.as_deref().unwrap_or("pods"), None, false)
+            .map_err(|error| block.locate(error))?;
         let (spec, schedule) = block.resolve_with(&|_| None, None)?;
         let mut player = Self {
             title: block.get("caption").unwrap_or_default(),
@@ -107,9 +120,11 @@ impl Player {
             figure: Figure::from_spec(spec)?,
             times: schedule.step_times,
             view,
+            chooses_stream: block.get("stream").is_none(),
             index: 0,
             phase: Phase::Seeking,
             stage,
+            has_stream_moved: false,
         };
         player.jump_to(0)?;
         Ok(player)
@@ -131,11 +146,23 @@ impl Player {
     /// Plays a step from its start.
     pub fn play(&mut self, index: usize) -> Result<(), BlockError> {
         self.choose_step(index)?;
-        self.phase = Phase::Playing(Duration::ZERO);
+        let parts = |index: usize| self.steps[index].parts.as_ref();
+        let changes_parts =
+            parts(self.index).is_some() && parts(self.index) != parts(self.index.saturating_sub(1));
+        self.phase =
+            if changes_parts { Phase::Fading(Duration::ZERO) } else { Phase::Playing(Duration::ZERO) };
+
         self.figure.simulator.clock.speed = Speed::nearest(self.speed());
         self.figure.seek(self.start());
         self.figure.start_walk();
         Ok(())
+    }
+
+    /// Whether only time passes in this step, behind a ring that wouldn't show it.
+    fn is_uneventful(&self) -> bool {
+        let step = &self.steps[self.index];
+        !step.has_actions()
+            && step.parts.as_ref().is_some_and(|parts| parts.stream || parts.heartbeat.is_some())
     }
 
     /// Goes to a step's end.
@@ -149,10 +176,20 @@ impl Player {
 
     fn choose_step(&mut self, index: usize) -> Result<(), BlockError> {
         self.index = index.min(self.steps.len() - 1);
-        self.stage = Stage::new(self.view_name())?;
+        self.stage = self.new_stage()?;
         self.figure.diagram.presented_since = Some(self.start());
-        self.figure.update_diagram();
+        self.figure.trace_stream(self.figure.options.stream.clone());
         Ok(())
+    }
+
+    fn new_stage(&self) -> Result<Stage, BlockError> {
+        let first_with_tokens =
+            self.steps.iter().position(|step| step.parts.as_ref().is_some_and(|it| it.tokens));
+        Stage::new(
+            self.view_name(),
+            self.steps[self.index].parts.as_ref(),
+            first_with_tokens == Some(self.index),
+        )
     }
 
     fn view_name(&self) -> &str {
@@ -184,9 +221,43 @@ impl Player {
 
     /// How much of the step has played, from 0 to 1. `None` unless it is playing.
     pub fn progress(&self) -> Option<f64> {
-        let Phase::Playing(_) = self.phase else { return None };
-        (!self.length().is_zero())
-            .then(|| self.figure.now().since(self.start()).div_duration_f64(self.length()))
+        match self.phase {
+            Phase::Fading(_) if !self.is_uneventful() => Some(0.0),
+            Phase::Playing(_) if !self.length().is_zero() => {
+                Some(self.figure.now().since(self.start()).div_duration_f64(self.length()))
+            }
+            _ => None,
+        }
+    }
+
+    /// The opacity of the previous step's picture above this one's.
+    pub fn fade(&self) -> f64 {
+        match self.phase {
+            Phase::Fading(faded) => 1.0 - faded.div_duration_f64(FADE_TIME),
+            _ => 0.0,
+        }
+    }
+
+    /// Where the handle of a stream is that the reader can move, in the scene that was painted last.
+    pub fn stream_handle(&self) -> Option<Point> {
+        self.stage.plain_ring()?.handle(&self.figure)
+    }
+
+    /// Moves that stream in the direction of a point. Unless it `is_held`, the point has to be near the ring. Returns
+    /// whether it moved.
+    pub fn move_stream(&mut self, point: Point, is_held: bool) -> bool {
+        let Some(key) = self.stage.plain_ring().and_then(|ring| ring.key_at(point, is_held)) else {
+            return false;
+        };
+        self.figure.move_stream(key);
+        self.has_stream_moved = true;
+        true
+    }
+
+    /// Moves it clockwise by this many arcs.
+    pub fn step_stream(&mut self, step: isize) {
+        self.figure.step_stream(step);
+        self.has_stream_moved = true;
     }
 
     /// Until this is false, there is nothing to paint.
@@ -206,8 +277,13 @@ impl Player {
         has_budget: &mut dyn FnMut() -> bool,
     ) -> Result<Option<Status>, BlockError> {
         let elapsed = elapsed.min(MAX_FRAME_TIME);
-        let mut is_due = !self.stage.is_ready();
+        let mut is_due = !self.stage.is_ready() | std::mem::take(&mut self.has_stream_moved);
         match self.phase {
+            Phase::Fading(faded) if faded + elapsed < FADE_TIME => {
+                self.phase = Phase::Fading(faded + elapsed)
+            }
+            Phase::Fading(_) if self.is_uneventful() => self.seek_end(),
+            Phase::Fading(_) => self.phase = Phase::Playing(Duration::ZERO),
             Phase::Playing(before) => {
                 let played = before + elapsed;
                 is_due |= played.as_millis() / REFRESH_PERIOD.as_millis()
@@ -217,7 +293,9 @@ impl Player {
             Phase::Waiting(waited) => self.phase = Phase::Waiting(waited + elapsed),
             Phase::Seeking => {}
         }
-        self.figure.advance_walk(elapsed);
+        if !matches!(self.phase, Phase::Fading(_)) {
+            self.figure.advance_walk(elapsed);
+        }
         self.figure.advance_frame(Duration::ZERO, &mut *has_budget);
 
         if self.phase == Phase::Seeking {
@@ -230,15 +308,19 @@ impl Player {
             }
             self.phase = Phase::Waiting(Duration::ZERO);
             // A view remembers what it has seen, but a step's end must look the same from every direction.
-            self.stage = Stage::new(self.view_name())?;
+            self.stage = self.new_stage()?;
             self.figure.simulator.clock.speed = Speed::REAL_TIME;
             self.figure.update_diagram();
+            if self.chooses_stream {
+                self.figure.trace_failing_stream();
+            }
             is_due = true;
         }
         if !is_due {
             return Ok(None);
         }
-        let description = self.stage.update(&mut self.figure, has_budget);
+        let has_ended = matches!(self.phase, Phase::Waiting(_));
+        let description = self.stage.update(&mut self.figure, has_ended, has_budget);
         Ok(description.map(|description| self.status(description)))
     }
 
@@ -276,6 +358,7 @@ impl Player {
         Status {
             verdicts: stretch.verdicts(),
             description,
+            copies: self.figure.describe_copies(),
             simulated,
             notes: stretch.notes().iter().fold(assumptions, |notes, note| join_distinct(&notes, note)),
         }
@@ -285,6 +368,7 @@ impl Player {
     pub fn paint(&mut self, room: Size, scene: &mut Scene) -> Fit {
         let time = match self.phase {
             _ if self.figure.look.reduced_motion => Time::Still,
+            Phase::Fading(_) => Time::Stopped(Duration::ZERO),
             Phase::Playing(_) => Time::Running(self.speed()),
             Phase::Waiting(waited) => Time::Stopped(waited),
             Phase::Seeking => Time::Still,

@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use ringside_draw::geometry::{Point, Size};
 use ringside_draw::palette::Role;
-use ringside_draw::pods::Captions;
 use ringside_draw::pods::flow::lines::FlowPicture;
 use ringside_draw::pods::flow::motion::{GOSSIP_SECS, Pace};
 use ringside_draw::pods::flow::paint::PaintedFlow;
+use ringside_draw::pods::{Captions, PodParts};
 use ringside_draw::ring::FlightTiming;
 use ringside_draw::scene::Scene;
 use ringside_draw::snapshot::Message;
@@ -17,8 +17,10 @@ use ringside_simulator::pods::PodsWatcher;
 use ringside_simulator::pods::flow::{keep_shown_gossip, paint_motion};
 use ringside_simulator::view::snapshot::collect_messages;
 
+use super::plain_ring::PlainRing;
 use crate::Figure;
 use crate::block::BlockError;
+use crate::block::parts::Parts;
 use crate::views::{View, find_view, make_flow};
 
 const PODS_WIDTH: f64 = 1_000.0;
@@ -56,11 +58,13 @@ pub(super) struct Stage {
 enum Content {
     Pods(Box<Pods>),
     Ring,
+    PlainRing(Box<PlainRing>),
     Other(Box<dyn View>),
 }
 
 #[derive(Default)]
 struct Pods {
+    parts: Option<PodParts>,
     watcher: PodsWatcher,
     picture: Option<FlowPicture>,
     /// What stands still. `None` if the picture has changed since it was painted.
@@ -75,12 +79,22 @@ struct Backdrop {
 }
 
 impl Stage {
-    pub(super) fn new(view: &str) -> Result<Self, BlockError> {
-        let content = match view {
-            "pods" => Content::Pods(Box::default()),
-            _ => find_view(view)?.map_or(Content::Ring, Content::Other),
+    pub(super) fn new(view: &str, parts: Option<&Parts>, explains_tokens: bool) -> Result<Self, BlockError> {
+        let content = match (view, parts) {
+            ("pods", _) => {
+                Content::Pods(Box::new(Pods { parts: parts.map(|parts| parts.pods), ..Pods::default() }))
+            }
+            (_, Some(parts)) => Content::PlainRing(Box::new(PlainRing::new(parts.clone(), explains_tokens))),
+            (_, None) => find_view(view)?.map_or(Content::Ring, Content::Other),
         };
         Ok(Self { content, is_ready: false })
+    }
+
+    pub(super) fn plain_ring(&self) -> Option<&PlainRing> {
+        match &self.content {
+            Content::PlainRing(ring) => Some(ring),
+            _ => None,
+        }
     }
 
     pub(super) fn is_ready(&self) -> bool {
@@ -91,11 +105,13 @@ impl Stage {
     pub(super) fn update(
         &mut self,
         figure: &mut Figure,
+        has_ended: bool,
         has_budget: &mut dyn FnMut() -> bool,
     ) -> Option<String> {
         let description = match &mut self.content {
             Content::Pods(pods) => Some(pods.update(figure)),
             Content::Ring => Some(figure.text_alternative().join(" ")),
+            Content::PlainRing(ring) => Some(ring.update(figure, has_ended)),
             Content::Other(view) => {
                 view.update(figure, has_budget).map(|caption| view.describe().unwrap_or(caption))
             }
@@ -116,6 +132,16 @@ impl Stage {
                 }
                 let fit = magnify(RING_SIZE, room, scene);
                 figure.paint(fit.size, scene);
+                fit
+            }
+            Content::PlainRing(ring) => {
+                let shown_for = match time {
+                    Time::Running(_) => Some(Duration::ZERO),
+                    Time::Stopped(waited) => Some(waited),
+                    Time::Still => None,
+                };
+                let fit = magnify(RING_SIZE, room, scene);
+                ring.paint(figure, shown_for, fit.size, scene);
                 fit
             }
             Content::Other(view) => {
@@ -166,7 +192,7 @@ impl Pods {
     fn paint(&mut self, figure: &Figure, time: Time, room: Size, scene: &mut Scene) -> Fit {
         let Some(picture) = &self.picture else { return Fit { size: room, scale: 1.0 } };
         self.backdrop.take_if(|backdrop| backdrop.room != room);
-        let backdrop = self.backdrop.get_or_insert_with(|| Backdrop::new(picture, figure, room));
+        let backdrop = self.backdrop.get_or_insert_with(|| Backdrop::new(picture, self.parts, figure, room));
         scene.insert(&backdrop.scene, Point::default(), Size::default());
 
         let motion = &backdrop.painted.motion;
@@ -186,10 +212,13 @@ impl Pods {
 }
 
 impl Backdrop {
-    fn new(picture: &FlowPicture, figure: &Figure, room: Size) -> Self {
+    fn new(picture: &FlowPicture, parts: Option<PodParts>, figure: &Figure, room: Size) -> Self {
         let width = if room.width < PODS_WIDTH * MIN_SCALE { room.width } else { PODS_WIDTH };
         let mut scene = Scene::default();
-        let painted = picture.paint_with(width, Captions::HiddenWithLegend, &mut scene);
+        let painted = match parts {
+            Some(parts) => picture.paint_parts(width, parts, &mut scene),
+            None => picture.paint_with(width, Captions::HiddenWithLegend, &mut scene),
+        };
         let (mut gossip, _) = repeat_messages(figure, Duration::ZERO);
         gossip.retain(|message| message.kind == MessageKind::Gossip && message.arrives.is_some());
         painted.motion.paint_gossip_ways(&gossip, &mut scene);

@@ -148,12 +148,16 @@ impl OwnershipHistory {
     }
 }
 
-/// The ring keys of the streams, as a distributor computes them.
-pub fn stream_keys() -> impl Iterator<Item = u32> {
+#[doc(hidden)]
+pub fn sample_streams() -> impl Iterator<Item = Labels> {
     (0..STREAM_COUNT).map(|index| {
-        let pairs = [("app", APPS[index % APPS.len()]), ("env", ENVIRONMENTS[index / APPS.len()])];
-        token_for("fake", with_service_name(&Labels::from_pairs(pairs)).to_string())
+        Labels::from_pairs([("app", APPS[index % APPS.len()]), ("env", ENVIRONMENTS[index / APPS.len()])])
     })
+}
+
+/// The ring keys of those streams, as a distributor computes them.
+pub fn stream_keys() -> impl Iterator<Item = u32> {
+    sample_streams().map(|labels| token_for("fake", with_service_name(&labels).to_string()))
 }
 
 /// Finds the owners of `key` among `members`, each of which has sorted tokens and at least one. One search for

@@ -465,6 +465,21 @@ impl ClusterDiagram {
 
     /// Draws the state from the last update, with the ring as each partition sees it.
     pub fn paint(&mut self, interaction: &Interaction, size: Size, scene: &mut Scene) {
+        self.paint_with(interaction, size, false, scene, &mut |ring, bounds, scene| {
+            ring.paint(bounds, None, scene)
+        });
+    }
+
+    /// Leaves each ring to `paint_ring`. With `names_success`, a side of a split also says that its pushes work.
+    #[doc(hidden)]
+    pub fn paint_with(
+        &mut self,
+        interaction: &Interaction,
+        size: Size,
+        names_success: bool,
+        scene: &mut Scene,
+        paint_ring: &mut dyn FnMut(RingPainter<'_>, Rect, &mut Scene) -> PaintedRing,
+    ) {
         scene.clear();
         if let Some((wave, heard_count)) = self.wave() {
             wave::paint_alone(wave, heard_count, size, scene);
@@ -505,12 +520,18 @@ impl ClusterDiagram {
                 stream: self.stream_handle.interaction,
                 ..RingPainter::new(&partition.view, &partition.overlays)
             };
-            let ring = painter.paint(bounds, None, scene);
+            let ring = paint_ring(painter, bounds, scene);
             let layout = &ring.layout;
             if partition_count > 1 {
                 let hidden_count = if index + 1 == partition_count { self.hidden_count } else { 0 };
                 let top = (layout.center.y + layout.radius + layout.stub).min(bounds.to.y);
-                partition.paint_caption(Point::new(layout.center.x, top), width, hidden_count, scene);
+                partition.paint_caption(
+                    Point::new(layout.center.x, top),
+                    width,
+                    hidden_count,
+                    names_success,
+                    scene,
+                );
             }
             if let Some((from, to)) = interaction.cut.filter(|(from, _)| bounds.distance(*from) <= 0.0) {
                 if let Some(RingCut { ends: (start, end), .. }) = layout.cut(from, to) {
@@ -529,7 +550,14 @@ impl ClusterDiagram {
 impl PartitionView {
     /// Says whose view the ring is, and which requests fail on that side. `top` is the middle of the caption’s
     /// upper edge.
-    fn paint_caption(&self, top: Point, width: f64, hidden_count: usize, scene: &mut Scene) {
+    fn paint_caption(
+        &self,
+        top: Point,
+        width: f64,
+        hidden_count: usize,
+        names_success: bool,
+        scene: &mut Scene,
+    ) {
         let hidden_note =
             if hidden_count > 0 { format!(", and {hidden_count} more like it") } else { String::new() };
         let caption = format_args!("{}{hidden_note}", self.caption);
@@ -542,6 +570,11 @@ impl PartitionView {
             (AffectedStreams::Some, false) => "some pushes fail",
             (pushes, queries_fail) => describe_failures(pushes == AffectedStreams::All, queries_fail),
         };
+        if failures.is_empty() && names_success {
+            scene.add_text(top.offset(0.0, 28.0), Role::InkSoft, Anchor::Middle, "pushes work").size =
+                font_size;
+            return;
+        }
         let label = scene.add_text(top.offset(0.0, 28.0), Role::Bad, Anchor::Middle, failures);
         (label.size, label.strong) = (font_size, width >= 240.0);
     }

@@ -7,13 +7,15 @@
 
 use std::time::Duration;
 
-use ringside_draw::ring::{FollowedHeartbeat, HeartbeatHop, RingView};
+use ringside_draw::ring::{FollowedHeartbeat, HeartbeatHop, Hop, RingView};
 use ringside_engine::base::text::format_count;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::lifecycle::RingKind;
 use ringside_engine::internal::Arrival;
 use ringside_engine::sim::{HeartbeatDelivery, Pod, Simulation, TracedHeartbeat};
 
+use super::ring_view::next_heartbeat;
+use crate::run::branch::Branch;
 use crate::story::sentences::Sentences;
 
 /// The maximum virtual time for which a heartbeat's spread is followed after it is sent.
@@ -104,6 +106,33 @@ pub(crate) fn followed_view(
         is_over: is_finished,
         ways: hops,
     })
+}
+
+/// The messages by which a recent heartbeat of a pod first reached each ingester. Another process on the way is left out.
+#[doc(hidden)]
+pub fn trace_recent_hops(run: &Branch, origin: &Pod) -> Vec<Hop> {
+    // The very last one may still be on its way.
+    let from = run.now().saturating_sub(2 * run.simulation().world.options.lifecycler.heartbeat_period.0);
+    let mut replay = run.simulation_at(from);
+
+    replay.world.followed = replay.pod(&origin.name).filter(|_| origin.is_up()).and_then(next_heartbeat);
+    replay.world.news.clear();
+    replay.run_until(run.now());
+    let Some((_, sent_at)) = sent_heartbeat(&replay) else { return Vec::new() };
+
+    let mut hops = Vec::new();
+    // For each pod, the last ingester on the way to it, and that one's depth.
+    let mut tellers = vec![(origin.index, 0); replay.pods.len()];
+    for AnimatedDelivery { delivery, .. } in animated_deliveries(&replay, Duration::ZERO) {
+        let (from, depth) = tellers[delivery.from as usize];
+        let to = delivery.to;
+        tellers[to as usize] = (from, depth);
+        if replay.pods[to as usize].is_ingester() {
+            tellers[to as usize] = (to, depth + 1);
+            hops.push(Hop { from, to, depth: depth + 1, after: delivery.heard.since(sent_at) });
+        }
+    }
+    hops
 }
 
 /// The followed heartbeat and when it was sent; `None` before it is sent.

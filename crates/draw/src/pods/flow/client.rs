@@ -5,7 +5,7 @@ use ringside_engine::internal::CLIENT_PATIENCE_SECS;
 use super::lines::StreamLines;
 use super::motion::BEAT_SECS;
 use super::pile::paint_alert;
-use super::words::{format_amount, format_span};
+use super::words::format_span;
 use crate::geometry::Point;
 use crate::palette::Role;
 use crate::pods::shapes::{Font, NOTE, paint_tint};
@@ -19,11 +19,16 @@ const WAITING: Font = Font { role: Role::Warn, is_bold: true, ..NOTE };
 const DROPPED: Font = Font { role: Role::Bad, ..WAITING };
 
 /// Paints a dot for each push that waits. Returns where lines fall out, while they do.
-pub(super) fn paint_queue(lines: &StreamLines, top: Point, scene: &mut Scene) -> Option<Point> {
+pub(super) fn paint_queue(
+    lines: &StreamLines,
+    top: Point,
+    has_details: bool,
+    scene: &mut Scene,
+) -> Option<Point> {
     let mut next = top;
     if lines.waiting > 0 {
         let frame = Rect::new(top.offset(-BOX_SIDE / 2.0, 12.0), BOX_SIDE, BOX_SIDE);
-        WAITING.centred().write(&format!("{} wait", format_amount(lines.waiting)), top, scene);
+        WAITING.centred().write(&format!("{} wait", lines.describe_backlog(lines.waiting)), top, scene);
         paint_alert(frame, Role::Warn, Style::Stroke(1.0), scene);
         let layer = scene.add_layer(Role::InkSoft, Style::Fill);
         for index in 0..(lines.waiting as f64 / BEAT_SECS).ceil() as u32 {
@@ -33,7 +38,7 @@ pub(super) fn paint_queue(lines: &StreamLines, top: Point, scene: &mut Scene) ->
             );
         }
         // Dropped lines fall through this place.
-        if lines.dropped == 0 {
+        if lines.dropped == 0 && has_details {
             NOTE.centred().write("in the client", Point::new(top.x, frame.to.y + 12.0), scene);
         }
         next.y = frame.to.y + 48.0;
@@ -41,7 +46,7 @@ pub(super) fn paint_queue(lines: &StreamLines, top: Point, scene: &mut Scene) ->
     if lines.dropped == 0 {
         return None;
     }
-    DROPPED.centred().write(&format_amount(lines.dropped), next, scene);
+    DROPPED.centred().write(&lines.describe_backlog(lines.dropped), next, scene);
     Font { is_bold: false, ..DROPPED.centred() }.write("may be dropped", next.offset(0.0, 16.0), scene);
     (lines.waiting == CLIENT_PATIENCE_SECS).then(|| next.offset(0.0, -42.0))
 }
@@ -54,13 +59,14 @@ pub(super) fn paint_queue_bar(lines: &StreamLines, center: Point, scene: &mut Sc
         paint_tint(bar, 3.0, scene);
         scene.add_layer(Role::Warn, Style::Fill).rounded_rect(bar.from, filled, 6.0);
         WAITING.centred().write(
-            &format!("{} wait", format_amount(lines.waiting)),
+            &format!("{} wait", lines.describe_backlog(lines.waiting)),
             center.offset(0.0, -13.0),
             scene,
         );
     }
     if lines.dropped > 0 {
-        let text = format!("{} may be dropped", format_span(lines.dropped));
+        let amount = if lines.hides_amounts { "Lines".into() } else { format_span(lines.dropped) };
+        let text = format!("{amount} may be dropped");
         DROPPED.centred().write(&text, center.offset(0.0, 13.0), scene);
     }
 }

@@ -28,6 +28,8 @@ pub struct StreamLines {
     pub dropped: i64,
     /// The lines that last got through after waiting. They did so at the end of the range.
     pub resent: Range<i64>,
+    /// Set if an author labels the times, which an amount of waiting or lost lines would contradict.
+    pub hides_amounts: bool,
 }
 
 /// One pod's copies. Each list has the oldest first.

@@ -4,12 +4,13 @@ use ringside_engine::internal::ObjectStoreFault;
 use ringside_engine::sim::StoreKind;
 
 use super::client::{QUEUE_HEIGHT, paint_queue, paint_queue_bar};
-use super::lines::{FlowPicture, Scale};
+use super::lines::{DiskState, FlowPicture, Scale};
 use super::motion::{Fall, Leg, Motion, Traveller, Trip, add_square};
 use super::pile::{PilePainter, PileRoom, Setting, paint_alert, paint_wal_squares};
 use super::words::{format_amount, format_span};
 use crate::geometry::Point;
 use crate::palette::Role;
+use crate::pods::PodParts;
 use crate::pods::layout::{AreaLayout, Arrangement, Captions, Place};
 use crate::pods::legend::LegendEntry;
 use crate::pods::paint::{PaintedPods, Painter};
@@ -58,7 +59,27 @@ impl FlowPicture {
     }
 
     pub fn paint_with(&self, width: f64, captions: Captions, scene: &mut Scene) -> PaintedFlow {
-        let mut base = Painter::new(&self.pods, width, true, captions, scene);
+        self.paint_flow(Painter::new(&self.pods, width, true, captions, scene))
+    }
+
+    /// Paints the pods with these parts, and with each other one in which something fails.
+    pub fn paint_parts(&self, width: f64, mut parts: PodParts, scene: &mut Scene) -> PaintedFlow {
+        let lines = &self.lines;
+        parts.pushes |= lines.waiting + lines.dropped > 0;
+        parts.storage |= self.pods.object_store.is_some_and(|fault| fault != ObjectStoreFault::Nothing)
+            || lines.piles.iter().any(|pile| pile.disk != DiskState::Works || !pile.gone.is_empty());
+
+        let mut pods = self.pods.clone();
+        let workloads = pods.areas.iter_mut().flat_map(|area| &mut area.workloads);
+        workloads.flat_map(|it| &mut it.tiles).flat_map(Tile::cards_mut).for_each(|card| card.ring = None);
+
+        let mut base = Painter::new(&pods, width, true, Captions::HiddenWithLegend, scene);
+        base.grid.parts = Some(parts);
+        self.paint_flow(base)
+    }
+
+    fn paint_flow<'p>(&'p self, mut base: Painter<'p>) -> PaintedFlow {
+        let has_details = base.grid.has_details();
         let areas = base.paint_areas();
         let mut rooms = Vec::new();
         for place in areas.iter().flat_map(|area| &area.layout.places) {
@@ -80,7 +101,9 @@ impl FlowPicture {
             for (request, start) in &area.starts {
                 painter.add_trip(&area.layout, request, *start);
                 if request.kind == RequestKind::Push {
-                    painter.paint_branches(&area.layout, *start);
+                    if has_details {
+                        painter.paint_branches(&area.layout, *start);
+                    }
                     clients.push(*start);
                 }
             }
@@ -90,12 +113,8 @@ impl FlowPicture {
             painter.paint_queue(*client);
         }
 
-        let margin = painter.base.grid.margin;
-        let painted = painter.finish();
-        if self.pods.unit == Unit::Pod {
-            clients.into_iter().for_each(|client| paint_service(client, margin, scene));
-        }
-        painted
+        let has_services = self.pods.unit == Unit::Pod && has_details;
+        painter.finish(if has_services { &clients } else { &[] })
     }
 }
 
@@ -142,7 +161,15 @@ impl FlowPainter<'_> {
 
     fn paint_store(&mut self) {
         let label = self.flow.pods.storage_label();
-        let Some(fault) = self.flow.pods.object_store else { return self.base.write_line(label, NOTE) };
+        let is_shown = self.base.grid.shows_storage();
+        let Some(fault) = self.flow.pods.object_store else {
+            return self.base.write_line(if is_shown { label } else { "" }, NOTE);
+        };
+        if !is_shown {
+            self.base.y += STORE_GAP + STORE_HEIGHT;
+            return;
+        }
+
         let grid = &self.base.grid;
         let width = grid.inner_width().min(480.0);
         let frame = Rect::new(
@@ -179,7 +206,8 @@ impl FlowPainter<'_> {
     /// Names the ways into the store and out of it, and crosses out those that fail.
     fn label_store_ways(&mut self, store: Rect, fault: ObjectStoreFault) {
         let flush = Point::new(self.chute_x(), store.from.y - STORE_GAP / 2.0 - 2.0);
-        Font { anchor: Anchor::End, ..NOTE }.write("flush", flush.offset(-16.0, 0.0), self.base.scene);
+        let name = if self.base.grid.has_details() { "flush" } else { "older lines" };
+        Font { anchor: Anchor::End, ..NOTE }.write(name, flush.offset(-16.0, 0.0), self.base.scene);
         if fault != ObjectStoreFault::Nothing {
             Mark::Failed.paint(flush, self.base.scene);
         }
@@ -198,7 +226,11 @@ impl FlowPainter<'_> {
     fn paint_pile(&mut self, room: PileRoom<'_>) {
         let lines = &self.flow.lines;
         let Some(pile) = room.card.pod.and_then(|pod| lines.pile(pod)) else { return };
-        let painter = PilePainter::new(room, pile, lines, self.scale);
+        let painter = PilePainter::new(room, pile, lines, self.scale, self.base.grid.parts);
+        if !self.base.grid.shows_storage() {
+            return painter.paint(self.base.scene);
+        }
+
         let path = self.flush_path(room, &painter);
         if room.card.status.is_running() {
             self.paint_faint_wire(path.clone());
@@ -212,7 +244,9 @@ impl FlowPainter<'_> {
             times: pile.flush_times[self.scale as usize].clone(),
         });
         motion.replays.extend(painter.replay());
-        motion.rings.extend(room.emblem().map(|center| (pile.pod, center)));
+        if self.base.grid.has_details() {
+            motion.rings.extend(room.emblem().map(|center| (pile.pod, center)));
+        }
         if !self.base.grid.has_rows() {
             self.painted.disks.push((pile.pod, painter.disk));
         }
@@ -300,9 +334,11 @@ impl FlowPainter<'_> {
             Arrangement::Wide if grid.captions == Captions::HiddenWithLegend && is_idle_in_split => {}
             Arrangement::Wide => {
                 let top = client.offset(-20.0, 106.0);
-                self.painted.motion.leak = paint_queue(lines, top, scene);
+                self.painted.motion.leak = paint_queue(lines, top, grid.has_details(), scene);
                 // Its room stays reserved, so that the picture doesn't move when pushes begin to fail.
-                let bottom = top.y + QUEUE_HEIGHT - 12.0;
+                let has_legend = grid.captions != Captions::HiddenWithLegend;
+                // The last label reaches into the legend's margin.
+                let bottom = top.y + QUEUE_HEIGHT - if has_legend { 12.0 } else { 0.0 };
                 *y = y.max(bottom);
                 self.painted.bottom = self.painted.bottom.max(bottom);
             }
@@ -315,7 +351,8 @@ impl FlowPainter<'_> {
         }
     }
 
-    fn finish(mut self) -> PaintedFlow {
+    /// `served` are the clients whose wires get a Service.
+    fn finish(mut self, served: &[Point]) -> PaintedFlow {
         let lines = &self.flow.lines;
         if let Some((store, fault)) = self.painted.store.zip(self.flow.pods.object_store) {
             self.label_store_ways(store, fault);
@@ -357,6 +394,8 @@ impl FlowPainter<'_> {
         let long = format!(
             "A real request takes milliseconds. {flush}, and by default within about 2 hours in Loki."
         );
-        PaintedFlow { pods: self.base.finish(legend, [&long, &flush]), ..self.painted }
+        let pods = self.base.finish(legend, [&long, &flush]);
+        served.iter().for_each(|client| paint_service(*client, self.base.grid.margin, self.base.scene));
+        PaintedFlow { pods, ..self.painted }
     }
 }

@@ -7,6 +7,7 @@ use super::motion::{Replay, add_square};
 use super::words::{format_amount, format_span};
 use crate::geometry::Point;
 use crate::palette::Role;
+use crate::pods::PodParts;
 use crate::pods::picture::{PodCard, PodStatus};
 use crate::pods::shapes::{Font, HAIRLINE, NAME, NOTE, paint_tint};
 use crate::pods::tile::OWN_STORAGE_HEIGHT;
@@ -73,6 +74,8 @@ pub(super) struct PilePainter<'p> {
     room: PileRoom<'p>,
     pile: &'p Pile,
     lines: &'p StreamLines,
+    /// `None` for a picture with every detail.
+    parts: Option<PodParts>,
     slots: usize,
     /// Beyond this many squares, only the number grows.
     limit: usize,
@@ -83,7 +86,13 @@ pub(super) struct PilePainter<'p> {
 }
 
 impl<'p> PilePainter<'p> {
-    pub(super) fn new(room: PileRoom<'p>, pile: &'p Pile, lines: &'p StreamLines, scale: Scale) -> Self {
+    pub(super) fn new(
+        room: PileRoom<'p>,
+        pile: &'p Pile,
+        lines: &'p StreamLines,
+        scale: Scale,
+        parts: Option<PodParts>,
+    ) -> Self {
         let row = room.row();
         let slots = scale.slots();
         let limit = slots + slots / 4;
@@ -93,16 +102,25 @@ impl<'p> PilePainter<'p> {
         let memory = Rect::new(row.from, width(&pile.memory[..]), TRAY_HEIGHT);
         let disk_height = TRAY_HEIGHT + room.card.storage_height();
         let disk = Rect::new(row.from.offset(0.0, ROW_PITCH), width(lines.wal_of(pile)), disk_height);
-        Self { room, pile, lines, slots, limit, lines_per_square, pitch, memory, disk }
+        Self { room, pile, lines, parts, slots, limit, lines_per_square, pitch, memory, disk }
     }
 
     pub(super) fn paint(&self, scene: &mut Scene) {
         self.paint_memory(scene);
-        self.paint_disk(scene);
-        if let Some(center) = self.room.emblem() {
-            self.room.card.paint_emblem(center, 24.0, scene);
-            self.write_labels(center, scene);
+        if self.shows_disk() {
+            self.paint_disk(scene);
         }
+
+        let Some(center) = self.room.emblem() else { return };
+        match self.parts {
+            Some(_) => self.room.card.paint_disc(center, 22.0, scene),
+            None => self.room.card.paint_emblem(center, 24.0, scene),
+        }
+        self.write_labels(center, scene);
+    }
+
+    fn shows_disk(&self) -> bool {
+        self.parts.is_none_or(|parts| parts.storage)
     }
 
     pub(super) fn replay(&self) -> Option<Replay> {
@@ -182,10 +200,22 @@ impl<'p> PilePainter<'p> {
             DiskState::Full if card.status == PodStatus::DiskFull => {
                 return (card.status.label().into(), Role::Bad);
             }
+            _ if self.pile.replay.is_some() && self.parts.is_some() => {
+                return ("Reads its disk".into(), Role::Warn);
+            }
             _ if self.pile.replay.is_some() => return ("Replays its WAL".into(), Role::Warn),
             _ => card.status,
         };
         let entry = match card.entry {
+            Some(DisplayedState::ACTIVE) if status == PodStatus::Ready && self.parts.is_some() => {
+                return (String::new(), Role::InkSoft);
+            }
+            _ if !status.is_running() && self.parts.is_some() => {
+                return (
+                    NOTE.choose([&status.label_with_age(), status.label()], width).into(),
+                    status.role(),
+                );
+            }
             Some(DisplayedState::ACTIVE) if status.is_running() => {
                 return (status.label().into(), status.role());
             }
@@ -216,7 +246,9 @@ impl<'p> PilePainter<'p> {
             );
             Font { role, ..NOTE.centred() }.write(&status, emblem.offset(0.0, 52.0), scene);
             NOTE.write("memory", self.memory.from.offset(0.0, -10.0), scene);
-            NOTE.write("disk", self.disk.from.offset(0.0, self.disk.height() + 10.0), scene);
+            if self.shows_disk() {
+                NOTE.write("disk", self.disk.from.offset(0.0, self.disk.height() + 10.0), scene);
+            }
             let width = self.memory.width().max(94.0).min(self.room.row().width() - 4.0);
             (self.memory.from.offset(width, -10.0), width - 50.0)
         } else {
@@ -229,7 +261,9 @@ impl<'p> PilePainter<'p> {
             Font { role, ..NOTE }.write(&status, at.offset(indent, 0.0), scene);
             if self.room.has_side_labels() {
                 NOTE.write("memory", at.offset(0.0, ROW_PITCH), scene);
-                NOTE.write("disk", at.offset(0.0, 2.0 * ROW_PITCH), scene);
+                if self.shows_disk() {
+                    NOTE.write("disk", at.offset(0.0, 2.0 * ROW_PITCH), scene);
+                }
             }
             let end = width.min(LABEL_WIDTH + 198.0);
             (at.offset(end, 0.0), end - indent - NOTE.width(&status) - 8.0)

@@ -1,6 +1,6 @@
 //! The amounts of log lines in words.
 
-use super::lines::{FlowPicture, count};
+use super::lines::{FlowPicture, StreamLines, count};
 
 /// Minutes go on beyond an hour, so that a growing amount is seen to grow.
 pub(super) fn format_span(seconds: i64) -> String {
@@ -13,6 +13,13 @@ pub(super) fn format_span(seconds: i64) -> String {
 
 pub fn format_amount(lines: i64) -> String {
     if lines == 0 { "no lines".into() } else { format!("{} of lines", format_span(lines)) }
+}
+
+impl StreamLines {
+    /// An amount that grows with an outage.
+    pub(super) fn describe_backlog(&self, lines: i64) -> String {
+        if self.hides_amounts { "Lines".into() } else { format_amount(lines) }
+    }
 }
 
 impl FlowPicture {
@@ -32,7 +39,7 @@ impl FlowPicture {
             (lines.dropped, "may have been dropped by the client"),
         ] {
             if amount > 0 {
-                text += &format!(" {} {fate}.", format_amount(amount));
+                text += &format!(" {} {fate}.", lines.describe_backlog(amount));
             }
         }
         if lines.lost > 0 {
@@ -45,7 +52,7 @@ impl FlowPicture {
         let amount = if self.lines.are_all_lost {
             "All stored logs".to_owned()
         } else {
-            format_amount(self.lines.lost)
+            self.lines.describe_backlog(self.lines.lost)
         };
         format!("{amount} are lost")
     }

@@ -3,7 +3,7 @@
 mod card;
 pub(super) mod cloud;
 mod lens;
-mod marks;
+pub(super) mod marks;
 pub(super) mod regions;
 mod strip;
 #[cfg(test)]

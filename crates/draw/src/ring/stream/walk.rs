@@ -157,7 +157,7 @@ impl Stop {
 
 /// How far the arrow has come.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(super) struct Progress {
+pub(in crate::ring) struct Progress {
     /// The number of stops that it has reached.
     pub reached: usize,
     /// The fraction of the way from there to the next stop.
@@ -166,7 +166,7 @@ pub(super) struct Progress {
 
 impl Progress {
     /// The progress after `elapsed` on a walk with `stop_count` stops; the end if `elapsed` is `None`.
-    pub(super) fn new(elapsed: Option<Duration>, stop_count: usize) -> Self {
+    pub(in crate::ring) fn new(elapsed: Option<Duration>, stop_count: usize) -> Self {
         /// The part of its time for each stop in which the arrow moves.
         const MOVING: f64 = 0.65;
 
@@ -178,7 +178,7 @@ impl Progress {
     }
 
     /// The arrow’s position between `start` and the positions of the stops.
-    pub(super) fn position(self, start: f64, stops: &[f64]) -> f64 {
+    pub(in crate::ring) fn position(self, start: f64, stops: &[f64]) -> f64 {
         let from = self.reached.checked_sub(1).map_or(start, |last| stops[last]);
         stops.get(self.reached).map_or(from, |to| from + (to - from) * self.fraction)
     }

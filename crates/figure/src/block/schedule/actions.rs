@@ -17,10 +17,11 @@ use super::roster::{Fault, Member, Process, Roster};
 use crate::block::warning::Doubt;
 
 const CHOICES: &str = "kill POD, stop POD, start POD, restart POD, replace POD, replace POD with NAME, crash-loop POD, recover POD, \
-pause POD, resume POD, forget POD, lose zone ZONE, lose the disk of POD, fill the disk of POD, free the disk of POD, \
+pause POD, resume POD, forget POD, lose POD, lose zone ZONE, lose the disk of POD, fill the disk of POD, free the disk of POD, \
 slow down POD, speed up POD, cut POD, cut POD from POD, block the port of POD, unblock the port of POD, heal, \
 set the clock of POD TIME ahead, set the clock of POD TIME behind, fix the clock of POD, roll out, drain the nodes, scale to NUMBER, \
-stop DNS, start DNS, stop the store, start the store, stop the object store, start the object store";
+stop DNS, start DNS, stop the store, start the store, stop the object store, start the object store, \
+fail the flushes, fix the flushes";
 const OTHER_CHOICES: &str =
     "or a command as JSON; in place of a POD, “zone ZONE” and “group GROUP” also work";
 const MAX_CLOCK_ERROR: Duration = Duration::from_secs(24 * 3600);
@@ -153,6 +154,12 @@ impl Context<'_> {
             ["speed", "up", pod] => return change(Change::Slow { pod: named(pod), delay: GoDuration::ZERO }),
             ["stop", "the", "object", "store"] => return self.set_object_store(ObjectStoreFault::Everything),
             ["start", "the", "object", "store"] => return self.set_object_store(ObjectStoreFault::Nothing),
+            ["fail", "the", "flushes"] | ["fail", "flushes"] => {
+                return self.set_object_store(ObjectStoreFault::Writes);
+            }
+            ["fix", "the", "flushes"] | ["fix", "flushes"] => {
+                return self.set_object_store(ObjectStoreFault::Nothing);
+            }
             ["cut", pod] => Command::Partition { parts: [self.partition(), vec![vec![named(pod)]]].concat() },
             ["cut", one, "from" | "and", other] | ["cut", one, other] => {
                 return Ok(vec![cut(one, other), cut(other, one)]);

@@ -1,0 +1,84 @@
+//! The ring of a step with a line `draw`.
+
+use std::time::Duration;
+
+use ringside_draw::geometry::{Point, Size};
+use ringside_draw::ring::{HANDLE_RADIUS, Heartbeat, Hop, RingLayout, RingParts};
+use ringside_draw::scene::Scene;
+use ringside_engine::base::text::format_list;
+use ringside_simulator::view::heartbeat_spread::trace_recent_hops;
+
+use crate::Figure;
+use crate::block::parts::Parts;
+
+pub(super) struct PlainRing {
+    parts: Parts,
+    explains_tokens: bool,
+    /// Empty until the step has ended.
+    pub(super) hops: Vec<Hop>,
+    /// Where the ring was painted, if it has a stream that the reader can move.
+    layout: Option<RingLayout>,
+}
+
+impl PlainRing {
+    pub(super) const fn new(parts: Parts, explains_tokens: bool) -> Self {
+        Self { parts, explains_tokens, hops: Vec::new(), layout: None }
+    }
+
+    /// Returns the text alternative.
+    pub(super) fn update(&mut self, figure: &Figure, has_ended: bool) -> String {
+        let simulation = figure.simulation();
+        let mut sentences = figure.text_alternative();
+
+        if let Some(origin) = self.parts.heartbeat.as_deref().and_then(|name| simulation.pod(name))
+            && has_ended
+        {
+            self.hops = trace_recent_hops(figure.branch(), origin);
+            for teller in [origin.index].into_iter().chain(self.hops.iter().map(|hop| hop.to)) {
+                let name = |pod: u32| &*simulation.pods[pod as usize].name;
+                let told: Vec<_> =
+                    self.hops.iter().filter(|hop| hop.from == teller).map(|hop| name(hop.to)).collect();
+                if !told.is_empty() {
+                    sentences.push(format!("{} tells {}.", name(teller), format_list(&told)));
+                }
+            }
+        }
+        sentences.join(" ")
+    }
+
+    /// `shown_for` is the real time for which a heartbeat has moved.
+    pub(super) fn paint(
+        &mut self,
+        figure: &mut Figure,
+        shown_for: Option<Duration>,
+        size: Size,
+        scene: &mut Scene,
+    ) {
+        let Parts { tokens, stream, heartbeat, .. } = &self.parts;
+        let origin = heartbeat.as_deref().and_then(|name| figure.simulation().pod(name));
+        let parts = RingParts {
+            tokens: *tokens,
+            explains_tokens: self.explains_tokens,
+            stream: *stream,
+            heartbeat: origin.map(|pod| Heartbeat { origin: pod.index, hops: &self.hops, shown_for }),
+        };
+
+        let layout = &mut self.layout;
+        figure.diagram.paint_with(&figure.look, size, true, scene, &mut |ring, bounds, scene| {
+            let painted = ring.paint_parts(parts, bounds, scene);
+            *layout = (parts.stream && ring.overlays.walk.is_some()).then(|| painted.layout.clone());
+            painted
+        });
+    }
+
+    pub(super) fn handle(&self, figure: &Figure) -> Option<Point> {
+        Some(self.layout.as_ref()?.stream_handle(figure.ring_view().stream.as_ref()?.key))
+    }
+
+    /// The key in the direction of a point. Unless the stream `is_held`, the point has to be near the band.
+    pub(super) fn key_at(&self, point: Point, is_held: bool) -> Option<u32> {
+        let layout = self.layout.as_ref()?;
+        let reach = layout.inner_radius() - HANDLE_RADIUS..=layout.radius + layout.stub + HANDLE_RADIUS;
+        (is_held || reach.contains(&point.distance(layout.center))).then(|| layout.key_at(point))
+    }
+}
