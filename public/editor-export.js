@@ -119,7 +119,10 @@ export const offerExports = (program) => {
       case "html":
         return copy(`<script type="module" src="${SITE}ringside.js"></script>\n<ringside-figure block="${toAttribute(text)}"><a href="${link}">${toAttribute(title)}</a></ringside-figure>`);
       case "frame": {
-        const height = Math.ceil(one(document, "#preview ringside-figure", HTMLElement).offsetHeight) + 24;
+        const figure = /** @type {HTMLElement & {pause(): Promise<void>}} */ (one(document, "#preview ringside-figure", HTMLElement));
+        // A story only has its height once it has run. Its methods wait for that, and pausing it does nothing.
+        if (block.stepLines.length) await figure.pause();
+        const height = Math.ceil(figure.offsetHeight) + 24;
         const address = `${SITE}embed.html?${new URLSearchParams({ block: text })}`;
         return copy(`<iframe src="${address}" title="${toAttribute(title)}" width="100%" height="${height}" loading="lazy" frameborder="0"></iframe>`);
       }

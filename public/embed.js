@@ -48,9 +48,15 @@ const lines = ["caption", "hint", "goal"].filter((name) => figure.hasAttribute(n
 const fit = () => {
   const hasOwnHeight = ["story", "table"].includes(figure.dataset.kind);
   const usual = (figure.getAttribute("view") === "copies" ? 520 : Math.min(innerWidth, 560)) + 150 + 32 * lines;
-  tell({ height: Math.ceil(hasOwnHeight ? figure.getBoundingClientRect().height : usual) });
+  tell({ height: Math.ceil(hasOwnHeight ? figure.offsetHeight : usual) });
+  // In a frame that is only a little too low, a smaller figure is better than a scroll bar.
+  const scale = innerHeight / figure.offsetHeight;
+  const shrinks = hasOwnHeight && scale < 1 && scale >= 0.8;
+  Object.assign(figure.style, { scale: shrinks ? scale : "", transformOrigin: "top" });
+  document.documentElement.style.overflow = shrinks ? "hidden" : "";
 };
 new ResizeObserver(fit).observe(document.documentElement);
+addEventListener("resize", fit);
 
 const VERBS = ["play", "pause", "seek", "apply", "until", "load", "snapshot", "ask", "theme"];
 const run = (verb, value) => {

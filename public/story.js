@@ -7,11 +7,11 @@ import "./answer.js";
 /** @typedef {{label: string, text: string}} RequestError */
 /**
  * @typedef {object} Panel
- * @property {string} name Such as "Step 2, at 1:30".
+ * @property {string} name Such as "Step 2, after 90 s".
  * @property {string} source The caption as it is written.
  * @property {Span[]} caption
  * @property {number} seconds
- * @property {string} time The stopwatch, or the author's label.
+ * @property {string} time Such as "after 90 s", or the author's label.
  * @property {boolean} isNarrow Whether the verdicts fit beside the picture.
  * @property {string} svg
  * @property {Verdict[]} verdicts
@@ -60,7 +60,7 @@ sheet.replaceSync(`
   .story nav > :last-child { color: var(--accent-ink); background: var(--accent); border-color: var(--accent); }
   .story nav > [aria-disabled="true"]:nth-child(n) { color: var(--ink-soft); background: none; border-color: var(--line); cursor: default; }
   .story ol { flex: 0 1 auto; min-width: 0; display: flex; margin: 0; padding: 0; list-style: none; }
-  .story ol li { position: relative; flex: 0 1 88px; width: 88px; min-width: 0; }
+  .story ol li { position: relative; flex: 0 1 108px; width: 108px; min-width: 0; }
   .story ol li + li::before { content: ""; position: absolute; top: 15px; right: calc(50% + 12px); width: calc(100% - 24px); border-top: 1px solid var(--line-strong); }
   .story ol button { display: grid; justify-items: center; gap: 2px; width: 100%; min-height: 44px; padding: 3px 0 0; color: var(--ink-soft); font: inherit; font-size: 0.75em; background: none; border: 0; border-radius: 8px; cursor: pointer; white-space: nowrap; }
   .story ol span { max-width: calc(100% - 4px); overflow: hidden; text-overflow: ellipsis; }
@@ -68,6 +68,8 @@ sheet.replaceSync(`
   .story ol b { box-sizing: border-box; width: 24px; line-height: 22px; font-weight: 600; background: var(--surface); border: 1px solid var(--line-strong); border-radius: 50%; }
   .story ol [aria-current] { color: var(--ink); font-weight: 600; }
   .story ol [aria-current] b { color: var(--accent-ink); background: var(--accent); border-color: var(--accent); }
+  .story ol .fails b { position: relative; border-color: var(--bad); }
+  .story ol .fails b::after { content: "\\d7" / ""; position: absolute; top: -5px; right: -7px; width: 13px; color: var(--ground); font-size: 11px; line-height: 13px; background: var(--bad); border-radius: 50%; }
   .story footer { display: flex; flex-wrap: wrap; align-items: baseline; justify-content: space-between; gap: 4px 16px; }
   .figure.story footer > * { padding: 0; color: var(--ink-soft); font-size: 0.75em; text-align: start; }
   .story footer .story-notes { width: 100%; }
@@ -273,10 +275,12 @@ class Story extends Still {
      * @param {() => number} target
      */
     const leadTo = (button, target) => Object.assign(button, { type: "button", onclick: () => this.#choose(target()) });
-    const numbers = panels.map(({ caption, time }, index) => {
+    const numbers = panels.map(({ caption, time, verdicts }, index) => {
+      const failures = verdicts.filter(({ tone }) => tone === "fails").map(({ text }) => ` ${text}.`);
       const button = make("button", "story-step", make("b", "", String(index + 1)), " ", make("span", "", time));
       // Voice control finds a button by its visible text, so the name has that in one piece.
-      button.ariaLabel = `Step ${index + 1}${time && `, ${time}`}: ${caption.map(({ text }) => text).join("")}`;
+      button.ariaLabel = `Step ${index + 1}${time && `, ${time}`}: ${caption.map(({ text }) => text).join("")}${failures.join("")}`;
+      button.classList.toggle("fails", failures.length > 0);
       return make("li", "", leadTo(button, () => index));
     });
     const back = leadTo(make("button", "figure-button", "Back"), () => this.#index - 1);

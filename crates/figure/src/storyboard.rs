@@ -187,12 +187,11 @@ impl Storyboard {
         }
     }
 
-    /// Such as `Step 2, at 1:30`.
+    /// Such as `Step 2, after 90 s`.
     fn name_step(&self, index: usize) -> String {
-        match &*self.panels[index].clock {
+        match &*self.panels[index].shown.time {
             "" => format!("Step {}", index + 1),
-            label if self.has_time_labels() => format!("Step {}, {label}", index + 1),
-            clock => format!("Step {}, at {clock}", index + 1),
+            time => format!("Step {}, {time}", index + 1),
         }
     }
 
@@ -210,7 +209,7 @@ impl Storyboard {
 
     /// What `public/story.js` shows. `width` is the room for the cards.
     pub fn to_json(&self, width: f64) -> Value {
-        let to_json = |(index, Panel { elapsed, clock, shown, .. }): (usize, &Panel)| {
+        let to_json = |(index, Panel { elapsed, shown, .. }): (usize, &Panel)| {
             let error_to_json =
                 |RequestError { label, text }: &RequestError| json!({ "label": label, "text": text });
             json!({
@@ -218,7 +217,7 @@ impl Storyboard {
                 "source": self.steps[index].source,
                 "caption": shown.caption.iter().map(span_to_json).collect::<Value>(),
                 "seconds": elapsed.as_secs(),
-                "time": clock,
+                "time": shown.time,
                 "isNarrow": shown.content.is_narrow(),
                 "svg": to_svg(&shown.content, width),
                 "verdicts": shown.verdicts.iter().map(verdict_to_json).collect::<Value>(),
