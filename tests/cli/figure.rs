@@ -88,7 +88,7 @@ fn every_block_of_some_pages_gets_a_file() {
 
     assert_eq!((status, printed.lines().count()), (Some(0), 3), "{printed}");
     assert!(read("docs-runbook-1.svg").starts_with("<svg"));
-    assert!(read("docs-runbook-outage.svg").contains("Step 1, at 0:00: All is up. Pushes work."));
+    assert!(read("docs-runbook-outage.svg").contains("Step 1, at the start: All is up. Pushes work."));
     assert!(
         read("docs-runbook-2.md").contains("| The pod crashes ")
             && !read("docs-runbook-2.md").contains("helps most")

@@ -1,10 +1,29 @@
-//! The line `draw` of a step: the parts to which the player reduces its picture.
+//! A step's picture, and the parts to which its line `draw` reduces that in the player.
 
 use ringside_draw::pods::PodParts;
 
 use super::error::BlockError;
-use super::step::StepPicture;
 use super::syntax::Entry;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum StepPicture {
+    Ring,
+    Pods,
+}
+
+impl StepPicture {
+    pub(super) fn named(name: &str) -> Option<Self> {
+        [Self::Ring, Self::Pods].into_iter().find(|picture| name.eq_ignore_ascii_case(picture.name()))
+    }
+
+    /// The name of its view.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Ring => "ring",
+            Self::Pods => "pods",
+        }
+    }
+}
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Parts {

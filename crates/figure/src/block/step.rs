@@ -4,7 +4,7 @@ use ringside_engine::base::text::capitalize;
 
 use super::caption::Caption;
 use super::error::BlockError;
-use super::parts::Parts;
+use super::parts::{Parts, StepPicture};
 use super::syntax::Entry;
 
 pub(super) const STEP_KEYS: [&str; 4] = ["button", "draw", "picture", "when"];
@@ -30,26 +30,6 @@ pub struct Step {
     button: Option<String>,
     /// As they are written, without the waits.
     pub(super) actions: Vec<String>,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum StepPicture {
-    Ring,
-    Pods,
-}
-
-impl StepPicture {
-    fn named(name: &str) -> Option<Self> {
-        [Self::Ring, Self::Pods].into_iter().find(|picture| name.eq_ignore_ascii_case(picture.name()))
-    }
-
-    /// The name of its view.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Ring => "ring",
-            Self::Pods => "pods",
-        }
-    }
 }
 
 impl Step {

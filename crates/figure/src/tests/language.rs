@@ -7,7 +7,7 @@ use ringside_engine::base::time::Instant;
 
 use crate::Figure;
 use crate::block::described::{read_cluster, write_lines};
-use crate::block::step::StepPicture;
+use crate::block::parts::StepPicture;
 use crate::block::warning::Doubt;
 use crate::block::{Draft, FigureBlock, Review};
 use crate::spec::FigureSpec;
