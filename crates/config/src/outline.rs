@@ -89,3 +89,35 @@ pub fn parse_chart(text: &str) -> Option<(Option<&str>, Version)> {
     });
     named.or_else(|| Some((None, Version::parse(text.trim())?)))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_fact_that_the_table_tries_changes_between_two_boundaries() {
+        const TRIED: [&str; 6] = ["mode", "ingesters", "volumes", "flush_on_shutdown", "unready_pods", "how"];
+
+        for (mode, pods) in
+            [("SingleBinary", "singleBinary"), ("SimpleScalable", "write"), ("Distributed", "ingester")]
+        {
+            let values =
+                format!("deploymentMode: {mode}\n{pods}: {{replicas: 3}}\nloki: {{storage: {{type: s3}}}}\n");
+            let file = ConfigFile::read(&values, &Startup::default()).unwrap();
+            let read = |version| {
+                read_for_chart(&file, version).map(|facts| TRIED.map(|name| facts.get(name).assumed()))
+            };
+
+            for [from, next] in
+                boundaries(file.chart.range, |key| key == "deploymentMode", mode).array_windows()
+            {
+                let (major, minor) = next.major_minor();
+                let last = match minor {
+                    0 => Version::new(major - 1, 99, 0),
+                    _ => Version::new(major, minor - 1, 99),
+                };
+                assert_eq!(read(*from), read(last.max(*from)), "{mode}, from {from} until {next}");
+            }
+        }
+    }
+}
