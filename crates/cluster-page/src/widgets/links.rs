@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use ringside_doctor::logs::Incident;
-use ringside_doctor::logs::catalogue::{Catalogue, LIMITS_ENTRY};
+use ringside_doctor::logs::catalogue::Catalogue;
 use ringside_engine::base::query;
 use ringside_engine::sim::experiment::catalog;
 
@@ -16,7 +16,7 @@ pub(crate) fn scenario_link(scenario: &str) -> impl IntoView + use<> {
 /// The error page about an incident's message. An inferred cause has none of its own, so it takes that of a
 /// line from which it was inferred.
 pub(crate) fn error_page_link(incident: &Incident) -> Option<AnyView> {
-    if incident.id == LIMITS_ENTRY {
+    if incident.is_about_limits() {
         return Some(limits_link());
     }
     let related = incident.symptoms.iter().chain(&incident.reasons).map(|lines| &lines.id);

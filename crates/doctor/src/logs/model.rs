@@ -166,6 +166,13 @@ impl Incident {
         self.verdict.into()
     }
 
+    /// Whether Loki, or a client that quotes it, says that a limit refuses pushes.
+    #[doc(hidden)]
+    pub fn is_about_limits(&self) -> bool {
+        let is_refused_batch = |line: &EvidenceLine| line.text.contains("status=429");
+        self.id == super::catalogue::LIMITS_ENTRY || self.evidence.iter().any(is_refused_batch)
+    }
+
     /// Joins what to do and what not to do.
     pub fn advice(&self) -> String {
         text::join_sentences([self.fix.as_str()].into_iter().chain(self.avoid.as_deref()))

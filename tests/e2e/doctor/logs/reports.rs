@@ -259,3 +259,14 @@ fn external_links_of_incidents_send_no_referrer() {
         .every(link => link.href.startsWith('https://') && link.relList.contains('noreferrer') && link.target === '_blank')";
     assert_eq!(page.eval(script, &[]), json!(true));
 }
+
+#[test]
+fn a_batch_that_a_limit_refused_leads_to_the_page_about_429() {
+    let site = Site::start();
+    let page = ClusterPage::open_empty(&site);
+    page.paste(
+        r#"level=error msg="final error sending batch" status=429 error="server returned HTTP status 429 Too Many Requests (429): ingestion rate limit exceeded""#,
+    );
+
+    page.wait_until("the link", |page| page.count("#about a[href$='why-do-i-get-429.html']") == 1);
+}
