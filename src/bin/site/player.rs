@@ -148,15 +148,7 @@ fn render_ending(block: &str) -> Markup {
                 ", and gossip is " strong { "memberlist" } "."
             }
             nav aria-label="Ways on" {
-                div {
-                    (next.picture)
-                    div {
-                        p { "Next in Learn · " (next.minutes) " minutes" }
-                        h2 { (next.title) }
-                        p { (next.summary) }
-                        a class="button primary" rel="next" href=(next.address()) { "Read on" }
-                    }
-                }
+                (next.render_card(&format!("Next in Learn · {} minutes", next.minutes)))
                 (card("whatif/index.html", "", "Try your own Loki", "See what it survives."))
                 (card("embed/index.html", &tour, "Edit this tour", "Change it for your talk or your docs."))
             }

@@ -73,6 +73,23 @@ impl Part {
         }
     }
 
+    /// The card at the end of the part before.
+    pub(crate) fn render_card(&self, lead: &str) -> Markup {
+        html! {
+            div {
+                (self.picture)
+                div {
+                    p { (lead) }
+                    h2 { (self.title) }
+                    p { (self.summary) }
+                    a class="button primary" rel="next" href=(self.address()) {
+                        @if self.lesson().is_some() { "Read on" } @else { "Start the drill" }
+                    }
+                }
+            }
+        }
+    }
+
     pub(super) fn lesson(&self) -> Option<&'static str> {
         match self.target {
             Target::Lesson(name) => Some(name),
@@ -95,17 +112,7 @@ pub(super) fn render_onward(index: usize) -> Markup {
     let (previous, next) = (&PATH[index - 1], &PATH[index + 1]);
     html! {
         nav class="next-part" aria-label="The path through Learn" {
-            div {
-                (next.picture)
-                div {
-                    p { "Next · " (describe_place(index + 1)) }
-                    h2 { (next.title) }
-                    p { (next.summary) }
-                    a class="button primary" rel="next" href=(next.address()) {
-                        @if next.lesson().is_some() { "Read on" } @else { "Start the drill" }
-                    }
-                }
-            }
+            (next.render_card(&format!("Next · {}", describe_place(index + 1))))
             p {
                 a rel="prev" href=(previous.address()) { "← " (previous.title) }
                 a href="../#/simulate?scenario=six-ingesters" { "Take a ring apart in Simulate" }
