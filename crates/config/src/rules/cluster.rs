@@ -140,7 +140,7 @@ pub(crate) fn check_newer(facts: &ClusterFacts) -> Option<ConfigFinding> {
 }
 
 fn check_storage(facts: &ClusterFacts, flush_key: &str) -> Vec<ConfigFinding> {
-    let mut findings = Vec::from_iter(check_restart(facts, flush_key));
+    let mut findings = Vec::from_iter(check_restart(facts, flush_key).filter(|_| !has_never_stored(facts)));
     if facts.minio.as_read() == Some(Minio::Ephemeral) {
         findings.push(build_finding("RESTART-LOSS/minio", facts.minio.line(), &[]));
     }
@@ -151,6 +151,12 @@ fn check_storage(facts: &ClusterFacts, flush_key: &str) -> Vec<ConfigFinding> {
         findings.push(build_finding("LIVENESS", facts.liveness_limit_secs.line(), &[("seconds", &secs)]));
     }
     findings
+}
+
+/// Without a folder to write to, Loki hasn't started. There is then nothing to lose or to copy.
+fn has_never_stored(facts: &ClusterFacts) -> bool {
+    let is_read_only = facts.stopped_by.as_ref().is_some_and(|finding| finding.rule == "READ-ONLY");
+    is_read_only && !facts.files.has_chart_volume && facts.unread.is_empty()
 }
 
 /// Loki's sample configuration keeps everything in /tmp.

@@ -15,7 +15,7 @@ use super::cross_check::{LogFacts, RingObservation};
 use super::live::healthy_lead;
 use super::{ClusterInputs, config_causes, cross_check, unknown_lines};
 use crate::input::file::is_named_like_dump;
-use crate::logs::{LogReport, strip_random_suffix};
+use crate::logs::{LogReport, proves_cause, strip_random_suffix};
 use crate::rings::conclusion::conclude;
 use crate::rings::facts::names::PodNames;
 use crate::rings::facts::overview::ClusterEvidence;
@@ -71,16 +71,26 @@ pub(super) fn check_all(
     let told_by_log = log
         .filter(|_| processes.is_empty())
         .and_then(|log| config_causes::rejection_cause(log, &named_configs));
-    let own_findings = distinct_findings(&config_reports, told_by_log, &is_watched).filter(|finding| {
-        finding.verdict == Verdict::Act || is_only_input && finding.verdict.needs_attention()
-    });
     let are_running = !processes.is_empty() && configs.iter().all(|config| is_named_like_dump(&config.name));
-    let differences = contradictions.iter().map(|finding| {
-        let mut diagnostic = finding.to_diagnostic(FindingKind::Rule(finding.rule));
-        // Running processes with different labels can't share a ring, so this comes before their split.
-        if are_running && finding.rule == "FILES-LABEL" {
+    let symptom = log
+        .and_then(|log| log.incidents.first())
+        .filter(|it| processes.is_empty() && it.verdict() == Verdict::Act);
+    // A proven cause comes before its symptom. Running processes with different labels can't share a ring.
+    let put_cause_first = |finding: &ConfigFinding, diagnostic: &mut Diagnostic<'_>| {
+        if are_running && finding.rule == "FILES-LABEL"
+            || symptom.is_some_and(|it| proves_cause(finding.rule, it))
+        {
             diagnostic.stage = Stage::RootCause;
         }
+    };
+
+    let own_findings = distinct_findings(&config_reports, told_by_log, &is_watched, &put_cause_first);
+    let own_findings = own_findings.filter(|finding| {
+        finding.verdict == Verdict::Act || is_only_input && finding.verdict.needs_attention()
+    });
+    let differences = contradictions.iter().map(|finding| {
+        let mut diagnostic = finding.to_diagnostic(FindingKind::Rule(finding.rule));
+        put_cause_first(finding, &mut diagnostic);
         diagnostic
     });
     let differences = differences.filter(|finding| finding.verdict == Verdict::Act);
@@ -161,9 +171,11 @@ fn distinct_findings<'a>(
     reports: &[&'a ConfigReport],
     except: Option<&ConfigFinding>,
     is_watched: &dyn Fn(&ConfigReport) -> bool,
+    put_cause_first: &dyn Fn(&ConfigFinding, &mut Diagnostic<'a>),
 ) -> impl Iterator<Item = Diagnostic<'a>> + use<'a> {
     let weigh = |report: &ConfigReport, finding: &'a ConfigFinding| {
         let mut diagnostic = report.weigh(finding);
+        put_cause_first(finding, &mut diagnostic);
         // Only request counters could show that a mistake does no harm.
         if is_watched(report) {
             diagnostic.basis = Basis::Assumed;

@@ -298,6 +298,7 @@ mod tests {
 
     use super::*;
     use crate::rings::Verdict;
+    use ringside_finding::FindingKind;
 
     const SINGLE_INGESTER_PAGE: &str =
         include_str!("../../../../tests/fixtures/pages/05_single_rf3/loki-1.ring.json.http");
@@ -325,6 +326,43 @@ mod tests {
         assert_eq!(diagnosis.verdict, Verdict::Act);
         assert!(diagnosis.rests_on.contains("loki-1"), "{diagnosis:?}");
         assert!(contradictions.iter().any(|finding| finding.rule == "RING-FACTOR"), "{contradictions:?}");
+    }
+
+    #[test]
+    fn a_cause_that_the_values_prove_comes_before_its_error() {
+        let first_key = |replicas: usize| {
+            let values = format!(
+                "# helm.sh/chart: loki-6.55.0\ndeploymentMode: SingleBinary\nsingleBinary: {{replicas: {replicas}}}\n\
+                 write: {{replicas: 0}}\nread: {{replicas: 0}}\nbackend: {{replicas: 0}}\n\
+                 loki: {{useTestSchema: true, storage: {{type: s3, bucketNames: {{chunks: a, ruler: a, admin: a}}}}}}\n"
+            );
+            let mut inputs = ClusterInputs::default();
+            inputs.add_input("error.txt", &b"too many unhealthy instances in the ring\n"[..]).unwrap();
+            inputs.add_input("values.yaml", values.as_bytes()).unwrap();
+            inputs.diagnose_in_full(now()).0.situation.findings[0].kind()
+        };
+
+        assert_eq!([1, 3].map(first_key), [FindingKind::Config, FindingKind::Log]);
+    }
+
+    #[test]
+    fn an_error_of_the_operating_system_is_not_taken_for_one_message_that_quotes_it() {
+        let mut inputs = ClusterInputs::default();
+        let log = "mkdir : no such file or directory\nerror initialising module: compactor\n";
+        inputs.add_input("start.log", log.as_bytes()).unwrap();
+
+        assert_eq!(inputs.diagnose_in_full(now()).1.log.unwrap().incidents.len(), 1);
+    }
+
+    #[test]
+    fn a_loki_that_never_had_a_folder_has_no_logs_to_copy() {
+        let values = "# helm.sh/chart: loki-6.55.0\ndeploymentMode: SingleBinary\n\
+            singleBinary: {replicas: 1, persistence: {enabled: false}}\n\
+            write: {replicas: 0}\nread: {replicas: 0}\nbackend: {replicas: 0}\n\
+            loki: {useTestSchema: true, commonConfig: {replication_factor: 1}, storage: {type: filesystem}}\n";
+        let rules: Vec<_> = config::examine(values).unwrap().findings.iter().map(|it| it.rule).collect();
+
+        assert!(rules.contains(&"READ-ONLY") && !rules.contains(&"RESTART-LOSS"), "{rules:?}");
     }
 
     #[test]

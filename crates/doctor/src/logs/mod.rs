@@ -25,6 +25,7 @@ pub use analysis::rating::LineVerdicts;
 pub(super) use cause::CauseKind;
 #[doc(hidden)]
 pub use cause::symptoms::OpenCauses;
+pub(super) use cause::symptoms::proves_cause;
 pub use decoder::LogAnalyzer;
 pub use model::{
     ConfigClue, EvidenceLine, Incident, LogEvent, LogEventKind, LogReport, LogTotals, LoggedFailure,

@@ -16,6 +16,10 @@ const COMMON_WORDS: [&str; 30] = [
     "with",
 ];
 
+/// The operating system adds these to any message, so they identify none.
+const SYSTEM_ERRORS: [&str; 3] =
+    ["no such file or directory", "permission denied", "connection reset by peer"];
+
 /// Stands for a name, an address or a number, which differ from line to line.
 const VALUE: &str = "0";
 
@@ -58,6 +62,10 @@ pub(crate) fn match_fragment(fields: &LogFields<'_>) -> Option<usize> {
 
 fn match_words(line: &[String], may_be_sentence: bool) -> Option<usize> {
     let is_distinctive = |shared: &&[String]| {
+        if SYSTEM_ERRORS.iter().any(|error| shared.iter().all(|word| error.split(' ').any(|own| own == word)))
+        {
+            return false;
+        }
         let count = shared.iter().filter(|word| *word != VALUE && !COMMON_WORDS.contains(&word.as_str()));
         if shared.len() < line.len() {
             return may_be_sentence && count.count() >= MIN_DISTINCTIVE_WORDS_IN_SENTENCE;

@@ -131,6 +131,15 @@ impl Symptom {
     }
 }
 
+/// Whether a configuration that breaks this rule proves what causes an incident.
+pub(crate) fn proves_cause(rule: &str, incident: &Incident) -> bool {
+    let is_its_own =
+        |symptom: &&Symptom| symptom.of.iter().any(|name| name.split('/').next() == Some(&incident.id));
+    let causes = SYMPTOMS.iter().filter(is_its_own).flat_map(|symptom| &symptom.causes);
+
+    causes.flat_map(|cause| &cause.proved_by).any(|fact| matches!(fact, Fact::Finding(own) if own == rule))
+}
+
 /// The causes of an incident that the inputs don't rule out.
 #[derive(Debug, Clone, Default)]
 #[doc(hidden)]

@@ -120,8 +120,13 @@ pub(super) fn unknown_zone_awareness<'a>(evidence: &'a ClusterEvidence<'a>) -> O
     }))
 }
 
-/// The effect on requests, if zone awareness only changes how many pushes fail.
+/// The effect on requests, if zone awareness changes at most how many pushes fail.
 fn describe_either_way(aware: &RequestOutcome, unaware: &RequestOutcome) -> Option<String> {
+    let [on, off] = [aware, unaware].map(describe_requests);
+    if on == off {
+        return Some(on);
+    }
+
     let mut shares = [aware.failing_share, unaware.failing_share];
     sort::by(&mut shares, f64::total_cmp);
     let [min, max] = shares.map(|share| format_short_percent(share * 100.0));
