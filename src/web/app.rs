@@ -10,7 +10,7 @@ use ringside_components::page::{PageContext, listen_on_window};
 use ringside_simulate_page::drill::DrillPage;
 use ringside_simulate_page::simulator::SimulatorPage;
 use wasm_bindgen::JsCast;
-use web_sys::HtmlTextAreaElement;
+use web_sys::{Element, HtmlTextAreaElement};
 
 use crate::cluster::access::address;
 
@@ -39,6 +39,11 @@ pub(super) fn ClusterApp() -> impl IntoView {
     let page = provide_page_context();
     let session = ClusterSession::new(page);
     provide_context(session);
+    listen_on_window(ev::click, move |event| {
+        if session.has_user_input() {
+            open_reading_in_new_tab(&event);
+        }
+    });
     // start.js dispatches `check` when text is submitted on the home page.
     listen_on_window(Custom::<web_sys::Event>::new("check"), move |_| submit_home_paste(session));
     listen_on_window(Custom::<web_sys::CustomEvent>::new("check-files"), move |event| {
@@ -55,6 +60,16 @@ pub(super) fn ClusterApp() -> impl IntoView {
         }
         .into_any(),
     })
+}
+
+/// Pasted logs are only in this page's memory, so looking something up must not replace it.
+fn open_reading_in_new_tab(click: &ev::MouseEvent) {
+    const LINKS: &str = "a[href*='learn/'], a[href*='errors/'], a[href*='manual/'], a[href*='tour/']";
+
+    let target = click.target().and_then(|target| target.dyn_into::<Element>().ok());
+    if let Some(link) = target.and_then(|target| target.closest(LINKS).ok()?) {
+        let _ = link.set_attribute("target", "_blank");
+    }
 }
 
 #[component]

@@ -440,7 +440,7 @@ impl ClusterSession {
     }
 
     /// Whether any input isn't an example.
-    pub(super) fn has_user_input(self) -> bool {
+    pub fn has_user_input(self) -> bool {
         untrack(|| self.example_flags().contains(&false))
     }
 

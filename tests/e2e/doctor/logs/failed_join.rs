@@ -59,3 +59,13 @@ fn a_ring_of_one_is_only_harmless_with_one_ingester() {
     page.wait_for_verdict("cant-tell");
     page.assert_console_is_clean();
 }
+
+#[test]
+fn looking_something_up_in_learn_keeps_the_paste() {
+    let site = Site::start();
+    let page = paste_line(&site);
+    page.click(".top nav a[href^='learn/']");
+
+    assert_eq!(page.count(".top nav a[href^='learn/'][target=_blank]"), 1);
+    page.wait_for_text("#verdict", "usually harmless");
+}
