@@ -6,6 +6,7 @@
 //! background, [`super::live`] polls addresses and follows a cluster, [`super::verdict::diagnosis`] diagnoses,
 //! and [`super::ring`] draws the selected ring.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -233,6 +234,8 @@ pub struct ClusterSession {
     pub(super) layout_choice: RwSignal<Option<Layout>>,
     pub(super) tab_choice: RwSignal<Option<Tab>>,
     pub(super) platform: RwSignal<Option<Runtime>>,
+    /// What the user has typed into the boxes of commands, by placeholder.
+    pub(super) own_names: RwSignal<BTreeMap<String, String>>,
     /// The displayed ring. It is large, so it is kept outside the signals; `ring_version` is incremented
     /// whenever it is replaced.
     pub(super) ring: StoredValue<Option<DisplayedRing>, LocalStorage>,
@@ -319,6 +322,7 @@ impl ClusterSession {
             layout_choice: RwSignal::new(None),
             tab_choice: RwSignal::new(None),
             platform,
+            own_names: RwSignal::default(),
             ring: StoredValue::new_local(None),
             ring_version: RwSignal::new(0),
             focus: RwSignal::default(),

@@ -197,6 +197,7 @@ impl ClusterSession {
         self.remove_where(|_, _| true);
         self.saved_pages.set(SavedPages::default());
         self.platform.set(None);
+        self.own_names.write().clear();
         self.input_error.set(None);
     }
 

@@ -50,7 +50,8 @@ pub(crate) fn accept_pastes(session: ClusterSession) {
         let target = event.target().and_then(|target| target.dyn_into::<HtmlElement>().ok());
         let is_main_field = target.as_ref().is_some_and(|target| target.id() == FIELD_ID);
         let is_other_field = target.is_some_and(|target| {
-            matches!(&*target.tag_name(), "INPUT" | "TEXTAREA") && target.class_name() != OUTPUT_CLASS
+            target.is_content_editable()
+                || matches!(&*target.tag_name(), "INPUT" | "TEXTAREA") && target.class_name() != OUTPUT_CLASS
         }) && !is_main_field;
         let main_field_has_text =
             is_main_field && field::element().is_some_and(|field| !field.value().is_empty());

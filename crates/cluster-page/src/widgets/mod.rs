@@ -1,5 +1,6 @@
 //! Small components that the parts of My cluster share.
 
+pub(super) mod command;
 pub(super) mod drawing;
 pub(super) mod fold;
 pub(super) mod links;

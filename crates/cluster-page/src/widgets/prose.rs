@@ -5,6 +5,8 @@ use ringside_components::page::PageContext;
 use ringside_engine::base::markdown::{TextSpan, parse_spans};
 use ringside_finding::prose::{Passage, split_into_passages};
 
+use super::command::command_view;
+
 /// Renders a sentence, with text between backticks as code.
 pub(crate) fn render_text(text: &str) -> impl IntoView + use<> {
     let render_span = |render_piece: TextSpan<'_>| match render_piece {
@@ -41,19 +43,17 @@ pub(crate) fn external_link(link: &str) -> impl IntoView + use<> {
 
 /// A command with a button that copies it.
 #[component]
-pub(crate) fn CommandBlock(command: String) -> impl IntoView {
-    view! {
-        <div class="command">
-            <pre tabindex="0" aria-label="Command">{command.clone()}</pre>
-            <CopyButton text=command />
-        </div>
-    }
+pub(crate) fn CommandBlock(
+    command: String,
+    #[prop(optional)] guesses: Vec<(&'static str, String)>,
+) -> impl IntoView {
+    view! { <div class="command">{command_view(&command, &guesses)}</div> }
 }
 
 #[component]
-pub(crate) fn CopyButton(text: String) -> impl IntoView {
+pub(crate) fn CopyButton(#[prop(into)] text: Signal<String>) -> impl IntoView {
     let page = expect_context::<PageContext>();
-    let copy = move |_| page.copy_to_clipboard(text.clone(), "Select the text and copy it.");
+    let copy = move |_| page.copy_to_clipboard(text.get_untracked(), "Select the text and copy it.");
     view! { <button type="button" data-testid="copy-command" on:click=copy>"Copy"</button> }
 }
 
