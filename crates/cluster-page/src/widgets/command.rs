@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use leptos::ev::KeyboardEvent;
+use leptos::ev::{FocusEvent, KeyboardEvent};
 use leptos::html::Span;
 use leptos::prelude::*;
 use ringside_browser::browser;
@@ -98,15 +98,14 @@ fn name_box(name: Name, own_names: RwSignal<BTreeMap<String, String>>) -> impl I
     let current = Memo::new(move |_| name.text(&own_names.read()).to_owned());
 
     // Writing to the box that is being edited would move its caret.
-    let show_current = move || {
+    Effect::new(move || {
         let text = current.get();
         if let Some(field) = node.get()
             && browser::focused_element().is_none_or(|focused| !field.is_same_node(Some(&focused)))
         {
             field.set_text_content(Some(&text));
         }
-    };
-    Effect::new(show_current);
+    });
 
     let refuse_other_keys = move |event: web_sys::InputEvent| {
         if event.input_type() == "insertText"
@@ -130,8 +129,11 @@ fn name_box(name: Name, own_names: RwSignal<BTreeMap<String, String>>) -> impl I
         }
         own_names.write().insert(key.to_owned(), plain);
     };
-    let refill = move |event| {
-        event_target::<web_sys::Element>(&event).set_text_content(current.try_get_untracked().as_deref());
+    let refill = move |event: FocusEvent| {
+        let field: web_sys::Element = event_target(&event);
+        if field.text_content().is_none_or(|text| text.is_empty()) {
+            field.set_text_content(current.try_get_untracked().as_deref());
+        }
     };
 
     view! {
