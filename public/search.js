@@ -105,11 +105,13 @@ addEventListener("keydown", (event) => {
 });
 addEventListener("site-search", async (event) => {
   if (!(event instanceof CustomEvent)) return;
-  const { text, results, status } = event.detail;
+  const { text, results, status, ifUnknown } = event.detail;
   const find = await loadFinder();
   const found = find?.(text).slice(0, MAX_INLINE_RESULTS) ?? [];
+  const exact = found.find(({ title }) => title.toLowerCase() === text.toLowerCase());
+  if (!exact && ifUnknown) return ifUnknown();
   // Asking again for the same words takes the best suggestion.
-  const match = found.find(({ title }) => title.toLowerCase() === text.toLowerCase()) ?? (results.hasChildNodes() && found[0]);
+  const match = exact ?? (results.hasChildNodes() && found[0]);
   if (match) return location.assign(new URL(match.address, LEARN));
   results.replaceChildren(...found.map(renderResult));
   status.textContent = found.length > 0 ? "" : "Nothing found. Try other words, or paste whole lines from your log.";

@@ -151,6 +151,19 @@
   const LABELS = /^\{\s*[a-z_]\w*\s*=[^\n]*$/i;
   // What only a log, a configuration, a ring or an address has. Anything else is words to search for.
   const EVIDENCE = /\n|\w=\S|[{}]|\d:\d\d:\d\d|^[\w.]+: \S+$|^\S*(:\d|:\/\/|\w\.\w|localhost|\/ring)\S*$/;
+  const MAX_ERROR_LENGTH = 2000;
+  const REASON = /\serr(or)?=("(\\.|[^"\\])*"|.*)$/;
+  /** One error may be wrapped, repeated, or followed by its reason. */
+  const messageOf = (text) => [...new Set(text.split(/\s*\n\s*/))].join("\n").replace(REASON, "").trim().replace(/\s+/g, " ");
+  const diagnose = async (status) => {
+    status.textContent = "Loading\u2026";
+    await start(MODULES.cluster).catch((error) => {
+      status.textContent = `The page could not load: ${error.message}. Reload it.`;
+      throw error;
+    });
+    status.textContent = "";
+    dispatchEvent(new Event("check")); // The application recognises it and opens the right page.
+  };
   const trace = async (labels, status) => {
     const figure = home.querySelector("ringside-figure");
     try {
@@ -205,14 +218,10 @@
       const results = element("home-results");
       status.textContent = element("home-refused").textContent = "";
       if (LABELS.test(text)) return trace(text, status);
-      if (text && !EVIDENCE.test(text)) return dispatchEvent(new CustomEvent("site-search", { detail: { text, results, status } }));
-      status.textContent = "Loading\u2026";
-      await start(MODULES.cluster).catch((error) => {
-        status.textContent = `The page could not load: ${error.message}. Reload it.`;
-        throw error;
-      });
-      status.textContent = "";
-      dispatchEvent(new Event("check")); // The application recognises it and opens the right page.
+      const message = text.length > MAX_ERROR_LENGTH ? text : messageOf(text);
+      if (!message || EVIDENCE.test(message)) return diagnose(status);
+      const ifUnknown = EVIDENCE.test(text) && (() => diagnose(status));
+      dispatchEvent(new CustomEvent("site-search", { detail: { text: message, results, status, ifUnknown } }));
     });
   });
 }

@@ -119,3 +119,46 @@ fn the_first_press_of_the_button_checks_a_log_on_a_phone() {
     page.click("#home-check");
     page.wait_for_text("#verdict-headline", "join");
 }
+
+const FAST_JOIN: &str = "failed to fast-join the memberlist cluster at startup";
+const FAST_JOIN_REASON: &str =
+    r#"err="fast-join failed to reach minimum required seed nodes: joined 0, required 1""#;
+
+/// Typing a line break would submit the form.
+fn check_on_home_page(page: &Page, text: &str) {
+    page.navigate("icon.svg");
+    page.navigate("");
+    page.eval("document.querySelector('#home-paste').value = arguments[0]", &[json!(text)]);
+    page.click("#home-check");
+}
+
+#[test]
+fn one_error_opens_the_same_page_as_one_line_or_as_several() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    for text in [
+        FAST_JOIN.to_owned(),
+        format!("{FAST_JOIN} {FAST_JOIN_REASON}"),
+        format!("{FAST_JOIN}\n{FAST_JOIN_REASON}"),
+        format!("{FAST_JOIN}\n  {}\n", FAST_JOIN_REASON.replace(" seed", "\nseed")),
+        format!("{FAST_JOIN}\n{FAST_JOIN}"),
+        FAST_JOIN.replace(" cluster", "\ncluster"),
+    ] {
+        check_on_home_page(&page, &text);
+        page.wait_for_text("main h1", "The error you saw");
+    }
+}
+
+#[test]
+fn different_lines_and_unknown_errors_open_my_cluster() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    for text in [
+        format!("{FAST_JOIN}\ntoo many unhealthy instances in the ring"),
+        format!("{FAST_JOIN}\n{FAST_JOIN_REASON}\njoining memberlist cluster succeeded"),
+        "the kettle is empty\nerr=\"no water\"".to_owned(),
+    ] {
+        check_on_home_page(&page, &text);
+        page.wait_until("My cluster has it", |page| page.count("[data-testid=input]") == 1);
+    }
+}
