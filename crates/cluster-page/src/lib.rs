@@ -104,12 +104,14 @@ fn apply_url(session: ClusterSession, hash: &str) {
     if !is_cluster_route(hash) {
         return;
     }
-    session.show_connect.set(url_state.show_connect);
+    if url_state.focuses_field {
+        request_animation_frame(input::field::focus);
+    }
     if url_state.settings != RingSettings::default() {
         let current_example = session.settings.with_untracked(|settings| settings.sample.clone());
         let linked_example = &url_state.settings.sample;
         let is_new_example = !linked_example.is_empty() && *linked_example != current_example;
-        if !is_new_example || !session.open_example(linked_example, Some(url_state.settings.clone())) {
+        if !is_new_example || !session.open_example(url_state.settings.clone()) {
             url_state.settings.sample = current_example;
         }
         if url_state.settings.has_custom_stream() {

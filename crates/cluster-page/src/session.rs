@@ -212,8 +212,6 @@ pub struct ClusterSession {
     /// The log report, with causes found in the configurations.
     pub(super) log_report: Memo<Option<Arc<LogReport>>>,
 
-    /// Whether the page prompts for an address to connect to.
-    pub(super) show_connect: RwSignal<bool>,
     /// The settings that `/ring` responses don't include, and the stream to trace.
     pub(super) settings: RwSignal<RingSettings>,
     pub(super) confirmed: RwSignal<ConfirmedSettings>,
@@ -309,7 +307,6 @@ impl ClusterSession {
             worker_error: RwSignal::new(None),
             raw_log_report,
             log_report,
-            show_connect: RwSignal::new(false),
             settings: RwSignal::default(),
             confirmed: RwSignal::default(),
             served_configs,

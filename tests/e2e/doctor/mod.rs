@@ -2,6 +2,7 @@
 
 mod bad_input;
 mod breaking_points;
+mod empty_page;
 mod fetching;
 mod files;
 mod live;

@@ -197,12 +197,18 @@ impl ClusterPage {
         self.expand_and_paint();
     }
 
-    /// Clicks an example and waits for its ring.
+    /// Opens an example by its link, which may go on with settings, and waits until it is among the inputs.
+    #[track_caller]
+    pub(crate) fn follow_link_to_example(&self, key: &str) {
+        self.add_input(|| {
+            self.eval("location.hash = arguments[0]", &[json!(format!("#/cluster?sample={key}"))]);
+        });
+    }
+
+    /// Opens an example and waits for its ring.
     #[track_caller]
     pub(crate) fn show_sample(&self, key: &str, instance_count: usize) {
-        self.click(&format!("#example-{key}"));
-        // Until the example has been fetched, the table is that of the previous ring, and its count may match.
-        self.wait_until("the example", |page| page.location_hash().contains(&format!("sample={key}")));
+        self.follow_link_to_example(key);
         self.wait_for_text("#table-count", &format!("of {instance_count}"));
         self.expand_and_paint();
     }

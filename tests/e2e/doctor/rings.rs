@@ -176,12 +176,11 @@ fn link_reproduces_the_same_view() {
     let site = Site::start();
     let page = ClusterPage::open(&site);
     assert_eq!(page.eval("return location.hash", &[]), "#/cluster?sample=three-healthy");
-    page.show_sample("thirty-in-three-zones", 30);
+    page.show_sample("thirty-in-three-zones&zones=1", 30);
     page.fill("#setting-rf", "5");
     page.fill("#setting-timeout", "2m30s");
     page.set_value("#setting-now", "2026-11-22T11:00:00.5+01:00");
-    // The example turns zone awareness on because its ring has several zones. Turn it off, then accept the
-    // web UI's offer to turn it on again.
+    // The link turns zone awareness on. Turn it off, then accept the web UI's offer to turn it on again.
     page.click("#setting-zones");
     page.click("#turn-on-zones");
     page.fill("#trace-tenant", "team ü&a");

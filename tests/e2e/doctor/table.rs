@@ -118,7 +118,7 @@ fn parse_percent(cell: &str) -> f64 {
 fn filter_keeps_the_rows_that_contain_every_word() {
     let site = Site::start();
     let page = ClusterPage::open(&site);
-    page.show_sample("thirty-in-three-zones", 30);
+    page.show_sample("thirty-in-three-zones&zones=1", 30);
     let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("public/samples/thirty-in-three-zones.json");
     let sample: Value = serde_json::from_str(&fs::read_to_string(file).unwrap()).unwrap();
     let matching_ids = |zone: &str, state: &str| {
@@ -166,7 +166,7 @@ fn no_number_or_state_is_truncated() {
     let truncated_script = "return [...document.querySelectorAll('#ring-table .number, #ring-table .state')]
         .filter(cell => cell.scrollWidth > cell.clientWidth).map(cell => cell.textContent)";
     for (sample, instance_count) in
-        [("one-unhealthy", 3), ("single-replica", 1), ("thirty-in-three-zones", 30)]
+        [("one-unhealthy", 3), ("single-replica", 1), ("thirty-in-three-zones&zones=1", 30)]
     {
         page.show_sample(sample, instance_count);
         assert_eq!(from_json::<Vec<String>>(page.eval(truncated_script, &[])), [""; 0], "{sample}");

@@ -73,7 +73,7 @@ fn nothing_is_wider_than_a_small_phone() {
     };
     assert_fits("three ingesters");
     for (sample, instance_count) in
-        [("one-unhealthy", 3), ("single-replica", 1), ("thirty-in-three-zones", 30)]
+        [("one-unhealthy", 3), ("single-replica", 1), ("thirty-in-three-zones&zones=1", 30)]
     {
         page.show_sample(sample, instance_count);
         page.eval("document.querySelectorAll('details').forEach(details => details.open = true)", &[]);

@@ -55,6 +55,8 @@ impl ClusterSession {
     fn add_inputs(self, inputs: Vec<(String, Blob)>, is_example: bool) {
         self.input_error.set(None);
         self.drop_examples();
+        // The page asks for a paste in place of an address that the browser blocks.
+        untrack(|| self.blocked_sources()).iter().for_each(|source| self.remove(source.id));
         menu::close_source_menu();
         let source_count_before = self.tracked_sources.with_untracked(Vec::len);
         self.opening_count.update(|count| *count += 1);

@@ -14,6 +14,8 @@ use crate::widgets::menu::{self, SOURCE_MENU_ID};
 
 /// The class of a field that only stands for a paste into the page.
 pub(crate) const OUTPUT_CLASS: &str = "step-output";
+/// Such a field on the page about an address that the browser blocks.
+pub(crate) const RING_OUTPUT_ID: &str = "ring-output";
 
 /// Accepts dropped files for the lifetime of the reactive owner. `is_dragging` is true while files are
 /// dragged over the page.
@@ -49,10 +51,7 @@ pub(crate) fn accept_pastes(session: ClusterSession) {
     listen_on_window(ev::paste, move |event| {
         let target = event.target().and_then(|target| target.dyn_into::<HtmlElement>().ok());
         let is_main_field = target.as_ref().is_some_and(|target| target.id() == FIELD_ID);
-        let is_other_field = target.is_some_and(|target| {
-            target.is_content_editable()
-                || matches!(&*target.tag_name(), "INPUT" | "TEXTAREA") && target.class_name() != OUTPUT_CLASS
-        }) && !is_main_field;
+        let is_other_field = !is_main_field && target.as_ref().is_some_and(keeps_pasted_text);
         let main_field_has_text =
             is_main_field && field::element().is_some_and(|field| !field.value().is_empty());
         let Some(data) = event.clipboard_data().filter(|_| !is_other_field && !main_field_has_text) else {
@@ -77,4 +76,9 @@ pub(crate) fn accept_pastes(session: ClusterSession) {
             None => session.add_text(&text),
         }
     });
+}
+
+fn keeps_pasted_text(target: &HtmlElement) -> bool {
+    let is_field = target.is_content_editable() || matches!(&*target.tag_name(), "INPUT" | "TEXTAREA");
+    is_field && target.class_name() != OUTPUT_CLASS && target.id() != RING_OUTPUT_ID
 }

@@ -4,7 +4,6 @@ use leptos::prelude::*;
 use ringside_cluster::settings::RingSettings;
 
 use crate::session::ClusterSession;
-use crate::widgets::menu;
 
 #[derive(Clone, Copy)]
 struct Example {
@@ -12,11 +11,6 @@ struct Example {
     path: &'static str,
     /// The process whose ring it is. Other examples are named after their file.
     process: &'static str,
-    title: &'static str,
-    /// The button's tooltip, which says where the data comes from.
-    note: &'static str,
-    /// Whether the ring uses zone awareness.
-    has_zones: bool,
     /// The command above the output, as in a paste from a terminal. It shows the platform.
     prompt: &'static str,
 }
@@ -24,54 +18,36 @@ struct Example {
 /// The example that opens for a `#/ring` link without settings.
 pub(crate) const DEFAULT_EXAMPLE: &str = "three-healthy";
 
+/// The identifier of the cluster that is simulated while the user watches it. It has no file.
+const DEMO: &str = "demo";
+
 const EXAMPLES: [Example; 8] = [
-    example(
-        "rollout.json",
-        "A rolling restart",
-        "recorded from a running Loki: 3 pods restart, one after another",
-    ),
-    example(
-        "three-healthy.json",
-        "3 ingesters, as one pod sees them",
-        "captured from a running Loki: 128 tokens each, replication factor 3",
-    ),
+    example("rollout.json"),
+    example("three-healthy.json"),
     Example {
         prompt: "$ kubectl get --raw /api/v1/namespaces/loki/pods/loki-1:3100/proxy/ring\n",
-        ..example(
-            "one-unhealthy.json",
-            "1 of 3 ingesters killed",
-            "captured from a running Loki, a minute after the kill",
-        )
+        ..example("one-unhealthy.json")
     },
-    example(
-        "single-replica.json",
-        "1 ingester alone",
-        "captured from a running Loki with the replication factor still at 3",
-    ),
-    Example {
-        process: "ingester-zone-a-0",
-        has_zones: true,
-        ..example(
-            "thirty-in-three-zones.json",
-            "30 ingesters in 3 zones",
-            "made up: 1 of 30 ingesters is LEAVING",
-        )
-    },
-    example(
-        "doctor/fast-join.log",
+    example("single-replica.json"),
+    Example { process: "ingester-zone-a-0", ..example("thirty-in-three-zones.json") },
+    example("doctor/fast-join.log"),
+    example("doctor/dead-join-list.log"),
+    example("doctor/mistakes.yaml"),
+];
+
+/// An example's identifier, its title, and where its data comes from. Only links open the other examples.
+const BUTTONS: [(&str, &str, &str); 3] = [
+    ("rollout", "A rolling restart", "recorded from a running Loki: 3 pods restart, one after another"),
+    ("one-unhealthy", "1 of 3 ingesters killed", "captured from a running Loki, a minute after the kill"),
+    (
+        "fast-join",
         "Log: failed to fast-join",
         "written by the simulator: 3 pods start at once, and DNS lists them late",
     ),
-    example(
-        "doctor/dead-join-list.log",
-        "Log: runs alone",
-        "captured from a running Loki, shortened: nothing listens at the only address in join_members",
-    ),
-    example("doctor/mistakes.yaml", "Configuration with mistakes", "made up"),
 ];
 
-const fn example(path: &'static str, title: &'static str, note: &'static str) -> Example {
-    Example { path, process: "loki-1", title, note, has_zones: false, prompt: "" }
+const fn example(path: &'static str) -> Example {
+    Example { path, process: "loki-1", prompt: "" }
 }
 
 impl Example {
@@ -83,55 +59,57 @@ impl Example {
 #[component]
 pub(crate) fn ExampleButtons() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    view! {
-        <div class="samples" role="group" aria-label="Examples">
-            {EXAMPLES.map(|example| view! {
-                <button type="button" class="chip" id=format!("example-{}", example.key()) title=example.note
-                    aria-pressed=move || session.settings.with(|settings| settings.sample == example.key()).to_string()
-                    on:click=move |_| _ = session.open_example(example.key(), None)>{example.title}</button>
-            })}
-            <button type="button" class="chip" id="example-demo"
-                title="simulated on this page: 2 of 3 pods are killed while you watch, and come back"
-                on:click=move |_| {
-                    menu::close_source_menu();
-                    wasm_bindgen_futures::spawn_local(session.watch_demo());
-                }>"A cluster that gets into trouble"</button>
-        </div>
-    }
+    let button = move |(key, title, origin): (&'static str, &'static str, &'static str)| {
+        let is_open = move || session.settings.read().sample == key;
+        let open = move |_| {
+            session.open_example(RingSettings { sample: key.to_owned(), ..RingSettings::default() });
+        };
+        view! {
+            <button type="button" class="chip" id=format!("example-{key}") title=origin
+                aria-pressed=move || is_open().to_string() on:click=open>{title}</button>
+        }
+    };
+    view! { <div class="samples" role="group" aria-label="Examples">{BUTTONS.map(button)}</div> }
 }
 
 impl ClusterSession {
-    /// Opens an example, with `link_settings` if it came from a link. Returns false if the example doesn't
+    /// Opens the example that `settings` name, with those settings. Returns false if the example doesn't
     /// exist or the user has their own data open.
-    pub(crate) fn open_example(self, key: &str, link_settings: Option<RingSettings>) -> bool {
-        let Some(example) = EXAMPLES.into_iter().find(|example| example.key() == key) else {
+    pub(crate) fn open_example(self, settings: RingSettings) -> bool {
+        let key = &settings.sample;
+        let example = EXAMPLES.into_iter().find(|example| example.key() == key);
+        if example.is_none() && key != DEMO {
             self.input_error.set(Some(format!("This link is for an example that doesn’t exist: {key}.")));
             return false;
-        };
+        }
         if self.has_user_input() {
             let message = "This link opens an example, and examples aren’t mixed with your own data. \
                            Press Start over, then open it again.";
             self.input_error.set(Some(message.to_owned()));
             return false;
         }
-        let url = format!("samples/{}", example.path);
         wasm_bindgen_futures::spawn_local(async move {
-            let response = gloo_net::http::Request::get(&url).send().await.ok();
-            let text = async { response.filter(|response| response.ok())?.text().await.ok() };
-            let Some(text) = text.await else {
-                let message = format!("Could not load the example from {url}. Are you still online?");
-                return self.input_error.set(Some(message));
+            let loaded = match example {
+                Some(example) => self.load_example(example).await,
+                None => self.watch_demo().await,
             };
-            let name = example.path.strip_prefix("doctor/").unwrap_or(example.process);
-            self.add_named_text(name, &[example.prompt, &text].concat(), true);
-            self.settings.update(|settings| match link_settings {
-                Some(link_settings) => *settings = link_settings,
-                None => {
-                    example.key().clone_into(&mut settings.sample);
-                    settings.zone_awareness = example.has_zones;
-                }
-            });
+            match loaded {
+                Ok(()) => self.settings.set(settings),
+                Err(message) => self.input_error.set(Some(message)),
+            }
         });
         true
+    }
+
+    async fn load_example(self, example: Example) -> Result<(), String> {
+        let url = format!("samples/{}", example.path);
+        let response = gloo_net::http::Request::get(&url).send().await.ok();
+        let text = async { response.filter(|response| response.ok())?.text().await.ok() };
+        let text = text
+            .await
+            .ok_or_else(|| format!("Could not load the example from {url}. Are you still online?"))?;
+        let name = example.path.strip_prefix("doctor/").unwrap_or(example.process);
+        self.add_named_text(name, &[example.prompt, &text].concat(), true);
+        Ok(())
     }
 }

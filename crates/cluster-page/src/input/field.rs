@@ -17,9 +17,9 @@ use web_sys::{Event, HtmlInputElement, HtmlTextAreaElement};
 
 use super::examples::ExampleButtons;
 use crate::fetch::UserHeaders;
-use crate::live::connect::{FromKubernetes, HowToConnect};
+use crate::live::connect::FromKubernetes;
 use crate::session::ClusterSession;
-use crate::widgets::menu;
+use crate::widgets::menu::{self, SOURCE_MENU_ID};
 
 const POLL_INTERVALS_SECS: [u64; 8] = [1, 2, 5, 10, 15, 30, 60, 300];
 
@@ -28,6 +28,11 @@ pub(crate) const FIELD_ID: &str = "given";
 /// The main input field's DOM element.
 pub(crate) fn element() -> Option<HtmlTextAreaElement> {
     browser::element(FIELD_ID)?.dyn_into().ok()
+}
+
+pub(crate) fn focus() {
+    menu::set_open(SOURCE_MENU_ID, true);
+    browser::focus(FIELD_ID);
 }
 
 #[component]
@@ -60,48 +65,34 @@ pub(crate) fn InputForm(has_inputs: Memo<bool>) -> impl IntoView {
         }
         error.set(result.err());
     };
-    // After a click on "Connect to a real ring", the user types an address next.
-    Effect::new(move |previous: Option<bool>| {
-        let is_connecting = session.show_connect.get();
-        if previous == Some(false) && is_connecting {
-            browser::focus(FIELD_ID);
-        }
-        is_connecting
-    });
     view! {
         <form class="cluster-field" on:submit=move |event: SubmitEvent| {
             event.prevent_default();
             submit();
         }>
             <Show when=move || !has_inputs.get()><Introduction /></Show>
-            <PasteRow node has_inputs error submit />
-            <div class="row field-actions">
-                <FilePicker has_inputs />
-                <AddressOptionsPanel options />
-                <Show when=move || session.has_only_examples()>
-                    <details class="field-more" id="examples">
-                        <summary id="examples-more">"Examples"</summary>
-                        <ExampleButtons />
-                    </details>
-                </Show>
-                <Show when=move || has_inputs.get()>
-                    <button type="button" class="quiet" id="start-over" on:click=move |_| session.start_over()>
-                        "Start over"
-                    </button>
-                </Show>
-                <Show when=move || !has_inputs.get() && session.show_connect.get()>
-                    <a class="button quiet" href="#/cluster">"Paste something instead"</a>
-                </Show>
-                <Show when=move || !has_inputs.get() && !session.show_connect.get()>
-                    <a class="button quiet" id="connect" href="#/cluster?connect=1">"Connect to a real ring"</a>
-                </Show>
+            <div class="field-box">
+                <PasteRow node has_inputs error submit />
+                <div class="row field-actions">
+                    <FilePicker has_inputs />
+                    <AddressOptionsPanel options />
+                    <Show when=move || session.has_only_examples()>
+                        <details class="field-more" id="examples">
+                            <summary id="examples-more">"Examples"</summary>
+                            <ExampleButtons />
+                        </details>
+                    </Show>
+                    <Show when=move || has_inputs.get()>
+                        <button type="button" class="quiet" id="start-over" on:click=move |_| session.start_over()>
+                            "Start over"
+                        </button>
+                    </Show>
+                </div>
             </div>
             <p class="error" id="given-error" role="alert">{move || error.get().or_else(|| session.input_error.get())}</p>
             <Show when=move || !has_inputs.get()>
-                <Show when=move || !session.show_connect.get() fallback=HowToConnect>
-                    <section id="ask-all"><FromKubernetes /></section>
-                </Show>
-                <section class="part" id="examples"><h2>"Or try an example"</h2><ExampleButtons /></section>
+                <div class="row wrap" id="examples"><span class="soft">"Or try"</span><ExampleButtons /></div>
+                <FromKubernetes />
                 <p class="note" id="promise">
                     "Nothing that you paste or drop leaves your browser. The page only sends GET requests, and only to \
                      addresses that you enter."
@@ -114,19 +105,9 @@ pub(crate) fn InputForm(has_inputs: Memo<bool>) -> impl IntoView {
 #[component]
 fn Introduction() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    let is_connecting = move || session.show_connect.get();
     view! {
-        <Show when=is_connecting>
-            <h1>"Connect to a real ring"</h1>
-            <p class="lead">
-                "Enter the address of a Loki process. This page asks it for its ring every few seconds, and shows what \
-                 changes."
-            </p>
-        </Show>
-        <Show when=move || !is_connecting()>
-            <h1>"Is my cluster healthy?"</h1>
-            <p class="lead">"Paste a log, a configuration or a ring page, or drop files anywhere on this page."</p>
-        </Show>
+        <h1>"Is my cluster healthy?"</h1>
+        <p class="lead">"Paste an error, a log, a ring or a configuration. Or enter an address to watch it live."</p>
         <Show when=move || session.settings.with(|settings| *settings != RingSettings::default())>
             <p class="note" id="no-ring">"This link has settings for a ring, but not the ring itself. Paste the ring again."</p>
         </Show>
@@ -141,8 +122,6 @@ fn PasteRow(
     error: RwSignal<Option<String>>,
     submit: impl Fn() + Send + 'static,
 ) -> impl IntoView {
-    let session = expect_context::<ClusterSession>();
-    let is_compact = move || has_inputs.get() || session.show_connect.get();
     let on_key = move |event: KeyboardEvent| {
         let is_address =
             || node.get_untracked().is_some_and(|field| address::looks_like_address(&field.value()));
@@ -153,21 +132,17 @@ fn PasteRow(
     };
     view! {
         <div class="row paste-row">
-            <textarea id=FIELD_ID rows=move || if is_compact() { "1" } else { "5" } spellcheck="false"
+            <textarea id=FIELD_ID rows=move || if has_inputs.get() { "1" } else { "3" } spellcheck="false"
                 autocomplete="off" node_ref=node
                 aria-label="A log, a configuration, a ring page or an address" aria-describedby="given-error"
                 aria-invalid=move || error.with(Option::is_some).to_string() on:keydown=on_key
-                placeholder=move || match (has_inputs.get(), session.show_connect.get()) {
-                    (true, _) => "Paste, drop, or enter an address…",
-                    (false, true) => "localhost:3100",
-                    (false, false) => "level=error … msg=\"failed to fast-join the memberlist cluster at startup\" …",
+                placeholder=move || if has_inputs.get() {
+                    "Paste, drop, or enter an address…"
+                } else {
+                    "too many unhealthy instances in the ring\nor https://loki.example.com/ring"
                 }></textarea>
             <button type="submit" id="take" class:primary=move || !has_inputs.get()>
-                {move || match (has_inputs.get(), session.show_connect.get()) {
-                    (true, _) => "Add",
-                    (false, true) => "Connect",
-                    (false, false) => "Check it",
-                }}
+                {move || if has_inputs.get() { "Add" } else { "Check it" }}
             </button>
         </div>
     }
@@ -185,7 +160,7 @@ fn FilePicker(has_inputs: Memo<bool>) -> impl IntoView {
         input.set_value("");
     };
     view! {
-        <label class="button" class:quiet=move || has_inputs.get() for="given-files">{move || if has_inputs.get() { "Files…" } else { "Choose files…" }}</label>
+        <label class="button quiet" for="given-files">{move || if has_inputs.get() { "Files…" } else { "Choose files…" }}</label>
         <input id="given-files" class="unseen" type="file" multiple on:change=on_files />
     }
 }

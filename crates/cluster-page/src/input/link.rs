@@ -17,8 +17,7 @@ pub(crate) struct UrlState {
     pub(crate) addresses: Vec<String>,
     pub(crate) interval: Option<Duration>,
     pub(crate) settings: RingSettings,
-    /// Whether the page prompts for an address to connect to.
-    pub(crate) show_connect: bool,
+    pub(crate) focuses_field: bool,
     /// Whether to follow the cluster that the site's own server lists.
     pub(crate) is_following: bool,
 }
@@ -36,7 +35,7 @@ impl UrlState {
                     state.addresses.extend(address::complete_address(&value).ok());
                 }
                 ("every", Some(value)) => state.interval = duration::parse(&value).ok(),
-                ("connect", Some(_)) => state.show_connect = true,
+                ("connect", Some(_)) => state.focuses_field = true,
                 ("discover", Some(value)) => state.is_following = value == "1",
                 _ => {}
             }
@@ -58,7 +57,6 @@ pub fn is_cluster_route(hash: &str) -> bool {
 pub(crate) fn format_hash(session: ClusterSession) -> String {
     let (addresses, interval) = (session.polled_addresses(), duration::format(session.poll_interval.get()));
     let mut pairs: Vec<_> = addresses.iter().map(|address| ("url", &**address)).collect();
-    pairs.extend((session.show_connect.get() && session.is_empty()).then_some(("connect", "1")));
     pairs.extend(session.is_following().then_some(("discover", "1")));
     if interval != "5s" {
         pairs.push(("every", &interval));

@@ -8,6 +8,7 @@ use ringside_engine::base::text;
 
 use super::consent::ConsentButton;
 use super::field::InputForm;
+use crate::live::blocked::BlockedSource;
 use crate::live::pods::FollowedRow;
 use crate::live::polling::format_coarse_age;
 use crate::session::{ClusterSession, InputFile, TrackedSource};
@@ -210,7 +211,8 @@ impl SourceStatus {
         let status =
             |key, class, text: &str| Self { key, class, description: text.trim_end_matches('.').to_owned() };
         if let Some((_, failure)) = &tracked.failure {
-            return status(failure.key(), PROBLEM_CLASS, &failure.summary());
+            let class = if BlockedSource::of(tracked).is_some() { "" } else { PROBLEM_CLASS };
+            return status(failure.key(), class, &failure.summary());
         }
         let is_first_request =
             tracked.source.history.latest_frame().is_none() && tracked.poller_is(Poller::is_in_flight);

@@ -1,5 +1,6 @@
 //! Watching a running cluster: polling, its history, and help with connecting.
 
+pub(super) mod blocked;
 pub(super) mod connect;
 pub(super) mod events;
 pub(super) mod extra_pages;

@@ -90,9 +90,9 @@ impl ClusterSession {
     }
 
     /// Polls a simulated cluster as if it were the user's.
-    pub(crate) async fn watch_demo(self) {
+    pub(crate) async fn watch_demo(self) -> Result<(), String> {
         if RunnerRequest::StartDemo.send().await != Some(true) {
-            return self.input_error.set(Some(LOAD_ERROR.into()));
+            return Err(LOAD_ERROR.into());
         }
         self.drop_examples();
         self.set_interval(Duration::from_secs(2));
@@ -101,6 +101,7 @@ impl ClusterSession {
             self.update_source(id, |tracked| tracked.is_example = true);
         }
         self.tracked_sources.notify();
+        Ok(())
     }
 
     /// Requests every source that is due. Call this several times per second.

@@ -6,8 +6,10 @@ use ringside_cluster::access::failure::{Circumstances, FailedRequest, FetchFailu
 use ringside_cluster::endpoints::paths::RING_PATHS;
 use ringside_engine::base::text::format_short_list;
 
-use super::connect::{SERVE_COMMAND, SnippetList, access_snippets, local_serve_command};
+use super::blocked::BlockedHelp;
 use crate::session::ClusterSession;
+use crate::verdict::diagnosis::DiagnosisMemo;
+use crate::verdict::pending::is_only_blocked;
 use crate::widgets::fold::Fold;
 use crate::widgets::prose::CommandBlock;
 
@@ -29,24 +31,27 @@ pub(crate) fn SourceFailures() -> impl IntoView {
     });
     // If no source has returned a ring, this is the most important section, so it starts open.
     let has_ring = Memo::new(move |_| session.has_ring());
-    // For a Loki on this machine, the headline already has the reason and the command.
-    let is_explained = move || {
-        failing.read().iter().all(|(_, _, request, failure, _)| {
-            failure.needs_cors_help() && local_serve_command(&request.address).is_some()
-        })
+    let blocked = Memo::new(move |_| session.blocked_sources());
+    let has_diagnosis = expect_context::<DiagnosisMemo>().is_available();
+    let is_explained = Memo::new(move |_| !has_diagnosis.get() && is_only_blocked(session));
+    let faults = move || {
+        let mut faults = failing.get();
+        faults.retain(|(.., failure, circumstances)| !circumstances.needs_cors_help(failure));
+        faults
     };
     let title = move || {
         let names = failing.with(|failing| failing.iter().map(|source| source.1.clone()).collect::<Vec<_>>());
         format!("Why {} can’t be read from here, and what to do", format_short_list(&names, 3))
     };
     view! {
-        <Show when=move || failing.with(|failing| !failing.is_empty())>
-            <div class="fold-list"><Fold id="unread" title=Signal::derive(title) open=Signal::derive(move || !has_ring.get() && !is_explained())>
+        <Show when=move || !failing.read().is_empty() && !is_explained.get()>
+            <div class="fold-list"><Fold id="unread" title=Signal::derive(title) open=Signal::derive(move || !has_ring.get())>
                 <div class="failures" role="alert" id="failures">
                     // Keyed by content, so that an unchanged panel stays open.
-                    <For each=move || failing.get() key=|source| (source.0, source.3.summary(), source.4.sends_cookies)
+                    <For each=faults key=|source| (source.0, source.3.summary(), source.4.sends_cookies)
                         children=|failing| view! { <FailurePanel failing /> } />
                 </div>
+                {move || view! { <BlockedHelp sources=blocked.get() /> }}
             </Fold></div>
         </Show>
     }
@@ -66,7 +71,6 @@ fn FailurePanel(failing: FailingSource) -> impl IntoView {
                 <CommandBlock command=format!("{curl} | head -c 400") />
             </details>
             {failure.needs_path_help().then(|| view! { <RingPathList /> })}
-            {circumstances.needs_cors_help(&failure).then(|| view! { <CorsWorkarounds request=request.clone() /> })}
             <div class="row">
                 <button type="button" class="chip" data-testid="failure-again" on:click=move |_| session.refresh(id)>
                     "Ask again"
@@ -88,24 +92,5 @@ fn RingPathList() -> impl IntoView {
                 }).collect_view()}
             </dl>
         </details>
-    }
-}
-
-/// The workarounds that are offered if CORS blocks this site from reading the response.
-#[component]
-fn CorsWorkarounds(request: FailedRequest) -> impl IntoView {
-    let options = access_snippets(&request.address, request.needs_consent);
-    let (lead, command) = match local_serve_command(&request.address) {
-        Some(command) => ("This shows it live", command),
-        None => ("In Kubernetes, this shows all pods live", SERVE_COMMAND.to_owned()),
-    };
-    view! {
-        <div class="ways">
-            <p>{lead}", and needs no CORS headers:"</p>
-            <CommandBlock command />
-            <p>"Or run this and paste what it prints, or use the bookmarklet under "<strong>"Options"</strong>":"</p>
-            <CommandBlock command=address::curl_command(&request.address) />
-            <SnippetList title="Let this page read the address" options />
-        </div>
     }
 }

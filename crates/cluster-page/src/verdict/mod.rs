@@ -2,7 +2,7 @@
 
 pub(super) mod background;
 pub(super) mod diagnosis;
-mod pending;
+pub(super) mod pending;
 pub(super) mod steps;
 
 use diagnosis::DiagnosisMemo;

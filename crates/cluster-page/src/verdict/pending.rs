@@ -6,7 +6,8 @@ use ringside_cluster::poller::Poller;
 use ringside_engine::base::text::format_short_list;
 
 use crate::input::consent::ConsentButton;
-use crate::live::connect::{FromKubernetes, LocalServeStep, local_serve_command};
+use crate::live::blocked::{BlockedHelp, BlockedSource};
+use crate::live::connect::FromKubernetes;
 use crate::live::pods::{ContactHelp, contact_headline};
 use crate::session::{ClusterSession, LogReadState};
 
@@ -22,11 +23,8 @@ enum Help {
     Consent,
     /// How to get an input, after the reason why the first one can't be read.
     Inputs(Option<String>),
-    /// The browser may not read a Loki on this machine, but this command can.
-    Serve {
-        reason: String,
-        command: String,
-    },
+    /// Nothing is wrong, except that the browser won't let this page read the addresses.
+    Blocked(Vec<BlockedSource>),
 }
 
 fn headline_and_help(session: ClusterSession) -> (String, Help) {
@@ -56,19 +54,30 @@ fn headline_and_help(session: ClusterSession) -> (String, Help) {
         let rings = if paused.len() == 1 { "its ring" } else { "their rings" };
         (format!("Ask {} for {rings}?", list(&paused)), Help::Consent)
     } else if !failing.is_empty() {
-        let help =
-            help_for_local_address(session).unwrap_or_else(|| Help::Inputs(reasons.into_iter().next()));
-        (format!("Can’t read {}.", list(&failing)), help)
+        let (names, blocked) = (list(&failing), session.blocked_sources());
+        if blocked.len() == failing.len() {
+            (blocked_headline(&names, &blocked), Help::Blocked(blocked))
+        } else {
+            (format!("Can’t read {names}."), Help::Inputs(reasons.into_iter().next()))
+        }
     } else {
         ("Nothing has been read yet.".to_owned(), Help::Inputs(None))
     }
 }
 
-fn help_for_local_address(session: ClusterSession) -> Option<Help> {
-    session.tracked_sources.read().iter().find_map(|tracked| {
-        let (request, failure) = tracked.failure.as_ref().filter(|(_, failure)| failure.needs_cors_help())?;
-        Some(Help::Serve { reason: failure.summary(), command: local_serve_command(&request.address)? })
-    })
+/// Only missing CORS headers prove that a server has answered.
+fn blocked_headline(names: &str, blocked: &[BlockedSource]) -> String {
+    if !blocked.iter().all(BlockedSource::lacks_cors_headers) {
+        format!("Can’t read {names} from this page.")
+    } else if blocked.len() == 1 {
+        format!("{names} answers, but the browser won’t let this page read it.")
+    } else {
+        format!("{names} answer, but the browser won’t let this page read them.")
+    }
+}
+
+pub(crate) fn is_only_blocked(session: ClusterSession) -> bool {
+    matches!(headline_and_help(session).1, Help::Blocked(_))
 }
 
 #[component]
@@ -83,11 +92,7 @@ pub(crate) fn NoVerdict() -> impl IntoView {
             <div><ConsentButton /></div>
         }
         .into_any(),
-        Help::Serve { reason, command } => view! {
-            <p>{reason}</p>
-            <div class="do-first" id="verdict-first"><LocalServeStep command /></div>
-        }
-        .into_any(),
+        Help::Blocked(sources) => view! { <BlockedHelp sources has_headline=true /> }.into_any(),
         Help::Inputs(reason) => view! {
             {reason.map(|reason| view! { <p>{reason}</p> })}
             <div class="do-first" id="verdict-first"><FromKubernetes /></div>

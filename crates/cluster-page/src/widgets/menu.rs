@@ -25,6 +25,10 @@ pub(crate) fn set_open(id: &str, is_open: bool) {
     }
 }
 
+pub(crate) fn is_open(id: &str) -> bool {
+    browser::element(id).is_some_and(|menu| menu.has_attribute("open"))
+}
+
 /// Closes a menu when something else is clicked, or with Escape.
 pub(crate) fn auto_close_menus() {
     // On the empty page, the source menu is the page itself.

@@ -57,9 +57,9 @@ fn last_response_of_a_stopped_pod_is_ignored() {
 fn demo_cluster_loses_an_ingester_while_it_is_watched() {
     let site = Site::start();
     let page = ClusterPage::open_empty(&site);
-    page.click("#example-three-healthy");
+    page.click("#example-one-unhealthy");
     page.wait_until("another example", |page| page.texts("[data-testid=source]").len() == 1);
-    page.click("#example-demo");
+    page.follow_link_to_example("demo");
     page.wait_for_verdict("healthy");
     assert_eq!(page.texts("[data-testid=source]").len(), 3, "examples are not mixed");
     // The demo follows the wall clock, and kills its first pod after 15 s.

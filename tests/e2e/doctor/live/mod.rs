@@ -1,6 +1,7 @@
 //! Tests the My cluster view against mock servers on loopback: polling, comparing pods, going back in time,
 //! and every way in which a request can fail.
 
+mod blocked;
 mod failures;
 mod faults;
 mod following;

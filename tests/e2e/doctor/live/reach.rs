@@ -46,21 +46,17 @@ fn printed_nginx_config_allows_access() {
 }
 
 #[test]
-fn connect_shows_instructions_and_focuses_the_address_field() {
+fn an_address_that_is_typed_after_a_link_to_connect_is_watched() {
     let site = Site::start();
     let pod = pod_without_cors(&site);
-    let page = ClusterPage::visit(&site, "#/cluster", Screen::DESKTOP);
-    page.click("#connect");
-    page.wait_for_text("#how-to-connect pre", "ringside serve localhost:3100");
-    page.wait_for_text("#how-to-connect", "ringside serve -n loki");
-    assert!(page.texts("#with-relay pre")[0].contains("kubectl proxy --www"));
+    let page = ClusterPage::visit(&site, "#/cluster?connect=1", Screen::DESKTOP);
     page.wait_until("the field has the keyboard", |page| page.focused_element() == "given");
     pod.set_cors(CorsPolicy::Origin(site.address.trim_end_matches('/').to_owned()));
     page.type_into("#given", &pod.address);
     page.press("Enter");
     page.wait_for_source_status("fine");
     page.wait_for_verdict("cant-tell");
-    assert_eq!(page.count("#how-to-connect"), 0);
+    assert_eq!(page.count("#from-gateway"), 0);
     page.wait_until("the metrics are asked for", |_| {
         pod.take_requests().iter().any(|it| it == "GET /metrics")
     });

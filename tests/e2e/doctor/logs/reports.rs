@@ -118,7 +118,7 @@ fn a_long_error_is_quoted_below_a_headline_that_stays_short() {
 fn an_example_is_labelled_and_replaced_by_the_users_own_log() {
     let site = Site::start();
     let page = ClusterPage::open_empty(&site);
-    page.click("#example-dead-join-list");
+    page.follow_link_to_example("dead-join-list");
     page.wait_for_verdict("act");
     assert_eq!(page.count("#source"), 1);
     page.paste(FAST_JOIN_LOG);
