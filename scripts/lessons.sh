@@ -49,6 +49,12 @@ add_the_rest() {
   echo "The lessons and What if are ready: ${SERVING}learn/"
 }
 
+# My cluster offers `make live` on a page with this mark.
+if [[ -n ${SERVING:-} ]]; then
+  html=$(sed 's/<div id="application"/& data-make-serve/' "$TRUNK_STAGING_DIR/index.html")
+  echo "$html" >"$TRUNK_STAGING_DIR/index.html"
+fi
+
 if [[ -n ${SITE:-} ]]; then
   generate "$SITE" "$TRUNK_STAGING_DIR"
 elif [[ -z ${SERVING:-} || -e $TRUNK_DIST_DIR/index.html ]]; then
