@@ -33,7 +33,9 @@ impl PlainRing {
         if let Some(origin) = self.parts.heartbeat.as_deref().and_then(|name| simulation.pod(name))
             && has_ended
         {
-            self.hops = trace_recent_hops(figure.branch(), origin);
+            self.hops = trace_recent_hops(figure.branch().simulation(), origin, |at| {
+                figure.branch().simulation_at(at)
+            });
             for teller in [origin.index].into_iter().chain(self.hops.iter().map(|hop| hop.to)) {
                 let name = |pod: u32| &*simulation.pods[pod as usize].name;
                 let told: Vec<_> =

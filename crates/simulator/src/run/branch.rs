@@ -73,7 +73,8 @@ impl Branch {
     }
 
     /// A copy of the cluster at an earlier instant.
-    pub(crate) fn simulation_at(&self, at: Instant) -> Simulation {
+    #[doc(hidden)]
+    pub fn simulation_at(&self, at: Instant) -> Simulation {
         let mut simulation = self.timeline.checkpoint_before(at);
         simulation.run_until(at);
         simulation

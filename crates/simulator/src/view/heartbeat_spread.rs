@@ -15,7 +15,6 @@ use ringside_engine::internal::Arrival;
 use ringside_engine::sim::{HeartbeatDelivery, Pod, Simulation, TracedHeartbeat};
 
 use super::ring_view::next_heartbeat;
-use crate::run::branch::Branch;
 use crate::story::sentences::Sentences;
 
 /// The maximum virtual time for which a heartbeat's spread is followed after it is sent.
@@ -109,15 +108,20 @@ pub(crate) fn followed_view(
 }
 
 /// The messages by which a recent heartbeat of a pod first reached each ingester. Another process on the way is left out.
+/// `rewind` returns the simulation as it was at an earlier time.
 #[doc(hidden)]
-pub fn trace_recent_hops(run: &Branch, origin: &Pod) -> Vec<Hop> {
+pub fn trace_recent_hops(
+    simulation: &Simulation,
+    origin: &Pod,
+    rewind: impl FnOnce(Instant) -> Simulation,
+) -> Vec<Hop> {
+    let now = simulation.now();
     // The very last one may still be on its way.
-    let from = run.now().saturating_sub(2 * run.simulation().world.options.lifecycler.heartbeat_period.0);
-    let mut replay = run.simulation_at(from);
+    let mut replay = rewind(now.saturating_sub(2 * simulation.world.options.lifecycler.heartbeat_period.0));
 
     replay.world.followed = replay.pod(&origin.name).filter(|_| origin.is_up()).and_then(next_heartbeat);
     replay.world.news.clear();
-    replay.run_until(run.now());
+    replay.run_until(now);
     let Some((_, sent_at)) = sent_heartbeat(&replay) else { return Vec::new() };
 
     let mut hops = Vec::new();
