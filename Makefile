@@ -290,7 +290,7 @@ pictures: page chromium ## The README's pictures and the image for links to the 
 	cargo cli figure target/demo/story.md >docs/story.svg
 	@scripts/install.sh system gifsicle gifsicle gifsicle
 	@# One palette for all frames, from the ring of six, the client's queue and the split.
-	convert target/demo/{185,110,310}.png -append +dither -colors 255 -unique-colors target/demo/palette.miff
+	convert target/demo/{185,110,309}.png -append +dither -colors 255 -unique-colors target/demo/palette.miff
 	mogrify -format gif +dither -remap target/demo/palette.miff target/demo/*.png
 	gifsicle --delay 12 --loopcount --optimize=2 --crop 0,56+1120x704 target/demo/*.gif >docs/demo.gif
 

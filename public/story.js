@@ -63,7 +63,7 @@ sheet.replaceSync(`
   .story ol li { position: relative; flex: 0 1 108px; width: 108px; min-width: 0; }
   .story ol li + li::before { content: ""; position: absolute; top: 15px; right: calc(50% + 12px); width: calc(100% - 24px); border-top: 1px solid var(--line-strong); }
   .story ol button { display: grid; justify-items: center; gap: 2px; width: 100%; min-height: 44px; padding: 3px 0 0; color: var(--ink-soft); font: inherit; font-size: 0.75em; background: none; border: 0; border-radius: 8px; cursor: pointer; white-space: nowrap; }
-  .story ol span { max-width: calc(100% - 4px); overflow: hidden; text-overflow: ellipsis; }
+  .story ol span { max-width: calc(100% - 2px); font-weight: 400; overflow: hidden; text-overflow: ellipsis; }
   .story ol span:empty::after { content: "\\a0"; }
   .story ol b { box-sizing: border-box; width: 24px; line-height: 22px; font-weight: 600; background: var(--surface); border: 1px solid var(--line-strong); border-radius: 50%; }
   .story ol [aria-current] { color: var(--ink); font-weight: 600; }
