@@ -50,6 +50,9 @@ pub(super) fn ClusterApp() -> impl IntoView {
         session.add_files(event.detail().unchecked_ref());
         browser::navigate("/cluster");
     });
+    listen_on_window(Custom::<web_sys::CustomEvent>::new("check-output"), move |event| {
+        session.take_over(&event.detail().as_string().unwrap_or_default());
+    });
     router(page, [Route::Cluster, Route::Unknown], |route| match route {
         Route::Cluster => view! { <ClusterPage /> }.into_any(),
         _ => view! {

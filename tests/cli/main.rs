@@ -38,6 +38,7 @@ mod reference;
 #[cfg(unix)]
 mod release;
 mod repository;
+mod runbooks;
 mod saved_time;
 #[cfg(target_os = "linux")]
 mod screen;

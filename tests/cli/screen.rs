@@ -158,6 +158,19 @@ fn every_command_fits_120_columns_without_markdown() {
 }
 
 #[test]
+fn the_log_of_one_dead_pod_gets_a_verdict_and_a_first_step_on_one_screen_without_codes() {
+    let logs = "tests/fixtures/doctor/captures/06_sigkill_one_of_three";
+    let lines =
+        without_colours(&show(&format!("decode {logs}/log-loki-1.run1.txt.gz"), &folder("decode"), 80));
+    let text = lines.join("\n");
+    let row_count: usize = lines.iter().map(|line| line.chars().count().div_ceil(80).max(1)).sum();
+
+    assert!(row_count <= 30, "{text}");
+    assert!(lines[0].contains("loki-3") && text.contains("First: "), "{text}");
+    assert!(!Regex::new(r"\b[A-H]\d\d\b|see +lost").unwrap().is_match(&text), "{text}");
+}
+
+#[test]
 fn the_table_for_one_pod_fits_a_screen_with_its_conditions_and_needs_no_colour() {
     let lines = without_colours(&show("whatif $DIR", &folder("table"), 80));
     let text = lines.join("\n");

@@ -52,7 +52,7 @@ pub fn ClusterPage() -> impl IntoView {
     provide_context(Losses::new(session, diagnosis));
     let live = LiveView::new(session, diagnosis);
     provide_context(live);
-    provide_context(StepsMemo::new(session, diagnosis, live));
+    provide_context(StepsMemo::new(diagnosis));
     session.sync_displayed_ring(diagnosis);
     apply_url(session, &browser::hash());
 

@@ -10,6 +10,8 @@ pub mod logs;
 pub mod rings;
 mod role;
 #[doc(hidden)]
+pub mod runbook;
+#[doc(hidden)]
 pub mod watch;
 
 #[doc(inline)]

@@ -89,7 +89,7 @@ fn the_first_figure_does_not_wait_for_the_engine() {
 }
 
 #[test]
-fn an_error_page_opens_with_the_cause_of_its_line_also_without_scripts() {
+fn an_error_page_draws_the_cause_of_its_line_also_without_scripts() {
     let site = Site::start();
     let address = format!("{}errors/suspect-has-failed-no-acks-received.html", site.address);
     assert!(fetch_text(&address).contains("ping it for me"));

@@ -11,6 +11,7 @@ mod kit;
 mod learn;
 mod player;
 mod redeploy;
+mod runbooks;
 pub(crate) mod screens;
 mod search;
 mod smoke;

@@ -124,7 +124,7 @@ fn the_slash_key_and_enter_lead_from_any_page_to_the_fix() {
     page.wait_for_text("#search-results [aria-selected=true]", "empty ring");
     assert_no_violation(&page, "the results of a search");
     page.press("Enter");
-    page.wait_for_text("#fix", "kvstore");
+    page.wait_for_text(".step-cards", "kvstore");
     page.assert_console_is_clean();
 }
 

@@ -99,6 +99,25 @@ fn the_tour_fills_the_window_and_nothing_is_cut_off() {
     }
 }
 
+#[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "skipped: WebKitGTK needs Linux")]
+fn learn_and_a_runbook_fit_the_window_and_a_name_can_be_typed_into_a_command() {
+    let site = Site::start();
+    let page = Page::open_in_webkit(&site.address);
+    for (route, name) in [
+        ("learn/", "learn"),
+        ("learn/why-do-i-get-429.html", "limits"),
+        ("errors/empty-ring.html", "runbook"),
+    ] {
+        page.navigate(route);
+        assert_fits_the_window(&page);
+        page.save_screenshot(&artefact_dir("screenshots").join(format!("{name}-webkit.png")));
+    }
+
+    page.type_into("[data-name=POD]", "-2");
+    page.wait_for_text(".step-cards > li:last-child [data-name=POD]", "-2");
+}
+
 /// One field of an element's bounding box. `HOST >> SELECTOR` searches the shadow root of `HOST`.
 fn edge(page: &Page, selector: &str, name: &str) -> f64 {
     let script = "const [outer, inner] = arguments[0].split(' >> ');

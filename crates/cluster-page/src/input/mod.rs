@@ -5,6 +5,7 @@ pub(super) mod dispatch;
 pub(super) mod drops;
 mod examples;
 pub(super) mod field;
+mod hand_over;
 pub(super) mod link;
 pub(super) mod menu;
 pub(super) mod ring_pages;

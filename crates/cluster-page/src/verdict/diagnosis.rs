@@ -122,6 +122,9 @@ impl ClusterSession {
         if inputs.is_empty() {
             return None;
         }
+        if let Some((draft, report)) = self.raw_log_report.read().as_ref().zip(log_report.as_deref()) {
+            inputs.faults = draft.faults(report, &environment, &configs);
+        }
         inputs.unread = self.unread_files(have_logs_stopped);
         inputs.are_logs_unrelated =
             self.raw_log_report.read().as_ref().is_some_and(|draft| draft.is_unrelated(may_be_unrelated));

@@ -1,23 +1,32 @@
 //! A command to copy, with boxes for the user's own names. A change in one box fills all commands.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use leptos::ev::{FocusEvent, KeyboardEvent};
 use leptos::html::Span;
 use leptos::prelude::*;
 use ringside_browser::browser;
+use ringside_components::page::PageContext;
 
-use super::prose::CopyButton;
 use crate::session::ClusterSession;
 
 /// A command and its Copy button. Each whole word that is a key of `guesses` becomes a box that starts with the guess.
 pub(crate) fn command_view(command: &str, guesses: &[(&'static str, String)]) -> impl IntoView + use<> {
+    later_command_view(command, guesses, &mut BTreeSet::new())
+}
+
+/// Tab only stops at the first box for each name. `earlier` has the names of the boxes so far.
+pub(crate) fn later_command_view(
+    command: &str,
+    guesses: &[(&'static str, String)],
+    earlier: &mut BTreeSet<&'static str>,
+) -> impl IntoView + use<> {
     let own_names = expect_context::<ClusterSession>().own_names;
     let parts = split_at_names(command, guesses);
 
     let part_view = |part: &Part| match part {
         Part::Text(text) => text.clone().into_any(),
-        Part::Name(name) => name_box(name.clone(), own_names).into_any(),
+        Part::Name(name) => name_box(name.clone(), earlier.insert(name.key), own_names).into_any(),
     };
     let content = parts.iter().map(part_view).collect_view();
 
@@ -30,6 +39,22 @@ pub(crate) fn command_view(command: &str, guesses: &[(&'static str, String)]) ->
         <pre tabindex="0" aria-label="Command">{content}</pre>
         <CopyButton text=edited />
     }
+}
+
+#[component]
+fn CopyButton(#[prop(into)] text: Signal<String>) -> impl IntoView {
+    let page = expect_context::<PageContext>();
+    let copy = move |_| page.copy_to_clipboard(text.get_untracked(), "Select the text and copy it.");
+    view! { <button type="button" data-testid="copy-command" on:click=copy>"Copy"</button> }
+}
+
+/// The command as its boxes show it.
+pub(crate) fn with_own_names(
+    command: &str,
+    guesses: &[(&'static str, String)],
+    own_names: &BTreeMap<String, String>,
+) -> String {
+    split_at_names(command, guesses).iter().map(|part| part.text(own_names)).collect()
 }
 
 enum Part {
@@ -92,7 +117,7 @@ fn split_at_names(command: &str, guesses: &[(&'static str, String)]) -> Vec<Part
     parts
 }
 
-fn name_box(name: Name, own_names: RwSignal<BTreeMap<String, String>>) -> impl IntoView {
+fn name_box(name: Name, is_first: bool, own_names: RwSignal<BTreeMap<String, String>>) -> impl IntoView {
     let key = name.key;
     let node = NodeRef::<Span>::new();
     let current = Memo::new(move |_| name.text(&own_names.read()).to_owned());
@@ -139,7 +164,7 @@ fn name_box(name: Name, own_names: RwSignal<BTreeMap<String, String>>) -> impl I
     view! {
         <span class="own-name" role="textbox" contenteditable="plaintext-only" autocapitalize="off" spellcheck="false"
             aria-label=format!("Your {}", key.to_lowercase().replace('_', " "))
-            node_ref=node prop:textContent=current.get_untracked()
+            tabindex=if is_first { "0" } else { "-1" } node_ref=node prop:textContent=current.get_untracked()
             on:beforeinput=refuse_other_keys on:keydown=refuse_enter on:input=store on:blur=refill></span>
     }
 }

@@ -1,7 +1,6 @@
 //! Renders sentences with inline code, commands to copy, and lists with a "Show more" button.
 
 use leptos::prelude::*;
-use ringside_components::page::PageContext;
 use ringside_engine::base::markdown::{TextSpan, parse_spans};
 use ringside_finding::prose::{Passage, split_into_passages};
 
@@ -48,13 +47,6 @@ pub(crate) fn CommandBlock(
     #[prop(optional)] guesses: Vec<(&'static str, String)>,
 ) -> impl IntoView {
     view! { <div class="command">{command_view(&command, &guesses)}</div> }
-}
-
-#[component]
-pub(crate) fn CopyButton(#[prop(into)] text: Signal<String>) -> impl IntoView {
-    let page = expect_context::<PageContext>();
-    let copy = move |_| page.copy_to_clipboard(text.get_untracked(), "Select the text and copy it.");
-    view! { <button type="button" data-testid="copy-command" on:click=copy>"Copy"</button> }
 }
 
 /// A list that initially shows `initial_count` items. Each click on "Show more" adds ten times that number.

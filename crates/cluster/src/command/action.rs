@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::platform::{is_valid_address, is_valid_namespace, is_valid_pod_name, safe_name_or};
 
-/// What a command finds out. Only `Forget` and `OrphanPods` change anything.
+/// What a command finds out. Only `Forget`, `Restart` and `OrphanPods` change anything.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Action {
@@ -84,6 +84,7 @@ pub enum Action {
 
     /// Removes the command's instance from the ingester ring, through the command's pod or address.
     Forget,
+    Restart,
     /// Deletes StatefulSets, and leaves their pods running.
     OrphanPods,
 }
@@ -150,7 +151,7 @@ impl Action {
 }
 
 impl Command {
-    pub(crate) fn with_pod(self, pod: &str) -> Self {
+    pub fn with_pod(self, pod: &str) -> Self {
         Self { pod: valid(pod, is_valid_pod_name), ..self }
     }
 
@@ -165,6 +166,10 @@ impl Command {
 
     pub fn with_address(self, address: &str) -> Self {
         Self { address: valid(address, is_valid_address), ..self }
+    }
+
+    pub const fn port(&self) -> Option<u16> {
+        self.port
     }
 
     pub fn with_port(self, port: Option<u16>) -> Self {

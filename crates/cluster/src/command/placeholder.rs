@@ -8,7 +8,7 @@ use super::environment::Environment;
 use crate::platform::PLACEHOLDER_PREFIX;
 
 impl Command {
-    pub(crate) fn from_placeholder(placeholder: &str) -> Option<Self> {
+    pub fn from_placeholder(placeholder: &str) -> Option<Self> {
         let mut words = placeholder.strip_prefix(PLACEHOLDER_PREFIX)?.split(' ');
         let action = serde_json::from_value::<Action>(Value::from(words.next()?)).ok()?;
         words.try_fold(Self::from(action), |command, argument| match argument.split_once('=')? {

@@ -55,6 +55,24 @@ impl Command {
     }
 }
 
+impl Environment {
+    /// A command that only Kubernetes has, from the words after `kubectl -n NAMESPACE`.
+    pub fn kubectl(&self, arguments: &str) -> Option<String> {
+        let executable = match self.runtime? {
+            Runtime::Kubernetes => "kubectl",
+            Runtime::OpenShift => "oc",
+            _ => return None,
+        };
+        let namespace = self.namespace.as_deref().filter(|name| is_valid_namespace(name));
+
+        Some(format!(
+            "{} -n {} {arguments}",
+            with_cluster_flags(executable, self),
+            namespace.unwrap_or("NAMESPACE")
+        ))
+    }
+}
+
 impl Renderer<'_> {
     fn render(&self) -> Option<String> {
         use LogRange::{BeforeRestart, Last, Whole};
@@ -160,6 +178,7 @@ impl Renderer<'_> {
                 "{cli} get --raw \"/api/v1/nodes/$({scoped} get pod {pod} -o 'jsonpath={{.spec.nodeName}}')/proxy/metrics\" \
                  | grep kubelet_volume_stats_available_bytes"
             ),
+            Action::Restart => format!("{scoped} delete pod {pod}"),
             Action::OrphanPods => {
                 let workloads = &self.command.workloads;
                 let names = if workloads.is_empty() { "NAME".to_owned() } else { workloads.join(" ") };
@@ -183,6 +202,7 @@ impl Renderer<'_> {
             Action::ListEvents => format!("{cli} events --since 1h --until 0s"),
             Action::ListUsage => format!("{cli} stats --no-stream"),
             Action::Describe => format!("{cli} inspect --format '{{{{json .State}}}}' {container}"),
+            Action::Restart => format!("{cli} restart {container}"),
             Action::Usage => format!("{cli} stats --no-stream {container}"),
             Action::MemoryLimit => format!("{cli} inspect --format '{{{{.HostConfig.Memory}}}}' {container}"),
             Action::DiskSpace => {
@@ -200,6 +220,7 @@ impl Renderer<'_> {
                 format!("systemctl status {unit}")
             }
             Action::MemoryLimit => format!("systemctl show -p MemoryMax {unit}"),
+            Action::Restart => format!("systemctl restart {unit}"),
             Action::DiskSpace | Action::ListVolumes => "df -h".to_owned(),
             _ => return None,
         })

@@ -16,11 +16,12 @@ use ringside_engine::dskit::ring::DisplayedState;
 use ringside_engine::loki::service::Availability;
 use ringside_finding::FindingKind;
 
-use super::ClusterInputs;
 use super::live::healthy_lead;
 use super::steady::{SteadyVerdict, urgency};
+use super::{ClusterInputs, steps};
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::{ClusterDiagnosis, Finding, NextStep, RingAssumptions, Verdict};
+use crate::runbook::Steps;
 
 const RING_HEALTHY: &str = "Ring healthy";
 const UNASKED_CAVEAT: &str = "Every ingester is ACTIVE and has a recent heartbeat. Not all of them were asked, so one \
@@ -112,6 +113,7 @@ pub struct Assessment {
     /// Whether the latest responses look better than `diagnosis`, but haven't done so for long.
     pub is_held: bool,
     pub diagnosis: ClusterDiagnosis,
+    pub steps: Steps,
     /// Between rings, logs and configurations.
     pub contradictions: Vec<ConfigFinding>,
     /// The ring settings to draw with.
@@ -156,16 +158,22 @@ impl ClusterInputs<'_> {
         let skips_logs = self.skips_logs();
         let census = self.census.clone();
 
-        let result = self.diagnose_with(&assumptions, now);
-        let mut diagnosis = result.situation;
+        let (result, mut steps) = self.check(&assumptions);
+        let mut diagnosis = result.situation.clone();
         wait_for_unasked_pods(&mut diagnosis, coverage);
         let latest_verdict = urgency(&diagnosis);
+        let mut held_steps = None;
         if let Some(steady) = steady {
             if census.watched.has_separate_copies() {
                 steady.confirm_disagreement();
             }
             let kept = steady.postpone(&diagnosis, &census.watched, now);
             diagnosis = kept.unwrap_or_else(|| steady.update(diagnosis, census.request_counts(), now));
+            steady.remember_steps(&result.situation, &steps);
+            held_steps = steady.steps_for(&diagnosis);
+        }
+        if diagnosis != result.situation {
+            steps = held_steps.unwrap_or_else(|| steps::of_changed(&diagnosis));
         }
 
         let top = diagnosis.findings.first();
@@ -199,6 +207,7 @@ impl ClusterInputs<'_> {
             are_steps_optional: healthy_lead(&diagnosis).is_some(),
             is_held: urgency(&diagnosis).is_more_urgent_than(latest_verdict) && !census.watched.awaits_rings,
             diagnosis,
+            steps,
             contradictions: result.together,
             assumptions: drawn_assumptions,
             process_states,

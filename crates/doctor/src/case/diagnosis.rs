@@ -13,14 +13,16 @@ use ringside_finding::{Basis, Diagnostic, FindingKind, Stage, Step, Verdict};
 
 use super::cross_check::{LogFacts, RingObservation};
 use super::live::healthy_lead;
+use super::steps::{self, StepInputs};
 use super::{ClusterInputs, config_causes, cross_check, unknown_lines};
 use crate::input::file::is_named_like_dump;
 use crate::logs::{LogReport, proves_cause, strip_random_suffix};
-use crate::rings::conclusion::conclude;
+use crate::rings::conclusion::{Conclusion, conclude};
 use crate::rings::facts::names::PodNames;
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::facts::recent_logs::wrong_join_address;
 use crate::rings::{ClusterDiagnosis, Finding, ProcessEvidence, RingAssumptions};
+use crate::runbook::Steps;
 
 /// The diagnosis of a cluster, and the contradictions between its inputs.
 #[derive(Debug, Clone, PartialEq)]
@@ -36,7 +38,7 @@ pub(super) fn check_all(
     inputs: &ClusterInputs<'_>,
     assumptions: &RingAssumptions,
     log: Option<&LogReport>,
-) -> CheckResult {
+) -> (CheckResult, Steps) {
     let ClusterInputs { witnesses: processes, configs, census, unread, .. } = inputs;
     let config_reports: Vec<_> = configs.iter().map(|config| &config.examined).collect();
     // Its configurations are those that the processes run, so the rings cannot contradict them.
@@ -98,7 +100,8 @@ pub(super) fn check_all(
         .chain(differences)
         .chain(unread_files(unread.iter().chain(&census.damaged_files).collect()))
         .chain(unread_configs(&census.unread_configs, processes));
-    let (mut diagnosis, is_all_clear) = conclude(&evidence, configs.len(), from_files);
+    let Conclusion { mut diagnosis, is_calm: is_all_clear, incident } =
+        conclude(&evidence, configs.len(), from_files);
     let looks_healthy = !diagnosis.verdict.needs_attention() || healthy_lead(&diagnosis).is_some();
     // A live check reads the logs unasked, and sees for itself whether requests work.
     if !is_live
@@ -152,7 +155,11 @@ pub(super) fn check_all(
     let is_already_reported = diagnosis.findings.iter().any(is_past_log_finding);
     contradictions.retain(|finding| !is_already_reported || finding.rule != "LOG-PAST");
     sort::by_key(&mut contradictions, |finding| Verdict::from(finding.severity));
-    CheckResult { situation: diagnosis, together: contradictions }
+
+    let (incident, faults, has_config) = (incident.as_ref(), &inputs.faults[..], !configs.is_empty());
+    let steps =
+        steps::choose(&mut diagnosis, StepInputs { evidence: &evidence, incident, faults, has_config });
+    (CheckResult { situation: diagnosis, together: contradictions }, steps)
 }
 
 /// Names a configuration that was read at an address after its pod. Those go first, so that a finding names them.

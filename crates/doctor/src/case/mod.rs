@@ -13,8 +13,7 @@ pub mod live;
 pub mod report;
 #[doc(hidden)]
 pub mod steady;
-#[doc(hidden)]
-pub mod steps;
+mod steps;
 mod unknown_lines;
 
 use std::borrow::Cow;
@@ -33,10 +32,11 @@ pub use super::input::file::UnusableInput;
 use super::input::kind::{InputKind, as_excerpt};
 use super::input::unsupported::UnsupportedInput;
 use super::input::{archive, file};
-use super::logs::{LineVerdicts, LogAnalyzer, LogReport, ObservedLine};
+use super::logs::{LineVerdicts, LogAnalyzer, LogReport, LoggedFault, ObservedLine};
 use super::rings::facts::background::PodCensus;
 use super::rings::facts::gather;
 use super::rings::{ProcessEvidence, RingAssumptions, detect_environment};
+use super::runbook::Steps;
 
 /// The endpoint responses, logs and configs of one cluster.
 #[derive(Default)]
@@ -51,6 +51,9 @@ pub struct ClusterInputs<'a> {
     log_analyzer: Option<LogAnalyzer<'static>>,
     /// The report on logs that the caller has already analyzed.
     log_report: Option<&'a LogReport>,
+    /// The runbooks of the logs' incidents. A caller with its own report sets them.
+    #[doc(hidden)]
+    pub faults: Vec<LoggedFault>,
     census: PodCensus,
     /// The names of the inputs that may matter, but couldn't be read.
     #[doc(hidden)]
@@ -234,7 +237,13 @@ impl<'a> ClusterInputs<'a> {
 
     /// Like `diagnose`, and also returns the reports on the logs and the configs. They hold the findings that
     /// don't affect the verdict.
-    pub fn diagnose_in_full(mut self, now: WallTime) -> (CheckResult, report::InputsReport) {
+    pub fn diagnose_in_full(self, now: WallTime) -> (CheckResult, report::InputsReport) {
+        let (result, report, _) = self.diagnose_with_steps(now);
+        (result, report)
+    }
+
+    #[doc(hidden)]
+    pub fn diagnose_with_steps(mut self, now: WallTime) -> (CheckResult, report::InputsReport, Steps) {
         for pages in self.witnesses.iter_mut().filter_map(|process| process.answer.as_mut().ok()) {
             pages.note_local_time(now);
         }
@@ -242,18 +251,24 @@ impl<'a> ClusterInputs<'a> {
         self.finish_configs();
         let log = self.finish_logs().or_else(|| self.log_report.cloned());
         let log = if self.skips_logs() { None } else { log };
-        let result = diagnosis::check_all(&self, &self.assumptions(), log.as_ref());
+        let (result, steps) = diagnosis::check_all(&self, &self.assumptions(), log.as_ref());
         let report = report::InputsReport {
             log,
             configs: self.configs.into_owned(),
             together: result.together.clone(),
         };
-        (result, report)
+        (result, report, steps)
     }
 
     /// Diagnoses the cluster with explicit ring settings, such as those the user entered. Unlike `diagnose`,
     /// it doesn't compare the processes' clocks with the reader's.
-    pub fn diagnose_with(mut self, assumptions: &RingAssumptions, _now: WallTime) -> CheckResult {
+    pub fn diagnose_with(self, assumptions: &RingAssumptions, _now: WallTime) -> CheckResult {
+        self.check(assumptions).0
+    }
+
+    /// Like `diagnose_with`, and also returns the steps.
+    #[doc(hidden)]
+    pub fn check(mut self, assumptions: &RingAssumptions) -> (CheckResult, Steps) {
         self.identify_processes();
         self.finish_configs();
         let new_log_report = self.finish_logs();
@@ -271,7 +286,17 @@ impl<'a> ClusterInputs<'a> {
             draft.unread_files.iter().filter(|name| !self.possibly_unrelated.contains(*name)).cloned(),
         );
         self.are_logs_unrelated = draft.is_unrelated(|name| self.possibly_unrelated.contains(name));
-        (config_causes::render_with_configs(draft, &known, &self.configs), verdicts)
+
+        let environment = known.clone().or(&draft.environment);
+        let report = config_causes::render_with_configs(draft.clone(), &known, &self.configs);
+        self.faults = draft.faults(&report, &environment, &self.configs);
+        (report, verdicts)
+    }
+
+    /// The steps for the report that `decode` has returned.
+    #[doc(hidden)]
+    pub fn steps_for(&self, report: &LogReport) -> Steps {
+        diagnosis::check_all(self, &self.assumptions(), Some(report)).1
     }
 
     /// A project's folder gets the same answer as its configurations alone.

@@ -12,7 +12,8 @@ use ringside_finding::{Diagnostic, Finding, FindingKind, Step};
 
 use super::live::healthy_lead;
 use crate::rings::facts::watched::Watched;
-use crate::rings::{ClusterDiagnosis, Verdict};
+use crate::rings::{ClusterDiagnosis, NextStep, Verdict};
+use crate::runbook::Steps;
 
 /// Bridges the time between two heartbeats, and usually that between two pods of a rollout.
 pub const HOLD: Duration = Duration::from_secs(30);
@@ -47,12 +48,24 @@ pub struct SteadyVerdict {
     recent: BTreeMap<Gravity, Sighting>,
     unread_since: Option<WallTime>,
     shown: Option<ClusterDiagnosis>,
+    /// The latest steps for each verdict, with the first step that they go with.
+    steps: BTreeMap<Verdict, (NextStep, Steps)>,
 }
 
 impl SteadyVerdict {
     /// The answers of a gateway have to alternate for a while before they count as a disagreement at all.
     pub(super) const fn confirm_disagreement(&mut self) {
         self.disagrees_since = Some(WallTime::from_unix_secs(0));
+    }
+
+    pub(super) fn remember_steps(&mut self, latest: &ClusterDiagnosis, steps: &Steps) {
+        self.steps.insert(latest.verdict, (latest.first.clone(), steps.clone()));
+    }
+
+    /// A diagnosis that is held keeps its steps.
+    pub(super) fn steps_for(&self, shown: &ClusterDiagnosis) -> Option<Steps> {
+        let (_, steps) = self.steps.get(&shown.verdict).filter(|(first, _)| *first == shown.first)?;
+        Some(steps.clone()).filter(|steps| steps.runbook.is_some())
     }
 
     /// Returns the diagnosis to show.

@@ -30,7 +30,7 @@ pub fn diagnose_all(
     let config_findings = config_findings.filter(|finding| finding.verdict == Verdict::Act);
     let evidence = ClusterEvidence::new(processes, assumptions, log_report)
         .with_background(PodCensus::default(), configs);
-    conclude(&evidence, configs.len(), config_findings).0
+    conclude(&evidence, configs.len(), config_findings).diagnosis
 }
 
 /// Cross-checks one config, ring and log. Returns the most severe findings first.

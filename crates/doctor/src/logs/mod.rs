@@ -23,8 +23,6 @@ pub use analysis::ObservedLine;
 pub(super) use analysis::process::strip_random_suffix;
 pub use analysis::rating::LineVerdicts;
 pub(super) use cause::CauseKind;
-#[doc(hidden)]
-pub use cause::symptoms::OpenCauses;
 pub(super) use cause::symptoms::proves_cause;
 pub use decoder::LogAnalyzer;
 pub use model::{
@@ -33,6 +31,8 @@ pub use model::{
 };
 pub(super) use parse::fields::cluster_label;
 pub(super) use parse::stream::GZIP_MAGIC;
+#[doc(hidden)]
+pub use report::fault::LoggedFault;
 pub(super) use report::headline::LogHeadline;
 pub use secrets::{is_secret_name, mask_line};
 pub use timestamp::LogTime;

@@ -7,26 +7,33 @@ use ringside_finding::{Basis, Diagnostic, FindingKind as Kind, Verdict, rank};
 use super::membership::transient;
 use super::membership::upgrade::UpgradeState;
 use super::{ClusterDiagnosis, are_all_benign, checks, from_logs, installation};
+use crate::logs::Incident;
 use crate::rings::ProcessEvidence;
 use crate::rings::facts::names::PodNames;
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::wording::{agree, fetch_all_rings_step};
 
-/// `from_files` are the diagnostics about configurations and unread files. Also returns whether the responses
-/// alone show nothing wrong, while no recent log shows failing requests.
+pub(crate) struct Conclusion {
+    pub(crate) diagnosis: ClusterDiagnosis,
+    /// Whether the responses alone show nothing wrong, while no recent log shows failing requests.
+    pub(crate) is_calm: bool,
+    /// The incident that the finding from the logs is about.
+    pub(crate) incident: Option<Incident>,
+}
+
+/// `from_files` are the diagnostics about configurations and unread files.
 pub(crate) fn conclude<'a>(
     evidence: &'a ClusterEvidence<'a>,
     config_count: usize,
     from_files: impl IntoIterator<Item = Diagnostic<'a>>,
-) -> (ClusterDiagnosis, bool) {
+) -> Conclusion {
     let mut found = checks::run(evidence);
     let upgrade = UpgradeState::of(evidence);
     let is_calm = upgrade.is_none()
         && are_all_benign(found.iter().map(|it| (it.kind, it.verdict)))
         && !evidence.log_failures.do_requests_fail();
-    if let Some(log) = evidence.log {
-        from_logs::add_log_findings(log, evidence, upgrade.as_ref(), &mut found);
-    }
+    let incident =
+        evidence.log.and_then(|log| from_logs::add_log_findings(log, evidence, upgrade.as_ref(), &mut found));
     match upgrade {
         Some(upgrade) => upgrade.add_to(evidence, &mut found),
         None => found.extend(installation::just_started(evidence)),
@@ -57,7 +64,7 @@ pub(crate) fn conclude<'a>(
         found
             .retain(|diagnostic| (diagnostic.kind, diagnostic.verdict) != (Kind::Requests, Verdict::Healthy));
     }
-    (word(evidence, found, config_count), is_calm)
+    Conclusion { diagnosis: word(evidence, found, config_count), is_calm, incident }
 }
 
 fn word(evidence: &ClusterEvidence<'_>, found: Vec<Diagnostic<'_>>, config_count: usize) -> ClusterDiagnosis {

@@ -44,13 +44,14 @@ pub(super) fn shows_successful_start(report: &LogReport) -> bool {
     has_event(LogEventKind::Up) && !has_event(LogEventKind::Crashed)
 }
 
-/// Adds a finding for what the logs show about now, and one line for each outage that is over.
+/// Adds a finding for what the logs show about now, and one line for each outage that is over. Returns the
+/// incident that the former is about.
 pub(super) fn add_log_findings<'a>(
     report: &'a LogReport,
     evidence: &'a ClusterEvidence<'a>,
     upgrade: Option<&UpgradeState<'_>>,
     findings: &mut Vec<Diagnostic<'a>>,
-) {
+) -> Option<Incident> {
     let is_join_settled = join::settle(report, evidence, findings);
     let unsettled = report.incidents.iter().filter(|incident| !(is_join_settled && join::is_open(incident)));
     // The log can only guess why the ring is empty.
@@ -68,12 +69,11 @@ pub(super) fn add_log_findings<'a>(
         return add_current(Cow::Borrowed(report), evidence, findings);
     }
     let remaining = report.with_incidents(current);
-    if !(is_join_settled && remaining.has_no_problem()) {
-        add_current(Cow::Owned(remaining), evidence, findings);
-    }
+    let is_settled = is_join_settled && remaining.has_no_problem();
+    let reported = if is_settled { None } else { add_current(Cow::Owned(remaining), evidence, findings) };
     // During an outage, the past only distracts.
     if findings.iter().any(|finding| finding.verdict == Verdict::Act) {
-        return;
+        return reported;
     }
     // A log takes a pod that has gone quiet for a killed one.
     let is_refuted = |incident: &Incident| {
@@ -110,6 +110,7 @@ pub(super) fn add_log_findings<'a>(
             }
         }));
     }
+    reported
 }
 
 /// Whether the finding about the upgrade covers an incident. Pods that go away leave failed connections behind.
@@ -132,20 +133,21 @@ fn add_current<'a>(
     report: Cow<'a, LogReport>,
     evidence: &'a ClusterEvidence<'a>,
     findings: &mut Vec<Diagnostic<'a>>,
-) {
+) -> Option<Incident> {
     let has_urgent_finding = findings.iter().any(|finding| finding.verdict == Verdict::Act);
     if report.has_no_problem() && !evidence.processes.is_empty() {
-        return;
+        return None;
     }
     let verdict = if is_harmless(&report) { Verdict::Harmless } else { report.verdict() };
     let top_incident = report.incidents.first();
     if top_incident.is_some_and(|top_incident| merge_if_covered(top_incident, evidence, findings)) {
-        return;
+        return None;
     }
     // A log ranks trouble at the start first, even if a scale-down came after it.
     let mut latest = report.incidents.iter().filter(|it| top_incident.is_some_and(|top| it.last >= top.last));
     if let Some(problem) = latest.find_map(|incident| installation::scaled_away(evidence, incident)) {
-        return findings.push(problem);
+        findings.push(problem);
+        return None;
     }
     let incident_needing_rings =
         top_incident.filter(|top_incident| top_incident.asks_rings || top_incident.waits_for_rings);
@@ -154,7 +156,7 @@ fn add_current<'a>(
         && incident_needing_rings
             .is_some_and(|it| !Catalogue::embedded().has_own_step(&it.id) && !is_settled_by_own_ring(it));
     if incident_needing_rings.is_some() && !evidence.views.is_empty() && has_urgent_finding {
-        return;
+        return None;
     }
     let is_deferrable = has_role(top_incident, EntryRole::Later) && !evidence.log_failures.do_requests_fail();
     let deferred_verdict = if evidence.views.is_empty() { Verdict::CantTell } else { Verdict::Harmless };
@@ -209,7 +211,9 @@ fn add_current<'a>(
                 .retain(|it| (it.kind, it.verdict) != (Kind::Requests, verdict) || !it.subjects.is_empty());
         }
     }
+    let reported = top_incident.filter(|top| top.verdict().needs_attention()).cloned();
     findings.push(diagnostic.describe(move |text| describe(text, &report, evidence, awaits_rings)));
+    reported
 }
 
 /// Whether the log is of one process and shows nothing wrong, so that nothing points to the rings of others.

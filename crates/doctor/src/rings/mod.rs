@@ -22,6 +22,7 @@ pub(crate) mod membership;
 mod other_rings;
 mod pods;
 mod requests;
+mod runbook_evidence;
 #[cfg(test)]
 mod tests;
 mod wording;

@@ -68,18 +68,6 @@ impl Observation<'_> {
     }
 }
 
-impl ClusterView {
-    /// The entries that are UNHEALTHY, and whose pods aren't known to respond.
-    pub fn unhealthy(&self) -> Vec<&str> {
-        if let LivePicture::Pods(cluster) = &self.picture {
-            let pods = cluster.pods.iter().filter(|pod| matches!(pod.condition, Condition::Unhealthy { .. }));
-            return pods.map(|pod| &*pod.member.name).collect();
-        }
-        let entries = self.ring.entries.iter().filter(|entry| entry.state == DisplayedState::Unhealthy);
-        entries.map(|entry| &*entry.member.name).collect()
-    }
-}
-
 /// How pushes and queries fare, for the status rows as for the picture and the lanes.
 pub fn request_levels(assessment: &Assessment) -> [RequestLevel; 2] {
     // With a single copy there never is a spare, and a warning that can't end would only be noise.

@@ -136,7 +136,9 @@ fn a_check_that_mentions_a_ring_endpoint_is_marked_as_answered_by_rings() {
     };
     let catalogue = Catalogue::embedded();
     for (index, entry) in catalogue.entries.iter().enumerate() {
-        let entry_checks = [(&entry.check, entry.asks_rings), (&entry.until, entry.waits_for_rings)];
+        // A runbook says by itself which of its steps a ring answers.
+        let is_marked = entry.asks_rings || catalogue.page_of(&entry.id).is_some();
+        let entry_checks = [(&entry.check, is_marked), (&entry.until, entry.waits_for_rings)];
         let rule_checks =
             catalogue.rules(index).filter_map(|rule| Some((rule.check.as_ref()?, rule.asks_rings)));
         for (text, is_marked) in entry_checks.into_iter().chain(rule_checks) {

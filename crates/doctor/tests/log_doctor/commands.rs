@@ -37,7 +37,7 @@ fn assert_suggests(texts: &[&str], command: &str) {
 fn a_list_of_pods_gives_the_platform_to_the_steps_for_a_log() {
     assert_suggests(
         &[OC_PODS, NO_INTERFACE],
-        "`kubectl -n logs debug POD -it --image=busybox --profile=restricted -- ip addr`",
+        "\nkubectl -n logs debug POD -it --image=busybox --profile=restricted -- ip addr\n",
     );
     assert_suggests(&["Last State: Terminated Reason: OOMKilled", OC_PODS], "`oc -n logs adm top pod`");
     assert_suggests(&[DOCKER_PS, FAILED_SERVICE], "`docker logs CONTAINER 2>&1 | grep level=error | head`");
@@ -46,11 +46,11 @@ fn a_list_of_pods_gives_the_platform_to_the_steps_for_a_log() {
 #[test]
 fn a_log_shows_its_platform_by_its_prompt_or_its_prefixes() {
     for (prefix, command) in [
-        ("$ kubectl logs write-1 -n tools\n", "`kubectl -n tools debug write-1 "),
-        ("$ podman logs loki\n", "`podman run --rm --network container:loki "),
-        ("[pod/write-1/loki] ", "`kubectl -n NAMESPACE debug write-1 "),
+        ("$ kubectl logs write-1 -n tools\n", "\nkubectl -n tools debug write-1 "),
+        ("$ podman logs loki\n", "\npodman run --rm --network container:loki "),
+        ("[pod/write-1/loki] ", "\nkubectl -n NAMESPACE debug write-1 "),
         ("loki-1  | ", "--network container:$(docker ps -lq -f 'name=loki-1$') "),
-        ("Dec 26 05:00:00 host loki[12]: ", "`ip addr`"),
+        ("Dec 26 05:00:00 host loki[12]: ", "\nip addr"),
     ] {
         assert_suggests(&[&format!("{prefix}{NO_INTERFACE}")], command);
     }

@@ -180,7 +180,7 @@ fn startup_failures_are_reported_with_their_specific_reason() {
         )
     };
     assert_needs_action(&port_in_use("10.0.0.1 10.0.0.1"), "exit", &["10.0.0.1", "-memberlist.bind-addr"]);
-    assert_needs_action(&port_in_use("10.0.0.1 127.0.0.1"), "A23", &["`ss -ltnp`"]);
+    assert_needs_action(&port_in_use("10.0.0.1 127.0.0.1"), "A23", &["ss -ltnp"]);
 }
 
 #[test]

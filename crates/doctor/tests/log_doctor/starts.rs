@@ -219,7 +219,7 @@ fn a_nested_error_determines_the_first_step() {
     );
     let foreign_label_line =
         "level=error msg=\"discarding stream with unacceptable label \\\"dev\\\": from=10.0.0.9:51420\"";
-    assert_report(&analyze_log(foreign_label_line), Urgency::Wait, "B21", &["10.0.0.9:51420"]);
+    assert_report(&analyze_log(foreign_label_line), Urgency::Wait, "B21", &["Find the pod at 10.0.0.9"]);
     let not_ready = "found an existing instance(s) with a problem in the ring, this instance cannot become ready until this problem is resolved";
     assert_cases(Urgency::Act, &[(not_ready, "E01", &["ingester.autoforget_unhealthy"])]);
     let timestamped =

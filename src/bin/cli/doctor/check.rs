@@ -11,6 +11,7 @@ use ringside::doctor::rings::ClusterDiagnosis;
 use ringside::whatif::WhatIfQuery;
 use ringside_config::upgrade_loss::UpgradeLoss;
 use ringside_doctor::case::live::log_file_names;
+use ringside_doctor::runbook::Steps;
 use ringside_whatif::cluster::reading::read_manifests_of;
 use ringside_whatif::survives::summary::Summary;
 
@@ -167,7 +168,8 @@ fn diagnose(files: &[&str], mut snapshot: Snapshot) -> Result<Diagnosed, InputEr
     let manifests = read_manifests_of(&sources);
     let sources: Vec<_> =
         sources.into_iter().map(|(name, text)| (name.to_owned(), text.to_owned())).collect();
-    let (mut result, report) = cluster_inputs.diagnose_in_full(input::system_now());
+    let (mut result, report, mut steps) = cluster_inputs.diagnose_with_steps(input::system_now());
+    let first_step = result.situation.first.clone();
     let has_only_configs = !has_processes && report.log.is_none();
     if let Some(loss) = manifests.as_ref().and_then(UpgradeLoss::of_manifests) {
         result.situation.add_upgrade_loss(&loss, has_only_configs);
@@ -201,9 +203,14 @@ fn diagnose(files: &[&str], mut snapshot: Snapshot) -> Result<Diagnosed, InputEr
     if let Some(verdict) = result.situation.ring_verdict().filter(|_| snapshot.is_from_kubernetes) {
         snapshot.mark_ring(verdict);
     }
+    // Another finding has taken the lead.
+    if result.situation.first != first_step {
+        steps = Steps::default();
+    }
     Ok(Diagnosed {
         result,
         report,
+        steps,
         has_only_configs,
         has_processes,
         skipped_files,

@@ -19,10 +19,12 @@ use ringside::doctor::logs::catalogue::Catalogue;
 use ringside::doctor::logs::report::markdown;
 use ringside::doctor::logs::{Incident, LineVerdicts, LogReport, ObservedLine, Omissions, RelatedLines};
 use ringside_doctor::case::live::has_unread_input;
+use ringside_doctor::runbook::Steps;
 use serde::Serialize;
 
 use super::blocks::{add_advice, add_row, add_scenario, add_title, join_reports, row_prefix, verdict_style};
 use super::report::{format_diagnosis, to_outcome};
+use super::steps::add_steps;
 use crate::CommandOutcome;
 use crate::input::{self, InputError};
 use crate::terminal::{self, BufferedStdout, json_line};
@@ -38,6 +40,9 @@ const NO_INDEX: u32 = u32::MAX;
 
 /// The maximum number of unrecognised log lines that the text output lists.
 const MAX_UNKNOWN_LINES: usize = 10;
+
+/// The maximum number of further incidents that a terminal lists.
+const MAX_TITLES: usize = 4;
 
 /// Read logs and say whether to ignore, check, wait or act.
 #[derive(Args)]
@@ -133,12 +138,14 @@ impl DecodeCommand {
         unusable_inputs.iter().for_each(|error| terminal::print_warning(&format!("not used: {error}")));
         // What the processes answer decides whether the logs' problems are over, so there is one verdict on all.
         if has_pages {
-            let (result, report) = inputs.diagnose_in_full(input::system_now());
-            let mut document = format_diagnosis(&result.situation);
-            let incidents = report.log.iter().flat_map(|log| &log.incidents);
-            incidents
-                .filter(|incident| !incident.routine)
-                .for_each(|incident| add_incident(&mut document, incident, &[]));
+            let (result, report, steps) = inputs.diagnose_with_steps(input::system_now());
+            let mut document = format_diagnosis(&result.situation, &steps);
+            let incidents = report.log.iter().flat_map(|log| &log.incidents).filter(|it| !it.routine);
+            if terminal::is_stdout_terminal() {
+                add_titles(&mut document, "In the log", incidents);
+            } else {
+                incidents.for_each(|incident| add_incident(&mut document, incident, &[]));
+            }
             return Ok((document, to_outcome(&result.situation)));
         }
         if !has_log && !reports.is_empty() {
@@ -154,7 +161,10 @@ impl DecodeCommand {
                 format_summary_line(&log_report).into()
             }
             None if self.markdown => markdown::render_markdown(&log_report).into(),
-            None => join_reports(reports.into_iter().chain([format_report(&log_report)])),
+            None => {
+                let report = format_report(&log_report, &inputs.steps_for(&log_report));
+                join_reports(reports.into_iter().chain([report]))
+            }
         };
         Ok((text, outcome))
     }
@@ -292,29 +302,15 @@ fn format_summary_line(log_report: &LogReport) -> String {
     json_line(&SummaryLineJson { summary })
 }
 
-fn format_report(log_report: &LogReport) -> Document {
+fn format_report(log_report: &LogReport, steps: &Steps) -> Document {
     let mut document = Document::default();
     let title = format!("{}: ", log_report.verdict.title().to_uppercase());
     let title = verdict_style(log_report.verdict.into()).span(title);
     document.styled([], [title, Style::Strong.span(&log_report.headline)]);
-    let needs_attention = matches!(log_report.verdict, Urgency::Act | Urgency::Look);
-    let first = match log_report.incidents.first() {
-        Some(incident) if needs_attention => &incident.check,
-        _ => "",
-    };
-    add_advice(&mut document, "First: ", first);
-    add_advice(&mut document, "Then: ", log_report.fix());
-    document.paragraph(&log_report.why);
-    log_report.avoid.iter().for_each(|avoid| document.paragraph(avoid));
-    let (routine_incidents, incidents): (Vec<_>, Vec<_>) =
-        log_report.incidents.iter().partition(|incident| incident.routine);
-    for incident in incidents {
-        add_incident(&mut document, incident, &[first, log_report.fix(), &log_report.why]);
-    }
-    if !routine_incidents.is_empty() {
-        let count: u64 = routine_incidents.iter().map(|incident| incident.count).sum();
-        let title = plural_without_separators(count as usize, "routine line");
-        add_title(&mut document, Verdict::Harmless, Verdict::Harmless.title(), &title);
+    if terminal::is_stdout_terminal() {
+        add_summary(&mut document, log_report, steps);
+    } else {
+        add_details(&mut document, log_report, steps);
     }
     if !log_report.unknown.is_empty() {
         document.blank_line();
@@ -340,6 +336,67 @@ fn format_report(log_report: &LogReport) -> Document {
     ));
     totals.left_out.notes().into_iter().for_each(|note| document.paragraph(note));
     document
+}
+
+/// What a person needs first: the steps, the reason, and a line for each other incident.
+fn add_summary(document: &mut Document, log_report: &LogReport, steps: &Steps) {
+    document.blank_line();
+    if steps.runbook.is_some() {
+        add_steps(document, steps);
+    } else if let Some(top) = log_report.incidents.first().filter(|top| top.verdict().needs_attention()) {
+        add_advice(document, "First: ", &top.check);
+        add_advice(document, "Then: ", log_report.fix());
+        log_report.avoid.iter().for_each(|avoid| document.paragraph(avoid));
+    }
+    document.item("Why: ", if steps.runbook.is_some() { &steps.reason } else { &log_report.why });
+
+    add_titles(document, "Also in the log", log_report.incidents.iter().skip(1).filter(|it| !it.routine));
+}
+
+fn add_titles<'i>(document: &mut Document, heading: &str, incidents: impl Iterator<Item = &'i Incident>) {
+    let incidents: Vec<_> = incidents.collect();
+    if incidents.is_empty() {
+        return;
+    }
+
+    document.blank_line();
+    document.heading(heading);
+    for incident in incidents.iter().take(MAX_TITLES) {
+        let label = format!("  [{}] ", incident.verdict.title().to_lowercase());
+        document
+            .styled([verdict_style(incident.verdict()).span(label)], [Style::Plain.span(&incident.title)]);
+    }
+    if let Some(count @ 1..) = incidents.len().checked_sub(MAX_TITLES) {
+        document.item("  ", format!("and {count} more"));
+    }
+    document.paragraph("Add `| less` for the lines and the advice of each.");
+}
+
+fn add_details(document: &mut Document, log_report: &LogReport, steps: &Steps) {
+    let top = log_report.incidents.first();
+    let needs_attention = matches!(log_report.verdict, Urgency::Act | Urgency::Look);
+    let mut shown = [top.filter(|_| needs_attention).map_or("", |top| &top.check), log_report.fix()];
+    if let Some(top) = top.filter(|_| steps.runbook.is_some()) {
+        // The explanation and the warning below say the same.
+        add_steps(document, &Steps { wait: None, avoid: None, ..steps.clone() });
+        shown = [&top.check, &top.fix];
+    } else {
+        add_advice(document, "First: ", shown[0]);
+        add_advice(document, "Then: ", shown[1]);
+    }
+    document.paragraph(&log_report.why);
+    log_report.avoid.iter().for_each(|avoid| document.paragraph(avoid));
+
+    let (routine_incidents, incidents): (Vec<_>, Vec<_>) =
+        log_report.incidents.iter().partition(|incident| incident.routine);
+    for incident in incidents {
+        add_incident(document, incident, &[shown[0], shown[1], &log_report.why]);
+    }
+    if !routine_incidents.is_empty() {
+        let count: u64 = routine_incidents.iter().map(|incident| incident.count).sum();
+        let title = plural_without_separators(count as usize, "routine line");
+        add_title(document, Verdict::Harmless, Verdict::Harmless.title(), &title);
+    }
 }
 
 /// Leaves out the texts that are `shown` above it.

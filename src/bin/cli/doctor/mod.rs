@@ -10,3 +10,4 @@ pub(crate) mod owner;
 mod report;
 pub(crate) mod ring;
 mod second_look;
+mod steps;

@@ -8,9 +8,11 @@ use ringside::doctor::case::{CheckResult, ClusterInputs};
 use ringside::doctor::config;
 use ringside::doctor::rings::{ClusterDiagnosis, Finding, NextStep, Verdict};
 use ringside_doctor::case::live::healthy_lead;
+use ringside_doctor::runbook::Steps;
 use serde_json::{Value, json};
 
 use super::blocks::{add_advice, add_scenario, join_reports, verdict_style};
+use super::steps::add_steps;
 use crate::CommandOutcome;
 use crate::input::{self, InputError};
 use crate::question::FilesQuestion;
@@ -21,6 +23,7 @@ use crate::terminal::check_list::{CheckLine, CheckStatus, format_check_list};
 pub(crate) struct Diagnosed {
     pub(crate) result: CheckResult,
     pub(crate) report: InputsReport,
+    pub(crate) steps: Steps,
     pub(crate) has_only_configs: bool,
     pub(crate) has_processes: bool,
     /// Files in folders and archives that are not endpoint responses, logs or configurations.
@@ -107,7 +110,7 @@ impl Diagnosed {
             document.heading(headline);
             document.blank_line();
         }
-        document.append(format_diagnosis(&result.situation));
+        document.append(format_diagnosis(&result.situation, &self.steps));
         if !self.note.is_empty() {
             document.paragraph(&self.note);
         }
@@ -220,8 +223,9 @@ fn add_other_findings(
 pub(crate) fn report_for_page(name: &str, page: &str) -> Result<(Document, CommandOutcome), InputError> {
     let mut inputs = ClusterInputs::default();
     inputs.add_page(name, page).map_err(|error| InputError::unusable(name, error))?;
-    let CheckResult { situation: diagnosis, .. } = inputs.diagnose(input::system_now());
-    Ok((format_diagnosis(&diagnosis), to_outcome(&diagnosis)))
+    let (CheckResult { situation: diagnosis, .. }, _, steps) =
+        inputs.diagnose_with_steps(input::system_now());
+    Ok((format_diagnosis(&diagnosis, &steps), to_outcome(&diagnosis)))
 }
 
 pub(crate) fn to_outcome(diagnosis: &ClusterDiagnosis) -> CommandOutcome {
@@ -262,9 +266,7 @@ pub(crate) fn diagnosis_json(diagnosis: &ClusterDiagnosis) -> Value {
     })
 }
 
-pub(crate) fn format_diagnosis(diagnosis: &ClusterDiagnosis) -> Document {
-    const FIRST: &str = "First: ";
-
+pub(crate) fn format_diagnosis(diagnosis: &ClusterDiagnosis, steps: &Steps) -> Document {
     let mut document = Document::default();
     let title = if diagnosis.is_about_survival() { "From your files" } else { diagnosis.verdict.title() };
     document.styled([], [verdict_style(diagnosis.verdict).span(title.to_uppercase())]);
@@ -275,23 +277,18 @@ pub(crate) fn format_diagnosis(diagnosis: &ClusterDiagnosis) -> Document {
     if let Some(since) = diagnosis.since {
         document.paragraph(format!("Since about {}.", since.to_rfc3339()));
     }
-    if !diagnosis.first.what.is_empty() {
+    if steps.runbook.is_some() {
         document.blank_line();
-        add_advice(&mut document, FIRST, &diagnosis.first.what);
-        if let Some(command) = &diagnosis.first.command {
-            document.command(FIRST.len(), command);
-        }
-    }
-    if let Some((label, fix)) = diagnosis.follow_up() {
-        add_advice(&mut document, &format!("{label}: "), fix);
-    }
-    if let Some(avoid) = &diagnosis.avoid {
-        document.paragraph(avoid);
+        add_steps(&mut document, steps);
+    } else {
+        add_own_steps(&mut document, diagnosis);
     }
     for (index, finding) in diagnosis.findings.iter().enumerate() {
         document.blank_line();
         document.heading(if index == 0 { "Why" } else { &finding.what });
-        if !finding.why.is_empty() {
+        if index == 0 && steps.runbook.is_some() && !steps.reason.is_empty() {
+            document.item("  ", &steps.reason);
+        } else if !finding.why.is_empty() {
             document.item("  ", diagnosis.explanation_for(finding));
         }
         for (label, text) in finding.steps().filter(|_| index > 0) {
@@ -304,4 +301,22 @@ pub(crate) fn format_diagnosis(diagnosis: &ClusterDiagnosis) -> Document {
     document.blank_line();
     document.paragraph(&diagnosis.rests_on);
     document
+}
+
+fn add_own_steps(document: &mut Document, diagnosis: &ClusterDiagnosis) {
+    const FIRST: &str = "First: ";
+
+    if !diagnosis.first.what.is_empty() {
+        document.blank_line();
+        add_advice(document, FIRST, &diagnosis.first.what);
+        if let Some(command) = &diagnosis.first.command {
+            document.command(FIRST.len(), command);
+        }
+    }
+    if let Some((label, fix)) = diagnosis.follow_up() {
+        add_advice(document, &format!("{label}: "), fix);
+    }
+    if let Some(avoid) = &diagnosis.avoid {
+        document.paragraph(avoid);
+    }
 }

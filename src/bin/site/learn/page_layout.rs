@@ -88,7 +88,7 @@ pub(crate) struct PageHead<'p> {
 const INDEX_HTML: &str = include_str!("../../../../index.html");
 
 /// The style sheets that the static pages share with the web UI.
-const SHARED_STYLE_SHEETS: [&str; 4] = ["tokens", "kit", "main", "site"];
+const SHARED_STYLE_SHEETS: [&str; 5] = ["tokens", "kit", "main", "site", "steps"];
 
 impl PageLayout {
     /// Creates the layout from the `index.html` that Trunk built, which is the only place that has the hashed

@@ -20,6 +20,8 @@ pub(super) enum BlockKind {
     /// The alert rules, and the table of when they fire.
     Alerts,
     Outages,
+    /// The steps of the runbook that its line names.
+    Runbook,
     /// The head of an error page.
     Error,
 }

@@ -6,6 +6,9 @@ use std::sync::LazyLock;
 use ringside::drill::LessonLink;
 use ringside_engine::internal::RunSpec;
 
+use ringside_cluster::command::{Environment, Runtime};
+use ringside_doctor::runbook::Runbook;
+
 use super::*;
 
 const HOME_HTML: &str = include_str!("../../../../index.html");
@@ -115,14 +118,23 @@ fn released_addresses_keep_working() {
 }
 
 #[test]
-fn every_error_page_numbers_its_fixes_on_from_its_checks_which_change_nothing() {
-    for path in SITE.0.errors.iter().map(|error| format!("errors/{}", error.file_name())) {
-        let content = page(&path);
-        let (checks, fixes) = content.split_once("id=\"check\"").unwrap().1.split_once("id=\"fix\"").unwrap();
-        let first_fix = (checks.matches("<li>").count() + 1).to_string();
-        assert_eq!(values_after(fixes, "<ol start=\""), [first_fix], "{path}");
-        assert!(checks.contains("language-sh"), "{path}");
-        assert!(["?forget=", " delete ", " scale "].iter().all(|change| !checks.contains(change)), "{path}");
+fn every_error_page_has_its_runbook_for_each_platform() {
+    for (runbook, path) in Runbook::all().iter().map(|it| (it, errors::address_of(it.name))) {
+        let content = page(&resolve("learn/index.html", &path));
+        let platforms: Vec<_> = content.split("class=\"platform-steps\"").skip(1).collect();
+        assert_eq!(platforms.len(), 3, "{path}");
+
+        for (html, runtime) in
+            platforms.into_iter().zip([Runtime::Kubernetes, Runtime::Docker, Runtime::Systemd])
+        {
+            let steps = runbook.steps(&Environment::from(runtime).into());
+            let cards = html.split_once("</ol>").unwrap().0;
+            let titles =
+                cards.split("<h3>").skip(1).map(|rest| rest.split_once("</h3>").unwrap().0.to_owned());
+
+            assert!(titles.eq(steps.cards.iter().map(|card| errors::prose::inline(&card.title).0)), "{path}");
+            assert!(cards.contains("step-command") || runtime != Runtime::Kubernetes, "{path}");
+        }
         assert!(!content.contains("{=") && !content.contains(">run:"), "{path}");
     }
 }

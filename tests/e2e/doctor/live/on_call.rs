@@ -73,7 +73,7 @@ fn incidents() -> [IncidentCase; 2] {
             ],
             verdict: "act",
             headline_parts: &["loki-1", "loki-2"],
-            command_part: "kubectl -n NAMESPACE describe pod loki-",
+            command_part: "kubectl -n loki describe pod loki-",
             has_warning: true,
         },
         IncidentCase {
@@ -119,7 +119,7 @@ fn verdict_command_and_warning_come_first_and_the_reason_is_open() {
             );
             // Each element's text, and the position of its bottom edge as a fraction of the screen's height.
             let script =
-                "return ['#verdict-headline', '#verdict-first pre', '#verdict-avoid'].flatMap(part => {
+                "return ['#verdict-headline', '#verdict-first pre', '.step-warning'].flatMap(part => {
                 const it = document.querySelector(part);
                 return it ? [[it.textContent, it.getBoundingClientRect().bottom / innerHeight]] : [];
             })";

@@ -116,6 +116,6 @@ fn a_low_laptop_shows_the_picture_the_headline_and_the_first_step_whole() {
     page.wait_for_picture("UNHEALTHY");
 
     let script = "const bottom = part => document.querySelector(part).getBoundingClientRect().bottom;
-        return ['#verdict-lead', '.step-cards > li', '#pods-picture'].filter(it => bottom(it) > bottom('.cluster-answer'))";
+        return ['#verdict-lead', '.step-cards > .leads', '#pods-picture'].filter(it => bottom(it) > bottom('.cluster-answer'))";
     assert_eq!(page.eval(script, &[]), json!([]));
 }

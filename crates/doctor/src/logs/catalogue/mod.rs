@@ -17,10 +17,13 @@ use std::sync::LazyLock;
 use matcher::Matcher;
 use pattern::{Pattern, PatternError};
 use placeholders::{Placeholders, Tense};
+use ringside_cluster::command::Environment;
 use ringside_engine::base::go::duration;
 use ringside_engine::base::logfmt::Level;
 use ringside_finding::{Urgency, Verdict};
 use serde::Deserialize;
+
+use crate::runbook::Runbook;
 
 /// The contents of the built-in `catalogue.json`.
 pub const CATALOGUE_JSON: &str = include_str!("catalogue.json");
@@ -212,7 +215,7 @@ pub struct CatalogueEntry {
     /// Whether the state of the rings shows when the wait is over.
     #[serde(default)]
     pub waits_for_rings: bool,
-    /// What to check; empty if there is nothing.
+    /// What to check; empty if there is nothing. An entry under `pages` gets it and `fix` from its runbook.
     #[serde(default)]
     pub check: String,
     /// Whether the question in `check` can be answered from the state of the rings.
@@ -542,10 +545,28 @@ impl Catalogue {
             entry.same_as.as_ref().and_then(|id| index_by_id.get(id)).copied().unwrap_or(index)
         });
         let canonical_indexes = canonical_indexes.collect();
-        let catalogue =
+        let mut catalogue =
             Self { entries, patterns, matcher, index_by_id, effects, canonical_indexes, texts, file };
+        catalogue.add_runbooks();
         catalogue.validate()?;
         Ok(catalogue)
+    }
+
+    fn add_runbooks(&mut self) {
+        let mut written = BTreeMap::new();
+        for index in 0..self.entries.len() {
+            if let Some(runbook) = self.runbook_of(index).filter(|_| self.entries[index].check.is_empty()) {
+                let write = || runbook.steps(&Environment::example().into()).to_check_and_fix();
+                let entry = &mut self.entries[index];
+                (entry.check, entry.fix) = written.entry(runbook.name).or_insert_with(write).clone();
+            }
+        }
+    }
+
+    /// A message that is always harmless needs no steps.
+    pub(crate) fn runbook_of(&self, entry: usize) -> Option<&'static Runbook> {
+        let entry = &self.entries[entry];
+        Runbook::find(self.page_of(&entry.id).filter(|_| entry.verdict != Rating::Harmless)?)
     }
 
     /// Returns the index of the entry with this ID.

@@ -12,6 +12,7 @@ use ringside_engine::internal::sort;
 use serde::Deserialize;
 
 use crate::logs::model::{Incident, LogReport};
+use crate::runbook::{self, Case};
 
 const MAX_SHOWN_CAUSES: usize = 3;
 
@@ -23,8 +24,6 @@ static SYMPTOMS: LazyLock<Vec<Symptom>> =
 pub(crate) struct Symptom {
     /// IDs of catalogue entries, and names in `causes.json`.
     of: Vec<String>,
-    /// The step that tells the causes apart.
-    check: String,
     causes: Vec<PossibleCause>,
 }
 
@@ -33,9 +32,8 @@ pub(crate) struct Symptom {
 #[serde(deny_unknown_fields, default)]
 struct PossibleCause {
     what: String,
-    /// What the symptom's check shows if this is the cause.
-    sign: String,
-    fix: String,
+    /// The steps of the symptom's runbook that are for this cause.
+    cases: Vec<Case>,
     needs: Vec<Fact>,
     proved_by: Vec<Fact>,
     supported_by: Vec<Fact>,
@@ -111,23 +109,35 @@ impl Symptom {
         left
     }
 
-    pub(crate) fn open_causes(&self, evidence: &Evidence<'_>) -> OpenCauses {
-        let causes = self.rank(evidence);
-        let cases = causes.iter().map(|cause| (cause.sign.clone(), cause.fix.clone())).collect();
-        OpenCauses { cases, reason: evidence.incident.why.clone() }
+    /// Tells the runbook which of its cases are proven, and which are ruled out.
+    pub(crate) fn weigh_cases(&self, evidence: &Evidence<'_>, known: &mut runbook::Evidence) {
+        // A runbook knows by itself which steps a platform has.
+        let holds = |facts: &[Fact]| {
+            facts.iter().any(|it| !matches!(it, Fact::OutsideKubernetes) && evidence.shows(it))
+        };
+        let ranked = self.rank(evidence);
+        let proved = ranked.first().filter(|cause| holds(&cause.proved_by));
+
+        for cause in &self.causes {
+            if holds(&cause.ruled_out_by) || proved.is_some_and(|it| it.cases != cause.cases) {
+                known.ruled_out.extend(&cause.cases);
+            } else if proved.is_some() || holds(&cause.needs) {
+                known.proven.extend(&cause.cases);
+            }
+        }
     }
 
-    /// Returns the incident with the causes that are left, and with what to do about them.
-    pub(crate) fn explain(&self, evidence: &Evidence<'_>) -> Incident {
+    /// The incident's explanation, with the causes that are left.
+    pub(crate) fn explain(&self, evidence: &Evidence<'_>) -> String {
         let why = &evidence.incident.why;
-        let (why, fix) = match &self.rank(evidence)[..] {
-            [only] => (format!("{}. {why}", capitalize(&only.what)), format!("{}.", capitalize(&only.fix))),
-            causes => {
-                let fixes: Vec<_> = causes.iter().map(|it| format!("If {}, {}.", it.sign, it.fix)).collect();
-                (format!("{why} {}", list_causes(causes)), fixes.join(" "))
-            }
-        };
-        Incident { why, check: self.check.clone(), fix, ..evidence.incident.clone() }
+        match &self.rank(evidence)[..] {
+            [only] => format!("{}. {why}", capitalize(&only.what)),
+            causes => format!("{why} {}", list_causes(causes)),
+        }
+    }
+
+    pub(crate) fn has_one_cause(&self, evidence: &Evidence<'_>) -> bool {
+        self.rank(evidence).len() == 1
     }
 }
 
@@ -138,16 +148,6 @@ pub(crate) fn proves_cause(rule: &str, incident: &Incident) -> bool {
     let causes = SYMPTOMS.iter().filter(is_its_own).flat_map(|symptom| &symptom.causes);
 
     causes.flat_map(|cause| &cause.proved_by).any(|fact| matches!(fact, Fact::Finding(own) if own == rule))
-}
-
-/// The causes of an incident that the inputs don't rule out.
-#[derive(Debug, Clone, Default)]
-#[doc(hidden)]
-pub struct OpenCauses {
-    /// The sign and the fix of each.
-    pub(crate) cases: Vec<(String, String)>,
-    /// The incident's explanation, without a list of them.
-    pub(crate) reason: String,
 }
 
 fn list_causes(causes: &[&PossibleCause]) -> String {
@@ -163,6 +163,8 @@ mod tests {
     use crate::logs::LogAnalyzer;
     use crate::logs::catalogue::Catalogue;
     use crate::logs::cause::kind::CauseCase;
+    use crate::logs::cause::template::CauseTemplate;
+    use crate::runbook::Runbook;
 
     const UNHEALTHY: &str = "level=error msg=failed err=\"too many unhealthy instances in the ring\"";
 
@@ -187,12 +189,19 @@ mod tests {
     #[test]
     fn the_built_in_symptoms_name_only_what_exists_and_always_leave_a_cause() {
         let is_entry = |id: &str| Catalogue::embedded().index_of(id).is_some();
-        for Symptom { of, check, causes } in &*SYMPTOMS {
+        for Symptom { of, causes } in &*SYMPTOMS {
             assert!(of.iter().all(|it| is_entry(it) || CauseCase::NAMES.contains(&it.as_str())), "{of:?}");
-            assert_eq!(check.matches("`run:").count(), 1, "{of:?}");
+            let page_of = |name: &str| {
+                let case = CauseCase::NAMES.iter().position(|it| *it == name);
+                Catalogue::embedded().page_of(name).or_else(|| CauseTemplate::all()[case?].runbook.as_deref())
+            };
+            for runbook in of.iter().map(|name| Runbook::find(page_of(name).unwrap()).unwrap()) {
+                let has_step = |case: &Case| runbook.cases().any(|own| own == *case);
+                assert!(causes.iter().flat_map(|it| &it.cases).all(has_step), "{}", runbook.name);
+            }
             assert!(causes.iter().any(|it| it.needs.is_empty() && it.ruled_out_by.is_empty()), "{of:?}");
             for it in causes {
-                assert!([&it.what, &it.sign, &it.fix].iter().all(|text| !text.is_empty()), "{of:?}");
+                assert!(!it.what.is_empty() && !it.cases.is_empty(), "{of:?}");
                 for fact in
                     [&it.needs, &it.proved_by, &it.supported_by, &it.ruled_out_by].into_iter().flatten()
                 {

@@ -18,6 +18,7 @@ use crate::logs::catalogue::program;
 use crate::logs::model::Incident;
 pub(super) use crate::logs::report::wording::{MAX_LISTED_NAMES, list_names};
 use crate::logs::timestamp::LogTime;
+use crate::runbook::Case;
 
 /// The texts and properties of a cause, or of one of its cases.
 #[derive(Debug, Default, Deserialize)]
@@ -47,6 +48,10 @@ pub(crate) struct CauseTemplate {
     pub(super) title: String,
     /// The explanation of the cause.
     pub(super) why: String,
+    /// The runbook that supplies `check` and `fix` if they are empty.
+    pub(super) runbook: Option<String>,
+    /// The cases of that runbook that the lines rule out.
+    rules_out: Vec<Case>,
     pub(super) check: String,
     /// Whether the question in `check` can be answered from the state of the rings.
     asks_rings: bool,
@@ -63,7 +68,11 @@ static TEMPLATES: LazyLock<Vec<CauseTemplate>> =
 impl CauseTemplate {
     /// A test ensures that `causes.json` has all cases, in their order.
     pub(super) fn of(case: CauseCase) -> &'static Self {
-        &TEMPLATES[case as usize]
+        &Self::all()[case as usize]
+    }
+
+    pub(super) fn all() -> &'static [Self] {
+        &TEMPLATES
     }
 
     /// Whether this cause explains the catalogue entry `id`.
@@ -81,6 +90,11 @@ pub(crate) struct DraftIncident {
     pub(crate) target: CommandTarget,
     /// The name under which `symptoms.json` may list its causes; `None` if a rule has settled them.
     pub(crate) symptom: Option<String>,
+    /// The runbook that supplies the incident's `check` and `fix` if they are empty.
+    pub(crate) runbook: Option<String>,
+    pub(crate) ruled_out: Vec<Case>,
+    /// The host and port of the other process in its lines.
+    pub(crate) peer: Option<String>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -169,6 +183,9 @@ impl Cause {
             },
             target: self.target,
             symptom: Some(template.name.clone()),
+            runbook: template.runbook.clone(),
+            ruled_out: template.rules_out.clone(),
+            peer: None,
         }
     }
 
@@ -241,6 +258,7 @@ pub(super) fn time_phrase(preposition: &str, time: Option<LogTime>) -> String {
 mod tests {
     use super::*;
     use crate::logs::catalogue::Catalogue;
+    use crate::runbook::Runbook;
 
     #[test]
     fn the_built_in_causes_are_valid() {
@@ -253,7 +271,8 @@ mod tests {
                 ("check", &template.check),
                 ("fix", &template.fix),
             ];
-            (template.name.as_str(), texts.map(|(field, text)| (field, text.as_str())).to_vec())
+            let own_count = if template.runbook.as_deref().and_then(Runbook::find).is_some() { 2 } else { 4 };
+            (template.name.as_str(), texts.map(|(field, text)| (field, text.as_str()))[..own_count].to_vec())
         });
         assert_eq!(ringside_testing::templates::validate_table(texts), [""; 0]);
         for CauseTemplate { name, explains, passing: transient, lines, .. } in &causes {

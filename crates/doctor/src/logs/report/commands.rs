@@ -7,13 +7,14 @@ use ringside_config::NamedConfigReport;
 use ringside_finding::Verdict;
 use serde::{Deserialize, Serialize};
 
+use super::fault::LoggedFault;
 use super::headline::write_headline;
 use crate::logs::analysis::LogAnalysis;
 use crate::logs::analysis::process::strip_random_suffix;
 use crate::logs::catalogue::program::shared_http_port;
 use crate::logs::catalogue::{Catalogue, EntryRole};
 use crate::logs::cause::DraftIncident;
-use crate::logs::cause::symptoms::{Evidence, OpenCauses, Symptom};
+use crate::logs::cause::symptoms::{Evidence, Symptom};
 use crate::logs::model::{Incident, LogReport};
 use crate::logs::parse::kubernetes_events;
 
@@ -41,28 +42,20 @@ impl DraftReport {
             && self.report.totals.files.iter().all(|name| may_be_unrelated(name))
     }
 
-    /// Those of the most urgent incident. `report` is what this draft was rendered to.
+    /// The incidents whose steps are all a runbook's. `report` is what this draft was rendered to.
     #[doc(hidden)]
-    pub fn open_causes(
+    pub fn faults(
         &self,
         report: &LogReport,
         environment: &Environment,
         configs: &[NamedConfigReport],
-    ) -> OpenCauses {
-        let Some(DraftIncident { incident, target, symptom, .. }) = self.incidents.first() else {
-            return OpenCauses::default();
-        };
-        if is_settled(incident, configs) {
-            return OpenCauses::default();
-        }
-
-        let symptom = symptom.as_deref().and_then(Symptom::find);
-        let evidence = Evidence { incident, log: report, configs, runtime: environment.runtime };
-        let mut causes = symptom.map(|symptom| symptom.open_causes(&evidence)).unwrap_or_default();
-        for text in causes.cases.iter_mut().map(|(_, fix)| fix).chain([&mut causes.reason]) {
-            *text = fill_commands_about(text, target, environment);
-        }
-        causes
+    ) -> Vec<LoggedFault> {
+        let drafts = self.incidents.iter().enumerate().filter(|(index, DraftIncident { incident, .. })| {
+            incident.check.is_empty()
+                && incident.fix.is_empty()
+                && !(*index == 0 && is_settled(incident, configs))
+        });
+        drafts.filter_map(|(_, draft)| LoggedFault::of(draft, report, environment, configs)).collect()
     }
 
     /// Narrows down the causes, and writes the commands and the headline.
@@ -71,22 +64,30 @@ impl DraftReport {
         let (mut report, environment) = (self.report, known.clone().or(&self.environment));
         let short_title = self.incidents.first().map(|top| top.short_title.clone()).unwrap_or_default();
         report.incidents = self.incidents.iter().map(|draft| draft.incident.clone()).collect();
-        for (index, DraftIncident { mut incident, target, symptom, .. }) in
-            self.incidents.into_iter().enumerate()
-        {
+        for (index, draft) in self.incidents.iter().enumerate() {
+            let (mut incident, target) = (draft.incident.clone(), &draft.target);
             let is_settled = index == 0 && is_settled(&incident, configs);
-            if !is_settled && let Some(symptom) = symptom.as_deref().and_then(Symptom::find) {
+            if !is_settled && let Some(symptom) = draft.symptom.as_deref().and_then(Symptom::find) {
                 let runtime = environment.runtime;
-                incident = symptom.explain(&Evidence { incident: &incident, log: &report, configs, runtime });
+                incident.why =
+                    symptom.explain(&Evidence { incident: &incident, log: &report, configs, runtime });
             }
             let is_join_check =
                 incident.asks_rings && Catalogue::embedded().has_role(&incident.id, EntryRole::UntilJoined);
-            if is_join_check && environment.runtime.is_none() {
-                incident.check = with_and_without_kubernetes(&incident.check, &target, &environment);
+            if is_join_check && environment.runtime.is_none() && !incident.check.is_empty() {
+                incident.check = with_and_without_kubernetes(&incident.check, target, &environment);
+            }
+            if let Some(fault) = LoggedFault::of(draft, &report, &environment, configs) {
+                let (check, fix) = fault.runbook.steps(&fault.evidence).to_check_and_fix();
+                for (own, written) in [(&mut incident.check, check), (&mut incident.fix, fix)] {
+                    if own.is_empty() {
+                        *own = written;
+                    }
+                }
             }
             let Incident { why, check, fix, until, avoid, .. } = &mut incident;
             for text in [why, check, fix].into_iter().chain(until).chain(avoid) {
-                *text = fill_commands_about(text, &target, &environment);
+                *text = fill_commands_about(text, target, &environment);
             }
             report.incidents[index] = incident;
         }

@@ -92,14 +92,18 @@ pub(super) fn word(
     let subject = Subject::of(&incident.pods, &analysis.totals.files);
     let placeholders =
         Placeholders { subject, address: address.as_deref(), names: None, count: incident.count };
-    let nested = incident.reasons.iter().filter_map(|reason| Catalogue::embedded().index_of(&reason.id));
-    let nested = nested.map(|index| &Catalogue::embedded().entries[index]).find(|inner| !inner.by_error);
+    let mut nested = incident.reasons.iter().filter_map(|reason| Catalogue::embedded().index_of(&reason.id));
+    let nested = nested.find(|inner| !Catalogue::embedded().entries[*inner].by_error);
+    let advising_entry = nested.filter(|_| error_decides).unwrap_or(index);
     let ((check, asks_rings), (fix, avoid)) = match (&advice, nested) {
         (Some(ErrorAdvice { check, fix, .. }), _) if error_decides => ((check, false), (fix, &None)),
-        (_, Some(inner)) if error_decides => ((&inner.check, inner.asks_rings), (&inner.fix, &inner.avoid)),
+        (_, Some(inner)) if error_decides => {
+            let (entry, texts) = (&Catalogue::embedded().entries[inner], Catalogue::embedded().texts(inner));
+            ((&texts.check, entry.asks_rings), (&texts.fix, &entry.avoid))
+        }
         _ => (
             rule.and_then(|rule| Some((rule.check.as_ref()?, rule.asks_rings)))
-                .unwrap_or((&texts.check, entry.asks_rings)),
+                .unwrap_or((&texts.check, entry.asks_rings || rule.is_some_and(|rule| rule.asks_rings))),
             rule.and_then(|rule| Some((rule.fix.as_ref()?, &None))).unwrap_or((&texts.fix, &entry.avoid)),
         ),
     };
@@ -136,7 +140,16 @@ pub(super) fn word(
     let is_open =
         rule.is_none_or(|rule| rule.check.is_none() && matches!(rule.verdict, Rating::Act | Rating::Wait));
     let symptom = is_open.then(|| entry.id.clone());
-    DraftIncident { incident, short_title, target: CommandTarget::default(), symptom }
+    let runbook = Catalogue::embedded().runbook_of(advising_entry).map(|runbook| runbook.name.to_owned());
+    DraftIncident {
+        incident,
+        short_title,
+        target: CommandTarget::default(),
+        symptom,
+        runbook,
+        ruled_out: Vec::new(),
+        peer: address,
+    }
 }
 
 /// The first error that says something. The header of a Go multi-error ("2 errors occurred:") doesn't.

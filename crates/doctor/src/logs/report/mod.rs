@@ -3,6 +3,7 @@
 #[doc(hidden)]
 pub mod commands;
 mod failures;
+pub(super) mod fault;
 pub(super) mod headline;
 pub(super) mod incidents;
 pub mod lanes;

@@ -171,7 +171,7 @@ impl ClusterEvidence<'_> {
             && census.listed().any(|pod| pod.name == name && pod.is_unready)
     }
 
-    pub(super) fn is_expired_everywhere(&self, instance: &InstanceEvidence) -> bool {
+    pub(crate) fn is_expired_everywhere(&self, instance: &InstanceEvidence) -> bool {
         self.views.iter().all(|view| view.marks_unhealthy(&instance.id))
     }
 

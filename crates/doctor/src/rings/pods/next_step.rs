@@ -12,6 +12,7 @@ use crate::rings::facts::instances::{InstanceEvidence, find_instance};
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::wording::fetch_all_rings_step;
 use crate::role;
+use crate::runbook::Runbook;
 
 /// The step that shows why a pod is down or has restarted, beyond its status in Kubernetes. `None` if the pod
 /// is running and hasn't restarted.
@@ -62,8 +63,8 @@ impl ClusterEvidence<'_> {
             .instances
             .iter()
             .filter(|instance| instance.connection_failure() == Some(RequestError::TimedOut));
-        if let Some(InstanceEvidence { id, .. }) = timed_out
-            .find(|it| census.is_running(&it.id) && found.step.commands == [Action::Describe.on(&it.id)])
+        if let Some(InstanceEvidence { id, .. }) =
+            timed_out.find(|it| census.is_running(&it.id) && asks_why_it_is_down(&found.step, &it.id))
         {
             let step = format!("{id} is running, but doesn’t respond. Look at its node and its events");
             return Some(Step::new(step, Action::Describe.on(id)));
@@ -147,8 +148,17 @@ pub(crate) fn step_for_lost_instance(instance: &InstanceEvidence) -> Step {
     if instance.is_stopping() {
         return progress_step(&instance.id);
     }
-    let problem = if instance.is_starting() { "isn’t ready yet" } else { "isn’t coming back" };
-    Step::new(format!("See why {} {problem}", instance.id), Action::Describe.on(&instance.id))
+    if instance.is_starting() {
+        return Step::new(
+            format!("See why {} isn’t ready yet", instance.id),
+            Action::Describe.on(&instance.id),
+        );
+    }
+    Runbook::step_to_bring_back(&instance.id)
+}
+
+fn asks_why_it_is_down(step: &Step, pod: &str) -> bool {
+    step.commands == [Action::Describe.on(pod)] || step.commands == Runbook::step_to_bring_back(pod).commands
 }
 
 /// The port on which an instance takes pushes and queries.

@@ -79,8 +79,9 @@ fn rings_that_differ_are_never_called_harmless() {
 
 #[test]
 fn the_bare_error_gets_its_command_with_and_without_kubernetes() {
-    let step = check(&[BARE_LINE]).first.what;
-    assert!(step.contains("`kubectl get --raw ") && step.contains("`curl "), "{step}");
+    let step = check(&[BARE_LINE]).first;
+    assert!(step.what.contains("`curl "), "{step:?}");
+    assert!(step.command.unwrap().starts_with("kubectl get --raw "));
 }
 
 #[test]

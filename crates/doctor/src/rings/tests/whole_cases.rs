@@ -165,7 +165,7 @@ fn a_lone_failed_fast_join_asks_for_the_ring_of_that_pod_only() {
     let diagnosis = check(&["failed to fast-join the memberlist cluster at startup"]);
     assert_eq!(diagnosis.verdict, Verdict::Wait);
     let step = &diagnosis.first;
-    assert!(step.command.is_none() && step.what.contains("/ring`"), "{step:?}");
+    assert!(step.command.as_ref().is_some_and(|it| it.ends_with("pods/POD:3100/proxy/ring")), "{step:?}");
 }
 
 #[test]

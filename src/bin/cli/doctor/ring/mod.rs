@@ -120,7 +120,8 @@ impl RingCommand {
         let copies: Vec<_> = sources.iter().flat_map(|source| ring_copies(source, &assumptions)).collect();
         let (partitions, memberlists) =
             (PartitionsCopy::from_sources(&sources, &copies), members::memberlist_pages(&sources));
-        let mut diagnosis = inputs.diagnose_with(&assumptions, input::system_now()).situation;
+        let (result, steps) = inputs.check(&assumptions);
+        let mut diagnosis = result.situation;
         if let Some(obstacle) = &snapshot.obstacle {
             diagnosis.add_obstacle(&obstacle.headline, &obstacle.step);
         }
@@ -133,7 +134,7 @@ impl RingCommand {
         } else if self.svg {
             render_diagram(&copies, &partitions).into()
         } else {
-            let mut document = report::format_diagnosis(&diagnosis);
+            let mut document = report::format_diagnosis(&diagnosis, &steps);
             add_tables(&mut document, &copies);
             partitions::add_tables(&mut document, &partitions);
             if copies.is_empty() {

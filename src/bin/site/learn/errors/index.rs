@@ -70,7 +70,10 @@ pub(in crate::learn) fn render_page(layout: &PageLayout, pages: &[ErrorPage]) ->
 }
 
 fn entry_details(entry: &CatalogueEntry) -> Markup {
-    let fix = join_sentences([entry.fix.as_str()].into_iter().chain(entry.avoid.as_deref()));
+    let page = Catalogue::embedded().page_of(&entry.id);
+    // Its page has the other steps.
+    let fix = if page.is_some() { "" } else { &entry.fix };
+    let fix = join_sentences([fix].into_iter().chain(entry.avoid.as_deref()));
     html! {
         details class="filtered" {
             summary { code { (message_text(entry)) } (rating_badge(entry.verdict)) }
@@ -85,8 +88,8 @@ fn entry_details(entry: &CatalogueEntry) -> Markup {
                     (paragraphs(&check))
                     (paragraphs(&fix))
                 }
-                @if let Some(page) = Catalogue::embedded().page_of(&entry.id) {
-                    p { a href=(address_of(page)) { "More about this error" } }
+                @if let Some(page) = page {
+                    p { a href=(address_of(page)) { "All steps for this error" } }
                 } @else if entry.id == LIMITS_ENTRY {
                     p { a href="why-do-i-get-429.html" { "Why do I get 429?" } }
                 } @else if let Some(scenario) = &entry.scenario {

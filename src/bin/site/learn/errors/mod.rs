@@ -1,14 +1,16 @@
 //! A page for each error that people search for. The catalogue supplies its rating and related messages, and
 //! `content/errors.md` its steps and its figure.
 
+pub(super) mod cards;
 pub(super) mod index;
 pub(super) mod prose;
 
 use std::collections::BTreeMap;
 
 use maud::{Markup, html};
-use prose::{inline, message_text, rating_badge, render_with_commands};
+use prose::{inline, message_text, rating_badge};
 use ringside::doctor::logs::catalogue::{Catalogue, CatalogueEntry};
+use ringside_doctor::runbook::Runbook;
 
 use super::glossary::legend_popover;
 use super::html::{anchor_id, heading_text, render_inline, render_plain};
@@ -20,13 +22,8 @@ use super::page_layout::{PageHead, PageLayout};
 use super::source::{BlockKind, LessonSource, LessonStep, split_key_value, texts};
 use crate::pictures::find_quote;
 
-/// The parts of a page after its meaning: the line that begins each in `content/errors.md`, its anchor and its title.
-const PARTS: [(&str, &str, &str); 3] = [
-    ("### Check\n", "check", "What to check"),
-    ("### Fix\n", "fix", "How to fix it"),
-    ("### Single process\n", "single-process", "If Loki is a single process"),
-];
 const MAX_REPORTS: usize = 4;
+const ABOUT: &str = "Related messages, the lesson, and others who met it.";
 
 #[derive(Debug)]
 pub(super) struct ErrorPage {
@@ -39,13 +36,13 @@ pub(super) struct ErrorPage {
     entries: Vec<&'static CatalogueEntry>,
     /// What the error comes down to, in a sentence.
     summary: String,
-    /// What it means, what to check and how to fix it.
-    sections: Markup,
+    meaning: Markup,
+    runbook: &'static Runbook,
     /// The name of the lesson that explains the background.
     lesson: String,
-    /// The diagram with which the page opens, or else the one beside its text. A fault that the simulator lacks
+    /// The wide diagram below the steps, or else the one beside the heading. A fault that the simulator lacks
     /// has neither.
-    above: Option<Markup>,
+    below: Option<Markup>,
     beside: Option<Markup>,
     /// The script that runs the diagram.
     script: &'static str,
@@ -59,12 +56,12 @@ pub(super) fn address_of(page: &str) -> String {
 
 /// Builds the pages of `content/errors.md`, which must be those that the catalogue names.
 pub(super) fn build_pages(source: &LessonSource) -> Result<Vec<ErrorPage>, String> {
-    let intro: String = texts(&source.intro).collect();
-    let build = |step: &LessonStep| {
-        ErrorPage::build(step, &intro).map_err(|error| format!("\"{}\": {error}", step.heading))
-    };
-    let pages = source.steps.iter().map(build).collect::<Result<Vec<_>, _>>()?;
     let has_moved = |name: &str| moved::new_address(&format!("../errors/{name}.html")).is_some();
+    let build =
+        |step: &LessonStep| ErrorPage::build(step).map_err(|error| format!("\"{}\": {error}", step.heading));
+    let steps = source.steps.iter().filter(|step| !has_moved(&anchor_id(&step.heading)));
+    let pages = steps.map(build).collect::<Result<Vec<_>, _>>()?;
+
     let is_missing = |name: &str| !has_moved(name) && pages.iter().all(|page| page.name != name);
     match Catalogue::embedded().pages().find(|(name, _)| is_missing(name)) {
         Some((name, _)) => Err(format!("the catalogue names the page `{name}`, which is missing")),
@@ -72,25 +69,8 @@ pub(super) fn build_pages(source: &LessonSource) -> Result<Vec<ErrorPage>, Strin
     }
 }
 
-/// Renders a page's text. `{=name}` stands for the passage under `### name` in the file's intro.
-fn render_sections(mut text: String, intro: &str) -> Result<Markup, String> {
-    for (name, passage) in intro.split("### ").skip(1).filter_map(|part| part.split_once('\n')) {
-        text = text.replace(&format!("{{={name}}}"), passage.trim());
-    }
-    let (mut rest, mut sections) = (text.as_str(), Vec::new());
-    for (marker, id, title) in PARTS.into_iter().rev() {
-        let (before, part) = rest.split_once(marker).ok_or(format!("it has no `{}`", marker.trim()))?;
-        sections.insert(0, html! { section id=(id) { h2 { (title) } (render_with_commands(part)?) } });
-        rest = before;
-    }
-    Ok(html! {
-        section id="meaning" { h2 { "What it means" } (render_plain(rest)) }
-        @for section in sections { (section) }
-    })
-}
-
 impl ErrorPage {
-    fn build(step: &LessonStep, intro: &str) -> Result<Self, String> {
+    fn build(step: &LessonStep) -> Result<Self, String> {
         let (name, catalogue) = (anchor_id(&step.heading), Catalogue::embedded());
         let (_, ids) =
             catalogue.pages().find(|(page, _)| *page == name).ok_or("`pages` in the catalogue lacks it")?;
@@ -113,22 +93,24 @@ impl ErrorPage {
         };
         let explainer = step.block(BlockKind::Explainer);
         let build_explainer = |lines: &[String]| Explainer::parse(lines)?.to_html();
-        let (above, beside) = match explainer {
+        let (below, beside) = match explainer {
             Some(lines) if head.contains_key("beside") => (None, Some(build_explainer(lines)?)),
             Some(lines) => (Some(build_explainer(&[lines, &["wide: yes".into()]].concat())?), None),
             None => (None, step.block(BlockKind::Figure).map(build_figure).transpose()?),
         };
         let entries: Vec<_> =
             ids.iter().filter_map(|id| Some(&catalogue.entries[catalogue.index_of(id)?])).collect();
+        let text: String = texts(&step.parts).collect();
         Ok(Self {
             summary: field("summary")
                 .unwrap_or_else(|_| format!("{}.", entries[0].title.trim_end_matches('.'))),
             message: heading_text(&step.heading).to_owned(),
             group: field("group")?,
             entries,
-            sections: render_sections(texts(&step.parts).collect(), intro)?,
+            meaning: render_plain(text.split_once("### Check").ok_or("it has no `### Check`")?.0),
+            runbook: Runbook::find(&name).ok_or("it has no runbook")?,
             lesson: field("lesson")?,
-            above,
+            below,
             beside,
             script: if explainer.is_some() { "error-page.js" } else { "ringside.js" },
             name,
@@ -141,25 +123,28 @@ impl ErrorPage {
 
     pub(super) fn render_page(&self, layout: &PageLayout, lessons: &[Lesson]) -> String {
         let entry = self.entries[0];
+        let about =
+            html! { div class="folded" { (self.related_messages()) (self.further_reading(lessons)) } };
         let main_html = html! {
             main class="lesson error-page" id="main" tabindex="-1" {
-                header {
-                    p class="note" { a href={ "../learn/" (index::MESSAGES_FILE) } { "Errors" } " · " (self.group) }
-                    h1 { (self.message) }
-                    p class="lead" { (rating_badge(entry.verdict)) " " (inline(&self.summary)) }
+                div class="error-top" {
+                    header {
+                        p class="note" { a href={ "../learn/" (index::MESSAGES_FILE) } { "Errors" } " · " (self.group) }
+                        h1 { (self.message) }
+                        p class="lead" { (rating_badge(entry.verdict)) " " (inline(&self.summary)) }
+                        div id="meaning" { (self.meaning) }
+                    }
+                    @if let Some(diagram) = &self.beside { div class="beside" { (diagram) } }
                 }
-                @if let Some(diagram) = &self.above { (diagram) }
-                (self.sections)
-                @if let Some(diagram) = &self.beside { div class="beside" { (diagram) } }
-                (self.related_messages())
-                (self.further_reading(lessons))
+                (cards::render(self.runbook, &cards::render_fold("About this message", ABOUT, &about)))
+                @if let Some(diagram) = &self.below { (diagram) }
             }
         };
         let head = PageHead {
             file: &self.file_name(),
             title: &format!("{}: what it means in Loki, and how to fix it", self.message),
             description: &format!("{}. {}", entry.title.trim_end_matches('.'), entry.why).replace('`', ""),
-            assets: &[self.script, "copy.js"],
+            assets: &[self.script, "runbook.js"],
         };
         layout.render_page(&head, &main_html)
     }
@@ -168,7 +153,7 @@ impl ErrorPage {
         html! {
             @if self.entries.len() > 1 {
                 section id="related" {
-                    h2 { "Related messages" }
+                    h3 { "Related messages" }
                     ul class="related" {
                         @for entry in &self.entries[1..] {
                             li {

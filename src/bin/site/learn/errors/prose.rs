@@ -5,8 +5,6 @@ use ringside::base::markdown::{TextSpan, parse_spans};
 use ringside::doctor::finding::prose::{split_into_passages, with_example_commands};
 use ringside::doctor::logs::catalogue::{CatalogueEntry, Rating};
 
-use crate::learn::html::render_plain;
-
 pub(super) fn paragraphs(text: &str) -> Markup {
     let text = with_example_commands(text);
     html! {
@@ -17,23 +15,7 @@ pub(super) fn paragraphs(text: &str) -> Markup {
     }
 }
 
-/// Renders Markdown in which a line that begins with `$ ` is a command. Like the catalogue, it can have the
-/// doctor's placeholders, such as `run:ring` in backticks.
-pub(super) fn render_with_commands(markdown: &str) -> Result<Markup, String> {
-    let expand = |line: &str| match line.split_once("$ ") {
-        Some((indent, command)) if indent.trim().is_empty() => {
-            let filled = with_example_commands(command);
-            if filled.contains('`') != command.contains('`') {
-                return Err(format!("there is no command for {command}"));
-            }
-            Ok(format!("{indent}```sh\n{indent}{}\n{indent}```\n", filled.replace('`', "")))
-        }
-        _ => Ok(format!("{line}\n")),
-    };
-    Ok(render_plain(&markdown.lines().map(expand).collect::<Result<String, _>>()?))
-}
-
-pub(super) fn inline(text: &str) -> Markup {
+pub(in crate::learn) fn inline(text: &str) -> Markup {
     html! {
         @for span in parse_spans(text) {
             @match span {
@@ -101,17 +83,6 @@ pub(super) fn rating_badge(rating: Rating) -> Markup {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_step_gets_the_doctors_command_and_an_unknown_one_is_reported() {
-        let html = render_with_commands("3. Look.\n   $ `run:list-pods` | head\n").unwrap().0;
-        assert!(html.starts_with("<ol start=\"3\">"), "{html}");
-        assert!(
-            html.contains("language-sh\">kubectl -n loki get pods -o wide | head\n</code></pre>\n</li>"),
-            "{html}"
-        );
-        assert!(render_with_commands("$ `run:nothing`").unwrap_err().contains("run:nothing"));
-    }
 
     #[test]
     fn settings_and_endpoints_become_code_and_commands_get_their_own_line() {

@@ -38,6 +38,9 @@ impl Lesson {
         if main_html.0.contains("class=\"story") {
             assets.push("story.css");
         }
+        if main_html.0.contains("class=\"runbook") {
+            assets.push("runbook.js");
+        }
         let head = PageHead {
             file: &self.file_name(),
             title: &self.title,

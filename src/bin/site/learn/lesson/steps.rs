@@ -1,12 +1,14 @@
 //! Renders the steps of a lesson, and the blocks in them.
 
 use maud::{Markup, PreEscaped, html};
+use ringside_doctor::runbook::Runbook;
 
 use super::explainer::Explainer;
 use super::prediction::Prediction;
 use super::scene::{LessonScene, figure_element};
 use super::{entries, example, fate, losses};
 use crate::learn::alerts;
+use crate::learn::errors::cards;
 use crate::learn::html::{anchor_id, heading_text, render, render_inline};
 use crate::learn::source::{BlockKind, ContentPart, LessonStep};
 
@@ -87,6 +89,10 @@ fn render_block(kind: BlockKind, lines: &[String]) -> Result<Markup, String> {
                 (PreEscaped(include_str!("../pictures/cluster-narrow.svg")))
             }
         }),
+        BlockKind::Runbook => {
+            let runbook = Runbook::find(&lines.concat()).ok_or("errors.md has no such runbook")?;
+            Ok(cards::render(runbook, &html! {}))
+        }
         BlockKind::Alerts => Ok(alerts::render_rules()),
         BlockKind::Outages => alerts::render_outages(),
         BlockKind::Predict | BlockKind::Error => Ok(html! {}),

@@ -77,7 +77,9 @@ pub(super) fn build_index<'f>(
 
 /// Some causes are only named in the advice. That comes after the preview, and without its commands.
 fn describe_message(entry: &CatalogueEntry) -> String {
-    let advice = format!("{} {}", entry.check, entry.fix);
+    // A runbook is found on its page.
+    let has_runbook = Catalogue::embedded().page_of(&entry.id).is_some();
+    let advice = if has_runbook { String::new() } else { format!("{} {}", entry.check, entry.fix) };
     let words = parse_spans(&advice).into_iter().filter_map(|span| match span {
         TextSpan::Words(words) => Some(words),
         TextSpan::Code(_) => None,

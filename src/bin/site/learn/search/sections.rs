@@ -4,8 +4,16 @@
 /// Elements whose words are controls or labels, or are repeated on many pages.
 const SKIPPED: [&str; 9] =
     ["svg", "nav", "form", "dialog", "button", "select", "noscript", "footer", "thead"];
-const SKIPPED_MARKS: [&str; 6] =
-    [" popover ", "language-text", "explainer-picture", "class=\"rating", "b data-fate", "class=\"example"];
+const SKIPPED_MARKS: [&str; 8] = [
+    "platform-steps\" hidden",
+    "step-output",
+    " popover ",
+    "language-text",
+    "explainer-picture",
+    "class=\"rating",
+    "b data-fate",
+    "class=\"example",
+];
 const VOID: [&str; 6] = ["input", "img", "br", "hr", "col", "wbr"];
 const INLINE: [&str; 6] = ["a", "b", "code", "em", "span", "strong"];
 

@@ -28,17 +28,17 @@ struct ExpectedDiagnosis {
 const LOST_INGESTERS: &[&str] = &["loki-ingester-1", "loki-ingester-2"];
 
 const EXPECTED_DIAGNOSES: [ExpectedDiagnosis; 13] = [
-    expected("01-two-killed", Verdict::Act, ("service", LOST_INGESTERS), "describe pod loki-ingester-1"),
-    expected("02-mild-lines", Verdict::Act, ("service", LOST_INGESTERS), "describe pod loki-ingester-1"),
-    expected("03-live-replicas", Verdict::Act, ("service", LOST_INGESTERS), "describe pod loki-ingester-1"),
+    expected("01-two-killed", Verdict::Act, ("service", LOST_INGESTERS), "get pods -l"),
+    expected("02-mild-lines", Verdict::Act, ("service", LOST_INGESTERS), "get pods -l"),
+    expected("03-live-replicas", Verdict::Act, ("service", LOST_INGESTERS), "get pods -l"),
     expected(
         "04-compactor-first",
         Verdict::Act,
         ("service", &["loki-write-1", "loki-write-2"]),
-        "describe pod loki-write-1",
+        "get pods -l",
     ),
     expected("05-only-the-compactors-ring", Verdict::Act, ("log", &[]), ""),
-    expected("06-errors-lost", Verdict::Act, ("service", LOST_INGESTERS), "loki-ingester-1"),
+    expected("06-errors-lost", Verdict::Act, ("service", LOST_INGESTERS), "loki-ingester-2"),
     expected("07-pods-listed", Verdict::Act, ("service", LOST_INGESTERS), "loki-ingester-1"),
     expected(
         "08-pod-described",

@@ -1,0 +1,25 @@
+//! Takes over from an error's page, when an output is pasted into one of its steps.
+
+use std::collections::BTreeMap;
+
+use leptos::prelude::*;
+use ringside_cluster::command::Runtime;
+
+use crate::session::ClusterSession;
+
+/// The error, the output, the platform and the edited names.
+type HandOver = (String, String, Runtime, BTreeMap<String, String>);
+
+impl ClusterSession {
+    /// `json` is from public/runbook.js.
+    pub fn take_over(self, json: &str) {
+        let Ok((error, output, runtime, names)) = serde_json::from_str::<HandOver>(json) else { return };
+
+        if !self.has_user_input() {
+            self.add_text(&error);
+        }
+        self.add_text(&output);
+        self.platform.set(Some(runtime));
+        self.own_names.write().extend(names);
+    }
+}

@@ -1,0 +1,63 @@
+//! Says which runbook an incident has, and what the logs and the configurations add to it.
+
+use ringside_cluster::command::{CommandTarget, Environment, fill_commands_about};
+use ringside_cluster::platform::is_valid_pod_name;
+use ringside_config::NamedConfigReport;
+
+use crate::logs::analysis::process::{host_of, strip_random_suffix};
+use crate::logs::cause::DraftIncident;
+use crate::logs::cause::symptoms::{self, Symptom};
+use crate::logs::model::{Incident, LogReport};
+use crate::logs::parse::fields::port_of;
+use crate::runbook::{AffectedPod, Evidence, Runbook};
+
+#[derive(Debug, Clone)]
+pub struct LoggedFault {
+    pub(crate) id: String,
+    pub(crate) runbook: &'static Runbook,
+    pub(crate) evidence: Evidence,
+    /// The incident's explanation without its list of causes, if it has several.
+    pub(crate) reason: Option<String>,
+}
+
+impl LoggedFault {
+    pub(super) fn of(
+        draft: &DraftIncident,
+        log: &LogReport,
+        environment: &Environment,
+        configs: &[NamedConfigReport],
+    ) -> Option<Self> {
+        let DraftIncident { incident, target, .. } = draft;
+        let runbook = Runbook::find(draft.runbook.as_ref()?)?;
+        let peer = draft.peer.as_deref().map(|address| CommandTarget {
+            address: Some(host_of(address).to_owned()),
+            port: port_of(address),
+            pod: None,
+        });
+        let mut evidence = Evidence {
+            pod: target.pod.clone(),
+            peer: peer.filter(|it| it.port.is_some()).unwrap_or_else(|| target.clone()),
+            affected: named_pods(incident),
+            ruled_out: draft.ruled_out.iter().copied().collect(),
+            ..environment.clone().into()
+        };
+
+        let facts = symptoms::Evidence { incident, log, configs, runtime: environment.runtime };
+        let symptom = draft.symptom.as_deref().and_then(Symptom::find);
+        if let Some(symptom) = symptom {
+            symptom.weigh_cases(&facts, &mut evidence);
+        }
+        let reason = symptom.filter(|it| !it.has_one_cause(&facts));
+        let reason = reason.map(|_| fill_commands_about(&incident.why, target, environment));
+
+        Some(Self { id: incident.id.clone(), runbook, evidence, reason })
+    }
+}
+
+/// The other pods that the lines are about. An address or a DNS name isn't the name of one.
+fn named_pods(incident: &Incident) -> Vec<AffectedPod> {
+    let names = incident.peers.iter().filter_map(|peer| peer.names().next()).map(strip_random_suffix);
+    let names = names.filter(|name| is_valid_pod_name(name) && !name.contains('.'));
+
+    names.map(|name| AffectedPod { name: name.to_owned(), is_gone: false, step: None }).collect()
+}
