@@ -107,8 +107,9 @@ impl Referee {
     pub(crate) fn follow(&self, report: &Report) {
         let printed = Regex::new(r"(?m)(?:^ +|`)((?:kubectl |curl |ns=|for pod )[^`\n]+)").unwrap();
         // There is no metrics server or container engine, and a word in capitals is for the user to replace.
+        // A pod is only restarted after its repair.
         let impossible =
-            Regex::new(r" top | debug |/nodes/|\b(POD|NAME|HOST1?|LOKI|FILE|ADDRESS|INSTANCE)\b").unwrap();
+            Regex::new(r" top | debug | delete |/nodes/|\b(POD|NAME|HOST1?|LOKI|FILE|ADDRESS|INSTANCE|INGESTER|SERVICE)\b").unwrap();
         let mut transcript = Vec::new();
         for (_, [line]) in printed.captures_iter(&report.text).map(|found| found.extract()) {
             if impossible.is_match(line) {

@@ -12,7 +12,7 @@ use crate::referee::{Referee, Report};
 use crate::{wait, wait_until};
 
 pub(super) struct Loki {
-    namespace: &'static str,
+    pub(super) namespace: &'static str,
     config: String,
     node: Arc<Mutex<Node>>,
     pub(super) referee: Referee,

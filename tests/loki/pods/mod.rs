@@ -8,3 +8,4 @@ mod installation;
 mod node;
 mod outages;
 mod pod;
+mod runbooks;

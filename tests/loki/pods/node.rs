@@ -13,7 +13,7 @@ use crate::harness::api::{self, run};
 use crate::{dns, wait};
 
 const CONTROLLERS: &str = "kube-controller-manager --kubeconfig kubeconfig --leader-elect=false --secure-port 0 \
-    --controllers statefulset,deployment,replicaset --feature-gates WatchListClient=false \
+    --controllers statefulset,deployment,replicaset,endpoint --feature-gates WatchListClient=false \
     --flex-volume-plugin-dir volume-plugins";
 
 pub(super) struct Node {
