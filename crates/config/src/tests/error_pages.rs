@@ -11,7 +11,14 @@ const HELM_VALUES: &str = include_str!("../../../../content/values.yaml");
 const SINGLE_PROCESS: &str = "common: {replication_factor: 1, ring: {kvstore: {store: inmemory}}}";
 const ONE_POD_VALUES: &str = include_str!("../../../../tests/fixtures/clusters/one-pod.yaml");
 /// The advice for one process, and the paragraphs that it includes.
-const SINGLE_SECTIONS: [&str; 4] = ["# Single process", "# loopback", "# one copy", "# no gossip"];
+const SINGLE_SECTIONS: [&str; 6] = [
+    "## If Loki is a single process",
+    "# one process",
+    "# no join list",
+    "# loopback",
+    "# one copy",
+    "# no gossip",
+];
 
 fn parse(yaml: &str) -> Value {
     serde_saphyr::from_str(yaml).unwrap_or_else(|error| panic!("{error}\n{yaml}"))
@@ -46,7 +53,8 @@ fn expected_faults(snippet: &Value) -> &'static [&'static str] {
 fn with_includes(section: &str) -> String {
     let mut text = section.to_owned();
     for (title, body) in PAGES.split("\n##").filter_map(|part| part.strip_prefix("# ")?.split_once('\n')) {
-        if section.contains(&format!("{{={title}}}")) {
+        // A whole step is a section of its own.
+        if section.contains(&format!("{{={title}}}")) && !body.starts_with("title: ") {
             text += body;
         }
     }
@@ -67,20 +75,6 @@ fn inline_settings(paragraph: &str) -> Option<Value> {
 }
 
 #[test]
-fn no_block_of_yaml_adds_a_fault() {
-    let blocks = PAGES.split("```").filter_map(|block| block.strip_prefix("yaml\n"));
-    // A container's arguments belong in a manifest.
-    let snippets: Vec<_> = blocks.map(parse).filter(|snippet| snippet.get("args").is_none()).collect();
-    assert!(snippets.len() >= 9, "{snippets:?}");
-
-    for snippet in snippets {
-        let is_for_helm = snippet.pointer("/memberlist/service").is_some();
-        let base = if is_for_helm { HELM_VALUES } else { VALID_CONFIG };
-        assert_eq!(new_faults(base, &snippet), expected_faults(&snippet), "{snippet}");
-    }
-}
-
-#[test]
 fn no_setting_in_a_sentence_adds_a_fault() {
     let mut count = 0;
     for section in PAGES.split("\n##") {
@@ -92,12 +86,13 @@ fn no_setting_in_a_sentence_adds_a_fault() {
             .flat_map(|line| line.split("Without Helm"))
             .filter_map(inline_settings)
         {
-            let base = if snippet.get("loki").is_some() { values } else { config };
+            let is_for_helm = snippet.get("loki").or(snippet.pointer("/memberlist/service")).is_some();
+            let base = if is_for_helm { values } else { config };
             assert_eq!(new_faults(base, &snippet), expected_faults(&snippet), "{snippet}");
             count += 1;
         }
     }
-    assert!(count >= 15, "{count}");
+    assert!(count >= 24, "{count}");
 }
 
 #[test]
