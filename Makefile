@@ -229,6 +229,7 @@ test-loki: toolchain ## Holds `check`, What if's routes and the recorded faults 
 	@test -x '$(LOKI)' || { echo 'This needs a binary of Loki: make test-loki LOKI=PATH' >&2; exit 1; }
 	@$(MAKE) --no-print-directory kubernetes charts .tools/seaweedfs-$(SEAWEEDFS) .tools/rclone-$(RCLONE)
 	@scripts/install.sh system curl curl curl
+	@scripts/install.sh system busybox busybox busybox
 	@ln -sf ../kubernetes-server/bin/kube-controller-manager .tools/bin/
 	LOKI="$$(realpath '$(LOKI)')" cargo test --locked $(OWN_NETWORK) --test loki -- --test-threads=5 $(ARGS)
 

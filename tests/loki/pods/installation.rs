@@ -51,13 +51,21 @@ impl Loki {
             .for_each(action);
     }
 
-    /// Restarts a workload with the installed configuration, after these replacements in it.
-    pub(super) fn roll_out(&self, workload: &str, edits: &[(&str, &str)]) {
+    pub(super) fn with_pod<T>(&self, name: &str, action: impl FnOnce(&Pod) -> T) -> T {
+        action(self.node.lock().unwrap().pods.values().find(|pod| pod.name == name).unwrap())
+    }
+
+    /// Gives pods that start from here on the installed configuration, after these replacements in it.
+    pub(super) fn configure(&self, edits: &[(&str, &str)]) {
         let config = edits.iter().fold(self.config.clone(), |config, (old, new)| {
             assert!(config.contains(old), "{old}");
             config.replace(old, new)
         });
         chart::apply_config(self.namespace, &config);
+    }
+
+    pub(super) fn roll_out(&self, workload: &str, edits: &[(&str, &str)]) {
+        self.configure(edits);
         self.kubectl(&format!("rollout restart {workload}"));
     }
 

@@ -106,6 +106,14 @@ impl Pod {
         assert!(output.status.success(), "{script}: {output:?}");
     }
 
+    /// Runs a command as a container of the image `busybox` would, and returns all that it printed.
+    pub(super) fn run_busybox<'w>(&self, command: impl Iterator<Item = &'w str>) -> String {
+        const SCRIPT: &str = r#"mkdir -p /srv/bin; busybox --install -s /srv/bin; PATH=/srv/bin exec "$@""#;
+
+        let output = self.enter().args(["sh", "-ec", SCRIPT, "sh"]).args(command).output().unwrap();
+        String::from_utf8([output.stdout, output.stderr].concat()).unwrap()
+    }
+
     pub(super) fn signal(&self, signal: &str) {
         if let Some(container) = &self.container {
             run(&format!("kill -{signal} {}", container.id()));

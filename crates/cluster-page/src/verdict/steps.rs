@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use leptos::prelude::*;
 use ringside_cluster::command::Runtime;
-use ringside_doctor::runbook::{PLACEHOLDERS, StepCard, Steps, Wait, Work};
+use ringside_doctor::runbook::{PLACEHOLDERS, PLATFORMS, StepCard, Steps, Wait, Work};
 use ringside_engine::base::text::plural;
 use ringside_finding::Verdict;
 
@@ -15,9 +15,6 @@ use crate::session::{ClusterSession, Layout};
 use crate::widgets::command::{later_command_view, with_own_names};
 use crate::widgets::fold::Fold;
 use crate::widgets::prose::render_text;
-
-const PLATFORMS: [(Runtime, &str); 3] =
-    [(Runtime::Kubernetes, "Kubernetes"), (Runtime::Docker, "Docker"), (Runtime::Systemd, "Hosts")];
 
 /// The choice of the switch that stands for a platform.
 const fn family(runtime: Runtime) -> Runtime {

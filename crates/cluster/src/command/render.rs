@@ -63,14 +63,14 @@ impl Environment {
             Runtime::OpenShift => "oc",
             _ => return None,
         };
-        let namespace = self.namespace.as_deref().filter(|name| is_valid_namespace(name));
+        let namespace = namespace_or_word(self.namespace.as_deref());
 
-        Some(format!(
-            "{} -n {} {arguments}",
-            with_cluster_flags(executable, self),
-            namespace.unwrap_or("NAMESPACE")
-        ))
+        Some(format!("{} -n {namespace} {arguments}", with_cluster_flags(executable, self)))
     }
+}
+
+fn namespace_or_word(namespace: Option<&str>) -> &str {
+    namespace.filter(|name| is_valid_namespace(name)).unwrap_or("NAMESPACE")
 }
 
 impl Renderer<'_> {
@@ -409,8 +409,7 @@ impl Renderer<'_> {
     }
 
     fn namespace_or_word(&self) -> &str {
-        let namespace = self.command.namespace.as_deref().or(self.environment.namespace.as_deref());
-        namespace.filter(|name| is_valid_namespace(name)).unwrap_or("NAMESPACE")
+        namespace_or_word(self.command.namespace.as_deref().or(self.environment.namespace.as_deref()))
     }
 
     fn pod_name(&self) -> Option<&str> {

@@ -2,13 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use ringside_cluster::access::failure::host_of;
-
 use crate::rings::facts::instances::{InstanceEvidence, find_instance};
 use crate::rings::facts::overview::ClusterEvidence;
-use crate::rings::facts::view::is_machine_address;
 use crate::rings::heartbeats::clock::Isolation;
 use crate::rings::pods::next_step::{step_for_lost_instance, step_for_pod};
+use crate::rings::wording::pod_and_address;
 use crate::role;
 use crate::runbook::{AffectedPod, Case, Evidence, Output};
 
@@ -67,12 +65,8 @@ impl ClusterEvidence<'_> {
 
     /// What is known about these ingesters, and about a pod that still answers.
     pub(crate) fn evidence_about(&self, dead: &[&InstanceEvidence]) -> Evidence {
-        let process = self.views.first().map(|view| view.process);
-        let pod = process.map(|it| it.name.clone()).filter(|name| role::is_loki_pod_name(name));
-        // An address without a port comes from a pod list, and only leads to the pod from inside the cluster.
-        let is_from_list = |host: &&str| pod.is_some() && host_of(host) == *host && is_machine_address(host);
-        let host = process.and_then(|it| it.host.as_deref()).filter(|host| !is_from_list(host));
-        let pod_address = host.map(|host| host.trim_start_matches("http://").to_owned());
+        let (pod, address) = pod_and_address(self.views.first().map(|view| view.process));
+        let (pod, pod_address) = (pod.map(str::to_owned), address.map(str::to_owned));
 
         let affected = dead.iter().map(|instance| self.affected_pod(instance)).collect();
         let mut known = Evidence { pod, pod_address, affected, ..self.environment.clone().into() };

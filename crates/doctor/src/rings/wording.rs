@@ -113,12 +113,18 @@ pub(super) fn format_secs(seconds: i64) -> String {
 
 /// The command that requests an endpoint of a process: at its address if that is known, or else by its name.
 pub(super) fn fetch_command(process: Option<&ProcessEvidence>, action: Action) -> Command {
-    let host = process.and_then(|process| process.host.as_deref()).unwrap_or_default();
-    let name = process.map(|process| process.name.as_str()).filter(|name| role::is_loki_pod_name(name));
+    let (pod, address) = pod_and_address(process);
+    action.on(pod.unwrap_or_default()).with_address(address.unwrap_or_default())
+}
+
+/// The names by which a command can reach a process.
+pub(super) fn pod_and_address(process: Option<&ProcessEvidence>) -> (Option<&str>, Option<&str>) {
+    let pod = process.map(|process| process.name.as_str()).filter(|name| role::is_loki_pod_name(name));
     // An address without a port comes from a pod list, and only leads to the pod from inside the cluster.
-    let is_from_list = name.is_some() && host_of(host) == host && is_machine_address(host);
-    let host = if is_from_list { "" } else { host };
-    action.on(name.unwrap_or_default()).with_address(host.trim_start_matches("http://"))
+    let is_from_list = |host: &str| pod.is_some() && host_of(host) == host && is_machine_address(host);
+    let host = process.and_then(|process| process.host.as_deref()).filter(|host| !is_from_list(host));
+
+    (pod, host.map(|host| host.trim_start_matches("http://")))
 }
 
 /// The step that fetches the rings of all pods.

@@ -100,6 +100,7 @@ impl<'e> Writer<'e> {
             card.work.extend(own.iter().take(MAX_PODS_WITH_COMMANDS).flat_map(|pod| &pod.step).map(to_work));
             if others.is_empty() && !own.is_empty() {
                 card.note.clear();
+                card.work.extend(self.pods_left_out(passage));
                 return card;
             }
         }
@@ -107,8 +108,24 @@ impl<'e> Writer<'e> {
         for line in &passage.lines {
             self.add_line(&mut card, line, passage);
         }
+        card.work.extend(self.pods_left_out(passage));
         card.takes_output = passage.takes_output && card.has_command();
         card
+    }
+
+    fn pods_left_out(&self, passage: &Passage) -> Option<Work> {
+        let is_for_each = |line: &Line| matches!(line, Line::Run { subject, .. } if *subject != Subject::Reporter);
+        if !passage.lines.iter().any(is_for_each) {
+            return None;
+        }
+
+        let (own, others): (Vec<_>, Vec<_>) =
+            self.pods(passage).partition(|pod| passage.case == Some(Case::Down) && pod.step.is_some());
+        let left_out = own.iter().skip(MAX_PODS_WITH_COMMANDS).chain(others.iter().skip(MAX_PODS_WITH_COMMANDS));
+        let names: Vec<_> = left_out.map(|pod| &*pod.name).collect();
+
+        (!names.is_empty())
+            .then(|| Work::Words(format!("Do the same for {}.", format_short_list(&names, MAX_NAMES_IN_TEXT))))
     }
 
     /// A pod list shows that a pod was scaled away, but not that someone meant to do that.

@@ -8,4 +8,4 @@ mod steps;
 
 pub use evidence::{AffectedPod, Case, Evidence, Output};
 pub use source::Runbook;
-pub use steps::{PLACEHOLDERS, StepCard, Steps, Wait, Work};
+pub use steps::{PLACEHOLDERS, PLATFORMS, StepCard, Steps, Wait, Work};

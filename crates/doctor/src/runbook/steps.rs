@@ -1,8 +1,13 @@
 //! Steps as cards: what to do, why, and the commands to copy.
 
+use ringside_cluster::command::Runtime;
 use ringside_engine::base::document::{BlockRole, Document, DocumentWriter as _, Inline, Style};
 use ringside_engine::base::text::join_sentences;
 use ringside_finding::NextStep;
+
+/// The platforms that a reader can choose from.
+pub const PLATFORMS: [(Runtime, &str); 3] =
+    [(Runtime::Kubernetes, "Kubernetes"), (Runtime::Docker, "Docker"), (Runtime::Systemd, "Hosts")];
 
 /// The words that stand in a command for a name that no input gives.
 pub const PLACEHOLDERS: [&str; 15] = [

@@ -4,6 +4,7 @@ use ringside_finding::{FORGET_COST, RESTART_COST};
 
 use super::*;
 use crate::case::ClusterInputs;
+use crate::runbook::{AffectedPod, Work};
 
 const ERROR: &str = "too many unhealthy instances in the ring";
 const RUNTIMES: [Runtime; 3] = [Runtime::Kubernetes, Runtime::Docker, Runtime::Systemd];
@@ -242,4 +243,18 @@ fn a_wait_comes_first_and_a_harmless_message_has_nothing_to_fix() {
 
     assert!(matches!(damaged.wait, Some(Wait::Until(_))), "{damaged:#?}");
     assert!(!open_titles(&steps_for(&[moved])).contains(&"Fix"));
+}
+
+#[test]
+fn pods_that_are_too_many_for_a_command_each_are_still_named() {
+    let pod = |index| AffectedPod { name: format!("loki-write-{index}"), is_gone: false, step: None };
+    let evidence = Evidence { affected: (0..14).map(pod).collect(), ..Evidence::default() };
+
+    let steps = Runbook::for_dead_ingesters().steps(&evidence);
+
+    assert!(commands(&steps).contains("describe pod loki-write-11"));
+    assert_eq!(
+        card(&steps, "Bring back").unwrap().work.last(),
+        Some(&Work::Words("Do the same for loki-write-12 and loki-write-13.".to_owned()))
+    );
 }

@@ -1,13 +1,10 @@
 //! A runbook's steps as the cards that My cluster has, for each platform. They need no script.
 
 use maud::{Markup, html};
-use ringside_cluster::command::{Environment, Runtime};
-use ringside_doctor::runbook::{PLACEHOLDERS, Runbook, StepCard, Work};
+use ringside_cluster::command::Environment;
+use ringside_doctor::runbook::{PLACEHOLDERS, PLATFORMS, Runbook, StepCard, Work};
 
 use super::prose::inline;
-
-const PLATFORMS: [(Runtime, &str); 3] =
-    [(Runtime::Kubernetes, "Kubernetes"), (Runtime::Docker, "Docker"), (Runtime::Systemd, "Hosts")];
 
 /// `more_folds` follow the runbook's own. Only the first platform has anchors, because a page opens with it.
 pub(in crate::learn) fn render(runbook: &Runbook, more_folds: &Markup) -> Markup {
