@@ -115,9 +115,10 @@ impl Renderer<'_> {
                     format!("echo \"==> $pod <==\"; {fetch}; echo")
                 }))
             }
-            Action::AllClusterLabels => {
-                Some(self.setting_of_all_pods("cluster_label:|^ +- .*(:7946|memberlist|gossip)"))
-            }
+            // Loki 3.7 writes the join list on one line, but it can also be a YAML list.
+            Action::AllClusterLabels => Some(
+                self.setting_of_all_pods("cluster_label:|join_members:|^ +- .*(:7946|memberlist|gossip)"),
+            ),
             Action::AllZones => Some(self.setting_of_all_pods("^ +availability_zone:")),
 
             Action::Interfaces => self.in_pod_network("ip addr"),
