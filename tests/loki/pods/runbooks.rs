@@ -57,7 +57,9 @@ impl Reader<'_> {
 
     /// This node can't attach to a container, so the one that kubectl has added is run here.
     fn debug(&self, title: &str, (placeholder, value): (&str, &str)) -> String {
-        self.run_line(&self.find(title, "debug").replace(" -it ", " --attach=false ").replace(placeholder, value));
+        self.run_line(
+            &self.find(title, "debug").replace(" -it ", " --attach=false ").replace(placeholder, value),
+        );
 
         let pods = list("api", self.loki.namespace, "pods");
         let pod = pods.iter().find(|pod| pod["metadata"]["name"] == self.pod).unwrap();
@@ -143,7 +145,8 @@ fn the_steps_for_a_failed_join_show_the_wrong_name() {
     let other = loki.with_pod("loki-write-0", |pod| pod.ip.to_string());
     assert!(reader.debug("Resolve each name", ("SERVICE", "loki-memberlist")).contains(&other));
     assert_eq!(reader.debug("Try the gossip port", ("HOST", &other)), "open\n");
-    let service = reader.find("If the Service lists no pod", "get service").replace("SERVICE", "loki-memberlist");
+    let service =
+        reader.find("If the Service lists no pod", "get service").replace("SERVICE", "loki-memberlist");
     assert!(reader.run_line(&service).contains("part-of=memberlist"));
     assert!(reader.run("If the Service lists no pod", "--show-labels").contains("part-of=memberlist"));
     assert_eq!(reader.run("If the connection failed", "networkpolicy"), "");
