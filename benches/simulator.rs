@@ -2,7 +2,7 @@
 //! the latency of scrubbing through time and of stepping back.
 //!
 //! `make bench-web` runs it on the built site. To run one part, name it:
-//! `cargo bench --bench simulator -- travel`. The parts are `frames`, `pods`, `travel` and `speed`. `make soak`
+//! `cargo bench --bench simulator -- travel`. The parts are `frames`, `pods`, `metrics`, `travel` and `speed`. `make soak`
 //! checks whether the web UI's memory grows when it is left running.
 
 #![allow(clippy::unwrap_used, reason = "a measurement that cannot read its page has failed")]
@@ -36,6 +36,9 @@ fn main() {
     }
     if is_selected("pods") {
         bench_pods(&page);
+    }
+    if is_selected("metrics") {
+        bench_metrics(&page);
     }
     if is_selected("travel") {
         bench_time_travel(&page);
@@ -205,11 +208,6 @@ fn print_percentiles(name: &str, times: &[f64]) {
 /// Compares the Pods view with the Ring view. Pods does most of its work in one frame a second, which a median
 /// would hide, and leaves layout to the browser. So this gives means, also of all work on the main thread.
 fn bench_pods(page: &Page) {
-    let task_millis = || {
-        let reply = page.devtools("Performance.getMetrics", json!({}));
-        let mut metrics = reply["metrics"].as_array().unwrap().iter();
-        metrics.find(|metric| metric["name"] == "TaskDuration").unwrap()["value"].as_f64().unwrap() * 1e3
-    };
     page.devtools("Performance.enable", json!({}));
     for ingesters in [3, 100, 1000] {
         let [ring, pods] = ["cluster", "pods"].map(|diagram| {
@@ -217,9 +215,9 @@ fn bench_pods(page: &Page) {
             page.click("[data-testid=play]");
             thread::sleep(Duration::from_secs(2));
             page.eval("window.__ringside_lab_frames.length = 0", &[]);
-            let before = task_millis();
+            let before = task_millis(page);
             thread::sleep(Duration::from_secs(RUN_SECONDS));
-            let on_main_thread = task_millis() - before;
+            let on_main_thread = task_millis(page) - before;
             let times = frame_times(page);
             page.click("[data-testid=play]");
 
@@ -234,4 +232,37 @@ fn bench_pods(page: &Page) {
             );
         }
     }
+}
+
+/// Measures the main thread's work with the Metrics tab open: while a run plays, and for two jumps ahead.
+fn bench_metrics(page: &Page) {
+    // A release before 0.6 has Charts instead, under More.
+    const OPEN: &str = "const find = id => document.querySelector(`[data-testid=${id}]`);
+        (find('tab-metrics') ?? find('side-more')).click();
+        return new Promise(done => setTimeout(done, 500)).then(() => find('more-charts')?.click())";
+
+    page.devtools("Performance.enable", json!({}));
+    open_cluster(page, 100, "cluster", 60);
+    page.eval(OPEN, &[]);
+    thread::sleep(Duration::from_secs(1));
+    let work_for = |action: &dyn Fn()| {
+        let before = task_millis(page);
+        action();
+        task_millis(page) - before
+    };
+
+    let jump = work_for(&|| _ = measure_scrubbing(page, 600, 2));
+    page.click("[data-testid=play]");
+    let playing = work_for(&|| thread::sleep(Duration::from_secs(RUN_SECONDS))) / RUN_SECONDS as f64;
+    let _ = writeln!(
+        std::io::stdout(),
+        "100 ingesters: {jump:.0} ms for the jumps, {playing:.0} ms a second at 1x"
+    );
+}
+
+/// All work on the main thread so far, including layout.
+fn task_millis(page: &Page) -> f64 {
+    let reply = page.devtools("Performance.getMetrics", json!({}));
+    let mut metrics = reply["metrics"].as_array().unwrap().iter();
+    metrics.find(|metric| metric["name"] == "TaskDuration").unwrap()["value"].as_f64().unwrap() * 1e3
 }

@@ -4,6 +4,7 @@ import { all, one } from "./dom.js";
 import { startExplainer } from "./explainer.js";
 import { addEmbedLinks, figures } from "./figure-links.js";
 import { predict } from "./predict.js";
+import "./anchors.js";
 import "./own-names.js";
 import "./progress.js";
 
@@ -25,15 +26,6 @@ if (wanted) {
 } else {
   addEmbedLinks();
 }
-
-/** A link can name a folded row, or a section that has moved to another page. */
-const followAnchor = () => {
-  const target = document.getElementById(location.hash.slice(1));
-  if (target instanceof HTMLDetailsElement) target.open = true;
-  if (target instanceof HTMLAnchorElement && "moved" in target.dataset) location.replace(target.href);
-};
-addEventListener("hashchange", followAnchor);
-followAnchor();
 
 const explainerByStep = new Map(all(document, ".explainer", HTMLElement).map((element) => [element.parentElement, startExplainer(element)]));
 

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
-use std::process::Command;
+use std::process::{Command, Output};
 
 use regex::Regex;
-use serde_json::json;
+use serde_json::{Value, json};
 
 /// The interval of scrapes and of rule evaluations, in seconds.
 pub(crate) const INTERVAL: u64 = 15;
@@ -54,14 +54,33 @@ pub(crate) fn firings(name: &str, series: &Series, seconds: u64) -> BTreeSet<Fir
             "promql_expr_test": queries.collect::<Vec<_>>(),
         }],
     });
-    let path = format!("{}/alerts-{name}.json", env!("CARGO_TARGET_TMPDIR"));
-    fs::write(&path, test.to_string()).unwrap();
-    let output = Command::new("promtool").args(["test", "rules", &path]).output();
-    let output = output.expect("promtool is missing: `make promtool` installs or names it");
+    let output = run_test(name, &test);
     let text = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
     let firings = parse_firings(&text);
     assert_eq!(output.status.success(), firings.is_empty(), "{text}");
     firings
+}
+
+/// Fails unless the query is valid, and returns at least one series at that second.
+pub(crate) fn assert_returns_series(name: &str, query: &str, series: &Series, second: u64) {
+    let input = series.iter().map(|(series, values)| json!({"series": series, "values": values}));
+    let check = json!({
+        "expr": format!("count({query}) > bool 0"), "eval_time": format!("{second}s"),
+        "exp_samples": [{"labels": "{}", "value": 1}],
+    });
+    let test = json!({"tests": [{
+        "interval": format!("{INTERVAL}s"), "input_series": input.collect::<Vec<_>>(), "promql_expr_test": [check],
+    }]});
+
+    let output = run_test(name, &test);
+    assert!(output.status.success(), "{query}: {output:?}");
+}
+
+fn run_test(name: &str, test: &Value) -> Output {
+    let path = format!("{}/alerts-{name}.json", env!("CARGO_TARGET_TMPDIR"));
+    fs::write(&path, test.to_string()).unwrap();
+    let output = Command::new("promtool").args(["test", "rules", &path]).output();
+    output.expect("promtool is missing: `make promtool` installs or names it")
 }
 
 fn parse_firings(output: &str) -> BTreeSet<Firing> {

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ringside_simulator::metrics::panel::Panel;
 use serde::Deserialize;
 
 use crate::promtool::{self, Firing, INTERVAL, Series, with_labels};
@@ -19,7 +20,8 @@ struct Target {
     series: Series,
 }
 
-fn firings(name: &str) -> BTreeSet<Firing> {
+/// All series, and the second of their last scrape.
+fn read(name: &str) -> (Series, u64) {
     let path = format!("{}/tests/fixtures/metrics/{name}.json", env!("CARGO_MANIFEST_DIR"));
     let recording: Recording = serde_json::from_str(&std::fs::read_to_string(path).unwrap()).unwrap();
     let mut all_series = Series::new();
@@ -28,7 +30,12 @@ fn firings(name: &str) -> BTreeSet<Firing> {
         let labels = labels.join(",");
         all_series.extend(series.into_iter().map(|(series, values)| (with_labels(&series, &labels), values)));
     }
-    promtool::firings(name, &all_series, (recording.samples - 1) * INTERVAL)
+    (all_series, (recording.samples - 1) * INTERVAL)
+}
+
+fn firings(name: &str) -> BTreeSet<Firing> {
+    let (series, seconds) = read(name);
+    promtool::firings(name, &series, seconds)
 }
 
 /// The first and the last second at which each alert fires.
@@ -68,4 +75,22 @@ fn two_outages_in_a_row_are_all_that_pages_and_queries_that_hang_page_too() {
 
     assert_eq!(causes, BTreeSet::from([Some(0), Some(1)]));
     assert!(pages.iter().any(|page| page.alert == "LokiRingQueriesFailing" && page.at > 950), "{pages:?}");
+}
+
+/// The recording only has the series of the rules, so the count of gossip members comes from a single real scrape.
+#[test]
+fn each_query_of_the_metrics_tab_returns_a_series_during_a_real_outage() {
+    const SECOND: u64 = 1_545;
+
+    let (mut series, _) = read("monolithic");
+    let scrape = include_str!("../fixtures/pages/06_killed_after_heartbeat_timeout/loki-1.metrics.http");
+    let samples = scrape
+        .lines()
+        .filter(|line| line.starts_with("loki_memberlist_client_"))
+        .filter_map(|line| line.rsplit_once(' '));
+    series.extend(samples.map(|(name, value)| (name.to_owned(), format!("{value}+0x{}", SECOND / INTERVAL))));
+
+    for panel in Panel::ALL {
+        promtool::assert_returns_series(&format!("{panel:?}"), &panel.query().concat(), &series, SECOND);
+    }
 }

@@ -8,9 +8,9 @@ use ringside_cluster::endpoints::ring;
 use ringside_engine::base::go::duration;
 use ringside_engine::base::logfmt::{Level, LogLine};
 use ringside_engine::base::text::format_short_percent;
-use ringside_engine::base::time::{Instant, WallTime, format_age};
+use ringside_engine::base::time::{Instant, WallTime};
 use ringside_engine::dskit::ring::DisplayedState;
-use ringside_engine::internal::capitalize_ascii;
+use ringside_engine::internal::{capitalize_ascii, format_heartbeat_age};
 use ringside_engine::sim;
 use ringside_engine::sim::{DialResult, ExitReason, JournalEvent, Pod};
 
@@ -290,7 +290,7 @@ impl RingRow {
 
     /// The time since the last heartbeat, as text.
     pub fn format_last_heartbeat(&self) -> String {
-        format!("{} ago", format_age(self.heard))
+        format!("{} ago", format_heartbeat_age(self.heard))
     }
 }
 

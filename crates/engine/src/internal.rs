@@ -7,6 +7,7 @@ pub use crate::base::collect::CollectTree;
 pub use crate::base::go::json::{OptionalTime, OrNull, UnixSeconds, parse_go_time};
 pub use crate::base::numbers::{format_short_number, format_whole_percent, parse_number};
 pub use crate::base::table::{Mark, Table, TableCell};
+use crate::base::time::DurationStyle;
 pub use crate::dskit::ring::partition_json::{PartitionStateJson, parse_partition_state};
 pub use crate::loki::limits::stream_share;
 pub use crate::loki::load::{LoadChange, key_shares, sample_keys};
@@ -14,6 +15,7 @@ pub use crate::loki::query_retry::{DEFAULT_TRIES, retry_window};
 pub use crate::sim::clients::requests::QUERY_TIMEOUT;
 pub use crate::sim::clients::service::StaleEndpoint;
 pub use crate::sim::clients::traced::{IngesterOutcome, TracedRequest};
+pub use crate::sim::endpoints::process_metrics::{MetricState, ProcessMetrics, RingMembers};
 pub use crate::sim::experiment::convergence::spread::{Arrival, trace_update};
 pub use crate::sim::experiment::request_meter::{FailedRequests, RequestMeter};
 pub use crate::sim::experiment::swarm::changes::{generate_run, run_with_line_checks};
@@ -51,6 +53,11 @@ pub fn capitalize_ascii(text: &str) -> String {
         first.make_ascii_uppercase();
     }
     text
+}
+
+/// The age of a heartbeat, such as `75 s`. Only whole seconds count, because a ring's timestamps have no others.
+pub fn format_heartbeat_age(age: Duration) -> String {
+    DurationStyle::Elapsed.format(Duration::from_secs(age.as_secs()))
 }
 
 impl RunSpec {

@@ -19,6 +19,8 @@ mod compat;
 pub mod health;
 #[doc(hidden)]
 pub mod messages;
+#[doc(hidden)]
+pub mod metrics;
 pub mod narration;
 pub mod playback;
 #[doc(hidden)]

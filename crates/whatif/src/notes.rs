@@ -23,9 +23,9 @@ pub(super) const REFUSED_LINES: &str = "Promtail and Alloy drop refused lines af
 pub(super) const SKIPPED_WAITS: &str =
     "Long waits are skipped: log lines age, but the clock doesn’t count that time.";
 
-pub(super) const ACCURACY_PAGE: &str = "manual/accuracy.html";
+pub(super) const RUNBOOKS_PAGE: &str = "learn/runbooks.html";
 /// The same page for a reader who only has the binary.
-pub(super) const SERVED_ACCURACY_PAGE: &str = "the site of `ringside serve`, at manual/accuracy.html";
+pub(super) const SERVED_RUNBOOKS_PAGE: &str = "the site of `ringside serve`, at learn/runbooks.html";
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[doc(hidden)]
@@ -50,8 +50,8 @@ pub(super) fn render_replay_exception() -> Markup {
     html! { " " (REPLAY_EXCEPTION) " " a href={ "../" (REPLAY_PAGE) } { "See when that happens." } }
 }
 
-pub(super) fn describe_replay_exception(accuracy_address: &str) -> String {
-    format!("{REPLAY_EXCEPTION} See {accuracy_address}#what-a-wal-replay-can-miss.")
+pub(super) fn describe_replay_exception(runbooks_address: &str) -> String {
+    format!("{REPLAY_EXCEPTION} See {runbooks_address}#what-a-wal-replay-can-miss.")
 }
 
 /// For a cluster that only loses lines in a restart because its last flush is cut short.

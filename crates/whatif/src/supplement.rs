@@ -6,7 +6,7 @@ use ringside_engine::internal::{Table, format_short_number};
 
 use super::metrics::describe_metric;
 use super::notes::{
-    AnswerNote, SERVED_ACCURACY_PAGE, describe_replay_exception, render_replay_exception, text,
+    AnswerNote, SERVED_RUNBOOKS_PAGE, describe_replay_exception, render_replay_exception, text,
 };
 use super::{DataPoint, WhatIfAnswer, WhatIfQuery};
 
@@ -41,7 +41,7 @@ impl Supplement {
         if let Some(first) = paragraphs.first_mut()
             && self.rests_on_replay
         {
-            *first += &format!(" {}", describe_replay_exception(SERVED_ACCURACY_PAGE));
+            *first += &format!(" {}", describe_replay_exception(SERVED_RUNBOOKS_PAGE));
         }
         paragraphs
     }

@@ -108,7 +108,7 @@ fn render_bar(title: &str) -> Markup {
             }
             nav aria-label="Steps" { ol id="steps" {} span id="count" {} }
             div class="player-tools" {
-                a id="take-over" class="button quiet" href="../#/simulate" { "Take over in Simulate" }
+                a id="take-over" class="button quiet" href="../#/simulate" { "Open in Simulate" }
                 button type="button" id="full-screen" class="quiet" { "Full screen" }
                 button type="button" id="theme-switch" class="quiet" { span id="theme-word" { "Dark" } span class="unseen" { " theme" } }
             }

@@ -81,7 +81,7 @@ fn answer_section(query: &WhatIfQuery, answer: &WhatIfAnswer, file: &str) -> Mar
                 h1 id="headline" aria-live="polite" { (answer.headline) }
                 p class="lead" id="detail" { (answer.detail) }
                 p class="row" {
-                    a class="button primary" id="watch" href=[&watch_url] hidden[watch_url.is_none()] { "Watch it happen" }
+                    a class="button primary" id="watch" href=[&watch_url] hidden[watch_url.is_none()] { "Open in Simulate" }
                     a class="button" id="whole" href=(file) { "Open in Ringside" }
                 }
             }

@@ -1,8 +1,6 @@
 //! Tests the simulator as a learner uses it: break something, see the effect, go back, and try something
 //! else.
 
-use serde_json::json;
-
 use super::controls::SimulatorPage;
 use crate::doctor::reader::WAIT_FOR_PAINT_SCRIPT;
 use crate::page::Screen;
@@ -26,7 +24,7 @@ fn killed_instance_turns_unhealthy_after_a_minute_and_the_run_can_be_branched() 
     page.eval(WAIT_FOR_PAINT_SCRIPT, &[]);
     page.click_node("healthy-3", 1);
     page.wait_for_text("[data-testid=inspector]", "ACTIVE since");
-    page.click("[data-testid=usual-k]");
+    page.click(".lab-usual .part-action");
     page.wait_for_text("[data-testid=standing]", "down since 1:00");
     page.show_pods();
     page.wait_for_node_text("loki-1", "down");
@@ -102,8 +100,10 @@ fn kill_and_seek_work_by_touch_on_a_phone() {
     page.wait_until("it is there", |page| page.cursor_secs() >= HEALTHY_AT_SECS);
     page.eval(WAIT_FOR_PAINT_SCRIPT, &[]);
     page.click_node("healthy-3", 1);
-    page.wait_until("four actions", |page| page.count("[data-testid=menu] .lab-usual button") == 4);
-    page.click("[data-testid=menu] [data-testid=usual-k]");
+    page.wait_until("the actions that Pods offers", |page| {
+        page.count("[data-testid=menu] .part-action") == 4
+    });
+    page.click("[data-testid=menu] .lab-usual .part-action");
     page.wait_for_text("[data-testid=verdict-1]", "no spare");
     page.scrub_to(HEALTHY_AT_SECS - 10.0);
     page.wait_until("nobody is missed", |page| !page.text("[data-testid=verdict-1]").contains("no spare"));
@@ -211,19 +211,5 @@ fn leaving_the_page_while_a_field_is_being_edited_does_not_panic() {
     page.type_into("[data-testid=\"field-groups.0.count\"] input", "0");
     page.eval("location.hash = '#/nowhere'", &[]);
     page.wait_until("another page", |page| page.count(".lost, #stopped") > 0);
-    page.assert_console_is_clean();
-}
-
-#[test]
-fn saving_a_chart_does_not_violate_the_content_security_policy() {
-    let site = Site::start();
-    let page = SimulatorPage::open(&site);
-    page.devtools("Page.setDownloadBehavior", json!({ "behavior": "deny" }));
-    page.scrub_to(HEALTHY_AT_SECS);
-    page.choose_from_more("more-charts");
-    page.click("[data-testid^=chart-png-]");
-    page.wait_until("the file is saved", |page| {
-        page.eval("return document.querySelector('#said').textContent.startsWith('Saved')", &[]) == true
-    });
     page.assert_console_is_clean();
 }

@@ -7,6 +7,7 @@ mod heartbeat;
 mod learning;
 mod log_lines;
 mod messages;
+mod metrics;
 mod own_cluster;
 mod panels;
 mod pods;

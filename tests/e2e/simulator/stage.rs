@@ -12,7 +12,7 @@ const PAUSED_SIX: &str = "#/simulate?scenario=six-ingesters&t=1m";
 const CANVAS: &str = "[data-testid=pane-cluster] canvas";
 const PANEL_BUTTONS: [&str; 3] = ["side-scenario", "side-cluster", "side-more"];
 const TABS: [&str; 7] =
-    ["tab-pods", "tab-copies", "tab-messages", "more-beliefs", "tab-log", "more-charts", "tab-ring"];
+    ["tab-pods", "tab-copies", "tab-messages", "more-beliefs", "tab-log", "tab-metrics", "tab-ring"];
 
 /// The stream's walk as screen readers get it.
 fn walk(page: &SimulatorPage) -> String {

@@ -125,7 +125,7 @@ fn Loss() -> impl IntoView {
             <h3>{title}</h3>
             <ul class="effects" aria-live="polite">{effects}</ul>
             <Show when=lacks_tokens><p class="note">"Where the ring shows no tokens, the answers use random ones."</p></Show>
-            <button type="button" id="pod-watch" on:click=watch>"Try it in Simulate"</button>
+            <button type="button" id="pod-watch" on:click=watch>"Open in Simulate"</button>
         </Show>
     }
 }

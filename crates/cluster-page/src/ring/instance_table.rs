@@ -1,7 +1,6 @@
 //! A sortable, filterable table of all instances, linked to the selection.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use leptos::prelude::*;
 use ringside_browser::browser;
@@ -9,13 +8,10 @@ use ringside_draw::palette::Role;
 use ringside_draw::state_style;
 use ringside_draw::table::{InstanceColumn, InstanceRow, SortOrder, filter_and_sort};
 use ringside_engine::base::text;
-use ringside_engine::base::time::{DurationStyle, format_age};
+use ringside_engine::internal::format_heartbeat_age;
 
 use crate::session::ClusterSession;
 use crate::widgets::virtual_table::virtual_table;
-
-/// Older heartbeats are rounded, to fit their column.
-const MAX_EXACT_AGE: Duration = Duration::from_secs(120);
 
 /// The card about the chosen pod has the rest.
 const COLUMNS: [InstanceColumn; 4] =
@@ -133,8 +129,7 @@ fn table_row(
 pub(crate) fn heartbeat_age(row: &InstanceRow) -> String {
     match row.heartbeat_age {
         None => "in the future".to_owned(),
-        Some(age) if age < MAX_EXACT_AGE => format!("{} ago", format_age(age)),
-        Some(age) => format!("{} ago", DurationStyle::Elapsed.format(age)),
+        Some(age) => format!("{} ago", format_heartbeat_age(age)),
     }
 }
 

@@ -12,8 +12,9 @@ use ringside_config::{
 };
 use ringside_engine::base::go::duration;
 use ringside_engine::base::text::plural_without_separators;
-use ringside_engine::base::time::{WallTime, format_age};
+use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::{DisplayedState, InstanceState, push_quorum, query_quorum};
+use ringside_engine::internal::format_heartbeat_age;
 use ringside_finding::templates::TemplateArgs;
 
 use crate::logs::{LogEventKind, LogReport, cluster_label, strip_random_suffix};
@@ -180,7 +181,11 @@ fn check_heartbeat_period(Pair { config, name, page, now }: Pair<'_>) -> Option<
         return None;
     }
     let rule = if *youngest > period + slack { "RING-HEARTBEAT" } else { "RING-HEARTBEAT/some" };
-    Some(finding_about(name, rule, &[("period", &duration::format(period)), ("age", &format_age(*oldest))]))
+    Some(finding_about(
+        name,
+        rule,
+        &[("period", &duration::format(period)), ("age", &format_heartbeat_age(*oldest))],
+    ))
 }
 
 fn check_token_count(Pair { config, name, page, .. }: Pair<'_>) -> Option<ConfigFinding> {

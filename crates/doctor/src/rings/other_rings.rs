@@ -7,10 +7,10 @@ use std::sync::{Arc, LazyLock};
 use ringside_cluster::command::Action;
 use ringside_cluster::ring_kind::OtherRing;
 use ringside_engine::base::text::{format_short_percent, is_or_are, plural_without_separators};
-use ringside_engine::base::time::{DurationStyle, WallTime, format_age};
+use ringside_engine::base::time::{DurationStyle, WallTime};
 use ringside_engine::dskit::lifecycle::{LifecyclerKind, RingKind};
 use ringside_engine::dskit::ring::{DisplayedState, LookupBuffer, Operation, Ring, RingConfig, query_quorum};
-use ringside_engine::internal::sort;
+use ringside_engine::internal::{format_heartbeat_age, sort};
 use ringside_engine::loki::tally::RingStats;
 use ringside_finding::{Diagnostic, FindingKind as Kind, Stage, Step, Verdict};
 use serde::Deserialize;
@@ -177,7 +177,10 @@ fn diagnose<'a>(
             }
             _ if kind == Kind::Unverified => {
                 let were = agree(count, "was", "were");
-                text.state(format!("{all} {were} alive {} ago, according to {name}.", format_age(max_age)));
+                text.state(format!(
+                    "{all} {were} alive {} ago, according to {name}.",
+                    format_heartbeat_age(max_age)
+                ));
                 text.explain(staleness_caveat(count, one));
             }
             _ => text.state(format!("{all} {are} ACTIVE.")),

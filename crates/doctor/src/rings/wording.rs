@@ -6,7 +6,7 @@ use ringside_cluster::access::failure::host_of;
 use ringside_cluster::command::{Action, Command};
 use ringside_engine::base::go::duration;
 use ringside_engine::base::text::{format_short_list, format_short_percent, is_or_are};
-use ringside_engine::internal::sort;
+use ringside_engine::internal::{format_heartbeat_age, sort};
 use ringside_engine::loki::service::Availability;
 use ringside_finding::{FORGET_COST, Step};
 
@@ -105,6 +105,10 @@ pub(super) fn staleness_caveat(count: usize, noun: &str) -> String {
 
 pub(super) fn format_names(names: impl IntoIterator<Item = impl AsRef<str>>) -> String {
     format_short_list(&names.into_iter().collect::<Vec<_>>(), MAX_NAMES)
+}
+
+pub(super) fn format_heartbeat_secs(seconds: i64) -> String {
+    format_heartbeat_age(Duration::from_secs(seconds.max(0).unsigned_abs()))
 }
 
 pub(super) fn format_secs(seconds: i64) -> String {

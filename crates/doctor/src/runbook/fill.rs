@@ -114,18 +114,21 @@ impl<'e> Writer<'e> {
     }
 
     fn pods_left_out(&self, passage: &Passage) -> Option<Work> {
-        let is_for_each = |line: &Line| matches!(line, Line::Run { subject, .. } if *subject != Subject::Reporter);
+        let is_for_each =
+            |line: &Line| matches!(line, Line::Run { subject, .. } if *subject != Subject::Reporter);
         if !passage.lines.iter().any(is_for_each) {
             return None;
         }
 
         let (own, others): (Vec<_>, Vec<_>) =
             self.pods(passage).partition(|pod| passage.case == Some(Case::Down) && pod.step.is_some());
-        let left_out = own.iter().skip(MAX_PODS_WITH_COMMANDS).chain(others.iter().skip(MAX_PODS_WITH_COMMANDS));
+        let left_out =
+            own.iter().skip(MAX_PODS_WITH_COMMANDS).chain(others.iter().skip(MAX_PODS_WITH_COMMANDS));
         let names: Vec<_> = left_out.map(|pod| &*pod.name).collect();
 
-        (!names.is_empty())
-            .then(|| Work::Words(format!("Do the same for {}.", format_short_list(&names, MAX_NAMES_IN_TEXT))))
+        (!names.is_empty()).then(|| {
+            Work::Words(format!("Do the same for {}.", format_short_list(&names, MAX_NAMES_IN_TEXT)))
+        })
     }
 
     /// A pod list shows that a pod was scaled away, but not that someone meant to do that.

@@ -3,6 +3,7 @@
 
 use ringside_engine::sim::Target;
 
+use super::folded;
 use super::parts::PodParts;
 use super::picture::RequestKind::{self, Push, Query};
 use super::picture::{Mark, PodsPicture, Request, RequestOutcome, Tile, Workload};
@@ -63,6 +64,8 @@ pub(super) struct Place<'p> {
 pub(super) struct AreaLayout<'p> {
     pub(super) headings: Vec<(&'p Workload, Rect)>,
     pub(super) places: Vec<Place<'p>>,
+    /// Workloads that only get a dot for each pod, with the room for the name and the dots.
+    pub(super) folded: Vec<(&'p Workload, Rect)>,
     pub(super) bottom: f64,
 }
 
@@ -166,15 +169,31 @@ impl Grid {
             .copied()
             .partition(|workload| !self.has_rows() && has_pill(workload.target, Push));
         for workload in spanning.into_iter().chain(single) {
-            let has_querier_column = self.columns[2][1] - self.columns[2][0] > 1.5 * PILL_WIDTH;
-            let under_queriers = ((self.is_split || self.has_lines) && has_querier_column).then_some((2, 2));
-            match span(workload.target).or(under_queriers) {
+            match span(workload.target) {
                 _ if self.has_rows() => self.add_rows(workload, &mut layout),
                 Some(span) => self.add_column(workload, span, &mut column_bottoms, &mut layout),
                 None => others.push(workload),
             }
         }
-        self.add_bottom_rows(&others, &mut layout);
+
+        let has_querier_column = self.columns[2][1] - self.columns[2][0] > 1.5 * PILL_WIDTH;
+        if !((self.is_split || self.has_lines) && has_querier_column) {
+            self.add_bottom_rows(&others, &mut layout);
+            return layout;
+        }
+
+        let mut below_queriers = AreaLayout::default();
+        for workload in &others {
+            self.add_column(workload, (2, 2), &mut column_bottoms, &mut below_queriers);
+        }
+        // Pods that no request passes must not make the picture higher, and so the ingesters smaller.
+        if self.has_lines && below_queriers.bottom > layout.bottom + folded::HEIGHT {
+            self.add_folded_line(&others, &mut layout);
+        } else {
+            layout.headings.append(&mut below_queriers.headings);
+            layout.places.append(&mut below_queriers.places);
+            layout.bottom = layout.bottom.max(below_queriers.bottom);
+        }
         layout
     }
 
@@ -222,6 +241,24 @@ impl Grid {
         }
         bottoms[first..=last].fill(y);
         layout.bottom = layout.bottom.max(y);
+    }
+
+    fn add_folded_line<'p>(&self, workloads: &[&'p Workload], layout: &mut AreaLayout<'p>) {
+        // Flushed lines pass between the ingesters and the queriers, and cut each line in two.
+        let chute = self.columns[1][1];
+        let whole_line = [[self.margin, chute - 2.0 * GAP], [chute + GAP, self.width - self.margin]];
+        let (mut free, mut top) = (whole_line, layout.bottom - GAP / 2.0);
+        for workload in workloads {
+            let width = folded::width(workload);
+            let part = free.iter().position(|[from, to]| from + width <= *to).unwrap_or_else(|| {
+                (free, top) = (whole_line, top + folded::HEIGHT);
+                0
+            });
+
+            layout.folded.push((workload, Rect::new(Point::new(free[part][0], top), width, folded::HEIGHT)));
+            free[part][0] += width + GAP;
+        }
+        layout.bottom = top + folded::HEIGHT - GAP / 2.0;
     }
 
     fn add_bottom_rows<'p>(&self, workloads: &[&'p Workload], layout: &mut AreaLayout<'p>) {

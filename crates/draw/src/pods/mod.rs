@@ -3,6 +3,7 @@
 mod alone;
 pub(crate) mod card;
 pub mod flow;
+mod folded;
 mod layout;
 pub(crate) mod legend;
 pub mod members;

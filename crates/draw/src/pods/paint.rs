@@ -3,6 +3,7 @@
 use ringside_engine::internal::ObjectStoreFault;
 use ringside_engine::sim::Target;
 
+use super::folded;
 use super::layout::{AreaLayout, Arrangement, Captions, Grid, has_pill};
 use super::legend::{self, LegendEntry, paint_small_ring, symbol_of};
 use super::picture::{Area, Mark, PodCard, PodsPicture, Request, RequestKind, RingUse, Workload};
@@ -228,10 +229,14 @@ impl<'p> Painter<'p> {
         for (workload, room) in &layout.headings {
             self.paint_heading(workload, *room);
         }
+        let mut cards = Vec::new();
         for place in &layout.places {
-            let cards = place.tile.paint(place.frame, place.body, self.scene);
-            self.painted.cards.extend(cards.into_iter().map(|(card, rect)| (card.clone(), rect)));
+            cards.append(&mut place.tile.paint(place.frame, place.body, self.scene));
         }
+        for (workload, room) in &layout.folded {
+            cards.append(&mut folded::paint(workload, *room, self.scene));
+        }
+        self.painted.cards.extend(cards.into_iter().map(|(card, rect)| (card.clone(), rect)));
     }
 
     fn paint_summary(&mut self, area: &Area, frame: Rect) {

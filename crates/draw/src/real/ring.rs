@@ -186,12 +186,11 @@ impl RealRingDiagram {
 
     /// Shows a stream with the walk in `trace`. `labels` is empty for a bare position on the ring.
     pub fn set_walk(&mut self, labels: &str, key: u32, trace: &KeyTrace) {
-        let replicas =
-            trace.candidates.iter().map(|candidate| (candidate.instance, candidate.health.is_ok()));
-        self.set_traced_stream(labels, key, replicas);
         let display_index = |instance: u32| self.view.ingester_index(instance).unwrap_or_default();
         // A ring page doesn’t say whether a process answers.
-        self.overlays.walk = Some(Walk::new(&self.ring, trace, display_index, |_| true));
+        let walk = Walk::new(&self.ring, trace, display_index, |_| true);
+        self.view.stream = Some(TracedStream { labels: labels.into(), key, copies: walk.copies() });
+        self.overlays.walk = Some(walk);
     }
 
     pub fn clear_traced_stream(&mut self) {

@@ -55,7 +55,7 @@ use stream::StreamPainter;
 pub use stream::cloud::{Assignment, StreamCloud};
 use stream::regions::Regions;
 #[doc(hidden)]
-pub use stream::walk::{Stop, Walk};
+pub use stream::walk::{Refusal, Stop, Walk};
 #[doc(hidden)]
 pub use tracks::Tracks;
 use tracks::{Part, TrackPainter};

@@ -8,7 +8,7 @@ use std::time::Duration;
 use ringside_engine::base::text::{common_prefix, format_count, format_list};
 use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::{DisplayedState, InstanceState, Ring, Topology};
-use ringside_engine::internal::IngesterPhase;
+use ringside_engine::internal::{IngesterPhase, format_heartbeat_age};
 
 use super::newcomers::Newcomer;
 use crate::snapshot::ProcessState;
@@ -221,7 +221,7 @@ impl IngesterView {
         match (self.process, self.entry) {
             (ProcessState::Waiting, None) => "not started".into(),
             (ProcessState::Paused, Some(entry)) if !entry.is_unhealthy() => {
-                format!("paused for {} s", entry.silent.as_secs())
+                format!("paused for {}", format_heartbeat_age(entry.silent))
             }
             (_, None) => "not in the ring".into(),
             (_, Some(entry)) if entry.is_unhealthy() => "UNHEALTHY".into(),
@@ -229,7 +229,7 @@ impl IngesterView {
             (_, Some(entry)) if entry.state == InstanceState::Leaving => "LEAVING".into(),
             // The heartbeat's age would be a second clock beside the time since the kill.
             (ProcessState::Down, Some(entry)) => format!("down, still {}", entry.state),
-            (_, Some(entry)) => format!("silent for {} s", entry.silent.as_secs()),
+            (_, Some(entry)) => format!("silent for {}", format_heartbeat_age(entry.silent)),
         }
     }
 }
@@ -269,7 +269,10 @@ impl RingView {
             let entry_text = match ingester.entry {
                 None => "no entry in the ring".to_owned(),
                 Some(entry) if entry.is_unhealthy() => {
-                    format!("UNHEALTHY in the ring, last heartbeat {} s ago", entry.silent.as_secs())
+                    format!(
+                        "UNHEALTHY in the ring, last heartbeat {} ago",
+                        format_heartbeat_age(entry.silent)
+                    )
                 }
                 Some(entry) => format!("{} in the ring", entry.state),
             };

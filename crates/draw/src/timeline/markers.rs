@@ -15,7 +15,7 @@ const RADIUS: f64 = 4.0;
 /// The distance from a dot's centre to its label, and at least to the next dot.
 const SPACING: f64 = 9.0;
 
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq)]
 #[doc(hidden)]
 pub struct Marker<'a> {
     pub at: Instant,

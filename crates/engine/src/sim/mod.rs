@@ -14,7 +14,7 @@ mod central_store;
 mod changes;
 pub(crate) mod clients;
 mod commands;
-mod endpoints;
+pub(crate) mod endpoints;
 mod events;
 pub mod experiment;
 mod invariants;

@@ -107,15 +107,14 @@ impl<'s> Diagram<'s> {
 
         let key = self.settings.key();
         let trace = trace_key(&self.ring, key, Operation::WRITE_NO_EXTEND, now());
-        self.overlays.walk = Some(Walk::new(&self.ring, &trace, |index| index, |_| true));
-        let prediction = push(&self.ring, key);
+        let copies =
+            self.overlays.walk.insert(Walk::new(&self.ring, &trace, |index| index, |_| true)).copies();
         let labels =
             self.settings.position.map_or_else(|| self.settings.labels.to_string(), |_| String::new());
-        self.view.stream =
-            Some(TracedStream { labels: labels.into(), key, copies: prediction.ingesters.clone() });
+        self.view.stream = Some(TracedStream { labels: labels.into(), key, copies });
         self.size.height =
             (self.size.width + EXTRA_HEIGHT).min(if self.size.width < 580.0 { 700.0 } else { 500.0 });
-        prediction
+        push(&self.ring, key)
     }
 
     fn paint_in(&mut self, viewport: Rect) -> RingLayout {

@@ -152,7 +152,7 @@ fn NextLinks(simulator_query: Option<String>, chat_text: String) -> impl IntoVie
             {harder_level.map(|level| view! {
                 <a class="button" href=format!("#/drill?{}", DrillSet::first(level).to_query_string())>"Level "{level.number()}</a>
             })}
-            {simulator_query.map(|query| view! { <a class="button" href=format!("#/simulate?{query}")>"Watch it"</a> })}
+            {simulator_query.map(|query| view! { <a class="button" href=format!("#/simulate?{query}")>"Open in Simulate"</a> })}
             {copy_button("drill-copy-result", chat_text, "Copy the result".to_owned())}
             {(drill_set.seeds.len() > 1).then(|| {
                 copy_button("drill-copy-set", share_url(&drill_set), format!("Copy link to all {}", drill_set.seeds.len()))

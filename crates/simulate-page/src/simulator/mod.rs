@@ -6,6 +6,7 @@ mod drawer;
 mod inspector;
 mod menu;
 mod messages;
+mod metrics;
 mod playback;
 mod pods;
 mod session;
@@ -118,7 +119,7 @@ fn EmbeddedFigure() -> impl IntoView {
             <PlaybackBar />
             <p class="note">
                 {title}" · "
-                <a href=browser::standalone_url target="_blank" rel="noopener">"Open in Ringside"</a>
+                <a href=browser::standalone_url target="_blank" rel="noopener">"Open in Simulate"</a>
             </p>
         </div>
     }

@@ -1,12 +1,13 @@
 //! The faults and repairs of a pod, a disk and the object store. What would have no effect is left out.
 
 use ringside_draw::pods::flow::paint::Part;
+use ringside_engine::dskit::lifecycle::RingKind;
 use ringside_engine::internal::{
     Change, LineAccount, ObjectStoreFault, RunAction, object_store_fault, response_delay,
 };
 use ringside_engine::sim::{Command, GoDuration, Pod, Simulation};
 
-use super::menu::SLOW_DELAY;
+use super::menu::{SLOW_DELAY, pod_serving_ring};
 use crate::health::faults::is_object_store_failing;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -15,6 +16,7 @@ pub enum PartAction {
     ShutDown(u32),
     Start(u32),
     Resume(u32),
+    Forget(u32),
     SlowDown(u32),
     SpeedUp(u32),
     Flush(u32),
@@ -33,6 +35,7 @@ impl PartAction {
             Self::ShutDown(_) => "Shut down",
             Self::Start(_) => "Start it again",
             Self::Resume(_) => "Resume it",
+            Self::Forget(_) => "Forget its entry",
             Self::SlowDown(_) => "Slow it down",
             Self::SpeedUp(_) => "Speed it up",
             Self::Flush(_) => "Flush now",
@@ -53,6 +56,7 @@ impl PartAction {
             Self::ShutDown(pod) => Command::Terminate { pod: name(pod)? }.into(),
             Self::Start(pod) => Command::Start { pod: name(pod)?, rename: None, address: None }.into(),
             Self::Resume(pod) => Command::Resume { pod: name(pod)? }.into(),
+            Self::Forget(pod) => forget(simulation.pods.get(pod as usize)?, simulation)?.into(),
             Self::SlowDown(pod) => Change::Slow { pod: name(pod)?, delay: SLOW_DELAY }.into(),
             Self::SpeedUp(pod) => Change::Slow { pod: name(pod)?, delay: GoDuration::ZERO }.into(),
             Self::Flush(pod) => Change::Flush { pod: name(pod)? }.into(),
@@ -87,7 +91,10 @@ pub fn part_actions(part: Part, simulation: &Simulation) -> Vec<PartAction> {
 
 fn pod_actions(pod: &Pod, simulation: &Simulation) -> Vec<PartAction> {
     let index = pod.index;
-    let Some(process) = pod.process.as_deref() else { return vec![PartAction::Start(index)] };
+    let Some(process) = pod.process.as_deref() else {
+        let forget = forget(pod, simulation).map(|_| PartAction::Forget(index));
+        return [PartAction::Start(index)].into_iter().chain(forget).collect();
+    };
     let mut actions = vec![PartAction::Kill(index)];
     if pod.paused {
         actions.push(PartAction::Resume(index));
@@ -103,6 +110,14 @@ fn pod_actions(pod: &Pod, simulation: &Simulation) -> Vec<PartAction> {
         actions.push(PartAction::Flush(index));
     }
     actions
+}
+
+/// `None` if no running pod has its entry.
+fn forget(pod: &Pod, simulation: &Simulation) -> Option<Command> {
+    let (via, ring) = (pod_serving_ring(&pod.name, simulation)?, RingKind::Ingester);
+    via.process.as_deref()?.ring_view(ring)?.get(&pod.name)?;
+
+    Some(Command::Forget { via: via.name.to_string(), ring: ring.name().into(), id: pod.name.to_string() })
 }
 
 pub(super) fn can_flush(pod: &Pod, simulation: &Simulation) -> bool {
@@ -159,6 +174,18 @@ mod tests {
                 go_to(&mut simulator, later);
                 assert_eq!(part_actions(part, simulator.simulation())[place], next);
             }
+        }
+    }
+
+    #[test]
+    fn a_dead_ingester_can_be_forgotten_once() {
+        let mut simulator = Simulator::from_spec(RunSpec::built_in(LOG_LINE_SCENARIO).unwrap()).unwrap();
+        for (action, offered) in [(Kill(1), &[Start(1), Forget(1)][..]), (Forget(1), &[Start(1)])] {
+            simulator.apply_actions(vec![action.to_action(simulator.simulation()).unwrap()]).unwrap();
+            let later = simulator.now() + Duration::from_secs(10);
+            go_to(&mut simulator, later);
+
+            assert_eq!(part_actions(Part::Pod(1), simulator.simulation()), offered);
         }
     }
 

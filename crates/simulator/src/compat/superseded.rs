@@ -7,6 +7,7 @@ use ringside_engine::loki::trace::trace_stream;
 use ringside_engine::loki::{Labels, service};
 use ringside_engine::sim::{GoDuration, Options};
 
+use crate::actions::menu::MenuItem;
 use crate::health::verdicts::{
     PushOutcomeCache, Verdicts, push_verdict, query_verdict, ready_verdict, verdicts_without_ring,
 };
@@ -46,4 +47,15 @@ pub fn scenario_from_ring(ring: &Ring, now: WallTime) -> Result<ScenarioAt, From
     };
     options.lifecycler.heartbeat_timeout = GoDuration(config.heartbeat_timeout);
     Ok(scenario_from_ingesters(&ingesters, options))
+}
+
+/// The indices in `items` of the two most likely actions for a pod in its current state.
+pub fn primary_actions(items: &[MenuItem]) -> Vec<usize> {
+    // In order of priority: Start, Resume, Kill, Shut down, Forget. Pause shares the key `p` with Resume and
+    // is excluded.
+    let index_of = |key: char| {
+        let is_enabled = |item: &MenuItem| item.key == key && item.disabled_reason.is_none();
+        items.iter().position(is_enabled).filter(|index| key != 'p' || !items[*index].danger)
+    };
+    ['s', 'p', 'k', 't', 'f'].into_iter().filter_map(index_of).take(2).collect()
 }

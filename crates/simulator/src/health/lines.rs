@@ -11,7 +11,7 @@ use super::usual_tokens::{USUAL_TOKENS, has_few_tokens};
 pub const REPLAY_EXCEPTION: &str =
     "One exception: a WAL replay can drop the newest lines of a stream that had just been idle.";
 /// Where the site explains that.
-pub const REPLAY_PAGE: &str = "manual/accuracy.html#what-a-wal-replay-can-miss";
+pub const REPLAY_PAGE: &str = "learn/runbooks.html#what-a-wal-replay-can-miss";
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct LineStatus {

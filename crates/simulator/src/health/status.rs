@@ -134,6 +134,16 @@ impl ServiceStatus {
         self.requests.iter().any(|health| health.level.has_failures())
     }
 
+    /// The pod whose own copy of the ring fails requests that work elsewhere.
+    pub(crate) fn pod_with_failing_copy(&self) -> Option<u32> {
+        let mut failing = self.requests.iter().filter(|health| health.level.has_failures());
+        failing.find_map(|health| match health.cause {
+            Some(Cause::OwnCopy { pod, .. } | Cause::OutdatedCopy { pod, .. }) => Some(pod),
+            Some(Cause::TooFewIngesters { pod, .. } | Cause::NoRing { pod }) => pod,
+            _ => None,
+        })
+    }
+
     /// How many pushes and how many queries fail.
     pub(crate) fn affected(&self) -> [AffectedStreams; 2] {
         self.requests.each_ref().map(|health| AffectedStreams::at_level(health.level))

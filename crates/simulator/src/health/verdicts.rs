@@ -10,9 +10,9 @@ use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::go::duration;
 use ringside_engine::base::text;
 use ringside_engine::base::text::plural_without_separators;
-use ringside_engine::base::time::{WallTime, format_age};
+use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::{Desc, DisplayedState, Operation, Ring, Topology};
-use ringside_engine::internal::capitalize_ascii;
+use ringside_engine::internal::{capitalize_ascii, format_heartbeat_age};
 use ringside_engine::loki::service::{Availability, RequestPrediction, ServiceLevel};
 use ringside_engine::loki::tally::{KEY_SPACE_SIZE, WriteStats};
 use ringside_engine::loki::trace::{
@@ -341,10 +341,10 @@ fn append_instance_details(ring: &Ring, instances: &[u32], now: WallTime, detail
 fn describe_instance(ring: &Ring, index: u32, now: WallTime) -> String {
     let instance = ring.instance(index);
     let heartbeat = match now.since(WallTime::from_unix_secs(instance.timestamp)) {
-        Some(age) => format!("last heartbeat {} ago", format_age(age)),
+        Some(age) => format!("last heartbeat {} ago", format_heartbeat_age(age)),
         None => {
             let ahead = WallTime::from_unix_secs(instance.timestamp).since(now).unwrap_or_default();
-            format!("its heartbeat is {} in the future", format_age(ahead))
+            format!("its heartbeat is {} in the future", format_heartbeat_age(ahead))
         }
     };
     format!("{}, {heartbeat}", describe_state(ring, index, now))
@@ -533,7 +533,7 @@ mod tests {
         );
         assert!(
             verdicts.ready.arithmetic[2]
-                .contains("loki-1 (10.0.0.1:9095) is UNHEALTHY, last heartbeat 1m1s ago"),
+                .contains("loki-1 (10.0.0.1:9095) is UNHEALTHY, last heartbeat 61 s ago"),
             "{:?}",
             verdicts.ready.arithmetic
         );

@@ -161,19 +161,16 @@ fn describe_step(
     }
 }
 
-/// A `count` of 0 stands for the other side of a cut network.
+/// A `count` of 0 stands for the first pod on the other side of a cut network. The last may follow minutes later.
 fn describe_change(change: PodChange, pods: &Phrase, count: usize, tense: Tense) -> String {
     let verb = |base: &str, third_person: &str, subject_count: usize| match tense {
         Tense::Future => format!("will {base}"),
         _ if subject_count == 1 => third_person.to_owned(),
         _ => base.to_owned(),
     };
-    let opinion = |holder: &str, base: &str, complement: &str| {
-        let verb = verb(base, &format!("{base}s"), 1);
-        match count {
-            0 => format!("Each side {verb} the other{complement}"),
-            _ => format!("{holder} {verb} {pods}{complement}"),
-        }
+    let opinion = |holder: &str, base: &str, complement: &str| match count {
+        0 => format!("{holder} {} to {base} the other side{complement}", verb("begin", "begins", 1)),
+        _ => format!("{holder} {} {pods}{complement}", verb(base, &format!("{base}s"), 1)),
     };
     let (subject, is) = (pods.at_start(), to_be(count, tense));
     match change {

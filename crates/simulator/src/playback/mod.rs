@@ -24,6 +24,7 @@ use undo::{DeletedBranch, UndoEntry};
 
 use super::clock::PlaybackClock;
 use super::run::branch::{Branch, WORK_SLICE};
+use super::run::scrapes::Scraper;
 
 /// The state behind the Simulate view.
 #[derive(Debug)]
@@ -42,6 +43,9 @@ pub struct Simulator {
     version: u64,
     auto_speed: AutoSpeed,
     following: FollowState,
+    /// Set to record each run's metrics.
+    #[doc(hidden)]
+    pub scraper: Option<Scraper>,
 }
 
 /// Work that is spread over several frames.
@@ -102,6 +106,7 @@ impl Simulator {
             pending_job: None,
             undo_stack: Vec::new(),
             branches_created: 1,
+            scraper: None,
             version: 0,
             auto_speed: AutoSpeed::new(),
             following: FollowState::default(),
@@ -190,6 +195,9 @@ impl Simulator {
         real_time: Duration,
         mut has_budget: impl FnMut() -> bool,
     ) -> FrameResult {
+        if let Some(scraper) = self.scraper {
+            self.branches.iter_mut().for_each(|branch| branch.record_metrics(scraper));
+        }
         let position_before = (self.now(), self.simulation().event_count());
         let mut found = None;
         // The current run waits for the compared one, which would otherwise fall further behind in each frame.

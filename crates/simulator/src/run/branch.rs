@@ -10,6 +10,7 @@ use ringside_engine::sim::{
 };
 
 use super::record::RunRecord;
+use super::scrapes::Scraper;
 use crate::health::lines::LineStatus;
 
 /// One run of a simulation. The user can move back and forth in it, and it keeps a record of everything
@@ -230,10 +231,18 @@ impl Branch {
         self.record.on_rewind(self.timeline.simulation());
     }
 
-    /// Adds new journal entries to the record, and takes a chart sample if one is due.
+    /// Adds new journal entries to the record, and takes a sample if one is due.
     pub fn record_events(&mut self) {
         self.record.read_journal(self.timeline.simulation());
         self.record.sample_if_due(self.timeline.simulation());
+    }
+
+    /// Scrapes the pods from the furthest instant that has been simulated.
+    #[doc(hidden)]
+    pub fn record_metrics(&mut self, scraper: Scraper) {
+        if self.record.scrapes.scraper.replace(scraper).is_none() && self.is_at_latest() {
+            self.record.scrapes.scrape_if_due(self.timeline.simulation());
+        }
     }
 
     /// A copy of this run up to the cursor, which can continue differently.

@@ -11,3 +11,5 @@ pub mod ownership;
 pub(super) mod pod_events;
 #[doc(hidden)]
 pub mod record;
+#[doc(hidden)]
+pub mod scrapes;

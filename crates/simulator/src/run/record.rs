@@ -1,5 +1,5 @@
-//! Records a run as it advances: turns journal entries into log lines, phases and milestones, and takes the
-//! samples for the charts.
+//! Records a run as it advances: turns journal entries into log lines, phases and milestones, and takes its
+//! samples.
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -24,6 +24,7 @@ use super::log_store::{LogStore, StoredLogLine};
 use super::observed_failures::{add_observed_failures, is_rolling};
 use super::ownership::{CloudMode, OwnershipHistory};
 use super::pod_events::{PodChange, PodEvent};
+use super::scrapes::Scrapes;
 use crate::health::reasons::cause_sentences;
 use crate::health::status::{ClientRequest, RequestHealth, ServiceStatus};
 use crate::story::ingester_names::list_ingesters;
@@ -39,7 +40,7 @@ pub struct RunRecord {
     pub series: Series,
     /// The log of all pods.
     pub log: LogStore,
-    /// The cluster's health history, updated with each chart sample.
+    /// The cluster's health history, updated with each sample.
     pub course: HealthHistory,
     /// When requests were first found to fail after each heal of a partition.
     failures_after_heal: Vec<Instant>,
@@ -63,6 +64,8 @@ pub struct RunRecord {
     #[doc(hidden)]
     pub lines: LineHistory,
     pub(crate) moments: Course,
+    #[doc(hidden)]
+    pub scrapes: Scrapes,
 }
 
 /// The maximum delay between a command and its effect on a process.
@@ -119,16 +122,18 @@ impl RunRecord {
     /// When the run has to stop for [`Self::sample_if_due`]. An overdue sample doesn't count, or time would never
     /// advance.
     pub(crate) fn next_sample_at(&self, simulation: &Simulation) -> Instant {
-        let times = main_step_times(run_steps(simulation)).chain([self.series.next_at()]);
+        let times =
+            main_step_times(run_steps(simulation)).chain([self.series.next_at(), self.scrapes.next_at()]);
         times.filter(|at| *at > simulation.now()).min().unwrap_or(Instant::NEVER)
     }
 
-    /// Takes a sample for the charts, if one is due. The effect of a command doesn't wait for the next one.
+    /// Takes a sample, if one is due. The effect of a command doesn't wait for the next one.
     pub fn sample_if_due(&mut self, simulation: &Simulation) {
         let now = simulation.now();
         if now < self.history.explored {
             return;
         }
+        self.scrapes.scrape_if_due(simulation);
         let is_due = now >= self.series.next_at();
         if is_due {
             if simulation.world.options.store != StoreKind::Memberlist {
@@ -228,6 +233,7 @@ impl RunRecord {
         self.history.truncate(now);
         self.history.lanes.truncate(simulation.pods.len());
         self.series.truncate(now);
+        self.scrapes.truncate(now);
         self.log.truncate(now);
         self.course.truncate(now);
         self.lines.truncate(now);

@@ -3,7 +3,8 @@
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::presets::{DESCRIBED_NAME, EXAMPLE_NAME, PRESET_NAME, SCENARIO_NAME};
 use ringside_engine::base::text::plural;
-use ringside_engine::sim::{Scenario, StoreKind};
+use ringside_engine::internal::{Change, RunSpec, RunStep};
+use ringside_engine::sim::{GoDuration, Scenario, StoreKind};
 
 use crate::story::{DEFAULT_SCENARIO, LOG_LINE_SCENARIO};
 
@@ -11,6 +12,22 @@ use crate::story::{DEFAULT_SCENARIO, LOG_LINE_SCENARIO};
 pub fn is_plain_cluster(scenario_name: &str) -> bool {
     [DEFAULT_SCENARIO, LOG_LINE_SCENARIO, SCENARIO_NAME, PRESET_NAME, DESCRIBED_NAME, EXAMPLE_NAME]
         .contains(&scenario_name)
+}
+
+/// What Simulate opens if nothing else is asked for: the home page's cluster, with an hour of log lines in it.
+#[doc(hidden)]
+pub fn default_run() -> Option<RunSpec> {
+    let mut spec = RunSpec::built_in(DEFAULT_SCENARIO)?;
+    spec.options.settled = true;
+    spec.options.workload = RunSpec::built_in(LOG_LINE_SCENARIO)?.options.workload;
+    spec.steps = vec![an_hour_of_lines()];
+    Some(spec)
+}
+
+/// A cluster without a past has flushed nothing, so its storage would have nothing to lose.
+#[doc(hidden)]
+pub fn an_hour_of_lines() -> RunStep {
+    RunStep::new(GoDuration::ZERO, Change::Skip { time: GoDuration::secs(3_600) })
 }
 
 /// A one-line summary of a scenario's cluster, such as `12 ingesters · 3 zones · RF 3`.
@@ -64,11 +81,7 @@ mod tests {
         for is_zone_aware in [true, false] {
             let mut scenario = ClusterShape { is_zone_aware, ..TWELVE }.scenario().unwrap();
             let command = ringside_engine::sim::Command::Kill { pod: "zone:zone-b".into(), dark: false };
-            scenario.steps.push(TimedCommand {
-                at: ringside_engine::sim::GoDuration::secs(3),
-                command,
-                note: String::new(),
-            });
+            scenario.steps.push(TimedCommand { at: GoDuration::secs(3), command, note: String::new() });
             let mut simulation = Simulation::from_scenario(&scenario).unwrap();
             simulation.run_until(Instant::START + Duration::from_secs(2));
             let before = simulation.world.ledger.tally;

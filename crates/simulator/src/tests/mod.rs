@@ -3,6 +3,7 @@
 mod random_walk;
 mod requests;
 mod version_2;
+mod views_agree;
 mod walks;
 
 use std::sync::Arc;

@@ -26,6 +26,7 @@ use super::service_status::{EvaluatedRing, StatusProbe};
 use super::traced_stream::StreamHandle;
 use super::{heartbeat_spread, snapshot};
 use crate::clock::Speed;
+use crate::health::reachability::pod_name;
 use crate::health::status::{ClientRequest, ServiceStatus};
 use crate::health::verdicts::AffectedStreams;
 use crate::story::sentences::Sentences;
@@ -55,6 +56,8 @@ pub struct ClusterDiagram {
     /// Whether a cut in the network is what separates the partitions.
     is_cut: bool,
     partitions: Vec<PartitionView>,
+    /// The ring of the one pod whose requests fail. It is painted in place of the true ring, which looks healthy.
+    failing_copy: Option<PartitionView>,
     /// The number of partitions that aren't shown.
     hidden_count: usize,
     flight_timing: FlightTiming,
@@ -64,6 +67,8 @@ pub struct ClusterDiagram {
 
 /// The height of the caption below each partition's ring.
 const CAPTION_HEIGHT: f64 = 40.0;
+/// The room above a ring for the name of the pod whose copy it is.
+const COPY_TITLE_HEIGHT: f64 = 24.0;
 /// The maximum number of partitions that are drawn. With more, each ring is too small to read.
 const MAX_PARTITIONS: usize = 6;
 /// Among this many ingesters, the ways of a heartbeat across the ring would be a tangle.
@@ -132,6 +137,7 @@ impl ClusterDiagram {
             arrivals: Vec::new(),
             is_cut: false,
             partitions: vec![PartitionView::default()],
+            failing_copy: None,
             hidden_count: 0,
             flight_timing: FlightTiming { now: Instant::START, least: Duration::ZERO },
             status_probe: StatusProbe::default(),
@@ -256,6 +262,42 @@ impl ClusterDiagram {
         for partition in &mut self.partitions {
             partition.overlays.has_failing_pushes = has_failing_pushes;
         }
+        self.update_failing_copy(simulation);
+    }
+
+    fn update_failing_copy(&mut self, simulation: &Simulation) {
+        let copy = self.failing_copy.take();
+        let [truth @ PartitionView { observer: None, .. }] = self.partitions.as_slice() else { return };
+        let Some(pod) = self.service_status.pod_with_failing_copy() else { return };
+        if truth.view.followed.is_some() {
+            return;
+        }
+
+        let (mut copy, mut view) = (copy.unwrap_or_default(), RingView::default());
+        copy.view_builder.position = self.stream_handle.position;
+        copy.status = copy.view_builder.update(simulation, Some(pod), &self.traced, &mut view);
+        mark_dead_pods(simulation, Some(pod), &mut view);
+        copy.view = Arc::new(view);
+        copy.overlays = Overlays {
+            is_compact: truth.overlays.is_compact,
+            keeps_strip: truth.overlays.keeps_strip,
+            is_presented: truth.overlays.is_presented,
+            has_failing_pushes: truth.overlays.has_failing_pushes,
+            ..copy.view_builder.overlays(simulation, copy.status.as_ref())
+        };
+        copy.caption = format!("As {} sees it", pod_name(simulation, pod));
+        self.failing_copy = Some(copy);
+    }
+
+    /// The first ring as it is painted.
+    fn shown(&self) -> &PartitionView {
+        self.failing_copy.as_ref().unwrap_or(&self.partitions[0])
+    }
+
+    /// The view whose ingesters [`Self::walk`] refers to.
+    #[doc(hidden)]
+    pub fn shown_view(&self) -> &RingView {
+        &self.shown().view
     }
 
     /// A text alternative for the diagram, as a list of sentences.
@@ -270,13 +312,16 @@ impl ClusterDiagram {
                 .extend(overlays.cloud.iter().flat_map(StreamCloud::titles).map(|title| format!("{title}.")));
             sentences
         };
-        self.partitions.iter().flat_map(describe).collect()
+        match &self.failing_copy {
+            Some(copy) => [vec![format!("{}:", copy.caption)], describe(copy)].concat(),
+            None => self.partitions.iter().flat_map(describe).collect(),
+        }
     }
 
     /// The traced stream’s walk; `None` without a ring, and if the cluster has split.
     #[doc(hidden)]
     pub fn walk(&self) -> Option<&Walk> {
-        self.partitions[0].overlays.walk.as_ref()
+        self.shown().overlays.walk.as_ref()
     }
 
     /// Moves the walk’s arrow on by this much real time. Returns whether it is still on its way.
@@ -290,6 +335,7 @@ impl ClusterDiagram {
     /// cluster is split, because then no ingester is a stream’s one owner.
     #[doc(hidden)]
     pub fn show_cloud(&mut self, cloud: Option<StreamCloud>) {
+        self.failing_copy.take_if(|_| cloud.is_some());
         if let [partition] = self.partitions.as_mut_slice() {
             partition.overlays.cloud = cloud;
         }
@@ -298,7 +344,7 @@ impl ClusterDiagram {
     /// Leaves the traced stream out, until the next update.
     #[doc(hidden)]
     pub fn hide_stream(&mut self) {
-        for partition in &mut self.partitions {
+        for partition in self.partitions.iter_mut().chain(&mut self.failing_copy) {
             (Arc::make_mut(&mut partition.view).stream, partition.overlays.walk) = (None, None);
         }
     }
@@ -306,7 +352,9 @@ impl ClusterDiagram {
     /// Leaves the tokens out, until the next update.
     #[doc(hidden)]
     pub fn hide_tokens(&mut self) {
-        self.partitions.iter_mut().for_each(|partition| partition.overlays.hides_tokens = true);
+        for partition in self.partitions.iter_mut().chain(&mut self.failing_copy) {
+            partition.overlays.hides_tokens = true;
+        }
     }
 
     pub(crate) fn cloud(&self) -> Option<&StreamCloud> {
@@ -498,8 +546,11 @@ impl ClusterDiagram {
             let x = (index % columns) as f64 + (columns - rings_in_row) as f64 / 2.0;
             let y = (index / columns) as f64;
             let caption_height = if partition_count > 1 { CAPTION_HEIGHT } else { 0.0 };
-            let bounds = Rect::new(Point::new(x * width, y * height), width, height - caption_height);
-            let ingester_index = |pod: u32| partition.view.ingester_index(pod);
+            let title_height = if self.failing_copy.is_some() { COPY_TITLE_HEIGHT } else { 0.0 };
+            let corner = Point::new(x * width, y * height + title_height);
+            let bounds = Rect::new(corner, width, height - caption_height - title_height);
+            let shown = self.failing_copy.as_ref().unwrap_or(partition);
+            let ingester_index = |pod: u32| shown.view.ingester_index(pod);
             let hovered = match interaction.hover {
                 Some(Hover::Message(id)) => Some(RingTarget::Message(id)),
                 Some(Hover::Zone(zone)) => Some(RingTarget::Zone(zone)),
@@ -518,10 +569,19 @@ impl ClusterDiagram {
                 timing: flight_timing,
                 interaction: ring_interaction,
                 stream: self.stream_handle.interaction,
-                ..RingPainter::new(&partition.view, &partition.overlays)
+                ..RingPainter::new(&shown.view, &shown.overlays)
             };
             let ring = paint_ring(painter, bounds, scene);
             let layout = &ring.layout;
+            if let Some(copy) = &self.failing_copy {
+                let label = scene.add_text(
+                    Point::new(layout.center.x, 14.0),
+                    Role::Warn,
+                    Anchor::Middle,
+                    &copy.caption,
+                );
+                (label.size, label.strong) = (14.0, true);
+            }
             if partition_count > 1 {
                 let hidden_count = if index + 1 == partition_count { self.hidden_count } else { 0 };
                 let top = (layout.center.y + layout.radius + layout.stub).min(bounds.to.y);
@@ -539,7 +599,7 @@ impl ClusterDiagram {
                 }
                 scene.add_layer(Role::Ink, Style::Stroke(3.0)).line(from, to);
             }
-            partition.painted = Some(PaintedPartition { ring, bounds, view: Arc::clone(&partition.view) });
+            partition.painted = Some(PaintedPartition { ring, bounds, view: Arc::clone(&shown.view) });
         }
         if self.is_cut {
             paint_cuts((columns, rows), partition_count, size, scene);

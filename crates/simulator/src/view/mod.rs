@@ -1,4 +1,4 @@
-//! A run at one instant, as data for the diagrams, the charts and the inspector.
+//! A run at one instant, as data for the diagrams and the inspector.
 
 pub mod chart;
 pub mod cluster_picture;

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use ringside_draw::pods::unit::Unit;
 use ringside_draw::ring::{
-    FaultyLink, IngesterView, LinkFaultKind, Newcomer, OtherProcess, Overlays, Push, RingEntry, RingView,
-    Store, TracedStream, Tracks, Walk,
+    FaultyLink, IngesterView, LinkFaultKind, Newcomer, OtherProcess, Overlays, Push, Refusal, RingEntry,
+    RingView, Store, TracedStream, Tracks, Walk,
 };
 use ringside_draw::snapshot::ProcessState;
 use ringside_engine::dskit::lifecycle::RingKind;
@@ -167,22 +167,14 @@ impl RingViewBuilder {
                     |instance: u32| outcome.serving[ClientRequest::Push as usize][instance as usize];
                 let (labels, key) = traced.labels_and_key(self.position);
                 let trace = trace_key(ring, key, Operation::WRITE_NO_EXTEND, now);
-                self.walk = Some(Walk::new(
-                    ring,
-                    &trace,
-                    |instance| self.positions[instance as usize],
-                    instance_responds,
-                ));
+                let mut walk =
+                    Walk::new(ring, &trace, |instance| self.positions[instance as usize], instance_responds);
+                if missing_entry_points(simulation)[ClientRequest::Push as usize] {
+                    walk.refuse_all(Refusal::NoDistributor);
+                }
+                let copies = self.walk.insert(walk).copies();
+                let stream = (!copies.is_empty()).then_some(TracedStream { labels, key, copies });
                 let push = service::predict_push(ring, key, now, instance_responds);
-                let replicas = push
-                    .ingesters
-                    .iter()
-                    .map(|(instance, accepts)| (self.positions[*instance as usize], *accepts));
-                let stream = (!push.ingesters.is_empty()).then(|| TracedStream {
-                    labels,
-                    key,
-                    copies: replicas.collect(),
-                });
                 (stream, Some(RequestStatus::new(push, self.outcome.insert(outcome), simulation)))
             }
             None => (None, None),

@@ -1,4 +1,4 @@
-//! The time series behind the charts, and its export as CSV or JSON.
+//! A time series of the whole cluster's counts, and its export as CSV or JSON.
 
 use std::time::Duration;
 
@@ -6,7 +6,7 @@ use ringside_engine::base::time::Instant;
 use ringside_engine::sim::MessageKind;
 use serde_json::Value;
 
-/// Samples for the charts, at regular intervals of virtual time.
+/// Samples at regular intervals of virtual time.
 #[derive(Debug, Clone)]
 pub struct Series {
     samples: Vec<Sample>,

@@ -1,7 +1,7 @@
 //! The vertical axis of a chart: its ticks, and the height of a value on it.
 
 use ringside_engine::dskit::memberlist::formula::log10;
-use ringside_simulator::view::chart::smallest_round_number;
+use ringside_simulator::metrics::scale::smallest_round_number;
 
 use crate::unit::{ChartUnit, MINUTES_PER_MONTH};
 

@@ -45,7 +45,7 @@ use serde_json::{Value, json};
 
 use super::counting::multi_stream_pushes::STREAMS_PER_PUSH;
 use super::counting::zone_sizes::ZONES;
-use super::notes::{ACCURACY_PAGE, SERVED_ACCURACY_PAGE, text};
+use super::notes::{RUNBOOKS_PAGE, SERVED_RUNBOOKS_PAGE, text};
 use super::parameter::{
     CHART, DOWN_MINUTES, FACTOR, FLUSH_ON_SHUTDOWN, HEARTBEAT_TIMEOUT, HOW, INGEST_RATE_MB, MODE, PER_DAY,
     PLATFORM, STORAGE, STREAM_LIMIT, STREAMS, UNREADY_PODS, VOLUMES, ZONE_PERCENT,
@@ -206,7 +206,7 @@ pub(super) fn to_web_json(
     let answer = to_answer(&comparison);
     let releases = comparison.shapes.map(|shape| Release::new(shape.in_mode(Mode::Distributed)));
     let share = answer.share_snippets(query);
-    let markdown = views::write::<Markdown>(&comparison, &format!("{SITE_PLACEHOLDER}{ACCURACY_PAGE}")).text;
+    let markdown = views::write::<Markdown>(&comparison, &format!("{SITE_PLACEHOLDER}{RUNBOOKS_PAGE}")).text;
     let [now, after] = ["", "after_"].map(|prefix| query.to_survival(prefix));
     json!({
         "html": {
@@ -250,7 +250,7 @@ fn link_to_table(query: &WhatIfQuery, [now, after]: [ClusterShape; 2]) -> String
 pub fn comparison_document(query: &WhatIfQuery) -> Option<Document> {
     query
         .is_comparison()
-        .then(|| views::write(&compare(query).simulated(&mut |_| {}).with_changes(), SERVED_ACCURACY_PAGE))
+        .then(|| views::write(&compare(query).simulated(&mut |_| {}).with_changes(), SERVED_RUNBOOKS_PAGE))
 }
 
 /// `None` unless the query is a comparison.

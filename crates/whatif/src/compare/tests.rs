@@ -550,7 +550,7 @@ fn comparisons_match_their_snapshots() {
             name,
             views::write::<Markdown>(
                 &compare(&query("compare", settings)).simulated(&mut |_| {}),
-                SERVED_ACCURACY_PAGE,
+                SERVED_RUNBOOKS_PAGE,
             )
             .text,
         )
@@ -645,7 +645,7 @@ fn a_comparison_names_the_replays_exception_once_unless_both_clusters_flush_on_s
         let comparison = compare(&query("compare", settings));
 
         for text in [
-            views::write::<Markdown>(&comparison, SERVED_ACCURACY_PAGE).text,
+            views::write::<Markdown>(&comparison, SERVED_RUNBOOKS_PAGE).text,
             views::assumptions(&comparison).0,
         ] {
             assert_eq!(text.matches("#what-a-wal-replay-can-miss").count(), count, "{settings}: {text}");

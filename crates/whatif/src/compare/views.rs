@@ -145,7 +145,7 @@ pub(super) fn runs(comparison: &Comparison) -> Markup {
                 (draw(route, run, &[], &at_once))
                 p {
                     (at_once) " "
-                    @if let Some(link) = watch_link(comparison, run) { a href={ "../#/simulate?" (link) } { "Watch it happen all at once" } }
+                    @if let Some(link) = watch_link(comparison, run) { a href={ "../#/simulate?" (link) } { "Open in Simulate" } }
                 }
             }
         }
@@ -177,8 +177,8 @@ pub(super) fn watch_link(comparison: &Comparison, run: &RecordedRun) -> Option<S
     Some(Permalink::without_instant(&RunLink::to_pods(spec).to_long_query_string()?))
 }
 
-/// `accuracy_address` is where the manual explains what a WAL replay can miss.
-pub(super) fn write<W: DocumentWriter>(comparison: &Comparison, accuracy_address: &str) -> W {
+/// `runbooks_address` is the page that explains what a WAL replay can miss.
+pub(super) fn write<W: DocumentWriter>(comparison: &Comparison, runbooks_address: &str) -> W {
     let mut document = W::default();
     document.add_lead(BlockRole::Plain, Style::Strong, &comparison.headline(), &comparison.detail());
     if comparison.changes.is_some() || comparison.has_steps() {
@@ -190,7 +190,7 @@ pub(super) fn write<W: DocumentWriter>(comparison: &Comparison, accuracy_address
     }
 
     let replay = if comparison.rests_on_replay() {
-        format!("{REPLAYED} {}", describe_replay_exception(accuracy_address))
+        format!("{REPLAYED} {}", describe_replay_exception(runbooks_address))
     } else {
         String::new()
     };

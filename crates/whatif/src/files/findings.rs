@@ -189,7 +189,7 @@ impl Card {
                     }
                     p class="sources" {
                         a href={ "../manual/rules.html#" (rule.to_ascii_lowercase()) } { "About this rule" }
-                        @if let Some(name) = self.finding.scenario() { a href={ "../#/simulate?scenario=" (name) } { "See it happen" } }
+                        @if let Some(name) = self.finding.scenario() { a href={ "../#/simulate?scenario=" (name) } { "Open in Simulate" } }
                         @for TextSpan::Code(place) | TextSpan::Words(place) in parse_sources(source) {
                             small {
                                 @if let Some(label) = place.strip_prefix("https://") { a href=(place) rel="noreferrer" { (label) } } @else { (place) }

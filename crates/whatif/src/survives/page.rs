@@ -21,7 +21,7 @@ use super::report::SurvivalReport;
 use super::table::QueryTable;
 use super::words::{NO_REMEDY, explain, explain_absence};
 use crate::compare::comparison_query;
-use crate::notes::{ACCURACY_PAGE, describe_unflushed_time, render_replay_exception, text};
+use crate::notes::{RUNBOOKS_PAGE, describe_unflushed_time, render_replay_exception, text};
 use crate::run_view::cards::MAX_CARDS;
 use crate::run_view::{RunView, render_now_and_after};
 use crate::{SITE_PLACEHOLDER, WhatIfQuery, WhatifError};
@@ -79,11 +79,11 @@ fn finish(query: &WhatIfQuery, table: QueryTable) -> Result<Value, WhatifError> 
     let report = SurvivalReport::finish(table);
     let mut share = json!(report.to_answer().share_snippets(query));
     let link = share["link"].as_str().unwrap_or_default();
-    let accuracy_address = format!("{SITE_PLACEHOLDER}{ACCURACY_PAGE}");
-    let markdown = report.write::<Markdown>(&accuracy_address, None).text;
+    let runbooks_address = format!("{SITE_PLACEHOLDER}{RUNBOOKS_PAGE}");
+    let markdown = report.write::<Markdown>(&runbooks_address, None).text;
     share["markdown"] = format!("{markdown}\n[Open this table in Ringside]({link})\n").into();
     let mut table = report.table_to_json();
-    table["markdown"] = report.write_table::<Markdown>(&accuracy_address).text.into();
+    table["markdown"] = report.write_table::<Markdown>(&runbooks_address).text.into();
     let guides = render_guides(report.table.given().shape, report.recommended_guide());
     let first_fix = report.recommendation.iter().flatten().find_map(render_first_fix).unwrap_or_default();
     let remedy = match report.recommendation? {

@@ -18,7 +18,7 @@ use super::table::QueryTable;
 use super::words::NO_REMEDY;
 use crate::cluster::open::{OpenQuestion, Outcome, ask, describe_choice};
 use crate::cluster::strip::describe_facts;
-use crate::notes::{SERVED_ACCURACY_PAGE, describe_replay_exception};
+use crate::notes::{SERVED_RUNBOOKS_PAGE, describe_replay_exception};
 use crate::questions::store_outage::FAILURE_TIME_METRICS;
 use crate::{ChartUnit, DataPoint, Estimate, WhatIfAnswer, WhatIfQuery};
 
@@ -107,16 +107,16 @@ impl QueryTable {
         Event::of_table(shape)[row] == Event::Drain && !shape.platform.is_kubernetes()
     }
 
-    /// What the table assumes. `accuracy_address` leads to the manual.
-    fn describe_method(&self, accuracy_address: &str) -> String {
+    /// What the table assumes. `runbooks_address` leads to the exceptions.
+    fn describe_method(&self, runbooks_address: &str) -> String {
         let shape = self.given().shape;
         let times = format!(
             "Assumes {} s to flush, {} s to replay the WAL, and clients that retry like Alloy or Promtail. \
-             Others give up sooner: see {accuracy_address}#which-clients-retry.",
+             Others give up sooner: see {runbooks_address}#which-clients-retry.",
             shape.flush_secs, shape.replay_secs
         );
         let exception =
-            if self.rests_on_replay() { describe_replay_exception(accuracy_address) } else { String::new() };
+            if self.rests_on_replay() { describe_replay_exception(runbooks_address) } else { String::new() };
         join_sentences([&*times, &*self.describe_limits(), &*exception])
     }
 
@@ -199,7 +199,7 @@ impl SurvivalReport {
         WhatIfAnswer {
             headline,
             detail,
-            method: table.describe_method(SERVED_ACCURACY_PAGE),
+            method: table.describe_method(SERVED_RUNBOOKS_PAGE),
             axis: "event",
             axis_words: "event",
             points: points.collect(),
@@ -212,11 +212,11 @@ impl SurvivalReport {
     }
 
     pub fn to_markdown(&self) -> String {
-        self.write::<Markdown>(SERVED_ACCURACY_PAGE, None).text
+        self.write::<Markdown>(SERVED_RUNBOOKS_PAGE, None).text
     }
 
     /// The headline, the table and its notes.
-    pub(super) fn write_table<W: DocumentWriter>(&self, accuracy_address: &str) -> W {
+    pub(super) fn write_table<W: DocumentWriter>(&self, runbooks_address: &str) -> W {
         let WhatIfAnswer { headline, detail, .. } = self.to_answer();
         let mut document = W::default();
         document.add_lead(BlockRole::Plain, Style::Strong, &headline, &detail);
@@ -241,7 +241,7 @@ impl SurvivalReport {
                 );
             }
         }
-        document.add_paragraph(&self.table.describe_method(accuracy_address));
+        document.add_paragraph(&self.table.describe_method(runbooks_address));
         document
     }
 
@@ -259,8 +259,8 @@ impl SurvivalReport {
     }
 
     /// `flags` are those with which the command line got this cluster, so that the next command can have them too.
-    pub(super) fn write<W: DocumentWriter>(&self, accuracy_address: &str, flags: Option<&str>) -> W {
-        let mut document: W = self.write_table(accuracy_address);
+    pub(super) fn write<W: DocumentWriter>(&self, runbooks_address: &str, flags: Option<&str>) -> W {
+        let mut document: W = self.write_table(runbooks_address);
         if !self.table.is_complete() {
             return document;
         }

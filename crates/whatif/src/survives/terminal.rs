@@ -13,7 +13,7 @@ use super::table::QueryTable;
 use super::words::NO_REMEDY;
 use crate::WhatIfAnswer;
 use crate::cluster::strip::name_value;
-use crate::notes::SERVED_ACCURACY_PAGE;
+use crate::notes::SERVED_RUNBOOKS_PAGE;
 
 const FIRST: &str = "First: ";
 
@@ -88,12 +88,12 @@ impl QueryTable {
 impl SurvivalReport {
     /// The table without its recommendation, for the reader's own docs.
     pub fn table_to_document(&self) -> Document {
-        self.write_table(SERVED_ACCURACY_PAGE)
+        self.write_table(SERVED_RUNBOOKS_PAGE)
     }
 
     /// `flags` are those with which the command line got this cluster, if it has files.
     pub fn to_document(&self, flags: Option<&str>) -> Document {
-        self.write(SERVED_ACCURACY_PAGE, flags)
+        self.write(SERVED_RUNBOOKS_PAGE, flags)
     }
 
     /// The headline, the table and its conditions. `source` says where the cluster is from.

@@ -15,7 +15,7 @@ use super::table::QueryTable;
 use crate::cluster::examples::EXAMPLES;
 use crate::cluster::reading::ClusterReading;
 use crate::compare::comparison_route;
-use crate::notes::{ACCURACY_PAGE, SERVED_ACCURACY_PAGE};
+use crate::notes::{RUNBOOKS_PAGE, SERVED_RUNBOOKS_PAGE};
 use crate::run_view::RunView;
 use crate::run_view::cards::render_linked_cards;
 use crate::{SITE_PLACEHOLDER, WhatIfQuery, respond};
@@ -68,14 +68,6 @@ fn no_query_is_retried_while_every_single_binary_is_down() {
     let Outcome { pushes, queries, .. } = outcome(settings, Event::Crash { pods: 2 });
 
     assert_eq!((queries.level, queries.failing_seconds), (RequestLevel::Fail, pushes.failing_seconds));
-}
-
-#[test]
-fn the_readme_has_the_first_rows_for_one_pod() {
-    for row in REPORTS[0].to_markdown().lines().filter(|line| line.starts_with('|')).take(5) {
-        let words: Vec<_> = row.split_ascii_whitespace().collect();
-        assert!(include_str!("../../../../README.md").contains(&words.join(" ")), "{row}");
-    }
 }
 
 #[test]
@@ -318,7 +310,7 @@ fn the_page_gets_the_table_of_the_command_line_one_row_at_a_time() {
     }
 
     let expected =
-        REPORTS[0].to_markdown().replace(SERVED_ACCURACY_PAGE, &format!("{SITE_PLACEHOLDER}{ACCURACY_PAGE}"));
+        REPORTS[0].to_markdown().replace(SERVED_RUNBOOKS_PAGE, &format!("{SITE_PLACEHOLDER}{RUNBOOKS_PAGE}"));
     assert!(step["share"]["markdown"].as_str().unwrap().starts_with(&expected));
 }
 

@@ -6,7 +6,7 @@ use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, Step, Verdict};
 use crate::rings::facts::instances::{InstanceEvidence, find_instance};
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::heartbeats::clock::{ClockSkew, Isolation, has_third_clock};
-use crate::rings::wording::{agree, fetch_all_rings_step, format_secs};
+use crate::rings::wording::{agree, fetch_all_rings_step, format_heartbeat_secs, format_secs};
 
 /// The rings of schedulers and compactors auto-forget an instance after this many heartbeat timeouts without
 /// a heartbeat.
@@ -109,7 +109,7 @@ fn describe_isolation(text: &mut Finding, evidence: &ClusterEvidence<'_>, skew: 
     // A log may be newer than the `/ring` response.
     let others = evidence.instances.iter().filter(|instance| instance.id != *id);
     let min_age = others.filter_map(|instance| evidence.heartbeat_age(instance)).min();
-    let silence = format_secs(min_age.unwrap_or(0).max(*offset_secs));
+    let silence = format_heartbeat_secs(min_age.unwrap_or(0).max(*offset_secs));
     let has_own_view = evidence.views.iter().any(|view| view.own_id.as_ref() == Some(id));
     if has_own_view {
         text.state(format!("{id} hasn’t heard from any other ingester for {silence}."));

@@ -12,7 +12,8 @@ use crate::rings::facts::instances::{DownEvidence, InstanceEvidence};
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::facts::view::ProcessView;
 use crate::rings::wording::{
-    KEEP_ENTRY_WARNING, agree, fetch_command, format_names, format_secs, not_responding_text,
+    KEEP_ENTRY_WARNING, agree, fetch_command, format_heartbeat_secs, format_names, format_secs,
+    not_responding_text,
 };
 use crate::rings::{Check, Readiness};
 use crate::role;
@@ -39,7 +40,7 @@ fn short_timeout<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>
     let command = fetch_command(Some(view.process), Action::IngesterHeartbeats);
     let step = Step::new(format!("See the heartbeat_timeout of {name}"), command);
     Some(Diagnostic::new(Kind::ShortTimeout, Verdict::Act, step).about([name]).describe(move |text| {
-        let age = format_secs(age.max(0));
+        let age = format_heartbeat_secs(age);
         text.state(format!(
             "The heartbeat_timeout of {name} is too short: {name} marks running ingesters UNHEALTHY after \
              {age} or less."

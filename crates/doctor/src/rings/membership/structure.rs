@@ -14,7 +14,7 @@ use ringside_engine::dskit::lifecycle::RingKind;
 use ringside_engine::dskit::ring::{
     DisplayedState, InstanceDesc, InstanceState, Ring, RingConfig, push_quorum,
 };
-use ringside_engine::internal::sort;
+use ringside_engine::internal::{format_heartbeat_age, sort};
 use ringside_engine::loki::tally;
 use ringside_finding::{Diagnostic, FindingKind as Kind, Stage, Step, Verdict};
 
@@ -89,7 +89,7 @@ pub(crate) fn empty_or_stale_ring<'a>(evidence: &'a ClusterEvidence<'a>) -> Opti
     Some(Diagnostic::new(Kind::StaleCopy, Verdict::CantTell, step).describe(move |text| {
         text.state(format!(
             "The last heartbeat was {} ago: all ingesters are down, or this page is that old.",
-            format_age(age)
+            format_heartbeat_age(age)
         ));
         text.explain(
             "The page doesn’t have its own time, so its heartbeats are compared with when it was fetched.",

@@ -2,8 +2,8 @@
 
 use ringside_cluster::access::request_error::RequestError;
 use ringside_engine::base::text::{capitalize, format_list, is_or_are};
-use ringside_engine::base::time::format_age;
 use ringside_engine::dskit::ring::InstanceState;
+use ringside_engine::internal::format_heartbeat_age;
 use ringside_finding::{Finding, RESTART_COST};
 
 use crate::rings::facts::instances::{DownEvidence, InstanceEvidence};
@@ -101,7 +101,7 @@ impl ClusterEvidence<'_> {
 
 /// Describes the evidence that an ingester is down: `loki-3 refuses connections and is gone from memberlist`.
 fn describe_down_evidence(instance: &InstanceEvidence) -> String {
-    let heartbeat_age = instance.late_heartbeat_age().map(format_age);
+    let heartbeat_age = instance.late_heartbeat_age().map(format_heartbeat_age);
     let phrases: Vec<_> =
         instance.down_evidence.iter().filter_map(|it| evidence_phrase(it, instance)).collect();
     let (id, was_leaving) = (&instance.id, instance.down_evidence.contains(&DownEvidence::Leaving));
@@ -142,6 +142,6 @@ fn evidence_phrase(evidence: &DownEvidence, instance: &InstanceEvidence) -> Opti
         DownEvidence::Stopping => "is stopping".to_owned(),
         DownEvidence::Starting => "is starting".to_owned(),
         DownEvidence::NotInMemberlist => "is gone from memberlist".to_owned(),
-        DownEvidence::Unhealthy(age) => format!("sent its last heartbeat {} ago", format_age(*age)),
+        DownEvidence::Unhealthy(age) => format!("sent its last heartbeat {} ago", format_heartbeat_age(*age)),
     })
 }

@@ -18,8 +18,8 @@ use crate::rings::pods::next_step::step_for_lost_instance;
 use crate::rings::requests::assessment::are_all_stopping;
 use crate::rings::wording::{
     FORGET_WARNING, LEAVING_EXPLANATION, agree, all_instances_subject, describe_requests,
-    fetch_all_rings_step, fetch_command, format_names, format_secs, not_responding_text, requests_at_risk,
-    staleness_caveat, with_forget_cost,
+    fetch_all_rings_step, fetch_command, format_heartbeat_secs, format_names, not_responding_text,
+    requests_at_risk, staleness_caveat, with_forget_cost,
 };
 use crate::role::workload_of;
 
@@ -162,7 +162,7 @@ pub(super) fn unverified_ingesters<'a>(
     let (down, unresponsive) = missing.into_iter().partition::<Vec<_>, _>(|instance| instance.is_down());
     let last_seen = move |subject: &str| {
         let source = describe_views(evidence);
-        let age = format_secs(max_age_secs.max(0));
+        let age = format_heartbeat_secs(max_age_secs);
         let verb = agree(presumed_alive.len(), "was", "were");
         format!("{subject} {verb} alive {age} ago, according to {source}.")
     };

@@ -29,7 +29,7 @@ fn memberlist_distinguishes_clock_skew_from_isolation() {
         )
     };
     let diagnosis = assert_diagnosis(&[process()], Verdict::Act, ("clock", &["loki-3"]), &[FORGET_KEY]);
-    assert!(diagnosis.headline.contains("1m35s"), "{diagnosis:#?}");
+    assert!(diagnosis.headline.contains("95 s"), "{diagnosis:#?}");
     let unnamed = ProcessEvidence { name: "your paste".into(), host: None, ..process() };
     assert_diagnosis(&[unnamed], Verdict::Act, ("clock", &["loki-3"]), &[FORGET_KEY]);
     let with_all_members = with_members(process(), &["loki-1", "loki-2", "loki-3"]);

@@ -5,6 +5,7 @@ use std::time::Duration;
 use ringside_cluster::traffic::{FlushState, RequestCounts};
 use ringside_engine::base::text::{common_prefix, ellipsize, format_count, format_short_list, plural};
 use ringside_engine::base::time::DurationStyle;
+use ringside_engine::internal::format_heartbeat_age;
 
 use super::levels::RequestLevel;
 use super::picture::{
@@ -60,9 +61,10 @@ impl MeasuredPod {
             Condition::Down(reason) => {
                 [format!("Not running: {}", clipped(reason)), "Not running".to_owned()]
             }
-            Condition::Unhealthy { heartbeat_age } => {
-                [format!("UNHEALTHY · heartbeat {} old", elapsed(*heartbeat_age)), "UNHEALTHY".to_owned()]
-            }
+            Condition::Unhealthy { heartbeat_age } => [
+                format!("UNHEALTHY · heartbeat {} old", format_heartbeat_age(*heartbeat_age)),
+                "UNHEALTHY".to_owned(),
+            ],
             Condition::Disputed { marking, copies } => {
                 [format!("UNHEALTHY in {marking} of {copies} rings"), "UNHEALTHY".to_owned()]
             }
@@ -224,8 +226,9 @@ impl AnsweredRing {
 
 impl AnsweredEntry {
     pub(super) fn describe_heartbeat(&self) -> String {
-        self.heartbeat_age
-            .map_or("heartbeat in the future".to_owned(), |age| format!("heartbeat {} old", elapsed(age)))
+        self.heartbeat_age.map_or("heartbeat in the future".to_owned(), |age| {
+            format!("heartbeat {} old", format_heartbeat_age(age))
+        })
     }
 }
 

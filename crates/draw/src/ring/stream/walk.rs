@@ -47,6 +47,9 @@ pub enum Refusal {
     Unhealthy,
     /// The ring counts on the ingester, but its process doesn’t answer.
     NoAnswer,
+    /// Too few of the other replicas are healthy, so the distributor asks none.
+    TooFewHealthy,
+    NoDistributor,
 }
 
 impl Walk {
@@ -64,7 +67,8 @@ impl Walk {
             let refusal = match candidate.health {
                 Err(UnhealthyReason::State(state)) => Some(Refusal::State(state)),
                 Err(UnhealthyReason::Heartbeat { .. }) => Some(Refusal::Unhealthy),
-                Ok(()) => (!responds(candidate.instance)).then_some(Refusal::NoAnswer),
+                Ok(()) if !responds(candidate.instance) => Some(Refusal::NoAnswer),
+                Ok(()) => trace.outcome.is_err().then_some(Refusal::TooFewHealthy),
             };
             StopOutcome::Replica { number, refusal }
         });
@@ -77,6 +81,24 @@ impl Walk {
             Some(Stop { token, ingester: view_index(step.instance), outcome })
         });
         Self { stops: stops.collect() }
+    }
+
+    /// Takes the copy from each replica that would get one.
+    pub fn refuse_all(&mut self, reason: Refusal) {
+        for stop in &mut self.stops {
+            if let StopOutcome::Replica { refusal, .. } = &mut stop.outcome {
+                refusal.get_or_insert(reason);
+            }
+        }
+    }
+
+    /// Each replica's index in the view, and whether it gets a copy.
+    pub fn copies(&self) -> Vec<(u32, bool)> {
+        self.stops
+            .iter()
+            .filter(|stop| stop.is_replica())
+            .map(|stop| (stop.ingester, !stop.is_refused()))
+            .collect()
     }
 
     /// All stops if there are at most `max_count`. Otherwise, each run of skipped tokens becomes one stop.
@@ -144,6 +166,12 @@ impl Stop {
             StopOutcome::Replica { refusal: Some(Refusal::State(state)), .. } => refused(&state.to_string()),
             StopOutcome::Replica { refusal: Some(Refusal::Unhealthy), .. } => refused("UNHEALTHY"),
             StopOutcome::Replica { refusal: Some(Refusal::NoAnswer), .. } => vec!["no answer".into()],
+            StopOutcome::Replica { refusal: Some(Refusal::TooFewHealthy), .. } => {
+                vec!["not asked: too few are healthy".into(), "not asked".into()]
+            }
+            StopOutcome::Replica { refusal: Some(Refusal::NoDistributor), .. } => {
+                vec!["not asked: no distributor runs".into(), "not asked".into()]
+            }
             StopOutcome::Skipped(SkipReason::SameInstance) => {
                 vec!["skipped: already has a copy".into(), "skipped: has a copy".into(), "skipped".into()]
             }

@@ -10,26 +10,13 @@ use std::collections::BTreeMap;
 
 use super::exposition::Exposition;
 use super::exposition::MetricKind::{Counter, Gauge};
-use crate::base::time::WallTime;
+use super::process_metrics::MetricState;
 use crate::dskit::kv::{DescView, count_tombstones};
 use crate::dskit::lifecycle::{Lifecycler, RingKind};
-use crate::dskit::ring::{Desc, HeartbeatHealth, InstanceDesc, InstanceState};
+use crate::dskit::ring::{Desc, HeartbeatHealth};
 use crate::sim::World;
 use crate::sim::process::Process;
-use crate::sim::process::modules::{RingRole, ServiceState};
 use crate::sim::process::ring_slot::RingSlot;
-
-/// The `state` label of an instance whose heartbeat is too old. `/ring` writes it in capitals.
-const UNHEALTHY: &str = "Unhealthy";
-
-/// The states that a ring's metrics always report, even if no instance is in them.
-const REPORTED_STATES: [&str; 5] = [
-    UNHEALTHY,
-    InstanceState::Active.name(),
-    InstanceState::Leaving.name(),
-    InstanceState::Pending.name(),
-    InstanceState::Joining.name(),
-];
 
 impl Process {
     /// The response of `/metrics`.
@@ -79,8 +66,8 @@ impl Process {
     fn add_ring_client_metrics(&self, slot: &RingSlot, world: &World, out: &mut Exposition) {
         let ring_name = slot.kind.name();
         let empty_desc = Desc::default();
-        let has_started = self.ring_client_state(slot.kind) != Some(ServiceState::Waiting);
-        let view = DescView::new(self.ring_desc(slot.kind).filter(|_| has_started).unwrap_or(&empty_desc));
+        let members = self.ring_members(slot, world);
+        let view = DescView::new(members.and(self.ring_desc(slot.kind)).unwrap_or(&empty_desc));
         let token_count: usize = view.iter().map(|(_, instance)| instance.tokens.len()).sum();
         out.add(
             Gauge,
@@ -89,48 +76,28 @@ impl Process {
             &[("name", ring_name)],
             token_count as f64,
         );
-        if !has_started {
-            return;
-        }
-        // A ring client only updates its counts when the ring changes. An instance that stops sending
-        // heartbeats while nothing else changes stays ACTIVE.
-        let counted_at = self.ring_changed_at(slot, world);
-        let health = HeartbeatHealth::at(counted_at, self.heartbeat_timeout);
-        let mut stats_by_state = BTreeMap::from(REPORTED_STATES.map(|state| (state, (0_usize, 0_i64))));
-        for (_, instance) in view.iter() {
-            let (member_count, oldest_timestamp) =
-                stats_by_state.entry(state_name(instance, health)).or_default();
-            *member_count += 1;
-            if *oldest_timestamp == 0 || instance.timestamp < *oldest_timestamp {
-                *oldest_timestamp = instance.timestamp;
-            }
-        }
-        for (state, (member_count, oldest_timestamp)) in stats_by_state {
-            let labels = [("name", ring_name), ("state", state)];
+        let Some(members) = members else { return };
+        for (state, members) in MetricState::ALL.into_iter().zip(members) {
+            let labels = [("name", ring_name), ("state", state.label())];
             out.add(
                 Gauge,
                 "loki_ring_members",
                 "Number of members in the ring",
                 &labels,
-                member_count as f64,
+                members.count.into(),
             );
             let help = "Timestamp of the oldest member in the ring.";
-            out.add(Gauge, "loki_ring_oldest_member_timestamp", help, &labels, oldest_timestamp as f64);
+            out.add(
+                Gauge,
+                "loki_ring_oldest_member_timestamp",
+                help,
+                &labels,
+                members.oldest_timestamp as f64,
+            );
         }
         if slot.kind == RingKind::Ingester && self.zone_awareness_enabled {
-            add_zone_metrics(ring_name, view, health, out);
+            add_zone_metrics(ring_name, view, self.health_at_last_change(slot, world), out);
         }
-    }
-
-    /// The state of the module that watches a ring.
-    fn ring_client_state(&self, kind: RingKind) -> Option<ServiceState> {
-        let watches_ring = |role: RingRole| matches!(role, RingRole::Client(ring) | RingRole::Member(ring, _) if ring == kind);
-        self.modules.iter().find(|instance| watches_ring(instance.work)).map(|instance| instance.state)
-    }
-
-    fn ring_changed_at(&self, slot: &RingSlot, world: &World) -> WallTime {
-        let changed_at = if slot.watched.is_some() { slot.watched_at } else { self.kv.changed_at(slot.key) };
-        world.clock(self.clock_offset).wall_time_at(changed_at)
     }
 
     fn add_lifecycler_metrics(&self, kind: RingKind, lifecycler: &Lifecycler, out: &mut Exposition) {
@@ -203,9 +170,9 @@ impl Process {
             out.add(Counter, memberlist_metric_name(name), help, &[], value as f64);
         }
         let node = self.swim.as_ref().filter(|_| self.is_memberlist_running());
-        let member_count = node.map_or(0, |node| node.num_members());
+        let member_count = self.gossip_member_count();
         let help = "Number of members in memberlist cluster";
-        out.add(Gauge, memberlist_metric_name("cluster_members_count"), help, &[], member_count as f64);
+        out.add(Gauge, memberlist_metric_name("cluster_members_count"), help, &[], member_count.into());
         let score = node.map_or(0, |node| node.health_score());
         let help = "Health score of this cluster. Lower value is better. 0 = healthy";
         out.add(Gauge, memberlist_metric_name("cluster_node_health_score"), help, &[], score.into());
@@ -295,27 +262,25 @@ fn memberlist_metric_name(name: &str) -> String {
     format!("loki_memberlist_client_{name}")
 }
 
-fn state_name(instance: &InstanceDesc, health: HeartbeatHealth) -> &'static str {
-    if health.is_recent(instance.timestamp) { instance.state.name() } else { UNHEALTHY }
-}
-
 /// Adds the member counts of each zone that owns tokens, for up to 32 zones.
 fn add_zone_metrics(ring_name: &str, view: DescView<'_>, health: HeartbeatHealth, out: &mut Exposition) {
     const MAX_ZONES: usize = 32;
 
     let mut zones = BTreeMap::new();
     for (_, instance) in view.iter().filter(|(_, instance)| !instance.tokens.is_empty()) {
-        zones.insert(&*instance.zone, REPORTED_STATES.map(|state| (state, 0_usize)));
+        zones.insert(&*instance.zone, MetricState::ALL.map(|state| (state, 0_usize)));
     }
     let mut zones: BTreeMap<_, _> = zones.into_iter().take(MAX_ZONES).collect();
     for (_, instance) in view.iter() {
-        let state = state_name(instance, health);
+        let state = MetricState::of(instance.state, instance.timestamp, health);
         let counts = zones.get_mut(&*instance.zone).into_iter().flatten();
-        counts.filter(|(candidate, _)| *candidate == state).for_each(|(_, member_count)| *member_count += 1);
+        counts
+            .filter(|(candidate, _)| Some(*candidate) == state)
+            .for_each(|(_, member_count)| *member_count += 1);
     }
     for (zone, counts) in zones {
         for (state, member_count) in counts {
-            let labels = [("name", ring_name), ("state", state), ("zone", zone)];
+            let labels = [("name", ring_name), ("state", state.label()), ("zone", zone)];
             let help = "Number of ring members for each zone/state pair";
             out.add(Gauge, "loki_ring_zone_members", help, &labels, member_count as f64);
         }

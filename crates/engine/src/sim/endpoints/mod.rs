@@ -9,6 +9,7 @@ mod exposition;
 mod json;
 mod memberlist;
 mod metrics;
+pub(crate) mod process_metrics;
 mod ring;
 
 use std::fmt;

@@ -1,16 +1,15 @@
 //! The row of tabs, and the tabs that take the ring's place on the stage.
 
-mod charts;
 mod endpoints;
 pub(super) mod log;
 
-use charts::Charts;
 use endpoints::{EndpointsPanel, EndpointsPanelState};
 use leptos::prelude::*;
 use log::LogPanel;
 
 use super::copies::CopiesView;
 use super::messages::MessagesPanel;
+use super::metrics::MetricsView;
 use super::pods::PodsView;
 use super::session::SimulatorSession;
 use super::session::open_panels::StageTab;
@@ -50,7 +49,7 @@ pub(super) fn OpenTab() -> impl IntoView {
             StageTab::Messages => view! { <MessagesPanel /> }.into_any(),
             StageTab::Beliefs => view! { <BeliefsPane /> }.into_any(),
             StageTab::Logs => view! { <LogPanel state=log_state /> }.into_any(),
-            StageTab::Charts => view! { <Charts /> }.into_any(),
+            StageTab::Metrics => view! { <MetricsView /> }.into_any(),
             StageTab::Nodes => view! { <NodeTable /> }.into_any(),
             StageTab::Endpoints => view! { <EndpointsPanel state=endpoints_state /> }.into_any(),
         };

@@ -2,8 +2,9 @@
 //! and the common actions.
 
 use leptos::prelude::*;
+use ringside_draw::pods::flow::paint::Part;
 use ringside_draw::snapshot::Phase;
-use ringside_simulator::actions::menu::{MenuAction, MenuTarget, menu_for, primary_actions};
+use ringside_simulator::actions::menu::MenuTarget;
 use ringside_simulator::view::inspect;
 
 use super::facts::FactRows;
@@ -11,6 +12,7 @@ use crate::simulator::drawer::log::LogPanelState;
 use crate::simulator::menu::items::MenuItems;
 use crate::simulator::session::SimulatorSession;
 use crate::simulator::session::open_panels::StageTab;
+use crate::simulator::widgets::part_actions::PartActions;
 
 #[component]
 pub(crate) fn NodeSummary(node: u32) -> impl IntoView {
@@ -42,19 +44,13 @@ pub(crate) fn NodeSummary(node: u32) -> impl IntoView {
     }
 }
 
-/// Buttons for the node's two most common actions, its log, and a menu of all other actions. `on_done` is
+/// Buttons for the node's common actions, its log, and a menu of all other actions. `on_done` is
 /// called after each action.
 #[component]
 pub(crate) fn QuickActions(node: u32, on_done: Callback<()>) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let log_state = expect_context::<LogPanelState>();
     let is_menu_open = RwSignal::new(false);
-    let common_items = session.memo(move |state| {
-        let observer = session.observer.get();
-
-        let items = menu_for(MenuTarget::Node(node), observer, state.simulator.simulation());
-        primary_actions(&items).into_iter().map(|index| items[index].clone()).collect::<Vec<_>>()
-    });
     let show_log = move |_| {
         log_state.show_selected_node();
         session.open_tab(StageTab::Logs);
@@ -64,13 +60,7 @@ pub(crate) fn QuickActions(node: u32, on_done: Callback<()>) -> impl IntoView {
     let toggle_observer = move |_| session.set_observer((!is_observer()).then_some(node));
     view! {
         <div class="lab-usual">
-            <For each=move || common_items.get() key=|item| item.label.clone() children=move |item| {
-                let MenuAction::Do(commands) = item.act else { return ().into_any() };
-                view! {
-                    <button type="button" title=item.about data-testid=format!("usual-{}", item.key)
-                        on:click=move |_| { session.send_commands(commands.clone()); on_done.run(()); }>{item.label}</button>
-                }.into_any()
-            } />
+            <PartActions part=Part::Pod(node) on_done />
             <button type="button" data-testid="its-log" on:click=show_log>"Its log"</button>
             <button type="button" data-testid="more-actions" aria-expanded=move || is_menu_open.get().to_string()
                 on:click=move |_| is_menu_open.update(|is_menu_open| *is_menu_open = !*is_menu_open)>"More…"</button>

@@ -7,12 +7,12 @@ use ringside_browser::browser;
 use ringside_components::page::listen_on_window;
 use ringside_draw::pods::flow::paint::Part;
 use ringside_simulator::actions::menu::MenuTarget;
-use ringside_simulator::actions::parts::{PartAction, part_actions};
 use wasm_bindgen::JsCast;
 
 use super::targets::{Target, button_id};
 use crate::simulator::session::SimulatorSession;
 use crate::simulator::widgets::panel::focus_first;
+use crate::simulator::widgets::part_actions::PartActions;
 
 #[component]
 pub(super) fn Popover(
@@ -43,18 +43,8 @@ pub(super) fn Popover(
         }
     });
 
-    let actions = session.memo(move |state| {
-        let included = target.read().as_ref().and_then(|target| target.included);
-        let parts = [part].into_iter().chain(included);
-        parts.flat_map(|part| part_actions(part, state.simulator.simulation())).collect::<Vec<_>>()
-    });
-    let render_action = move |action: PartAction| {
-        let run = move |_| {
-            close();
-            session.act_on_part(action);
-        };
-        view! { <button type="button" on:click=run>{action.label()}</button> }
-    };
+    let on_done = Callback::new(move |()| close());
+    let included = Memo::new(move |_| target.read().as_ref().and_then(|target| target.included));
     let render_details = move |pod: u32| {
         let open = move |_| {
             close();
@@ -68,7 +58,10 @@ pub(super) fn Popover(
         <div class="pods-popover" role="group" aria-label="Faults and repairs" node_ref=popover_ref>
             <strong>{text(|target| target.title)}</strong>
             <p>{text(|target| target.note)}</p>
-            <div><For each=move || actions.get() key=|action| *action children=render_action /></div>
+            <div>
+                <PartActions part on_done />
+                {move || included.get().map(|part| view! { <PartActions part on_done /> })}
+            </div>
             {if let Part::Pod(pod) = part { Some(render_details(pod)) } else { None }}
         </div>
     }

@@ -29,6 +29,7 @@ use ringside_simulator::narration::events::Event;
 use ringside_simulator::narration::forecast::Forecast;
 use ringside_simulator::playback::compare::titles;
 use ringside_simulator::run::ownership::CloudMode;
+use ringside_simulator::run::scrapes::Scrape;
 use ringside_simulator::story::featured::FeaturedRun;
 use ringside_simulator::story::{DEFAULT_STREAM, opening_time_of, stream_to_trace};
 use ringside_simulator::view::cluster_picture::ClusterDiagram;
@@ -185,6 +186,7 @@ impl SimulatorSession {
                 let (speed, skips_idle) = self.initial_playback.get_value();
                 simulator.clock.speed = speed.unwrap_or(Speed::REAL_TIME);
                 simulator.clock.skips_idle = skips_idle;
+                simulator.scraper = Some(Scrape::take);
                 self.state.set_value(Some(SimulatorState::new(simulator)));
             })
         };

@@ -46,7 +46,7 @@ pub(crate) enum StageTab {
     Messages,
     Beliefs,
     Logs,
-    Charts,
+    Metrics,
     Nodes,
     Endpoints,
 }
@@ -62,10 +62,11 @@ impl From<Picture> for StageTab {
 
 impl StageTab {
     /// The tabs that are always offered. The others are opened from More.
-    pub(crate) const PRIMARY: [Self; 5] = [Self::Ring, Self::Pods, Self::Copies, Self::Messages, Self::Logs];
+    pub(crate) const PRIMARY: [Self; 6] =
+        [Self::Ring, Self::Pods, Self::Copies, Self::Messages, Self::Logs, Self::Metrics];
 
     /// The tabs that a link can name.
-    pub(crate) const LINKED: [Self; 3] = [Self::Pods, Self::Copies, Self::Beliefs];
+    pub(crate) const LINKED: [Self; 4] = [Self::Pods, Self::Copies, Self::Beliefs, Self::Metrics];
 
     /// The tab on which a scenario opens. The ring can't show what these are about.
     pub(crate) fn for_scenario(name: &str) -> Self {
@@ -96,7 +97,7 @@ impl StageTab {
             Self::Messages => "Messages",
             Self::Beliefs => "Beliefs",
             Self::Logs => "Pod logs",
-            Self::Charts => "Charts",
+            Self::Metrics => "Metrics",
             Self::Nodes => "Table",
             Self::Endpoints => "Loki’s pages",
         }
@@ -111,7 +112,7 @@ impl StageTab {
             Self::Messages => "messages",
             Self::Beliefs => "beliefs",
             Self::Logs => "log",
-            Self::Charts => "charts",
+            Self::Metrics => "metrics",
             Self::Nodes => "nodes",
             Self::Endpoints => "pages",
         }

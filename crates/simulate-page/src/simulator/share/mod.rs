@@ -18,14 +18,14 @@ use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::presets::DESCRIBED_NAME;
 use ringside_components::page::{PageContext, drag_has_files, listen_on_window};
 use ringside_engine::base::query;
-use ringside_engine::sim::experiment::catalog;
 use ringside_simulator::actions::menu::MenuTarget;
 use ringside_simulator::run::ownership::CloudMode;
 use ringside_simulator::setup::own_cluster::cluster_label;
+use ringside_simulator::setup::own_cluster::{an_hour_of_lines, default_run};
 use ringside_simulator::share::stored::StoredRun;
 use ringside_simulator::share::{FingerprintCheck, MAX_FILE_BYTES, Permalink, RunLink};
 use ringside_simulator::story::featured::FeaturedRun;
-use ringside_simulator::story::{DEFAULT_SCENARIO, opening_time_of, stream_to_trace};
+use ringside_simulator::story::{opening_time_of, stream_to_trace};
 use wasm_bindgen_futures::JsFuture;
 
 use super::session::SimulatorSession;
@@ -117,12 +117,13 @@ fn open_first_run(session: SimulatorSession, restore: RestoreContext, uses_stora
         let mut spec = to_run(shape);
         // It may be one of the examples.
         spec.title = "The cluster from What if".into();
+        spec.steps.push(an_hour_of_lines());
         session.open_and_play(spec)
     };
     if !opened_stored && carried.is_some_and(open_carried) {
         return restore.status.set(Some(RestoreStatus::CarriedOver));
     }
-    if !opened_stored && let Some(scenario) = catalog::find(DEFAULT_SCENARIO) {
+    if !opened_stored && let Some(scenario) = default_run() {
         session.open_and_play(scenario);
     }
     // A new cluster never replaces the user's run, so the menu offers it.

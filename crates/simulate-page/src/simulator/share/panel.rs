@@ -4,6 +4,7 @@ use leptos::ev;
 use leptos::prelude::*;
 use ringside_browser::browser;
 use ringside_engine::base::query;
+use ringside_simulator::Series;
 use ringside_simulator::share::RunLink;
 use wasm_bindgen::JsCast;
 
@@ -128,6 +129,17 @@ fn LinkTab(permalink: RunLink) -> impl IntoView {
         let name = format!("{}.ringside.json", safe_file_name(&permalink.scenario.name));
         browser::download(&name, &permalink.to_file(), "application/json");
     };
+    let save_counts = move |extension: &str, mime_type: &str, format: fn(&Series) -> String| {
+        session.with(|state| {
+            let run = state.simulator.current();
+            let name = run.name.replace(|c: char| !c.is_ascii_alphanumeric(), "-");
+            browser::download(
+                &format!("ringside-{name}-series.{extension}"),
+                &format(&run.record().series),
+                mime_type,
+            );
+        });
+    };
     let on_file_chosen = move |event: ev::Event| {
         let input = event_target::<web_sys::HtmlInputElement>(&event);
         if let Some(file) = input.files().and_then(|files| files.get(0)) {
@@ -152,6 +164,11 @@ fn LinkTab(permalink: RunLink) -> impl IntoView {
                 <input id="share-open" class="unseen" type="file" accept=".json,application/json"
                     data-testid="share-open" on:change=on_file_chosen />
                 {whatif_url.map(|url| view! { <a href=url data-testid="share-whatif">"What if one of its settings were different?"</a> })}
+            </div>
+            <p class="note">"The whole cluster’s requests, messages and ownership over time:"</p>
+            <div class="row">
+                <button type="button" data-testid="share-csv" on:click=move |_| save_counts("csv", "text/csv", Series::to_csv)>"Save CSV"</button>
+                <button type="button" data-testid="share-json" on:click=move |_| save_counts("json", "application/json", Series::to_json)>"Save JSON"</button>
             </div>
         </details>
     }

@@ -117,7 +117,7 @@ pub(super) const SHORTCUTS: &[Shortcut] = &[
     shortcut("Pictures", "", "Start another cluster", UiAction::OpenSidePanel(SideTab::Cluster)),
     shortcut("Pictures", "", "All processes as a table", UiAction::OpenTab(StageTab::Nodes)),
     shortcut("Pictures", "", "Loki’s own logs", UiAction::OpenTab(StageTab::Logs)),
-    shortcut("Pictures", "", "Charts", UiAction::OpenTab(StageTab::Charts)),
+    shortcut("Pictures", "", "Loki’s metrics", UiAction::OpenTab(StageTab::Metrics)),
     shortcut(
         "Pictures",
         "",

@@ -12,7 +12,7 @@ const MAX_STOPS: usize = 6;
 
 fn describe_walk(state: &mut SimulatorState) -> Option<(String, Vec<String>)> {
     let diagram = state.diagram()?;
-    let view = diagram.view();
+    let view = diagram.shown_view();
     let stream = view.stream.as_ref()?;
     let subject = if stream.labels.is_empty() { "a stream here" } else { &stream.labels };
     let question =

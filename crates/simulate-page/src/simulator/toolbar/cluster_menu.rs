@@ -7,9 +7,10 @@ use ringside_cluster::facts::{ClusterFacts, Mode, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::presets::{DESCRIBED_NAME, EXAMPLE_NAME};
 use ringside_engine::base::text::plural;
-use ringside_engine::internal::{Change, RunSpec, RunStep};
-use ringside_engine::sim::{GoDuration, Scenario, Target};
+use ringside_engine::internal::RunSpec;
+use ringside_engine::sim::{Scenario, Target};
 use ringside_simulator::setup::examples::{EXAMPLES, Example};
+use ringside_simulator::setup::own_cluster::an_hour_of_lines;
 
 use crate::simulator::session::SimulatorSession;
 
@@ -70,8 +71,7 @@ pub(super) fn ClusterMenu() -> impl IntoView {
             let mut spec = to_run(shape);
             spec.name = name.into();
             spec.title = title.into();
-            // A cluster without a past has flushed nothing, so its storage would have nothing to lose.
-            spec.steps.push(RunStep::new(GoDuration::ZERO, Change::Skip { time: GoDuration::secs(3_600) }));
+            spec.steps.push(an_hour_of_lines());
             if session.open_and_play(spec) {
                 session.side_tab.set(None);
             }

@@ -36,7 +36,6 @@ pub(super) fn MorePanel() -> impl IntoView {
         <div class="lab-more">
             <ul class="lab-choices">
                 {tool_button(UiAction::OpenTab(StageTab::Beliefs), "more-beliefs", "Beliefs", "2")}
-                {tool_button(UiAction::OpenTab(StageTab::Charts), "more-charts", "Charts", "")}
                 {tool_button(UiAction::OpenSidePanel(SideTab::Commands), "side-commands", "Other faults", "")}
                 {tool_button(UiAction::OpenSidePanel(SideTab::Settings), "side-settings", "All settings", "")}
                 {tool_button(UiAction::ToggleFollow, "more-follow", "Follow one heartbeat", "")}

@@ -2,3 +2,4 @@
 
 pub(super) mod icon;
 pub(super) mod panel;
+pub(super) mod part_actions;

@@ -126,17 +126,6 @@ pub fn common_disabled_reason(items: &[MenuItem]) -> Option<&str> {
     reasons.iter().copied().rev().max_by_key(occurrences)
 }
 
-/// The indices in `items` of the two most likely actions for a pod in its current state.
-pub fn primary_actions(items: &[MenuItem]) -> Vec<usize> {
-    // In order of priority: Start, Resume, Kill, Shut down, Forget. Pause shares the key `p` with Resume and
-    // is excluded.
-    let index_of = |key: char| {
-        let is_enabled = |item: &MenuItem| item.key == key && item.disabled_reason.is_none();
-        items.iter().position(is_enabled).filter(|index| key != 'p' || !items[*index].danger)
-    };
-    ['s', 'p', 'k', 't', 'f'].into_iter().filter_map(index_of).take(2).collect()
-}
-
 fn message_items(message: u64, simulation: &Simulation) -> Vec<MenuItem> {
     let delay_by = |seconds| Command::Delay { message, by: GoDuration::secs(seconds) };
     let items = [
@@ -180,6 +169,9 @@ fn store_item(simulation: &Simulation) -> MenuItem {
     item.runs([Command::Store { down: !is_down }])
         .disabled_if(ring_location.map(|location| format!("{location}, so there’s no store to take down")))
 }
+
+#[doc(hidden)]
+pub use crate::compat::in_simulator_actions_menu::*;
 
 #[cfg(test)]
 mod tests;

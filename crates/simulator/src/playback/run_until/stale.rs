@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ringside_engine::base::time::{Instant, WallTime, format_age};
+use ringside_engine::base::time::{Instant, WallTime};
 use ringside_engine::dskit::ring::InstanceState;
 use ringside_engine::sim::{GoDuration, Pod, Process, Simulation};
 
@@ -36,11 +36,10 @@ impl StalenessCheck {
         let expiry = |(process, heartbeat): (&Process, WallTime)| expires_at(process, heartbeat, simulation);
         self.next_expiry = heartbeats().map(|(_, seen)| expiry(seen)).min();
         self.next_expiry.filter(|at| is_due(*at))?;
-        let (pod, (process, heartbeat)) = heartbeats().find(|(_, seen)| is_due(expiry(*seen)))?;
-        let age = format_age(process.wall_time(&simulation.world).since(heartbeat).unwrap_or_default());
+        let (pod, (process, _)) = heartbeats().find(|(_, seen)| is_due(expiry(*seen)))?;
         let (name, limit) = (&pod.name, GoDuration(process.heartbeat_timeout));
         let description =
-            format!("{name} sees {id} as UNHEALTHY: its last heartbeat is {age} old, the limit is {limit}");
+            format!("{name} sees {id} as UNHEALTHY: its last heartbeat is older than the limit of {limit}");
         Some((description, Some(pod.index)))
     }
 }

@@ -49,7 +49,7 @@ fn a_killed_ingester_is_unhealthy_a_nanosecond_after_the_heartbeat_timeout() {
         let hit = run_search(&mut timeline, unhealthy("loki-1"), budget).unwrap();
         assert_eq!(hit.at.nanos(), (last_heartbeat as u64 + 60) * 1_000_000_000 + 1);
         assert_eq!(timeline.now(), hit.at);
-        assert!(hit.why.ends_with("its last heartbeat is 1m0.1s old, the limit is 1m0s"), "{}", hit.why);
+        assert!(hit.why.ends_with("its last heartbeat is older than the limit of 1m0s"), "{}", hit.why);
     }
 }
 

@@ -21,8 +21,9 @@ pub use instance::inspect_instance;
 pub use link::inspect_link;
 pub use message::{InFlightMessage, inspect_message, messages_between};
 pub use node::inspect_node;
-use ringside_engine::base::time::{WallTime, format_age};
+use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::memberlist::MemberState;
+use ringside_engine::internal::format_heartbeat_age;
 use ringside_engine::sim::member_state_label;
 pub use summary::summary_section;
 
@@ -126,8 +127,8 @@ fn format_counts(counts: impl IntoIterator<Item = (&'static str, usize)>) -> Str
 fn format_relative_time(unix_secs: i64, now: WallTime) -> String {
     let at = WallTime::from_unix_secs(unix_secs);
     match now.since(at) {
-        Some(age) => format!("{} ago", format_age(age)),
-        None => format!("{} ahead", format_age(at.since(now).unwrap_or_default())),
+        Some(age) => format!("{} ago", format_heartbeat_age(age)),
+        None => format!("{} ahead", format_heartbeat_age(at.since(now).unwrap_or_default())),
     }
 }
 

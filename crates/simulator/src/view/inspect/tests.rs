@@ -163,7 +163,7 @@ fn an_instance_shows_its_heartbeat_age_timeout_and_tokens() {
     assert_eq!(find_row(&sections, "Instance loki-1", "State").value, "UNHEALTHY; its own state is ACTIVE");
     let heartbeat = &find_row(&sections, "Instance", "Heartbeat").value;
     assert!(
-        heartbeat.starts_with("1m1s ago (00:00:5") && heartbeat.ends_with("), limit 1m0s"),
+        heartbeat.starts_with("61 s ago (00:00:5") && heartbeat.ends_with("), limit 1m0s"),
         "{heartbeat}"
     );
     assert_eq!(find_row(&sections, "Instance", "Tokens").value, "128");

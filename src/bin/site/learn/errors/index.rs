@@ -93,7 +93,7 @@ fn entry_details(entry: &CatalogueEntry) -> Markup {
                 } @else if entry.id == LIMITS_ENTRY {
                     p { a href="why-do-i-get-429.html" { "Why do I get 429?" } }
                 } @else if let Some(scenario) = &entry.scenario {
-                    p { a href={ "../#/simulate?scenario=" (scenario) } { "See it happen" } }
+                    p { a href={ "../#/simulate?scenario=" (scenario) } { "Open in Simulate" } }
                 }
             }
         }

@@ -65,7 +65,7 @@ impl Lesson {
         }
     }
 
-    /// `lesson.js` follows the one that the address names.
+    /// `anchors.js` follows the one that the address names.
     fn forwarding_links(&self) -> Markup {
         html! {
             @if let Some((page, anchors)) = &self.moved {

@@ -84,8 +84,14 @@ pub(super) fn time_of(entry: &Value) -> i64 {
 pub(crate) fn headline(shown: &Assessment) -> String {
     let words = shown.summary.split(' ').chain(shown.consequence.split(' '));
     let is_duration = |word: &str| word.starts_with(|c: char| c.is_ascii_digit()) && word.ends_with('s');
-    let words: Vec<_> = words.map(|word| if is_duration(word) { "…" } else { word }).collect();
-    format!("{}: {}", shown.title, words.join(" "))
+    let mut masked = Vec::new();
+    for word in words {
+        // The age of a heartbeat has a space before its unit.
+        let is_unit = ["s", "min"].contains(&word)
+            && masked.pop_if(|last: &mut &str| last.parse::<u64>().is_ok()).is_some();
+        masked.push(if is_unit || is_duration(word) { "…" } else { word });
+    }
+    format!("{}: {}", shown.title, masked.join(" "))
 }
 
 /// The subjects of all findings that ask the reader to do more than wait.
