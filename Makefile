@@ -289,6 +289,12 @@ pictures: page chromium ## The README's pictures and the image for links to the 
 	cargo cli figure target/demo/tracks.md >docs/tracks.svg
 	sed -n '/^```ringside/,/^```$$/p' README.md >target/demo/story.md
 	cargo cli figure target/demo/story.md >docs/story.svg
+	cargo cli figure examples/simple-scalable --view story >docs/worst.svg
+	printf '```ringside\nring: ../../public/samples/one-unhealthy.json\nview: pods\n```\n' >target/demo/degraded.md
+	cargo cli figure target/demo/degraded.md >docs/degraded.svg
+	printf '```ringside\nmode: simple-scalable\nstorage: object-store\nunready-pods: off\n%s\n%s\ndo: scale to 1\nwait: 2m\n```\n' \
+		'step: Before the upgrade, three write pods take every push.' 'step: The upgrade leaves only one.' >target/demo/scale-down.md
+	cargo cli figure target/demo/scale-down.md >docs/scale-down.svg
 	@scripts/install.sh system gifsicle gifsicle gifsicle
 	@# One palette for all frames, from the ring of six, the client's queue and the split.
 	convert target/demo/{185,110,309}.png -append +dither -colors 255 -unique-colors target/demo/palette.miff

@@ -14,8 +14,11 @@ use crate::reference::command_names;
 use crate::run_cli;
 
 /// What an example mentions, and the commands that provide it.
-const PREPARATIONS: [(&str, &str); 14] = [
+const PREPARATIONS: [(&str, &str); 17] = [
     ("", r#"cp "$ROOT/tests/fixtures/clusters/one-pod.yaml" values.yaml"#),
+    ("examples/", r#"cp -R "$ROOT/examples" ."#),
+    ("public/samples/", r#"mkdir public; cp -R "$ROOT/public/samples" public"#),
+    ("compose.yaml", r#"cp "$ROOT/examples/cluster/one-container/compose.yaml" ."#),
     ("old.yaml", "cp values.yaml old.yaml; changed_values >new.yaml"),
     ("new-values.yaml", "changed_values >new-values.yaml"),
     ("git diff", "git init -q; git add values.yaml; changed_values >new; mv new values.yaml"),
@@ -60,22 +63,29 @@ fn shell(folder: &Path, script: &str) -> Command {
     command
 }
 
-fn run_to_end(folder: &Path, example: &str) -> Result<(), String> {
+/// Returns what it printed.
+fn run_to_end(folder: &Path, example: &str) -> Result<String, String> {
     let needed = PREPARATIONS.iter().filter(|(mention, _)| example.contains(mention));
     let preparation = needed.map(|(_, commands)| *commands).collect::<Vec<_>>().join("\n");
     let script = format!("{FUNCTIONS}trap 'exit 9' ERR\n{preparation}\ntrap - ERR\n{example}");
     let output = shell(folder, &script).output().unwrap();
 
     // Status 1 is a verdict, unless it comes with an error of the shell.
+    let text = String::from_utf8_lossy(&output.stdout).into_owned();
     match output.status.code() {
-        Some(0) => Ok(()),
-        Some(1) if output.stderr.is_empty() => Ok(()),
+        Some(0) => Ok(text),
+        Some(1) if output.stderr.split(|byte| *byte == b'\n').all(is_advice) => Ok(text),
         _ => Err(format!("{}: {}", output.status, String::from_utf8_lossy(&output.stderr))),
     }
 }
 
+/// `config` repeats its advice on standard error when its diff goes into a pipe.
+fn is_advice(line: &[u8]) -> bool {
+    line.is_empty() || line.starts_with(b"ringside: read this before you deploy")
+}
+
 /// Starts a server on a free port, and expects `text` at `path`.
-fn ask_server(folder: &Path, example: &str, path: &str, text: &str) -> Result<(), String> {
+fn ask_server(folder: &Path, example: &str, path: &str, text: &str) -> Result<String, String> {
     let script = format!("echo Home >index.html; exec {example} --listen 127.0.0.1:0");
     let mut server = shell(folder, &script).stdout(Stdio::piped()).spawn().unwrap();
     let mut line = String::new();
@@ -91,25 +101,23 @@ fn ask_server(folder: &Path, example: &str, path: &str, text: &str) -> Result<()
     server.wait().unwrap();
 
     match body {
-        Some(body) if body.contains(text) => Ok(()),
+        Some(body) if body.contains(text) => Ok(line),
         _ => Err(format!("{line}{path} returns {body:?}")),
     }
 }
 
-#[test]
-fn every_example_in_the_help_works_unless_it_needs_kubernetes_or_helm() {
-    let root = empty_folder("help-examples");
+pub(crate) fn needs_kubernetes_or_helm(example: &str) -> bool {
+    ["kubectl ", "helm ", " -n ", " --chart "].iter().any(|it| example.contains(it))
+}
+
+/// Runs each in a folder of its own, with recorded processes in place of Loki. Returns what each printed.
+pub(crate) fn run_examples(name: &str, examples: &[&str]) -> Vec<Result<String, String>> {
+    let root = empty_folder(name);
     fs::write(root.join("config"), recorded_config()).unwrap();
     let processes = ["loki-1", "loki-2", "loki-3"].map(recorded_loki::start);
     let address = Regex::new(r"[\w.-]+:3100").unwrap();
 
-    let mut examples = examples();
-    examples
-        .retain(|example| !["kubectl ", "helm ", " -n ", " --chart "].iter().any(|it| example.contains(it)));
-    assert!(examples.len() > 30, "{examples:#?}");
-
-    let mut failures = Vec::new();
-    for (number, example) in examples.iter().enumerate() {
+    let run = |(number, example): (usize, &&str)| {
         let folder = root.join(number.to_string());
         fs::create_dir(&folder).unwrap();
         let mut unused = processes.iter();
@@ -121,8 +129,20 @@ fn every_example_in_the_help_works_unless_it_needs_kubernetes_or_helm() {
             Some("relay") => ask_server(&folder, &line, "/ring", "ACTIVE"),
             _ => run_to_end(&folder, &line),
         };
-        failures.extend(result.err().map(|error| format!("{example}\n{error}")));
-    }
+        result.map_err(|error| format!("{example}\n{error}"))
+    };
+    examples.iter().enumerate().map(run).collect()
+}
+
+#[test]
+fn every_example_in_the_help_works_unless_it_needs_kubernetes_or_helm() {
+    let examples = examples();
+    let examples: Vec<_> =
+        examples.iter().map(String::as_str).filter(|it| !needs_kubernetes_or_helm(it)).collect();
+    assert!(examples.len() > 30, "{examples:#?}");
+
+    let failures: Vec<_> =
+        run_examples("help-examples", &examples).into_iter().filter_map(Result::err).collect();
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 

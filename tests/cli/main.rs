@@ -25,6 +25,7 @@ mod help_examples;
 #[cfg(unix)]
 mod install;
 #[cfg(unix)]
+mod manual;
 mod missing_charts;
 mod nothing_changes;
 mod outages;

@@ -50,6 +50,7 @@ fn the_reference_has_the_help_of_every_command() {
     for name in command_names() {
         text.push_str(&format!("\n## ringside {name}\n\n```text\n{}```\n", stdout(&[&name, "-h"])));
     }
+    text.push_str(concat!("\n", include_str!("keys-of-findings.md")));
     expect_file![format!("{REFERENCE}/commands.md")].assert_eq(&text);
 }
 

@@ -1,5 +1,18 @@
 //! Loads `rules.json`, which holds the messages of all rules, and the conditions of the rules that only
 //! compare values. Such rules can be added without writing Rust; docs/dev/extending.md has the steps.
+//!
+//! In a text, `{value}` is the value of the rule's key, and `{memberlist.bind_port}` that of another key. `{replicas}`
+//! is the key that sets the number of ingesters. `{path:KEY}` names one of Loki's keys as the reader's kind of file
+//! spells it.
+//!
+//! A condition is a key and a test: `=`, `!=`, `<` or `>` with a value or another key, or `is given`, `is not given`
+//! (in the text), `is empty`, `is not empty`, `is set` (known and not empty) or `is default` (neither given nor
+//! derived). A switch of the chart that is left out `is not true` and `is not false`. `minio is refused` holds if this
+//! chart version has that entry of `refusals`, and `3.7 may run` unless Loki is known to be older. `it` is the rule's
+//! own key, `store` where the ingesters' ring is kept, `ingesters` their number, `factor` their replication factor,
+//! `required` the replicas that a push needs, `zones` whether the chart deploys zones, `runs_ingester` whether
+//! `target` may include an ingester, and `chart` says whether the text has values of the Helm chart. Nothing is less
+//! or more than a value that isn't known.
 
 use std::cmp::Ordering;
 use std::collections::BTreeMap;

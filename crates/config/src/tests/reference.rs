@@ -42,7 +42,7 @@ fn sample_finding(rule: &str) -> ConfigFinding {
             ("required", &"3 ingesters"),
             ("fate", &"so they fail"),
         ],
-        "RING-HEARTBEAT" => &[("who", &"loki.yaml"), ("period", &"5s"), ("age", &"40s")],
+        "RING-HEARTBEAT" => &[("who", &"loki.yaml"), ("period", &"5s"), ("age", &"40 s")],
         "RING-TOKENS" => &[("who", &"loki.yaml"), ("wanted", &512), ("id", &"loki-0"), ("found", &128)],
         "RING-ZONES" => &[("who", &"loki.yaml")],
         "YAML" => &[("name", &"loki.yaml"), ("error", &"line 3, column 11: this isn’t valid YAML")],

@@ -1,4 +1,9 @@
 //! Simulates an upgrade from the first restart until all pods are ready.
+//!
+//! Only ingesters restart in the run, so the rest is added to it. The query frontend's retries follow Loki's
+//! `queryrangebase/retry.go`. A single distributor, querier or read pod has a gap because the chart's Deployments have
+//! `maxUnavailable: 1`. From chart 8.1.1 on, Services have `publishNotReadyAddresses: true`, so restarting pods keep
+//! getting requests. The pods that answer queries also restart: in a real upgrade, 9 of 106 queries failed for that.
 
 pub(super) mod folders;
 #[cfg(test)]

@@ -5,9 +5,9 @@ use std::path::Path;
 use maud::{PreEscaped, html};
 use pulldown_cmark::{CowStr, Event, HeadingLevel, Options, Parser, Tag, TagEnd};
 
-use super::OutputFile;
 use super::page_layout::{PageHead, PageLayout};
 use super::published::published_files;
+use super::{OutputFile, moved};
 use crate::pack::{self, SiteError};
 
 /// The page that opens the manual, on the site and on a git host.
@@ -29,7 +29,6 @@ const GROUPS: [(&str, &[&str]); 6] = [
             "reference/settings",
             "reference/figures",
             "reference/steps",
-            "reference/plan",
             "reference/diagnosis",
             "reference/rules",
             "reference/scenarios",
@@ -80,7 +79,8 @@ impl Manual {
         }
 
         let mut attachments = Vec::new();
-        for picture in ["pods.svg", "story.svg", "tracks.svg"] {
+        for picture in ["degraded.svg", "pods.svg", "scale-down.svg", "story.svg", "tracks.svg", "worst.svg"]
+        {
             let content = pack::read(&root.join("docs").join(picture))?;
             attachments.push(OutputFile { path: format!("manual/{picture}"), content });
         }
@@ -146,7 +146,12 @@ impl ManualPage {
     fn render_page(&self, layout: &PageLayout, all_pages: &[Self]) -> String {
         let main_html = html! {
             div class="manual" {
-                main id="main" tabindex="-1" { (PreEscaped(&self.html)) }
+                main id="main" tabindex="-1" {
+                    (PreEscaped(&self.html))
+                    @for (anchor, address) in moved::anchors_in_manual(&self.file_name) {
+                        a id=(anchor) data-moved href=(address) hidden {}
+                    }
+                }
                 nav aria-label="Manual" {
                     @for (heading, names) in GROUPS {
                         strong { (heading) }
@@ -158,7 +163,8 @@ impl ManualPage {
             }
         };
         let description = self.sections[0].text.split_inclusive(". ").next().unwrap_or_default().trim();
-        let assets: &[&str] = if self.has_figures { &["copy.js", "blocks.js"] } else { &["copy.js"] };
+        let assets =
+            &[&["anchors.js", "copy.js"][..], if self.has_figures { &["blocks.js"] } else { &[] }].concat();
         let head = PageHead { file: &self.file_name, title: self.title(), description, assets };
         layout.render_page(&head, &main_html)
     }
@@ -251,6 +257,10 @@ fn site_address(link: &str, repository: Option<&str>) -> Option<String> {
     } else if let Some(schema) = path.strip_prefix("reference/schemas/") {
         Some(format!("schemas/{schema}"))
     } else if let Some(page) = path.strip_prefix("../content/").and_then(|file| file.strip_suffix(".md")) {
+        let page = page
+            .strip_prefix("lessons/")
+            .and_then(|file| file.split_once('-'))
+            .map_or(page, |(_, name)| name);
         Some(format!("../learn/{page}.html{fragment}"))
     } else {
         let from_root = link.strip_prefix("../").map_or_else(|| format!("docs/{link}"), str::to_owned);
@@ -272,7 +282,6 @@ fn examples_markdown(root: &Path) -> Result<String, SiteError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::learn::page_layout::{Section, SiteAddresses};
 
     #[test]
     fn links_lead_to_pages_of_the_site_or_to_the_repository_or_become_text() {
@@ -290,22 +299,6 @@ mod tests {
         let html = ManualPage::render("limits", "# T\n\nThe <a data-site=\"tour/\">tour</a>", None).html;
 
         assert!(html.contains("The <a href=\"../tour/\">tour</a>"), "{html}");
-    }
-
-    #[test]
-    fn every_address_and_anchor_of_a_released_manual_opens() {
-        let layout = PageLayout::from_index("", &SiteAddresses::default(), Section::Manual);
-        let manual = Manual::build(Path::new(env!("CARGO_MANIFEST_DIR")), None).unwrap();
-        let files: Vec<_> = manual.output_files(&layout).collect();
-        let opens = |address: &str| {
-            files.iter().any(|file| match address.split_once('#') {
-                Some((path, id)) => file.path == path && file.content.contains(&format!(" id=\"{id}\"")),
-                None => file.path == address,
-            })
-        };
-
-        let released = include_str!("released-manual.txt").lines();
-        assert_eq!(released.filter(|address| !opens(address)).collect::<Vec<_>>(), [""; 0]);
     }
 
     #[test]

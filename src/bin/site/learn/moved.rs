@@ -1,4 +1,4 @@
-//! The pages at the addresses of former lessons and error pages. Each lists where its sections are now, and `moved.js`
+//! The pages at the addresses of former lessons and other pages. Each lists where its sections are now, and `moved.js`
 //! follows the link that the address asks for.
 
 use maud::html;
@@ -9,18 +9,30 @@ use super::page_layout::{PageHead, PageLayout};
 
 /// A paragraph for each page: its file and new address, and then each anchor and its new address.
 const MOVES: &str = include_str!("../../../../content/moved.txt");
+/// A line for each anchor of a page that still exists.
+const MOVES_IN_MANUAL: &str = include_str!("../../../../content/moved-in-manual.txt");
 
 /// Where a page is now, if it has moved. Both addresses are relative to `learn/`.
 pub(super) fn new_address(address: &str) -> Option<&'static str> {
     MOVES.lines().find_map(|line| line.strip_prefix(address)?.strip_prefix(" -> "))
 }
 
-pub(super) fn pages([lesson_layout, error_layout, _]: &[PageLayout; 3]) -> impl Iterator<Item = OutputFile> {
+/// Each former anchor of a page of the manual, with its new address.
+pub(super) fn anchors_in_manual(file: &str) -> impl Iterator<Item = (&'static str, &'static str)> {
+    MOVES_IN_MANUAL
+        .lines()
+        .filter_map(move |line| line.strip_prefix(file)?.strip_prefix('#')?.split_once(" -> "))
+}
+
+pub(super) fn pages(
+    [lesson_layout, error_layout, manual_layout]: &[PageLayout; 3],
+) -> impl Iterator<Item = OutputFile> {
     MOVES.split("\n\n").filter_map(move |paragraph| {
         let mut moves = paragraph.lines().filter_map(|line| line.split_once(" -> "));
         let (file, address) = moves.next()?;
-        let (layout, folder, file) = match file.strip_prefix("../errors/") {
-            Some(file) => (error_layout, "errors", file),
+        let (layout, folder, file) = match file.strip_prefix("../").and_then(|path| path.split_once('/')) {
+            Some(("manual", file)) => (manual_layout, "manual", file),
+            Some((folder, file)) => (error_layout, folder, file),
             None => (lesson_layout, "learn", file),
         };
         let title = "This page has moved";

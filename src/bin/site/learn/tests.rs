@@ -112,8 +112,8 @@ fn every_link_to_a_lesson_an_error_or_a_scenario_resolves() {
 #[test]
 fn released_addresses_keep_working() {
     let targets = targets();
-    let missing: Vec<_> =
-        include_str!("released-addresses.txt").lines().filter(|line| !targets.contains(*line)).collect();
+    let released = concat!(include_str!("released-addresses.txt"), include_str!("released-manual.txt"));
+    let missing: Vec<_> = released.lines().filter(|line| !targets.contains(*line)).collect();
     assert_eq!(missing, [""; 0]);
 }
 

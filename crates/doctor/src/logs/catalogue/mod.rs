@@ -1,5 +1,9 @@
 //! The catalogue of known log messages, with the rules that rate them. It is loaded from `catalogue.json`,
 //! which can be extended without writing Rust; docs/dev/extending.md has the steps.
+//!
+//! In `title`, `check` and `fix`, `{process}` (`{Process}` at the start) becomes the pod that logged it, `{address}`
+//! and `{port}` those of the other process in the line, and `{peer}` its address or "another process". `rules` apply
+//! to a group of lines: those with the same message, process and peer that are less than 2 minutes apart.
 
 pub(super) mod fragment;
 pub(super) mod matcher;

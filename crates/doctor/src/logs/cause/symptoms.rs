@@ -34,9 +34,13 @@ struct PossibleCause {
     what: String,
     /// The steps of the symptom's runbook that are for this cause.
     cases: Vec<Case>,
+    /// A rare cause is dropped unless one of these holds. A fact about an input that wasn't given never does.
     needs: Vec<Fact>,
+    /// Any of these drops all other causes.
     proved_by: Vec<Fact>,
+    /// The more of these hold, the earlier the cause is listed.
     supported_by: Vec<Fact>,
+    /// Any of these drops the cause.
     ruled_out_by: Vec<Fact>,
 }
 
