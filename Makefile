@@ -51,6 +51,8 @@ endif
 # Cargo's arguments for the browser: without and with the web UI.
 WASM := --locked --package ringside --target wasm32-unknown-unknown --no-default-features
 WEB := $(WASM) --features web
+# Some modules have packages of their own, so that they don't wait for all crates.
+MODULE_PACKAGES := --package ringside-figure-module --package ringside-simulator-module
 MODULE_NAMES := web runner simulator whatif plan figure views explainer gossip
 MODULES := $(MODULE_NAMES:%=--bin ringside-%)
 SITE := target/site-generator
@@ -76,8 +78,8 @@ help: ## This list
 
 serve: toolchain ## Build the page quickly, serve it on http://127.0.0.1:8080/ or PORT=..., and follow every change; PAGE=simulator only rebuilds that module
 	$(if $(filter-out $(MODULE_NAMES),$(PAGE))$(word 2,$(PAGE)),$(error PAGE must be one of: $(MODULE_NAMES). My cluster is `web`))
-	@test -d target/modules || echo 'The first build takes a while. The home page comes first, and the other pages follow.'
-	@$(PARALLEL) first-figure trunk wasm-bindgen
+	@test -d target/modules || echo 'The first build takes a while. The home page and the tour come first, and the other pages follow.'
+	@$(PARALLEL) figure-modules trunk wasm-bindgen
 	@cargo fetch --quiet --locked
 	@rm -rf target/served
 	@scripts/modules.sh first
@@ -100,22 +102,25 @@ $(SITE) package dist target/release/package $(ADDRESS:%=--address '%')
 tar -czf $(1)/ringside-figure.tgz -C target/release package
 endef
 
+# Builds dist/, with these options for packing.
+define write_page
+cargo fetch --quiet --locked
+env -u NO_COLOR RUST_BACKTRACE=0 SITE=$(SITE) trunk build --release --offline
+$(SITE) pack dist $(1)
+$(call write_package,dist)
+endef
+
 # Packing writes this file last. Without its list of files, the page is built again.
 dist/index.html.br: $(SOURCES) $(if $(wildcard $(SITE_FILES)),,modules) | modules trunk wasm-bindgen $(SITE)
-	cargo fetch --quiet --locked
-	env -u NO_COLOR RUST_BACKTRACE=0 SITE=$(SITE) trunk build --release --offline
-	$(SITE) pack dist $(KEEP:%=--keep '%')
-	$(call write_package,dist)
+	$(call write_page,$(KEEP:%=--keep '%'))
 	(cd dist && find . -type f) >$(SITE_FILES)
 
 # The WASM modules. Trunk would compile them itself, but only once all tools are installed.
 modules: toolchain
-	cargo build $(WEB) --profile wasm-release $(MODULES)
+	cargo build $(WEB) $(MODULE_PACKAGES) --profile wasm-release $(MODULES)
 
-# The pages are selected only for their features, so that the other modules can reuse what this compiles.
-first-figure: toolchain
-	cargo build --locked --target wasm32-unknown-unknown --profile quick --example first-figure \
-		--package ringside-browser --package ringside-cluster-page --package ringside-simulate-page
+figure-modules: toolchain
+	@scripts/modules.sh compile figure views
 
 # ringside-testing is selected only for its features, so that the generator shares the library with the tests.
 GENERATOR := --locked --package ringside --package ringside-testing --no-default-features --features ringside/site --bin ringside-site
@@ -139,10 +144,16 @@ site-archive: page
 	@mkdir -p target/release
 	tar -czf target/release/ringside-site.tar.gz -C dist -T - <$(SITE_FILES)
 
+# For build.rs. `ringside serve` answers on loopback, where compression wouldn't repay its minutes.
+bundled-site: toolchain
+	@$(PARALLEL) modules trunk wasm-bindgen $(SITE)
+	$(call write_page,--uncompressed)
+	(cd dist && find . -type f) | tar -czf target/bundled-site.tar.gz -C dist -T -
+
 release: package site-archive ## The site as an archive, figures as an npm package, and one static binary with the site inside, in target/release/
 	RINGSIDE_SITE='$(CURDIR)/target/release/ringside-site.tar.gz' RUSTFLAGS='-C target-feature=+crt-static $(REMAP)' \
-		cargo build --locked --release --package ringside --no-default-features --features bundled --bin ringside --target $(HOST)
-	cp target/$(HOST)/release/ringside target/release/ringside
+		cargo build --locked --profile dist --package ringside --no-default-features --features bundled --bin ringside --target $(HOST)
+	cp target/$(HOST)/dist/ringside target/release/ringside
 	@ls -l target/release/ringside target/release/ringside-site.tar.gz target/release/ringside-figure.tgz
 
 clean: ## Delete what was built, but keep the tools
@@ -252,12 +263,12 @@ clippy: toolchain
 
 # With the profile of the page, to reuse its compiled macros.
 clippy-web: toolchain
-	cargo clippy $(WEB) --profile wasm-release --lib --bins --test web --bench web -- --deny warnings
+	cargo clippy $(WEB) $(MODULE_PACKAGES) --profile wasm-release --lib --bins --test web --bench web -- --deny warnings
 
 doc: toolchain
 	RUSTDOCFLAGS='--deny warnings --allow rustdoc::private_intra_doc_links' \
 		cargo doc --no-deps --document-private-items $(WEB) --profile wasm-release --lib \
-		$(patsubst crates/%,--package ringside-%,$(filter-out %/engine-tests %/macros %/pack %/testing,$(wildcard crates/*)))
+		$(patsubst crates/%,--package ringside-%,$(filter-out %-module %/engine-tests %/macros %/pack %/testing,$(wildcard crates/*)))
 
 # These scripts have no JSDoc types. All others are checked, including new ones.
 UNTYPED_JS := answer blocks embed ringside start theme upgrade whatif worker

@@ -49,7 +49,7 @@ fn build_site(copy: &Path) -> Result<PathBuf, Box<dyn std::error::Error>> {
         }
     }
     let mut make = Command::new("make");
-    make.current_dir(copy).arg("site-archive");
+    make.current_dir(copy).arg("bundled-site");
     make.arg(format!("CLONE={}", env::current_dir()?.display()));
     for name in env::vars_os().filter_map(|(name, _)| name.into_string().ok()) {
         if OUTER_VARIABLES.contains(&&*name) || OUTER_PREFIXES.iter().any(|prefix| name.starts_with(prefix)) {
@@ -66,7 +66,7 @@ fn build_site(copy: &Path) -> Result<PathBuf, Box<dyn std::error::Error>> {
             "the site could not be built, see above; without `--features bundled` it isn't needed".into()
         );
     }
-    Ok(copy.join("target/release/ringside-site.tar.gz"))
+    Ok(copy.join("target/bundled-site.tar.gz"))
 }
 
 fn copy_all(from: &Path, to: &Path) -> io::Result<()> {

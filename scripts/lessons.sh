@@ -29,21 +29,39 @@ add_lessons() {
   cp -R "$cache/." "$folder/"
 }
 
-# The first build of `make serve` may only have the home page. This adds the rest to the folder that is served.
-add_the_rest() {
-  local file generator_job
-  until [[ -e $TRUNK_DIST_DIR/index.html ]]; do sleep 1; done
-  echo "The home page works: $SERVING. The other pages are still being built."
-  # It fills the time in which the modules leave a core idle.
-  nice make --silent --no-print-directory quick-generator &
-  generator_job=$!
-  scripts/modules.sh
+# The tour's page, with the names that Trunk gave to the icon and the style sheets.
+add_the_tour() {
+  local file page
+  page=$(cat scripts/tour-pending.html)
+  while read -r file; do
+    page=${page/"../${file%-*}.${file##*.}"/../$file}
+  done < <(grep -oE '[a-z]+-[0-9a-f]+\.(css|svg)' "$TRUNK_STAGING_DIR/index.html")
+  echo "$page" >"$TRUNK_STAGING_DIR/tour/index.html"
+}
+
+# Builds all modules or one, and puts them into the folder that is served.
+add_modules() {
+  local file
+  scripts/modules.sh "$@"
   # A waiting page reloads as soon as its module is there, so that comes after its script, and at once.
   for file in target/modules/*.js target/modules/*.wasm; do
     cp "$file" "$TRUNK_DIST_DIR/.incoming"
     mv "$TRUNK_DIST_DIR/.incoming" "$TRUNK_DIST_DIR/${file##*/}"
   done
-  echo "Simulate and My cluster work: $SERVING#/simulate"
+}
+
+# The first build of `make serve` may only have the home page and the tour. This adds the rest.
+add_the_rest() {
+  local generator_job
+  until [[ -e $TRUNK_DIST_DIR/index.html ]]; do sleep 1; done
+  echo "The home page and the tour work: $SERVING. The other pages are still being built."
+  # It fills the time in which the modules leave a core idle.
+  nice -n 19 make --silent --no-print-directory quick-generator &
+  generator_job=$!
+  add_modules simulator
+  echo "Simulate works: $SERVING#/simulate"
+  add_modules
+  echo "My cluster works: $SERVING#/cluster"
   wait "$generator_job"
   add_lessons "$TRUNK_DIST_DIR"
   echo "The lessons and What if are ready: ${SERVING}learn/"
@@ -65,6 +83,7 @@ else
     mkdir -p "$TRUNK_STAGING_DIR/${page%/*}"
     cp scripts/lessons-pending.html "$TRUNK_STAGING_DIR/$page"
   done
+  add_the_tour
   (
     # A job in the background would ignore Ctrl-C.
     trap - INT

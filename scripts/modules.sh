@@ -2,9 +2,10 @@
 # Builds the WASM modules without optimising them, into target/modules. Beside them it writes a copy of index.html from which
 # Trunk only copies them. That is quicker than Trunk's own way, which starts cargo and wasm-bindgen for each module.
 #
-#   modules.sh [NAME]   builds all modules, or one
-#   modules.sh first    takes the figure that `make first-figure` built, and writes placeholders for the others
-#   modules.sh hook     builds all or PAGE, when `make serve` has noticed a change
+#   modules.sh [NAME]            builds all modules, or one
+#   modules.sh compile NAME...   only compiles these, which needs no wasm-bindgen
+#   modules.sh first             builds the modules of the home page and the tour, and writes placeholders for the others
+#   modules.sh hook              builds all or PAGE, when `make serve` has noticed a change
 set -euo pipefail
 
 folder=target/modules
@@ -26,20 +27,24 @@ bind() {
   wasm-bindgen --target web --no-typescript --out-dir "$folder" --out-name "ringside-$1" "$2"
 }
 
-write_first_figure() {
+write_placeholders() {
   local name
   for name in "${all_names[@]}"; do
     cp scripts/module-pending.js "$folder/ringside-$name.js"
     : >"$folder/ringside-${name}_bg.wasm"
     rm -f "$folder/$name.bound"
   done
-  bind figure "$built/examples/first-figure.wasm"
+}
+
+# Only the root gets the feature `web`. The other packages share its crates' features, but don't wait for its library.
+compile() {
+  cargo build --locked --target wasm32-unknown-unknown --profile quick --no-default-features --features ringside/web \
+    --package ringside --package ringside-figure-module --package ringside-simulator-module "${@/#/--bin=ringside-}"
 }
 
 build() {
   local name job jobs=()
-  cargo build --locked --package ringside --target wasm32-unknown-unknown --no-default-features --features web \
-    --profile quick "${@/#/--bin=ringside-}"
+  compile "$@"
   for name; do
     if [[ $built/ringside-$name.wasm -nt $folder/$name.bound ]]; then
       { bind "$name" "$built/ringside-$name.wasm" && touch "$folder/$name.bound"; } &
@@ -60,7 +65,11 @@ fi
 mkdir -p "$folder"
 write_html
 case $choice in
-  first) write_first_figure ;;
+  compile) compile "${@:2}" ;;
+  first)
+    write_placeholders
+    build figure views
+    ;;
   '') build "${all_names[@]}" ;;
   *) build "$choice" ;;
 esac

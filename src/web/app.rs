@@ -1,37 +1,15 @@
-//! The root components of the web UI's two modules, and their hash router. `public/start.js` loads the module
-//! that a route needs. The theme and the home page are in index.html.
+//! The root component of My cluster's module, which also takes what is pasted on the home page.
 
 use leptos::ev::{self, Custom};
 use leptos::prelude::*;
 use ringside_browser::browser;
-use ringside_cluster_page as doctor;
 use ringside_cluster_page::{ClusterPage, ClusterSession};
-use ringside_components::page::{PageContext, listen_on_window};
-use ringside_simulate_page::drill::DrillPage;
-use ringside_simulate_page::simulator::SimulatorPage;
+use ringside_components::app::{Route, provide_page_context, router};
+use ringside_components::page::listen_on_window;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlTextAreaElement};
 
 use crate::cluster::access::address;
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Route {
-    Home,
-    Simulate,
-    Cluster,
-    Drill,
-    Unknown,
-}
-
-fn parse_route(hash: &str) -> Route {
-    match hash.split('?').next().unwrap_or_default().trim_matches('/') {
-        "" => Route::Home,
-        "simulate" => Route::Simulate,
-        "drill" => Route::Drill,
-        _ if doctor::is_cluster_route(hash) => Route::Cluster,
-        _ => Route::Unknown,
-    }
-}
 
 /// My cluster, and the page for an address that isn't known.
 #[component]
@@ -72,40 +50,6 @@ fn open_reading_in_new_tab(click: &ev::MouseEvent) {
     let target = click.target().and_then(|target| target.dyn_into::<Element>().ok());
     if let Some(link) = target.and_then(|target| target.closest(LINKS).ok()?) {
         let _ = link.set_attribute("target", "_blank");
-    }
-}
-
-#[component]
-pub(super) fn SimulatorApp() -> impl IntoView {
-    router(provide_page_context(), [Route::Simulate, Route::Drill], |route| match route {
-        Route::Drill => view! { <DrillPage /> }.into_any(),
-        _ => view! { <SimulatorPage /> }.into_any(),
-    })
-}
-
-fn provide_page_context() -> PageContext {
-    let page = PageContext::new();
-    provide_context(page);
-    // theme.js dispatches this event.
-    listen_on_window(Custom::<web_sys::Event>::new("theme"), move |_| {
-        page.is_dark.set(browser::is_dark_theme())
-    });
-    page
-}
-
-/// Shows the page of the current route if it is one of `routes`, and otherwise nothing.
-fn router(page: PageContext, routes: [Route; 2], render: fn(Route) -> AnyView) -> impl IntoView {
-    let hash = RwSignal::new(browser::hash());
-    listen_on_window(ev::hashchange, move |_| hash.set(browser::hash()));
-    let route =
-        Memo::new(move |_| Some(hash.with(|hash| parse_route(hash))).filter(|route| routes.contains(route)));
-    move || {
-        route.get().map(|route| {
-            view! {
-                <main id="main" tabindex="-1">{render(route)}</main>
-                <p class="unseen" role="status" aria-live="polite" id="said">{move || page.announcement.get()}</p>
-            }
-        })
     }
 }
 

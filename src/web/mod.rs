@@ -7,13 +7,10 @@ mod app;
 #[doc(hidden)]
 pub mod worker;
 
-use leptos::IntoView;
 use ringside_browser::browser;
 #[doc(inline)]
 pub use ringside_browser::{figure, stopped};
-use ringside_components::executor;
-use wasm_bindgen::JsCast;
-use web_sys::HtmlElement;
+use ringside_components::app::mount;
 
 /// Starts My cluster. In a web worker, which has no window, it handles that page's messages instead.
 pub fn start() {
@@ -25,20 +22,10 @@ pub fn start() {
 
 /// Starts Simulate and the drills.
 pub fn start_simulator() {
-    mount(app::SimulatorApp);
+    ringside_simulate_page::start();
 }
 
 /// Answers "What if" and "Before you merge" in a web worker.
 pub fn start_whatif_worker() {
     worker::serve_whatif(|request, _| crate::whatif::respond(request));
-}
-
-/// Each module adds its own root to the page, which is empty while another module's route is open.
-fn mount<V: IntoView + 'static>(root: fn() -> V) {
-    let mount_point =
-        browser::element("application").and_then(|element| element.dyn_into::<HtmlElement>().ok());
-    if let Some(mount_point) = mount_point {
-        executor::install();
-        leptos::mount::mount_to(mount_point, root).forget();
-    }
 }

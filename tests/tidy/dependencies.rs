@@ -43,6 +43,33 @@ fn a_figure_needs_no_leptos_and_what_if_no_doctor() {
 }
 
 #[test]
+fn the_tour_and_simulate_wait_for_no_other_page() {
+    for package in ["--package=ringside-figure-module", "--package=ringside-simulator-module"] {
+        let crates = crates_in(&[package, "--edges=no-dev"]);
+        assert!(crates.contains("ringside-browser") && !crates.contains("ringside-config"), "{crates:?}");
+    }
+}
+
+#[test]
+fn trunk_builds_every_module_with_the_same_features() {
+    let build = |package| {
+        with_features(&[
+            package,
+            "--target=wasm32-unknown-unknown",
+            "--edges=no-dev",
+            "--no-default-features",
+            "--features=web",
+        ])
+    };
+    let of_root = build("--package=ringside");
+    for package in ["--package=ringside-figure-module", "--package=ringside-simulator-module"] {
+        let of_module = build(package);
+        let differing: Vec<_> = of_root.difference(&of_module).collect();
+        assert!(differing.is_empty(), "{package}: {differing:#?}");
+    }
+}
+
+#[test]
 fn the_tests_of_one_crate_turn_on_the_same_features_as_those_of_all() {
     let of_all = with_features(&[]);
     for package in ["config", "doctor", "draw", "engine-tests", "figure", "simulator", "whatif"] {

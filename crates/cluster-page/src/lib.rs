@@ -24,7 +24,6 @@ mod widgets;
 use std::time::Duration;
 
 use input::link::UrlState;
-pub use input::link::is_cluster_route;
 use layout::FullView;
 use leptos::ev;
 use leptos::prelude::*;
@@ -34,6 +33,7 @@ use ring::canvas::RingFigure;
 use ringside_browser::browser;
 use ringside_cluster::access::address;
 use ringside_cluster::settings::RingSettings;
+use ringside_components::app::Route;
 use ringside_components::page::listen_on_window;
 pub use session::ClusterSession;
 use session::TrackedSource;
@@ -81,7 +81,7 @@ pub fn ClusterPage() -> impl IntoView {
     let is_embedded = session.page.is_embedded;
     Effect::new(move || {
         let hash = input::link::format_hash(session);
-        if !is_embedded && browser::hash() != hash && is_cluster_route(&browser::hash()) {
+        if !is_embedded && browser::hash() != hash && Route::from_hash(&browser::hash()) == Route::Cluster {
             browser::replace_hash(&hash);
         }
     });
@@ -101,7 +101,7 @@ pub fn ClusterPage() -> impl IntoView {
 /// Applies a URL hash: the addresses to poll, the example to show, and the settings.
 fn apply_url(session: ClusterSession, hash: &str) {
     let mut url_state = UrlState::parse(hash);
-    if !is_cluster_route(hash) {
+    if Route::from_hash(hash) != Route::Cluster {
         return;
     }
     if url_state.focuses_field {

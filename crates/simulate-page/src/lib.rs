@@ -8,3 +8,22 @@
 
 pub mod drill;
 pub mod simulator;
+
+use leptos::prelude::*;
+use ringside_components::app::{Route, mount, provide_page_context, router};
+
+use drill::DrillPage;
+use simulator::SimulatorPage;
+
+/// Starts Simulate and the drills.
+pub fn start() {
+    mount(SimulatorApp);
+}
+
+#[component]
+fn SimulatorApp() -> impl IntoView {
+    router(provide_page_context(), [Route::Simulate, Route::Drill], |route| match route {
+        Route::Drill => view! { <DrillPage /> }.into_any(),
+        _ => view! { <SimulatorPage /> }.into_any(),
+    })
+}

@@ -29,22 +29,27 @@ struct Opening {
 
 pub(crate) fn write(dist: &Path, content_dir: &Path, addresses: &SiteAddresses) -> Result<(), SiteError> {
     let index_html = pack::read(&dist.join("index.html"))?;
-    let write_page = |section: Section, title, description, main_html: Markup| {
-        let head = PageHead { file: "index.html", title, description, assets: &["player.js"] };
-        let page =
-            PageLayout::from_index(&index_html, addresses, section).render_bare_page(&head, &main_html);
-        pack::write(&dist.join(section.folder()).join("index.html"), page)
-    };
-
     let path = content_dir.join("tour.md");
     let opening = Opening::new(&pack::read(&path)?);
     let opening = opening.map_err(|error| SiteError::InvalidContent { path, message: error.to_string() })?;
-    let description =
-        "See which pods get a log line, what happens when they die, and how they find each other.";
-    write_page(Section::Tour, &opening.player.title, description, render_player(Some(&opening)))?;
 
-    let description = "What happened to a Loki cluster, simulated step by step.";
-    write_page(Section::Present, "A story", description, render_player(None))
+    for (section, tour) in [(Section::Tour, Some(&opening)), (Section::Present, None)] {
+        let page = render_page(&PageLayout::from_index(&index_html, addresses, section), tour);
+        pack::write(&dist.join(section.folder()).join("index.html"), page)?;
+    }
+    Ok(())
+}
+
+fn render_page(layout: &PageLayout, tour: Option<&Opening>) -> String {
+    let (title, description) = match tour {
+        Some(tour) => (
+            &*tour.player.title,
+            "See which pods get a log line, what happens when they die, and how they find each other.",
+        ),
+        None => ("A story", "What happened to a Loki cluster, simulated step by step."),
+    };
+    let head = PageHead { file: "index.html", title, description, assets: &["player.js"] };
+    layout.render_bare_page(&head, &render_player(tour))
 }
 
 impl Opening {
@@ -153,5 +158,24 @@ fn render_ending(block: &str) -> Markup {
                 (card("embed/index.html", &tour, "Edit this tour", "Change it for your talk or your docs."))
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use expect_test::expect_file;
+
+    use super::*;
+
+    /// `make serve` shows that file until this program is built. The player draws the picture anyway.
+    #[test]
+    fn the_pending_tour_is_the_tours_page_without_its_picture() {
+        let index_html = include_str!("../../../index.html").replace("style/", "").replace("public/", "");
+        let layout = PageLayout::from_index(&index_html, &SiteAddresses::default(), Section::Tour);
+        let opening = Opening::new(include_str!("../../../content/tour.md")).unwrap();
+
+        let page = render_page(&layout, Some(&Opening { picture: String::new(), ..opening }));
+
+        expect_file![concat!(env!("CARGO_MANIFEST_DIR"), "/scripts/tour-pending.html")].assert_eq(&page);
     }
 }

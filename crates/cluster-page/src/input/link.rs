@@ -44,15 +44,6 @@ impl UrlState {
     }
 }
 
-/// Whether a URL hash, without its `#`, routes to My cluster. `doctor`, `live` and `ring` are aliases that
-/// keep old links working.
-pub fn is_cluster_route(hash: &str) -> bool {
-    matches!(
-        hash.split('?').next().unwrap_or_default().trim_matches('/'),
-        "cluster" | "doctor" | "live" | "ring"
-    )
-}
-
 /// Formats the URL hash that `UrlState::parse` reads.
 pub(crate) fn format_hash(session: ClusterSession) -> String {
     let (addresses, interval) = (session.polled_addresses(), duration::format(session.poll_interval.get()));
