@@ -95,6 +95,18 @@ fn the_two_groups_of_make_test_cover_all_packages_with_the_same_features() {
     assert!(differing.is_empty(), "{differing:#?}");
 }
 
+#[test]
+fn the_page_inherits_no_optimisation_for_speed_from_the_cli() {
+    let packages_in = |profile: &str| -> BTreeSet<_> {
+        let (_, table) =
+            include_str!("../../Cargo.toml").split_once(&format!("[profile.{profile}.package]")).unwrap();
+        let lines = table.lines().take_while(|line| !line.starts_with('['));
+        lines.filter_map(|line| Some(line.split_once(".opt-level")?.0)).collect()
+    };
+    let inherited = &packages_in("release") - &packages_in("wasm-release");
+    assert!(inherited.iter().all(|name| CLI_ONLY.contains(name)), "{inherited:?}");
+}
+
 fn with_features(build: &[&str]) -> BTreeSet<String> {
     tree(&[&["--format={p} {f}"], build].concat())
 }
