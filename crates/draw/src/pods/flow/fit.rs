@@ -9,7 +9,7 @@ use crate::scene::Scene;
 /// Smaller labels can't be read, so the pane scrolls instead.
 const MIN_SCALE: f64 = 0.75;
 /// The picture only shrinks this far to show its legend.
-const MIN_SCALE_FOR_LEGEND: f64 = 0.85;
+const MIN_SCALE_FOR_LEGEND: f64 = 0.8;
 const MAX_SCALE: f64 = 1.8;
 /// A wider layout only has wider margins.
 const MAX_LAYOUT_WIDTH: f64 = 1_040.0;
