@@ -33,12 +33,21 @@ fn the_panels_are_described_and_the_arrow_keys_move_by_one_scrape() {
 }
 
 #[test]
-fn all_four_panels_fit_a_small_laptop() {
+fn all_four_panels_fit_a_small_laptop_also_after_a_side_panel_was_open() {
     let site = Site::start();
     let page =
         SimulatorPage::open_at(&site.address, OUTAGE, Screen { width: 1366, height: 650, ..Screen::DESKTOP });
     page.wait_until("the panels", |page| page.count(PLOTS) == 4);
 
     let excess = "const tab = document.querySelector('.metrics'); return tab.scrollHeight - tab.clientHeight";
+    assert_eq!(page.eval(excess, &[]), 0);
+
+    let painted_width =
+        |page: &SimulatorPage| page.eval("return document.querySelector('.metrics-plots').width", &[]);
+    let full_width = painted_width(&page);
+    page.click("[data-testid=side-more]");
+    page.wait_until("the panels are narrower", |page| painted_width(page) != full_width);
+    page.click("[data-testid=side-more]");
+    page.wait_until("they are wide again", |page| painted_width(page) == full_width);
     assert_eq!(page.eval(excess, &[]), 0);
 }

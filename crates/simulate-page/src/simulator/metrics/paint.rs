@@ -14,6 +14,7 @@ use web_sys::{CanvasRenderingContext2d as Context, HtmlCanvasElement};
 
 const SMALL_TEXT: f64 = 12.0;
 const LINE_HEIGHT: f64 = 15.0;
+const TICK_DISTANCE: f64 = 64.0;
 const MIN_WIDE_WIDTH: f64 = 420.0;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -119,7 +120,7 @@ impl<'d> Painter<'d> {
 
     pub(super) fn paint(&self, strip: Strip, cursor: Instant) {
         match strip {
-            Strip::Axis => self.paint_axis(),
+            Strip::Axis => self.paint_axis(cursor),
             Strip::Flags => {
                 self.paint_times(cursor);
                 self.paint_flags();
@@ -135,9 +136,24 @@ impl<'d> Painter<'d> {
         }
     }
 
-    fn paint_axis(&self) {
-        for (at, text) in self.dashboard.window.ticks((self.time.right - self.time.left) / 64.0) {
-            self.write(&text, (self.time.x(at), self.height / 2.0), Role::InkSoft, HPos::Center);
+    /// A cursor before the end gets its time, because the labels then don't show the latest values.
+    fn paint_axis(&self, cursor: Instant) {
+        let y = self.height / 2.0;
+        let cursor_x = (cursor < self.dashboard.end).then(|| self.time.x(cursor));
+        if let Some(x) = cursor_x {
+            self.write_with(
+                &cursor.format_stopwatch(0),
+                (x, y),
+                self.font(SMALL_TEXT, true, Role::Ink),
+                HPos::Center,
+            );
+        }
+
+        for (at, text) in self.dashboard.window.ticks((self.time.right - self.time.left) / TICK_DISTANCE) {
+            let x = self.time.x(at);
+            if cursor_x.is_none_or(|cursor_x| (x - cursor_x).abs() > TICK_DISTANCE * 0.7) {
+                self.write(&text, (x, y), Role::InkSoft, HPos::Center);
+            }
         }
     }
 
@@ -290,7 +306,7 @@ impl<'d> Painter<'d> {
         }
     }
 
-    /// Moves them apart, and keeps them inside their plot.
+    /// Moves them apart, and keeps them inside their plot. Early in a run, they stand on the grid.
     fn paint_labels(&self, mut labels: Vec<Label>, x: f64, [top, bottom]: [f64; 2]) {
         labels.sort_by(|a, b| a.y.total_cmp(&b.y));
         let mut free_from = top;
@@ -305,6 +321,8 @@ impl<'d> Painter<'d> {
             } else {
                 (size, self.measure(&label.number, size, true) + 4.0)
             };
+            let width = indent + self.measure(label.word, word_size, false);
+            self.erase((x - 3.0, from), (width + 6.0, LINE_HEIGHT));
             self.write_with(&label.number, (x, y), self.font(size, true, label.role), HPos::Left);
             self.write_with(label.word, (x + indent, y), self.font(word_size, false, label.role), HPos::Left);
             if label.pods_disagree {
@@ -341,6 +359,11 @@ impl<'d> Painter<'d> {
         E: plotters::element::Drawable<CanvasBackend>,
     {
         let _ = self.area.draw(element);
+    }
+
+    fn erase(&self, (x, y): Point, (width, height): (f64, f64)) {
+        let [x, y, width, height] = [x, y, width, height].map(|length| length * self.pixel_ratio);
+        self.context.clear_rect(x, y, width, height);
     }
 
     fn stroke(&self, points: &[Point], role: Role, width: f64) {
