@@ -111,7 +111,7 @@ mod tests {
         let (dist, out) = (root.join("dist"), root.join("out"));
         let element_script =
             format!("const site = {SITE_URL_EXPRESSION}; \"./figure-1_bg.wasm\"; \"./figure-1.js\"");
-        let files = ["figure-1_bg.wasm", "figure-1_bg.wasm.gz", "figure-1.js"];
+        let files = ["figure-1_bg.wasm", "figure-1.js"];
         let files = files.iter().chain(&ENTRY_SCRIPTS).chain(&SUPPORT_FILES);
         files.for_each(|file| pack::write(&dist.join(file), "x").unwrap());
         assert!(write(&dist, &out, None).unwrap_err().to_string().contains("make page"));

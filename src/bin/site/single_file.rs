@@ -34,7 +34,9 @@ fn with_figure_assets(
     render: impl FnOnce(FigureAssets<'_>) -> String,
 ) -> Result<String, SiteError> {
     let [glue_path, wasm_path] = asset_file_names(element_script).map(|file| dist.join(file));
-    let gzipped_wasm = pack::read_bytes(&wasm_path.with_added_extension("gz"))?;
+    // An uncompressed site has no gzip copy.
+    let gzipped_wasm = ringside_pack::gzip(&pack::read_bytes(&wasm_path)?)
+        .map_err(|source| SiteError::Read { path: wasm_path, source })?;
     Ok(render(FigureAssets {
         element: element_script,
         glue: &pack::read(&glue_path)?,
