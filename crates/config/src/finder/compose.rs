@@ -22,7 +22,8 @@ pub(super) fn find(index: &Index<'_>) -> Vec<Installation> {
 
     let mut found = Vec::new();
     for file in &files {
-        if files.iter().any(|other| is_override_of(file, other) && !is_override_of(other, file)) {
+        let is_base = |other: &Rc<File>| is_override_of(file, other) && !is_override_of(other, file);
+        if files.iter().any(|other| is_base(other) && may_be_merged(index, file, other)) {
             continue;
         }
         let alone = follow(index, file);
@@ -109,6 +110,16 @@ fn is_override_of(file: &File, base: &File) -> bool {
     if own.is_empty() { changes_volume(file, base) } else { is_meant || own.iter().all(is_partial) }
 }
 
+/// An override outside the user's folder only belongs to a base inside it if a file beside the override names that base.
+fn may_be_merged(index: &Index<'_>, file: &File, base: &File) -> bool {
+    let [_, way] = without_shared_folders(&file.path, &base.path);
+    let names_base =
+        |other: &Rc<File>| folder_of(&other.path) == folder_of(&file.path) && other.mentions(way);
+    file.path.starts_with(index.folder)
+        || index.are_on_same_side(file, base)
+        || index.files.iter().any(names_base)
+}
+
 /// Whether it redefines a volume that Loki mounts.
 fn changes_volume(file: &File, base: &File) -> bool {
     if !file.has_section(&["volumes"]) {
@@ -123,8 +134,12 @@ fn changes_volume(file: &File, base: &File) -> bool {
 }
 
 fn find_overrides(index: &Index<'_>, base: &File) -> Vec<Rc<File>> {
-    let mut overrides: Vec<_> =
-        index.files.iter().filter(|file| is_override_of(file, base)).cloned().collect();
+    let mut overrides: Vec<_> = index
+        .files
+        .iter()
+        .filter(|file| is_override_of(file, base) && may_be_merged(index, file, base))
+        .cloned()
+        .collect();
     // One beside another Loki is that one's.
     overrides.retain(|file| {
         let is_beside =

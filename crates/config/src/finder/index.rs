@@ -7,7 +7,11 @@ use std::rc::Rc;
 use super::file::{File, Kind, Origin, SourceFile};
 use super::installation::MAX_INSTALLATIONS;
 use super::neighbours::{Relation, relate};
-use super::paths::{ancestors, closeness, count_matching, folder_of, is_sample, join, to_pattern};
+use super::paths::{
+    ancestors, closeness, count_matching, file_name, folder_of, is_sample, join, to_pattern,
+    without_shared_folders,
+};
+use crate::mounts::has_variable;
 use crate::release::documents::OwnChart;
 
 pub(super) struct Index<'a> {
@@ -138,9 +142,25 @@ impl<'a> Index<'a> {
     /// The files that fit a path best which has variables, or is one on another machine.
     pub(super) fn matching(&self, from: &File, path: &str, kind: Kind) -> Vec<Rc<File>> {
         let pattern = to_pattern(path);
+        let is_candidate = |file: &File| {
+            file.kind() == kind
+                && (self.are_on_same_side(from, file)
+                    || kind == Kind::Values && has_variable(path) && leads_to(from, &pattern, file))
+        };
         let score = |file: &File| count_matching(&file.path, &pattern);
-        let best = self.of_kind(kind).map(|file| score(file)).max().unwrap_or(0);
-        self.nearest(from, &|file| file.kind() == kind && best > 0 && score(file) == best)
+        let best = self.of_loki.iter().filter(|file| is_candidate(file)).map(|file| score(file)).max();
+        self.nearest(from, &|file| is_candidate(file) && best > Some(0) && Some(score(file)) == best)
+    }
+
+    /// Like `nearest`, for a file that nothing names.
+    pub(super) fn guess(&self, from: &File, test: &dyn Fn(&File) -> bool) -> Vec<Rc<File>> {
+        self.nearest(from, &|file| self.are_on_same_side(from, file) && test(file))
+    }
+
+    /// Whether both files are in the user's folder, or both outside it. Only a real reference may cross that border,
+    /// because a guess would let an unrelated project change the folder's answer.
+    pub(super) fn are_on_same_side(&self, a: &File, b: &File) -> bool {
+        a.path.starts_with(self.folder) == b.path.starts_with(self.folder)
     }
 
     /// The closest files that pass the test. One that is closer to another file of the same kind as `from` is that one's.
@@ -160,6 +180,15 @@ impl<'a> Index<'a> {
         files.truncate(MAX_INSTALLATIONS);
         files
     }
+}
+
+/// Whether a path with variables, such as `env/$STAGE.yaml`, spells out the way to a file. A variable for several
+/// folders only counts if `from` also has the first of them, as the generator of an ApplicationSet does.
+fn leads_to(from: &File, pattern: &str, file: &File) -> bool {
+    let [_, way] = without_shared_folders(&from.path, &file.path);
+    let is_spelled_out = count_matching(way, pattern) == way.split('/').count();
+    let first_folder = way.split_inclusive('/').next().filter(|folder| folder.ends_with('/'));
+    file_name(pattern) != "*" && (is_spelled_out || first_folder.is_some_and(|folder| from.mentions(folder)))
 }
 
 /// The queriers of a cluster share their files with its ingesters.

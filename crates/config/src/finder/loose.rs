@@ -17,7 +17,7 @@ const MAX_LAYERS: usize = 4;
 
 fn list_free<'a>(index: &'a Index<'_>, kind: Kind, found: &[Installation]) -> Vec<&'a Rc<File>> {
     let is_free = |file: &&Rc<File>| !file.is_named() && !found.iter().any(|it| it.has(&file.path));
-    let is_asked_for = |file: &&Rc<File>| kind == Kind::Values || file.path.starts_with(index.folder);
+    let is_asked_for = |file: &&Rc<File>| file.path.starts_with(index.folder);
     index.of_kind(kind).filter(is_asked_for).filter(is_free).take(MAX_INSTALLATIONS).collect()
 }
 
@@ -65,7 +65,13 @@ fn find_base<'a>(index: &'a Index<'_>, file: &File) -> Option<&'a Rc<File>> {
         return None;
     }
 
-    let others = || index.of_kind(Kind::Values).filter(|other| other.path != file.path);
+    // Outside the user's folder, a base has to lie above the overlay, or in a folder for shared values.
+    let is_in_reach = |other: &File| {
+        let [_, way] = without_shared_folders(&file.path, &other.path);
+        let first_folder = way.split_once('/').map(|(folder, _)| folder);
+        index.are_on_same_side(file, other) || first_folder.is_none_or(|folder| layer_rank(folder) == 0)
+    };
+    let others = || index.of_kind(Kind::Values).filter(|other| other.path != file.path && is_in_reach(other));
     let is_named_as_base = |other: &&Rc<File>| {
         let [own, other] = without_shared_folders(&file.path, &other.path);
         let is_extended = other.rsplit_once('.').is_some_and(|(stem, _)| own.starts_with(stem));
@@ -97,7 +103,7 @@ pub(super) fn group_configs(index: &Index<'_>, found: &[Installation]) -> Vec<In
         }
 
         let mut installation = Installation::of(file, FileRole::LOOSE_CONFIG);
-        for tool in index.nearest(file, &|other| other.kind() == Kind::UnknownTool) {
+        for tool in index.guess(file, &|other| other.kind() == Kind::UnknownTool) {
             installation.add(&tool, FileRole::Supports);
         }
         groups.push(installation);

@@ -104,7 +104,7 @@ pub(super) fn follow_command(index: &Index<'_>, file: &File) -> Vec<Installation
         guesses = index.matching(file, path, Kind::Config);
     }
     if guesses.is_empty() {
-        guesses = index.nearest(file, &|other| other.kind() == Kind::Config);
+        guesses = index.guess(file, &|other| other.kind() == Kind::Config);
     }
     guess_or_ask(installation, &guesses, FileQuestion::missing(file, path, Need::Config))
 }

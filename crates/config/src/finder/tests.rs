@@ -434,3 +434,46 @@ fn an_autoscaler_of_the_ingesters_comes_with_the_release_beside_it() {
         ["a.yaml b.yaml"]
     );
 }
+
+fn in_subfolder(folder: &str, files: &[(&str, &str)]) -> Vec<String> {
+    describe(&find_with(sources(files, Origin::Folder), folder, &|_| None))
+}
+
+#[test]
+fn unrelated_files_outside_a_folder_change_nothing_in_it() {
+    let unit = "[Service]\nExecStart=/usr/local/bin/loki -config.file=/etc/loki/loki.yaml\n";
+    let script = "helm upgrade loki grafana/loki -f values.yaml\n";
+    let on_server = COMPOSE.replace("./conf/", "/srv/conf/");
+    let projects: [&[(&str, &str)]; 5] = [
+        &[("mine/compose.yaml", COMPOSE), ("mine/conf/loki.yaml", CONFIG)],
+        &[("mine/loki.yaml", CONFIG)],
+        &[("mine/loki.service", unit)],
+        &[("mine/values.yaml", VALUES)],
+        &[("mine/values.yaml", OVERLAY)],
+    ];
+    let strangers = [
+        ("vm/loki.service", unit),
+        ("k8s/set.yaml", WORKLOAD),
+        ("server/compose.yaml", &on_server),
+        ("scripts/up.sh", script),
+        ("other/loki.yaml", CONFIG),
+        ("other/values.yaml", VALUES),
+        ("other/values-prod.yaml", OTHER_OVERLAY),
+        ("other/base/values.yaml", VALUES),
+        ("compose.override.yaml", "services:\n  loki: {tmpfs: /loki}\n"),
+    ];
+    for (project, stranger) in projects.into_iter().flat_map(|it| strangers.map(|stranger| (it, stranger))) {
+        let beside = in_subfolder("mine/", &[project, &[stranger]].concat());
+        assert_eq!(beside, in_subfolder("mine/", project), "{}", stranger.0);
+    }
+}
+
+#[test]
+fn a_folder_finds_the_files_outside_it_that_refer_to_it() {
+    let script = "helm upgrade loki grafana/loki -f values.yaml -f env/$STAGE/values.yaml\n";
+    let files = [("env/prod/values.yaml", OVERLAY), ("up.sh", script), ("values.yaml", VALUES)];
+    assert_eq!(in_subfolder("env/prod/", &files), ["up.sh values.yaml env/prod/values.yaml"]);
+
+    let files = [("prod/values.yaml", OVERLAY), ("base/values.yaml", VALUES)];
+    assert_eq!(in_subfolder("prod/", &files), ["base/values.yaml prod/values.yaml"]);
+}

@@ -129,7 +129,7 @@ fn add_config(
             return vec![installation];
         }
         let guesses =
-            index.nearest(file, &|other| other.kind() == Kind::Config && other.mentions(file_name(path)));
+            index.guess(file, &|other| other.kind() == Kind::Config && other.mentions(file_name(path)));
         return guess_or_ask(installation, &guesses, FileQuestion::missing(file, path, Need::Config));
     };
 
