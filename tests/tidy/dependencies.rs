@@ -96,15 +96,13 @@ fn the_two_groups_of_make_test_cover_all_packages_with_the_same_features() {
 }
 
 #[test]
-fn the_page_inherits_no_optimisation_for_speed_from_the_cli() {
-    let packages_in = |profile: &str| -> BTreeSet<_> {
-        let (_, table) =
-            include_str!("../../Cargo.toml").split_once(&format!("[profile.{profile}.package]")).unwrap();
-        let lines = table.lines().take_while(|line| !line.starts_with('['));
-        lines.filter_map(|line| Some(line.split_once(".opt-level")?.0)).collect()
-    };
-    let inherited = &packages_in("release") - &packages_in("wasm-release");
-    assert!(inherited.iter().all(|name| CLI_ONLY.contains(name)), "{inherited:?}");
+fn the_release_profile_optimises_every_crate_and_strips_symbols() {
+    let manifest = include_str!("../../Cargo.toml");
+    let (_, table) = manifest.split_once("[profile.release]\n").unwrap();
+    let settings: Vec<_> = table.lines().take_while(|line| !line.is_empty()).collect();
+
+    assert_eq!(settings, [r#"strip = "symbols""#]);
+    assert!(!manifest.contains("[profile.release.package"));
 }
 
 fn with_features(build: &[&str]) -> BTreeSet<String> {
