@@ -29,7 +29,7 @@ schema_config:
         prefix: index_
         period: 24h
 
-# Delete logs after 31 days. Without this, the disk fills.
+# Delete logs after 31 days. Without retention_enabled, Loki deletes nothing, and the disk fills.
 limits_config:
   retention_period: 31d
 compactor:

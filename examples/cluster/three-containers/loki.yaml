@@ -26,6 +26,7 @@ ingester:
   wal:
     flush_on_shutdown: true
 
+# The bucket keeps all logs, because Loki deletes nothing without compactor.retention_enabled.
 schema_config:
   configs:
     - from: "2025-01-01"

@@ -24,6 +24,7 @@ loki:
       ruler: my-loki-rules
     s3:
       region: eu-west-1
+  # The bucket keeps all logs, because Loki deletes nothing without loki.compactor.retention_enabled.
   schemaConfig:
     configs:
       - from: "2025-01-01"

@@ -45,7 +45,10 @@ impl Panel {
                 "Each pod reports its own copy, so don’t add them up. A dead ingester stays ACTIVE until its \
                  heartbeat times out."
             }
-            Self::Failures => "An average over one minute, so it rises slowly.",
+            Self::Failures => {
+                "A one-minute average, which needs a scrape every 30 s. A real Loki also counts each of its own \
+                 retries of a query."
+            }
             Self::GossipMembers => "In a split, each pod ends up counting only its own side.",
             Self::HeartbeatAge => "If it stays above the timeout, the first panel is out of date.",
         }

@@ -1,7 +1,7 @@
 //! Which ingesters a query really uses.
 //!
 //! Models loki pkg/querier/ingester_querier.go and dskit ring/replication_set.go: a querier asks all ingesters, and
-//! drops the slowest once enough have responded.
+//! keeps the first whose gRPC streams open, so it varies which ingester is left out.
 
 use super::routes::Route;
 use crate::dskit::ring::{query_quorum, query_spare_zones};

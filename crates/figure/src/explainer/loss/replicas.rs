@@ -88,17 +88,17 @@ pub(in crate::explainer) fn quorum(query: &Query, width: f64) -> Result<Drawing,
     let hidden = copies.count(LineState::Hidden);
     let sometimes = copies.count(LineState::SometimesHidden);
     let caption = match dead.len() {
-        0 => "Of 6 ingesters, 3 have this stream. A query asks all 6 and skips the slowest, and still \
+        0 => "Of 6 ingesters, 3 have this stream. A query leaves out one of the 6, and still \
               finds every line.".to_owned(),
         _ if restarts => "An ingester that starts with its old disk replays its WAL, and queries ask it again. Every line is back.".to_owned(),
         1 if forgets => format!(
-            "After Forget, a query skips the slowest of the 5 that are left. When that is ingester-2, the {sometimes} \
+            "After Forget, a query leaves out one of the 5, and it varies which. When that is ingester-2, the {sometimes} \
              lines in the hole are missing."
         ),
         1 => "A query can do without one ingester. It waits for all 5 others, so it finds every line.".to_owned(),
         _ if forgets => format!(
-            "Forget ended the error, but no running ingester has the {hidden} lines in the hole. A query also skips \
-             the slowest ingester, and when that is ingester-1, {sometimes} more go missing."
+            "Forget ended the error, but no running ingester has the {hidden} lines in the hole. A query also leaves \
+             out one ingester, and when that is ingester-1, {sometimes} more go missing."
         ),
         _ => format!("{hidden} lines are only on the disks of the two dead ingesters. Loki can’t know that, so with two \
              down it fails every query."),
