@@ -5,6 +5,7 @@
 mod accuracy;
 #[cfg(unix)]
 mod action;
+mod advice;
 #[cfg(unix)]
 mod bundled;
 mod check;

@@ -24,6 +24,7 @@ fn check_and_decode_print_the_steps_of_each_error_page_in_their_order() {
 
 fn commands_up_to_names(card: &StepCard) -> impl Iterator<Item = &str> {
     card.commands().map(|command| {
+        let command = command.strip_suffix("NAME").unwrap_or(command);
         ["ADDRESS", "HOST"].iter().fold(command, |rest, name| rest.split(name).next().unwrap())
     })
 }

@@ -94,7 +94,7 @@ fn prepare_pods(cluster: &mut ClusterFacts) {
     }
     cluster.stream_limit = cluster.stream_limit.map(&|limit| limit.min(MAX_STREAMS));
 
-    if let Some(reason @ Reason::Key(_)) = cluster.update.reason() {
+    if let Some(reason @ (Reason::Key(_) | Reason::TwoModes)) = cluster.update.reason() {
         cluster.update = Fact::Unknown(reason.clone(), vec![Update::Rolling]);
     } else if cluster.zones.as_read() == Some(0) {
         // Without zones, there is no choice.

@@ -14,4 +14,4 @@ pub use action::{Action, Command};
 pub use environment::{Environment, Runtime};
 pub use placeholder::{CommandTarget, fill_commands, fill_commands_about};
 #[doc(hidden)]
-pub use render::quote;
+pub use render::{describe_detour, quote};

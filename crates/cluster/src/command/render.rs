@@ -53,6 +53,32 @@ impl Command {
         };
         Renderer { command: self, environment, cli }.render()
     }
+
+    /// What to do if this command times out. `None` unless it reaches a pod through the API server.
+    #[doc(hidden)]
+    pub fn detour(&self, environment: &Environment) -> Option<String> {
+        let is_request = matches!(
+            self.action,
+            Action::Ring
+                | Action::Ready
+                | Action::Config
+                | Action::Stores
+                | Action::DiskSpace
+                | Action::Forget
+        );
+        let is_for_all_pods =
+            matches!(self.action, Action::AllRings | Action::AllClusterLabels | Action::AllZones);
+        if !(is_request && self.address.is_none() || is_for_all_pods) {
+            return None;
+        }
+        let port = environment.port.unwrap_or(DEFAULT_HTTP_PORT);
+        let pod = self.pod.as_deref().unwrap_or("POD");
+        let port_forward = environment.kubectl(&format!("port-forward {pod} {port}"))?;
+        Some(format!(
+            "If that times out, the pod may be fine. {}",
+            describe_detour(&port_forward, &port.to_string())
+        ))
+    }
 }
 
 impl Environment {
@@ -108,6 +134,10 @@ impl Renderer<'_> {
             Action::IngesterHeartbeats => config("sed -n '/^ingester:/,/^[^ ]/p' | grep heartbeat"),
             Action::ReplicationFactor => config("grep replication_factor"),
             Action::Stores => config("grep -B2 -A2 store:"),
+            // Loki acts on this number, which can differ a lot from that of `df`.
+            Action::DiskSpace => {
+                Some(format!("{} | grep '^loki_ingester_wal_disk_usage_percent'", self.fetch("metrics", "")))
+            }
             Action::Forget => Some(self.forget()),
 
             Action::AllRings | Action::AllRingsAgain => {
@@ -122,10 +152,7 @@ impl Renderer<'_> {
             Action::AllZones => Some(self.setting_of_all_pods("^ +availability_zone:")),
 
             Action::Interfaces => self.in_pod_network("ip addr"),
-            // Busybox doesn't use the search domains for a name with a dot, so Kubernetes needs full names.
-            Action::ResolveJoinName => {
-                self.resolve(&format!("SERVICE.{}.svc.cluster.local", self.namespace_or_word()), "NAME")
-            }
+            Action::ResolveJoinName => self.resolve_join_name(),
             Action::ResolveAnyName => self.resolve("kubernetes.default.svc.cluster.local", "example.com"),
             // Busybox's nc has `-z` only in some builds, and is silent if the port is closed.
             Action::ConnectFromPod if matches!(self.cli, Cli::Kubernetes(_) | Cli::Containers(_)) => {
@@ -134,11 +161,11 @@ impl Renderer<'_> {
             }
             Action::Connect | Action::ConnectFromPod => Some(format!("nc -vz {}", self.host_and_port())),
 
-            action => match self.cli {
+            _ => match self.cli {
                 Cli::Kubernetes(cli) => self.inspect_kubernetes(cli),
                 Cli::Containers(cli) => self.inspect_containers(cli),
                 Cli::Systemd => self.inspect_systemd(),
-                Cli::Unknown => (action == Action::DiskSpace).then(|| "df -h".to_owned()),
+                Cli::Unknown => None,
             },
         }
     }
@@ -174,11 +201,6 @@ impl Renderer<'_> {
             Action::Locate => format!("{scoped} get pod {pod} -o wide"),
             Action::Usage => format!("{scoped} {top} pod {pod}"),
             Action::MemoryLimit => format!("{scoped} describe pod {pod} | grep -A 2 Limits"),
-            // A debug container doesn't get the pod's volumes, so `df` can't see them.
-            Action::DiskSpace => format!(
-                "{cli} get --raw \"/api/v1/nodes/$({scoped} get pod {pod} -o 'jsonpath={{.spec.nodeName}}')/proxy/metrics\" \
-                 | grep kubelet_volume_stats_available_bytes"
-            ),
             Action::Restart => format!("{scoped} delete pod {pod}"),
             Action::OrphanPods => {
                 let workloads = &self.command.workloads;
@@ -206,9 +228,6 @@ impl Renderer<'_> {
             Action::Restart => format!("{cli} restart {container}"),
             Action::Usage => format!("{cli} stats --no-stream {container}"),
             Action::MemoryLimit => format!("{cli} inspect --format '{{{{.HostConfig.Memory}}}}' {container}"),
-            Action::DiskSpace => {
-                format!("{cli} run --rm --volumes-from {container}:ro {BUSYBOX_IMAGE} df -h")
-            }
             Action::ListVolumes => format!("{cli} inspect --format '{{{{json .Mounts}}}}' {container}"),
             _ => return None,
         })
@@ -222,7 +241,7 @@ impl Renderer<'_> {
             }
             Action::MemoryLimit => format!("systemctl show -p MemoryMax {unit}"),
             Action::Restart => format!("systemctl restart {unit}"),
-            Action::DiskSpace | Action::ListVolumes => "df -h".to_owned(),
+            Action::ListVolumes => "df -h".to_owned(),
             _ => return None,
         })
     }
@@ -368,6 +387,18 @@ impl Renderer<'_> {
         }
     }
 
+    /// Busybox doesn't use the search domains for a name with a dot, so the name of a Service is completed here.
+    fn resolve_join_name(&self) -> Option<String> {
+        let Some(name) = self.command.address.as_deref() else { return self.resolve("NAME", "NAME") };
+        let full_name = match name.split('.').collect::<Vec<_>>()[..] {
+            [_] => format!("{name}.{}.svc.cluster.local", self.namespace_or_word()),
+            [_, _] => format!("{name}.svc.cluster.local"),
+            [_, _, "svc"] | [_, _, _, "svc"] => format!("{name}.cluster.local"),
+            _ => name.to_owned(),
+        };
+        self.resolve(&quote(&full_name), &quote(name))
+    }
+
     fn resolve(&self, kubernetes_name: &str, other_name: &str) -> Option<String> {
         let name = if matches!(self.cli, Cli::Kubernetes(_)) { kubernetes_name } else { other_name };
         self.in_pod_network(&format!("nslookup {name}"))
@@ -452,6 +483,14 @@ fn with_cluster_flags(executable: &str, environment: &Environment) -> String {
     let flags =
         flags.into_iter().filter_map(|(flag, value)| Some(format!(" {flag} {}", quote(value.as_ref()?))));
     executable.to_owned() + &flags.collect::<String>()
+}
+
+/// How to reach a pod whose port the API server can't reach, as with the usual Terraform module for EKS.
+pub fn describe_detour(port_forward: &str, port: &str) -> String {
+    format!(
+        "Many EKS clusters block port {port} for the API server. Run `{port_forward}`, and send the path after \
+         `/proxy` to `localhost:{port}` with curl. Close the port afterwards, because any website can send requests to it."
+    )
 }
 
 /// Makes `text` one word of a shell command.

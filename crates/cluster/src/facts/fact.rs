@@ -25,6 +25,8 @@ pub enum Reason {
     Key(String),
     /// A layer of values is missing. The only candidate is what the other layers give.
     UnreadValues,
+    /// The ingesters of two deployment modes run side by side.
+    TwoModes,
 }
 
 impl fmt::Display for Reason {
@@ -36,6 +38,7 @@ impl fmt::Display for Reason {
             }
             Self::Autoscaler => f.write_str("an autoscaler decides"),
             Self::Key(key) => write!(f, "it depends on {key}, which Ringside can’t evaluate"),
+            Self::TwoModes => f.write_str("the values run two modes side by side, as during a migration"),
             Self::UnreadValues => f.write_str("some values weren’t read"),
         }
     }

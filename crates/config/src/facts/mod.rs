@@ -215,6 +215,7 @@ pub(super) fn read_for_chart(file: &ConfigFile<'_>, version: Version) -> Option<
         _ => None,
     });
     let mut modes: Vec<_> = running.collect();
+    let reason = if modes.is_empty() { Reason::Key("deploymentMode".into()) } else { Reason::TwoModes };
     if modes.is_empty() {
         modes = Mode::ALL.into();
         modes.retain(|mode| mode_name.is_none() || topology.ingesters_key.starts_with(mode.component()));
@@ -227,7 +228,7 @@ pub(super) fn read_for_chart(file: &ConfigFile<'_>, version: Version) -> Option<
         }
     }
     let read = |mode| read_with(file, Deployer::Chart(version), mode, |reader| reader.facts(Some(&topology)));
-    combine(modes.into_iter().map(read).collect(), &Reason::Key("deploymentMode".into()))
+    combine(modes.into_iter().map(read).collect(), &reason)
 }
 
 fn combine(readings: Vec<ClusterFacts>, reason: &Reason) -> Option<ClusterFacts> {

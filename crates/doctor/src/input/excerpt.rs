@@ -69,6 +69,7 @@ const MARKERS: &[(&str, &str, Excerpt)] = &[
     ("MemoryMax=", "", Excerpt::Other("a memory limit")),
     ("Filesystem ", " Mounted on", Excerpt::Other("the free space on disks")),
     ("kubelet_volume_stats_available_bytes{", "", Excerpt::Other("the free space on volumes")),
+    ("loki_ingester_wal_disk_usage_percent ", "", Excerpt::Other("the share of a disk that is used")),
     ("1: lo: <", "", Excerpt::Other("a list of network interfaces")),
     ("State ", " Recv-Q ", Excerpt::Other("a list of listening ports")),
     ("; <<>> DiG ", "", Excerpt::Other("a DNS lookup")),

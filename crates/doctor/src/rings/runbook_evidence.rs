@@ -6,6 +6,7 @@ use crate::rings::facts::instances::{InstanceEvidence, find_instance};
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::heartbeats::clock::Isolation;
 use crate::rings::pods::next_step::{step_for_lost_instance, step_for_pod};
+use crate::rings::pods::reasons;
 use crate::rings::wording::pod_and_address;
 use crate::role;
 use crate::runbook::{AffectedPod, Case, Evidence, Output};
@@ -41,7 +42,12 @@ impl ClusterEvidence<'_> {
 
         pods.map(|pod| {
             let step = step_for_pod(pod, &pod.name).map(|step| step.render(&self.environment));
-            AffectedPod { name: pod.name.clone(), is_gone: false, step }
+            AffectedPod {
+                name: pod.name.clone(),
+                is_gone: false,
+                ran_out_of_memory: reasons::ran_out_of_memory(pod),
+                step,
+            }
         })
         .collect()
     }
@@ -54,12 +60,15 @@ impl ClusterEvidence<'_> {
         known.given.extend((!self.views.is_empty()).then_some(Output::Ring));
         known.given.extend((lists_ingesters || self.census.were_all_queried()).then_some(Output::Pods));
 
+        if known.affected.iter().any(|pod| pod.ran_out_of_memory) {
+            known.proven.insert(Case::Memory);
+        }
         // A single process leaves an entry behind for each name that it has had.
         if self.instances.iter().filter(|it| self.seems_alive(it)).count() > 1 {
             known.ruled_out.insert(Case::Single);
         }
         if !self.instances.is_empty() && self.instances.iter().all(|it| it.is_responding) {
-            known.ruled_out.extend([Case::Down, Case::Gone, Case::Stopped, Case::Replaying]);
+            known.ruled_out.extend([Case::Down, Case::Memory, Case::Gone, Case::Stopped, Case::Replaying]);
         }
     }
 
@@ -74,7 +83,7 @@ impl ClusterEvidence<'_> {
 
         let is_running = |it: &&InstanceEvidence| self.census.is_running(&it.id);
         if dead.iter().all(|it| it.is_scaled_away() || is_running(it)) {
-            known.ruled_out.insert(Case::Down);
+            known.ruled_out.extend([Case::Down, Case::Memory]);
         }
         // A pod that is missing from a list may only be in another namespace, so that proves nothing.
         if dead.iter().all(|it| it.down_pod.is_some() || is_running(it)) {
@@ -101,6 +110,7 @@ impl ClusterEvidence<'_> {
         AffectedPod {
             name: instance.id.to_string(),
             is_gone,
+            ran_out_of_memory: instance.down_pod.as_ref().is_some_and(reasons::ran_out_of_memory),
             step: step.map(|it| it.render(&self.environment)),
         }
     }

@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 #[serde(rename_all = "kebab-case")]
 pub enum Case {
     Down,
+    Memory,
     Gone,
     Split,
     Single,
@@ -49,11 +50,12 @@ pub enum Output {
     Config,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct AffectedPod {
     pub name: String,
     /// Whether it is known to be scaled away.
     pub is_gone: bool,
+    pub ran_out_of_memory: bool,
     /// What its status calls for, if that says more than the runbook.
     pub step: Option<NextStep>,
 }
@@ -67,6 +69,8 @@ pub struct Evidence {
     pub pod_address: Option<String>,
     /// The other process that the error names.
     pub peer: CommandTarget,
+    /// The name in the join list that DNS couldn't resolve.
+    pub join_name: Option<String>,
     pub affected: Vec<AffectedPod>,
     pub given: BTreeSet<Output>,
     pub proven: BTreeSet<Case>,

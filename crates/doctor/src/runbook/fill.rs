@@ -1,5 +1,7 @@
 //! Turns a runbook and evidence into steps.
 
+use std::cell::Cell;
+
 use ringside_cluster::command::{Action, Command, Environment, Runtime};
 use ringside_engine::base::text::{capitalize, fill_template, format_short_list};
 use ringside_finding::{NextStep, RESTART_COST, Step};
@@ -60,6 +62,8 @@ struct Writer<'e> {
     environment: Environment,
     /// Whether nothing shows the platform, so that the commands are for the most common one.
     assumes_kubernetes: bool,
+    /// Only the first command that goes through the API server says what to do if that way is blocked.
+    has_named_detour: Cell<bool>,
 }
 
 impl<'e> Writer<'e> {
@@ -70,7 +74,7 @@ impl<'e> Writer<'e> {
         if assumes_kubernetes {
             environment.runtime = Some(Runtime::Kubernetes);
         }
-        Self { evidence, environment, assumes_kubernetes }
+        Self { evidence, environment, assumes_kubernetes, has_named_detour: Cell::new(false) }
     }
 
     fn applies(&self, passage: &Passage) -> bool {
@@ -109,8 +113,23 @@ impl<'e> Writer<'e> {
             self.add_line(&mut card, line, passage);
         }
         card.work.extend(self.pods_left_out(passage));
+        card.work.extend(self.detour(passage));
         card.takes_output = passage.takes_output && card.has_command();
         card
+    }
+
+    fn detour(&self, passage: &Passage) -> Option<Work> {
+        if self.has_named_detour.get() {
+            return None;
+        }
+        let detour = passage.lines.iter().find_map(|line| match line {
+            Line::Run { command, subject, .. } => {
+                self.aim(command, *subject, passage)[0].detour(&self.environment)
+            }
+            _ => None,
+        })?;
+        self.has_named_detour.set(true);
+        Some(Work::Words(detour))
     }
 
     fn pods_left_out(&self, passage: &Passage) -> Option<Work> {
@@ -189,7 +208,7 @@ impl<'e> Writer<'e> {
 
     /// The command for each pod that it is about.
     fn aim(&self, command: &Command, subject: Subject, passage: &Passage) -> Vec<Command> {
-        let Evidence { pod, pod_address, peer, .. } = self.evidence;
+        let Evidence { pod, pod_address, peer, join_name, .. } = self.evidence;
         let mut command = command.clone();
         if let Some(pod) = pod.as_ref().filter(|_| subject != Subject::Affected) {
             command = command.with_pod(pod);
@@ -200,6 +219,7 @@ impl<'e> Writer<'e> {
             Action::Ring | Action::Forget | Action::Config | Action::Ready | Action::Stores => {
                 pod_address.as_ref()
             }
+            Action::ResolveJoinName => join_name.as_ref(),
             Action::FindAddress => peer.address.as_ref(),
             // A line about gossip may name the DNS server.
             Action::ConnectFromPod if command.port().is_none_or(|port| Some(port) == peer.port) => {
@@ -226,6 +246,7 @@ impl<'e> Writer<'e> {
     fn pods(&self, passage: &Passage) -> impl Iterator<Item = &'e AffectedPod> {
         self.evidence.affected.iter().filter(|pod| match passage.case {
             Some(Case::Gone) => pod.is_gone,
+            Some(Case::Memory) => pod.ran_out_of_memory,
             Some(_) => !pod.is_gone,
             None => true,
         })

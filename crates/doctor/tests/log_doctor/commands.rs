@@ -54,7 +54,7 @@ fn a_log_shows_its_platform_by_its_prompt_or_its_prefixes() {
     ] {
         assert_suggests(&[&format!("{prefix}{NO_INTERFACE}")], command);
     }
-    assert_suggests(&[&format!("loki-1  | {FULL_DISK}")], " df -h`");
+    assert_suggests(&[&format!("loki-1  | {FULL_DISK}")], "docker run --rm --network container:");
 }
 
 #[test]

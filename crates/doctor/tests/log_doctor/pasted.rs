@@ -203,7 +203,7 @@ fn the_line_that_says_most_is_quoted() {
 #[test]
 fn a_step_is_for_the_platform_and_the_namespace_of_the_log() {
     let step = first_step_of_check(&pasted("kubernetes-step-in-compose.log"));
-    assert!(step.what.contains("df -h") && !step.what.contains("kube"), "{step:?}");
+    assert!(step.what.contains("docker run") && !step.what.contains("kube"), "{step:?}");
     let step = first_step_of_check(&pasted("namespace-in-prompt.log"));
     assert!(step.command.is_some_and(|command| command.contains("tools")));
 }

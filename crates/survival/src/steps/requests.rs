@@ -1,5 +1,6 @@
 //! The commands that send a step's requests to an ingester, and the checks that show whether they have worked.
 
+use ringside_cluster::command::describe_detour;
 use ringside_cluster::facts::Outline;
 use ringside_cluster::shape::ClusterShape;
 
@@ -52,9 +53,8 @@ impl Requests {
     pub fn try_pod(&self) -> Option<StepText> {
         let Self::ToPod { port } = self else { return None };
         let detour = format!(
-            "Many EKS clusters block that port for the API server. Run `kubectl port-forward -n NAMESPACE POD {port}`. \
-             Then use `curl -fsS localhost:{port}/ready`, and likewise for each path after `/proxy`, with `-X POST` in \
-             place of `kubectl create`. Close the port after each step, because any website can send requests to it."
+            "{} Use `curl -X POST` in place of `kubectl create`.",
+            describe_detour(&format!("kubectl port-forward -n NAMESPACE POD {port}"), &port.to_string())
         );
         let command = format!("{} --request-timeout=10s", self.get("/ready"));
         Some(StepText {

@@ -247,7 +247,7 @@ fn a_wait_comes_first_and_a_harmless_message_has_nothing_to_fix() {
 
 #[test]
 fn pods_that_are_too_many_for_a_command_each_are_still_named() {
-    let pod = |index| AffectedPod { name: format!("loki-write-{index}"), is_gone: false, step: None };
+    let pod = |index| AffectedPod { name: format!("loki-write-{index}"), ..AffectedPod::default() };
     let evidence = Evidence { affected: (0..14).map(pod).collect(), ..Evidence::default() };
 
     let steps = Runbook::for_dead_ingesters().steps(&evidence);

@@ -7,6 +7,7 @@ use ringside_engine::base::text::join_sentences;
 use ringside_finding::format_follow_up;
 use ringside_testing::snapshots::assert_snapshots;
 use serde::Deserialize;
+use serde_json::Value;
 
 use crate::logs::LogAnalyzer;
 
@@ -44,4 +45,39 @@ fn message_texts_match_their_snapshots() {
         cases.push((id, text));
     }
     assert_snapshots("doctor/messages", cases);
+}
+
+fn collect_checks<'v>(value: &'v Value, checks: &mut Vec<&'v str>) {
+    match value {
+        Value::Array(items) => items.iter().for_each(|item| collect_checks(item, checks)),
+        Value::Object(fields) => {
+            checks.extend(fields.get("check").and_then(Value::as_str));
+            fields.values().for_each(|field| collect_checks(field, checks));
+        }
+        _ => {}
+    }
+}
+
+#[test]
+fn no_check_changes_anything() {
+    const CHANGING_VERBS: [&str; 19] = [
+        "add", "allow", "change", "correct", "delete", "give", "keep", "mount", "move", "put", "raise",
+        "remove", "restart", "set", "sort", "start", "upgrade", "use", "write",
+    ];
+    const CHANGING_COMMANDS: [&str; 4] = ["run:orphan-pods", "run:restart", "run:forget", "helm rollback"];
+    let files =
+        [super::CATALOGUE_JSON, include_str!("../cause/meanings.json"), include_str!("../cause/causes.json")];
+    let files = files.map(|text| serde_json::from_str::<Value>(text).unwrap());
+    let mut checks = Vec::new();
+    files.iter().for_each(|file| collect_checks(file, &mut checks));
+    assert!(checks.len() > 300);
+
+    checks.retain(|check| {
+        let clauses =
+            check.to_lowercase().replace("if so, ", ". ").replace("then ", ". ").replace("? ", ". ");
+        let mut first_words = clauses.split(". ").filter_map(|clause| clause.split(' ').next());
+        first_words.any(|word| CHANGING_VERBS.contains(&word))
+            || CHANGING_COMMANDS.iter().any(|command| check.contains(command))
+    });
+    assert!(checks.is_empty(), "{checks:#?}");
 }

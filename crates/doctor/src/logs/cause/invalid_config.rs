@@ -13,6 +13,8 @@ use crate::logs::analysis::process::ProcessRun;
 /// These programs have keys with the same names, but their own version history.
 const SIBLING_PRODUCTS: [&str; 3] = ["Mimir", "Tempo", "Cortex"];
 
+const VERIFY_STEP: &str = "Then run `loki -verify-config` to see what else is wrong.";
+
 /// Top-level keys of Promtail's configuration, which is often mounted instead of Loki's by mistake.
 const PROMTAIL_SECTIONS: [&str; 3] = ["scrape_configs", "positions", "clients"];
 
@@ -94,9 +96,10 @@ fn advice_for_keys(keys: &[UnknownKey<'_>], is_loki: bool) -> ErrorAdvice {
     let [removed, added] = [&KEY_CHANGES.removed, &KEY_CHANGES.brought].map(|table| {
         loki_keys.clone().filter_map(move |key| Some((key, find_change(table, key.name, key.go_type)?)))
     });
-    let moves = loki_keys.filter_map(|key| Some(format!("{} to {}", key.describe(), key.intended_path()?)));
+    let moves =
+        loki_keys.filter_map(|key| Some(format!("{} belongs at {}", key.describe(), key.intended_path()?)));
     let moves: Vec<_> = moves.collect();
-    let (explanation, check) = if let Some((_, change)) = removed.clone().next() {
+    let (explanation, change) = if let Some((_, change)) = removed.clone().next() {
         let notes = removed.clone().map(|(_, change)| &change.instead).filter(|text| !text.is_empty());
         let mut notes: Vec<_> = notes.map(|text| format!("{}.", capitalize(text))).collect();
         notes.dedup();
@@ -115,7 +118,11 @@ fn advice_for_keys(keys: &[UnknownKey<'_>], is_loki: bool) -> ErrorAdvice {
         let step = format!("Upgrade to Loki {} or later, or remove what it added.", change.release);
         (Some(format!("this Loki is older than {}, which added {names}", change.release)), step)
     } else if moves.len() == keys.len() {
-        (None, format!("Move {}.", list_names(&moves)))
+        return ErrorAdvice {
+            explanation: None,
+            check: format!("Look at the section of each key: {}.", list_names(&moves)),
+            fix: join_sentences(["Move each key to where it belongs.", VERIFY_STEP]),
+        };
     } else {
         let names = list_keys(keys.iter());
         return ErrorAdvice {
@@ -126,5 +133,9 @@ fn advice_for_keys(keys: &[UnknownKey<'_>], is_loki: bool) -> ErrorAdvice {
                 .to_owned(),
         };
     };
-    ErrorAdvice { explanation, check, fix: "Run `loki -verify-config` to see what else is wrong.".to_owned() }
+    ErrorAdvice {
+        explanation,
+        check: format!("Find {} in the configuration.", list_keys(keys.iter())),
+        fix: join_sentences([&*change, VERIFY_STEP]),
+    }
 }

@@ -1,7 +1,11 @@
 //! Detects processes that run alone because their join address doesn't resolve.
 
-use std::collections::BTreeSet;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
 
+use ringside_engine::internal::sort;
+
+use crate::logs::model::PeerCount;
 use ringside_finding::templates::TemplateArgs;
 
 use super::kind::CauseCase;
@@ -34,12 +38,30 @@ pub(super) fn find_cause(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> Opt
     let pods: BTreeSet<_> = processes.map(|process| subject_name(analysis, process)).collect();
     let list = |hosts: BTreeSet<&str>| list_names(&Vec::from_iter(hosts));
     let args: &TemplateArgs<'_> = &[("addresses", &list(hosts)), ("working", &list(working_hosts))];
-    let cause =
+    let mut cause =
         Cause::new(if differs { CauseCase::JoinAddressDiffers } else { CauseCase::JoinAddress }, args);
+    cause.incident.peers = count_lookups(lookups.iter().copied());
     let first = lookups.iter().filter_map(|group| group.first_time).min();
     // The process stops trying after a while, but stays alone.
     let last = lookups.iter().filter_map(|group| analysis.observed_until(group.key.process)).max();
     Some(cause.with_pods(pods).with_times(first, last).with_evidence(analysis, None))
+}
+
+/// The name in the join list that these pods most often failed to resolve.
+pub(crate) fn unresolved_name(analysis: &LogAnalysis<'_>, pods: &[String]) -> Option<String> {
+    let lookups = analysis.groups_with_role(EntryRole::Unresolved).filter(|group| group.key.peer != NO_PEER);
+    let names = count_lookups(lookups.filter(|group| analysis.is_logged_by(group, pods)));
+    names.into_iter().next().map(|peer| peer.name)
+}
+
+/// Counts the failed lookups of each name, most frequent first.
+fn count_lookups<'g>(lookups: impl Iterator<Item = &'g LineGroup>) -> Vec<PeerCount> {
+    let mut counts = BTreeMap::<_, u64>::new();
+    lookups.for_each(|group| *counts.entry(bare_host(&group.peer)).or_default() += group.count);
+    let mut names: Vec<_> =
+        counts.into_iter().map(|(name, count)| PeerCount::new(name, name, count)).collect();
+    sort::by_key(&mut names, |peer| Reverse(peer.count));
+    names
 }
 
 /// Whether the lines are from a process that still runs and has never joined.

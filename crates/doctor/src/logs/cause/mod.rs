@@ -22,6 +22,7 @@ mod too_few_ingesters;
 mod user_impact;
 
 pub(super) use error_meanings::{ErrorAdvice, advice_for_any_message, advice_for_error};
+pub(super) use join_address::unresolved_name;
 pub(crate) use kind::CauseKind;
 pub(super) use members::unclean_restarts;
 pub(super) use template::{Cause, DraftIncident};

@@ -95,6 +95,8 @@ pub(crate) struct DraftIncident {
     pub(crate) ruled_out: Vec<Case>,
     /// The host and port of the other process in its lines.
     pub(crate) peer: Option<String>,
+    /// The name in the join list that its pods couldn't resolve.
+    pub(crate) join_name: Option<String>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -186,6 +188,7 @@ impl Cause {
             runbook: template.runbook.clone(),
             ruled_out: template.rules_out.clone(),
             peer: None,
+            join_name: None,
         }
     }
 

@@ -37,6 +37,7 @@ impl LoggedFault {
         let mut evidence = Evidence {
             pod: target.pod.clone(),
             peer: peer.filter(|it| it.port.is_some()).unwrap_or_else(|| target.clone()),
+            join_name: draft.join_name.clone(),
             affected: named_pods(incident),
             ruled_out: draft.ruled_out.iter().copied().collect(),
             ..environment.clone().into()
@@ -59,5 +60,5 @@ fn named_pods(incident: &Incident) -> Vec<AffectedPod> {
     let names = incident.peers.iter().filter_map(|peer| peer.names().next()).map(strip_random_suffix);
     let names = names.filter(|name| is_valid_pod_name(name) && !name.contains('.'));
 
-    names.map(|name| AffectedPod { name: name.to_owned(), is_gone: false, step: None }).collect()
+    names.map(|name| AffectedPod { name: name.to_owned(), ..AffectedPod::default() }).collect()
 }

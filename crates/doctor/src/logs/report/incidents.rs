@@ -94,6 +94,9 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> (commands::DraftReport
     for draft in incidents.iter_mut().filter(|draft| draft.target.pod.is_none()) {
         draft.target.pod = commands::target_pod(&analysis, &draft.incident);
     }
+    for draft in incidents.iter_mut().filter(|draft| draft.runbook.is_some()) {
+        draft.join_name = cause::unresolved_name(&analysis, &draft.incident.pods);
+    }
     let environment = commands::final_environment(&analysis);
     let mut line_verdicts = LineVerdicts::default();
     for (group, rating) in groups {

@@ -149,6 +149,7 @@ pub(super) fn word(
         runbook,
         ruled_out: Vec::new(),
         peer: address,
+        join_name: None,
     }
 }
 

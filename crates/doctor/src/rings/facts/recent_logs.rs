@@ -68,6 +68,8 @@ pub(crate) struct RecentLogFailures<'l> {
     pub(crate) unhealthy: Vec<AddressSighting<'l>>,
     /// Pods that run alone because their join address doesn't resolve.
     pub(crate) unjoined_pods: &'l [String],
+    /// The join address of `unjoined_pods`.
+    pub(crate) unresolved_name: Option<&'l str>,
     /// The time of the newest line that reports a failure.
     pub(crate) last_failure_at: Option<i64>,
     /// The time of the newest `/ring` response.
@@ -85,8 +87,10 @@ impl<'l> RecentLogFailures<'l> {
         let is_recent = |incident: &&Incident| {
             now.zip(incident.last).is_none_or(|(now, last)| now - unix_secs(last) <= MAX_LOG_AGE_SECS)
         };
-        failures.unjoined_pods =
-            wrong_join_address(log_report).filter(is_recent).map_or(&[], |incident| &incident.pods[..]);
+        if let Some(incident) = wrong_join_address(log_report).filter(is_recent) {
+            failures.unjoined_pods = &incident.pods;
+            failures.unresolved_name = incident.peers.first().map(|peer| &*peer.name);
+        }
         let is_ongoing = |failure: &&RecentFailure| {
             failure.last.map(unix_secs).is_none_or(|last| {
                 now.is_none_or(|now| now - last < MAX_LOG_AGE_SECS)

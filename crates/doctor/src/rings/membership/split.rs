@@ -43,7 +43,8 @@ fn split_brain<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> 
     let is_new = verdict != Verdict::Act;
     let step = if let Some(pod) = unjoined.first() {
         let description = format!("See whether the name in memberlist.join_members resolves on {pod}");
-        Step::new(description, Action::ResolveJoinName.on(pod))
+        let name = evidence.log_failures.unresolved_name.unwrap_or_default();
+        Step::new(description, Action::ResolveJoinName.on(pod).with_address(name))
     } else {
         let see = if verdict == Verdict::Wait { "If it lasts longer than a minute, see" } else { "See" };
         let description = format!("{see} whether all pods have the same cluster_label and join_members");

@@ -73,6 +73,10 @@ pub(crate) fn lookup(pod: &ListedPod) -> &'static PodReason {
     REASONS.reasons.iter().find(is_match).unwrap_or(&REASONS.other)
 }
 
+pub(crate) fn ran_out_of_memory(pod: &ListedPod) -> bool {
+    lookup(pod).at == CauseLocation::LogAndLimits
+}
+
 /// The reason why a pod is down, as a short phrase.
 pub(crate) fn down_reason(pod: &ListedPod) -> String {
     if pod.is_killed_by_probe {

@@ -1,6 +1,6 @@
 //! What `/metrics` shows about the disks of the write-ahead logs. An ingester with a full one stays ACTIVE and Ready.
 
-use ringside_cluster::command::Action;
+use ringside_cluster::command::{Action, Runtime};
 use ringside_cluster::counters::FULL_DISK_PERCENT;
 use ringside_cluster::traffic::DiskState;
 use ringside_engine::loki::service::Availability;
@@ -32,8 +32,12 @@ pub(crate) fn add_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut Vec<Diag
         found.retain(|other| other.kind != Kind::Requests || !other.subjects.is_empty());
     }
 
+    // The metrics have already said how full the disk is.
+    let is_kubernetes =
+        matches!(evidence.environment.runtime, Some(Runtime::Kubernetes | Runtime::OpenShift));
+    let action = if is_kubernetes { Action::ListStorageClasses } else { Action::ListVolumes };
     let step =
-        Step::new(format!("See how much space {} has left", names[0]), Action::DiskSpace.on(&names[0]));
+        Step::new(format!("See whether the disk of {} can be enlarged", names[0]), action.on(&names[0]));
     let mut diagnostic = Diagnostic::new(Kind::Disk, verdict, step).about(&names);
     if state >= DiskState::NearlyFull {
         diagnostic.stage = Stage::Note;
