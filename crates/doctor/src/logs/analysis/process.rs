@@ -138,14 +138,21 @@ impl ProcessRun {
 }
 
 impl LogProcess {
-    /// Begins a run. If there are too many, the oldest is dropped.
+    /// Begins a run. If there are too many, one that was saved twice is dropped, or else the oldest.
     fn begin_run(&mut self, start: Option<LogTime>) {
         let number = self.runs.last().map_or(0, |run| run.number + 1);
         if self.runs.len() >= MAX_RUNS {
             let oldest = self.runs.iter().enumerate().min_by_key(|(_, run)| run.first_time);
-            self.runs.remove(oldest.map_or(0, |(index, _)| index));
+            self.runs.remove(self.find_repeated_run().or(oldest.map(|(index, _)| index)).unwrap_or(0));
         }
         self.runs.push(ProcessRun { number, started_at: start, ..ProcessRun::default() });
+    }
+
+    /// The last run, if an earlier one has the same times. Only that earlier run has the messages of both.
+    fn find_repeated_run(&self) -> Option<usize> {
+        let (last, earlier) = self.runs.split_last()?;
+        let is_same = |run: &ProcessRun| run.first_time.is_some() && run.first_time == last.first_time;
+        earlier.iter().any(is_same).then_some(earlier.len())
     }
 
     /// Returns the run with this number, unless it was dropped.
