@@ -40,6 +40,11 @@ impl Cell {
                 Self::new("warns", "May fail briefly", "· not simulated", "may fail briefly, not simulated")
             }
             Column::Pushes => Self::of_requests(event, outcome.pushes, shape),
+            Column::Queries
+                if shape.needs_shared_disk() && outcome.queries.level <= RequestLevel::NoSpare =>
+            {
+                Self::new("warns", "May lack stored logs", "", "may lack logs")
+            }
             Column::Queries => Self::of_requests(event, outcome.queries, shape),
             Column::Lines => Self::of_lines(event, outcome, shape),
         }
@@ -140,7 +145,10 @@ impl Cell {
         } else {
             Self::new("warns", text, "· none lost", short)
         };
-        cell.given(Vec::from_iter(Condition::of_cluster(event, outcome, shape)))
+        // The cell's detail already has the retries.
+        cell.given(Vec::from_iter(
+            Condition::of_cluster(event, outcome, shape).filter(|it| *it != Condition::Retry),
+        ))
     }
 
     fn of_safe_lines(event: Event, outcome: Outcome, shape: ClusterShape) -> Self {
@@ -149,10 +157,13 @@ impl Cell {
             return Self::new("warns", "Safe while clients retry", "· then they drop some", short);
         }
 
-        let conditions = [Condition::of_requests(outcome), Condition::of_cluster(event, outcome, shape)];
-        let has_copies = conditions == [None; 2] && matches!(event, Event::NodeLoss | Event::ZoneOutage);
+        let mut conditions = Vec::from_iter(Condition::of_requests(outcome));
+        if let Some(condition) = Condition::of_cluster(event, outcome, shape) {
+            condition.add_to(&mut conditions);
+        }
+        let has_copies = conditions.is_empty() && matches!(event, Event::NodeLoss | Event::ZoneOutage);
         let detail = if has_copies { "· the others have copies" } else { "" };
-        Self::new("works", "Safe", detail, "safe").given(conditions.into_iter().flatten().collect())
+        Self::new("works", "Safe", detail, "safe").given(conditions)
     }
 
     fn given(mut self, conditions: Vec<Condition>) -> Self {

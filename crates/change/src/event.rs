@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ringside_cluster::facts::{DisruptionBudget, Storage};
+use ringside_cluster::facts::{DisruptionBudget, Minio, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::internal::{
     Change, EVICTION_TIME, ObjectStoreFault, RESTART_DELAY, RunAction, Supervisor,
@@ -94,6 +94,15 @@ impl Event {
 
     pub const fn takes_node(self) -> bool {
         matches!(self, Self::NodeLoss | Self::NodeOutage | Self::ZoneOutage)
+    }
+
+    /// A lost node may or may not hold MinIO.
+    pub fn may_lose_minio(self, shape: ClusterShape) -> bool {
+        match shape.minio {
+            Minio::Off => false,
+            Minio::OnClaims => self == Self::NodeLoss,
+            Minio::Ephemeral => self == Self::NodeLoss || shape.platform.is_kubernetes() && self.takes_node(),
+        }
     }
 
     /// What it does to one pod.

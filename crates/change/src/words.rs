@@ -167,3 +167,33 @@ pub fn round_outage(secs: u64) -> Option<String> {
         _ => format!("{}\u{202f}min", (secs + 150) / 300 * 5),
     })
 }
+
+/// For example, `replication factor 3`.
+pub fn describe_setting(name: &str, value: &str) -> String {
+    let count = value.parse::<usize>().unwrap_or_default();
+    match (name, value) {
+        ("ingesters", _) => plural(count, "ingester"),
+        ("zones", "0" | "1") => "no zones".into(),
+        ("zones", _) => plural(count, "zone"),
+        ("gateway", _) => plural(count, "gateway pod"),
+        ("streams", _) => plural(count, "stream"),
+        ("heartbeat_timeout", _) => format!("a heartbeat timeout of {value}\u{202f}s"),
+        ("volumes", "on") => "volumes".into(),
+        ("volumes", _) => "no volumes".into(),
+        ("flush_on_shutdown", "on") => "a flush on shutdown".into(),
+        ("flush_on_shutdown", _) => "no flush on shutdown".into(),
+        ("unready_pods", "on") => "requests to all pods".into(),
+        ("unready_pods", _) => "requests only to Ready pods".into(),
+        ("recovery", "in-place") => "a restart policy".into(),
+        ("recovery", "by-hand") => "no restart policy".into(),
+        ("pinned", "on") => "pods that are tied to their nodes".into(),
+        ("pinned", _) => "pods that can move".into(),
+        ("storage", "object-store") => "an object store".into(),
+        ("storage", "empty-dir") => "chunks on an emptyDir".into(),
+        ("storage", "own-volume") => "chunks on a volume of their own".into(),
+        ("storage" | "mode", _) => format!("{} {name}", value.replace('-', " ")),
+        ("how", "one-in-each-zone") => "restarts in all zones at once".into(),
+        ("how", _) => format!("restarts {}", value.replace('-', " ")),
+        _ => format!("{} {value}", name.replace('_', " ")),
+    }
+}

@@ -40,7 +40,6 @@ pub use entries::{ListedEntry, RingListing};
 pub use goal::{Goal, GoalError, GoalProgress, GoalReached};
 pub use options::{Autoplay, FigureControls, FigureOptions, FigureOptionsError};
 pub use probe::{FigureProbe, FigureProbeError};
-use ringside_change::outcome::LineOutcome;
 use ringside_cluster::shape::presets::DESCRIBED_NAME;
 use ringside_draw::geometry::{Point, Size};
 use ringside_draw::ring::RingView;
@@ -135,9 +134,7 @@ impl Figure {
     /// From `start` to the instant that the figure shows.
     pub(crate) fn stretch(&self, start: Instant) -> Stretch<'_> {
         let mut stretch = Stretch::new(self.branch(), &self.diagram, start);
-        if self.annotations().minio_lost_at.is_some_and(|at| at <= self.now()) {
-            stretch.outcome.lines = LineOutcome::AllLost;
-        }
+        self.annotations().qualify(&mut stretch, start, self.now());
         stretch
     }
 

@@ -7,10 +7,11 @@ use ringside_change::event::Event;
 use ringside_change::judge::eviction_order;
 use ringside_change::release::{to_cluster, to_run};
 use ringside_change::upgrade::Upgrade;
+use ringside_change::words::describe_setting;
 use ringside_cluster::facts::spelling::to_written_word;
 use ringside_cluster::facts::times::{SETTINGS_IN_SECONDS, parse_time};
 use ringside_cluster::facts::{
-    ClusterFacts, Fact, FileFacts, Minio, Named, OTHER_TARGETS, SOURCES, SettingError, Storage, UNREAD_VALUES,
+    ClusterFacts, Fact, FileFacts, Named, OTHER_TARGETS, SOURCES, SettingError, Storage, UNREAD_VALUES,
 };
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::query;
@@ -148,6 +149,9 @@ pub(super) fn list_warnings(block: &FigureBlock, spec: &RunSpec) -> Vec<Warning>
     let Ok(facts) = read_cluster(block) else { return Vec::new() };
     let mode = ClusterShape::settle(&facts).mode();
     let mut warnings = list_conflicts(block, &facts);
+    if !block.actions.trim().is_empty() && block.entry("unready-pods").is_none() && needs_services(&facts) {
+        warnings.push(Warning { line: block.first_line, doubt: Doubt::AssumedServices });
+    }
     if let Some(entry) = block.entry("mode")
         && facts.mode.assumed().is_some_and(|written| written != mode)
     {
@@ -193,8 +197,7 @@ fn list_conflicts(block: &FigureBlock, facts: &ClusterFacts) -> Vec<Warning> {
 /// The cluster at the moment when readers see it, and how its ingesters restart.
 pub(super) fn build_run(block: &FigureBlock) -> Result<(RunLink, Restarts), BlockError> {
     let mut facts = read_cluster(block)?;
-    let given = ClusterShape::settle(&facts);
-    if given.platform.is_kubernetes() && given.has_ingesters_behind_service() {
+    if needs_services(&facts) {
         assume_services(&mut facts);
     }
     if let (Some(finding), Some(entry)) = (&facts.stopped_by, block.entry(SOURCES)) {
@@ -232,22 +235,31 @@ pub(super) fn build_run(block: &FigureBlock) -> Result<(RunLink, Restarts), Bloc
     let restarts = Restarts {
         upgrade: roll_out(shape),
         drain: if Event::Drain.is_possible(shape) { roll_out(drained) } else { Vec::new() },
-        does_drain_lose_minio: shape.minio == Minio::Ephemeral,
+        shape: Some(shape),
+        may_flush_harm: facts.durability.flush_on_shutdown.candidates().len() > 1
+            && !shape.flushes_on_shutdown
+            && (!shape.does_last_flush_end() || shape.ingesters > shape.replica_count()),
     };
     Ok((RunLink { at: Instant::START + START, ..RunLink::new(spec) }, restarts))
 }
 
+/// Whether it matters to a run where the Services send requests.
+fn needs_services(facts: &ClusterFacts) -> bool {
+    let shape = ClusterShape::settle(facts);
+    shape.platform.is_kubernetes() && shape.has_ingesters_behind_service()
+}
+
+/// For readers, who don't know the names of a block's lines.
 fn describe_unknown(facts: &ClusterFacts) -> String {
-    let assumed = ClusterFacts::NAMES.iter().filter_map(|name| match facts.get(name) {
-        Fact::Unknown(_, candidates) => Some(format!("“{}: {}”", to_key(name), candidates.first()?)),
-        _ => None,
+    let assumed = ClusterFacts::NAMES.iter().filter_map(|name| {
+        let Fact::Unknown(_, candidates) = facts.get(name) else { return None };
+        Some(match (*name, candidates.first()?.as_str()) {
+            ("unready_pods", "on") => "Services that also send requests to pods that aren’t Ready".to_owned(),
+            (name, value) => describe_setting(name, value),
+        })
     });
     let assumed: Vec<_> = assumed.collect();
-    if assumed.is_empty() {
-        String::new()
-    } else {
-        format!("Assumed, but not known: {}.", format_list(&assumed))
-    }
+    if assumed.is_empty() { String::new() } else { format!("This assumes {}.", format_list(&assumed)) }
 }
 
 /// Applies the block's names for zones and for pods.

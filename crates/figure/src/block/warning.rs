@@ -68,4 +68,16 @@ pub enum Doubt {
     PodIsStopping,
     #[error("This has no effect, because there are that many pods already.")]
     SameSize,
+    #[error(
+        "Only some containers have a full disk here. If they share their machine’s disk, fill the disk of each of them."
+    )]
+    SharedDisk,
+    #[error(
+        "This assumes that the removed pods keep their claims. Add “claims: kept”, or “claims: deleted-when-scaled” for Grafana’s chart."
+    )]
+    AssumedClaims,
+    #[error(
+        "This assumes that requests also go to pods that aren’t Ready. Add “unready-pods: off” for Grafana’s chart, or “unready-pods: on” for the community’s."
+    )]
+    AssumedServices,
 }

@@ -203,10 +203,10 @@ fn what_is_doubtful_gets_a_warning_and_still_draws() {
         ("do: cut loki-write-0 from loki-write-0", Doubt::NoOtherPod),
         ("do: scale to 3", Doubt::SameSize),
     ] {
-        let text = format!("mode: simple-scalable\nstep: a\n{lines}");
+        let text = format!("mode: simple-scalable\nunready-pods: off\nstep: a\n{lines}");
         let Review { errors, warnings, .. } = review(&text);
         let found: Vec<_> = warnings.into_iter().map(|warning| (warning.line, warning.doubt)).collect();
-        assert_eq!((errors.len(), found), (0, vec![(3, doubt)]), "{lines}");
+        assert_eq!((errors.len(), found), (0, vec![(4, doubt)]), "{lines}");
         assert!(Storyboard::new(&FigureBlock::parse(&text).unwrap(), None).is_ok(), "{lines}");
     }
 }
@@ -243,8 +243,8 @@ fn a_line_that_the_cluster_makes_pointless_gets_a_warning() {
     for (text, doubt) in [
         ("zones: 3\nmode: single-binary", Doubt::OtherMode { simulated: "distributed" }),
         ("mode: single-binary\nread: 2", Doubt::NoSuchPods { mode: "single-binary" }),
-        ("wal: off\ndo: fill the disk of loki-write-0", Doubt::NoWal),
-        ("ring-store: consul\ndo: block the port of loki-write-0", Doubt::NoGossip),
+        ("wal: off\ndo: fill the disk of loki-write-0\nunready-pods: off", Doubt::NoWal),
+        ("ring-store: consul\ndo: block the port of loki-write-0\nunready-pods: off", Doubt::NoGossip),
         ("ingesters: 3\ndo: stop ingester-0; start ingester-0", Doubt::PodIsStopping),
     ] {
         let found: Vec<_> = review(text).warnings.into_iter().map(|it| (it.line, it.doubt)).collect();
@@ -264,8 +264,9 @@ fn an_action_that_ends_a_fault_gets_no_warning() {
         "stop the store; start the store",
     ] {
         let store = if actions.contains("store") { "consul" } else { "memberlist" };
-        let Review { errors, warnings, .. } =
-            review(&format!("{THREE_PODS}ring-store: {store}\ndo: {actions}"));
+        let Review { errors, warnings, .. } = review(&format!(
+            "{THREE_PODS}unready-pods: off\nclaims: kept\nring-store: {store}\ndo: {actions}"
+        ));
         assert!(errors.is_empty() && warnings.is_empty(), "{actions}: {errors:?} {warnings:?}");
     }
 }

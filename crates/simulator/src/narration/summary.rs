@@ -81,7 +81,12 @@ pub struct Stretch<'a> {
     first: Moment,
     last: Moment,
     spans: Vec<(Range<Instant>, Moment)>,
+    /// For how long pushes have failed in all, if their outage began before the stretch.
+    whole_outage_secs: Option<u64>,
     pub outcome: Outcome,
+    /// What the cluster's description knows, and its run doesn't. The table has the same conditions.
+    pub conditions: Vec<Condition>,
+    pub remarks: Vec<&'static str>,
 }
 
 /// How a failure of requests lies in a stretch.
@@ -116,6 +121,9 @@ impl<'a> Stretch<'a> {
         let mut course = record.moments.clone();
         course.record(run.now(), last);
         let spans = course.spans(start..=run.now());
+        let earlier = course.spans(Instant::START..=start).into_iter().rev();
+        let failing = earlier.take_while(|(_, moment)| moment.level(RequestKind::Pushes).has_failures());
+        let outage_start = failing.last().map(|(time, _)| time.start);
         Self {
             run,
             start,
@@ -123,7 +131,11 @@ impl<'a> Stretch<'a> {
             first: course.at(start),
             last,
             spans,
+            whole_outage_secs: outage_start
+                .map(|since| course.outcome(since..=run.now()).pushes.failing_seconds),
             outcome: course.outcome(start..=run.now()),
+            conditions: Vec::new(),
+            remarks: Vec::new(),
         }
     }
 
@@ -215,6 +227,7 @@ impl<'a> Stretch<'a> {
     /// The sentences that qualify the verdicts.
     pub fn notes(&self) -> Vec<String> {
         let mut notes = vec![describe_standstill(self.outcome, &self.run.simulation().world.options)];
+        notes.extend(self.remarks.iter().map(|remark| (*remark).to_owned()));
         notes.extend(explain_lasting_split(self.run.simulation()).map(str::to_owned));
         notes.extend(self.outcome.unsimulated.map(|part| part.explain().to_owned()));
         if self.outcome.lines == LineOutcome::Hidden {
@@ -290,6 +303,11 @@ impl<'a> Stretch<'a> {
             _ if worst > first.max(RequestLevel::NoSpare) && !first.has_failures() => {
                 self.describe_past_hindrance(request, worst)
             }
+            _ if request.kind() == RequestKind::Queries
+                && run_settings(self.run.simulation()).find_omission() == Some(Omission::SharedDisk) =>
+            {
+                request_verdict(Tone::Warns, request, (false, "may lack stored logs"), "")
+            }
             _ => {
                 let predicate = (false, if first.has_failures() { "work again" } else { "work" });
                 if health.only_lacks_spare() && failing_seconds < MIN_NAMED_SECS {
@@ -324,14 +342,17 @@ impl<'a> Stretch<'a> {
         (time >= MIN_RECOVERY).then_some(time.as_secs())
     }
 
-    /// A step may only have a part of an outage, whose length then says nothing about the clients.
-    fn condition(&self, lines: &LineStatus) -> Option<Condition> {
-        let is_whole = !lines.has_refused && self.failure(ClientRequest::Push) == Some(Failure::Passing);
-        match Condition::of_requests(self.outcome) {
-            Some(Condition::RetryFor { .. }) if !is_whole => Some(Condition::Retry),
-            None if lines.has_refused => Some(Condition::Retry),
-            condition => condition,
-        }
+    /// Clients have to outlast the whole outage, even if it spreads over several steps.
+    fn list_conditions(&self, lines: &LineStatus) -> Vec<Condition> {
+        let of_requests = match (self.whole_outage_secs, Condition::of_requests(self.outcome)) {
+            (Some(secs @ 1..), _) => Some(Condition::RetryFor { secs }),
+            (_, Some(Condition::RetryFor { secs: 0 })) => Some(Condition::Retry),
+            (_, None) if lines.has_refused => Some(Condition::Retry),
+            (_, condition) => condition,
+        };
+        let mut conditions = Vec::from_iter(of_requests);
+        self.conditions.iter().for_each(|condition| condition.add_to(&mut conditions));
+        conditions
     }
 
     fn describe_lines(&self, lines: &LineStatus) -> Verdict {
@@ -347,13 +368,17 @@ impl<'a> Stretch<'a> {
             LineLevel::Safe if were_hidden => {
                 verdict(Tone::Warns, "no log lines are lost", "some were hidden for a while")
             }
+            LineLevel::Safe if self.outcome.lines == LineOutcome::NewHidden => {
+                verdict(Tone::Warns, "no log lines are lost", "some new ones were hidden for a while")
+            }
             LineLevel::Safe if self.has_lasted(RequestKind::Queries, RequestLevel::Incomplete).is_some() => {
                 verdict(Tone::Warns, "no log lines are lost", "some were hidden for a while")
             }
-            LineLevel::Safe if let Some(condition) = self.condition(lines) => {
+            LineLevel::Safe if let conditions @ [_, ..] = &self.list_conditions(lines)[..] => {
                 let exception = if lines.rests_on_replay { ", with one exception" } else { "" };
-                let tone = if condition.is_usual() { tone } else { Tone::Warns };
-                line_verdict(tone, "are safe", &format!("if {}{exception}", condition.describe()))
+                let tone = if conditions.iter().all(|it| it.is_usual()) { tone } else { Tone::Warns };
+                let clauses: Vec<_> = conditions.iter().map(|it| it.describe()).collect();
+                line_verdict(tone, "are safe", &format!("if {}{exception}", clauses.join(", and ")))
             }
             LineLevel::Hidden if lines.verdict.outcome == LineOutcome::Dropped => {
                 verdict(tone, lines.label(), "and clients may have dropped others")

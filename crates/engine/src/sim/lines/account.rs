@@ -165,11 +165,7 @@ impl<'a> LineAccount<'a> {
 
     /// Why lines may not be safe, even where this account finds them so.
     pub fn omission(&self) -> Option<Omission> {
-        let settings = &self.simulation.world.settings;
-        // A described cluster only starts without its stored logs if nothing says which pods can read them.
-        let lacks_stored_logs =
-            settings.folders.is_some() && !settings.chunks.is_shared() && !settings.stored_logs;
-        if lacks_stored_logs { Some(Omission::SharedDisk) } else { settings.omission }
+        self.simulation.world.settings.find_omission()
     }
 
     /// All lines of a stream, oldest first.

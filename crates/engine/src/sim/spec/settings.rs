@@ -177,6 +177,14 @@ impl RunSettings {
         *self == Self::default()
     }
 
+    /// Why lines may not be safe, even where a run finds them so.
+    #[doc(hidden)]
+    pub fn find_omission(&self) -> Option<Omission> {
+        // A described cluster only starts without its stored logs if nothing says which pods can read them.
+        let lacks_stored_logs = self.folders.is_some() && !self.chunks.is_shared() && !self.stored_logs;
+        if lacks_stored_logs { Some(Omission::SharedDisk) } else { self.omission }
+    }
+
     pub(super) fn check(&self, options: &Options) -> Result<(), OptionsError> {
         let reject = |field: &str, value: String, allowed: &str| {
             Err(OptionsError { field: format!("settings.{field}"), value, allowed: allowed.into() })

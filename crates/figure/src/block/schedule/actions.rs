@@ -7,6 +7,7 @@ use std::net::Ipv4Addr;
 use std::time::Duration;
 
 use ringside_cluster::facts::times::parse_time;
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{Change, ObjectStoreFault, RunAction, RunStep, run_settings, run_steps};
 use ringside_engine::sim::{Command, GoDuration, Simulation};
@@ -57,7 +58,10 @@ pub(in crate::block) struct Restarts {
     pub(in crate::block) upgrade: Vec<Command>,
     /// Empty if there can be no drain.
     pub(in crate::block) drain: Vec<Command>,
-    pub(in crate::block) does_drain_lose_minio: bool,
+    /// `None` unless the shared description builds the cluster.
+    pub(in crate::block) shape: Option<ClusterShape>,
+    /// Whether the block leaves the flush on shutdown open, and a flush could cost or hide lines.
+    pub(in crate::block) may_flush_harm: bool,
 }
 
 pub(super) struct Context<'a> {

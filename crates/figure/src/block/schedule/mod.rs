@@ -2,6 +2,7 @@
 
 mod actions;
 mod effect;
+mod premises;
 mod roster;
 
 use std::time::Duration;
@@ -9,6 +10,7 @@ use std::time::Duration;
 pub(super) use actions::Restarts;
 use actions::{ActionError, Context, Meaning};
 use effect::Effects;
+use premises::Premises;
 use ringside_cluster::facts::times::parse_time;
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::plural;
@@ -23,7 +25,7 @@ use super::error::BlockError;
 use super::syntax::{Line, numbered_lines, top_level};
 use super::warning::{Doubt, Warning};
 use crate::Figure;
-use crate::annotations::{Annotations, CrashLoop};
+use crate::annotations::{Annotations, CrashLoop, Remark};
 
 const MAX_WAIT: Duration = Duration::from_secs(3600);
 const WAIT_TOO_LONG: &str = "A wait lasts up to 1h. For a longer gap, wait a few minutes, and give the step a line such as “when: a week later”.";
@@ -90,6 +92,9 @@ impl Script<'_> {
                 needs_wait = !text.starts_with("wait");
                 let result = if let Some(time) = text.strip_prefix("wait") {
                     schedule.first_wait.get_or_insert(link.at);
+                    // Only now are all actions known that happen together.
+                    roster.advance(&simulation, link.at + Duration::from_nanos(1));
+                    self.check_shared_disk(&simulation, &roster, (number, link.at), &mut schedule);
                     self.read_wait((number, time), &mut schedule).map(|time| link.at = link.at + time)
                 } else {
                     link.at = link.at + Duration::from_nanos(1);
@@ -103,6 +108,23 @@ impl Script<'_> {
             schedule.end_steps(self.step_lines.len() + 1, &mut needs_wait, link);
         }
         Ok(schedule)
+    }
+
+    fn check_shared_disk(
+        &self,
+        simulation: &Simulation,
+        roster: &Roster,
+        (line, at): (usize, Instant),
+        schedule: &mut Schedule,
+    ) {
+        let premises = Premises { simulation, roster, restarts: &self.restarts, is_story: self.is_strict };
+        let remarks = &mut schedule.annotations.remarks;
+        if premises.fills_part_of_shared_disk()
+            && remarks.iter().all(|(_, remark)| *remark != Remark::OwnDisk)
+        {
+            remarks.push((at, Remark::OwnDisk));
+            schedule.warnings.push(Warning { line, doubt: Doubt::SharedDisk });
+        }
     }
 
     /// Version 0.4 took “mins” for milliseconds, and so drew any number of them. Such a wait is shortened, not refused.
@@ -141,7 +163,7 @@ impl Script<'_> {
         let Self { restarts, is_strict, .. } = self;
         let context = Context { simulation, roster, at: link.at, restarts, is_strict: *is_strict };
         let Meaning { mut actions, crashing, doubt } = context.read(text)?;
-        let doubt = match &actions[..] {
+        let mut doubt = match &actions[..] {
             _ if doubt.is_some() => doubt,
             [start] if context.starts_too_early(start) && *is_strict => {
                 let secs = context.longest_stop().as_secs();
@@ -165,11 +187,8 @@ impl Script<'_> {
             let step = RunStep::new(GoDuration(at.since(Instant::START)), action);
             simulation.schedule_step(step.clone()).map_err(ActionError::of_cluster)?;
             schedule.end_crash_loops(roster, &step);
-            if restarts.does_drain_lose_minio
-                && matches!(step.action, RunAction::Change(Change::Cordon { .. }))
-            {
-                schedule.annotations.minio_lost_at.get_or_insert(at);
-            }
+            let premises = Premises { simulation, roster, restarts, is_story: *is_strict };
+            doubt = doubt.or(premises.annotate(&step, &mut schedule.annotations));
             link.scenario.steps.push(step);
             link.at = at;
         }
