@@ -86,7 +86,7 @@ const compute = async ({ plan = question(), fix = false, isWhole = false } = {})
     isBusy = true;
     // The reader may also paste a masked text back in.
     const masked = [now, after].some((field) => isFromTab(field) || field.value.includes("REDACTED"));
-    const request = { plan, address: site, masked };
+    const request = { plan, address: site, masked, today: new Date().toISOString().slice(0, 10) };
     const first = await ask(own, { ...request, first: true, fix });
     if (!is()) return;
     show(awaitsAfter ? { html: { "old-what": first.html["old-what"] } } : first);

@@ -75,6 +75,15 @@ fn helms_refusal_is_the_answer() {
 
 #[test]
 #[ignore = "skipped: it needs Helm, which `make test-helm` installs"]
+fn a_template_that_only_helmfile_can_fill_is_not_blamed_on_the_values() {
+    let new = "copies: 3\npassword: {{ requiredEnv \"PASSWORD\" }}\n";
+    let folder = folder_with("helmfile", &[("old.yaml", "copies: 3"), ("new.yaml", new)]);
+    let text = assert_answer(&mut plan(&folder, &["--chart", CHART]), 3, "helmfile");
+    assert!(!text.contains("Helm refuses"), "{text}");
+}
+
+#[test]
+#[ignore = "skipped: it needs Helm, which `make test-helm` installs"]
 fn each_side_is_rendered_with_the_version_that_its_file_names() {
     let folder = folder_with(
         "versions",

@@ -9,7 +9,9 @@ mod advice;
 #[cfg(unix)]
 mod bundled;
 mod check;
+mod cluster;
 mod command;
+mod completion;
 mod compose;
 mod config;
 mod credentials;
@@ -32,7 +34,9 @@ mod nothing_changes;
 mod outages;
 mod pasted;
 mod plan;
+mod plan_survival;
 mod plan_values;
+mod premises;
 mod proof;
 #[cfg(unix)]
 mod recorded_loki;

@@ -34,7 +34,7 @@ migrate-to-monolithic-at-once 1 replaced
 migrate-to-monolithic-stage-1 3 mixed-modes
 name-prefix 3 unknown-key
 namespace 3 unknown-key
-newest-chart-assumed 3 chart-version
+newest-chart-assumed 1 RF-REPLICAS
 oci-tag-bump 1 refused
 one-ingester-always-blocks 1 restart-outage
 one-pod-cannot-split 1 restart-outage
@@ -162,7 +162,9 @@ fn an_accepted_doubt_leaves_the_estimate() {
     let folder = fixtures("changes/key-without-effect");
     assert_eq!(run(&folder, "plan old.yaml new.yaml --accept unknown-key", "").0, 0);
     let folder = fixtures("changes/overlay-alone");
-    let (status, text) = run(&folder, "plan old.yaml new.yaml --accept missing-values", "");
+    let versions = "--set old_chart=18.11.0 --set chart=18.11.0";
+    let (status, text) =
+        run(&folder, &format!("plan old.yaml new.yaml --accept missing-values {versions}"), "");
     assert!(status == 1 && text.contains("restart-outage"), "{text}");
 }
 

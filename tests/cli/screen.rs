@@ -10,6 +10,8 @@ use rustix::fs::{Mode, OFlags};
 use rustix::pty::{self, OpenptFlags};
 use rustix::termios::{Winsize, tcsetwinsize};
 
+use crate::cluster::{Project, THREE_WRITERS, edit};
+
 const ONE_POD: &str = "deploymentMode: SingleBinary
 loki:
   useTestSchema: true
@@ -182,6 +184,24 @@ fn the_table_for_one_pod_fits_a_screen_with_its_conditions_and_needs_no_colour()
         ["× all LOST", "√ safe if retried", "Open:  Which version", "First: ", "ringside whatif compare"]
     {
         assert!(text.contains(part), "{part}\n{text}");
+    }
+}
+
+#[test]
+fn a_plan_and_a_comparison_fit_one_screen_with_the_verdict_and_what_changed() {
+    let fewer = edit(&[("write: {replicas: 3}", "write: {replicas: 2}")]);
+    let project = Project::new("one-screen", &[("old.yaml", THREE_WRITERS), ("new.yaml", &fewer)]);
+    for (arguments, verdict, change) in [
+        ("plan old.yaml new.yaml", "Don’t merge yet", "write.replicas"),
+        ("whatif compare old.yaml --set after_ingesters=4", "With 4 ingesters", "--verbose"),
+    ] {
+        let arguments = arguments.replace("old.", "\"$DIR\"/old.").replace("new.", "\"$DIR\"/new.");
+        let folder = project.path().strip_prefix(env!("CARGO_MANIFEST_DIR")).unwrap_or(project.path());
+        let lines = without_colours(&show(&arguments, folder.to_str().unwrap(), 80));
+        let text = lines.join("\n");
+        let row_count: usize = lines.iter().map(|line| line.chars().count().div_ceil(80).max(1)).sum();
+
+        assert!(row_count < 24 && lines[0].contains(verdict) && text.contains(change), "{text}");
     }
 }
 

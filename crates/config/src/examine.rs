@@ -101,11 +101,15 @@ pub(super) fn examine_with(
                 clear_fixes(&mut report);
             }
             verify_fixes(text, startup, &mut report);
+            let assumed_version = file.chart_version;
             if !startup.omits_other_charts
                 && let Some(finding) = check_other_chart_versions(&mut file, &report)
             {
                 let index = report.findings.partition_point(|existing| existing.severity >= finding.severity);
                 report.findings.insert(index, finding);
+            }
+            if file.chart_version != assumed_version {
+                file.set_chart_version(assumed_version);
             }
             return Ok(conclude(file, report, certainty));
         }
@@ -257,14 +261,15 @@ fn check_other_chart_versions(file: &mut ConfigFile<'_>, report: &ConfigReport) 
         return None;
     }
     let (assumed_version, assumed_rules) = (file.chart_version, actionable_rules(report));
+    // The nearest version with another answer is the one to name, and an upgrade comes before a downgrade.
+    let changes: Vec<_> = versions::versions_with_changes().collect();
+    let newer = changes.iter().rev().filter(|version| assumed_version < **version);
+    let newer = newer.map(|version| (*version, format!("From chart {version} on")));
     // Each version stands for the range from itself up to, but excluding, the next change.
-    let next_changes = std::iter::once(None).chain(versions::versions_with_changes().map(Some));
-    for (version, next_change) in versions::versions_with_changes().zip(next_changes) {
-        let when = match next_change {
-            Some(next_change) if next_change <= assumed_version => format!("Before chart {next_change}"),
-            _ if assumed_version < version => format!("From chart {version} on"),
-            _ => continue,
-        };
+    let older = changes.array_windows().filter(|[next_change, _]| *next_change <= assumed_version);
+    let older = older.map(|[next_change, version]| (*version, format!("Before chart {next_change}")));
+
+    for (version, when) in newer.chain(older) {
         file.set_chart_version(version);
         let other_report = examine_file(file);
         let other_rules = actionable_rules(&other_report);
@@ -276,10 +281,7 @@ fn check_other_chart_versions(file: &mut ConfigFile<'_>, report: &ConfigReport) 
             None => "there are fewer problems.",
         };
         let args: &TemplateArgs<'_> = &[("release", &assumed_version), ("when", &when), ("there", &outcome)];
-        let finding = build_finding("CHART-RELEASE", None, args);
-        let upgrade_breaks = assumed_rules.is_empty() && assumed_version < version;
-        let severity = if upgrade_breaks { Severity::Look } else { finding.severity };
-        return Some(ConfigFinding { severity, ..finding });
+        return Some(build_finding("CHART-RELEASE", None, args));
     }
     None
 }

@@ -114,11 +114,11 @@ pub(crate) fn of_hooks<'a>(lifecycle: impl Yaml<'a>) -> impl Iterator<Item = Lef
 pub(crate) fn add_unused_findings(facts: &mut ClusterFacts, report: &ConfigReport) {
     let has_peers = facts.ingesters.candidates().iter().any(|count| *count > 1)
         || facts.mode.as_read() != Some(Mode::SingleBinary);
-    let is_unused = |rule: &&str| {
+    let is_about_ring = |rule: &str| {
         starts_with_any(rule, RULES_ABOUT_STORES) || has_peers && starts_with_any(rule, RULES_ABOUT_PEERS)
     };
-    let rules = report.findings.iter().filter(|it| it.severity == Severity::Look).map(|it| it.rule);
-    facts.add_leftovers(rules.filter(is_unused).map(Leftover::Finding));
+    let finding = report.findings.iter().find(|it| it.severity == Severity::Look && is_about_ring(it.rule));
+    facts.add_leftovers(finding.map(|finding| Leftover::SplitRing(finding.what.clone())));
 
     // The table only tries the numbers with which pushes work.
     if let Fact::Unknown(Reason::Autoscaler, counts) = &facts.ingesters

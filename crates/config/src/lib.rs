@@ -66,12 +66,14 @@ pub use edit::redact::redact_changed_config;
 pub use examine::examine_without_fixes;
 pub use examine::{build_setting_fix, examine, syntax_error_report};
 #[doc(hidden)]
+pub use facts::periods::{SchemaPeriod, names_chunk_bucket, read_periods};
+#[doc(hidden)]
 pub use facts::storage::AUTO_DELETE_KEY;
 #[doc(hidden)]
 pub use helm::retired::{RETIRED_CHARTS, RetiredChart};
 pub use helm::updates::{RolloutSettings, ZoneMigration};
 #[doc(hidden)]
-pub use helm::versions::{find_component, known_component};
+pub use helm::versions::{find_component, known_component, strategy_key};
 pub use helm::{ComponentReplicas, DeploymentMode, Topology};
 #[doc(hidden)]
 pub use kafka::KafkaUse;

@@ -75,7 +75,7 @@ fn to_startup(outline: &Outline) -> Startup {
 fn examine_outline(outline: &Outline) -> Option<Examined> {
     let text = format!("{:#}", outline.document);
     let mut examined = examine_with(&text, &to_startup(outline), Certainty::Proven).ok()?;
-    // Masks make every command look unknown. `has_unread_values` says whether the files had leftovers.
+    // Masks make every command look unknown. The outline itself says whether the files had leftovers.
     examined.facts.iter_mut().for_each(|facts| facts.unread.clear());
     Some(examined)
 }

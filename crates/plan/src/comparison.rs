@@ -13,9 +13,11 @@ use ringside_engine::dskit::ring::DisplayedState;
 use ringside_engine::internal::LoadChange;
 use ringside_engine::sim::PodGroup;
 use ringside_engine::sim::experiment::rolling_update::RolloutOutcome;
+use ringside_survival::new_losses::NewLoss;
 
 use super::PlanError;
 use super::concerns::doubt::Doubt;
+use super::concerns::stored_logs::PeriodChanges;
 use super::context::PlanContext;
 use super::deployment::{
     DeployedCluster, REPLICATION_FACTOR_KEY, RING_KEYS, RolloutStrategy, ZONE_AWARENESS_KEY, resize_members,
@@ -72,7 +74,10 @@ pub(crate) struct ClusterComparison {
     pub(super) removed_members: Vec<RingMember>,
     /// Whether all ingesters get new tokens in the upgrade.
     pub(super) regenerates_tokens: bool,
+    pub(super) periods: PeriodChanges,
     pub(super) simulation: Option<SimulatedUpgrade>,
+    /// The events that cost more lines afterwards. It is empty until the comparison is simulated.
+    pub(super) new_losses: Vec<NewLoss>,
 }
 
 impl ClusterComparison {
@@ -82,16 +87,21 @@ impl ClusterComparison {
         settings: PlanSettings,
         ring_page: Option<RingPage>,
     ) -> Result<Self, PlanError> {
-        let (mut effects, mut unanalyzed_change) = Default::default();
+        let (mut effects, mut unanalyzed_change) = (ValueEffects::default(), None);
+        let periods = match (&old, &settings.today) {
+            (Some(old), Some(today)) => PeriodChanges::between(old, &new, today),
+            _ => PeriodChanges::default(),
+        };
+        let is_explained = |key: &str| periods.explains(key);
         let transition = match (&old, &new.installation) {
             (None, _) => Transition::restart(&new),
             (Some(DeployedCluster { installation: Some(old), .. }), Some(new)) => {
-                Transition::between(old, new, &settings.recreated)
+                Transition::between(old, new, &settings.recreated).without_risk_in(is_explained)
             }
             (Some(old), _) => {
                 let changes;
                 (changes, unanalyzed_change) = diff_files(old, &new);
-                effects = ValueEffects::between(old, &new, &changes);
+                effects = ValueEffects::between(old, &new, &changes).without_risk_in(is_explained);
                 Transition::estimate(old, &new, changes, &effects)
             }
         };
@@ -150,7 +160,9 @@ impl ClusterComparison {
             rings_with_stale_entries,
             removed_members,
             regenerates_tokens,
+            periods,
             simulation: None,
+            new_losses: Vec::new(),
         })
     }
 

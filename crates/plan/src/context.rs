@@ -27,6 +27,8 @@ pub struct PlanContext {
     pub names: [String; 2],
     /// A workload with which Loki doesn't start, and Loki's error.
     pub loki_error: Option<(String, String)>,
+    /// The date in UTC, such as `2024-04-01`. Without it, the plan can't tell which schema periods have begun.
+    pub today: Option<String>,
     /// What Loki couldn't check; `None` if it wasn't asked.
     pub loki_gaps: Option<Vec<String>>,
 }

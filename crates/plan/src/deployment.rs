@@ -417,5 +417,7 @@ pub(super) fn resize_members(members: &[RingMember], old_count: usize, new_count
 
 pub(super) fn is_excerpt(cluster: &DeployedCluster) -> bool {
     let version = cluster.chart().and_then(|rollout| Version::parse(&rollout.release));
-    ChartValues::parse(&cluster.text).zip(version).is_some_and(|(values, version)| values.is_overlay(version))
+    ChartValues::parse(&cluster.text)
+        .zip(version)
+        .is_some_and(|(values, version)| values.lacks_base(Some(version)))
 }

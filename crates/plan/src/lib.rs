@@ -30,6 +30,7 @@ mod step;
 #[cfg(test)]
 mod tests;
 mod values;
+mod warnings;
 
 use std::collections::BTreeMap;
 
@@ -154,12 +155,12 @@ impl std::fmt::Display for PlanError {
 impl PlanRequest {
     /// The plan without the parts that need a simulation.
     pub fn preliminary_plan(&self) -> Result<Plan, PlanError> {
-        Ok(self.preliminary_review()?.plan)
+        Ok(self.preliminary_review(PlanContext::default())?.plan)
     }
 
-    fn preliminary_review(&self) -> Result<PlanReview, PlanError> {
+    fn preliminary_review(&self, context: PlanContext) -> Result<PlanReview, PlanError> {
         let gate = Gate::default();
-        let comparison = match self.build_comparison() {
+        let comparison = match self.compare(&gate, context) {
             Ok(comparison) => comparison,
             Err(error) => return self.review_unreadable(error, &gate),
         };
@@ -241,7 +242,7 @@ impl PlanRequest {
     fn compare(&self, gate: &Gate, mut context: PlanContext) -> Result<ClusterComparison, PlanError> {
         let Patched { before, after, mut related_files, unrelated_files } = self.resolve_diff()?;
         related_files.append(&mut context.other_files);
-        let settings = PlanSettings::parse(&self.settings)?;
+        let settings = PlanSettings { today: context.today.clone(), ..PlanSettings::parse(&self.settings)? };
         let page =
             self.ring.as_deref().filter(|ring| !ring.trim().is_empty()).map(ring::parse).transpose()?;
         let ingesters = settings.count("ingesters").or(page.as_ref().map(|page| page.desc.ingesters.len()));
@@ -305,6 +306,12 @@ impl PlanContext {
         }
     }
 
+    /// The answer if Helm can't render values because another tool has to fill in their templates first.
+    pub fn review_unfilled_templates(gate: &Gate) -> PlanReview {
+        let question = concerns::questions::ask_to_fill_templates();
+        PlanReview::new(Plan::unanswered(&question, gate), question.steps.clone(), &[question], gate)
+    }
+
     pub fn review(self, request: &PlanRequest, gate: &Gate) -> Result<PlanReview, PlanError> {
         let mut comparison = match request.compare(gate, self) {
             Ok(comparison) => comparison,
@@ -321,6 +328,7 @@ impl PlanContext {
         let mut review = PlanReview::new(plan, steps, &concerns, gate);
         review.outcome = comparison.simulation.as_ref().map(|simulation| simulation.verdict);
         review.details = details;
+        review.warnings = warnings::find_warnings(&comparison);
         Ok(review)
     }
 }
@@ -369,15 +377,19 @@ fn examine_both(
     Ok((Some(before), after))
 }
 
-/// If a file doesn't name its chart version, assumes that both files use the same one: the one that is named,
-/// or else the newer guess.
+/// If a file doesn't name its chart version, assumes that both files use the same one: the one that is named, or else
+/// the newest that fits both.
 fn align_chart_versions(files: [(&str, &mut Examined); 2]) {
     let [Some(old), Some(new)] = files.each_ref().map(|(_, it)| it.report.topology.as_ref()) else { return };
     let common = std::cmp::max_by_key(&old.updates, &new.updates, |rollout| {
         (rollout.is_named, Version::parse(&rollout.release))
     });
-    let version = Version::parse(&common.release);
     let is_named = common.is_named;
+    let [old_charts, new_charts] =
+        files.each_ref().map(|(_, it)| it.facts.as_ref().map_or(&[][..], |facts| &facts.files.charts));
+    let shared =
+        old_charts.iter().rfind(|chart| !is_named && !chart.is_retired && new_charts.contains(chart));
+    let version = shared.map(|chart| chart.version).or(Version::parse(&common.release));
     for (text, examined) in files {
         if examined.report.topology.as_ref().is_some_and(|topology| !topology.updates.is_named)
             && let Ok(mut aligned) = examine_for_chart(text, version)
@@ -398,8 +410,10 @@ fn align_chart_versions(files: [(&str, &mut Examined); 2]) {
 }
 
 impl ClusterComparison {
-    /// Simulates the upgrade, unless a concern makes the simulation pointless or misleading.
+    /// Compares what both clusters survive. It also simulates the upgrade, unless a concern makes that pointless or
+    /// misleading.
     pub(crate) fn simulate(&mut self) {
+        self.new_losses = self.compare_tables();
         if concerns::find_concerns(self).iter().all(|concern| concern.can_simulate) {
             self.simulation = self.run_rollout();
         }

@@ -35,7 +35,7 @@ fn side_effects_are_costs_on_the_page_and_stay_in_the_released_reason() {
         "line 10</button></small></p><p>3.7.2</p><p><strong>3.7.6</strong>",
         "Half of the streams fail for 72",
         "Slow for",
-        "Earlier ones hidden",
+        "Queries can lack recent logs",
         "6 other answers stay the same",
         "<ins>+    type: OnDelete",
         "kubectl get crd",

@@ -2,7 +2,7 @@
 //!
 //! | request | response |
 //! | --- | --- |
-//! | `{"plan": {"old", "new", …}, "address"?}` | the plan, with links to the site at `address` |
+//! | `{"plan": {"old", "new", …}, "address"?, "today"?}` | the plan, with links to the site at `address` |
 //! | that request plus `"first": true` | the preliminary plan, which needs no simulation |
 //! | `{"plan": {"link": "…"}}` | the plan for the link's request, and that request in `asked` |
 //! | a request plus `"fix": true` | the plan with the fix applied, and its request in `asked` |
@@ -14,6 +14,7 @@
 use serde::Deserialize;
 use serde_json::{Value, json};
 
+use super::context::PlanContext;
 use super::masking::Masking;
 use super::settings::EXCERPT_SETTING;
 use super::{Gate, PlanError, PlanRequest};
@@ -33,6 +34,8 @@ struct PlanWorkerRequest {
     /// Whether a side comes from the tab's files.
     #[serde(default)]
     masked: bool,
+    /// The date in UTC, such as `2024-04-01`.
+    today: Option<String>,
 }
 
 #[derive(Deserialize)]
@@ -52,7 +55,7 @@ pub fn respond(request: &str) -> String {
 }
 
 fn handle_request(request: PlanWorkerRequest) -> Result<Value, PlanError> {
-    let PlanWorkerRequest { plan, first: is_preliminary, address: site_url, fix: applies_fix, masked } =
+    let PlanWorkerRequest { plan, first: is_preliminary, address: site_url, fix: applies_fix, masked, today } =
         request;
     let (mut plan_request, is_from_link) = match plan {
         PlanInput::Link { link } => (PlanRequest::from_link(&link)?, true),
@@ -64,8 +67,12 @@ fn handle_request(request: PlanWorkerRequest) -> Result<Value, PlanError> {
         plan_request = plan_request.with_fix(masking)?;
     }
     let compared = plan_request.masked(masking)?;
-    let review =
-        if is_preliminary { compared.preliminary_review()? } else { compared.review(&Gate::default())? };
+    let context = PlanContext { today, ..PlanContext::default() };
+    let review = if is_preliminary {
+        compared.preliminary_review(context)?
+    } else {
+        context.review(&compared, &Gate::default())?
+    };
     let plan = &review.plan;
     let mut response = plan.to_json();
     response["markdown"] = plan.to_markdown(&site_url).into();

@@ -30,7 +30,9 @@ pub(super) const TRIMMED_SETTING: &str = "trimmed";
 /// The settings that the user supplied. For missing ones, the plan uses its assumptions.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(super) struct PlanSettings {
-    numbers: BTreeMap<&'static str, f64>,
+    pub(super) numbers: BTreeMap<&'static str, f64>,
+    /// It comes from the context, because a link to a plan must not keep it.
+    pub(super) today: Option<String>,
     pub(super) chart_versions: BTreeMap<&'static str, String>,
     /// The StatefulSets, by name or component, that a job recreates when an immutable field changes.
     pub(super) recreated: Vec<String>,

@@ -1,7 +1,7 @@
 //! The cells in which one table is worse than another.
 
 use ringside_change::event::Event;
-use ringside_change::outcome::{Column, LineOutcome, RequestLevel};
+use ringside_change::outcome::{Column, LineOutcome, Outcome, RequestLevel};
 
 use super::table::Outcomes;
 
@@ -41,9 +41,14 @@ pub fn find_worse_cells(events: &[Event], first: &Outcomes, second: &Outcomes) -
             }
         }
         if first.lines > second.lines {
-            let rank = if first.lines >= LineOutcome::Unknown { Rank::LostLines } else { Rank::HiddenLines };
+            let rank = if may_lose_lines(first) { Rank::LostLines } else { Rank::HiddenLines };
             cells.push(Difference { rank, row, column: Column::Lines });
         }
     }
     cells
+}
+
+/// Whether some lines may never come back, as opposed to those that are hidden for a while.
+pub fn may_lose_lines(outcome: Outcome) -> bool {
+    outcome.lines >= LineOutcome::Unknown
 }

@@ -4,6 +4,7 @@
 //! Start at `table.rs`.
 
 pub mod difference;
+pub mod new_losses;
 pub mod remedy;
 pub mod runs;
 pub mod steps;

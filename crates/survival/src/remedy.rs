@@ -3,13 +3,15 @@
 use ringside_change::event::Event;
 use ringside_change::judge::JudgedEvent;
 use ringside_change::outcome::LineOutcome;
-use ringside_cluster::facts::{ClusterFacts, DisruptionBudget, Machines, Minio, Named, Storage, Update};
+use ringside_cluster::facts::{
+    ClusterFacts, DisruptionBudget, InstallMethod, Machines, Minio, Named, Storage, Update,
+};
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::internal::sort;
 use ringside_engine::sim::SimulationError;
 
 use super::difference::{Difference, find_worse_cells};
-use super::table::{Outcomes, Table, Variant, judge_all, may_lose_minio};
+use super::table::{Outcomes, Table, Variant, judge_all};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Remedy {
@@ -84,13 +86,30 @@ impl Remedy {
 }
 
 impl Table {
+    /// Whether the cluster may have this remedy already, because the files leave its setting open.
+    fn rests_on_guess(&self, remedy: Remedy) -> bool {
+        let applies = |variant: &Variant| !remedy.settings(variant.shape).is_empty();
+        // A configuration alone never shows whether its folder is kept, and the headline then says so.
+        self.given().shape.platform != InstallMethod::Process
+            && self.variants.iter().any(applies)
+            && !self.variants.iter().all(applies)
+    }
+
+    /// Whether some remedy is held back until the reader has settled an open setting.
+    pub fn holds_back_remedy(&self) -> bool {
+        Remedy::ALL.into_iter().any(|remedy| self.rests_on_guess(remedy))
+    }
+
     /// Those that gain more than they cost, the best first. `files` are the facts as the reader's files have them.
     pub fn rank_remedies(&self, files: Option<&ClusterFacts>) -> Result<Vec<Improvement>, SimulationError> {
         let worst = self.worst_variant();
         let Variant { cluster, shape: now, .. } = &self.variants[worst];
         let events = Event::of_table(self.given().shape);
         let before = with_minio_lost(*now, &events, self.outcomes(worst));
-        let has_unused_volume = files.is_some_and(|facts| facts.files.has_chart_volume);
+        // The reader may have switched the volumes off by hand, and the files then have none that is unused.
+        let has_unused_volume = files.is_some_and(|facts| {
+            facts.files.has_chart_volume && facts.durability.has_volumes().as_read() != Some(true)
+        });
         // The table counts the old logs that are still on the disk.
         let has_later_bucket = files.is_some_and(|facts| {
             facts.files.has_old_chunks_on_disk
@@ -99,7 +118,10 @@ impl Table {
         let mut candidates = Vec::new();
         for remedy in Remedy::ALL {
             let settings = remedy.settings(*now);
-            if settings.is_empty() || remedy == Remedy::ObjectStore && has_later_bucket {
+            if settings.is_empty()
+                || remedy == Remedy::ObjectStore && has_later_bucket
+                || self.rests_on_guess(remedy)
+            {
                 continue;
             }
             let changed =
@@ -140,7 +162,7 @@ impl Table {
 fn with_minio_lost(shape: ClusterShape, events: &[Event], mut outcomes: Outcomes) -> Outcomes {
     for (event, outcome) in events.iter().zip(&mut outcomes) {
         if let Some(outcome) = outcome
-            && may_lose_minio(shape, *event)
+            && event.may_lose_minio(shape)
         {
             outcome.lines = LineOutcome::AllLost;
         }

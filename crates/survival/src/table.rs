@@ -4,7 +4,7 @@ use ringside_change::assumptions::{assume_services, list_unknown};
 use ringside_change::event::Event;
 use ringside_change::judge::JudgedEvent;
 use ringside_change::outcome::Outcome;
-use ringside_cluster::facts::{ClusterFacts, Fact, Minio, Reason, Storage};
+use ringside_cluster::facts::{ClusterFacts, Fact, Reason, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::sim::SimulationError;
 
@@ -151,17 +151,5 @@ impl Table {
             })
         });
         self.variants[differing.min_by_key(|index| losses(*index) == losses(0))?].setting
-    }
-}
-
-/// A lost node may or may not hold MinIO.
-pub fn may_lose_minio(shape: ClusterShape, event: Event) -> bool {
-    match shape.minio {
-        Minio::Off => false,
-        Minio::OnClaims => event == Event::NodeLoss,
-        Minio::Ephemeral => {
-            event == Event::NodeLoss
-                || shape.platform.is_kubernetes() && matches!(event, Event::NodeOutage | Event::ZoneOutage)
-        }
     }
 }

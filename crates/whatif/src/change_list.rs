@@ -14,7 +14,6 @@ use crate::notes::text;
 use crate::survives::page::render_emblems;
 use crate::survives::remedy::Recommendation;
 use crate::survives::table::QueryTable;
-use crate::survives::words::NO_REMEDY;
 use crate::{WhatIfQuery, WhatifError};
 
 const MAX_ROWS: usize = 4;
@@ -161,7 +160,7 @@ impl ChangeList {
             let note = match best {
                 _ if self.table.is_broken() => "This cluster doesn’t work yet, so fix that first",
                 Some(_) => "No other usual change improves what you survive",
-                None => NO_REMEDY,
+                None => self.table.describe_no_remedy(),
             };
             response.set_name(&row, html! { p class="note" { (note) "." } });
             response.set_quote(&row, Default::default());

@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use serde::{Deserialize, Serialize};
+
 /// While a cluster has one, no answer about it is unconditional.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Leftover {
@@ -13,8 +15,10 @@ pub enum Leftover {
     Command(String),
     /// A further Loki, with other settings.
     Process(String),
-    /// The name of its rule.
-    Finding(&'static str),
+    /// Helm values have no schema, so they are probably an overlay.
+    MissingBase,
+    /// A finding says that the pods may not form one ring. A link leaves out its sentence, which can quote the files.
+    SplitRing(String),
     /// It is in memory, or on the host where a reboot may empty it.
     TemporaryFolder(String),
     /// The only service with Loki has `replicas: 0`.
@@ -25,10 +29,47 @@ pub enum Leftover {
     LowMinimum(usize),
 }
 
+/// As much of a leftover as a headline names and a link keeps, the most important first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum LeftoverKind {
+    Ring,
+    Base,
+    Values,
+}
+
+impl LeftoverKind {
+    /// What a headline begins with.
+    pub const fn condition(self) -> &'static str {
+        match self {
+            Self::Ring => "The pods may not form one ring. If they do",
+            Self::Base => "If the missing base values change nothing",
+            Self::Values => "If the unread values change nothing",
+        }
+    }
+}
+
+impl From<LeftoverKind> for Leftover {
+    fn from(kind: LeftoverKind) -> Self {
+        match kind {
+            LeftoverKind::Ring => Self::SplitRing(String::new()),
+            LeftoverKind::Base => Self::MissingBase,
+            LeftoverKind::Values => Self::Input("some values".to_owned()),
+        }
+    }
+}
+
 impl Leftover {
     /// Whether the rendered files would settle it.
     pub const fn is_input(&self) -> bool {
-        matches!(self, Self::Input(_))
+        matches!(self, Self::Input(_) | Self::MissingBase)
+    }
+
+    pub const fn kind(&self) -> LeftoverKind {
+        match self {
+            Self::SplitRing(_) => LeftoverKind::Ring,
+            Self::MissingBase => LeftoverKind::Base,
+            _ => LeftoverKind::Values,
+        }
     }
 }
 
@@ -39,9 +80,10 @@ impl fmt::Display for Leftover {
             Self::Flag(name) => write!(f, "Loki’s flag -{name}"),
             Self::Command(name) => write!(f, "the command of {name} (it can change Loki’s folders)"),
             Self::Process(name) => write!(f, "{name} (a Loki with other settings)"),
-            Self::Finding(rule) => {
-                write!(f, "the finding {rule} (the pods may not form one ring: see `ringside config`)")
+            Self::MissingBase => {
+                f.write_str("the base values (these have no schema, so they look like an overlay)")
             }
+            Self::SplitRing(_) => f.write_str("a setting that may keep the pods from forming one ring"),
             Self::TemporaryFolder(path) => write!(f, "the temporary folder {path} (a reboot may empty it)"),
             Self::NoReplicas => f.write_str("replicas: 0 (Loki only runs if you scale it up)"),
             Self::OutsideRing => {

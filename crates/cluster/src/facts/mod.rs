@@ -16,8 +16,9 @@ pub use durability::{
     Storage, Wal, flush_ends_in_time,
 };
 pub use fact::{Fact, Reason};
-pub use leftover::Leftover;
+pub use leftover::{Leftover, LeftoverKind};
 pub use outline::{ChartChoice, Launcher, Outline, OutlineInstaller, ReleaseTool, ResourceNames};
+use ringside_engine::base::text::{format_list, join_sentences};
 use ringside_engine::sim::{Options, PodGroup, StoreKind, Target};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -438,7 +439,24 @@ impl ClusterFacts {
     }
 
     pub fn unread_names(&self) -> Vec<String> {
-        self.unread.iter().map(Leftover::to_string).collect()
+        let unread = self.unread.iter().filter(|leftover| leftover.kind() != LeftoverKind::Ring);
+        unread.map(Leftover::to_string).collect()
+    }
+
+    /// Sentences about what no run takes into account. They are empty if there is nothing.
+    pub fn describe_leftovers(&self) -> String {
+        let names = self.unread_names();
+        let unread =
+            if names.is_empty() { String::new() } else { format!("Not read: {}.", format_list(&names)) };
+        let finding = self.unread.iter().find_map(|leftover| match leftover {
+            Leftover::SplitRing(finding) => Some(format!("{finding} For the fix, run `ringside config`.")),
+            _ => None,
+        });
+        join_sentences([&*finding.unwrap_or_default(), &unread])
+    }
+
+    pub fn main_leftover(&self) -> Option<LeftoverKind> {
+        self.unread.iter().map(Leftover::kind).min()
     }
 
     /// Takes what a run has.

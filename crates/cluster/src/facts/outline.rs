@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::InstallMethod;
+use super::{InstallMethod, LeftoverKind};
 use crate::version::Version;
 
 /// It can be edited and read again in place of the files. It has names of folders, so it stays out of links.
@@ -12,7 +12,8 @@ pub struct Outline {
     /// The merged Helm values, or Loki's configuration. A text that decides no fact is a variable here.
     pub document: Value,
     pub installer: OutlineInstaller,
-    pub has_unread_values: bool,
+    /// The most important thing in the files that no run takes into account.
+    pub leftover: Option<LeftoverKind>,
     /// The settings that are only unknown because the chart's version is.
     pub open_without_version: Vec<String>,
     #[serde(default)]

@@ -10,7 +10,7 @@ use super::fact::distinct;
 use super::tuning::Tuning;
 use super::{
     Chart, ClaimDeletion, ClusterFacts, DisruptionBudget, Fact, FindingWords, InstallMethod, Leftover,
-    Machines, Minio, Mode, Newer, Reason, Recovery, StoppingFinding, Storage, Update,
+    LeftoverKind, Machines, Minio, Mode, Newer, Reason, Recovery, StoppingFinding, Storage, Update,
 };
 
 /// The setting that says how the others are known, such as `zones,volumes:off:on,unread-values`. A name alone is a
@@ -21,6 +21,11 @@ pub(super) const UNMOUNTED: &str = "unmounted";
 /// They refine `volumes` and `storage`, so they are read after those.
 const LIFETIMES: [&str; 2] = ["wal_lifetime", "chunk_lifetime"];
 pub const UNREAD_VALUES: &str = "unread-values";
+const LEFTOVERS: [(LeftoverKind, &str); 3] = [
+    (LeftoverKind::Values, UNREAD_VALUES),
+    (LeftoverKind::Base, "unread-values:base"),
+    (LeftoverKind::Ring, "unread-values:ring"),
+];
 const STOPPED_BY: &str = "stopped-by:";
 const MAX_SOURCES: usize = 64;
 const MAX_CANDIDATES: usize = 6;
@@ -395,7 +400,8 @@ impl ClusterFacts {
         }
         settings.extend(unmounted.map(|value| (UNMOUNTED, value.to_owned())));
         settings.extend(self.tuning.write());
-        sources.extend(self.unread.first().map(|_| UNREAD_VALUES.to_owned()));
+        let leftover = LEFTOVERS.iter().find(|(kind, _)| Some(*kind) == self.main_leftover());
+        sources.extend(leftover.map(|(_, item)| (*item).to_owned()));
         sources.extend(self.stopped_by.as_ref().map(|finding| format!("{STOPPED_BY}{}", finding.rule)));
 
         if !sources.is_empty() {
@@ -445,7 +451,9 @@ impl ClusterFacts {
     fn read_source<'a>(&mut self, item: &str, lookup: &dyn Fn(&str) -> &'a str) -> Option<()> {
         let is_unset = |name| lookup(name).is_empty();
         match item {
-            UNREAD_VALUES => self.unread.push(Leftover::Input("some values".to_owned())),
+            _ if let Some((kind, _)) = LEFTOVERS.into_iter().find(|(_, name)| *name == item) => {
+                self.unread.push(kind.into());
+            }
             _ if item
                 .split(':')
                 .next()

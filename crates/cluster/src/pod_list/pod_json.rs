@@ -102,8 +102,13 @@ struct StateDetails {
 /// it.
 pub(super) fn looks_like_pod_json(text: &str) -> bool {
     let prefix = &text[..text.floor_char_boundary(SNIFF_BYTES)];
-    let Some((before, rest)) = prefix.split_once("\"kind\"") else { return false };
-    let kind = rest.trim_start_matches([' ', ':', '"']);
+    let kinds = prefix
+        .match_indices("\"kind\"")
+        .map(|(at, key)| (&prefix[..at], prefix[at + key.len()..].trim_start_matches([' ', ':', '"'])));
+    // A list names its own kind before its items, unless the keys are sorted.
+    let Some((before, kind)) = kinds.into_iter().find(|(_, kind)| !kind.starts_with("List\"")) else {
+        return false;
+    };
     let is_object = prefix.trim_start().starts_with('{') || prefix.contains("\n{");
     // Events also contain `"kind": "Pod"`, in their `involvedObject`, so they must be excluded.
     is_object

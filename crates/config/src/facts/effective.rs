@@ -220,7 +220,7 @@ impl ValueResolver<'_> {
         let Some(topology) = self.topology else { return };
         let origin_from_line =
             |line: Option<usize>| line.map_or(ValueOrigin::Default, |line| ValueOrigin::Given { line });
-        let mode = helm::mode_name(self.reader.file.values(), self.reader.file.chart_version);
+        let mode = self.reader.file.mode_name(self.reader.file.chart_version);
         let mode = mode.map_or(ConfigValue::Unknown, |name| ConfigValue::Text(name.to_owned()));
         self.push("deploymentMode", mode, origin_from_line(topology.mode_line), "from the chart");
         for replicas in &topology.pods {

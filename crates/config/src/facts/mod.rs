@@ -1,11 +1,13 @@
 //! The one reader of `ClusterFacts`. It reads the merged values for every chart that fits them. A fact on which
 //! those charts differ is unknown.
 
+mod charts;
 pub(super) mod effective;
 mod installation;
 mod leftovers;
 mod lookup;
 pub(super) mod outline;
+pub(super) mod periods;
 mod pods;
 mod probes;
 mod process;
@@ -14,23 +16,28 @@ pub(super) mod storage;
 mod tuning;
 mod volumes;
 
+use std::time::Duration;
+
+use charts::{Deployment, Fit, is_excerpt, stated_mode};
 use effective::Settings;
 use lookup::{Deployer, Reader, to_fact};
 use process::read_with;
 use ringside_cluster::facts::{
-    ChartId, ClaimDeletion, ClusterFacts, Durability, Fact, FileFacts, Mode, OTHER_TARGETS, Reason, Update,
+    ChartId, ClaimDeletion, ClusterFacts, Durability, Fact, FileFacts, Leftover, Mode, OTHER_TARGETS, Reason,
+    Update,
 };
 use ringside_cluster::version::Version;
-use ringside_engine::dskit::ring::push_quorum;
+use ringside_engine::base::go::duration;
 use ringside_engine::dskit::settings::RINGS;
 use ringside_engine::sim::Target;
 use storage::{StorageFacts, UnwritableFolder};
 
-use super::helm::{self, retired, versions};
+use super::helm::{self, retired};
 use super::layout::list_groups;
 use super::source::file::ConfigFile;
-use super::syntax::yaml::Subtree;
 use super::{ConfigFlavour, ConfigValue, Topology, ValueOrigin};
+
+pub(super) const QUERY_WINDOW_KEY: &str = "querier.query_ingesters_within";
 
 /// `None` if the file is for another product, or for a chart whose keys aren't known.
 pub(super) fn read_facts(file: &ConfigFile<'_>) -> Option<ClusterFacts> {
@@ -49,6 +56,10 @@ pub(super) fn read_facts(file: &ConfigFile<'_>) -> Option<ClusterFacts> {
     }
     if file.tree.has_template_branches {
         facts.add_unread("the lines with templates".to_owned(), true);
+    }
+    // Values that were named and not read may well be the base.
+    if file.lacks_base() && file.layering.unread.is_empty() && file.layering.unused.is_empty() {
+        facts.add_leftovers([Leftover::MissingBase]);
     }
     facts.files.outline = outline::make_outline(file, &facts);
     Some(facts)
@@ -98,6 +109,26 @@ pub(super) fn read_env_expansion(file: &ConfigFile<'_>, facts: &ClusterFacts) ->
     deployers.into_iter().filter_map(expands).collect()
 }
 
+/// How far back queries ask the ingesters, with the line that sets it. `None` if they always ask, or if it isn't known.
+pub(super) fn read_query_window(file: &ConfigFile<'_>) -> Option<(Duration, Option<usize>)> {
+    const DEFAULT: Duration = Duration::from_secs(3 * 3_600);
+
+    let (deployer, mode) = find_likeliest_deployer(file);
+    read_with(file, deployer, mode, |reader| {
+        // That setting takes the place of the usual one.
+        if reader
+            .setting("ingester.query_store_max_look_back_period")
+            .ok()?
+            .is_some_and(|it| !matches!(&*it.value, "0" | "0s"))
+        {
+            return None;
+        }
+        let window =
+            reader.parsed_setting(QUERY_WINDOW_KEY, |text| duration::parse(text).ok(), DEFAULT).ok()?;
+        (!window.value.is_zero()).then_some((window.value, window.line))
+    })
+}
+
 /// For Loki's own configuration, with the flags and the mounts of its `startup`.
 pub(super) fn read_storage(file: &ConfigFile<'_>) -> StorageFacts {
     read_with(file, Deployer::Other, Mode::SingleBinary, |reader| reader.storage())
@@ -108,10 +139,9 @@ pub(super) fn read_setting_facts(file: &ConfigFile<'_>) -> ClusterFacts {
     read_with(file, Deployer::Other, Mode::SingleBinary, |reader| reader.setting_facts(None))
 }
 
-/// The settings of all rings, with the one chart version that the file is taken to be for.
-pub(super) fn read_settings(file: &ConfigFile<'_>) -> Settings {
-    let topology = file.topology.as_ref();
-    let (deployer, mode) = match (topology, file.retired_chart) {
+/// What starts Loki with the one chart version that the file is taken to be for, and in which mode.
+fn find_likeliest_deployer(file: &ConfigFile<'_>) -> (Deployer, Mode) {
+    match (&file.topology, file.retired_chart) {
         (Some(topology), _) => {
             let mut mode =
                 Mode::ALL.into_iter().find(|mode| topology.ingesters_key.starts_with(mode.component()));
@@ -127,8 +157,13 @@ pub(super) fn read_settings(file: &ConfigFile<'_>) -> Settings {
             (Deployer::Retired(chart, chart.last_version), chart.mode)
         }
         _ => (Deployer::Other, Mode::SingleBinary),
-    };
+    }
+}
 
+/// The settings of all rings.
+pub(super) fn read_settings(file: &ConfigFile<'_>) -> Settings {
+    let topology = file.topology.as_ref();
+    let (deployer, mode) = find_likeliest_deployer(file);
     let mut settings = read_with(file, deployer, mode, |reader| effective::resolve(reader, topology, &RINGS));
     if file.is_partial {
         // Of what a retired chart writes, only the ingesters' part is known.
@@ -156,79 +191,27 @@ fn read_retired(file: &ConfigFile<'_>, chart: &'static retired::RetiredChart) ->
 
 fn read_for_any_chart(file: &ConfigFile<'_>) -> Option<ClusterFacts> {
     let values = file.values();
-    let mode = file.tree.text_at(file.root, "deploymentMode").unwrap_or_default();
-    let versions = versions::candidates(file.chart.range, |key| values.entry_at(key).is_some(), mode);
+    let mut readings: Vec<_> =
+        file.list_fitting_charts().into_iter().filter_map(|version| read_for_chart(file, version)).collect();
 
-    let mut readings: Vec<_> = versions.into_iter().filter_map(|it| read_for_chart(file, it)).collect();
-    if is_excerpt(file) && stated_mode(values) == Some(Mode::Distributed) && !helm::has_current_keys(values) {
+    let may_be_retired = is_excerpt(file) && file.chart.name.is_none() && !helm::has_current_keys(values);
+    if may_be_retired && stated_mode(values) == Some(Mode::Distributed) {
         readings.push(read_retired(file, &retired::DISTRIBUTED));
+        let fit = |facts: &ClusterFacts| {
+            Fit::new(values, facts.mode.candidates(), facts.ingesters.known(), || {
+                facts.replication_factor.known()
+            })
+        };
+        let best = readings.iter().map(fit).max()?;
+        readings.retain(|facts| fit(facts) == best);
     }
-
-    // The values are in use, so a chart with which they work is likelier than one with which they don't.
-    let fit = |facts: &ClusterFacts| {
-        let ingesters = facts.ingesters.known();
-        let is_meant = stated_mode(values).is_none_or(|mode| facts.mode.candidates().contains(&mode));
-        let quorum = facts.replication_factor.known().map_or(1, push_quorum);
-        (ingesters != Some(0), is_meant, ingesters.is_none_or(|count| count >= quorum))
-    };
-    let best = readings.iter().map(fit).max()?;
-    readings.retain(|facts| fit(facts) == best);
     combine(readings, &Reason::Chart)
 }
 
-/// The mode whose pods the values ask for.
-fn stated_mode(values: Subtree<'_>) -> Option<Mode> {
-    let has_pods = |mode: &Mode| {
-        let replicas = values.node_at(&format!("{}.replicas", mode.component()));
-        replicas.is_some_and(|count| count.text() != Some("0"))
-    };
-    let has_only_zones = values.entry_at("ingester.zoneAwareReplication").is_some()
-        && ["ingester.replicas", "write", "singleBinary"].iter().all(|key| values.entry_at(key).is_none());
-    Mode::ALL.into_iter().rev().find(has_pods).or(has_only_zones.then_some(Mode::Distributed))
-}
-
-fn is_excerpt(file: &ConfigFile<'_>) -> bool {
-    file.tree.text_at(file.root, "deploymentMode").is_none()
-        && file.values().entry_at("loki.schemaConfig").is_none()
-        && file.chart.name.is_none()
-}
-
-/// An excerpt often leaves out the mode, but the pods that it describes show which one is meant.
-fn implied_mode(file: &ConfigFile<'_>) -> Option<&'static str> {
-    if file.tree.text_at(file.root, "deploymentMode").is_some() || file.chart.name.is_some() {
-        return None;
-    }
-    match stated_mode(file.values())? {
-        Mode::Distributed => Some("Distributed"),
-        Mode::SimpleScalable if is_excerpt(file) => Some("SimpleScalable"),
-        _ => None,
-    }
-}
-
 pub(super) fn read_for_chart(file: &ConfigFile<'_>, version: Version) -> Option<ClusterFacts> {
-    let mode_name = implied_mode(file).or(helm::mode_name(file.values(), version));
-    let topology = helm::topology_in_mode(file.values(), version, mode_name);
-    let running = topology.pods.iter().filter_map(|pods| match pods.target {
-        Target::Ingester => Some(Mode::Distributed),
-        Target::Write => Some(Mode::SimpleScalable),
-        Target::All => Some(Mode::SingleBinary),
-        _ => None,
-    });
-    let mut modes: Vec<_> = running.collect();
-    let reason = if modes.is_empty() { Reason::Key("deploymentMode".into()) } else { Reason::TwoModes };
-    if modes.is_empty() {
-        modes = Mode::ALL.into();
-        modes.retain(|mode| mode_name.is_none() || topology.ingesters_key.starts_with(mode.component()));
-        // A variable may hide the mode, but the values still turn off the pods of the others.
-        let may_run = |mode: &Mode| {
-            file.tree.text_at(file.root, &format!("{}.replicas", mode.component())) != Some("0")
-        };
-        if modes.iter().any(may_run) {
-            modes.retain(may_run);
-        }
-    }
+    let Deployment { topology, modes, doubt } = Deployment::new(file, version);
     let read = |mode| read_with(file, Deployer::Chart(version), mode, |reader| reader.facts(Some(&topology)));
-    combine(modes.into_iter().map(read).collect(), &reason)
+    combine(modes.into_iter().map(read).collect(), &doubt)
 }
 
 fn combine(readings: Vec<ClusterFacts>, reason: &Reason) -> Option<ClusterFacts> {

@@ -240,7 +240,7 @@ pub(super) fn make_outline(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Optio
     Some(Outline {
         document,
         installer,
-        has_unread_values: !facts.unread.is_empty(),
+        leftover: facts.main_leftover(),
         open_without_version: Vec::new(),
         names: read_names(file),
     })

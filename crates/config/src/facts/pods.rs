@@ -59,7 +59,7 @@ impl Reader<'_> {
         (count > 0 && !is_scaled).then_some(Fact::Stated(count, None))
     }
 
-    /// The fewest and the most, as far as the values state them. Each StatefulSet has its own autoscaler.
+    /// The fewest and the most, by the values or else by the chart. Each StatefulSet has its own autoscaler.
     fn autoscaled_counts(self, topology: Option<&Topology>) -> Option<Fact<usize>> {
         let key = |scaler: &str, name: &str| self.pod_key(&format!("{scaler}.{name}"));
         let may_be_on = |scaler: &&str| {
@@ -70,11 +70,15 @@ impl Reader<'_> {
             return Some(Fact::Unknown(unreadable(&key(scaler, "enabled")), Vec::new()));
         }
         let set_count = if topology.is_some_and(|topology| topology.has_zones) { CHART_ZONES } else { 1 };
-        let limits = ["minReplicas", "maxReplicas"].into_iter().map_while(|name| {
-            let limit = self.count(&key(scaler, name), 0).ok()?.value;
+        let [min, max] = if self.mode == Mode::SimpleScalable { [2, 6] } else { [1, 3] };
+        let limits = [("minReplicas", min), ("maxReplicas", max)].into_iter().map_while(|(name, default)| {
+            let limit = self.count(&key(scaler, name), default).ok()?.value;
             (1..=255).contains(&limit).then(|| limit * set_count)
         });
-        Some(Fact::Unknown(Reason::Autoscaler, limits.collect()))
+        let mut counts: Vec<_> = limits.collect();
+        // Kubernetes refuses a maximum below the minimum, so other values have to raise it.
+        counts.dedup_by(|max, min| max <= min);
+        Some(Fact::Unknown(Reason::Autoscaler, counts))
     }
 
     pub(super) fn zones(self, awareness: &Fact<bool>) -> Read<usize> {

@@ -139,7 +139,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Those of the values, or else of the chart. `None` if a part of one is unknown.
-    fn whole_periods(self) -> Option<Vec<Value>> {
+    pub(super) fn whole_periods(self) -> Option<Vec<Value>> {
         let own = self.schema_periods().ok()?;
         let uses_test_schema = self.uses_test_schema().ok()?;
         if !own.is_empty() && !uses_test_schema {
@@ -314,7 +314,7 @@ impl<'a> Reader<'a> {
             && CHUNK_FOLDER_KEYS.iter().all(|key| matches!(self.setting(key), Ok(None)))
     }
 
-    fn schema_periods(self) -> Result<Vec<NodeId>, Reason> {
+    pub(super) fn schema_periods(self) -> Result<Vec<NodeId>, Reason> {
         let mut periods = self.setting_entry("schema_config.configs")?;
         if self.uses_test_schema()? {
             periods = self.entry("loki.testSchemaConfig.configs")?;
@@ -342,7 +342,7 @@ impl<'a> Reader<'a> {
     }
 
     /// The kind and the settings of the period's store, if the configuration defines it under a name.
-    fn named_store(self, period: NodeId) -> Option<(&'a str, NodeId)> {
+    pub(super) fn named_store(self, period: NodeId) -> Option<(&'a str, NodeId)> {
         let tree = &self.file.tree;
         let name = tree.text_at(period, "object_store")?;
         let key = if self.has_thanos_setting() {
@@ -357,11 +357,11 @@ impl<'a> Reader<'a> {
             .find_map(|kind| Some((&*kind.key, tree.get(kind.value.node, name)?.value.node)))
     }
 
-    fn has_thanos_setting(self) -> bool {
+    pub(super) fn has_thanos_setting(self) -> bool {
         matches!(self.setting("storage_config.use_thanos_objstore"), Ok(Some(text)) if parse_bool(&text.value) != Some(false))
     }
 
-    fn store_setting(self, store: NodeId, key: &str) -> Result<Option<Located<String>>, Reason> {
+    pub(super) fn store_setting(self, store: NodeId, key: &str) -> Result<Option<Located<String>>, Reason> {
         let Entry::Found(id) = self.entry_below(store, key)? else { return Ok(None) };
         let node = self.node(id);
         Ok(node.text().map(|text| Located { value: text.to_owned(), line: Some(node.line) }))

@@ -99,6 +99,11 @@ fn is_override_of(file: &File, base: &File) -> bool {
         return false;
     }
 
+    // Compose reads this file too, and stops at its syntax error.
+    if is_near && is_automatic(file, base) && file.is_malformed() {
+        return true;
+    }
+
     let own = definitions(file, base);
     if !is_near {
         // `COMPOSE_FILE` and `include` reach into other folders, but a Loki with an image may run there alone.

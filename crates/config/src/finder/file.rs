@@ -150,25 +150,9 @@ impl File {
 
     /// Whether these are values that the chart refuses without others.
     pub(super) fn is_fragment(&self) -> bool {
-        *self.is_fragment.get_or_init(|| self.lacks_schema())
-    }
-
-    fn lacks_schema(&self) -> bool {
-        const OF_SCHEMA: [&str; 6] = [
-            "loki.schemaConfig",
-            "loki.useTestSchema",
-            "loki.structuredConfig.schema_config",
-            "loki.config",
-            "loki.existingSecretForConfig",
-            "loki.configObjectName",
-        ];
-
-        let Ok(file) = ConfigFile::parse(&self.text) else { return self.is_overlay_by_place.get() };
-        let has_any = |paths: &[&str]| paths.iter().any(|path| file.entry_at(path).is_some());
-        // The charts without modes bring a schema of their own.
-        let suits_old_chart =
-            !has_any(&["deploymentMode"]) && has_any(&["loki.storage.type", "minio.enabled"]);
-        file.retired_chart.is_none() && !has_any(&OF_SCHEMA) && !suits_old_chart
+        *self.is_fragment.get_or_init(|| {
+            ConfigFile::parse(&self.text).map_or(self.is_overlay_by_place.get(), |file| file.lacks_base())
+        })
     }
 
     pub(super) fn kind(&self) -> Kind {
@@ -199,7 +183,9 @@ impl File {
                     return Some(Kind::WrapperChart);
                 }
                 Some(_) => return Some(Kind::Release),
-                None if self.installs_with_other_tool() => return Some(Kind::Release),
+                None if self.installs_with_other_tool() || self.is_broken_release() => {
+                    return Some(Kind::Release);
+                }
                 // Values only quote a command.
                 None if file_name(&self.path).starts_with("values.") => {}
                 None if find_installs(&self.text).iter().any(|it| it.arguments.names_loki()) => {
@@ -232,6 +218,17 @@ impl File {
             _ if is_of_other_tool(&self.text) => Some(Kind::UnknownTool),
             _ => None,
         }
+    }
+
+    /// It has to get its syntax error, because the other files would describe another cluster without it.
+    fn is_broken_release(&self) -> bool {
+        let has_line = |wanted: &[&str]| {
+            self.text.lines().any(|line| wanted.contains(&line.trim_matches([' ', '-', '\r'])))
+        };
+        has_line(&["kind: HelmRelease", "kind: Application", "kind: HelmChart"])
+            && ["chart: loki", "chart: \"loki\""].iter().any(|chart| self.mentions(chart))
+            && !self.mentions("{{")
+            && self.is_malformed()
     }
 
     /// Such as an ApplicationSet or an Ansible task.
@@ -268,11 +265,13 @@ impl File {
 
     /// Other charts and programs also have a `gateway`, or a `loki` with its address.
     fn has_values(&self, is_called_loki: bool) -> bool {
-        const OWN_KEYS: [&str; 13] = [
+        const OWN_KEYS: [&str; 15] = [
             "singleBinary",
             "write.replicas",
             "write.persistence",
             "write.extraArgs",
+            "write.resources",
+            "write.autoscaling",
             "loki.write",
             "lokiCanary",
             "loki.loki",

@@ -141,7 +141,7 @@ impl FileQuestion {
                 format!("{} installs Loki’s chart, but has no values that Ringside can read.", file_name(path))
             }
             Self::Render { .. } => {
-                "Only its templates know what its values mean. Run the command in the chart’s folder, with your values."
+                "Only its own templates and defaults know what its values mean. Run the command in the chart’s folder, with your values."
                     .to_owned()
             }
         }

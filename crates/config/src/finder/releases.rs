@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use ringside_cluster::facts::ReleaseTool;
+use ringside_cluster::facts::{ClusterFacts, ReleaseTool};
 
 use super::file::{File, Kind};
 use super::index::Index;
@@ -12,10 +12,12 @@ use super::neighbours::has_only_chart_keys;
 use super::paths::{closeness, count_matching, file_name, folder_of, to_pattern};
 use super::question::{FileQuestion, Need};
 use crate::facts::outline::find_tool;
+use crate::facts::read_facts;
 use crate::mounts::has_variable;
 use crate::release::documents::{Cursor, OwnChart};
 use crate::release::installer::{Layer, ObjectSource, Tool, Yaml, is_loki};
 use crate::source::file::ConfigFile;
+use crate::source::startup::Startup;
 
 /// The reader names further ones as unread.
 const MAX_LAYERS: usize = 32;
@@ -162,12 +164,33 @@ pub(super) fn add_chart(index: &Index<'_>, chart: &File, installation: &mut Inst
     let is_unknown = |file: &File| matches!(file.documents().own_chart(), Some(OwnChart::Unknown { .. }));
     if let Some(requirements) = requirements {
         installation.add(&requirements, FileRole::Runs);
-    } else if is_unknown(chart) || subchart.is_some_and(|it| is_unknown(&it)) {
+    } else if is_unknown(chart)
+        || subchart.is_some_and(|it| is_unknown(&it) || has_edited_defaults(index, &it))
+    {
         installation.question = Some(FileQuestion::Render { path: chart.path.clone() });
     }
     if let Some(values) = index.beside(chart, "values.yaml") {
         installation.add(&values, FileRole::values_of(chart));
     }
+}
+
+/// Whether the values of a copied chart describe another cluster than the published chart's do.
+fn has_edited_defaults(index: &Index<'_>, chart: &File) -> bool {
+    let Some(OwnChart::Copied(copied)) = chart.documents().own_chart() else { return false };
+    let Some(values) = index.beside(chart, "values.yaml") else { return false };
+    let startup = Startup { chart: Some(copied), ..Startup::default() };
+    let read = |text: &str| read_facts(&ConfigFile::read(text, &startup).ok()?);
+    let (Some(own), Some(published)) = (read(&values.text), read("loki: {}\nlokiCanary: {}\n")) else {
+        return false;
+    };
+
+    // The defaults have templates and empty sections, which leave some facts unknown.
+    ClusterFacts::NAMES.iter().any(|name| {
+        own.get(name)
+            .known()
+            .zip(published.get(name).known())
+            .is_some_and(|(own, published)| own != published)
+    })
 }
 
 impl<'a> Release<'a> {

@@ -258,7 +258,7 @@ fn values_that_an_application_passes_to_an_umbrella_chart_are_not_left_out() {
     let files = [
         ("app.yaml", application),
         ("stack/Chart.yaml", WRAPPER),
-        ("stack/values.yaml", "loki:\n  singleBinary: {replicas: 1}\n"),
+        ("stack/values.yaml", "loki:\n  loki: {useTestSchema: true}\n  singleBinary: {replicas: 1}\n"),
     ];
     let found = find(&sources(&files, Origin::Folder));
     assert_eq!(
@@ -311,8 +311,9 @@ fn numbered_files_are_one_cluster_but_numbered_folders_are_not() {
 
 #[test]
 fn a_patch_is_a_leftover_unless_it_is_for_other_objects_or_harmless_fields() {
-    let release = format!("{RELEASE}  values: {{deploymentMode: SingleBinary}}\n")
-        .replace("{name: loki}", "{name: loki, labels: {tier: logs}}");
+    let release =
+        format!("{RELEASE}  values: {{deploymentMode: SingleBinary, loki: {{useTestSchema: true}}}}\n")
+            .replace("{name: loki}", "{name: loki, labels: {tier: logs}}");
     let patches = |target: &str, path: &str| {
         format!("patches: [{{target: {{{target}}}, patch: '- {{op: remove, path: /spec/{path}}}'}}]")
     };
@@ -400,7 +401,7 @@ fn a_script_leads_to_the_chart_in_its_working_folder_and_leaves_its_other_change
     let script = "cd logs\nhelm upgrade logs . --set 'loki.write.extraArgs={-ring.a=1}'\nkubectl scale sts loki-write --replicas=1\n";
     let files = [
         ("logs/Chart.yaml", WRAPPER),
-        ("logs/values.yaml", "loki:\n  write: {replicas: 3}\n"),
+        ("logs/values.yaml", "loki:\n  loki: {useTestSchema: true}\n  write: {replicas: 3}\n"),
         ("up.sh", script),
     ];
 

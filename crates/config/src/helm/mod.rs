@@ -98,11 +98,7 @@ pub(super) fn has_current_keys(values: Subtree<'_>) -> bool {
     KEYS.iter().any(|key| values.entry_at(key).is_some())
 }
 
-/// Works out what the values deploy with the given chart version.
-pub(super) fn compute_topology(values: Subtree<'_>, chart_version: Version) -> Topology {
-    topology_in_mode(values, chart_version, mode_name(values, chart_version))
-}
-
+/// Works out what the values deploy with the given chart version and mode.
 pub(super) fn topology_in_mode(
     values: Subtree<'_>,
     chart_version: Version,
@@ -154,15 +150,6 @@ pub(super) fn topology_in_mode(
         version: image_version(values),
         updates: RolloutSettings::from_values(values, chart_version, ingester_component, has_zones),
     }
-}
-
-/// Returns the chart version that the values were most likely written for.
-pub(super) fn guess_chart_version(values: Subtree<'_>, is_copy_of_defaults: bool) -> Version {
-    let mode = get_scalar(values, "deploymentMode").and_then(Node::text).unwrap_or_default();
-    let guess =
-        versions::guess_from_values(|value| values.entry_at(value).is_some(), mode, image_version(values));
-    // Since chart 6, its values.yaml has a `deploymentMode`.
-    if is_copy_of_defaults && mode.is_empty() { guess.min(LAST_WITHOUT_MODES) } else { guess }
 }
 
 /// Returns Loki's version from `loki.image.tag`.

@@ -26,7 +26,7 @@ struct ChartTables {
     loki: Vec<BundledLoki>,
     /// Helm values that older chart versions ignore.
     values: Vec<VersionedValue>,
-    /// Helm values whose presence hints at the chart version that a values file was written for.
+    /// Helm values whose presence rules out the chart versions that came before them.
     marks: Vec<VersionedValue>,
     modes: Vec<ModeSpec>,
     /// The components that the chart can deploy.
@@ -139,32 +139,17 @@ pub(crate) fn bundled_loki_version(chart_version: Version) -> Option<(u32, u32)>
     parse_loki_version(&TABLES.loki.iter().rfind(|entry| is_known && entry.from <= chart_version)?.runs)
 }
 
-/// Guesses the chart version that values were written for, from the keys that are set, the mode and Loki's
-/// version.
-pub(crate) fn guess_from_values(
-    is_set: impl Fn(&str) -> bool,
-    mode: &str,
-    loki_version: Option<(u32, u32)>,
-) -> Version {
-    let (lower_bound, upper_bound) = version_bounds(is_set, mode);
-    // Skip the newest Loki version: for it, the newest chart version is the best guess.
-    let matching_older_loki =
-        TABLES.loki.iter().rev().skip(1).find(|entry| parse_loki_version(&entry.runs) == loki_version);
-    matching_older_loki.map_or(TABLES.newest, |entry| entry.from).min(upper_bound).max(lower_bound)
-}
-
-/// The oldest and the newest chart version that has the keys that are set, and the mode.
-fn version_bounds(is_set: impl Fn(&str) -> bool, mode: &str) -> (Version, Version) {
-    let hints = || TABLES.marks.iter().filter(|hint| is_set(&hint.value));
-    let mode_versions = TABLES.modes.iter().filter(|entry| entry.name == mode).map(|entry| entry.from);
-    let lower_bound = hints().map(|hint| hint.from).chain(mode_versions).max().unwrap_or_default();
-    (lower_bound, hints().map(|hint| hint.until).min().unwrap_or(TABLES.newest))
+/// The oldest chart version that has the keys that are set, and the mode.
+fn oldest_version(is_set: impl Fn(&str) -> bool, mode: &str) -> Version {
+    let of_keys = TABLES.marks.iter().filter(|mark| is_set(&mark.value)).map(|mark| mark.from);
+    let of_mode = TABLES.modes.iter().filter(|entry| entry.name == mode).map(|entry| entry.from);
+    of_keys.chain(of_mode).max().unwrap_or_default()
 }
 
 /// One chart version for each range of versions that values may be for, newest first. Keys that a version has
 /// dropped set no upper limit, because they stay in values files long after that.
 pub(crate) fn possible_versions(is_set: impl Fn(&str) -> bool, mode: &str) -> Vec<Version> {
-    let (lower_bound, _) = version_bounds(is_set, mode);
+    let lower_bound = oldest_version(is_set, mode);
     let changes = versions_with_changes().chain(TABLES.zone_updates.iter().map(|entry| entry.from));
     changes.map(|version| version.max(lower_bound)).collect_tree::<BTreeSet<_>>().into_iter().rev().collect()
 }
@@ -233,15 +218,20 @@ pub(crate) fn config_default(chart_version: Version, key: &str) -> Option<&'stat
 }
 
 /// The Helm value with a component's update strategy, if this chart version has one, and its default type.
-pub(crate) fn strategy_key(
+#[doc(hidden)]
+pub fn strategy_key(
     chart_version: Version,
     component: &str,
     is_zoned: bool,
 ) -> (Option<String>, &'static str) {
-    const STRATEGY_KEY_SINCE: Version = Version::new(18, 5, 0);
+    let own_key_since = match component {
+        _ if is_zoned => Version::new(18, 5, 0),
+        "singleBinary" => Version::new(17, 1, 1),
+        _ => Version::new(17, 1, 0),
+    };
 
     match TABLES.zone_updates.iter().rfind(|entry| entry.from <= chart_version) {
-        _ if chart_version >= STRATEGY_KEY_SINCE => (Some(format!("{component}.strategy")), "RollingUpdate"),
+        _ if chart_version >= own_key_since => (Some(format!("{component}.strategy")), "RollingUpdate"),
         Some(entry) if component == "ingester" && (is_zoned || !entry.value.is_empty()) => {
             (entry.value.strip_suffix(".type").map(str::to_owned), &entry.is)
         }
@@ -255,7 +245,7 @@ pub(crate) fn default_grace_secs(component: &str) -> usize {
 
 /// The chart versions that stand for all those in `range` which have the keys that are set, oldest first.
 pub(crate) fn candidates(range: VersionRange, is_set: impl Fn(&str) -> bool, mode: &str) -> Vec<Version> {
-    let (lower_bound, _) = version_bounds(is_set, mode);
+    let lower_bound = oldest_version(is_set, mode);
     let min = if range.contains(lower_bound) { lower_bound } else { range.min };
     let mut versions: Vec<_> =
         versions_with_changes().chain(TABLES.milestones.clone()).chain([TABLES.newest]).collect();
@@ -322,18 +312,6 @@ mod tests {
             None,
             "a later release may run a later Loki"
         );
-    }
-
-    #[test]
-    fn the_chart_version_is_guessed_from_the_values() {
-        let guess_with =
-            |key: &'static str, mode, loki| guess_from_values(move |value| value == key, mode, loki);
-        assert_eq!(guess_with("", "", None), newest_chart_version());
-        assert_eq!(guess_with("", "", Some((3, 7))), newest_chart_version());
-        assert_eq!(guess_with("", "", Some((3, 4))), Version::new(6, 26, 0));
-        assert_eq!(guess_with("", "Monolithic", Some((3, 4))), Version::new(12, 0, 0));
-        assert_eq!(guess_with("monitoring.selfMonitoring", "", None), Version::new(8, 1, 3));
-        assert_eq!(guess_with("deploymentMode", "", Some((2, 9))), Version::new(6, 0, 0));
     }
 
     #[test]

@@ -16,6 +16,8 @@ pub struct FlatValues {
     pub text: String,
     /// The patches, files and arguments that it lacks.
     pub unread: Vec<String>,
+    /// The other values that come from a variable. They only matter if what defines them changes.
+    pub variables: Vec<String>,
     pub names: ResourceNames,
 }
 
@@ -37,26 +39,36 @@ pub fn flatten(files: &[(&str, &str)]) -> Option<FlatValues> {
     let mut unread: Vec<_> =
         layering.unread.iter().map(|it| &it.name).chain(&layering.unused).cloned().collect();
     unread.extend(file.tree.has_template_branches.then(|| "the lines with templates".to_owned()));
-    unread.extend(list_variables(&file));
-    Some(FlatValues { text, unread, names: find_names(file.text).unwrap_or_else(|| layering.names.clone()) })
+    let [decisive, variables] = list_variables(&file);
+    unread.extend(decisive);
+    Some(FlatValues {
+        text,
+        unread,
+        variables,
+        names: find_names(file.text).unwrap_or_else(|| layering.names.clone()),
+    })
 }
 
-/// They look the same on both sides, even if their values change.
-fn list_variables(file: &ConfigFile<'_>) -> BTreeSet<String> {
+/// They look the same on both sides, even if their values change. Those that decide which pods run come first.
+fn list_variables(file: &ConfigFile<'_>) -> [Vec<String>; 2] {
     const DECISIVE: [&str; 4] = ["enabled", "replica", "tag", "mode"];
     const CREDENTIALS: [&str; 4] = ["key", "password", "secret", "token"];
 
-    let matters = |entry: &&MapEntry| {
-        let value = file.tree.node(entry.value.node);
-        let has_any = |words: &[&str]| words.iter().any(|word| entry.key.to_lowercase().contains(word));
-        value.text().is_some()
-            && is_unknown(value)
-            && (has_any(&DECISIVE) || value.span.is_empty() && !has_any(&CREDENTIALS))
-    };
-
-    let mut keys: Vec<_> = file.tree.all_entries().filter(matters).map(|entry| &*entry.key).collect();
-    keys.extend((file.chart.version.is_none() && file.text.contains("--version")).then_some("--version"));
-    keys.into_iter().map(|key| format!("the variable for {}", display_value(key))).collect()
+    let [mut decisive, mut others] = [BTreeSet::new(), BTreeSet::new()];
+    for MapEntry { key, value, .. } in file.tree.all_entries() {
+        let value = file.tree.node(value.node);
+        let has_any = |words: &[&str]| words.iter().any(|word| key.to_lowercase().contains(word));
+        if value.text().is_none() || !is_unknown(value) {
+            continue;
+        } else if has_any(&DECISIVE) {
+            decisive.insert(&**key);
+        } else if value.span.is_empty() && !has_any(&CREDENTIALS) {
+            others.insert(&**key);
+        }
+    }
+    decisive.extend((file.chart.version.is_none() && file.text.contains("--version")).then_some("--version"));
+    [decisive, others]
+        .map(|keys| keys.into_iter().map(|key| format!("the variable for {}", display_value(key))).collect())
 }
 
 /// `None` if aliases make it too large.

@@ -3,7 +3,9 @@
 use super::documents::{Cursor, Documents, OwnChart, SourceFile};
 use super::installer::{Layer, Tool, Yaml, is_loki, read_oci_repository};
 use super::paths::{likeness, segments};
+use crate::helm::constraint::VersionRange;
 use crate::source::helm_command::find_installs;
+use crate::source::overlay::lacks_base;
 use crate::source::recognise::is_chart_values;
 use crate::syntax::error::MAX_BYTES;
 use crate::syntax::terraform;
@@ -158,8 +160,8 @@ fn is_fragment(values: Cursor<'_>) -> bool {
 impl Extent {
     fn of(values: Cursor<'_>) -> Self {
         let has_any = |paths: &[&str]| paths.iter().any(|path| !values.at(path).is_null());
-        let has_storage =
-            has_any(&["loki.schemaConfig", "loki.useTestSchema", "loki.storage.type", "loki.enabled"]);
+        // The retired chart `loki-stack` has that switch, and a schema of its own.
+        let has_storage = has_any(&["loki.enabled"]) || !lacks_base(values, VersionRange::default());
         let has_pods = has_any(&[
             "deploymentMode",
             "singleBinary.replicas",

@@ -1,15 +1,19 @@
 //! Words the facts of a cluster: what a restart does to its logs, and which values weren't read.
 
+use std::time::Duration;
+
 use ringside_cluster::facts::{
     ASSUMED_FLUSH_SECS, ChunkStore, ClaimDeletion, ClusterFacts, FileFacts, InstallMethod, Judgement,
     LineHarm, Minio, Mode, Newer, Outline, Reason,
 };
+use ringside_engine::base::go::duration;
 use ringside_engine::base::text::{format_list, is_or_are, plural_without_separators};
 use ringside_engine::dskit::ring::push_quorum;
 use ringside_finding::templates::TemplateArgs;
 
 use super::{build_finding, key_names};
 use crate::facts::storage::{TEST_SCHEMA_KEY, UnwritableFolder};
+use crate::facts::{QUERY_WINDOW_KEY, read_query_window};
 use crate::helm::get_bool;
 use crate::helm::retired::RetiredChart;
 use crate::source::file::ConfigFile;
@@ -23,6 +27,7 @@ pub(crate) fn check(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Vec<ConfigFi
     let mut findings =
         if facts.files.charts.is_empty() { Vec::new() } else { check_storage(facts, &flush_key) };
     findings.extend(check_temporary_folder(facts));
+    findings.extend(check_query_window(file, facts));
     findings.extend(check_newer(facts));
     findings.extend(check_retired_quorum(file, facts));
     findings.extend(check_minio_images(file, facts));
@@ -51,6 +56,22 @@ pub(crate) fn check(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Vec<ConfigFi
         ));
     }
     findings
+}
+
+/// A single binary is exempt, because Loki works out for itself how far back its queries ask the ingester.
+fn check_query_window(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Option<ConfigFinding> {
+    let age = Duration::from_secs(facts.max_chunk_age_secs.as_read()? as u64);
+    let (window, window_line) = read_query_window(file)?;
+    if age <= window || facts.mode.candidates().contains(&Mode::SingleBinary) {
+        return None;
+    }
+
+    let wanted = Duration::from_secs(age.as_secs().next_multiple_of(3_600) + 3_600);
+    let [age, window, wanted] =
+        [age, window, wanted].map(|time| duration::format(time).replace("m0s", "m").replace("h0m", "h"));
+    let key = key_names::for_file(file, QUERY_WINDOW_KEY);
+    let args: &TemplateArgs<'_> = &[("age", &age), ("window", &window), ("wanted", &wanted), ("key", &key)];
+    Some(build_finding("QUERY-WINDOW", facts.max_chunk_age_secs.line().or(window_line), args))
 }
 
 fn manifests_command(facts: &ClusterFacts) -> &'static str {

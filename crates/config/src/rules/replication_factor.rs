@@ -24,7 +24,7 @@ fn key_to_report<'a>(context: &RuleContext<'a>) -> &'a str {
 
 fn deployed_mode(context: &RuleContext<'_>) -> Option<&'static versions::ModeSpec> {
     let chart_version = context.file.chart_version;
-    versions::find_mode(chart_version, helm::mode_name(context.file.values(), chart_version)?)
+    versions::find_mode(chart_version, context.file.mode_name(chart_version)?)
 }
 
 fn check_no_ingesters(context: &RuleContext<'_>) -> Option<ConfigFinding> {

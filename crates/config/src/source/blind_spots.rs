@@ -3,6 +3,7 @@
 use ringside_cluster::version::Version;
 
 use super::file::ConfigFile;
+use crate::helm::constraint::VersionRange;
 use crate::helm::retired::RETIRED_CHARTS;
 use crate::helm::versions;
 use crate::syntax::yaml::Node;
@@ -24,9 +25,6 @@ pub enum BlindSpot {
     /// A template decides which lines apply.
     Template,
 }
-
-/// From this chart version on, values must have a schema.
-const SCHEMA_REQUIRED_SINCE: Version = Version::new(6, 0, 0);
 
 impl BlindSpot {
     /// The reason why `text` couldn't be examined, if it is a valid way to deploy Loki and not a mistake.
@@ -101,7 +99,7 @@ impl<'a> ChartValues<'a> {
     /// One chart version for each way in which the chart may treat these values, newest first.
     pub fn possible_chart_versions(&self) -> Vec<Version> {
         let mode = self.text_at("deploymentMode").unwrap_or_default();
-        versions::possible_versions(|key| self.0.entry_at(key).is_some(), mode)
+        self.0.keep_fitting_charts(versions::possible_versions(|key| self.0.entry_at(key).is_some(), mode))
     }
 
     /// What keeps the text from describing the cluster, whether it is deployed yet or not.
@@ -117,17 +115,9 @@ impl<'a> ChartValues<'a> {
         }
     }
 
-    /// Whether these values can't be all that a running cluster has, given its chart version.
-    pub fn is_overlay(&self, chart_version: Version) -> bool {
-        let any_set = |paths: &[&str]| paths.iter().any(|path| self.is_truthy(path));
-        let has_schema = any_set(&[
-            "loki.schemaConfig",
-            "loki.useTestSchema",
-            "loki.structuredConfig.schema_config",
-            "loki.config",
-        ]);
-        let has_storage = any_set(&["loki.storage", "minio.enabled"]);
-        !(has_schema || chart_version < SCHEMA_REQUIRED_SINCE && has_storage)
+    /// Whether these values can't be all that a running cluster has, with this chart version or else with any that fits.
+    pub fn lacks_base(&self, chart_version: Option<Version>) -> bool {
+        self.0.lacks_base_with(chart_version.map_or(self.0.chart.range, VersionRange::exact))
     }
 
     fn is_for_other_chart(&self) -> bool {

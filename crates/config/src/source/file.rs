@@ -271,10 +271,8 @@ impl<'a> ConfigFile<'a> {
         if let Some(version) = self.startup.chart_version {
             self.chart = self.chart.clone().or(ChartRef::default().with_version(version));
         }
-        let range = self.chart.range;
-        let guess =
-            || helm::guess_chart_version(self.values(), is_copy_of_defaults).clamp(range.min, range.max);
-        self.set_chart_version(self.chart.version.unwrap_or_else(guess));
+        let version = self.chart.version.or_else(|| self.list_fitting_charts().pop());
+        self.set_chart_version(version.unwrap_or(self.chart_version));
     }
 
     /// Whether this is the output of `/config`. It comes from a running process, so its keys and values are valid.
@@ -289,7 +287,8 @@ impl<'a> ConfigFile<'a> {
 
     /// Reinterprets the values for the given chart version.
     pub(crate) fn set_chart_version(&mut self, chart_version: Version) {
-        let mut topology = helm::compute_topology(self.values(), chart_version);
+        let mut topology =
+            helm::topology_in_mode(self.values(), chart_version, self.mode_name(chart_version));
         topology.version = topology.version.or_else(|| versions::bundled_loki_version(self.chart.version?));
         self.loki_version = topology.version;
         topology.updates.is_named = self.chart.version.is_some();

@@ -8,6 +8,7 @@ pub(super) mod flags;
 pub(super) mod helm_command;
 pub(super) mod helm_set;
 pub(super) mod other_tool;
+pub(super) mod overlay;
 pub(super) mod product;
 pub(super) mod recognise;
 pub(super) mod service;

@@ -28,7 +28,10 @@ pub(crate) fn detect_flavour(tree: &YamlTree, root: NodeId) -> Option<(ConfigFla
         "ingester.initContainers",
         "ingester.nodeSelector",
         "ingester.terminationGracePeriodSeconds",
+        "ingester.strategy",
+        "ingester.updateStrategy",
         "distributor.extraArgs",
+        "ruler.replicas",
     ];
     let nested_chart_key_count = chart_paths.iter().filter(|path| tree.find(root, path).is_some()).count();
     let loki_score = count_keys(tree, root, &KEY_LISTS.only_loki);

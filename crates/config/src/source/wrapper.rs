@@ -227,13 +227,16 @@ impl ChartRef {
             lines.map(|value| value.trim().trim_matches('"').rsplit('/').next().unwrap_or_default()).next()
         };
         if let Some((name, version)) = chart_from_label(text) {
+            // The label is often a comment, which is easily forgotten when the command gets another version.
+            let commands = text.lines().filter(|line| !line.trim_start().starts_with('#'));
+            let version = version_from_helm_command(commands).unwrap_or(version);
             return Self::new(Some(name), None, None).with_version(version);
         }
         let mut retired_names = RETIRED_CHARTS.iter().map(|chart| chart.name);
         let retired_name = retired_names.find(|name| text.contains(&format!("grafana/{name}")));
         let chart =
             Self::new(terraform_attribute("chart").or(retired_name), terraform_attribute("version"), None);
-        match version_from_helm_command(text) {
+        match version_from_helm_command(text.lines()) {
             Some(version) if chart.version.is_none() => chart.with_version(version),
             _ => chart,
         }
@@ -257,9 +260,9 @@ fn chart_from_label(text: &str) -> Option<(&str, Version)> {
 }
 
 /// Finds the chart version in a command such as `helm upgrade loki … --version 6.55.0`.
-fn version_from_helm_command(text: &str) -> Option<Version> {
+fn version_from_helm_command<'a>(lines: impl Iterator<Item = &'a str>) -> Option<Version> {
     let mut lines =
-        text.lines().filter(|line| line.contains("helm") && line.contains("loki") || is_own_install(line));
+        lines.filter(|line| line.contains("helm") && line.contains("loki") || is_own_install(line));
     lines.find_map(|line| {
         let (_, version) = line.split_once("--version")?;
         Version::parse(version.split(['=', ' ', '"']).find(|word| !word.is_empty())?)

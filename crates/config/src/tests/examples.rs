@@ -28,7 +28,10 @@ pub(super) const EXAMPLES: &[(&str, &str)] = &[
         "deploymentMode: SingleBinary\nsingleBinary:\n  replicas: 1\nloki:\n  commonConfig:\n    path_prefix: /data\n",
     ),
     ("RF-REPLICAS", "deploymentMode: SingleBinary\nsingleBinary: {replicas: 1}\n"),
-    ("RF-REPLICAS", "write: {replicas: 3}\nread: {replicas: 3}\n"),
+    (
+        "RF-REPLICAS",
+        "# helm.sh/chart: loki-18.11.0\nloki: {storage: {type: s3}}\nsingleBinary: {replicas: 1}\n",
+    ),
     (
         "RF-REPLICAS",
         "deploymentMode: SimpleScalable\nwrite:\n  replicas: 2\nloki:\n  commonConfig:\n    replication_factor: 5\n",
@@ -66,6 +69,7 @@ pub(super) const EXAMPLES: &[(&str, &str)] = &[
         "READ-ONLY",
         "deploymentMode: SimpleScalable\nwrite: {persistence: {volumeClaimsEnabled: false}}\nloki: {commonConfig: {path_prefix: /srv/loki}}\n",
     ),
+    ("QUERY-WINDOW", "deploymentMode: SimpleScalable\nloki: {ingester: {max_chunk_age: 12h}}\n"),
     ("LIVENESS", "# helm.sh/chart: loki-stack-2.10.3\nloki: {persistence: {enabled: true}}\n"),
     (
         "VALUES-UNREAD",
@@ -345,13 +349,16 @@ pub(super) const EXAMPLES: &[(&str, &str)] = &[
         "# helm.sh/chart: loki-6.55.0\nloki:\n  commonConfig: {replication_factor: 1}\n  storage: {type: filesystem}\n\
          singleBinary: {replicas: 1}\nwrite: {replicas: 0}\nread: {replicas: 0}\nbackend: {replicas: 0}\n",
     ),
-    ("CHART-RELEASE", "write:\n  replicas: 3\n"),
+    ("CHART-RELEASE", "loki:\n  storage: {type: s3}\nwrite:\n  replicas: 3\n"),
     ("CHART-CANARY", "deploymentMode: SimpleScalable\nlokiCanary:\n  enabled: false\n"),
     (
         "MINIO-IMAGE",
         "# helm.sh/chart: loki-6.55.0\ndeploymentMode: SimpleScalable\nminio:\n  enabled: true\n",
     ),
-    ("CHART-MINIO", "deploymentMode: SimpleScalable\nminio:\n  enabled: true\n"),
+    (
+        "CHART-MINIO",
+        "# helm.sh/chart: loki-18.11.0\ndeploymentMode: SimpleScalable\nminio:\n  enabled: true\n",
+    ),
     (
         "CHART-SCALERS",
         "deploymentMode: SimpleScalable\nread: {autoscaling: {enabled: true}, kedaAutoscaling: {enabled: true}}\n",

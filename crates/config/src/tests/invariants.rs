@@ -11,7 +11,7 @@ use crate::rules::RULES;
 use crate::{Severity, examine, redact_changed_config};
 
 /// Rules without a fix, because none exists or because it would be a guess.
-pub(super) const RULES_WITHOUT_FIX: [&str; 35] = [
+pub(super) const RULES_WITHOUT_FIX: [&str; 36] = [
     "AUTOFORGET-THREE",
     "CHART-BUCKETS",
     "CHART-OLD",
@@ -37,6 +37,7 @@ pub(super) const RULES_WITHOUT_FIX: [&str; 35] = [
     "MINIO-IMAGE",
     "NETWORK-POLICY",
     "OTHER-PRODUCT",
+    "QUERY-WINDOW",
     "READ-ONLY",
     "RESTART-LOSS",
     "SCALABLE-GONE",

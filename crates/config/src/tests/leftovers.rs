@@ -51,7 +51,7 @@ fn a_command_with_lokis_volume_is_left_over_unless_it_only_prepares_it() {
 fn a_finding_about_the_rings_store_is_left_over() {
     let facts = with_overlay("loki: {commonConfig: {instance_addr: 127.0.0.1}}");
 
-    assert!(matches!(facts.unread[..], [Leftover::Finding(_), ..]), "{:?}", facts.unread);
+    assert!(matches!(facts.unread[..], [Leftover::SplitRing(_), ..]), "{:?}", facts.unread);
 }
 
 #[test]

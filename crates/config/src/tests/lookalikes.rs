@@ -32,6 +32,7 @@ const CORRECTIONS: [(&str, &str, &str); RULES_WITHOUT_FIX.len()] = [
     ("MINIO-IMAGE", "6.55.0", "7.3.0"),
     ("NETWORK-POLICY", "true", "false"),
     ("OTHER-PRODUCT", "receivers", "otlp_config"),
+    ("QUERY-WINDOW", "SimpleScalable", "SingleBinary"),
     ("READ-ONLY", "/srv/loki", "/var/loki"),
     ("RESTART-LOSS", "replicas: 3", "replicas: 3, persistence: {enabled: true}"),
     ("SCALABLE-GONE", "SimpleScalable", "Distributed"),

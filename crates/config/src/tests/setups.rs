@@ -111,7 +111,7 @@ fn rules_for_clusters_need_a_second_process() {
 #[test]
 fn what_only_some_charts_refuse_is_urgent_once_the_chart_is_named() {
     let values = "deploymentMode: SimpleScalable\nminio: {enabled: true}\n";
-    assert_eq!(alone(values), [("MINIO-IMAGE", Look), ("CHART-MINIO", Look)]);
+    assert_eq!(alone(values), [("MINIO-IMAGE", Look)]);
     assert_eq!(
         alone(&format!("# helm.sh/chart: loki-18.11.0\n{values}")),
         [("CHART-MINIO", Act), ("MINIO-IMAGE", Look)]

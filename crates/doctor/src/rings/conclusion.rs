@@ -119,8 +119,10 @@ fn describe_sources(evidence: &ClusterEvidence<'_>, config_count: usize) -> Stri
         let pages: Vec<_> = processes.iter().filter_map(ProcessEvidence::pages).collect();
         let are_rings = pages.iter().all(|pages| pages.ring.is_some() || !pages.others.is_empty());
         let ring = if are_rings { "ring " } else { "" };
-        // A file named ring.json doesn't tell whose page it is.
-        sources.push(if responding == "ring" {
+        // Neither a file named ring.json nor a folder such as Downloads tells whose page it is.
+        let is_like_pod =
+            responding.contains(|c: char| c.is_ascii_digit() || c == '-') || responding.contains("loki");
+        sources.push(if responding == "ring" || pages.len() == 1 && !is_like_pod {
             format!("one {ring}page")
         } else {
             format!("the {ring}{} of {responding}", agree(pages.len(), "page", "pages"))

@@ -4,6 +4,9 @@ use crate::PlanVerdict;
 use crate::gate::Scope;
 use crate::step::Step;
 
+pub(super) const NEWLY_LOST_KEY: &str = "newly-lost";
+pub(super) const STORED_LOGS_KEY: &str = "stored-logs";
+
 /// A reason not to merge, or a reason why the outcome is uncertain.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Concern {

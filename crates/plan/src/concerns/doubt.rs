@@ -4,6 +4,7 @@ use ringside_cluster::facts::Leftover;
 use ringside_cluster::version::Version;
 use ringside_config::BlindSpot;
 
+use super::concern::{Concern, NEWLY_LOST_KEY, STORED_LOGS_KEY};
 use crate::gate::Scope;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -41,6 +42,13 @@ pub(crate) enum Doubt {
 impl Doubt {
     pub(crate) const fn hides_cluster(&self) -> bool {
         matches!(self, Self::Blind(_) | Self::Kafka | Self::MixedModes | Self::CountChanges)
+    }
+
+    /// The tables allow for every chart version and number of ingesters, and the schema depends on neither.
+    pub(crate) fn undermines_finding(&self, concern: &Concern) -> bool {
+        let is_independent = [NEWLY_LOST_KEY, STORED_LOGS_KEY].contains(&concern.key)
+            && !matches!(self, Self::Blind(_) | Self::MixedModes);
+        self.undermines(concern.scope) && !is_independent
     }
 
     /// Whether a finding of this scope may be wrong because of the doubt.

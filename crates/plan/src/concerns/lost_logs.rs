@@ -177,7 +177,8 @@ pub(super) fn unflushed_logs_lost(comparison: &ClusterComparison) -> Option<Conc
         "Merge. Queries can lack those logs for up to {} after the last exit.",
         Wait::IndexAfterExit.describe_default()
     );
-    removes_quorum(comparison).then(|| {
+    let is_lost_in_run = comparison.simulation.as_ref().is_some_and(|run| run.verdict.loses_lines());
+    (is_lost_in_run || removes_quorum(comparison)).then(|| {
         regression("lost-logs", summary, explanation).with_step(flush_step).with_step(Step::Words(merge_step))
     })
 }

@@ -6,8 +6,10 @@ pub(super) mod doubt;
 pub(super) mod guessed_version;
 mod lost_logs;
 mod migrations;
+mod newly_lost;
 mod outages;
 pub(super) mod questions;
+pub(super) mod stored_logs;
 pub(super) mod values_alone;
 
 pub(super) use concern::{Concern, open_question, regression};
@@ -16,6 +18,7 @@ use lost_logs::{
 };
 pub(super) use lost_logs::{describe_removal, describe_removal_from, flush_step};
 use migrations::{stateful_sets_replaced, unsafe_migration_step, zones_mixed};
+use newly_lost::lines_newly_lost;
 pub(super) use outages::pods_unreachable;
 use outages::{mixed_settings_fail, requests_interrupted};
 use ringside_change::route::step::Wait;
@@ -59,8 +62,10 @@ fn estimate_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
         return found[..=first].to_vec();
     }
     found.extend(minio_removed(comparison));
+    found.extend(comparison.periods.to_concern());
     found.extend(kubernetes_hazards(comparison));
     if found.iter().any(|concern| !concern.can_simulate && !comparison.gate.accepts(concern.key)) {
+        found.extend(lines_newly_lost(comparison));
         return found;
     }
     let concerns = [
@@ -81,6 +86,7 @@ fn estimate_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
         mixed_settings_fail(comparison),
         ring_mismatch(comparison),
         templated_values(comparison),
+        lines_newly_lost(comparison),
         load_increased(comparison),
     ];
     found.extend(concerns.into_iter().flatten());

@@ -47,7 +47,7 @@ pub(super) fn apply_doubts(concerns: &mut Vec<Concern>, doubts: &[Doubt], gate: 
         };
         // A user who accepts the doubt gets the estimate.
         let is_open = !gate.accepts(question.key);
-        concerns.retain(|concern| !(is_open && doubt.undermines(concern.scope)));
+        concerns.retain(|concern| !(is_open && doubt.undermines_finding(concern)));
         questions.push(Concern { can_simulate: !(is_open && doubt.undermines(Scope::Restart)), ..question });
         // The others can wait until this one is settled or accepted.
         if is_open && doubt.hides_cluster() {
@@ -150,6 +150,12 @@ pub(crate) fn to_question(doubt: &Doubt) -> Option<Concern> {
     Some(
         question.usual_if(matches!(doubt, Doubt::GuessedVersion(_, Scope::Restart)), "restart-chart-version"),
     )
+}
+
+pub(crate) fn ask_to_fill_templates() -> Concern {
+    let explanation = "They call a function of helmfile, such as requiredEnv, which Helm doesn’t have.";
+    open_question("template", "helmfile has to fill in these values before Helm can render them", explanation)
+        .with_step(WITH_MANIFESTS)
 }
 
 fn describe_blind_spot(spot: BlindSpot) -> (&'static str, String, &'static str, Step) {

@@ -16,7 +16,8 @@ pub(crate) fn find_doubts(comparison: &ClusterComparison) -> Vec<Doubt> {
 
     // In a change, values that weren't read are a blind spot. The plan runs an autoscaler at its minimum.
     let matters = |leftover: &&Leftover| match leftover {
-        Leftover::LowMinimum(_) => false,
+        // The headline of a single file names a missing base as its condition.
+        Leftover::LowMinimum(_) | Leftover::MissingBase => false,
         _ => comparison.old.is_none() || !leftover.is_input() && comparison.restarts_pods(),
     };
     if !doubts.iter().any(|doubt| matches!(doubt, Doubt::UnreadSetting(_))) {

@@ -126,6 +126,16 @@ impl Transition {
         }
     }
 
+    /// For the keys of Loki's configuration whose risk is judged elsewhere.
+    pub(crate) fn without_risk_in(mut self, is_explained: impl Fn(&str) -> bool) -> Self {
+        self.hazards.retain_mut(|hazard| {
+            let Hazard::Open(Question::RiskySettings(keys)) = hazard else { return true };
+            keys.retain(|key| !is_explained(key));
+            !keys.is_empty()
+        });
+        self
+    }
+
     /// Whether stored logs are deleted with a pod.
     pub(crate) fn loses_chunks(&self) -> bool {
         self.hazards.iter().any(|hazard| {

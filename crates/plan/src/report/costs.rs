@@ -11,6 +11,7 @@ use super::side_effects::{describe_client_retries, describe_gaps};
 use super::table::{DURATION_ROW, FAILURES_ROW, describe_failure_duration, peak_failure_share};
 use crate::comparison::{ClusterComparison, SimulatedUpgrade};
 use crate::rollout::service_gaps::find_gaps;
+use crate::warnings::{Warning, find_warnings};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Cost {
@@ -27,6 +28,7 @@ pub(super) enum Subject {
     Failing,
     Clients,
     Lines,
+    Warning,
     Time,
 }
 
@@ -38,6 +40,7 @@ impl Subject {
             Self::Failing => "Failing",
             Self::Clients => "Clients",
             Self::Lines => "Log lines",
+            Self::Warning => "Warning",
             Self::Time => "Time",
         }
     }
@@ -69,13 +72,12 @@ pub(super) fn find_costs(comparison: &ClusterComparison) -> Vec<Cost> {
         costs.push(Cost::failure(Subject::Lines, "Stored ones can be lost", ""));
     } else if lines == LineOutcome::UnflushedLost {
         costs.push(Cost::failure(Subject::Lines, "Unflushed ones can be lost", ""));
-    } else if lines == LineOutcome::Hidden {
-        let note =
-            "The new ingesters replay no WAL, so queries can omit them until the new index is downloaded.";
-        costs.push(Cost::new(Subject::Lines, "Earlier ones hidden for about 5\u{a0}min", note));
     }
     if comparison.simulation.as_ref().is_some_and(|run| run.verdict.lines == LineOutcome::Dropped) {
         costs.push(Cost::failure(Subject::Lines, "Clients drop some", ""));
+    }
+    for Warning { summary, explanation, .. } in find_warnings(comparison) {
+        costs.push(Cost::new(Subject::Warning, &summary, &explanation));
     }
     costs
 }

@@ -1,5 +1,6 @@
 //! The presentation of a plan: its verdict and table, and its rendering as text, JSON, Markdown and HTML.
 
+mod brief;
 mod comment;
 mod costs;
 pub(super) mod details;

@@ -5,6 +5,7 @@ use ringside_engine::base::document::{BlockRole, Document, DocumentWriter as _, 
 use serde::Serialize;
 use serde_json::{Value, json};
 
+use super::brief::Brevity;
 use super::details::PageDetails;
 use super::output::Plan;
 use super::text::verdict_style;
@@ -12,6 +13,7 @@ use crate::PlanVerdict;
 use crate::concerns::Concern;
 use crate::gate::{Gate, Scope, worst_verdict};
 use crate::step::Step;
+use crate::warnings::Warning;
 
 /// A plan, and what a gate makes of its findings.
 #[derive(Debug, Clone, PartialEq)]
@@ -22,6 +24,7 @@ pub struct PlanReview {
     findings: Vec<GatedFinding>,
     pub(crate) details: PageDetails,
     pub(crate) outcome: Option<Outcome>,
+    pub(crate) warnings: Vec<Warning>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -59,6 +62,7 @@ impl PlanReview {
             findings: concerns.iter().map(to_finding).collect(),
             details: PageDetails::default(),
             outcome: None,
+            warnings: Vec::new(),
         }
     }
 
@@ -76,6 +80,7 @@ impl PlanReview {
     pub fn to_json(&self) -> Value {
         let mut json = self.plan.to_json();
         json["findings"] = json!(self.findings);
+        json["warnings"] = json!(self.warnings);
         if self.plan.link.is_none() {
             json["no_link"] = "A link would be too long, or the answer depends on what links leave out: masked values, manifests, other files or the ring.".into();
         }
@@ -90,6 +95,29 @@ impl PlanReview {
     /// Renders the review for a terminal.
     pub fn to_document(&self) -> Document {
         let mut document = self.plan.to_document(&self.steps);
+        self.add_findings(&mut document);
+        document
+    }
+
+    /// Shorter and shorter forms for one screen. Each has the verdict, what changed, and the findings.
+    #[doc(hidden)]
+    pub fn to_brief_documents(&self) -> Vec<Document> {
+        let to_document = |brevity| {
+            let mut document = self.plan.to_brief_document(&self.steps, brevity);
+            if brevity >= Brevity::OnlyKeys && !self.findings.is_empty() {
+                let keys: Vec<_> =
+                    self.findings.iter().map(|it| format!("{} ({})", it.key, it.label())).collect();
+                document.blank_line();
+                document.item("Findings: ", keys.join(", "));
+            } else {
+                self.add_findings(&mut document);
+            }
+            document
+        };
+        Brevity::ALL.map(to_document).into()
+    }
+
+    fn add_findings(&self, document: &mut Document) {
         if !self.findings.is_empty() {
             document.blank_line();
             document.heading("Findings (--accept KEY lets one pass):");
@@ -99,7 +127,6 @@ impl PlanReview {
             let text = Style::Plain.span(format!(" ({}): {}", finding.label(), finding.summary));
             document.styled([Style::Plain.span("  ")], [style.span(finding.key), text]);
         }
-        document
     }
 
     /// See `Plan::to_markdown`.

@@ -1,7 +1,6 @@
 //! Words what users notice of a rollout besides the requests that fail in the ring: pods that don't accept
 //! requests, slow queries, and queries that lack recent logs.
 
-use ringside_change::outcome::LineOutcome;
 use ringside_engine::base::text::{format_list, join_sentences};
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::sim::Target;
@@ -11,6 +10,7 @@ use super::format::describe_share;
 use crate::comparison::{ClusterComparison, SimulatedUpgrade};
 use crate::rollout::service_gaps;
 use crate::rollout::service_gaps::ServiceGap;
+use crate::warnings::find_warnings;
 
 /// The requests that fail in `gaps` and for how long, such as `all pushes and queries for 7 seconds`. Gaps of
 /// several components happen at the same time, so the longest one counts.
@@ -59,13 +59,8 @@ pub(crate) fn describe_side_effects(comparison: &ClusterComparison) -> String {
             DurationStyle::Words.format(time)
         )
     });
-    let hides_logs = comparison.restarts_pods() && comparison.restart_outcome().lines == LineOutcome::Hidden;
-    let missing_logs_note = if hides_logs {
-        "The new ingesters replay no WAL. For about 5 minutes after a restart, queries can succeed but omit earlier logs, until the new index is downloaded."
-    } else {
-        ""
-    };
-    join_sentences([&*slow_note, missing_logs_note])
+    let warnings = find_warnings(comparison).into_iter().map(|it| format!("Warning: {}", it.to_sentences()));
+    join_sentences([&*slow_note, &warnings.collect::<Vec<_>>().join(" ")])
 }
 
 /// A clause for a rollout in which nothing fails in the ring. Requests may still fail before they reach it.

@@ -3,7 +3,9 @@
 
 use std::time::Duration;
 
-use ringside_change::outcome::Unsimulated;
+use ringside_change::cell::Cell;
+use ringside_change::event::Event;
+use ringside_change::outcome::{Column, Unsimulated};
 use ringside_change::tolerance::LossImpact;
 use ringside_change::words::describe_until;
 use ringside_cluster::facts::Reason;
@@ -12,6 +14,7 @@ use ringside_engine::base::time::DurationStyle;
 use ringside_engine::internal::{LoadChange, format_whole_percent};
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
 use ringside_engine::sim::experiment::rolling_update::RequestKind::{Pushes, Queries};
+use ringside_survival::new_losses::NewLoss;
 use serde::Serialize;
 
 use super::format::describe_share;
@@ -77,7 +80,8 @@ pub(crate) fn describe_loss(LossImpact { unwritable_share, queries_fail }: LossI
 
 /// Builds all rows of the table, in a fixed order.
 pub(crate) fn build_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
-    let mut rows = [tolerance_rows, rollout_rows, load_rows].map(|build| build(comparison)).concat();
+    let mut rows =
+        [tolerance_rows, lost_line_rows, rollout_rows, load_rows].map(|build| build(comparison)).concat();
     for row in &mut rows {
         name_assumed_factor(&mut row.now, comparison.current());
         name_assumed_factor(&mut row.after, &comparison.new);
@@ -146,6 +150,30 @@ fn tolerance_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
         tolerance_row("lose_queries", "Ingesters you may lose for queries", Queries),
         PlanRow { now, after, is_worse, watch, ..new_row("lose_zone", "What a lost zone breaks", cause) },
     ]
+}
+
+/// A row for each event that costs more lines afterwards. The others are in What if's table.
+fn lost_line_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
+    let to_row = |&NewLoss { event, shapes, now, after, .. }: &NewLoss| {
+        let (key, what) = match event {
+            Event::Upgrade => ("lines_upgrade", "Log lines in a later upgrade"),
+            Event::Drain => ("lines_drain", "Log lines in a drain"),
+            Event::Crash { pods: 1 } => ("lines_crash", "Log lines in a crash"),
+            Event::Crash { .. } | Event::Death { .. } => ("lines_two_crashes", "Log lines in two crashes"),
+            Event::NodeLoss => ("lines_node_loss", "Log lines if a node is lost"),
+            Event::NodeOutage => ("lines_node_outage", "Log lines if the node is down"),
+            Event::ZoneOutage => ("lines_zone_outage", "Log lines if a zone is down"),
+            Event::FullDisk => ("lines_full_disk", "Log lines if a disk fills"),
+            Event::Hang { .. } => ("lines_hang", "Log lines if an ingester hangs"),
+            Event::ObjectStoreOutage | Event::RingStoreOutage { .. } => {
+                ("lines_store_outage", "Log lines if the store is down")
+            }
+        };
+        let describe = |outcome, shape| Cell::of(Column::Lines, event, outcome, shape).short;
+        let now = now.map(|outcome| describe(outcome, shapes[0]));
+        PlanRow { now, after: Some(describe(after, shapes[1])), is_worse: true, ..new_row(key, what, None) }
+    };
+    comparison.new_losses.iter().map(to_row).collect()
 }
 
 /// The value of the new file that decides how the ingesters restart.

@@ -83,7 +83,7 @@ fn add_file(document: &mut Document, file: &PlanFile) {
     }
 }
 
-fn add_steps(document: &mut Document, steps: &[Step]) {
+pub(super) fn add_steps(document: &mut Document, steps: &[Step]) {
     if !steps.is_empty() {
         document.blank_line();
     }

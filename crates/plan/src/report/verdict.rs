@@ -1,6 +1,7 @@
 //! Decides a plan's verdict, and writes its headline and reason.
 
-use ringside_cluster::facts::{Leftover, Minio};
+use ringside_change::outcome::LineOutcome;
+use ringside_cluster::facts::{Leftover, LeftoverKind, Minio};
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::omissions::{describe_liveness, describe_lone_pods, describe_newer};
 use ringside_config::{ValueOrigin, is_loki_value};
@@ -17,6 +18,7 @@ use crate::concerns::{Concern, OPERATOR_CRDS_KEY, describe_removal_from};
 use crate::context::MissingOld;
 use crate::deployment::{DeployedCluster, RolloutStrategy, STORE_KEY};
 use crate::gate::{Gate, Scope, worst_verdict};
+use crate::warnings::find_warnings;
 
 const NO_WORSE: &str = "No worse than today";
 const STOPPED: &str = "Loki doesn’t work with these settings";
@@ -27,9 +29,29 @@ pub(crate) fn evaluate_plan(
     concerns: &[Concern],
     retries: &str,
 ) -> (PlanVerdict, String, String) {
-    if comparison.old.is_none() {
-        return evaluate_single_file(comparison, concerns);
+    let (verdict, headline, reason) = match comparison.old {
+        Some(_) => evaluate_change(comparison, concerns, retries),
+        None => evaluate_single_file(comparison, concerns),
+    };
+    // Without the page's leave to complete an excerpt, a change to one already gets a question.
+    let is_completed = comparison.old.is_none() || comparison.settings.completes_excerpts;
+    if is_completed && comparison.new.facts.unread.contains(&Leftover::MissingBase) {
+        return (verdict, format!("{}: {headline}", LeftoverKind::Base.condition()), reason);
     }
+    (verdict, headline, reason)
+}
+
+/// The end of a calm headline, which must not pass over a warning about the change.
+fn name_warning(comparison: &ClusterComparison) -> String {
+    let warning = find_warnings(comparison).into_iter().find(|warning| warning.scope == Scope::Change);
+    warning.map(|warning| format!(", but {}", warning.summary)).unwrap_or_default()
+}
+
+fn evaluate_change(
+    comparison: &ClusterComparison,
+    concerns: &[Concern],
+    retries: &str,
+) -> (PlanVerdict, String, String) {
     let Some(main_concern) = main_concern(concerns, &comparison.gate) else {
         let (summary, reason) = describe_safe_change(comparison);
         let stoppage = comparison.new.describe_proven_stoppage();
@@ -48,7 +70,7 @@ pub(crate) fn evaluate_plan(
             &risk_note(&comparison.new),
             &name_unchecked_keys(comparison),
         ]);
-        return (PlanVerdict::Safe, format!("{claim}: {summary}."), reason);
+        return (PlanVerdict::Safe, format!("{claim}: {summary}{}.", name_warning(comparison)), reason);
     };
     let (verdict, headline, reason) = judge_concerns(main_concern, concerns, &comparison.gate);
     let reason =
@@ -63,7 +85,7 @@ pub(crate) fn evaluate_plan(
         let pods = if comparison.restarts_pods() { "the ingesters" } else { "some pods" };
         return (
             verdict,
-            format!("{NO_WORSE}: {pods} {restart}."),
+            format!("{NO_WORSE}: {pods} {restart}{}.", name_warning(comparison)),
             format!("{}. {reason}", capitalize(&main_concern.summary)),
         );
     }
@@ -159,6 +181,8 @@ fn describe_safe_change(comparison: &ClusterComparison) -> (String, String) {
                 "The rollout operator restarts one zone after the other."
             } else if new.sets_missing_from(comparison.current()).next().is_some() {
                 "The current ingesters stay and restart one at a time, and the new ones join their ring."
+            } else if comparison.restart_outcome().lines == LineOutcome::Hidden {
+                "Ingesters restart one at a time."
             } else {
                 "Ingesters restart one at a time, and the others have enough copies of every stream."
             };

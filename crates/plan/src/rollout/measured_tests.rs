@@ -168,7 +168,7 @@ fn single_binaries_fail_requests_until_their_service_leaves_out_unready_pods() {
 
 #[test]
 fn only_ingesters_without_volumes_hide_their_recent_logs() {
-    let warns = |name| plan_of(name, ("", "")).reason.contains("omit earlier logs");
+    let warns = |name| plan_of(name, ("", "")).reason.contains("can lack recent logs");
     assert!(warns("3 in zones, slow") && !warns("6 in zones, volumes, slow"));
 }
 

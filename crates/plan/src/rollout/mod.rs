@@ -17,7 +17,7 @@ use ringside_change::outcome::{AssumedTime, LineOutcome, Outcome};
 use ringside_change::upgrade::{MAX_PODS_PER_SET, Upgrade};
 use ringside_cluster::facts::LineHarm;
 use ringside_cluster::shape::{ClusterShape, Strategy};
-use ringside_engine::internal::{CLIENT_PATIENCE_SECS, PodSettings};
+use ringside_engine::internal::PodSettings;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
 use ringside_engine::sim::{GoDuration, PodGroup};
 
@@ -117,10 +117,7 @@ impl ClusterComparison {
 
     pub(super) fn run_rollout(&self) -> Option<SimulatedUpgrade> {
         let upgrade = self.upgrade()?;
-        // Following the lines is slow, and none can go missing while every folder is read again.
-        let ends_folders =
-            self.restarts_pods() && !self.folders.end_with_pods(self.stopping_shape()).keeps_disks();
-        let mut run = if ends_folders { upgrade.estimate_with_lines() } else { upgrade.estimate(1) }.ok()?;
+        let mut run = upgrade.estimate_with_lines().ok()?;
         if upgrade.sample().to.ingester_names().len() < self.new.ingester_count() {
             let unwritable_share = self.worst_impact_during_upgrade(&self.new).unwritable_share;
             let push_failures =
@@ -137,13 +134,9 @@ impl ClusterComparison {
         let simulator_link = link_with_clients(script.opening(), "the upgrade", start + link_offset, until)
             .filter(|link| link.len() <= MAX_LINK_LEN);
 
-        let mut verdict = run.judge();
-        if !ends_folders {
-            verdict.lines = follow_refused_lines(&upgrade, verdict);
-        }
         Some(SimulatedUpgrade {
             slow_queries: run.slow_queries(),
-            verdict,
+            verdict: run.judge(),
             outcome: run.outcome,
             simulator_link,
             upgrade,
@@ -168,15 +161,6 @@ fn with_ring_settings_of(old: ClusterShape, shape: ClusterShape) -> ClusterShape
         given_unregister: Some(old.unregisters()),
         ..shape
     }
-}
-
-/// Only a long outage can outlast the clients, and so needs a second run.
-fn follow_refused_lines(upgrade: &Upgrade, outcome: Outcome) -> LineOutcome {
-    if outcome.pushes.until.is_none() && outcome.pushes.failing_seconds <= CLIENT_PATIENCE_SECS as u64 {
-        return LineOutcome::Safe;
-    }
-    // If that run fails, the outage still stands, and nothing shows that the clients outlast it.
-    upgrade.estimate_with_lines().map_or(LineOutcome::Dropped, |run| run.judge().lines)
 }
 
 fn predict_restart(shape: ClusterShape) -> Outcome {

@@ -40,6 +40,16 @@ impl ValueEffects {
         Self(changes.iter().map(|change| (change.key.clone(), effect(change))).collect())
     }
 
+    /// For the keys of Loki's configuration whose risk is judged elsewhere. They restart all pods, like any other.
+    pub(crate) fn without_risk_in(mut self, is_explained: impl Fn(&str) -> bool) -> Self {
+        for (_, effect) in
+            self.0.iter_mut().filter(|(key, effect)| *effect == Effect::Unclear && is_explained(key))
+        {
+            *effect = Effect::RestartsAll;
+        }
+        self
+    }
+
     pub(crate) fn iter(&self) -> impl Iterator<Item = (&str, &Effect)> {
         self.0.iter().map(|(key, effect)| (key.as_str(), effect))
     }

@@ -6,8 +6,8 @@ use ringside_change::route::step::Step;
 use ringside_cluster::facts::{
     ChunkStore, ClusterFacts, Fact, InstallMethod, Named, Outline, Reason, Storage, Update,
 };
-use ringside_config::ConfigFinding;
 use ringside_config::outline::{loki_version, read_with_warnings};
+use ringside_config::{ConfigFinding, strategy_key};
 use serde_json::Value;
 
 use super::edits::{ValueEdit, parse};
@@ -251,6 +251,14 @@ impl OwnFiles {
         fitted
     }
 
+    /// The community's chart renamed the key for the ingesters' update strategy in two stages.
+    fn own_strategy_key(&self, key: &str) -> Option<String> {
+        let field = key.strip_prefix("ingester.strategy.")?;
+        let [chart] = self.facts.files.charts[..] else { return None };
+        let (section, _) = strategy_key(chart.version, "ingester", self.facts.zones.known()? > 1);
+        Some(format!("{}.{field}", section?))
+    }
+
     fn fit_value(&self, key: &str, value: &str) -> Vec<ValueEdit> {
         // A volume's size and class are the reader's, and can't change once it exists.
         let is_size = key.ends_with("persistence.size") || key.ends_with("persistence.claims");
@@ -269,6 +277,10 @@ impl OwnFiles {
         {
             return Vec::new();
         }
+        if let Some(key) = self.own_strategy_key(key) {
+            return vec![ValueEdit::set(key, value)];
+        }
+
         let mut keys = vec![self.deciding_key(key)];
         if key == FACTOR_KEY {
             keys.extend(OWN_FACTOR_KEYS.into_iter().filter(|key| self.outline.has(key)).map(String::from));

@@ -3,18 +3,17 @@
 use maud::{Markup, html};
 use ringside_change::assumptions::list_unknown;
 use ringside_change::judge::Prognosis;
+pub(crate) use ringside_change::words::describe_setting;
 use ringside_cluster::facts::tuning::{Tunable, Tuned};
 use ringside_cluster::facts::{
-    ChunkStore, ClusterFacts, Fact, FindingWords, InstallMethod, LineHarm, Named, Newer, Outline,
-    ReleaseTool, Storage, UNREAD_VALUES,
+    ChunkStore, ClusterFacts, Fact, FindingWords, InstallMethod, LeftoverKind, LineHarm, Named, Newer,
+    Outline, ReleaseTool, Storage, UNREAD_VALUES,
 };
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::omissions::{
     describe_claims, describe_lone_pods, describe_newer, describe_risks,
 };
-use ringside_engine::base::text::{
-    capitalize, format_list, join_sentences, plural_without_separators as plural,
-};
+use ringside_engine::base::text::{capitalize, format_list, join_sentences};
 use serde::Serialize;
 
 use crate::{WhatIfQuery, notes};
@@ -22,7 +21,6 @@ use crate::{WhatIfQuery, notes};
 /// It is no setting of a cluster: the reader's values are read again for that chart.
 pub const CHART_VERSION: &str = "chart_version";
 
-pub(crate) const UNREAD_CONDITION: &str = "If the unread values change nothing: ";
 const UNREAD: &str =
     "Some of this release’s values weren’t read. Do they change the ingesters, their volumes or the storage?";
 
@@ -38,36 +36,6 @@ pub struct OpenQuestion {
 pub struct Outcome {
     pub value: String,
     pub text: String,
-}
-
-/// For example, `replication factor 3`.
-pub(crate) fn describe_setting(name: &str, value: &str) -> String {
-    let count = value.parse::<usize>().unwrap_or_default();
-    match (name, value) {
-        ("ingesters", _) => plural(count, "ingester"),
-        ("zones", "0" | "1") => "no zones".into(),
-        ("zones", _) => plural(count, "zone"),
-        ("gateway", _) => plural(count, "gateway pod"),
-        ("streams", _) => plural(count, "stream"),
-        ("heartbeat_timeout", _) => format!("a heartbeat timeout of {value}\u{202f}s"),
-        ("volumes", "on") => "volumes".into(),
-        ("volumes", _) => "no volumes".into(),
-        ("flush_on_shutdown", "on") => "a flush on shutdown".into(),
-        ("flush_on_shutdown", _) => "no flush on shutdown".into(),
-        ("unready_pods", "on") => "requests to all pods".into(),
-        ("unready_pods", _) => "requests only to Ready pods".into(),
-        ("recovery", "in-place") => "a restart policy".into(),
-        ("recovery", "by-hand") => "no restart policy".into(),
-        ("pinned", "on") => "pods that are tied to their nodes".into(),
-        ("pinned", _) => "pods that can move".into(),
-        ("storage", "object-store") => "an object store".into(),
-        ("storage", "empty-dir") => "chunks on an emptyDir".into(),
-        ("storage", "own-volume") => "chunks on a volume of their own".into(),
-        ("storage" | "mode", _) => format!("{} {name}", value.replace('-', " ")),
-        ("how", "one-in-each-zone") => "restarts in all zones at once".into(),
-        ("how", _) => format!("restarts {}", value.replace('-', " ")),
-        _ => format!("{} {value}", name.replace('_', " ")),
-    }
 }
 
 /// Outside Kubernetes there is no emptyDir, and a folder in /tmp is "filesystem storage" too.
@@ -191,7 +159,14 @@ impl WhatIfQuery {
     /// Asks one question at a time, because its answer may settle the others.
     pub(crate) fn render_open_question(&self) -> Markup {
         html! {
-            @if self.has_unread_values() {
+            @if self.cluster.main_leftover() == Some(LeftoverKind::Ring) {
+                p { "A finding about your files says that the pods may not find each other. Does /ring list all your ingesters?" }
+                p class="row" { button type="button" name=(UNREAD_VALUES) { "It lists all of them" } }
+            } @else if self.cluster.main_leftover() == Some(LeftoverKind::Base) {
+                p { "These values have no schema, so they look like an overlay. Do their base values change the ingesters, their volumes or the storage?" }
+                p { "If they may, paste the base values too." }
+                p class="row" { button type="button" name=(UNREAD_VALUES) { "They change none of that" } }
+            } @else if self.has_unread_values() {
                 p { (UNREAD) }
                 p { "If they may, paste the output of " code { (self.release_tool().manifests_command()) } "." }
                 p class="row" { button type="button" name=(UNREAD_VALUES) { "They change none of that" } }
@@ -303,31 +278,39 @@ impl WhatIfQuery {
 
     /// Keeps a headline from claiming more than is known. It is often shared alone.
     pub(crate) fn condition(&self) -> String {
-        match (self.caveat_condition(), self.open_questions().first()) {
-            ("", Some(OpenQuestion { setting, .. })) => {
-                format!("Assuming {}: ", describe_choice(setting, self.text_value(setting), self.shape()))
-            }
-            (condition, _) => condition.to_owned(),
+        let assumption = self.open_questions().first().map(|OpenQuestion { setting, .. }| {
+            format!("assuming {}", describe_choice(setting, self.text_value(setting), self.shape()))
+        });
+        self.condition_with(assumption)
+    }
+
+    /// `assumption` is the guess on which the headline rests. No other condition may hide it.
+    pub(crate) fn condition_with(&self, assumption: Option<String>) -> String {
+        match (self.caveat_condition(), assumption) {
+            (Some(caveat), Some(assumption)) => format!("{caveat}, and {assumption}: "),
+            (Some(caveat), None) => format!("{caveat}: "),
+            (None, Some(assumption)) => format!("{}: ", capitalize(&assumption)),
+            (None, None) => String::new(),
         }
     }
 
-    pub(crate) fn caveat_condition(&self) -> &'static str {
+    fn caveat_condition(&self) -> Option<&'static str> {
         let needs_last_flush =
             self.setting("volumes").is_some() && self.shape().restart_lines() == LineHarm::EarlierHidden;
-        if self.cluster.stopped_by.is_some() {
-            "Once Loki works: "
-        } else if self.has_unread_values() {
-            UNREAD_CONDITION
+        Some(if self.cluster.stopped_by.is_some() {
+            "Once Loki works"
+        } else if let Some(leftover) = self.cluster.main_leftover() {
+            leftover.condition()
         } else if self.shape().newer == Newer::Loki {
-            "If your newer Loki works like 3.7: "
+            "If your newer Loki works like 3.7"
         } else if self.shape().newer == Newer::Chart {
-            "If your newer chart works like 18.11: "
+            "If your newer chart works like 18.11"
         } else if self.cluster.durability.has_unreadable_grace() && needs_last_flush {
-            "Only if each flush ends within the grace period: "
+            "Only if each flush ends within the grace period"
         } else if self.cluster.has_own_strategy() && self.setting("how").is_some() {
-            "Only if pods restart one at a time: "
+            "Only if pods restart one at a time"
         } else {
-            ""
-        }
+            return None;
+        })
     }
 }

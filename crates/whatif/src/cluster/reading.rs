@@ -6,7 +6,8 @@ use ringside_change::assumptions::{assume_worst, list_unknown};
 use ringside_cluster::endpoints::ring;
 use ringside_cluster::endpoints::ring::RingPage;
 use ringside_cluster::facts::{
-    ClusterFacts, Fact, FindingWords, InstallMethod, Leftover, Minio, Outline, OutlineInstaller, Reason,
+    ClusterFacts, Fact, FindingWords, InstallMethod, Leftover, LeftoverKind, Minio, Outline,
+    OutlineInstaller, Reason,
 };
 use ringside_config::manifests::description::{exceeds_limits, read_manifests};
 use ringside_config::manifests::installation::{MAX_MANIFEST_BYTES, MAX_WORKLOADS};
@@ -88,8 +89,9 @@ impl ClusterReading {
         choice.range = [version; 2];
 
         let mut facts = read_outline(&outline).ok_or(ReadingError::NoValues)?;
-        if outline.has_unread_values {
-            facts.add_unread("some values".to_owned(), true);
+        match outline.leftover {
+            Some(LeftoverKind::Values) => facts.add_unread("some values".to_owned(), true),
+            kind => facts.add_leftovers(kind.map(Leftover::from)),
         }
         facts.files.outline = Some(outline);
         Self::of_facts(facts)
@@ -103,9 +105,10 @@ impl ClusterReading {
         let names =
             ClusterFacts::NAMES.iter().filter(|name| facts.get(name).reason() == Some(&Reason::Chart));
         let open_without_version = names.map(|name| (*name).to_owned()).collect();
+        let leftover = facts.main_leftover();
         if let Some(outline) = &mut facts.files.outline {
             outline.open_without_version = open_without_version;
-            outline.has_unread_values = !facts.unread.is_empty();
+            outline.leftover = leftover;
         }
         if matches!(facts.ingesters, Fact::Stated(0, _)) {
             return Err(ReadingError::NoIngesters);
@@ -272,8 +275,8 @@ fn describe_facts(facts: &ClusterFacts) -> String {
         sentences.push(format!("Merged: {}.", facts.files.layers.join(", then ")));
     }
     if !facts.unread.is_empty() {
-        sentences.push(format!("Not read: {}.", format_list(&facts.unread_names())));
-        if facts.unread.iter().any(Leftover::is_input)
+        sentences.push(facts.describe_leftovers());
+        if facts.unread.iter().any(|leftover| matches!(leftover, Leftover::Input(_)))
             && facts.files.workloads.is_empty()
             && !facts.files.charts.is_empty()
         {

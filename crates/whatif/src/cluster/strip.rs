@@ -187,7 +187,12 @@ pub(crate) fn render_strip(query: &WhatIfQuery, cluster: &Settings) -> Map<Strin
         html.insert("edit-now".into(), link.0.into());
     }
     for StripFact { settings, .. } in STRIP_FACTS {
-        let further = settings[1..].iter().filter_map(source_of).filter(|source| *source >= Source::Changed);
+        // The strip doesn't show the update strategy, so an unknown one casts no doubt on the number that it does show.
+        let counts = |name: &str, source: Source| {
+            source == Source::Changed || source == Source::Unknown && name != "how"
+        };
+        let further =
+            settings[1..].iter().filter_map(|name| source_of(name).filter(|source| counts(name, *source)));
         let source = further.chain(source_of(&settings[0])).max().unwrap_or(origin);
         change_count += usize::from(source == Source::Changed);
         let shown = after.as_ref().unwrap_or(query);

@@ -14,16 +14,17 @@ pub(crate) enum Base {
 
 #[derive(Debug, Clone)]
 pub(crate) struct TestCluster {
-    pub(super) base: Base,
-    chart: &'static str,
-    values: Value,
+    pub(crate) base: Base,
+    /// `None` if the values don't name their chart's version.
+    pub(crate) chart: Option<&'static str>,
+    pub(crate) values: Value,
 }
 
 /// The setting that changes, with the cluster before and after.
-pub(super) type Mutation = (&'static str, TestCluster, TestCluster);
+pub(crate) type Mutation = (&'static str, TestCluster, TestCluster);
 
 impl Base {
-    pub(super) const ALL: [Self; 3] = [Self::OnePod, Self::ThreePods, Self::Zones];
+    pub(crate) const ALL: [Self; 3] = [Self::OnePod, Self::ThreePods, Self::Zones];
 
     const fn component(self) -> &'static str {
         match self {
@@ -40,7 +41,7 @@ impl Base {
             "read": { "replicas": 0 },
             "backend": { "replicas": 0 },
         });
-        let cluster = TestCluster { base: self, chart: "6.55.0", values };
+        let cluster = TestCluster { base: self, chart: Some("6.55.0"), values };
         match self {
             Self::OnePod => cluster
                 .with("deploymentMode", "SingleBinary")
@@ -67,13 +68,17 @@ impl Base {
         }
     }
 
-    pub(super) fn mutations(self) -> Vec<Mutation> {
-        let usual = self.cluster();
+    pub(crate) fn mutations(self) -> Vec<Mutation> {
+        self.mutations_of(self.cluster())
+    }
+
+    /// `usual` has to be in the same mode as this base.
+    pub(crate) fn mutations_of(self, usual: TestCluster) -> Vec<Mutation> {
         let in_bucket = usual.with_store("s3");
 
         let without_volumes = in_bucket.on_empty_dirs();
         let flushing = without_volumes.with("loki.ingester.wal.flush_on_shutdown", true);
-        let newest = TestCluster { chart: "18.11.0", ..usual.clone() };
+        let newest = TestCluster { chart: Some("18.11.0"), ..usual.clone() };
         let one_copy = usual.with("loki.commonConfig.replication_factor", 1);
         let liveness_probe = json!({ "httpGet": { "path": "/ready" }, "initialDelaySeconds": 10 });
         let consul = json!({ "store": "consul", "consul": { "host": "consul:8500" } });
@@ -172,6 +177,11 @@ impl Base {
 }
 
 impl TestCluster {
+    /// The values of one of the examples, which is in the same mode as `base`.
+    pub(crate) fn of_example(base: Base, text: &str) -> Self {
+        Self { values: serde_saphyr::from_str(text).unwrap(), ..base.cluster() }
+    }
+
     pub(crate) fn with(&self, key: &str, value: impl Into<Value>) -> Self {
         let mut cluster = self.clone();
         *key.split('.').fold(&mut cluster.values, |map, key| &mut map[key]) = value.into();
@@ -201,7 +211,8 @@ impl TestCluster {
     }
 
     pub(crate) fn text(&self) -> String {
-        format!("# helm.sh/chart: loki-{}\n{:#}\n", self.chart, self.values)
+        let label = self.chart.map(|version| format!("# helm.sh/chart: loki-{version}\n"));
+        format!("{}{:#}\n", label.unwrap_or_default(), self.values)
     }
 
     /// `None` if the question says that it can't take this cluster.

@@ -17,6 +17,8 @@ use super::steps::{NO_RESTART, check_services};
 use super::words::format_ratio;
 use crate::cluster::open::describe_setting;
 
+const STRATEGY_ENDING: &str = ".strategy.type";
+
 const VOLATILE_FOLDER: &str = "Loki keeps logs in a tmpfs, or in a container that Swarm replaces, so there are no steps. \
     Don’t stop or update the container before you have saved the logs that you need, because either deletes them.";
 const RETIRED_KEYS: &str = "Your chart is retired, and Ringside doesn’t have its keys for this change, so there are no steps. \
@@ -28,7 +30,7 @@ const ONLY_OPERATOR_CRDS: &str = r#"awk '/^---/ {n++} {crd[n] = crd[n] $0 "\n"}
   END {for (n in crd) if (crd[n] ~ /group: rollout-operator/) print crd[n]}'"#;
 /// The end of each key that older charts lack, the version from which all modes have it, and what happens without it.
 const NEWER_KEYS: [(&str, Version, &str); 2] = [
-    (".strategy.type", Version::new(18, 5, 0), "Pods then restart too early, which can lose logs."),
+    (STRATEGY_ENDING, Version::new(18, 5, 0), "Pods then restart too early, which can lose logs."),
     (
         ".service.publishNotReadyAddresses",
         Version::new(18, 10, 0),
@@ -111,7 +113,7 @@ impl Comparison {
         } else {
             "The commands have the names in your files, so correct any that an overlay changes."
         };
-        join_sentences([&*keys, storage, evidence, names, &self.describe_docker()])
+        join_sentences([&*keys, storage, evidence, names, &self.describe_docker(), self.ask_for_streams()])
     }
 
     fn describe_docker(&self) -> String {
@@ -134,6 +136,9 @@ impl Comparison {
         let mut edits = self.preparation_edits().concat();
         edits.extend(self.offer.edits.iter().flat_map(|step| step.edits.clone()));
 
+        // With one known version, the steps use the key that this version has for the strategy.
+        let is_strategy_checked =
+            self.offer.evidence == Evidence::Checked && self.offer.chart_version.is_some();
         let mut sentences = Vec::new();
         for (ending, since, effect) in NEWER_KEYS {
             let key = edits.iter().find_map(|edit| match edit {
@@ -142,6 +147,7 @@ impl Comparison {
             });
             if let Some(key) = key
                 && self.offer.oldest_chart.is_none_or(|oldest| oldest < since)
+                && !(ending == STRATEGY_ENDING && is_strategy_checked)
             {
                 sentences.push(format!("A chart before {since} may ignore `{key}`. {effect}"));
             }
@@ -356,6 +362,21 @@ impl Comparison {
         })
     }
 
+    /// A tenant that is close to its limit anyway needs no step, unless the route makes that worse.
+    fn strains_stream_limit(&self) -> bool {
+        self.limit.refused_share > 0.0 || self.limit.needed_limit > 1.05 * self.limit.needed_limit_at_start
+    }
+
+    /// No step follows from an assumed number of streams, so the reader is asked for the real one.
+    fn ask_for_streams(&self) -> &'static str {
+        if self.assumptions.are_streams_assumed && !self.route.steps.is_empty() && self.strains_stream_limit()
+        {
+            "If a tenant is close to its stream limit, give your number of streams, because the limit may have to rise first."
+        } else {
+            ""
+        }
+    }
+
     fn make_room(&self) -> Option<StepText> {
         let route = &self.route;
         let load = |release: Release| {
@@ -374,16 +395,12 @@ impl Comparison {
             pastes.push(Paste::command("kubectl top pods -n NAMESPACE\nkubectl get pvc -n NAMESPACE"));
         }
         let tenant = self.assumptions.tenant;
-        // A tenant that is close to its limit anyway needs no step, unless the route makes that worse.
         if let Some(advice) = tenant.advise(self.limit)
-            && (self.limit.refused_share > 0.0
-                || self.limit.needed_limit > 1.05 * self.limit.needed_limit_at_start)
+            && self.strains_stream_limit()
+            && !self.assumptions.are_streams_assumed
         {
             sentences.push(advice);
             pastes.extend(self.raise_stream_limit());
-            if self.assumptions.are_streams_assumed {
-                sentences.push("That number of streams is assumed, so give your own.".into());
-            }
         }
         if !sentences.is_empty() && route.has(&Action::Recreate) {
             sentences.push(

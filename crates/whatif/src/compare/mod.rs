@@ -3,7 +3,8 @@
 //! `model` compares the clusters, `steps` words the steps that `ringside_survival` chooses, and `trade` and `views` lay
 //! it out.
 
-mod changes;
+mod brief;
+pub(crate) mod changes;
 #[cfg(test)]
 mod command_tests;
 #[cfg(test)]
@@ -121,6 +122,7 @@ fn compare(query: &WhatIfQuery) -> Comparison {
         is_storage_assumed: sides.map(|side| side.durability.storage() == Fact::ABSENT),
         are_services_assumed: sides.iter().all(|side| side.lists_unready_pods == Fact::ABSENT),
         are_streams_assumed: query.text_value(STREAMS.name) == STREAMS.default,
+        is_downtime_assumed: query.text_value(DOWN_MINUTES.name) == DOWN_MINUTES.default,
     };
 
     // What After leaves unknown stays as it is.
@@ -251,6 +253,15 @@ pub fn comparison_document(query: &WhatIfQuery) -> Option<Document> {
     query
         .is_comparison()
         .then(|| views::write(&compare(query).simulated(&mut |_| {}).with_changes(), SERVED_RUNBOOKS_PAGE))
+}
+
+/// Shorter and shorter forms for one screen of a terminal. `None` unless the query is a comparison.
+pub fn brief_comparison_documents(query: &WhatIfQuery) -> Option<Vec<Document>> {
+    query.is_comparison().then(|| {
+        let comparison = compare(query);
+        let runs = Some(comparison.run_steps(&mut |_| {}));
+        brief::write_forms(&Comparison { runs, ..comparison }.with_changes())
+    })
 }
 
 /// `None` unless the query is a comparison.

@@ -40,6 +40,8 @@ pub(super) struct Assumptions {
     pub(super) are_services_assumed: bool,
     /// No file says how many streams there are.
     pub(super) are_streams_assumed: bool,
+    /// Nor does one say for how long ingesters are down.
+    pub(super) is_downtime_assumed: bool,
 }
 
 /// What a row measures, the most important first. Times are in minutes.

@@ -327,7 +327,7 @@ fn a_bucket_is_not_recommended_again_once_the_last_period_has_one() {
     reading.apply(&mut table, &[]).unwrap();
 
     assert!(reading.note.contains("logs from before it are on the disk"));
-    assert!(SurvivalReport::of(&table).unwrap().to_markdown().contains("None of the usual changes"));
+    assert!(!SurvivalReport::of(&table).unwrap().to_markdown().contains("The change that helps most"));
 }
 
 #[test]

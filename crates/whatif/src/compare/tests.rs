@@ -35,6 +35,7 @@ const ASSUMED: Assumptions = Assumptions {
     is_storage_assumed: [true; 2],
     are_services_assumed: true,
     are_streams_assumed: true,
+    is_downtime_assumed: false,
 };
 
 fn query(name: &str, settings: &str) -> WhatIfQuery {
@@ -281,12 +282,12 @@ fn the_steps_name_the_waits_and_the_keys_of_the_mode() {
         ("zones=3&after_ingesters=3", &["25 minutes"]),
         ("zones=3&after_zones=0", &["25 minutes"]),
         (
-            "mode=simple-scalable&replication_factor=1&after_replication_factor=3",
+            "mode=simple-scalable&streams=4500&replication_factor=1&after_replication_factor=3",
             &["new streams would be refused"],
         ),
         ("ingesters=12&zones=3&after_how=one-at-a-time", &["maxUnavailablePct: 1`"]),
         ("after_zones=3", &["`ingester.zoneAwareReplication.migration.enabled: false`"]),
-        ("after_ingesters=9", &["max_global_streams_per_user"]),
+        ("streams=4500&after_ingesters=9", &["max_global_streams_per_user"]),
         ("volumes=off&after_heartbeat_timeout=120", &["terminate=false", "OnDelete", "RollingUpdate"]),
         (
             "after_zones=3&after_how=zone-after-zone",

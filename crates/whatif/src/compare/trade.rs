@@ -28,7 +28,7 @@ fn describe_setback(CellChange { columns, is_of_lines, now, after, .. }: &CellCh
 
 impl Comparison {
     /// The label and the two values of each further number with this trend.
-    fn further_changes(&self, trend: Trend) -> Vec<[String; 3]> {
+    pub(super) fn further_changes(&self, trend: Trend) -> Vec<[String; 3]> {
         let rows = self.rows.iter().filter(|row| row.trend == trend && FURTHER_METRICS.contains(&row.metric));
         let mut changes: Vec<_> = rows
             .map(|row| {
@@ -45,7 +45,7 @@ impl Comparison {
     }
 
     /// The main one of each event.
-    fn gains(&self) -> Vec<&CellChange> {
+    pub(super) fn gains(&self) -> Vec<&CellChange> {
         let gains = self.changes.as_ref().map_or(&[][..], |changes| &changes.gains);
         gains.chunk_by(|a, b| a.event == b.event).map(|cells| &cells[0]).take(MAX_GAINS).collect()
     }

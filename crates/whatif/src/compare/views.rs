@@ -75,7 +75,7 @@ pub(super) fn change(now: &WhatIfQuery, after: &WhatIfQuery, comparison: &Compar
 }
 
 /// The same steps for both layouts.
-fn with_steps<T>(comparison: &Comparison, lay_out: impl FnOnce(&[StepText]) -> T) -> T {
+pub(super) fn with_steps<T>(comparison: &Comparison, lay_out: impl FnOnce(&[StepText]) -> T) -> T {
     if comparison.route.steps.is_empty() {
         lay_out(&comparison.offer.standalone_steps)
     } else {

@@ -156,12 +156,16 @@ impl Comparison {
 
     /// A first spare matters more than some seconds a month, although those are a loss.
     fn deciding_row(&self) -> &Row {
+        let is_monthly = |row: &Row| matches!(row.metric, Metric::FailedQueries | Metric::FailedPushes);
         let first = &self.rows[0];
-        let spare = self.row(Metric::SpareIngesters).filter(|row| row.trend == Trend::Better);
-        match spare {
-            Some(spare) if matches!(first.metric, Metric::FailedQueries | Metric::FailedPushes) => spare,
-            _ => first,
+        if !is_monthly(first) {
+            return first;
         }
+
+        let spare = self.row(Metric::SpareIngesters).filter(|row| row.trend == Trend::Better);
+        // Those seconds follow from the time for which ingesters are down, so a guess of that makes no headline.
+        let certain = self.rows.iter().filter(|row| self.assumptions.is_downtime_assumed && !is_monthly(row));
+        spare.or(certain.min_by_key(|row| (row.trend, row.metric))).unwrap_or(first)
     }
 
     /// A clause about the second cluster.
@@ -218,7 +222,7 @@ impl Comparison {
             (Metric::Load, Trend::Worse, _) => {
                 format!("the busiest gets {} times the logs", format_ratio(row.ratio().unwrap_or(1.0)))
             }
-            (Metric::Load, ..) => format!("the busiest gets {after_text}, not {now_text}"),
+            (Metric::Load, ..) => format!("the busiest gets {} load", row.cells(true)[2]),
             (Metric::MovedStreams, ..) => format!("{after_text} of the streams move"),
             (Metric::FailedPushes, ..) => format!("pushes fail for {after_text} a month, not {now_text}"),
             (Metric::FailedQueries, ..) => format!("queries fail for {after_text} a month, not {now_text}"),

@@ -1,9 +1,10 @@
 //! The files that a tab keeps, and what a paste, a folder or a click does to them.
 
+use ringside_config::ChartValues;
 use ringside_config::edit::secrets::mask_secrets;
 use ringside_config::edit::trim::keep_lokis_parts;
 use ringside_config::finder::{FileQuestion, Found, Installation, Origin, SourceFile, find};
-use ringside_config::release::grouping::layer_rank;
+use ringside_config::release::grouping::{Part, layer_rank};
 use ringside_config::setup::{LayersError, SetupFile};
 use ringside_engine::internal::sort;
 use serde::{Deserialize, Serialize};
@@ -140,7 +141,14 @@ impl TabFiles {
         let is_values = |file: &SourceFile| {
             matches!(FileKind::of(&file.path, &file.text), FileKind::Values | FileKind::Overlay)
         };
-        let lacked_base = self.current().and_then(|it| it.question.as_ref()).is_some_and(|it| it.lacks_base);
+        let is_whole = |file: &SourceFile| is_values(file) && !lacks_base(&file.text);
+        let lacked_base =
+            self.current().is_some_and(|current| match (&current.question, &current.files[..]) {
+                (Some(question), _) => question.lacks_base,
+                // A pasted overlay gets a table, which asks for its base.
+                (None, [only]) => lacks_base(&only.text) && added.iter().all(is_whole),
+                (None, _) => false,
+            });
         let mut files = if starts_over {
             Vec::new()
         } else if lacked_base && added.iter().all(is_values) {
@@ -237,6 +245,11 @@ impl TabFiles {
             }
         }
     }
+}
+
+fn lacks_base(text: &str) -> bool {
+    Part::read(text).is_some_and(|part| !part.is_installer())
+        && ChartValues::parse(text).is_some_and(|values| values.lacks_base(None))
 }
 
 fn name_paste(files: &[SourceFile]) -> String {

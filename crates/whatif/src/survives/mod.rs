@@ -8,7 +8,7 @@ pub(super) mod page;
 pub(super) mod remedy;
 pub mod report;
 pub mod summary;
-pub(super) mod table;
+pub(crate) mod table;
 mod terminal;
 #[cfg(test)]
 pub(super) mod tests;

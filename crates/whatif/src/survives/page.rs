@@ -19,7 +19,7 @@ use super::notes::{Guide, list_guides, list_questions};
 use super::remedy::Recommendation;
 use super::report::SurvivalReport;
 use super::table::QueryTable;
-use super::words::{NO_REMEDY, explain, explain_absence};
+use super::words::{explain, explain_absence};
 use crate::compare::comparison_query;
 use crate::notes::{RUNBOOKS_PAGE, describe_unflushed_time, render_replay_exception, text};
 use crate::run_view::cards::MAX_CARDS;
@@ -91,7 +91,7 @@ fn finish(query: &WhatIfQuery, table: QueryTable) -> Result<Value, WhatifError> 
         None if report.table.is_broken() => render_waiting_remedy(&report.table),
         None => html! {
             div {
-                h2 { (NO_REMEDY) }
+                h2 { (report.table.describe_no_remedy()) }
                 @if query.shape().platform.is_kubernetes() {
                     p { "Those are volumes, an object store, a flush on shutdown, three copies, Services for Ready pods only, restarts by zone, and a disruption budget." }
                 } @else {

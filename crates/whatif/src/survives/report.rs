@@ -9,13 +9,12 @@ use ringside_engine::base::document::{BlockRole, DocumentWriter, Markdown, Style
 use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_engine::internal::Table as TextTable;
 use ringside_engine::sim::SimulationError;
-use ringside_survival::table::{Outcomes, ROW_COUNT, may_lose_minio};
+use ringside_survival::table::{Outcomes, ROW_COUNT};
 use serde_json::{Value, json};
 
 use super::notes::{Guide, describe_beside_row, describe_conditions, list_guides};
 use super::remedy::Recommendation;
 use super::table::QueryTable;
-use super::words::NO_REMEDY;
 use crate::cluster::open::{OpenQuestion, Outcome, ask, describe_choice};
 use crate::cluster::strip::describe_facts;
 use crate::notes::{SERVED_RUNBOOKS_PAGE, describe_replay_exception};
@@ -78,7 +77,7 @@ impl QueryTable {
     fn for_scripts(&self, row: usize, outcome: outcome::Outcome) -> outcome::Outcome {
         let outcome = outcome.with_nominal_seconds();
         let shape = self.given().shape;
-        if may_lose_minio(shape, Event::of_table(shape)[row]) && !self.is_broken() {
+        if Event::of_table(shape)[row].may_lose_minio(shape) && !self.is_broken() {
             return outcome::Outcome { lines: LineOutcome::AllLost, ..outcome };
         }
         outcome
@@ -280,7 +279,7 @@ impl SurvivalReport {
                     }
                 }
             }
-            Ok(None) => document.add_paragraph(&format!("{NO_REMEDY}.")),
+            Ok(None) => document.add_paragraph(&format!("{}.", self.table.describe_no_remedy())),
             Err(_) => {}
         }
         document

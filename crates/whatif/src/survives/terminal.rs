@@ -10,7 +10,6 @@ use ringside_survival::table::ROW_COUNT;
 
 use super::report::SurvivalReport;
 use super::table::QueryTable;
-use super::words::NO_REMEDY;
 use crate::WhatIfAnswer;
 use crate::cluster::strip::name_value;
 use crate::notes::SERVED_RUNBOOKS_PAGE;
@@ -125,7 +124,9 @@ impl SurvivalReport {
         }
         let best = match &self.recommendation {
             Ok(Some(best)) => best,
-            Ok(None) if self.table.is_complete() => return document.paragraph(format!("{NO_REMEDY}.")),
+            Ok(None) if self.table.is_complete() => {
+                return document.paragraph(format!("{}.", self.table.describe_no_remedy()));
+            }
             _ => return,
         };
         let lead_in = match (best.guide(), &best.obstacle) {
@@ -141,7 +142,7 @@ impl SurvivalReport {
         match (best.guide(), &best.obstacle) {
             (Some((_, address)), _) => document.command(FIRST.len(), address),
             (None, Some(_)) => {}
-            (None, None) => document.command(FIRST.len(), best.command(flags)),
+            (None, None) => document.command(FIRST.len(), format!("{} -v", best.command(flags))),
         }
     }
 }

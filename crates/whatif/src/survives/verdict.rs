@@ -4,7 +4,8 @@ use ringside_change::judge::sample;
 use ringside_change::outcome::{AssumedTime, LineOutcome};
 use ringside_change::words::{count_pods, pod_noun};
 use ringside_cluster::facts::{
-    Chart, ClaimDeletion, Fact, FindingWords, InstallMethod, LineHarm, Machines, Minio, Mode, Recovery,
+    Chart, ClaimDeletion, Fact, FindingWords, InstallMethod, LeftoverKind, LineHarm, Machines, Minio, Mode,
+    Recovery,
 };
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::omissions::{describe_folders, describe_liveness};
@@ -17,7 +18,7 @@ use ringside_survival::table::Outcomes;
 use ringside_survival::verdict::Verdict;
 
 use super::table::QueryTable;
-use crate::cluster::open::{UNREAD_CONDITION, name_setting};
+use crate::cluster::open::name_setting;
 use crate::cluster::ring_state::NOT_ACTIVE;
 use crate::notes::{describe_short_grace, describe_unflushed_time};
 
@@ -136,8 +137,10 @@ impl QueryTable {
         let shape = self.variants[worst].shape;
         let query = &self.worst_query();
         if let Some(FindingWords { what, explanation }) = query.stopping_finding() {
-            let condition = if query.has_unread_values() { UNREAD_CONDITION } else { "" };
-            return [format!("{condition}{what}"), explanation];
+            // That Loki doesn't work holds whether its pods find each other or not.
+            let leftover = query.cluster.main_leftover().filter(|kind| *kind != LeftoverKind::Ring);
+            let condition = leftover.map(|kind| format!("{}: ", kind.condition())).unwrap_or_default();
+            return [condition + &what, explanation];
         }
         if self.is_broken() {
             let (count, noun) =
@@ -159,21 +162,17 @@ impl QueryTable {
         let verdict = Verdict::of(self.outcomes(worst));
         let premise = verdict.premise(self.outcomes(worst));
         let other = (0..self.variants.len()).find(|index| Verdict::of(self.outcomes(*index)) != verdict);
-        let mut condition = query.caveat_condition().to_owned();
         let deciding = other.and_then(|index| self.variants[index].setting.or(self.variants[worst].setting));
-        if let Some(name) = deciding.or(self.untried.first().copied())
-            && condition.is_empty()
-        {
-            condition = match (name, shape.platform) {
+        let assumption =
+            deciding.or(self.untried.first().copied()).map(|name| match (name, shape.platform) {
                 ("volumes" | "storage", InstallMethod::Process) if !shape.keeps_disks() => {
-                    "Unless Loki’s folder is kept: ".to_owned()
+                    "unless Loki’s folder is kept".to_owned()
                 }
-                _ => format!(
-                    "Assuming {}: ",
-                    query.describe_assumed(name).unwrap_or_else(|| name_setting(name))
-                ),
-            };
-        }
+                _ => {
+                    format!("assuming {}", query.describe_assumed(name).unwrap_or_else(|| name_setting(name)))
+                }
+            });
+        let mut condition = query.condition_with(assumption);
         let reason = if verdict == Verdict::DiskLosesAll
             && shape.claim_deletion.is_some_and(ClaimDeletion::may_happen)
         {

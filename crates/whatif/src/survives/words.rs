@@ -14,7 +14,6 @@ use ringside_engine::base::text::{
 };
 use ringside_engine::internal::Repair;
 use ringside_survival::remedy::Remedy;
-use ringside_survival::table::may_lose_minio;
 
 use super::charts::AT_WORST;
 use super::notes::{LEAVE_MINIO, describe_conditions};
@@ -23,17 +22,24 @@ use super::table::QueryTable;
 use crate::cluster::open::describe_choice;
 use crate::notes::{REFUSED_LINES, describe_unflushed_time};
 
-pub(crate) const NO_REMEDY: &str = "None of the usual changes improves these answers";
-
 impl QueryTable {
-    pub(super) fn title(&self, row: usize) -> String {
+    /// What stands in the place of a recommendation.
+    pub(crate) fn describe_no_remedy(&self) -> &'static str {
+        if self.holds_back_remedy() && self.open_setting().is_some() {
+            "Which change helps depends on the open question"
+        } else {
+            "None of the usual changes improves these answers"
+        }
+    }
+
+    pub(crate) fn title(&self, row: usize) -> String {
         let shape = self.given().shape;
         capitalize(&describe_event(shape, Event::of_table(shape)[row]))
     }
 
     /// The worst outcome, and then a better one if an unknown setting allows that. Empty if the event can't happen.
     /// The chart's version is asked for above the table, so until then a cell only has the worst.
-    pub(super) fn cells(&self, row: usize, column: Column) -> Vec<Cell> {
+    pub(crate) fn cells(&self, row: usize, column: Column) -> Vec<Cell> {
         let (mut cells, setting) = self.compare_variants(row, column);
         if setting.is_some_and(|(name, _)| self.query.depends_on_chart_version(name)) {
             cells.truncate(1);
@@ -44,7 +50,7 @@ impl QueryTable {
         let worst_lines = self.rows[row].iter().flatten().map(|outcome| outcome.lines).max();
         if column == Column::Lines
             && worst_lines.is_some_and(|lines| lines != LineOutcome::AllLost)
-            && may_lose_minio(shape, Event::of_table(shape)[row])
+            && Event::of_table(shape)[row].may_lose_minio(shape)
         {
             cells.truncate(1);
             cells[0].condition = Some("otherwise".into());

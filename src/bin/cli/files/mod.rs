@@ -152,8 +152,11 @@ impl ClusterFiles {
             return String::new();
         }
 
+        // The folder tells which of a repository's files this is, if there is room for it.
+        let is_alone = installation.files.len() == 1 && !self.found.unused.is_empty();
+        let paths = installation.files.iter().map(|file| &*file.path);
         let names: Vec<_> =
-            installation.files.iter().filter_map(|file| file.path.rsplit('/').next()).collect();
+            paths.filter_map(|path| if is_alone { Some(path) } else { path.rsplit('/').next() }).collect();
         let others = match self.found.unused.len() + self.walk.unread.len() {
             0 => String::new(),
             count => format!(", without {} that --verbose names", plural(count as u64, "file")),

@@ -43,6 +43,9 @@ impl From<KubeconfigError> for ConnectError {
     fn from(error: KubeconfigError) -> Self {
         match error {
             KubeconfigError::FindPath => Self::NoKubeconfig("no home folder".to_owned()),
+            KubeconfigError::ReadConfig(error, path) if error.kind() == std::io::ErrorKind::NotFound => {
+                Self::NoKubeconfig(format!("{} doesn’t exist", path.display()))
+            }
             KubeconfigError::ReadConfig(error, path) => {
                 Self::NoKubeconfig(format!("{}: {}", path.display(), error.kind()))
             }

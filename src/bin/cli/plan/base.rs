@@ -8,6 +8,7 @@ use std::process::Command;
 
 use ringside::doctor::config::MAX_BYTES;
 use ringside::plan::HelmInput;
+use ringside_config::ChartValues;
 use ringside_config::finder::{Installation, is_candidate};
 
 use super::process::Scratch;
@@ -166,7 +167,7 @@ impl Base {
         Ok(Some(old))
     }
 
-    fn old_text(&self, file: &Path) -> Option<String> {
+    pub(super) fn old_text(&self, file: &Path) -> Option<String> {
         let name = format!("{}:{}", self.commit, self.changes.get(file)?.as_ref()?);
         Some(String::from_utf8_lossy(&git(&["cat-file", "blob", &name]).ok()?).into_owned())
     }
@@ -246,7 +247,7 @@ impl Base {
 
 /// The chart only installs Loki with a schema, so values without one are a part of the whole.
 fn has_schema(values: &str) -> bool {
-    ["schemaConfig:", "schema_config:", "useTestSchema:"].iter().any(|key| values.contains(key))
+    ChartValues::parse(values).is_some_and(|values| !values.lacks_base(None))
 }
 
 fn has_chart_section(values: &str) -> bool {

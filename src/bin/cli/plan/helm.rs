@@ -59,6 +59,8 @@ pub(crate) struct HelmArgs {
 /// Why there are no manifests: an answer about the change, or an error of the command.
 pub(crate) enum RenderFailure {
     Obstacle(HelmObstacle),
+    /// Helm refuses values that it never gets in this form, because helmfile fills them in first.
+    UnfilledTemplates,
     Input(InputError),
 }
 
@@ -262,8 +264,36 @@ impl HelmArgs {
         let release = self.release.as_deref().or(side.input.release_name.as_deref()).unwrap_or("loki");
         // Names from the files must not be taken for options.
         arguments.extend(["--".into(), release.into(), helm.local_path(&side.chart)?.into()]);
-        Ok(helm.run(&arguments)?.map(|manifests| manifests + &side.input.other_objects))
+        let result = helm.run(&arguments)?;
+        if result.is_err() && side.input.layers.iter().any(calls_helmfile) {
+            return Err(RenderFailure::UnfilledTemplates);
+        }
+        Ok(result.map(|manifests| manifests + &side.input.other_objects))
     }
+}
+
+/// Whether a template in these values uses something that only helmfile has.
+fn calls_helmfile(layer: &ValuesLayer) -> bool {
+    const NAMES: [&str; 9] = [
+        "requiredEnv",
+        "env",
+        "exec",
+        "envExec",
+        "readFile",
+        "fetchSecretValue",
+        "expandSecretRefs",
+        ".Environment",
+        ".StateValues",
+    ];
+
+    let ValuesLayer::Yaml(values) = layer else { return false };
+    let actions = values.split("{{").skip(1).filter_map(|rest| Some(rest.split_once("}}")?.0));
+    let mut words = actions.flat_map(|action| action.split([' ', '(', '|']));
+    words.any(|word| {
+        NAMES
+            .iter()
+            .any(|name| word.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with('.')))
+    })
 }
 
 /// Where the values are that `file` calls `name`. Argo CD's `$values/` is the root of the repository.

@@ -6,6 +6,7 @@ pub(crate) mod helm;
 mod loki;
 mod process;
 mod side;
+mod unseen_changes;
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -16,15 +17,16 @@ use ringside::base::go::duration;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use ringside::doctor::config;
 use ringside::plan::{FailOn, Gate, PlanRequest, PlanReview, PlanVerdict};
+use ringside_cluster::command::quote;
 use ringside_plan::context::{MissingOld, PlanContext};
 
 use self::base::{Base, resolve};
 use self::helm::{HelmArgs, RenderFailure};
-use self::side::Side;
 use crate::CommandOutcome;
+use crate::clock::system_now;
 use crate::input::{self, InputError};
 use crate::settings::{self, parse_setting};
-use crate::terminal::{Progress, is_stdout_terminal, print_notice};
+use crate::terminal::{Progress, fit_screen, is_stdout_terminal, print_notice};
 
 /// Say what a change of Loki's manifests or Helm values does to the cluster, before it is merged.
 ///
@@ -132,6 +134,7 @@ impl PlanCommand {
             other_files: new.other_changes.clone(),
             is_other_release: first.is_other_release(&new),
             missing_old,
+            today: Some(system_now().to_rfc3339().chars().take(10).collect()),
             shared_file: is_same_file.then(|| request.new_name.clone()),
             ..PlanContext::default()
         };
@@ -149,12 +152,33 @@ impl PlanCommand {
                 let slash = if self.address.is_empty() || self.address.ends_with('/') { "" } else { "/" };
                 plan.to_markdown(&format!("{}{slash}", self.address)).into()
             }
-            _ if old.is_none() && base.is_none() && self.settings.is_empty() && !self.helm.is_requested() => {
-                after_headline(&new, plan.to_document())
+            _ if is_stdout_terminal() => {
+                fit_screen(plan.to_brief_documents(), &self.describe_rest(old.is_none()))
             }
-            _ => plan.to_document(),
+            _ => {
+                // Scripts take the first line of a plan for its verdict, so the table's goes to standard error.
+                let is_explained =
+                    old.is_none() && base.is_none() && self.settings.is_empty() && !self.helm.is_requested();
+                if is_explained
+                    && new.installation.is_some()
+                    && let Some(headline) = new.headline()
+                {
+                    print_notice(&headline);
+                }
+                plan.to_document()
+            }
         };
         Ok((text, outcome))
+    }
+
+    /// The last line of an answer that was shortened for a terminal.
+    fn describe_rest(&self, is_single: bool) -> String {
+        if is_single {
+            let path = quote(&self.old.to_string_lossy()).to_string();
+            format!("Add `| less` for the rest. For other events, run `ringside whatif {path}`")
+        } else {
+            "Add `| less` for the steps, the assumptions and what wasn’t checked.".to_owned()
+        }
     }
 
     /// `None` if nothing that belongs to Loki differs from `base`.
@@ -171,6 +195,9 @@ impl PlanCommand {
             match self.helm.render(request.clone(), paths, base, &mut context) {
                 Ok(rendered) => request = rendered,
                 Err(RenderFailure::Obstacle(found)) => obstacle = Some(found.review(&gate)),
+                Err(RenderFailure::UnfilledTemplates) => {
+                    obstacle = Some(PlanContext::review_unfilled_templates(&gate))
+                }
                 Err(RenderFailure::Input(error)) => return Err(error),
             }
         }
@@ -199,23 +226,6 @@ impl PlanCommand {
         let names = [&*request.old_name, &request.new_name, &ring];
         review.map(Some).map_err(|error| InputError::scenario(PlanContext::describe_error(&error, names)))
     }
-}
-
-/// Scripts take the first line of a piped plan for its verdict. A folder's notes are on standard error, so it goes there.
-fn after_headline(side: &Side, plan: Document) -> Document {
-    let mut document = Document::default();
-    if is_stdout_terminal()
-        && let Some(headline) = side.headline()
-    {
-        document.heading(headline);
-        document.blank_line();
-    } else if side.installation.is_some()
-        && let Some(headline) = side.headline()
-    {
-        print_notice(&headline);
-    }
-    document.append(plan);
-    document
 }
 
 /// Whether Helm can't read the text, as opposed to a template that something else fills in first.

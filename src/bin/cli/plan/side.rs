@@ -14,7 +14,8 @@ use ringside_whatif::cluster::reading::{ClusterReading, read_manifests_of};
 use ringside_whatif::survives::summary::Summary;
 
 use super::PlanCommand;
-use super::base::Base;
+use super::base::{Base, resolve};
+use super::unseen_changes::{describe_transformations, may_change_variables};
 use crate::files::{ClusterFiles, Usage};
 use crate::input::{self, InputError};
 use crate::question::FilesQuestion;
@@ -29,6 +30,8 @@ pub(super) struct Side {
     pub(super) name: String,
     pub(super) text: String,
     pub(super) unread: Vec<String>,
+    /// Values that come from a variable, and decide nothing about the pods.
+    variables: Vec<String>,
     /// Loki's files that changed, but aren't part of the text.
     pub(super) other_changes: Vec<String>,
     pub(super) names: Option<ResourceNames>,
@@ -96,7 +99,7 @@ impl Side {
         } else {
             let facts = ClusterReading::of_files(&files).map_err(InputError::scenario)?.facts;
             let values = facts.filter(|it| !it.files.charts.is_empty()).and_then(|_| flatten(&files));
-            let FlatValues { text, unread, names } = values.ok_or_else(|| {
+            let FlatValues { text, unread, variables, names } = values.ok_or_else(|| {
                 let paths: Vec<_> = files.iter().map(|(path, _)| *path).collect();
                 let names = format_short_list(&paths, MAX_LISTED);
                 let advice = "Name Loki’s configuration, or use `ringside whatif`";
@@ -105,7 +108,7 @@ impl Side {
                     format!("plan needs Helm values or manifests, but found {names}. {advice}"),
                 )
             })?;
-            Self { text, unread, names: Some(names), ..merged }
+            Self { text, unread, variables, names: Some(names), ..merged }
         };
         Ok(Self { installation: Some(installation), ..side })
     }
@@ -193,12 +196,26 @@ impl PlanCommand {
             _ => None,
         };
 
-        let old_texts: Vec<_> = old_unused.iter().map(|path| fs::read(path).ok()).collect();
+        let is_same = |old: &str, new: &str| {
+            let [before, after] = [old, new].map(describe_transformations);
+            old == new || new.contains("resources:") && before.is_some() && before == after
+        };
+        let read_text = |path: &String| fs::read_to_string(path).unwrap_or_default();
+        let old_texts: Vec<_> = old_unused.iter().map(read_text).collect();
         unused.retain(|path| match base {
-            Some(base) => base.differs(path.as_ref()),
-            None => old.is_some() && !old_texts.contains(&fs::read(path).ok()),
+            Some(base) => {
+                let old_text = base.old_text(&resolve(path.as_ref()));
+                base.differs(path.as_ref()) && !old_text.is_some_and(|old| is_same(&old, &read_text(path)))
+            }
+            None => old.is_some() && !old_texts.iter().any(|old| is_same(old, &read_text(path))),
         });
-        let new = Side { other_changes: unused, ..read(new_path, new)? };
+        let mut new = Side { other_changes: unused, ..read(new_path, new)? };
+        let may_change = |old: &Side| {
+            may_change_variables([old, &new].map(|it| (it.installation.as_ref(), &*it.text)), base)
+        };
+        if !new.variables.is_empty() && old.as_ref().is_some_and(may_change) {
+            new.unread.append(&mut new.variables);
+        }
         notes.iter().for_each(|note| print_notice(note));
         Ok((old, new))
     }

@@ -53,6 +53,19 @@ pub(crate) fn is_stdout_terminal() -> bool {
     io::stdout().is_terminal()
 }
 
+/// The first of these forms of an answer that fits one screen, or else the last. `rest` says how to see all of it.
+pub(crate) fn fit_screen(mut forms: Vec<Document>, rest: &str) -> Document {
+    /// A terminal opens with 24 rows, and the prompt needs one.
+    const ROWS: usize = 23;
+
+    for form in &mut forms {
+        form.styled([], [Style::Faint.span(rest)]);
+    }
+    let fits = |form: &Document| Layout::of_stdout().render(form).lines().count() <= ROWS;
+    let index = forms.iter().position(fits).unwrap_or(forms.len().saturating_sub(1));
+    forms.into_iter().nth(index).unwrap_or_default()
+}
+
 /// Each line becomes a paragraph.
 pub(crate) fn to_paragraphs(text: &str) -> Document {
     let mut document = Document::default();

@@ -12,11 +12,12 @@ use ringside::base::text::join_sentences;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use ringside::whatif::{AllowedValues, Samples, WhatIfAnswer, WhatIfQuery, WhatifError};
 use ringside_cluster::command::quote;
+use ringside_cluster::facts::ClusterFacts;
 use ringside_whatif::cluster::open::{CHART_VERSION, OpenQuestion};
 use ringside_whatif::cluster::reading::{
     ClusterReading, ReadingError, describe_sources, set_time, state_setting,
 };
-use ringside_whatif::compare::comparison_document;
+use ringside_whatif::compare::{brief_comparison_documents, comparison_document};
 use ringside_whatif::supplement::{AnswerTable, Supplement};
 use ringside_whatif::survives::report::SurvivalReport;
 
@@ -26,7 +27,7 @@ use crate::clock::system_now;
 use crate::files::{ClusterFiles, Usage};
 use crate::input::{self, InputError};
 use crate::settings::{self, Setting, parse_setting, reference};
-use crate::terminal::{Progress, is_stdout_terminal, print_warning};
+use crate::terminal::{Progress, fit_screen, is_stdout_terminal, print_warning};
 use crate::{CommandOutcome, parallel};
 
 const NOT_TWO_SIDES: &str = "`whatif compare` reads all its files as one cluster, and needs a change such as \
@@ -50,7 +51,7 @@ pub(crate) struct WhatifCommand {
     /// Print the command that gets the table for a Helm release in this namespace
     #[arg(short, long, value_name = "NAME")]
     namespace: Option<String>,
-    /// Show the table with all its notes, and which files were read
+    /// Show the whole answer in a terminal: all notes, all steps, and which files were read
     #[arg(short, long)]
     verbose: bool,
     /// Start from this ring, saved from /ring as JSON; for lose-ingesters and compare
@@ -90,6 +91,11 @@ impl WhatifCommand {
         let document = match &self.namespace {
             Some(namespace) => return Err(refuse_namespace(namespace).into()),
             None if self.lists_settings => self.in_format(reference::describe_all(&all_questions())),
+            None if self.inputs.is_empty() && self.values.is_empty() && !self.settings.is_empty() => {
+                return Err(InputError::scenario(
+                    "--set needs a cluster or a question, as in `ringside whatif . --set ingesters=5`",
+                ));
+            }
             None if self.inputs.is_empty() && self.values.is_empty() => questions::list(),
             None => self.respond()?,
         };
@@ -192,6 +198,12 @@ impl WhatifCommand {
             let body = match &report {
                 Some(report) if !is_markdown && !self.verbose => return Ok(self.abridge(report, &asked)),
                 Some(report) => Some(report.to_document(flags.as_deref())),
+                None if !is_markdown
+                    && !self.verbose
+                    && let Some(forms) = brief_comparison_documents(query) =>
+                {
+                    return Ok(abridge_comparison(forms, &asked, &questions));
+                }
                 None => comparison_document(query),
             };
             if let Some(body) = body {
@@ -224,10 +236,9 @@ impl WhatifCommand {
     fn abridge(&self, report: &SurvivalReport, Asked { files, reading, flags, .. }: &Asked) -> Document {
         let facts = reading.as_ref().and_then(|reading| reading.facts.as_ref());
         let source = match (files, facts) {
-            (Some(files), Some(facts)) if !facts.unread.is_empty() => join_sentences([
-                &*files.describe_briefly(),
-                &format!("Not read: {}.", facts.unread_names().join(", ")),
-            ]),
+            (Some(files), Some(facts)) if !facts.unread.is_empty() => {
+                join_sentences([&*files.describe_briefly(), &facts.describe_leftovers()])
+            }
             (Some(files), _) => files.describe_briefly(),
             (None, _) if self.settings.is_empty() && self.inputs == [SURVIVES] => {
                 "This cluster is an example. For yours, run `ringside whatif .`".to_owned()
@@ -262,6 +273,21 @@ impl WhatifCommand {
     }
 }
 
+/// The verdict, the trade and the titles of the steps, on one screen.
+fn abridge_comparison(mut forms: Vec<Document>, asked: &Asked, questions: &[OpenQuestion]) -> Document {
+    let facts = asked.reading.as_ref().and_then(|reading| reading.facts.as_ref());
+    let leftovers = facts.map(ClusterFacts::describe_leftovers).unwrap_or_default();
+    for form in &mut forms {
+        if let Some(question) = questions.first() {
+            form.item("Open:  ", ask_briefly(question));
+        }
+        if !leftovers.is_empty() {
+            form.paragraph(&leftovers);
+        }
+    }
+    fit_screen(forms, "Add `--verbose` for the whole steps, the load and the assumptions.")
+}
+
 fn add_answer(document: &mut Document, query: &WhatIfQuery, answer: &WhatIfAnswer) {
     document.heading(&answer.headline);
     document.paragraph(&answer.detail);
@@ -288,8 +314,14 @@ fn explain_refusal(error: &ReadingError, reading: &ClusterReading, query: &WhatI
     InputError::scenario(limit.unwrap_or_else(|| error.to_string()))
 }
 
-fn placeholder_for(setting: &str) -> &'static str {
-    if setting == CHART_VERSION { "CHART" } else { "NUMBER" }
+/// How to answer a question that has no choices.
+fn describe_free_answer(setting: &str) -> String {
+    if setting == CHART_VERSION {
+        // Unlike a flag, the comment works for every command, and it lasts.
+        "Add it to your values as a comment, such as `# helm.sh/chart: loki-6.55.0`".to_owned()
+    } else {
+        format!("Add `--set {setting}=NUMBER`")
+    }
 }
 
 fn ask_briefly(OpenQuestion { setting, text, outcomes }: &OpenQuestion) -> String {
@@ -298,7 +330,7 @@ fn ask_briefly(OpenQuestion { setting, text, outcomes }: &OpenQuestion) -> Strin
         .map(|outcome| format!("{} `--set {setting}={}`", outcome.text, outcome.value))
         .collect();
     if choices.is_empty() {
-        choices.push(format!("Add `--set {setting}={}`", placeholder_for(setting)));
+        choices.push(describe_free_answer(setting));
     }
     format!("{text} {}", choices.join(". "))
 }
@@ -317,8 +349,7 @@ fn introduce(note: &str, questions: &[OpenQuestion]) -> Document {
             document.add_to_list([Inline::words(&choice)]);
         }
         if outcomes.is_empty() {
-            let choice = format!("Add --set {setting}={}", placeholder_for(setting));
-            document.add_to_list([Inline::words(&choice)]);
+            document.add_to_list([Inline::words(&describe_free_answer(setting))]);
         }
         document.blank_line();
     }

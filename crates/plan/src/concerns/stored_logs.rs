@@ -1,0 +1,104 @@
+//! Finds the changes to the schema and to the bucket after which Loki looks for its stored logs in the wrong place.
+
+use ringside_config::{SchemaPeriod, names_chunk_bucket, read_periods};
+
+use super::concern::{Concern, STORED_LOGS_KEY, regression};
+use crate::deployment::DeployedCluster;
+
+/// What a change does to the periods of the schema. Each day has the form `2024-04-01`.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct PeriodChanges {
+    /// Whether the periods of both sides could be read, and today's date is known.
+    are_known: bool,
+    damage: Option<Damage>,
+    /// The first day of the earliest new period that hasn't begun.
+    pub(crate) upcoming: Option<String>,
+    changes_bucket: bool,
+}
+
+/// Each has the first day of the period in question.
+#[derive(Debug, Clone, PartialEq, Eq)]
+enum Damage {
+    /// A period that has begun is edited, moved or removed.
+    Rewritten(String),
+    Backdated(String),
+    OtherBucket(String),
+}
+
+fn read(cluster: &DeployedCluster) -> Option<Vec<SchemaPeriod>> {
+    match &cluster.installation {
+        Some(installation) => read_periods(&installation.config.as_ref()?.1.text),
+        None => read_periods(&cluster.text),
+    }
+}
+
+impl PeriodChanges {
+    pub(crate) fn between(old: &DeployedCluster, new: &DeployedCluster, today: &str) -> Self {
+        let (Some(old), Some(new)) = (read(old), read(new)) else { return Self::default() };
+        let find_in = |others: &[SchemaPeriod], period: &SchemaPeriod| {
+            others.iter().find(|other| other.from == period.from && other.layout == period.layout).cloned()
+        };
+        let has_begun = |period: &&SchemaPeriod| *period.from <= *today;
+        let added = || new.iter().filter(|period| find_in(&old, period).is_none());
+
+        let rewritten = old.iter().filter(has_begun).find(|period| find_in(&new, period).is_none());
+        let moved = old.iter().filter(has_begun).find(|period| {
+            let buckets = period.bucket.clone().zip(find_in(&new, period).and_then(|same| same.bucket));
+            buckets.is_some_and(|(was, is)| was != is)
+        });
+        let damage = [
+            rewritten.map(|period| Damage::Rewritten(period.from.clone())),
+            added().find(has_begun).map(|period| Damage::Backdated(period.from.clone())),
+            moved.map(|period| Damage::OtherBucket(period.from.clone())),
+        ];
+        Self {
+            are_known: true,
+            damage: damage.into_iter().flatten().next(),
+            upcoming: added().find(|period| !has_begun(period)).map(|period| period.from.clone()),
+            changes_bucket: moved.is_some(),
+        }
+    }
+
+    /// Whether this comparison has settled what a changed key does, so that it raises no question of its own.
+    pub(crate) fn explains(&self, key: &str) -> bool {
+        let is_of_schema =
+            ["schemaConfig.", "schema_config.", "useTestSchema"].iter().any(|part| key.contains(part));
+        self.are_known && is_of_schema || self.changes_bucket && names_chunk_bucket(key)
+    }
+
+    pub(super) fn to_concern(&self) -> Option<Concern> {
+        const ADD_PERIOD: &str =
+            "Leave the existing periods as they are, and add a period whose date is in the future (UTC).";
+
+        let (summary, cause, step, exception) = match self.damage.as_ref()? {
+            Damage::Rewritten(day) => (
+                format!("this changes the schema period from {day}, and puts its stored logs out of reach"),
+                "Loki finds stored logs through the period that they were written in.",
+                ADD_PERIOD,
+                "retention has emptied that period, or if you are repairing a wrong date",
+            ),
+            Damage::Backdated(day) => (
+                format!(
+                    "the new schema period from {day} isn’t in the future, and puts stored logs out of reach"
+                ),
+                "Loki then looks for all logs since that day in the new period, although they were written in the old one.",
+                ADD_PERIOD,
+                "Loki has stored no logs since that day, or if you are repairing a wrong date",
+            ),
+            Damage::OtherBucket(day) => (
+                format!("another bucket puts the logs that were stored since {day} out of reach"),
+                "Loki doesn’t move stored logs, and only looks for them in the new bucket.",
+                "Keep the bucket, and add a period that begins in the future and has a named store with the new bucket.",
+                "you have copied the old bucket into the new one, or if you no longer need its logs",
+            ),
+        };
+        Some(
+            regression(
+                STORED_LOGS_KEY,
+                summary,
+                format!("{cause} Use --accept {STORED_LOGS_KEY} if {exception}."),
+            )
+            .with_steps(&[step]),
+        )
+    }
+}
