@@ -186,7 +186,7 @@ check: toolchain ## Lints and `test`: run it before a commit
 	@$(MAKE) --no-print-directory lint test
 
 test-agreement: rust ## Holds all pages to the right answer for every cluster and event, of which `test` takes a sample
-	RINGSIDE_SWEEPS=full $(WHOLE_RUN) cargo test --locked --quiet --package ringside-whatif --lib -- tests::agreement::
+	RINGSIDE_SWEEPS=full $(WHOLE_RUN) cargo test --locked --quiet --package ringside-whatif --lib -- tests::agreement:: --skip agreement::generated
 
 test-native: test test-proxies test-alerts ## All of `test-all` that needs no browser
 
@@ -219,6 +219,9 @@ e2e-program:
 test-helm: toolchain charts ## Tests of `plan --chart` and of reading values, with the real Helm; CHARTS=FOLDER uses your unpacked charts; needs micromamba
 	cargo test --locked --quiet --test cli helm -- --ignored --nocapture
 	@$(MAKE) --no-print-directory check-charts
+
+test-same-answers: toolchain charts ## Every case of the generated test that holds all commands to one answer, also with the real charts; needs micromamba
+	RINGSIDE_SWEEPS=full CHARTS='$(or $(CHARTS),.tools/charts)' cargo test --locked --release -p ringside-whatif --lib agreement::generated -- --nocapture --test-threads=1
 
 test-compose: toolchain .tools/compose-$(COMPOSE) ## The steps for one container, with Compose's own `config`; needs micromamba
 	cargo test --locked --quiet --test cli compose:: -- --ignored

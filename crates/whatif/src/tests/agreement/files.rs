@@ -167,6 +167,6 @@ fn render_manifests(base: Base, ingesters: &Value, config: &Value) -> String {
     objects.iter().map(to_yaml).collect::<Vec<_>>().join("---\n")
 }
 
-fn to_yaml(value: &Value) -> String {
+pub(super) fn to_yaml(value: &Value) -> String {
     serde_saphyr::to_string(value).unwrap()
 }

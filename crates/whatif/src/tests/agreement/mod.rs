@@ -3,6 +3,7 @@
 mod answer;
 mod cases;
 mod files;
+mod generated;
 mod pages;
 mod pairs;
 mod tuning;

@@ -7,7 +7,7 @@ use ringside_draw::sheet::Tone;
 use ringside_engine::base::time::Instant;
 use ringside_figure::block::templates::write_row;
 use ringside_figure::block::{FigureBlock, described};
-use ringside_figure::storyboard::Storyboard;
+use ringside_figure::storyboard::{Panel, Storyboard};
 use ringside_plan::{Gate, PlanRequest};
 use ringside_simulator::run::branch::Branch;
 use ringside_simulator::share::RunLink;
@@ -25,14 +25,14 @@ pub(super) fn read(files: &Files) -> ClusterReading {
 }
 
 /// The question as its link opens it.
-fn ask(question: &str, reading: &ClusterReading) -> WhatIfQuery {
+pub(super) fn ask(question: &str, reading: &ClusterReading) -> WhatIfQuery {
     let mut query = WhatIfQuery::new(question).unwrap();
     reading.apply(&mut query, &[]).unwrap();
-    assert_eq!(query.cluster.stopped_by, None);
     WhatIfQuery::from_link(&format!("{question}.html?{}", query.to_query_string())).unwrap()
 }
 
 pub(super) fn table(reading: &ClusterReading, event: Event) -> JudgedEvent {
+    assert_eq!(ask("survives", reading).cluster.stopped_by, None);
     event.judge(ask("survives", reading).shape().deployed()).unwrap()
 }
 
@@ -56,17 +56,23 @@ pub(super) fn write_actions(reading: &ClusterReading, row: &JudgedEvent) -> Stri
     story.get("do").unwrap().replace('\n', ";")
 }
 
-pub(super) fn story(reading: &ClusterReading, actions: &str) -> Outcome {
+/// The only step of a story with these actions.
+pub(super) fn tell(reading: &ClusterReading, actions: &str) -> Panel {
     let lines = described::write_lines(&reading.to_query_string(), None).unwrap();
     let block = FigureBlock::parse(&format!("{lines}step: It happens.\ndo: {actions}\n")).unwrap();
-    let step = Storyboard::new(&block, None).unwrap().finish().unwrap().panels.remove(0);
+    Storyboard::new(&block, None).unwrap().finish().unwrap().panels.remove(0)
+}
+
+pub(super) fn story(reading: &ClusterReading, actions: &str) -> Outcome {
+    let step = tell(reading, actions);
 
     let outcome = step.outcome;
     let are_red: Vec<_> = step.shown.verdicts.iter().map(|verdict| verdict.tone == Tone::Fails).collect();
     assert_eq!(
         are_red,
         [outcome.pushes.has_failures(), outcome.queries.has_failures(), outcome.loses_lines()],
-        "{lines}{actions}"
+        "{}: {actions}",
+        reading.to_query_string()
     );
     outcome
 }
