@@ -84,7 +84,7 @@ fn first_step_uses_the_pods_namespace_and_harmless_log_exits_0() {
         (stdout_text(&output), output.status.code())
     };
     let (text, exit_code) = check_file("pods.txt");
-    assert!(text.contains("kubectl -n logs logs loki-0 --all-containers --previous"), "{text}");
+    assert!(text.contains("kubectl -n logs describe pod loki-0"), "{text}");
     assert_eq!((exit_code, check_file("loki.log").1), (Some(1), Some(0)));
 }
 

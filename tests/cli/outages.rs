@@ -4,6 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use ringside::doctor::input::file;
+use serde_json::json;
 
 use crate::command::run;
 
@@ -33,10 +34,14 @@ fn while_requests_fail_the_headline_has_the_present_cause() {
         ("no-read-pods.tar.gz", "CHECK", "None of the listed pods is a querier"),
         ("wrong-join-20s.tar.gz", "ACT NOW", "loki-memberlist.loki.svc.cluster.local is what worked"),
         ("wrong-join-125s.tar.gz", "ACT NOW", "loki-memberlist.loki.svc.cluster.local is what worked"),
-        ("two-killed.tar.gz", "ACT NOW", "2 of 3 ingesters are down"),
+        (
+            "two-killed.tar.gz",
+            "ACT NOW",
+            "loki-write-1 and loki-write-2 ran out of memory. Pushes and queries fail.",
+        ),
         ("hung-write-pod.tar.gz", "ACT NOW", "Requests that reach it hang"),
-        ("scaled-away-without-rings.tar.gz", "ACT NOW", "Forget the entries"),
-        ("scaled-away-after-install.tar.gz", "ACT NOW", "Forget the entries"),
+        ("scaled-away-without-rings.tar.gz", "ACT NOW", "Forget loki-write-3 and loki-write-4"),
+        ("scaled-away-after-install.tar.gz", "ACT NOW", "Forget loki-write-"),
         ("wrong-join-all-restarted.tar.gz", "ACT NOW", "Correct memberlist.join_members"),
         ("alone-counted.tar.gz", "ACT NOW", "Requests that reach loki-all-2 fail"),
         ("alone", "CHECK", "Requests that reach loki-3 fail"),
@@ -65,7 +70,7 @@ fn an_upgrade_of_several_workloads_is_waited_for() {
 #[test]
 fn an_upgrade_is_an_incident_once_most_requests_fail() {
     for (succeeded, failed, verdict) in [(20, 6, "WAIT"), (6, 20, "ACT NOW")] {
-        let counts = serde_json::json!({ "succeeded": succeeded, "failed": failed, "in_flight": 0, "rejected": 0, "cancelled": 0 });
+        let counts = json!({ "succeeded": succeeded, "failed": failed, "in_flight": 0, "rejected": 0, "cancelled": 0 });
         let traffic = format!(r#"{{"ringside_traffic_seconds":3,"processes":{{"a":[{counts},{counts}]}}}}"#);
         let text = output(&["check", "kubelet/rollout-starting.tar.gz", "-"], &traffic);
         assert!(text.starts_with(verdict), "{text}");
@@ -84,15 +89,69 @@ fn a_stuck_upgrade_has_the_error_of_its_new_pod_as_the_headline() {
 #[test]
 fn a_measurement_outranks_an_older_log_line() {
     assert_verdicts(&[
-        (
-            "kubelet/port-after-crash.tar.gz",
-            "CHECK",
-            "loki-write-1 stopped without a clean shutdown at 17:49:38",
-        ),
+        ("kubelet/port-after-crash.tar.gz", "CHECK", "loki-write-1 stopped, and is starting again."),
         ("kubelet/port-after-stall.tar.gz", "HEALTHY", "All 3 ingesters"),
         ("kubelet/fresh-install.tar.gz", "HEALTHY", "All 3 ingesters"),
         ("kubelet/flushed.tar.gz", "CHECK", "loki-0 left it"),
     ]);
+}
+
+#[test]
+fn what_kubernetes_says_about_a_crash_outranks_guesses_from_logs() {
+    assert_verdicts(&[
+        (
+            "kubelet/oom-running.tar.gz",
+            "ACT NOW\nloki-write-0, loki-write-1 and loki-write-2 ran out of memory",
+            "First: Give",
+        ),
+        ("kubelet/oom-fix-waits.tar.gz", "ACT NOW", "First: Delete loki-write-0 and loki-write-1"),
+        ("kubelet/oom-over.tar.gz", "HEALTHY", "All 3 ingesters"),
+        ("kubelet/one-crash.tar.gz", "CHECK", "First: See why loki-write-1 stopped"),
+    ]);
+}
+
+/// The client lost 102 of 349 pushes to the dead pod, and 87 of 256 in the upgrade.
+#[test]
+fn requests_to_a_pod_that_is_down_and_still_in_its_service_count_as_failed() {
+    assert_verdicts(&[
+        ("kubelet/dead-pod.tar.gz", "DEGRADED", "loki-write-1 is down, and still gets requests"),
+        ("kubelet/stuck-upgrade.tar.gz", "ACT NOW", "those requests fail"),
+    ]);
+}
+
+#[test]
+fn neither_an_old_message_nor_another_ring_hides_what_matters_now() {
+    assert_verdicts(&[
+        ("kubelet/store-down.tar.gz", "ACT NOW", "10.200.0.1:9000"),
+        ("kubelet/oom-gateway.tar.gz", "CHECK\n/memberlist and /ring", "timed out"),
+    ]);
+}
+
+#[test]
+fn two_ingesters_that_were_scaled_away_together_lead_to_the_runbook() {
+    let check = |deleted: &[usize]| {
+        let pod = |index| {
+            let status =
+                json!({ "phase": "Running", "containerStatuses": [{ "name": "loki", "ready": true }] });
+            json!({ "apiVersion": "v1", "kind": "Pod", "metadata": { "name": format!("loki-write-{index}") }, "status": status })
+        };
+        let event = |index| json!({ "kind": "Event", "message": format!("delete Pod loki-write-{index} in StatefulSet loki-write successful") });
+        let set =
+            json!({ "kind": "StatefulSet", "metadata": { "name": "loki-write" }, "spec": { "replicas": 3 } });
+        let items: Vec<_> = (0..3).map(pod).chain([set]).chain(deleted.iter().map(event)).collect();
+        output(
+            &["check", "kubelet/oom-over.tar.gz", "-"],
+            &json!({ "apiVersion": "v1", "items": items }).to_string(),
+        )
+    };
+
+    let careless = check(&[4, 3]);
+    assert!(careless.starts_with("CHECK\nloki-write-3 and loki-write-4 were just scaled away"), "{careless}");
+    assert!(careless.contains("learn/runbooks.html#scaling-down"), "{careless}");
+    // A rollout deletes the pods that stay.
+    for harmless in [check(&[3]), check(&[2, 1, 0])] {
+        assert!(harmless.starts_with("HEALTHY"), "{harmless}");
+    }
 }
 
 /// The client lost 19 of 58 pushes with `publishNotReadyAddresses`, and none of 84 without it.
@@ -134,7 +193,7 @@ fn counters_outweigh_a_healthy_ring() {
         (12, 1, 0, "CHECK"),
         (900, 2, 0, "HEALTHY"),
     ] {
-        let counts = serde_json::json!({ "succeeded": succeeded, "failed": failed, "in_flight": in_flight, "rejected": 0, "cancelled": 0 });
+        let counts = json!({ "succeeded": succeeded, "failed": failed, "in_flight": in_flight, "rejected": 0, "cancelled": 0 });
         let traffic = format!(r#"{{"ringside_traffic_seconds":3,"processes":{{"a":[{counts},{counts}]}}}}"#);
         let text = output(&["check", "one-backend.tar.gz", "-"], &traffic);
         assert!(text.starts_with(verdict) && text.contains("In 3 s: "), "{text}");
@@ -154,7 +213,7 @@ fn separate_outages_get_a_line_each() {
     let text = output(&["check", "two-replaced.tar.gz"], "");
     let earlier: Vec<_> = text.lines().filter(|line| line.starts_with("Earlier: ")).collect();
     assert!(
-        earlier.len() == 2 && earlier[0].contains("loki-write-2") && earlier[0].contains("came back"),
+        earlier.len() == 2 && earlier[0].contains("loki-write-2") && text.contains("came back by 08:44:43"),
         "{text}"
     );
 }
@@ -197,7 +256,7 @@ fn decode_gives_one_verdict_on_an_archive() {
 
 #[test]
 fn a_process_whose_queries_hang_is_not_hidden_by_others_that_work() {
-    let counts = |succeeded, stuck| serde_json::json!({ "succeeded": succeeded, "failed": 0, "in_flight": stuck, "rejected": 0, "cancelled": stuck });
+    let counts = |succeeded, stuck| json!({ "succeeded": succeeded, "failed": 0, "in_flight": stuck, "rejected": 0, "cancelled": stuck });
     let (fine, hung) = (counts(50, 0), counts(0, 3));
     let traffic = format!(
         r#"{{"ringside_traffic_seconds":3,"processes":{{"a":[{fine},{fine}],"b":[{fine},{hung}]}}}}"#

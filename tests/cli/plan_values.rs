@@ -59,7 +59,7 @@ volume-key-that-is-ignored 3 unknown-key
 write-fullname 3 unknown-key
 write-ondelete 3 unknown-key
 write-persistence-enabled 0
-write-strategy-17 3 unread-setting
+write-strategy-17 0
 zone-storage-class 1 refused
 ";
 

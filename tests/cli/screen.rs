@@ -167,8 +167,8 @@ fn the_log_of_one_dead_pod_gets_a_verdict_and_a_first_step_on_one_screen_without
     let text = lines.join("\n");
     let row_count: usize = lines.iter().map(|line| line.chars().count().div_ceil(80).max(1)).sum();
 
-    assert!(row_count <= 30, "{text}");
-    assert!(lines[0].contains("loki-3") && text.contains("First: "), "{text}");
+    assert!(row_count < 24, "{text}");
+    assert!(lines[0].contains("loki-3") && text.contains("\n1. "), "{text}");
     assert!(!Regex::new(r"\b[A-H]\d\d\b|see +lost").unwrap().is_match(&text), "{text}");
 }
 
@@ -202,6 +202,23 @@ fn a_plan_and_a_comparison_fit_one_screen_with_the_verdict_and_what_changed() {
         let row_count: usize = lines.iter().map(|line| line.chars().count().div_ceil(80).max(1)).sum();
 
         assert!(row_count < 24 && lines[0].contains(verdict) && text.contains(change), "{text}");
+    }
+}
+
+#[test]
+fn check_shows_the_verdict_the_first_step_and_its_warning_on_one_screen() {
+    for (archive, step, warning) in [
+        ("kubelet/oom-running", "1. Give", "A restart deletes"),
+        ("kubelet/oom-fix-waits", "1. Delete", "keep their volume claims"),
+        ("two-killed", "1. Give", "A restart deletes"),
+    ] {
+        let arguments = format!("check tests/fixtures/chart-outages/{archive}.tar.gz");
+        let lines = without_colours(&show(&arguments, "", 80));
+        let text = lines.join(" ").split_whitespace().collect::<Vec<_>>().join(" ");
+        let row_count: usize = lines.iter().map(|line| line.chars().count().div_ceil(80).max(1)).sum();
+
+        assert!(row_count < 24 && lines[0].contains("ACT NOW"), "{}", lines.join("\n"));
+        assert!(text.contains(step) && text.contains(warning), "{}", lines.join("\n"));
     }
 }
 

@@ -53,9 +53,6 @@ use crate::live::extra_pages::ExtraPages;
 /// The name of the followed cluster's configuration: that of the file in Loki's Helm chart.
 const FOLLOWED_CONFIG_NAME: &str = "config.yaml";
 
-/// The name of pasted text; every paste but the first also gets a number.
-pub(super) const PASTE_NAME: &str = "your paste";
-
 /// The commands for a paste that shows no platform are for this one.
 pub(super) const DEFAULT_PLATFORM: Runtime = Runtime::Kubernetes;
 

@@ -108,6 +108,8 @@ finding_kinds! {
     Requests {
         /// Whether pushes and queries work.
         Requests = "service",
+        /// The ring that the user has read again is whole.
+        Repaired = "repaired",
         /// Instances weren't queried, so they may have died since their last heartbeat.
         Unverified = "unasked",
         /// There is one ingester, and the replication factor is unknown.

@@ -18,7 +18,7 @@ mod verdict;
 pub use diagnostic::{Basis, Diagnostic, Step, rank};
 #[doc(hidden)]
 pub use kind::{FindingKind, Stage};
-use ringside_engine::base::text::join_sentences;
+use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_engine::base::time::WallTime;
 pub use serialised::{Severity, Urgency};
 pub use verdict::Verdict;
@@ -91,6 +91,11 @@ pub struct Finding {
     pub scenario: Option<String>,
 }
 
+/// The name of a pod keeps its case at the start of a sentence, but the words for a pod without a name don't.
+fn open_sentence(sentence: &str) -> String {
+    if sentence.starts_with("the ") { capitalize(sentence) } else { sentence.to_owned() }
+}
+
 impl Finding {
     /// Adds to the headline. The first call says what is wrong, and later ones what follows from it.
     #[doc(hidden)]
@@ -98,12 +103,12 @@ impl Finding {
         if self.what.is_empty() {
             self.gist = sentence.as_ref().len();
         }
-        self.what = join_sentences([&*self.what, sentence.as_ref()]);
+        self.what = join_sentences([&*self.what, &open_sentence(sentence.as_ref())]);
     }
 
     #[doc(hidden)]
     pub fn explain(&mut self, sentence: impl AsRef<str>) {
-        self.why = join_sentences([&*self.why, sentence.as_ref()]);
+        self.why = join_sentences([&*self.why, &open_sentence(sentence.as_ref())]);
     }
 
     /// Adds a sentence about what not to do in the meantime.

@@ -6,6 +6,7 @@ use ringside_cluster::recording::MAX_RECORDING_BYTES;
 use ringside_cluster::settings::RingSettings;
 use ringside_cluster::watch::SourceKind;
 use ringside_config::setup::SetupFile;
+use ringside_doctor::input::PASTE_NAME;
 use ringside_doctor::input::kind::{DETECTION_BYTES, InputKind};
 use ringside_doctor::input::{archive, kind};
 use ringside_doctor::watch::Chronicle;
@@ -14,7 +15,7 @@ use web_sys::{Blob, FileList};
 
 use super::saved_pages::SavedPages;
 use crate::logs::reader;
-use crate::session::{ClusterSession, FileContent, InputFile, PASTE_NAME, ReadFailure, TrackedSource};
+use crate::session::{ClusterSession, FileContent, InputFile, ReadFailure, TrackedSource};
 use crate::widgets::menu;
 
 /// The maximum number of logs and configurations, counted together.
@@ -233,7 +234,7 @@ impl ClusterSession {
     }
 
     /// Removes the inputs for which `should_remove(id, is_example)` is true.
-    fn remove_where(self, should_remove: impl Fn(u32, bool) -> bool) {
+    pub(super) fn remove_where(self, should_remove: impl Fn(u32, bool) -> bool) {
         self.files.maybe_update(|files| {
             files.extract_if(.., |file| should_remove(file.id, file.is_example)).count() > 0
         });

@@ -8,6 +8,7 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 
 use super::field::{self, FIELD_ID};
+use super::new_ring::NEW_RING_ATTRIBUTE;
 use super::table::open_folder;
 use crate::session::ClusterSession;
 use crate::widgets::menu::{self, SOURCE_MENU_ID};
@@ -72,6 +73,9 @@ pub(crate) fn accept_pastes(session: ClusterSession) {
             Some(field) => {
                 field.set_value(text.trim());
                 menu::set_open(SOURCE_MENU_ID, true);
+            }
+            None if target.is_some_and(|it| it.has_attribute(NEW_RING_ATTRIBUTE)) => {
+                session.add_new_ring(&text)
             }
             None => session.add_text(&text),
         }

@@ -2,13 +2,14 @@
 
 use js_sys::Promise;
 use leptos::prelude::*;
+use ringside_doctor::input::PASTE_NAME;
 use ringside_doctor::input::kind::InputKind;
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::DataTransfer;
 
-use crate::session::{ClusterSession, FileContent, InputFile, PASTE_NAME};
+use crate::session::{ClusterSession, FileContent, InputFile};
 
 // These are in `public/start.js`. Each promise gives the reason why the table didn't open, or an empty text.
 #[wasm_bindgen]

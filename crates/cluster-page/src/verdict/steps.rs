@@ -198,12 +198,16 @@ fn card_view(
     guesses: &Guesses,
     names: &mut BTreeSet<&'static str>,
 ) -> impl IntoView + use<> {
-    let StepCard { title, note, work, takes_output, is_done, .. } = card;
+    let StepCard { title, note, work, takes_output, takes_new_ring, is_done, .. } = card;
     let session = expect_context::<ClusterSession>();
     // A paste is taken at once. This is for text that arrives in another way.
     let add_text = move |event| {
         let field: web_sys::HtmlTextAreaElement = event_target(&event);
-        session.add_text(&field.value());
+        if takes_new_ring {
+            session.add_new_ring(&field.value());
+        } else {
+            session.add_text(&field.value());
+        }
         field.set_value("");
     };
     let outcome = if is_done {
@@ -214,7 +218,7 @@ fn card_view(
                 {work.into_iter().map(|work| work_view(work, guesses, names)).collect_view()}
                 {takes_output.then(|| view! {
                     <textarea class=OUTPUT_CLASS rows="1" spellcheck="false" aria-label="The command’s output"
-                        placeholder="Paste the output here" on:change=add_text></textarea>
+                        placeholder="Paste the output here" data-new-ring=takes_new_ring on:change=add_text></textarea>
                 })}
             </div>
         }

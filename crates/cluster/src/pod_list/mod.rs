@@ -12,7 +12,7 @@ mod termination;
 
 pub use pod::ListedPod;
 #[doc(hidden)]
-pub use pod_json::{stateful_sets, stopping_pods};
+pub use pod_json::{deleted_pods, last_exits, stateful_sets, stopping_pods};
 #[doc(hidden)]
 pub use status::describe_status;
 

@@ -3,13 +3,14 @@
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
+use ringside_engine::base::time::WallTime;
 use serde::Deserialize;
 
 use super::pod::ListedPod;
 use super::termination;
 use super::termination::ContainerInfo;
 use crate::endpoints::response::SavedResponse;
-use crate::platform::{Platform, is_valid_namespace};
+use crate::platform::{Platform, is_valid_namespace, is_valid_pod_name};
 
 /// The first object must declare its kind within this many bytes.
 const SNIFF_BYTES: usize = 2_000;
@@ -96,6 +97,7 @@ struct ContainerState {
 struct StateDetails {
     reason: String,
     exit_code: Option<i64>,
+    finished_at: Option<String>,
 }
 
 /// Whether `text` begins like the JSON of a pod or a list of pods, optionally after the command that printed
@@ -148,6 +150,27 @@ pub fn stateful_sets(text: &str) -> Vec<(String, u32)> {
 pub fn stopping_pods(text: &str) -> Vec<String> {
     let events = items(text).filter(|object| object.message.starts_with("Stopping container "));
     events.map(|event| event.involved_object.name).collect()
+}
+
+/// When a container of each pod last exited.
+#[doc(hidden)]
+pub fn last_exits(text: &str) -> Vec<(String, WallTime)> {
+    let last_exit = |pod: KubePod| {
+        let states = pod.status.container_statuses.into_iter().filter_map(|it| it.last_state.terminated);
+        let times = states.filter_map(|state| WallTime::parse_rfc3339(&state.finished_at?).ok());
+        Some((pod.metadata.name, times.max()?))
+    };
+    items(text).filter_map(last_exit).collect()
+}
+
+/// The pods that a StatefulSet has deleted, according to the events that are listed with it.
+#[doc(hidden)]
+pub fn deleted_pods(text: &str) -> Vec<String> {
+    let name_in = |event: KubePod| {
+        let (name, _) = event.message.split_once("delete Pod ")?.1.split_once(" in StatefulSet ")?;
+        is_valid_pod_name(name).then(|| name.to_owned())
+    };
+    items(text).filter_map(name_in).collect()
 }
 
 fn items(text: &str) -> impl Iterator<Item = KubePod> {

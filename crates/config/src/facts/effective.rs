@@ -64,6 +64,15 @@ const BURST: Setting = Setting {
     meaning: "How many megabytes a tenant may send to one distributor at once.",
     since: None,
 };
+/// No run needs these either. The diagnosis compares them with an error, before it advises to change them.
+const ADVISED_KEYS: [(&str, ValueKind); 5] = [
+    ("auth_enabled", ValueKind::Bool),
+    ("server.grpc_server_max_recv_msg_size", ANY_COUNT),
+    ("server.grpc_server_max_send_msg_size", ANY_COUNT),
+    ("limits_config.allow_structured_metadata", ValueKind::Bool),
+    ("limits_config.use_owned_stream_count", ValueKind::Bool),
+];
+const ANY_COUNT: ValueKind = ValueKind::Count { min: 0, max: u64::MAX };
 /// Defaults that have changed, as (key, the Loki version that changed it, the default before that).
 const FORMER_DEFAULTS: [(&str, (u32, u32), &str); 1] = [("memberlist.stream_timeout", (3, 1), "10s")];
 
@@ -80,6 +89,7 @@ pub(super) fn resolve(reader: Reader<'_>, topology: Option<&Topology>, rings: &[
     resolver.derive_from("memberlist.rejoin_seed_nodes", "memberlist.join_members");
     resolver.resolve_section("", OTHER_SETTINGS);
     resolver.resolve_section("", &[BURST]);
+    resolver.resolve_if_written(&ADVISED_KEYS);
     resolver.resolve_scheduler_ring();
     let source = resolver.ring_settings_source();
     for ring in rings {
@@ -214,6 +224,20 @@ impl ValueResolver<'_> {
             });
             self.push(&key, value, origin, "");
         }
+    }
+
+    /// Leaves out defaults, which differ between versions and charts, and reports no value as invalid.
+    fn resolve_if_written(&mut self, keys: &[(&str, ValueKind)]) {
+        let (invalid_count, reason_count) = (self.settings.invalid_values.len(), self.settings.reasons.len());
+        for (key, kind) in keys {
+            if let Some((value, origin @ ValueOrigin::Given { .. })) = self.explicit_value(key, *kind)
+                && value != ConfigValue::Unknown
+            {
+                self.push(key, value, origin, "");
+            }
+        }
+        self.settings.invalid_values.truncate(invalid_count);
+        self.settings.reasons.truncate(reason_count);
     }
 
     fn resolve_chart(&mut self) {

@@ -191,7 +191,7 @@ impl<'a> Reader<'a> {
             (_, Some(path)) if path == "loki.extraMemberlistConfig" && rest == "join_members" => {
                 Ok(Entry::Missing)
             }
-            (_, Some(path)) => match self.entry(&format!("{path}.{rest}"))? {
+            (_, Some(path)) => match self.entry(format!("{path}.{rest}").trim_end_matches('.'))? {
                 // That value replaces the chart's own section.
                 Entry::Missing if path == "loki.memberlistConfig" => Ok(Entry::Removed(0)),
                 entry => Ok(entry),
@@ -207,6 +207,7 @@ impl<'a> Reader<'a> {
                 let name = match section {
                     "memberlist" if self.is_set("loki.memberlistConfig") => "memberlistConfig",
                     "memberlist" => "extraMemberlistConfig",
+                    "auth_enabled" => section,
                     _ => helm::section_name(section)?,
                 };
                 let path = format!("loki.{name}");

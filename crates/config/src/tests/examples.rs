@@ -30,7 +30,9 @@ pub(super) const EXAMPLES: &[(&str, &str)] = &[
     ("RF-REPLICAS", "deploymentMode: SingleBinary\nsingleBinary: {replicas: 1}\n"),
     (
         "RF-REPLICAS",
-        "# helm.sh/chart: loki-18.11.0\nloki: {storage: {type: s3}}\nsingleBinary: {replicas: 1}\n",
+        "# helm.sh/chart: loki-18.11.0\nloki:\n  storage: {type: s3, bucketNames: {chunks: a, ruler: b}}\n  \
+         schemaConfig: {configs: [{from: '2024-04-01', store: tsdb, object_store: s3, schema: v13}]}\n\
+         write: {replicas: 3}\n",
     ),
     (
         "RF-REPLICAS",

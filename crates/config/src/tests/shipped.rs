@@ -136,7 +136,10 @@ fn an_explicit_default_is_never_a_finding() {
         let unquote = |line: &str| {
             if line.contains("_mb:") { line.replace('"', "") } else { line.to_owned() }
         };
-        let dump: String = dump_effective_config(&text).split_inclusive('\n').map(unquote).collect();
+        // This key would make the dump look like a whole configuration, which needs a schema.
+        let is_kept = |line: &&str| !line.starts_with("auth_enabled:");
+        let dump = dump_effective_config(&text);
+        let dump: String = dump.split_inclusive('\n').filter(is_kept).map(unquote).collect();
         let dump_report = examine(&dump).unwrap();
         assert!(dump_report.effective.iter().all(crate::EffectiveValue::is_explicit), "{name}");
         assert_eq!(sorted_triggered_rules(&dump), original_rules, "{name}\n{dump}");

@@ -11,6 +11,7 @@ use ringside_cluster::watch::{Source, SourceKind};
 use ringside_cluster::writes::{Delivery, Rejections};
 use ringside_config::{ConfigFinding, Severity};
 use ringside_draw::snapshot::ProcessState;
+use ringside_engine::base::text::join_sentences;
 use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::DisplayedState;
 use ringside_engine::loki::service::Availability;
@@ -179,13 +180,19 @@ impl ClusterInputs<'_> {
         let top = diagnosis.findings.first();
         let mut summary = top.map_or(diagnosis.headline.as_str(), Finding::brief).to_owned();
         let mut consequence = diagnosis.headline_parts().1.to_owned();
+        let is_after_repair = census.logs_before_new_ring.is_some();
+        if is_after_repair {
+            word_repair(&diagnosis, &mut consequence, &mut requests);
+        }
         let (verdict, title) = match healthy_lead(&diagnosis) {
             Some(_) if census.watched.do_heartbeats_advance => (Verdict::Healthy, RING_HEALTHY),
             Some(lead) => {
                 (summary, consequence) = (lead.to_owned(), UNASKED_CAVEAT.to_owned());
                 (diagnosis.verdict, "Partly checked")
             }
-            None if diagnosis.verdict == Verdict::Healthy && census.watches_only_rings() => {
+            None if diagnosis.verdict == Verdict::Healthy
+                && (census.watches_only_rings() || is_after_repair) =>
+            {
                 (Verdict::Healthy, RING_HEALTHY)
             }
             None => (diagnosis.verdict, diagnosis.verdict.title()),
@@ -258,6 +265,20 @@ impl ClusterInputs<'_> {
         let pushes = status(push_counts, rejections.as_ref(), predicted.map(|[pushes, _]| pushes));
         let queries = status(query_counts, None, predicted.map(|[_, queries]| queries));
         ([pushes, queries], rejections, deliveries)
+    }
+}
+
+/// Says if a repair hasn't worked. The user has seen requests fail, so a ring alone doesn't say that they work.
+fn word_repair(diagnosis: &ClusterDiagnosis, consequence: &mut String, requests: &mut [RequestStatus; 2]) {
+    const NOT_YET: &str = "The ring isn’t repaired yet.";
+
+    match diagnosis.ring_verdict() {
+        Some(Verdict::Act) => *consequence = join_sentences([NOT_YET, consequence]),
+        Some(Verdict::NoSpare | Verdict::Wait) => NOT_YET.clone_into(consequence),
+        _ => {}
+    }
+    for status in requests {
+        status.predicted.take_if(|predicted| *predicted != Availability::Fails);
     }
 }
 

@@ -4,6 +4,7 @@ use ringside_cluster::command::Environment;
 use ringside_config::{ConfigFinding, ConfigReport, NamedConfigReport};
 use ringside_finding::Verdict;
 
+use super::already_set;
 use crate::input::file::is_named_like_dump;
 use crate::logs::catalogue::Catalogue;
 use crate::logs::report::commands::DraftReport;
@@ -48,7 +49,7 @@ pub fn render_with_configs(
 }
 
 fn link(mut report: LogReport, configs: &[(&str, &ConfigReport)], explainers: &[Explainer]) -> LogReport {
-    let needs_action = report.verdict() == Verdict::Act;
+    let needs_action = !already_set::correct(&mut report, configs) && report.verdict() == Verdict::Act;
     let Some(incident) = report.incidents.first_mut().filter(|_| needs_action) else { return report };
     let explanation = explainers.iter().find_map(|explain| explain(incident, configs));
     if let Some(ConfigExplanation { cause, check, fix }) = explanation {

@@ -21,7 +21,7 @@ use crate::rings::conclusion::{Conclusion, conclude};
 use crate::rings::facts::names::PodNames;
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::facts::recent_logs::wrong_join_address;
-use crate::rings::{ClusterDiagnosis, Finding, ProcessEvidence, RingAssumptions};
+use crate::rings::{ClusterDiagnosis, Finding, ProcessEvidence, RingAssumptions, repair};
 use crate::runbook::Steps;
 
 /// The diagnosis of a cluster, and the contradictions between its inputs.
@@ -40,6 +40,8 @@ pub(super) fn check_all(
     log: Option<&LogReport>,
 ) -> (CheckResult, Steps) {
     let ClusterInputs { witnesses: processes, configs, census, unread, .. } = inputs;
+    let unrefuted = log.and_then(|log| repair::without_refuted_errors(log, processes, assumptions, census));
+    let log = unrefuted.as_ref().or(log);
     let config_reports: Vec<_> = configs.iter().map(|config| &config.examined).collect();
     // Its configurations are those that the processes run, so the rings cannot contradict them.
     let is_live = census.is_snapshot() || census.counted_traffic().is_some();
@@ -156,9 +158,8 @@ pub(super) fn check_all(
     contradictions.retain(|finding| !is_already_reported || finding.rule != "LOG-PAST");
     sort::by_key(&mut contradictions, |finding| Verdict::from(finding.severity));
 
-    let (incident, faults, has_config) = (incident.as_ref(), &inputs.faults[..], !configs.is_empty());
-    let steps =
-        steps::choose(&mut diagnosis, StepInputs { evidence: &evidence, incident, faults, has_config });
+    let (incident, faults) = (incident.as_ref(), &inputs.faults[..]);
+    let steps = steps::choose(&mut diagnosis, StepInputs { evidence: &evidence, incident, faults, configs });
     (CheckResult { situation: diagnosis, together: contradictions }, steps)
 }
 

@@ -1,6 +1,7 @@
 //! Collects all inputs about a real cluster and diagnoses them. `ClusterInputs` is the entry point for the
 //! web UI, the CLI and the tests.
 
+mod already_set;
 #[doc(hidden)]
 pub mod assessment;
 pub mod config_causes;
@@ -466,28 +467,27 @@ mod tests {
         assert!(!inputs.diagnose(now()).situation.headline.contains("Mimir"));
     }
 
-    /// The command of the first step for a ring in which one of three ingesters was killed.
-    fn first_command(prompt: &str, log: &str) -> Option<String> {
+    /// The commands for a ring in which one of three ingesters was killed.
+    fn commands_for(prompt: &str, log: &str) -> String {
         let page = include_str!("../../../../public/samples/one-unhealthy.json");
         let mut inputs = ClusterInputs::default();
         inputs.add_input("loki-1", [prompt, page].concat().as_bytes()).unwrap();
         if !log.is_empty() {
             inputs.add_input("a.log", log.as_bytes()).unwrap();
         }
-        inputs.diagnose(now()).situation.first.command
+        inputs.diagnose_with_steps(now()).2.to_checklist("")
     }
 
     #[test]
     fn steps_about_a_ring_are_for_the_platform_of_a_prompt_or_a_log() {
         let line = "level=info ts=2026-11-22T10:16:50Z caller=loki.go:1 msg=\"Loki started\"\n";
         let prompt = "$ kubectl get --raw /api/v1/namespaces/obs/pods/loki-1:3100/proxy/ring\n";
-        assert_eq!(first_command("", ""), None);
         for (prompt, log, expected) in [
             (prompt, String::new(), "kubectl -n obs describe pod loki-"),
             ("", format!("$ docker compose logs\n{line}"), "$(docker ps -lq -f 'name=loki-"),
             ("", format!("$ journalctl -u loki-write\n{line}"), "systemctl status loki-write"),
         ] {
-            let command = first_command(prompt, &log).unwrap_or_default();
+            let command = commands_for(prompt, &log);
             assert!(command.contains(expected), "{command}");
         }
     }

@@ -12,3 +12,7 @@ pub mod saved;
 #[doc(hidden)]
 pub mod sections;
 pub mod unsupported;
+
+/// What My cluster calls a pasted text. Further ones get a number.
+#[doc(hidden)]
+pub const PASTE_NAME: &str = "your paste";

@@ -6,6 +6,8 @@ use ringside_engine::base::text;
 use ringside_finding::{Urgency, Verdict, format_follow_up};
 use serde::{Deserialize, Serialize};
 
+use super::parse::fields::LogFields;
+use super::parse::request::LoggedRequest;
 use super::timestamp::LogTime;
 
 /// The result for one or more logs.
@@ -169,7 +171,12 @@ impl Incident {
     /// Whether Loki, or a client that quotes it, says that a limit refuses pushes.
     #[doc(hidden)]
     pub fn is_about_limits(&self) -> bool {
-        let is_refused_batch = |line: &EvidenceLine| line.text.contains("status=429");
+        let is_refused_batch = |line: &EvidenceLine| {
+            let fields = LogFields::parse(&line.text);
+            let request =
+                LoggedRequest::of_gateway(&fields).or_else(|| LoggedRequest::of_client(&fields, false));
+            request.is_some_and(|request| request.status == Some(429))
+        };
         self.id == super::catalogue::LIMITS_ENTRY || self.evidence.iter().any(is_refused_batch)
     }
 

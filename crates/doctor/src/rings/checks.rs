@@ -26,12 +26,19 @@ pub(super) fn run<'a>(evidence: &'a ClusterEvidence<'a>) -> Vec<Diagnostic<'a>> 
         add_history(evidence, &mut found);
         found.extend(counts::CHECKS.iter().find_map(|check| check(evidence)));
     }
+    let mut unread = evidence.census.traffic.iter().flat_map(|traffic| &traffic.unread);
+    if evidence.views.is_empty() && unread.any(|it| it.path == "/ring") {
+        // The ring that requests depend on wasn't read, and a spare in another ring says nothing about it.
+        for other in found.iter_mut().filter(|it| it.verdict != Verdict::Act) {
+            (other.verdict, other.stage) = (other.verdict.at_most(Verdict::CantTell), Stage::Aside);
+        }
+    }
     found.extend(pods::unreported(evidence, &found));
     found.extend(installation::CHECKS.iter().filter_map(|check| check(evidence)));
     found.extend(counters::CHECKS.iter().filter_map(|check| check(evidence)));
     found.extend(excerpts::check(evidence));
     found.extend(transient::returning(evidence));
-    found.extend(rollout::hidden_lines(evidence));
+    found.extend(rollout::scaled_down(evidence).or_else(|| rollout::hidden_lines(evidence)));
     disk::add_to(evidence, &mut found);
     writes::add_to(evidence, &mut found);
     gateway::add_to(evidence, &mut found);

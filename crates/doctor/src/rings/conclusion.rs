@@ -6,7 +6,9 @@ use ringside_finding::{Basis, Diagnostic, FindingKind as Kind, Verdict, rank};
 
 use super::membership::transient;
 use super::membership::upgrade::UpgradeState;
-use super::{ClusterDiagnosis, are_all_benign, checks, from_logs, installation};
+use super::pods::crashes;
+use super::requests::undelivered;
+use super::{ClusterDiagnosis, are_all_benign, checks, from_logs, installation, repair};
 use crate::logs::Incident;
 use crate::rings::ProcessEvidence;
 use crate::rings::facts::names::PodNames;
@@ -38,6 +40,9 @@ pub(crate) fn conclude<'a>(
         Some(upgrade) => upgrade.add_to(evidence, &mut found),
         None => found.extend(installation::just_started(evidence)),
     }
+    crashes::add_to(evidence, &mut found);
+    undelivered::add_services_to(evidence, &mut found);
+    repair::add_to(evidence, &mut found);
     found.extend(from_files);
     if found.is_empty() {
         found.extend(transient::waiting_without_rings(evidence));

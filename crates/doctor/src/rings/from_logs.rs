@@ -3,11 +3,13 @@
 
 use std::borrow::Cow;
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use ringside_cluster::command::{Action, fill_commands};
 use ringside_engine::base::time::format_age;
 use ringside_engine::internal::sort;
+use ringside_engine::loki::service::describe_failures;
 use ringside_finding::{
     Basis, Diagnostic, Finding, FindingKind as Kind, IncidentSection, Stage, Step, Verdict,
 };
@@ -18,14 +20,16 @@ use super::membership::upgrade::{UpgradeState, is_start_error};
 use crate::logs::catalogue::placeholders::Tense;
 use crate::logs::catalogue::{Catalogue, EntryRole, LifecycleMark};
 use crate::logs::{CauseKind, Incident, LogEventKind, LogHeadline, LogReport, PeerCount};
-use crate::rings::facts::instances::InstanceEvidence;
+use crate::rings::facts::instances::{InstanceEvidence, find_instance as find_by_name};
 use crate::rings::facts::names::PodNames;
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::facts::recent_logs::{
-    MAX_LIVE_FAILURE_AGE_SECS, MAX_LOG_AGE_SECS, MAX_REQUEST_FAILURE_AGE_SECS, RECOVERY_SECS, unix_secs,
+    FailingRequests, MAX_LIVE_FAILURE_AGE_SECS, MAX_LOG_AGE_SECS, MAX_REQUEST_FAILURE_AGE_SECS,
+    RECOVERY_SECS, unix_secs,
 };
 use crate::rings::facts::view::is_same_host;
-use crate::rings::wording::fetch_all_rings_step;
+use crate::rings::wording::{fetch_all_rings_step, format_names};
+use crate::role;
 
 const MAX_EARLIER_OUTAGES: usize = 3;
 
@@ -59,11 +63,16 @@ pub(super) fn add_log_findings<'a>(
     let (mut past, mut current): (Vec<_>, Vec<_>) = unsettled
         .filter(|incident| !upgrade.is_some_and(|upgrade| is_part_of(upgrade, incident)))
         .filter(|incident| !(is_drained && is_request_failure(incident)))
+        .filter(|incident| !is_clock_refuted(incident, evidence))
         .cloned()
         .partition(|incident| incident.verdict().needs_attention() && is_over(incident, evidence, findings));
     // A live check knows better than a log what requests meet now.
     if evidence.census.counted_traffic().is_some() && !evidence.log_failures.do_requests_fail() {
         current.iter_mut().for_each(|incident| incident.consequence.clear());
+    }
+    // Among equals, what is still being logged is the likelier cause of the failures that a live check sees.
+    if evidence.census.is_snapshot() && evidence.log_failures.do_requests_fail() {
+        sort::by_key(&mut current, |incident| (incident.verdict(), !is_ongoing(incident, evidence)));
     }
     if current == report.incidents {
         return add_current(Cow::Borrowed(report), evidence, findings);
@@ -102,15 +111,58 @@ pub(super) fn add_log_findings<'a>(
             incident.consequence.clear();
         }
         findings.push(Diagnostic::new(Kind::Log, Verdict::Healthy, Step::default()).describe(move |text| {
+            // The story of several restarts is too long for a heading.
+            let story = format!("{}.", incident.title);
+            let names: BTreeSet<_> = incident.peers.iter().map(|peer| &peer.name).collect();
+            let is_long = CauseKind::of(&incident) == Some(CauseKind::Lost) && incident.peers.len() > 1;
+            let restarted = is_long.then(|| format_names(names));
             let headline = LogHeadline::of(&report.with_incidents(vec![incident]), Tense::Past);
-            text.state(headline.summary);
-            (text.brief, text.quote) = (headline.brief, headline.quote);
+            if let Some(names) = restarted {
+                text.state(format!("Earlier: {names} stopped or stalled."));
+                text.explain(story);
+            } else {
+                text.state(headline.summary);
+                (text.brief, text.quote) = (headline.brief, headline.quote);
+            }
             if index + 1 == count && report.unknown.iter().any(|line| line.level == "error") {
                 text.explain("The logs also have errors that Ringside doesn’t know.");
             }
         }));
     }
     reported
+}
+
+/// Whether a pod has refused its configuration, and no input shows that it has started since.
+fn keeps_pod_down(incident: &Incident, evidence: &ClusterEvidence<'_>) -> bool {
+    let is_down = |pod: &String| {
+        role::is_loki_pod_name(pod)
+            && !evidence.census.is_running(pod)
+            && (evidence.census.contains(pod) || !evidence.census.has_list())
+            && find_by_name(&evidence.instances, pod).is_none_or(InstanceEvidence::may_be_down)
+            && evidence.processes.iter().all(|process| process.name != *pod || process.pages().is_none())
+    };
+    CauseKind::of(incident) == Some(CauseKind::RejectedConfig) && incident.pods.iter().any(is_down)
+}
+
+fn is_ongoing(incident: &Incident, evidence: &ClusterEvidence<'_>) -> bool {
+    let times = evidence.log_failures.now.zip(incident.last);
+    times.is_some_and(|(now, last)| now - unix_secs(last) <= RECOVERY_SECS)
+}
+
+/// A log can only guess that a clock is ahead, and a live check has read the time of each pod.
+fn is_clock_refuted(incident: &Incident, evidence: &ClusterEvidence<'_>) -> bool {
+    /// The pods are asked one after another.
+    const MAX_SPREAD_SECS: i64 = 30;
+
+    let times = || evidence.views.iter().map(|view| view.now.unix_secs());
+    let do_clocks_agree =
+        times().max().zip(times().min()).is_some_and(|(max, min)| max - min <= MAX_SPREAD_SECS);
+    CauseKind::of(incident) == Some(CauseKind::Clock)
+        && evidence.census.is_snapshot()
+        && evidence.skews.is_empty()
+        && evidence.views.len() > 1
+        && do_clocks_agree
+        && incident.pods.iter().all(|pod| evidence.views.iter().any(|view| view.name == *pod))
 }
 
 /// Whether the finding about the upgrade covers an incident. Pods that go away leave failed connections behind.
@@ -141,7 +193,7 @@ fn add_current<'a>(
     let verdict = if is_harmless(&report) { Verdict::Harmless } else { report.verdict() };
     let top_incident = report.incidents.first();
     if top_incident.is_some_and(|top_incident| merge_if_covered(top_incident, evidence, findings)) {
-        return None;
+        return add_next(&report, Verdict::Act, evidence, findings);
     }
     // A log ranks trouble at the start first, even if a scale-down came after it.
     let mut latest = report.incidents.iter().filter(|it| top_incident.is_some_and(|top| it.last >= top.last));
@@ -156,7 +208,7 @@ fn add_current<'a>(
         && incident_needing_rings
             .is_some_and(|it| !Catalogue::embedded().has_own_step(&it.id) && !is_settled_by_own_ring(it));
     if incident_needing_rings.is_some() && !evidence.views.is_empty() && has_urgent_finding {
-        return None;
+        return add_next(&report, Verdict::CantTell, evidence, findings);
     }
     let is_deferrable = has_role(top_incident, EntryRole::Later) && !evidence.log_failures.do_requests_fail();
     let deferred_verdict = if evidence.views.is_empty() { Verdict::CantTell } else { Verdict::Harmless };
@@ -191,8 +243,10 @@ fn add_current<'a>(
     };
     let since = top_incident.and_then(|incident| incident.first).map(unix_secs);
     let mut diagnostic = Diagnostic::new(Kind::Log, verdict, step).since(since);
-    // Requests that work don't refute a cause whose effect the rings show.
-    if !(has_urgent_finding && explains_rings(&report, evidence)) {
+    // Requests that work don't refute a cause whose effect the rings show, or one that another pod has met.
+    if !(has_urgent_finding && explains_rings(&report, evidence)
+        || top_incident.is_some_and(|it| keeps_pod_down(it, evidence)))
+    {
         diagnostic.basis = Basis::Inferred;
     }
     let explains_counts = (evidence.census.is_snapshot() && evidence.log_failures.do_requests_fail()
@@ -200,20 +254,71 @@ fn add_current<'a>(
         && findings
             .iter()
             .all(|it| matches!(it.kind, Kind::Requests | Kind::Stalled) && it.subjects.is_empty());
+    let mut unnamed_failure = None;
     if verdict.needs_attention() && (explains_counts || explains_rings(&report, evidence)) {
         diagnostic.stage = Stage::RootCause;
-        // Its headline says which requests fail, and why.
-        if verdict == Verdict::Act
-            && top_incident.is_some_and(|top| !top.consequence.is_empty())
-            && evidence.log_failures.do_requests_fail()
-        {
-            findings
-                .retain(|it| (it.kind, it.verdict) != (Kind::Requests, verdict) || !it.subjects.is_empty());
+        if let Some(top) = top_incident {
+            unnamed_failure = take_over_failures(&mut diagnostic, top, explains_counts, evidence, findings);
         }
     }
     let reported = top_incident.filter(|top| top.verdict().needs_attention()).cloned();
-    findings.push(diagnostic.describe(move |text| describe(text, &report, evidence, awaits_rings)));
+    findings.push(diagnostic.describe(move |text| {
+        describe(text, &report, evidence, awaits_rings);
+        text.state(unnamed_failure.map(|failure| format!("Meanwhile, {failure}.")).unwrap_or_default());
+    }));
     reported
+}
+
+/// Failed requests give the verdict, and `incident` gives the cause that the rings leave open. Returns a clause about
+/// those requests, unless the incident has one.
+fn take_over_failures(
+    diagnostic: &mut Diagnostic<'_>,
+    incident: &Incident,
+    is_only_explanation: bool,
+    evidence: &ClusterEvidence<'_>,
+    findings: &mut Vec<Diagnostic<'_>>,
+) -> Option<&'static str> {
+    let is_unexplained = |it: &Diagnostic<'_>| {
+        (it.kind, it.verdict) == (Kind::Requests, Verdict::Act) && it.subjects.is_empty()
+    };
+    let is_cause = match diagnostic.verdict {
+        Verdict::Act => !incident.consequence.is_empty(),
+        _ => {
+            is_only_explanation
+                && incident.verdict() == Verdict::CantTell
+                && is_ongoing(incident, evidence)
+                && !evidence.has_too_few_ingesters()
+                && findings.iter().any(is_unexplained)
+        }
+    };
+    if !is_cause || !evidence.log_failures.do_requests_fail() {
+        return None;
+    }
+
+    diagnostic.verdict = Verdict::Act;
+    findings.retain(|other| !is_unexplained(other));
+    let FailingRequests { pushes, queries } = evidence.log_failures.requests;
+    incident.consequence.is_empty().then(|| describe_failures(pushes, queries))
+}
+
+/// The rings have settled the top incident, which mustn't hide another that is at least as urgent as `verdict`.
+fn add_next<'a>(
+    report: &LogReport,
+    verdict: Verdict,
+    evidence: &'a ClusterEvidence<'a>,
+    findings: &mut Vec<Diagnostic<'a>>,
+) -> Option<Incident> {
+    let is_open = |it: &&Incident| {
+        !verdict.is_more_urgent_than(it.verdict())
+            && !it.asks_rings
+            && !it.waits_for_rings
+            && !declares_member_dead(it)
+    };
+    let rest: Vec<_> = report.incidents.iter().skip(1).filter(is_open).cloned().collect();
+    if rest.is_empty() {
+        return None;
+    }
+    add_current(Cow::Owned(report.with_incidents(rest)), evidence, findings)
 }
 
 /// Whether the log is of one process and shows nothing wrong, so that nothing points to the rings of others.
@@ -270,6 +375,9 @@ fn is_over(incident: &Incident, evidence: &ClusterEvidence<'_>, findings: &[Diag
         Some(CauseKind::JoinAddress) => false,
         Some(CauseKind::Lost | CauseKind::TooFew) => {
             is_whole_again || are_all_ready || is_whole && failures.earlier.is_some()
+        }
+        Some(CauseKind::Requests) if age_secs > MAX_LIVE_FAILURE_AGE_SECS && census.do_requests_work() => {
+            true
         }
         // A live check has the logs up to now, so what still went wrong would be in them.
         None if are_all_ready && age_secs > MAX_REQUEST_FAILURE_AGE_SECS => {
@@ -382,8 +490,7 @@ fn merge_if_covered(
         .iter()
         .all(|peer| find_instance(evidence, peer).is_some_and(InstanceEvidence::may_be_unreachable));
     let is_loss = |finding: &&mut Diagnostic<'_>| {
-        let is_about_ingesters =
-            matches!(finding.kind, Kind::Requests | Kind::GrpcPortClosed | Kind::ZoneAwarenessUnknown);
+        let is_about_ingesters = finding.kind.is_about_losses() || finding.kind == Kind::GrpcPortClosed;
         is_about_ingesters && matches!(finding.verdict, Verdict::Act | Verdict::NoSpare)
     };
     let Some(loss_finding) = findings.iter_mut().find(is_loss).filter(|_| are_peers_covered) else {
@@ -423,7 +530,8 @@ fn declares_member_dead(incident: &Incident) -> bool {
 fn is_request_failure(incident: &Incident) -> bool {
     let catalogue = Catalogue::embedded();
     let has_effect = |entry| catalogue.effect(entry).is_some();
-    catalogue.has_role(&incident.id, EntryRole::Request)
+    CauseKind::of(incident) == Some(CauseKind::Requests)
+        || catalogue.has_role(&incident.id, EntryRole::Request)
         || catalogue.index_of(&incident.id).is_some_and(has_effect)
 }
 

@@ -3,7 +3,7 @@
 use ringside_cluster::access::request_error::RequestError;
 use ringside_cluster::command::Action;
 use ringside_engine::dskit::ring::InstanceState;
-use ringside_finding::{Diagnostic, FORGET_COST, FindingKind as Kind, Step, Verdict};
+use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
 
 use crate::logs::{CauseKind, Incident};
 use crate::rings::facts::overview::ClusterEvidence;
@@ -154,10 +154,7 @@ fn listed_as_down<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a
 /// Without rings, only the logs show entries that were left behind.
 pub(super) fn scaled_away<'a>(evidence: &ClusterEvidence<'_>, incident: &Incident) -> Option<Diagnostic<'a>> {
     let census = &evidence.census;
-    let is_beyond_last = |name: &&str| {
-        !census.contains(name)
-            && role::split_ordinal(name).is_some_and(|(set, _)| census.replicas.contains_key(set))
-    };
+    let is_beyond_last = |name: &&str| census.is_beyond_last_pod(name);
     let names: Vec<_> =
         incident.peers.iter().map(|peer| peer.names().find(is_beyond_last)).collect::<Option<_>>()?;
     let is_cause =
@@ -165,11 +162,11 @@ pub(super) fn scaled_away<'a>(evidence: &ClusterEvidence<'_>, incident: &Inciden
     if !is_cause || !evidence.views.is_empty() || names.is_empty() {
         return None;
     }
+    let diagnostic = Diagnostic::new(Kind::Log, Verdict::Act, fetch_all_rings_step()).about(&names);
     let names = format_names(names);
-    Some(Diagnostic::new(Kind::Log, Verdict::Act, fetch_all_rings_step()).describe(move |text| {
+    Some(diagnostic.describe(move |text| {
         text.state(format!("Requests fail since {names} went away in a scale-down."));
         text.explain("A pod that is killed stays in the ring, and its StatefulSet won’t start it again.");
-        text.fix = format!("Forget the entries that are still there and UNHEALTHY. {FORGET_COST}");
     }))
 }
 

@@ -21,6 +21,8 @@ mod installation;
 pub(crate) mod membership;
 mod other_rings;
 mod pods;
+#[doc(hidden)]
+pub mod repair;
 mod requests;
 mod runbook_evidence;
 #[cfg(test)]

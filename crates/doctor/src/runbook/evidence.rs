@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use ringside_cluster::command::{CommandTarget, Environment};
+use ringside_config::{ConfigReport, ConfigValue, ValueOrigin};
 use ringside_finding::NextStep;
 use serde::{Deserialize, Serialize};
 
@@ -12,6 +13,10 @@ use serde::{Deserialize, Serialize};
 pub enum Case {
     Down,
     Memory,
+    /// A pod that crashes is older than the template of its StatefulSet.
+    Outdated,
+    /// The pod is back, or Kubernetes has replaced it, so only the reason is left to find.
+    Restarted,
     Gone,
     Split,
     Single,
@@ -56,6 +61,8 @@ pub struct AffectedPod {
     /// Whether it is known to be scaled away.
     pub is_gone: bool,
     pub ran_out_of_memory: bool,
+    /// Whether it crashes, and a rollout has yet to replace it.
+    pub is_outdated: bool,
     /// What its status calls for, if that says more than the runbook.
     pub step: Option<NextStep>,
 }
@@ -75,6 +82,32 @@ pub struct Evidence {
     pub given: BTreeSet<Output>,
     pub proven: BTreeSet<Case>,
     pub ruled_out: BTreeSet<Case>,
+    /// The advice that the user's files follow already.
+    pub followed: BTreeSet<Advice>,
+}
+
+/// A setting that a step tells the user to change. Without a value, any but Loki's default will do.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Advice {
+    pub(crate) key: &'static str,
+    pub(crate) value: Option<&'static str>,
+}
+
+impl Advice {
+    pub(crate) fn is_followed_by(self, config: &ConfigReport) -> bool {
+        config.get(self.key).is_some_and(|setting| match self.value {
+            _ if setting.origin == ValueOrigin::Default || setting.value == ConfigValue::Unknown => false,
+            Some(value) => setting.value.to_string() == value,
+            None => !setting.is_default(),
+        })
+    }
+}
+
+impl Evidence {
+    pub(crate) fn prove_restart(&mut self) {
+        self.proven.insert(Case::Restarted);
+        self.ruled_out.extend([Case::Down, Case::Gone, Case::Single, Case::Foreign]);
+    }
 }
 
 impl From<Environment> for Evidence {

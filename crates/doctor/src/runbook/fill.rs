@@ -82,8 +82,14 @@ impl<'e> Writer<'e> {
             None | Some(Runtime::Kubernetes | Runtime::OpenShift) => Platform::Kubernetes,
             Some(_) => Platform::Other,
         };
+        let Evidence { proven, ruled_out, followed, .. } = self.evidence;
+        let is_proven = |case: Option<Case>| case.is_some_and(|case| proven.contains(&case));
+
         passage.platform.is_none_or(|only| only == platform)
-            && passage.case.is_none_or(|case| !self.evidence.ruled_out.contains(&case))
+            && passage.case.is_none_or(|case| !ruled_out.contains(&case))
+            && (!passage.needs_proof || is_proven(passage.case))
+            && !is_proven(passage.unless)
+            && passage.advice.is_none_or(|advice| !followed.contains(&advice))
     }
 
     fn card(&self, passage: &Passage, warns_of_restart: bool) -> StepCard {
@@ -115,6 +121,7 @@ impl<'e> Writer<'e> {
         card.work.extend(self.pods_left_out(passage));
         card.work.extend(self.detour(passage));
         card.takes_output = passage.takes_output && card.has_command();
+        card.takes_new_ring = passage.takes_new_ring;
         card
     }
 
@@ -247,6 +254,7 @@ impl<'e> Writer<'e> {
         self.evidence.affected.iter().filter(|pod| match passage.case {
             Some(Case::Gone) => pod.is_gone,
             Some(Case::Memory) => pod.ran_out_of_memory,
+            Some(Case::Outdated) => pod.is_outdated,
             Some(_) => !pod.is_gone,
             None => true,
         })

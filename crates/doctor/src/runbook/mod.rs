@@ -6,6 +6,6 @@ mod fill;
 mod source;
 mod steps;
 
-pub use evidence::{AffectedPod, Case, Evidence, Output};
+pub use evidence::{Advice, AffectedPod, Case, Evidence, Output};
 pub use source::Runbook;
 pub use steps::{PLACEHOLDERS, PLATFORMS, StepCard, Steps, Wait, Work};

@@ -1,14 +1,15 @@
 //! Reads the runbooks in `content/errors.md`; docs/dev/writing-lessons.md has the format.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 use ringside_cluster::command::Command;
+use ringside_config::NamedConfigReport;
 use serde::Deserialize;
 use serde::de::IntoDeserializer as _;
 use serde::de::value::{Error, StrDeserializer};
 
-use super::evidence::{Case, Output};
+use super::evidence::{Advice, Case, Output};
 
 static RUNBOOKS: LazyLock<Vec<Runbook>> =
     LazyLock::new(|| parse(include_str!("../../../../content/errors.md")).expect("errors.md is valid"));
@@ -46,9 +47,15 @@ pub(super) struct Passage {
     pub(super) title: &'static str,
     pub(super) note: &'static str,
     pub(super) case: Option<Case>,
+    /// Whether it is left out unless the evidence proves its case.
+    pub(super) needs_proof: bool,
+    /// It is left out if the evidence proves this case.
+    pub(super) unless: Option<Case>,
+    pub(super) advice: Option<Advice>,
     pub(super) avoid: Option<&'static str>,
     pub(super) done_by: Option<Output>,
     pub(super) takes_output: bool,
+    pub(super) takes_new_ring: bool,
     pub(super) platform: Option<Platform>,
     /// Whether it changes a setting, for which Loki has to restart.
     pub(super) restarts: bool,
@@ -100,7 +107,24 @@ impl Runbook {
     }
 
     pub fn cases(&self) -> impl Iterator<Item = Case> {
-        self.passages.iter().filter_map(|passage| passage.case)
+        self.passages.iter().filter(|passage| !passage.needs_proof).filter_map(|passage| passage.case)
+    }
+
+    /// Whether its error says that ingesters are missing, so that a ring in which all are ACTIVE refutes it.
+    pub(crate) fn is_about_missing_ingesters(&self) -> bool {
+        self.passages.iter().any(|passage| passage.takes_new_ring) && self.may_follow_from_loss()
+    }
+
+    /// Whether ingesters that are down would explain its error.
+    pub(crate) fn may_follow_from_loss(&self) -> bool {
+        self.cases().any(|case| matches!(case, Case::Down | Case::Replaying))
+    }
+
+    pub(crate) fn advice_followed_by(&self, configs: &[NamedConfigReport]) -> BTreeSet<Advice> {
+        let is_followed = |advice: &Advice| {
+            !configs.is_empty() && configs.iter().all(|config| advice.is_followed_by(&config.examined))
+        };
+        self.passages.iter().filter_map(|passage| passage.advice).filter(is_followed).collect()
     }
 }
 
@@ -156,9 +180,17 @@ impl Passage {
             _ if let Some(command) = line.strip_prefix("$ ") => self.lines.push(parse_command(command)?),
             Some(("title", title)) => self.title = title,
             Some(("case", name)) => self.case = Some(parse_name(name)?),
+            Some(("only-if", name)) => (self.case, self.needs_proof) = (Some(parse_name(name)?), true),
+            Some(("unless", name)) => self.unless = Some(parse_name(name)?),
+            Some(("advises", setting)) => {
+                let (key, value) =
+                    setting.split_once(' ').map_or((setting, None), |(key, it)| (key, Some(it)));
+                self.advice = Some(Advice { key, value });
+            }
             Some(("avoid", warning)) => self.avoid = Some(warning),
             Some(("done-by", name)) => (self.done_by, self.takes_output) = (Some(parse_name(name)?), true),
             Some(("takes", "output")) => self.takes_output = true,
+            Some(("takes", "new-ring")) => (self.takes_output, self.takes_new_ring) = (true, true),
             Some(("platform", name)) => self.platform = Some(parse_name(name)?),
             Some(("restarts", "yes")) => self.restarts = true,
             Some(("hint", hint)) => self.lines.push(Line::Hint(hint)),

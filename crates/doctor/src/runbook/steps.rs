@@ -59,6 +59,8 @@ pub struct StepCard {
     pub work: Vec<Work>,
     /// Whether the output of its command moves the diagnosis on.
     pub takes_output: bool,
+    /// Whether that output is a ring that takes the place of the earlier ones.
+    pub takes_new_ring: bool,
     /// Whether that output was given.
     pub is_done: bool,
     /// Whether its commands are for different platforms, so that only one of them is run.

@@ -24,14 +24,14 @@ fn a_stop_is_no_stall() {
 }
 
 #[test]
-fn the_retries_of_a_client_end_and_each_reason_is_an_event() {
+fn the_retries_of_a_client_are_over_once_its_log_goes_on_without_them() {
     let retries = "ts=2026-03-02T08:00:00Z level=warn msg=\"error sending batch, will retry\" error=\"502\"\n\
                    ts=2026-03-02T08:01:00Z level=warn msg=\"error sending batch, will retry\" error=\"empty ring\"\n";
     assert_eq!(analyze_log(retries).verdict, Urgency::Wait);
     let report = analyze_log(&format!("{retries}ts=2026-03-02T11:00:00Z level=info msg=tailing\n"));
     let verdicts: Vec<_> =
         incidents_with_id(&report, "H71").iter().map(|incident| incident.verdict).collect();
-    assert_eq!(verdicts, [Urgency::Harmless; 2]);
+    assert_eq!(verdicts, [Urgency::Harmless]);
 }
 
 #[test]

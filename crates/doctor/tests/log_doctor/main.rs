@@ -6,6 +6,7 @@
 mod captures;
 mod catalogue;
 mod causes;
+mod clients;
 mod commands;
 mod exports;
 mod false_alarms;

@@ -139,7 +139,7 @@ fn the_stream_limit_gets_the_advice_for_a_ring_that_has_grown() {
         (format!(r#"level=error msg="{error}""#), "H42"),
         (format!(r#"level=error msg="write operation failed" details="{error}""#), "H42"),
         (format!(r#"level=warn msg=gRPC err="{error}""#), "H42"),
-        (format!(r#"level=error msg="final error sending batch" status=429 error="{error}""#), "H70"),
+        (format!(r#"level=error msg="final error sending batch" status=429 error="{error}""#), "H42"),
     ] {
         assert_needs_action(&line, id, &["use_owned_stream_count"]);
     }

@@ -217,16 +217,19 @@ fn each_line_gets_the_verdict_of_its_own_run() {
 }
 
 #[test]
-fn a_refused_push_only_means_wait_if_the_log_shows_a_stop() {
+fn a_refused_push_only_means_wait_if_the_log_shows_a_stop_or_a_retry() {
+    use Urgency::{Look, Wait};
+
     let error = "rpc error: code = Code(503) desc = Ingester is shutting down";
     let refusal = log_line(600, &format!("level=warn msg=gRPC err=\"{error}\""));
     let retry = format!("level=warn msg=\"error sending batch, will retry\" status=500 error=\"{error}\"");
     let export = format!(
         "level=info msg=\"Exporting failed. Will retry the request after interval.\" error=\"{error}\""
     );
-    for log in [error, &refusal, &retry, &export] {
+    // Only a client's line says that the push is sent again.
+    for (log, verdict) in [(error, Look), (&refusal, Look), (&retry, Wait), (&export, Wait)] {
         let report = analyze_log(log);
-        assert_eq!(report.incidents[0].verdict(), ringside_finding::Verdict::CantTell, "{log}");
+        assert_eq!(report.incidents[0].verdict, verdict, "{log}");
         assert!(report.incidents[0].check.contains("disk"), "{log}");
     }
 

@@ -24,7 +24,8 @@ use serde::Serialize;
 
 use super::blocks::{add_advice, add_row, add_scenario, add_title, join_reports, row_prefix, verdict_style};
 use super::report::{format_diagnosis, to_outcome};
-use super::steps::add_steps;
+use super::screen::Detail;
+use super::steps::{add_first_step, add_steps};
 use crate::CommandOutcome;
 use crate::input::{self, InputError};
 use crate::terminal::{self, BufferedStdout, json_line};
@@ -302,11 +303,41 @@ fn format_summary_line(log_report: &LogReport) -> String {
     json_line(&SummaryLineJson { summary })
 }
 
-fn format_report(log_report: &LogReport, steps: &Steps) -> Document {
+fn format_headline(log_report: &LogReport) -> Document {
     let mut document = Document::default();
     let title = format!("{}: ", log_report.verdict.title().to_uppercase());
     let title = verdict_style(log_report.verdict.into()).span(title);
     document.styled([], [title, Style::Strong.span(&log_report.headline)]);
+    document
+}
+
+/// A whole runbook would push the verdict and the first step out of a terminal's screen.
+fn format_report(log_report: &LogReport, steps: &Steps) -> Document {
+    let whole = format_whole_report(log_report, steps);
+    if steps.runbook.is_none() || !terminal::is_stdout_terminal() || terminal::fits_screen(&whole) {
+        return whole;
+    }
+
+    let forms = Detail::ALL.map(|detail| {
+        let mut document = format_headline(log_report);
+        document.blank_line();
+        add_first_step(&mut document, steps, detail >= Detail::LaterSteps);
+        if detail >= Detail::Reason {
+            document.item("Why: ", &steps.reason);
+        }
+        if detail >= Detail::OtherFindings {
+            let others = log_report.incidents.iter().skip(1).filter(|it| it.verdict().needs_attention());
+            add_titles(&mut document, "Also in the log", others);
+        }
+        document.blank_line();
+        log_report.totals.left_out.notes().into_iter().for_each(|note| document.paragraph(note));
+        document
+    });
+    terminal::fit_screen(forms.into(), "Add `| less` for all steps and findings.")
+}
+
+fn format_whole_report(log_report: &LogReport, steps: &Steps) -> Document {
+    let mut document = format_headline(log_report);
     if terminal::is_stdout_terminal() {
         add_summary(&mut document, log_report, steps);
     } else {

@@ -9,5 +9,6 @@ mod live;
 pub(crate) mod owner;
 mod report;
 pub(crate) mod ring;
+mod screen;
 mod second_look;
 mod steps;

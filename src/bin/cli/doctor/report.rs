@@ -7,17 +7,20 @@ use ringside::doctor::case::report::{InputsReport, NamedConfigReport};
 use ringside::doctor::case::{CheckResult, ClusterInputs};
 use ringside::doctor::config;
 use ringside::doctor::rings::{ClusterDiagnosis, Finding, NextStep, Verdict};
-use ringside_doctor::case::live::healthy_lead;
 use ringside_doctor::runbook::Steps;
 use serde_json::{Value, json};
 
-use super::blocks::{add_advice, add_scenario, join_reports, verdict_style};
+use super::blocks::{add_advice, add_scenario, join_reports};
+use super::screen::{Detail, add_own_steps, format_briefly, format_headline};
 use super::steps::add_steps;
 use crate::CommandOutcome;
 use crate::input::{self, InputError};
 use crate::question::FilesQuestion;
 use crate::remote::Snapshot;
 use crate::terminal::check_list::{CheckLine, CheckStatus, format_check_list};
+use crate::terminal::{fit_screen, fits_screen, is_stdout_terminal};
+
+const MAX_CHECKS_ON_SCREEN: usize = 3;
 
 /// What `ringside check` found, and which of its inputs it could not use.
 pub(crate) struct Diagnosed {
@@ -54,7 +57,8 @@ pub(crate) fn format_all(mut diagnoses: Vec<Diagnosed>, as_json: bool) -> (Docum
         return (format!("{output}\n").into(), outcome);
     }
     // The most urgent comes last, where the terminal still shows it.
-    (join_reports(diagnoses.iter().rev().map(Diagnosed::to_document)), outcome)
+    let format = if is_stdout_terminal() { Diagnosed::to_screen } else { Diagnosed::to_document };
+    (join_reports(diagnoses.iter().rev().map(format)), outcome)
 }
 
 impl Diagnosed {
@@ -93,6 +97,31 @@ impl Diagnosed {
             output["rolling_out"] = json!(self.snapshot.is_rolling_out);
         }
         output
+    }
+
+    /// The whole report if it fits one screen. Otherwise the verdict and the first step mustn't scroll away.
+    fn to_screen(&self) -> Document {
+        let whole = self.to_document();
+        // These end with what the user has to copy.
+        let has_request = self.open.is_some() || self.snapshot.missing_role.is_some();
+        if fits_screen(&whole) || has_request && self.result.situation.verdict != Verdict::Act {
+            return whole;
+        }
+
+        let mut unread: Vec<_> =
+            self.snapshot.checks.iter().filter(|it| it.status != CheckStatus::Passed).cloned().collect();
+        unread.truncate(MAX_CHECKS_ON_SCREEN);
+        let forms = Detail::ALL.map(|detail| {
+            let mut document = format_briefly(&self.result.situation, &self.steps, detail);
+            if detail >= Detail::OtherFindings {
+                add_failed_checks(&mut document, &unread);
+            }
+            for error in self.unusable.iter().take(MAX_CHECKS_ON_SCREEN) {
+                document.item("Not used: ", error.to_string());
+            }
+            document
+        });
+        fit_screen(forms.into(), "Add `| less` for all steps and findings, and for what was read.")
     }
 
     fn to_document(&self) -> Document {
@@ -267,16 +296,7 @@ pub(crate) fn diagnosis_json(diagnosis: &ClusterDiagnosis) -> Value {
 }
 
 pub(crate) fn format_diagnosis(diagnosis: &ClusterDiagnosis, steps: &Steps) -> Document {
-    let mut document = Document::default();
-    let title = if diagnosis.is_about_survival() { "From your files" } else { diagnosis.verdict.title() };
-    document.styled([], [verdict_style(diagnosis.verdict).span(title.to_uppercase())]);
-    if let Some(lead) = healthy_lead(diagnosis).filter(|lead| *lead != diagnosis.headline_parts().0) {
-        document.heading(lead);
-    }
-    document.heading(&diagnosis.headline);
-    if let Some(since) = diagnosis.since {
-        document.paragraph(format!("Since about {}.", since.to_rfc3339()));
-    }
+    let mut document = format_headline(diagnosis);
     if steps.runbook.is_some() {
         document.blank_line();
         add_steps(&mut document, steps);
@@ -301,22 +321,4 @@ pub(crate) fn format_diagnosis(diagnosis: &ClusterDiagnosis, steps: &Steps) -> D
     document.blank_line();
     document.paragraph(&diagnosis.rests_on);
     document
-}
-
-fn add_own_steps(document: &mut Document, diagnosis: &ClusterDiagnosis) {
-    const FIRST: &str = "First: ";
-
-    if !diagnosis.first.what.is_empty() {
-        document.blank_line();
-        add_advice(document, FIRST, &diagnosis.first.what);
-        if let Some(command) = &diagnosis.first.command {
-            document.command(FIRST.len(), command);
-        }
-    }
-    if let Some((label, fix)) = diagnosis.follow_up() {
-        add_advice(document, &format!("{label}: "), fix);
-    }
-    if let Some(avoid) = &diagnosis.avoid {
-        document.paragraph(avoid);
-    }
 }

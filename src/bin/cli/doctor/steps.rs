@@ -37,6 +37,28 @@ pub(super) fn add_steps(document: &mut Document, steps: &Steps) {
     }
 }
 
+/// The first step in full, and the warning that comes next. With `names_rest`, the titles of the other steps follow.
+pub(super) fn add_first_step(document: &mut Document, steps: &Steps, names_rest: bool) {
+    let mut cards = steps.open_cards();
+    let first =
+        Steps { cards: cards.next().into_iter().cloned().collect(), folds: Vec::new(), ..steps.clone() };
+    add_steps(document, &first);
+
+    let mut has_warned = first.avoid.is_some() || first.cards.iter().any(StepCard::has_warning);
+    for (number, card) in (2..).zip(cards) {
+        let warning = card.work.iter().find(|work| matches!(work, Work::Warning(_))).filter(|_| !has_warned);
+        has_warned |= warning.is_some();
+        if names_rest || warning.is_some() {
+            let work = warning.into_iter().cloned().collect();
+            add_card(
+                document,
+                &format!("{number}. "),
+                &StepCard { title: card.title.clone(), work, ..StepCard::default() },
+            );
+        }
+    }
+}
+
 fn add_card(document: &mut Document, label: &str, card: &StepCard) {
     let indent = " ".repeat(label.len());
     let note = if card.note.is_empty() { String::new() } else { format!(": {}", card.note) };

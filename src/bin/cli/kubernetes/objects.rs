@@ -389,7 +389,7 @@ impl Event {
 
     pub(super) fn to_json(&self) -> Value {
         // Other messages may quote a probe's output, a hook's command or a registry's answer.
-        let is_plain = matches!(&*self.reason, "FailedScheduling" | "Killing");
+        let is_plain = matches!(&*self.reason, "FailedScheduling" | "Killing" | "SuccessfulDelete");
         let Reference { kind, name, .. } = &self.involved_object;
         json!({
             "apiVersion": "v1",

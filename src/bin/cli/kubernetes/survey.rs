@@ -221,7 +221,7 @@ fn concerns(event: &Event, pods: &[Pod]) -> bool {
     let object = &event.involved_object;
     let is_object =
         |name: &str, uid: &str| name == object.name && (object.uid.is_empty() || uid == object.uid);
-    (event.r#type == "Warning" || event.reason == "Killing")
+    (event.r#type == "Warning" || matches!(&*event.reason, "Killing" | "SuccessfulDelete"))
         && pods.iter().map(|pod| &pod.metadata).any(|pod| {
             is_object(&pod.name, &pod.uid)
                 || pod.owner_references.iter().any(|it| is_object(&it.name, &it.uid))

@@ -53,6 +53,12 @@ impl Layout {
         }
     }
 
+    /// A command is never wrapped here, so the terminal does that.
+    pub(super) fn count_rows(&self, document: &Document) -> usize {
+        let rows = |line: &str| self.width.map_or(1, |width| display_width(line).div_ceil(width).max(1));
+        self.render(document).lines().map(rows).sum()
+    }
+
     /// Every text is sanitized before it is coloured or wrapped, since a line break could hide a secret from
     /// the redaction.
     pub(super) fn render(self, document: &Document) -> String {

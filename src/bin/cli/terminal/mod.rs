@@ -55,15 +55,18 @@ pub(crate) fn is_stdout_terminal() -> bool {
 
 /// The first of these forms of an answer that fits one screen, or else the last. `rest` says how to see all of it.
 pub(crate) fn fit_screen(mut forms: Vec<Document>, rest: &str) -> Document {
-    /// A terminal opens with 24 rows, and the prompt needs one.
-    const ROWS: usize = 23;
-
     for form in &mut forms {
         form.styled([], [Style::Faint.span(rest)]);
     }
-    let fits = |form: &Document| Layout::of_stdout().render(form).lines().count() <= ROWS;
-    let index = forms.iter().position(fits).unwrap_or(forms.len().saturating_sub(1));
+    let index = forms.iter().position(fits_screen).unwrap_or(forms.len().saturating_sub(1));
     forms.into_iter().nth(index).unwrap_or_default()
+}
+
+pub(crate) fn fits_screen(document: &Document) -> bool {
+    /// A terminal opens with 24 rows, and the prompt needs one.
+    const ROWS: usize = 23;
+
+    Layout::of_stdout().count_rows(document) <= ROWS
 }
 
 /// Each line becomes a paragraph.

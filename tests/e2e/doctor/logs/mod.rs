@@ -3,6 +3,7 @@
 mod configs;
 mod failed_join;
 mod large;
+mod repair;
 mod reports;
 mod screenshots;
 

@@ -36,7 +36,7 @@ fn a_line_gets_step_cards_for_the_chosen_platform_and_a_step_takes_the_output() 
     let page = ClusterPage::open_empty(&site);
     page.paste("too many unhealthy instances in the ring");
     page.wait_for_text("#verdict-first pre", "kubectl");
-    assert_eq!((page.count(".step-cards > li"), page.count(".step-folds > details")), (5, 4));
+    assert_eq!((page.count(".step-cards > li"), page.count(".step-folds > details")), (5, 6));
     page.click("[data-platform=Docker]");
     page.wait_for_text("#verdict-first pre", "docker");
 

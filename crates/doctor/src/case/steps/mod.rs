@@ -1,8 +1,9 @@
 //! Chooses the steps of a diagnosis: those of a runbook, or else those that its finding has worked out.
 
+use ringside_config::NamedConfigReport;
 use ringside_engine::base::text::capitalize;
 use ringside_finding::prose::{split_into_passages, words_before_command};
-use ringside_finding::{FindingKind, Verdict};
+use ringside_finding::{Finding, FindingKind, Verdict};
 
 use crate::logs::catalogue::Catalogue;
 use crate::logs::{Incident, LoggedFault};
@@ -17,24 +18,61 @@ pub(super) struct StepInputs<'a> {
     /// The incident that the finding from the logs is about.
     pub(super) incident: Option<&'a Incident>,
     pub(super) faults: &'a [LoggedFault],
-    pub(super) has_config: bool,
+    pub(super) configs: &'a [NamedConfigReport],
+}
+
+/// What has happened, whichever input shows it.
+struct Fault {
+    runbook: &'static Runbook,
+    evidence: Evidence,
 }
 
 /// If a runbook has the steps, its first open one also becomes the first step of the diagnosis.
 pub(super) fn choose(diagnosis: &mut ClusterDiagnosis, inputs: StepInputs<'_>) -> Steps {
-    let top = diagnosis.findings.first();
-    let is_from_log = top.is_some_and(|top| top.kind() == FindingKind::Log && top.verdict.needs_attention());
-    let for_pod_list = for_listed_pods(diagnosis, inputs);
-    let inputs = StepInputs { incident: inputs.incident.filter(|_| is_from_log), ..inputs };
-
-    let Some(mut steps) = for_pod_list
-        .or_else(|| for_logged_fault(diagnosis, inputs))
-        .or_else(|| for_dead_ingesters(diagnosis, inputs))
-        .or_else(|| for_lone_survivor(diagnosis, inputs))
-    else {
-        return of_finding(diagnosis, inputs.incident, !inputs.evidence.views.is_empty());
+    let logged = inputs.incident.and_then(|incident| inputs.faults.iter().find(|it| it.id == incident.id));
+    let top = diagnosis.findings.first().filter(|top| top.verdict.needs_attention());
+    let incident = inputs.incident.filter(|_| top.is_some_and(|top| top.kind() == FindingKind::Log));
+    let own = of_finding(diagnosis, incident, !inputs.evidence.views.is_empty());
+    let Some((top, fault)) = top.and_then(|top| Some((top, find_fault(top, logged, inputs)?))) else {
+        return own;
     };
+
+    let mut steps = fault.runbook.steps(&fault.evidence);
     steps.likely_pod = inputs.evidence.likely_pod();
+    steps.reason = own.reason;
+    match (top.kind(), incident.zip(logged)) {
+        (_, Some((incident, logged))) => {
+            steps.wait = own.wait;
+            // The finding's explanation also says what to wait for.
+            if let Some(reason) = logged.reason.as_ref().or(steps.wait.as_ref().map(|_| &incident.why)) {
+                steps.reason.clone_from(reason);
+            }
+            steps.avoid = diagnosis.avoid.clone().or_else(|| incident.avoid.clone());
+        }
+        // A pod that hears from no other may itself be at fault, so the finding's own step and warning come first.
+        (FindingKind::ClockSkew | FindingKind::Isolated, _) => {
+            let done_count = steps.cards.iter().take_while(|card| card.is_done).count();
+            steps.cards.splice(done_count..done_count, own.cards);
+            steps.avoid = own.avoid;
+        }
+        _ => {
+            steps.reason.clone_from(&top.why);
+            // The runbook has the finding's warnings at their steps, unless there is no pod to bring back.
+            let Evidence { proven, ruled_out, .. } = &fault.evidence;
+            let has_crashed = proven.contains(&Case::Memory) || proven.contains(&Case::Outdated);
+            steps.avoid = own.avoid.filter(|_| ruled_out.contains(&Case::Down) && !has_crashed);
+            if inputs.evidence.views.is_empty() {
+                // The list already says who is down, and the last step reads the ring.
+                steps.cards.retain(|card| card.anchor != Some("check") || proven.contains(&Case::Restarted));
+            }
+        }
+    }
+
+    if logged.is_some_and(|logged| logged.runbook.may_follow_from_loss()) {
+        for finding in diagnosis.findings.iter_mut().skip(1).filter(|it| it.kind() == FindingKind::Log) {
+            (finding.first, finding.fix) = Default::default();
+        }
+    }
     if let Some((card, top)) = steps.open_cards().next().zip(diagnosis.findings.first_mut()) {
         top.first = card.to_next_step();
         diagnosis.first = top.first.clone();
@@ -42,73 +80,25 @@ pub(super) fn choose(diagnosis: &mut ClusterDiagnosis, inputs: StepInputs<'_>) -
     steps
 }
 
-fn for_logged_fault(diagnosis: &ClusterDiagnosis, inputs: StepInputs<'_>) -> Option<Steps> {
-    let (incident, top) = inputs.incident.zip(diagnosis.findings.first())?;
-    let LoggedFault { runbook, evidence, reason, .. } =
-        inputs.faults.iter().find(|it| it.id == incident.id)?;
+/// `None` if the headline's fault has no runbook.
+fn find_fault(top: &Finding, logged: Option<&LoggedFault>, inputs: StepInputs<'_>) -> Option<Fault> {
+    let cluster = inputs.evidence;
+    let has_logged_loss = logged.is_some_and(|logged| logged.runbook.may_follow_from_loss());
+    let lost = cluster.lost_ingesters(top, has_logged_loss);
 
-    let mut evidence = evidence.clone();
-    evidence.environment = inputs.evidence.environment.clone().or(&evidence.environment);
-    evidence.given.extend(inputs.has_config.then_some(Output::Config));
-    inputs.evidence.add_to_runbook(&mut evidence);
-
-    let wait = incident.until.clone().filter(|_| diagnosis.verdict == Verdict::Wait).map(Wait::Until);
-    // The finding's explanation also says what to wait for.
-    let explain = || if wait.is_some() { incident.why.clone() } else { diagnosis.explanation_for(top) };
-    Some(Steps {
-        reason: reason.clone().unwrap_or_else(explain),
-        wait,
-        avoid: diagnosis.avoid.clone().or_else(|| incident.avoid.clone()),
-        ..runbook.steps(&evidence)
-    })
-}
-
-fn for_dead_ingesters(diagnosis: &ClusterDiagnosis, inputs: StepInputs<'_>) -> Option<Steps> {
-    let top = diagnosis.findings.first().filter(|top| {
-        matches!(top.kind(), FindingKind::Requests | FindingKind::ZoneAwarenessUnknown)
-            && matches!(top.verdict, Verdict::Act | Verdict::NoSpare)
-    })?;
-    let evidence = inputs.evidence.evidence_about(&inputs.evidence.dead_ingesters(&top.about)?);
-
-    // The runbook has the finding's warnings at their steps, unless there is no pod to bring back.
-    let avoid = diagnosis.avoid.clone().filter(|_| evidence.ruled_out.contains(&Case::Down));
-
-    Some(Steps { reason: top.why.clone(), avoid, ..Runbook::for_dead_ingesters().steps(&evidence) })
-}
-
-/// A pod list shows ingesters that are down, and the log has an error that they explain.
-fn for_listed_pods(diagnosis: &ClusterDiagnosis, inputs: StepInputs<'_>) -> Option<Steps> {
-    let top = diagnosis
-        .findings
-        .first()
-        .filter(|top| (top.kind(), top.verdict) == (FindingKind::PodsDown, Verdict::Act))?;
-    let fault = inputs.faults.iter().find(|fault| inputs.incident.is_some_and(|it| it.id == fault.id))?;
-    let affected = inputs.evidence.listed_ingesters(&top.about);
-    if affected.is_empty() || !fault.runbook.cases().any(|case| case == Case::Down) {
-        return None;
-    }
-
-    let mut evidence = Evidence { affected, ..inputs.evidence.environment.clone().into() };
-    inputs.evidence.add_to_runbook(&mut evidence);
-    let mut steps = fault.runbook.steps(&evidence);
-    // The list already says who is down, and the last step reads the ring.
-    steps.cards.retain(|card| card.anchor != Some("check"));
-
-    Some(Steps { reason: diagnosis.explanation_for(top), avoid: diagnosis.avoid.clone(), ..steps })
-}
-
-/// A pod that hears from no other may itself be at fault, so the finding's own step and warning come first.
-fn for_lone_survivor(diagnosis: &ClusterDiagnosis, inputs: StepInputs<'_>) -> Option<Steps> {
-    let top = diagnosis.findings.first().filter(|top| {
-        matches!(top.kind(), FindingKind::ClockSkew | FindingKind::Isolated) && top.verdict == Verdict::Act
-    })?;
-    let evidence = inputs.evidence.evidence_about(&inputs.evidence.silent_ingesters(&top.about)?);
-    let mut steps = Runbook::for_dead_ingesters().steps(&evidence);
-
-    let own = of_finding(diagnosis, None, true);
-    let done_count = steps.cards.iter().take_while(|card| card.is_done).count();
-    steps.cards.splice(done_count..done_count, own.cards);
-    Some(Steps { reason: own.reason, avoid: own.avoid, ..steps })
+    let mut fault = match (logged.filter(|_| top.kind() == FindingKind::Log), lost) {
+        (_, Some(evidence)) => Fault { runbook: Runbook::for_dead_ingesters(), evidence },
+        (Some(logged), None) => {
+            let mut evidence = logged.evidence.clone();
+            evidence.environment = cluster.environment.clone().or(&evidence.environment);
+            cluster.add_to_runbook(&mut evidence);
+            Fault { runbook: logged.runbook, evidence }
+        }
+        (None, None) => return None,
+    };
+    fault.evidence.given.extend((!inputs.configs.is_empty()).then_some(Output::Config));
+    fault.evidence.followed = fault.runbook.advice_followed_by(inputs.configs);
+    Some(fault)
 }
 
 fn of_finding(diagnosis: &ClusterDiagnosis, incident: Option<&Incident>, has_ring: bool) -> Steps {

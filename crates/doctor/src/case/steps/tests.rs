@@ -258,3 +258,30 @@ fn pods_that_are_too_many_for_a_command_each_are_still_named() {
         Some(&Work::Words("Do the same for loki-write-12 and loki-write-13.".to_owned()))
     );
 }
+
+#[test]
+fn a_step_is_left_out_if_the_files_have_its_value_already() {
+    let advises_autoforget = |value: &str| {
+        let config = format!(
+            "common:\n  replication_factor: 3\nmemberlist:\n  join_members: [loki]\ningester:\n  autoforget_unhealthy: {value}\n"
+        );
+        card(&steps_for(&[&ring(), &config]), "Keep it from happening again").is_some()
+    };
+
+    assert!(advises_autoforget("false") && !advises_autoforget("true"));
+}
+
+#[test]
+fn no_sentence_names_a_paste_as_if_it_were_a_pod() {
+    let mut inputs = ClusterInputs::default();
+    let whole = ring().replace("UNHEALTHY", "ACTIVE").replace(":900,", ":1000,");
+    for (name, text) in [("your paste", &whole), ("your paste 2", &ring())] {
+        inputs.add_input(name, text.as_bytes()).unwrap();
+    }
+
+    let findings = inputs.diagnose(WallTime::from_unix_secs(1_001)).situation.findings;
+
+    let text: String = findings.iter().map(|it| format!("{} {}\n", it.what, it.why)).collect();
+    assert!(text.contains("pod behind your paste 2"), "{text}");
+    assert_eq!(text.matches("your paste").count(), text.matches("pod behind your paste").count(), "{text}");
+}

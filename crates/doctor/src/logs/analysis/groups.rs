@@ -44,6 +44,15 @@ pub(crate) struct GroupKey {
     pub(crate) peer: u32,
     /// Whether the catalogue entry matched an error nested in a line, rather than the line's own message.
     pub(crate) is_inner: bool,
+    /// `None` unless a client wrote the lines, about a push that failed.
+    pub(crate) delivery: Option<Delivery>,
+}
+
+/// What becomes of the lines in a failed push.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Delivery {
+    Retried,
+    Dropped,
 }
 
 /// Log lines that are evaluated together and get one verdict.

@@ -119,7 +119,10 @@ impl LogAnalysis<'_> {
                     observed.group.get_or_insert(group);
                 }
             }
-            if is_warn_or_above && entry.is_none() {
+            if let Some(request) = &classified.request {
+                self.requests.record((process, time), request, classified.is_error_known, write_evidence);
+            }
+            if is_warn_or_above && entry.is_none() && !classified.is_of_gateway() {
                 self.unknown_lines.record(fields, write_evidence);
             }
         }

@@ -10,6 +10,7 @@ use super::process::{host_of, strip_random_suffix};
 use super::unknown::evict_if_full;
 use crate::logs::catalogue::FailureEffect;
 use crate::logs::parse::fields::LogFields;
+use crate::logs::parse::request::{LoggedRequest, RequestKind};
 use crate::logs::report::quote::shorten;
 use crate::logs::timestamp::{LogTime, earliest};
 
@@ -155,8 +156,15 @@ pub(crate) struct LineFacts {
 impl LineFacts {
     /// Extracts the facts from a line. `effect` is the failure effect of the catalogue entry that matched the
     /// line, if any.
-    pub(crate) fn from_line(effect: Option<FailureEffect>, fields: &LogFields<'_>) -> Self {
-        let request_effect = parse_failed_request(&fields.msg);
+    pub(crate) fn from_line(
+        effect: Option<FailureEffect>,
+        request: Option<&LoggedRequest>,
+        fields: &LogFields<'_>,
+    ) -> Self {
+        let request_effect = request.filter(|it| it.is_server_error()).map(|request| match request.kind {
+            RequestKind::Push => FailureEffect::PushesFail,
+            RequestKind::Query => FailureEffect::QueriesFail,
+        });
         let texts = || std::iter::once(fields.msg.as_ref()).chain(fields.errors());
         let store =
             texts().find_map(store_address).or_else(|| refusing_etcd(fields)).or_else(|| store_name(fields));
@@ -383,25 +391,6 @@ fn store_name(fields: &LogFields<'_>) -> Option<&'static str> {
     (is_ring_key && is_error && has_error).then_some(store)
 }
 
-/// If a line reports an HTTP request that got a 5xx status, returns whether a push or a query failed.
-fn parse_failed_request(msg: &str) -> Option<FailureEffect> {
-    let msg_start = &msg[..msg.floor_char_boundary(2_000)];
-    let status_start =
-        [" (500) ", " (502) ", " (503) ", " (504) "].iter().find_map(|status| msg_start.find(status))?;
-    // The request was cancelled by the client or by the process itself, so it doesn't count as a failure.
-    if msg_start[status_start..].contains("context canceled") {
-        return None;
-    }
-    let path = &msg_start[..status_start];
-    if path.contains("/api/v1/push") || path.contains("/api/prom/push") {
-        Some(FailureEffect::PushesFail)
-    } else if path.contains("/api/v1/") || path.contains("/api/prom/") {
-        Some(FailureEffect::QueriesFail)
-    } else {
-        None
-    }
-}
-
 /// Parses `at least 2 live replicas required, could only find 1`.
 fn parse_quorum(text: &str, mentions_unhealthy: bool) -> Option<MissedQuorum> {
     let number_after =
@@ -423,7 +412,11 @@ mod tests {
     fn observations_from(line: &str, effect: Option<FailureEffect>) -> LogObservations {
         let mut observations = LogObservations::default();
         let fields = LogFields::parse(line);
-        observations.record((0, 0), fields.time, &LineFacts::from_line(effect, &fields));
+        observations.record(
+            (0, 0),
+            fields.time,
+            &LineFacts::from_line(effect, LoggedRequest::of_loki(&fields).as_ref(), &fields),
+        );
         observations
     }
 

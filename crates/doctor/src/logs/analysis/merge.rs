@@ -39,6 +39,7 @@ pub(crate) fn merge_processes(analysis: &mut LogAnalysis<'_>) {
     if analysis.environment.runtime == Some(Runtime::Compose) {
         analysis.container_by_service = index_services(&analysis.processes);
     }
+    analysis.requests.renumber(|process| new_indexes[process as usize]);
     analysis.observations.renumber(
         |process| new_indexes[process as usize],
         |run| run_mapping.get(&run).map(|mapped| mapped.1),

@@ -12,6 +12,7 @@ pub(super) mod merge;
 mod platform;
 pub(super) mod process;
 pub(super) mod rating;
+pub(super) mod requests;
 pub(super) mod root_error;
 pub(super) mod routine;
 mod secrets;
@@ -26,6 +27,7 @@ use duplicates::DuplicateDetector;
 use groups::{LineGroup, LineGroups};
 use line_facts::LogObservations;
 use process::{LogProcess, ProcessRun, host_of, strip_random_suffix};
+use requests::RequestHistory;
 use ringside_cluster::command::Environment;
 use ringside_cluster::platform::neutralize_commands;
 use ringside_engine::base::redact::redact;
@@ -39,7 +41,7 @@ use super::catalogue::recognise::recognise;
 use super::catalogue::{Catalogue, EntryRole, fragment, program};
 use super::model::LogTotals;
 use super::parse::csv::CsvColumns;
-use super::parse::envelope::UnwrappedLine;
+use super::parse::envelope::{LineBody, UnwrappedLine};
 use super::parse::fields::LogFields;
 use super::parse::lines::{LineSink, ParseReason};
 use super::parse::{envelope, quoted};
@@ -135,6 +137,7 @@ pub(super) struct LogAnalysis<'o> {
     pub(super) groups: LineGroups,
     /// Failed requests, and instances that rings report as unhealthy.
     pub(super) observations: LogObservations,
+    pub(super) requests: RequestHistory,
     /// Member names by host, from lines that have both.
     pub(super) member_name_by_host: BTreeMap<String, String>,
     /// The container that a member's name stands for, if only one can: `obs-loki-3-1` for `loki-3`.
@@ -167,6 +170,8 @@ pub(super) struct LogAnalysis<'o> {
     /// The process that wrote the previous line, and therefore probably the next one.
     last_process: Option<u32>,
     pending_line: Option<PendingLine>,
+    /// A line with the status of a response, and its number. The body may follow on the next line.
+    response_line: Option<(UnwrappedLine, u64)>,
     /// The previous line, if it has no fields. Loki may print an error on a line of its own, just before the
     /// line that names the module that failed.
     pub(super) previous_line: String,
@@ -363,7 +368,26 @@ impl<'o> LogAnalysis<'o> {
         true
     }
 
+    /// Records `text` as the body of the response on the line before it, if it is that. Returns whether it is.
+    fn try_append_body(&mut self, text: &str) -> bool {
+        let Some((response, _)) = &mut self.response_line else { return false };
+        let (LineBody::Text(line), LineBody::Text(body)) =
+            (&mut response.body, envelope::unwrap_line(text).body)
+        else {
+            return false;
+        };
+        if body.starts_with('[') {
+            return false;
+        }
+        line.extend([" ", &body]);
+        self.flush_pending();
+        true
+    }
+
     fn flush_pending(&mut self) {
+        if let Some((response, line_number)) = self.response_line.take() {
+            self.record_line(&response, &response.body.fields(), line_number);
+        }
         let Some(pending) = self.pending_line.take() else { return };
         let mut unwrapped = envelope::unwrap_line(&pending.join_hard_wrapped());
         if pending.pieces.len() > 1 && recognise(&unwrapped.body.fields()).is_empty() {
@@ -565,6 +589,9 @@ impl LogAnalysis<'_> {
         if self.try_read_stack_frame(text) {
             return self.stack_trace.is_some();
         }
+        if self.try_append_body(text) {
+            return false;
+        }
         if self.try_append_piece(text) {
             return true;
         }
@@ -580,6 +607,10 @@ impl LogAnalysis<'_> {
             }
         };
         let mut fields = unwrapped.body.fields();
+        if fields.awaits_body() {
+            self.response_line = Some((unwrapped, line_number));
+            return true;
+        }
         let is_complete =
             self.lines_since_wrap.is_none() && !fields.is_incomplete && envelope::partial_tag(text).is_none();
         if is_complete || text.len() >= MAX_JOINED_BYTES {

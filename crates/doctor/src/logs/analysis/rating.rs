@@ -3,18 +3,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ringside_finding::Urgency;
+use ringside_finding::{Urgency, Verdict};
 
-use super::groups::{LineGroup, NO_PEER};
+use super::groups::{Delivery, LineGroup, NO_PEER};
 use super::line_facts::{MIN_FREQUENT_FAILURES, WINDOW_GAP_SECS};
 use super::process::{ProcessRun, strip_random_suffix};
+use super::requests::{CLIENT_QUIET_SECS, Source};
 use super::{LogAnalysis, ObservedLine};
 use crate::logs::catalogue::{Catalogue, EntryRole, FailureEffect, Rating, RatingRule, RuleCondition};
+use crate::logs::parse::request::{Reporter, RequestKind};
 use crate::logs::timestamp::{LogTime, NANOS_PER_SEC, is_at_least_apart};
 use crate::role::may_be_ingester;
-
-/// Twice the longest pause between two retries of a client.
-const CLIENT_QUIET_SECS: i64 = 600;
 
 /// An ingester refuses pushes with the same words while it stops and while its disk is full.
 const REFUSED_PUSH_ID: &str = "G22";
@@ -54,6 +53,12 @@ pub(crate) fn rate_group(analysis: &LogAnalysis<'_>, group: &LineGroup) -> Group
     let context = GroupContext { analysis, group, run: analysis.run_of(group) };
     let mut rules = catalogue.rules(group.key.entry as usize).enumerate();
     let rule = rules.find(|(rule_index, rule)| context.satisfies(*rule_index, rule));
+    if let Some(delivery) = group.key.delivery {
+        let rating = rate_delivery(analysis, group, delivery);
+        let fitting = rule.filter(|(_, rule)| rule.verdict == rating || !rule.when.with.is_empty());
+        return GroupRating { rating, rule_index: fitting.map(|(rule_index, _)| rule_index) };
+    }
+
     let rating = rule.map_or(catalogue.entries[group.canonical_index()].verdict, |(_, rule)| rule.verdict);
     let is_passing = rule.is_none() && group.entry().id == REFUSED_PUSH_ID && context.is_near_ingester_stop();
     let rating = if is_passing { Rating::Wait } else { rating };
@@ -68,6 +73,18 @@ pub(crate) fn rate_group(analysis: &LogAnalysis<'_>, group: &LineGroup) -> Group
         _ => rating,
     };
     GroupRating { rating, rule_index: rule.map(|(rule_index, _)| rule_index) }
+}
+
+/// The entry of a client's failed push only gives the cause.
+fn rate_delivery(analysis: &LogAnalysis<'_>, group: &LineGroup, delivery: Delivery) -> Rating {
+    let source = Source { process: group.key.process, reporter: Reporter::Client, kind: RequestKind::Push };
+    let course = analysis.requests.course(source, group.last_time, analysis.observed_until(source.process));
+    match course.verdict(delivery == Delivery::Dropped) {
+        Verdict::Act => Rating::Act,
+        Verdict::Wait => Rating::Wait,
+        Verdict::Harmless => Rating::Harmless,
+        _ => Rating::Look,
+    }
 }
 
 /// A group, and what the conditions of a rule compare it with.

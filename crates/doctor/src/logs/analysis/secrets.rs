@@ -13,7 +13,9 @@ impl LogAnalysis<'_> {
         let store_errors = self.observations.store_outages.values_mut().map(|outage| &mut outage.error);
         let unknown_lines = self.unknown_lines.by_kind.values_mut();
         let unknown_texts = unknown_lines.flat_map(|line| [&mut line.text, &mut line.example.text]);
-        for text in lines.chain(exit_errors).chain(store_errors).chain(unknown_texts) {
+        let series = self.requests.series.values_mut();
+        let requests = series.flat_map(|series| [&mut series.example.error, &mut series.evidence.text]);
+        for text in lines.chain(exit_errors).chain(store_errors).chain(unknown_texts).chain(requests) {
             *text = mask_line(text);
         }
     }

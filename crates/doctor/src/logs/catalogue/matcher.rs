@@ -9,7 +9,7 @@ use super::pattern::Pattern;
 
 /// Markers of warnings, errors and failed queries in the various log formats. They are matched
 /// case-insensitively.
-const SEVERITY_MARKERS: [&str; 25] = [
+const SEVERITY_MARKERS: [&str; 27] = [
     "=warn",
     "=error",
     "=err ",
@@ -36,6 +36,9 @@ const SEVERITY_MARKERS: [&str; 25] = [
     "\u{1b}[",
     " - error: ",
     " - warn: ",
+    // Each line of an access log is read, because its successes show whether the failures are over.
+    " HTTP/1.",
+    " HTTP/2.",
 ];
 
 /// Longer literals make the automaton larger but rarely more precise.

@@ -7,11 +7,12 @@ use ringside_engine::base::logfmt::Level;
 use xxhash_rust::xxh64::xxh64;
 
 use super::recognise::{CatalogueHit, recognise};
-use super::{Catalogue, LifecycleMark, Rating};
-use crate::logs::analysis::groups::GroupKey;
+use super::{Catalogue, EntryRole, LifecycleMark, Rating};
+use crate::logs::analysis::groups::{Delivery, GroupKey};
 use crate::logs::analysis::line_facts::LineFacts;
 use crate::logs::analysis::process::{host_of, strip_random_suffix};
 use crate::logs::parse::fields::{LogFields, TIME_KEYS};
+use crate::logs::parse::request::{LoggedRequest, Reporter};
 
 const CACHE_SLOTS: usize = 512;
 
@@ -28,6 +29,9 @@ pub(crate) struct ClassifiedLine {
     /// Whether the line says why a process exits, or reports a consequence of another failure.
     pub(crate) may_explain_exit: bool,
     pub(crate) facts: LineFacts,
+    pub(crate) request: Option<LoggedRequest>,
+    /// Whether `matches` begins with an entry for the error of `request`.
+    pub(crate) is_error_known: bool,
     /// The memberlist name of a member that the line declares dead.
     pub(crate) declared_dead: Option<String>,
     /// A member's (host, name), if the line has both.
@@ -68,8 +72,47 @@ impl MessageCache {
 }
 
 impl ClassifiedLine {
+    pub(crate) fn is_of_gateway(&self) -> bool {
+        self.request.as_ref().is_some_and(|request| request.reporter == Reporter::Gateway)
+    }
+
     fn classify(catalogue: &'static Catalogue, fields: &LogFields<'_>) -> Self {
-        let mut hits = recognise(fields);
+        if let Some(request) = LoggedRequest::of_gateway(fields) {
+            let facts = LineFacts::from_line(None, Some(&request), &LogFields::default());
+            return Self { facts, request: Some(request), ..Self::default() };
+        }
+
+        let hits = recognise(fields);
+        if let Some((hit, request)) = unwrap_client(fields, &hits) {
+            let wording = EntryMatch::from_hit(catalogue, fields, hit, &[], false);
+            return Self::of_client(catalogue, wording, request);
+        }
+        Self::of_hits(catalogue, fields, hits, LoggedRequest::of_loki(fields))
+    }
+
+    /// A client's own entry only unwraps the request. If Loki's error is known, the line counts as that error.
+    fn of_client(catalogue: &'static Catalogue, mut wording: EntryMatch, request: LoggedRequest) -> Self {
+        let delivery = if request.is_final() { Delivery::Dropped } else { Delivery::Retried };
+        let fields = request.to_line_of_loki();
+        let hits = if request.status.is_some() { recognise(&fields) } else { Vec::new() };
+        let mut classified = Self::of_hits(catalogue, &fields, hits, Some(request));
+        if !classified.is_error_known {
+            classified.matches.clear();
+        }
+
+        wording.key.is_inner = classified.is_error_known;
+        classified.matches.push(wording);
+        classified.matches.iter_mut().for_each(|it| it.key.delivery = Some(delivery));
+        // What Loki's error says about the life of a process isn't about the client.
+        Self { has_unknown_error: false, mark: None, may_explain_exit: false, ..classified }
+    }
+
+    fn of_hits(
+        catalogue: &'static Catalogue,
+        fields: &LogFields<'_>,
+        mut hits: Vec<CatalogueHit<'_>>,
+        request: Option<LoggedRequest>,
+    ) -> Self {
         let entry_of = |hit: &CatalogueHit<'_>| &catalogue.entries[hit.entry_index];
         let mut has_unknown_error = false;
         if let Some((hit, inner_hits)) = hits.split_first()
@@ -100,8 +143,11 @@ impl ClassifiedLine {
             .iter()
             .any(|name| fields.get(name).is_some_and(|value| value.to_ascii_lowercase().contains("pattern")));
         let effect_hit = hits.first().filter(|_| !is_pattern_ingester);
-        classified.facts =
-            LineFacts::from_line(effect_hit.and_then(|hit| catalogue.effect(hit.entry_index)), fields);
+        let effect = effect_hit.and_then(|hit| catalogue.effect(hit.entry_index));
+        classified.facts = LineFacts::from_line(effect, request.as_ref(), fields);
+        classified.request = request;
+        classified.is_error_known =
+            !has_unknown_error && hits.first().is_some_and(|hit| entry_of(hit).verdict != Rating::Harmless);
         let mut peer_failed_hits =
             hits.iter().filter(|hit| entry_of(hit).mark == Some(LifecycleMark::PeerFailed));
         classified.declared_dead = peer_failed_hits.find_map(|hit| hit.capture("peer")).map(str::to_owned);
@@ -129,6 +175,22 @@ impl ClassifiedLine {
         }
         classified
     }
+}
+
+/// The failed push that a client's line reports.
+pub(crate) fn client_request(fields: &LogFields<'_>) -> Option<LoggedRequest> {
+    unwrap_client(fields, &recognise(fields)).map(|(_, request)| request)
+}
+
+/// Also returns the hit for the client's own wording.
+fn unwrap_client<'h, 'l>(
+    fields: &LogFields<'_>,
+    hits: &'h [CatalogueHit<'l>],
+) -> Option<(&'h CatalogueHit<'l>, LoggedRequest)> {
+    let catalogue = Catalogue::embedded();
+    let entry_of = |hit: &CatalogueHit<'_>| &catalogue.entries[hit.entry_index];
+    let hit = hits.iter().find(|hit| catalogue.has_role(&entry_of(hit).id, EntryRole::Client))?;
+    Some((hit, LoggedRequest::of_client(fields, entry_of(hit).verdict == Rating::Act)?))
 }
 
 impl EntryMatch {

@@ -66,4 +66,9 @@ causes! {
     OtherProgram "other" { Swarm "", Alloy "/alloy", AlloyPeer "/alloy-peer", AlloyStranger "/alloy-stranger" }
     Stalled "stalled" { Stalled "", StalledOften "/often", StalledOrStopping "/or-stopping", StalledOrStoppingOften "/or-stopping-often" }
     JoinAddress "join" { JoinAddress "", JoinAddressDiffers "/differs" }
+    Requests "requests" {
+        Requests "", RequestsUnanswered "/unanswered", RequestsUnavailable "/unavailable", RequestsSlow "/slow",
+        RequestsLimited "/limited", RequestsDenied "/denied", RequestsMisdirected "/misdirected",
+        RequestsTooLarge "/too-large", RequestsInvalid "/invalid"
+    }
 }

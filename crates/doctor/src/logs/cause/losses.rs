@@ -3,9 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use ringside_cluster::platform::{is_deployment_pod, safe_name_or};
-use ringside_engine::base::text::{fill_template, format_short_list, join_sentences};
-use ringside_finding::FORGET_COST;
+use ringside_cluster::platform::{is_deployment_pod, is_valid_pod_name};
+use ringside_engine::base::text::{fill_template, format_short_list};
 use ringside_finding::templates::{TemplateArgs, lookup_arg};
 
 use super::kind::{CauseCase, CauseKind};
@@ -73,7 +72,17 @@ pub(super) fn find_cause(
     };
     let mut cause = new_cause(case, &lost, latest(|loss| loss.back_at).or(last))?;
     cause.incident.consequence = impact.describe_for_cause(if last.is_some() { first } else { since });
+    cause.target.pod = Some(find_survivor(analysis, &losses).unwrap_or("POD").to_owned());
     Some(cause.with_times(first, last).with_evidence(analysis, None))
+}
+
+/// A pod that can be asked for the ring.
+fn find_survivor<'a>(analysis: &'a LogAnalysis<'_>, losses: &[MemberLoss]) -> Option<&'a str> {
+    let named = analysis.processes.iter().zip(0..).filter(|(process, index)| {
+        (process.is_pod || process.logged_name.is_some()) && !analysis.requests.is_outside_loki(*index)
+    });
+    let mut names = named.map(|(process, _)| &*process.display_name);
+    names.find(|name| is_valid_pod_name(name) && losses.iter().all(|loss| loss.name != *name))
 }
 
 fn explains_loss(cause: &Cause, loss: &MemberLoss) -> bool {
@@ -154,24 +163,14 @@ fn describe(losses: &[&MemberLoss], text: fn(&CauseTemplate) -> &str) -> Vec<Str
 
 fn new_cause(case: CauseCase, losses: &[&MemberLoss], end: Option<LogTime>) -> Option<Cause> {
     let first = losses.first()?;
-    let advice = CauseTemplate::of(manner(first));
-    let check = if first.name.contains(['.', ':']) {
-        &format!("Does a pod still have the address {}? `run:find-address`", first.name)
-    } else {
-        &advice.check
-    };
     let missing: Vec<_> =
         losses.iter().filter(|loss| loss.back_at.is_none()).map(|loss| &loss.name).collect();
-    let advises_forget = matches!(manner(first), CauseCase::BySilence | CauseCase::ByHeartbeat);
-    let cost = if advises_forget && missing.len() > 1 { FORGET_COST } else { "" };
     let args: &TemplateArgs<'_> = &[
         ("missing", &format_short_list(&missing, MAX_LISTED_NAMES)),
         ("who", &describe(losses, |texts| &texts.title).join(", and ")),
         ("reasons", &describe(losses, |texts| &texts.why).join(" ")),
         ("count", &losses.len()),
         ("by", &time_phrase("by", end)),
-        ("check", check),
-        ("fix", &join_sentences([advice.fix.as_str(), cost])),
     ];
     let mut cause = Cause::new(case, args).with_pods(losses.iter().map(|loss| loss.name.clone()));
     let peer =
@@ -182,8 +181,5 @@ fn new_cause(case: CauseCase, losses: &[&MemberLoss], end: Option<LogTime>) -> O
     if case == CauseCase::Lost && losses.len() > 1 {
         cause.incident.scenario = Some("some-streams-fail".to_owned());
     }
-    // Without a name, a command would get that of the pod that logged the loss.
-    cause.target.pod = Some(safe_name_or(&first.name, "POD").to_owned());
-    cause.target.address = Some(first.name.clone());
     Some(cause)
 }

@@ -7,6 +7,7 @@
 mod clocks;
 mod error_meanings;
 mod exits;
+mod failed_requests;
 mod foreign_gossip;
 mod invalid_config;
 mod join_address;
@@ -27,6 +28,8 @@ pub(crate) use kind::CauseKind;
 pub(super) use members::unclean_restarts;
 pub(super) use template::{Cause, DraftIncident};
 pub(super) use user_impact::{FailurePeriod, UserImpact, describe_periods};
+
+use ringside_finding::Verdict;
 
 use super::analysis::LogAnalysis;
 
@@ -63,5 +66,7 @@ pub(super) fn find_causes(analysis: &LogAnalysis<'_>) -> Vec<Cause> {
     if causes.is_empty() {
         causes.extend(too_few_ingesters::find_cause(analysis, &impact));
     }
+    let has_other_cause = causes.iter().any(|cause| cause.incident.verdict() == Verdict::Act);
+    causes.extend(failed_requests::find_cause(analysis, has_other_cause));
     causes
 }

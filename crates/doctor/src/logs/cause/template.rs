@@ -52,6 +52,8 @@ pub(crate) struct CauseTemplate {
     pub(super) runbook: Option<String>,
     /// The cases of that runbook that the lines rule out.
     rules_out: Vec<Case>,
+    /// Whether the pods that it names have been started again.
+    are_back: bool,
     pub(super) check: String,
     /// Whether the question in `check` can be answered from the state of the rings.
     asks_rings: bool,
@@ -93,6 +95,7 @@ pub(crate) struct DraftIncident {
     /// The runbook that supplies the incident's `check` and `fix` if they are empty.
     pub(crate) runbook: Option<String>,
     pub(crate) ruled_out: Vec<Case>,
+    pub(crate) are_pods_back: bool,
     /// The host and port of the other process in its lines.
     pub(crate) peer: Option<String>,
     /// The name in the join list that its pods couldn't resolve.
@@ -187,6 +190,7 @@ impl Cause {
             symptom: Some(template.name.clone()),
             runbook: template.runbook.clone(),
             ruled_out: template.rules_out.clone(),
+            are_pods_back: template.are_back,
             peer: None,
             join_name: None,
         }

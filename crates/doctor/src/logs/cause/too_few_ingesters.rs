@@ -37,7 +37,11 @@ fn detect_too_few_ingesters(analysis: &LogAnalysis<'_>, impact: &UserImpact) -> 
     let pod = subject_name(analysis, &analysis.processes[*process as usize]);
     // Cortex, Tempo and Mimir log the same message, so an unnamed process isn't referred to by a program
     // name.
-    let seen_by = if program::is_program_name(&pod) { program::UNKNOWN_PROGRAM } else { pod.as_str() };
+    let seen_by = match &*pod {
+        _ if analysis.requests.is_outside_loki(*process) => "Loki",
+        pod if program::is_program_name(pod) => program::UNKNOWN_PROGRAM,
+        pod => pod,
+    };
     let MissedQuorum { required_replicas: required, found_replicas: found, is_zone_aware, missing } = *quorum;
     let case = match missing {
         MissingReplicas::EmptyRing => CauseCase::FewNone,

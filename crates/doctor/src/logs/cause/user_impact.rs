@@ -8,8 +8,10 @@ use ringside_engine::loki::service::describe_failures;
 use crate::logs::analysis::LogAnalysis;
 use crate::logs::analysis::line_facts::{FailureWindow, MIN_FREQUENT_FAILURES, WINDOW_GAP_SECS};
 use crate::logs::analysis::process::ProcessRun;
+use crate::logs::analysis::requests::CLIENT_QUIET_SECS;
 use crate::logs::catalogue::placeholders::Tense;
 use crate::logs::catalogue::{FailureEffect, LifecycleMark};
+use crate::logs::parse::request::Reporter;
 use crate::logs::timestamp::{LogTime, earliest};
 
 /// Failures count as over once the process has run for this long without another one. If they were frequent,
@@ -61,9 +63,12 @@ impl UserImpact {
             // A process that has joined other members since the failures has a different view of the ring, so
             // those failures are over.
             let joined_at = analysis.processes[process as usize].last_joined_at();
+            // A client waits for minutes between two retries.
+            let is_client = analysis.requests.has_reporter(process, Reporter::Client);
             for &window in windows.iter().filter(|it| shutdown_at.is_none_or(|time| it.first_time < time)) {
-                let is_ongoing = end < Some(window.last_time.plus_secs(quiet_secs(&window)))
-                    && joined_at < Some(window.last_time);
+                let quiet_secs = if is_client { CLIENT_QUIET_SECS } else { quiet_secs(&window) };
+                let is_ongoing =
+                    end < Some(window.last_time.plus_secs(quiet_secs)) && joined_at < Some(window.last_time);
                 failures.push(ObservedFailure { effect, window, is_ongoing });
             }
         }

@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use ringside_engine::base::logfmt::Level;
 use serde_json::Value;
 
+use super::plain::{self, PlainFormat, PlainLine};
 use crate::logs::timestamp::LogTime;
 
 /// A field of a log line, as (name, value).
@@ -27,6 +28,8 @@ pub(crate) struct LogFields<'l> {
     pub(crate) is_incomplete: bool,
     /// If the line is a fragment of a known message, the index of that catalogue entry.
     pub(crate) fragment_of: Option<usize>,
+    /// `None` for logfmt, for JSON, and for text without any structure.
+    pub(crate) plain_format: Option<PlainFormat>,
 }
 
 /// The maximum number of fields that are read from a line.
@@ -66,6 +69,10 @@ impl<'l> LogFields<'l> {
             }
             return fields;
         }
+        if let Some(PlainLine { format, time, pairs }) = plain::parse(line) {
+            let pairs = pairs.into_iter().map(|(name, value)| (name.into(), value)).collect();
+            return Self { time: Some(time), plain_format: Some(format), ..Self::from_pairs(pairs) };
+        }
         Self { level: unstructured_level(line), msg: line.into(), ..Self::default() }
     }
 
@@ -103,6 +110,11 @@ impl<'l> LogFields<'l> {
     /// Whether this is a line as a logger writes it, rather than some other text or object.
     pub(crate) fn is_log_line(&self) -> bool {
         self.is_structured && self.pairs.iter().any(|(key, _)| LEVEL_KEYS.contains(&key.as_ref()))
+    }
+
+    /// Fluent Bit writes the body of a response on the next line.
+    pub(crate) fn awaits_body(&self) -> bool {
+        self.plain_format == Some(PlainFormat::FluentBit) && self.get("error") == Some("")
     }
 
     pub(crate) fn get(&self, name: &str) -> Option<&str> {

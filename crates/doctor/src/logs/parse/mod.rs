@@ -9,6 +9,8 @@ mod json_export;
 pub(super) mod kubernetes_events;
 pub(super) mod labels;
 pub(super) mod lines;
+pub(super) mod plain;
 pub(super) mod quoted;
+pub(super) mod request;
 pub(super) mod stream;
 mod windows;

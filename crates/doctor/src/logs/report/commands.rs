@@ -131,7 +131,9 @@ pub(super) fn final_environment(analysis: &LogAnalysis<'_>) -> Environment {
 pub(super) fn target_pod(analysis: &LogAnalysis<'_>, incident: &Incident) -> Option<String> {
     let event = incident.evidence.iter().find_map(|line| kubernetes_events::parse(&line.text));
     let named = incident.pods.first().filter(|pod| {
-        analysis.processes_of_pod(pod).any(|process| process.is_pod || process.logged_name.is_some())
+        let mut indexes = analysis.processes_by_pod.get(*pod).into_iter().flatten();
+        !indexes.any(|index| analysis.requests.is_outside_loki(*index))
+            && analysis.processes_of_pod(pod).any(|process| process.is_pod || process.logged_name.is_some())
     });
     event.map(|event| event.pod.to_owned()).or_else(|| named.cloned())
 }

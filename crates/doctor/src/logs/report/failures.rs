@@ -10,15 +10,12 @@ use crate::logs::analysis::groups::LineGroup;
 use crate::logs::analysis::line_facts::WINDOW_GAP_SECS;
 use crate::logs::catalogue::{EntryRole, FailureEffect};
 use crate::logs::cause::UserImpact;
-use crate::logs::model::{EvidenceLine, LoggedFailure, RecentFailure};
+use crate::logs::model::{LoggedFailure, RecentFailure};
 use crate::logs::parse::fields::port_of;
 use crate::logs::timestamp::LogTime;
 
 /// The maximum number of failures in a report. The newest ones are kept.
 const MAX_FAILURES: usize = 64;
-
-/// Substrings of a client's log that indicate a server error.
-const SERVER_ERROR_MARKERS: [&str; 2] = ["HTTP status 5", "HTTP Status Code 5"];
 
 /// The times of the first and the last line, if those lines have timestamps.
 type TimeRange = (Option<LogTime>, Option<LogTime>);
@@ -39,11 +36,6 @@ pub(crate) fn find_recent_failures(analysis: &LogAnalysis<'_>) -> Vec<RecentFail
     }
     for group in &analysis.groups.all {
         let time_range = (group.first_time, group.last_time);
-        let is_server_error =
-            |line: &EvidenceLine| SERVER_ERROR_MARKERS.iter().any(|marker| line.text.contains(marker));
-        if group.has_role(EntryRole::Client) && group.evidence.iter().any(is_server_error) {
-            record(LoggedFailure::Pushes, time_range);
-        }
         let is_connection_failure =
             group.effect() == Some(FailureEffect::NoAnswer) || group.has_role(EntryRole::RefusedConnection);
         if is_connection_failure && !analysis.is_stopping(group) {

@@ -1,14 +1,18 @@
 //! Says which runbook an incident has, and what the logs and the configurations add to it.
 
+use std::collections::BTreeSet;
+
 use ringside_cluster::command::{CommandTarget, Environment, fill_commands_about};
 use ringside_cluster::platform::is_valid_pod_name;
 use ringside_config::NamedConfigReport;
 
+use crate::logs::CauseKind;
 use crate::logs::analysis::process::{host_of, strip_random_suffix};
 use crate::logs::cause::DraftIncident;
 use crate::logs::cause::symptoms::{self, Symptom};
 use crate::logs::model::{Incident, LogReport};
 use crate::logs::parse::fields::port_of;
+use crate::role;
 use crate::runbook::{AffectedPod, Evidence, Runbook};
 
 #[derive(Debug, Clone)]
@@ -40,8 +44,16 @@ impl LoggedFault {
             join_name: draft.join_name.clone(),
             affected: named_pods(incident),
             ruled_out: draft.ruled_out.iter().copied().collect(),
+            followed: runbook.advice_followed_by(configs),
             ..environment.clone().into()
         };
+        // Only an ingester has an entry to look for or to forget.
+        let has_no_ingester = CauseKind::of(incident) == Some(CauseKind::Lost)
+            && !evidence.affected.is_empty()
+            && !evidence.affected.iter().any(|pod| role::may_be_ingester(&pod.name));
+        if draft.are_pods_back || has_no_ingester {
+            evidence.prove_restart();
+        }
 
         let facts = symptoms::Evidence { incident, log, configs, runtime: environment.runtime };
         let symptom = draft.symptom.as_deref().and_then(Symptom::find);
@@ -58,7 +70,7 @@ impl LoggedFault {
 /// The other pods that the lines are about. An address or a DNS name isn't the name of one.
 fn named_pods(incident: &Incident) -> Vec<AffectedPod> {
     let names = incident.peers.iter().filter_map(|peer| peer.names().next()).map(strip_random_suffix);
-    let names = names.filter(|name| is_valid_pod_name(name) && !name.contains('.'));
+    let names: BTreeSet<_> = names.filter(|name| is_valid_pod_name(name) && !name.contains('.')).collect();
 
-    names.map(|name| AffectedPod { name: name.to_owned(), ..AffectedPod::default() }).collect()
+    names.into_iter().map(|name| AffectedPod { name: name.to_owned(), ..AffectedPod::default() }).collect()
 }

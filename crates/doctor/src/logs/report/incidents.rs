@@ -8,7 +8,7 @@ use ringside_engine::internal::sort;
 use ringside_finding::{Urgency, Verdict};
 
 use super::ranking::{self, Candidate, Ranking};
-use super::{commands, failures, wording};
+use super::{commands, failures, retries, wording};
 use crate::logs::analysis::LogAnalysis;
 use crate::logs::analysis::groups::LineGroup;
 use crate::logs::analysis::merge::merge_processes;
@@ -84,6 +84,7 @@ pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> (commands::DraftReport
     let ranking = Ranking::new(&analysis, recognised);
     let symptom_verdicts = ranking.symptom_verdicts();
     let mut incidents = ranking.word(&analysis);
+    retries::add_to(&mut incidents, &analysis, &groups);
     // A routine incident has no check of its own, so the report gets a general one.
     if let Some(incident) =
         incidents.first_mut().map(|first| &mut first.incident).filter(|first| first.routine)

@@ -11,6 +11,7 @@ use super::quote::{is_about_limit, shorten, with_tenant};
 use super::rejections;
 use crate::logs::analysis::groups::{LineGroup, NO_PEER};
 use crate::logs::analysis::{LogAnalysis, addresses};
+use crate::logs::catalogue::message::client_request;
 use crate::logs::catalogue::placeholders::{Placeholders, Subject, Tense};
 use crate::logs::catalogue::{
     Catalogue, CatalogueEntry, EntryRole, FailureEffect, LifecycleMark, Rating, RatingRule,
@@ -95,7 +96,12 @@ pub(super) fn word(
     let mut nested = incident.reasons.iter().filter_map(|reason| Catalogue::embedded().index_of(&reason.id));
     let nested = nested.find(|inner| !Catalogue::embedded().entries[*inner].by_error);
     let advising_entry = nested.filter(|_| error_decides).unwrap_or(index);
+    let is_unanswered = line.as_ref().and_then(client_request).is_some_and(|it| it.status.is_none());
     let ((check, asks_rings), (fix, avoid)) = match (&advice, nested) {
+        // The fixes for these errors are about Loki's own connections, such as those to its storage.
+        (Some(ErrorAdvice { check, .. }), _) if error_decides && is_unanswered => {
+            ((check, false), (&texts.fix, &entry.avoid))
+        }
         (Some(ErrorAdvice { check, fix, .. }), _) if error_decides => ((check, false), (fix, &None)),
         (_, Some(inner)) if error_decides => {
             let (entry, texts) = (&Catalogue::embedded().entries[inner], Catalogue::embedded().texts(inner));
@@ -148,6 +154,7 @@ pub(super) fn word(
         symptom,
         runbook,
         ruled_out: Vec::new(),
+        are_pods_back: false,
         peer: address,
         join_name: None,
     }
@@ -232,6 +239,9 @@ fn quoted_detail(analysis: &LogAnalysis<'_>, incident: &Incident, entry: &Catalo
     };
     if let Some(template) = entry.quote.iter().find(has_fields) {
         return Some(fill_template(template, |name| fields.get(name).map(str::to_owned)));
+    }
+    if let Some(request) = client_request(&fields).filter(|request| !request.error.is_empty()) {
+        return Some(with_tenant(shorten(&request.error, MAX_QUOTE_CHARS), &fields));
     }
     let text = entry.quote.iter().find_map(|name| match name.strip_prefix('~') {
         Some(marker) => fields.msg.rsplit_once(marker).map(|(_, rest)| rest),

@@ -11,6 +11,7 @@ mod message;
 pub(super) mod quote;
 mod ranking;
 pub(crate) mod rejections;
+mod retries;
 pub(crate) mod ticket;
 pub(super) mod wording;
 

@@ -10,9 +10,10 @@ use ringside_finding::Verdict;
 
 use super::message::{self, CAUSE_LAG_SECS};
 use crate::logs::analysis::LogAnalysis;
-use crate::logs::catalogue::{Catalogue, FailureEffect, RatingRule};
+use crate::logs::catalogue::{Catalogue, EntryRole, FailureEffect, Rating, RatingRule};
 use crate::logs::cause::{Cause, DraftIncident, UserImpact, find_causes};
 use crate::logs::model::{Incident, RelatedLines};
+use crate::logs::parse::fields::LogFields;
 
 /// Messages with a lower weight than this are never treated as the cause of others.
 const MIN_CAUSE_WEIGHT: u8 = 50;
@@ -70,7 +71,14 @@ impl Candidate {
             Self::Message { .. } => {
                 let is_cause = cause.verdict() == Verdict::Act && self.weight() >= MIN_CAUSE_WEIGHT;
                 let has_same_pods = effect.pods.iter().all(|pod| cause.pods.contains(pod));
-                is_cause && follows && has_same_pods && self.entry() != other.entry()
+                // Fluent Bit announces the retry of a push on a line without its error.
+                let only_retries = other.entry().is_some_and(is_retry)
+                    && cause.reasons.iter().any(|reason| reason.id == effect.id)
+                    && effect
+                        .evidence
+                        .iter()
+                        .all(|line| LogFields::parse(&line.text).errors().next().is_none());
+                (is_cause && follows || only_retries) && has_same_pods && self.entry() != other.entry()
             }
         }
     }
@@ -148,6 +156,11 @@ impl Ranking {
         }
         drafts
     }
+}
+
+fn is_retry(entry: usize) -> bool {
+    let entry = &Catalogue::embedded().entries[entry];
+    entry.verdict == Rating::Wait && Catalogue::embedded().has_role(&entry.id, EntryRole::Client)
 }
 
 fn is_request_failure(id: &str) -> bool {

@@ -98,6 +98,12 @@ pub struct PodCensus {
     pub(crate) replicas: BTreeMap<String, u32>,
     /// The pods that an event shows as shutting down.
     pub(crate) stopping: BTreeSet<String>,
+    /// The pods that a StatefulSet has lately deleted, in a rollout or in a scale-down.
+    deleted: BTreeSet<String>,
+    pub(super) last_exits: BTreeMap<String, WallTime>,
+    /// If the user has read the ring again to see whether a repair worked: the logs that they had added before.
+    #[doc(hidden)]
+    pub logs_before_new_ring: Option<BTreeSet<String>>,
     pub traffic: Option<TrafficSample>,
     pub(crate) selection: PodSelection,
     /// What the processes' configurations say.
@@ -146,6 +152,8 @@ impl PodCensus {
             self.queried.extend(queried.map(str::to_owned));
             self.replicas.extend(pod_list::stateful_sets(response));
             self.stopping.extend(pod_list::stopping_pods(response));
+            self.deleted.extend(pod_list::deleted_pods(response));
+            self.last_exits.extend(pod_list::last_exits(response));
             if let Some(selection) = PodSelection::parse(response) {
                 self.selection = selection;
             }
@@ -290,6 +298,36 @@ impl PodCensus {
     /// `None` if no Service is known to lead to the pod's HTTP port.
     pub(crate) fn gets_requests_while_unready(&self, pod: &str) -> Option<bool> {
         self.selection.publishes_unready(pod)
+    }
+
+    /// The pods that are down, and to which a Service still sends pushes or queries.
+    pub(crate) fn down_in_service(&self) -> impl Iterator<Item = &str> {
+        let down =
+            self.listed().filter(|pod| pod.is_down.is_some() && pod.ip.is_some()).map(|pod| &*pod.name);
+        down.filter(|name| role::takes_pushes(name) || role::takes_queries(name))
+            .filter(|name| self.gets_requests_while_unready(name) == Some(true))
+    }
+
+    /// Whether the pod is missing because its StatefulSet has fewer replicas than its number needs.
+    pub(crate) fn is_beyond_last_pod(&self, name: &str) -> bool {
+        let is_beyond =
+            |(set, ordinal)| self.replicas.get(set).is_some_and(|count| ordinal >= *count as usize);
+        !self.contains(name) && role::split_ordinal(name).is_some_and(is_beyond)
+    }
+
+    /// The ingesters that a scale-down has lately removed.
+    pub(crate) fn scaled_away(&self) -> Vec<&str> {
+        let deleted = self.deleted.iter().map(String::as_str);
+        deleted.filter(|name| self.is_beyond_last_pod(name) && role::may_be_ingester(name)).collect()
+    }
+
+    /// Forgets what a list has said about a pod that has since come back.
+    #[doc(hidden)]
+    pub fn mark_as_back(&mut self, name: &str) {
+        self.reported_down.remove(name);
+        if let Some(pod) = self.listed.get_mut(name) {
+            *pod = ListedPod { name: name.to_owned(), place: pod.place.clone(), ..ListedPod::default() };
+        }
     }
 
     pub(crate) fn has_list(&self) -> bool {

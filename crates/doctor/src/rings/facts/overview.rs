@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use ringside_cluster::access::failure::host_of;
 use ringside_cluster::command::Environment;
+use ringside_cluster::pod_list::ListedPod;
 use ringside_cluster::writes::{Delivery, Recipient};
 use ringside_config::ConfigReport;
 use ringside_draw::snapshot::ProcessState;
@@ -27,6 +28,8 @@ use crate::rings::{LogReport, ProcessEvidence, Readiness, RingAssumptions, detec
 use crate::role;
 
 const MAX_HOSTS_IN_COMMAND: usize = 12;
+/// The kubelet waits up to this long before it starts a crashing container again.
+const MAX_CRASH_AGE_SECS: i64 = 300;
 
 /// The evidence from all processes and logs, combined.
 pub(crate) struct ClusterEvidence<'w> {
@@ -105,23 +108,43 @@ impl<'w> ClusterEvidence<'w> {
                 .map(|it| it.addrs.first().filter(|addr| view::is_machine_address(addr)));
             environment.hosts = addrs.map(|addr| Some(host_of(addr?).to_owned())).collect();
         }
-        Self { census, background: Background::new(configs), environment, ..self }.with_deliveries()
+        Self { census, background: Background::new(configs), environment, ..self }.without_refuted_ports()
     }
 
-    /// Writes that arrive are newer than the failed connections in a log.
-    fn with_deliveries(mut self) -> Self {
-        if self.log_failures.do_requests_fail() || !self.instances.iter().any(|it| it.is_cut_off) {
+    /// A closed port is only a guess from failed connections in a log. A crash explains those too, and Loki's counters
+    /// measure whether writes arrive.
+    fn without_refuted_ports(mut self) -> Self {
+        if !self.instances.iter().any(|it| it.is_cut_off) {
             return self;
         }
-        for delivery in self.deliveries().iter().filter(|delivery| delivery.is_reached) {
-            let is_starting = self.census.listed().any(|pod| pod.name == delivery.id && pod.is_unready);
-            for instance in self.instances.iter_mut().filter(|it| *it.id == *delivery.id) {
-                // Writes prove nothing about the way from a querier.
-                instance.is_cut_off &=
-                    !is_starting && instance.addrs.iter().any(|it| self.log_failures.keeps_failing(it));
+        let has_crashed = |pod: &&ListedPod| {
+            pod.is_unready || self.has_just_exited(&pod.name).unwrap_or_else(|| pod.has_restarted())
+        };
+        let mut refuted: BTreeSet<_> = self.pods().filter(has_crashed).map(|pod| pod.name.clone()).collect();
+        for delivery in self.deliveries() {
+            // Writes prove nothing about the way from a querier.
+            let mut addrs =
+                instances::find_instance(&self.instances, &delivery.id).into_iter().flat_map(|it| &it.addrs);
+            let may_fail_queries =
+                self.log_failures.requests.queries || addrs.any(|it| self.log_failures.keeps_failing(it));
+            if delivery.is_unreached || delivery.is_reached && !may_fail_queries {
+                refuted.insert(delivery.id);
             }
         }
+        self.instances.iter_mut().for_each(|it| it.is_cut_off &= !refuted.contains(&*it.id));
         self
+    }
+
+    /// The pods of lists and of descriptions. A description has more detail, and so takes the place of a row.
+    pub(crate) fn pods(&self) -> impl Iterator<Item = &ListedPod> {
+        let own = self.processes.iter().filter_map(ProcessEvidence::pod);
+        let by_name: BTreeMap<_, _> = self.census.listed().chain(own).map(|pod| (&pod.name, pod)).collect();
+        by_name.into_values()
+    }
+
+    /// `None` unless the inputs say when the pod last exited, and what the time is now.
+    pub(crate) fn has_just_exited(&self, pod: &str) -> Option<bool> {
+        Some(self.log_failures.now? - self.census.last_exits.get(pod)?.unix_secs() < MAX_CRASH_AGE_SECS)
     }
 
     /// The writes to each ingester whose counters were read.

@@ -9,6 +9,7 @@ use ringside_cluster::endpoints::ring::RingPage;
 use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::{DisplayedState, InstanceDesc};
 
+use crate::input::PASTE_NAME;
 use crate::rings::ProcessEvidence;
 use crate::role;
 
@@ -94,11 +95,11 @@ pub(crate) fn collect_views(
     let entries: Vec<_> = ring_responses.iter().flat_map(|(_, page, _)| page.desc.ingesters.iter()).collect();
     let views = ring_responses.iter().map(|(process, page, now)| {
         let own_id = instance_id_of(process, entries.iter().map(|(id, desc)| (*id, &*desc.addr)));
-        let name = own_id
-            .as_deref()
-            .filter(|_| is_machine_address(&process.name))
-            .unwrap_or(&process.name)
-            .to_owned();
+        let name = match &own_id {
+            Some(id) if is_machine_address(&process.name) => id.to_string(),
+            _ if process.name.starts_with(PASTE_NAME) => format!("the pod behind {}", process.name),
+            _ => process.name.clone(),
+        };
         ProcessView {
             process,
             page,

@@ -42,7 +42,7 @@ impl<'a> Answer<'a> {
         let census = &evidence.census;
         let is_pod = role::is_loki_pod_name(&view.name) || census.contains(&view.name);
         let prompted =
-            census.asked_in_prompt.iter().find(|(file, _)| gather::process_name(file) == view.name);
+            census.asked_in_prompt.iter().find(|(file, _)| gather::process_name(file) == view.process.name);
         let entries = &view.page.desc.ingesters;
         let active = entries
             .iter()

@@ -15,6 +15,7 @@ use crate::rings::facts::view::instance_id_of;
 use crate::rings::facts::watched::INDEX_DELAY;
 use crate::rings::pods::reasons::{self, CauseLocation};
 use crate::rings::wording::{agree, format_names};
+use crate::role;
 
 /// Pods that start together register within this time.
 const MIN_TURN_SECS: i64 = 20;
@@ -180,6 +181,28 @@ fn describe(text: &mut Finding, rollout: &Rollout) {
         MAX_PAUSE.as_secs() / 60
     ));
     text.warn(&format!("Don’t restart other ingesters until {names} {} ready.", agree(count, "is", "are")));
+}
+
+/// Nothing shows whether these pods have flushed. If not, their lines only come back with them.
+pub(crate) fn scaled_down<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
+    let gone = evidence.census.scaled_away();
+    if gone.len() < evidence.assumptions.ring.replication_factor.div_ceil(2).max(1) {
+        return None;
+    }
+    let step = Step::in_words(format!(
+        "Unless each pod flushed before it left, scale {} up again. Then remove one pod at a time, as the site of \
+         `ringside serve` shows at learn/runbooks.html#scaling-down",
+        role::workload_of(gone[0])
+    ));
+    Some(Diagnostic::new(Kind::HiddenLines, Verdict::CantTell, step).about(&gone).describe(move |text| {
+        text.state(format!("{} {} just scaled away.", format_names(&gone), agree(gone.len(), "was", "were")));
+        text.state("Queries can succeed and still lack recent lines.");
+        text.explain(
+            "A pod that leaves without a flush keeps its lines in its write-ahead log, where no query finds them. \
+             Kubernetes’ events don’t say whether it flushed.",
+        );
+        text.warn("Keep the volumes.");
+    }))
 }
 
 /// A ring can't show that lines are safe. It can show that so many ingesters left that a query may skip the last copy.

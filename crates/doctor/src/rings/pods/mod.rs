@@ -1,5 +1,6 @@
 //! Checks pod lists.
 
+pub(super) mod crashes;
 pub(super) mod next_step;
 pub(super) mod reasons;
 
@@ -13,11 +14,9 @@ use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
 use crate::rings::ProcessEvidence;
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::pods::next_step::{command_for, progress_step, step_for_pod};
-use crate::rings::pods::reasons::{down_reason, explain_status};
+use crate::rings::pods::reasons::{NEEDS_RING_PAGES_NOTE, NO_POD_RUNS_NOTE, down_reason, explain_status};
 use crate::rings::wording::{agree, fetch_all_rings_step, format_names};
 use crate::role;
-
-const NEEDS_RING_PAGES_NOTE: &str = "Only ring pages show whether pushes and queries work.";
 
 /// A pod, and the name of its process.
 type NamedPod<'a> = (&'a str, &'a ListedPod);
@@ -70,9 +69,7 @@ pub(super) fn not_running<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagn
         text.explain(explain_status(pod));
         text.explain(match role::impact_of_loss(name) {
             Some((_, consequence)) => consequence,
-            None if running.is_empty() && !is_starting(pod) => {
-                "If no other Loki pod is running, pushes and queries fail."
-            }
+            None if running.is_empty() && !is_starting(pod) => NO_POD_RUNS_NOTE,
             None => NEEDS_RING_PAGES_NOTE,
         });
     }))
@@ -126,7 +123,6 @@ pub(super) fn all_running<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagn
 fn describe_restart(name: &str, pod: &ListedPod) -> String {
     match (&pod.ended, &pod.restarted) {
         _ if pod.is_killed_by_probe => format!("{name} is running again after its liveness probe killed it."),
-        (Some(reason), _) if reason == "OOMKilled" => format!("{name} was OOMKilled and is running again."),
         (Some(reason), _) => format!("{name} is running again after {}.", describe_status(reason)),
         (None, Some(ago)) => format!("{name} restarted {ago} ago and is running again."),
         (None, None) => format!("{name} is running again."),

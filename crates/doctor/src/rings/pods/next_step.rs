@@ -2,7 +2,7 @@
 
 use ringside_cluster::access::failure::host_of;
 use ringside_cluster::access::request_error::RequestError;
-use ringside_cluster::command::{Action, Command};
+use ringside_cluster::command::{Action, Command, Runtime};
 use ringside_cluster::pod_list::ListedPod;
 use ringside_finding::{Diagnostic, FindingKind as Kind, Step};
 
@@ -76,6 +76,11 @@ impl ClusterEvidence<'_> {
                  `ringside serve -n NAMESPACE` watches them all",
             ));
         }
+        // Only `check` counts requests without polling, so the user has it at hand.
+        let is_check_of_address = census.traffic.is_some() && !census.is_polled && !census.is_snapshot();
+        if wants_rings && is_check_of_address && self.environment.runtime == Some(Runtime::Kubernetes) {
+            return Some(Step::in_words("To ask every pod, run `ringside check -n NAMESPACE`"));
+        }
         let asks_for_rings = found.step.is(Action::AllRings) && census.were_all_queried();
         // A list may lack the addresses, and those are what two entries with one address are checked by.
         let asks_for_pods =
@@ -128,13 +133,7 @@ impl ClusterEvidence<'_> {
 /// queried may not really be lost, so in that case the step is to query it.
 pub(crate) fn step_for_lost_instance(instance: &InstanceEvidence) -> Step {
     if instance.is_scaled_away() {
-        return Step::new(
-            format!(
-                "Confirm that the StatefulSet {} was scaled down on purpose",
-                role::workload_of(&instance.id)
-            ),
-            Action::ListStatefulSets,
-        );
+        return scale_down_step(&instance.id);
     }
     if instance.may_only_lack_grpc_port() {
         return grpc_port_step(instance);
@@ -155,6 +154,12 @@ pub(crate) fn step_for_lost_instance(instance: &InstanceEvidence) -> Step {
         );
     }
     Runbook::step_to_bring_back(&instance.id)
+}
+
+pub(crate) fn scale_down_step(pod: &str) -> Step {
+    let description =
+        format!("Confirm that the StatefulSet {} was scaled down on purpose", role::workload_of(pod));
+    Step::new(description, Action::ListStatefulSets)
 }
 
 fn asks_why_it_is_down(step: &Step, pod: &str) -> bool {

@@ -59,6 +59,10 @@ pub(crate) enum CauseLocation {
 static REASONS: LazyLock<ReasonTable> =
     LazyLock::new(|| serde_json::from_str(include_str!("reasons.json")).expect("reasons.json is valid"));
 
+pub(super) const NO_POD_RUNS_NOTE: &str = "If no other Loki pod is running, pushes and queries fail.";
+
+pub(super) const NEEDS_RING_PAGES_NOTE: &str = "Only ring pages show whether pushes and queries work.";
+
 /// The prefix that Kubernetes adds to the status of an init container.
 const INIT_PREFIX: &str = "Init:";
 
@@ -75,6 +79,14 @@ pub(crate) fn lookup(pod: &ListedPod) -> &'static PodReason {
 
 pub(crate) fn ran_out_of_memory(pod: &ListedPod) -> bool {
     lookup(pod).at == CauseLocation::LogAndLimits
+}
+
+/// Whether a pod keeps exiting. Between two crashes, it is running.
+pub(crate) fn is_crashing(pod: &ListedPod) -> bool {
+    match pod.is_down {
+        Some(_) => matches!(lookup(pod).at, CauseLocation::Log | CauseLocation::LogAndLimits),
+        None => pod.is_unready && pod.has_restarted(),
+    }
 }
 
 /// The reason why a pod is down, as a short phrase.

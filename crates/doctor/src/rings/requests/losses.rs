@@ -13,7 +13,7 @@ use crate::rings::wording::{MAX_NAMES, agree, format_names, not_responding_text}
 
 impl ClusterEvidence<'_> {
     /// The last heartbeat of any of them, unless clocks differ.
-    pub(super) fn lost_since(&self, lost: &[&InstanceEvidence]) -> Option<i64> {
+    pub(crate) fn lost_since(&self, lost: &[&InstanceEvidence]) -> Option<i64> {
         self.skews.is_empty().then(|| lost.iter().map(|instance| instance.heartbeat_at).max())?
     }
 

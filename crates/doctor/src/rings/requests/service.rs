@@ -152,6 +152,42 @@ impl ClusterEvidence<'_> {
         format!("{} {} ACTIVE.", all_instances_subject(total, "ingester", "ingesters"), is_or_are(total))
     }
 
+    /// A sentence that says whether pushes and queries work. `None` if no input shows that.
+    pub(crate) fn describe_effect(&self) -> Option<String> {
+        let FailingRequests { pushes, queries } = self.log_failures.requests;
+        match self.assess_requests() {
+            Some(assessment)
+                if !assessment.do_requests_fail()
+                    && self.instances.iter().any(InstanceEvidence::is_unverified) =>
+            {
+                Some(format!("If the other ingesters are running, {}.", assessment.clause()))
+            }
+            Some(assessment) if assessment.is_uncertain && !assessment.maybe_down.is_empty() => {
+                let (names, count) = (format_names(&assessment.maybe_down), assessment.maybe_down.len());
+                Some(format!("If {names} {} also down, {}.", is_or_are(count), assessment.clause()))
+            }
+            Some(assessment) => {
+                Some(self.through_other_pods(&assessment).unwrap_or_else(|| assessment.sentence()))
+            }
+            None => {
+                (pushes || queries).then(|| format!("{}.", capitalize(describe_failures(pushes, queries))))
+            }
+        }
+    }
+
+    /// `None` unless requests only work if they miss a pod that is down and may still get them.
+    fn through_other_pods(&self, assessment: &Assessment<'_>) -> Option<String> {
+        let may_get_pushes = |it: &&InstanceEvidence| {
+            let is_published = self.census.gets_requests_while_unready(&it.id) == Some(true);
+            (is_published || it.connection_failure() == Some(RequestError::TimedOut))
+                && role::takes_pushes(&it.id)
+        };
+        let is_lossy =
+            assessment.down.iter().any(may_get_pushes) || self.census.down_in_service().next().is_some();
+        (is_lossy && !assessment.do_requests_fail())
+            .then(|| format!("Through other pods, {}.", assessment.clause()))
+    }
+
     fn state_requests(&self, text: &mut Finding, assessment: &Assessment<'_>, reason: &Reason<'_>) {
         let (total, replication_factor) = (self.instances.len(), self.assumptions.ring.replication_factor);
         let all_active = self.describe_all_active();
@@ -162,16 +198,9 @@ impl ClusterEvidence<'_> {
                 return self.state_suspects(text, down, maybe_down, &assessment.clause(), is_harmful);
             }
             Reason::Losses { lasting, obstacles } => {
-                let effect = if !assessment.do_requests_fail()
-                    && assessment.down.iter().any(|it| {
-                        let is_published = self.census.gets_requests_while_unready(&it.id) == Some(true);
-                        (is_published || it.connection_failure() == Some(RequestError::TimedOut))
-                            && role::takes_pushes(&it.id)
-                    }) {
-                    format!("Through other pods, {}.", assessment.clause())
-                } else {
-                    describe_effect_of_losses(assessment, lasting.as_ref())
-                };
+                let effect = self
+                    .through_other_pods(assessment)
+                    .unwrap_or_else(|| describe_effect_of_losses(assessment, lasting.as_ref()));
                 let suspects = assessment.describe_maybe_down(&[]);
                 let consequence = join_sentences([&*self.describe_obstacles(obstacles), &suspects, &effect]);
                 (self.describe_lost(&assessment.down), consequence)
@@ -191,7 +220,10 @@ impl ClusterEvidence<'_> {
                 let condition = if joining.len() == 1 { "it is ACTIVE" } else { "they are ACTIVE" };
                 (format!("{}.", describe_states(joining)), assessment.sentence_until(condition))
             }
-            Reason::Obstructed(obstacles) => (self.describe_obstacles(obstacles), assessment.sentence()),
+            Reason::Obstructed(obstacles) => {
+                let effect = self.through_other_pods(assessment).unwrap_or_else(|| assessment.sentence());
+                (self.describe_obstacles(obstacles), effect)
+            }
             Reason::Rejoining(rejoining) => {
                 let (subject_and_verb, possessive) =
                     if rejoining.len() == 1 { ("It shows", "its") } else { ("They show", "their") };

@@ -1,5 +1,5 @@
-//! Requests that go to a pod that is down. Neither the ring nor the other pods' counters show them, but our own
-//! requests fail in the same way.
+//! Requests that go to a pod that is down. Neither the ring nor the other pods' counters show them, but its Service
+//! does, and our own requests fail in the same way.
 
 use ringside_cluster::command::Action;
 use ringside_engine::base::text::is_or_are;
@@ -19,11 +19,12 @@ use crate::rings::wording::{
 use crate::role;
 
 pub(crate) fn add_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut Vec<Diagnostic<'a>>) {
-    // Kubernetes knows better which pods crash, and which get requests.
-    if evidence.census.has_list() || evidence.views.is_empty() {
+    if evidence.views.is_empty() {
         return;
     }
-    if found.iter().all(|other| other.kind != Kind::DownWithoutEntry) {
+    // Kubernetes knows better which pods crash, and which get requests.
+    let has_list = evidence.census.has_list();
+    if !has_list && found.iter().all(|other| other.kind != Kind::DownWithoutEntry) {
         found.extend(other_process_down(evidence));
     }
 
@@ -31,7 +32,9 @@ pub(crate) fn add_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut Vec<Diag
     let loss = found
         .iter()
         .find(|it| is_bearable_loss(it) && !it.subjects.is_empty() && it.verdict != Verdict::Wait);
-    if let Some(diagnostic) = crash_loop(evidence).or_else(|| ingester_down(evidence, loss?)) {
+    if let Some(diagnostic) =
+        crash_loop(evidence).filter(|_| !has_list).or_else(|| ingester_down(evidence, loss?))
+    {
         found.retain(|other| {
             let is_same_trouble = is_bearable_loss(other)
                 || matches!(other.kind, Kind::PodBehindGateway | Kind::Returning | Kind::Flapping);
@@ -41,18 +44,37 @@ pub(crate) fn add_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut Vec<Diag
     }
 }
 
+/// Adds the requests that a Service loses to the finding about those pods, unless a finding on requests has them.
+pub(crate) fn add_services_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut [Diagnostic<'a>]) {
+    let names: Vec<_> = evidence.census.down_in_service().collect();
+    let is_about_them = |it: &&mut Diagnostic<'_>| {
+        matches!(it.kind, Kind::StuckUpgrade | Kind::PodsDown | Kind::DownWithoutEntry)
+            && it.subjects.iter().any(|name| names.contains(&&**name))
+    };
+    let failing = evidence.log_failures.requests;
+    for diagnostic in found.iter_mut().filter(is_about_them).filter(|_| !(failing.pushes && failing.queries))
+    {
+        diagnostic.verdict = diagnostic.verdict.min(Verdict::NoSpare);
+        let count = diagnostic.subjects.iter().filter(|name| names.contains(&name.as_str())).count();
+        let pods = agree(count, "a pod that is", "pods that are");
+        diagnostic.add_detail(move |text| {
+            text.state(format!("Some requests still go to {pods} down, and those requests fail."))
+        });
+    }
+}
+
 fn is_bearable_loss(diagnostic: &Diagnostic<'_>) -> bool {
     diagnostic.kind.is_about_losses() && diagnostic.verdict != Verdict::Act
 }
 
 impl PodCensus {
-    /// Whether some pushes, and some queries, may go to a watched process that is down.
+    /// Whether some pushes, and some queries, may go to a process that is down.
     pub(crate) fn may_miss_requests(&self) -> [bool; 2] {
         let mut kinds = [self.watched.do_polls_fail; 2];
 
         let silent = self.silent.iter().map(|(name, silent)| (&**name, silent.takes_requests));
         let looping = self.watched.looping.iter().map(|id| (&**id, None));
-        for (name, known) in silent.chain(looping) {
+        for (name, known) in silent.chain(looping).chain(self.down_in_service().map(|name| (name, None))) {
             let [pushes, queries] = known.unwrap_or([role::takes_pushes(name), role::takes_queries(name)]);
             kinds = [kinds[0] || pushes, kinds[1] || queries];
         }
@@ -76,17 +98,19 @@ impl ClusterEvidence<'_> {
 fn ingester_down<'a>(evidence: &'a ClusterEvidence<'a>, loss: &Diagnostic<'_>) -> Option<Diagnostic<'a>> {
     let census = &evidence.census;
     let lost = evidence.instances_where(|it| loss.subjects.iter().any(|name| **name == *it.id));
-    let is_behind_gateway = census.watched.gateways.iter().any(|gateway| gateway.has_silent_pod);
-    let are_silent = lost.iter().all(|it| census.silent.contains_key(&*it.id));
-    if !(is_behind_gateway || are_silent) || !lost.iter().all(|it| role::takes_pushes(&it.id)) {
+    let are_in_service = lost.iter().all(|it| census.down_in_service().any(|name| *name == *it.id));
+    let has_silent_pod = !census.has_list() && census.watched.gateways.iter().any(|it| it.has_silent_pod);
+    let get_requests = are_in_service || has_silent_pod;
+    let are_silent = !census.has_list() && lost.iter().all(|it| census.silent.contains_key(&*it.id));
+    if !(get_requests || are_silent) || !lost.iter().all(|it| role::takes_pushes(&it.id)) {
         return None;
     }
 
-    let verdict = if is_behind_gateway { Verdict::NoSpare } else { loss.verdict.min(Verdict::CantTell) };
+    let verdict = if get_requests { Verdict::NoSpare } else { loss.verdict.min(Verdict::CantTell) };
     let diagnostic = Diagnostic::new(loss.kind, verdict, step_for_lost_instance(lost.first()?));
     Some(diagnostic.since(evidence.lost_since(&lost)).about(&lost).describe(move |text| {
         let count = lost.len();
-        if is_behind_gateway {
+        if get_requests {
             let gets = agree(count, "gets", "get");
             text.state(format!(
                 "{} {} down, and still {gets} requests.",
@@ -94,7 +118,11 @@ fn ingester_down<'a>(evidence: &'a ClusterEvidence<'a>, loss: &Diagnostic<'_>) -
                 is_or_are(count)
             ));
             text.state("Those requests fail.");
-            text.explain("Some requests for the ring fail between others that succeed.");
+            text.explain(if are_in_service {
+                "The Service also lists pods that aren’t ready (publishNotReadyAddresses)."
+            } else {
+                "Some requests for the ring fail between others that succeed."
+            });
         } else {
             // The headline stays the same until the ring agrees.
             text.state(if lost.iter().all(|instance| instance.is_marked_unhealthy()) {

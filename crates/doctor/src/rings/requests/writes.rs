@@ -11,6 +11,7 @@ use crate::logs::report::rejections::RATE_LIMIT_FIX;
 use crate::rings::facts::instances::{InstanceEvidence, find_instance};
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::pods::next_step::{grpc_port, grpc_port_step};
+use crate::rings::pods::reasons::is_crashing;
 use crate::rings::wording::{KEEP_ENTRY_WARNING, agree, format_names};
 
 /// Loki's reason, what it means, and the entry of the catalogue that has the fix.
@@ -162,6 +163,7 @@ fn unreached<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
     // The counters still have the writes that failed while it was down.
     let has_just_returned = |instance: &InstanceEvidence| {
         census.returning.contains(&*instance.id)
+            || census.listed().any(|pod| *pod.name == *instance.id && is_crashing(pod))
             || census.watched.rollout.as_ref().is_some_and(|rollout| rollout.current.contains(&instance.id))
     };
     let instances_with = |test: fn(&&Delivery) -> bool| {

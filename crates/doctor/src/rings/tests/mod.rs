@@ -4,6 +4,7 @@
 mod ask_all;
 mod assessment;
 mod counters;
+mod dead_ingesters;
 mod failed_join;
 mod fault_mixes;
 mod inputs;

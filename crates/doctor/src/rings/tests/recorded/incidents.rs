@@ -39,11 +39,11 @@ const EXPECTED_DIAGNOSES: [ExpectedDiagnosis; 13] = [
     ),
     expected("05-only-the-compactors-ring", Verdict::Act, ("log", &[]), ""),
     expected("06-errors-lost", Verdict::Act, ("service", LOST_INGESTERS), "loki-ingester-2"),
-    expected("07-pods-listed", Verdict::Act, ("service", LOST_INGESTERS), "loki-ingester-1"),
+    expected("07-pods-listed", Verdict::Act, ("not-running", &["loki-ingester-1"]), "loki-ingester-1"),
     expected(
         "08-pod-described",
         Verdict::Act,
-        ("service", LOST_INGESTERS),
+        ("not-running", &["loki-ingester-1"]),
         "describe pod loki-ingester-1 | grep -A 2 Limits",
     ),
     expected("09-grpc-port-blocked", Verdict::Act, ("unreached", LOST_INGESTERS), "nc -vz 10.42.1.12 9095"),
