@@ -24,6 +24,10 @@ pub(crate) fn SourceFailures() -> impl IntoView {
         session.tracked_sources.with(|sources| {
             let failing = sources.iter().filter_map(|tracked| {
                 let (request, failure) = tracked.failure.clone()?;
+                // An upgrade has replaced this pod, and the next list of pods won't have it.
+                if tracked.is_followed && tracked.responded_at.is_some() && failure == FetchFailure::NotFound {
+                    return None;
+                }
                 Some((tracked.id, tracked.source.name.to_string(), request, failure, tracked.circumstances()))
             });
             failing.collect::<Vec<FailingSource>>()
