@@ -304,6 +304,7 @@ pictures: page chromium ## The README's pictures and the image for links to the 
 	sed -n '/^```ringside/,/^```$$/p' README.md >target/demo/story.md
 	cargo cli figure target/demo/story.md >docs/story.svg
 	cargo cli figure examples/simple-scalable --view story >docs/worst.svg
+	cargo cli figure examples/simple-scalable --view tour >docs/tour.svg
 	printf '```ringside\nring: ../../public/samples/one-unhealthy.json\nview: pods\n```\n' >target/demo/degraded.md
 	cargo cli figure target/demo/degraded.md >docs/degraded.svg
 	printf '```ringside\nmode: simple-scalable\nstorage: object-store\nunready-pods: off\n%s\n%s\ndo: scale to 1\nwait: 2m\n```\n' \

@@ -1,6 +1,7 @@
 // Puts this site's address into the examples on a page, and gives each command a Copy button.
 
-const RESET_MILLIS = 2000;
+import { copy } from "./clipboard.js";
+
 /** How the manual, the examples and the alert rules refer to the site. Without a slash, they mean its origin. */
 const DEFAULT_ADDRESS = "http://localhost:8080";
 
@@ -31,16 +32,6 @@ for (const link of document.querySelectorAll("a")) {
 
 for (const code of document.querySelectorAll("pre > code[class^=language-]")) {
   const button = Object.assign(document.createElement("button"), { type: "button", className: "copy", textContent: "Copy", ariaLive: "polite" });
-  button.addEventListener("click", async () => {
-    try {
-      await navigator.clipboard.writeText((code.textContent ?? "").trimEnd());
-      button.textContent = "Copied";
-    } catch {
-      // Without https there is no clipboard, so the reader copies it.
-      getSelection()?.selectAllChildren(code);
-      button.textContent = "Selected";
-    }
-    setTimeout(() => (button.textContent = "Copy"), RESET_MILLIS);
-  });
+  button.addEventListener("click", () => copy(button, (code.textContent ?? "").trimEnd(), () => getSelection()?.selectAllChildren(code)));
   code.before(button);
 }

@@ -8,7 +8,7 @@ import { ask, lazyWorker } from "./workers.js";
 /** @typedef {import("./page-state.js").Edit} Edit */
 /** @typedef {{markdown: string, headline: string, facts: string, rows: string[][]}} Table */
 
-const ROW_COUNT = 8;
+const ROW_COUNT = 9;
 
 const whatIf = lazyWorker();
 

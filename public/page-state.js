@@ -223,7 +223,7 @@ element("ask").addEventListener("keydown", ({ target, key }) => {
 document.addEventListener("click", (event) => {
   const anchor = event.target instanceof Element ? event.target.closest("a") : null;
   // A link in an outdated answer has the earlier settings, and would bring them back.
-  if (anchor?.search && anchor.closest(".old :is(header, #events, #remedy, #guides, #findings, #trade, #route, #picture, .notes)")) return event.preventDefault();
+  if ((anchor?.search || anchor?.matches(".plays")) && anchor.closest(".old :is(header, #tour, #events, #remedy, #guides, #findings, #trade, #route, #picture, .notes)")) return event.preventDefault();
   const hasEdits = pending.some((edit) => !("open" in edit) || anchor?.id === "compare");
   if (!anchor || !hasEdits || !event.isTrusted || isEmbedded || event.ctrlKey || event.metaKey) return;
   event.preventDefault();

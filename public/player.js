@@ -1,5 +1,6 @@
 // The player: one step of a story in the whole window. The address holds the step and, outside the tour, the block.
 
+import { copy } from "./clipboard.js";
 import { all, create, messageOf, one } from "./dom.js";
 import { offerHandle } from "./player-stream.js";
 import { load } from "./ringside.js";
@@ -49,6 +50,10 @@ let player;
 let block = "";
 /** @type {Step[]} */
 let steps = [];
+/** @type {string | null} The address of "Change it", if the story's last run changes a setting. */
+let comparison = null;
+/** @type {string | null} The address of the table of the story's cluster. */
+let table = null;
 /** The ending comes after the last step. */
 let index = 0;
 let frameRequest = 0;
@@ -96,7 +101,8 @@ const fail = (message) => {
 const isPlaying = () => player?.progress() !== undefined;
 
 const showButton = () => {
-  const next = steps[index + 1]?.button ?? (hasEnding && index < steps.length ? "Finish" : undefined);
+  const last = comparison ? "How to make this change" : undefined;
+  const next = steps[index + 1]?.button ?? (hasEnding && index < steps.length ? "Finish" : last);
   setText(go, isPlaying() ? "Skip ahead" : (next ?? "Start again"));
   go.className = isPlaying() ? "playing" : next ? "primary" : "";
   go.style.setProperty("--progress", String(player?.progress() ?? 0));
@@ -115,6 +121,7 @@ const showStep = () => {
   main.dataset.shows = step ? "step" : "ending";
   if (index === 0 && document.activeElement === back) go.focus();
   back.disabled = index === 0;
+  element("table").hidden = index > 0 || !table;
   all(element("steps"), "a", HTMLAnchorElement).forEach((link, place) => {
     link.ariaCurrent = place === index ? "step" : null;
     link.classList.toggle("done", place < index);
@@ -236,6 +243,7 @@ const moveTo = (target, way) => {
 const pressButton = () => {
   if (isPlaying()) moveTo(index, "jumpTo");
   else if (index + 1 < steps.length + Number(hasEnding)) moveTo(index + 1, "play");
+  else if (comparison) location.assign(comparison);
   else moveTo(0, "jumpTo");
 };
 
@@ -250,9 +258,13 @@ const openBlock = (program, text) => {
   element("title").textContent = element("when").textContent = "";
   if (!text.trim()) throw new Error("This link has no story in it. Write one on the Embed page, and press Present.");
   player = new program.Player(text);
-  /** @type {{title: string, steps: Step[]}} */
+  /** @type {{title: string, steps: Step[], table: string | null, comparison: string | null}} */
   const outline = JSON.parse(player.outline());
   steps = outline.steps;
+  table = hasEnding ? null : outline.table && `../whatif/survives.html?${outline.table}`;
+  comparison = outline.comparison && `../whatif/compare.html?${outline.comparison}#change`;
+  if (table) element("table").setAttribute("href", table);
+  main.querySelector("#embed")?.setAttribute("href", `../embed/index.html#${new URLSearchParams({ block })}`);
   element("title").textContent = outline.title;
   document.title = `${outline.title || "A story"} · Ringside`;
   /** @type {(step: Step, place: number) => HTMLElement} */
@@ -297,11 +309,18 @@ addEventListener("keydown", (event) => {
   if (event.altKey || event.ctrlKey || event.metaKey || event.shiftKey || event.repeat) return;
   if (event.key !== "ArrowLeft" && event.key !== "ArrowRight") return;
   event.preventDefault();
+  // An arrow key only moves between the steps, and never leaves the page.
+  if (event.key === "ArrowRight" && comparison && index + 1 === steps.length && !isPlaying()) return;
   (event.key === "ArrowRight" ? go : back).click();
 });
 addEventListener("click", ({ target }) => target instanceof Node && !about.contains(target) && (about.open = false));
 // While a step plays, the link has to catch up with the moment.
 for (const name of ["click", "pointerdown"]) takeOver.addEventListener(name, () => player && linkToSimulate());
+
+const copyLink = main.querySelector("#copy-link");
+if (copyLink instanceof HTMLButtonElement) {
+  copyLink.addEventListener("click", () => copy(copyLink, new URL(addressOf(0), location.href).href, () => prompt("Copy this link:", location.href)));
+}
 
 const fullScreen = element("full-screen");
 fullScreen.hidden = !document.fullscreenEnabled;

@@ -117,7 +117,7 @@
     label.hidden = location.hash !== "#/cluster";
   };
   const mark = () => {
-    for (const link of document.querySelectorAll(".top nav a")) link.ariaCurrent = link.hash && link.hash === route() ? "page" : null;
+    for (const link of document.querySelectorAll(".top nav a")) link.ariaCurrent = (link.hash ? link.hash === route() : link.id === "nav-learn" && route() === "#/drill") ? "page" : null;
   };
   // After a fault the program is stopped for good, and the page no longer responds. `link` leads to the moment that was shown last.
   const stopped = (link) => {

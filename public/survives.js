@@ -4,7 +4,6 @@ import { offerSnippets, preload } from "./answer-page.js";
 import { messageOf, one } from "./dom.js";
 import "./files-bar.js";
 import { apply, follow, keepExample, ownFiles, revealAnswer, setPart, settings, state } from "./page-state.js";
-import "./playhead.js";
 import { ask, lazyWorker } from "./workers.js";
 
 /** @param {string} id */
@@ -37,6 +36,7 @@ const update = async () => {
       for (const [id, content] of Object.entries(step.html)) setPart(id, content);
       revealAnswer();
     }
+    element("tour").querySelector(".whose")?.replaceChildren(whose === "files" ? "your cluster" : whose === "example" ? "this example" : "this cluster");
     offerSnippets({ ...step.share, markdown: step.share.markdown + (ownFiles()?.markdown ?? "") });
     element("open-share").removeAttribute("disabled");
   } catch (error) {
@@ -50,11 +50,6 @@ fold.addEventListener("click", () => (fold.ariaExpanded = String(fold.ariaExpand
 element("undo-facts").addEventListener("click", () => apply({ undo: true }));
 element("remedy").addEventListener("click", ({ target }) => target instanceof HTMLButtonElement && apply({ name: target.name, value: target.value }));
 main.addEventListener("click", ({ target }) => target instanceof Element && target.closest("a.further, .further a, #compare, #remedy a") && state.isExample && !turn && keepExample());
-
-// The search links to single rows.
-const openLinkedRow = () => document.getElementById(location.hash.slice(1))?.querySelector(":scope > [name=event]")?.setAttribute("open", "");
-addEventListener("hashchange", openLinkedRow);
-openLinkedRow();
 
 follow({ outdate, update });
 preload(simulator);

@@ -29,7 +29,7 @@ fn three_actions_lead_from_the_home_page_to_the_table_and_one_more_to_the_steps(
         shared.as_str().is_some_and(|text| text.contains("Volumes: Off") && !text.contains("hunter2")),
         "{shared}"
     );
-    page.click("#remedy .primary");
+    page.click("#remedy .button");
     page.wait_for_text("#route ol", "persistence");
     page.wait_for_text("#route .assumes", "applied the edits to a copy of your files");
     page.wait_for_text("#trade", "All lost");
@@ -114,27 +114,74 @@ fn the_examples_can_be_read_without_webassembly() {
     page.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": "delete window.WebAssembly" }));
     page.navigate("whatif/index.html");
     page.click("#examples [href^='survives-three.']");
-    page.wait_for_text("#headline", "You can lose one write pod, but not two");
-    page.click("#event-3 summary");
-    page.wait_for_text("#event-3 .cards", "loki-write-2");
+    page.wait_for_text("#headline", "You can lose a write pod, but not your gateway");
+    page.wait_for_text("#event-8", "Fail for about 6");
     assert_eq!(page.text("#refused"), "");
 }
 
 #[test]
-fn the_cards_follow_the_playhead_and_simulate_plays_the_run() {
+fn the_cards_of_a_question_follow_the_playhead_and_simulate_plays_the_run() {
     let site = Site::start();
-    let page = Page::open(&format!("{}whatif/index.html", site.address), Screen::DESKTOP);
-    page.click("#event-2 summary");
-    page.wait_for_text("#event-2 .cards", "Killed");
+    let page = Page::open(&format!("{}whatif/lose-ingesters.html", site.address), Screen::DESKTOP);
+    page.wait_for_text(".run .cards", "Killed");
     page.eval(
-        "const playhead = document.querySelector('#event-2 [type=range]');
+        "const playhead = document.querySelector('.run [type=range]');
         playhead.value = playhead.min;
         playhead.dispatchEvent(new Event('input', { bubbles: true }))",
         &[],
     );
-    page.wait_for_text("#event-2 .cards", "Ready");
-    page.click("#event-2 .simulate");
-    page.wait_for_text("main", "The disk of loki-0");
+    page.wait_until("all pods are ready", |page| !page.text(".run .cards").contains("Killed"));
+    page.click(".run .simulate");
+    page.wait_for_text("main", "Pushes");
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn the_tour_of_pasted_values_plays_by_keyboard_and_leads_to_the_steps_of_its_change() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    page.click("#nav-whatif");
+    page.wait_for_text("#tour", "Tour this example");
+    paste(&page, include_str!("../../examples/simple-scalable/values.yaml"));
+    page.wait_for_text("#tour", "Tour your cluster");
+    page.click("#tour a");
+
+    page.wait_for_text("#headline", "This is your cluster.");
+    page.wait_for_text("#table", "See the table");
+    for (headline, verdict) in [
+        ("If you run helm upgrade", "need a retry"),
+        ("If a write pod crashes, nothing fails.", "no spare"),
+        ("If a gateway’s node is lost, requests fail.", "Pushes fail"),
+        ("a new gateway starts", "Pushes work again"),
+        ("run a second gateway pod", "Log lines are safe"),
+        ("Now requests keep working.", "some needed a retry"),
+    ] {
+        page.press("ArrowRight");
+        page.wait_for_text("#headline", headline);
+        page.wait_until("the step has ended", |page| page.count("#go.primary") == 1);
+        page.wait_for_text("#verdicts", verdict);
+    }
+
+    page.wait_for_text("#go", "How to make this change");
+    page.click("#go");
+    page.wait_for_text("#route", "replicas: 2");
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn a_row_plays_its_own_event_whose_block_opens_on_the_embed_page() {
+    let site = Site::start();
+    let page = Page::open(&format!("{}whatif/survives-three.html#event-3", site.address), Screen::PHONE);
+    page.click("#event-3 a");
+    page.wait_for_text("#go", "Crash two write pods");
+    page.click("#go");
+    page.wait_for_text("#headline", "If two write pods crash at once, requests fail.");
+
+    page.click("#embed");
+    page.wait_until("the block is in the editor", |page| {
+        let block = page.eval("return document.querySelector('#block')?.value ?? ''", &[]);
+        block.as_str().is_some_and(|block| block.contains("do: kill loki-write-1"))
+    });
     page.assert_console_is_clean();
 }
 
@@ -156,8 +203,7 @@ fn an_answer_settles_a_cell_and_the_cluster_follows_to_the_other_questions() {
     assert_eq!(table_top(), first_top);
     assert_eq!(page.eval("return document.activeElement.id", &[]), "headline");
 
-    page.click("#event-1 summary");
-    page.click("#event-1 [href='lose-ingesters.html']");
+    page.click("#guides [href='lose-ingesters.html']");
     page.wait_for_text("#headline", "Lose 2 of 3 ingesters");
     page.assert_console_is_clean();
 }
@@ -192,7 +238,7 @@ fn the_files_reach_the_steps_which_ask_for_the_charts_version_if_they_need_it() 
     page.wait_for_text("#event-0", "At worst");
     page.wait_for_text("#remedy", "volumes");
 
-    page.click("#remedy .primary");
+    page.click("#remedy .button");
 
     page.wait_for_text("#detail", "depend on the chart’s version");
     page.wait_for_text("#ask", "helm list");

@@ -157,10 +157,7 @@ impl Cell {
             return Self::new("warns", "Safe while clients retry", "· then they drop some", short);
         }
 
-        let mut conditions = Vec::from_iter(Condition::of_requests(outcome));
-        if let Some(condition) = Condition::of_cluster(event, outcome, shape) {
-            condition.add_to(&mut conditions);
-        }
+        let conditions = Condition::of_safe_lines(event, outcome, shape);
         let has_copies = conditions.is_empty() && matches!(event, Event::NodeLoss | Event::ZoneOutage);
         let detail = if has_copies { "· the others have copies" } else { "" };
         Self::new("works", "Safe", detail, "safe").given(conditions)

@@ -11,7 +11,7 @@ use ringside_engine::sim::{Command, GoDuration, Options, PodGroup, Scenario, Tim
 /// an image.
 pub const POD_REPLACEMENT: GoDuration = GoDuration::secs(5);
 /// How long a cluster runs before its change, so that a timeline shows the difference.
-const LEAD_TIME: Duration = Duration::from_secs(5);
+pub const LEAD_TIME: Duration = Duration::from_secs(5);
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Cluster {

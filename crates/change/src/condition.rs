@@ -56,6 +56,15 @@ impl Condition {
         }
     }
 
+    /// All that have to hold for the lines of a row to be safe.
+    pub fn of_safe_lines(event: Event, outcome: Outcome, shape: ClusterShape) -> Vec<Self> {
+        let mut conditions = Vec::from_iter(Self::of_requests(outcome));
+        if let Some(condition) = Self::of_cluster(event, outcome, shape) {
+            condition.add_to(&mut conditions);
+        }
+        conditions
+    }
+
     /// Adds a condition to a list, unless that already asks for as much.
     pub fn add_to(self, conditions: &mut Vec<Self>) {
         let is_covered =

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use ringside_cluster::facts::{DisruptionBudget, Minio, Storage};
+use ringside_cluster::facts::{DisruptionBudget, Machines, Minio, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::internal::{
-    Change, EVICTION_TIME, ObjectStoreFault, RESTART_DELAY, RunAction, Supervisor,
+    Change, EVICTION_TIME, GATEWAY_REPLACEMENT_TIME, ObjectStoreFault, RESTART_DELAY, RunAction, Supervisor,
 };
 use ringside_engine::sim::Command;
 
@@ -16,8 +16,12 @@ use super::upgrade::Upgrade;
 
 /// Long enough for timeouts and probes to show what a fault, or its repair, does.
 const SETTLING_TIME: Duration = Duration::from_secs(20);
+/// For how long a pod stays on a node that Kubernetes knows to be lost. Nothing changes in that time.
+const POD_TOLERATION: Duration = Duration::from_secs(300);
 /// No run waits for a longer heartbeat timeout.
 const MAX_TIMEOUT: Duration = Duration::from_secs(3_600);
+
+pub const ROW_COUNT: usize = 9;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Event {
@@ -37,6 +41,8 @@ pub enum Event {
         secs: u64,
     },
     ObjectStoreOutage,
+    /// The node of a gateway pod is lost. It runs nothing else of Loki's.
+    GatewayLoss,
     /// Consul or etcd is down.
     RingStoreOutage {
         secs: u64,
@@ -50,7 +56,7 @@ pub enum Event {
 
 impl Event {
     /// The rows of the table of what a cluster survives.
-    pub fn of_table(shape: ClusterShape) -> [Self; 8] {
+    pub fn of_table(shape: ClusterShape) -> [Self; ROW_COUNT] {
         let worse_loss = if shape.ingesters == 1 {
             Self::NodeOutage
         } else if shape.is_zone_aware {
@@ -67,6 +73,7 @@ impl Event {
             Self::Hang { secs: 120 },
             Self::ObjectStoreOutage,
             Self::Drain,
+            Self::GatewayLoss,
         ]
     }
 
@@ -75,6 +82,7 @@ impl Event {
             Self::ObjectStoreOutage => shape.storage() == Storage::ObjectStore,
             Self::ZoneOutage => shape.is_zone_aware,
             Self::Drain => shape.platform.is_kubernetes() && shape.budget() != DisruptionBudget::Blocks,
+            Self::GatewayLoss => shape.simulated_gateways() > 0 && shape.machines() != Machines::One,
             _ => true,
         }
     }
@@ -85,11 +93,23 @@ impl Event {
             Self::Upgrade | Self::Drain | Self::Death { .. } => return None,
             Self::Crash { .. } => RESTART_DELAY.as_secs(),
             Self::NodeLoss => 180,
+            Self::GatewayLoss => GATEWAY_REPLACEMENT_TIME.as_secs(),
             Self::NodeOutage => 3_600,
             Self::ZoneOutage | Self::FullDisk | Self::ObjectStoreOutage => 600,
             Self::Hang { secs } | Self::RingStoreOutage { secs } => secs.max(1),
         };
         Some(Duration::from_secs(secs))
+    }
+
+    /// The time after which the fault shows, and isn't repaired yet. Pictures of the event stop there.
+    pub fn onset(self, shape: ClusterShape) -> Duration {
+        const MAX_ONSET: Duration = Duration::from_secs(90);
+        match self {
+            Self::Upgrade | Self::Drain if shape.flushes_on_shutdown => Duration::from_secs(26),
+            Self::Upgrade | Self::Drain => Duration::from_secs(5),
+            Self::Crash { .. } => Duration::from_secs(8),
+            _ => self.duration().map_or(MAX_ONSET, |duration| MAX_ONSET.min(duration / 2)),
+        }
     }
 
     pub const fn takes_node(self) -> bool {
@@ -119,6 +139,7 @@ impl Event {
                 ];
             }
             Self::FullDisk => Command::Disk { pod, full: true }.into(),
+            Self::GatewayLoss => Change::Gateway { index: 0, lost: true }.into(),
             Self::Hang { .. } => Command::Pause { pod }.into(),
             Self::ObjectStoreOutage => Change::ObjectStore { fails: ObjectStoreFault::Everything }.into(),
             Self::RingStoreOutage { .. } => Command::Store { down: true }.into(),
@@ -128,7 +149,7 @@ impl Event {
 
     fn repair(self, pod: String) -> Option<RunAction> {
         Some(match self {
-            Self::Upgrade | Self::Drain | Self::Death { .. } => return None,
+            Self::Upgrade | Self::Drain | Self::Death { .. } | Self::GatewayLoss => return None,
             Self::Crash { .. } | Self::NodeOutage | Self::ZoneOutage => Change::Recover { pod }.into(),
             Self::NodeLoss => Command::Start { pod, rename: None, address: None }.into(),
             Self::FullDisk => Command::Disk { pod, full: false }.into(),
@@ -161,6 +182,9 @@ impl Event {
             Self::FullDisk | Self::ObjectStoreOutage => (SETTLING_TIME, StageEnd::Elapsed(SETTLING_TIME)),
             Self::Hang { .. } | Self::RingStoreOutage { .. } => {
                 (duration, StageEnd::Elapsed(2 * SETTLING_TIME))
+            }
+            Self::GatewayLoss => {
+                (GATEWAY_REPLACEMENT_TIME - POD_TOLERATION, StageEnd::Elapsed(SETTLING_TIME))
             }
             Self::NodeOutage | Self::ZoneOutage => (until_unhealthy, StageEnd::Ready),
             _ => (duration, StageEnd::Ready),

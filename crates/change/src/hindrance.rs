@@ -1,7 +1,8 @@
 //! What clients meet on their way to the ring, and behind it.
 
 use ringside_engine::internal::{
-    Folders, ObjectStoreFault, StaleEndpoint, Supervisor, is_cordoned, object_store_fault, run_settings,
+    Folders, GatewayState, ObjectStoreFault, StaleEndpoint, Supervisor, is_cordoned, object_store_fault,
+    run_settings,
 };
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
 use ringside_engine::sim::{Pod, Simulation, Target};
@@ -14,6 +15,9 @@ pub enum Hindrance {
     Unsimulated(Unsimulated),
     StaleEndpoint(StaleEndpoint),
     ObjectStoreDown,
+    NoGateway,
+    /// Another gateway is up, but the Service still lists a lost one.
+    SilentGateway,
     /// It also replaces the pods that answer queries, which a run leaves alone.
     Rollout,
 }
@@ -26,6 +30,8 @@ impl Hindrance {
             replaces_query_pods(simulation).then_some(Self::Rollout),
             simulation.stale_endpoint(kind).map(Self::StaleEndpoint),
             is_store_down.then_some(Self::ObjectStoreDown),
+            simulation.gateways().any(|it| it == GatewayState::Silent).then_some(Self::SilentGateway),
+            simulation.lacks_gateway().then_some(Self::NoGateway),
         ];
         let unsimulated = Unsimulated::list(simulation).map(Self::Unsimulated);
         let hindering =
@@ -36,6 +42,8 @@ impl Hindrance {
     /// How requests fare that the ring would serve.
     pub const fn level(self, kind: RequestKind) -> RequestLevel {
         match (self, kind) {
+            (Self::NoGateway, _) => RequestLevel::Fail,
+            (Self::SilentGateway, _) => RequestLevel::Retried,
             (Self::StaleEndpoint(StaleEndpoint { is_silent: true, .. }), RequestKind::Queries) => {
                 RequestLevel::SomeFail
             }

@@ -111,7 +111,11 @@ impl Event {
     pub fn judge(self, shape: ClusterShape) -> Result<JudgedEvent, SimulationError> {
         let strategy = if self == Self::Drain { eviction_order(shape) } else { shape.strategy };
         let restarted = ClusterShape { strategy, ..shape };
-        let cluster = to_cluster(sample(restarted));
+        let mut cluster = to_cluster(sample(restarted));
+        // No other event touches the gateways, so their runs are the same with any number of them.
+        if self == Self::GatewayLoss {
+            cluster.settings.gateways = shape.simulated_gateways();
+        }
         let simulated_batches = cluster.batches().len() as u64;
         let recorded = self.script(cluster).record(&mut |_| {})?;
 

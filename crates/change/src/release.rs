@@ -48,6 +48,7 @@ pub fn to_cluster(shape: ClusterShape) -> Cluster {
 pub fn to_run(shape: ClusterShape) -> RunSpec {
     let mut spec = to_cluster(shape).to_spec();
     add_other_pods(shape, &mut spec.options.groups);
+    spec.settings.gateways = shape.simulated_gateways();
     spec.name = DESCRIBED_NAME.into();
     spec.title = "Your cluster".into();
     spec.about = join_sentences([&*describe_risks(shape), &describe_updates(shape)]);

@@ -55,6 +55,7 @@ pub fn describe_event(shape: ClusterShape, event: Event) -> String {
         Event::FullDisk => "one disk fills".into(),
         Event::Hang { secs } => format!("{article} {noun} hangs for {} minutes", secs / 60),
         Event::ObjectStoreOutage => "the object store is down".into(),
+        Event::GatewayLoss => "a gateway’s node is lost".into(),
         Event::RingStoreOutage { .. } => "the ring’s store is down".into(),
     }
 }
@@ -156,15 +157,32 @@ pub fn format_outage(secs: u64) -> String {
     round_outage(secs).map_or_else(|| "a few seconds".into(), |time| format!("about {time}"))
 }
 
+/// The same for a sentence, in which units are written out.
+pub fn spell_outage(secs: u64) -> String {
+    match round_secs(secs) {
+        None => "a few seconds".into(),
+        Some(60) => "about a minute".into(),
+        Some(secs @ ..=90) => format!("about {secs} seconds"),
+        Some(secs) => format!("about {} minutes", secs / 60),
+    }
+}
+
 /// `None` if it is too short for a figure.
 pub fn round_outage(secs: u64) -> Option<String> {
+    Some(match round_secs(secs)? {
+        secs @ (..60 | 90) => format!("{secs}\u{202f}s"),
+        secs => format!("{}\u{202f}min", secs / 60),
+    })
+}
+
+const fn round_secs(secs: u64) -> Option<u64> {
     Some(match secs {
         ..8 => return None,
-        8..55 => format!("{}\u{202f}s", (secs + 5) / 10 * 10),
-        55..75 => "1\u{202f}min".into(),
-        75..105 => "90\u{202f}s".into(),
-        105..900 => format!("{}\u{202f}min", (secs + 30) / 60),
-        _ => format!("{}\u{202f}min", (secs + 150) / 300 * 5),
+        8..55 => (secs + 5) / 10 * 10,
+        55..75 => 60,
+        75..105 => 90,
+        105..900 => (secs + 30) / 60 * 60,
+        _ => (secs + 150) / 300 * 300,
     })
 }
 

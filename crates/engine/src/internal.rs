@@ -12,6 +12,7 @@ pub use crate::dskit::ring::partition_json::{PartitionStateJson, parse_partition
 pub use crate::loki::limits::stream_share;
 pub use crate::loki::load::{LoadChange, key_shares, sample_keys};
 pub use crate::loki::query_retry::{DEFAULT_TRIES, retry_window};
+pub use crate::sim::clients::gateway::{GATEWAY_REPLACEMENT_TIME, GatewayState};
 pub use crate::sim::clients::requests::QUERY_TIMEOUT;
 pub use crate::sim::clients::service::StaleEndpoint;
 pub use crate::sim::clients::traced::{IngesterOutcome, TracedRequest};
@@ -32,7 +33,7 @@ pub use crate::sim::lines::watcher::LineWatcher;
 pub use crate::sim::network::dns::DnsAnswer;
 pub use crate::sim::scenario::cost::MAX_WORK_PER_EVENT;
 pub use crate::sim::spec::RunSpec;
-pub use crate::sim::spec::change::{Change, ObjectStoreFault, PodSettings};
+pub use crate::sim::spec::change::{Change, ObjectStoreFault, PodSettings, gateway_name};
 pub use crate::sim::spec::condition::{LineCondition, RunCondition, RunExpectation};
 pub use crate::sim::spec::hosting::{Folders, Lifetime, Supervisor};
 pub use crate::sim::spec::settings::{ChunkStorage, IndexIntervals, Omission, RunSettings};

@@ -14,10 +14,11 @@ use ringside_draw::wrapping::{Span, SpanStyle};
 use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_engine::base::time::{DurationStyle, Instant};
 use ringside_engine::sim::Simulation;
-use ringside_simulator::narration::summary::{describe_cluster, list_cluster_traits};
+use ringside_simulator::narration::summary::list_cluster_traits;
 use serde_json::{Value, json};
 
 use super::Figure;
+use super::block::reset::StoryRun;
 use super::block::step::Step;
 use super::block::{BlockError, FigureBlock};
 use super::still::{default_size, end_sentence, join_distinct, paint_captioned, paint_still};
@@ -28,8 +29,13 @@ pub struct Storyboard {
     title: String,
     view: Option<String>,
     steps: Vec<Step>,
-    /// When the story begins, and then when each step ends.
-    times: Vec<Instant>,
+    /// `figure` simulates the one at `run_index`.
+    runs: Vec<StoryRun>,
+    run_index: usize,
+    /// That of the first run.
+    cluster: Vec<String>,
+    /// The length of all runs so far, if their steps have time labels.
+    labelled_time: Option<Duration>,
     pub panels: Vec<Panel>,
     /// What the run assumes or leaves out, and what qualifies a verdict.
     notes: String,
@@ -50,19 +56,18 @@ impl Storyboard {
     pub fn new(block: &FigureBlock, file: Option<&str>) -> Result<Self, BlockError> {
         let view = block.get("view");
         find_view(view.as_deref().unwrap_or("ring")).map_err(|error| block.locate(error))?;
-        let (mut spec, schedule) = block.resolve_with(&|_| None, file)?;
-        let times = schedule.step_times;
-        if let Some(first_end) = times.get(1) {
-            spec.shared.at = *first_end;
-        }
-        let figure = Figure::from_spec(spec)?;
+        let runs = block.resolve_runs(file)?;
+        let figure = start_run(&runs[0])?;
         Ok(Self {
             notes: figure.caption_with_assumptions(""),
+            cluster: list_cluster_traits(figure.simulation()),
             figure,
             title: block.get("caption").unwrap_or_default(),
             view,
             steps: block.steps().to_vec(),
-            times,
+            runs,
+            run_index: 0,
+            labelled_time: None,
             panels: Vec::new(),
             may_have_long_outage: false,
         })
@@ -89,13 +94,15 @@ impl Storyboard {
     }
 
     fn has_time_labels(&self) -> bool {
-        self.figure.annotations().hides_ages
+        self.steps.iter().any(|step| step.when.is_some())
     }
 
     fn add_panel(&mut self) -> Result<(), BlockError> {
         let index = self.panels.len();
         let now = self.figure.now();
-        if now != self.times[index + 1] {
+        let run = &self.runs[self.run_index];
+        let (run_start, step_time) = (run.start(), run.time_of(index));
+        if now != step_time.end {
             return Err(BlockError::Missing(
                 "fewer pods or shorter waits, because its run takes too much memory",
             ));
@@ -104,7 +111,7 @@ impl Storyboard {
         let step = &self.steps[index];
         let view = step.picture.map(|picture| picture.name()).or(self.view.as_deref());
         let picture = view.map(|view| paint_step(view, &mut self.figure)).transpose()?;
-        let stretch = self.figure.stretch(self.times[index]);
+        let stretch = self.figure.stretch(step_time.start);
         let content = picture.map(Content::View).unwrap_or_else(|| {
             let mut strip = stretch.cards();
             self.figure.annotations().relabel(&mut strip.tiles, now);
@@ -114,8 +121,8 @@ impl Storyboard {
             self.notes = join_distinct(&self.notes, &note);
         }
 
-        let elapsed = Duration::from_secs(now.since(self.times[0]).as_secs());
-        let label = self.has_time_labels().then(|| step.when.clone().unwrap_or_default());
+        let elapsed = Duration::from_secs(now.since(run_start).as_secs());
+        let label = self.figure.annotations().hides_ages.then(|| step.when.clone().unwrap_or_default());
         let time = match (&label, elapsed) {
             (Some(label), _) => label.clone(),
             (None, Duration::ZERO) => "at the start".to_owned(),
@@ -137,10 +144,33 @@ impl Storyboard {
                 errors: stretch.errors(),
             },
         });
-        if let Some(next_end) = self.times.get(index + 2) {
-            self.figure.seek(*next_end);
+        if self.has_time_labels() {
+            *self.labelled_time.get_or_insert_default() += step_time.end.since(step_time.start);
+        }
+        self.begin_step(index + 1)
+    }
+
+    fn begin_step(&mut self, index: usize) -> Result<(), BlockError> {
+        let run = &self.runs[self.run_index];
+        if run.steps.contains(&index) {
+            self.figure.seek(run.time_of(index).end);
+        } else if let Some(next) = self.runs.get(self.run_index + 1) {
+            self.figure = start_run(next)?;
+            self.notes = join_distinct(&self.notes, &self.figure.caption_with_assumptions(""));
+            self.run_index += 1;
+            self.may_have_long_outage = false;
         }
         Ok(())
+    }
+
+    /// For example, `simple scalable · 3 ingesters`.
+    pub fn describe_cluster(&self) -> String {
+        self.cluster.join(" · ")
+    }
+
+    /// The number of the step with which the last run begins, unless the story has only one run.
+    pub fn last_reset(&self) -> Option<usize> {
+        self.runs[1..].last().map(|run| run.steps.start + 1)
     }
 
     fn shown_steps(&self) -> Vec<&SheetStep> {
@@ -157,7 +187,7 @@ impl Storyboard {
         let steps = self.shown_steps();
         let widths = steps.iter().map(|step| step.content.min_sheet_width());
         let mut sheet = Sheet::new(widths.fold(width.unwrap_or(WIDTH), f64::max), Role::Ground);
-        sheet.add_heading(&self.title, "", &capitalize(&describe_cluster(self.figure.simulation())));
+        sheet.add_heading(&self.title, "", &capitalize(&self.describe_cluster()));
         sheet.add_steps(&steps);
         sheet.add_notes(&self.footnotes());
         Ok(sheet.finish(self.describe()))
@@ -179,12 +209,9 @@ impl Storyboard {
 
     /// A label changes no run, so a reader has to know how long that was.
     fn describe_length(&self) -> String {
-        match self.panels.last() {
-            Some(last) if self.has_time_labels() => {
-                format!("The times are labels: the simulation covers {}.", describe_time(last.elapsed))
-            }
-            _ => String::new(),
-        }
+        let Some(time) = self.labelled_time else { return String::new() };
+        let time = describe_time(Duration::from_secs(time.as_secs()));
+        format!("The times are labels: the simulation covers {time}.")
     }
 
     /// Such as `Step 2, after 90 s`.
@@ -200,7 +227,7 @@ impl Storyboard {
     }
 
     fn describe(&self) -> String {
-        let cluster = format!("Simulated: {}.", list_cluster_traits(self.figure.simulation()).join(", "));
+        let cluster = format!("Simulated: {}.", self.cluster.join(", "));
         let mut sentences = vec![end_sentence(&self.title), cluster];
         sentences.extend((0..self.panels.len()).map(|index| self.describe_step(index)));
         sentences.push(self.describe_length());
@@ -227,12 +254,21 @@ impl Storyboard {
         };
         json!({
             "title": self.title,
-            "cluster": describe_cluster(self.figure.simulation()),
+            "cluster": self.describe_cluster(),
             "notes": self.footnotes(),
             "hasLabels": self.has_time_labels(),
             "panels": self.panels.iter().enumerate().map(to_json).collect::<Value>(),
         })
     }
+}
+
+/// Begins to seek to the end of its first step, if it has steps.
+fn start_run(run: &StoryRun) -> Result<Figure, BlockError> {
+    let mut spec = run.spec.clone();
+    if !run.steps.is_empty() {
+        spec.shared.at = run.time_of(run.steps.start).end;
+    }
+    Ok(Figure::from_spec(spec)?)
 }
 
 fn paint_step(view: &str, figure: &mut Figure) -> Result<Picture, BlockError> {

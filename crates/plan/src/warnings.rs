@@ -1,5 +1,6 @@
 //! What a reviewer should know about a change, although it doesn't fail the plan.
 
+use ringside_change::event::Event;
 use ringside_change::outcome::LineOutcome;
 use ringside_engine::base::text::capitalize;
 use serde::Serialize;
@@ -27,7 +28,10 @@ impl Warning {
 }
 
 pub(crate) fn find_warnings(comparison: &ClusterComparison) -> Vec<Warning> {
-    [lines_hidden(comparison), period_ahead(comparison)].into_iter().flatten().collect()
+    [lines_hidden(comparison), period_ahead(comparison), last_gateway(comparison)]
+        .into_iter()
+        .flatten()
+        .collect()
 }
 
 fn lines_hidden(comparison: &ClusterComparison) -> Option<Warning> {
@@ -54,6 +58,18 @@ fn lines_hidden(comparison: &ClusterComparison) -> Option<Warning> {
     Some(Warning {
         scope,
         ..Warning::new("hidden-logs", "queries can lack recent logs for a while", explanation)
+    })
+}
+
+fn last_gateway(comparison: &ClusterComparison) -> Option<Warning> {
+    let (old, new) = (comparison.current().shape, comparison.new.shape);
+    let loses_spare = old.gateway_pods > Some(1) && new.gateway_pods == Some(1);
+    (loses_spare && Event::GatewayLoss.is_possible(new)).then(|| {
+        Warning::new(
+            "one-gateway",
+            "only one gateway pod is left",
+            "If the node of that pod is lost, all requests fail for about 6 minutes, and clients drop some lines.",
+        )
     })
 }
 

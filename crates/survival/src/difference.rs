@@ -10,6 +10,8 @@ use super::table::Outcomes;
 pub enum Rank {
     LostLines,
     UpgradeFailures,
+    /// Clients drop lines in it, but no accepted line is lost, and it is far rarer than an upgrade.
+    GatewayOutage,
     OtherFailures,
     HiddenLines,
     Retries,
@@ -34,6 +36,7 @@ pub fn find_worse_cells(events: &[Event], first: &Outcomes, second: &Outcomes) -
                 RequestLevel::Retried => Rank::Retries,
                 RequestLevel::Incomplete => Rank::HiddenLines,
                 _ if *event == Event::Upgrade => Rank::UpgradeFailures,
+                _ if *event == Event::GatewayLoss => Rank::GatewayOutage,
                 _ => Rank::OtherFailures,
             };
             if requests.is_worse_than(other) {
@@ -41,7 +44,11 @@ pub fn find_worse_cells(events: &[Event], first: &Outcomes, second: &Outcomes) -
             }
         }
         if first.lines > second.lines {
-            let rank = if may_lose_lines(first) { Rank::LostLines } else { Rank::HiddenLines };
+            let rank = match event {
+                Event::GatewayLoss if first.lines == LineOutcome::Dropped => Rank::GatewayOutage,
+                _ if may_lose_lines(first) => Rank::LostLines,
+                _ => Rank::HiddenLines,
+            };
             cells.push(Difference { rank, row, column: Column::Lines });
         }
     }

@@ -31,7 +31,9 @@ pub fn find_new_losses(clusters: [&ClusterFacts; 2]) -> Result<Vec<NewLoss>, Sim
     let pairs: Vec<_> =
         after.variants.iter().map(|variant| [find_counterpart(&now, variant).shape, variant.shape]).collect();
     let mut losses = Vec::new();
-    for event in Event::of_table(now.given().shape) {
+    // A single gateway is the chart's default, and its loss costs no accepted line. So that only gets a warning.
+    let events = Event::of_table(now.given().shape).into_iter().filter(|event| *event != Event::GatewayLoss);
+    for event in events {
         let by_variant =
             pairs.iter().map(|shapes| judge_row(event, *shapes)).collect::<Result<Vec<_>, _>>()?;
         let is_certain = by_variant.iter().all(Option::is_some);

@@ -23,6 +23,7 @@ pub enum Remedy {
     ZoneAfterZone,
     ThreeCopies,
     DisruptionBudget,
+    SecondGateway,
 }
 
 pub struct Improvement {
@@ -39,7 +40,7 @@ pub struct Improvement {
 }
 
 impl Remedy {
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 9] = [
         Self::Volumes,
         Self::ObjectStore,
         Self::LeaveMinio,
@@ -48,6 +49,7 @@ impl Remedy {
         Self::ZoneAfterZone,
         Self::ThreeCopies,
         Self::DisruptionBudget,
+        Self::SecondGateway,
     ];
 
     /// Empty if the cluster has it already, or can't have it.
@@ -64,6 +66,9 @@ impl Remedy {
                 if shape.spare() > Some(0) && shape.budget() == DisruptionBudget::Loose =>
             {
                 vec![("disruption_budget", DisruptionBudget::OneAtATime.name())]
+            }
+            Self::SecondGateway if shape.gateway_pods == Some(1) && Event::GatewayLoss.is_possible(shape) => {
+                vec![("gateway", "2")]
             }
             Self::FlushOnShutdown if !shape.has_volumes() && !shape.flushes_on_shutdown => {
                 vec![("flush_on_shutdown", "on")]
@@ -83,6 +88,21 @@ impl Remedy {
             _ => Vec::new(),
         }
     }
+}
+
+/// The settings that `ClusterShape::completed_from` has changed along with a remedy.
+pub fn list_completions(now: ClusterShape, after: ClusterShape) -> Vec<(&'static str, String)> {
+    let mut settings = Vec::new();
+    if now.gateway_pods != after.gateway_pods {
+        settings.push(("gateway", after.gateway_pods.unwrap_or_default().to_string()));
+    }
+    if now.budget() != after.budget() {
+        settings.push(("disruption_budget", after.budget().name().to_owned()));
+    }
+    if now.liveness_limit_secs != after.liveness_limit_secs {
+        settings.push(("liveness_limit", after.liveness_limit_secs.to_string()));
+    }
+    settings
 }
 
 impl Table {

@@ -71,10 +71,14 @@ pub fn judge_alike(event: Event, shape: ClusterShape) -> Result<JudgedEvent, Sim
     }
 }
 
-/// Only an upgrade follows the strategy, only a drain the budget, and no other event shuts down a running ingester.
+/// Only an upgrade follows the strategy, only a drain the budget, and only a lost gateway their number. No other event
+/// shuts down a running ingester.
 fn without_irrelevant(event: Event, mut shape: ClusterShape) -> ClusterShape {
     if event != Event::Upgrade {
         shape.strategy = Strategy::Rolling;
+    }
+    if event != Event::GatewayLoss {
+        shape.gateway_pods = None;
     }
     if event != Event::Drain {
         shape.given_budget = None;
@@ -98,7 +102,7 @@ mod tests {
             "ingesters=1&replication_factor=1&mode=single-binary&volumes=on",
             "ingesters=1&replication_factor=1&mode=single-binary&volumes=off",
             "ingesters=3&mode=simple-scalable&volumes=off",
-            "ingesters=3&mode=simple-scalable&volumes=on&unready_pods=on&backend=1",
+            "ingesters=3&mode=simple-scalable&volumes=on&unready_pods=on&backend=1&gateway=2",
             "ingesters=3&mode=distributed&volumes=on&distributor=1&querier=1",
             "ingesters=3&zones=3&mode=distributed&volumes=on&how=zone-after-zone",
             "ingesters=6&zones=3&mode=distributed&volumes=off&how=zone-after-zone",
@@ -106,7 +110,10 @@ mod tests {
         let cases = clusters.into_iter().flat_map(|settings| {
             let written = format!("{settings}&storage=object-store&flush_on_shutdown=on");
             let shape = ClusterShape::settle(&ClusterFacts::try_from(written).unwrap()).deployed();
-            Event::of_table(shape).map(|event| (settings, shape, event))
+            let events = Event::of_table(shape).into_iter();
+            events
+                .filter(move |event| *event != Event::GatewayLoss || event.is_possible(shape))
+                .map(move |event| (settings, shape, event))
         });
 
         for (settings, shape, event) in sweep::one_in(3, cases) {

@@ -2,6 +2,7 @@
 
 use ringside_change::assumptions::{assume_services, list_unknown};
 use ringside_change::event::Event;
+pub use ringside_change::event::ROW_COUNT;
 use ringside_change::judge::JudgedEvent;
 use ringside_change::outcome::Outcome;
 use ringside_cluster::facts::{ClusterFacts, Fact, Reason, Storage};
@@ -10,7 +11,6 @@ use ringside_engine::sim::SimulationError;
 
 use super::runs;
 
-pub const ROW_COUNT: usize = 8;
 /// Each costs a whole table. An answer to one question makes room for the next.
 const MAX_VARIANTS: usize = 8;
 
@@ -118,13 +118,12 @@ impl Table {
         self.rows.len() >= ROW_COUNT
     }
 
-    /// Returns the event, and the cluster for which its outcome is worst.
-    pub fn add_row(&mut self) -> Result<Option<(Event, ClusterShape)>, SimulationError> {
+    pub fn add_row(&mut self) -> Result<(), SimulationError> {
         let event = Event::of_table(self.given().shape)[self.rows.len()];
         let runs: Vec<_> =
             self.variants.iter().map(|it| judge_if_possible(it.shape, event)).collect::<Result<_, _>>()?;
         self.rows.push(runs.iter().map(|run| Some(run.as_ref()?.outcome)).collect());
-        Ok(runs.into_iter().flatten().rev().max_by_key(|run| run.outcome).map(|run| (event, run.shape)))
+        Ok(())
     }
 
     pub fn outcomes(&self, variant: usize) -> Outcomes {

@@ -18,13 +18,15 @@ pub enum Verdict {
     LinesUnknown,
     CrashFailsRequests,
     UpgradeFailsRequests,
+    GatewayFailsRequests,
     SurvivesOne,
     SurvivesMore,
 }
 
 impl Verdict {
     pub fn of(outcomes: Outcomes) -> Self {
-        let [Some(upgrade), Some(crash), Some(node_loss), worse_loss, .., drain] = outcomes else {
+        let [Some(upgrade), Some(crash), Some(node_loss), worse_loss, .., drain, gateway_loss] = outcomes
+        else {
             return Self::LinesUnknown;
         };
         match (upgrade.lines, node_loss.lines) {
@@ -40,6 +42,7 @@ impl Verdict {
             _ if outcomes.iter().flatten().any(|it| it.lines == LineOutcome::Unknown) => Self::LinesUnknown,
             _ if crash.has_failures() => Self::CrashFailsRequests,
             _ if upgrade.has_failures() => Self::UpgradeFailsRequests,
+            _ if gateway_loss.is_some_and(Outcome::has_failures) => Self::GatewayFailsRequests,
             _ if worse_loss.is_none_or(Outcome::has_failures) => Self::SurvivesOne,
             _ => Self::SurvivesMore,
         }

@@ -329,8 +329,8 @@ mod tests {
     #[test]
     fn remedies_come_before_zones_and_the_stepper_in_at_most_four_rows() {
         for (settings, rows) in [
-            (EXAMPLES[0].settings, &["option-0", SIZE_ROW][..]),
-            (EXAMPLES[2].settings, &["option-0", ZONES_ROW, SIZE_ROW]),
+            (EXAMPLES[0].settings, &["option-0", "option-1", SIZE_ROW][..]),
+            (EXAMPLES[2].settings, &["option-0", "option-1", ZONES_ROW, SIZE_ROW]),
             ("volumes=off&replication_factor=1", &["option-0", "option-1", ZONES_ROW, SIZE_ROW]),
             ("platform=compose&ingesters=3&storage=object-store", &["option-0"]),
         ] {
@@ -365,7 +365,7 @@ mod tests {
 
     #[test]
     fn a_recommendation_that_the_stepper_has_is_listed_once() {
-        let settings = format!("{}&storage=object-store", EXAMPLES[0].settings);
+        let settings = format!("{}&storage=object-store&gateway=2", EXAMPLES[0].settings);
 
         assert_eq!(step(&settings, json!({}))["rows"], json!([SIZE_ROW]));
         assert_has(&step(&settings, json!({ "rank": true }))["html"]["option-size-name"], "Helps most");
@@ -373,7 +373,8 @@ mod tests {
 
     #[test]
     fn leaving_minio_links_to_its_guide() {
-        let ranked = step(&format!("{}&minio=volume", EXAMPLES[2].settings), json!({ "rank": true }));
+        let ranked =
+            step(&format!("{}&minio=volume&gateway=2", EXAMPLES[2].settings), json!({ "rank": true }));
 
         assert_has(&ranked["html"]["option-0-name"], "#migrate-to-external-object-storage");
         assert_has(&ranked["changes"]["option-1"], "after_unready_pods=off");

@@ -71,7 +71,7 @@ fn render_player(tour: Option<&Opening>) -> Markup {
     let steps = tour.map_or(&[][..], |tour| &tour.player.steps);
     html! {
         main class="player" id="main" data-shows="step" data-block=[tour.map(|tour| &tour.block)] {
-            (render_bar(tour.map_or("", |tour| &tour.player.title)))
+            (render_bar(tour))
             section id="words" aria-label="Caption" {
                 h1 id="headline" { @if let Some(step) = steps.first() { (render_spans(&step.caption.headline)) } @else { "Loading…" } }
                 p id="caption" class="lead" { @if let Some(step) = steps.first() { (render_spans(&step.caption.body)) } }
@@ -93,6 +93,7 @@ fn render_player(tour: Option<&Opening>) -> Markup {
                 }
             }
             button type="button" id="back" aria-keyshortcuts="ArrowLeft" disabled { "Back" }
+            a id="table" class="button" href="../whatif/index.html" hidden { "See the table" }
             button type="button" id="go" class="primary" aria-keyshortcuts="ArrowRight" {
                 (steps.get(1).map_or_else(|| "Next".to_owned(), |step| step.button()))
             }
@@ -102,7 +103,8 @@ fn render_player(tour: Option<&Opening>) -> Markup {
     }
 }
 
-fn render_bar(title: &str) -> Markup {
+fn render_bar(tour: Option<&Opening>) -> Markup {
+    let title = tour.map_or("", |tour| &tour.player.title);
     html! {
         header {
             div class="player-name" {
@@ -113,6 +115,10 @@ fn render_bar(title: &str) -> Markup {
             }
             nav aria-label="Steps" { ol id="steps" {} span id="count" {} }
             div class="player-tools" {
+                @if tour.is_none() {
+                    button type="button" id="copy-link" class="quiet" aria-live="polite" { "Copy link" }
+                    a id="embed" class="button quiet" href="../embed/index.html" { "Embed" }
+                }
                 a id="take-over" class="button quiet" href="../#/simulate" { "Open in Simulate" }
                 button type="button" id="full-screen" class="quiet" { "Full screen" }
                 button type="button" id="theme-switch" class="quiet" { span id="theme-word" { "Dark" } span class="unseen" { " theme" } }
@@ -154,7 +160,7 @@ fn render_ending(block: &str) -> Markup {
             }
             nav aria-label="Ways on" {
                 (next.render_card(&format!("Next in Learn · {} minutes", next.minutes)))
-                (card("whatif/index.html", "", "Try your own Loki", "See what it survives."))
+                (card("whatif/survives-three.html", "", "Try your own Loki", "See what it survives."))
                 (card("embed/index.html", &tour, "Edit this tour", "Change it for your talk or your docs."))
             }
         }

@@ -52,6 +52,7 @@ pub(crate) fn build_page(layout: &PageLayout, example: &Example) -> Result<Strin
                     div id="emblems" aria-hidden="true" { (part("emblems")) }
                 }
                 div class="ask" id="ask" aria-live="polite" {}
+                div id="tour" { (part("tour")) }
                 div id="events" {
                     div class="heads" {
                         h2 id="table-title" { (questions::EXAMPLE_TITLE) }

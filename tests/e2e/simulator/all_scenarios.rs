@@ -12,9 +12,8 @@ const KILL_ALL_SCRIPT: &str = "for (const row of document.querySelectorAll('[dat
         document.body.dispatchEvent(new KeyboardEvent('keydown', { key: 'k', bubbles: true }));
     }";
 
-/// A script that sets the number of pods in the first group.
-const SCALE_SCRIPT: &str =
-    "const field = document.querySelector('[data-testid=\"field-groups.0.count\"] input');
+/// A script that sets the number of ingesters.
+const SCALE_SCRIPT: &str = "const field = document.querySelector('[data-testid=ingester-count]');
     if (!field) return;
     field.value = arguments[0];
     field.dispatchEvent(new Event('change', { bubbles: true }));";

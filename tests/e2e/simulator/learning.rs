@@ -208,7 +208,7 @@ fn leaving_the_page_while_a_field_is_being_edited_does_not_panic() {
     let site = Site::start();
     let page = SimulatorPage::open(&site);
     page.choose_from_more("side-settings");
-    page.type_into("[data-testid=\"field-groups.0.count\"] input", "0");
+    page.type_into("[data-testid=\"field-replication_factor\"] input", "0");
     page.eval("location.hash = '#/nowhere'", &[]);
     page.wait_until("another page", |page| page.count(".lost, #stopped") > 0);
     page.assert_console_is_clean();

@@ -55,7 +55,7 @@ fn the_only_copy_is_lost_with_its_disk_or_by_a_shutdown_without_volumes() {
         page.wait_until("the menu", |page| page.count(&item) == 1);
         page.eval("document.querySelector(arguments[0]).focus()", &[item.into()]);
         page.press("Enter");
-        page.wait_for_text(STATUS, "Some log lines are lost");
+        page.wait_for_text(STATUS, "Recent log lines are lost");
         page.click("[data-testid=undo]");
     }
     page.assert_console_is_clean();

@@ -18,3 +18,4 @@ pub(crate) mod sharing;
 mod soak;
 mod stage;
 mod story;
+mod toolbar;

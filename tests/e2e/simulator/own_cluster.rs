@@ -6,7 +6,10 @@ use super::sharing::field_value;
 use crate::page::{Page, Screen};
 use crate::server::Site;
 
-const CLUSTER_BUTTON: &str = "[data-testid=side-cluster]";
+/// The tooltip of the button Cluster names the one that runs.
+pub(super) fn wait_for_cluster(page: &Page, name: &str) {
+    page.wait_until(name, |page| page.count(&format!("[data-testid=side-cluster][title*='{name}']")) == 1);
+}
 
 fn restart_with(page: &SimulatorPage, settings: &[(&str, &str)]) {
     page.choose_from_more("side-settings");
@@ -23,11 +26,11 @@ fn an_example_starts_at_once_and_undo_takes_it_back() {
     let site = Site::start();
     let page = SimulatorPage::open_at(&site.address, "#/simulate?panel=cluster", Screen::DESKTOP);
     page.click(".lab-clusters button:last-of-type");
-    page.wait_for_text(CLUSTER_BUTTON, "Zones");
+    wait_for_cluster(&page, "Zones");
     page.wait_for_text("[data-testid=verdict-0]", "Pushes work");
     assert_eq!(page.count(".lab-clusters"), 0);
     page.click("[data-testid=undo]");
-    page.wait_for_text(CLUSTER_BUTTON, "6 ingesters");
+    wait_for_cluster(&page, "6 ingesters");
     page.assert_console_is_clean();
 }
 
@@ -36,7 +39,7 @@ fn what_if_takes_the_cluster_unless_its_address_has_settings() {
     let site = Site::start();
     let page = SimulatorPage::open(&site);
     restart_with(&page, &[("groups.0.count", "12"), ("groups.0.zones", "zone-a, zone-b, zone-c")]);
-    page.wait_for_text(CLUSTER_BUTTON, "12 in 3 zones");
+    wait_for_cluster(&page, "12 in 3 zones");
     page.navigate("whatif/lose-a-zone.html");
     page.wait_for_text("#fact-cluster", "12 ingesters in 3 zones");
     page.wait_for_text("#headline", "without zone awareness");
@@ -50,7 +53,7 @@ fn a_question_says_which_numbers_it_cannot_take() {
     let site = Site::start();
     let page = SimulatorPage::open(&site);
     restart_with(&page, &[("groups.0.count", "40"), ("lifecycler.num_tokens", "64")]);
-    page.wait_for_text(CLUSTER_BUTTON, "40 ingesters");
+    wait_for_cluster(&page, "40 ingesters");
     page.navigate("whatif/store.html");
     page.wait_for_text("#carried", "can’t take 40 ingesters (it uses 3)");
 }
@@ -71,7 +74,7 @@ fn simulate_starts_the_cluster_from_what_if_but_never_in_place_of_a_run() {
     page.fill("#knobs [name=ingesters]", "15");
     page.click("#nav-simulate");
     page.wait_for_text(".lab-clusters button", "15 in 3 zones");
-    page.wait_for_text(CLUSTER_BUTTON, "12 in 3 zones");
+    wait_for_cluster(&page, "12 in 3 zones");
 }
 
 #[test]

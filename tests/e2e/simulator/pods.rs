@@ -1,6 +1,7 @@
 //! Tests the Pods tab.
 
 use super::controls::SimulatorPage;
+use super::own_cluster::wait_for_cluster;
 use crate::page::Screen;
 use crate::server::Site;
 use crate::site::accessibility::assert_no_violation;
@@ -126,7 +127,7 @@ fn the_one_pod_of_what_if_has_no_store_and_loses_every_line_with_its_disk() {
     let site = Site::start();
     let page = SimulatorPage::open_at(&site.address, "#/simulate?panel=cluster", Screen::DESKTOP);
     page.click(".lab-clusters button");
-    page.wait_for_text("[data-testid=side-cluster]", "One pod");
+    wait_for_cluster(&page, "One pod");
     page.wait_for_text("[data-testid=suggestion-0]", "Lose its disk");
     page.click("[data-testid=suggestion-0]");
     page.wait_for_text(SUMMARY, "All stored logs are lost");

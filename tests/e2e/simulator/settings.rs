@@ -1,5 +1,6 @@
 //! Tests editing the simulator's settings and commands.
 
+use super::own_cluster::wait_for_cluster;
 use crate::page::{Page, Screen};
 use crate::server::Site;
 
@@ -60,6 +61,7 @@ fn setting_that_needs_a_restart_stays_pending() {
 fn setting_that_applies_live_becomes_a_command() {
     let site = Site::start();
     let page = open_settings(&site);
+    page.fill("[data-testid=settings-search]", "count");
     set_field(&page, "groups.0.count", "4");
     page.choose_from_more("side-commands");
     page.wait_for_text("[data-testid=command]", "loki is scaled to 4 pods");
@@ -77,12 +79,13 @@ fn setting_that_applies_live_becomes_a_command() {
 fn a_restart_begins_with_the_number_of_ingesters_that_is_shown() {
     let site = Site::start();
     let page = open_settings(&site);
-    set_field(&page, "groups.0.count", "12");
+    page.fill("[data-testid=ingester-count]", "12");
+    page.press("Enter");
     set_field(&page, "lifecycler.num_tokens", "64");
     page.click("[data-testid=restart]");
     page.choose_from_more("side-commands");
     page.wait_for_text("[data-testid=commands-summary]", "0 done, 1 to come");
-    page.wait_for_text("[data-testid=side-cluster]", "12 ingesters");
+    wait_for_cluster(&page, "12 ingesters");
     page.assert_console_is_clean();
 }
 

@@ -3,6 +3,7 @@
 use serde_json::json;
 
 use super::controls::SimulatorPage;
+use super::own_cluster::wait_for_cluster;
 use crate::doctor::reader::from_json;
 use crate::page::Screen;
 use crate::server::Site;
@@ -184,7 +185,7 @@ fn a_scenario_is_chosen_from_its_group_and_shows_which_streams_moved() {
     let site = Site::start();
     let page = open_six(&site, Screen::DESKTOP);
     page.choose_scenario("scale-3-to-6");
-    page.wait_for_text("[data-testid=side-cluster]", "3 ingesters");
+    wait_for_cluster(&page, "3 ingesters");
     assert_eq!(page.count("[data-testid=moved-streams]"), 0);
     page.press("End");
     page.click("[data-testid=moved-streams]");

@@ -25,7 +25,8 @@ pub(crate) fn SourceFailures() -> impl IntoView {
             let failing = sources.iter().filter_map(|tracked| {
                 let (request, failure) = tracked.failure.clone()?;
                 // An upgrade has replaced this pod, and the next list of pods won't have it.
-                if tracked.is_followed && tracked.responded_at.is_some() && failure == FetchFailure::NotFound {
+                if tracked.is_followed && tracked.responded_at.is_some() && failure == FetchFailure::NotFound
+                {
                     return None;
                 }
                 Some((tracked.id, tracked.source.name.to_string(), request, failure, tracked.circumstances()))

@@ -228,6 +228,12 @@ impl ClusterShape {
         self.platform == InstallMethod::Compose && self.machines() == Machines::One
     }
 
+    /// The gateway pods that a run has. Without Kubernetes, nothing would replace a lost one.
+    pub fn simulated_gateways(self) -> u8 {
+        let count = self.gateway_pods.filter(|_| self.platform.is_kubernetes()).unwrap_or(0);
+        count.try_into().unwrap_or(u8::MAX)
+    }
+
     pub fn has_lone_distributor(self) -> bool {
         self.lone_pods().any(|target| target == Target::Distributor)
     }

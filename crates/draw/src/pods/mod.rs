@@ -4,6 +4,7 @@ mod alone;
 pub(crate) mod card;
 pub mod flow;
 mod folded;
+pub mod gateway;
 mod layout;
 pub(crate) mod legend;
 pub mod members;

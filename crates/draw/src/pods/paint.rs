@@ -4,6 +4,7 @@ use ringside_engine::internal::ObjectStoreFault;
 use ringside_engine::sim::Target;
 
 use super::folded;
+use super::gateway::GatewayLook;
 use super::layout::{AreaLayout, Arrangement, Captions, Grid, has_pill};
 use super::legend::{self, LegendEntry, paint_small_ring, symbol_of};
 use super::picture::{Area, Mark, PodCard, PodsPicture, Request, RequestKind, RingUse, Workload};
@@ -105,6 +106,11 @@ impl<'p> Painter<'p> {
         }
     }
 
+    /// Only a picture with log lines has the gateway.
+    pub(super) fn gateway_look(&self) -> Option<GatewayLook> {
+        self.grid.gateway_look(self.picture).filter(|_| self.grid.has_lines)
+    }
+
     fn middle(&self) -> Point {
         Point::new(self.grid.width / 2.0, self.y)
     }
@@ -164,7 +170,8 @@ impl<'p> Painter<'p> {
     fn paint_area(&mut self, area: &'p Area) -> PaintedArea<'p> {
         let is_wide = self.grid.arrangement == Arrangement::Wide;
         let sender_height = if is_wide || area.requests.is_empty() { 0.0 } else { SENDER_HEIGHT };
-        let top = self.y + sender_height;
+        let gateway_height = self.gateway_look().map_or(0.0, GatewayLook::room_above);
+        let top = self.y + sender_height + gateway_height;
         let workloads: Vec<_> =
             area.workloads.iter().filter(|workload| !self.grid.is_below_store(workload)).collect();
         let layout = self.grid.lay_out(&workloads, top + 6.0);
@@ -195,7 +202,7 @@ impl<'p> Painter<'p> {
                     self.y += SENDER_HEIGHT;
                     frame.to.y + SENDER_HEIGHT / 2.0 + 4.0
                 }
-                _ => top - SENDER_HEIGHT / 2.0 - 4.0,
+                _ => top - gateway_height - SENDER_HEIGHT / 2.0 - 4.0,
             };
             if self.grid.has_details() {
                 self.paint_pills(&layout, request);
@@ -286,7 +293,9 @@ impl<'p> Painter<'p> {
     fn paint_sender(&mut self, request: &Request, y: f64) -> Point {
         let kind = request.kind;
         let is_wide = self.grid.arrangement == Arrangement::Wide;
-        let distance = if is_wide { (self.grid.margin - 130.0).max(65.0) } else { 40.0 };
+        let gateway = self.gateway_look().filter(|_| kind == RequestKind::Push);
+        let margin = self.grid.margin - gateway.map_or(0.0, GatewayLook::side_room);
+        let distance = if is_wide { (margin - 130.0).max(65.0) } else { 40.0 };
         let inwards = |step: f64| Point::new(self.grid.x_on_side(kind, distance + step), y);
         let center = inwards(0.0);
         let (name, anchor) = match kind {

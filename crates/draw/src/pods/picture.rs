@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ringside_engine::dskit::ring::DisplayedState;
-use ringside_engine::internal::ObjectStoreFault;
+use ringside_engine::internal::{GatewayState, ObjectStoreFault};
 use ringside_engine::sim::{StoreKind, Target};
 
 use super::unit::Unit;
@@ -21,6 +21,8 @@ pub struct PodsPicture {
     pub is_ring_store_down: bool,
     /// `None` with filesystem storage.
     pub object_store: Option<ObjectStoreFault>,
+    /// Empty if clients reach Loki directly.
+    pub gateways: Vec<GatewayState>,
 }
 
 /// Pods that share a ring.
@@ -152,6 +154,7 @@ pub enum RequestOutcome {
     NoScheduler,
     NoResponse,
     NoReceiver,
+    NoGateway,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

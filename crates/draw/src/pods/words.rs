@@ -55,6 +55,7 @@ impl PodsPicture {
             sentences.extend(area.requests.iter().map(|request| request.describe(area, self)));
         }
         sentences.extend(self.omission());
+        sentences.extend(self.describe_lost_gateways());
         if self.object_store != Some(ObjectStoreFault::Nothing) {
             sentences.push(format!("{}.", self.storage_label()));
         }
@@ -300,6 +301,7 @@ impl Request {
             RequestOutcome::Failed(quorum) => error(quorum, verb),
             RequestOutcome::Rejected(Quorum { total: 0, .. }) => failure("500 error", "the ring is empty"),
             RequestOutcome::Rejected(quorum) => error(quorum, "healthy"),
+            RequestOutcome::NoGateway => failure("No response", "no gateway is up"),
             RequestOutcome::NoScheduler => failure("No response", "no scheduler is up"),
             RequestOutcome::NoResponse => failure("No response", &format!("from the {}", picture.unit)),
             RequestOutcome::NoReceiver => {

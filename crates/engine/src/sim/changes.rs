@@ -18,7 +18,7 @@ impl Simulation {
     pub(super) fn check_change(&self, change: &Change) -> Result<(), CommandError> {
         let reject =
             |what, value, allowed: &str| Err(CommandError::Value { what, value, allowed: allowed.into() });
-        if !matches!(change, Change::Skip { .. } | Change::ObjectStore { .. }) {
+        if !matches!(change, Change::Skip { .. } | Change::ObjectStore { .. } | Change::Gateway { .. }) {
             self.check_selector(change.selector())?;
         }
         match change {
@@ -33,6 +33,9 @@ impl Simulation {
             }
             Change::Configure { pod, set } if set.tokens.is_some() && is_multi_pod_selector(pod) => {
                 reject("pod", pod.clone(), "the name of one pod, because pods can't share tokens")
+            }
+            Change::Gateway { index, .. } if *index >= self.world.settings.gateways => {
+                reject("index", index.to_string(), "a number below settings.gateways")
             }
             Change::Configure { set, .. } => set.check(),
             _ => Ok(()),
@@ -83,6 +86,10 @@ impl Simulation {
                     process.leave_on_shutdown(*flush, *delete_ring_tokens);
                     process.stop_ingester(pod, world);
                 })
+            }
+            Change::Gateway { index, lost } => {
+                self.set_gateway_lost(*index, *lost);
+                Ok(())
             }
             Change::Configure { pod, set } => self.configure(pod, set),
             Change::Skip { time } => {

@@ -23,6 +23,7 @@ use ringside_simulator::share::RunLink;
 
 use super::cluster::{START, zone_names};
 use super::keys::{shapes_cluster, to_key};
+use super::reset::DEFAULT;
 use super::schedule::Restarts;
 use super::warning::{Doubt, Warning};
 use super::{BlockError, FigureBlock};
@@ -293,6 +294,35 @@ fn rename(block: &FigureBlock, spec: &mut RunSpec) -> Result<(), BlockError> {
 
 /// The cluster lines for a query string of What if. `names` is the pattern of the ingesters' names.
 pub fn write_lines(settings: &str, names: Option<&str>) -> Result<String, SettingError> {
+    let to_line = |(name, value): (&str, String)| {
+        let comment = match name {
+            SOURCES => "  # what your files leave open",
+            _ if value.contains(OR) || value == OTHER => "  # your files don’t say",
+            _ => "",
+        };
+        format!("{}: {value}{comment}\n", to_key(name))
+    };
+    Ok(list_lines(settings, names)?.into_iter().map(to_line).collect())
+}
+
+/// The value of the line `reset` that turns one cluster into another. Both are query strings of What if.
+pub fn write_reset(before: &str, after: &str) -> Result<String, SettingError> {
+    let default_of = |name: &str| {
+        let known = DEFAULTS.iter().find(|(other, value)| *other == name && *value != "unknown");
+        known.map_or(DEFAULT, |(_, value)| value)
+    };
+    let [before, after] = [list_lines(before, None)?, list_lines(after, None)?];
+    let changed = after.iter().filter(|line| !before.contains(line)).map(|(name, value)| (*name, &**value));
+    let removed = before.iter().filter(|(name, _)| after.iter().all(|(other, _)| other != name));
+    let settings = changed
+        .chain(removed.map(|(name, _)| (*name, default_of(name))))
+        .filter(|(name, _)| *name != SOURCES);
+
+    let settings: Vec<_> = settings.map(|(name, value)| format!("{}={value}", to_key(name))).collect();
+    Ok(if settings.is_empty() { "yes".to_owned() } else { settings.join(", ") })
+}
+
+fn list_lines(settings: &str, names: Option<&str>) -> Result<Vec<(&'static str, String)>, SettingError> {
     let facts = ClusterFacts::try_from(settings.to_owned())?;
     let shape = ClusterShape::settle(&facts);
     let written = facts.write();
@@ -314,7 +344,9 @@ pub fn write_lines(settings: &str, names: Option<&str>) -> Result<String, Settin
     let mut doubts = Vec::new();
     for item in value_of(SOURCES).unwrap_or_default().split(',') {
         match item.split_once(':') {
-            Some((name, candidates)) if ClusterFacts::NAMES.contains(&name) => {
+            Some((name, candidates))
+                if let Some(&name) = ClusterFacts::NAMES.iter().find(|it| **it == name) =>
+            {
                 let index = values.iter().position(|(other, _)| *other == name);
                 let choices = write_choices(index.map(|index| &*values[index].1), candidates);
                 match index {
@@ -337,9 +369,9 @@ pub fn write_lines(settings: &str, names: Option<&str>) -> Result<String, Settin
         values.push(("names", names.to_owned()));
     }
     if !doubts.is_empty() {
-        values.push((SOURCES, format!("{}  # what your files leave open", doubts.join(", "))));
+        values.push((SOURCES, doubts.join(", ")));
     }
-    Ok(values.iter().flat_map(|(name, value)| [to_key(name), format!(": {value}\n")]).collect())
+    Ok(values)
 }
 
 /// `candidates` are as in the written form, with colons between them.
@@ -350,7 +382,7 @@ fn write_choices(assumed: Option<&str>, candidates: &str) -> String {
     if choices.len() < 2 {
         choices.push(OTHER);
     }
-    format!("{}  # your files don’t say", choices.join(OR))
+    choices.join(OR)
 }
 
 /// Replaces the lines of a block that choose its cluster, and keeps all others as they are.

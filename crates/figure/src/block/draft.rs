@@ -3,15 +3,15 @@
 use ringside_engine::internal::sort;
 use ringside_simulator::SimulatorError;
 
-use super::keys::{KEYS, check_key, check_look, shapes_cluster};
-use super::step::{STEP_KEYS, Step};
+use super::keys::{KEYS, STEP_KEYS, check_key, check_look, shapes_cluster};
+use super::step::Step;
 use super::syntax::{self, Entry, Line};
 use super::warning::{Doubt, Warning};
 use super::{BlockError, BlockKind, FigureBlock, Schedule, described};
 use crate::spec::FigureSpec;
 use crate::views::find_view;
 
-const MAX_STEPS: usize = 12;
+pub(super) const MAX_STEPS: usize = 12;
 /// Any other line that depends on one of these would be wrong without it.
 const STAND_INS: [(&str, &str); 3] =
     [("ingesters", "100"), ("mode", "distributed"), ("storage", "object-store")];
@@ -65,8 +65,13 @@ impl Draft {
     /// `errors` are those of the lines that gave no entry.
     pub(super) fn from_entries(entries: Vec<Entry>, keys: &str, errors: Vec<BlockError>) -> Self {
         let first_line = entries.first().map_or(1, |entry| entry.line);
-        let block =
-            FigureBlock { entries: Vec::new(), actions: String::new(), steps: Vec::new(), first_line };
+        let block = FigureBlock {
+            entries: Vec::new(),
+            actions: String::new(),
+            steps: Vec::new(),
+            first_line,
+            has_past: false,
+        };
         let mut draft = Self { block, is_cluster_known: errors.is_empty(), errors, last_line: 1 };
         for mut entry in entries {
             let mut result = Ok(());
@@ -88,6 +93,7 @@ impl Draft {
             draft.errors.extend(step.read_parts(view.as_deref()).err());
         }
         draft.errors.extend(draft.check_combination());
+        draft.errors.extend(draft.block.check_resets());
         draft
     }
 
@@ -109,7 +115,7 @@ impl Draft {
             key if self.block.entry(key).is_some() => {
                 return Err(entry.error(match self.block.steps.last() {
                     Some(_) if shapes_cluster(key) => {
-                        format!("{key} is there twice. A story has one cluster, so a step can’t change it.")
+                        format!("{key} is there twice. To change the cluster in a step, write “reset: {key}=VALUE”.")
                     }
                     _ => format!("{key} is there twice."),
                 }));
@@ -219,15 +225,25 @@ impl Draft {
             return described::read_cluster(block).map(|_| (None, Schedule::default()));
         }
         find_view(block.get("view").as_deref().unwrap_or("ring")).map_err(|error| block.locate(error))?;
-        let (spec, mut schedule) = block.resolve_despite_mistakes(&|_| None, file)?;
-        // Actions are scheduled in a cluster that has started.
-        if block.actions.is_empty() {
-            spec.shared.scenario.start().map_err(SimulatorError::from)?;
+
+        let mut last = None;
+        let mut found = Schedule::default();
+        for run in block.split_runs() {
+            let (spec, mut schedule) = run.resolve_despite_mistakes(&|_| None, file)?;
+            // Actions are scheduled in a cluster that has started.
+            if run.actions.trim().is_empty() {
+                spec.shared.scenario.start().map_err(SimulatorError::from)?;
+            }
+            if run.is_described() {
+                schedule.warnings.extend(described::list_warnings(&run, &spec.shared.scenario));
+            }
+            // Each run repeats the warnings about the cluster lines.
+            schedule.warnings.retain(|warning| !found.warnings.contains(warning));
+            found.warnings.append(&mut schedule.warnings);
+            found.mistakes.append(&mut schedule.mistakes);
+            last = Some(spec);
         }
-        if block.is_described() {
-            schedule.warnings.extend(described::list_warnings(block, &spec.shared.scenario));
-        }
-        Ok((Some(spec), schedule))
+        Ok((last, found))
     }
 
     /// Records an error, and takes its line out of the block. Returns whether the rest can be checked that way.

@@ -3,13 +3,15 @@
 use ringside_cluster::facts::ClusterFacts;
 
 use super::error::BlockError;
-use super::step::STEP_KEYS;
 use super::syntax::Entry;
 
 /// Those that are also attributes of the element.
 pub(super) const KEYS: &str = "ingesters, zones, zone-awareness, replication-factor, volumes, flush-on-shutdown, \
 names, ring, view, do, wait, scenario, state, seed, t, tokens, stream, observer, follow, speed, \
 play, controls, caption, hint, show, goal, idle, theme, height";
+
+/// Those that belong to the step above them.
+pub(super) const STEP_KEYS: [&str; 5] = ["button", "draw", "picture", "reset", "when"];
 
 /// The key for a setting of What if.
 pub(super) fn to_key(name: &str) -> String {
@@ -69,7 +71,7 @@ pub(super) fn check_key(entry: &Entry, keys: &str) -> Result<(), UnknownKey> {
     let reason = match meant {
         Some(key) => format!("There is no such key. Did you mean “{key}”?"),
         None if is_figure => format!(
-            "There is no such key. These are: mode, storage, step, button, draw, picture, when, {keys}, and What if’s other settings."
+            "There is no such key. These are: mode, storage, step, button, draw, picture, reset, when, {keys}, and What if’s other settings."
         ),
         None => format!("There is no such key. These are: {keys}."),
     };

@@ -13,6 +13,9 @@ pub mod log;
 pub mod page;
 pub mod parts;
 pub mod quiz;
+pub mod reset;
+mod retold;
+pub mod rows;
 pub(super) mod schedule;
 pub mod step;
 mod syntax;
@@ -27,10 +30,12 @@ pub use draft::{Draft, Review};
 pub use error::BlockError;
 use keys::{KEYS, needs_description};
 use page::Page;
+use ringside_change::cluster::LEAD_TIME;
 use ringside_cluster::facts::times::parse_time;
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::Supervisor;
 use ringside_engine::sim::Command;
+use ringside_simulator::setup::own_cluster::an_hour_of_lines;
 use ringside_simulator::share::RunLink;
 use schedule::{Mistake, Script};
 pub use schedule::{Schedule, schedule_actions};
@@ -63,6 +68,8 @@ pub struct FigureBlock {
     steps: Vec<Step>,
     /// The number of its first line in the text.
     first_line: usize,
+    /// Set for each run of a story with resets. It then starts with an hour of logs, at the same moment as in the table.
+    has_past: bool,
 }
 
 impl FigureBlock {
@@ -100,7 +107,7 @@ impl FigureBlock {
     }
 
     /// Whether the shared description builds its cluster.
-    fn is_described(&self) -> bool {
+    pub(crate) fn is_described(&self) -> bool {
         self.entries
             .iter()
             .any(|entry| needs_description(&entry.key) || entry.key == "view" && entry.value() == "survives")
@@ -147,14 +154,18 @@ impl FigureBlock {
         Ok(self.resolve_with(&|_| None, file)?.0)
     }
 
-    /// An element's attributes come before the lines.
+    /// An element's attributes come before the lines. Of a story with resets, it checks all runs, and returns the last.
     pub fn resolve_with(
         &self,
         attribute: &dyn Fn(&str) -> Option<String>,
         file: Option<&str>,
     ) -> Result<(FigureSpec, Schedule), BlockError> {
-        let (spec, schedule) = self.resolve_despite_mistakes(attribute, file)?;
-        Ok((spec, schedule.without_mistakes()?))
+        let mut last = Err(BlockError::NoBlock);
+        for run in self.split_runs() {
+            let (spec, schedule) = run.resolve_despite_mistakes(attribute, file)?;
+            last = Ok((spec, schedule.without_mistakes()?));
+        }
+        last
     }
 
     fn resolve_despite_mistakes(
@@ -165,7 +176,12 @@ impl FigureBlock {
         let attribute = &|key: &str| attribute(key).or_else(|| self.get(key));
         let step_lines: Vec<_> = self.steps.iter().map(|step| step.line).collect();
         let is_plain = self.kind() == BlockKind::Plain;
-        let mut script = Script { step_lines: &step_lines, is_strict: !is_plain, ..Script::default() };
+        let mut script = Script {
+            step_lines: &step_lines,
+            is_strict: !is_plain,
+            has_past: self.has_past,
+            ..Script::default()
+        };
         let mut described = None;
         if self.is_described() {
             let (run, restarts) = described::build_run(self)?;
@@ -277,6 +293,13 @@ fn resolve(
     if script.is_strict && attribute("ingesters").is_some() {
         options.shared.scenario.settings.supervisor.get_or_insert(Supervisor::StatefulSet);
     }
+    if script.has_past && (is_described || attribute("ingesters").is_some()) {
+        options.shared.scenario.steps.push(an_hour_of_lines());
+        if attribute("t").is_none() {
+            options.shared.at = Instant::START + LEAD_TIME;
+        }
+    }
+
     let schedule = script.schedule(&attribute("do").unwrap_or_default(), &mut options.shared)?;
     for key in ["observer", "follow"] {
         if let Some(pod) = attribute(key).filter(|pod| !pod.is_empty())

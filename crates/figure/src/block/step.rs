@@ -5,9 +5,9 @@ use ringside_engine::base::text::capitalize;
 use super::caption::Caption;
 use super::error::BlockError;
 use super::parts::{Parts, StepPicture};
+use super::reset::Reset;
 use super::syntax::Entry;
 
-pub(super) const STEP_KEYS: [&str; 4] = ["button", "draw", "picture", "when"];
 const MAX_CAPTION_CHARS: usize = 1_000;
 const MAX_BUTTON_CHARS: usize = 60;
 const MAX_WHEN_CHARS: usize = 20;
@@ -27,6 +27,7 @@ pub struct Step {
     pub parts: Option<Parts>,
     /// It can only be read once the step's picture is known.
     pub(super) draw: Option<Entry>,
+    pub(super) reset: Option<Reset>,
     button: Option<String>,
     /// As they are written, without the waits.
     pub(super) actions: Vec<String>,
@@ -43,6 +44,7 @@ impl Step {
             when: None,
             parts: None,
             draw: None,
+            reset: None,
             button: None,
             actions: Vec::new(),
         }
@@ -78,13 +80,14 @@ impl Step {
         Ok(())
     }
 
-    /// `entry` has one of `STEP_KEYS`.
+    /// `entry` has one of `keys::STEP_KEYS`.
     pub(super) fn set(&mut self, entry: &Entry) -> Result<(), BlockError> {
         let was_set = match &*entry.key {
             "button" => {
                 self.button.replace(read_label(entry, MAX_BUTTON_CHARS, "Start both pods")?).is_some()
             }
             "draw" => self.draw.replace(entry.clone()).is_some(),
+            "reset" => std::mem::replace(&mut self.reset, Reset::read(entry)?).is_some(),
             "when" => self.when.replace(read_label(entry, MAX_WHEN_CHARS, "a week later")?).is_some(),
             _ => {
                 let picture = StepPicture::named(&entry.value());

@@ -4,26 +4,50 @@ use std::time::Duration;
 
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Change, ObjectStoreFault, RunAction, RunSpec, RunStep};
-use ringside_engine::sim::{Command, GoDuration};
+use ringside_engine::internal::{Change, ObjectStoreFault, RunAction, RunSpec, RunStep, gateway_name};
+use ringside_engine::sim::{Command, GoDuration, Options};
 use ringside_simulator::actions::menu::SLOW_DELAY;
+use ringside_simulator::setup::examples::EXAMPLES;
+use ringside_simulator::setup::own_cluster::an_hour_of_lines;
 use ringside_simulator::share::{LinkError, RunLink};
 
 use super::FigureBlock;
 use super::described::write_lines;
+use super::retold::{Deed, ToldStep, divide_into_steps};
+use super::rows::write_wait;
 
 /// `state` is the query string of a link, and `cluster` the written form of the cluster that it may have come from.
-/// Waits are rounded to seconds. A run that the lines can't express stays a `state` line.
+/// What the user did becomes a story, whose waits are rounded to seconds. Otherwise the block has the exact run.
 pub fn write_block(state: &str, cluster: &str) -> Result<String, LinkError> {
     let Some(link) = RunLink::from_query_string(state)? else { return Ok(String::new()) };
-    let starts = [
-        write_lines(cluster, None).ok().filter(|_| !cluster.is_empty()),
+    let described = [cluster].into_iter().chain(EXAMPLES.map(|example| example.settings));
+    let described = described.filter(|settings| !settings.is_empty()).map(|it| write_lines(it, None).ok());
+    let others = [
         RunSpec::built_in(&link.scenario.name).map(|spec| format!("scenario: {}\n", spec.name)),
         Some(write_numbers(&link.scenario)),
     ];
-    let readable = starts.into_iter().flatten().find_map(|start| write_run(&link, start));
-    let mut text = readable.unwrap_or_else(|| format!("state: {state}\n"));
+    let starts: Vec<_> = described.chain(others).flatten().collect();
+    let starts = || starts.iter();
+    let looks = write_looks(&link);
+    if let Some(story) = starts().find_map(|start| write_story(&link, format!("{start}{looks}"))) {
+        return Ok(story);
+    }
 
+    let readable = starts().find_map(|start| write_run(&link, start.clone()));
+    let text = readable.unwrap_or_else(|| format!("state: {state}\n")) + &looks;
+    let built_in = RunSpec::built_in(&link.scenario.name).map(|spec| spec.steps).unwrap_or_default();
+    let has_acted =
+        link.scenario.steps.iter().any(|step| !built_in.contains(step) && *step != an_hour_of_lines());
+    Ok(if has_acted {
+        text + "# A story can’t express what you did, so this is the exact run.\n"
+    } else {
+        text
+    })
+}
+
+/// The lines that choose what the picture shows.
+fn write_looks(link: &RunLink) -> String {
+    let mut text = String::new();
     let is_view =
         |name: &&str| matches!(*name, "pods" | "copies" | "messages" | "beliefs" | "streams" | "modulo");
     let view = link.second.as_deref().filter(is_view).or(Some(&*link.picture).filter(is_view));
@@ -34,7 +58,7 @@ pub fn write_block(state: &str, cluster: &str) -> Result<String, LinkError> {
             text += &format!("{key}: {}\n", quote_if_needed(value));
         }
     }
-    Ok(text)
+    text
 }
 
 fn quote_if_needed(value: &str) -> String {
@@ -62,9 +86,88 @@ fn write_numbers(spec: &RunSpec) -> String {
     lines
 }
 
+fn resolve(text: &str) -> Option<RunLink> {
+    Some(FigureBlock::parse(text).ok()?.resolve(None).ok()?.shared)
+}
+
+fn to_secs(at: Instant) -> u64 {
+    (at.since(Instant::START) + Duration::from_millis(500)).as_secs()
+}
+
+/// `None` unless `text` gives the run's cluster, the user has acted, and a story can express all of that.
+fn write_story(link: &RunLink, mut text: String) -> Option<String> {
+    let (start, spec) = (resolve(&text)?.scenario, &link.scenario);
+    // A story has clients of its own, and always begins with a running cluster.
+    let Options { workload, settled, .. } = start.options.clone();
+    let is_same_cluster = start.options == Options { workload, settled, ..spec.options.clone() }
+        && start.settings == spec.settings;
+    let has_past = spec.steps.contains(&an_hour_of_lines());
+    let in_order = RunStep::execution_order(&spec.steps).into_iter().map(|index| &spec.steps[index]);
+    let own: Vec<_> =
+        in_order.filter(|step| !start.steps.contains(step) && **step != an_hour_of_lines()).collect();
+    if !is_same_cluster || own.last()?.instant() > link.at {
+        return None;
+    }
+
+    let deeds: Vec<_> = own.iter().map(|step| (to_secs(step.instant()), &step.action)).collect();
+    if spec.seed != start.seed {
+        text += &format!("seed: {}\n", spec.seed);
+    }
+    let opening = if start.steps.is_empty() { "All pods are running." } else { "The scenario has begun." };
+    text += &format!("t: {}\n\nstep: {opening}\n", write_time(deeds[0].0.max(1)));
+    if has_past {
+        text += "reset: yes  # starts with an hour of logs\n";
+    }
+
+    let mut expected = start.steps;
+    expected.extend(has_past.then(an_hour_of_lines));
+    let actions = || expected.iter().chain(own.iter().copied()).map(|step| &step.action);
+    let has_same_actions = |story: &String| {
+        resolve(story)
+            .is_some_and(|written| written.scenario.steps.iter().map(|step| &step.action).eq(actions()))
+    };
+    let steps = divide_into_steps(&deeds, spec);
+    let stories =
+        [true, false].map(|is_brief| Some(text.clone() + &write_steps(&steps, to_secs(link.at), is_brief)?));
+    stories.into_iter().flatten().find(has_same_actions)
+}
+
+/// A brief action leaves out the name of the ingesters' group, which only works if they are all meant.
+fn write_steps(steps: &[ToldStep<'_>], end: u64, is_brief: bool) -> Option<String> {
+    let mut times = steps.iter().flat_map(|step| &step.deeds).map(|(at, _)| *at).skip(1).chain([end]);
+    let mut text = String::new();
+    for ToldStep { caption, deeds } in steps {
+        text += &format!("\nstep: {caption}\n");
+        for (at, action) in deeds {
+            let line = match action {
+                RunAction::Command(Command::Rollout { .. } | Command::OperatorRollout { .. }) if is_brief => {
+                    "do: roll out\n".to_owned()
+                }
+                RunAction::Command(Command::Scale { count, .. }) if is_brief && is_only_scale(deeds) => {
+                    format!("do: scale to {count}\n")
+                }
+                _ => format!("do: {}\n", write_action(action)?),
+            };
+            // One rollout of a cluster with zones is a command for each of them.
+            if !(is_brief && text.ends_with(&line)) {
+                text += &line;
+            }
+            text += &write_wait(times.next()?.saturating_sub(*at));
+        }
+    }
+    Some(text)
+}
+
+fn is_only_scale(deeds: &[Deed<'_>]) -> bool {
+    let scaled = deeds.iter().filter_map(|(_, action)| match action {
+        RunAction::Command(Command::Scale { group, .. }) => Some(group),
+        _ => None,
+    });
+    scaled.clone().zip(scaled.skip(1)).all(|(one, next)| one == next)
+}
+
 /// `None` unless `start` gives the run's cluster, and the actions give its steps.
 fn write_run(link: &RunLink, mut text: String) -> Option<String> {
-    let resolve = |text: &str| Some(FigureBlock::parse(text).ok()?.resolve(None).ok()?.shared);
     let start = resolve(&text)?;
     let spec = &link.scenario;
     let is_same_cluster = start.scenario.options == spec.options && start.scenario.settings == spec.settings;
@@ -77,7 +180,6 @@ fn write_run(link: &RunLink, mut text: String) -> Option<String> {
         return None;
     }
 
-    let to_secs = |at: Instant| (at.since(Instant::START) + Duration::from_millis(500)).as_secs();
     if spec.seed != start.scenario.seed {
         text += &format!("seed: {}\n", spec.seed);
     }
@@ -123,6 +225,9 @@ fn write_action(action: &RunAction) -> Option<String> {
         RunAction::Command(Command::Dns { down }) => (if *down { "stop" } else { "start" }, "DNS"),
         RunAction::Command(Command::BlockPort { pod, blocked: true }) => ("block the port of", &**pod),
         RunAction::Command(Command::BlockPort { pod, blocked: false }) => ("unblock the port of", &**pod),
+        RunAction::Change(Change::Gateway { index, lost }) => {
+            return Some(format!("{} {}", if *lost { "lose" } else { "recover" }, gateway_name(*index)));
+        }
         RunAction::Change(Change::Recover { pod }) => ("recover", &**pod),
         RunAction::Change(Change::LoseDisk { pod }) => ("lose the disk of", &**pod),
         RunAction::Change(Change::Slow { pod, delay: SLOW_DELAY }) => ("slow down", &**pod),

@@ -6,6 +6,7 @@ mod plain_ring;
 mod stage;
 #[cfg(test)]
 mod tests;
+pub mod ways_on;
 
 use std::time::Duration;
 
@@ -20,8 +21,10 @@ use ringside_simulator::share::RunLink;
 use serde_json::{Value, json};
 pub use stage::Fit;
 use stage::{Stage, Time};
+use ways_on::WaysOn;
 
 use super::Figure;
+use super::block::reset::StoryRun;
 use super::block::step::Step;
 use super::block::{BlockError, FigureBlock};
 use super::still::join_distinct;
@@ -39,9 +42,13 @@ const MAX_FRAME_TIME: Duration = Duration::from_millis(500);
 pub struct Player {
     pub title: String,
     pub steps: Vec<Step>,
+    /// It simulates the run at `run_index`.
     figure: Figure,
-    /// When the story begins, and then when each step ends.
-    times: Vec<Instant>,
+    runs: Vec<StoryRun>,
+    run_index: usize,
+    /// The figures of the other runs that have been shown, by their index. Going back then needs no new simulation.
+    earlier_figures: Vec<(usize, Figure)>,
+    ways_on: WaysOn,
     /// The story's own `view`.
     view: Option<String>,
     /// Set unless the story names its stream.
@@ -113,12 +120,15 @@ impl Player {
         let view = block.get("view");
         let stage = Stage::new(view.as_deref().unwrap_or("pods"), None, false)
             .map_err(|error| block.locate(error))?;
-        let (spec, schedule) = block.resolve_with(&|_| None, None)?;
+        let runs = block.resolve_runs(None)?;
         let mut player = Self {
             title: block.get("caption").unwrap_or_default(),
             steps: block.steps().to_vec(),
-            figure: Figure::from_spec(spec)?,
-            times: schedule.step_times,
+            figure: Figure::from_spec(runs[0].spec.clone())?,
+            runs,
+            run_index: 0,
+            earlier_figures: Vec::new(),
+            ways_on: WaysOn::of(block),
             view,
             chooses_stream: block.get("stream").is_none(),
             index: 0,
@@ -140,7 +150,12 @@ impl Player {
                 "when": step.when.as_deref().unwrap_or_default(),
             })
         };
-        json!({ "title": self.title, "steps": self.steps.iter().map(to_json).collect::<Value>() })
+        json!({
+            "title": self.title,
+            "steps": self.steps.iter().map(to_json).collect::<Value>(),
+            "table": self.ways_on.table,
+            "comparison": self.ways_on.comparison,
+        })
     }
 
     /// Plays a step from its start.
@@ -176,9 +191,26 @@ impl Player {
 
     fn choose_step(&mut self, index: usize) -> Result<(), BlockError> {
         self.index = index.min(self.steps.len() - 1);
+        self.choose_run()?;
         self.stage = self.new_stage()?;
         self.figure.diagram.presented_since = Some(self.start());
         self.figure.trace_stream(self.figure.options.stream.clone());
+        Ok(())
+    }
+
+    fn choose_run(&mut self) -> Result<(), BlockError> {
+        let wanted = self.runs.partition_point(|run| run.steps.end <= self.index);
+        if wanted == self.run_index {
+            return Ok(());
+        }
+
+        let mut figure = match self.earlier_figures.iter().position(|(index, _)| *index == wanted) {
+            Some(place) => self.earlier_figures.swap_remove(place).1,
+            None => Figure::from_spec(self.runs[wanted].spec.clone())?,
+        };
+        figure.look.reduced_motion = self.figure.look.reduced_motion;
+        self.earlier_figures.push((self.run_index, std::mem::replace(&mut self.figure, figure)));
+        self.run_index = wanted;
         Ok(())
     }
 
@@ -203,11 +235,11 @@ impl Player {
     }
 
     fn start(&self) -> Instant {
-        self.times[self.index]
+        self.runs[self.run_index].time_of(self.index).start
     }
 
     fn end(&self) -> Instant {
-        self.times[self.index + 1]
+        self.runs[self.run_index].time_of(self.index).end
     }
 
     fn length(&self) -> Duration {
@@ -352,7 +384,8 @@ impl Player {
         let mut simulated = "simulated".to_owned();
         // A time label changes no run, so the reader has to know how long that was.
         if self.figure.annotations().hides_ages {
-            let total = self.times[self.steps.len()].since(self.times[0]);
+            let run = &self.runs[self.run_index];
+            let total = run.end().since(run.start());
             simulated = format!("{} simulated", describe_time(Duration::from_secs(total.as_secs())));
         }
         Status {

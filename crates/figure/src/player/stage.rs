@@ -7,6 +7,7 @@ use ringside_draw::palette::Role;
 use ringside_draw::pods::flow::lines::FlowPicture;
 use ringside_draw::pods::flow::motion::{GOSSIP_SECS, Pace};
 use ringside_draw::pods::flow::paint::PaintedFlow;
+use ringside_draw::pods::gateway::WIDTH_WITH_GATEWAYS;
 use ringside_draw::pods::{Captions, PodParts};
 use ringside_draw::ring::FlightTiming;
 use ringside_draw::scene::Scene;
@@ -213,7 +214,10 @@ impl Pods {
 
 impl Backdrop {
     fn new(picture: &FlowPicture, parts: Option<PodParts>, figure: &Figure, room: Size) -> Self {
-        let width = if room.width < PODS_WIDTH * MIN_SCALE { room.width } else { PODS_WIDTH };
+        let has_gateways = picture.pods.shows_gateways(parts.is_none());
+        let mut widths =
+            [has_gateways.then_some(WIDTH_WITH_GATEWAYS), Some(PODS_WIDTH)].into_iter().flatten();
+        let width = widths.find(|width| room.width >= width * MIN_SCALE).unwrap_or(room.width);
         let mut scene = Scene::default();
         let painted = match parts {
             Some(parts) => picture.paint_parts(width, parts, &mut scene),

@@ -2,6 +2,8 @@
 
 mod language;
 mod random_walk;
+mod resets;
+mod retold;
 mod settings;
 mod snippets;
 mod steps;

@@ -175,13 +175,16 @@ fn a_shared_run_becomes_readable_lines_and_keeps_its_view() {
     };
     for start in [ONE_POD, "scenario: six-ingesters\n", "ingesters: 4\nreplication-factor: 3\n"] {
         let pod = if start == ONE_POD { "loki-0" } else { "ingester-1" };
-        let text = format!("{start}t: 1m\ndo: fill the disk of {pod}\nwait: 1m30s\n");
-        assert_eq!(share(&text, |_| {}), text + "view: pods\n");
+        let actions = format!("do: fill the disk of {pod}\nwait: 1m30s\n");
+        let story = share(&format!("{start}t: 1m\n{actions}"), |_| {});
+        assert!(story.starts_with(&format!("{start}view: pods\nt: 1m\n\nstep: ")), "{story}");
+        assert!(story.ends_with(&actions) && story.matches("step: ").count() == 2, "{story}");
     }
 
     let add_later_step =
         |link: &mut RunLink| link.scenario.steps.push(RunStep::new(GoDuration::secs(500), Command::Heal {}));
-    assert!(share("ingesters: 4", add_later_step).starts_with("state: s="));
+    let exact = share("ingesters: 4", add_later_step);
+    assert!(exact.starts_with("state: s=") && exact.ends_with("so this is the exact run.\n"), "{exact}");
 }
 
 #[test]

@@ -8,10 +8,12 @@ use ringside_draw::sheet::Tone;
 use super::stories::{ONE_POD, draw, tones};
 use crate::block::FigureBlock;
 use crate::block::described::{read_cluster, write_lines};
-use crate::block::templates::{EXAMPLE, judge_rows, write_row, write_template};
+use crate::block::templates::{EXAMPLE, write_row, write_template};
 
 fn first_story(cluster: &str) -> String {
-    write_template("incident", cluster, &judge_rows(cluster).unwrap()).unwrap()
+    let shape = ClusterShape::settle(&read_cluster(&FigureBlock::parse(cluster).unwrap()).unwrap());
+    let judge = |event: Event| event.is_possible(shape).then(|| event.judge(shape).unwrap().outcome);
+    write_template("incident", cluster, &Event::of_table(shape).map(judge)).unwrap()
 }
 
 #[test]

@@ -158,6 +158,7 @@ fn lost_line_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
         let (key, what) = match event {
             Event::Upgrade => ("lines_upgrade", "Log lines in a later upgrade"),
             Event::Drain => ("lines_drain", "Log lines in a drain"),
+            Event::GatewayLoss => ("lines_gateway_loss", "Log lines if a gateway is lost"),
             Event::Crash { pods: 1 } => ("lines_crash", "Log lines in a crash"),
             Event::Crash { .. } | Event::Death { .. } => ("lines_two_crashes", "Log lines in two crashes"),
             Event::NodeLoss => ("lines_node_loss", "Log lines if a node is lost"),

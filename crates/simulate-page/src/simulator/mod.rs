@@ -37,7 +37,7 @@ use stage::text_alternative::HoverDescription;
 use story::Story;
 use story::remedy::{RemedyButton, RemedyPlace};
 use story::verdicts::Verdicts;
-use toolbar::{SidePanel, Toolbar, ViewBar};
+use toolbar::{SidePanel, Toolbar, UndoButton, ViewBar};
 use wasm_bindgen::JsCast;
 
 /// The page at `#/simulate`.
@@ -76,7 +76,8 @@ pub fn SimulatorPage() -> impl IntoView {
     provide_context(SettingsPanelContext::new(session));
     let shows_ring = move || session.stage_tab.get() == StageTab::Ring;
     // A panel opens on the side of its button.
-    let is_panel_left = move || matches!(session.side_tab.get(), Some(SideTab::Scenario | SideTab::Cluster));
+    let is_panel_left =
+        move || matches!(session.side_tab.get(), Some(SideTab::Scenario | SideTab::Cluster | SideTab::More));
     view! {
         <h1 class="unseen">"Simulate"</h1>
         <div class="lab" class:panel-left=is_panel_left>
@@ -95,7 +96,7 @@ pub fn SimulatorPage() -> impl IntoView {
                 <Toast />
             </section>
             <Inspector />
-            <div class="lab-bottom"><PlaybackBar /><ShareButton /></div>
+            <div class="lab-bottom"><PlaybackBar /><div class="lab-ends"><UndoButton /><ShareButton /></div></div>
         </div>
         <CommandPalette />
         <SharePanel />

@@ -2,7 +2,9 @@
 //! user has selected a pod.
 
 use ringside_draw::ring::RingView;
-use ringside_engine::internal::{Change, ObjectStoreFault, RunAction, object_store_fault, response_delay};
+use ringside_engine::internal::{
+    Change, GatewayState, ObjectStoreFault, RunAction, object_store_fault, response_delay,
+};
 use ringside_engine::sim::{Command, GoDuration, Pod, Simulation, TimedCommand};
 
 use super::menu::zone::{ZoneAction, zone_commands};
@@ -147,6 +149,9 @@ impl<'a> Situation<'a> {
         if object_store_fault(simulation).is_some_and(|fault| fault != ObjectStoreFault::Nothing) {
             changes.push(Change::ObjectStore { fails: ObjectStoreFault::Nothing });
         }
+        let lost_gateways =
+            (0..=u8::MAX).zip(simulation.gateways()).filter(|(_, it)| *it != GatewayState::Ready);
+        changes.extend(lost_gateways.map(|(index, _)| Change::Gateway { index, lost: false }));
         changes
     }
 

@@ -2,6 +2,8 @@
 
 #[doc(hidden)]
 pub mod faults;
+#[doc(hidden)]
+pub mod ingesters;
 pub mod menu;
 pub mod partition;
 #[doc(hidden)]

@@ -59,6 +59,10 @@ pub fn cause_sentences(
         Cause::Hindered(Hindrance::Rollout) => {
             "A real upgrade also replaces the pods that answer queries.".to_owned()
         }
+        Cause::Hindered(Hindrance::NoGateway) => "No gateway is up, so no request reaches Loki.".to_owned(),
+        Cause::Hindered(Hindrance::SilentGateway) => {
+            "The Service still sends some to the gateway whose node is lost.".to_owned()
+        }
         Cause::Hindered(Hindrance::ObjectStoreDown) => return describe_object_store(simulation),
         Cause::Hindered(Hindrance::StaleEndpoint(endpoint)) if unit == Unit::Container => {
             format!("Some are still sent to {}.", name(&endpoint.pod))

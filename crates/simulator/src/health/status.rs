@@ -238,7 +238,10 @@ impl RequestHealth {
             _ if let Some(Cause::Hindered(hindrance)) = self.cause => match hindrance {
                 Hindrance::Unsimulated(Unsimulated::OverlappingPods) => (false, "may fail briefly"),
                 Hindrance::Unsimulated(_) | Hindrance::ObjectStoreDown => (false, "may fail"),
-                Hindrance::StaleEndpoint(_) | Hindrance::Rollout => (true, "need a retry"),
+                Hindrance::StaleEndpoint(_) | Hindrance::Rollout | Hindrance::SilentGateway => {
+                    (true, "need a retry")
+                }
+                Hindrance::NoGateway => (false, "fail"),
             },
             _ if self.stray_failure_at().is_some() => (true, "failed"),
             _ if self.cause == Some(Cause::Unheard) => (false, "work for now"),

@@ -112,7 +112,10 @@ impl Event {
                 "object store fails"
             }
             EventKind::Change(change @ Change::Slow { .. }) if change.is_harmful() => "slow",
-            EventKind::Change(Change::ObjectStore { .. } | Change::Slow { .. }) => "back",
+            EventKind::Change(Change::Gateway { lost: true, .. }) => "gateway lost",
+            EventKind::Change(Change::ObjectStore { .. } | Change::Slow { .. } | Change::Gateway { .. }) => {
+                "back"
+            }
             EventKind::Change(_) => "",
             EventKind::Requests(..)
             | EventKind::Lines(_)

@@ -31,6 +31,9 @@ impl LineStatus {
             LineLevel::Dropped => "clients may drop log lines",
             LineLevel::Hidden => "some log lines are hidden",
             LineLevel::Lost if self.are_all_lost() => ALL_LOST,
+            LineLevel::Lost if self.verdict.outcome == LineOutcome::UnflushedLost => {
+                "recent log lines are lost"
+            }
             LineLevel::Lost => "some log lines are lost",
         }
     }

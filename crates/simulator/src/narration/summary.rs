@@ -365,6 +365,10 @@ impl<'a> Stretch<'a> {
             self.outcome.lines == LineOutcome::Hidden && self.first.lines.outcome != LineOutcome::Hidden;
         match lines.level {
             _ if self.outcome.lines == LineOutcome::AllLost => verdict(Tone::Fails, ALL_LOST, ""),
+            // Clients will give up before a new gateway runs, so a tick would promise too much.
+            LineLevel::Safe if self.run.simulation().lacks_gateway() => {
+                verdict(Tone::Warns, "no accepted log lines are lost", "new ones wait in the client")
+            }
             LineLevel::Safe if were_hidden => {
                 verdict(Tone::Warns, "no log lines are lost", "some were hidden for a while")
             }

@@ -116,6 +116,7 @@ fn list_run_settings(settings: RunSettings) -> [String; 11] {
         one_machine: _,
         lone_distributor: _,
         lone_query_pod: _,
+        gateways: _,
         omission: _,
     } = settings;
     [

@@ -7,7 +7,7 @@ use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::text::{capitalize, format_short_list};
 use ringside_engine::base::time::{DurationStyle, Instant};
 use ringside_engine::internal::{
-    Change, ObjectStoreFault, RunAction, RunStep, object_store_fault, run_steps,
+    Change, GatewayState, ObjectStoreFault, RunAction, RunStep, gateway_name, object_store_fault, run_steps,
 };
 use ringside_engine::sim::{Command, Pod, Simulation, StoreKind};
 
@@ -24,11 +24,19 @@ enum Part {
     Dns,
     GossipPort,
     Clock,
+    Gateway,
 }
 
 impl Part {
-    const ALL: [Self; 6] =
-        [Self::ObjectStore, Self::RingStore, Self::Network, Self::Dns, Self::GossipPort, Self::Clock];
+    const ALL: [Self; 7] = [
+        Self::ObjectStore,
+        Self::RingStore,
+        Self::Network,
+        Self::Dns,
+        Self::GossipPort,
+        Self::Clock,
+        Self::Gateway,
+    ];
 
     /// The part, and whether the action breaks it.
     fn touched_by(action: &RunAction) -> Option<(Self, bool)> {
@@ -40,6 +48,7 @@ impl Part {
             RunAction::Command(Command::Cut { .. } | Command::Partition { .. }) => (Self::Network, true),
             RunAction::Command(Command::Dns { down }) => (Self::Dns, *down),
             RunAction::Command(Command::BlockPort { blocked, .. }) => (Self::GossipPort, *blocked),
+            RunAction::Change(Change::Gateway { lost, .. }) => (Self::Gateway, *lost),
             // That may also correct a clock.
             RunAction::Command(Command::Clock { .. }) => (Self::Clock, false),
             _ => return None,
@@ -82,6 +91,7 @@ impl Part {
                 }
             }
             Self::Clock => describe_clocks(simulation),
+            Self::Gateway => describe_gateways(simulation),
         }
     }
 }
@@ -104,6 +114,21 @@ pub(super) fn list_bars(simulation: &Simulation, start: Instant) -> Vec<Bar> {
     }
     bars.extend(describe_hardware(simulation));
     bars
+}
+
+fn describe_gateways(simulation: &Simulation) -> Bar {
+    let lost = (0..=u8::MAX).zip(simulation.gateways()).filter(|(_, state)| *state != GatewayState::Ready);
+    let names: Vec<_> = lost.map(|(index, _)| gateway_name(index)).collect();
+    let names = format_short_list(&names.iter().map(String::as_str).collect::<Vec<_>>(), MAX_NAMES);
+
+    match simulation.gateways().filter(|state| *state == GatewayState::Ready).count() {
+        0 => fault(format!("Node lost: {names}. No gateway is up")),
+        ready if ready < simulation.gateways().count() => {
+            fault(format!("Node lost: {names}. Another gateway is up"))
+        }
+        1 => fine("The gateway is up"),
+        _ => fine("All gateways are up"),
+    }
 }
 
 fn describe_clocks(simulation: &Simulation) -> Bar {

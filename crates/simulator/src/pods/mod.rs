@@ -95,6 +95,7 @@ impl PodsWatcher {
             ring_store: simulation.world.options.store,
             is_ring_store_down: simulation.world.is_store_down(),
             object_store: object_store_fault(simulation),
+            gateways: simulation.gateways().collect(),
         }
     }
 }

@@ -57,6 +57,7 @@ struct Conditions {
     past_steps: Vec<RunStep>,
     processes: Vec<Option<ProcessCondition>>,
     lacks_scheduler: bool,
+    lacks_gateway: bool,
     /// Set while equal requests can end differently. A trace then only holds for its own instant.
     traced_at: Option<Instant>,
 }
@@ -85,6 +86,7 @@ impl RequestTracer {
             past_steps: run_steps(simulation).iter().filter(is_past).cloned().collect(),
             processes: simulation.pods.iter().map(|pod| pod.process.as_deref().map(condition)).collect(),
             lacks_scheduler: simulation.lacks_scheduler(),
+            lacks_gateway: simulation.lacks_gateway(),
             traced_at: depends_on_chance(simulation).then(|| simulation.now()),
         };
         if self.conditions != conditions {
@@ -99,7 +101,7 @@ impl RequestTracer {
         pods: &[&Pod],
         focus: Focus<'_>,
     ) -> Arc<MarkedRequest> {
-        let receiver = focus.receiver(simulation, kind, pods);
+        let receiver = focus.receiver(simulation, kind, pods).filter(|_| !simulation.lacks_gateway());
         let via = receiver.map(|pod| pod.index);
         let entries = receiver.and_then(|pod| Entries::of(pod, simulation)).unwrap_or_default();
         let copy = receiver.and_then(|pod| RingCopy::from_process(pod.process.as_deref()?));
@@ -117,6 +119,7 @@ impl RequestTracer {
             RequestKind::Query => TracedRequest::query(simulation, via),
         });
         let outcome = match (receiver, &traced) {
+            (None, _) if simulation.lacks_gateway() => RequestOutcome::NoGateway,
             (None, _) => RequestOutcome::NoReceiver,
             (Some(_), None) => RequestOutcome::NoResponse,
             (Some(pod), Some(traced)) => outcome_of(traced, kind, pod, &entries, simulation),

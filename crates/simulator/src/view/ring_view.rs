@@ -85,7 +85,8 @@ pub struct RequestStatus {
 impl RequestStatus {
     fn new(mut push: RequestPrediction, outcome: &RingOutcome, simulation: &Simulation) -> Self {
         let (mut failing, mut query) = (AffectedStreams::of(&outcome.pushes), outcome.query.clone());
-        let [no_distributor, no_querier] = missing_entry_points(simulation);
+        let [no_distributor, no_querier] =
+            missing_entry_points(simulation).map(|is_missing| is_missing || simulation.lacks_gateway());
         if no_distributor {
             (push.service, failing) = (Availability::Fails, AffectedStreams::All);
         }

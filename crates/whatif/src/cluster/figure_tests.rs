@@ -6,7 +6,7 @@ use ringside_figure::block::{FigureBlock, described};
 use super::reading::ClusterReading;
 use super::test_clusters::{Base, TestCluster};
 use crate::WhatIfQuery;
-use crate::survives::table::QueryTable;
+use crate::survives::report::SurvivalReport;
 
 fn all_clusters() -> Vec<TestCluster> {
     let mutated = Base::ALL.into_iter().flat_map(Base::mutations).map(|(.., after)| after);
@@ -42,12 +42,12 @@ fn the_gateway_and_the_stream_limit_of_a_block_change_its_table_and_the_question
         let link = format!("{question}.html?{}", described::to_query_string(&block).unwrap());
         WhatIfQuery::from_link(&link).unwrap()
     };
-    let names_gateway = |line| {
-        let table = QueryTable::new(&ask("survives", line));
-        table.note_beside(2).contains("only gateway pod")
+    let fails_without_gateway = |line| {
+        let table = SurvivalReport::of(&ask("survives", line)).unwrap().table;
+        table.worst_in_row(8).unwrap().1.has_failures()
     };
     let growth = |line| ask("add-ingesters", line).answer().unwrap().detail;
 
-    assert!(names_gateway("gateway: 1") && !names_gateway("gateway: 2"));
+    assert!(fails_without_gateway("gateway: 1") && !fails_without_gateway("gateway: 2"));
     assert_ne!(growth("stream-limit: 100"), growth("stream-limit: 1000000"));
 }

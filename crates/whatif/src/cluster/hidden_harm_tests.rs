@@ -110,8 +110,8 @@ fn the_json_of_a_cluster_that_does_not_work_has_every_row_with_failing_outcomes(
         let mut json = report.to_answer().to_json(&query);
         report.extend_json(&mut json);
 
-        assert_eq!(json["table"].as_array().unwrap().len(), 8, "{json}");
-        for row in 0..8 {
+        assert_eq!(json["table"].as_array().unwrap().len(), 9, "{json}");
+        for row in 0..9 {
             let outcome = &json["table"][row]["outcome"];
             assert_eq!([&outcome["pushes"]["level"], &outcome["queries"]["level"]], ["fail"; 2], "{json}");
             assert_ne!(outcome["lines"], "safe");

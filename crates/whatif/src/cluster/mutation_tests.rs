@@ -237,7 +237,7 @@ fn open_rows(cluster: &TestCluster) -> [(String, u64); 2] {
         let spec = RunLink::from_query_string(&RunView::new(&row, "").link).unwrap().unwrap().scenario;
         let mut simulation = spec.start().unwrap();
         simulation.run_until(Instant::START + spec.until.0);
-        (explain(&row), simulation.event_count())
+        (explain(row.event, row.shape, row.outcome), simulation.event_count())
     })
 }
 

@@ -38,9 +38,10 @@ use maud::Markup;
 use model::{Assumptions, Comparison, Metric};
 use ringside_change::release::{Mode, Release};
 use ringside_change::route::ChangeRoute;
-use ringside_cluster::facts::{Chart, Fact, Named};
+use ringside_cluster::facts::{Chart, Fact};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::document::{Document, Markdown};
+use ringside_survival::remedy::list_completions;
 use ringside_survival::steps::offer::{UNKNOWN_DAY, first_day};
 use serde_json::{Value, json};
 
@@ -234,17 +235,8 @@ pub(super) fn to_web_json(
 
 /// The table for After, with what the steps change besides.
 fn link_to_table(query: &WhatIfQuery, [now, after]: [ClusterShape; 2]) -> String {
-    let gateway_pods = after.gateway_pods.unwrap_or_default().to_string();
-    let mut settings = Vec::new();
-    if now.gateway_pods != after.gateway_pods {
-        settings.push(("gateway", &*gateway_pods));
-    }
-    if now.budget() != after.budget() {
-        settings.push(("disruption_budget", after.budget().name()));
-    }
-    if now.liveness_limit_secs != after.liveness_limit_secs {
-        settings.push(("liveness_limit", "0"));
-    }
+    let settings = list_completions(now, after);
+    let settings: Vec<_> = settings.iter().map(|(name, value)| (*name, &**value)).collect();
     format!("survives.html?{}&example", query.with(&settings).to_query_string())
 }
 

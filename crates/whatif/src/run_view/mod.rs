@@ -43,12 +43,9 @@ impl<'a> RunView<'a> {
     /// Where the playhead starts: when the fault shows, and isn't repaired yet.
     fn opening_position(&self) -> i64 {
         match self.judged.event {
-            Event::Upgrade | Event::Drain if self.judged.shape.flushes_on_shutdown => 26,
-            Event::Upgrade | Event::Drain => 5,
-            Event::Crash { .. } => 8,
             Event::Death { .. } => self.axis.end - 6,
             Event::RingStoreOutage { secs } => secs as i64 - 1,
-            event => self.axis.position(event.duration().unwrap_or_default().as_secs() / 2),
+            event => self.axis.position(event.onset(self.judged.shape).as_secs()),
         }
     }
 

@@ -1,17 +1,18 @@
-//! "What your cluster survives": eight events, what each does to the cluster, and the change that helps most.
+//! "What your cluster survives": everyday events, what each does to the cluster, and the change that helps most.
 //!
 //! `ringside_survival` decides, `words` and `verdict` phrase the result, and `page`, `report` and `terminal` lay it out.
 
 mod charts;
-mod notes;
+pub(crate) mod notes;
 pub(super) mod page;
-pub(super) mod remedy;
+pub(crate) mod remedy;
 pub mod report;
 pub mod summary;
 pub(crate) mod table;
 mod terminal;
 #[cfg(test)]
 pub(super) mod tests;
+pub(crate) mod tour;
 mod verdict;
 pub(crate) mod words;
 

@@ -50,25 +50,17 @@ pub(super) fn list_guides(shape: ClusterShape, recommended: Option<(&str, &str)>
     guides
 }
 
-/// Kubernetes evicts a pod from a silent node after 50 and then 300 seconds.
-pub(super) fn describe_beside_row(shape: ClusterShape, event: Event) -> String {
-    let is_node_gone = matches!(event, Event::NodeLoss | Event::ZoneOutage);
-    let gateway = if is_node_gone && shape.gateway_pods == Some(1) {
-        "Requests also pass your only gateway pod. If that is lost too, they fail for about 6 minutes, and clients drop some lines."
-    } else {
-        ""
-    };
+pub(super) fn describe_beside_row(shape: ClusterShape, event: Event) -> &'static str {
     let first_pull = if shape.platform.is_kubernetes() { Event::Drain } else { Event::NodeLoss };
-    let minio = if shape.minio != Minio::Off && event == first_pull {
+    if shape.minio != Minio::Off && event == first_pull {
         "This assumes that another machine can pull MinIO’s image. The official ones are reported to be gone, so try yours with docker pull."
     } else {
         ""
-    };
-    join_sentences([gateway, minio])
+    }
 }
 
 /// Why a row differs from that of a usual cluster, and what its outcome rests on.
-pub(super) fn describe_conditions(shape: ClusterShape, event: Event, outcome: Outcome) -> String {
+pub(crate) fn describe_conditions(shape: ClusterShape, event: Event, outcome: Outcome) -> String {
     let repair = outcome.awaits.or(outcome.pushes.until.map(UntilRepaired::repair));
     let premise = match outcome.rests_on {
         Some(time @ AssumedTime::Replay) => format!("That holds {}.", time.describe(shape.replay_secs)),
@@ -87,20 +79,16 @@ pub(super) fn describe_conditions(shape: ClusterShape, event: Event, outcome: Ou
     ])
 }
 
-/// The names and titles of the questions that say more about a row.
-pub(super) fn list_questions(shape: ClusterShape, event: Event) -> Vec<(&'static str, &'static str)> {
+/// The names and titles of the questions that say more about this cluster's table.
+pub(super) fn list_questions(shape: ClusterShape) -> Vec<(&'static str, &'static str)> {
     let has_peers = shape.ingesters > 1;
-    let mut questions = match event {
-        Event::Upgrade if has_peers => vec![("restart", "How should they restart?")],
-        Event::Crash { .. } | Event::NodeLoss if has_peers => {
-            vec![("lose-ingesters", "What if more are lost?")]
-        }
-        Event::ZoneOutage => vec![("lose-a-zone", "What if zones differ in size?")],
-        Event::Hang { .. } if has_peers => vec![("heartbeats", "Which heartbeat timeout?")],
-        _ => Vec::new(),
-    };
-    if event == Event::ObjectStoreOutage && matches!(shape.ring_store, StoreKind::Consul | StoreKind::Etcd) {
-        questions.push(("store", "What if Consul or etcd is down?"));
-    }
-    questions
+    let has_ring_store = matches!(shape.ring_store, StoreKind::Consul | StoreKind::Etcd);
+    let questions = [
+        (has_peers, "restart", "How should pods restart?"),
+        (has_peers, "lose-ingesters", "What if more pods are lost?"),
+        (shape.is_zone_aware, "lose-a-zone", "What if zones differ in size?"),
+        (has_peers, "heartbeats", "Which heartbeat timeout should I set?"),
+        (has_ring_store, "store", "What if Consul or etcd is down?"),
+    ];
+    questions.into_iter().filter(|(applies, ..)| *applies).map(|(_, name, title)| (name, title)).collect()
 }

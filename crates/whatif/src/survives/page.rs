@@ -2,7 +2,7 @@
 
 use maud::{Markup, PreEscaped, html};
 use ringside_change::event::Event;
-use ringside_change::judge::{JudgedEvent, sample};
+use ringside_change::judge::sample;
 use ringside_change::outcome::{Column, LineOutcome, Outcome};
 use ringside_change::release::to_cluster;
 use ringside_change::words::{count_pods, describe_event};
@@ -23,7 +23,8 @@ use super::words::{explain, explain_absence};
 use crate::compare::comparison_query;
 use crate::notes::{RUNBOOKS_PAGE, describe_unflushed_time, render_replay_exception, text};
 use crate::run_view::cards::MAX_CARDS;
-use crate::run_view::{RunView, render_now_and_after};
+use crate::run_view::render_now_and_after;
+use crate::survives::tour::{Tour, spell_count};
 use crate::{SITE_PLACEHOLDER, WhatIfQuery, WhatifError};
 
 /// Without `rows`, it lays out the empty table. Then it adds a row, and after the last one the best change, with `share`.
@@ -43,6 +44,7 @@ pub(crate) fn take_step(
             for row in 0..ROW_COUNT {
                 set(&format!("event-{row}"), render_empty_row(&table, row));
             }
+            set("tour", render_tour(&table, None));
             set("limits", render_limits(&table));
             set("remedy", render_waiting_remedy(&table));
             set("guides", render_guides(shape, None));
@@ -50,8 +52,8 @@ pub(crate) fn take_step(
         Some(rows) if rows.len() < ROW_COUNT && !table.is_broken() => {
             let row = rows.len();
             table.rows = rows;
-            let run = table.add_row()?.map(|(event, shape)| runs::judge(event, shape)).transpose()?;
-            set(&format!("event-{row}"), render_row(&table, row, run.as_ref()));
+            table.add_row()?;
+            set(&format!("event-{row}"), render_row(&table, row));
         }
         Some(rows) => {
             table.rows = rows.into_iter().take(ROW_COUNT).collect();
@@ -86,6 +88,7 @@ fn finish(query: &WhatIfQuery, table: QueryTable) -> Result<Value, WhatifError> 
     table["markdown"] = report.write_table::<Markdown>(&runbooks_address).text.into();
     let guides = render_guides(report.table.given().shape, report.recommended_guide());
     let first_fix = report.recommendation.iter().flatten().find_map(render_first_fix).unwrap_or_default();
+    let tour = render_tour(&report.table, report.tour().as_ref());
     let remedy = match report.recommendation? {
         Some(best) => render_remedy(&best)?,
         None if report.table.is_broken() => render_waiting_remedy(&report.table),
@@ -93,7 +96,7 @@ fn finish(query: &WhatIfQuery, table: QueryTable) -> Result<Value, WhatifError> 
             div {
                 h2 { (report.table.describe_no_remedy()) }
                 @if query.shape().platform.is_kubernetes() {
-                    p { "Those are volumes, an object store, a flush on shutdown, three copies, Services for Ready pods only, restarts by zone, and a disruption budget." }
+                    p { "Those are volumes, an object store, a flush on shutdown, three copies, Services for Ready pods only, restarts by zone, a disruption budget, and a second gateway." }
                 } @else {
                     p { "Those are a volume and an object store." }
                 }
@@ -101,9 +104,20 @@ fn finish(query: &WhatIfQuery, table: QueryTable) -> Result<Value, WhatifError> 
             }
         },
     };
-    Ok(
-        json!({ "html": { "remedy": remedy.0, "guides": guides.0, "first-fix": first_fix.0 }, "share": share, "table": table }),
-    )
+    let html = json!({ "tour": tour.0, "remedy": remedy.0, "guides": guides.0, "first-fix": first_fix.0 });
+    Ok(json!({ "html": html, "share": share, "table": table }))
+}
+
+/// Without a `tour`, the button keeps its place until the table is done. `public/survives.js` says whose cluster it is.
+fn render_tour(table: &QueryTable, tour: Option<&Tour>) -> Markup {
+    html! {
+        @if let Some(tour) = tour {
+            a class="button primary plays" href=(tour.address()) { span { "Tour " span class="whose" { "this example" } } }
+            p { "See these answers in " (spell_count(tour.steps.len())) " steps, or play one row of the table." }
+        } @else if !table.is_broken() && !table.is_complete() {
+            button type="button" class="primary plays" disabled { "Preparing the tour…" }
+        }
+    }
 }
 
 /// What comes before the fixes for findings. `None` unless it keeps an upgrade from losing lines.
@@ -137,7 +151,14 @@ pub(crate) fn render_emblems(shape: ClusterShape) -> Markup {
 }
 
 fn render_guides(shape: ClusterShape, recommended: Option<(&str, &str)>) -> Markup {
+    let questions = list_questions(shape);
     html! {
+        @if !questions.is_empty() {
+            p class="further" {
+                strong { "More questions" }
+                @for (name, title) in questions { " " a href={ (name) ".html" } { (title) } }
+            }
+        }
         @for Guide { reason, titles } in list_guides(shape, recommended) {
             p { (reason) @for (title, address) in titles { " " a href=(address) rel="noreferrer" { (title) } } }
         }
@@ -170,39 +191,29 @@ fn render_empty_row(table: &QueryTable, row: usize) -> Markup {
     }
 }
 
-fn render_row(table: &QueryTable, row: usize, run: Option<&JudgedEvent>) -> Markup {
+fn render_row(table: &QueryTable, row: usize) -> Markup {
     let title = table.title(row);
     let shape = table.given().shape;
     let event = Event::of_table(shape)[row];
-    let Some(run) = run else {
+    let Some((variant, outcome)) = table.worst_in_row(row) else {
         return html! {
             div class="cells absent" hidden[table.is_left_out(row)] { span { (title) } span { (explain_absence(shape, event)) } }
         };
     };
-    let view = RunView::new(run, &title);
+    let explanation = explain(event, table.variants[variant].shape, outcome);
+
     html! {
-        details name="event" {
-            summary class="cells" {
-                strong { (title) }
-                @for column in Column::ALL {
-                    span data-column=(column.title()) {
-                        @for cell in table.cells(row, column) {
-                            span class={ "outcome " (cell.tone) } {
-                                b { (cell.text) } " "
-                                @if let Some(condition) = cell.condition { em { (condition) } } @else { small { (cell.detail) } }
-                            }
+        a class="cells plays" href=[Tour::of_row(table, row).as_ref().map(Tour::address)] title=(explanation) {
+            strong { (title) }
+            @for column in Column::ALL {
+                span data-column=(column.title()) {
+                    @for cell in table.cells(row, column) {
+                        span class={ "outcome " (cell.tone) } {
+                            b { (cell.text) } " "
+                            @if let Some(condition) = cell.condition { em { (condition) } } @else { small { (cell.detail) } }
                         }
                     }
                 }
-            }
-            div class="run" {
-                (view.render_pods())
-                div class="why" {
-                    p { (explain(run)) }
-                    (view.render_link())
-                    @for (name, title) in list_questions(shape, event) { a class="further" href={ (name) ".html" } { (title) } }
-                }
-                (view.render_lanes())
             }
         }
         (render_note(table, row))
@@ -258,9 +269,9 @@ fn render_remedy(best: &Recommendation) -> Result<Markup, WhatifError> {
                 p { (text(obstacle)) }
             }
             @if let Some((_, address)) = best.guide() {
-                a class="button primary" href=(address) rel="noreferrer" { "Read the guide" }
+                a class="button" href=(address) rel="noreferrer" { "Read the guide" }
             } @else {
-                a class="button primary" href={ "compare.html?" (best.comparison) "#change" } {
+                a class="button" href={ "compare.html?" (best.comparison) "#change" } {
                     @if best.obstacle.is_some() { "See what changes" } @else { "See the steps" }
                 }
             }

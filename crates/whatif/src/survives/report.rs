@@ -19,6 +19,7 @@ use crate::cluster::open::{OpenQuestion, Outcome, ask, describe_choice};
 use crate::cluster::strip::describe_facts;
 use crate::notes::{SERVED_RUNBOOKS_PAGE, describe_replay_exception};
 use crate::questions::store_outage::FAILURE_TIME_METRICS;
+use crate::survives::tour::Tour;
 use crate::{ChartUnit, DataPoint, Estimate, WhatIfAnswer, WhatIfQuery};
 
 /// Such a cluster fails until it is repaired, for which an hour stands.
@@ -35,7 +36,7 @@ const BROKEN: outcome::Outcome = outcome::Outcome {
 };
 
 pub struct SurvivalReport {
-    pub(super) table: QueryTable,
+    pub(crate) table: QueryTable,
     pub(super) recommendation: Result<Option<Recommendation>, SimulationError>,
 }
 
@@ -67,7 +68,7 @@ impl QueryTable {
 
     fn worst_outcomes(&self) -> Outcomes {
         if self.is_broken() {
-            return [Some(BROKEN); ROW_COUNT];
+            return std::array::from_fn(|row| (!self.lacks_row(row)).then_some(BROKEN));
         }
         let outcomes = self.outcomes(self.worst_variant());
         std::array::from_fn(|row| Some(self.for_scripts(row, outcomes[row]?)))
@@ -96,14 +97,20 @@ impl QueryTable {
         join_sentences([
             &*self.describe_worst_charts(row),
             &conditions.unwrap_or_default(),
-            &describe_beside_row(shape, events[row]),
+            describe_beside_row(shape, events[row]),
         ])
     }
 
     /// A row that no cluster of this kind has.
     pub(super) fn is_left_out(&self, row: usize) -> bool {
         let shape = self.given().shape;
-        Event::of_table(shape)[row] == Event::Drain && !shape.platform.is_kubernetes()
+        Event::of_table(shape)[row] == Event::Drain && !shape.platform.is_kubernetes() || self.lacks_row(row)
+    }
+
+    /// Only a cluster with a gateway has that row, also for scripts, which get all others.
+    fn lacks_row(&self, row: usize) -> bool {
+        let shape = self.given().shape;
+        Event::of_table(shape)[row] == Event::GatewayLoss && !Event::GatewayLoss.is_possible(shape)
     }
 
     /// What the table assumes. `runbooks_address` leads to the exceptions.
@@ -172,6 +179,20 @@ impl SurvivalReport {
 
     pub fn open_question(&self) -> Option<OpenQuestion> {
         self.table.open_question()
+    }
+
+    pub(crate) fn tour(&self) -> Option<Tour> {
+        Tour::of_table(&self.table, self.recommendation.as_ref().ok()?.as_ref())
+    }
+
+    /// The block of the cluster's tour. `None` if Loki doesn't work even without a fault.
+    pub fn write_tour(&self) -> Option<String> {
+        Some(self.tour()?.block)
+    }
+
+    /// The same for the story of the table's worst row.
+    pub fn write_worst_story(&self) -> Option<String> {
+        Some(Tour::of_worst_row(&self.table)?.block)
     }
 
     pub(super) fn recommended_guide(&self) -> Option<(&'static str, &'static str)> {
@@ -300,7 +321,8 @@ impl SurvivalReport {
         };
         let broken_rows = vec![vec![Some(BROKEN)]; ROW_COUNT];
         let rows = if self.table.is_broken() { &broken_rows } else { &self.table.rows };
-        answer["table"] = rows.iter().enumerate().map(row).collect();
+        let rows = rows.iter().enumerate().filter(|(row, _)| !self.table.lacks_row(*row));
+        answer["table"] = rows.map(row).collect();
         answer["best_change"] = match &self.recommendation {
             Ok(Some(best)) => json!({
                 "title": best.title(),

@@ -189,13 +189,15 @@ fn pods_that_wait_until_they_are_ready_are_away_as_long_as_on_a_real_loki() {
 }
 
 #[test]
-fn a_lost_node_may_take_minio_or_the_only_gateway() {
+fn a_lost_node_may_take_minio_and_the_gateway_has_a_row_of_its_own() {
     let report = report(&format!("{ONE_POD}&storage=object-store&minio=volume&gateway=1"));
     let mut json = json!({});
     report.extend_json(&mut json);
 
     assert_eq!(json["table"][2]["outcome"]["lines"], "all-lost");
-    for part in ["All lost if that takes MinIO", "only gateway pod", "Migrate to external object storage"] {
+    for part in
+        ["All lost if that takes MinIO", "A gateway’s node is lost", "Migrate to external object storage"]
+    {
         assert!(report.to_markdown().contains(part), "{part}");
     }
 }
@@ -303,7 +305,7 @@ fn a_cluster_that_already_fails_gets_no_table() {
 fn the_page_gets_the_table_of_the_command_line_one_row_at_a_time() {
     let settings: Value = EXAMPLES[0].settings.split('&').filter_map(|pair| pair.split_once('=')).collect();
     let mut step = Value::Null;
-    for count in (0..=8).map(Some).chain([None]) {
+    for count in (0..=9).map(Some).chain([None]) {
         let request = json!({ "name": "survives", "settings": settings, "rows": step["rows"] });
         step = serde_json::from_str(&respond(&request.to_string())).unwrap();
         assert_eq!(step["rows"].as_array().map(Vec::len), count);

@@ -2,7 +2,7 @@
 
 use ringside_change::judge::sample;
 use ringside_change::outcome::{AssumedTime, LineOutcome};
-use ringside_change::words::{count_pods, pod_noun};
+use ringside_change::words::{count_pods, pod_noun, spell_outage};
 use ringside_cluster::facts::{
     Chart, ClaimDeletion, Fact, FindingWords, InstallMethod, LeftoverKind, LineHarm, Machines, Minio, Mode,
     Recovery,
@@ -49,6 +49,15 @@ fn state_claim(verdict: Verdict, shape: ClusterShape) -> String {
         Verdict::LinesUnknown => "Queries may lack some of your logs".into(),
         Verdict::CrashFailsRequests => "One crash is enough to make requests fail".into(),
         Verdict::UpgradeFailsRequests => format!("You can lose {spare}, but requests fail in upgrades"),
+        Verdict::GatewayFailsRequests if shape.is_zone_aware => {
+            "You can lose a zone, but not your gateway".into()
+        }
+        Verdict::GatewayFailsRequests => {
+            format!(
+                "You can lose {} {noun}, but not your gateway",
+                if noun == "ingester" { "an" } else { "a" }
+            )
+        }
         Verdict::SurvivesOne => format!("You can lose {spare}, but not two"),
         Verdict::SurvivesMore if shape.is_zone_aware => {
             "You can lose a zone, and upgrade without an outage".into()
@@ -122,6 +131,10 @@ fn give_reason(verdict: Verdict, shape: ClusterShape, outcomes: Outcomes) -> Str
         Verdict::UpgradeFailsRequests if shape.restart_breaks_quorum() => {
             "The chart restarts one ingester in every zone at once, and requests can’t spare that many."
         }
+        Verdict::GatewayFailsRequests if let [.., Some(gateway_loss)] = outcomes => &format!(
+            "All requests pass through one gateway pod. If its node is lost, they fail for {}.",
+            spell_outage(gateway_loss.pushes.failing_seconds)
+        ),
         _ if outcomes.iter().flatten().any(|it| it.lines >= LineOutcome::Dropped) => {
             "Some events below cost log lines."
         }

@@ -2,7 +2,6 @@
 
 use ringside_change::cell::Cell;
 use ringside_change::event::Event;
-use ringside_change::judge::JudgedEvent;
 use ringside_change::outcome::{
     AssumedTime, Column, LineOutcome, Outcome, RequestLevel, RequestOutcome, UntilRepaired,
 };
@@ -123,8 +122,8 @@ pub(super) const fn explain_absence(shape: ClusterShape, event: Event) -> &'stat
     }
 }
 
-/// Why a row has its outcome.
-pub(crate) fn explain(&JudgedEvent { event, shape, outcome, .. }: &JudgedEvent) -> String {
+/// What happens in a row's event, without what that does to log lines.
+pub(crate) fn explain_course(event: Event, shape: ClusterShape, outcome: Outcome) -> String {
     let conditions = describe_conditions(shape, event, outcome);
     let course = match event {
         _ if !conditions.is_empty() => &*conditions,
@@ -178,8 +177,16 @@ pub(crate) fn explain(&JudgedEvent { event, shape, outcome, .. }: &JudgedEvent) 
             "The Service keeps sending requests to the hung pod."
         }
         Event::Hang { .. } => "The Service sends requests to the hung pod until its readiness probe fails.",
+        Event::GatewayLoss => {
+            "Kubernetes notices a lost node after 50 seconds, and replaces its gateway 5 minutes later."
+        }
         _ => "Ingesters keep new lines, and retry their flushes. Don’t restart them meanwhile.",
     };
+    course.to_owned()
+}
+
+/// Why a row has its outcome.
+pub(crate) fn explain(event: Event, shape: ClusterShape, outcome: Outcome) -> String {
     let effect = match outcome.lines {
         LineOutcome::AllLost => {
             "All stored logs go with the disk: flushing doesn’t help, because the chunks are also there."
@@ -208,6 +215,7 @@ pub(crate) fn explain(&JudgedEvent { event, shape, outcome, .. }: &JudgedEvent) 
         LineOutcome::Safe if outcome.pushes.has_failures() => {
             "Clients that retry for long enough send the refused lines again."
         }
+        LineOutcome::Safe if event == Event::GatewayLoss => "Another gateway takes the requests meanwhile.",
         LineOutcome::Safe if outcome.has_failures() => "Too few ingesters are left for queries.",
         LineOutcome::Safe => {
             "Enough ingesters still answer. “No spare” means that one more loss would make requests fail."
@@ -221,7 +229,7 @@ pub(crate) fn explain(&JudgedEvent { event, shape, outcome, .. }: &JudgedEvent) 
     } else {
         ""
     };
-    join_sentences([course, effect, retries])
+    join_sentences([&*explain_course(event, shape, outcome), effect, retries])
 }
 
 fn explain_without_kubernetes(shape: ClusterShape, event: Event) -> Option<&'static str> {
@@ -259,6 +267,7 @@ impl Recommendation {
                 "Send new logs to a bucket".into()
             }
             Remedy::DisruptionBudget => "Add a disruption budget".into(),
+            Remedy::SecondGateway => "Run a second gateway pod".into(),
             Remedy::Volumes
                 if self.now.platform == InstallMethod::Manifests
                     && self.now.storage() != Storage::Filesystem =>
@@ -315,6 +324,12 @@ impl Recommendation {
             Remedy::LeaveMinio => {
                 "You need a bucket, and both stores until the old logs have expired. The guide is written for Helm."
             }
+            Remedy::SecondGateway if self.now.platform == InstallMethod::Helm => {
+                "Set `gateway.replicas: 2` in your Helm values. The chart puts the two pods on different nodes, and Loki doesn’t restart."
+            }
+            Remedy::SecondGateway => {
+                "Give the gateway’s Deployment two replicas, on different nodes. Loki doesn’t restart."
+            }
             Remedy::FlushOnShutdown => {
                 "Each pod takes longer to stop, and needs a grace period that is long enough."
             }
@@ -336,7 +351,7 @@ impl Recommendation {
     }
 
     /// Names each cell that gets worse.
-    pub(super) fn describe_setbacks(&self) -> String {
+    pub(crate) fn describe_setbacks(&self) -> String {
         let mut rows: Vec<(String, String)> = Vec::new();
         for cells in self.setbacks.chunk_by(|a, b| a.row == b.row) {
             let Some(run) = &self.runs[cells[0].row] else { continue };

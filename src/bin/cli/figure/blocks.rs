@@ -7,7 +7,7 @@ use ringside::draw::svg::{self, SvgColours};
 use ringside::whatif::WhatIfQuery;
 use ringside_draw::adaptive_svg::render_adaptive_svg;
 use ringside_draw::sheet::Picture;
-use ringside_figure::block::templates::{judge_rows, write_template};
+use ringside_figure::block::templates::write_template;
 use ringside_figure::block::{BlockError, FigureBlock, described};
 use ringside_whatif::survives::report::SurvivalReport;
 
@@ -41,11 +41,21 @@ pub(super) fn block_of_values(files: &ClusterFiles, view: &str, command: &str) -
     };
     let lines = described::write_lines(&reading.to_query_string(), facts.files.name_pattern().as_deref());
     let lines = lines.map_err(InputError::scenario)?;
-    if view == "story" {
-        let story = judge_rows(&lines).and_then(|outcomes| write_template("incident", &lines, &outcomes));
-        return story.map_err(InputError::scenario);
+    if !matches!(view, "story" | "tour") {
+        return Ok(format!("{lines}view: {view}\n"));
     }
-    Ok(format!("{lines}view: {view}\n"))
+
+    let mut query = WhatIfQuery::new("survives").map_err(InputError::scenario)?;
+    reading.apply(&mut query, &[]).map_err(InputError::scenario)?;
+    let report = SurvivalReport::of(&query);
+    if view == "tour" {
+        return report.and_then(|report| report.write_tour()).ok_or_else(|| {
+            InputError::scenario("this cluster doesn’t work even without a fault, so it has no tour. `ringside whatif` says why")
+        });
+    }
+    // A cluster that doesn't work has no rows, so its story only shows that.
+    let story = report.and_then(|report| report.write_worst_story());
+    story.map_or_else(|| write_template("incident", &lines, &[]).map_err(InputError::scenario), Ok)
 }
 
 pub(super) fn read_table(block: &FigureBlock) -> Result<WhatIfQuery, BlockError> {

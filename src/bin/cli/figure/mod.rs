@@ -61,7 +61,7 @@ pub(crate) struct FigureCommand {
     #[arg(long)]
     stream: Option<String>,
     /// The picture: ring, pods, copies, messages, beliefs, wave, lanes or outage. For a cluster's files, also survives,
-    /// or story for that table's worst row.
+    /// story for that table's worst row, or tour for several rows and the change that helps most.
     #[arg(long)]
     view: Option<String>,
     /// Draw 60 streams and which of them the last scaling step moved; `modulo` adds `hash mod N` beside the ring.
@@ -213,7 +213,8 @@ impl FigureCommand {
             BlockKind::Table => render_table(block).map(Drawing::Table).map_err(in_file),
             // With a time or a view, it is one moment of the story.
             BlockKind::Story
-                if self.at.is_none() && self.view.as_deref().is_none_or(|view| view == "story") =>
+                if self.at.is_none()
+                    && self.view.as_deref().is_none_or(|view| matches!(view, "story" | "tour")) =>
             {
                 let storyboard = Storyboard::new(block, file).and_then(Storyboard::finish);
                 let picture =

@@ -8,7 +8,6 @@ use ringside_engine::base::text::join_sentences;
 use ringside_engine::internal::{Mark, Table, TableCell};
 use ringside_figure::storyboard::{Panel, Storyboard};
 use ringside_simulator::narration::retelling::{Chapter, Retelling};
-use ringside_simulator::narration::summary::describe_cluster;
 
 const COLUMNS: [&str; 3] = ["Pushes", "Queries", "Log lines"];
 const MAX_EVENTS: usize = 10;
@@ -20,12 +19,15 @@ pub(super) fn retell_block(title: String, storyboard: &Storyboard) -> Retelling 
         verdicts: shown.verdicts.clone(),
         errors: shown.errors.clone(),
     };
+    let scope = storyboard
+        .last_reset()
+        .map(|step| format!("The totals only cover the last run, from step {step} on."));
     Retelling {
         title,
-        cluster: describe_cluster(storyboard.simulation()),
+        cluster: storyboard.describe_cluster(),
         chapters: storyboard.panels.iter().map(to_chapter).collect(),
         events: Vec::new(),
-        notes: vec![storyboard.notes()],
+        notes: [storyboard.notes()].into_iter().chain(scope).collect(),
     }
 }
 

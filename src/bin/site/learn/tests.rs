@@ -194,7 +194,7 @@ fn the_search_has_each_event_that_can_happen_to_an_example() {
     let page = crate::survives::build_page(&layouts()[0], &EXAMPLES[0]).unwrap();
     let items = search::row_items(&EXAMPLES[0], &page);
 
-    assert_eq!(items.len(), page.matches("<details name=\"event\"").count());
+    assert_eq!(items.len(), page.matches("<a class=\"cells plays\"").count());
     assert_eq!(items[0][1], "../whatif/survives.html#event-0");
 }
 

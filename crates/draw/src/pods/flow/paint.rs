@@ -101,7 +101,7 @@ impl FlowPicture {
             for (request, start) in &area.starts {
                 painter.add_trip(&area.layout, request, *start);
                 if request.kind == RequestKind::Push {
-                    if has_details {
+                    if has_details && request.outcome != RequestOutcome::NoGateway {
                         painter.paint_branches(&area.layout, *start);
                     }
                     clients.push(*start);
@@ -113,8 +113,7 @@ impl FlowPicture {
             painter.paint_queue(*client);
         }
 
-        let has_services = self.pods.unit == Unit::Pod && has_details;
-        painter.finish(if has_services { &clients } else { &[] })
+        painter.finish(&clients)
     }
 }
 
@@ -293,7 +292,12 @@ impl FlowPainter<'_> {
         let path = match wires.next() {
             Some(wire) => wire.points,
             None => {
+                let is_stopped_at_gateway =
+                    kind == RequestKind::Push && request.outcome == RequestOutcome::NoGateway;
                 let end = match grid.arrangement {
+                    _ if is_stopped_at_gateway && let Some(look) = self.base.gateway_look() => {
+                        look.entrance(start)
+                    }
                     Arrangement::Wide => Point::new(grid.x_on_side(kind, grid.margin - 22.0), start.y),
                     _ => start.offset(0.0, 34.0),
                 };
@@ -351,8 +355,8 @@ impl FlowPainter<'_> {
         }
     }
 
-    /// `served` are the clients whose wires get a Service.
-    fn finish(mut self, served: &[Point]) -> PaintedFlow {
+    /// `clients` are the starts of the wires that get a gateway or a Service.
+    fn finish(mut self, clients: &[Point]) -> PaintedFlow {
         let lines = &self.flow.lines;
         if let Some((store, fault)) = self.painted.store.zip(self.flow.pods.object_store) {
             self.label_store_ways(store, fault);
@@ -395,7 +399,14 @@ impl FlowPainter<'_> {
             "A real request takes milliseconds. {flush}, and by default within about 2 hours in Loki."
         );
         let pods = self.base.finish(legend, [&long, &flush]);
-        served.iter().for_each(|client| paint_service(*client, self.base.grid.margin, self.base.scene));
+        let has_services = self.flow.pods.unit == Unit::Pod && self.base.grid.has_details();
+        for client in clients {
+            match self.base.gateway_look() {
+                Some(look) => look.paint(&self.flow.pods, *client, self.base.grid.margin, self.base.scene),
+                None if has_services => paint_service(*client, self.base.grid.margin, self.base.scene),
+                None => {}
+            }
+        }
         PaintedFlow { pods, ..self.painted }
     }
 }

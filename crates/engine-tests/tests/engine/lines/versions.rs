@@ -37,7 +37,7 @@ fn errors_name_the_field_and_what_is_allowed() {
         (
             step(r#"{"flsh": {}}"#),
             "steps[0].do.flsh: unknown variant `flsh`, expected one of `kill`",
-            "`restart`",
+            "`gateway`",
         ),
         (step(r#"{"flush": {"pod": 1}}"#), "steps[0].do.flush.pod: invalid type", "a string"),
         (step(r#"{"flush": {"pod": "x"}}"#), "steps[0]: there is no pod", "loki-2"),

@@ -1,5 +1,6 @@
 //! Simulates Loki's clients: their pushes and queries, and the accounting of lost log lines.
 
+pub(crate) mod gateway;
 pub(super) mod ledger;
 pub(crate) mod requests;
 pub(crate) mod service;

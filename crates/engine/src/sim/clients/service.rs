@@ -22,6 +22,11 @@ pub struct StaleEndpoint {
 impl Simulation {
     /// Sends a request to a random pod of those that take its kind.
     pub(crate) fn send_to_any_pod(&mut self, request: Request) {
+        if self.lacks_gateway() {
+            let error = self.gateway_error();
+            return self.world.fail_at_client(&request, error);
+        }
+
         let accepts = match request {
             Request::Push(_) => Process::accepts_pushes,
             Request::Query { .. } => Process::accepts_queries,
@@ -139,6 +144,10 @@ impl Simulation {
 
     /// A read pod or a single binary takes its query frontend with it. Saved runs without a supervisor keep it.
     pub(crate) fn has_frontend(&self) -> bool {
+        if self.lacks_gateway() {
+            return false;
+        }
+
         let takes_queries = |pod: &Pod| {
             self.gets_requests(pod) && pod.process.as_deref().is_some_and(Process::accepts_queries)
         };

@@ -93,7 +93,7 @@ impl Simulation {
             || at >= Instant::START + MAX_CLIENT_WAIT
             || self.pods.iter().any(|pod| pod.is_ingester() && self.is_ready(pod.index));
         if have_clients_begun {
-            let routes = self.routes(&WRITE_PATH, at);
+            let routes = if self.lacks_gateway() { Vec::new() } else { self.routes(&WRITE_PATH, at) };
             self.world.ledger.routes.record(nanos_at(at) / SECOND, routes);
         }
     }

@@ -8,6 +8,11 @@ use crate::base::time::DurationStyle;
 use crate::sim::scenario::yes;
 use crate::sim::{CommandError, GoDuration};
 
+/// A Deployment's pods have random names, so these only follow the pattern of the other pods.
+pub fn gateway_name(index: u8) -> String {
+    format!("loki-gateway-{index}")
+}
+
 /// More commands, which need version 2. `pod` is a pod name, `zone:NAME` or `group:NAME`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -48,6 +53,9 @@ pub enum Change {
     Cordon { pod: String },
     /// Stops a pod, and starts it again once it has ended. Kubernetes replaces the pod, and Docker keeps the container.
     Restart { pod: String },
+    /// Takes the node of a gateway pod away, or brings it back. `index` counts from 0, up to `settings.gateways`.
+    /// Kubernetes notices the loss after 50 seconds, and replaces the pod 300 seconds later.
+    Gateway { index: u8, lost: bool },
 }
 
 /// The requests that the object store fails.
@@ -77,6 +85,7 @@ impl Extension for Change {
         "recover",
         "cordon",
         "restart",
+        "gateway",
     ];
 }
 
@@ -124,7 +133,7 @@ impl Change {
             | Self::Cordon { pod }
             | Self::Restart { pod }
             | Self::Slow { pod, .. } => pod,
-            Self::Skip { .. } | Self::ObjectStore { .. } => "",
+            Self::Skip { .. } | Self::ObjectStore { .. } | Self::Gateway { .. } => "",
         }
     }
 
@@ -132,6 +141,7 @@ impl Change {
         match self {
             Self::LoseDisk { .. } | Self::Shutdown { .. } | Self::Restart { .. } => true,
             Self::ObjectStore { fails } => !matches!(fails, ObjectStoreFault::Nothing),
+            Self::Gateway { lost, .. } => *lost,
             Self::Slow { delay, .. } => !delay.0.is_zero(),
             _ => false,
         }
@@ -156,6 +166,8 @@ impl Change {
             Self::ObjectStore { fails: ObjectStoreFault::Everything } => "the object store goes down".into(),
             Self::Recover { .. } => format!("{pods} is left to its restart policy"),
             Self::Restart { .. } => format!("{pods} restarts"),
+            Self::Gateway { index, lost: true } => format!("the node of {} is lost", gateway_name(*index)),
+            Self::Gateway { index, lost: false } => format!("the node of {} is back", gateway_name(*index)),
             Self::Cordon { .. } => format!("the node of {pods} is cordoned"),
             Self::Slow { delay: GoDuration::ZERO, .. } => format!("{pods} responds on time again"),
             Self::Slow { delay, .. } => format!("{pods} responds {delay} late"),

@@ -164,6 +164,7 @@ impl RunSpec {
         value["settings"]["pinned"] = self.settings.pinned.into();
         value["settings"]["skips_empty_wal"] = self.settings.skips_empty_wal.into();
         value["settings"]["stored_logs"] = self.settings.stored_logs.into();
+        value["settings"]["gateways"] = self.settings.gateways.into();
         apply_settings(&mut value, settings)?;
         Self::parse(&value.to_string())
     }

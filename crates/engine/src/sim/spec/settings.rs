@@ -59,9 +59,16 @@ pub struct RunSettings {
     /// The same for a kind of pod that queries need.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub lone_query_pod: bool,
+    /// How many gateway pods every request passes through. They change no run until one of them is lost.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub gateways: u8,
     /// What isn't known of the cluster. It changes no run, but log lines aren't called safe.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub omission: Option<Omission>,
+}
+
+const fn is_zero(count: &u8) -> bool {
+    *count == 0
 }
 
 /// Something that can cost log lines, and that a run leaves out. The last three are only in runs that 0.4 saved.
@@ -154,6 +161,7 @@ impl Default for RunSettings {
             supervisor: None,
             lone_distributor: false,
             lone_query_pod: false,
+            gateways: 0,
             omission: None,
         }
     }

@@ -1,4 +1,5 @@
-//! The state of the faults that the ring doesn't show: slow ingesters, and an object store that fails.
+//! The state of the faults that the ring doesn't show: slow ingesters, lost gateways, and an object store that
+//! fails.
 
 use std::time::Duration;
 
@@ -13,6 +14,8 @@ pub(crate) struct Faults {
     pub(crate) object_store_recovered_at: Option<Instant>,
     /// By pod index.
     pub(crate) delays: LiteMap<u32, Duration>,
+    /// When each of these gateways lost its node, in the time of the run with its skipped waits.
+    pub(crate) lost_gateways: LiteMap<u8, Duration>,
     pub(crate) is_check_scheduled: bool,
 }
 

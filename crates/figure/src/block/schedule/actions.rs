@@ -9,7 +9,9 @@ use std::time::Duration;
 use ringside_cluster::facts::times::parse_time;
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Change, ObjectStoreFault, RunAction, RunStep, run_settings, run_steps};
+use ringside_engine::internal::{
+    Change, ObjectStoreFault, RunAction, RunStep, gateway_name, run_settings, run_steps,
+};
 use ringside_engine::sim::{Command, GoDuration, Simulation};
 use ringside_simulator::actions::menu::SLOW_DELAY;
 use xxhash_rust::xxh64::xxh64;
@@ -101,6 +103,9 @@ impl Context<'_> {
             ["forget", pod] if self.list_ring_pages().next().is_none() && self.was_recovery_tried() => {
                 self.check_exists(pod)?;
                 meaning.doubt = Some(Doubt::NoRingPage);
+            }
+            ref words if let Some(index) = words.iter().find_map(|word| self.find_gateway(word)) => {
+                meaning.actions = at(self.at, vec![parse_gateway_action(words, index)?]);
             }
             ref words => meaning.actions = at(self.at, self.parse(words)?),
         }
@@ -401,8 +406,22 @@ impl Context<'_> {
         self.simulation.check(&Command::Resume { pod: selector.into() }).map_err(ActionError::of_cluster)
     }
 
+    fn find_gateway(&self, name: &str) -> Option<u8> {
+        let mut indices = 0..run_settings(self.simulation).gateways;
+        indices.find(|index| gateway_name(*index) == name).filter(|_| !self.has_pod(name))
+    }
+
     fn has_pod(&self, selector: &str) -> bool {
         self.roster.select(selector).next().is_some()
+    }
+}
+
+fn parse_gateway_action(words: &[&str], index: u8) -> Result<RunAction, ActionError> {
+    match words {
+        [verb @ ("lose" | "recover"), _] => Ok(Change::Gateway { index, lost: *verb == "lose" }.into()),
+        _ => Err(ActionError::of_cluster(
+            "Only the loss of a gateway’s node is simulated. Use “lose”, and then wait, or use “recover”.",
+        )),
     }
 }
 

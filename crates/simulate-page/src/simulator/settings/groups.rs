@@ -1,4 +1,4 @@
-//! Form fields for groups of pods, with a short form for the usual case of a single ingester group.
+//! Form fields for groups of pods.
 
 use leptos::prelude::*;
 use ringside_engine::base::text::plural;
@@ -9,21 +9,6 @@ use ringside_simulator::setup::settings::SettingEdit;
 use super::field::SettingField;
 use super::fold::Collapsible;
 use crate::simulator::session::settings_state::SettingsPanelContext;
-
-/// The field for the number of ingesters, shown if there is a single ingester group.
-#[component]
-pub(crate) fn ScaleField() -> impl IntoView {
-    let panel = expect_context::<SettingsPanelContext>();
-    let group =
-        Memo::new(move |_| panel.with(|cluster| Some(settings::ingester_layout(&cluster.edited)?.group)));
-    let count_setting = settings::group_settings().iter().find(|setting| setting.path == "count");
-    move || {
-        let (group, setting) = group.get().zip(count_setting)?;
-        Some(
-            view! { <SettingField path=format!("groups.{group}.count") setting label="Scale the ingesters to" /> },
-        )
-    }
-}
 
 /// All groups, each with its settings.
 #[component]

@@ -8,7 +8,7 @@ mod yaml;
 
 use field::SettingField;
 use fold::Collapsible;
-use groups::{GroupList, ScaleField};
+use groups::GroupList;
 use leptos::prelude::*;
 use ringside_browser::browser;
 use ringside_simulator::setup::settings;
@@ -51,7 +51,6 @@ pub(super) fn SettingsPanel() -> impl IntoView {
                 }}
             </label>
             <div class="lab-first">
-                <ScaleField />
                 {TOP_SETTINGS.into_iter().filter_map(settings::find).map(|setting| view! {
                     <SettingField path=setting.path.to_owned() setting />
                 }).collect_view()}

@@ -24,7 +24,7 @@ pub(super) fn EmbedTab(permalink: RunLink) -> impl IntoView {
     view! {
         {match editor {
             Some(address) => view! {
-                <p>"The Embed page turns this run into a block that you can edit, for a docs site, GitHub, Confluence or Notion."</p>
+                <p>"The Embed page turns what you did into a story that you can edit, for a docs site, GitHub, Confluence or Notion."</p>
                 <div class="row"><a class="button primary" data-testid="share-editor" href=address>"Put it in your docs"</a></div>
             }.into_any(),
             None => view! { <p class="warn">"This run is too long for a block, but it fits into a file."</p> }.into_any(),

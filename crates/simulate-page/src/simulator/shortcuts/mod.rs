@@ -49,6 +49,9 @@ pub(super) enum UiAction {
     UntilAgreement,
     UntilUnhealthy,
     UntilSuspected,
+    AddIngester,
+    RemoveIngester,
+    Upgrade,
     Heal,
     Share,
     OpenPalette,
@@ -138,6 +141,9 @@ pub(super) const SHORTCUTS: &[Shortcut] = &[
         "Faults of a zone, the network, DNS or the ring store, and all commands",
         UiAction::OpenSidePanel(SideTab::Commands),
     ),
+    shortcut("Run", "", "Add an ingester", UiAction::AddIngester),
+    shortcut("Run", "", "Remove an ingester", UiAction::RemoveIngester),
+    shortcut("Run", "", "Upgrade Loki", UiAction::Upgrade),
     shortcut("Run", "h", "Heal the network", UiAction::Heal),
     shortcut("Run", "b", "Start a branch here, to compare two runs", UiAction::Fork),
     shortcut("Run", "u", "Undo", UiAction::Undo),
@@ -217,6 +223,9 @@ impl SimulatorSession {
             UiAction::UntilAgreement => self.run_until(StopCondition::ViewsAgree),
             UiAction::UntilUnhealthy => self.run_until_selected(|id| StopCondition::Unhealthy { id }),
             UiAction::UntilSuspected => self.run_until_selected(|pod| StopCondition::Suspected { pod }),
+            UiAction::AddIngester => self.scale(|count, step| count + step),
+            UiAction::RemoveIngester => self.scale(usize::saturating_sub),
+            UiAction::Upgrade => self.upgrade(),
             UiAction::Heal => {
                 self.send_commands(vec![Command::Heal {}]);
             }

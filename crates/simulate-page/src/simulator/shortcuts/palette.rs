@@ -18,6 +18,9 @@ enum PaletteMatch {
 
 /// Extra search keywords for some actions, besides their descriptions.
 const EXTRA_KEYWORDS: &[(UiAction, &str)] = &[
+    (UiAction::AddIngester, "scale up replicas"),
+    (UiAction::RemoveIngester, "scale down replicas"),
+    (UiAction::Upgrade, "restart roll out rollout helm"),
     (UiAction::Heal, "repair mend"),
     (UiAction::Kill, "sigkill crash pod container"),
     (UiAction::OpenTab(StageTab::Pods), "pods containers"),
@@ -25,7 +28,7 @@ const EXTRA_KEYWORDS: &[(UiAction, &str)] = &[
     (UiAction::OpenTab(StageTab::Logs), "pods containers"),
     (UiAction::ToggleFollow, "gossip message"),
     (UiAction::OpenSidePanel(SideTab::Commands), "partition split"),
-    (UiAction::OpenSidePanel(SideTab::Settings), "zone awareness replication factor tokens scale"),
+    (UiAction::OpenSidePanel(SideTab::Settings), "zone awareness replication factor tokens"),
 ];
 
 /// The dialog that finds a command by keywords.

@@ -3,12 +3,14 @@
 mod branches;
 mod cluster_menu;
 pub(super) mod faults;
+mod ingesters;
 mod more;
 mod scenario_menu;
 
 use branches::BranchSelector;
 use cluster_menu::{ClusterMenu, cluster_name};
 use faults::FaultButtons;
+use ingesters::IngesterControls;
 use leptos::prelude::*;
 use more::MorePanel;
 use scenario_menu::ScenarioMenu;
@@ -25,24 +27,30 @@ use super::widgets::panel::Panel;
 
 #[component]
 pub(super) fn Toolbar() -> impl IntoView {
-    let session = expect_context::<SimulatorSession>();
     let settings = expect_context::<SettingsPanelContext>();
     let cluster = Memo::new(move |_| settings.running.get().map(|scenario| cluster_name(&scenario)));
-    let can_undo = session.edit_memo(|state| state.simulator.can_undo());
     view! {
         <div class="lab-doors">
             <PanelButton tab=SideTab::Scenario>"Scenarios"</PanelButton>
-            <PanelButton tab=SideTab::Cluster>{cluster}</PanelButton>
+            <PanelButton tab=SideTab::Cluster attr:title=move || cluster.get()>"Cluster"</PanelButton>
+            <PanelButton tab=SideTab::More>"More"</PanelButton>
         </div>
         <div class="lab-top">
             <StageTabs />
-            <Show when=move || can_undo.get()>
-                <button type="button" class="quiet lab-undo" data-testid="undo" title="Undo (u)"
-                    on:click=move |_| session.run_action(UiAction::Undo)>"Undo"</button>
-            </Show>
-            <FaultButtons />
-            <PanelButton tab=SideTab::More>"More"</PanelButton>
+            <div class="lab-quick"><IngesterControls /><FaultButtons /></div>
         </div>
+    }
+}
+
+#[component]
+pub(super) fn UndoButton() -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
+    let can_undo = session.edit_memo(|state| state.simulator.can_undo());
+    view! {
+        <Show when=move || can_undo.get()>
+            <button type="button" class="quiet lab-undo" data-testid="undo" title="Undo (u)"
+                on:click=move |_| session.run_action(UiAction::Undo)>"Undo"</button>
+        </Show>
     }
 }
 

@@ -54,7 +54,6 @@ impl PodMenu<'_> {
             backoff => format!("the {unit} restarts after at least {backoff}"),
         };
         let grace_period = options.deployment.termination_grace_period;
-        let group = options.groups[pod.group as usize].name.clone();
         let kill = |is_node_lost| Command::Kill { pod: self.pod_name(), dark: is_node_lost };
         let start = || Command::Start { pod: self.pod_name(), rename: None, address: None };
         let pause_item = if pod.paused {
@@ -69,7 +68,6 @@ impl PodMenu<'_> {
         );
         let about_loss =
             format!("Its {} goes down: the address stops answering, and {restart_note}.", unit.host());
-        let about_rollout = format!("Rollout: restarts all {unit}s of {group} one by one, with SIGTERM.");
         vec![
             Stop.fault('k', "Kill", format!("kill -9; {restart_note}."))
                 .runs([kill(false)])
@@ -88,7 +86,6 @@ impl PodMenu<'_> {
                 .runs([kill(false), start()])
                 .disabled_if(down_reason.clone()),
             pause_item.disabled_if(down_reason.clone()),
-            Stop.fault('o', "Restart all", about_rollout).runs([Command::Rollout { group }]),
         ]
     }
 

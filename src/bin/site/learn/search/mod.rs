@@ -93,7 +93,7 @@ pub(super) fn row_items(example: &Example, page: &str) -> Vec<Value> {
         let (number, _) = row.split_once('"')?;
         let address = format!("../whatif/{}.html#event-{number}", example.page);
         let title = unescape(between(row, "<strong>", "</strong>")?);
-        let explanation = unescape(between(row, "class=\"why\"><p>", "</p>")?);
+        let explanation = unescape(between(row, " title=\"", "\"")?);
         let text = format!("{}: {explanation}", example.title);
         Some(item("What if", [&title, &address, questions::FRONT_TITLE, &text]))
     };

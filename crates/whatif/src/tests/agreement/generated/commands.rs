@@ -2,6 +2,7 @@
 
 use ringside_change::event::Event;
 use ringside_change::outcome::{Column, LineOutcome, RequestLevel};
+use ringside_change::words::describe_event;
 use ringside_cluster::facts::{Mode, Reason};
 use ringside_cluster::shape::ClusterShape;
 use ringside_config::finder::Origin;
@@ -22,6 +23,7 @@ use crate::cluster::test_clusters::TestCluster;
 use crate::compare::changes::TableChanges;
 use crate::survives::summary::Summary;
 use crate::survives::table::QueryTable;
+use crate::survives::tour::tests::{list_disagreements, report_of_values};
 use crate::tests::agreement::answer::Answer;
 use crate::tests::agreement::pages;
 
@@ -235,6 +237,12 @@ pub(super) fn find_unnamed_losses(change: &Change) -> Vec<String> {
                 continue;
             }
             let plan = plan(old.clone(), new.clone());
+            // A lost gateway costs no accepted line, so the plan only warns of it.
+            let gateway_loss = describe_event(ClusterShape::new(1, 1), Event::GatewayLoss);
+            let has_warning =
+                plan["warnings"].as_array().unwrap().iter().any(|it| it["key"] == "one-gateway");
+            let events: Vec<_> =
+                events.into_iter().filter(|it| !(has_warning && *it == gateway_loss)).collect();
             let mut findings = plan["findings"].as_array().unwrap().iter();
             let summary = findings.find(|it| it["key"] == "newly-lost").and_then(|it| it["summary"].as_str());
             let unnamed = events.iter().filter(|event| !summary.is_some_and(|it| it.contains(*event)));
@@ -273,4 +281,12 @@ pub(super) fn find_false_ticks(change: &Change) -> Vec<String> {
         faults.extend(false_ticks.map(|(verdict, _)| format!("{}: {}", table.title(row), verdict.text)));
     }
     faults
+}
+
+pub(super) fn find_other_tour(change: &Change) -> Vec<String> {
+    let report = report_of_values(&write_values(&change.after));
+    match report.tour() {
+        Some(tour) => list_disagreements(&tour, &report),
+        None => Vec::from_iter((!report.table.is_broken()).then(|| "there is no tour".to_owned())),
+    }
 }

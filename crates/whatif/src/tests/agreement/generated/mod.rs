@@ -53,3 +53,8 @@ fn a_plan_names_every_row_whose_lines_a_comparison_shows_as_newly_lost() {
 fn no_story_shows_a_tick_where_the_table_has_none() {
     assert_agreement(&changes::sample(10), commands::find_false_ticks);
 }
+
+#[test]
+fn each_step_of_a_tour_agrees_with_its_row() {
+    assert_agreement(&changes::sample(6), commands::find_other_tour);
+}

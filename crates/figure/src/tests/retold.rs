@@ -1,0 +1,80 @@
+//! Tests the story that the Embed page gets for what a user did in Simulate.
+
+use std::time::Duration;
+
+use ringside_change::release::to_run;
+use ringside_cluster::facts::ClusterFacts;
+use ringside_cluster::shape::ClusterShape;
+use ringside_engine::base::time::Instant;
+use ringside_engine::internal::{RunSpec, RunStep};
+use ringside_engine::sim::{Command, GoDuration};
+use ringside_simulator::actions::ingesters;
+use ringside_simulator::setup::examples::EXAMPLES;
+use ringside_simulator::setup::own_cluster::{an_hour_of_lines, default_run};
+use ringside_simulator::share::RunLink;
+
+use super::stories::tell;
+use crate::block::writer::write_block;
+
+/// Each list of commands comes at its second, and the user shares the run a minute after the last.
+fn share(mut spec: RunSpec, deeds: Vec<(u64, Vec<Command>)>) -> String {
+    let at = Instant::START + Duration::from_secs(deeds[deeds.len() - 1].0 + 60);
+    for (secs, commands) in deeds {
+        spec.steps.extend(commands.into_iter().map(|command| RunStep::new(GoDuration::secs(secs), command)));
+    }
+    write_block(&RunLink { at, ..RunLink::new(spec) }.to_long_query_string().unwrap(), "").unwrap()
+}
+
+fn kill(pod: &str) -> Vec<Command> {
+    vec![Command::Kill { pod: pod.into(), dark: false }]
+}
+
+#[test]
+fn each_action_in_the_default_run_starts_a_step_that_waits_until_the_next() {
+    let spec = default_run().unwrap();
+    let simulation = spec.start().unwrap();
+    let deeds = vec![
+        (10, ingesters::scale_to(&simulation, 7)),
+        (50, ingesters::upgrade(&simulation, None)),
+        (290, kill("ingester-2")),
+    ];
+    let story = share(spec, deeds);
+
+    let steps = "step: You scale to 7 ingesters.\ndo: scale to 7\nwait: 40s\n\n\
+                 step: You upgrade Loki.\ndo: roll out\nwait: 4m\n\n\
+                 step: You kill ingester-2.\ndo: kill ingester-2\nwait: 1m\n";
+    assert!(story.contains("step: All pods are running.\n") && story.ends_with(steps), "{story}");
+    assert_eq!(tell(&story).unwrap().panels.len(), 4);
+}
+
+#[test]
+fn what_was_done_to_an_example_of_what_if_becomes_a_story_with_its_cluster_lines() {
+    for example in EXAMPLES {
+        let mut spec =
+            to_run(ClusterShape::settle(&ClusterFacts::try_from(example.settings.to_owned()).unwrap()));
+        spec.steps.push(an_hour_of_lines());
+        let upgrade = ingesters::upgrade(&spec.start().unwrap(), None);
+        let story = share(spec, vec![(20, upgrade)]);
+
+        assert!(
+            story.starts_with("mode: ") && story.ends_with("You upgrade Loki.\ndo: roll out\nwait: 1m\n"),
+            "{story}"
+        );
+    }
+}
+
+#[test]
+fn the_actions_that_are_closest_in_time_share_a_step_once_there_are_too_many() {
+    let toggle = |index: u64| {
+        let start = Command::Start { pod: "ingester-1".into(), rename: None, address: None };
+        let secs = 10 + 10 * index - if index == 5 { 8 } else { 0 };
+        (secs, if index.is_multiple_of(2) { kill("ingester-1") } else { vec![start] })
+    };
+    let story = share(default_run().unwrap(), (0..12).map(toggle).collect());
+
+    assert_eq!(story.matches("step: ").count(), 12, "{story}");
+    assert!(
+        story.contains("You kill ingester-1. You start ingester-1.\ndo: kill ingester-1\nwait: 2s\n"),
+        "{story}"
+    );
+}

@@ -1,0 +1,96 @@
+//! The number of ingesters, and the button that upgrades them.
+
+use std::time::Duration;
+
+use leptos::prelude::*;
+use ringside_browser::handover::CarriedCluster;
+use ringside_change::release::to_run;
+use ringside_cluster::shape::ClusterShape;
+use ringside_engine::sim::Simulation;
+use ringside_simulator::actions::ingesters;
+
+use crate::simulator::session::SimulatorSession;
+
+/// Clicks that follow each other within this time make one change, as one edit of the replicas would.
+const PATIENCE: Duration = Duration::from_secs(1);
+
+impl SimulatorSession {
+    /// `wanted` gets the number of ingesters, and the smallest step by which it can change.
+    pub(in crate::simulator) fn scale(self, wanted: impl FnOnce(usize, usize) -> usize) {
+        let commands = self.with(|state| {
+            let simulation = state.simulator.simulation();
+            ingesters::scale_to(simulation, wanted(ingesters::count(simulation), ingesters::step(simulation)))
+        });
+        if let Some(commands) = commands.filter(|commands| !commands.is_empty()) {
+            self.send_and_play(commands);
+        }
+    }
+
+    pub(in crate::simulator) fn upgrade(self) {
+        let commands = self.with(|state| {
+            let simulation = state.simulator.simulation();
+            ingesters::upgrade(simulation, find_description(simulation))
+        });
+        self.send_and_play(commands.unwrap_or_default());
+    }
+}
+
+/// The cluster of What if, if this run was made from it.
+fn find_description(simulation: &Simulation) -> Option<ClusterShape> {
+    let shape = ClusterShape::settle(&CarriedCluster::load()?.facts);
+    (shape.is_valid() && to_run(shape).options.groups == simulation.world.options.groups).then_some(shape)
+}
+
+#[component]
+pub(super) fn IngesterControls() -> impl IntoView {
+    let session = expect_context::<SimulatorSession>();
+    let count = session.memo(|state| ingesters::count(state.simulator.simulation()));
+    let step = session.memo(|state| ingesters::step(state.simulator.simulation()));
+    let pending = RwSignal::new(None::<usize>);
+    let click_count = StoredValue::new(0_u32);
+    let shown = move || pending.get().unwrap_or(count.get());
+
+    let apply = move || {
+        if let Some(wanted) = pending.try_update(Option::take).flatten() {
+            session.scale(|_, _| wanted);
+        }
+    };
+    let choose = move |wanted: usize| {
+        pending.set(Some(wanted.clamp(step.get_untracked(), ClusterShape::MAX_INGESTERS)));
+        click_count.update_value(|count| *count += 1);
+        let own_click = click_count.get_value();
+        set_timeout(
+            move || {
+                if click_count.try_get_value() == Some(own_click) {
+                    apply()
+                }
+            },
+            PATIENCE,
+        );
+    };
+    let take_typed = move |event: leptos::ev::Event| {
+        let field: web_sys::HtmlInputElement = event_target(&event);
+        pending.set(field.value().trim().parse().ok());
+        apply();
+        // A number that was refused or rounded mustn't stay in the field.
+        let now = session.with(|state| ingesters::count(state.simulator.simulation()));
+        field.set_value(&now.unwrap_or_default().to_string());
+    };
+
+    view! {
+        <div class="lab-size" role="group" aria-label="Number of ingesters">
+            <button type="button" data-testid="scale-down" aria-label="Remove an ingester"
+                on:click=move |_| choose(untrack(shown).saturating_sub(step.get_untracked()))>"−"</button>
+            <label>
+                <input type="text" inputmode="numeric" autocomplete="off" data-testid="ingester-count"
+                    style:width=move || format!("{}.5ch", shown().to_string().len())
+                    prop:value=move || shown().to_string() on:change=take_typed />
+                {move || if shown() == 1 { "ingester" } else { "ingesters" }}
+            </label>
+            <button type="button" data-testid="scale-up" aria-label="Add an ingester"
+                on:click=move |_| choose(untrack(shown) + step.get_untracked())>"+"</button>
+        </div>
+        <button type="button" data-testid="upgrade" title="Restart all ingesters, as helm upgrade does."
+            on:click=move |_| { apply(); session.upgrade(); }>"Upgrade"</button>
+    }
+}

@@ -1,0 +1,41 @@
+//! Tests the toolbar's number of ingesters and its button Upgrade, and the story that the Embed page gets for them.
+
+use super::controls::SimulatorPage;
+use super::sharing::field_value;
+use crate::page::Screen;
+use crate::server::Site;
+
+const COUNT: &str = "[data-testid=ingester-count]";
+
+#[test]
+fn quick_clicks_make_one_change_and_the_embed_page_gets_a_step_for_each_action() {
+    let site = Site::start();
+    let page = SimulatorPage::open_at(&site.address, "#/simulate", Screen::DESKTOP);
+    page.wait_until("six ingesters", |page| field_value(page, COUNT) == "6");
+    page.eval("for (const _ of [1, 2]) document.querySelector('[data-testid=scale-up]').click()", &[]);
+    page.wait_until("the change is made", |page| page.count("[data-testid=undo]") == 1);
+    page.click("[data-testid=upgrade]");
+
+    page.click("[data-testid=share-button]");
+    page.click("[data-testid=share-embed]");
+    page.click("[data-testid=share-editor]");
+    page.wait_for_text("#mirror", "You upgrade Loki.");
+    let block = field_value(&page, "#block");
+    assert!(
+        block.contains("You scale to 8 ingesters.") && block.matches("do: scale to").count() == 1,
+        "{block}"
+    );
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn a_typed_number_scales_the_cluster_and_anything_else_leaves_it_alone() {
+    let site = Site::start();
+    let page = SimulatorPage::open_at(&site.address, "#/simulate", Screen::PHONE);
+    for (typed, shown) in [("many", "6"), ("4", "4"), ("0", "1")] {
+        page.fill(COUNT, typed);
+        page.press("Enter");
+        page.wait_until(shown, |page| field_value(page, COUNT) == shown);
+    }
+    page.assert_console_is_clean();
+}
