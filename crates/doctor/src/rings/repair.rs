@@ -58,9 +58,13 @@ pub(crate) fn without_refuted_errors(
 
 fn says_that_ingesters_are_missing(incident: &Incident) -> bool {
     let catalogue = Catalogue::embedded();
-    let runbook = catalogue.index_of(&incident.id).and_then(|entry| catalogue.runbook_of(entry));
+    let is_about_them = |id: &str| {
+        let runbook = catalogue.index_of(id).and_then(|entry| catalogue.runbook_of(entry));
+        runbook.is_some_and(Runbook::is_about_missing_ingesters)
+    };
     matches!(CauseKind::of(incident), Some(CauseKind::Lost | CauseKind::TooFew))
-        || runbook.is_some_and(Runbook::is_about_missing_ingesters)
+        || is_about_them(&incident.id)
+        || (!incident.reasons.is_empty() && incident.reasons.iter().all(|reason| is_about_them(&reason.id)))
 }
 
 pub(super) fn add_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut Vec<Diagnostic<'a>>) {

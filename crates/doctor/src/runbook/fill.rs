@@ -118,6 +118,10 @@ impl<'e> Writer<'e> {
         for line in &passage.lines {
             self.add_line(&mut card, line, passage);
         }
+        if passage.case == Some(Case::Down) && !card.has_command() {
+            // Words stand in for the commands, and say the same as the note.
+            card.note.clear();
+        }
         card.work.extend(self.pods_left_out(passage));
         card.work.extend(self.detour(passage));
         card.takes_output = passage.takes_output && card.has_command();

@@ -117,5 +117,5 @@ fn a_low_laptop_shows_the_picture_the_headline_and_the_first_step_whole() {
 
     let script = "const bottom = part => document.querySelector(part).getBoundingClientRect().bottom;
         return ['#verdict-lead', '.step-cards > .leads', '#pods-picture'].filter(it => bottom(it) > bottom('.cluster-answer'))";
-    assert_eq!(page.eval(script, &[]), json!([]));
+    assert_eq!(page.eval(script, &[]), json!([]), "{}", page.text(".cluster-answer"));
 }

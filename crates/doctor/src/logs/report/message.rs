@@ -95,7 +95,8 @@ pub(super) fn word(
         Placeholders { subject, address: address.as_deref(), names: None, count: incident.count };
     let mut nested = incident.reasons.iter().filter_map(|reason| Catalogue::embedded().index_of(&reason.id));
     let nested = nested.find(|inner| !Catalogue::embedded().entries[*inner].by_error);
-    let advising_entry = nested.filter(|_| error_decides).unwrap_or(index);
+    let advising_entry =
+        nested.filter(|inner| error_decides || defers_to_runbook(index, rule, *inner)).unwrap_or(index);
     let is_unanswered = line.as_ref().and_then(client_request).is_some_and(|it| it.status.is_none());
     let ((check, asks_rings), (fix, avoid)) = match (&advice, nested) {
         // The fixes for these errors are about Loki's own connections, such as those to its storage.
@@ -103,7 +104,7 @@ pub(super) fn word(
             ((check, false), (&texts.fix, &entry.avoid))
         }
         (Some(ErrorAdvice { check, fix, .. }), _) if error_decides => ((check, false), (fix, &None)),
-        (_, Some(inner)) if error_decides => {
+        (_, Some(inner)) if error_decides || advising_entry == inner => {
             let (entry, texts) = (&Catalogue::embedded().entries[inner], Catalogue::embedded().texts(inner));
             ((&texts.check, entry.asks_rings), (&texts.fix, &entry.avoid))
         }
@@ -158,6 +159,14 @@ pub(super) fn word(
         peer: address,
         join_name: None,
     }
+}
+
+/// Whether a rule only raises the alarm for a nested error, and leaves the steps to that error's runbook.
+fn defers_to_runbook(outer: usize, rule: Option<&RatingRule>, inner: usize) -> bool {
+    let has_runbook = |entry| Catalogue::embedded().runbook_of(entry).is_some();
+    rule.is_some_and(|rule| rule.verdict == Rating::Act && rule.check.is_none() && rule.fix.is_none())
+        && has_runbook(inner)
+        && !has_runbook(outer)
 }
 
 /// The first error that says something. The header of a Go multi-error ("2 errors occurred:") doesn't.

@@ -159,3 +159,14 @@ fn a_repaired_ring_does_not_outdate_an_error_that_no_ring_shows() {
     assert_eq!(shown.verdict, Verdict::Act);
     assert!(shown.summary.contains("limit"), "{}", shown.summary);
 }
+
+#[test]
+fn the_error_gets_the_same_runbook_inside_a_line_of_the_query_frontend() {
+    let line = format!(
+        "level=error ts=2026-11-22T10:17:01.000Z caller=retry.go:73 msg=\"error processing request\" try=0 err=\"{ERROR}\""
+    );
+    for text in [ERROR, &line] {
+        let shown = assess(collect([&("read.log".to_owned(), text.as_bytes().to_vec())]));
+        assert_eq!(shown.steps.runbook, Some(Runbook::for_dead_ingesters().name), "{text}");
+    }
+}
