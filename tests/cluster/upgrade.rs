@@ -77,5 +77,5 @@ fn an_upgrade_does_not_excuse_an_old_write_pod_that_crashes() {
     situation.scenario.steps.truncate(1);
     let _loki = cluster.install("other", &situation);
 
-    assert_answer(&cluster, "other", "Degraded", "ingesters");
+    assert_answer(&cluster, "other", "Degraded", "loki-write-0 ran out of memory");
 }
