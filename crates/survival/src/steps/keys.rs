@@ -2,6 +2,7 @@
 
 use ringside_change::release::{Awareness, Chart, Migration, Mode, Release};
 use ringside_change::route::ChangeRoute;
+use ringside_change::route::step::{Action, Purpose};
 use ringside_cluster::facts::{ChunkStore, DisruptionBudget, LineHarm};
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_config::{RETIRED_CHARTS, RetiredChart};
@@ -132,6 +133,9 @@ pub const fn serving_components(mode: Mode) -> &'static [&'static str] {
 
 /// Those that start or stop on the way, while another pod could take their requests.
 pub fn unready_components(route: &ChangeRoute) -> Vec<&'static str> {
+    if matches!(&route.steps[..], [step] if step.action == Action::Upgrade(Purpose::KeepSpares)) {
+        return Vec::new();
+    }
     let mode = route.start.shape.mode();
     let has_one_pod = route.releases().iter().all(|release| release.shape.ingesters == 1);
     let mut components = serving_components(mode).to_vec();

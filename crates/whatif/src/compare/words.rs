@@ -180,6 +180,12 @@ impl Comparison {
             {
                 "drains evict one pod at a time".into()
             }
+            (_, Trend::Same, _) if now.gateway_pods == Some(1) && after.gateway_pods > Some(1) => {
+                "you can lose a gateway pod".into()
+            }
+            (_, Trend::Same, _) if now.gateway_pods > Some(1) && after.gateway_pods == Some(1) => {
+                "requests fail if the only gateway pod is lost".into()
+            }
             (Metric::LostLines, Trend::Better, _) if now.platform == InstallMethod::Compose => {
                 "your logs outlast their container".into()
             }

@@ -138,6 +138,15 @@ fn the_tour_of_the_default_cluster_ends_with_a_second_gateway_and_leads_to_its_s
     let query = WhatIfQuery::from_link(&format!("compare.html?{comparison}")).unwrap();
     let steps = comparison_document(&query).unwrap().to_markdown();
     assert!(steps.contains("gateway:\n") && steps.contains("replicas: 2"), "{steps}");
+    assert!(steps.contains("Afterwards, you can lose a gateway pod."), "{steps}");
+}
+
+#[test]
+fn a_second_gateway_needs_no_preparation_because_no_pod_of_loki_restarts() {
+    let link = format!("compare.html?{}&after_gateway=2", EXAMPLES[2].settings);
+    let steps = comparison_document(&WhatIfQuery::from_link(&link).unwrap()).unwrap().to_markdown();
+
+    assert!(!steps.contains("publishNotReadyAddresses") && !steps.contains("requests can fail"), "{steps}");
 }
 
 #[test]
