@@ -13,6 +13,9 @@ pub struct Annotations {
     pub crash_loops: Vec<CrashLoop>,
     /// Whether the author labels the times, which a simulated age would contradict.
     pub hides_ages: bool,
+    /// Whether a step in which an outage ends names its whole length, as the table and a tour's captions do.
+    /// Stories without a `reset` were published with the length within that step.
+    pub names_whole_outage: bool,
     /// When a drain evicts a MinIO that has no volume. No run has that pod.
     pub minio_lost_at: Option<Instant>,
     /// What has to hold for the log lines to be safe, each with the time of the action that it is about.
@@ -54,6 +57,7 @@ impl Annotations {
         if self.minio_lost_at.is_some_and(|at| at <= now) {
             stretch.outcome.lines = LineOutcome::AllLost;
         }
+        stretch.names_whole_outage = self.names_whole_outage;
         // A retry is over within its step, but lines that may be lost stay so.
         let applies = |(at, condition): &&(Instant, Condition)| {
             *at <= now && (start <= *at || *condition != Condition::Retry)

@@ -200,6 +200,7 @@ impl FigureBlock {
             (spec, schedule) = run(&script)?;
         }
         spec.annotations.hides_ages = self.steps.iter().any(|step| step.when.is_some());
+        spec.annotations.names_whole_outage = self.has_past;
         if !is_plain && let Err(error) = limits::check_length(self, &spec.shared) {
             schedule.mistakes.push(Mistake { error, depends_on_cluster: true });
         }

@@ -40,6 +40,16 @@ fn kubernetes_replaces_a_lost_gateway_after_about_six_minutes() {
 }
 
 #[test]
+fn after_a_reset_the_end_of_an_outage_names_its_whole_length() {
+    let steps = "step: Lost.\nreset: yes\ndo: lose loki-gateway-0\nwait: 3m\nstep: Back.\nwait: 4m\n";
+    let panels = tell(&format!("{CLUSTER}{steps}")).unwrap().panels;
+
+    for verdict in &panels[1].shown.verdicts[..2] {
+        assert!(verdict.note.starts_with("after about 6"), "{verdict:?}");
+    }
+}
+
+#[test]
 fn a_gateway_that_is_never_lost_leaves_the_fingerprint_as_it_is() {
     let fingerprint = |cluster: &str| {
         let story = tell(&format!("{cluster}step: A crash.\ndo: kill loki-write-0\nwait: 30s\n")).unwrap();

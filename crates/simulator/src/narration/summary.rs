@@ -81,8 +81,10 @@ pub struct Stretch<'a> {
     first: Moment,
     last: Moment,
     spans: Vec<(Range<Instant>, Moment)>,
-    /// For how long pushes have failed in all, if their outage began before the stretch.
-    whole_outage_secs: Option<u64>,
+    /// For how long pushes and queries have failed in all, if their outage began before the stretch.
+    whole_outage_secs: [Option<u64>; 2],
+    /// Whether “work again after” counts from the start of the outage, and not from that of the stretch.
+    pub names_whole_outage: bool,
     pub outcome: Outcome,
     /// What the cluster's description knows, and its run doesn't. The table has the same conditions.
     pub conditions: Vec<Condition>,
@@ -121,9 +123,12 @@ impl<'a> Stretch<'a> {
         let mut course = record.moments.clone();
         course.record(run.now(), last);
         let spans = course.spans(start..=run.now());
-        let earlier = course.spans(Instant::START..=start).into_iter().rev();
-        let failing = earlier.take_while(|(_, moment)| moment.level(RequestKind::Pushes).has_failures());
-        let outage_start = failing.last().map(|(time, _)| time.start);
+        let earlier = course.spans(Instant::START..=start);
+        let whole_outage_secs = [RequestKind::Pushes, RequestKind::Queries].map(|kind| {
+            let failing = earlier.iter().rev().take_while(|(_, moment)| moment.level(kind).has_failures());
+            let (time, _) = failing.last()?;
+            Some(course.outcome(time.start..=run.now()).requests(kind).failing_seconds)
+        });
         Self {
             run,
             start,
@@ -131,8 +136,8 @@ impl<'a> Stretch<'a> {
             first: course.at(start),
             last,
             spans,
-            whole_outage_secs: outage_start
-                .map(|since| course.outcome(since..=run.now()).pushes.failing_seconds),
+            whole_outage_secs,
+            names_whole_outage: false,
             outcome: course.outcome(start..=run.now()),
             conditions: Vec::new(),
             remarks: Vec::new(),
@@ -248,7 +253,9 @@ impl<'a> Stretch<'a> {
         let RequestOutcome { level: worst, failing_seconds, until } = self.outcome.requests(request.kind());
         let first = self.first.level(request.kind());
         let last = self.last.level(request.kind());
-        let time = format_outage(failing_seconds);
+        let whole_outage =
+            self.whole_outage_secs[request.kind() as usize].filter(|_| self.names_whole_outage);
+        let time = format_outage(whole_outage.unwrap_or(failing_seconds));
 
         match self.failure(request) {
             Some(Failure::Lasting) => {
@@ -344,7 +351,10 @@ impl<'a> Stretch<'a> {
 
     /// Clients have to outlast the whole outage, even if it spreads over several steps.
     fn list_conditions(&self, lines: &LineStatus) -> Vec<Condition> {
-        let of_requests = match (self.whole_outage_secs, Condition::of_requests(self.outcome)) {
+        let of_requests = match (
+            self.whole_outage_secs[RequestKind::Pushes as usize],
+            Condition::of_requests(self.outcome),
+        ) {
             (Some(secs @ 1..), _) => Some(Condition::RetryFor { secs }),
             (_, Some(Condition::RetryFor { secs: 0 })) => Some(Condition::Retry),
             (_, None) if lines.has_refused => Some(Condition::Retry),
