@@ -36,7 +36,7 @@ const update = async () => {
       for (const [id, content] of Object.entries(step.html)) setPart(id, content);
       revealAnswer();
     }
-    element("tour").querySelector(".whose")?.replaceChildren(whose === "files" ? "your cluster" : whose === "example" ? "this example" : "this cluster");
+    element("tour").querySelector("#toured")?.replaceChildren(whose === "files" ? "your cluster" : whose === "example" ? "this example" : "this cluster");
     offerSnippets({ ...step.share, markdown: step.share.markdown + (ownFiles()?.markdown ?? "") });
     element("open-share").removeAttribute("disabled");
   } catch (error) {

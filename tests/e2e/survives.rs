@@ -197,8 +197,8 @@ fn an_answer_settles_a_cell_and_the_cluster_follows_to_the_other_questions() {
     assert_eq!(table_top(), first_top);
     page.fill("#chart-version", "loki-18.11.0");
     page.click("#ask button");
-    page.wait_for_text("#headline", "You can lose one ingester");
-    page.wait_for_text("#remedy", "volumes");
+    page.wait_for_text("#headline", "You can lose an ingester, but not your gateway");
+    page.wait_for_text("#remedy", "gateway");
 
     assert_eq!(table_top(), first_top);
     assert_eq!(page.eval("return document.activeElement.id", &[]), "headline");

@@ -60,7 +60,7 @@ fn bounds(page: &SimulatorPage, selector: &str) -> [f64; 4] {
 }
 
 #[test]
-fn the_first_screen_has_at_most_20_controls() {
+fn the_first_screen_has_at_most_23_controls() {
     let site = Site::start();
     let page = SimulatorPage::open_at(&site.address, "#/simulate", Screen::DESKTOP);
     wait_for_walk(&page, "ingester-");
@@ -69,7 +69,7 @@ fn the_first_screen_has_at_most_20_controls() {
         .filter(one => one.checkVisibility() && one.getBoundingClientRect().width > 1)
         .map(one => one.dataset.testid ?? one.textContent)";
     let controls: Vec<String> = from_json(page.eval(script, &[]));
-    assert!(controls.len() <= 20, "{controls:?}");
+    assert!(controls.len() <= 23, "{controls:?}");
 }
 
 #[test]

@@ -33,7 +33,12 @@ fn a_typed_number_scales_the_cluster_and_anything_else_leaves_it_alone() {
     let site = Site::start();
     let page = SimulatorPage::open_at(&site.address, "#/simulate", Screen::PHONE);
     for (typed, shown) in [("many", "6"), ("4", "4"), ("0", "1")] {
-        page.fill(COUNT, typed);
+        // Emptying the field would leave it, which puts the number back.
+        page.eval(
+            "const field = document.querySelector(arguments[0]); field.focus(); field.select()",
+            &[COUNT.into()],
+        );
+        page.type_into(COUNT, typed);
         page.press("Enter");
         page.wait_until(shown, |page| field_value(page, COUNT) == shown);
     }

@@ -83,7 +83,7 @@ impl GatewayLook {
         let gateways = picture.shown_gateways();
         match self {
             Self::Cards => paint_cards(&gateways, Point::new(margin - 104.0, client.y), scene),
-            Self::Icon => paint_icon(&gateways, Point::new(margin - 48.0, client.y), scene),
+            Self::Icon => paint_icon(&gateways, Point::new(margin - 38.0, client.y), scene),
             Self::Row => paint_row(&gateways, Point::new(0.0, client.y + 38.0), scene),
         }
     }
@@ -126,7 +126,7 @@ fn paint_icon(gateways: &[(u8, bool)], center: Point, scene: &mut Scene) {
     } else {
         scene.add_layer(Role::Bad, Style::Stroke(1.5)).cross(center, 4.0);
     }
-    NOTE.centred().write("gateway", center.offset(0.0, -22.0), scene);
+    NOTE.centred().write("gateway", center.offset(0.0, -23.0), scene);
 }
 
 fn paint_row(gateways: &[(u8, bool)], corner: Point, scene: &mut Scene) {

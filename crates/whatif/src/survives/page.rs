@@ -112,7 +112,7 @@ fn finish(query: &WhatIfQuery, table: QueryTable) -> Result<Value, WhatifError> 
 fn render_tour(table: &QueryTable, tour: Option<&Tour>) -> Markup {
     html! {
         @if let Some(tour) = tour {
-            a class="button primary plays" href=(tour.address()) { span { "Tour " span class="whose" { "this example" } } }
+            a class="button primary plays" href=(tour.address()) { span { "Tour " span id="toured" { "this example" } } }
             p { "See these answers in " (spell_count(tour.steps.len())) " steps, or play one row of the table." }
         } @else if !table.is_broken() && !table.is_complete() {
             button type="button" class="primary plays" disabled { "Preparing the tour…" }
