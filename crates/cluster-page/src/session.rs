@@ -2,7 +2,7 @@
 //! while the user visits other pages.
 //!
 //! Most of its methods are in other modules: [`super::input::dispatch`] adds texts and files,
-//! [`super::input::saved_pages`] adds endpoint responses, [`super::logs::progress`] reads logs in the
+//! [`super::input::ring_pages`] adds endpoint responses, [`super::logs::progress`] reads logs in the
 //! background, [`super::live`] polls addresses and follows a cluster, [`super::verdict::diagnosis`] diagnoses,
 //! and [`super::ring`] draws the selected ring.
 

@@ -9,6 +9,6 @@ mod hand_over;
 pub(super) mod link;
 pub(super) mod menu;
 pub(super) mod new_ring;
-mod ring_pages;
+pub(super) mod ring_pages;
 pub(super) mod saved_pages;
 pub(super) mod table;
