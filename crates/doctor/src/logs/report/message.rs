@@ -20,6 +20,7 @@ use crate::logs::cause::{DraftIncident, ErrorAdvice, advice_for_error};
 use crate::logs::model::{ConfigClue, Incident};
 use crate::logs::parse::fields::LogFields;
 use crate::logs::parse::kubernetes_events;
+use crate::runbook::Runbook;
 
 /// A symptom may be logged this long before its cause.
 pub(super) const CAUSE_LAG_SECS: i64 = 60;
@@ -95,8 +96,9 @@ pub(super) fn word(
         Placeholders { subject, address: address.as_deref(), names: None, count: incident.count };
     let mut nested = incident.reasons.iter().filter_map(|reason| Catalogue::embedded().index_of(&reason.id));
     let nested = nested.find(|inner| !Catalogue::embedded().entries[*inner].by_error);
-    let advising_entry =
-        nested.filter(|inner| error_decides || defers_to_runbook(index, rule, *inner)).unwrap_or(index);
+    let advising_entry = nested
+        .filter(|inner| error_decides || rule.is_some_and(|rule| defers_to_runbook(rule, *inner)))
+        .unwrap_or(index);
     let is_unanswered = line.as_ref().and_then(client_request).is_some_and(|it| it.status.is_none());
     let ((check, asks_rings), (fix, avoid)) = match (&advice, nested) {
         // The fixes for these errors are about Loki's own connections, such as those to its storage.
@@ -161,12 +163,12 @@ pub(super) fn word(
     }
 }
 
-/// Whether a rule only raises the alarm for a nested error, and leaves the steps to that error's runbook.
-fn defers_to_runbook(outer: usize, rule: Option<&RatingRule>, inner: usize) -> bool {
-    let has_runbook = |entry| Catalogue::embedded().runbook_of(entry).is_some();
-    rule.is_some_and(|rule| rule.verdict == Rating::Act && rule.check.is_none() && rule.fix.is_none())
-        && has_runbook(inner)
-        && !has_runbook(outer)
+/// Whether a rule raises the alarm for a nested error about missing ingesters, and leaves the steps to its runbook.
+fn defers_to_runbook(rule: &RatingRule, inner: usize) -> bool {
+    let catalogue = Catalogue::embedded();
+    rule.check.is_none()
+        && rule.when.inner.contains(&catalogue.entries[inner].id)
+        && catalogue.runbook_of(inner).is_some_and(Runbook::is_about_missing_ingesters)
 }
 
 /// The first error that says something. The header of a Go multi-error ("2 errors occurred:") doesn't.
