@@ -5,6 +5,7 @@ use std::time::Duration;
 
 pub use crate::base::collect::CollectTree;
 pub use crate::base::go::json::{OptionalTime, OrNull, UnixSeconds, parse_go_time};
+pub use crate::base::logfmt_parser::{FieldPair, parse_logfmt};
 pub use crate::base::numbers::{format_short_number, format_whole_percent, parse_number};
 pub use crate::base::table::{Mark, Table, TableCell};
 use crate::base::time::DurationStyle;

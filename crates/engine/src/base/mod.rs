@@ -7,6 +7,7 @@ pub mod encoding;
 pub mod go;
 pub mod json;
 pub mod logfmt;
+pub(crate) mod logfmt_parser;
 pub mod markdown;
 pub(crate) mod numbers;
 pub(crate) mod prefetch;

@@ -13,6 +13,34 @@ pub fn format_count(number: u64) -> String {
     grouped
 }
 
+/// Spells out numbers up to twenty; 0 becomes `no`. Larger numbers stay digits.
+pub fn spell_number(count: usize) -> String {
+    const WORDS: [&str; 21] = [
+        "no",
+        "one",
+        "two",
+        "three",
+        "four",
+        "five",
+        "six",
+        "seven",
+        "eight",
+        "nine",
+        "ten",
+        "eleven",
+        "twelve",
+        "thirteen",
+        "fourteen",
+        "fifteen",
+        "sixteen",
+        "seventeen",
+        "eighteen",
+        "nineteen",
+        "twenty",
+    ];
+    WORDS.get(count).map_or_else(|| count.to_string(), |word| (*word).to_owned())
+}
+
 /// A number with its noun: `1 node`, `512,000 nodes`.
 pub fn plural(number: u64, noun: &str) -> String {
     format!("{} {noun}{}", format_count(number), plural_suffix(number))

@@ -6,7 +6,6 @@
 #[macro_use]
 mod macros;
 mod methods;
-mod removed;
 
 // `renamed_types!` looks for modules here.
 use crate::{base, dskit, loki, sim};
@@ -30,13 +29,12 @@ pub(crate) mod in_base_query {
 }
 
 pub(crate) mod in_base_text {
-    pub use super::removed::{spell_number, spell_number as number};
     pub use crate::base::text::{
         capitalize as capital, ellipsize as cut, fill_template as fill, format_bytes as bytes,
         format_count as count, format_fixed_percent as share, format_hex as hex, format_list as list,
         format_percent as percent, format_short_list as short_list, format_short_percent as short_percent,
         format_signed_percent as signed_percent, is_or_are as are, join_sentences as sentences,
-        plural_without_separators as plain_plural, split_name_tail as name_and_tail,
+        plural_without_separators as plain_plural, spell_number as number, split_name_tail as name_and_tail,
     };
 }
 

@@ -9,7 +9,7 @@ use ringside_change::words::{count_pods, describe_event};
 use ringside_cluster::facts::{FindingWords, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::document::Markdown;
-use ringside_engine::base::text::plural_without_separators as plural;
+use ringside_engine::base::text::{plural_without_separators as plural, spell_number};
 use ringside_simulator::pods::ingester_cards;
 use ringside_survival::runs;
 use ringside_survival::table::ROW_COUNT;
@@ -24,7 +24,7 @@ use crate::compare::comparison_query;
 use crate::notes::{RUNBOOKS_PAGE, describe_unflushed_time, render_replay_exception, text};
 use crate::run_view::cards::MAX_CARDS;
 use crate::run_view::render_now_and_after;
-use crate::survives::tour::{Tour, spell_count};
+use crate::survives::tour::Tour;
 use crate::{SITE_PLACEHOLDER, WhatIfQuery, WhatifError};
 
 /// Without `rows`, it lays out the empty table. Then it adds a row, and after the last one the best change, with `share`.
@@ -112,8 +112,8 @@ fn finish(query: &WhatIfQuery, table: QueryTable) -> Result<Value, WhatifError> 
 fn render_tour(table: &QueryTable, tour: Option<&Tour>) -> Markup {
     html! {
         @if let Some(tour) = tour {
-            a class="button primary plays" href=(tour.address()) { span { "Tour " span id="toured" { "this example" } } }
-            p { "See these answers in " (spell_count(tour.steps.len())) " steps, or play one row of the table." }
+            a class="button primary plays" href=(tour.address_in_path()) { span { "Tour " span id="toured" { "this example" } } }
+            p { "See these answers in " (spell_number(tour.steps.len())) " steps, or play one row of the table." }
         } @else if !table.is_broken() && !table.is_complete() {
             button type="button" class="primary plays" disabled { "Preparing the tour…" }
         }

@@ -10,7 +10,7 @@ use ringside_change::words::{
 };
 use ringside_cluster::facts::{InstallMethod, Machines};
 use ringside_cluster::shape::ClusterShape;
-use ringside_engine::base::text::{capitalize, join_sentences};
+use ringside_engine::base::text::{capitalize, join_sentences, spell_number};
 
 use crate::survives::notes::describe_conditions;
 use crate::survives::words::{explain, explain_course};
@@ -32,11 +32,6 @@ enum Headline {
     LinesHidden,
     Retries,
     Nothing,
-}
-
-pub(crate) fn spell_count(count: usize) -> String {
-    let words = ["no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"];
-    words.get(count).map_or_else(|| count.to_string(), |word| (*word).to_owned())
 }
 
 /// The requests for which something holds. If it holds for both kinds, they are just “requests”.
@@ -192,7 +187,7 @@ impl EventWords {
         if count == 1 {
             count_pods(self.shape, 1)
         } else {
-            format!("{} {}", spell_count(count), self.plural())
+            format!("{} {}", spell_number(count), self.plural())
         }
     }
 
@@ -207,7 +202,7 @@ impl EventWords {
     fn give_reason(&self) -> String {
         let Self { event, shape, outcome } = *self;
         let (noun, is_alone) = (pod_noun(shape), shape.ingesters == 1);
-        let others = spell_count(if shape.is_zone_aware { shape.zones } else { shape.ingesters } - 1);
+        let others = spell_number(if shape.is_zone_aware { shape.zones } else { shape.ingesters } - 1);
         let is_calm = !outcome.has_failures() && shape.spare() > Some(0);
         let is_rolled_out = event == Event::Upgrade && shape.platform.is_kubernetes();
 

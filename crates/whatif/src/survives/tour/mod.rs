@@ -10,7 +10,6 @@ pub(crate) mod tests;
 
 use change_captions::Gain;
 use event_captions::EventWords;
-pub(crate) use event_captions::spell_count;
 use ringside_change::event::Event;
 use ringside_change::outcome::Outcome;
 use ringside_cluster::facts::ClusterFacts;
@@ -23,6 +22,7 @@ use ringside_survival::remedy::list_completions;
 use crate::survives::remedy::Recommendation;
 use crate::survives::table::QueryTable;
 
+const PLAYER: &str = "../present/index.html";
 const TITLE: &str = "A tour of your cluster";
 /// The rows that a tour shows before the worst one: the upgrade, a crash, and the loss of more than one pod.
 const EVERYDAY_ROWS: [usize; 3] = [0, 1, 3];
@@ -129,7 +129,16 @@ impl Tour {
 
     /// The address of the player, from a page of What if.
     pub(crate) fn address(&self) -> String {
-        format!("../present/index.html#{}", query::encode([("block", &*self.block)]))
+        format!("{PLAYER}#{}", self.to_fragment())
+    }
+
+    /// The same, for the last part of Learn's path. The player ticks that part when the tour ends.
+    pub(crate) fn address_in_path(&self) -> String {
+        format!("{PLAYER}?tour=your-cluster#{}", self.to_fragment())
+    }
+
+    fn to_fragment(&self) -> String {
+        query::encode([("block", &*self.block)])
     }
 
     fn begin(title: &str, stage: &Stage, caption: &str, lines: &str) -> Self {

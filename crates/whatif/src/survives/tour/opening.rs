@@ -3,9 +3,8 @@
 use ringside_change::words::pod_noun;
 use ringside_cluster::facts::{LeftoverKind, Minio, Storage};
 use ringside_cluster::shape::ClusterShape;
-use ringside_engine::base::text::{format_list, join_sentences};
+use ringside_engine::base::text::{format_list, join_sentences, spell_number};
 
-use super::event_captions::spell_count;
 use crate::cluster::open::{describe_choice, name_setting};
 use crate::cluster::ring_state::NOT_ACTIVE;
 use crate::survives::table::QueryTable;
@@ -98,7 +97,7 @@ fn describe_gateways(shape: ClusterShape) -> String {
         0 => String::new(),
         1 => "Every request passes through one **gateway** pod.".to_owned(),
         count => {
-            format!("Every request passes through one of {} **gateway** pods.", spell_count(count.into()))
+            format!("Every request passes through one of {} **gateway** pods.", spell_number(count.into()))
         }
     }
 }
