@@ -32,7 +32,7 @@ pub struct Storyboard {
     /// `figure` simulates the one at `run_index`.
     runs: Vec<StoryRun>,
     run_index: usize,
-    /// That of the first run.
+    /// The cluster of the first run.
     cluster: Vec<String>,
     /// The length of all runs so far, if their steps have time labels.
     labelled_time: Option<Duration>,

@@ -11,7 +11,6 @@ use super::facts::recent_logs::unix_secs;
 use super::{ProcessEvidence, RingAssumptions, are_all_benign};
 use crate::logs::catalogue::Catalogue;
 use crate::logs::{CauseKind, Incident, LogReport, LogTime};
-use crate::runbook::Runbook;
 
 /// Whether `ring` shows that the pod with this name is back.
 pub fn shows_as_back(ring: &RingPage, name: &str) -> bool {
@@ -58,10 +57,8 @@ pub(crate) fn without_refuted_errors(
 
 fn says_that_ingesters_are_missing(incident: &Incident) -> bool {
     let catalogue = Catalogue::embedded();
-    let is_about_them = |id: &str| {
-        let runbook = catalogue.index_of(id).and_then(|entry| catalogue.runbook_of(entry));
-        runbook.is_some_and(Runbook::is_about_missing_ingesters)
-    };
+    let is_about_them =
+        |id: &str| catalogue.index_of(id).is_some_and(|entry| catalogue.is_about_missing_ingesters(entry));
     matches!(CauseKind::of(incident), Some(CauseKind::Lost | CauseKind::TooFew))
         || is_about_them(&incident.id)
         || (!incident.reasons.is_empty() && incident.reasons.iter().all(|reason| is_about_them(&reason.id)))

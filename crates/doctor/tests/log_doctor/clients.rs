@@ -1,4 +1,4 @@
-//! A failed push gets one verdict, whoever has logged it.
+//! A failed push gets the same verdict in the log of a client, of the gateway and of Loki.
 //!
 //! The formats are those of dskit's middleware/logging.go, the clients in Alloy and Promtail, the Collector's
 //! otlphttpexporter and retry_sender.go, Fluent Bit's plugins/out_loki/loki.c, and the chart's `gateway.nginxConfig`.

@@ -10,7 +10,7 @@ pub(super) const KEYS: &str = "ingesters, zones, zone-awareness, replication-fac
 names, ring, view, do, wait, scenario, state, seed, t, tokens, stream, observer, follow, speed, \
 play, controls, caption, hint, show, goal, idle, theme, height";
 
-/// Those that belong to the step above them.
+/// The keys whose lines belong to the step above them.
 pub(super) const STEP_KEYS: [&str; 5] = ["button", "draw", "picture", "reset", "when"];
 
 /// The key for a setting of What if.

@@ -573,6 +573,10 @@ impl Catalogue {
         Runbook::find(self.page_of(&entry.id).filter(|_| entry.verdict != Rating::Harmless)?)
     }
 
+    pub(crate) fn is_about_missing_ingesters(&self, entry: usize) -> bool {
+        self.runbook_of(entry).is_some_and(Runbook::is_about_missing_ingesters)
+    }
+
     /// Returns the index of the entry with this ID.
     pub fn index_of(&self, id: &str) -> Option<usize> {
         self.index_by_id.get(id).copied()

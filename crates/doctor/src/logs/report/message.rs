@@ -20,7 +20,6 @@ use crate::logs::cause::{DraftIncident, ErrorAdvice, advice_for_error};
 use crate::logs::model::{ConfigClue, Incident};
 use crate::logs::parse::fields::LogFields;
 use crate::logs::parse::kubernetes_events;
-use crate::runbook::Runbook;
 
 /// A symptom may be logged this long before its cause.
 pub(super) const CAUSE_LAG_SECS: i64 = 60;
@@ -106,7 +105,7 @@ pub(super) fn word(
             ((check, false), (&texts.fix, &entry.avoid))
         }
         (Some(ErrorAdvice { check, fix, .. }), _) if error_decides => ((check, false), (fix, &None)),
-        (_, Some(inner)) if error_decides || advising_entry == inner => {
+        (_, Some(inner)) if advising_entry == inner => {
             let (entry, texts) = (&Catalogue::embedded().entries[inner], Catalogue::embedded().texts(inner));
             ((&texts.check, entry.asks_rings), (&texts.fix, &entry.avoid))
         }
@@ -168,7 +167,7 @@ fn defers_to_runbook(rule: &RatingRule, inner: usize) -> bool {
     let catalogue = Catalogue::embedded();
     rule.check.is_none()
         && rule.when.inner.contains(&catalogue.entries[inner].id)
-        && catalogue.runbook_of(inner).is_some_and(Runbook::is_about_missing_ingesters)
+        && catalogue.is_about_missing_ingesters(inner)
 }
 
 /// The first error that says something. The header of a Go multi-error ("2 errors occurred:") doesn't.

@@ -70,7 +70,7 @@ pub(super) struct Script<'a> {
     /// Whether a lost disk makes way for an empty one, and a start that comes too early is refused. A plain block stays
     /// as it was released.
     pub(super) is_strict: bool,
-    /// That of the `FigureBlock`.
+    /// Copied from the `FigureBlock`.
     pub(super) has_past: bool,
 }
 
