@@ -13,10 +13,13 @@ mod compat;
 mod entries;
 pub mod explainer;
 mod goal;
+mod megabytes;
 mod options;
 #[doc(hidden)]
 pub mod player;
 mod probe;
+#[doc(hidden)]
+pub mod query_line;
 #[doc(hidden)]
 pub mod rest;
 #[doc(hidden)]

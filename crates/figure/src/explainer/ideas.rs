@@ -6,12 +6,13 @@ use super::gossip::{clocks, first_pod, forget, lists, messages, probe, wave};
 use super::limits::{rate, streams};
 use super::loss::{crashes, replicas, rollouts};
 use super::query::Query;
+use super::reading::{chunks, lookup, periods, shards, slow_ingester, workers};
 use super::settings::Settings;
 use super::{Explanation, SettingsError, bend, deployment, lanes, lines, piles, rings, story};
 
 type Draw = fn(&Query, f64) -> Result<Drawing, SettingsError>;
 
-const STATIC_IDEAS: [(&str, Draw); 16] = [
+const STATIC_IDEAS: [(&str, Draw); 23] = [
     ("walk", |query, width| about_ring(query, width, rings::walk)),
     ("capacity", |query, width| about_ring(query, width, piles::capacity)),
     ("hash", |query, width| about_ring(query, width, piles::hash)),
@@ -19,6 +20,7 @@ const STATIC_IDEAS: [(&str, Draw); 16] = [
     ("bend", |query, width| about_ring(query, width, bend::draw)),
     ("growth", |query, width| about_ring(query, width, rings::growth)),
     ("shares", |query, width| about_ring(query, width, rings::shares)),
+    ("tracks", |query, width| about_ring(query, width, rings::tracks)),
     ("zones", |query, width| about_ring(query, width, rings::zones)),
     ("pushes", |query, width| about_ring(query, width, rings::pushes)),
     ("queries", |query, width| about_ring(query, width, rings::queries)),
@@ -28,6 +30,12 @@ const STATIC_IDEAS: [(&str, Draw); 16] = [
     ("cardinality", |query, width| streams::cardinality(query, clamp_width(width))),
     ("metadata", |query, width| streams::metadata(query, clamp_width(width))),
     ("rate", |query, width| rate::draw(query, clamp_width(width))),
+    ("chunks", |query, width| chunks::draw(query, clamp_width(width))),
+    ("workers", |query, width| workers::draw(query, clamp_width(width))),
+    ("slow-ingester", |query, width| slow_ingester::draw(query, clamp_width(width))),
+    ("lookup", |query, width| lookup::draw(query, clamp_width(width))),
+    ("shards", |query, width| shards::draw(query, clamp_width(width))),
+    ("periods", |query, width| periods::draw(query, clamp_width(width))),
 ];
 
 const SIMULATED_IDEAS: [(&str, Draw); 19] = [

@@ -1,4 +1,5 @@
-//! Explainers: diagrams that each show one idea of the ring, of gossip, of log lines or of limits, for the lessons.
+//! Explainers: diagrams that each show one idea of the ring, of gossip, of log lines, of limits or of queries, for the
+//! lessons.
 //!
 //! An explainer is a function from a few settings to an SVG and a caption, so
 //! the site generator and the browser draw the same picture. Tokens and lookups are those of `dskit`.
@@ -14,9 +15,11 @@ mod lanes;
 mod limits;
 mod lines;
 mod loss;
+mod marks;
 mod memo;
 mod piles;
 mod query;
+mod reading;
 mod rings;
 mod settings;
 mod story;

@@ -7,7 +7,7 @@ use ringside_draw::geometry::{Point, Size};
 use ringside_draw::palette::Role;
 use ringside_draw::ring::{
     Assignment, IngesterView, Overlays, Rect, RingEntry, RingLayout, RingPainter, RingView, StreamCloud,
-    StreamInteraction, TracedStream, Walk,
+    StreamInteraction, TracedStream, Tracks, Walk,
 };
 use ringside_draw::scene::{Anchor, Scene, Style};
 use ringside_draw::snapshot::ProcessState;
@@ -242,6 +242,17 @@ pub(super) fn walk(settings: &Settings, width: f64) -> Explanation {
         paint_origin(&layout, &mut diagram.scene);
     }
     diagram.explanation(layout, caption)
+}
+
+/// The ring as My cluster draws it, with a track for each ingester.
+pub(super) fn tracks(settings: &Settings, width: f64) -> Explanation {
+    let mut diagram = Diagram::new(settings, width);
+    let places = (0..settings.ingester_count as u32).collect();
+    diagram.overlays.tracks = Some(Arc::new(Tracks::new(Arc::new(diagram.ring.clone()), places)));
+    let names = replica_names(&diagram.trace());
+
+    let layout = diagram.paint();
+    diagram.explanation(layout, format!("At the pin, the tracks of {names} are in full colour."))
 }
 
 /// Marks where the range of hashes ends and begins again.

@@ -8,8 +8,8 @@ use maud::{Markup, html};
 use ringside_draw::geometry::{Point, Size};
 use ringside_draw::palette::Role;
 
-use super::{NARROW_WIDTH, SUM_HEIGHT, Term, draw_cross, draw_sum, round};
 use crate::explainer::drawing::Drawing;
+use crate::explainer::marks::{NARROW_WIDTH, SUM_HEIGHT, Term, draw_cross, draw_sum, round};
 use crate::explainer::piles::{colour, explain};
 use crate::explainer::query::Query;
 use crate::explainer::{Explanation, SettingsError};

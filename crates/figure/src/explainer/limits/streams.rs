@@ -9,8 +9,8 @@ use ringside_draw::ring::polar;
 use ringside_engine::base::text::is_or_are;
 
 use super::admission::{APPS, Admission, COPIES, ENVIRONMENTS, LIMIT};
-use super::{NARROW_WIDTH, SUM_HEIGHT, Term, draw_cross, draw_sum, round};
 use crate::explainer::drawing::Drawing;
+use crate::explainer::marks::{NARROW_WIDTH, SUM_HEIGHT, Term, draw_cross, draw_sum, round};
 use crate::explainer::piles::{Row, colour, explain};
 use crate::explainer::query::Query;
 use crate::explainer::rings::build_ring;
