@@ -43,6 +43,7 @@ mod rules;
 mod scenario;
 #[doc(hidden)]
 pub mod setup;
+mod site_page;
 mod source;
 mod syntax;
 #[doc(hidden)]
@@ -89,6 +90,8 @@ pub use rules::cluster::check_manifests;
 #[doc(hidden)]
 pub use rules::misplaced::intended_path;
 pub use scenario::{ConfigScenario, build_scenario};
+#[doc(hidden)]
+pub use site_page::SitePage;
 #[doc(hidden)]
 pub use source::blind_spots::{BlindSpot, ChartValues};
 pub use source::flags::FLAGS_COMMENT;

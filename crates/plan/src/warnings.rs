@@ -2,6 +2,7 @@
 
 use ringside_change::event::Event;
 use ringside_change::outcome::LineOutcome;
+use ringside_config::SitePage;
 use ringside_engine::base::text::capitalize;
 use serde::Serialize;
 
@@ -15,11 +16,23 @@ pub(crate) struct Warning {
     /// A clause, which can follow "but" in the headline.
     pub(crate) summary: String,
     pub(crate) explanation: String,
+    #[serde(skip)]
+    pub(crate) page: Option<SitePage>,
 }
 
 impl Warning {
     pub(crate) fn new(key: &'static str, summary: impl Into<String>, explanation: impl Into<String>) -> Self {
-        Self { key, scope: Scope::Change, summary: summary.into(), explanation: explanation.into() }
+        Self {
+            key,
+            scope: Scope::Change,
+            summary: summary.into(),
+            explanation: explanation.into(),
+            page: None,
+        }
+    }
+
+    pub(crate) fn explained_on(self, page: SitePage) -> Self {
+        Self { page: Some(page), ..self }
     }
 
     pub(crate) fn to_sentences(&self) -> String {
@@ -79,5 +92,5 @@ fn period_ahead(comparison: &ClusterComparison) -> Option<Warning> {
         "new-period",
         format!("all pods have to run it before {day} begins in UTC"),
         "The new schema period begins then, and queries won’t find what a pod writes to the old period after that.",
-    ))
+    ).explained_on(SitePage::IndexTypes))
 }

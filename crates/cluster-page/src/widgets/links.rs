@@ -1,6 +1,7 @@
 //! Links from a finding to where it is explained.
 
 use leptos::prelude::*;
+use ringside_config::SitePage;
 use ringside_doctor::logs::Incident;
 use ringside_doctor::logs::catalogue::Catalogue;
 use ringside_engine::base::query;
@@ -36,5 +37,6 @@ fn page_link(address: String, text: &'static str) -> AnyView {
 
 pub(crate) fn rule_link(rule: &str) -> impl IntoView + use<> {
     let url = format!("manual/rules.html#{}", rule.to_ascii_lowercase());
-    view! { <a class="show-me" href=url target="_blank">"About this rule"</a> }
+    let page = SitePage::of_rule(rule).map(|page| page_link(page.address().to_owned(), page.title()));
+    view! { <a class="show-me" href=url target="_blank">"About this rule"</a> {page} }
 }

@@ -1,5 +1,7 @@
 //! `Concern`: one finding of a plan.
 
+use ringside_config::SitePage;
+
 use crate::PlanVerdict;
 use crate::gate::Scope;
 use crate::step::Step;
@@ -27,6 +29,7 @@ pub(crate) struct Concern {
     pub(crate) is_unavoidable: bool,
     /// Whether it also counts for a single file, which is otherwise only explained.
     pub(crate) is_fatal: bool,
+    pub(crate) page: Option<SitePage>,
 }
 
 /// Creates a concern with the verdict that the change makes the cluster worse.
@@ -46,6 +49,7 @@ pub(crate) fn regression(
         can_simulate: true,
         is_unavoidable: false,
         is_fatal: false,
+        page: None,
     }
 }
 
@@ -73,6 +77,10 @@ impl Concern {
     pub(crate) fn with_steps(mut self, steps: &[impl AsRef<str>]) -> Self {
         self.steps.extend(steps.iter().map(|step| Step::from(step.as_ref())));
         self
+    }
+
+    pub(crate) fn explained_on(self, page: Option<SitePage>) -> Self {
+        Self { page, ..self }
     }
 
     pub(crate) fn fatal(self) -> Self {

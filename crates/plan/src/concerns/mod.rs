@@ -24,7 +24,7 @@ use outages::{mixed_settings_fail, requests_interrupted};
 use ringside_change::route::step::Wait;
 use ringside_change::tolerance::Rings;
 use ringside_cluster::facts::{Judgement, Mode};
-use ringside_config::{ConfigFinding, compare};
+use ringside_config::{ConfigFinding, SitePage, compare};
 use ringside_engine::base::text::{format_short_list, is_or_are, join_sentences, plural_without_separators};
 use ringside_engine::base::time::DurationStyle;
 
@@ -122,6 +122,7 @@ fn blocking_findings(comparison: &ClusterComparison) -> Vec<Concern> {
         let concern =
             regression(finding.rule, &*finding.what, join_sentences([&*finding.why, &*finding.advice]));
         Concern { is_summary_a_sentence: true, ..concern.without_simulation().fatal() }
+            .explained_on(SitePage::of_rule(finding.rule))
     };
     comparison.new.blocking_findings().filter(is_new).map(to_concern).collect()
 }

@@ -1,6 +1,6 @@
 //! Finds the changes to the schema and to the bucket after which Loki looks for its stored logs in the wrong place.
 
-use ringside_config::{SchemaPeriod, names_chunk_bucket, read_periods};
+use ringside_config::{SchemaPeriod, SitePage, names_chunk_bucket, read_periods};
 
 use super::concern::{Concern, STORED_LOGS_KEY, regression};
 use crate::deployment::DeployedCluster;
@@ -98,7 +98,8 @@ impl PeriodChanges {
                 summary,
                 format!("{cause} Use --accept {STORED_LOGS_KEY} if {exception}."),
             )
-            .with_steps(&[step]),
+            .with_steps(&[step])
+            .explained_on(Some(SitePage::IndexTypes)),
         )
     }
 }

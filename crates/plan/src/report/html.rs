@@ -63,9 +63,13 @@ impl PlanReview {
             (render_steps(plan, steps, site_url))
         };
         let parts = plan.fragments(details.reason.as_ref().unwrap_or(&plan.reason), findings);
+        let reason = html! {
+            (parts.reason)
+            @for page in self.pages() { " " a href={ "../" (page.address()) } { (page.title()) } }
+        };
         json!({
             "headline": parts.headline.0,
-            "reason": parts.reason.0,
+            "reason": reason.0,
             "old-what": parts.old_summary.0,
             "new-what": parts.new_summary.0,
             "changes": parts.changes.0,

@@ -1,6 +1,7 @@
 //! A plan as a CI job sees it: with the key of each finding, and whether the gate lets it pass.
 
 use ringside_change::outcome::Outcome;
+use ringside_config::SitePage;
 use ringside_engine::base::document::{BlockRole, Document, DocumentWriter as _, Inline, Style};
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -34,6 +35,8 @@ struct GatedFinding {
     verdict: PlanVerdict,
     summary: String,
     passes: bool,
+    #[serde(skip)]
+    page: Option<SitePage>,
 }
 
 impl GatedFinding {
@@ -55,6 +58,7 @@ impl PlanReview {
             verdict: concern.verdict,
             summary: concern.summary.trim_end_matches('.').to_owned(),
             passes: gate.lets_pass(concern.key, concern.scope),
+            page: concern.page,
         };
         Self {
             plan,
@@ -77,6 +81,12 @@ impl PlanReview {
         self.outcome
     }
 
+    /// The pages that explain the findings and the warnings, each once.
+    pub(super) fn pages(&self) -> impl Iterator<Item = SitePage> {
+        let named = || self.findings.iter().map(|it| it.page).chain(self.warnings.iter().map(|it| it.page));
+        SitePage::ALL.into_iter().filter(move |page| named().any(|other| other == Some(*page)))
+    }
+
     pub fn to_json(&self) -> Value {
         let mut json = self.plan.to_json();
         json["findings"] = json!(self.findings);
@@ -95,6 +105,7 @@ impl PlanReview {
     /// Renders the review for a terminal.
     pub fn to_document(&self) -> Document {
         let mut document = self.plan.to_document(&self.steps);
+        self.add_pages(&mut document);
         self.add_findings(&mut document);
         document
     }
@@ -104,6 +115,7 @@ impl PlanReview {
     pub fn to_brief_documents(&self) -> Vec<Document> {
         let to_document = |brevity| {
             let mut document = self.plan.to_brief_document(&self.steps, brevity);
+            self.add_pages(&mut document);
             if brevity >= Brevity::OnlyKeys && !self.findings.is_empty() {
                 let keys: Vec<_> =
                     self.findings.iter().map(|it| format!("{} ({})", it.key, it.label())).collect();
@@ -115,6 +127,13 @@ impl PlanReview {
             document
         };
         Brevity::ALL.map(to_document).into()
+    }
+
+    fn add_pages(&self, document: &mut Document) {
+        for page in self.pages() {
+            document.blank_line();
+            document.item("Read: ", page.describe());
+        }
     }
 
     fn add_findings(&self, document: &mut Document) {
@@ -148,6 +167,13 @@ impl PlanReview {
 
     fn add_explanation(&self, comment: &mut Document, site_url: &str) {
         self.plan.add_explanation(comment, site_url);
+        for page in self.pages() {
+            let name = match site_url {
+                "" => Inline::literal(&page.describe()),
+                _ => Inline::link(page.title(), &format!("{site_url}{}", page.address())),
+            };
+            comment.add_prose(BlockRole::Plain, &[Inline::words("Read: "), name]);
+        }
         if !self.findings.is_empty() {
             comment.add_paragraph("Findings (`--accept KEY` lets one pass):");
         }

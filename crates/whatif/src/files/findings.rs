@@ -2,6 +2,7 @@
 
 use maud::{Markup, html};
 use ringside_cluster::facts::ClusterFacts;
+use ringside_config::SitePage;
 use ringside_config::setup::{SetupFile, examine_setup};
 use ringside_config::upgrade_loss::is_upgrade_loss;
 use ringside_config::{ConfigFinding, NamedConfigReport, Severity, ValueOrigin, check_manifests};
@@ -189,6 +190,7 @@ impl Card {
                     }
                     p class="sources" {
                         a href={ "../manual/rules.html#" (rule.to_ascii_lowercase()) } { "About this rule" }
+                        @if let Some(page) = SitePage::of_rule(rule) { a href={ "../" (page.address()) } { (page.title()) } }
                         @if let Some(name) = self.finding.scenario() { a href={ "../#/simulate?scenario=" (name) } { "Open in Simulate" } }
                         @for TextSpan::Code(place) | TextSpan::Words(place) in parse_sources(source) {
                             small {

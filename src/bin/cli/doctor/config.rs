@@ -15,6 +15,7 @@ use ringside::doctor::config::{
 use ringside::doctor::finding::Verdict;
 use ringside::doctor::input::kind;
 use ringside::doctor::input::kind::InputKind;
+use ringside_config::SitePage;
 use ringside_config::finder::{FileQuestion, FileRole, Installation, UsedFile};
 use ringside_config::setup::{SetupFile, examine_setup};
 use ringside_config::upgrade_loss::is_upgrade_loss;
@@ -381,6 +382,9 @@ fn add_finding(document: &mut Document, name: &str, finding: &ConfigFinding) {
     add_row(document, "why", reason);
     add_row(document, "do", advice);
     add_row(document, "see", &format!("{rule}; {source}"));
+    if let Some(page) = SitePage::of_rule(rule) {
+        add_row(document, "read", &page.describe());
+    }
     if let Some(scenario) = finding.scenario() {
         add_scenario(document, &row_prefix("try"), &scenario);
     }
