@@ -8,6 +8,7 @@ import { instantiate, withCurrentFiles } from "./modules.js";
 /** @typedef {{ svg: string, caption: string, hasFailures: boolean, answer: string, ring: Ring | null, isAnimating: boolean, logLines: string, buttons: string, pins: Pin[] }} Explanation */
 /** @typedef {{ line: number, at: Point }} Pin */
 /** @typedef {(query: string, width: number) => string} Explain */
+/** @typedef {{ explain: Explain, explainQueryLine: (text: string, workerCount: number) => string }} Module Only the static one reads lines. */
 
 const KEY_COUNT = 2 ** 32;
 /** How far from the stream's pin a press still picks it up, in pixels. */
@@ -28,11 +29,14 @@ const MODULES = {
   static: ["./ringside-explainer.js", "./ringside-explainer_bg.wasm"],
   simulated: ["./ringside-gossip.js", "./ringside-gossip_bg.wasm"],
 };
-/** @type {Partial<Record<keyof typeof MODULES, Promise<Explain>>>} */
+/** @type {Partial<Record<keyof typeof MODULES, Promise<Module>>>} */
 const loadedModules = {};
 
-/** @param {string[]} files */
-const loadModule = async (files) => /** @type {Explain} */ ((await withCurrentFiles(files, import.meta.url, instantiate)).explain);
+/**
+ * @param {keyof typeof MODULES} kind
+ * @returns {Promise<Module>}
+ */
+export const loadModule = (kind) => (loadedModules[kind] ??= withCurrentFiles(MODULES[kind], import.meta.url, instantiate));
 
 /**
  * Makes an explainer respond to its controls. If its module doesn't load, says so below it and rejects.
@@ -43,7 +47,7 @@ export const startExplainer = async (element) => {
   try {
     // The small module comes first, so that a slow connection doesn't make it wait for the engine.
     if (kind === "simulated") await loadedModules.static?.catch(() => {});
-    return new Explainer(element, await (loadedModules[kind] ??= loadModule(MODULES[kind])));
+    return new Explainer(element, (await loadModule(kind)).explain);
   } catch (error) {
     one(element, ".error", HTMLElement).textContent = `This figure can’t be changed, because it didn’t load: ${messageOf(error)}`;
     throw error;

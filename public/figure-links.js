@@ -3,14 +3,15 @@
 import { all, create } from "./dom.js";
 
 /**
- * The figures by their names. A figure has that of its idea, and a later one with the same idea that of its section.
+ * The figures by their names. Unless a figure states its name, it is named after its idea, or after its section if that
+ * name is taken.
  * @type {Map<string, Element>}
  */
 export const figures = new Map();
 for (const figure of all(document, "main :is(.explainer, ringside-figure, :is(.lesson-step, .lesson > header) > :is(svg, .story, .outcomes))", Element)) {
   const idea = new URLSearchParams(figure.getAttribute("data-settings") ?? "").get("idea");
   const section = figure.closest("section")?.id ?? "intro";
-  const names = [idea, section, ...[2, 3, 4, 5].map((count) => `${section}-${count}`)];
+  const names = [figure.getAttribute("data-name"), idea, section, ...[2, 3, 4, 5].map((count) => `${section}-${count}`)];
   figures.set(names.find((name) => name && !figures.has(name)) ?? section, figure);
 }
 

@@ -36,6 +36,8 @@ for (const form of all(document, ".predict", HTMLFormElement)) {
   if (explainer) predict(form, plan, { apply: async (changes) => (await explainer).apply(JSON.parse(changes)), ask: async () => (await explainer).ask() });
 }
 
+if (document.querySelector(".query-line")) import("./query-line.js");
+
 for (const form of all(document, ".losses", HTMLFormElement)) {
   const [ingesters, lost] = all(form, "input", HTMLInputElement);
   const rows = all(document, ".losses-table tbody tr", HTMLTableRowElement);

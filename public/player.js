@@ -3,6 +3,7 @@
 import { copy } from "./clipboard.js";
 import { all, create, messageOf, one } from "./dom.js";
 import { offerHandle } from "./player-stream.js";
+import { markFinished } from "./progress.js";
 import { load } from "./ringside.js";
 
 /** @typedef {import("./story.js").Span} Span */
@@ -42,6 +43,8 @@ const canvas = create("canvas", { role: "img" });
 /** The picture of the step before, which fades out above a new one. */
 const previousPicture = create("canvas", {});
 const hasEnding = Boolean(main.querySelector("#ending"));
+/** The part of Learn that this story is, if any. */
+const tour = hasEnding ? "tour" : new URLSearchParams(location.search).get("tour");
 const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
 
 /** @type {Player | undefined} */
@@ -121,6 +124,7 @@ const showStep = () => {
   main.dataset.shows = step ? "step" : "ending";
   if (index === 0 && document.activeElement === back) go.focus();
   back.disabled = index === 0;
+  if (tour && index >= steps.length - 1) markFinished(tour);
   element("table").hidden = index > 0 || !table;
   all(element("steps"), "a", HTMLAnchorElement).forEach((link, place) => {
     link.ariaCurrent = place === index ? "step" : null;

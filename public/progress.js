@@ -1,4 +1,4 @@
-// Remembers in this browser which lessons were read to the end, and marks the links to them.
+// Remembers in this browser which lessons and tours were followed to the end, and marks the links to them.
 
 const KEY = "ringside-read";
 
@@ -11,17 +11,19 @@ const readLessons = () => {
   }
 };
 
-for (const name of readLessons()) document.querySelector(`a[data-lesson="${CSS.escape(name)}"]`)?.classList.add("read");
+/** @param {string} name */
+export const markFinished = (name) => {
+  try {
+    localStorage.setItem(KEY, JSON.stringify([...new Set(readLessons()).add(name)]));
+  } catch {
+    // Without storage, nothing is remembered.
+  }
+};
+
+for (const name of readLessons().map(CSS.escape)) document.querySelector(`a[data-lesson="${name}"], a[data-tour="${name}"]`)?.classList.add("read");
 
 const lesson = document.querySelector("main")?.dataset.lesson;
 const lastStep = [...document.querySelectorAll(".lesson-step")].at(-1);
 if (lesson && lastStep) {
-  new IntersectionObserver((changes) => {
-    if (!changes.some((change) => change.isIntersecting)) return;
-    try {
-      localStorage.setItem(KEY, JSON.stringify([...new Set(readLessons()).add(lesson)]));
-    } catch {
-      // Without storage, nothing is remembered.
-    }
-  }).observe(lastStep);
+  new IntersectionObserver((changes) => changes.some((change) => change.isIntersecting) && markFinished(lesson)).observe(lastStep);
 }

@@ -11,9 +11,9 @@ pub struct LessonLink {
 impl LessonLink {
     pub(super) const HEALTH: Self = Self::new("Is my ring healthy?", "is-my-ring-healthy.html");
     pub(super) const FAST_JOIN: Self = Self::new("The error you saw", "failed-to-fast-join.html");
-    pub(super) const ROLLOUT: Self = Self::new("A whole rollout", "restarting-a-pod.html#a-whole-rollout");
-    pub(super) const WAL_REPLAY: Self = Self::new("Restarting a pod", "restarting-a-pod.html#the-only-pod");
-    pub(super) const STALE_ENTRIES: Self = Self::new("Scaling down", "restarting-a-pod.html#scaling-down");
+    pub(super) const ROLLOUT: Self = Self::new("A whole rollout", "runbooks.html#a-whole-rollout");
+    pub(super) const WAL_REPLAY: Self = Self::new("One of three", "what-can-i-lose.html#one-of-three");
+    pub(super) const STALE_ENTRIES: Self = Self::new("Scaling down", "runbooks.html#scaling-down");
     pub(super) const FROZEN_POD: Self =
         Self::new("A pod without CPU time", "how-gossip-spreads.html#a-pod-without-cpu-time");
     pub(super) const NETWORK: Self = Self::new("A blocked port", "failed-to-fast-join.html#link-4");

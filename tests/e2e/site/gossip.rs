@@ -34,9 +34,9 @@ fn every_figure_of_the_essay_works_by_keyboard() {
         (PROBE, "[value=killed]", "ArrowRight", "is refuted"),
         (PROBE, "[name=time]", "Home", "no other pod knows yet"),
         ("#two-detectors-two-opinions", "[name=timeout]", "Home", "UNHEALTHY"),
-        ("#the-first-pod", "[name=time]", "End", "was harmless"),
-        ("#the-first-pod", "[value=right]", "ArrowRight", "the error is real"),
-        ("#the-first-pod", "[name=line]", "Space", "got no address"),
+        ("#the-first-pod details", "[name=time]", "End", "was harmless"),
+        ("#the-first-pod details", "[value=right]", "ArrowRight", "the error is real"),
+        ("#the-first-pod details", "[name=line]", "Space", "got no address"),
     ] {
         press_on(&page, &format!("{step} .explainer {control}"), key);
         page.wait_for_text(&format!("{step} figcaption"), caption);
@@ -57,9 +57,6 @@ fn the_reader_causes_each_fault_of_the_essay_on_log_lines_by_keyboard_or_reads_i
         ("#memory", "[data-play]", "Enter", "took the 11 lines"),
         ("#the-write-ahead-log", "[name=moment]", "End", "but no line"),
         ("#one-is-gone", "[name=sent]", "End", "never catches up"),
-        ("#and-a-second-one", "[name=down]", "ArrowLeft", "fails every query"),
-        ("#and-a-second-one", "[value=wait]", "ArrowRight", "Forget ended the error"),
-        ("#and-a-second-one", "[value=forget]", "ArrowRight", "Every line is back"),
         ("#one-at-a-time", "[name=restarted]", "End", "7 lines have no copy"),
         ("#the-index", "[data-play]", "Enter", "closes by itself"),
         ("#without-an-object-store", "[data-play]", "Enter", "All 17 earlier lines are lost"),
@@ -98,5 +95,24 @@ fn an_error_page_draws_the_cause_of_its_line_also_without_scripts() {
     page.wait_for_text(".explainer figcaption", "got no ack");
     page.click(".log-lines label:last-of-type input");
     page.wait_for_text(".explainer figcaption", "no refutation came");
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn a_figure_in_a_runbook_works_once_a_link_has_opened_its_row() {
+    const ROW: &str = "#an-entry-that-is-left-behind";
+
+    let site = Site::start();
+    let page = Page::open(&format!("{}learn/runbooks.html#and-a-second-one", site.address), Screen::PHONE);
+    page.wait_for_explainer(ROW);
+    for (control, key, caption) in [
+        ("[name=down]", "ArrowLeft", "fails every query"),
+        ("[value=wait]", "ArrowRight", "Forget ended the error"),
+        ("[value=forget]", "ArrowRight", "Every line is back"),
+    ] {
+        press_on(&page, &format!("{ROW} .explainer {control}"), key);
+        page.wait_for_text(&format!("{ROW} figcaption"), caption);
+    }
+    assert_no_violation(&page, "a runbook with a figure");
     page.assert_console_is_clean();
 }

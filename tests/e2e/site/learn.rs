@@ -8,6 +8,11 @@ use super::accessibility::assert_no_violation;
 use crate::page::{Page, Screen};
 use crate::server::{Site, fetch_text, serve_as_static_host};
 
+/// Counts the words of a page's text, without the labels inside its pictures.
+const VISIBLE_WORDS: &str = "const count = (text) => text.split(/\\s+/).filter((word) => /\\w/.test(word)).length;
+    const pictures = [...document.querySelectorAll('main .explainer-picture')];
+    return count(document.querySelector('main').innerText) - count(pictures.map((it) => it.innerText).join(' '))";
+
 fn open_lesson(address: &str, lesson: &str, screen: Screen) -> Page {
     Page::open(&format!("{address}learn/{lesson}.html"), screen)
 }
@@ -26,11 +31,18 @@ fn an_old_address_opens_the_new_place_of_its_section() {
         ("ingester-states.html#who-gets-pushes-who-is-asked", "states"),
         ("rolling-out.html#leaving-simple-scalable-mode", "Leaving simple scalable"),
         ("restarting-a-pod.html#draining-nodes", "drain several nodes"),
+        ("restarting-a-pod.html", "One of three"),
+        ("restarting-a-pod.html#a-stop-that-never-ends", "A stop that never ends"),
+        ("what-can-i-lose.html#sending-again", "Hidden lines return"),
+        ("what-can-i-lose.html#and-a-second-one", "Forget ends the error"),
         ("who-uses-which-ring.html#a-lost-node", "machine is really off"),
         ("what-can-i-lose.html#lines-show-twice", "A live tail can show a line twice"),
     ] {
         page.navigate(&format!("learn/{address}"));
-        page.wait_for_text("h1:target, h2:target, :target > h2, [open]:target > p", heading);
+        page.wait_for_text(
+            "h1:target, h2:target, [open] > h4:target, :target > h2, [open]:target > p",
+            heading,
+        );
     }
 }
 
@@ -44,16 +56,31 @@ fn the_main_button_of_each_page_leads_through_the_six_parts() {
     page.wait_for_text("#ending", "Gossip tells every pod.");
     page.click("#ending .primary");
 
-    for place in 2..=5 {
+    let mut word_count = 0;
+    for place in 2..=4 {
         page.wait_for_text("main > header > .note", &format!("{place} of 6"));
         let script = "const { top } = document.querySelector('.explainer-picture').getBoundingClientRect();
             return innerHeight - top";
         let shown_height = page.eval(script, &[]).as_f64().unwrap();
         assert!(shown_height > 100.0, "part {place} shows {shown_height} px of its first figure");
 
+        word_count += page.eval(VISIBLE_WORDS, &[]).as_u64().unwrap();
         page.click(".next-part .primary");
     }
+    assert!(word_count <= 5_600, "{word_count}");
+
     page.wait_until("the first drill", |page| page.count(".drill-calls") == 1);
+    page.click("[data-call]:not([data-call=Act])");
+    page.wait_for_text(".drill-onward .primary", "Next: tour your cluster");
+    page.click(".drill-onward .primary");
+    page.wait_until("What if", |page| page.count("#tour a.plays") == 1);
+    page.click("#tour a.plays");
+    page.wait_until("the player", |page| page.count("#steps a") > 1);
+    page.click("#steps li:last-child a");
+    page.wait_until("the last step", |page| page.count("#steps li:last-child [aria-current]") == 1);
+
+    page.navigate("learn/index.html");
+    page.wait_until("both tours are ticked", |page| page.count("a.read[data-tour]") == 2);
 }
 
 #[test]
@@ -167,7 +194,8 @@ fn lessons_and_error_pages_are_small_before_their_figures_load() {
     let site = Site::start();
     for page in [
         "learn/failed-to-fast-join.html",
-        "learn/restarting-a-pod.html",
+        "learn/runbooks.html",
+        "learn/why-is-my-query-slow.html",
         "learn/who-uses-which-ring.html",
         "learn/who-keeps-my-logs.html",
         "learn/messages.html",
@@ -225,12 +253,8 @@ fn every_released_figure_keeps_its_name() {
              pushes queries lines how-everybody-knows",
         ),
         ("how-gossip-spreads", "lists forget wave probe clocks first-pod"),
-        ("what-can-i-lose", "memory wal hole quorum rollout index"),
-        (
-            "restarting-a-pod",
-            "only-pod story a-pod-that-crashes same-name-new-tokens a-stop-that-never-ends pace zone-rollouts \
-             scale-down",
-        ),
+        ("what-can-i-lose", "memory wal hole rollout index filesystem"),
+        ("why-do-i-get-429", "cardinality metadata rate"),
         ("is-my-ring-healthy", "pods"),
         ("who-uses-which-ring", "pods rings where-the-ring-lives"),
     ];
@@ -242,5 +266,27 @@ fn every_released_figure_keeps_its_name() {
     for (lesson, names) in FIGURES {
         page.navigate(&format!("learn/{lesson}.html"));
         assert_eq!(page.eval(script, &[json!(names)]), json!([]), "{lesson}");
+    }
+}
+
+#[test]
+fn a_released_figure_that_has_moved_still_opens_at_its_old_address() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    for (lesson, name, setting) in [
+        ("what-can-i-lose", "quorum", "idea=quorum"),
+        ("restarting-a-pod", "only-pod", "idea=only-pod"),
+        ("restarting-a-pod", "story", "show=steps"),
+        ("restarting-a-pod", "a-pod-that-crashes", "do=lose"),
+        ("restarting-a-pod", "same-name-new-tokens", "show=tokens"),
+        ("restarting-a-pod", "a-stop-that-never-ends", "show=flush"),
+        ("restarting-a-pod", "pace", "idea=pace"),
+        ("restarting-a-pod", "zone-rollouts", "idea=zone-rollouts"),
+        ("restarting-a-pod", "scale-down", "idea=scale-down"),
+    ] {
+        page.navigate(&format!("learn/{lesson}.html?figure={name}"));
+        page.wait_until(name, |page| {
+            page.count(&format!(".figure-alone main > [data-settings*='{setting}']")) == 1
+        });
     }
 }

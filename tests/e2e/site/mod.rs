@@ -10,6 +10,7 @@ mod keyboard;
 mod kit;
 mod learn;
 mod player;
+mod queries;
 mod redeploy;
 mod runbooks;
 pub(crate) mod screens;

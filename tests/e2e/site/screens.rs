@@ -15,7 +15,7 @@ use crate::page::{Page, Screen, artefact_dir};
 use crate::server::Site;
 
 /// The site's routes, each with the name of its screenshots.
-pub(crate) const ROUTES: [(&str, &str); 29] = [
+pub(crate) const ROUTES: [(&str, &str); 31] = [
     ("#/", "home"),
     ("learn/index.html", "learn"),
     ("learn/failed-to-fast-join.html", "lesson-1"),
@@ -24,6 +24,8 @@ pub(crate) const ROUTES: [(&str, &str); 29] = [
     ("learn/how-gossip-spreads.html", "essay-on-gossip"),
     ("learn/who-uses-which-ring.html", "setup"),
     ("learn/why-do-i-get-429.html", "limits"),
+    ("learn/why-is-my-query-slow.html", "slow-queries"),
+    ("learn/tsdb-or-boltdb-shipper.html", "index-types"),
     ("errors/empty-ring.html", "error"),
     ("errors/suspect-has-failed-no-acks-received.html", "error-with-messages"),
     ("learn/about.html", "about"),

@@ -63,7 +63,10 @@ fn a_fragment_a_typo_or_a_whole_line_finds_its_page_first() {
 
 #[test]
 fn a_question_about_a_setup_or_a_symptom_is_answered_within_three_hits() {
-    const QUESTIONS: [(&str, &str); 9] = [
+    const QUESTIONS: [(&str, &str); 12] = [
+        ("slow query", "why-is-my-query-slow.html"),
+        ("boltdb", "tsdb-or-boltdb-shipper.html"),
+        ("invalid tsdb path", "tsdb-or-boltdb-shipper.html#switch"),
         ("What do three containers need to be one cluster, without Kubernetes?", "#three-containers"),
         ("How do more replicas show the same data?", "#one-cluster"),
         ("Why does nothing work until both of my two replicas run?", "#two-replicas"),

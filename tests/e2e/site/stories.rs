@@ -29,7 +29,7 @@ fn a_reader_names_their_pod_breaks_a_link_and_predicts_a_repair() {
 
 #[test]
 fn a_restart_goes_step_by_step_and_keeps_the_focus() {
-    let page = open_essay("restarting-a-pod", Screen::PHONE);
+    let page = open_essay("what-can-i-lose", Screen::PHONE);
     page.wait_for_explainer("#one-of-three");
     page.click("#one-of-three .primary");
     page.wait_for_text("#one-of-three .story-pods", "as LEAVING");

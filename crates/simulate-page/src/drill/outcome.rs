@@ -114,16 +114,18 @@ fn NextLinks(simulator_query: Option<String>, chat_text: String) -> impl IntoVie
     let session = expect_context::<DrillSession>();
     let (index, drill_set) = (session.drill_index.get_untracked(), session.drill_set.get_untracked());
     let next_set = drill_set.next();
+    // The first set is a part of Learn's path, which ends at the reader's own cluster.
+    let is_on_path = drill_set == DrillSet::first(Difficulty::ALL[0]);
     let next_button = if index + 1 < drill_set.seeds.len() {
         view! {
-            <button type="button" class="primary" id="drill-next" on:click=move |_| session.open_at(index + 1)>
+            <button type="button" class:primary=!is_on_path id="drill-next" on:click=move |_| session.open_at(index + 1)>
                 "Next drill"
             </button>
         }
         .into_any()
     } else {
         view! {
-            <a class="button primary" id="drill-next" href=format!("#/drill?{}", next_set.to_query_string())>
+            <a class="button" class:primary=!is_on_path id="drill-next" href=format!("#/drill?{}", next_set.to_query_string())>
                 {plural(next_set.seeds.len() as u64, "more drill")}
             </a>
         }
@@ -148,6 +150,7 @@ fn NextLinks(simulator_query: Option<String>, chat_text: String) -> impl IntoVie
     };
     view! {
         <div class="drill-onward">
+            {is_on_path.then(|| view! { <a class="button primary" href="whatif/survives-three.html">"Next: tour your cluster"</a> })}
             {next_button}
             {harder_level.map(|level| view! {
                 <a class="button" href=format!("#/drill?{}", DrillSet::first(level).to_query_string())>"Level "{level.number()}</a>

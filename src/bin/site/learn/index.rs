@@ -1,6 +1,7 @@
 //! Renders Learn's front page: the path, the pages that fix or set up something, and the references.
 
 use maud::{Markup, html};
+use ringside_config::SitePage;
 
 use super::errors::index::MESSAGES_FILE;
 use super::gallery::GALLERY_FILE;
@@ -13,12 +14,22 @@ use super::path::PATH;
 const FAST_JOIN: &str = "failed-to-fast-join";
 
 /// The other lessons under "Fix or set up", each with what it offers.
-const FIXES: [(&str, &str); 5] = [
+const FIXES: [(&str, &str); 7] = [
     ("missing-logs", "Pick what you see, and run its check."),
     ("is-my-ring-healthy", "One check, and five root causes."),
     ("why-do-i-get-429", "Limits, labels and cardinality."),
+    ("why-is-my-query-slow", "What it reads, and what it waits for."),
+    ("tsdb-or-boltdb-shipper", "Which index, and how to switch."),
     ("who-uses-which-ring", "A checklist, and files to start from."),
     ("runbooks", "Upgrade, drain, scale down or replace a pod."),
+];
+
+/// Common questions that aren't about the ring, each with its path in Grafana's documentation.
+const OTHER_TOPICS: [(&str, &str); 4] = [
+    ("storage", "configure/storage/"),
+    ("retention", "operations/storage/retention/"),
+    ("caches", "operations/caching/"),
+    ("tenants", "operations/multi-tenancy/"),
 ];
 
 pub(super) fn render_page(layout: &PageLayout, lessons: &[Lesson]) -> String {
@@ -33,7 +44,7 @@ pub(super) fn render_page(layout: &PageLayout, lessons: &[Lesson]) -> String {
     let head = PageHead {
         file: "index.html",
         title: "How the hash ring of Loki works",
-        description: "A tour, four essays with clusters that you can break, and a drill. Or go straight to the page that fixes your problem.",
+        description: "A tour, three essays with clusters that you can break, a drill, and a tour of your own cluster. Or go straight to the page that fixes your problem.",
         assets: &["lists.css", "progress.js"],
     };
     layout.render_page(&head, &main_html)
@@ -48,7 +59,7 @@ fn render_path() -> Markup {
             ol class="path" {
                 @for (index, part) in PATH.iter().enumerate() {
                     li {
-                        a class="card" href=(part.address()) data-lesson=[part.lesson()] {
+                        a class="card" href=(part.address()) data-lesson=[part.lesson()] data-tour=[part.tour()] {
                             (part.picture)
                             span { strong { (part.title) } " " (part.summary) }
                             span class="length" {
@@ -59,6 +70,7 @@ fn render_path() -> Markup {
                     }
                 }
             }
+            p class="more-drills" { "For more practice, see " a href="../#/drill" { "all drills" } "." }
         }
     }
 }
@@ -83,6 +95,19 @@ fn render_fixes(lessons: &[Lesson]) -> Markup {
                         }
                     }
                 }
+                li {
+                    a href={ "../" (SitePage::LeavingSimpleScalable.address()) } {
+                        span { strong { (SitePage::LeavingSimpleScalable.title()) } " Loki 4 drops it. Choose what comes next." }
+                    }
+                }
+            }
+            p class="elsewhere" {
+                "Grafana’s documentation answers questions about "
+                @for (index, (topic, path)) in OTHER_TOPICS.into_iter().enumerate() {
+                    @if index + 1 == OTHER_TOPICS.len() { " and " } @else if index > 0 { ", " }
+                    a href={ "https://grafana.com/docs/loki/latest/" (path) } { (topic) }
+                }
+                "."
             }
 
             h3 { "Look it up" }

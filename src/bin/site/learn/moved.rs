@@ -12,6 +12,9 @@ const MOVES: &str = include_str!("../../../../content/moved.txt");
 /// A line for each anchor of a page that still exists.
 const MOVES_IN_MANUAL: &str = include_str!("../../../../content/moved-in-manual.txt");
 
+/// Marks the name of a figure, which other sites embed by its address, in a list of moved anchors.
+pub(super) const FIGURE_PREFIX: &str = "?figure=";
+
 /// Where a page is now, if it has moved. Both addresses are relative to `learn/`.
 pub(super) fn new_address(address: &str) -> Option<&'static str> {
     MOVES.lines().find_map(|line| line.strip_prefix(address)?.strip_prefix(" -> "))
@@ -35,15 +38,17 @@ pub(super) fn pages(
             Some((folder, file)) => (error_layout, folder, file),
             None => (lesson_layout, "learn", file),
         };
+        let (figures, anchors): (Vec<_>, Vec<_>) = moves.partition(|(name, _)| name.starts_with(FIGURE_PREFIX));
         let title = "This page has moved";
         let main_html = html! {
             main class="lesson" id="main" tabindex="-1" {
                 header { h1 { (title) } p { a href=(address) { "Open its new page" } ", or one of its sections:" } }
                 ul class="link-rows" {
-                    @for (anchor, address) in moves {
+                    @for (anchor, address) in anchors {
                         li { a id=(anchor) href=(address) { (capitalize(&anchor.replace('-', " "))) } }
                     }
                 }
+                @for (name, page) in figures { a data-figure=(name[FIGURE_PREFIX.len()..]) href=(page) hidden {} }
             }
         };
         let head = PageHead { file, title, description: title, assets: &["moved.js"] };

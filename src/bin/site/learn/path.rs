@@ -16,6 +16,7 @@ enum Target {
     Tour,
     Lesson(&'static str),
     Drill,
+    OwnCluster,
 }
 
 pub(crate) const PATH: [Part; 6] = [
@@ -36,23 +37,16 @@ pub(crate) const PATH: [Part; 6] = [
     Part {
         target: Target::Lesson("how-gossip-spreads"),
         title: "How do they agree?",
-        summary: "Every pod has its own copy of the ring. Invent the gossip that keeps the copies in sync.",
-        minutes: 11,
+        summary: "Invent the gossip that keeps the ring in sync, and see why a new pod logs “failed to fast-join”.",
+        minutes: 12,
         picture: PreEscaped(include_str!("pictures/gossip.svg")),
     },
     Part {
         target: Target::Lesson("what-can-i-lose"),
         title: "The life of a log line",
-        summary: "Three pods have your line. Follow it to the object store, and try to lose it on the way.",
-        minutes: 7,
+        summary: "Follow a line through a crash and an upgrade, and see what it takes to lose it.",
+        minutes: 8,
         picture: PreEscaped(include_str!("pictures/line.svg")),
-    },
-    Part {
-        target: Target::Lesson("restarting-a-pod"),
-        title: "Restarting a pod",
-        summary: "Every upgrade stops pods that hold lines. See why they take turns.",
-        minutes: 10,
-        picture: PreEscaped(include_str!("pictures/restart.svg")),
     },
     Part {
         target: Target::Drill,
@@ -60,6 +54,13 @@ pub(crate) const PATH: [Part; 6] = [
         summary: "An alert wakes you at night. Do you wait, or act?",
         minutes: 3,
         picture: PreEscaped(include_str!("pictures/drill.svg")),
+    },
+    Part {
+        target: Target::OwnCluster,
+        title: "Tour your cluster",
+        summary: "Drop your Helm values, and watch what your own Loki survives. An example works too.",
+        minutes: 3,
+        picture: PreEscaped(include_str!("pictures/table.svg")),
     },
 ];
 
@@ -70,6 +71,7 @@ impl Part {
             Target::Tour => "../tour/index.html".to_owned(),
             Target::Lesson(name) => format!("../learn/{name}.html"),
             Target::Drill => format!("../#/drill?{}", DrillSet::first(Difficulty::ALL[0]).to_query_string()),
+            Target::OwnCluster => "../whatif/survives-three.html".to_owned(),
         }
     }
 
@@ -93,7 +95,16 @@ impl Part {
     pub(super) fn lesson(&self) -> Option<&'static str> {
         match self.target {
             Target::Lesson(name) => Some(name),
-            Target::Tour | Target::Drill => None,
+            Target::Tour | Target::Drill | Target::OwnCluster => None,
+        }
+    }
+
+    /// The name under which `player.js` remembers that a tour was finished.
+    pub(super) const fn tour(&self) -> Option<&'static str> {
+        match self.target {
+            Target::Tour => Some("tour"),
+            Target::OwnCluster => Some("your-cluster"),
+            Target::Lesson(_) | Target::Drill => None,
         }
     }
 }

@@ -22,6 +22,9 @@ pub(super) enum BlockKind {
     Outages,
     /// The steps of the runbook that its line names.
     Runbook,
+    /// The field for a query's `metrics.go` line.
+    #[serde(rename = "query-line")]
+    QueryLine,
     /// The head of an error page.
     Error,
 }

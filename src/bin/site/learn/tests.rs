@@ -104,6 +104,9 @@ fn every_link_to_a_lesson_an_error_or_a_scenario_resolves() {
     for (address, _) in search::search_titles() {
         assert!(targets.contains(address), "the search has a title for {address}");
     }
+    for page in ringside_config::SitePage::ALL {
+        assert!(targets.contains(page.address()), "a finding links to {page:?}");
+    }
     for LessonLink { address, .. } in LessonLink::ALL {
         assert!(targets.contains(&format!("learn/{address}")), "a drill links to {address}");
     }
@@ -232,6 +235,31 @@ fn each_essay_of_the_path_has_its_title_and_leads_to_the_next_part() {
 
         assert!(html.contains(&format!("<h1>{}</h1>", part.title)), "{name}");
         assert_eq!(values_after(html, "rel=\"next\" href=\""), [next.address().replace('&', "&amp;")]);
+    }
+}
+
+#[test]
+fn the_essays_of_the_path_define_each_term_once() {
+    let mut terms = BTreeSet::new();
+    for name in path::PATH.iter().filter_map(path::Part::lesson) {
+        let html = page(&format!("learn/{name}.html"));
+        for term in html.split("<strong>").skip(1).filter_map(|rest| Some(rest.split_once("</strong>")?.0)) {
+            assert!(terms.insert(term.to_lowercase().trim_end_matches('s').to_owned()), "{name}: {term}");
+        }
+    }
+    assert!(terms.contains("ingester"));
+}
+
+#[test]
+fn no_forwarding_link_leads_to_another_one() {
+    for OutputFile { path, content } in &SITE.1 {
+        for link in values_after(content, " href=\"").into_iter().map(|link| resolve(path, link)) {
+            let Some((file, anchor)) = link.split_once('#').filter(|(file, _)| file.starts_with("learn/"))
+            else {
+                continue;
+            };
+            assert!(!page(file).contains(&format!("id=\"{anchor}\" data-moved")), "{path}: {link}");
+        }
     }
 }
 

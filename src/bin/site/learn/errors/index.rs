@@ -69,6 +69,9 @@ pub(in crate::learn) fn render_page(layout: &PageLayout, pages: &[ErrorPage]) ->
     layout.render_page(&head, &main_html)
 }
 
+/// The messages about a query that asks for too much.
+const QUERY_LIMIT_ENTRIES: [&str; 2] = ["H86", "H87"];
+
 fn entry_details(entry: &CatalogueEntry) -> Markup {
     let page = Catalogue::embedded().page_of(&entry.id);
     // Its page has the other steps.
@@ -92,6 +95,8 @@ fn entry_details(entry: &CatalogueEntry) -> Markup {
                     p { a href=(address_of(page)) { "All steps for this error" } }
                 } @else if entry.id == LIMITS_ENTRY {
                     p { a href="why-do-i-get-429.html" { "Why do I get 429?" } }
+                } @else if QUERY_LIMIT_ENTRIES.contains(&&*entry.id) {
+                    p { a href="why-is-my-query-slow.html" { "Why is my query slow?" } }
                 } @else if let Some(scenario) = &entry.scenario {
                     p { a href={ "../#/simulate?scenario=" (scenario) } { "Open in Simulate" } }
                 }

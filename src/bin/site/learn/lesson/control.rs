@@ -65,7 +65,7 @@ impl Control {
                 let step = values.iter().position(|step| step == value);
                 let step = step.ok_or(format!("the slider for `{name}` has no step {value:?}"))?;
                 let text =
-                    if value.parse::<u32>().is_ok() { format!("{value}{unit}") } else { value.to_owned() };
+                    if value.parse::<f64>().is_ok() { format!("{value}{unit}") } else { value.to_owned() };
                 html! {
                     label class="slider" {
                         span { (label) }

@@ -22,6 +22,8 @@ pub(in crate::learn) struct Explainer {
     controls: Vec<String>,
     /// More of them, which the block describes in full.
     described_controls: Vec<Control>,
+    /// The name in its Embed link, for a figure that has moved here from the section that it was named after.
+    name: Option<String>,
     /// The slider that moves by itself at first sight, from its start to its initial value.
     sweep: Option<String>,
     /// Whether the diagram is wider than the text.
@@ -44,6 +46,7 @@ impl Explainer {
                 (kind @ ("slider" | "choice" | "buttons" | "play"), text) => {
                     explainer.described_controls.push(Control::parse(kind, text)?);
                 }
+                ("name", name) => explainer.name = Some(name.to_owned()),
                 ("sweep", name) => explainer.sweep = Some(name.to_owned()),
                 ("outcome", settings) => explainer.outcome = settings.to_owned(),
                 ("wide", _) => explainer.is_wide = true,
@@ -103,7 +106,7 @@ impl Explainer {
         let fixed_settings = self.query(is_fixed);
         Ok(html! {
             figure .explainer .wide[self.is_wide] data-settings=(fixed_settings) data-simulated[is_simulated(&fixed_settings)]
-                data-sweep=[&self.sweep] {
+                data-name=[&self.name] data-sweep=[&self.sweep] {
                 div class="explainer-picture" { (PreEscaped(svg)) }
                 figcaption class=[has_failures.then_some("bad")] aria-live="polite" { (caption) }
                 @if !self.outcome.is_empty() {

@@ -8,6 +8,7 @@ mod fate;
 mod losses;
 mod page;
 mod prediction;
+mod query_line;
 pub(super) mod scene;
 pub(super) mod steps;
 #[cfg(test)]
@@ -27,8 +28,8 @@ pub(super) struct Lesson {
     title: String,
     pub(super) heading: String,
     pub(super) description: String,
-    /// The anchors that are on another page, and that page.
-    moved: Option<(String, Vec<String>)>,
+    /// The anchors and figures that are now on another page, each with that page.
+    moved: Vec<(String, String)>,
     /// For each question, the index of the right choice and the number of choices.
     #[cfg(test)]
     pub(super) right_choices: Vec<(usize, usize)>,
@@ -47,9 +48,7 @@ impl Lesson {
     pub(super) fn build(file_stem: &str, source: &LessonSource) -> Result<Self, String> {
         let name = file_stem.split_once('-').ok_or("its file begins with its number: `1-name.md`")?.1;
         let metadata = |key| source.required_field(key).map(str::to_owned);
-        let moved = source.front_matter.get("moved").map(|line| line.split_once(' '));
-        let moved =
-            moved.map(|parts| parts.ok_or("`moved` names a page, and then its anchors")).transpose()?;
+        let moved = source.front_matter.get("moved").map(|line| parse_moves(line)).transpose()?;
 
         let mut renderer = StepRenderer::default();
         let intro_html = renderer.render_intro(&source.intro)?;
@@ -60,7 +59,7 @@ impl Lesson {
             title: metadata("title")?,
             heading: metadata("heading")?,
             description: metadata("description")?,
-            moved: moved.map(|(page, anchors)| (page.into(), anchors.split(' ').map(Into::into).collect())),
+            moved: moved.unwrap_or_default(),
             #[cfg(test)]
             right_choices: renderer.right_choices,
             loki_versions: metadata("loki")?,
@@ -74,4 +73,14 @@ impl Lesson {
     pub(super) fn file_name(&self) -> String {
         format!("{}.html", self.name)
     }
+}
+
+/// Parses a line such as `runbooks.html zones ?figure=pace; words.html ring`.
+fn parse_moves(line: &str) -> Result<Vec<(String, String)>, String> {
+    let mut moves = Vec::new();
+    for group in line.split("; ") {
+        let (page, names) = group.split_once(' ').ok_or("`moved` names a page, and then its anchors")?;
+        moves.extend(names.split(' ').map(|name| (name.to_owned(), page.to_owned())));
+    }
+    Ok(moves)
 }

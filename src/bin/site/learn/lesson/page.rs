@@ -4,6 +4,7 @@ use maud::{Markup, html};
 
 use super::Lesson;
 use crate::learn::html::{anchor_id, heading_text, render_inline};
+use crate::learn::moved::FIGURE_PREFIX;
 use crate::learn::page_layout::{PageHead, PageLayout};
 use crate::learn::path;
 
@@ -41,6 +42,9 @@ impl Lesson {
         if main_html.0.contains("class=\"runbook") {
             assets.push("runbook.js");
         }
+        if main_html.0.contains("class=\"query-line") {
+            assets.push("query-line.css");
+        }
         let head = PageHead {
             file: &self.file_name(),
             title: &self.title,
@@ -68,8 +72,11 @@ impl Lesson {
     /// `anchors.js` follows the one that the address names.
     fn forwarding_links(&self) -> Markup {
         html! {
-            @if let Some((page, anchors)) = &self.moved {
-                @for anchor in anchors { a id=(anchor) data-moved href={ (page) "#" (anchor) } hidden {} }
+            @for (name, page) in &self.moved {
+                @match name.strip_prefix(FIGURE_PREFIX) {
+                    Some(figure) => a data-figure=(figure) href=(page) hidden {},
+                    None => a id=(name) data-moved href={ (page) "#" (name) } hidden {},
+                }
             }
         }
     }

@@ -6,7 +6,7 @@ use ringside_doctor::runbook::Runbook;
 use super::explainer::Explainer;
 use super::prediction::Prediction;
 use super::scene::{LessonScene, figure_element};
-use super::{entries, example, fate, losses};
+use super::{entries, example, fate, losses, query_line};
 use crate::learn::alerts;
 use crate::learn::errors::cards;
 use crate::learn::html::{anchor_id, heading_text, render, render_inline};
@@ -81,6 +81,7 @@ fn render_block(kind: BlockKind, lines: &[String]) -> Result<Markup, String> {
         BlockKind::Explainer => Explainer::parse(lines)?.to_html(),
         BlockKind::Entries => entries::render(lines),
         BlockKind::Losses => Ok(losses::render()),
+        BlockKind::QueryLine => Ok(query_line::render()),
         BlockKind::Fate => fate::render(lines),
         BlockKind::Example => example::render(lines),
         BlockKind::Cluster => Ok(html! {

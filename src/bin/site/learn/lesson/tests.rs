@@ -2,17 +2,22 @@
 
 use super::explainer::Explainer;
 use crate::learn::html::anchor_id;
-use crate::learn::source::{BlockKind, LessonSource};
 
-const ESSAYS: [&str; 2] = [
+const ESSAYS: [&str; 3] = [
     include_str!("../../../../../content/lessons/1-failed-to-fast-join.md"),
-    include_str!("../../../../../content/lessons/5-restarting-a-pod.md"),
+    include_str!("../../../../../content/lessons/4-what-can-i-lose.md"),
+    include_str!("../../../../../content/lessons/9-runbooks.md"),
 ];
 
+/// The first explainer below the heading or the folded row with that anchor.
 fn explainer(anchor: &str) -> Explainer {
-    let mut steps = ESSAYS.iter().flat_map(|text| LessonSource::parse(text).unwrap().steps);
-    let step = steps.find(|step| anchor_id(&step.heading) == anchor).unwrap();
-    Explainer::parse(step.block(BlockKind::Explainer).unwrap()).unwrap()
+    let has_anchor = |line: &str| {
+        line.starts_with(&format!("<details id=\"{anchor}\""))
+            || line.starts_with("##") && anchor_id(line.trim_start_matches(['#', ' '])) == anchor
+    };
+    let below = ESSAYS.iter().flat_map(|text| text.lines()).skip_while(|line| !has_anchor(line));
+    let block = below.skip_while(|line| *line != "```explainer").skip(1).take_while(|line| *line != "```");
+    Explainer::parse(&block.map(str::to_owned).collect::<Vec<_>>()).unwrap()
 }
 
 /// Each case has settings, and a text that the picture or its caption then has.

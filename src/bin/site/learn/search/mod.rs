@@ -62,7 +62,7 @@ pub(super) fn build_index<'f>(
     }
 
     // The web UI has no text until it runs.
-    let [.., drill] = &PATH;
+    let [.., drill, _] = &PATH;
     items.extend([
         item("Page", ["Drills", &drill.address(), "", "Practice on-call incidents, alone or with your team."]),
         item("Page", ["Simulate", "../#/simulate", "", "Break a cluster in the simulator."]),
@@ -107,7 +107,7 @@ fn page_items(OutputFile { path, content }: &OutputFile) -> Vec<Value> {
         ("learn", "index.html" | MESSAGES_FILE | GALLERY_FILE) => return Vec::new(),
         ("learn", GLOSSARY_FILE) => ("Glossary", &["h1", "h2", "dt"]),
         ("learn", "about.html") => ("About", &["h1", "h2"]),
-        ("learn", _) => ("Learn", &["h1", "h2", "h3"]),
+        ("learn", _) => ("Learn", &["h1", "h2", "h3", "h4"]),
         ("errors", _) => ("Error", &["h1"]),
         // Its other headings are findings about an example.
         ("whatif", "plan.html") => ("What if", &["h1"]),
