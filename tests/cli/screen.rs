@@ -160,6 +160,19 @@ fn every_command_fits_120_columns_without_markdown() {
 }
 
 #[test]
+fn the_help_fits_one_screen_with_where_to_start_and_every_command() {
+    let lines = without_colours(&show("--help", "", 80));
+    let text = lines.join("\n");
+    let row_count: usize = lines.iter().map(|line| line.chars().count().div_ceil(80).max(1)).sum();
+
+    assert!(row_count < 24 && text.contains("Start here:"), "{text}");
+    assert!(text.contains("--color") && text.contains("--version"), "{text}");
+    for name in crate::reference::command_names() {
+        assert!(text.contains(&format!("\n  {name} ")), "{name}\n{text}");
+    }
+}
+
+#[test]
 fn the_log_of_one_dead_pod_gets_a_verdict_and_a_first_step_on_one_screen_without_codes() {
     let logs = "tests/fixtures/doctor/captures/06_sigkill_one_of_three";
     let lines =

@@ -25,7 +25,7 @@ pub(super) const SKIPPED_WAITS: &str =
 
 pub(super) const RUNBOOKS_PAGE: &str = "learn/runbooks.html";
 /// The same page for a reader who only has the binary.
-pub(super) const SERVED_RUNBOOKS_PAGE: &str = "the site of `ringside serve`, at learn/runbooks.html";
+pub(super) const SERVED_RUNBOOKS_PAGE: &str = "Ringside’s site, at learn/runbooks.html";
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[doc(hidden)]
@@ -58,7 +58,7 @@ pub(super) fn describe_replay_exception(runbooks_address: &str) -> String {
 pub(super) fn describe_short_grace(shape: ClusterShape) -> String {
     format!(
         "Pods are killed after {}\u{202f}s, but a flush is assumed to take {}\u{202f}s. Raise \
-         terminationGracePeriodSeconds. That is itself a restart, so send POST /flush first, check that it worked, \
+         terminationGracePeriodSeconds. That change restarts the pods, so send POST /flush first, check that it worked, \
          and wait {} for the index.",
         shape.grace_secs(),
         shape.flush_secs,

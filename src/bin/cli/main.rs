@@ -49,13 +49,13 @@ struct Cli {
 enum Command {
     /// Check whether a cluster is healthy: through Kubernetes, at its addresses, or from saved files.
     Check(doctor::check::CheckCommand),
-    /// Show what your Loki survives, the change that helps most, and its steps.
+    /// Show which failures your Loki survives, which change helps most, and how to make that change.
     Whatif(whatif::WhatifCommand),
-    /// Say what a change of Loki's Helm values does to the cluster, before it is merged.
+    /// Show what a change to Loki's Helm values will do to the cluster, before you merge the change.
     Plan(plan::PlanCommand),
-    /// Draw your cluster, a story or the blocks of your docs, as SVG.
+    /// Draw an SVG of your cluster, of a story, or of each `ringside` block in your docs.
     Figure(figure::FigureCommand),
-    /// Serve the whole site and its manual on this machine, with the ring of your Loki in it.
+    /// Serve Ringside's site and manual on this machine, and show your Loki's ring on the My cluster page.
     Serve(serve::ServeCommand),
     /// Find mistakes in Loki's configuration or Helm values.
     Config(doctor::config::ConfigCommand),
@@ -65,7 +65,7 @@ enum Command {
     Ring(doctor::ring::RingCommand),
     /// Find the ingesters that store a stream.
     Owner(doctor::owner::OwnerCommand),
-    /// Simulate a scenario or a story, and tell what happens.
+    /// Simulate a scenario or a story, and report what happens.
     Run(simulator::run::RunCommand),
     /// List the built-in scenarios.
     Scenarios(simulator::run::ScenariosCommand),

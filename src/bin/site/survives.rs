@@ -64,7 +64,7 @@ pub(crate) fn build_page(layout: &PageLayout, example: &Example) -> Result<Strin
                     @let [flush, replay] = TIMES.map(|name| time_field(&query, name));
                     span id="assumptions" {
                         "Assumes " (flush) " s to flush, " (replay) " s to replay the WAL, and clients that retry like Alloy or Promtail. "
-                        a href="../learn/runbooks.html#which-clients-retry" { "Others give up sooner." } " "
+                        a href="../learn/runbooks.html#which-clients-retry" { "Other clients give up sooner." } " "
                         span id="limits" { (part("limits")) }
                     }
                     " " span role="status" id="carried" {}

@@ -262,7 +262,7 @@ fn describe_tolerance_gain(comparison: &ClusterComparison) -> String {
     {
         return String::new();
     }
-    format!("Afterwards, you may lose {} and nothing fails.", new.describe_loss(after.unwrap_or(0)))
+    format!("Afterwards, nothing fails if you lose {}.", new.describe_loss(after.unwrap_or(0)))
 }
 
 /// Returns the verdict, the headline and the reason when there is no old file to compare with.
@@ -296,8 +296,8 @@ fn evaluate_single_file(
         None => "Every push or query fails".to_owned(),
         Some(0) if new.ingester_count() == 1 => "Requests fail whenever its pod is down".to_owned(),
         Some(0) => "Losing 1 of them makes requests fail".to_owned(),
-        Some(_) if new.is_zoned() => "You may lose a whole zone and nothing fails".to_owned(),
-        Some(tolerated) => format!("You may lose {tolerated} and nothing fails"),
+        Some(_) if new.is_zoned() => "Nothing fails if you lose a whole zone".to_owned(),
+        Some(tolerated) => format!("Nothing fails if you lose {tolerated} of them"),
     };
     let repair = if context.missing_old == Some(MissingOld::Repaired) {
         "This repairs values that Helm refuses: "

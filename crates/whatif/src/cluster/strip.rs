@@ -29,7 +29,7 @@ pub const STRIP_FACTS: [StripFact; 8] = [
     StripFact {
         label: "Mode",
         settings: &["mode"],
-        meaning: "The chart’s deploymentMode. Only Distributed has zones.",
+        meaning: "The chart’s deploymentMode. Only Distributed mode has zones.",
     },
     StripFact {
         label: "Ingesters",
@@ -64,7 +64,7 @@ pub const STRIP_FACTS: [StripFact; 8] = [
     StripFact {
         label: "Installed with",
         settings: &["chart", "platform"],
-        meaning: "The steps have keys for Grafana’s chart, the community’s from 18.10, retired ones, and Compose. The chart changes no other fact here.",
+        meaning: "The steps for a change name the keys of Grafana’s chart, the community chart from 18.10 on, a retired chart, or Compose. Your choice changes no other fact on this page.",
     },
 ];
 

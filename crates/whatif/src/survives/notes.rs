@@ -25,16 +25,8 @@ pub(super) const LEAVE_MINIO: Guide = Guide {
 };
 const LEAVE_SIMPLE_SCALABLE: Guide = Guide {
     reason: "Loki 4.0 drops simple scalable mode.",
-    titles: &[
-        (
-            "Migrate to single binaries",
-            "https://grafana.com/docs/loki/latest/setup/migrate/ssd-to-ha-monolithic/",
-        ),
-        (
-            "Migrate to Distributed mode",
-            "https://grafana.com/docs/loki/latest/setup/migrate/ssd-to-distributed/",
-        ),
-    ],
+    titles: &[],
+    page: Some(SitePage::LeavingSimpleScalable),
 };
 
 /// Leaves out the one that is recommended anyway.
@@ -53,7 +45,7 @@ pub(super) fn list_guides(shape: ClusterShape, recommended: Option<(&str, &str)>
 pub(super) fn describe_beside_row(shape: ClusterShape, event: Event) -> &'static str {
     let first_pull = if shape.platform.is_kubernetes() { Event::Drain } else { Event::NodeLoss };
     if shape.minio != Minio::Off && event == first_pull {
-        "This assumes that another machine can pull MinIO’s image. The official ones are reported to be gone, so try yours with docker pull."
+        "This assumes that another machine can pull MinIO’s image. The official images are reported to be gone, so test your image with docker pull."
     } else {
         ""
     }

@@ -96,9 +96,9 @@ fn finish(query: &WhatIfQuery, table: QueryTable) -> Result<Value, WhatifError> 
             div {
                 h2 { (report.table.describe_no_remedy()) }
                 @if query.shape().platform.is_kubernetes() {
-                    p { "Those are volumes, an object store, a flush on shutdown, three copies, Services for Ready pods only, restarts by zone, a disruption budget, and a second gateway." }
+                    p { "The usual changes are volumes, an object store, a flush on shutdown, three copies, Services for Ready pods only, restarts by zone, a disruption budget, and a second gateway." }
                 } @else {
-                    p { "Those are a volume and an object store." }
+                    p { "The usual changes are a volume and an object store." }
                 }
                 a class="button" href={ "compare.html?" (comparison_query(query)) } { "See other changes" }
             }
@@ -232,9 +232,9 @@ fn render_question(table: &QueryTable) -> Markup {
             p { (text(&question.text)) }
             (question.render_answers())
         } @else if !table.untried.is_empty() {
-            span { "Some facts are unknown, and not all of their values were tried." }
+            span { "Some facts are unknown. Not all of their possible values were simulated." }
         } @else {
-            span { "Some facts are unknown, but none of them changes more than a few seconds by itself." }
+            span { "Some facts are unknown, but no single fact changes an answer by more than a few seconds." }
         }
     }
 }

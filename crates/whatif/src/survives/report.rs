@@ -118,7 +118,7 @@ impl QueryTable {
         let shape = self.given().shape;
         let times = format!(
             "Assumes {} s to flush, {} s to replay the WAL, and clients that retry like Alloy or Promtail. \
-             Others give up sooner: see {runbooks_address}#which-clients-retry.",
+             Other clients give up sooner: see {runbooks_address}#which-clients-retry.",
             shape.flush_secs, shape.replay_secs
         );
         let exception =

@@ -76,11 +76,11 @@ impl QueryTable {
     fn describe_brief_method(&self) -> String {
         let shape = self.given().shape;
         let times = format!(
-            "Assumes {}\u{202f}s to flush, {}\u{202f}s to replay, and clients that retry like Alloy.",
+            "Assumes {}\u{202f}s to flush, {}\u{202f}s to replay the WAL, and clients that retry like Alloy.",
             shape.flush_secs, shape.replay_secs
         );
         let exception = if self.rests_on_replay() { "A replay can miss a few lines." } else { "" };
-        join_sentences([&*times, exception, "--verbose has the other assumptions."])
+        join_sentences([&*times, exception, "--verbose lists the other assumptions."])
     }
 }
 

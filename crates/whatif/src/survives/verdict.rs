@@ -78,30 +78,32 @@ fn give_reason(verdict: Verdict, shape: ClusterShape, outcomes: Outcomes) -> Str
         {
             "The index’s folder has no volume, so queries don’t find the lines of the last flushes."
         }
-        Verdict::MoveLosesAll => "They are in a folder of its node, and nothing ties the pod to that node.",
+        Verdict::MoveLosesAll => {
+            "The logs are in a folder on the pod’s node, but nothing ties the pod to that node."
+        }
         Verdict::UpgradeLosesAll if shape.platform == InstallMethod::Compose => {
-            "No volume holds Loki’s folder, so the logs go with the container: in each upgrade, and with docker compose down."
+            "No volume holds Loki’s folder, so the logs are deleted with the container. That happens in each upgrade, and with docker compose down."
         }
         Verdict::UpgradeLosesAll if shape.platform == InstallMethod::Process => {
             "In a container, a folder is only kept if it is on a volume."
         }
         Verdict::UpgradeLosesUnflushed if !shape.platform.is_kubernetes() => {
-            "The WAL has no volume, so all unflushed lines go with its folder."
+            "The WAL has no volume, so all unflushed lines are lost with the WAL’s folder."
         }
         Verdict::DiskLosesAll if !shape.platform.is_kubernetes() && !shape.needs_shared_disk() => {
-            "Requests fail while Loki is away. And one disk holds the only copy of every log line."
+            "One disk holds the only copy of every log line. Requests also fail while Loki is down."
         }
         Verdict::UpgradeLosesAll if shape.platform == InstallMethod::Manifests => {
-            "The chunks are on no persistent volume, so they go whenever Kubernetes replaces the pod."
+            "The chunks aren’t on a persistent volume, so they are lost whenever Kubernetes replaces the pod."
         }
         Verdict::UpgradeLosesAll => {
             "The chunks are on an emptyDir, which Kubernetes deletes whenever it replaces the pod."
         }
         Verdict::UpgradeLosesUnflushed => {
-            "The WAL has no volume, so all unflushed lines go when the pods are replaced."
+            "The WAL has no volume, so all unflushed lines are lost when the pods are replaced."
         }
         Verdict::CrashLosesUnflushed if shape.has_wal => {
-            "The WAL’s folder has no mount, so it goes with the container."
+            "The WAL’s folder has no mount, so the WAL is lost with the container."
         }
         Verdict::CrashLosesUnflushed => {
             "The WAL is off, so recent lines are only in memory. Turn on ingester.wal.enabled."
@@ -110,18 +112,18 @@ fn give_reason(verdict: Verdict, shape: ClusterShape, outcomes: Outcomes) -> Str
             "The chunks are on a disk. Unless all pods share it, queries can’t read all flushed lines."
         }
         Verdict::DiskLosesAll => {
-            "Requests fail while the pod is away. And one disk holds the only copy of every log line."
+            "One disk holds the only copy of every log line. Requests also fail while the pod is down."
         }
         Verdict::DiskLosesUnflushed if shape.machines() == Machines::One => &format!(
-            "Older logs are in the object store. But all copies of the newest are on one machine for {}.",
+            "Older logs are in the object store, but all copies of recent logs are on one machine for {}.",
             describe_unflushed_time(shape)
         ),
         Verdict::DiskLosesUnflushed => &format!(
-            "Older logs are in the object store. But the newest have only one copy for {}.",
+            "Older logs are in the object store, but recent logs have only one copy for {}.",
             describe_unflushed_time(shape)
         ),
         Verdict::ReplayNeverEnds => &format!(
-            "The liveness probe kills it after {}\u{202f}s, before it is Ready. Remove that probe, or give it more time.",
+            "The liveness probe kills Loki after {}\u{202f}s, before Loki is Ready. Remove that probe, or give it more time.",
             shape.liveness_limit_secs
         ),
         Verdict::LinesUnknown => "The simulator couldn’t follow the log lines through every event.",
@@ -129,16 +131,18 @@ fn give_reason(verdict: Verdict, shape: ClusterShape, outcomes: Outcomes) -> Str
             "The cluster has no spare. If an outage lasts more than 4 minutes, clients start to drop lines."
         }
         Verdict::UpgradeFailsRequests if shape.restart_breaks_quorum() => {
-            "The chart restarts one ingester in every zone at once, and requests can’t spare that many."
+            "The chart restarts one ingester in every zone at once, which leaves too few ingesters to serve requests."
         }
         Verdict::GatewayFailsRequests if let [.., Some(gateway_loss)] = outcomes => &format!(
-            "All requests pass through one gateway pod. If its node is lost, they fail for {}.",
+            "All requests pass through one gateway pod. If its node is lost, requests fail for {}.",
             spell_outage(gateway_loss.pushes.failing_seconds)
         ),
         _ if outcomes.iter().flatten().any(|it| it.lines >= LineOutcome::Dropped) => {
             "Some events below cost log lines."
         }
-        _ => "The others have copies of recent logs, so none is lost if clients retry refused pushes.",
+        _ => {
+            "The remaining ingesters have copies of recent logs, so no line is lost if clients retry refused pushes."
+        }
     };
     reason.to_owned()
 }
@@ -166,8 +170,9 @@ impl QueryTable {
                     is_or_are(count),
                     shape.replication_factor
                 ),
-                "A push needs more than half of its copies. Unless you set a replication factor, it is 3. Run as \
-                 many as the factor, or lower it: in Helm values, that is loki.commonConfig.replication_factor."
+                "A push needs more than half of its copies. Unless you set a replication factor, it is 3. Run one \
+                 ingester or zone for each copy, or lower the factor. In Helm values, the factor is \
+                 loki.commonConfig.replication_factor."
                     .into(),
             ];
         }
@@ -194,7 +199,7 @@ impl QueryTable {
                 shape.mode().component()
             )
         } else if verdict == Verdict::DiskLosesAll && self.may_delete_only_disk() {
-            "One disk has the only copy. Charts before 18.3 delete it when the pod is scaled to 0 or uninstalled."
+            "One disk has the only copy. Charts before 18.3 delete that disk when the pod is scaled to 0 or uninstalled."
         } else if premise == Some(AssumedTime::Flush) && shape.platform.is_kubernetes() {
             &describe_short_grace(shape)
         } else if premise == Some(AssumedTime::Flush) && shape.platform == InstallMethod::Compose {
@@ -217,7 +222,7 @@ impl QueryTable {
         if let count @ 1.. = query.number_value(NOT_ACTIVE.name) {
             condition.insert_str(0, "Once the ring is repaired: ");
             warning = format!(
-                "{} {} not ACTIVE, so you can lose less right now.",
+                "{} {} not ACTIVE, so the cluster tolerates fewer losses right now.",
                 plural(count, "ingester"),
                 is_or_are(count)
             );
@@ -240,7 +245,9 @@ impl QueryTable {
             ],
             Minio::OnClaims => [
                 format!("{headline} All stored logs depend on MinIO’s disks."),
-                format!("{reason} Unless you run several, one MinIO has the only copy of all flushed logs."),
+                format!(
+                    "{reason} Unless you run several MinIO servers, one server has the only copy of all flushed logs."
+                ),
             ],
             Minio::Off => [headline, reason.to_owned()],
         };
@@ -280,29 +287,37 @@ impl QueryTable {
             && matches!(shape.chart, Some(Chart::Community | Chart::OlderCommunity))
         {
             sentences.push(
-                "The gateways are taken to have a disruption budget, which isn’t this chart’s default."
+                "The table assumes a disruption budget for the gateways, but this chart has no such budget by default."
                     .into(),
             );
         }
         if shape.platform == InstallMethod::Process && shape.recovery == Recovery::InPlace {
-            sentences.push("It also assumes that something restarts Loki after a crash or a reboot.".into());
+            sentences.push(
+                "The table also assumes that something restarts Loki after a crash or a reboot.".into(),
+            );
         }
         if shape.is_zone_aware {
             sentences.push("Each zone must run in its own cloud zone.".into());
         }
         if shape.mode() != Mode::SingleBinary {
             sentences
-                .push("A component that runs only once adds a short outage to an upgrade or a drain.".into());
+                .push("A component with only one pod adds a short outage to an upgrade or a drain.".into());
         }
         if query.cluster.durability.storage() == Fact::ABSENT {
-            sentences.push("All chunks are taken to be in an object store, also the old ones.".into());
+            sentences.push(
+                "The table assumes that all chunks are in an object store, including old chunks.".into(),
+            );
         }
         if query.text_value("chart") != "community" {
-            sentences
-                .push("Faults are those of Loki 3.7: an older one may lose lines on a full disk.".into());
+            sentences.push(
+                "The simulation follows Loki 3.7, but an older version may lose lines on a full disk.".into(),
+            );
         }
         if sample(shape) != shape {
-            sentences.push(format!("In the runs, {} ingesters stand for all.", sample(shape).ingesters));
+            sentences.push(format!(
+                "The simulation uses {} ingesters to represent the whole cluster.",
+                sample(shape).ingesters
+            ));
         }
         sentences.join(" ")
     }

@@ -133,23 +133,23 @@ pub(crate) fn explain_course(event: Event, shape: ClusterShape, outcome: Outcome
             course
         }
         Event::Upgrade | Event::Drain if shape.ingesters == 1 && shape.waits_for_ready() => {
-            "The old pod stops before the new one starts, which gets no requests until it is Ready."
+            "The old pod stops before the new pod starts. The new pod gets no requests until it is Ready."
         }
         Event::Drain if shape.ingesters == 1 => "The pod is evicted, and starts on another node.",
         Event::Drain if shape.budget() == DisruptionBudget::OneAtATime => {
-            "The disruption budget lets one ingester go at a time. Each needs another node that its volume can reach."
+            "The disruption budget lets one ingester go at a time. Each ingester needs another node that its volume can reach."
         }
         Event::Drain => {
-            "No disruption budget holds the evictions back, so several ingesters can stop at once. They do in this run."
+            "No disruption budget holds the evictions back, so several ingesters can stop at once, as they do in this run."
         }
         Event::Crash { .. } if event.takes_every_pod(shape) && shape.platform.is_kubernetes() => {
-            "By default, the memberlist Service only lists Ready pods, so each first forms a ring of its own."
+            "By default, the memberlist Service only lists Ready pods, so each pod first forms a ring of its own."
         }
         Event::Upgrade if shape.ingesters == 1 => "The old pod stops before the new one starts.",
         Event::Upgrade if shape.spare() > Some(0) && shape.restart_breaks_quorum() => {
             "Each zone restarts an ingester at the same time."
         }
-        Event::Upgrade => "Each restart waits until the last one is Ready.",
+        Event::Upgrade => "Each restart waits until the previous pod is Ready.",
         Event::Crash { .. } if !shape.has_wal => "Without a WAL, a restarted process has none of its lines.",
         Event::Crash { .. } => {
             "A container restarts with its disk, but only answers once it has replayed its WAL."
@@ -159,7 +159,8 @@ pub(crate) fn explain_course(event: Event, shape: ClusterShape, outcome: Outcome
         }
         Event::NodeLoss => {
             "A silent node refuses nothing, so requests to it time out. A StatefulSet starts no new pod until you delete the \
-             node or force the pod’s deletion. Delete its claim too, and have a free node. Here, that takes you 3 minutes."
+             node or force the pod’s deletion. You also have to delete the pod’s volume claim, and you need a free node. \
+             This run assumes that you take 3 minutes."
         }
         Event::NodeOutage | Event::ZoneOutage if !shape.has_volumes() => {
             "Pods come back without their emptyDirs."
@@ -168,7 +169,7 @@ pub(crate) fn explain_course(event: Event, shape: ClusterShape, outcome: Outcome
             "Pods wait for their nodes, and come back with their volumes."
         }
         Event::FullDisk => {
-            "From 90\u{202f}% of its disk, an ingester of Loki 3.7 with a WAL refuses pushes. Older versions may accept lines that they can’t store."
+            "In Loki 3.7, an ingester with a WAL refuses pushes once its disk is 90\u{202f}% full. Older versions may accept lines that they can’t store."
         }
         Event::Hang { .. } if !shape.has_ingesters_behind_service() => {
             "A hung pod accepts connections, but never answers."
@@ -251,7 +252,7 @@ fn explain_without_kubernetes(shape: ClusterShape, event: Event) -> Option<&'sta
         Event::NodeOutage if is_container => {
             "The container keeps its files, and needs a restart policy to start again."
         }
-        Event::NodeOutage => "Loki comes back with those of its folders that are kept.",
+        Event::NodeOutage => "Loki comes back with only the folders that are kept.",
         Event::Hang { .. } => "A hung Loki accepts connections, but never answers.",
         _ => return None,
     })
@@ -295,10 +296,10 @@ impl Recommendation {
     pub(crate) fn describe_cost(&self) -> &'static str {
         match self.remedy {
             Remedy::Volumes if self.has_unused_volume => {
-                "Persistence is on, but the folders are elsewhere. The change itself deletes them, so read the steps first."
+                "Persistence is on, but the folders are elsewhere. The change itself deletes those folders, so read the steps first."
             }
             Remedy::Volumes if self.now.platform == InstallMethod::Process => {
-                "It has to be on a volume, or on a disk that nothing empties. Copy it there while Loki is stopped."
+                "The folder has to be on a volume, or on a disk that nothing empties. Copy the folder there while Loki is stopped."
             }
             Remedy::Volumes if self.now.platform == InstallMethod::Compose => {
                 "Adding a volume replaces the container, and deletes what is in it, so read the steps first."
@@ -307,7 +308,7 @@ impl Recommendation {
                 "You need a bucket, and one restart. Earlier logs stay where they are."
             }
             Remedy::DisruptionBudget => {
-                "Drains take longer, because each waits until the last pod is Ready again."
+                "Drains take longer, because each eviction waits until the previous pod is Ready again."
             }
             Remedy::Volumes if self.now.chunks() == ChunkStore::Ephemeral => {
                 "Pushes stop for 25 minutes or more while you copy the logs. A plain upgrade deletes them, so read the steps first."
@@ -319,13 +320,13 @@ impl Recommendation {
                 "You need a bucket, but no more pods. Earlier logs don’t move by themselves, so read the steps first."
             }
             Remedy::LeaveMinio if self.now.platform == InstallMethod::Helm => {
-                "The chart’s MinIO is deprecated. You need a bucket, and both stores until the old logs have expired."
+                "The chart’s MinIO is deprecated. You need a bucket, and you have to keep both stores until the old logs have expired."
             }
             Remedy::LeaveMinio => {
-                "You need a bucket, and both stores until the old logs have expired. The guide is written for Helm."
+                "You need a bucket, and you have to keep both stores until the old logs have expired. The guide is written for Helm."
             }
             Remedy::SecondGateway if self.now.platform == InstallMethod::Helm => {
-                "Set `gateway.replicas: 2` in your Helm values. The chart puts the two pods on different nodes, and Loki doesn’t restart."
+                "Set `gateway.replicas: 2` in your Helm values. The chart puts the two pods on different nodes. Loki doesn’t restart."
             }
             Remedy::SecondGateway => {
                 "Give the gateway’s Deployment two replicas, on different nodes. Loki doesn’t restart."

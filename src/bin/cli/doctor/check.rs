@@ -33,8 +33,8 @@ const WAIT_INTERVAL: Duration = Duration::from_secs(3);
 /// configurations.
 #[derive(Args)]
 pub(crate) struct CheckCommand {
-    /// A repository, saved responses of /ring (with or without HTTP headers), logs, configurations, folders and archives of these, the output of
-    /// `kubectl cluster-info dump`, addresses such as loki-0:3100, or `-` for standard input
+    /// What to check: a repository, saved responses of /ring (with or without HTTP headers), logs, configurations, or the output of
+    /// `kubectl cluster-info dump`. You can also give folders or archives of such files, addresses such as loki-0:3100, or `-` for standard input
     #[arg(value_name = "FILE|DIR|URL", required_unless_present = "kubernetes")]
     inputs: Vec<String>,
     /// Print one JSON object: verdict, headline, since, do_first, findings, and contradictions between the inputs
@@ -43,10 +43,10 @@ pub(crate) struct CheckCommand {
     /// Check again until the ring is healthy and the rollout is over, for at most this long, such as 10m
     #[arg(long, value_name = "DURATION", value_parser = duration::parse)]
     wait: Option<Duration>,
-    /// Write what was read to a .tar.gz, with secrets masked; `ringside check` and the site open it
+    /// Write what was read to a .tar.gz, with secrets masked. `ringside check` and the My cluster page can open that file
     #[arg(long, value_name = "FILE")]
     save: Option<PathBuf>,
-    /// The time limit of each request; all together get 6 times as long
+    /// The time limit for each request. All requests together may take 6 times as long
     #[arg(long, value_name = "DURATION", default_value = "5s", value_parser = parse_timeout)]
     timeout: Duration,
     #[command(flatten)]

@@ -38,39 +38,39 @@ const SINGLE_FIGURE_FLAGS: [&str; 8] = ["at", "stream", "view", "show", "follow"
 #[derive(Args)]
 pub(crate) struct FigureCommand {
     /// The folder or the files of a cluster, a page with a `ringside` block, or a scenario (see `ringside scenarios`).
-    /// With --out DIR or --check, any number of pages, or folders with them.
+    /// With --out DIR or --check, you can give any number of pages, or folders that contain pages.
     #[arg(value_name = "FILE|DIR|SCENARIO", required_unless_present = "values")]
     scenario: Vec<String>,
-    /// A folder or a file of the cluster to draw; repeatable, and later files win.
+    /// A folder or a file of the cluster to draw. If you repeat this option, later files override earlier files.
     #[arg(short = 'f', long = "values", value_name = "FILE|DIR", conflicts_with_all = ["scenario", "check"])]
     values: Vec<PathBuf>,
-    /// For a cluster's files, print the block instead of its picture.
+    /// For a cluster's files, print a `ringside` block to paste into your docs, instead of the picture.
     #[arg(long, conflicts_with_all = ["out", "check"])]
     block: bool,
-    /// Save the picture as this file. Given a folder, write every block of the pages into it, as PAGE-1.svg, or as
-    /// PAGE-ID.svg if it has a line `id`.
+    /// Save the picture as this file. If you name a folder, each block of the pages is saved there as PAGE-1.svg, or as
+    /// PAGE-ID.svg if the block has an `id` line.
     #[arg(long, value_name = "FILE.svg|DIR")]
     out: Option<PathBuf>,
-    /// Only check every block of the pages, and write nothing. With --out, also check that its files are up to date.
+    /// Only check every block of the pages, and write nothing. With --out, also check that the saved pictures are up to date.
     #[arg(long, conflicts_with_all = SINGLE_FIGURE_FLAGS)]
     check: bool,
     /// The time to draw, such as 2m35s. By default, the time in a shared file, or else 1m.
     #[arg(long, value_parser = parse_instant)]
     at: Option<Duration>,
-    /// The log stream to trace. By default, that of a block, or else {app="api"}.
+    /// The log stream to trace. By default, the block's stream, or else {app="api"}.
     #[arg(long)]
     stream: Option<String>,
-    /// The picture: ring, pods, copies, messages, beliefs, wave, lanes or outage. For a cluster's files, also survives,
-    /// story for that table's worst row, or tour for several rows and the change that helps most.
+    /// The picture: ring, pods, copies, messages, beliefs, wave, lanes or outage. A cluster's files have three more views:
+    /// `survives` is the table of what the cluster survives, `story` plays the table's worst row, and `tour` plays several rows and the change that helps most.
     #[arg(long)]
     view: Option<String>,
     /// Draw 60 streams and which of them the last scaling step moved; `modulo` adds `hash mod N` beside the ring.
     #[arg(long, value_parser = ["streams", "modulo"])]
     show: Option<String>,
-    /// Follow this ingester's next heartbeat after `--at`, until `--heard` ingesters have it.
+    /// Follow this ingester's next heartbeat after `--at`, until it has reached as many ingesters as `--heard` says.
     #[arg(long, value_name = "NAME", requires = "heard")]
     follow: Option<String>,
-    /// How many ingesters must have the heartbeat.
+    /// With `--follow`, how many ingesters the heartbeat must reach.
     #[arg(long)]
     heard: Option<usize>,
     /// Width in pixels. By default 560, 700 for a story, 1000 for pods, and 800 for copies and messages.
@@ -79,7 +79,7 @@ pub(crate) struct FigureCommand {
     /// Height in pixels, without a block's verdict and caption. By default 520, and 130 for lanes.
     #[arg(long)]
     height: Option<u32>,
-    /// Use the colours of the dark theme. Without it, the picture of a block follows the reader's theme.
+    /// Use the colours of the dark theme. Without this option, the picture of a block follows the reader's theme.
     #[arg(long)]
     dark: bool,
     /// Take the colours from the CSS custom properties of the page that embeds the SVG.

@@ -24,22 +24,22 @@ const VERSION_PLACEHOLDER: &str = "{version}";
 #[command(next_help_heading = "Render with Helm")]
 #[command(group = clap::ArgGroup::new("rendering").args(["chart", "helm"]).multiple(true).requires("other_side"))]
 pub(crate) struct HelmArgs {
-    /// Render both files with this chart: a folder, an archive, or a reference that Helm downloads. {version} in a path is replaced
+    /// Render both files with this chart: a folder, an archive, or a reference that Helm downloads. In a path, {version} is replaced with the chart's version
     #[arg(long, value_name = "CHART")]
     chart: Option<String>,
     /// Render with the chart that the files name (Flux, Argo CD, Kustomize, Chart.yaml); Helm downloads it
     #[arg(long)]
     helm: bool,
-    /// The current chart, if it is another one
+    /// The current chart, if it differs from the new chart
     #[arg(long, value_name = "CHART", requires = "rendering")]
     old_chart: Option<String>,
     /// The chart's version [default: the one that the files name]
     #[arg(long = "version", id = "chart_version", value_name = "VERSION", requires = "rendering")]
     version: Option<String>,
-    /// The current version, if it is another one
+    /// The current chart's version, if it differs from the new version
     #[arg(long, value_name = "VERSION", requires = "rendering")]
     old_version: Option<String>,
-    /// A layer of values under both files; repeatable
+    /// A layer of values that both files override; repeatable
     #[arg(short = 'f', long = "values", value_name = "FILE", requires = "rendering")]
     layers: Vec<PathBuf>,
     /// A layer of values that overrides both files; repeatable

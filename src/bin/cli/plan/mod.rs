@@ -35,20 +35,20 @@ use crate::terminal::{Progress, fit_screen, is_stdout_terminal, print_notice};
 /// Exit status: 0 passes, 1 something fails or gets weaker, 2 unusable input, 3 the files don't show enough.
 #[derive(Args)]
 pub(crate) struct PlanCommand {
-    /// The current file or folder; `-` reads standard input. Alone, it is explained
+    /// The current file or folder; `-` reads standard input. Without NEW, the command explains the current cluster
     #[arg(value_name = "OLD")]
     old: PathBuf,
     /// The new file or folder, or a diff
     #[arg(value_name = "NEW", group = "other_side")]
     new: Option<PathBuf>,
-    /// Compare the one file, its layers and a local chart with their state at the merge base with this branch or commit. Prints nothing if none of them changed
+    /// Compare OLD, its layers of values and a local chart with their state at the merge base of HEAD and this branch or commit. Prints nothing if none of these files changed
     #[arg(long, value_name = "REF", group = "other_side")]
     base: Option<String>,
-    /// Which Loki to take, if a folder has several
+    /// Which Loki installation to use, if a folder has several
     #[arg(long, value_name = "NAME")]
     installation: Option<String>,
 
-    /// Let Loki verify each workload's configuration: its binary, or docker or podman to run the workload's own image
+    /// Let Loki verify each workload's configuration. COMMAND is a Loki binary, or else docker or podman, which runs the workload's own image
     #[arg(long, value_name = "COMMAND")]
     loki: Option<String>,
     /// How long each run of Loki may take
@@ -57,13 +57,13 @@ pub(crate) struct PlanCommand {
     /// The cluster's /ring, saved as JSON
     #[arg(long, value_name = "PAGE")]
     ring: Option<PathBuf>,
-    /// Change an assumption, such as wal_replay=2m or chart_version=6.55.0; repeatable. `ringside whatif --settings` explains them
+    /// Change an assumption, such as wal_replay=2m or chart_version=6.55.0; repeatable. `ringside whatif --settings` explains the assumptions
     #[arg(long = "set", value_name = "KEY=VALUE", value_parser = parse_setting)]
     settings: Vec<(String, String)>,
     /// The findings that make the exit status 1
     #[arg(long, value_enum, value_name = "KIND", default_value_t = FailOnArg::Any)]
     fail_on: FailOnArg,
-    /// Let the finding with this key pass; repeatable. The answer ends with the keys
+    /// Don't fail on the finding with this key; repeatable. The keys are listed at the end of the answer
     #[arg(long, value_name = "KEY", value_delimiter = ',')]
     accept: Vec<String>,
     /// Print one JSON object

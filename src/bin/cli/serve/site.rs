@@ -26,8 +26,9 @@ const BUNDLED_SITE: &[u8] = &[];
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum SiteError {
     #[error(
-        "this binary was built without the site: install it with `--features bundled`, or add --site with \
-         ringside-site.tar.gz from a release"
+        "this binary was built without the site. In a clone of Ringside, `make serve` builds and serves the site, \
+         and `make live` in a second terminal shows your Loki there. You can also reinstall the binary with \
+         `--features bundled`, or add --site with ringside-site.tar.gz from a release"
     )]
     NotBundled,
     #[error("--site {}: {source}", path.display())]
@@ -93,4 +94,16 @@ async fn add_cache_control(request: Request, next: Next) -> Response {
     };
     response.headers_mut().insert(header::CACHE_CONTROL, HeaderValue::from_static(cache_control));
     response
+}
+
+#[cfg(test)]
+#[cfg(not(feature = "bundled"))]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_binary_without_the_site_names_the_make_targets_that_serve_it() {
+        let message = router(None).unwrap_err().to_string();
+        assert!(message.contains("`make serve`") && message.contains("`make live`"), "{message}");
+    }
 }

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use clap::Command;
 use ringside::base::document::{Document, Style};
 
+use super::is_stdout_terminal;
 use super::layout::{MAX_WIDTH, ansi_style};
 
 /// What an example does, in at most 56 characters, and its command line.
@@ -66,7 +67,10 @@ const EXAMPLES: &[(&str, &[Example])] = &[
         "whatif",
         &[
             ("What does the Loki in this repository survive?", "ringside whatif ."),
-            ("The same for a running release", "helm get manifest -n loki loki | ringside whatif -"),
+            (
+                "What does a running Helm release survive?",
+                "helm get manifest -n loki loki | ringside whatif -",
+            ),
             ("Get the steps for a change", "ringside whatif compare . --set after_volumes=on"),
             ("List the other questions", "ringside whatif"),
             ("Lose 3 of 30 ingesters", "ringside whatif lose-ingesters --set ingesters=30 --set lost=3"),
@@ -113,7 +117,7 @@ const EXAMPLES: &[(&str, &[Example])] = &[
         "figure",
         &[
             ("Draw the Loki in this repository", "ringside figure . --out loki.svg"),
-            ("Draw its worst event as a story", "ringside figure . --view story --out story.svg"),
+            ("Draw that Loki’s worst event as a story", "ringside figure . --view story --out story.svg"),
             ("Get a block for a page of your docs", "ringside figure values.yaml --block"),
             ("Draw every block in your docs", "ringside figure --out img docs"),
             ("Draw a moment of a scenario", "ringside figure second-ghost --at 1m39s --out ghost.svg"),
@@ -152,14 +156,25 @@ pub(crate) fn with_overview(root: Command) -> Command {
         let name = line.split(' ').nth(1).unwrap_or_default();
         let _ = writeln!(template, "  {strong}{name:7}{strong:#} {job:29} {code}{line}{code:#}");
     }
+    // A terminal gets one heading and no list of options, so that "Start here" stays visible in 24 rows.
+    let is_brief = is_stdout_terminal();
+    if is_brief {
+        let _ = writeln!(template, "\n{heading}More commands:{heading:#}");
+    }
     for (title, names) in OTHER_COMMANDS {
-        let _ = writeln!(template, "\n{heading}{title}:{heading:#}");
+        if !is_brief {
+            let _ = writeln!(template, "\n{heading}{title}:{heading:#}");
+        }
         for command in names.iter().filter_map(|name| root.find_subcommand(name)) {
             let about = command.get_about().map(ToString::to_string).unwrap_or_default();
             let _ = writeln!(template, "  {strong}{:12}{strong:#} {about}", command.get_name());
         }
     }
-    template += "\n{usage-heading} {usage}\n{options}\n\n";
+    template += if is_brief {
+        "\n{usage-heading} ringside [--color auto|always|never] [--version] <COMMAND>\n"
+    } else {
+        "\n{usage-heading} {usage}\n{options}\n\n"
+    };
     let _ =
         write!(template, "For a command’s options and examples, run {code}ringside COMMAND --help{code:#}.");
     root.help_template(template).max_term_width(MAX_WIDTH).mut_subcommands(with_examples)

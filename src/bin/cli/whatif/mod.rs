@@ -35,8 +35,8 @@ const NOT_TWO_SIDES: &str = "`whatif compare` reads all its files as one cluster
 
 #[derive(Args)]
 pub(crate) struct WhatifCommand {
-    /// A folder, Helm values, manifests or Compose files give the table of what that Loki survives. Before them may come
-    /// another question: its name, a link or a JSON file. With nothing, the questions are listed, and --help after a name explains its settings
+    /// Give a folder, Helm values, manifests or Compose files to get a table of what that Loki survives. To ask another
+    /// question, put its name, link or JSON file first. Without arguments, the command lists the questions. Add --help after a question's name to see its settings
     #[arg(value_name = "QUESTION|FILE|DIR")]
     inputs: Vec<String>,
     /// Change a setting of the cluster or the question; repeatable
@@ -45,19 +45,19 @@ pub(crate) struct WhatifCommand {
     /// List all settings, with their values and meanings
     #[arg(long = "settings", conflicts_with_all = ["inputs", "values", "json", "csv"])]
     lists_settings: bool,
-    /// A folder or a file of the cluster, even if it is named like a question; repeatable, and later files win
+    /// A folder or a file of the cluster, even if it is named like a question. If you repeat this option, later files override earlier files
     #[arg(short = 'f', long = "values", value_name = "FILE|DIR")]
     values: Vec<PathBuf>,
-    /// Print the command that gets the table for a Helm release in this namespace
+    /// Print a command that you can run to get the table for a Helm release in this namespace
     #[arg(short, long, value_name = "NAME")]
     namespace: Option<String>,
     /// Show the whole answer in a terminal: all notes, all steps, and which files were read
     #[arg(short, long)]
     verbose: bool,
-    /// Start from this ring, saved from /ring as JSON; for lose-ingesters and compare
+    /// Start from this ring, saved from /ring as JSON. Applies to the questions `lose-ingesters` and `compare`
     #[arg(long, value_name = "PAGE", requires = "inputs")]
     ring: Option<PathBuf>,
-    /// Number of runs for each point, if the answer comes from runs
+    /// Number of simulation runs for each data point, if the question is answered by simulation
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000))]
     runs: Option<u32>,
     /// Seed for everything random [default: 1]
@@ -66,13 +66,13 @@ pub(crate) struct WhatifCommand {
     /// Number of threads [default: one per processor]; the answer does not depend on it
     #[arg(long, value_name = "T", value_parser = clap::value_parser!(u16).range(1..=1_024))]
     threads: Option<u16>,
-    /// Print a line for each point and metric
+    /// Print CSV, with a line for each data point and metric
     #[arg(long, conflicts_with = "json")]
     csv: bool,
     /// Print one JSON object
     #[arg(long)]
     json: bool,
-    /// Print Markdown. In a pipe or a file, the table and the steps always are
+    /// Print Markdown. The table and the steps are always Markdown if the output goes to a pipe or a file
     #[arg(long, conflicts_with_all = ["json", "csv"])]
     markdown: bool,
 }

@@ -190,8 +190,8 @@ pub(crate) fn scaled_down<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagn
         return None;
     }
     let step = Step::in_words(format!(
-        "Unless each pod flushed before it left, scale {} up again. Then remove one pod at a time, as the site of \
-         `ringside serve` shows at learn/runbooks.html#scaling-down",
+        "Unless each pod flushed before it left, scale {} up again. Then remove one pod at a time, as described on \
+         Ringside’s site, at learn/runbooks.html#scaling-down",
         role::workload_of(gone[0])
     ));
     Some(Diagnostic::new(Kind::HiddenLines, Verdict::CantTell, step).about(&gone).describe(move |text| {

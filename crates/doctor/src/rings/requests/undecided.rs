@@ -38,7 +38,7 @@ pub(super) fn single_ingester<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<D
     };
     Some(Diagnostic::new(Kind::SingleIngester, Verdict::CantTell, step).describe(|text| {
         text.state(format!("{} is the only ingester.", instance.id));
-        text.state("That’s fine with replication_factor 1. With 3, all pushes and queries fail.");
+        text.state("That’s fine with replication_factor 1. If the factor is 3, all pushes and queries fail.");
         text.explain("A ring page doesn’t show the replication factor.");
     }))
 }
