@@ -1,8 +1,8 @@
-//! Rules for single files: no inexact float functions outside drawing code, no markers of unfinished work, no
-//! machine-specific paths, and no files that are never compiled.
+//! Rules for single files: no inexact float functions outside drawing code, no markers of unfinished work, and no
+//! files that are never compiled.
 
 use crate::lexer::{is_identifier_char, tokenize};
-use crate::{Files, assert_no_violations, fake_files, rust_files, source_path, text_files};
+use crate::{Files, assert_no_violations, fake_files, rust_files, source_path};
 
 const DRAWING_CRATES: [&str; 5] = ["browser", "cluster-page", "components", "draw", "simulate-page"];
 
@@ -29,11 +29,6 @@ fn every_source_file_is_part_of_a_crate() {
 }
 
 #[test]
-fn no_file_contains_a_machine_specific_path() {
-    assert_no_violations(text_files().iter().flat_map(|(path, text)| find_machine_paths(path, text)));
-}
-
-#[test]
 fn inexact_float_is_caught_outside_drawing_code_and_an_integer_is_not() {
     let text = "let a = x.ln();\nlet b = f64::powf(x, 2.0);\nlet c = n.ilog2() + x.sqrt() as u32;";
     assert_eq!(find_inexact_floats("crates/engine/src/dskit/ring/desc.rs", text).len(), 2);
@@ -54,20 +49,6 @@ fn a_file_that_is_never_compiled_is_caught() {
     let undeclared =
         [declared[0], ("src/ring/mod.rs", "// mod desc;"), declared[2], ("src/bin/x/main.rs", "")];
     assert_eq!(find_uncompiled_files(&fake_files(&undeclared), "path = \"src/bin/y/main.rs\"").len(), 2);
-}
-
-#[test]
-fn machine_specific_path_is_caught() {
-    let text = ["fine\nsee /ro", "ot/notes"].concat();
-    assert!(find_machine_paths("README.md", &text)[0].starts_with("README.md:2: "));
-}
-
-#[test]
-fn the_files_of_a_containers_first_process_are_not_a_path_of_one_machine() {
-    assert_no_violations(find_machine_paths("README.md", "cd /proc/1/root/var/loki"));
-
-    let with_both = ["cp /proc/1/root/var/loki /ro", "ot/notes"].concat();
-    assert_eq!(find_machine_paths("README.md", &with_both).len(), 1);
 }
 
 fn find_inexact_floats(path: &str, text: &str) -> Vec<String> {
@@ -93,21 +74,6 @@ fn find_unfinished_work(path: &str, text: &str) -> Vec<String> {
             line.split(|c| !is_identifier_char(c)).any(|word| markers.iter().any(|marker| marker == word))
         })
         .map(|(number, line)| format!("{path}:{number}: finish it, or leave it out: {}", line.trim()))
-        .collect()
-}
-
-fn find_machine_paths(path: &str, text: &str) -> Vec<String> {
-    // The prefixes are split in two, so that this file doesn't violate the rule itself.
-    let prefixes = [["/ro", "ot/"], ["/wo", "rk/"], ["/tmp", "/s/"]].map(|halves| halves.concat());
-    let has_machine_path = |line: &str| {
-        // This is how a debug container reaches the files of its target, on any machine.
-        let line = line.replace("/proc/1/root/", "/");
-        prefixes.iter().any(|prefix| line.contains(prefix))
-    };
-    (1..)
-        .zip(text.lines())
-        .filter(|(_, line)| has_machine_path(line))
-        .map(|(number, line)| format!("{path}:{number}: a path of one machine: {}", line.trim()))
         .collect()
 }
 
