@@ -1,6 +1,10 @@
-# Runs every lint and test on a pull request, and before a release is published.
+# Runs the same lints and tests as .ci/run, on a pull request and before a release is published.
 name: ci
-on: [pull_request, workflow_call]
+on:
+  pull_request:
+  workflow_call:
+    inputs:
+      sweeps: { description: "The size of the long sweeps: sample or full", type: string, default: sample }
 permissions: { contents: read }
 concurrency: { group: "ci-${{ github.workflow }}-${{ github.ref }}", cancel-in-progress: true }
 jobs:
@@ -8,19 +12,21 @@ jobs:
     name: ${{ matrix.name }}
     # Images are pinned in all workflows, because packages change their names from one to the next.
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: ${{ inputs.sweeps == 'full' && 180 || 60 }}
+    env:
+      SWEEPS: ${{ inputs.sweeps || 'sample' }}
     strategy:
       fail-fast: false
       # Together, these are the targets of .ci/run.
       matrix:
         include:
           - { name: lints, targets: lint lint-js lint-scripts }
-          - { name: tests, targets: test SWEEPS=full }
+          - { name: tests, targets: test test-agreement }
           - name: servers
-            targets: test-proxies test-alerts test-helm test-compose test-traefik test-cluster SWEEPS=full
+            targets: test-proxies test-alerts test-helm test-compose test-traefik test-cluster
             packages: nginx-light caddy prometheus
           - name: browsers
-            targets: page test-web test-e2e test-package SWEEPS=full
+            targets: page test-web test-e2e test-package
             packages: nginx-light caddy webkit2gtk-driver xvfb
     steps:
       - uses: actions/checkout@v6
