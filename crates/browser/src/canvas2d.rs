@@ -6,8 +6,8 @@ use ringside_draw::scene::{Anchor, Image, Label, Layer, Scene, Style};
 use wasm_bindgen::Clamped;
 use web_sys::{CanvasRenderingContext2d as Context, ImageData};
 
-pub const FONT_FAMILY: &str =
-    "system-ui, -apple-system, 'Segoe UI', Roboto, 'Helvetica Neue', Arial, sans-serif";
+/// The same list as `--face` in style/main.css, so that labels match the text around them.
+pub const FONT_FAMILY: &str = "-apple-system, BlinkMacSystemFont, 'Segoe UI', Roboto, Inter, 'Noto Sans', 'Liberation Sans', sans-serif";
 
 const MONO_FONT_FAMILY: &str = "ui-monospace, SFMono-Regular, Menlo, 'DejaVu Sans Mono', monospace";
 
