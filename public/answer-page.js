@@ -1,5 +1,6 @@
 // What the pages of What if have in common: the settings card, the Share dialog, and life in an iframe.
 
+import { copyWithStatus } from "./clipboard.js";
 import { all, one } from "./dom.js";
 
 const main = one(document, "main", HTMLElement);
@@ -70,14 +71,7 @@ dialog.addEventListener("click", async ({ target }) => {
   if (!(target instanceof HTMLButtonElement)) return;
   if (target.value === "close") dialog.close();
   const field = fields.find((field) => field === target.previousElementSibling);
-  if (!field) return;
-  field.select();
-  try {
-    await navigator.clipboard.writeText(field.value);
-    status.textContent = "Copied.";
-  } catch {
-    status.textContent = "The browser blocked copying. The text is selected: press Ctrl or \u2318 + C.";
-  }
+  if (field) status.textContent = await copyWithStatus(field.value, () => field.select());
 });
 
 /**

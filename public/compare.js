@@ -2,6 +2,7 @@
 
 import { isEmbedded, offerSnippets, preload, withSite } from "./answer-page.js";
 import { fillList, turnStepper } from "./change-list.js";
+import { copy, selectText } from "./clipboard.js";
 import { all, create, messageOf, one } from "./dom.js";
 import "./files-bar.js";
 import { addFields, withOwnNames } from "./own-names.js";
@@ -31,7 +32,7 @@ let markdown = Promise.resolve("");
 
 const PLACEHOLDERS = /\b(YOUR_[A-Z]+|NAMESPACE|POD|TOMORROW)\b/;
 const offerFields = () => {
-  for (const code of all(element("route"), "pre", HTMLElement)) addFields(code, PLACEHOLDERS, (name) => `Your ${name.replace("YOUR_", "").toLowerCase()}`);
+  for (const code of all(element("route"), "pre", HTMLElement)) addFields(code, PLACEHOLDERS);
 };
 
 /** The reader's own choice holds until the answer asks for the opposite. */
@@ -148,34 +149,20 @@ const update = () => {
   markdown = compute();
 };
 
-element("copy").addEventListener("click", async () => {
+element("copy").addEventListener("click", () => {
   // Safari only lets a click write to the clipboard, so the text is promised while the simulation still runs.
   const latest = whenApplied().then(() => markdown);
   const text = latest.then((table) => (table ? new Blob([withOwnNames(withSite(table), PLACEHOLDERS)], { type: "text/plain" }) : Promise.reject(new Error("no answer"))));
-  try {
-    await navigator.clipboard.write([new ClipboardItem({ "text/plain": text })]);
-    element("copy").textContent = "Copied";
-  } catch {
-    // Without https there is no clipboard.
+  copy(element("copy"), { "text/plain": text }, async () => {
     const href = await text.then(URL.createObjectURL, () => "");
-    if (!href) return;
-    create("a", { href, download: "comparison.md" }).click();
-    element("copy").textContent = "Saved as a file";
-  }
-  setTimeout(() => (element("copy").textContent = "Copy as a checklist"), 2000);
+    if (href) create("a", { href, download: "comparison.md" }).click();
+    return href ? "Saved as a file" : "Not copied";
+  });
 });
 
-element("route").addEventListener("click", async ({ target }) => {
+element("route").addEventListener("click", ({ target }) => {
   const code = target instanceof HTMLButtonElement && target.parentElement?.querySelector("pre");
-  if (!code) return;
-  try {
-    await navigator.clipboard.writeText(code.textContent ?? "");
-    target.textContent = "Copied";
-  } catch {
-    getSelection()?.selectAllChildren(code);
-    target.textContent = "Selected";
-  }
-  setTimeout(() => (target.textContent = "Copy"), 2000);
+  if (code) copy(target, code.textContent ?? "", () => selectText(code));
 });
 
 element("edit").addEventListener("click", () => (element("edit").ariaExpanded = String(element("edit").ariaExpanded !== "true")));

@@ -1,6 +1,6 @@
 // Puts this site's address into the examples on a page, and gives each command a Copy button.
 
-import { copy } from "./clipboard.js";
+import { copy, selectText } from "./clipboard.js";
 
 /** How the manual, the examples and the alert rules refer to the site. Without a slash, they mean its origin. */
 const DEFAULT_ADDRESS = "http://localhost:8080";
@@ -32,6 +32,6 @@ for (const link of document.querySelectorAll("a")) {
 
 for (const code of document.querySelectorAll("pre > code[class^=language-]")) {
   const button = Object.assign(document.createElement("button"), { type: "button", className: "copy", textContent: "Copy", ariaLive: "polite" });
-  button.addEventListener("click", () => copy(button, (code.textContent ?? "").trimEnd(), () => getSelection()?.selectAllChildren(code)));
+  button.addEventListener("click", () => copy(button, (code.textContent ?? "").trimEnd(), () => selectText(code)));
   code.before(button);
 }

@@ -1,5 +1,6 @@
 // "Put it in" on the Embed page: the block as text, as an image or as a table.
 
+import { copyWithStatus, writeToClipboard } from "./clipboard.js";
 import { all, create, messageOf, one } from "./dom.js";
 import { computeTable } from "./editor-cluster.js";
 
@@ -78,28 +79,13 @@ export const offerExports = (program) => {
   };
 
   /** @param {string} text */
-  const copy = async (text) => {
-    try {
-      await navigator.clipboard.writeText(text);
-      return "Copied.";
-    } catch {
-      Object.assign(toCopy, { hidden: false, value: text }).select();
-      return "The browser blocked copying. The text is selected: press Ctrl or \u2318 + C.";
-    }
-  };
+  const copy = (text) => copyWithStatus(text, () => Object.assign(toCopy, { hidden: false, value: text }).select());
 
   /**
    * @param {Record<string, Blob | Promise<Blob>>} forms
    * @param {() => string | Promise<string>} otherwise
    */
-  const copyRich = async (forms, otherwise) => {
-    try {
-      await navigator.clipboard.write([new ClipboardItem(forms)]);
-      return "Copied.";
-    } catch {
-      return otherwise();
-    }
-  };
+  const copyRich = async (forms, otherwise) => ((await writeToClipboard(forms)) ? "Copied." : otherwise());
 
   /**
    * @param {string} action

@@ -1,5 +1,6 @@
 // The dialog that offers a figure of an essay as an iframe and as an image.
 
+import { copyWithStatus } from "./clipboard.js";
 import { create } from "./dom.js";
 
 /** What a drawing takes from the page's style sheets. An image has to bring these along. */
@@ -85,15 +86,7 @@ export const offer = (name, figure) => {
   frame.setAttribute("frameborder", "0");
   const code = Object.assign(document.createElement("textarea"), { className: "mono", readOnly: true, rows: 4, value: frame.outerHTML, ariaLabel: "Code of the iframe" });
   const status = create("span", { className: "note", role: "status" });
-  const copy = async () => {
-    code.select();
-    try {
-      await navigator.clipboard.writeText(code.value);
-      status.textContent = "Copied.";
-    } catch {
-      status.textContent = "The browser blocked copying. The code is selected.";
-    }
-  };
+  const copy = async () => (status.textContent = await copyWithStatus(code.value, () => code.select()));
   // A running cluster has its picture on a canvas.
   const drawing = figure.shadowRoot ? null : (figure.querySelector(".explainer-picture") ?? figure);
   const image = drawing && create("a", { className: "button", download: `${name}.svg`, href: URL.createObjectURL(toImage(drawing)) }, "Download the SVG");

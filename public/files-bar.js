@@ -1,6 +1,7 @@
 // The bar that says whose cluster a page is about, with the list of files and the questions about them.
 
 import { isEmbedded } from "./answer-page.js";
+import { copy, selectText } from "./clipboard.js";
 import { messageOf, one } from "./dom.js";
 import { acceptFiles, handOver, TABLE } from "./file-box.js";
 import { apply, ownFiles, setPart, state } from "./page-state.js";
@@ -10,7 +11,6 @@ import { loadTab } from "./tab-files.js";
 
 const TITLES = { example: "An example, not your cluster", files: "Your cluster", link: "The cluster of this link", simulate: "The cluster from Simulate" };
 const NO_FILES = { "open-source": "Paste your files", "file-question": "", "file-list": "", "file-command": "", "finding-count": "", findings: "" };
-const COPIED_MILLIS = 2000;
 
 const main = one(document, "#main", HTMLElement);
 const bar = one(main, "#files-bar", HTMLElement);
@@ -79,15 +79,7 @@ bar.addEventListener("click", ({ target }) => {
   if (target.name === "show") target.ariaExpanded = String(target.ariaExpanded !== "true");
   else if (["remove", "choose", "clear"].includes(target.name)) change({ [target.name]: target.value });
 });
-main.addEventListener("click", async ({ target }) => {
+main.addEventListener("click", ({ target }) => {
   if (!(target instanceof HTMLButtonElement) || !target.dataset.copy) return;
-  try {
-    await navigator.clipboard.writeText(target.dataset.copy);
-    target.textContent = "Copied";
-  } catch {
-    // Without https there is no clipboard.
-    getSelection()?.selectAllChildren(target.nextElementSibling ?? target.previousElementSibling ?? target);
-    target.textContent = "Selected";
-  }
-  setTimeout(() => (target.textContent = "Copy"), COPIED_MILLIS);
+  copy(target, target.dataset.copy, () => selectText(target.nextElementSibling ?? target.previousElementSibling ?? target));
 });

@@ -1,52 +1,90 @@
 // Lets readers put their own names into commands. A change in one command fills all of them.
 
 import { all, create } from "./dom.js";
+import { load, store } from "./tab-files.js";
+
+const NAMESPACE = "NAMESPACE";
+const KUBERNETES_NAME = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
+/** A name must not become shell syntax, but some placeholders stand for a path, an address or a label. */
+const UNSAFE = /[^\p{L}\p{N}_.:/@~+=,%-]/gu;
 
 /** @type {Map<string, string>} What the reader has typed for each placeholder. */
 const typed = new Map();
+/** @type {WeakMap<HTMLElement, string>} What each field shows until the reader types a name. */
+const guesses = new WeakMap();
+
+/** @param {HTMLElement} field */
+const refill = (field) => {
+  const text = typed.get(field.dataset.name ?? "") || (guesses.get(field) ?? "");
+  // Writing the same text again would move the caret.
+  if (field.textContent !== text) field.textContent = text;
+};
+
+/** @param {string} name */
+const fieldsFor = (name) => all(document, `.own-name[data-name=${name}]`, HTMLElement).filter((field) => guesses.has(field));
+
+// Only the namespace outlasts the page, because the next page's commands may be about another pod.
+const recallNamespace = () => {
+  const namespace = load("namespace");
+  if (KUBERNETES_NAME.test(namespace)) typed.set(NAMESPACE, namespace);
+  else typed.delete(NAMESPACE);
+  fieldsFor(NAMESPACE).forEach(refill);
+};
+recallNamespace();
+// The Back button restores a page without running its scripts again.
+addEventListener("pageshow", ({ persisted }) => persisted && recallNamespace());
 
 /**
- * @param {string} name
- * @param {string} label
+ * @param {HTMLElement} field Its `data-name` is the placeholder, and its text is the guess.
+ * @param {string} [label]
  */
-const createField = (name, label) => {
-  const properties = { className: "own-name", role: "textbox", ariaLabel: label, autocapitalize: "off", spellcheck: false };
-  const field = create("span", properties, typed.get(name) ?? name);
+export const makeEditable = (field, label) => {
+  const name = field.dataset.name ?? "";
+  const ariaLabel = label ?? `Your ${name.replace("YOUR_", "").toLowerCase()}`;
+  Object.assign(field, { role: "textbox", ariaLabel, autocapitalize: "off", spellcheck: false });
   field.setAttribute("contenteditable", "plaintext-only");
+  guesses.set(field, field.textContent ?? "");
+  refill(field);
+
   field.addEventListener("keydown", (event) => event.key === "Enter" && event.preventDefault());
   field.addEventListener("input", () => {
-    // A pasted name often ends in a space or a line break, which would split the command.
-    const text = (field.textContent ?? "").replaceAll(/\s/g, "");
-    typed.set(name, text);
-    for (const other of all(document, ".own-name", HTMLElement)) {
-      if (other.ariaLabel === field.ariaLabel && other.textContent !== text) other.textContent = text;
+    const text = (field.textContent ?? "").replaceAll(UNSAFE, "");
+    if (field.textContent !== text) {
+      field.textContent = text;
+      if (document.activeElement === field) getSelection()?.collapse(field, field.childNodes.length);
     }
+    typed.set(name, text);
+    if (name === NAMESPACE) store("namespace", KUBERNETES_NAME.test(text) ? text : "");
+    for (const other of fieldsFor(name)) if (other !== field) refill(other);
   });
-  return field;
+  field.addEventListener("blur", () => refill(field));
 };
 
 /**
  * @param {HTMLElement} code
- * @param {RegExp} names It has one group, around all placeholders.
- * @param {(name: string) => string} labelOf
+ * @param {RegExp} words It has one group, around all words that become fields.
+ * @param {Record<string, {name: string, label?: string}>} meanings The placeholder of each word that is an example, such as `loki`.
  */
-export const addFields = (code, names, labelOf) => {
-  const parts = (code.textContent ?? "").split(names);
-  code.replaceChildren(...parts.map((part, index) => (index % 2 ? createField(part, labelOf(part)) : part)));
+export const addFields = (code, words, meanings = {}) => {
+  /** @param {string} word */
+  const createField = (word) => {
+    const field = create("span", { className: "own-name" }, word);
+    field.dataset.name = meanings[word]?.name ?? word;
+    makeEditable(field, meanings[word]?.label);
+    return field;
+  };
+  const parts = (code.textContent ?? "").split(words);
+  code.replaceChildren(...parts.map((part, index) => (index % 2 ? createField(part) : part)));
 };
 
 /**
  * @param {string} text
- * @param {RegExp} names
+ * @param {RegExp} names It has one group, around all placeholders.
  */
 export const withOwnNames = (text, names) =>
   text
     .split(names)
-    .map((part, index) => (index % 2 ? (typed.get(part) ?? part) : part))
+    .map((part, index) => (index % 2 ? typed.get(part) || part : part))
     .join("");
 
-/** @type {Record<string, string>} */
-const LESSON_LABELS = { loki: "Your namespace", "loki-write-0": "Your pod", OTHER_POD_IP: "Another pod’s IP address" };
-const LESSON_NAMES = /((?<=-n |namespaces\/)loki\b|loki-write-0|OTHER_POD_IP)/;
-
-for (const code of all(document, "code.language-sh", HTMLElement)) addFields(code, LESSON_NAMES, (name) => LESSON_LABELS[name]);
+export const ownNames = () => Object.fromEntries(typed);

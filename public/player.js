@@ -323,7 +323,11 @@ for (const name of ["click", "pointerdown"]) takeOver.addEventListener(name, () 
 
 const copyLink = main.querySelector("#copy-link");
 if (copyLink instanceof HTMLButtonElement) {
-  copyLink.addEventListener("click", () => copy(copyLink, new URL(addressOf(0), location.href).href, () => prompt("Copy this link:", location.href)));
+  const showLink = () => {
+    prompt("Copy this link:", location.href);
+    return "Selected";
+  };
+  copyLink.addEventListener("click", () => copy(copyLink, new URL(addressOf(0), location.href).href, showLink));
 }
 
 const fullScreen = element("full-screen");

@@ -1,17 +1,15 @@
 // The steps of an error: the platform, the reader's own names, Copy, and fields that hand an output to My cluster.
 
+import { copy, selectText } from "./clipboard.js";
 import { all, create, one } from "./dom.js";
+import { makeEditable, ownNames } from "./own-names.js";
 
-const RESET_MILLIS = 2000;
 const POLL_MILLIS = 100;
 
 const runbook = one(document, ".runbook", HTMLElement);
 const choices = all(runbook, "[data-runtime]", HTMLButtonElement);
 const platforms = all(runbook, ".platform-steps", HTMLElement);
-const boxes = all(runbook, ".own-name", HTMLElement);
 
-/** @type {Record<string, string>} */
-const ownNames = {};
 let chosen = 0;
 
 choices.forEach((choice, index) =>
@@ -22,50 +20,16 @@ choices.forEach((choice, index) =>
   }),
 );
 
-for (const box of boxes) {
-  const name = box.dataset.name ?? "";
-  const guess = box.textContent ?? "";
-  Object.assign(box, { role: "textbox", ariaLabel: `Your ${name.toLowerCase()}`, autocapitalize: "off", spellcheck: false });
-  box.setAttribute("contenteditable", "plaintext-only");
+for (const box of all(runbook, ".own-name", HTMLElement)) {
+  makeEditable(box);
   // Tab only stops at the first box for each name.
-  box.tabIndex = box.closest(".step-cards, details")?.querySelector(`[data-name=${name}]`) === box ? 0 : -1;
-
-  box.addEventListener("keydown", (event) => event.key === "Enter" && event.preventDefault());
-  box.addEventListener("input", () => {
-    // A name must not become shell syntax.
-    const text = (box.textContent ?? "").replaceAll(/[^\w.:-]/g, "");
-    ownNames[name] = text;
-    for (const other of boxes.filter((other) => other.dataset.name === name)) {
-      const shown = other === box ? text : text || guess;
-      if (other.textContent !== shown) other.textContent = shown;
-    }
-  });
-  box.addEventListener("blur", () => (box.textContent ||= guess));
+  box.tabIndex = box.closest(".step-cards, details")?.querySelector(`[data-name=${box.dataset.name}]`) === box ? 0 : -1;
 }
-
-/**
- * @param {HTMLButtonElement} button
- * @param {Element} source It is selected where there is no clipboard, as without https.
- * @param {() => string} read
- */
-const copyOnClick = (button, source, read) => {
-  const label = button.textContent;
-  button.addEventListener("click", async () => {
-    try {
-      await navigator.clipboard.writeText(read());
-      button.textContent = "Copied";
-    } catch {
-      getSelection()?.selectAllChildren(source);
-      button.textContent = "Selected";
-    }
-    setTimeout(() => (button.textContent = label), RESET_MILLIS);
-  });
-};
 
 for (const command of all(runbook, "pre", HTMLElement)) {
   const button = create("button", { type: "button", ariaLive: "polite" }, "Copy");
   command.after(button);
-  copyOnClick(button, command, () => command.textContent ?? "");
+  button.addEventListener("click", () => copy(button, command.textContent ?? "", () => selectText(command)));
 }
 
 /** @param {HTMLElement} part */
@@ -74,9 +38,10 @@ const toMarkdown = (part) => {
   if (part.localName === "pre") return `\`\`\`sh\n${text}\n\`\`\``;
   return part.localName === "h3" ? `- [ ] **${text}**` : text;
 };
-copyOnClick(one(runbook, "#copy-steps", HTMLButtonElement), runbook, () => {
+const copySteps = one(runbook, "#copy-steps", HTMLButtonElement);
+copySteps.addEventListener("click", () => {
   const parts = all(platforms[chosen], "h3, summary > span, p:not(:has(a)), pre", HTMLElement);
-  return [`**${runbook.dataset.error}**`, ...parts.map(toMarkdown)].join("\n\n");
+  copy(copySteps, [`**${runbook.dataset.error}**`, ...parts.map(toMarkdown)].join("\n\n"), () => selectText(runbook));
 });
 
 /** @type {Window | null} My cluster. All outputs go to the same tab, so that it has them together. */
@@ -93,7 +58,7 @@ const handOver = (address, output) => {
   const target = tab;
   if (!target) return false;
 
-  const detail = JSON.stringify([runbook.dataset.error, output, choices[chosen].dataset.runtime, ownNames]);
+  const detail = JSON.stringify([runbook.dataset.error, output, choices[chosen].dataset.runtime, ownNames()]);
   const timer = setInterval(() => {
     if (!target.closed && !showsMyCluster(target)) return;
     clearInterval(timer);

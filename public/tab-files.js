@@ -15,7 +15,7 @@
  * @property {Record<string, string>} html The list of files and the findings, by ID.
  * @property {string} markdown The findings.
  */
-/** @typedef {"cluster" | "outline" | "files"} Entry Simulate also uses the first (crates/browser/src/handover.rs). */
+/** @typedef {"cluster" | "outline" | "files" | "namespace"} Entry Simulate also uses the first (crates/browser/src/handover.rs). */
 
 const isEmbedded = "embedded" in document.documentElement.dataset;
 /** @type {Map<Entry, string>} */

@@ -2,6 +2,7 @@
 // The page opens with the tab's files, or else with the answer to an example.
 
 import { offerSnippets, preload, withSite } from "./answer-page.js";
+import { copy } from "./clipboard.js";
 import { readFile } from "./read-file.js";
 import { loadChart, loadFiles } from "./tab-files.js";
 import { ask, open } from "./workers.js";
@@ -280,20 +281,6 @@ const select = (field, place) => {
   field.scrollTop = (place - 2) * Number.parseFloat(getComputedStyle(field).lineHeight);
 };
 
-const copy = async (text) => {
-  try {
-    await navigator.clipboard.writeText(text);
-    return true;
-  } catch {
-    // Without HTTPS there is only the old way.
-    const field = Object.assign(document.createElement("textarea"), { value: text });
-    document.body.append(field);
-    field.select();
-    const isCopied = document.execCommand("copy");
-    field.remove();
-    return isCopied;
-  }
-};
 main.addEventListener("click", async ({ target }) => {
   if (target.id === "apply-fix") {
     // The fix turns a diff into the whole text, which comes from Now.
@@ -304,10 +291,7 @@ main.addEventListener("click", async ({ target }) => {
   } else if (target.dataset.line) {
     select(...find(Number(target.dataset.line)));
   } else if (target.dataset.copy) {
-    target.dataset.label ??= target.textContent;
-    target.textContent = (await copy(withSite(target.dataset.copy))) ? "Copied" : "Not copied";
-    target.focus();
-    setTimeout(() => (target.textContent = target.dataset.label), 2000);
+    copy(target, withSite(target.dataset.copy), () => "Not copied");
   }
 });
 

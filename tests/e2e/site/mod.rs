@@ -1,8 +1,10 @@
 //! End-to-end tests that apply to the whole site, and tests of the home page and the lessons.
 
 pub(crate) mod accessibility;
+mod commands;
 mod display;
 mod firefox;
+mod fonts;
 mod gossip;
 mod home;
 mod hosting;

@@ -62,6 +62,7 @@ fn an_output_that_is_pasted_on_an_error_page_opens_my_cluster_with_the_edited_na
     page.wait_until("both are ticked", |page| {
         page.eval("return window.tab.document.querySelectorAll('.step-cards > .done').length", &[]) == 2
     });
-    assert_eq!(page.eval("return sessionStorage.length + window.tab.sessionStorage.length", &[]), 0);
+    let stored = "return [...new Set([sessionStorage, window.tab.sessionStorage].flatMap(Object.values))]";
+    assert_eq!(page.eval(stored, &[]), json!(["logs"]), "only the namespace is stored, and no output");
     page.assert_console_is_clean();
 }
