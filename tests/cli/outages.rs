@@ -264,3 +264,61 @@ fn a_process_whose_queries_hang_is_not_hidden_by_others_that_work() {
     let text = output(&["check", "one-backend.tar.gz", "-"], &traffic);
     assert!(text.starts_with("CHECK\nQueries arrive"), "{text}");
 }
+
+/// Checks an archive with other counters: the pushes, and the queries, that succeeded and that failed.
+fn output_with_counts(archive: &str, counts: [(u32, u32); 2]) -> String {
+    let [pushes, queries] = counts.map(|(succeeded, failed)| {
+        json!({ "succeeded": succeeded, "failed": failed, "in_flight": 0, "rejected": 0, "cancelled": 0 })
+    });
+    let traffic = format!(r#"{{"ringside_traffic_seconds":3,"processes":{{"a":[{pushes},{queries}]}}}}"#);
+    output(&["check", archive, "-"], &traffic)
+}
+
+#[test]
+fn a_rollout_without_pushes_says_that_their_arrival_is_unconfirmed() {
+    for (archive, verdict) in
+        [("kubelet/rollout-starting.tar.gz", "WAIT"), ("kubelet/typo.tar.gz", "ACT NOW")]
+    {
+        let silent = output_with_counts(archive, [(0, 0); 2]);
+        assert!(
+            silent.starts_with(verdict) && silent.contains("can’t confirm that requests reach"),
+            "{silent}"
+        );
+
+        let busy = output_with_counts(archive, [(20, 0), (0, 0)]);
+        assert!(!busy.contains("can’t confirm"), "{busy}");
+    }
+}
+
+#[test]
+fn a_stuck_upgrade_says_that_requests_fail_if_the_gateway_has_no_ready_pod() {
+    let service = json!({
+        "is_headless": false, "publishes_unready": false, "pods": ["loki-write-2"], "is_behind_gateway": [true, false],
+    });
+    let selection = json!({ "is_partial": false, "services": [service] });
+    let item = json!({ "kind": "RingsideSelection", "selection": selection });
+    let list = format!(r#"{{"apiVersion":"v1","kind":"PodList","items":[{item}]}}"#);
+
+    let text = output(&["check", "kubelet/typo.tar.gz", "-"], &list);
+    let headline = text.lines().nth(1).unwrap();
+    assert!(headline.starts_with("The upgrade is stuck"), "{text}");
+    assert!(headline.contains("Pushes through the gateway fail"), "{text}");
+}
+
+#[test]
+fn failed_connections_among_requests_that_succeed_point_to_a_lack_of_cpu() {
+    let text = output_with_counts("grpc-repaired.tar.gz", [(23, 1), (4, 0)]);
+
+    assert!(text.starts_with("DEGRADED") && text.contains("or its node is short of CPU\n"), "{text}");
+    assert!(text.contains("However, most pushes and queries succeeded during the check."), "{text}");
+}
+
+#[test]
+fn a_closed_port_stays_urgent_while_the_counters_show_failures() {
+    for (counts, is_qualified) in [([(22, 2), (4, 0)], true), ([(2, 22), (0, 4)], false)] {
+        let text = output_with_counts("grpc-repaired.tar.gz", counts);
+
+        assert!(text.starts_with("ACT NOW") && text.contains("short of CPU"), "{text}");
+        assert_eq!(text.contains("However, most"), is_qualified, "{text}");
+    }
+}

@@ -21,6 +21,9 @@ pub struct HttpService {
     pub is_headless: bool,
     pub publishes_unready: bool,
     pub pods: Vec<String>,
+    /// Whether the chart's gateway is known to send pushes, and queries, to it.
+    #[serde(default)]
+    pub is_behind_gateway: [bool; 2],
 }
 
 impl PodSelection {

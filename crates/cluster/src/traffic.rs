@@ -161,6 +161,16 @@ impl RequestCounts {
         self.failed <= self.succeeded / 100 && self.succeeded > self.rejected && !self.hangs()
     }
 
+    /// Whether so many succeeded that a predicted outage is in doubt. Unlike `works`, it allows for a few failures.
+    pub const fn mostly_succeeds(self) -> bool {
+        const MIN_SUCCESSES: u64 = 3;
+
+        self.succeeded >= MIN_SUCCESSES
+            && self.failed.saturating_add(self.cancelled) <= self.succeeded / 10
+            && self.succeeded > self.rejected
+            && !self.hangs()
+    }
+
     /// Clients give up, and most requests get no answer. One that gives up may only have changed its mind.
     pub const fn hangs(self) -> bool {
         self.has_hung_process

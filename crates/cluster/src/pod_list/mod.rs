@@ -29,8 +29,13 @@ pub fn parse(text: &str) -> Option<Vec<ListedPod>> {
     if let Some(containers) = containers::parse(text) {
         return Some(containers);
     }
-    let mut pods = describe::parse(text).or_else(|| table::parse(text)).or_else(|| pod_json::parse(text))?;
-    scheduler::add_reason(&mut pods, text);
+    let pods = match describe::parse(text).or_else(|| table::parse(text)) {
+        Some(mut pods) => {
+            scheduler::add_pasted_reasons(&mut pods, text);
+            pods
+        }
+        None => pod_json::parse(text)?,
+    };
     let is_loki = |pod: &ListedPod| {
         let namespace = pod.place.namespace.as_deref();
         pod.name.contains("loki") || namespace.is_some_and(|name| name.contains("loki"))

@@ -1,14 +1,14 @@
 //! Parses the output of `kubectl get pods -o json`, which may also have StatefulSets and events.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
 use ringside_engine::base::time::WallTime;
 use serde::Deserialize;
 
 use super::pod::ListedPod;
-use super::termination;
 use super::termination::ContainerInfo;
+use super::{scheduler, termination};
 use crate::endpoints::response::SavedResponse;
 use crate::platform::{Platform, is_valid_namespace, is_valid_pod_name};
 
@@ -74,6 +74,14 @@ struct PodStatus {
     pod_ip: String,
     init_container_statuses: Vec<ContainerStatus>,
     container_statuses: Vec<ContainerStatus>,
+    conditions: Vec<Condition>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Condition {
+    r#type: String,
+    message: String,
 }
 
 #[derive(Default, Deserialize)]
@@ -135,7 +143,11 @@ pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
     let missing = missing_pods(&pods, &others);
     let killed: BTreeSet<_> = others.iter().filter_map(killed_container).collect();
     let pods = pods.into_iter().filter(|pod| pod.status.phase != "Succeeded");
-    Some(pods.map(|pod| to_listed_pod(pod, &killed)).chain(missing).collect())
+    let mut events = BTreeMap::<_, Vec<_>>::new();
+    for event in &others {
+        events.entry(&*event.involved_object.name).or_default().push(&*event.message);
+    }
+    Some(pods.map(|pod| to_listed_pod(pod, &killed, &events)).chain(missing).collect())
 }
 
 /// The name and the replicas of each StatefulSet that is listed with the pods.
@@ -209,7 +221,11 @@ fn platform_in(namespace: &str) -> Platform {
     Platform { namespace: is_valid_namespace(namespace).then(|| namespace.to_owned()), ..Platform::default() }
 }
 
-fn to_listed_pod(KubePod { metadata, status, .. }: KubePod, killed: &BTreeSet<(&str, &str)>) -> ListedPod {
+fn to_listed_pod(
+    KubePod { metadata, status, .. }: KubePod,
+    killed: &BTreeSet<(&str, &str)>,
+    events: &BTreeMap<&str, Vec<&str>>,
+) -> ListedPod {
     let unfinished_init_containers = status.init_container_statuses.into_iter().filter(|init| !init.ready);
     let mut containers: Vec<_> =
         unfinished_init_containers.chain(status.container_statuses).map(to_container_info).collect();
@@ -225,6 +241,12 @@ fn to_listed_pod(KubePod { metadata, status, .. }: KubePod, killed: &BTreeSet<(&
         ..ListedPod::default()
     };
     termination::apply_container_states(&mut pod, &containers);
+    // The condition has the scheduler's latest message, but an event may be about an obstacle that is gone.
+    if let Some(condition) = status.conditions.iter().find(|it| it.r#type == "PodScheduled") {
+        scheduler::add_reason(&mut pod, &[&condition.message]);
+    } else if let Some(messages) = events.get(&*pod.name) {
+        scheduler::add_reason(&mut pod, messages);
+    }
     pod
 }
 

@@ -7,6 +7,7 @@ use ringside_finding::{Basis, Diagnostic, FindingKind as Kind, Verdict, rank};
 use super::membership::transient;
 use super::membership::upgrade::UpgradeState;
 use super::pods::crashes;
+use super::requests::arrival::{self, DeadEnd};
 use super::requests::undelivered;
 use super::{ClusterDiagnosis, are_all_benign, checks, from_logs, installation, repair};
 use crate::logs::Incident;
@@ -31,7 +32,9 @@ pub(crate) fn conclude<'a>(
 ) -> Conclusion {
     let mut found = checks::run(evidence);
     let upgrade = UpgradeState::of(evidence);
+    let dead_end = DeadEnd::find(&evidence.census);
     let is_calm = upgrade.is_none()
+        && dead_end.is_none()
         && are_all_benign(found.iter().map(|it| (it.kind, it.verdict)))
         && !evidence.log_failures.do_requests_fail();
     let incident =
@@ -64,6 +67,7 @@ pub(crate) fn conclude<'a>(
         }
     }
     rank(&mut found);
+    arrival::add_to(evidence, dead_end, &mut found);
     // A healthy ring is no comfort during an outage.
     if found.first().is_some_and(|worst| worst.verdict == Verdict::Act) {
         found

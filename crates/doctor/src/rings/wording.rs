@@ -23,6 +23,10 @@ pub(super) const LEAVING_EXPLANATION: &str = "A leaving ingester takes no pushes
      its process is already gone and unregister_on_shutdown is off, the entry stays LEAVING until the pod is \
      back.";
 
+/// A starved process misses gRPC's health checks, so its peers close their connections to it.
+pub(super) const STARVATION_NOTE: &str =
+    "Connections also fail in this way if a process or its node is short of CPU.";
+
 /// The warning for every entry whose process may be down.
 pub(crate) const FORGET_WARNING: &str =
     "Forgetting an entry doesn’t bring the pod back. Forget an entry only if its pod is gone for good.";

@@ -39,10 +39,9 @@ impl LiveCluster {
     /// Returns one snapshot for each Loki, and at least one.
     pub(super) fn read(&self, timeout: Duration) -> Result<Vec<Snapshot>, KubernetesError> {
         self.runtime.block_on(async {
-            let budget = Budget::new(timeout);
             match &self.source {
-                Source::Kubernetes(client) => kubernetes::read_all(client, &budget).await,
-                Source::Addresses(addresses) => Ok(vec![addresses.read(&budget).await]),
+                Source::Kubernetes(client) => kubernetes::read_all(client, timeout).await,
+                Source::Addresses(addresses) => Ok(vec![addresses.read(&Budget::new(timeout)).await]),
             }
         })
     }

@@ -10,7 +10,8 @@ use serde_json::{Value, json};
 
 use super::KubernetesError;
 use super::client::{Client, Listing};
-use super::objects::{Pod, Service, ServiceSpec, StatefulSet};
+use super::gateway::Upstreams;
+use super::objects::{Pod, Service, StatefulSet};
 use super::server::{LokiPod, Product, find_container};
 use crate::remote::{Budget, Failure};
 
@@ -107,19 +108,27 @@ impl Installation {
         &self,
         client: &Client,
         pods: &[LokiPod],
+        upstreams: &Upstreams,
         services: Option<&[Service]>,
         upgrade: Upgrade,
     ) -> Value {
         let services =
-            services.map(|all| all.iter().filter_map(|it| self.http_service(&it.spec, pods)).collect());
+            services.map(|all| all.iter().filter_map(|it| self.http_service(it, pods, upstreams)).collect());
         let selection =
             PodSelection { is_partial: client.flags.selector.is_some(), services, upgrade: Some(upgrade) };
         json!({ "kind": PodSelection::KIND, "metadata": { "name": "selection" }, "selection": selection })
     }
 
-    fn http_service(&self, service: &ServiceSpec, pods: &[LokiPod]) -> Option<HttpService> {
+    fn http_service(
+        &self,
+        service: &Service,
+        pods: &[LokiPod],
+        upstreams: &Upstreams,
+    ) -> Option<HttpService> {
         const GOSSIP_PORT: u16 = 7946;
 
+        let is_behind_gateway = upstreams.each_ref().map(|it| it.as_ref() == Some(&service.metadata.name));
+        let service = &service.spec;
         let ports: BTreeMap<_, _> = pods.iter().map(|pod| (&pod.name, pod.server.port)).collect();
         let is_headless = service.is_headless();
         let gets_requests = |pod: &&Pod| {
@@ -129,7 +138,7 @@ impl Installation {
         let pods: Vec<_> =
             self.pods.iter().filter(gets_requests).map(|pod| pod.metadata.name.clone()).collect();
         let publishes_unready = service.publish_not_ready_addresses;
-        (!pods.is_empty()).then_some(HttpService { is_headless, publishes_unready, pods })
+        (!pods.is_empty()).then_some(HttpService { is_headless, publishes_unready, pods, is_behind_gateway })
     }
 
     pub(super) async fn stateful_sets(

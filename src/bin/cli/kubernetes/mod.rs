@@ -4,6 +4,7 @@
 //! is reached, `survey` reads them all, and `summary` words the result.
 
 mod client;
+mod gateway;
 mod installation;
 mod kubeconfig;
 mod objects;
@@ -14,6 +15,7 @@ mod survey;
 mod upgrade;
 
 use std::path::PathBuf;
+use std::time::Duration;
 
 use clap::Args;
 pub(crate) use client::Client;
@@ -98,10 +100,13 @@ fn list_advice(failure: &Failure, namespace: Option<&str>) -> String {
 }
 
 /// Reads each Loki that the flags select.
-pub(crate) async fn read_all(client: &Client, budget: &Budget) -> Result<Vec<Snapshot>, KubernetesError> {
+pub(crate) async fn read_all(client: &Client, timeout: Duration) -> Result<Vec<Snapshot>, KubernetesError> {
+    let budget = &Budget::new(timeout);
     match Installation::find_all(client, budget).await {
         Ok(installations) => {
-            let surveys = installations.into_iter().map(|loki| survey::Survey::take(client, budget, loki));
+            let surveys = installations.into_iter().map(|loki| async move {
+                survey::Survey::take(client, budget, loki).await.repeat_if_outdated(client, timeout).await
+            });
             Ok(join_all(surveys).await.into_iter().map(|survey| summary::snapshot(client, survey)).collect())
         }
         Err(KubernetesError::List { failure: Failure::Forbidden { user }, .. }) => {

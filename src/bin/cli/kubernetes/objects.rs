@@ -39,6 +39,14 @@ pub(super) struct Metadata {
     pub(super) owner_references: Vec<Reference>,
     creation_timestamp: Option<String>,
     pub(super) deletion_timestamp: Option<String>,
+    managed_fields: Vec<FieldManager>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct FieldManager {
+    /// When it last changed the object.
+    time: Option<String>,
 }
 
 #[derive(Default, Deserialize)]
@@ -138,6 +146,7 @@ pub(super) struct KeyToPath {
 #[derive(Default, Deserialize)]
 #[serde(default)]
 pub(super) struct ConfigMap {
+    pub(super) metadata: Metadata,
     pub(super) data: BTreeMap<String, String>,
 }
 
@@ -232,6 +241,8 @@ pub(super) struct Event {
 
 #[derive(Deserialize)]
 pub(super) struct Service {
+    #[serde(default)]
+    pub(super) metadata: Metadata,
     pub(super) spec: ServiceSpec,
 }
 
@@ -266,6 +277,16 @@ impl ServiceSpec {
 fn age_secs(time: Option<&str>, now: WallTime) -> i64 {
     let time = time.and_then(|time| WallTime::parse_rfc3339(time).ok());
     time.map_or(0, |time| now.unix_secs() - time.unix_secs())
+}
+
+impl Metadata {
+    pub(super) fn created_at(&self) -> Option<WallTime> {
+        WallTime::parse_rfc3339(self.creation_timestamp.as_deref()?).ok()
+    }
+
+    pub(super) fn changed_at(&self) -> Option<WallTime> {
+        self.managed_fields.iter().filter_map(|it| WallTime::parse_rfc3339(it.time.as_deref()?).ok()).max()
+    }
 }
 
 impl StateDetails {

@@ -8,7 +8,7 @@ use super::client::{Client, LogRange, RECENT_SECS};
 use super::objects::{Event, Pod, StatefulSet};
 use super::role::{self, Right};
 use super::server::{Product, find_container};
-use super::survey::{Config, ConfigSource, Survey};
+use super::survey::{Config, ConfigSource, LocatedPods, Survey};
 use super::upgrade;
 use crate::remote::{
     CONFIG_LABEL, Endpoint, Failure, Obstacle, ProcessResponses, RING_LABEL, Snapshot, check_endpoint,
@@ -105,7 +105,7 @@ impl Survey {
     /// Takes the responses, so that large rings aren't in memory twice.
     fn take_files(&mut self, client: &Client) -> Vec<(String, String)> {
         let has_response = self.has_response();
-        let secrets = &self.located.secrets;
+        let LocatedPods { pods, upstreams, secrets, .. } = &self.located;
         let sets = self.stateful_sets.iter().flatten().map(StatefulSet::to_json);
         let upgrade = upgrade::find(
             &self.installation.pods,
@@ -113,7 +113,7 @@ impl Survey {
             self.now,
         );
         let selection =
-            self.installation.selection(client, &self.located.pods, self.services.as_deref().ok(), upgrade);
+            self.installation.selection(client, pods, upstreams, self.services.as_deref().ok(), upgrade);
         let others =
             sets.chain(self.events.iter().flatten().map(Event::to_json)).chain([selection]).collect();
         let pods = format!("{:#}\n", self.installation.to_json(others, self.now));
@@ -125,7 +125,7 @@ impl Survey {
         for process in self.processes.drain(..).filter(is_evidence) {
             files.push((format!("endpoints/{}.http", process.name), secrets.mask(&process.transcript())));
         }
-        files.extend(self.traffic_file.take());
+        files.extend(self.traffic.to_file());
         files.extend(self.located.unread_config_files());
         for Config { source, text } in self.configs.drain(..) {
             let name = match source {

@@ -16,6 +16,7 @@ use ringside_doctor::case::followed::find_start_error;
 use serde_json::Value;
 
 use super::client::{Client, Listing, LogRange, MAX_LOG_LINES, RECENT_SECS, Request};
+use super::gateway::{self, Upstreams};
 use super::installation::Installation;
 use super::objects::{ConfigMap, Event, Pod, Service, StatefulSet};
 use super::server::{self, LokiPod, Product, ServerSettings};
@@ -46,7 +47,7 @@ pub(super) struct Survey {
     /// That of an ingester, and that of a pod outside its memberlist, if there is one.
     pub(super) configs: Vec<Config>,
     pub(super) logs: Vec<Log>,
-    pub(super) traffic_file: Option<(String, String)>,
+    pub(super) traffic: TrafficSample,
 }
 
 pub(crate) struct LocatedPods {
@@ -57,6 +58,7 @@ pub(crate) struct LocatedPods {
     /// The pods that were asked for `/config` in vain.
     pub(super) missing_configs: Vec<(String, NoText)>,
     pub(super) secrets: Secrets,
+    pub(super) upstreams: Upstreams,
 }
 
 impl LocatedPods {
@@ -122,9 +124,9 @@ impl Survey {
             let configs = read_configs(client, budget, &mut located, &processes);
             let (logs, configs, mut traffic) = tokio::join!(logs, configs, traffic);
             settle_flushes(client, budget, &serving, &mut traffic).await;
-            (located, processes, (logs, configs, traffic.to_file()))
+            (located, processes, (logs, configs, traffic))
         };
-        let (stateful_sets, services, events, (located, processes, (logs, configs, traffic_file))) = tokio::join!(
+        let (stateful_sets, services, events, (located, processes, (logs, configs, traffic))) = tokio::join!(
             installation.stateful_sets(client, budget),
             installation.services(client, budget),
             client.list(budget, Listing::Events, namespace, is_recent),
@@ -140,8 +142,35 @@ impl Survey {
             processes,
             configs,
             logs,
-            traffic_file,
+            traffic,
         }
+    }
+
+    /// Takes the survey again if a pod couldn't be read because it was removed meanwhile, as in a scale-down. Skipping
+    /// that pod wouldn't do, because the rings that were read before still count on it.
+    pub(super) async fn repeat_if_outdated(self, client: &Client, timeout: Duration) -> Self {
+        let unread: Vec<_> = self.installation.pods.iter().filter(|pod| self.has_failed_on(pod)).collect();
+        if unread.is_empty() {
+            return self;
+        }
+        let budget = Budget::new(timeout);
+        let mut current = Installation { id: self.installation.id.clone(), pods: Vec::new() };
+        if current.refresh(client, &budget).await.is_err() || current.pods.is_empty() {
+            return self;
+        }
+        // A StatefulSet gives a new pod the name of the old one.
+        let exists = |old: &&Pod| current.pods.iter().any(|pod| pod.metadata.uid == old.metadata.uid);
+        if unread.iter().all(exists) { self } else { Self::take(client, &budget, current).await }
+    }
+
+    fn has_failed_on(&self, pod: &Pod) -> bool {
+        let name = &pod.metadata.name;
+        self.processes
+            .iter()
+            .any(|it| it.name == *name && it.results.iter().any(|(_, result)| result.is_err()))
+            || self.traffic.unread.iter().any(|it| it.process == *name)
+            || self.located.missing_configs.iter().any(|(asked, _)| asked == name)
+            || self.logs.iter().any(|log| log.pod == *name && log.result.is_err())
     }
 }
 
@@ -176,7 +205,8 @@ pub(crate) async fn list_again(
     let mut upgrade =
         upgrade::find(&installation.pods, sets.as_deref().unwrap_or_default(), input::system_now());
     upgrade.error = read_start_error(client, installation, &located, &upgrade).await;
-    let selection = installation.selection(client, &located.pods, services.as_deref().ok(), upgrade);
+    let selection =
+        installation.selection(client, &located.pods, &located.upstreams, services.as_deref().ok(), upgrade);
     let others = sets.iter().flatten().map(StatefulSet::to_json).chain([selection]).collect();
     Ok((installation.to_json(others, input::system_now()), located))
 }
@@ -244,7 +274,9 @@ pub(crate) async fn locate_pods(
             ((name, key), result.map(|mut config_map| config_map.data.remove(key).unwrap_or_default()))
         });
     }
-    let mut files: BTreeMap<_, _> = join_all(reads).await.into_iter().collect();
+    let (files, upstreams) =
+        tokio::join!(join_all(reads), gateway::read_upstreams(client, budget, namespace, &installation.pods));
+    let mut files: BTreeMap<_, _> = files.into_iter().collect();
     let (mut secrets, mut settings) = (Secrets::default(), BTreeMap::new());
     for (source, text) in files.iter().filter_map(|(source, file)| Some((*source, file.as_ref().ok()?))) {
         mask_config(text, "", &mut |key, value| secrets.add(key, value));
@@ -267,6 +299,7 @@ pub(crate) async fn locate_pods(
         config_file: config_file.map(|((name, _), file)| (name.to_owned(), file)),
         missing_configs: Vec::new(),
         secrets,
+        upstreams: upstreams.unwrap_or_default(),
     }
 }
 
@@ -324,7 +357,7 @@ pub(crate) async fn read_config(
     located: &mut LocatedPods,
     may_ask: impl Fn(&LokiPod) -> bool,
 ) -> Option<Config> {
-    let LocatedPods { pods, config_file, missing_configs, secrets } = located;
+    let LocatedPods { pods, config_file, missing_configs, secrets, .. } = located;
     let first = pods.first().filter(|pod| pod.product == Product::Loki)?;
     if let Some(pod) = pods.iter().find(|pod| pod.is_running && may_ask(pod)) {
         let result = budget.retry(|| client.proxy(pod, Endpoint::CONFIG, "")).await;

@@ -2,6 +2,7 @@
 
 use ringside_cluster::access::failure::host_of;
 use ringside_cluster::command::Action;
+use ringside_cluster::traffic::RequestCounts;
 use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
 
 use crate::rings::facts::instances::find_instance;
@@ -10,7 +11,7 @@ use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::facts::view::{instance_id_of, machine_ip};
 use crate::rings::pods::next_step::{grpc_port, grpc_port_step, step_for_pod};
 use crate::rings::pods::reasons::{down_reason, explain_status};
-use crate::rings::wording::{KEEP_ENTRY_WARNING, agree, format_names};
+use crate::rings::wording::{KEEP_ENTRY_WARNING, STARVATION_NOTE, agree, format_names};
 use crate::rings::{Check, Readiness};
 use crate::role;
 
@@ -105,9 +106,20 @@ fn wrong_address<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>
 /// Only logs show a closed port.
 fn closed_grpc_port<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
     let cut_off = evidence.instances_where(|instance| instance.is_cut_off);
-    let step = grpc_port_step(cut_off.first()?);
+    let first = cut_off.first()?;
+    let do_requests_work = evidence.census.do_requests_work();
+    let is_intermittent = !do_requests_work && are_failures_rare(evidence);
 
-    let verdict = if evidence.census.do_requests_work() { Verdict::NoSpare } else { Verdict::Act };
+    // A test of the port would most likely succeed, and so explain nothing.
+    let step = if is_intermittent {
+        Step::new(
+            format!("See whether {} or its node is short of CPU", first.id),
+            Action::Usage.on(&first.id),
+        )
+    } else {
+        grpc_port_step(first)
+    };
+    let verdict = if do_requests_work || is_intermittent { Verdict::NoSpare } else { Verdict::Act };
     Some(Diagnostic::new(Kind::GrpcPortClosed, verdict, step).about(&cut_off).describe(move |text| {
         let (ids, count, port) = (format_names(&cut_off), cut_off.len(), grpc_port(cut_off[0]));
         // Only a response proves that a process is running. A heartbeat may come from a clock that is ahead.
@@ -117,11 +129,23 @@ fn closed_grpc_port<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<
             agree(count, "sends heartbeats", "send heartbeats")
         };
         let its = agree(count, "its", "their");
-        text.state(format!("{ids} {state}, but requests can’t reach {its} gRPC port."));
+        text.state(if is_intermittent {
+            format!("{ids} {state}, but some connections to {its} gRPC port have failed.")
+        } else {
+            format!("{ids} {state}, but requests can’t reach {its} gRPC port.")
+        });
         text.explain(format!(
             "Heartbeats use another port, so the ring still looks healthy. The log shows that connections \
              to port {port} fail. Check network policies, firewalls and the service mesh."
         ));
+        text.explain(STARVATION_NOTE);
         text.warn(KEEP_ENTRY_WARNING);
     }))
+}
+
+/// Whether the counters show too few failures for an outage. Queries that only a log shows as failing may be one.
+fn are_failures_rare(evidence: &ClusterEvidence<'_>) -> bool {
+    let [pushes, queries] = evidence.census.request_counts();
+    let is_unused = queries == RequestCounts::default() && !evidence.log_failures.requests.queries;
+    [pushes].into_iter().chain((!is_unused).then_some(queries)).all(|it| it.mostly_succeeds() && !it.fails())
 }

@@ -18,6 +18,8 @@ pub(super) struct Assessment<'a> {
     pub(super) worst: WorstOutcome<'a>,
     /// The failing requests, if a log shows more of them than the rings predict.
     pub(super) logged_failure: Option<FailingRequests>,
+    /// The requests that are predicted to fail, although most of those that were counted succeeded.
+    pub(super) succeeding: Option<&'static str>,
     /// Whether `availability` assumes that the ingesters in `maybe_down` are down.
     pub(super) is_uncertain: bool,
     pub(super) down: Instances<'a>,
@@ -95,7 +97,25 @@ impl ClusterEvidence<'_> {
         let worst = possible.unwrap_or(certain);
         let logged_failure = self.failure_only_in_log(&worst.outcome);
         let availability = if logged_failure.is_some() { Availability::Fails } else { worst.outcome.worst() };
-        Some(Assessment { availability, worst, logged_failure, is_uncertain, down, maybe_down })
+        let succeeding = self.succeeding_against(&worst).filter(|_| logged_failure.is_none());
+        Some(Assessment { availability, worst, logged_failure, succeeding, is_uncertain, down, maybe_down })
+    }
+
+    fn succeeding_against(&self, predicted: &WorstOutcome<'_>) -> Option<&'static str> {
+        // Totals say nothing about the requests through one process, and a watch still counts those before the fault.
+        if !predicted.is_same_everywhere() || self.census.is_polled {
+            return None;
+        }
+        let [pushes, queries] = self.census.request_counts();
+        match (
+            predicted.outcome.push == Availability::Fails && pushes.mostly_succeeds(),
+            predicted.outcome.query == Availability::Fails && queries.mostly_succeeds(),
+        ) {
+            (true, true) => Some("pushes and queries"),
+            (true, false) => Some("pushes"),
+            (false, true) => Some("queries"),
+            (false, false) => None,
+        }
     }
 
     fn failure_only_in_log(&self, outcome: &RequestOutcome) -> Option<FailingRequests> {

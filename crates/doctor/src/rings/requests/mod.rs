@@ -1,5 +1,6 @@
 //! Checks whether pushes and queries work, and if they don't, why.
 
+pub(super) mod arrival;
 pub(super) mod assessment;
 pub(super) mod counters;
 pub(super) mod disk;

@@ -115,7 +115,15 @@ impl Assessment<'_> {
     }
 
     fn sentence(&self) -> String {
-        format!("{}.", capitalize(&self.clause()))
+        let clause = self.clause();
+        match self.succeeding {
+            Some(requests) => {
+                format!(
+                    "Ringside predicts that {clause}. However, most {requests} succeeded during the check."
+                )
+            }
+            None => format!("{}.", capitalize(&clause)),
+        }
     }
 
     /// A sentence such as `Until it is ready, pushes fail.` If requests work, "until" only applies to the

@@ -12,7 +12,7 @@ use crate::rings::facts::instances::{InstanceEvidence, find_instance};
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::pods::next_step::{grpc_port, grpc_port_step};
 use crate::rings::pods::reasons::is_crashing;
-use crate::rings::wording::{KEEP_ENTRY_WARNING, agree, format_names};
+use crate::rings::wording::{KEEP_ENTRY_WARNING, STARVATION_NOTE, agree, format_names};
 
 /// Loki's reason, what it means, and the entry of the catalogue that has the fix.
 const REASONS: [(&str, &str, &str); 10] = [
@@ -217,6 +217,7 @@ fn unreached<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
              service mesh for port {}.",
             unreached.iter().chain(&senders).next().map_or(0, |instance| grpc_port(instance))
         ));
+        text.explain(STARVATION_NOTE);
         text.warn(KEEP_ENTRY_WARNING);
     }))
 }
