@@ -30,6 +30,8 @@ pub struct Moment {
     unsimulated: Option<Unsimulated>,
     /// If the level of queries is that of their first tries, for how long the query frontend tries again.
     pub retry_time: Duration,
+    /// Pushes that fail for no longer than this only arrived before the news that their one ingester has left.
+    pub handover_time: Duration,
 }
 
 /// Each moment holds until the next.
@@ -151,14 +153,19 @@ fn sum_up_requests(spans: &[(Range<Instant>, Moment)], kind: RequestKind) -> Req
     let mut failing = Duration::ZERO;
     let mut outage = Duration::ZERO;
     let mut retry_time = Duration::ZERO;
+    let mut handover_time = Duration::ZERO;
     for (time, moment) in spans {
         if !moment.level(kind).has_failures() {
-            failing += std::mem::take(&mut outage).saturating_sub(retry_time);
+            if outage > handover_time {
+                failing += outage.saturating_sub(retry_time);
+            }
+            outage = Duration::ZERO;
             continue;
         }
         outage += time.end.since(time.start);
-        if kind == RequestKind::Queries {
-            retry_time = moment.retry_time;
+        match kind {
+            RequestKind::Pushes => handover_time = moment.handover_time,
+            RequestKind::Queries => retry_time = moment.retry_time,
         }
     }
     failing += outage;

@@ -189,3 +189,11 @@ fn the_player_knows_which_settings_the_comparison_can_change() {
     let names = COMPARE.knobs.iter().filter_map(|knob| knob.name.strip_prefix("after_"));
     assert_eq!(names.collect::<Vec<_>>(), COMPARABLE_SETTINGS);
 }
+
+#[test]
+fn the_upgrade_of_write_pods_with_one_copy_agrees_with_its_row() {
+    let report = report_of_values(&SIMPLE_SCALABLE.replace("replication_factor: 3", "replication_factor: 1"));
+    let tour = report.tour().unwrap();
+
+    assert_eq!(list_disagreements(&tour, &report), [""; 0], "{}", tour.block);
+}
