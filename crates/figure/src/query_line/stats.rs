@@ -182,6 +182,7 @@ impl<'l> Fields<'l> {
 /// Parses a size such as `1.0GB`.
 fn parse_bytes(text: &str) -> Option<f64> {
     let (number, unit) = text.split_at(text.find(|c: char| !c.is_ascii_digit() && c != '.')?);
-    let power = ["B", "kB", "MB", "GB", "TB", "PB"].iter().position(|known| *known == unit.trim_start())?;
-    Some(number.parse::<f64>().ok().filter(|number| *number < 1e4)? * 1e3_f64.powi(power as i32))
+    let units = [("B", 1.0), ("kB", 1e3), ("MB", 1e6), ("GB", 1e9), ("TB", 1e12), ("PB", 1e15)];
+    let (_, bytes) = units.into_iter().find(|(name, _)| *name == unit.trim_start())?;
+    Some(number.parse::<f64>().ok().filter(|number| *number < 1e4)? * bytes)
 }

@@ -242,7 +242,8 @@ fn each_essay_of_the_path_has_its_title_and_leads_to_the_next_part() {
 fn the_essays_of_the_path_define_each_term_once() {
     let mut terms = BTreeSet::new();
     for name in path::PATH.iter().filter_map(path::Part::lesson) {
-        let html = page(&format!("learn/{name}.html"));
+        let (_, html) = page(&format!("learn/{name}.html")).split_once("<main").unwrap();
+        let (html, _) = html.split_once("<footer").unwrap();
         for term in html.split("<strong>").skip(1).filter_map(|rest| Some(rest.split_once("</strong>")?.0)) {
             assert!(terms.insert(term.to_lowercase().trim_end_matches('s').to_owned()), "{name}: {term}");
         }

@@ -76,22 +76,23 @@ impl Search {
         self.filter.map_or(LINE_LIMIT, |_| self.matches().filter(|(.., is_found)| *is_found).count())
     }
 
-    fn list_terms(&self) -> [Term; 4] {
+    fn list_terms(&self, is_narrow: bool) -> [Term; 4] {
         let (time, read) = match (self.filter, (DAY.end - self.start) / 4) {
-            (None, _) => (Term::new("×", &15, "minutes"), "read at most"),
+            (None, _) => (Term::new("×", &15, if is_narrow { "min" } else { "minutes" }), "at most"),
             (_, 1) => (Term::new("×", &1, "hour"), "read"),
             (_, hours) => (Term::new("×", &hours, "hours"), "read"),
         };
         let found = self.found_count();
+        let found_unit = match found {
+            _ if is_narrow => "found",
+            1 => "line found",
+            _ => "lines found",
+        };
         [
             Term::new("", &self.streams.len(), "streams"),
             time,
             Term::new("→", &format_megabytes(self.fetch.read_mb), read).with_role(READ),
-            Term::new(
-                "→",
-                &format_count(found as u64),
-                if found == 1 { "line found" } else { "lines found" },
-            ),
+            Term::new("→", &format_count(found as u64), found_unit),
         ]
     }
 }
@@ -106,7 +107,7 @@ pub(in crate::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, S
     let search = Search::new(query.choice("labels", &selectors)?, hours, query.choice("filter", &filters)?);
 
     let mut picture = Picture::new(width);
-    picture.add(draw_sum(&search.list_terms(), width));
+    picture.add(draw_sum(&search.list_terms(width < 340.0), width));
     let wall = Wall::draw(&mut picture, WALL_TOP, &search.fetch, WallStyle::Named);
     draw_times(&mut picture, &wall, search.start);
 

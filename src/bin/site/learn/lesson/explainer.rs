@@ -46,7 +46,7 @@ impl Explainer {
                 (kind @ ("slider" | "choice" | "buttons" | "play"), text) => {
                     explainer.described_controls.push(Control::parse(kind, text)?);
                 }
-                ("name", name) => explainer.name = Some(name.to_owned()),
+                ("embed-name", name) => explainer.name = Some(name.to_owned()),
                 ("sweep", name) => explainer.sweep = Some(name.to_owned()),
                 ("outcome", settings) => explainer.outcome = settings.to_owned(),
                 ("wide", _) => explainer.is_wide = true,
