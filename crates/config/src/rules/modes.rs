@@ -30,7 +30,10 @@ fn check_simple_scalable(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     if let Some(topology) = context.topology() {
         let is_explicitly_scalable =
             topology.mode == DeploymentMode::SimpleScalable && topology.mode_line.is_some();
-        return is_explicitly_scalable.then(|| ConfigFinding {
+        // On Loki 4, it also counts if the mode is the chart's default, or if a migration has left some of its pods.
+        let has_doomed_pods = severity == Act
+            && topology.pods.iter().any(|pods| matches!(pods.name, "read" | "write" | "backend"));
+        return (is_explicitly_scalable || has_doomed_pods).then(|| ConfigFinding {
             severity,
             ..context.finding_for("SCALABLE-GONE", "deploymentMode", &[])
         });

@@ -5,8 +5,11 @@ use ringside_cluster::version::Version;
 
 use super::{MAX_KEYS_PER_SECTION, RuleContext, TemplateArgs, build_finding};
 use crate::source::file::ConfigFile;
+use crate::syntax::yaml::Node;
 use crate::value::display_value;
 use crate::{ConfigFinding, ConfigFlavour, helm};
+
+const SHIPPER_KEY: &str = "storage_config.boltdb_shipper";
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     if has_strict_chart(context.file) {
@@ -16,6 +19,7 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
     if let Some((major @ 4.., minor)) = context.file.loki_version {
         check_periods(context.file, &format!("{major}.{minor}"), findings);
         findings.extend(check_store_clients(context));
+        findings.extend(check_default_shipper(context, &format!("{major}.{minor}")));
     }
 }
 
@@ -58,6 +62,32 @@ fn check_periods(file: &ConfigFile<'_>, version: &str, findings: &mut Vec<Config
             findings.push(build_finding("KEY-REMOVED/known", Some(entry.line), args));
         }
     }
+}
+
+/// Whether the chart writes this key unless the values set it to `null`. Deleting the key from the values doesn't help.
+pub(super) fn is_written_by_chart(file: &ConfigFile<'_>, key: &str) -> bool {
+    key == SHIPPER_KEY
+        && file.flavour == ConfigFlavour::Helm
+        && !file.chart.is_foreign()
+        && file.topology.is_some()
+        && (Version::new(6, 0, 0)..=helm::versions::newest_chart_version()).contains(&file.chart_version)
+        && !helm::overrides_config(file.values())
+}
+
+fn check_default_shipper(context: &RuleContext<'_>, version: &str) -> Option<ConfigFinding> {
+    let path = format!("loki.{SHIPPER_KEY}");
+    let values = context.file.values();
+    let is_removed =
+        [&*path, "loki.storage_config"].iter().any(|path| values.node_at(path).is_some_and(Node::is_null));
+    if is_removed || !is_written_by_chart(context.file, SHIPPER_KEY) {
+        return None;
+    }
+
+    let line = context.line_of(&path).or(context.line_of("loki.image.tag"));
+    Some(
+        build_finding("KEY-REMOVED/chart", line, &[("own", &version)])
+            .with_fix(context.fix_value(&path, "null")),
+    )
 }
 
 fn check_store_clients(context: &RuleContext<'_>) -> Option<ConfigFinding> {

@@ -3,6 +3,7 @@
 use ringside_cluster::facts::Newer;
 use ringside_engine::dskit::settings::MEMBERLIST;
 
+use super::removals::is_written_by_chart;
 use super::{RuleContext, TemplateArgs, build_finding};
 use crate::ConfigFinding;
 use crate::changed_keys::{KEY_CHANGES, KeyChange};
@@ -30,7 +31,7 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
     for change in removals.clone().filter(|change| !is_ahead(change)) {
         let rule = if file.loki_version.is_some() { "KEY-REMOVED/known" } else { "KEY-REMOVED" };
         let instead = if change.instead.is_empty() { String::new() } else { format!("; {}", change.instead) };
-        for path in change.paths().filter(|path| !is_left_out(path)) {
+        for path in change.paths().filter(|path| !is_left_out(path) && !is_written_by_chart(file, path)) {
             report(rule, &path, &[("release", &change.release), ("instead", &instead)]);
         }
     }

@@ -132,6 +132,33 @@ fn what_loki_4_removes_is_only_reported_for_loki_4() {
 }
 
 #[test]
+fn loki_4_refuses_the_shipper_that_the_chart_writes_until_the_values_set_it_to_null() {
+    let with_tag =
+        |chart, tag: &str| values(chart, "").replace("loki:\n", &format!("loki:\n  image: {{tag: {tag}}}\n"));
+
+    for chart in ["6.55.0", "7.3.0", "18.11.0"] {
+        let text = with_tag(chart, "4.0.0");
+        let [finding] = &findings("KEY-REMOVED", &[("values.yaml", &text)])[..] else { panic!("{chart}") };
+        assert!(finding.advice.contains("loki.storage_config.boltdb_shipper: null"));
+
+        let fixed = text.replace("loki:\n", "loki:\n  storage_config: {boltdb_shipper: null}\n");
+        assert_eq!(in_values("KEY-REMOVED", &fixed), [], "{chart}");
+        let filled = fixed.replace("null", "{cache_ttl: 1h}");
+        assert_eq!(in_values("KEY-REMOVED", &filled), [Act], "{chart}");
+        assert_eq!(in_values("KEY-REMOVED", &with_tag(chart, "3.7.6")), [], "{chart}");
+    }
+}
+
+#[test]
+fn loki_4_refuses_simple_scalable_mode_even_as_the_default_of_the_chart() {
+    let values = "# helm.sh/chart: loki-6.55.0\nloki:\n  image: {tag: 4.0.0}\n  useTestSchema: true\n  \
+        storage: {bucketNames: {chunks: a, ruler: b}}\n";
+
+    assert_eq!(in_values("SCALABLE-GONE", values), [Act]);
+    assert_eq!(in_values("SCALABLE-GONE", &values.replace("4.0.0", "3.7.6")), []);
+}
+
+#[test]
 fn a_variable_in_values_needs_the_flag_on_the_ingesters() {
     let with_variable = |chart, rest: &str| values(chart, rest).replace("someone", "\"${STORE_ID}\"");
     let flag = "  extraArgs: [-config.expand-env=true]\n";
