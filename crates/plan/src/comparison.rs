@@ -5,6 +5,7 @@ use ringside_change::tolerance::{LossImpact, RingMember, Rings};
 use ringside_change::upgrade::Upgrade;
 use ringside_cluster::endpoints::ring::RingPage;
 use ringside_cluster::facts::{ASSUMED_FLUSH_SECS, Mode};
+use ringside_config::SitePage;
 use ringside_config::{
     CHART_KEY, ConfigChange, ConfigValue, EffectiveValue, diff_configs, find_unexplained_change,
     is_loki_value,
@@ -12,6 +13,7 @@ use ringside_config::{
 use ringside_engine::dskit::ring::DisplayedState;
 use ringside_engine::internal::LoadChange;
 use ringside_engine::sim::PodGroup;
+use ringside_engine::sim::Target;
 use ringside_engine::sim::experiment::rolling_update::RolloutOutcome;
 use ringside_survival::new_losses::NewLoss;
 
@@ -27,6 +29,9 @@ use super::kubernetes::transition::Transition;
 use super::rollout::folders::FolderChanges;
 use super::settings::PlanSettings;
 use super::values::ValueEffects;
+
+/// A load increase above this factor gets a warning. Random tokens alone cause differences of about 10 %.
+pub(crate) const LOAD_WARNING_FACTOR: f64 = 1.25;
 
 /// The result of simulating an upgrade.
 #[derive(Debug, Clone)]
@@ -203,6 +208,25 @@ impl ClusterComparison {
 
     pub(super) fn is_removed(&self, name: &str) -> bool {
         self.removed_members.iter().any(|member| member.name == name)
+    }
+
+    /// Whether the write pods of simple scalable mode share their ring with other ingesters, before or after the change.
+    pub(super) fn is_leaving_simple_scalable(&self) -> bool {
+        let sets = || self.current().stateful_sets().chain(self.new.stateful_sets());
+        self.current().stateful_sets().any(|set| set.target == Target::Write)
+            && sets().any(|set| set.target != Target::Write)
+    }
+
+    pub(super) fn migration_page(&self) -> Option<SitePage> {
+        self.is_leaving_simple_scalable().then_some(SitePage::LeavingSimpleScalable)
+    }
+
+    /// The factor by which the load of the busiest ingester grows, if that is noticeable.
+    pub(super) fn load_growth(&self) -> Option<f64> {
+        // One pair of rings is enough to rule it out for most changes.
+        let [before, after] = self.rings_after.load_change(&self.rings_before, 0).busiest;
+        let [before, after] = (before > 0.0 && after > before).then(|| self.load_change().busiest)?;
+        (after > before * LOAD_WARNING_FACTOR).then_some(after / before)
     }
 
     pub(super) fn is_resized(&self) -> bool {

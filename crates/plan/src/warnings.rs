@@ -31,8 +31,8 @@ impl Warning {
         }
     }
 
-    pub(crate) fn explained_on(self, page: SitePage) -> Self {
-        Self { page: Some(page), ..self }
+    pub(crate) fn explained_on(self, page: Option<SitePage>) -> Self {
+        Self { page, ..self }
     }
 
     pub(crate) fn to_sentences(&self) -> String {
@@ -41,10 +41,63 @@ impl Warning {
 }
 
 pub(crate) fn find_warnings(comparison: &ClusterComparison) -> Vec<Warning> {
-    [lines_hidden(comparison), period_ahead(comparison), last_gateway(comparison)]
-        .into_iter()
-        .flatten()
-        .collect()
+    let checks = [
+        secret_missing,
+        gateway_moves,
+        index_gateways_move,
+        lines_hidden,
+        period_ahead,
+        last_gateway,
+        load_handed_over,
+    ];
+    checks.into_iter().filter_map(|check| check(comparison)).collect()
+}
+
+fn secret_missing(comparison: &ClusterComparison) -> Option<Warning> {
+    let (set, secret) = comparison.transition.handover.without_secret.as_ref()?;
+    let explanation = format!(
+        "{set} doesn’t use {secret}. If that Secret holds the credentials of your object store, the new pods can’t flush \
+         their logs."
+    );
+    let warning = Warning::new(
+        "new-pods-lack-secret",
+        "the new ingesters lack a Secret that the current ones have",
+        explanation,
+    );
+    Some(warning.explained_on(comparison.migration_page()))
+}
+
+fn gateway_moves(comparison: &ClusterComparison) -> Option<Warning> {
+    let (proxy, service) = comparison.transition.handover.early_route.as_ref()?;
+    let explanation = format!(
+        "{proxy} then sends requests to {service}, so they fail until one of its pods is Ready. Pause the rollout of the \
+         gateway before this upgrade, and resume it once the new pods are Ready."
+    );
+    let warning = Warning::new(
+        "gateway-moves",
+        "the gateway moves to pods that this upgrade only creates",
+        explanation,
+    );
+    Some(warning.explained_on(comparison.migration_page()))
+}
+
+fn index_gateways_move(comparison: &ClusterComparison) -> Option<Warning> {
+    let service = comparison.transition.handover.lost_index_gateways.as_ref()?;
+    let explanation = format!(
+        "The queriers find their index gateways through {service}, which loses its pods first. Point the queriers at the \
+         new index gateways in an earlier upgrade."
+    );
+    let warning =
+        Warning::new("index-gateways-move", "queries fail until the queriers have restarted", explanation);
+    Some(warning.explained_on(Some(SitePage::LeavingSimpleScalable)))
+}
+
+fn load_handed_over(comparison: &ClusterComparison) -> Option<Warning> {
+    let page = comparison.migration_page()?;
+    let summary =
+        format!("the busiest ingester gets {:.1} times as many logs as now", comparison.load_growth()?);
+    let explanation = "The new ingesters take over the load of the write pods, so together they need as much memory as those had.";
+    Some(Warning::new("more-load", summary, explanation).explained_on(Some(page)))
 }
 
 fn lines_hidden(comparison: &ClusterComparison) -> Option<Warning> {
@@ -92,5 +145,5 @@ fn period_ahead(comparison: &ClusterComparison) -> Option<Warning> {
         "new-period",
         format!("all pods have to run it before {day} begins in UTC"),
         "The new schema period begins then, and queries won’t find what a pod writes to the old period after that.",
-    ).explained_on(SitePage::IndexTypes))
+    ).explained_on(Some(SitePage::IndexTypes)))
 }

@@ -23,6 +23,8 @@ pub(super) const REFUSED_LINES: &str = "Promtail and Alloy drop refused lines af
 pub(super) const SKIPPED_WAITS: &str =
     "Long waits are skipped: log lines age, but the clock doesn’t count that time.";
 
+/// Comes before the address of a page in a terminal, which doesn't know where the site is hosted.
+pub(super) const SITE_IN_WORDS: &str = "Ringside’s site, at ";
 pub(super) const RUNBOOKS_PAGE: &str = "learn/runbooks.html";
 /// The same page for a reader who only has the binary.
 pub(super) const SERVED_RUNBOOKS_PAGE: &str = "Ringside’s site, at learn/runbooks.html";

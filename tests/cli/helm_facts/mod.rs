@@ -9,6 +9,7 @@ mod advice;
 mod example;
 mod flags;
 mod generator;
+mod leaving;
 mod manifests;
 mod pages;
 mod steps;

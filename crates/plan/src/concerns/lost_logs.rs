@@ -27,7 +27,7 @@ fn request_flush(before: &'static str, then: &str) -> Step {
 
 /// The manual step that makes ingesters flush their logs on shutdown, when they wouldn't otherwise. That flush can't be
 /// checked before the disk is gone, so another one goes first.
-pub(super) fn prepare_shutdown_step() -> Step {
+fn prepare_shutdown_step() -> Step {
     request_flush(
         "POST /flush to every ingester, with",
         "Wait until loki_ingester_flush_queue_length is 0. If loki_ingester_chunks_flush_failures_total rises, stop, and \
@@ -64,10 +64,25 @@ pub(crate) fn describe_removal() -> String {
     )
 }
 
-/// Like `describe_removal`, but only with endpoints that the cluster's Loki has.
+/// Like `describe_removal`, but only with what the cluster needs, and with endpoints that its Loki has.
 pub(crate) fn describe_removal_from(comparison: &ClusterComparison) -> String {
+    let shape = comparison.current().shape;
+    let grace_secs = comparison.transition.leaving_grace_seconds.unwrap_or(shape.grace_secs());
+    // A flush that fails can only be made up for if the WAL outlives the pod.
+    let keeps_wal = shape.has_volumes() && !shape.claim_deletion.is_some_and(|deletion| deletion.when_scaled);
+    let leaves_cleanly = keeps_wal
+        && shape.flushes_on_shutdown
+        && shape.unregisters()
+        && flush_ends_in_time(comparison.flush_secs(), grace_secs);
+
     if comparison.current().is_outdated() {
         format!("Flush first. {}", old_flush_step())
+    } else if leaves_cleanly {
+        format!(
+            "An ingester flushes its logs when it stops. If it stays in the ring afterwards, its flush was cut short, so \
+             start it again. Wait {} after one exits before you remove another, or queries lack recent logs.",
+            Wait::IndexAfterExit.describe_default()
+        )
     } else {
         describe_removal()
     }

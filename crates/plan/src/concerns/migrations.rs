@@ -2,12 +2,12 @@
 
 use ringside_change::route::step::Wait;
 use ringside_cluster::facts::Mode;
-use ringside_config::ZoneMigration;
+use ringside_config::{SitePage, ZoneMigration};
 use ringside_engine::base::text::format_short_list;
 use ringside_engine::sim::Target;
 
 use super::concern::{Concern, open_question, regression};
-use super::lost_logs::{DRAIN_PROOF, DRAIN_REQUEST, describe_removal, prepare_shutdown_step};
+use super::lost_logs::{DRAIN_PROOF, DRAIN_REQUEST};
 use crate::comparison::ClusterComparison;
 use crate::deployment::{DeployedCluster, RolloutStrategy};
 
@@ -40,52 +40,31 @@ pub(super) fn stateful_sets_replaced(comparison: &ClusterComparison) -> Option<C
     let explanation = format!(
         "{replacement} Pushes fail until the new ingesters run, and queries may fail as well.{stale_entries_note}{lost_logs_note}"
     );
-    let steps = match (old.shape.given_mode, new.shape.given_mode) {
-        (Mode::SimpleScalable, Mode::SingleBinary) => steps_to_monolithic(),
-        (Mode::SimpleScalable, Mode::Distributed) => steps_to_distributed(),
+    let concern = regression("replaced", "this replaces all ingesters at the same time", explanation);
+    Some(match (old.shape.given_mode, new.shape.given_mode) {
+        (Mode::SimpleScalable, Mode::SingleBinary | Mode::Distributed) => concern
+            .with_steps(&["Move in stages, so that the new ingesters run beside the write pods before those are removed."])
+            .explained_on(Some(SitePage::LeavingSimpleScalable)),
         (Mode::Distributed, Mode::Distributed) if new.has_set_per_zone() && !old.has_set_per_zone() => {
-            zone_migration_steps()
+            concern.with_steps(&zone_migration_steps())
         }
-        _ => Vec::new(),
-    };
-    Some(
-        regression("replaced", "this replaces all ingesters at the same time", explanation)
-            .with_steps(&steps),
-    )
+        _ => concern,
+    })
 }
 
-fn flush_on_shutdown_step() -> String {
-    format!(
-        "Set loki.ingester.wal.flush_on_shutdown: true (without Helm: ingester.wal.flush_on_shutdown), unless it is set, and let all pods restart. It only applies from a pod’s next start, so if the write pods have no volumes, first {}",
-        prepare_shutdown_step()
-    )
-}
-
-fn drain_write_step() -> String {
-    format!(
-        "When /ring shows all ingesters as ACTIVE, remove write pods by lowering write.replicas by 1 at a time. {} Keep the last pod as long as clients or the gateway send pushes to it.",
-        describe_removal()
-    )
-}
-
-/// The stages of Loki's guide `ssd-to-ha-monolithic`.
-fn steps_to_monolithic() -> Vec<String> {
-    vec![
-        flush_on_shutdown_step(),
-        "Set deploymentMode: Monolithic<->SimpleScalable (SingleBinary<->SimpleScalable before chart 12) and singleBinary.replicas: 3. Keep write, read and backend: the new pods join their ring.".into(),
-        drain_write_step(),
-        "Merge this change.".into(),
-    ]
-}
-
-/// The stages of Loki's guide `ssd-to-distributed`.
-fn steps_to_distributed() -> Vec<String> {
-    vec![
-        flush_on_shutdown_step(),
-        "Set deploymentMode: SimpleScalable<->Distributed, and add the new components with ingester.zoneAwareReplication.enabled: false. Keep write, read and backend: the new ingesters join their ring.".into(),
-        drain_write_step(),
-        "Merge this change without zones, in a quiet moment: pushes can fail while the last write pod flushes.".into(),
-    ]
+/// New ingesters join old ones that have volumes, but get none themselves.
+pub(super) fn new_pods_lack_volume(comparison: &ClusterComparison) -> Option<Concern> {
+    let set = comparison.transition.handover.without_volume.as_ref()?;
+    let concern = regression(
+        "new-pods-lack-volume",
+        "the new ingesters have no volume, although the current ones do",
+        format!(
+            "{set} keeps its WAL in the pod, so a pod that is replaced without a flush loses its copy of the recent logs. \
+             The chart doesn’t copy the settings of one component to another."
+        ),
+    );
+    let step = "Give the new ingesters a volume claim now, because Kubernetes refuses to add one to a StatefulSet later.";
+    Some(concern.with_steps(&[step]).explained_on(comparison.migration_page()))
 }
 
 /// Ingesters with and without zones in one ring, outside the chart's own migration to zones.

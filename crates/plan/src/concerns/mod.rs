@@ -17,7 +17,7 @@ use lost_logs::{
     DRAIN_PROOF, DRAIN_REQUEST, chunks_left_behind, flush_cut_short, minio_removed, unflushed_logs_lost,
 };
 pub(super) use lost_logs::{describe_removal, describe_removal_from, flush_step};
-use migrations::{stateful_sets_replaced, unsafe_migration_step, zones_mixed};
+use migrations::{new_pods_lack_volume, stateful_sets_replaced, unsafe_migration_step, zones_mixed};
 use newly_lost::lines_newly_lost;
 pub(super) use outages::pods_unreachable;
 use outages::{mixed_settings_fail, requests_interrupted};
@@ -33,9 +33,10 @@ use super::deployment::{
     DeployedCluster, HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, REPLICATION_FACTOR_KEY, RolloutStrategy,
 };
 use super::report::format::describe_failing_requests;
-use super::report::table::{self, LOAD_WARNING_FACTOR, describe_loss};
+use super::report::table::{self, describe_loss};
 
 pub(super) const OPERATOR_CRDS_KEY: &str = "operator-crds";
+const REMOVAL_RULES: [&str; 3] = ["INDEX-REMOVED", "KEY-REMOVED", "SCALABLE-GONE"];
 
 pub(super) fn find_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
     let mut concerns = estimate_concerns(comparison);
@@ -59,7 +60,10 @@ fn estimate_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
     // the others, though.
     let mut found = blocking_findings(comparison);
     if let Some(first) = found.iter().position(|concern| !comparison.gate.accepts(concern.key)) {
-        return found[..=first].to_vec();
+        // What a new version of Loki removes takes a while to replace, so the user needs to know all of it at once.
+        let removals = found.split_off(first + 1).into_iter().filter(|it| REMOVAL_RULES.contains(&it.key));
+        found.extend(removals);
+        return found;
     }
     found.extend(minio_removed(comparison));
     found.extend(comparison.periods.to_concern());
@@ -73,6 +77,7 @@ fn estimate_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
         ingesters_not_active(comparison),
         old_and_new_pods_split(comparison),
         stateful_sets_replaced(comparison),
+        new_pods_lack_volume(comparison),
         unsafe_migration_step(comparison),
         stale_entries_left(comparison),
         chunks_left_behind(comparison),
@@ -330,17 +335,13 @@ fn unanalyzed_difference(comparison: &ClusterComparison) -> Option<Concern> {
 
 /// The busiest ingester gets noticeably more load.
 fn load_increased(comparison: &ClusterComparison) -> Option<Concern> {
-    // One pair of rings is enough to rule it out for most changes.
-    let [before, after] = comparison.rings_after.load_change(&comparison.rings_before, 0).busiest;
-    let [share_before, share_after] =
-        (before > 0.0 && after > before).then(|| comparison.load_change().busiest)?;
-    (share_after > share_before * LOAD_WARNING_FACTOR).then(|| {
-        let concern = open_question(
-            "more-load",
-            format!("the busiest ingester gets {:.1} times as many logs as now", share_after / share_before),
-            "The files don’t say whether it has the memory and the processors for them.",
-        )
-        .with_steps(&["Compare the ingesters’ memory with its limit before you merge."]);
-        Concern { is_unavoidable: true, ..concern }
-    })
+    // In that move, the new ingesters only take over the load that the write pods had. It gets a warning instead.
+    let growth = comparison.load_growth().filter(|_| !comparison.is_leaving_simple_scalable())?;
+    let concern = open_question(
+        "more-load",
+        format!("the busiest ingester gets {growth:.1} times as many logs as now"),
+        "The files don’t say whether it has the memory and the processors for them.",
+    )
+    .with_steps(&["Compare the ingesters’ memory with its limit before you merge."]);
+    Some(Concern { is_unavoidable: true, ..concern })
 }

@@ -7,6 +7,7 @@ mod changes;
 pub(super) mod chart;
 pub(super) mod cluster;
 mod estimate;
+mod handover;
 mod hazard;
 pub mod launch;
 pub(super) mod observation;

@@ -331,6 +331,24 @@ fn with_kafka_the_partitions_decide() {
 }
 
 #[test]
+fn new_ingesters_need_the_volume_and_should_have_the_secret_of_the_old_ones() {
+    let single = edit(WRITER, &[("writer", "single"), ("-target=write", "-target=all")]);
+    let (pods, _) = single.split_once("  volumeClaimTemplates:").unwrap();
+    let without_claim = edit(pods, &[("volumes: [", "volumes: [{name: data, emptyDir: {}}, ")]);
+    assert_plan(
+        &request(&base(), &(base() + &without_claim)),
+        PlanVerdict::Worse,
+        "the new ingesters have no volume",
+    );
+
+    let with_secret = edit(
+        &base(),
+        &[("          args:", "          envFrom: [{secretRef: {name: bucket}}]\n          args:")],
+    );
+    assert_plan(&request(&with_secret, &(with_secret.clone() + &single)), PlanVerdict::Safe, "lack a Secret");
+}
+
+#[test]
 fn simple_scalable_mode_is_left_in_stages() {
     let monolith = edit(
         WRITER,
@@ -349,7 +367,7 @@ fn simple_scalable_mode_is_left_in_stages() {
         all_at_once.rollout.unwrap().seconds < 100,
         "the old pods have their own grace period to leave the ring"
     );
-    assert_plan(&request(&base(), &last), PlanVerdict::Worse, "Monolithic<->SimpleScalable");
+    assert_plan(&request(&base(), &last), PlanVerdict::Worse, "Move in stages");
     assert_change(&[("loki:3.5.1", "loki:4.0.0")], PlanVerdict::Worse, "Loki 4");
 }
 

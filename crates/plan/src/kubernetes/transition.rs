@@ -12,6 +12,7 @@ use ringside_config::{ConfigChange, ConfigValue};
 use ringside_engine::sim::Target;
 
 use super::changes::{config_changes, have_same_content, object_changes};
+use super::handover::Handover;
 use super::hazard::{Hazard, Question, UnknownRing};
 use super::refusals::{adds_claim, find_refusal, orphaning_command, triggers_recreate_job};
 use super::storage::deleted_claim;
@@ -71,6 +72,7 @@ pub(crate) struct Transition {
     /// The proxies whose configuration changes.
     pub(super) rerouted: Vec<ObjectId>,
     pub(super) hazards: Vec<Hazard>,
+    pub(crate) handover: Handover,
 }
 
 struct Sides<'a> {
@@ -123,6 +125,7 @@ impl Transition {
             held_back: held_back.into_iter().map(|(_, after)| after.id.clone()).collect(),
             rerouted: proxies(new).into_iter().filter(is_rerouted).map(|proxy| proxy.id.clone()).collect(),
             hazards,
+            handover: Handover::between(old, new),
         }
     }
 

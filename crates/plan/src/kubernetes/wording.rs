@@ -1,6 +1,7 @@
 //! Words the hazards of a transition.
 
 use ringside_config::AUTO_DELETE_KEY;
+use ringside_config::SitePage;
 use ringside_config::manifests::installation::RingProblem;
 use ringside_config::manifests::object::ObjectId;
 use ringside_engine::base::text::format_short_list;
@@ -58,6 +59,7 @@ fn describe(hazard: &Hazard) -> Concern {
             format!("{id} won’t start"),
             "Loki 4 doesn’t have the targets read, write and backend. Migrate to Monolithic or Distributed mode first.",
         )
+        .explained_on(Some(SitePage::LeavingSimpleScalable))
         .without_simulation(),
         Hazard::RoleGone(role) => {
             let (requests, pods) = match role {

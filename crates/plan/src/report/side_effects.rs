@@ -94,5 +94,6 @@ fn replaces_query_pods(comparison: &ClusterComparison) -> bool {
     comparison.restarts_pods()
         && comparison.transition.restarted_targets.iter().any(answers_queries)
         && comparison.simulation.as_ref().is_some_and(do_queries_work)
+        && comparison.transition.handover.lost_index_gateways.is_none()
         && service_gaps::find_gaps(comparison).is_empty()
 }

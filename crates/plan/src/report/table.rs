@@ -19,6 +19,7 @@ use serde::Serialize;
 
 use super::format::describe_share;
 use super::side_effects::{describe_client_retries, describe_gaps};
+use crate::comparison::LOAD_WARNING_FACTOR;
 use crate::comparison::{ClusterComparison, SimulatedUpgrade};
 use crate::deployment::{
     DeployedCluster, HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, REPLICATION_FACTOR_KEY, RolloutStrategy,
@@ -313,9 +314,6 @@ fn load_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
     let is_worse = busiest[1] > busiest[0] * LOAD_WARNING_FACTOR;
     vec![moved, PlanRow { now, after, is_worse, ..new_row("load", "Load on the busiest ingester", cause) }]
 }
-
-/// A load increase above this factor gets a warning. Random tokens alone cause differences of about 10 %.
-pub(crate) const LOAD_WARNING_FACTOR: f64 = 1.25;
 
 /// How long an ingester may hang before it is marked as UNHEALTHY, if that is shorter than two heartbeat
 /// periods. Returns `None` otherwise.

@@ -1,4 +1,4 @@
-//! What stands beside the table: the parts that no run has, the questions behind a row, and the official guides.
+//! What stands beside the table: the parts that no run has, the questions behind a row, and the guides.
 
 use ringside_change::event::Event;
 use ringside_change::outcome::{AssumedTime, LineOutcome, Outcome, Unsimulated, UntilRepaired};
@@ -6,27 +6,34 @@ use ringside_change::words::explain_repair;
 use ringside_cluster::facts::{InstallMethod, Minio, Mode};
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::omissions::describe_folders;
+use ringside_config::SitePage;
 use ringside_engine::base::text::join_sentences;
 use ringside_engine::internal::Lifetime;
 use ringside_engine::sim::StoreKind;
 
 pub(super) struct Guide {
     pub(super) reason: &'static str,
-    /// Each with its address.
-    pub(super) titles: &'static [(&'static str, &'static str)],
+    pub(super) link: GuideLink,
 }
 
-pub(super) const LEAVE_MINIO: Guide = Guide {
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum GuideLink {
+    /// A title, and its address in Grafana's documentation.
+    Official((&'static str, &'static str)),
+    Own(SitePage),
+}
+
+pub(super) const MINIO_MIGRATION: (&str, &str) = (
+    "Migrate to external object storage",
+    "https://grafana.com/docs/loki/latest/setup/upgrade/upgrade-to-community/#migrate-to-external-object-storage",
+);
+const LEAVE_MINIO: Guide = Guide {
     reason: "All stored logs depend on the chart’s MinIO, which is deprecated. Keep both stores until the old logs have expired, and check that you can still pull MinIO’s images.",
-    titles: &[(
-        "Migrate to external object storage",
-        "https://grafana.com/docs/loki/latest/setup/upgrade/upgrade-to-community/#migrate-to-external-object-storage",
-    )],
+    link: GuideLink::Official(MINIO_MIGRATION),
 };
 const LEAVE_SIMPLE_SCALABLE: Guide = Guide {
     reason: "Loki 4.0 drops simple scalable mode.",
-    titles: &[],
-    page: Some(SitePage::LeavingSimpleScalable),
+    link: GuideLink::Own(SitePage::LeavingSimpleScalable),
 };
 
 /// Leaves out the one that is recommended anyway.
@@ -38,7 +45,7 @@ pub(super) fn list_guides(shape: ClusterShape, recommended: Option<(&str, &str)>
     if shape.mode() == Mode::SimpleScalable {
         guides.push(LEAVE_SIMPLE_SCALABLE);
     }
-    guides.retain(|guide| Some(guide.titles[0]) != recommended);
+    guides.retain(|guide| !matches!(guide.link, GuideLink::Official(link) if Some(link) == recommended));
     guides
 }
 

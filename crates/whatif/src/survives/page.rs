@@ -15,13 +15,13 @@ use ringside_survival::runs;
 use ringside_survival::table::ROW_COUNT;
 use serde_json::{Map, Value, json};
 
-use super::notes::{Guide, list_guides, list_questions};
+use super::notes::{Guide, GuideLink, list_guides, list_questions};
 use super::remedy::Recommendation;
 use super::report::SurvivalReport;
 use super::table::QueryTable;
 use super::words::{explain, explain_absence};
 use crate::compare::comparison_query;
-use crate::notes::{RUNBOOKS_PAGE, describe_unflushed_time, render_replay_exception, text};
+use crate::notes::{describe_unflushed_time, render_replay_exception, text};
 use crate::run_view::cards::MAX_CARDS;
 use crate::run_view::render_now_and_after;
 use crate::survives::tour::Tour;
@@ -81,11 +81,10 @@ fn finish(query: &WhatIfQuery, table: QueryTable) -> Result<Value, WhatifError> 
     let report = SurvivalReport::finish(table);
     let mut share = json!(report.to_answer().share_snippets(query));
     let link = share["link"].as_str().unwrap_or_default();
-    let runbooks_address = format!("{SITE_PLACEHOLDER}{RUNBOOKS_PAGE}");
-    let markdown = report.write::<Markdown>(&runbooks_address, None).text;
+    let markdown = report.write::<Markdown>(SITE_PLACEHOLDER, None).text;
     share["markdown"] = format!("{markdown}\n[Open this table in Ringside]({link})\n").into();
     let mut table = report.table_to_json();
-    table["markdown"] = report.write_table::<Markdown>(&runbooks_address).text.into();
+    table["markdown"] = report.write_table::<Markdown>(SITE_PLACEHOLDER).text.into();
     let guides = render_guides(report.table.given().shape, report.recommended_guide());
     let first_fix = report.recommendation.iter().flatten().find_map(render_first_fix).unwrap_or_default();
     let tour = render_tour(&report.table, report.tour().as_ref());
@@ -159,8 +158,14 @@ fn render_guides(shape: ClusterShape, recommended: Option<(&str, &str)>) -> Mark
                 @for (name, title) in questions { " " a href={ (name) ".html" } { (title) } }
             }
         }
-        @for Guide { reason, titles } in list_guides(shape, recommended) {
-            p { (reason) @for (title, address) in titles { " " a href=(address) rel="noreferrer" { (title) } } }
+        @for Guide { reason, link } in list_guides(shape, recommended) {
+            p {
+                (reason) " "
+                @match link {
+                    GuideLink::Official((title, address)) => a href=(address) rel="noreferrer" { (title) },
+                    GuideLink::Own(page) => a href={ "../" (page.address()) } { (page.title()) },
+                }
+            }
         }
     }
 }

@@ -12,12 +12,12 @@ use ringside_engine::sim::SimulationError;
 use ringside_survival::table::{Outcomes, ROW_COUNT};
 use serde_json::{Value, json};
 
-use super::notes::{Guide, describe_beside_row, describe_conditions, list_guides};
+use super::notes::{Guide, GuideLink, describe_beside_row, describe_conditions, list_guides};
 use super::remedy::Recommendation;
 use super::table::QueryTable;
 use crate::cluster::open::{OpenQuestion, Outcome, ask, describe_choice};
 use crate::cluster::strip::describe_facts;
-use crate::notes::{SERVED_RUNBOOKS_PAGE, describe_replay_exception};
+use crate::notes::{RUNBOOKS_PAGE, SITE_IN_WORDS, describe_replay_exception};
 use crate::questions::store_outage::FAILURE_TIME_METRICS;
 use crate::survives::tour::Tour;
 use crate::{ChartUnit, DataPoint, Estimate, WhatIfAnswer, WhatIfQuery};
@@ -113,16 +113,19 @@ impl QueryTable {
         Event::of_table(shape)[row] == Event::GatewayLoss && !Event::GatewayLoss.is_possible(shape)
     }
 
-    /// What the table assumes. `runbooks_address` leads to the exceptions.
-    fn describe_method(&self, runbooks_address: &str) -> String {
+    /// What the table assumes. `site` comes before the address of each page that it names.
+    fn describe_method(&self, site: &str) -> String {
         let shape = self.given().shape;
         let times = format!(
             "Assumes {} s to flush, {} s to replay the WAL, and clients that retry like Alloy or Promtail. \
-             Other clients give up sooner: see {runbooks_address}#which-clients-retry.",
+             Other clients give up sooner: see {site}{RUNBOOKS_PAGE}#which-clients-retry.",
             shape.flush_secs, shape.replay_secs
         );
-        let exception =
-            if self.rests_on_replay() { describe_replay_exception(runbooks_address) } else { String::new() };
+        let exception = if self.rests_on_replay() {
+            describe_replay_exception(&format!("{site}{RUNBOOKS_PAGE}"))
+        } else {
+            String::new()
+        };
         join_sentences([&*times, &*self.describe_limits(), &*exception])
     }
 
@@ -219,7 +222,7 @@ impl SurvivalReport {
         WhatIfAnswer {
             headline,
             detail,
-            method: table.describe_method(SERVED_RUNBOOKS_PAGE),
+            method: table.describe_method(SITE_IN_WORDS),
             axis: "event",
             axis_words: "event",
             points: points.collect(),
@@ -232,11 +235,11 @@ impl SurvivalReport {
     }
 
     pub fn to_markdown(&self) -> String {
-        self.write::<Markdown>(SERVED_RUNBOOKS_PAGE, None).text
+        self.write::<Markdown>(SITE_IN_WORDS, None).text
     }
 
     /// The headline, the table and its notes.
-    pub(super) fn write_table<W: DocumentWriter>(&self, runbooks_address: &str) -> W {
+    pub(super) fn write_table<W: DocumentWriter>(&self, site: &str) -> W {
         let WhatIfAnswer { headline, detail, .. } = self.to_answer();
         let mut document = W::default();
         document.add_lead(BlockRole::Plain, Style::Strong, &headline, &detail);
@@ -261,7 +264,7 @@ impl SurvivalReport {
                 );
             }
         }
-        document.add_paragraph(&self.table.describe_method(runbooks_address));
+        document.add_paragraph(&self.table.describe_method(site));
         document
     }
 
@@ -279,13 +282,18 @@ impl SurvivalReport {
     }
 
     /// `flags` are those with which the command line got this cluster, so that the next command can have them too.
-    pub(super) fn write<W: DocumentWriter>(&self, runbooks_address: &str, flags: Option<&str>) -> W {
-        let mut document: W = self.write_table(runbooks_address);
+    pub(super) fn write<W: DocumentWriter>(&self, site: &str, flags: Option<&str>) -> W {
+        let mut document: W = self.write_table(site);
         if !self.table.is_complete() {
             return document;
         }
-        for Guide { reason, titles } in list_guides(self.table.given().shape, self.recommended_guide()) {
-            document.add_links(&format!("{reason} See "), titles);
+        for Guide { reason, link } in list_guides(self.table.given().shape, self.recommended_guide()) {
+            match link {
+                GuideLink::Official(link) => document.add_links(&format!("{reason} See "), &[link]),
+                GuideLink::Own(page) => {
+                    document.add_paragraph(&format!("{reason} For the steps, see {site}{}.", page.address()));
+                }
+            }
         }
         match &self.recommendation {
             Ok(Some(best)) => {

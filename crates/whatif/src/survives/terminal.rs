@@ -12,7 +12,7 @@ use super::report::SurvivalReport;
 use super::table::QueryTable;
 use crate::WhatIfAnswer;
 use crate::cluster::strip::name_value;
-use crate::notes::SERVED_RUNBOOKS_PAGE;
+use crate::notes::SITE_IN_WORDS;
 
 const FIRST: &str = "First: ";
 
@@ -87,12 +87,12 @@ impl QueryTable {
 impl SurvivalReport {
     /// The table without its recommendation, for the reader's own docs.
     pub fn table_to_document(&self) -> Document {
-        self.write_table(SERVED_RUNBOOKS_PAGE)
+        self.write_table(SITE_IN_WORDS)
     }
 
     /// `flags` are those with which the command line got this cluster, if it has files.
     pub fn to_document(&self, flags: Option<&str>) -> Document {
-        self.write(SERVED_RUNBOOKS_PAGE, flags)
+        self.write(SITE_IN_WORDS, flags)
     }
 
     /// The headline, the table and its conditions. `source` says where the cluster is from.

@@ -15,7 +15,7 @@ use super::table::QueryTable;
 use crate::cluster::examples::EXAMPLES;
 use crate::cluster::reading::ClusterReading;
 use crate::compare::comparison_route;
-use crate::notes::{RUNBOOKS_PAGE, SERVED_RUNBOOKS_PAGE};
+use crate::notes::SITE_IN_WORDS;
 use crate::run_view::RunView;
 use crate::run_view::cards::render_linked_cards;
 use crate::{SITE_PLACEHOLDER, WhatIfQuery, respond};
@@ -311,8 +311,7 @@ fn the_page_gets_the_table_of_the_command_line_one_row_at_a_time() {
         assert_eq!(step["rows"].as_array().map(Vec::len), count);
     }
 
-    let expected =
-        REPORTS[0].to_markdown().replace(SERVED_RUNBOOKS_PAGE, &format!("{SITE_PLACEHOLDER}{RUNBOOKS_PAGE}"));
+    let expected = REPORTS[0].to_markdown().replace(SITE_IN_WORDS, SITE_PLACEHOLDER);
     assert!(step["share"]["markdown"].as_str().unwrap().starts_with(&expected));
 }
 

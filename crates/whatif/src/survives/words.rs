@@ -15,7 +15,7 @@ use ringside_engine::internal::Repair;
 use ringside_survival::remedy::Remedy;
 
 use super::charts::AT_WORST;
-use super::notes::{LEAVE_MINIO, describe_conditions};
+use super::notes::{MINIO_MIGRATION, describe_conditions};
 use super::remedy::Recommendation;
 use super::table::QueryTable;
 use crate::cluster::open::describe_choice;
@@ -348,7 +348,7 @@ impl Recommendation {
 
     /// The title and the address of Loki's own guide, if that takes the place of steps.
     pub(crate) fn guide(&self) -> Option<(&'static str, &'static str)> {
-        (self.remedy == Remedy::LeaveMinio).then_some(LEAVE_MINIO.titles[0])
+        (self.remedy == Remedy::LeaveMinio).then_some(MINIO_MIGRATION)
     }
 
     /// Names each cell that gets worse.

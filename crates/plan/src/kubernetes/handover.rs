@@ -1,0 +1,79 @@
+//! `Handover`: what can go wrong when new workloads take over from old ones, as in a change of the deployment mode.
+
+use std::collections::BTreeSet;
+
+use ringside_config::manifests::installation::{Installation, proxies};
+use ringside_config::manifests::object::ObjectId;
+use ringside_config::manifests::workload::{Workload, has_frontend};
+use ringside_engine::sim::Target;
+
+const INDEX_GATEWAY_FLAG: &str = "tsdb.shipper.index-gateway-client.server-address";
+const INDEX_GATEWAY_KEY: &str = "storage_config.tsdb_shipper.index_gateway_client.server_address";
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Handover {
+    /// New ingesters whose WAL goes with their pod, although the old ingesters keep theirs on a volume.
+    pub(crate) without_volume: Option<ObjectId>,
+    /// New ingesters, and a Secret that only the old ingesters get.
+    pub(crate) without_secret: Option<(ObjectId, ObjectId)>,
+    /// A proxy, and the Service that it moves to, all of whose pods the same upgrade creates.
+    pub(crate) early_route: Option<(ObjectId, ObjectId)>,
+    /// A Service of index gateways that loses its pods before the queriers that use it have restarted.
+    pub(crate) lost_index_gateways: Option<ObjectId>,
+}
+
+impl Handover {
+    pub(super) fn between(old: &Installation, new: &Installation) -> Self {
+        let added = || new.ingesters().filter(|set| !has_pods(old, &set.id));
+        let had_volume = old.ingesters().any(|set| old.wal_volume(set).is_some());
+        let secrets: BTreeSet<_> =
+            old.ingesters().flat_map(|set| &set.references).filter(|id| id.kind == "Secret").collect();
+        let find_missing_secret = |set: &Workload| {
+            let secret = secrets.iter().find(|id| !set.references.contains(id))?;
+            Some((set.id.clone(), (*secret).clone()))
+        };
+
+        Self {
+            without_volume: added()
+                .find(|set| had_volume && new.wal_volume(set).is_none())
+                .map(|set| set.id.clone()),
+            without_secret: added().find_map(find_missing_secret),
+            early_route: find_early_route(old, new),
+            lost_index_gateways: find_lost_index_gateways(old, new),
+        }
+    }
+}
+
+fn has_pods(installation: &Installation, id: &ObjectId) -> bool {
+    installation.workloads.get(id).is_some_and(|workload| workload.pod_count() > 0)
+}
+
+fn find_early_route(old: &Installation, new: &Installation) -> Option<(ObjectId, ObjectId)> {
+    let proxy = proxies(new).into_iter().find(|proxy| has_pods(old, &proxy.id))?;
+    let old_routes = old.names_mentioned_by(proxies(old).into_iter());
+    let new_routes = new.names_mentioned_by([proxy].into_iter());
+
+    let takes_requests =
+        |id| new.workloads[id].runs(|target| target.has_distributor() || has_frontend(target));
+    let (service, _) = new.services.iter().find(|(id, service)| {
+        new_routes.contains(&id.name)
+            && !old_routes.contains(&id.name)
+            && service.backends.iter().any(takes_requests)
+            && !service.backends.iter().any(|backend| has_pods(old, backend))
+    })?;
+    Some((proxy.id.clone(), service.clone()))
+}
+
+fn find_lost_index_gateways(old: &Installation, new: &Installation) -> Option<ObjectId> {
+    let mut lasting_queriers = old.running(Target::has_querier).filter(|pods| has_pods(new, &pods.id));
+    lasting_queriers.find_map(|pods| {
+        let address = pods.flag(INDEX_GATEWAY_FLAG).or(old.config_at(INDEX_GATEWAY_KEY).text())?;
+        // Such as `dns+loki-backend-headless.loki.svc.cluster.local:9095`.
+        let name = address.rsplit(['+', '/']).next()?.split(['.', ':']).next()?;
+        let id = pods.id.sibling("Service", name);
+
+        let has_backends =
+            |side: &Installation| side.services.get(&id).is_some_and(|it| !it.backends.is_empty());
+        (has_backends(old) && !has_backends(new)).then_some(id)
+    })
+}
