@@ -13,6 +13,7 @@ mod layout;
 mod live;
 pub mod logs;
 mod losses;
+mod own_names;
 mod ring;
 pub mod runner;
 mod session;

@@ -316,7 +316,7 @@ impl ClusterSession {
             layout_choice: RwSignal::new(None),
             tab_choice: RwSignal::new(None),
             platform,
-            own_names: RwSignal::default(),
+            own_names: RwSignal::new(crate::own_names::recall()),
             ring: StoredValue::new_local(None),
             ring_version: RwSignal::new(0),
             focus: RwSignal::default(),

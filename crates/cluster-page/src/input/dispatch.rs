@@ -201,6 +201,7 @@ impl ClusterSession {
         self.saved_pages.set(SavedPages::default());
         self.platform.set(None);
         self.own_names.write().clear();
+        crate::own_names::forget();
         self.input_error.set(None);
     }
 

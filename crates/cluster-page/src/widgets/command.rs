@@ -152,6 +152,7 @@ fn name_box(name: Name, is_first: bool, own_names: RwSignal<BTreeMap<String, Str
         if plain != typed {
             field.set_text_content(Some(&plain));
         }
+        crate::own_names::remember(key, &plain);
         own_names.write().insert(key.to_owned(), plain);
     };
     let refill = move |event: FocusEvent| {
