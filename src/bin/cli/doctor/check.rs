@@ -46,7 +46,7 @@ pub(crate) struct CheckCommand {
     /// Write what was read to a .tar.gz, with secrets masked. `ringside check` and the My cluster page can open that file
     #[arg(long, value_name = "FILE")]
     save: Option<PathBuf>,
-    /// The time limit for each request. All requests together may take 6 times as long
+    /// The time limit for each request. One reading of the cluster may take 6 times as long
     #[arg(long, value_name = "DURATION", default_value = "5s", value_parser = parse_timeout)]
     timeout: Duration,
     #[command(flatten)]
