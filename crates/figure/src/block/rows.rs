@@ -10,7 +10,7 @@ use ringside_change::release::to_cluster;
 use ringside_cluster::facts::Machines;
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Repair, gateway_name};
+use ringside_engine::internal::{GATEWAY_REPLACEMENT_TIME, Repair, gateway_name};
 use ringside_engine::sim::{GoDuration, Options, PodGroup};
 
 use super::described::read_cluster;
@@ -124,8 +124,11 @@ impl Subject {
             Event::ObjectStoreOutage => {
                 ("do: stop the object store\n".to_owned(), 60, "do: start the object store\n".to_owned())
             }
+            // No pod of Loki has to start, so the story can end soon after the new gateway is up.
             Event::GatewayLoss => {
-                (format!("do: lose {}\n", gateway_name(0)), LONG_FAULT_SECS + 30, String::new())
+                let fault = format!("do: lose {}\n", gateway_name(0));
+                let fault_secs = (GATEWAY_REPLACEMENT_TIME.as_secs() + 10).next_multiple_of(30);
+                return RowScript { fault, fault_secs, repair: String::new(), recovery_secs: 0 };
             }
             Event::RingStoreOutage { .. } => {
                 ("do: stop the store\n".to_owned(), own_secs, "do: start the store\n".to_owned())

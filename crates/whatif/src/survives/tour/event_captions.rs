@@ -365,7 +365,7 @@ impl EventWords {
             ),
             LineOutcome::UnflushedLost => "The lines that hadn’t been flushed are lost for good.".into(),
             LineOutcome::Dropped if !self.shape.has_unread_values => {
-                "No accepted line is lost, but clients may have dropped some while they waited.".into()
+                "No accepted line is lost, but clients dropped some while they waited.".into()
             }
             _ => match self.failures() {
                 Some((requests, worst)) if worst.until.is_none() => {
