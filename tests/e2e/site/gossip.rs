@@ -22,7 +22,7 @@ fn press_on(page: &Page, selector: &str, key: &str) {
 fn every_figure_of_the_essay_works_by_keyboard() {
     let site = Site::start();
     let page = Page::open(&format!("{}{ESSAY}", site.address), Screen::DESKTOP);
-    press_on(&page, "#the-first-pod summary", "Enter");
+    press_on(&page, "#the-first-pod details:not(.explainer *) > summary", "Enter");
     wait_until_figures_run(&page);
     for (step, control, key, caption) in [
         ("#two-lists", "button[value=older]", "Enter", "keeps its own row"),

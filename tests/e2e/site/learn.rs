@@ -8,10 +8,8 @@ use super::accessibility::assert_no_violation;
 use crate::page::{Page, Screen};
 use crate::server::{Site, fetch_text, serve_as_static_host};
 
-/// Counts the words of a page's text, without the labels inside its pictures.
-const VISIBLE_WORDS: &str = "const count = (text) => text.split(/\\s+/).filter((word) => /\\w/.test(word)).length;
-    const pictures = [...document.querySelectorAll('main .explainer-picture')];
-    return count(document.querySelector('main').innerText) - count(pictures.map((it) => it.innerText).join(' '))";
+const VISIBLE_WORDS: &str =
+    "return document.querySelector('main').innerText.split(/\\s+/).filter((word) => /\\w/.test(word)).length";
 
 fn open_lesson(address: &str, lesson: &str, screen: Screen) -> Page {
     Page::open(&format!("{address}learn/{lesson}.html"), screen)

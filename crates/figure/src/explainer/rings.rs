@@ -252,7 +252,22 @@ pub(super) fn tracks(settings: &Settings, width: f64) -> Explanation {
     let names = replica_names(&diagram.trace());
 
     let layout = diagram.paint();
+    diagram.size.height += paint_track_key(diagram.size, &mut diagram.scene);
     diagram.explanation(layout, format!("At the pin, the tracks of {names} are in full colour."))
+}
+
+/// Explains the two shades of a track, below a diagram of that size. Returns the height that this takes.
+fn paint_track_key(size: Size, scene: &mut Scene) -> f64 {
+    let (left, y) = (size.width / 2.0 - 130.0, size.height + 14.0);
+    for (x, opacity, text) in [(left, 1.0, "keeps a copy"), (left + 130.0, 0.4, "keeps no copy")] {
+        scene.add_layer(Role::owner(0), Style::Fill).with_opacity(opacity).rect(
+            Point::new(x, y - 4.0),
+            24.0,
+            8.0,
+        );
+        scene.add_text(Point::new(x + 30.0, y), Role::Ink, Anchor::Start, text).size = 13.0;
+    }
+    26.0
 }
 
 /// Marks where the range of hashes ends and begins again.

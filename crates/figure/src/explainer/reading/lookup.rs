@@ -35,7 +35,7 @@ pub(in crate::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, S
     let mut picture = Picture::new(width);
     picture.add(Label::strong(width / 2.0, 14.0, "1. Which stream has both labels?"));
     draw_grid(&mut picture, stream);
-    let question = Label::strong(width / 2.0, GRID_BOTTOM + 42.0, "2. Which of its chunks are in the range?");
+    let question = Label::strong(width / 2.0, GRID_BOTTOM + 42.0, "2. Which chunks cover 12:00 to 14:00?");
     picture.add(question.size(picture.pick(13.0, 14.0)));
 
     let card_width = ((width - 12.0) / 2.0).min(300.0);

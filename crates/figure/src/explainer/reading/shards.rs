@@ -3,7 +3,6 @@
 //! Models loki pkg/querier/queryrange/shard_resolver.go and pkg/storage/stores/shipper/indexshipper/tsdb/sharding.
 
 use ringside_draw::palette::Role;
-use ringside_draw::text_width::text_width;
 use ringside_engine::base::text::format_count;
 
 use super::day::DAY;
@@ -105,12 +104,11 @@ impl Shelf {
         }
         if index == IndexType::Tsdb && count < 8 {
             let (x, y) = (self.left + count as f64 * pitch + 6.0, self.floor - self.jar_height + 5.0);
-            picture.add(Label::new(x, y, "← holds 600 MB").left_aligned());
+            picture.add(Label::new(x, y, "← TSDB’s limit: 600 MB").left_aligned());
         }
 
         let y = self.floor + 22.0;
-        picture.add(Label::strong(self.left, y, name).left_aligned().size(15.0));
-        picture.add(Label::new(self.left + text_width(name, 15.0, true) + 8.0, y, rule).left_aligned());
+        picture.add(Label::strong(self.left, y, format!("{name}: {rule}")).left_aligned());
 
         let noun = if count == 1 { "subquery" } else { "subqueries" };
         let text = format!("{count} {noun} of {}", format_megabytes(shard_mb));

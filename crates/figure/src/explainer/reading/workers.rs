@@ -59,7 +59,7 @@ pub(in crate::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, S
     let mut picture = Picture::new(width);
     let rounds = deal.round_count();
     let terms = [
-        Term::new("", &deal.subqueries.len(), "subqueries"),
+        Term::new("", &deal.subqueries.len(), "splits"),
         Term::new("÷", &deal.worker_count(), "workers"),
         Term::new("→", &rounds, if rounds == 1 { "round" } else { "rounds" }),
     ];
@@ -147,12 +147,12 @@ impl LanePainter<'_> {
             13.0,
             example,
         );
-        self.add_name(picture, y + 11.0, "subquery");
+        self.add_name(picture, y + 11.0, "one split");
 
         let unread_mb = example.downloaded_mb().round() - example.read_mb.round();
-        let left = picture.width / 2.0 - 138.0;
+        let left = picture.width / 2.0 - 140.0;
         for (x, opacity, megabytes, verb) in
-            [(left, 1.0, example.read_mb, "read"), (left + 108.0, PALE, unread_mb, "only downloaded")]
+            [(left, 1.0, example.read_mb, "read"), (left + 100.0, PALE, unread_mb, "more is downloaded")]
         {
             picture.add(Block::new(x, y + 22.0, 12.0, 12.0, READ).faded(opacity));
             let text = format!("{} {verb}", format_megabytes(megabytes));
