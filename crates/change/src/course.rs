@@ -19,6 +19,8 @@ use super::outcome::{
 const KINDS: [RequestKind; 2] = [RequestKind::Pushes, RequestKind::Queries];
 /// The last queries before a repair succeed in a later try, so their failures end up to this much earlier.
 const MAX_RETRY_TIME: Duration = Duration::from_secs(15);
+/// Within this time, gossip tells all distributors that an ingester has left.
+const HANDOVER_TIME: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Moment {
@@ -31,7 +33,7 @@ pub struct Moment {
     /// If the level of queries is that of their first tries, for how long the query frontend tries again.
     pub retry_time: Duration,
     /// Pushes that fail for no longer than this only arrived before the news that their one ingester has left.
-    pub handover_time: Duration,
+    handover_time: Duration,
 }
 
 /// Each moment holds until the next.
@@ -44,6 +46,10 @@ impl Moment {
         let awaits = simulation.awaited_repair();
         let mut moment =
             Self { lines, awaits, unsimulated: Unsimulated::list(simulation).next(), ..Self::default() };
+        // Whether a run sends a push in that instant is chance, which mustn't decide its outcome.
+        if simulation.is_rollout_in_progress() && simulation.world.options.replication_factor == 1 {
+            moment.handover_time = HANDOVER_TIME;
+        }
         if lines.is_flush_cut_short {
             moment.rests_on = Some(AssumedTime::Flush);
         } else if awaits == Some(Repair::FixProbe) && has_time_without_replay(simulation) {

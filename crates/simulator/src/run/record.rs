@@ -168,10 +168,6 @@ impl RunRecord {
         if status.of(ClientRequest::Query).lacks_ingesters() && !is_rolling(simulation) {
             moment.retry_time = retry_window(run_settings(simulation).query_tries);
         }
-        // The table counts these pushes as retried, whether or not its run happens to send one in that moment.
-        if is_rolling(simulation) && simulation.world.options.replication_factor == 1 {
-            moment.handover_time = Duration::from_secs(2);
-        }
         moment
     }
 
