@@ -49,6 +49,8 @@ fn has_pods(installation: &Installation, id: &ObjectId) -> bool {
 }
 
 fn find_early_route(old: &Installation, new: &Installation) -> Option<(ObjectId, ObjectId)> {
+    // If the old pods go in the same upgrade, keeping the old route wouldn't help.
+    old.running(Target::has_distributor).find(|pods| has_pods(new, &pods.id))?;
     let proxy = proxies(new).into_iter().find(|proxy| has_pods(old, &proxy.id))?;
     let old_routes = old.names_mentioned_by(proxies(old).into_iter());
     let new_routes = new.names_mentioned_by([proxy].into_iter());
@@ -65,7 +67,9 @@ fn find_early_route(old: &Installation, new: &Installation) -> Option<(ObjectId,
 }
 
 fn find_lost_index_gateways(old: &Installation, new: &Installation) -> Option<ObjectId> {
-    let mut lasting_queriers = old.running(Target::has_querier).filter(|pods| has_pods(new, &pods.id));
+    // A single binary also writes the index, so it reads the index itself, whatever address it is given.
+    let queriers = old.running(|target| target.has_querier() && !target.has_ingester());
+    let mut lasting_queriers = queriers.filter(|pods| has_pods(new, &pods.id));
     lasting_queriers.find_map(|pods| {
         let address = pods.flag(INDEX_GATEWAY_FLAG).or(old.config_at(INDEX_GATEWAY_KEY).text())?;
         // Such as `dns+loki-backend-headless.loki.svc.cluster.local:9095`.
