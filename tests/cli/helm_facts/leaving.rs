@@ -82,6 +82,13 @@ fn read_stage(name: &str) -> String {
 }
 
 #[test]
+fn the_guide_shows_each_stage_exactly_as_its_file_has_it() {
+    for stage in TO_SINGLE_BINARIES.iter().chain(&TO_DISTRIBUTED).filter(|stage| **stage != "now") {
+        assert!(GUIDE.contains(&format!("```yaml\n{}```\n", read_stage(stage))), "{stage}");
+    }
+}
+
+#[test]
 #[ignore = "skipped: it needs Helm, which `make test-helm` installs"]
 fn no_stage_fails_the_plan_and_the_guide_explains_each_warning() {
     let Some(planner) = Planner::new("stages") else { return };
@@ -156,6 +163,11 @@ fn loki_4_fails_the_plan_until_the_mode_and_the_charts_shipper_are_gone() {
 
         for arguments in [&[][..], &["--chart", planner.chart.to_str().unwrap()]] {
             let Answer { status, mut findings, .. } = planner.plan(arguments);
+            // Values name the mode, and manifests only have its targets.
+            findings
+                .iter_mut()
+                .filter(|key| *key == "target-removed")
+                .for_each(|key| *key = "SCALABLE-GONE".into());
             findings.sort();
             assert_eq!(findings, expected, "{arguments:?}");
             assert_eq!(status, i32::from(!expected.is_empty()), "{arguments:?}");

@@ -36,7 +36,7 @@ use super::report::format::describe_failing_requests;
 use super::report::table::{self, describe_loss};
 
 pub(super) const OPERATOR_CRDS_KEY: &str = "operator-crds";
-const REMOVAL_RULES: [&str; 3] = ["INDEX-REMOVED", "KEY-REMOVED", "SCALABLE-GONE"];
+const REMOVAL_KEYS: [&str; 4] = ["INDEX-REMOVED", "KEY-REMOVED", "SCALABLE-GONE", "target-removed"];
 
 pub(super) fn find_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
     let mut concerns = estimate_concerns(comparison);
@@ -61,8 +61,8 @@ fn estimate_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
     let mut found = blocking_findings(comparison);
     if let Some(first) = found.iter().position(|concern| !comparison.gate.accepts(concern.key)) {
         // What a new version of Loki removes takes a while to replace, so the user needs to know all of it at once.
-        let removals = found.split_off(first + 1).into_iter().filter(|it| REMOVAL_RULES.contains(&it.key));
-        found.extend(removals);
+        let others = found.split_off(first + 1).into_iter().chain(kubernetes_hazards(comparison));
+        found.extend(others.filter(|concern| REMOVAL_KEYS.contains(&concern.key)));
         return found;
     }
     found.extend(minio_removed(comparison));
