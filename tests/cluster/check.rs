@@ -129,8 +129,8 @@ fn an_archive_has_the_services_for_http_and_notes_a_selector() {
     }
     let pods = ["loki-0", "loki-1", "loki-2"];
     let services = json!([
-        { "is_headless": false, "publishes_unready": true, "pods": pods },
-        { "is_headless": true, "publishes_unready": false, "pods": pods },
+        { "is_headless": false, "publishes_unready": true, "pods": pods, "is_behind_gateway": [false, false] },
+        { "is_headless": true, "publishes_unready": false, "pods": pods, "is_behind_gateway": [false, false] },
     ]);
     for (flags, is_partial) in [("", false), (" -l app.kubernetes.io/name=loki", true)] {
         let name = format!("services-{is_partial}.tar.gz");
