@@ -3,14 +3,9 @@
 import { all, one } from "./dom.js";
 import { startExplainer } from "./explainer.js";
 import { addEmbedLinks, figures } from "./figure-links.js";
-import { addFields } from "./own-names.js";
 import { predict } from "./predict.js";
 import "./anchors.js";
 import "./progress.js";
-
-const EXAMPLE_NAMES = /((?<=-n |namespaces\/)loki\b|loki-write-0|OTHER_POD_IP)/;
-const MEANINGS = { loki: { name: "NAMESPACE" }, "loki-write-0": { name: "POD" }, OTHER_POD_IP: { name: "OTHER_POD_IP", label: "Another pod’s IP address" } };
-for (const code of all(document, "code.language-sh", HTMLElement)) addFields(code, EXAMPLE_NAMES, MEANINGS);
 
 // In a frame, `?figure=modulo` leaves only the figure with that name.
 const wanted = new URLSearchParams(location.search).get("figure");

@@ -36,6 +36,10 @@ impl Lesson {
             }
         };
         let mut assets = vec!["ringside.js", "lesson.js", "copy.js"];
+        if main_html.0.contains("class=\"language-sh") {
+            // `copy.js` rewrites a command that has the site's address, so the fields are added afterwards.
+            assets.push("lesson-commands.js");
+        }
         if main_html.0.contains("class=\"story") {
             assets.push("story.css");
         }
