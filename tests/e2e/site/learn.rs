@@ -93,6 +93,11 @@ fn the_figures_about_limits_follow_their_controls_and_answer_a_guess() {
     page.click("#streams .predict label:last-of-type");
     page.click("#streams .predict button");
     page.wait_for_text("#streams .predict [role=status]", "You were right.");
+    // The answer scrolls the figure into view smoothly, and a click during that scroll would miss its control.
+    let has_arrived = "const previous = window.previousScrollY; window.previousScrollY = scrollY;
+        const { top, bottom } = document.querySelector('#streams .explainer-picture').getBoundingClientRect();
+        return previous === scrollY && top > -1 && bottom < innerHeight + 1";
+    page.wait_until("the figure is in view", |page| page.eval(has_arrived, &[]) == true);
 
     page.click("#metadata [value=moved]");
     page.wait_for_text("#metadata figcaption", "still hold every place");
