@@ -43,6 +43,13 @@ pub(super) const fn name_requests(pushes: bool, queries: bool) -> &'static str {
     }
 }
 
+pub(super) fn plural_noun(shape: ClusterShape) -> String {
+    match pod_noun(shape) {
+        "process" => "processes".to_owned(),
+        noun => format!("{noun}s"),
+    }
+}
+
 /// Whether the picture shows queries that fail, but the pods are back so soon that Loki's own retries succeed.
 pub(super) fn queries_fail_briefly((event, outcome): (Event, Outcome)) -> bool {
     event == Event::Crash { pods: 2 }
@@ -90,7 +97,9 @@ impl EventWords {
         let ending = match (self.event, self.outcome.awaits) {
             (Event::Upgrade | Event::Drain, None) => format!("The {noun} is over."),
             (Event::Upgrade | Event::Drain, Some(_)) => format!("The {noun} is stuck."),
-            (Event::Crash { pods }, None) if pods > 1 => format!("Both {} have restarted.", self.plural()),
+            (Event::Crash { pods }, None) if pods > 1 => {
+                format!("Both {} have restarted.", plural_noun(self.shape))
+            }
             (Event::Crash { .. }, None) => format!("The {} has restarted.", pod_noun(self.shape)),
             (Event::Hang { .. }, _) => format!("The {} responds again.", pod_noun(self.shape)),
             _ => repair.to_owned(),
@@ -176,18 +185,11 @@ impl EventWords {
         join_sentences([&*format!("{}, {outcome}.", self.title()), queries])
     }
 
-    fn plural(&self) -> String {
-        match pod_noun(self.shape) {
-            "process" => "processes".to_owned(),
-            noun => format!("{noun}s"),
-        }
-    }
-
     fn count_pods(&self, count: usize) -> String {
         if count == 1 {
             count_pods(self.shape, 1)
         } else {
-            format!("{} {}", spell_number(count), self.plural())
+            format!("{} {}", spell_number(count), plural_noun(self.shape))
         }
     }
 
@@ -218,7 +220,10 @@ impl EventWords {
                 "The chart replaces one ingester in every zone at once.".to_owned()
             }
             _ if is_rolled_out && is_calm && !shape.is_zone_aware => {
-                format!("The {} restart one at a time, and the other {others} are enough.", self.plural())
+                format!(
+                    "The {} restart one at a time, and the other {others} are enough.",
+                    plural_noun(self.shape)
+                )
             }
             Event::Crash { pods: 1 } if is_calm => {
                 let (zones, risk) = if shape.is_zone_aware {
@@ -245,7 +250,7 @@ impl EventWords {
             {
                 format!(
                     "Too few {} are left, until both have restarted and recovered their lines.",
-                    self.plural()
+                    plural_noun(self.shape)
                 )
             }
             Event::NodeLoss if outcome.lines == LineOutcome::AllLost && is_alone => {

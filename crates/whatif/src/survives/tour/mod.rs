@@ -12,7 +12,7 @@ use change_captions::Gain;
 use event_captions::EventWords;
 use ringside_change::event::Event;
 use ringside_change::outcome::Outcome;
-use ringside_cluster::facts::ClusterFacts;
+use ringside_cluster::facts::{ClusterFacts, Minio};
 use ringside_engine::base::query;
 use ringside_figure::block::FigureBlock;
 use ringside_figure::block::described::{write_lines, write_reset};
@@ -26,6 +26,8 @@ const PLAYER: &str = "../present/index.html";
 const TITLE: &str = "A tour of your cluster";
 /// The rows that a tour shows before the worst one: the upgrade, a crash, and the loss of more than one pod.
 const EVERYDAY_ROWS: [usize; 3] = [0, 1, 3];
+/// With MinIO, a lost node comes second. No run shows that MinIO is lost, so only that step's caption can warn of it.
+const EVERYDAY_ROWS_WITH_MINIO: [usize; 3] = [0, 2, 1];
 const EVERYDAY_STEP_COUNT: usize = 2;
 
 /// A block, and what its steps are about.
@@ -94,7 +96,9 @@ impl Tour {
         let worst = find_worst_row(table.given().shape, &outcomes)?;
 
         let mut tour = Self::begin(TITLE, &stage, &table.write_opening(variant), "");
-        let everyday = EVERYDAY_ROWS.into_iter().filter_map(|row| Some((events[row], outcomes[row]?)));
+        let rows =
+            if stage.subject.shape.minio == Minio::Off { EVERYDAY_ROWS } else { EVERYDAY_ROWS_WITH_MINIO };
+        let everyday = rows.into_iter().filter_map(|row| Some((events[row], outcomes[row]?)));
         for row in everyday.filter(|row| *row != worst).take(EVERYDAY_STEP_COUNT) {
             let words = stage.words(row);
             tour.add_onset(&stage, row, &words.describe_onset(), &words.button());

@@ -1,10 +1,11 @@
 //! The first caption of a tour: where the log lines go, and what the tour takes for granted.
 
 use ringside_change::words::pod_noun;
-use ringside_cluster::facts::{LeftoverKind, Minio, Storage};
+use ringside_cluster::facts::{LeftoverKind, Machines, Minio, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::{format_list, join_sentences, spell_number};
 
+use super::event_captions::plural_noun;
 use crate::cluster::open::{describe_choice, name_setting};
 use crate::cluster::ring_state::NOT_ACTIVE;
 use crate::survives::table::QueryTable;
@@ -35,6 +36,7 @@ impl QueryTable {
                 name_ingesters(shape),
                 name_storage(shape)
             ),
+            &describe_shared_machine(shape),
             &describe_gateways(shape),
             &self.describe_open_settings(variant),
             leftover,
@@ -66,8 +68,7 @@ impl QueryTable {
 }
 
 fn name_ingesters(shape: ClusterShape) -> String {
-    let (noun, copies) = (pod_noun(shape), shape.replica_count());
-    let plural = if noun == "process" { "processes".to_owned() } else { format!("{noun}s") };
+    let (noun, plural, copies) = (pod_noun(shape), plural_noun(shape), shape.replica_count());
     let zones = match copies {
         _ if !shape.is_zone_aware || copies == 1 => "",
         _ if copies == shape.zones => ", one in each zone",
@@ -90,6 +91,14 @@ fn name_storage(shape: ClusterShape) -> String {
         (_, 1) => format!("that {}’s disk", pod_noun(shape)),
         _ => "their disks".to_owned(),
     }
+}
+
+fn describe_shared_machine(shape: ClusterShape) -> String {
+    if shape.machines() != Machines::One || shape.ingesters == 1 {
+        return String::new();
+    }
+    let node = if shape.platform.is_kubernetes() { "node" } else { "machine" };
+    format!("All {} run on one {node}.", plural_noun(shape))
 }
 
 fn describe_gateways(shape: ClusterShape) -> String {

@@ -169,6 +169,23 @@ fn the_first_step_states_what_a_conditional_table_assumes() {
 }
 
 #[test]
+fn a_tour_shows_the_lost_node_that_may_take_minio_before_it_advises_another_store() {
+    let report = report_of_values(&format!("{SIMPLE_SCALABLE}\nminio: {{enabled: true}}\n"));
+    let tour = report.tour().unwrap();
+
+    assert!(matches!(tour.steps[2], StepTopic::Onset((Event::NodeLoss, _))), "{}", tour.block);
+    assert!(tour.block.contains("if that also takes MinIO, you lose all logs"), "{}", tour.block);
+    assert_eq!(list_disagreements(&tour, &report), [""; 0]);
+}
+
+#[test]
+fn the_first_step_says_that_all_ingesters_share_a_node() {
+    let tour = report_of("ingesters=3&storage=object-store&machines=one").write_tour().unwrap();
+
+    assert!(FigureBlock::parse(&tour).unwrap().steps()[0].source.contains("run on one node"), "{tour}");
+}
+
+#[test]
 fn no_bucket_host_password_or_file_name_reaches_a_block() {
     let values = "# helm.sh/chart: loki-6.55.0\nfullnameOverride: secret-release\n\
         loki:\n  useTestSchema: true\n  secretSetting: ${SECRET_VARIABLE}\n  storage:\n    type: s3\n    \
