@@ -7,7 +7,7 @@ use ringside::base::text::format_short_list;
 use ringside::plan::MAX_MANIFEST_BYTES;
 use ringside_cluster::command::quote;
 use ringside_cluster::facts::ResourceNames;
-use ringside_config::finder::Installation;
+use ringside_config::finder::{FileQuestion, Installation, Need};
 use ringside_config::manifests::description::join_manifests;
 use ringside_config::release::flatten::{FlatValues, flatten};
 use ringside_whatif::cluster::reading::{ClusterReading, read_manifests_of};
@@ -22,6 +22,8 @@ use crate::question::FilesQuestion;
 use crate::terminal::print_notice;
 
 const MAX_LISTED: usize = 5;
+
+const WITH_BASE: &str = "ringside plan OLD_FILE NEW_FILE --chart CHART -f BASE";
 
 #[derive(Default)]
 pub(super) struct Side {
@@ -65,7 +67,18 @@ impl Choice<'_> {
         } else if all.len() > 1 || all.len() == 1 && self.name.is_some_and(is_elsewhere) {
             return Err(files.ask_which(&|it| format!("{} --installation={}", self.command, quote(&it.name))));
         }
-        files.choose(Usage { command: "plan", flag: None }).cloned()
+
+        // Other commands take the missing file as one more argument, but `plan` would read that as NEW.
+        let commands = match all.first().and_then(|it| it.question.as_ref()) {
+            Some(FileQuestion::Base { .. }) => Some(vec![(String::new(), WITH_BASE.to_owned())]),
+            Some(FileQuestion::Missing { need: Need::Unmounted, .. }) => None,
+            Some(question) if question.command().is_none() => Some(Vec::new()),
+            _ => None,
+        };
+        files.choose(Usage { command: "plan", flag: None }).cloned().map_err(|mut question| {
+            question.commands = commands.unwrap_or(question.commands);
+            question
+        })
     }
 }
 
