@@ -42,7 +42,7 @@ fn the_exit_status_says_whether_to_merge() {
             1,
             "Don’t merge yet: afterwards, losing 1 ingester",
         ),
-        (VALUES.replace("  useTestSchema: true", templated), 3, "Can’t tell: a template decides"),
+        (VALUES.replace("  useTestSchema: true", templated), 3, "Can’t tell: a flag or a template decides"),
     ] {
         let output = run_plan(&folder, &["old.yaml", "-"], &new_values);
         let text = String::from_utf8_lossy(&output.stdout).into_owned();

@@ -61,6 +61,75 @@ fn a_change_that_puts_stored_logs_out_of_reach_fails_the_plan_until_it_is_accept
 }
 
 #[test]
+fn another_bucket_fails_the_plan_wherever_the_values_name_it() {
+    let in_variable = edit(&[("chunks: logs", "chunks: \"${BUCKET}\"")])
+        + "global: {extraArgs: [-config.expand-env=true], extraEnv: [{name: BUCKET, value: first}]}\n";
+    let in_flag = format!("{THREE_WRITERS}global: {{extraArgs: [-s3.buckets=first]}}\n");
+    let in_url = "auth_enabled: false\ncommon: {replication_factor: 1, ring: {kvstore: {store: inmemory}}}\n\
+        storage_config: {aws: {s3: \"s3://id:hunter2@eu-west-1/first\"}}\n\
+        schema_config: {configs: [{from: 2024-04-01, store: tsdb, schema: v13, object_store: s3}]}\n";
+
+    for old in [&*in_variable, &in_flag, in_url] {
+        let new = old.replace("first", "second");
+        plan("bucket", old, &new, "--fail-on worse").exits(1).says("another bucket").omits("hunter2");
+    }
+}
+
+#[test]
+fn moving_a_bucket_name_into_a_variable_keeps_the_stored_logs() {
+    let new = edit(&[("chunks: logs", "chunks: \"${BUCKET}\"")])
+        + "global: {extraArgs: [-config.expand-env=true], extraEnv: [{name: BUCKET, value: logs}]}\n";
+
+    plan("same-bucket", THREE_WRITERS, &new, "--fail-on worse").omits("stored-logs");
+}
+
+#[test]
+fn switching_on_the_charts_minio_puts_the_logs_in_another_store_out_of_reach() {
+    let new = format!("{THREE_WRITERS}minio: {{enabled: true}}\n");
+
+    plan("to-minio", THREE_WRITERS, &new, "--fail-on worse").exits(1).says("stored-logs (worse)");
+}
+
+#[test]
+fn a_future_period_with_which_loki_does_not_start_fails_the_plan() {
+    let future = with_period("2999-01-01");
+    let listed_first = future.replace("2999-01-01", "LATER").replace("2024-04-01", "2999-01-01");
+    let listed_first = listed_first.replace("LATER", "2024-04-01");
+    let weekly = future.replace("new_, period: 24h", "new_, period: 168h");
+
+    plan("order", THREE_WRITERS, &listed_first, "--fail-on worse").exits(1).says("SCHEMA-ORDER (worse)");
+    plan("weekly", THREE_WRITERS, &weekly, "--fail-on worse").exits(1).says("SCHEMA-TSDB (worse)");
+}
+
+#[test]
+fn loki_4_in_the_tag_of_one_component_fails_the_plan_if_the_chart_uses_that_tag() {
+    let old = edit(&[("6.55.0", "18.11.0")]);
+    let new = old.replace("read: {replicas: 3", "read: {image: {tag: 4.0.0}, replicas: 3");
+
+    plan("own-tag", &old, &new, "--fail-on worse")
+        .exits(1)
+        .says("Loki 4 doesn’t start in simple scalable mode")
+        .says("loki.storage_config.boltdb_shipper: null");
+    plan("ignored-tag", THREE_WRITERS, &new.replace("18.11.0", "6.55.0"), "").omits("SCALABLE-GONE");
+}
+
+#[test]
+fn the_plan_of_one_cluster_names_the_machine_that_all_ingesters_share() {
+    let pinned = "write: {affinity: null, nodeSelector: {kubernetes.io/hostname: node-1}, replicas: 3";
+    let project = Project::new("shared-node", &[("values.yaml", &edit(&[("write: {replicas: 3", pinned)]))]);
+
+    project.run("plan values.yaml").says("All ingesters run on one machine");
+}
+
+#[test]
+fn the_plan_of_an_overlay_suggests_a_command_that_takes_the_base_as_a_layer() {
+    let overlay = "# helm.sh/chart: loki-6.55.0\ndeploymentMode: SimpleScalable\nwrite: {replicas: 5}\nloki: {auth_enabled: false}\n";
+    let project = Project::new("overlay-only", &[("prod/values-prod.yaml", overlay)]);
+
+    project.run("plan prod").exits(2).says("--chart CHART -f BASE");
+}
+
+#[test]
 fn a_period_in_the_future_passes_with_its_deadline() {
     plan("future", THREE_WRITERS, &with_period("2999-01-01"), "")
         .exits(0)
@@ -72,6 +141,7 @@ fn a_period_that_is_only_written_differently_raises_no_finding() {
     let new = edit(&[("from: \"2024-04-01\", store: tsdb", "store: 'tsdb', from: 2024-04-01")]);
 
     plan("same-period", THREE_WRITERS, &new, "").exits(0).omits("stored-logs");
+    plan("same-period", THREE_WRITERS, &edit(&[("24h", "1d")]), "").exits(0).omits("stored-logs");
 }
 
 #[test]

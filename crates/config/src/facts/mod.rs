@@ -7,7 +7,7 @@ mod installation;
 mod leftovers;
 mod lookup;
 pub(super) mod outline;
-pub(super) mod periods;
+pub(crate) mod periods;
 mod pods;
 mod probes;
 mod process;

@@ -59,7 +59,7 @@ pub struct Topology {
     pub has_zones: bool,
     /// `memberlist.service.publishNotReadyAddresses`; `None` if unknown.
     pub publish_not_ready: Option<bool>,
-    /// Loki's major and minor version, from `loki.image.tag`.
+    /// Loki's major and minor version, from `loki.image.tag` or from the tag of a component.
     pub version: Option<(u32, u32)>,
     /// The rollout settings: how an upgrade restarts the ingesters.
     pub updates: RolloutSettings,
@@ -73,6 +73,9 @@ pub(super) const LAST_WITHOUT_MODES: Version = Version::new(5, 48, 0);
 
 /// From this chart version on, `enabled: false` removes the pods of any component.
 const ENABLED_FLAG_SINCE: Version = Version::new(18, 5, 0);
+
+/// From this chart version on, the shared pod template prefers a component's own `image.tag`.
+const COMPONENT_IMAGES_SINCE: Version = Version::new(10, 2, 0);
 
 /// Before this chart version, only the type of storage decides the mode.
 const MODE_BY_REPLICAS_SINCE: Version = Version::new(4, 5, 0);
@@ -139,6 +142,7 @@ pub(super) fn topology_in_mode(
         DeploymentMode::SimpleScalable | DeploymentMode::Between => "write.replicas",
     };
     let ingester_component = if has_zones { "ingester" } else { ingesters_key.trim_end_matches(".replicas") };
+    let version = image_version(values, chart_version, &pods);
     Topology {
         mode,
         mode_line: values.entry_at("deploymentMode").map(|entry| entry.line),
@@ -147,14 +151,28 @@ pub(super) fn topology_in_mode(
         ingesters_key,
         has_zones,
         publish_not_ready: get_bool(values, "memberlist.service.publishNotReadyAddresses", false),
-        version: image_version(values),
+        version,
         updates: RolloutSettings::from_values(values, chart_version, ingester_component, has_zones),
     }
 }
 
-/// Returns Loki's version from `loki.image.tag`.
-fn image_version(values: Subtree<'_>) -> Option<(u32, u32)> {
-    get_scalar(values, "loki.image.tag").and_then(Node::text).and_then(versions::parse_loki_version)
+/// Returns the version of Loki that the tags give to the ingesters. If another component runs Loki 4, its version
+/// counts instead, because one component that doesn't start is enough to stop requests.
+fn image_version(
+    values: Subtree<'_>,
+    chart_version: Version,
+    pods: &[ComponentReplicas],
+) -> Option<(u32, u32)> {
+    let tag_of = |section: &str| {
+        get_scalar(values, &format!("{section}.image.tag")).and_then(Node::text).filter(|tag| !tag.is_empty())
+    };
+    let version_of = |component: Option<&ComponentReplicas>| {
+        let own =
+            component.filter(|_| chart_version >= COMPONENT_IMAGES_SINCE).and_then(|it| tag_of(it.name));
+        own.or_else(|| tag_of("loki")).and_then(versions::parse_loki_version)
+    };
+    let of_loki_4 = pods.iter().filter_map(|it| version_of(Some(it))).find(|(major, _)| *major >= 4);
+    of_loki_4.or_else(|| version_of(pods.first()))
 }
 
 /// Returns the name of the deployment mode: empty for `null`, `None` if it is a template.

@@ -13,6 +13,7 @@ use super::object::{self, ObjectId, Objects};
 use super::settings::{ConfigFile, FileId, ZONE_AWARENESS_KEY, locate_config, to_startup, unknown_report};
 use super::workload::{Autoscaler, DEFAULT_ZONE, Labels, Workload, read_labels};
 use super::yaml::{Node, parse_documents};
+use crate::facts::periods::{SchemaPeriod, read_periods_with};
 use crate::facts::storage::StorageFacts;
 use crate::source::startup::Startup;
 use crate::{ConfigError, ConfigReport, ConfigValue, config_of_image};
@@ -235,6 +236,12 @@ impl Installation {
         let has_zones = self.ingesters().any(|set| set.zone().is_some());
         let counts = |it: &&Workload| !has_zones || it.zone().is_some() || !it.runs(Target::has_ingester);
         to_startup(&self.running(|_| true).filter(counts).take(MAX_RING_WORKLOADS).collect::<Vec<_>>())
+    }
+
+    /// The periods of the schema as the ingesters see them. `None` if a part of one is unknown.
+    pub fn read_periods(&self) -> Option<Vec<SchemaPeriod>> {
+        let variables = self.ingesters().next()?.loki.as_ref()?.variables();
+        read_periods_with(&self.config.as_ref()?.1.text, &self.startup(), &variables)
     }
 
     fn runs_loki(&self) -> bool {

@@ -191,6 +191,12 @@ fn pods_of(node: &Node, total: usize) -> Option<usize> {
 }
 
 impl LokiContainer {
+    /// The variables whose values are written in the workload.
+    pub fn variables(&self) -> BTreeMap<String, String> {
+        let items = self.container.iter().flat_map(|container| container.get("env").items());
+        items.filter_map(|it| Some((it.text_at("name").into(), it.get("value").text()?.into()))).collect()
+    }
+
     fn read(spec: &Node, container: &Node) -> Option<Self> {
         const SIBLINGS: [&str; 5] = ["mimir", "tempo", "cortex", "pyroscope", "enterprise-metrics"];
 

@@ -20,6 +20,7 @@ mod modes;
 pub(super) mod peers;
 mod removals;
 mod replication_factor;
+mod schema;
 pub(super) mod stopping;
 mod stores;
 mod table;
@@ -64,8 +65,8 @@ pub(super) struct RuleContext<'a> {
 pub(super) fn check_all(context: &RuleContext<'_>) -> Vec<ConfigFinding> {
     type Check = fn(&RuleContext<'_>, &mut Vec<ConfigFinding>);
     // Whether Loki can read the file at all.
-    const SYNTAX_RULES: [Check; 5] =
-        [keys::check, ignored::check, misplaced::check, versions::check, removals::check];
+    const SYNTAX_RULES: [Check; 6] =
+        [keys::check, ignored::check, misplaced::check, versions::check, removals::check, schema::check];
     const VALUE_RULES: [Check; 10] = [
         validate::check_all,
         chart::check,

@@ -33,10 +33,9 @@ fn check_simple_scalable(context: &RuleContext<'_>) -> Option<ConfigFinding> {
         // On Loki 4, it also counts if the mode is the chart's default, or if a migration has left some of its pods.
         let has_doomed_pods = severity == Act
             && topology.pods.iter().any(|pods| matches!(pods.name, "read" | "write" | "backend"));
-        return (is_explicitly_scalable || has_doomed_pods).then(|| ConfigFinding {
-            severity,
-            ..context.finding_for("SCALABLE-GONE", "deploymentMode", &[])
-        });
+        let rule = if has_doomed_pods { "SCALABLE-GONE/stops" } else { "SCALABLE-GONE" };
+        return (is_explicitly_scalable || has_doomed_pods)
+            .then(|| ConfigFinding { severity, ..context.finding_for(rule, "deploymentMode", &[]) });
     }
     // Processes that share a configuration each have a target of their own.
     let of_ingesters = if severity == Act { context.file.startup.ingester_target.as_deref() } else { None };

@@ -3,7 +3,8 @@
 
 use ringside_cluster::version::Version;
 
-use super::{MAX_KEYS_PER_SECTION, RuleContext, TemplateArgs, build_finding};
+use super::schema::list_periods;
+use super::{RuleContext, TemplateArgs, build_finding};
 use crate::source::file::ConfigFile;
 use crate::syntax::yaml::Node;
 use crate::value::display_value;
@@ -41,10 +42,8 @@ fn check_chart_key(context: &RuleContext<'_>, key: &str) -> Option<ConfigFinding
 }
 
 fn check_periods(file: &ConfigFile<'_>, version: &str, findings: &mut Vec<ConfigFinding>) {
-    let periods =
-        file.explicit_node("schema_config.configs").or(file.values().node_at("loki.schemaConfig.configs"));
-    for period in periods.iter().flat_map(|list| list.items()).take(MAX_KEYS_PER_SECTION) {
-        if let Some(store) = file.tree.node_at(period.node, "store")
+    for period in list_periods(file) {
+        if let Some(store) = file.tree.node_at(period, "store")
             && let Some(name) = store.literal()
             && name != "tsdb"
         {
@@ -56,7 +55,7 @@ fn check_periods(file: &ConfigFile<'_>, version: &str, findings: &mut Vec<Config
         }
 
         for key in ["row_shards", "chunks", "index.tags"] {
-            let Some(entry) = file.tree.find(period.node, key) else { continue };
+            let Some(entry) = file.tree.find(period, key) else { continue };
             let args: &TemplateArgs<'_> =
                 &[("key", &key), ("own", &version), ("release", &"4.0"), ("instead", &" from this period")];
             findings.push(build_finding("KEY-REMOVED/known", Some(entry.line), args));

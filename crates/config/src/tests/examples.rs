@@ -47,6 +47,14 @@ pub(super) const EXAMPLES: &[(&str, &str)] = &[
         "INDEX-REMOVED",
         "loki:\n  image: {tag: 4.0.0}\n  schemaConfig: {configs: [{store: boltdb-shipper, object_store: s3}]}\n",
     ),
+    (
+        "SCHEMA-ORDER",
+        "auth_enabled: false\nschema_config: {configs: [{from: 2024-04-01}, {from: 2023-04-01}]}\n",
+    ),
+    (
+        "SCHEMA-TSDB",
+        "auth_enabled: false\nschema_config: {configs: [{store: tsdb, index: {period: 168h}}]}\n",
+    ),
     ("STORE-CLIENTS", "# image: grafana/loki:4.0.0\nstorage_config: {aws: {region: a}}\n"),
     (
         "ENV-UNEXPANDED",

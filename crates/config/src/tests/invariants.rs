@@ -11,7 +11,7 @@ use crate::rules::RULES;
 use crate::{Severity, examine, redact_changed_config};
 
 /// Rules without a fix, because none exists or because it would be a guess.
-pub(super) const RULES_WITHOUT_FIX: [&str; 36] = [
+pub(super) const RULES_WITHOUT_FIX: [&str; 38] = [
     "AUTOFORGET-THREE",
     "CHART-BUCKETS",
     "CHART-OLD",
@@ -42,6 +42,8 @@ pub(super) const RULES_WITHOUT_FIX: [&str; 36] = [
     "RESTART-LOSS",
     "SCALABLE-GONE",
     "SCHEMA-NONE",
+    "SCHEMA-ORDER",
+    "SCHEMA-TSDB",
     "STORE-CLIENTS",
     "TEXT-REPAIRED",
     "TEXT-TAKEN-OUT",

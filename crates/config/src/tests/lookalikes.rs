@@ -37,6 +37,8 @@ const CORRECTIONS: [(&str, &str, &str); RULES_WITHOUT_FIX.len()] = [
     ("RESTART-LOSS", "replicas: 3", "replicas: 3, persistence: {enabled: true}"),
     ("SCALABLE-GONE", "SimpleScalable", "Distributed"),
     ("SCHEMA-NONE", "server:", "schema_config: {}\nserver:"),
+    ("SCHEMA-ORDER", "2023-", "2025-"),
+    ("SCHEMA-TSDB", "168h", "24h"),
     ("STORE-CLIENTS", "{aws", "{use_thanos_objstore: false, aws"),
     ("TEXT-REPAIRED", "\u{a0}3", " 3 #\u{a0}“three”"),
     ("TEXT-TAKEN-OUT", "<redacted>", "# <redacted>"),

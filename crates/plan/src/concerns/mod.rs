@@ -314,8 +314,9 @@ fn templated_values(comparison: &ClusterComparison) -> Option<Concern> {
     let key = keys.first().filter(|_| comparison.new.installation.is_none())?;
     let is_changed = comparison.old.is_none() || comparison.is_changed(key);
     (is_changed || *key == REPLICATION_FACTOR_KEY).then(|| {
-        let summary = format!("a template decides {key}");
-        open_question("template", summary, "Give the values as Helm gets them, with all variables replaced.")
+        let explanation = "Give the values as Helm gets them, with all variables replaced. A flag needs the same \
+            value in all of Loki’s components.";
+        open_question("template", format!("a flag or a template decides {key}"), explanation)
     })
 }
 

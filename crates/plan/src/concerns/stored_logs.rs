@@ -1,5 +1,6 @@
 //! Finds the changes to the schema and to the bucket after which Loki looks for its stored logs in the wrong place.
 
+use ringside_cluster::facts::Minio;
 use ringside_config::{SchemaPeriod, SitePage, names_chunk_bucket, read_periods};
 
 use super::concern::{Concern, STORED_LOGS_KEY, regression};
@@ -27,13 +28,16 @@ enum Damage {
 
 fn read(cluster: &DeployedCluster) -> Option<Vec<SchemaPeriod>> {
     match &cluster.installation {
-        Some(installation) => read_periods(&installation.config.as_ref()?.1.text),
+        Some(installation) => installation.read_periods(),
         None => read_periods(&cluster.text),
     }
 }
 
 impl PeriodChanges {
     pub(crate) fn between(old: &DeployedCluster, new: &DeployedCluster, today: &str) -> Self {
+        // The chart's MinIO replaces the store in the values, and starts with empty buckets.
+        let has_minio = |cluster: &DeployedCluster| cluster.shape.minio != Minio::Off;
+        let moves_to_minio = !has_minio(old) && has_minio(new);
         let (Some(old), Some(new)) = (read(old), read(new)) else { return Self::default() };
         let find_in = |others: &[SchemaPeriod], period: &SchemaPeriod| {
             others.iter().find(|other| other.from == period.from && other.layout == period.layout).cloned()
@@ -43,8 +47,11 @@ impl PeriodChanges {
 
         let rewritten = old.iter().filter(has_begun).find(|period| find_in(&new, period).is_none());
         let moved = old.iter().filter(has_begun).find(|period| {
-            let buckets = period.bucket.clone().zip(find_in(&new, period).and_then(|same| same.bucket));
-            buckets.is_some_and(|(was, is)| was != is)
+            match (&period.bucket, find_in(&new, period).map(|same| same.bucket)) {
+                (Some(was), Some(Some(is))) => *was != is,
+                (Some(_), Some(None)) => moves_to_minio,
+                _ => false,
+            }
         });
         let damage = [
             rewritten.map(|period| Damage::Rewritten(period.from.clone())),

@@ -31,16 +31,13 @@ pub fn read_launches(manifests: &str) -> Vec<Launch> {
         let argument_count = container.get("command").items().len() + container.get("args").items().len();
         let config =
             locate_config(workload, objects).and_then(|(id, key)| file_content(&id, &objects[&id], &key));
-        let variables = container.get("env").items().iter();
-        let variables =
-            variables.filter_map(|it| Some((it.text_at("name").into(), it.get("value").text()?.into())));
         Some(Launch {
             workload: workload.id.safe_name().to_owned(),
             image: container.text_at("image").to_owned(),
             version: loki.version,
             flags: (command_words(container).count() == argument_count).then(|| loki.flags.clone()),
             config: config.map(|(text, _)| text),
-            variables: variables.collect(),
+            variables: loki.variables(),
         })
     });
     launches.collect()

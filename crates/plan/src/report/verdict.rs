@@ -1,7 +1,7 @@
 //! Decides a plan's verdict, and writes its headline and reason.
 
 use ringside_change::outcome::LineOutcome;
-use ringside_cluster::facts::{Leftover, LeftoverKind, Minio};
+use ringside_cluster::facts::{Leftover, LeftoverKind, Machines, Minio};
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::omissions::{describe_liveness, describe_lone_pods, describe_newer};
 use ringside_config::{ValueOrigin, is_loki_value};
@@ -117,8 +117,11 @@ pub(crate) fn judge_concerns(
         _ => "Don’t merge yet",
     };
     let other_concerns = concerns.iter().filter(|other| *other != main_concern).take(2);
-    let other_sentences =
-        other_concerns.map(|other| format!(" Also, {}.", other.summary.trim_end_matches('.')));
+    let other_sentences = other_concerns.map(|other| {
+        // A finding of the configuration has no steps, so only its explanation says what to do.
+        let advice = if other.is_summary_a_sentence { &*other.explanation } else { "" };
+        format!(" Also, {}. {advice}", other.summary.trim_end_matches('.')).trim_end().to_owned()
+    });
     let scope_note = match main_concern.scope {
         Scope::Restart => " This happens on every restart of this cluster, whatever you change.",
         Scope::Change => "",
@@ -319,6 +322,19 @@ fn evaluate_single_file(
     if fatal.is_empty() {
         sentences.extend(stoppage);
     }
+    sentences.extend(name_single_point(new).map(str::to_owned));
     let reason = join_sentences(sentences.iter().map(String::as_str).chain([&*risk_note(new)]));
     (worst_verdict(fatal.iter().map(|concern| concern.verdict)), headline, reason)
+}
+
+/// The headline only counts ingesters, so it must not pass over one machine or one MinIO on which all logs depend.
+fn name_single_point(cluster: &DeployedCluster) -> Option<&'static str> {
+    let shape = ClusterShape::settle(cluster.description()?);
+    if shape.machines() == Machines::One && shape.ingesters > 1 {
+        Some("All ingesters run on one machine, so you lose logs if that machine and its disk are lost.")
+    } else if shape.minio == Minio::OnClaims {
+        Some("All stored logs depend on MinIO’s disks.")
+    } else {
+        None
+    }
 }
