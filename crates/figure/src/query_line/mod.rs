@@ -47,9 +47,10 @@ fn render_refusal(reason: Unusable) -> Markup {
         html! { code { "metrics.go" } ", " code { "component=frontend" } " and " code { "range_type" } };
     let (verdict, advice) = match reason {
         Unusable::Empty => ("Paste the log line of a query.", html! { "It contains " (fields) "." }),
-        Unusable::OtherText => {
-            ("This isn’t the line of a query.", html! { "Paste a line that contains " (fields) "." })
-        }
+        Unusable::OtherText => (
+            "This isn’t the line of a query.",
+            html! { "Paste a whole line that contains " (fields) ", without line breaks." },
+        ),
         Unusable::CutOff => (
             "This line is cut off.",
             html! { "Paste the whole line, without line breaks. It can be 2,000 characters long." },

@@ -20,6 +20,19 @@ const COMPANIONS: [(&str, &str); 4] = [
     ("splits", "shards"),
     ("splits", "component"),
 ];
+/// The fields that a verdict rests on.
+const NUMBERS: [&str; 10] = [
+    "cache_chunk_req",
+    "chunk_refs_fetch_time",
+    "duration",
+    "ingester_recv_wait_time",
+    "ingester_requests",
+    "queue_time",
+    "shards",
+    "splits",
+    "store_chunks_download_time",
+    "total_bytes",
+];
 /// The values of `query_type` for requests that read log lines.
 const QUERY_TYPES: [&str; 3] = ["filter", "limited", "metric"];
 
@@ -74,15 +87,29 @@ impl QueryStats {
             return Err(Unusable::TooLong);
         }
 
+        let compacted = compact_json(pasted);
+        let lines = compacted.as_deref().unwrap_or(pasted).lines().filter(|line| !line.trim().is_empty());
+        let lines: Vec<_> = lines.map(|line| Fields::parse(line, MAX_WRAPPERS)).collect();
+
         let mut slowest = Err(Unusable::Empty);
-        for line in pasted.lines().filter(|line| !line.trim().is_empty()) {
-            slowest = match (slowest, Self::read(&Fields::parse(line, MAX_WRAPPERS))) {
+        for entry in lines.chunk_by(|_, next| !next.begins_entry()) {
+            slowest = match (slowest, Self::read_entry(entry)) {
                 (Ok(known), Ok(stats)) => Ok(Self::slower_of(known, stats)),
                 (Ok(stats), Err(_)) | (Err(_), Ok(stats)) => Ok(stats),
                 (Err(known), Err(reason)) => Err(reason.max(known)),
             };
         }
         slowest
+    }
+
+    /// A terminal may have wrapped the entry. One of its lines can then look whole, although it lacks some waits.
+    fn read_entry(lines: &[Fields<'_>]) -> Result<Self, Unusable> {
+        let mut parts =
+            lines.iter().filter(|line| line.is_of_query() || NUMBERS.iter().any(|name| line.has(name)));
+        match (parts.next(), parts.next()) {
+            (Some(_), Some(_)) if lines.iter().any(Fields::is_of_query) => Err(Unusable::CutOff),
+            (whole, _) => Self::read(whole.unwrap_or(&lines[0])),
+        }
     }
 
     fn slower_of(first: Self, second: Self) -> Self {
@@ -161,6 +188,11 @@ impl<'l> Fields<'l> {
         self.last(name).is_some()
     }
 
+    /// Loki writes these fields before all others.
+    fn begins_entry(&self) -> bool {
+        self.has("level") || self.has("caller")
+    }
+
     /// `metrics.go` also logs requests for labels and series, which read no log lines.
     fn is_of_query(&self) -> bool {
         match self.last("query_type") {
@@ -177,6 +209,19 @@ impl<'l> Fields<'l> {
     fn read<T>(&self, name: &str, parse: impl Fn(&str) -> Option<T>) -> Result<Option<T>, Unusable> {
         self.last(name).map(|text| parse(text).ok_or(Unusable::CutOff)).transpose()
     }
+}
+
+/// Puts each value on one line, if the text is nothing but JSON, such as the output of `jq`.
+fn compact_json(text: &str) -> Option<String> {
+    let mut lines = Vec::new();
+    for value in serde_json::Deserializer::from_str(text).into_iter() {
+        match value.ok()? {
+            Value::Array(items) => lines.extend(items.iter().map(Value::to_string)),
+            object @ Value::Object(_) => lines.push(object.to_string()),
+            _ => return None,
+        }
+    }
+    Some(lines.join("\n"))
 }
 
 /// Parses a size such as `1.0GB`.

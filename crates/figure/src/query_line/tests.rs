@@ -65,6 +65,8 @@ fn a_line_gets_the_same_answer_in_json_and_inside_wrappers() {
 
     for text in [
         as_json.to_string(),
+        format!("{as_json:#}\n{as_json:#}\n"),
+        format!("{:#}", json!([{ "line": line, "timestamp": "1" }])),
         json!({ "log": as_json.to_string(), "stream": "stderr" }).to_string(),
         json!({ "body": line }).to_string(),
         format!("[pod/loki-read-0/loki] 2027-01-04T12:33:56Z {line}\r\n"),
@@ -96,6 +98,22 @@ fn a_line_that_is_cut_anywhere_gets_its_whole_answer_or_none() {
 
         let rest = QueryStats::find_slowest(&EXAMPLE[end..]);
         assert!(rest == whole || rest.is_err(), "{rest:?} for {}", &EXAMPLE[end..]);
+    }
+}
+
+#[test]
+fn a_line_that_is_wrapped_at_any_width_gets_its_whole_answer_or_none() {
+    let public: Vec<Value> =
+        serde_json::from_str(include_str!("../../../../tests/fixtures/read-path/public.json")).unwrap();
+
+    for line in public.iter().map(|case| case["line"].as_str().unwrap()).chain([EXAMPLE.trim()]) {
+        let (whole, characters) = (name_cause(line, 12), Vec::from_iter(line.chars()));
+        for width in 60..250 {
+            let wrapped: Vec<_> = characters.chunks(width).map(String::from_iter).collect();
+            let answer = name_cause(&wrapped.join("\n"), 12);
+
+            assert!([whole, "no answer"].contains(&answer), "{answer} for {wrapped:#?}");
+        }
     }
 }
 
