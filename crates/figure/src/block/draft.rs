@@ -93,7 +93,11 @@ impl Draft {
             draft.errors.extend(step.read_parts(view.as_deref()).err());
         }
         draft.errors.extend(draft.check_combination());
-        draft.errors.extend(draft.block.check_resets());
+        if let Some(error) = draft.block.check_resets() {
+            // The refused setting would rename the pods, which says nothing about the actions that name them.
+            draft.is_cluster_known = false;
+            draft.errors.push(error);
+        }
         draft
     }
 

@@ -112,7 +112,10 @@ impl FigureBlock {
     pub(super) fn check_resets(&self) -> Option<BlockError> {
         let mut settings = self.steps.iter().flat_map(|step| &step.reset).flat_map(|reset| &reset.settings);
         let setting = settings.find(|setting| needs_description(&setting.key) && !self.is_described())?;
-        Some(setting.error("To change this in a reset, describe the cluster with lines such as “mode”."))
+        Some(setting.error(
+            "A reset can only change this if the block has a “mode” line, such as “mode: simple-scalable”. \
+            The pods then get the chart’s names, such as loki-write-0.",
+        ))
     }
 
     /// The settings that the story's last run changes, with the names that What if has for them.

@@ -85,7 +85,7 @@ fn a_wrong_reset_gets_an_error_with_its_line() {
         assert!(matches!(&errors[..], [(Some(7), text)] if text.contains(reason)), "{reset}: {errors:?}");
     }
 
-    let errors = list_errors("ingesters: 3\nstep: One.\nreset: gateway=2\n");
+    let errors = list_errors("ingesters: 3\nstep: One.\nreset: gateway=2\ndo: kill ingester-1\n");
     assert!(matches!(&errors[..], [(Some(3), text)] if text.contains("“mode”")), "{errors:?}");
 }
 
