@@ -131,7 +131,9 @@ fn paint_icon(gateways: &[(u8, bool)], center: Point, scene: &mut Scene) {
 
 fn paint_row(gateways: &[(u8, bool)], corner: Point, scene: &mut Scene) {
     let mut left = corner;
-    for (index, is_up) in gateways {
+    // The client's wire passes through the first box, so that one has to be a gateway that is up.
+    let (up, lost): (Vec<_>, Vec<_>) = gateways.iter().copied().partition(|(_, is_up)| *is_up);
+    for (index, is_up) in up.iter().chain(&lost) {
         let (status, font) = describe(*is_up);
         let text = if *is_up { format!("gateway-{index}") } else { format!("gateway-{index}: {status}") };
         let frame = Rect::new(left, font.width(&text) + 16.0, 26.0);
