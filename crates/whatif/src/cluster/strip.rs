@@ -2,7 +2,7 @@
 
 use maud::{Markup, html};
 use ringside_change::assumptions::list_unknown;
-use ringside_cluster::facts::{ClusterFacts, InstallMethod, Named, Storage};
+use ringside_cluster::facts::{ClusterFacts, Fact, InstallMethod, Named, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::{capitalize, plural_without_separators as plural};
 use serde_json::{Map, Value};
@@ -168,6 +168,10 @@ pub(crate) fn render_strip(query: &WhatIfQuery, cluster: &Settings) -> Map<Strin
             }
             _ if is_unknown(query, name) => Source::Unknown,
             _ if query.is_default(name) => Source::Default,
+            // The link from a story back to the table has the values, but not their sources.
+            Some(earlier) if earlier == current && matches!(earlier_cluster.get(name), Fact::Default(_)) => {
+                Source::Default
+            }
             None if cluster.is_empty() => origin,
             None if current == parameter.default => Source::Assumed,
             None if unedited.is_empty() => origin,

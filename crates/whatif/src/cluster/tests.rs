@@ -113,6 +113,17 @@ fn facts_keep_their_sources_through_an_edit_a_reload_and_an_undo() {
 }
 
 #[test]
+fn a_default_stays_a_default_when_a_story_leads_back_to_the_table() {
+    let read = open("survives", "", &with_files(&["stack-with-volume.yaml"])["cluster"]);
+    let settings = read["settings"].as_str().unwrap().split('&');
+    let without_sources: Vec<_> = settings.filter(|pair| !pair.starts_with("facts=")).collect();
+    let returned = open("survives", &without_sources.join("&"), &read["cluster"]);
+
+    assert_has(&returned["strip"]["fact-volumes"], "in your files");
+    assert_has(&returned["strip"]["fact-replication_factor"], "by default");
+}
+
+#[test]
 fn the_example_does_not_complete_a_cluster_from_another_question() {
     let cluster = &open("lose-ingesters", "ingesters=8", &Value::Null)["cluster"];
     let state = json!({ "name": "survives", "settings": EXAMPLES[0].settings, "cluster": cluster });
