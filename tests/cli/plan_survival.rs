@@ -76,6 +76,37 @@ fn another_bucket_fails_the_plan_wherever_the_values_name_it() {
 }
 
 #[test]
+fn a_flag_or_a_variable_that_points_some_pods_at_another_store_is_a_question() {
+    let old = edit(&[("chunks: logs", "chunks: \"${BUCKET}\"")])
+        + "global: {extraArgs: [-config.expand-env=true], extraEnv: [{name: BUCKET, value: logs}]}\n";
+    for (setting, phrase) in [
+        ("extraArgs: [-s3.endpoint=other:9000]", "the flag -s3.endpoint changes for the read pods"),
+        ("extraEnv: [{name: BUCKET, value: other}]", "the variable in chunks changes for the read pods"),
+    ] {
+        let new = old.replace("read: {replicas: 3", &format!("read: {{{setting}, replicas: 3"));
+        plan("store-input", &old, &new, "--fail-on worse").exits(3).says(phrase);
+        plan("store-input", &old, &new, "--fail-on worse --accept risky-setting").exits(0);
+    }
+}
+
+#[test]
+fn a_future_period_in_a_store_that_has_no_bucket_is_a_question() {
+    let new = with_period("2999-01-01").replace("s3, index: {prefix: new_", "gcs, index: {prefix: new_");
+
+    plan("no-bucket", THREE_WRITERS, &new, "--fail-on worse")
+        .exits(3)
+        .says("no bucket for the schema period from 2999-01-01");
+}
+
+#[test]
+fn loki_4_also_refuses_the_old_shipper_in_the_structured_config() {
+    let settings = "loki:\n  image: {tag: 4.0.0}\n  storage_config: {boltdb_shipper: null}\n  \
+        structuredConfig: {storage_config: {boltdb_shipper: {cache_ttl: 1h}}}\n";
+
+    plan("shipper", THREE_WRITERS, &edit(&[("loki:\n", settings)]), "").exits(1).says("KEY-REMOVED (worse)");
+}
+
+#[test]
 fn moving_a_bucket_name_into_a_variable_keeps_the_stored_logs() {
     let new = edit(&[("chunks: logs", "chunks: \"${BUCKET}\"")])
         + "global: {extraArgs: [-config.expand-env=true], extraEnv: [{name: BUCKET, value: logs}]}\n";

@@ -45,6 +45,7 @@ mod scenario;
 pub mod setup;
 mod site_page;
 mod source;
+mod store_users;
 mod syntax;
 #[doc(hidden)]
 pub mod target;
@@ -70,6 +71,8 @@ pub use examine::{build_setting_fix, examine, syntax_error_report};
 pub use facts::periods::{SchemaPeriod, names_chunk_bucket, read_periods};
 #[doc(hidden)]
 pub use facts::storage::AUTO_DELETE_KEY;
+#[doc(hidden)]
+pub use facts::store_users::list_store_users;
 #[doc(hidden)]
 pub use helm::retired::{RETIRED_CHARTS, RetiredChart};
 pub use helm::updates::{RolloutSettings, ZoneMigration};
@@ -104,6 +107,8 @@ pub use source::recognise::{has_known_section, is_loki_value};
 pub use source::service::{config_of_image, find_services};
 #[doc(hidden)]
 pub use source::unread::find_unexplained_change;
+#[doc(hidden)]
+pub use store_users::{StoreUser, uses_store};
 pub use syntax::error::{ConfigError, MAX_BYTES, MAX_DEPTH, MAX_NODES, MAX_SCALAR_BYTES};
 #[doc(hidden)]
 pub use syntax::frames::strip_frames;

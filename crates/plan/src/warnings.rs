@@ -57,11 +57,11 @@ fn secret_missing(comparison: &ClusterComparison) -> Option<Warning> {
     let (set, secret) = comparison.transition.handover.without_secret.as_ref()?;
     let explanation = format!(
         "{set} doesn’t use {secret}. If that Secret holds the credentials of your object store, the new pods can’t flush \
-         their logs."
+         or read logs."
     );
     let warning = Warning::new(
         "new-pods-lack-secret",
-        "the new ingesters lack a Secret that the current ones have",
+        "the new pods lack a Secret that the current ones have",
         explanation,
     );
     Some(warning.explained_on(comparison.migration_page()))

@@ -13,6 +13,7 @@ mod probes;
 mod process;
 pub(super) mod settings;
 pub(super) mod storage;
+pub(crate) mod store_users;
 mod tuning;
 mod volumes;
 

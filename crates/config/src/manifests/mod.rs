@@ -1,6 +1,7 @@
 //! Reads rendered manifests: `installation` is a Loki as Kubernetes gets it, and `description` gives its facts.
 
 pub mod description;
+pub mod gateway;
 pub mod installation;
 mod leftovers;
 pub mod object;

@@ -71,6 +71,8 @@ pub(super) fn is_written_by_chart(file: &ConfigFile<'_>, key: &str) -> bool {
         && file.topology.is_some()
         && (Version::new(6, 0, 0)..=helm::versions::newest_chart_version()).contains(&file.chart_version)
         && !helm::overrides_config(file.values())
+        // The user has to delete such a key, because the value that removes the chart's own section leaves it.
+        && file.values().node_at(&format!("loki.structuredConfig.{key}")).is_none_or(Node::is_null)
 }
 
 fn check_default_shipper(context: &RuleContext<'_>, version: &str) -> Option<ConfigFinding> {

@@ -7,6 +7,7 @@ use crate::gate::Scope;
 use crate::step::Step;
 
 pub(super) const NEWLY_LOST_KEY: &str = "newly-lost";
+pub(crate) const RISKY_SETTING_KEY: &str = "risky-setting";
 pub(super) const STORED_LOGS_KEY: &str = "stored-logs";
 
 /// A reason not to merge, or a reason why the outcome is uncertain.

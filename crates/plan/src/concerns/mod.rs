@@ -9,10 +9,11 @@ mod migrations;
 mod newly_lost;
 mod outages;
 pub(super) mod questions;
+mod store_inputs;
 pub(super) mod stored_logs;
 pub(super) mod values_alone;
 
-pub(super) use concern::{Concern, open_question, regression};
+pub(super) use concern::{Concern, RISKY_SETTING_KEY, open_question, regression};
 use lost_logs::{
     DRAIN_PROOF, DRAIN_REQUEST, chunks_left_behind, flush_cut_short, minio_removed, unflushed_logs_lost,
 };
@@ -67,6 +68,7 @@ fn estimate_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
     }
     found.extend(minio_removed(comparison));
     found.extend(comparison.periods.to_concern());
+    found.extend(store_inputs::store_input_changed(comparison));
     found.extend(kubernetes_hazards(comparison));
     if found.iter().any(|concern| !concern.can_simulate && !comparison.gate.accepts(concern.key)) {
         found.extend(lines_newly_lost(comparison));

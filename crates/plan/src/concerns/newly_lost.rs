@@ -71,7 +71,10 @@ pub(super) fn lines_newly_lost(comparison: &ClusterComparison) -> Option<Concern
     let explanation = join_sentences([cause, "Today, the same costs no lines, or fewer."]);
 
     let is_certain = |loss: &NewLoss| loss.is_certain && loss.after.lines != LineOutcome::Unknown;
-    let concern = if losses.iter().any(is_certain) {
+    // The table takes one copy for a factor that can't be read, which says nothing about the change.
+    let knows_factor = |cluster: &DeployedCluster| cluster.facts.replication_factor.as_read().is_some();
+    let hides_factor = knows_factor(comparison.current()) && !knows_factor(&comparison.new);
+    let concern = if losses.iter().any(is_certain) && !hides_factor {
         regression(NEWLY_LOST_KEY, format!("afterwards, log lines are lost if {events}"), explanation)
     } else {
         let explanation =

@@ -3,7 +3,7 @@
 use ringside_cluster::facts::Minio;
 use ringside_config::{SchemaPeriod, SitePage, names_chunk_bucket, read_periods};
 
-use super::concern::{Concern, STORED_LOGS_KEY, regression};
+use super::concern::{Concern, RISKY_SETTING_KEY, STORED_LOGS_KEY, open_question, regression};
 use crate::deployment::DeployedCluster;
 
 /// What a change does to the periods of the schema. Each day has the form `2024-04-01`.
@@ -14,7 +14,9 @@ pub(crate) struct PeriodChanges {
     damage: Option<Damage>,
     /// The first day of the earliest new period that hasn't begun.
     pub(crate) upcoming: Option<String>,
-    changes_bucket: bool,
+    pub(super) changes_bucket: bool,
+    /// The first day of a new period for which the files name no bucket, although they do for the old periods.
+    without_bucket: Option<String>,
 }
 
 /// Each has the first day of the period in question.
@@ -63,6 +65,10 @@ impl PeriodChanges {
             damage: damage.into_iter().flatten().next(),
             upcoming: added().find(|period| !has_begun(period)).map(|period| period.from.clone()),
             changes_bucket: moved.is_some(),
+            without_bucket: added()
+                .find(|period| period.bucket.is_none() && old.iter().all(|it| it.bucket.is_some()))
+                .filter(|period| !old.is_empty() && !has_begun(period))
+                .map(|period| period.from.clone()),
         }
     }
 
@@ -77,7 +83,8 @@ impl PeriodChanges {
         const ADD_PERIOD: &str =
             "Leave the existing periods as they are, and add a period whose date is in the future (UTC).";
 
-        let (summary, cause, step, exception) = match self.damage.as_ref()? {
+        let Some(damage) = &self.damage else { return self.ask_for_bucket() };
+        let (summary, cause, step, exception) = match damage {
             Damage::Rewritten(day) => (
                 format!("this changes the schema period from {day}, and puts its stored logs out of reach"),
                 "Loki finds stored logs through the period that they were written in.",
@@ -108,5 +115,12 @@ impl PeriodChanges {
             .with_steps(&[step])
             .explained_on(Some(SitePage::IndexTypes)),
         )
+    }
+
+    fn ask_for_bucket(&self) -> Option<Concern> {
+        let summary =
+            format!("the files name no bucket for the schema period from {}", self.without_bucket.as_ref()?);
+        let explanation = "Loki doesn’t start, or can’t flush from that day on, unless that period’s object_store is configured.";
+        Some(open_question(RISKY_SETTING_KEY, summary, explanation).explained_on(Some(SitePage::IndexTypes)))
     }
 }

@@ -5,16 +5,16 @@ use std::collections::BTreeSet;
 use ringside_config::manifests::installation::{Installation, proxies};
 use ringside_config::manifests::object::ObjectId;
 use ringside_config::manifests::workload::{Workload, has_frontend};
+use ringside_config::uses_store;
 use ringside_engine::sim::Target;
 
-const INDEX_GATEWAY_FLAG: &str = "tsdb.shipper.index-gateway-client.server-address";
-const INDEX_GATEWAY_KEY: &str = "storage_config.tsdb_shipper.index_gateway_client.server_address";
+use super::addresses::index_gateway_address;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Handover {
     /// New ingesters whose WAL goes with their pod, although the old ingesters keep theirs on a volume.
     pub(crate) without_volume: Option<ObjectId>,
-    /// New ingesters, and a Secret that only the old ingesters get.
+    /// Pods that use the object store, and a Secret that only their predecessors get.
     pub(crate) without_secret: Option<(ObjectId, ObjectId)>,
     /// A proxy, and the Service that it moves to, all of whose pods the same upgrade creates.
     pub(crate) early_route: Option<(ObjectId, ObjectId)>,
@@ -26,18 +26,12 @@ impl Handover {
     pub(super) fn between(old: &Installation, new: &Installation) -> Self {
         let added = || new.ingesters().filter(|set| !has_pods(old, &set.id));
         let had_volume = old.ingesters().any(|set| old.wal_volume(set).is_some());
-        let secrets: BTreeSet<_> =
-            old.ingesters().flat_map(|set| &set.references).filter(|id| id.kind == "Secret").collect();
-        let find_missing_secret = |set: &Workload| {
-            let secret = secrets.iter().find(|id| !set.references.contains(id))?;
-            Some((set.id.clone(), (*secret).clone()))
-        };
 
         Self {
             without_volume: added()
                 .find(|set| had_volume && new.wal_volume(set).is_none())
                 .map(|set| set.id.clone()),
-            without_secret: added().find_map(find_missing_secret),
+            without_secret: find_missing_secret(old, new),
             early_route: find_early_route(old, new),
             lost_index_gateways: find_lost_index_gateways(old, new),
         }
@@ -46,6 +40,41 @@ impl Handover {
 
 fn has_pods(installation: &Installation, id: &ObjectId) -> bool {
     installation.workloads.get(id).is_some_and(|workload| workload.pod_count() > 0)
+}
+
+/// The ingesters come first, because logs are lost if they can't flush.
+fn store_users(installation: &Installation) -> impl Iterator<Item = &Workload> {
+    let others = installation.running(uses_store).filter(|pods| !pods.runs(Target::has_ingester));
+    installation.ingesters().chain(others)
+}
+
+fn find_missing_secret(old: &Installation, new: &Installation) -> Option<(ObjectId, ObjectId)> {
+    fn secrets(pods: &Workload) -> BTreeSet<&ObjectId> {
+        pods.references.iter().filter(|id| id.kind == "Secret").collect()
+    }
+
+    store_users(new).find_map(|pods| {
+        let own = secrets(pods);
+        let earlier = match old.workloads.get(&pods.id).filter(|before| before.pod_count() > 0) {
+            // Pods that get another Secret in its place have only had their credentials rotated.
+            Some(before) => Some(secrets(before)).filter(|earlier| own.is_subset(earlier))?,
+            None => old.ingesters().flat_map(secrets).collect(),
+        };
+        Some((pods.id.clone(), (*earlier.difference(&own).next()?).clone()))
+    })
+}
+
+pub(super) fn find_unexpanded_variables(old: &Installation, new: &Installation) -> Option<ObjectId> {
+    let expands = |pods: &Workload| pods.flag("config.expand-env").is_some_and(|value| value != "false");
+    // The parsed configuration has `$(NAME)` in the place of `${NAME}`.
+    let has_variables =
+        ["common.storage", "storage_config"].iter().any(|path| new.config_at(path).to_yaml().contains("$("));
+    if !has_variables || !old.ingesters().any(expands) {
+        return None;
+    }
+
+    let lacked_flag = |pods: &Workload| has_pods(old, &pods.id) && !expands(&old.workloads[&pods.id]);
+    store_users(new).find(|pods| !expands(pods) && !lacked_flag(pods)).map(|pods| pods.id.clone())
 }
 
 fn find_early_route(old: &Installation, new: &Installation) -> Option<(ObjectId, ObjectId)> {
@@ -67,11 +96,9 @@ fn find_early_route(old: &Installation, new: &Installation) -> Option<(ObjectId,
 }
 
 fn find_lost_index_gateways(old: &Installation, new: &Installation) -> Option<ObjectId> {
-    // A single binary also writes the index, so it reads the index itself, whatever address it is given.
-    let queriers = old.running(|target| target.has_querier() && !target.has_ingester());
-    let mut lasting_queriers = queriers.filter(|pods| has_pods(new, &pods.id));
+    let mut lasting_queriers = old.running(Target::has_querier).filter(|pods| has_pods(new, &pods.id));
     lasting_queriers.find_map(|pods| {
-        let address = pods.flag(INDEX_GATEWAY_FLAG).or(old.config_at(INDEX_GATEWAY_KEY).text())?;
+        let address = index_gateway_address(old, pods)?;
         // Such as `dns+loki-backend-headless.loki.svc.cluster.local:9095`.
         let name = address.rsplit(['+', '/']).next()?.split(['.', ':']).next()?;
         let id = pods.id.sibling("Service", name);

@@ -20,6 +20,10 @@ pub(super) enum Hazard {
     RoleGone(Target),
     /// A proxy sends requests to this Service, which loses all its pods.
     RouteBroken(ObjectId),
+    /// These requests depend on a Service whose workloads have no pods.
+    AddressWithoutPods(Requests, ObjectId),
+    /// The store's settings have variables, and these pods lack the flag with which the old ones replaced them.
+    VariablesUnexpanded(ObjectId),
     /// `spec.replicas` goes away, so Kubernetes scales these ingesters to 1 pod each.
     ReplicasDropped {
         sets: Vec<ObjectId>,
@@ -54,6 +58,12 @@ pub(super) enum Hazard {
     Open(Question),
 }
 
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Requests {
+    Pushes,
+    Queries,
+}
+
 /// Why the ring can't be simulated.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum UnknownRing {
@@ -83,6 +93,8 @@ pub(super) enum Question {
     OtherVolume(ObjectId),
     /// The Service loses its pods or a port, although it may be in use.
     ServiceLost(ObjectId),
+    /// These requests newly depend on a Service whose pods aren't in the manifests.
+    UnknownAddress(Requests, ObjectId),
     /// The Ingress loses a host, a path or a backend, or gets another class or certificate.
     IngressChanged(ObjectId),
     /// Pods need this object, which goes away.

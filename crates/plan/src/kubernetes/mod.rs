@@ -3,6 +3,7 @@
 //! `transition` is the comparison. `cluster` hands an installation to the simulation, and `wording` turns the
 //! comparison's hazards into sentences. `chart` reads what Helm needs to render manifests.
 
+mod addresses;
 mod changes;
 pub(super) mod chart;
 pub(super) mod cluster;

@@ -386,6 +386,78 @@ fn the_pods_behind_the_gateway_must_stay() {
     );
 }
 
+fn with_gateway(upstream: &str) -> String {
+    let service = |name| {
+        format!(
+            "---\napiVersion: v1\nkind: Service\nmetadata: {{name: {name}}}\nspec: {{selector: {{app: {name}}}}}\n"
+        )
+    };
+    let idle = edit(
+        WRITER,
+        &[("writer", "idle"), ("-target=write", "-target=distributor"), ("replicas: 3", "replicas: 0")],
+    );
+    let gateway = format!(
+        "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {{name: g}}\n\
+         data: {{nginx.conf: \"location = /loki/api/v1/push {{\\n proxy_pass http://{upstream}.svc:3100;\\n}}\"}}\n\
+         ---\napiVersion: apps/v1\nkind: Deployment\nmetadata: {{name: g}}\n\
+         spec: {{template: {{spec: {{containers: [{{image: nginx}}], volumes: [{{name: c, configMap: {{name: g}}}}]}}}}}}\n"
+    );
+    [base(), idle, service("writer"), service("idle"), gateway].concat()
+}
+
+#[test]
+fn the_gateway_must_not_move_to_an_address_without_pods() {
+    let old = with_gateway("writer.logs");
+    for (upstream, verdict, phrase) in [
+        ("idle.logs", PlanVerdict::Worse, "pushes depend on Service idle, which has no pods"),
+        ("distributor.logs", PlanVerdict::Unknown, "the manifests have no pods for it"),
+        ("writer.other-namespace", PlanVerdict::Unknown, "the manifests have no pods for it"),
+    ] {
+        assert_plan(&request(&old, &with_gateway(upstream)), verdict, phrase);
+    }
+
+    let elsewhere = with_gateway("writer.other-namespace");
+    assert_plan(&request(&elsewhere, &edit(&elsewhere, &[RESTART])), PlanVerdict::Safe, "stays available");
+}
+
+#[test]
+fn queries_must_not_move_to_a_scheduler_without_pods() {
+    let old = with_gateway("writer.logs");
+    let new = edit(&old, &[("-target=read", "-target=read, -frontend.scheduler-address=idle.logs.svc:9095")]);
+
+    assert_plan(&request(&old, &new), PlanVerdict::Worse, "queries depend on Service idle");
+}
+
+#[test]
+fn the_pods_must_keep_what_the_settings_of_their_store_rely_on() {
+    let old = edit(
+        &base(),
+        &[
+            ("    memberlist:", "    storage_config: {aws: {endpoint: '${STORE}'}}\n    memberlist:"),
+            ("-target=write]", "-target=write, -config.expand-env=true]"),
+            (
+                "          args:",
+                "          env: [{name: STORE, value: first}]\n          envFrom: [{secretRef: {name: keys}}]\n          args:",
+            ),
+        ],
+    );
+    for (change, verdict, phrase) in [
+        ((", -config.expand-env=true", ""), PlanVerdict::Worse, "writer doesn’t replace the variables"),
+        (("value: first", "value: second"), PlanVerdict::Unknown, "the variable in endpoint changes"),
+        (
+            ("-target=read", "-target=read, -s3.endpoint=other"),
+            PlanVerdict::Unknown,
+            "-s3.endpoint changes for the reader pods",
+        ),
+        (("[{secretRef: {name: keys}}]", "[]"), PlanVerdict::Safe, "lack a Secret"),
+    ] {
+        assert_plan(&request(&old, &edit(&old, &[change])), verdict, phrase);
+    }
+
+    let rotated = edit(&old, &[("name: keys", "name: new-keys")]);
+    assert!(!request(&old, &rotated).preliminary_plan().unwrap().to_text().contains("lack a Secret"));
+}
+
 #[test]
 fn planted_secrets_reach_no_output_and_no_link() {
     let with_secrets = |secret: &str| {

@@ -11,8 +11,9 @@ use ringside_config::manifests::yaml::Node;
 use ringside_config::{ConfigChange, ConfigValue};
 use ringside_engine::sim::Target;
 
+use super::addresses::find_dead_address;
 use super::changes::{config_changes, have_same_content, object_changes};
-use super::handover::Handover;
+use super::handover::{Handover, find_unexpanded_variables};
 use super::hazard::{Hazard, Question, UnknownRing};
 use super::refusals::{adds_claim, find_refusal, orphaning_command, triggers_recreate_job};
 use super::storage::deleted_claim;
@@ -196,7 +197,12 @@ impl<'a> Sides<'a> {
         hazards.extend(self.kafka_hazard());
         hazards.extend(self.restart_hazards());
         hazards.extend(self.risky_settings(config_changes));
-        hazards.extend(self.broken_route().or_else(|| self.lost_services()));
+        hazards.extend(
+            self.broken_route()
+                .or_else(|| find_dead_address(self.old, self.new))
+                .or_else(|| self.lost_services()),
+        );
+        hazards.extend(find_unexpanded_variables(self.old, self.new).map(Hazard::VariablesUnexpanded));
         hazards.extend(self.unread_objects());
         hazards.extend(self.operator_without_crds());
         hazards

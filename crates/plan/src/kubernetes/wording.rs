@@ -7,9 +7,11 @@ use ringside_config::manifests::object::ObjectId;
 use ringside_engine::base::text::format_short_list;
 use ringside_engine::sim::Target;
 
-use super::hazard::{Flaw, Hazard, Question, Refusal, UnknownRing};
+use super::hazard::{Flaw, Hazard, Question, Refusal, Requests, UnknownRing};
 use super::transition::Transition;
-use crate::concerns::{Concern, OPERATOR_CRDS_KEY, describe_removal, open_question, regression};
+use crate::concerns::{
+    Concern, OPERATOR_CRDS_KEY, RISKY_SETTING_KEY, describe_removal, open_question, regression,
+};
 use crate::step::{APPLY_CRDS, MERGE_OPERATOR, Step};
 
 impl Transition {
@@ -33,6 +35,13 @@ impl Transition {
 
 fn list(ids: &[ObjectId]) -> String {
     format_short_list(&ids.iter().map(ToString::to_string).collect::<Vec<_>>(), 3)
+}
+
+const fn name_requests(requests: Requests) -> &'static str {
+    match requests {
+        Requests::Pushes => "pushes",
+        Requests::Queries => "queries",
+    }
 }
 
 const DELETE_PODS_STEP: &str = "Delete the pods one at a time, each when the one before is Ready. Kubernetes never \
@@ -74,6 +83,17 @@ fn describe(hazard: &Hazard) -> Concern {
             "no-pods",
             format!("the gateway still sends requests to {id}, which loses all its pods"),
             "Keep 1 pod until the gateway sends them elsewhere.",
+        ),
+        Hazard::AddressWithoutPods(requests, id) => regression(
+            "no-pods",
+            format!("afterwards, {} depend on {id}, which has no pods", name_requests(*requests)),
+            "Give the component behind that Service some replicas, or keep the current address.",
+        ),
+        Hazard::VariablesUnexpanded(id) => regression(
+            "ENV-UNEXPANDED",
+            format!("{id} doesn’t replace the variables in the settings of the object store"),
+            "Loki only replaces variables if it has the flag -config.expand-env=true, which the current ingesters have. \
+             Keep that flag in extraArgs.",
         ),
         Hazard::ReplicasDropped { sets, pod_count } => regression(
             "replicas-dropped",
@@ -232,7 +252,7 @@ fn describe_question(question: &Question) -> Concern {
             "Merge.",
         ]),
         Question::RiskySettings(keys) => open_question(
-            "risky-setting",
+            RISKY_SETTING_KEY,
             format!("this changes {}", format_short_list(keys, 3)),
             "That decides where Loki finds its logs, or how it is reached. Stored logs can become unreadable, and \
              clients or other pods can be turned away.",
@@ -246,6 +266,12 @@ fn describe_question(question: &Question) -> Concern {
             "service-lost",
             format!("{id} loses its pods, its address or a port"),
             "Requests to it fail. Move its clients first, and check whether a configuration still names it.",
+        ),
+        Question::UnknownAddress(requests, id) => open_question(
+            "unknown-address",
+            format!("afterwards, {} depend on {id}, but the manifests have no pods for it", name_requests(*requests)),
+            "Those requests fail unless another release has that Service. Check the name and the namespace in the address, \
+             which usually have to match those of your release.",
         ),
         Question::IngressChanged(id) => open_question("unread", format!("{id} goes away, or changes a host, path, backend, class or certificate"), "Clients that use it may no longer reach Loki. Move them first."),
         Question::StillUsed(id) => open_question(

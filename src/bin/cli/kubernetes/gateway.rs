@@ -1,11 +1,10 @@
-//! Finds the Services to which the chart's gateway, an nginx, sends pushes and queries.
+//! Asks Kubernetes for the Services to which the chart's gateway sends pushes and queries.
+
+use ringside_config::manifests::gateway::find_upstreams;
 
 use super::client::{Client, Request};
 use super::objects::{ConfigMap, Pod};
 use crate::remote::Budget;
-
-/// The chart's locations for pushes, and for queries.
-const LOCATIONS: [&str; 2] = ["= /loki/api/v1/push", "^~ /loki/api/v1/"];
 
 /// The names of the Services for pushes and for queries, as far as they are known.
 pub(super) type Upstreams = [Option<String>; 2];
@@ -30,40 +29,7 @@ pub(super) async fn read_upstreams(
     // nginx only reads the file as it starts, so a gateway whose rollout is paused still has its old upstreams.
     let changed_at = config_map.metadata.changed_at()?;
     let config = config_map.data.get("nginx.conf")?;
-    pods.iter()
-        .all(|pod| pod.metadata.created_at() >= Some(changed_at))
-        .then(|| LOCATIONS.map(|location| find_service(config, location, namespace).map(str::to_owned)))
-}
-
-/// Older charts have the URL in `proxy_pass`, and newer ones first put it into a variable.
-fn find_service<'c>(config: &'c str, location: &str, namespace: &str) -> Option<&'c str> {
-    let (_, block) = config.split_once(&format!("location {location} {{"))?;
-    let lines = block.lines().map(str::trim).take_while(|line| !line.starts_with("location "));
-    let mut upstreams =
-        lines.filter(|line| line.starts_with("proxy_pass") || line.starts_with("set $backend"));
-    let (_, address) = upstreams.find_map(|line| line.split_once("://"))?;
-    let (service, domain) = address.split_once('.')?;
-    domain.strip_prefix(namespace)?.starts_with(".svc").then_some(service)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_upstream_only_counts_if_it_is_a_service_in_the_same_namespace() {
-        for (directive, expected) in [
-            ("proxy_pass  http://loki-write.logs.svc.cluster.local:3100$request_uri;", Some("loki-write")),
-            ("set $backend  \"http://loki.logs.svc.cluster.local:3100\";", Some("loki")),
-            ("proxy_pass  http://loki.logs-old.svc.cluster.local:3100$request_uri;", None),
-            ("proxy_pass  https://loki.example.com$request_uri;", None),
-            ("return 403;", None),
-        ] {
-            let config = format!(
-                "location = /loki/api/v1/push {{\n  {directive}\n}}\n\
-                 location = /ring {{\n  proxy_pass http://other.logs.svc.cluster.local:3100;\n}}\n"
-            );
-            assert_eq!(find_service(&config, LOCATIONS[0], "logs"), expected, "{directive}");
-        }
-    }
+    pods.iter().all(|pod| pod.metadata.created_at() >= Some(changed_at)).then(|| {
+        find_upstreams(config).map(|service| service.filter(|it| it.namespace == namespace).map(|it| it.name))
+    })
 }
