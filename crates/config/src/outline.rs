@@ -7,7 +7,7 @@ use crate::examine::{Certainty, Examined, examine_with};
 use crate::facts::read_for_chart;
 use crate::helm::constraint::VersionRange;
 use crate::helm::retired;
-use crate::helm::versions::{boundaries, bundled_loki_version, parse_loki_version};
+use crate::helm::versions::boundaries;
 use crate::mounts::{Mount, Mounts, Root, Volume};
 use crate::source::file::ConfigFile;
 use crate::source::startup::Startup;
@@ -40,14 +40,10 @@ pub fn read_with_warnings(outline: &Outline) -> Option<(ClusterFacts, Vec<Config
     Some((examined.facts?, warnings))
 }
 
-/// That of the image's tag, or else the one that comes with the chart `loki`.
+/// The version of Loki that `config` and `plan` find in the same files.
 pub fn loki_version(outline: &Outline) -> Option<(u32, u32)> {
-    let Some(chart) = outline.chart() else { return outline.launcher()?.loki_version };
-    let sections = ["singleBinary", "write", "ingester", "loki"];
-    match sections.iter().find_map(|section| outline.get(&format!("{section}.image.tag"))) {
-        Some(tag) if *tag != "" => parse_loki_version(tag.to_string().trim_matches('"')),
-        _ => bundled_loki_version(chart.version?),
-    }
+    let text = format!("{:#}", outline.document);
+    ConfigFile::read(&text, &to_startup(outline)).ok()?.loki_version
 }
 
 fn to_startup(outline: &Outline) -> Startup {
@@ -93,6 +89,32 @@ pub fn parse_chart(text: &str) -> Option<(Option<&str>, Version)> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_outline_has_the_same_version_of_loki_as_its_values() {
+        let cases = [
+            ("6.55.0", "", Some((3, 6))),
+            ("6.55.0", "loki: {image: {tag: 2.9.4}}", Some((2, 9))),
+            ("6.55.0", "loki: {image: {tag: latest}}", None),
+            ("18.11.0", "loki: {image: {tag: 3.1.0}}\nbackend: {image: {tag: 4.0.0}}", Some((4, 0))),
+            // Simple scalable mode has no single binary, so its tag has no effect.
+            ("18.11.0", "singleBinary: {image: {tag: 2.9.4}}", Some((3, 7))),
+        ];
+
+        for (chart, tags, expected) in cases {
+            let values = format!(
+                "deploymentMode: SimpleScalable\nwrite: {{replicas: 3}}\nminio: {{enabled: true}}\n{tags}\n"
+            );
+            let startup = Startup {
+                chart: ChartRef::default().with_version(Version::parse(chart).unwrap()).into(),
+                ..Startup::default()
+            };
+            let facts = examine_with(&values, &startup, Certainty::Proven).unwrap().facts.unwrap();
+
+            assert_eq!(ConfigFile::read(&values, &startup).unwrap().loki_version, expected, "{values}");
+            assert_eq!(loki_version(&facts.files.outline.unwrap()), expected, "{values}");
+        }
+    }
 
     #[test]
     fn no_fact_that_the_table_tries_changes_between_two_boundaries() {

@@ -53,7 +53,7 @@ pub(super) struct Deployment {
 impl Deployment {
     pub(super) fn new(file: &ConfigFile<'_>, version: Version) -> Self {
         let mode_name = implied_mode(file).or(helm::mode_name(file.values(), version));
-        let topology = helm::topology_in_mode(file.values(), version, mode_name);
+        let topology = helm::topology_in_mode(file.values(), version, mode_name, None);
         let running = topology.pods.iter().filter_map(|pods| match pods.target {
             Target::Ingester => Some(Mode::Distributed),
             Target::Write => Some(Mode::SimpleScalable),

@@ -101,11 +101,13 @@ pub(super) fn has_current_keys(values: Subtree<'_>) -> bool {
     KEYS.iter().any(|key| values.entry_at(key).is_some())
 }
 
-/// Works out what the values deploy with the given chart version and mode.
+/// Works out what the values deploy with the given chart version and mode. `bundled_loki` is the version of Loki
+/// that runs if the values set no tag.
 pub(super) fn topology_in_mode(
     values: Subtree<'_>,
     chart_version: Version,
     configured_mode: Option<&str>,
+    bundled_loki: Option<(u32, u32)>,
 ) -> Topology {
     let mode_spec = configured_mode.and_then(|name| versions::find_mode(chart_version, name));
     let component_names = mode_spec.map_or(&[][..], |mode| mode.pods.as_slice());
@@ -142,7 +144,7 @@ pub(super) fn topology_in_mode(
         DeploymentMode::SimpleScalable | DeploymentMode::Between => "write.replicas",
     };
     let ingester_component = if has_zones { "ingester" } else { ingesters_key.trim_end_matches(".replicas") };
-    let version = image_version(values, chart_version, &pods);
+    let version = image_version(values, chart_version, &pods, bundled_loki);
     Topology {
         mode,
         mode_line: values.entry_at("deploymentMode").map(|entry| entry.line),
@@ -162,6 +164,7 @@ fn image_version(
     values: Subtree<'_>,
     chart_version: Version,
     pods: &[ComponentReplicas],
+    bundled_loki: Option<(u32, u32)>,
 ) -> Option<(u32, u32)> {
     let tag_of = |section: &str| {
         get_scalar(values, &format!("{section}.image.tag")).and_then(Node::text).filter(|tag| !tag.is_empty())
@@ -169,7 +172,8 @@ fn image_version(
     let version_of = |component: Option<&ComponentReplicas>| {
         let own =
             component.filter(|_| chart_version >= COMPONENT_IMAGES_SINCE).and_then(|it| tag_of(it.name));
-        own.or_else(|| tag_of("loki")).and_then(versions::parse_loki_version)
+        // A tag such as `latest` replaces the chart's image too, so the version is then unknown.
+        own.or_else(|| tag_of("loki")).map_or(bundled_loki, versions::parse_loki_version)
     };
     let of_loki_4 = pods.iter().filter_map(|it| version_of(Some(it))).find(|(major, _)| *major >= 4);
     of_loki_4.or_else(|| version_of(pods.first()))

@@ -287,9 +287,9 @@ impl<'a> ConfigFile<'a> {
 
     /// Reinterprets the values for the given chart version.
     pub(crate) fn set_chart_version(&mut self, chart_version: Version) {
+        let bundled_loki = self.chart.version.and_then(versions::bundled_loki_version);
         let mut topology =
-            helm::topology_in_mode(self.values(), chart_version, self.mode_name(chart_version));
-        topology.version = topology.version.or_else(|| versions::bundled_loki_version(self.chart.version?));
+            helm::topology_in_mode(self.values(), chart_version, self.mode_name(chart_version), bundled_loki);
         self.loki_version = topology.version;
         topology.updates.is_named = self.chart.version.is_some();
         (self.chart_version, self.topology) = (chart_version, Some(topology));
