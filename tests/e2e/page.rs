@@ -21,6 +21,15 @@ const ELEMENT_KEY: &str = "element-6066-11e4-a52e-4f735466cecf";
 /// The JSON key under which WebDriver passes a shadow root.
 const SHADOW_ROOT_KEY: &str = "shadow-6066-11e4-a52e-4f735466cecf";
 
+/// Statements to run just before a script measures colours. Buttons and links fade when the theme or their
+/// state changes, and are between two colours until then. Finishing one fade can start another in a child
+/// that inherits the colour, so the statements repeat until no fade is left.
+pub(crate) const FINISH_COLOUR_FADES_SCRIPT: &str = "
+    const colourFades = () => document.getAnimations().filter(it => it.transitionProperty?.endsWith('color'));
+    for (let fades = colourFades(); fades.length > 0; fades = colourFades()) {
+        for (const fade of fades) fade.finish();
+    }";
+
 /// An emulated screen.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Screen {

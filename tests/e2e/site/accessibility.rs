@@ -1,8 +1,10 @@
 //! Checks every page with axe-core, in the light and the dark theme.
 
+use serde_json::json;
+
 use super::screens::{ROUTES, open_route, screens_for};
-use crate::doctor::reader::WAIT_FOR_PAINT_SCRIPT;
-use crate::page::{Page, Screen};
+use crate::doctor::reader::{WAIT_FOR_PAINT_SCRIPT, from_json};
+use crate::page::{FINISH_COLOUR_FADES_SCRIPT, Page, Screen};
 use crate::server::Site;
 
 const AXE_SCRIPT: &str = include_str!("../../fixtures/axe/axe.min.js");
@@ -28,13 +30,33 @@ fn axe_finds_no_violation_on_any_page_in_light_and_dark() {
     }
 }
 
+#[test]
+fn a_theme_that_is_still_fading_in_is_judged_by_its_final_colours() {
+    let site = Site::start();
+    let page = Page::open(&format!("{}learn/index.html", site.address), Screen::DESKTOP);
+    // Holds every fade at its start, where links still have the light theme's colour on the dark background.
+    page.devtools("Animation.setPlaybackRate", json!({ "playbackRate": 0 }));
+
+    page.set_screen(Screen::DESKTOP.dark());
+    assert_no_violation(&page, "the dark theme");
+
+    let fade_to_grey = "const { style } = document.querySelector('main h1');
+        Object.assign(style, { transition: 'color 1s', color: '#333' })";
+    page.eval(fade_to_grey, &[]);
+    let violations = find_violations(&page);
+    assert!(violations.iter().any(|line| line.starts_with("color-contrast: h1")), "{violations:#?}");
+}
+
 /// Fails if axe-core finds a violation in the page's current state.
 #[track_caller]
 pub(crate) fn assert_no_violation(page: &Page, context: &str) {
+    let violations = find_violations(page);
+    assert!(violations.is_empty(), "{context}:\n{}", violations.join("\n"));
+}
+
+#[track_caller]
+fn find_violations(page: &Page) -> Vec<String> {
     page.eval(WAIT_FOR_PAINT_SCRIPT, &[]);
     page.eval(AXE_SCRIPT, &[]);
-    let violations = page.eval(VIOLATIONS_SCRIPT, &[]);
-    let violations = violations.as_array().cloned().unwrap_or_default();
-    let lines: Vec<_> = violations.iter().filter_map(|line| line.as_str()).collect();
-    assert!(lines.is_empty(), "{context}:\n{}", lines.join("\n"));
+    from_json(page.eval(&format!("{FINISH_COLOUR_FADES_SCRIPT}{VIOLATIONS_SCRIPT}"), &[]))
 }

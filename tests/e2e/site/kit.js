@@ -44,8 +44,6 @@ const lookOf = (button) => {
 };
 
 const buttonKinds = () => {
-  // A button that has just been enabled is still between two colours.
-  for (const animation of document.getAnimations()) if (animation instanceof CSSTransition) animation.finish();
   const buttons = shown().filter((element) => element.matches(BUTTONS) && !element.matches(`${CLICKABLE_TEXT}, ${STATES}`));
   return Object.fromEntries(buttons.map((button) => [lookOf(button), describe(button)]));
 };

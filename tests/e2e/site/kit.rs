@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use crate::doctor::reader::{WAIT_FOR_PAINT_SCRIPT, from_json};
-use crate::page::{Page, Screen};
+use crate::page::{FINISH_COLOUR_FADES_SCRIPT, Page, Screen};
 use crate::server::Site;
 
 const MAX_TEXT_SIZES: usize = 7;
@@ -90,5 +90,5 @@ fn load(page: &Page, route: &str, last_part: &str) {
 }
 
 fn measure(page: &Page, call: &str) -> Value {
-    page.eval(&format!("{MEASUREMENTS}\nreturn kit.{call}"), &[])
+    page.eval(&format!("{FINISH_COLOUR_FADES_SCRIPT}\n{MEASUREMENTS}\nreturn kit.{call}"), &[])
 }
