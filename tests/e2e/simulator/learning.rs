@@ -114,9 +114,11 @@ fn kill_and_seek_work_by_touch_on_a_phone() {
 fn default_scenario_is_already_running_when_opened() {
     let site = Site::start();
     let page = SimulatorPage::open_at(&site.address, "#/simulate", Screen::DESKTOP);
-    page.wait_until("time passes", |page| page.cursor_secs() > 60.1);
-    page.wait_for_text("[data-testid=verdict-0]", "Pushes work");
+    page.wait_until("time passes", |page| page.cursor_secs() > 0.1);
     page.click("[data-testid=play]");
+    // The run is paused at its start, so a cluster that had to start up first would never accept pushes.
+    page.scrub_to(0.0);
+    page.wait_for_text("[data-testid=verdict-0]", "Pushes work");
     page.assert_console_is_clean();
 }
 
