@@ -1,6 +1,7 @@
 //! Tests Simulate's narration: a scenario starts playing by itself, describes what happens, and offers
 //! remedies.
 
+use crate::doctor::reader::from_json;
 use crate::page::{Page, Screen};
 use crate::server::Site;
 
@@ -33,11 +34,17 @@ fn focus_canvas(page: &Page, pane_test_id: &str) {
 /// dead ingester.
 fn check_autoplay(page: &Page) {
     page.record_texts(CAPTION_SELECTOR);
+    page.record_texts(REMEDY_SELECTOR);
     page.navigate("#/simulate?scenario=second-ghost");
     page.wait_for_recorded_text("ingester-4 is killed.");
     page.wait_for_recorded_text("ingester-4 is gone, but the ring doesn’t know yet.");
     page.wait_for_recorded_text("The ring still shows it as ACTIVE for another ");
     // The ingester's node is lost for good, so the remedy is to forget its entry.
+    page.wait_for_recorded_text("Forget ingester-4");
+    // The scenario kills a second ingester at 3:00, which gets a remedy of its own. A slow browser could click
+    // after that time, so the click starts from a paused run.
+    page.navigate("#/simulate?scenario=second-ghost&t=2m");
+    page.wait_for_text(CLOCK_SELECTOR, "2:00.000");
     page.wait_for_text(REMEDY_SELECTOR, "Forget ingester-4");
     page.click(REMEDY_SELECTOR);
     page.wait_until("the remedy is gone", |page| {
@@ -94,6 +101,32 @@ fn scenario_autoplays_and_is_narrated() {
     let page = Page::open(&site.address, Screen::DESKTOP);
     check_autoplay(&page);
     page.assert_console_is_clean();
+}
+
+#[test]
+fn the_list_of_events_never_covers_a_remedy() {
+    let covered_at =
+        "const [remedy, events] = [...arguments].map(selector => document.querySelector(selector));
+        let column = remedy;
+        while (getComputedStyle(column).overflowY !== 'auto') column = column.parentElement;
+        const offsets = Array.from({ length: column.scrollHeight - column.clientHeight }, (_, top) => top);
+        return [offsets.length, offsets.filter(top => {
+            column.scrollTop = top;
+            const { x, y, width, height } = remedy.getBoundingClientRect();
+            return events.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+        })]";
+
+    let site = Site::start();
+    for screen in [Screen { width: 1366, height: 650, ..Screen::DESKTOP }, Screen::PHONE] {
+        let page = Page::open_at(&site.address, "#/simulate?scenario=second-ghost&t=2m", screen);
+        page.wait_for_text(CLOCK_SELECTOR, "2:00.000");
+        page.wait_for_text(REMEDY_SELECTOR, "Forget ingester-4");
+
+        let (scroll_range, covered): (u32, Vec<u32>) =
+            from_json(page.eval(covered_at, &[REMEDY_SELECTOR.into(), ".lab-events".into()]));
+        assert!(scroll_range > 0, "the column doesn't scroll on {screen:?}");
+        assert!(covered.is_empty(), "covered at the scroll offsets {covered:?} on {screen:?}");
+    }
 }
 
 #[test]
