@@ -20,7 +20,7 @@ import "./answer.js";
  */
 /** @typedef {{title: string, cluster: string, notes: string, hasLabels: boolean, panels: Panel[]}} Steps */
 /** @typedef {{advance(milliseconds: number): boolean, steps(width: number): string, free(): void}} Run */
-/** @typedef {{Story: new (text: string, file?: string) => Run, tableSettings(text: string): string}} Program */
+/** @typedef {{Story: new (text: string, file?: string) => Run, tableSettings(text: string): string, tableNote(text: string): string}} Program */
 
 /** How long a story simulates before the page gets its turn. */
 const SLICE_MILLIS = 12;
@@ -196,6 +196,8 @@ class Still {
 }
 
 class Table extends Still {
+  #note = make("p", "story-notes");
+
   /**
    * @param {HTMLElement} host
    * @param {Program} program
@@ -209,7 +211,14 @@ class Table extends Still {
     const attributes = { question: "survives", settings: `${program.tableSettings(text)}&only=table`, site: host.getAttribute("site") ?? site };
     for (const [name, value] of Object.entries(attributes)) answer.setAttribute(name, value);
     super(host, answer);
+    this.#note.textContent = program.tableNote(text);
+    if (this.#note.textContent) answer.after(this.#note);
     queueMicrotask(() => this.tell("ready", { at: 0 }));
+  }
+
+  free() {
+    super.free();
+    this.#note.remove();
   }
 
   /** @param {boolean} isOnDark */

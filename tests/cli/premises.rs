@@ -81,3 +81,30 @@ step: One crashes.\ndo: kill loki-write-0\nwait: 2m\n";
 
     assert!(picture.contains("Log lines are safe (if clients retry)"), "{picture}");
 }
+
+#[test]
+fn a_distributed_block_without_a_line_for_volumes_says_that_it_assumes_them() {
+    const NOTE: &str = "This assumes that the ingesters have volumes";
+    const STORY: &str = "step: We upgrade Loki.\ndo: roll out\nwait: 5m\n";
+
+    for rest in [STORY, "", "view: pods\n", "step: One\nstep: Two\nreset: ingesters=4\n"] {
+        let (printed, picture) = draw("volumes-open", &format!("mode: distributed\n{rest}"));
+        printed.says(&format!("warning: {NOTE}"));
+        assert!(picture.contains(NOTE), "{rest}: {picture}");
+    }
+    for lines in [
+        "mode: distributed\nvolumes: on\n",
+        "mode: distributed\nvolumes: off\n",
+        "mode: distributed\nwal-lifetime: claim\n",
+        "mode: simple-scalable\n",
+    ] {
+        let (printed, picture) = draw("volumes-settled", &format!("{lines}{STORY}"));
+        printed.omits(NOTE);
+        assert!(!picture.contains(NOTE), "{lines}: {picture}");
+    }
+
+    let project =
+        Project::new("volumes-checked", &[("a.md", "```ringside\nmode: distributed\nview: survives\n```\n")]);
+    project.run("figure a.md").exits(0).says("Distributed mode lacks by default");
+    project.run("figure --check a.md").exits(0).says(&format!("a.md:2: warning: {NOTE}"));
+}

@@ -11,7 +11,7 @@ use ringside_change::words::describe_setting;
 use ringside_cluster::facts::spelling::to_written_word;
 use ringside_cluster::facts::times::{SETTINGS_IN_SECONDS, parse_time};
 use ringside_cluster::facts::{
-    ClusterFacts, Fact, FileFacts, Named, OTHER_TARGETS, SOURCES, SettingError, Storage, UNREAD_VALUES,
+    ClusterFacts, Fact, FileFacts, Mode, Named, OTHER_TARGETS, SOURCES, SettingError, Storage, UNREAD_VALUES,
 };
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::query;
@@ -61,6 +61,9 @@ const RANGES: [(&str, RangeInclusive<usize>); 13] = [
     ("querier", 1..=10_000),
     ("query_frontend", 1..=10_000),
 ];
+
+const ASSUMED_VOLUMES: &str =
+    "This assumes that the ingesters have volumes, which the chart’s Distributed mode lacks by default.";
 
 /// Joins the values that an unknown setting may have. A run takes the first.
 const OR: &str = " or ";
@@ -153,6 +156,7 @@ pub(super) fn list_warnings(block: &FigureBlock, spec: &RunSpec) -> Vec<Warning>
     if !block.actions.trim().is_empty() && block.entry("unready-pods").is_none() && needs_services(&facts) {
         warnings.push(Warning { line: block.first_line, doubt: Doubt::AssumedServices });
     }
+    warnings.extend(warn_of_volumes(block, &facts));
     if let Some(entry) = block.entry("mode")
         && facts.mode.assumed().is_some_and(|written| written != mode)
     {
@@ -167,6 +171,27 @@ pub(super) fn list_warnings(block: &FigureBlock, spec: &RunSpec) -> Vec<Warning>
         }
     }
     warnings
+}
+
+/// Whether the chart would give these ingesters no volumes, unlike a block without a line `volumes`.
+fn chart_lacks_volumes(facts: &ClusterFacts) -> bool {
+    let shape = ClusterShape::settle(facts);
+    shape.platform.is_kubernetes() && shape.mode() == Mode::Distributed
+}
+
+fn assumes_volumes(block: &FigureBlock, facts: &ClusterFacts) -> bool {
+    chart_lacks_volumes(facts)
+        && ["volumes", "wal-lifetime"].iter().all(|key| block.entry(key).is_none())
+        && facts.get("volumes").assumed().as_deref() == Some("on")
+}
+
+pub(super) fn warn_of_volumes(block: &FigureBlock, facts: &ClusterFacts) -> Option<Warning> {
+    assumes_volumes(block, facts).then_some(Warning { line: block.first_line, doubt: Doubt::AssumedVolumes })
+}
+
+/// What readers have to know about a line that the block lacks.
+pub fn describe_missing_lines(block: &FigureBlock) -> Option<&'static str> {
+    assumes_volumes(block, &read_cluster(block).ok()?).then_some(ASSUMED_VOLUMES)
 }
 
 /// The lines about Loki's folders that another one overrules.
@@ -212,7 +237,8 @@ pub(super) fn build_run(block: &FigureBlock) -> Result<(RunLink, Restarts), Bloc
     if !list_conflicts(block, &facts).is_empty() {
         spec.settings.omission = Some(Omission::ConflictingLines);
     }
-    spec.about = join_sentences([&*describe_unknown(&facts), &*spec.about]);
+    let missing = describe_missing_lines(block).unwrap_or_default();
+    spec.about = join_sentences([missing, &describe_unknown(&facts), &spec.about]);
 
     let old_names: Vec<_> = spec.options.groups.iter().map(|group| group.name.clone()).collect();
     rename(block, &mut spec)?;
@@ -335,7 +361,8 @@ fn list_lines(settings: &str, names: Option<&str>) -> Result<Vec<(&'static str, 
     ];
     let is_written = |name: &str| DEFAULTS[..ALWAYS_WRITTEN].iter().any(|(other, _)| *other == name);
     for (name, value) in written.iter().filter(|(name, _)| !is_written(name) && *name != SOURCES) {
-        if !DEFAULTS.contains(&(name, value)) && (*name, &**value) != ("zones", "1") {
+        let is_usual = DEFAULTS.contains(&(name, value)) || (*name, &**value) == ("zones", "1");
+        if !is_usual || *name == "volumes" && chart_lacks_volumes(&facts) {
             values.push((name, value.clone()));
         }
     }

@@ -226,7 +226,9 @@ impl Draft {
     fn check(&self, file: Option<&str>) -> Result<(Option<FigureSpec>, Schedule), BlockError> {
         let block = &self.block;
         if block.kind() == BlockKind::Table {
-            return described::read_cluster(block).map(|_| (None, Schedule::default()));
+            let mut found = Schedule::default();
+            found.warnings.extend(described::warn_of_volumes(block, &described::read_cluster(block)?));
+            return Ok((None, found));
         }
         find_view(block.get("view").as_deref().unwrap_or("ring")).map_err(|error| block.locate(error))?;
 

@@ -22,7 +22,7 @@ pub fn write_template(name: &str, cluster: &str, outcomes: &[Option<Outcome>]) -
             "mode: single-binary\ningesters: 1\nreplication-factor: 1\nstorage: filesystem\n\
                        flush-on-shutdown: on\nunready-pods: on\nchart: community\n"
         }
-        "zone" => "mode: distributed\ningesters: 9\nzones: 3\nstorage: object-store\n",
+        "zone" => "mode: distributed\ningesters: 9\nzones: 3\nstorage: object-store\nvolumes: on\n",
         _ => "ingesters: 6\nreplication-factor: 3\n",
     };
     let lines = if cluster.is_empty() { example } else { cluster };

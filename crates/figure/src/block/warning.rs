@@ -80,4 +80,8 @@ pub enum Doubt {
         "This assumes that requests also go to pods that aren’t Ready. Add “unready-pods: off” for Grafana’s chart, or “unready-pods: on” for the community’s."
     )]
     AssumedServices,
+    #[error(
+        "This assumes that the ingesters have volumes, but in Distributed mode the chart gives them none by default. Add “volumes: off”, or “volumes: on” if yours have them."
+    )]
+    AssumedVolumes,
 }

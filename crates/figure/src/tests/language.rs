@@ -241,7 +241,7 @@ fn forgetting_after_a_failed_recovery_gets_a_warning() {
 #[test]
 fn a_line_that_the_cluster_makes_pointless_gets_a_warning() {
     for (text, doubt) in [
-        ("zones: 3\nmode: single-binary", Doubt::OtherMode { simulated: "distributed" }),
+        ("zones: 3\nmode: single-binary\nvolumes: on", Doubt::OtherMode { simulated: "distributed" }),
         ("mode: single-binary\nread: 2", Doubt::NoSuchPods { mode: "single-binary" }),
         ("wal: off\ndo: fill the disk of loki-write-0\nunready-pods: off", Doubt::NoWal),
         ("ring-store: consul\ndo: block the port of loki-write-0\nunready-pods: off", Doubt::NoGossip),

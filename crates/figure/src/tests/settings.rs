@@ -9,13 +9,13 @@ use crate::block::warning::Doubt;
 
 const ON_DISK: &str = "mode: single-binary\ningesters: 1\nreplication-factor: 1\nstorage: filesystem\n";
 const WRITE_PODS: &str = "mode: simple-scalable\n";
-const DISTRIBUTED: &str = "mode: distributed\n";
-const ZONES: &str = "mode: distributed\ningesters: 6\nzones: 3\n";
-const OPERATOR: &str = "mode: distributed\ningesters: 6\nzones: 3\nhow: zone-after-zone\n";
+const DISTRIBUTED: &str = "mode: distributed\nvolumes: on\n";
+const ZONES: &str = "mode: distributed\nvolumes: on\ningesters: 6\nzones: 3\n";
+const OPERATOR: &str = "mode: distributed\nvolumes: on\ningesters: 6\nzones: 3\nhow: zone-after-zone\n";
 
 /// A cluster, and lines that each change it.
 const CHANGES: [(&str, &str); 7] = [
-    ("storage: object-store\n", "mode: distributed"),
+    ("storage: object-store\nvolumes: on\n", "mode: distributed"),
     (
         WRITE_PODS,
         "ingesters: 4, replication-factor: 2, heartbeat-timeout: 2m, volumes: off, storage: filesystem, \

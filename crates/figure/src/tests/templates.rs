@@ -59,3 +59,12 @@ fn every_row_and_every_template_fits_into_a_block_on_every_kind_of_cluster() {
         }
     }
 }
+
+#[test]
+fn a_block_that_is_written_for_distributed_mode_has_a_line_for_its_volumes() {
+    for volumes in ["on", "off"] {
+        let lines = write_lines(&format!("mode=distributed&ingesters=3&volumes={volumes}"), None).unwrap();
+        assert!(lines.contains(&format!("volumes: {volumes}\n")), "{lines}");
+    }
+    assert!(write_template("zone", "", &[]).unwrap().contains("volumes: on\n"));
+}

@@ -1,6 +1,6 @@
 //! The block for a cluster's files, and what a block is printed as.
 
-use ringside::base::document::Document;
+use ringside::base::document::{Document, DocumentWriter as _};
 use ringside::base::go::strconv;
 use ringside::draw::palette;
 use ringside::draw::svg::{self, SvgColours};
@@ -66,7 +66,12 @@ pub(super) fn read_table(block: &FigureBlock) -> Result<WhatIfQuery, BlockError>
 }
 
 pub(super) fn render_table(block: &FigureBlock) -> Result<Document, BlockError> {
-    Ok(SurvivalReport::of(&read_table(block)?).map(|report| report.table_to_document()).unwrap_or_default())
+    let report = SurvivalReport::of(&read_table(block)?);
+    let mut table = report.map(|report| report.table_to_document()).unwrap_or_default();
+    if let Some(note) = described::describe_missing_lines(block) {
+        table.add_paragraph(note);
+    }
+    Ok(table)
 }
 
 pub(super) fn render(picture: &Picture, colours: Colours, block: Option<&FigureBlock>) -> String {

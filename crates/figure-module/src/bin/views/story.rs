@@ -19,6 +19,12 @@ pub fn table_settings(text: &str) -> Result<String, JsError> {
     Ok(described::to_query_string(&FigureBlock::parse(text)?)?)
 }
 
+/// What such a table assumes for a line that its block lacks. It may be empty.
+#[wasm_bindgen(js_name = tableNote)]
+pub fn table_note(text: &str) -> Result<String, JsError> {
+    Ok(described::describe_missing_lines(&FigureBlock::parse(text)?).unwrap_or_default().to_owned())
+}
+
 #[wasm_bindgen]
 pub struct Story(Storyboard);
 
