@@ -3,6 +3,7 @@
 use ringside_engine::base::redact::redact;
 use ringside_engine::base::text::format_short_list;
 
+use super::audience::Audience;
 use super::concerns::{Concern, open_question, regression};
 
 const MAX_MESSAGE_CHARS: usize = 600;
@@ -31,6 +32,7 @@ pub struct PlanContext {
     pub today: Option<String>,
     /// What Loki couldn't check; `None` if it wasn't asked.
     pub loki_gaps: Option<Vec<String>>,
+    pub audience: Audience,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -82,7 +84,8 @@ impl PlanContext {
 
     /// What wasn't checked.
     pub(super) fn notes(&self) -> Vec<String> {
-        let not_asked = || vec!["Whether Loki accepts its configuration (--loki).".to_owned()];
+        let flag = if self.audience == Audience::CommandLine { " (--loki)" } else { "" };
+        let not_asked = || vec![format!("Whether Loki accepts its configuration{flag}.")];
         let mut notes = self.loki_gaps.clone().unwrap_or_else(not_asked);
         notes.extend(self.missing_old.map(|_| "What runs today, and so what changes.".to_owned()));
         notes

@@ -6,6 +6,8 @@
 //!
 //! Start at [`PlanRequest`].
 
+#[doc(hidden)]
+pub mod audience;
 mod comparison;
 mod compat;
 mod concerns;

@@ -82,6 +82,18 @@ fn a_renamed_bucket_is_the_only_change_between_masked_sides() {
 }
 
 #[test]
+fn the_page_says_when_a_finding_is_harmless_without_naming_a_flag() {
+    let plan = json!({ "old": VALUES, "new": VALUES.replace("loki-chunks", "loki-blocks") });
+    for is_first in [true, false] {
+        let response = ask(&json!({ "plan": plan, "today": "2026-01-01", "first": is_first }));
+        let page = response["html"].to_string();
+
+        assert!(part(&response, "reason").contains("You can ignore this if you have copied"), "{page}");
+        assert!(!page.contains("--accept") && !page.contains("--loki"), "{page}");
+    }
+}
+
+#[test]
 fn with_masked_secrets_neither_the_answer_nor_its_link_rules_out_a_restart() {
     for (from, to) in [(SECRET, "rotated"), ("replicas: 6", "replicas: 9")] {
         let response = ask(&change_in_tab(from, to));

@@ -14,6 +14,7 @@
 use serde::Deserialize;
 use serde_json::{Value, json};
 
+use super::audience::Audience;
 use super::context::PlanContext;
 use super::masking::Masking;
 use super::settings::EXCERPT_SETTING;
@@ -67,7 +68,7 @@ fn handle_request(request: PlanWorkerRequest) -> Result<Value, PlanError> {
         plan_request = plan_request.with_fix(masking)?;
     }
     let compared = plan_request.masked(masking)?;
-    let context = PlanContext { today, ..PlanContext::default() };
+    let context = PlanContext { today, audience: Audience::Site, ..PlanContext::default() };
     let review = if is_preliminary {
         compared.preliminary_review(context)?
     } else {

@@ -3,6 +3,7 @@
 use ringside_config::SitePage;
 
 use crate::PlanVerdict;
+use crate::audience::Audience;
 use crate::gate::Scope;
 use crate::step::Step;
 
@@ -22,6 +23,8 @@ pub(crate) struct Concern {
     /// Whether the summary is a sentence of its own instead, as those of the configuration's rules are.
     pub(crate) is_summary_a_sentence: bool,
     pub(crate) explanation: String,
+    /// When it is harmless, as the clause after "if". An explanation never names `--accept`, which the site lacks.
+    pub(crate) exception: Option<&'static str>,
     /// The steps that avoid the problem, in order; empty if there are none.
     pub(crate) steps: Vec<Step>,
     /// Whether simulating the upgrade still gives a meaningful result.
@@ -46,6 +49,7 @@ pub(crate) fn regression(
         summary: summary.into(),
         is_summary_a_sentence: false,
         explanation: explanation.into(),
+        exception: None,
         steps: Vec::new(),
         can_simulate: true,
         is_unavoidable: false,
@@ -68,6 +72,20 @@ impl Concern {
     /// accept a change that causes the same.
     pub(crate) fn usual_if(self, is_usual: bool, key: &'static str) -> Self {
         if is_usual { Self { key, scope: Scope::Restart, ..self } } else { self }
+    }
+
+    pub(crate) fn acceptable_if(self, exception: &'static str) -> Self {
+        Self { exception: Some(exception), ..self }
+    }
+
+    /// Moves the exception into the explanation, with what the audience can do about it.
+    pub(super) fn addressed_to(mut self, audience: Audience) -> Self {
+        let Some(exception) = self.exception.take() else { return self };
+        self.explanation += &match audience {
+            Audience::CommandLine => format!(" Use --accept {} if {exception}.", self.key),
+            Audience::Site => format!(" You can ignore this if {exception}."),
+        };
+        self
     }
 
     pub(crate) fn with_step(mut self, step: Step) -> Self {

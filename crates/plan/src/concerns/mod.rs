@@ -52,7 +52,8 @@ pub(super) fn find_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
     if !concerns.iter().any(|concern| concern.key == "template") || comparison.gate.accepts("template") {
         concerns.extend(unanalyzed_difference(comparison));
     }
-    [comparison.context.concerns(!comparison.transition.changes.is_empty()), concerns].concat()
+    let of_context = comparison.context.concerns(!comparison.transition.changes.is_empty());
+    of_context.into_iter().chain(concerns).map(|it| it.addressed_to(comparison.context.audience)).collect()
 }
 
 /// The concerns about the cluster as the plan understands it.

@@ -107,13 +107,10 @@ impl PeriodChanges {
             ),
         };
         Some(
-            regression(
-                STORED_LOGS_KEY,
-                summary,
-                format!("{cause} Use --accept {STORED_LOGS_KEY} if {exception}."),
-            )
-            .with_steps(&[step])
-            .explained_on(Some(SitePage::IndexTypes)),
+            regression(STORED_LOGS_KEY, summary, cause)
+                .acceptable_if(exception)
+                .with_steps(&[step])
+                .explained_on(Some(SitePage::IndexTypes)),
         )
     }
 
