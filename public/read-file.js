@@ -3,20 +3,26 @@
 /** @typedef {{name: string, open: () => Promise<Blob>}} Listed */
 /** @typedef {{wanted: boolean[], skippedFolders: string[], maxEntries: number, maxFileBytes: number, maxTotalBytes: number}} Limits */
 
-/** The reader refuses a longer file, and says so. */
+/** The limit for a cluster's files, as on the command line. */
 const MAX_FILE_BYTES = 32 << 20;
 const FILES_AT_ONCE = 64;
 
 /** @param {Blob} blob */
 const readText = async (blob) => {
-  const bytes = new Uint8Array(await blob.slice(0, MAX_FILE_BYTES).arrayBuffer());
+  const bytes = new Uint8Array(await blob.arrayBuffer());
   // Windows PowerShell saves the output of `helm get values` in UTF-16.
   const encoding = { 0xff: "utf-16le", 0xfe: "utf-16be" }[bytes[0]];
   return new TextDecoder(encoding).decode(bytes);
 };
 
-/** @param {File} file */
-export const readFile = async (file) => ({ name: file.name, text: await readText(file) });
+/**
+ * Refuses a file that is over the limit, because its start may be valid and describe another cluster.
+ * @param {File} file
+ */
+export const readFile = async (file) => {
+  if (file.size > MAX_FILE_BYTES) throw new Error(`The file ${file.name} is larger than ${MAX_FILE_BYTES >> 20} MiB, which is the limit.`);
+  return { name: file.name, text: await readText(file) };
+};
 
 /** @param {string} amount */
 const tooMuch = (amount) => new Error(`This folder has more than ${amount}. Choose the folder that sets up Loki.`);

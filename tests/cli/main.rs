@@ -27,6 +27,7 @@ mod helm_facts;
 mod help_examples;
 #[cfg(unix)]
 mod install;
+mod large_files;
 #[cfg(unix)]
 mod manual;
 mod missing_charts;

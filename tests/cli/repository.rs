@@ -139,7 +139,7 @@ fn a_loop_of_links_a_pipe_a_huge_file_and_a_link_to_the_outside_do_no_harm() {
     assert_all_say(
         &folder,
         ".",
-        &[LOSS, "huge.yaml (more than 2 MiB)", "linked.yaml (not", "pipe.yaml (not"],
+        &[LOSS, "huge.yaml (more than 32 MiB)", "linked.yaml (not", "pipe.yaml (not"],
     );
     fs::remove_dir_all(folder).unwrap();
 }

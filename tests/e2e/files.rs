@@ -209,3 +209,18 @@ fn the_link_to_the_example_with_mistakes_shows_its_fixes_and_values() {
     assert_eq!(has_defaults(), true);
     page.assert_console_is_clean();
 }
+
+#[test]
+fn a_file_over_the_limit_is_refused_although_its_start_is_valid() {
+    let drop_script = "const dataTransfer = new DataTransfer();
+        dataTransfer.items.add(new File([arguments[0], '#'.repeat(32 << 20)], 'all.yaml'));
+        document.querySelector('main').dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true }));";
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+
+    for address in [TABLE.address, CHANGE_IT.address, "whatif/plan.html"] {
+        page.navigate(address);
+        page.eval(drop_script, &[json!(CONFIG)]);
+        page.wait_for_text("main", "all.yaml is larger than 32 MiB");
+    }
+}

@@ -1,6 +1,7 @@
 //! Checks files that were given together as one setup. A file that starts Loki gives the version, the flags and
 //! the number of processes for the configuration that it names, and the files of a Helm release are merged.
 
+use std::borrow::Cow;
 use std::mem::discriminant;
 
 use ringside_cluster::facts::{ClusterFacts, InstallMethod, Leftover, Outline, ReleaseTool};
@@ -11,6 +12,8 @@ use super::examine::{
     Certainty, Examined, examine, examine_service_flags, examine_with, syntax_error_report,
     unknown_config_report,
 };
+use super::manifests::installation::MAX_WORKLOADS;
+use super::manifests::object::parse_manifests;
 use super::release::grouping::{MAX_FILES, Part, PartKind};
 use super::release::installer::Tool;
 use super::release::joined::JoinedFiles;
@@ -22,6 +25,7 @@ use super::source::other_tool::{is_of_other_tool, only_copies_files};
 use super::source::service::{LokiService, find_compose_error, find_services};
 use super::source::startup::Startup;
 use super::source::wrapper::find_loki_version;
+use super::syntax::excerpt::excerpt_if_large;
 use super::syntax::repair::{self, Repair};
 use super::syntax::template_mask::is_template;
 use super::syntax::terraform;
@@ -66,6 +70,7 @@ pub struct SetupFile {
 
 impl SetupFile {
     pub fn read(name: &str, text: &str) -> Result<Self, ConfigError> {
+        let text = &*excerpt_if_large(text);
         let services = find_services(text);
         let result = examine_with(text, &Startup::default(), Certainty::Proven);
         let parsed = ConfigFile::parse(text);
@@ -455,6 +460,18 @@ pub enum LayersError {
 /// Reads names and texts as those of one cluster. As with Helm's `-f`, later values override earlier ones.
 pub fn read_layers(files: &[(&str, &str)]) -> Result<ClusterFacts, LayersError> {
     let in_file = |name: &str, cause| LayersError::File { name: name.to_owned(), cause };
+    let mut excerpts = Vec::new();
+    for &(name, text) in files {
+        let excerpt = excerpt_if_large(text);
+        // What kept the reader of manifests from answering may be among the objects that are left out.
+        if matches!(excerpt, Cow::Owned(_)) {
+            let objects = parse_manifests(text, MAX_WORKLOADS).map_err(|cause| in_file(name, cause))?;
+            objects.ok_or_else(|| in_file(name, ConfigError::TooLarge { bytes: text.len() }))?;
+        }
+        excerpts.push((name, excerpt));
+    }
+    let files = &Vec::from_iter(excerpts.iter().map(|(name, text)| (*name, &**text)))[..];
+
     let kinds: Vec<_> = files.iter().filter_map(|(_, text)| Some(Part::read(text)?.kind)).collect();
     // An older wrapper chart has its dependencies in a file of their own.
     if kinds.contains(&PartKind::UnknownChart) && !kinds.contains(&PartKind::Installer(Tool::WrapperChart)) {

@@ -6,10 +6,10 @@ use std::sync::OnceLock;
 use std::time::Duration;
 
 use clap::Args;
-use ringside::plan::{ChartRelease, MAX_MANIFEST_BYTES, derive_chart_facts};
+use ringside::plan::{ChartRelease, derive_chart_facts};
 
 use crate::CommandOutcome;
-use crate::input::{self, InputError};
+use crate::input::{self, InputError, Limit};
 use crate::plan::helm::Helm;
 
 const HELM_TIMEOUT: Duration = Duration::from_secs(120);
@@ -24,7 +24,7 @@ impl ChartFactsCommand {
     pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
         let mut releases = Vec::new();
         for folder in entries(&self.charts)? {
-            let read = |name: &str| input::read(&folder.join(name), MAX_MANIFEST_BYTES);
+            let read = |name: &str| input::read(&folder.join(name), Limit::ClusterFiles);
             let release = ChartRelease::parse(
                 &read("Chart.yaml")?,
                 &read("values.yaml")?,
@@ -68,6 +68,6 @@ fn read_all(path: &Path) -> Result<String, InputError> {
     if path.is_dir() {
         entries(path)?.iter().map(|path| read_all(path)).collect()
     } else {
-        input::read(path, MAX_MANIFEST_BYTES)
+        input::read(path, Limit::ClusterFiles)
     }
 }

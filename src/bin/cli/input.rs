@@ -1,7 +1,8 @@
 //! Input handling that the commands share: reading files and standard input, the ring flags, and
 //! `InputError`.
 
-use std::io::{IsTerminal as _, Read as _};
+use std::fmt;
+use std::io::{IsTerminal as _, Read};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -10,14 +11,18 @@ use ringside::base::go::duration;
 use ringside::base::redact::{redact, split_user_info};
 use ringside::base::time::WallTime;
 use ringside::cluster::endpoints::response::SavedResponse;
-use ringside::cluster::endpoints::ring::{self, RingPage};
+use ringside::cluster::endpoints::ring::{self, MAX_PAGE_BYTES, RingPage};
 use ringside::cluster::pasted::ProcessPages;
+use ringside::cluster::recording::MAX_RECORDING_BYTES;
 use ringside::doctor::case::UnusableInput;
+use ringside::doctor::input::archive::UnpackError;
 use ringside::doctor::input::kind::InputKind;
 use ringside::doctor::input::unsupported::UnsupportedInput;
 use ringside::doctor::input::{archive, kind, unsupported};
 use ringside::doctor::rings::RingAssumptions;
 use ringside::dskit::ring::Ring;
+use ringside::plan::MAX_MANIFEST_BYTES;
+use ringside::simulator::share::MAX_FILE_BYTES;
 use walkdir::WalkDir;
 
 pub(crate) use crate::clock::system_now;
@@ -46,6 +51,8 @@ pub(crate) struct RingSettingsArgs {
 pub(crate) enum InputError {
     #[error("{0}")]
     Scenario(String),
+    #[error("{name}: this is more than {limit}")]
+    TooLarge { name: String, limit: Limit },
     #[error(transparent)]
     Files(#[from] crate::question::FilesQuestion),
     #[error(transparent)]
@@ -68,11 +75,11 @@ impl InputError {
         Self::Scenario(format!("{}: {error}", path.into()))
     }
 
-    pub(crate) fn in_file(path: &Path, error: impl std::fmt::Display) -> Self {
+    pub(crate) fn in_file(path: &Path, error: impl fmt::Display) -> Self {
         Self::Scenario(format!("{}: {error}", display_name(path)))
     }
 
-    pub(crate) fn scenario(error: impl std::fmt::Display) -> Self {
+    pub(crate) fn scenario(error: impl fmt::Display) -> Self {
         Self::Scenario(error.to_string())
     }
 }
@@ -141,21 +148,66 @@ pub(crate) fn list_files(folder: &Path) -> Result<Vec<PathBuf>, InputError> {
     Ok(files)
 }
 
-/// Reads a file, or standard input for `-`, as text. Reads up to one byte more than `max_bytes`, so that the
-/// caller's parser can detect that the input is too large.
-pub(crate) fn read(path: &Path, max_bytes: usize) -> Result<String, InputError> {
-    read_with_bytes(path, max_bytes).map(|(text, _)| text)
+/// How large an input may be.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Limit {
+    /// Of each file that sets up a cluster, and of all named ones together.
+    ClusterFiles,
+    Ring,
+    Recording,
+    /// Also of a page with figures.
+    Scenario,
 }
 
-/// Like `read`, and also returns the bytes from which the text was decoded.
-pub(crate) fn read_with_bytes(path: &Path, max_bytes: usize) -> Result<(String, Vec<u8>), InputError> {
+impl Limit {
+    pub(crate) const fn bytes(self) -> usize {
+        match self {
+            Self::ClusterFiles => MAX_MANIFEST_BYTES,
+            Self::Ring => MAX_PAGE_BYTES,
+            Self::Recording => MAX_RECORDING_BYTES,
+            Self::Scenario => MAX_FILE_BYTES,
+        }
+    }
+
+    pub(crate) fn refuse(self, path: &Path) -> InputError {
+        InputError::TooLarge { name: display_name(path), limit: self }
+    }
+}
+
+impl fmt::Display for Limit {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (mebibytes, megabytes) = (self.bytes() >> 20, self.bytes() / 1_000_000);
+        match self {
+            Self::ClusterFiles => write!(formatter, "{mebibytes} MiB, the limit for a cluster’s files"),
+            Self::Ring => write!(formatter, "{mebibytes} MiB, the limit for a ring"),
+            Self::Recording => write!(formatter, "{mebibytes} MiB, the limit for a recording"),
+            Self::Scenario => write!(formatter, "{megabytes} MB, the limit for a page or a scenario"),
+        }
+    }
+}
+
+/// Reads all of a file, or of standard input for `-`, as text. It refuses an input that is over the limit, because the
+/// start of one can be valid, and describe something else.
+pub(crate) fn read(path: &Path, limit: Limit) -> Result<String, InputError> {
+    read_with_bytes(path, open(path)?, limit).map(|(text, _)| text)
+}
+
+/// Like `read` for an input that is open. Also returns the bytes from which the text was decoded.
+pub(crate) fn read_with_bytes(
+    path: &Path,
+    reader: impl Read,
+    limit: Limit,
+) -> Result<(String, Vec<u8>), InputError> {
     let mut bytes = Vec::new();
-    let result = open(path)?.take(max_bytes as u64 + 1).read_to_end(&mut bytes);
+    let result = reader.take(limit.bytes() as u64 + 1).read_to_end(&mut bytes);
     result.map_err(|error| InputError::in_file(path, error))?;
     if archive::is_archive(&bytes) {
         return Err(InputError::in_file(path, "this is an archive: `ringside check` reads everything in it"));
     }
-    let text = archive::decode_text(&bytes, max_bytes + 1);
+    let text = archive::decode_whole(&bytes, limit.bytes()).map_err(|error| match error {
+        UnpackError::TooLarge => limit.refuse(path),
+        UnpackError::Damaged(_) => InputError::in_file(path, error),
+    })?;
     match unsupported::detect(&text, true) {
         Some(binary @ UnsupportedInput::Binary(_)) => Err(InputError::in_file(path, binary)),
         _ => Ok((String::from_utf8_lossy(&text).into_owned(), bytes)),
@@ -175,7 +227,7 @@ pub(crate) fn wrong_command_or(
 }
 
 /// Opens a file, or standard input for `-`, for streaming.
-pub(crate) fn open(path: &Path) -> Result<Box<dyn std::io::Read>, InputError> {
+pub(crate) fn open(path: &Path) -> Result<Box<dyn Read>, InputError> {
     if path == Path::new("-") {
         if std::io::stdin().is_terminal() {
             terminal::print_warning("reading standard input: paste the text, then press Ctrl-D");

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::trim::mentions_loki;
+use crate::syntax::excerpt::mentions_loki;
 use crate::syntax::yaml::{MapEntry, NodeId, YamlTree};
 
 const COMMAND_KEYS: [&str; 5] = ["command", "entrypoint", "healthcheck", "post_start", "pre_stop"];

@@ -8,6 +8,7 @@ use ringside_engine::internal::{CollectTree, sort};
 use super::Edit;
 use super::diff::apply_edits;
 use crate::source::service::compose_root;
+use crate::syntax::excerpt::mentions_loki;
 use crate::syntax::yaml::{MapEntry, NodeId, NodeKind, YamlTree};
 
 /// The charts that are often installed together with Loki's.
@@ -45,12 +46,6 @@ pub fn keep_lokis_parts(text: &str) -> String {
     sort::by_key(&mut edits, |edit| edit.range.start);
     edits.dedup_by(|next, previous| next.range.start < previous.range.end);
     apply_edits(text, 0..text.len(), &edits)
-}
-
-/// MinIO holds Loki's chunks, and the rollout operator restarts its pods.
-pub(super) fn mentions_loki(text: &str) -> bool {
-    let text = text.to_ascii_lowercase();
-    ["loki", "enterprise-logs", "minio", "rollout-operator"].iter().any(|word| text.contains(word))
 }
 
 fn line_breaks(text: &str) -> String {

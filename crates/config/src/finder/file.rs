@@ -1,5 +1,6 @@
 //! One file, and what it has to do with Loki. Most files of a repository are never parsed.
 
+use std::borrow::Cow;
 use std::cell::{Cell, OnceCell};
 
 use serde::{Deserialize, Serialize};
@@ -13,7 +14,8 @@ use crate::source::helm_command::find_installs;
 use crate::source::other_tool::is_of_other_tool;
 use crate::source::recognise::is_chart_values;
 use crate::source::service::{LokiService, find_compose_error, find_services};
-use crate::{ConfigFlavour, RETIRED_CHARTS};
+use crate::syntax::excerpt::excerpt_if_large;
+use crate::{ConfigFlavour, MAX_BYTES, RETIRED_CHARTS};
 use ringside_cluster::facts::InstallMethod;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,7 +55,10 @@ pub(super) enum Kind {
 
 pub(super) struct File {
     pub(super) path: String,
+    /// Of large manifests, only Loki's objects.
     pub(super) text: String,
+    /// `None` if `text` is all of it.
+    whole_text: Option<String>,
     pub(super) origin: Origin,
     pub(super) is_overlay_by_place: Cell<bool>,
     documents: OnceCell<Box<Documents>>,
@@ -64,9 +69,14 @@ pub(super) struct File {
 
 impl File {
     pub(super) fn new(SourceFile { path, text, origin }: SourceFile) -> Self {
+        let (text, whole_text) = match excerpt_if_large(&text) {
+            Cow::Owned(excerpt) => (excerpt, Some(text)),
+            Cow::Borrowed(_) => (text, None),
+        };
         Self {
             path,
             text,
+            whole_text,
             origin,
             is_overlay_by_place: Cell::new(false),
             documents: OnceCell::new(),
@@ -74,6 +84,15 @@ impl File {
             kind: OnceCell::new(),
             is_fragment: OnceCell::new(),
         }
+    }
+
+    pub(super) fn to_whole_text(&self) -> String {
+        self.whole_text.as_ref().unwrap_or(&self.text).clone()
+    }
+
+    /// Whether it may only pass for another program's file because it is too large to parse.
+    pub(super) fn may_hide_loki(&self) -> bool {
+        self.text.len() > MAX_BYTES && self.kind() == Kind::Other && self.names_loki()
     }
 
     pub(super) fn is_named(&self) -> bool {

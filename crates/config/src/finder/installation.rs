@@ -132,7 +132,7 @@ impl Installation {
 
     pub(super) fn add(&mut self, file: &File, role: FileRole) {
         if !self.has(&file.path) {
-            self.files.push(UsedFile { path: file.path.clone(), text: file.text.clone(), role });
+            self.files.push(UsedFile { path: file.path.clone(), text: file.to_whole_text(), role });
         }
     }
 

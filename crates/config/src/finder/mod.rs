@@ -28,7 +28,7 @@ pub use self::question::{FileQuestion, MergeReason, Need};
 
 /// The files and folders that a walk may visit.
 pub const MAX_ENTRIES: usize = 200_000;
-pub const MAX_FILE_BYTES: usize = crate::MAX_BYTES;
+pub const MAX_FILE_BYTES: usize = crate::manifests::installation::MAX_MANIFEST_BYTES;
 /// Of all files that are read.
 pub const MAX_TOTAL_BYTES: usize = 256 << 20;
 
@@ -51,7 +51,8 @@ pub fn find_with(files: Vec<SourceFile>, folder: &str, load: &dyn Fn(&str) -> Op
     let mut installations = named::include(&index, distinct::merge_equal(&index, discover(&index)));
     installation::name_all(&mut installations, folder);
 
-    let paths = index.of_loki.iter().chain(&index.lookalikes).map(|file| &file.path);
+    let too_large = index.files.iter().filter(|file| file.may_hide_loki());
+    let paths = index.of_loki.iter().chain(&index.lookalikes).chain(too_large).map(|file| &file.path);
     let unused =
         paths.filter(|path| path.starts_with(folder) && !installations.iter().any(|it| it.has(path)));
     Found { unused: unused.cloned().collect(), installations }

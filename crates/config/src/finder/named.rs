@@ -150,9 +150,10 @@ fn add_stand_ins(installation: &mut Installation, named: &[&File]) {
         }
         if installation.lacks_base() && role == FileRole::LOOSE_VALUES && !file.is_fragment() {
             installation.question = None;
-            installation
-                .files
-                .insert(0, UsedFile { path: file.path.clone(), text: file.text.clone(), role: role.clone() });
+            installation.files.insert(
+                0,
+                UsedFile { path: file.path.clone(), text: file.to_whole_text(), role: role.clone() },
+            );
         }
         installation.add(file, role);
     }
@@ -164,7 +165,7 @@ fn in_given_order(mut installation: Installation, named: &[&File]) -> Installati
         let is_only_one = named.iter().filter(|other| other.path == file.path).count() == 1;
         match installation.files.iter().find(|used| used.path == file.path) {
             Some(used) if is_only_one => used.clone(),
-            _ => UsedFile { path: file.path.clone(), text: file.text.clone(), role: role_of(file) },
+            _ => UsedFile { path: file.path.clone(), text: file.to_whole_text(), role: role_of(file) },
         }
     };
     let mut files: Vec<_> = named.iter().map(to_used).collect();

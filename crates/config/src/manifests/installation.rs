@@ -16,10 +16,9 @@ use super::yaml::{Node, parse_documents};
 use crate::facts::periods::{SchemaPeriod, read_periods_with};
 use crate::facts::storage::StorageFacts;
 use crate::source::startup::Startup;
+pub use crate::syntax::error::MAX_MANIFEST_BYTES;
 use crate::{ConfigError, ConfigReport, ConfigValue, config_of_image};
 
-/// The maximum size of one side's manifests, in bytes.
-pub const MAX_MANIFEST_BYTES: usize = 32 << 20;
 /// Every Service is matched against every workload, so one of the two numbers must be bounded.
 pub const MAX_WORKLOADS: usize = 2_000;
 /// More workloads than this don't share one ring in any real installation.

@@ -8,6 +8,7 @@ use crate::source::helm_command::find_installs;
 use crate::source::overlay::lacks_base;
 use crate::source::recognise::is_chart_values;
 use crate::syntax::error::MAX_BYTES;
+use crate::syntax::excerpt::excerpt_if_large;
 use crate::syntax::terraform;
 
 /// Installers are compared with every file, so a larger heap of files isn't merged.
@@ -45,6 +46,7 @@ enum Extent {
 
 impl Part {
     pub fn read(text: &str) -> Option<Self> {
+        let text = &*excerpt_if_large(text);
         if text.len() > MAX_BYTES {
             return None;
         }

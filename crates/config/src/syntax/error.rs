@@ -4,6 +4,8 @@ use ringside_engine::base::text::plural_without_separators;
 
 /// Maximum size of the input, in bytes.
 pub const MAX_BYTES: usize = 2 << 20;
+/// The maximum size of one side's manifests, in bytes.
+pub const MAX_MANIFEST_BYTES: usize = 32 << 20;
 /// Maximum number of keys and values.
 pub const MAX_NODES: usize = 200_000;
 /// Maximum nesting depth.
@@ -20,7 +22,7 @@ pub enum ConfigError {
     #[error("there is no text: give Loki’s configuration, the output of /config, or the chart’s values")]
     Empty,
     /// The input is larger than `MAX_BYTES`.
-    #[error("this is more than {} MiB, the limit for a configuration", MAX_BYTES >> 20)]
+    #[error("this is more than {}", describe_exceeded_limit(*.bytes))]
     TooLarge { bytes: usize },
     #[error("this is an HTML page: give the text that `curl -s http://LOKI:3100/config` prints")]
     Html,
@@ -156,5 +158,13 @@ impl ConfigError {
     #[doc(hidden)]
     pub fn is_harmless(&self) -> bool {
         matches!(self, Self::Wrapped { kind } if is_harmless_kind(kind))
+    }
+}
+
+fn describe_exceeded_limit(bytes: usize) -> String {
+    if bytes > MAX_MANIFEST_BYTES {
+        format!("{} MiB, the limit for a cluster’s files", MAX_MANIFEST_BYTES >> 20)
+    } else {
+        format!("{} MiB, the limit for a configuration", MAX_BYTES >> 20)
     }
 }

@@ -2,6 +2,7 @@
 
 pub(super) mod encoded;
 pub(super) mod error;
+pub(super) mod excerpt;
 pub(super) mod frames;
 pub(super) mod indent;
 pub(super) mod json;

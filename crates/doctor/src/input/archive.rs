@@ -81,6 +81,23 @@ pub fn decode_text(bytes: &[u8], max_bytes: usize) -> Cow<'_, [u8]> {
     encoding::to_plain_utf8(&gunzip(bytes, max_bytes)).into_owned().into()
 }
 
+/// Like [`decode_text`], but never returns only a part of the text.
+#[doc(hidden)]
+pub fn decode_whole(bytes: &[u8], max_bytes: usize) -> Result<Cow<'_, [u8]>, UnpackError> {
+    if bytes.len() > max_bytes {
+        return Err(UnpackError::TooLarge);
+    } else if !bytes.starts_with(GZIP_MAGIC) {
+        return Ok(encoding::to_plain_utf8(bytes));
+    }
+
+    let mut content = Vec::new();
+    match MultiGzDecoder::new(bytes).take(max_bytes as u64 + 1).read_to_end(&mut content) {
+        Ok(length) if length > max_bytes => Err(UnpackError::TooLarge),
+        Ok(_) => Ok(encoding::to_plain_utf8(&content).into_owned().into()),
+        Err(error) => Err(UnpackError::Damaged(error.to_string())),
+    }
+}
+
 /// Decompresses and decodes a whole small file for log analysis. A large file is returned unchanged, because
 /// the log analyzer decodes it in chunks.
 pub fn decode_if_small(bytes: &[u8]) -> Cow<'_, [u8]> {

@@ -106,6 +106,10 @@ pub fn identify(prefix: &[u8], is_whole: bool) -> Result<InputKind, UnsupportedI
     if is_endpoint_response(sample) {
         return Ok(InputKind::Page);
     }
+    // Loki's objects may come long after the start, and a dashboard before them may quote a log line.
+    if !is_whole && begins_like_manifests(&String::from_utf8_lossy(bytes)) {
+        return Ok(InputKind::Config);
+    }
     if has_log_line(sample) {
         return Ok(InputKind::Log);
     }
@@ -169,6 +173,22 @@ pub fn wrong_input_hint(text: &str, expected: Result<InputKind, UnsupportedInput
         Ok(_) => return None,
     };
     Some(format!("this is {description}: give it to `ringside {command}`"))
+}
+
+fn begins_like_manifests(text: &str) -> bool {
+    if let Some(rest) = text.trim_start().strip_prefix('{') {
+        // A log in JSON has an object on each line.
+        let is_list = text.contains("\"apiVersion\"") && text.contains("\"items\"");
+        let is_first_key = |key: &&str| rest.trim_start().starts_with(key);
+        return is_list
+            && !text.contains("\n{")
+            && ["\"apiVersion\"", "\"items\"", "\"kind\""].iter().any(is_first_key);
+    }
+
+    let is_key = |key: &str| key.chars().all(|c| c.is_ascii_alphabetic());
+    let mut lines = text.lines().filter(|line| !line.trim().is_empty() && !line.starts_with(['#', '-']));
+    let first_key = lines.clone().next().and_then(|line| line.split_once(':'));
+    first_key.is_some_and(|(key, _)| is_key(key)) && lines.any(|line| line.starts_with("apiVersion:"))
 }
 
 fn is_readable_page(text: &str) -> bool {
@@ -325,6 +345,21 @@ mod tests {
         let prefix = "memberlist:\n  join_members: [a]\n";
         assert_eq!(detect(prefix.as_bytes(), false), InputKind::Config);
         assert_eq!(detect(b"level=info msg=x\n", false), InputKind::Log);
+    }
+
+    #[test]
+    fn long_manifests_are_no_log_even_if_they_begin_with_other_programs() {
+        for prefix in [
+            "---\n# Source: a.yaml\napiVersion: v1\nkind: ConfigMap\ndata:\n  a: level=error msg=x\n",
+            "kind: CustomResourceDefinition\napiVersion: apiextensions.k8s.io/v1\n",
+            "{\n  \"apiVersion\": \"v1\",\n  \"items\": [\n",
+        ] {
+            assert_eq!(detect(prefix.as_bytes(), false), InputKind::Config, "{prefix}");
+        }
+        let audit_log = "{\"kind\":\"Event\",\"apiVersion\":\"v1\",\"items\":[],\"level\":\"x\"}\n".repeat(2);
+        for prefix in [&audit_log, "level=info msg=x\napiVersion: v1\n"] {
+            assert_eq!(detect(prefix.as_bytes(), false), InputKind::Log, "{prefix}");
+        }
     }
 
     #[test]

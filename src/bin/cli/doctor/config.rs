@@ -9,8 +9,7 @@ use ringside::doctor::case::ClusterInputs;
 use ringside::doctor::case::report::{describe_origin, format_finding_counts};
 use ringside::doctor::config;
 use ringside::doctor::config::{
-    ConfigError, ConfigFinding, ConfigReport, ConfigValue, EffectiveValue, Fix, MAX_BYTES, Severity,
-    ValueOrigin,
+    ConfigError, ConfigFinding, ConfigReport, ConfigValue, EffectiveValue, Fix, Severity, ValueOrigin,
 };
 use ringside::doctor::finding::Verdict;
 use ringside::doctor::input::kind;
@@ -29,7 +28,7 @@ use super::blocks::{add_row, add_scenario, add_title, row_prefix, verdict_style}
 use crate::CommandOutcome;
 use crate::files::walk::Walk;
 use crate::files::{ClusterFiles, Usage};
-use crate::input::{self, InputError};
+use crate::input::{self, InputError, Limit};
 use crate::question::FilesQuestion;
 use crate::terminal::{is_stdout_terminal, json_line, print_warning};
 
@@ -115,8 +114,8 @@ impl ConfigCommand {
             if path.is_dir() {
                 walk.add_folder(path)?;
             } else {
-                let (text, bytes) = input::read_with_bytes(path, MAX_BYTES)?;
-                walk.add_named(path, text);
+                let (text, bytes) = input::read_with_bytes(path, input::open(path)?, Limit::ClusterFiles)?;
+                walk.add_named(path, text)?;
                 originals.insert(input::display_name(path), bytes);
             }
         }

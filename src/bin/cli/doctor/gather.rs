@@ -3,19 +3,17 @@
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
-use ringside::base::text::join_sentences;
 use ringside::doctor::case::{ClusterInputs, DetectedInput, UnusableInput};
+use ringside::doctor::config::ConfigError;
 use ringside::doctor::input::archive;
 use ringside::doctor::input::kind::{self, DETECTION_BYTES, InputKind};
 use ringside_config::finder::{FileQuestion, FileRole, Installation, Origin, is_candidate, is_sample};
-use ringside_config::manifests::installation::MAX_MANIFEST_BYTES;
-use ringside_config::manifests::object::mentions_workload;
 use ringside_doctor::case::live::add_found_file;
 use ringside_doctor::input::saved::{SNIFF_BYTES, is_document_or_code, is_output_of_loki, may_be_output};
 
 use crate::files::walk::{Walk, to_name};
 use crate::files::{ClusterFiles, Usage};
-use crate::input::{self, InputError, MAX_DEPTH};
+use crate::input::{self, InputError, Limit, MAX_DEPTH};
 use crate::question::FilesQuestion;
 use crate::remote::Snapshot;
 
@@ -46,6 +44,20 @@ fn is_config(bytes: &[u8]) -> bool {
     kind::detect(bytes, true) == InputKind::Config
 }
 
+/// Whether a named file that begins with these bytes sets up Loki, and isn't its output.
+fn is_of_setup(name: &str, start: &[u8]) -> bool {
+    let is_evidence = || kind::detect(start, true) == InputKind::Page || is_output_of_loki(name, start);
+    !archive::is_archive(start)
+        && (is_config(start) || is_candidate(name) && !may_be_output(name) && !is_evidence())
+}
+
+pub(super) fn begins_like_page(path: &Path) -> bool {
+    let start = input::open(path).and_then(|mut reader| read_start(&mut reader, path, SNIFF_BYTES));
+    start.is_ok_and(|start| {
+        kind::detect(&start, false) == InputKind::Page && is_output_of_loki(&to_name(path), &start)
+    })
+}
+
 impl CheckInputs {
     pub(super) fn of_snapshot(snapshot: &Snapshot) -> Self {
         let mut inputs = Self::default();
@@ -64,6 +76,7 @@ impl CheckInputs {
         let mut walk = Walk::default();
         let mut folders = Vec::new();
         let mut named = Vec::new();
+        let mut is_setup_whole = true;
         for &path in paths {
             if path.is_dir() {
                 walk.add_folder(path)?;
@@ -72,31 +85,26 @@ impl CheckInputs {
             }
             let name = input::display_name(path);
             let mut reader = input::open(path)?;
-            let mut start = read_start(&mut reader, path, DETECTION_BYTES)?;
-            if start.len() == DETECTION_BYTES
-                && mentions_workload(&String::from_utf8_lossy(&start))
-                && !is_output_of_loki(&name, &start)
-            {
-                start.extend(read_start(&mut reader, path, MAX_MANIFEST_BYTES)?);
-                walk.add_named(path, String::from_utf8_lossy(&start).into_owned());
-                named.push((name, start));
+            let start = read_start(&mut reader, path, DETECTION_BYTES)?;
+            if !is_of_setup(&name, &start) {
+                self.add(name, start.chain(reader), Origin::Named)?;
                 continue;
             }
 
-            let is_plain = start.len() < DETECTION_BYTES && !archive::is_archive(&start);
-            let is_evidence =
-                || kind::detect(&start, true) == InputKind::Page || is_output_of_loki(&name, &start);
-            if is_plain
-                && (is_config(&start) || is_candidate(&name) && !may_be_output(&name) && !is_evidence())
-            {
-                walk.add_named(
-                    path,
-                    String::from_utf8_lossy(&archive::decode_text(&start, DETECTION_BYTES)).into_owned(),
-                );
-                named.push((name, start));
-            } else {
-                self.add(name, start.chain(reader), Origin::Named)?;
+            let read = input::read_with_bytes(path, start.chain(reader), Limit::ClusterFiles);
+            match read.and_then(|(text, bytes)| walk.add_named(path, text).map(|()| bytes)) {
+                Ok(bytes) => named.push((name, bytes)),
+                Err(error) => {
+                    self.cluster_inputs.unread.push(name);
+                    self.unusable.push(error);
+                    is_setup_whole = false;
+                }
             }
+        }
+        if !is_setup_whole {
+            // The remaining files would describe a cluster that doesn't exist. Rings and logs still count.
+            named.clear();
+            walk.sources.clear();
         }
 
         let files = ClusterFiles::find(walk);
@@ -185,14 +193,7 @@ impl CheckInputs {
 
             let is_wanted = matches!(file.role, FileRole::Config { .. })
                 || origin == Origin::Named && file.role != FileRole::Runs;
-            if bytes.len() >= DETECTION_BYTES {
-                let gap = format!(
-                    "{} has over {} MiB, so it wasn’t searched for mistakes.",
-                    file.path,
-                    DETECTION_BYTES >> 20
-                );
-                self.note = join_sentences([&*self.note, &gap]);
-            } else if is_wanted || is_config(bytes) {
+            if is_wanted || is_config(bytes) {
                 self.add(file.path.clone(), bytes, origin)?;
             }
         }
@@ -214,14 +215,19 @@ impl CheckInputs {
         Ok(())
     }
 
-    /// An unusable file is reported if the user named it. One from a folder is only skipped.
+    /// An unusable file is reported if the user named it. One from a folder is only skipped, unless it is too large.
     fn add(&mut self, name: String, content: impl Read, origin: Origin) -> Result<(), InputError> {
         let add = if origin == Origin::Named { ClusterInputs::add_input } else { add_found_file };
         match add(&mut self.cluster_inputs, &name, content) {
             Ok(DetectedInput::One(_)) => {}
             Ok(DetectedInput::Archive { passed_over }) => self.skipped_files.extend(passed_over),
             Err(error @ UnusableInput::Read(_)) => return Err(InputError::unusable(name, error)),
-            Err(error) if origin == Origin::Named || matches!(error, UnusableInput::Archive(_)) => {
+            Err(
+                error @ (UnusableInput::Archive(_) | UnusableInput::Config(ConfigError::TooLarge { .. })),
+            ) => {
+                self.unusable.push(InputError::unusable(name, error));
+            }
+            Err(error) if origin == Origin::Named => {
                 self.unusable.push(InputError::unusable(name, error));
             }
             Err(_) => self.skipped_files.push(name),

@@ -6,7 +6,6 @@ use std::path::PathBuf;
 use clap::{Args, ValueEnum};
 use ringside::base::document::Document;
 use ringside::cluster::endpoints::response::SavedResponse;
-use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use ringside::cluster::endpoints::{partition_ring, response, ring};
 use ringside::dskit::ring::{Operation, Partition, PartitionRing, Ring, SkipReason};
 use ringside::loki::partitions::{PartitionReader, PartitionTrace, trace_partition};
@@ -17,7 +16,7 @@ use serde_json::json;
 
 use super::ring::partitions::reader_json;
 use crate::CommandOutcome;
-use crate::input::{self, InputError, RingSettingsArgs};
+use crate::input::{self, InputError, Limit, RingSettingsArgs};
 use crate::terminal::json_line;
 
 /// Find the owners of a stream: its replicas, or, with /partition-ring, its partition and the ingesters that
@@ -73,7 +72,7 @@ impl OwnerCommand {
         if self.discover_service_name {
             labels = with_service_name(&labels);
         }
-        let input_text = input::read(&self.path, MAX_PAGE_BYTES)?;
+        let input_text = input::read(&self.path, Limit::Ring)?;
         if let Some(partitions) = find_partitions(&input_text) {
             let partitions =
                 partitions.map_err(|error| InputError::unusable(input::display_name(&self.path), error))?;
@@ -104,7 +103,7 @@ impl OwnerCommand {
         labels: &Labels,
     ) -> Result<(Document, CommandOutcome), InputError> {
         let ingester_ring = match &self.ring {
-            Some(path) => Some(self.settings.parse_ring(path, &input::read(path, MAX_PAGE_BYTES)?)?),
+            Some(path) => Some(self.settings.parse_ring(path, &input::read(path, Limit::Ring)?)?),
             // Without `--ring`, the ingester ring may be in the same file as the partitions.
             None => response::split_responses(input_text)
                 .find_map(|page| self.settings.parse_ring(&self.path, page).ok()),

@@ -3,9 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use ringside::base::text::plural;
-use ringside::doctor::input::kind::{self, InputKind};
+use ringside::doctor::input::kind::{self, DETECTION_BYTES, InputKind};
 use ringside::doctor::input::unsupported::UnsupportedInput;
-use ringside::simulator::share::MAX_FILE_BYTES;
 use ringside_engine::internal::RunSpec;
 use ringside_figure::block::page::Page;
 use ringside_figure::block::{BlockError, Draft, FigureBlock, scenario_from_ring_page};
@@ -13,7 +12,7 @@ use ringside_simulator::share::run_link::RunLink;
 
 use crate::files::ClusterFiles;
 use crate::files::walk::Walk;
-use crate::input::{self, InputError};
+use crate::input::{self, InputError, Limit};
 use crate::remote::is_address;
 use crate::suggest::did_you_mean;
 use crate::terminal::print_notice;
@@ -42,7 +41,17 @@ impl Source {
             return Ok(Self::Cluster(ClusterFiles::read(&[path.to_owned()])?.into()));
         }
 
-        let text = read_page(path)?;
+        let text = input::read(path, Limit::ClusterFiles)?;
+        // Large manifests would take long to fail as a block, line by line.
+        if text.len() >= DETECTION_BYTES
+            && Page::read(&text).blocks.is_empty()
+            && let Some(cluster) = Self::read_cluster(path, &text)
+        {
+            return Ok(cluster);
+        }
+        if text.len() > Limit::Scenario.bytes() {
+            return Err(Limit::Scenario.refuse(path));
+        }
         if is_json(&text) {
             return match parse_permalink(path, &text) {
                 Ok(link) => Ok(Self::Run(link.into())),
@@ -85,7 +94,7 @@ impl Source {
             return None;
         }
         let mut walk = Walk::default();
-        walk.add_named(path, text.to_owned());
+        walk.add_named(path, text.to_owned()).ok()?;
         let files = ClusterFiles::find(walk);
         if files.found.installations.is_empty() { None } else { Some(Self::Cluster(files.into())) }
     }
@@ -140,7 +149,7 @@ pub(crate) fn load_permalink(name: &str) -> Result<RunLink, InputError> {
             did_you_mean(name, RunSpec::built_in_names())
         )));
     }
-    parse_permalink(path, &input::read(path, MAX_FILE_BYTES)?)
+    parse_permalink(path, &input::read(path, Limit::Scenario)?)
 }
 
 fn parse_permalink(path: &Path, text: &str) -> Result<RunLink, InputError> {
@@ -156,11 +165,7 @@ fn parse_permalink(path: &Path, text: &str) -> Result<RunLink, InputError> {
 }
 
 pub(super) fn read_page(path: &Path) -> Result<String, InputError> {
-    let (text, bytes) = input::read_with_bytes(path, MAX_FILE_BYTES)?;
-    if bytes.len().max(text.len()) > MAX_FILE_BYTES {
-        return Err(InputError::in_file(path, "this is larger than 20 MB, which is the limit. Split it up."));
-    }
-    Ok(text)
+    input::read(path, Limit::Scenario)
 }
 
 /// The scenario that a block's line `ring` or `scenario` leads to. `page` is the file with the block.
@@ -171,7 +176,7 @@ pub(crate) fn read_named_file(page: &Path, block: &FigureBlock) -> Result<Option
         let in_mkdocs = page.with_file_name(name.strip_prefix("../").unwrap_or(name));
         input::read(
             if !as_written.exists() && in_mkdocs.exists() { &in_mkdocs } else { &as_written },
-            MAX_FILE_BYTES,
+            Limit::Scenario,
         )
     };
     match (block.get("ring"), block.scenario_file()) {

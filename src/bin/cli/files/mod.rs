@@ -6,7 +6,6 @@ pub(crate) mod walk;
 use std::path::{Path, PathBuf};
 
 use ringside::base::text::{format_list, format_short_list, join_sentences, plural};
-use ringside::doctor::config::MAX_BYTES;
 use ringside_cluster::command::quote;
 use ringside_config::finder::{
     self, FileQuestion, FileRole, Found, Installation, MAX_INSTALLATIONS, Need, Origin,
@@ -15,7 +14,7 @@ use ringside_whatif::cluster::reading::ClusterReading;
 
 use self::scope::Scope;
 use self::walk::Walk;
-use crate::input::{self, InputError};
+use crate::input::{self, InputError, Limit};
 use crate::question::FilesQuestion;
 
 const MAX_LISTED: usize = 5;
@@ -57,7 +56,7 @@ impl ClusterFiles {
             if path.is_dir() {
                 walk.add_folder(path)?;
             } else {
-                walk.add_named(path, input::read(path, MAX_BYTES)?);
+                walk.add_named(path, input::read(path, Limit::ClusterFiles)?)?;
             }
         }
         Ok(Self::find(walk))

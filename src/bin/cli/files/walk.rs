@@ -5,13 +5,14 @@ use std::fs;
 use std::io::{self, Read as _};
 use std::path::{MAIN_SEPARATOR, Path, PathBuf};
 
-use ringside::doctor::input::archive;
+use ringside::doctor::config::MAX_BYTES;
+use ringside::doctor::input::archive::{self, UnpackError};
 use ringside_config::finder::{
     MAX_ENTRIES, MAX_FILE_BYTES, MAX_TOTAL_BYTES, Origin, SKIPPED_FOLDERS, SourceFile, is_candidate,
 };
 use walkdir::{DirEntry, WalkDir};
 
-use crate::input::InputError;
+use crate::input::{InputError, Limit};
 
 #[derive(Default)]
 pub(crate) struct Walk {
@@ -20,11 +21,15 @@ pub(crate) struct Walk {
     pub(crate) paths: Vec<PathBuf>,
     /// Each with its reason.
     pub(crate) unread: Vec<String>,
+    /// Those of them that are over the limit.
+    pub(crate) too_large: Vec<String>,
     /// Texts that count in place of those on the disk. `None` hides a file.
     pub(crate) replaced: BTreeMap<PathBuf, Option<String>>,
     pub(super) folders: Vec<PathBuf>,
     boundaries: Vec<PathBuf>,
+    /// Of the files from folders.
     byte_count: usize,
+    named_byte_count: usize,
 }
 
 pub(crate) fn to_name(path: &Path) -> String {
@@ -54,13 +59,20 @@ impl Walk {
             .is_ok_and(|path| self.boundaries.iter().any(|it| path.starts_with(it)) && path.is_file())
     }
 
-    pub(crate) fn add_named(&mut self, path: &Path, text: String) {
+    pub(crate) fn add_named(&mut self, path: &Path, text: String) -> Result<(), InputError> {
+        self.named_byte_count += text.len();
+        if self.named_byte_count > Limit::ClusterFiles.bytes() {
+            let reason = format!("with the files before it, this is more than {}", Limit::ClusterFiles);
+            return Err(InputError::in_file(path, reason));
+        }
+
         self.allow(path.parent().unwrap_or(path));
         self.sources.push(SourceFile {
             path: crate::input::display_name(path).replace(MAIN_SEPARATOR, "/"),
             text,
             origin: Origin::Named,
         });
+        Ok(())
     }
 
     pub(crate) fn add_folder(&mut self, folder: &Path) -> Result<(), InputError> {
@@ -121,11 +133,16 @@ impl Walk {
                 return self.unread.push(format!("{path} (not a regular file of this folder)"));
             }
             match read_text(entry.path(), buffer) {
+                // Other programs' large files must not use up the limit for the whole folder.
+                Ok(text) if text.len() > MAX_BYTES && !text.contains("loki") && !path.contains("loki") => {}
                 Ok(text) => {
                     self.byte_count += text.len();
                     self.sources.push(SourceFile { path, text, origin: Origin::Folder });
                 }
-                Err(error) => self.unread.push(format!("{path} ({error})")),
+                Err(error) => {
+                    self.unread.push(format!("{path} ({error})"));
+                    self.too_large.extend((error.kind() == io::ErrorKind::FileTooLarge).then_some(path));
+                }
             }
         }
         if is_regular {
@@ -144,8 +161,12 @@ impl Walk {
 fn read_text(path: &Path, buffer: &mut Vec<u8>) -> io::Result<String> {
     buffer.clear();
     fs::File::open(path)?.take(MAX_FILE_BYTES as u64 + 1).read_to_end(buffer)?;
-    if buffer.len() > MAX_FILE_BYTES {
-        return Err(io::Error::other(format!("more than {} MiB", MAX_FILE_BYTES >> 20)));
+    match archive::decode_whole(buffer, MAX_FILE_BYTES) {
+        Ok(text) => Ok(String::from_utf8_lossy(&text).into_owned()),
+        Err(UnpackError::TooLarge) => Err(io::Error::new(
+            io::ErrorKind::FileTooLarge,
+            format!("more than {} MiB", MAX_FILE_BYTES >> 20),
+        )),
+        Err(error) => Err(io::Error::other(error)),
     }
-    Ok(String::from_utf8_lossy(&archive::decode_text(buffer, MAX_FILE_BYTES)).into_owned())
 }

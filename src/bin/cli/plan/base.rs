@@ -6,7 +6,6 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use ringside::doctor::config::MAX_BYTES;
 use ringside::plan::HelmInput;
 use ringside_config::ChartValues;
 use ringside_config::finder::{Installation, is_candidate};
@@ -14,7 +13,7 @@ use ringside_config::finder::{Installation, is_candidate};
 use super::process::Scratch;
 use crate::files::ClusterFiles;
 use crate::files::walk::{Walk, to_name};
-use crate::input::{self, InputError};
+use crate::input::{self, InputError, Limit};
 use crate::question::FilesQuestion;
 
 /// How the working tree differs from a commit.
@@ -41,6 +40,12 @@ fn git(arguments: &[&str]) -> Result<Vec<u8>, InputError> {
 
 fn failure(error: impl std::fmt::Display) -> InputError {
     InputError::scenario(format!("--base needs git, and a commit that has been fetched: {error}"))
+}
+
+/// For a file that was over the limit in the base, whatever its size is now.
+pub(super) fn refuse_old(path: &Path) -> InputError {
+    let name = format!("{}, as it was at --base", input::display_name(path));
+    InputError::TooLarge { name, limit: Limit::ClusterFiles }
 }
 
 /// Resolves links and dots, also for a file that was deleted.
@@ -148,7 +153,13 @@ impl Base {
         for (path, old) in &self.changes {
             if is_candidate(&to_name(path)) || paths.contains(path) {
                 let was_there = old.as_ref().is_some_and(|old| self.root.join(old) == *path);
-                walk.replaced.insert(path.clone(), if was_there { self.old_text(path) } else { None });
+                let text = if was_there { self.old_text(path) } else { None };
+                if paths.contains(path)
+                    && text.as_ref().is_some_and(|it| it.len() > Limit::ClusterFiles.bytes())
+                {
+                    return Err(refuse_old(path.strip_prefix(&self.root).unwrap_or(path)));
+                }
+                walk.replaced.insert(path.clone(), text);
             }
         }
 
@@ -198,7 +209,7 @@ impl Base {
     /// layer of it.
     pub(super) fn related_files(&self, values: &Path) -> Vec<String> {
         let values = resolve(values);
-        let read = |path: &Path| input::read(path, MAX_BYTES).unwrap_or_default();
+        let read = |path: &Path| input::read(path, Limit::ClusterFiles).unwrap_or_default();
         let relative = |path: &Path| path.strip_prefix(&self.root).unwrap_or(path).display().to_string();
         let names = |text: &str, from: &Path, file: &Path| {
             let words = text.split(|c: char| c.is_whitespace() || "\"',[]{}=".contains(c));
@@ -211,6 +222,10 @@ impl Base {
         let is_whole = inputs.iter().any(|input| has_schema(&read(input)));
 
         let is_related = |file: &&PathBuf| {
+            // Nothing shows that a file which can't be read is about something else.
+            if matches!(input::read(file, Limit::ClusterFiles), Err(InputError::TooLarge { .. })) {
+                return true;
+            }
             let text = if file.exists() { read(file) } else { self.old_text(file).unwrap_or_default() };
             let is_about_loki = text.to_lowercase().contains("loki");
             let is_near = values.parent().is_some_and(|folder| file.starts_with(folder));

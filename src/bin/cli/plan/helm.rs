@@ -10,13 +10,12 @@ use std::time::Duration;
 use clap::Args;
 use ringside::base::go::duration;
 use ringside::base::redact::redact;
-use ringside::doctor::config::MAX_BYTES;
 use ringside::plan::{HelmInput, HelmObstacle, MissingInput, PlanRequest, ValuesLayer};
 use ringside_plan::context::{MissingOld, PlanContext};
 
 use super::base::{Base, copy_folder, resolve};
 use super::process::Scratch;
-use crate::input::{self, InputError};
+use crate::input::{self, InputError, Limit};
 
 const VERSION_PLACEHOLDER: &str = "{version}";
 
@@ -311,11 +310,7 @@ fn dependency_of(chart: &Path) -> Option<HelmInput> {
 }
 
 fn read_values(path: &Path) -> Result<String, InputError> {
-    let text = input::read(path, MAX_BYTES)?;
-    if text.len() > MAX_BYTES {
-        return Err(InputError::in_file(path, format!("values may be at most {} MiB", MAX_BYTES >> 20)));
-    }
-    Ok(text)
+    input::read(path, Limit::ClusterFiles)
 }
 
 /// The chart that was given, or else the one that the files name.

@@ -14,7 +14,6 @@ use std::time::Duration;
 use clap::{Args, ValueEnum};
 use ringside::base::document::Document;
 use ringside::base::go::duration;
-use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use ringside::doctor::config;
 use ringside::plan::{FailOn, Gate, PlanRequest, PlanReview, PlanVerdict};
 use ringside_cluster::command::quote;
@@ -24,7 +23,7 @@ use self::base::{Base, resolve};
 use self::helm::{HelmArgs, RenderFailure};
 use crate::CommandOutcome;
 use crate::clock::system_now;
-use crate::input::{self, InputError};
+use crate::input::{self, InputError, Limit};
 use crate::settings::{self, parse_setting};
 use crate::terminal::{Progress, fit_screen, is_stdout_terminal, print_notice};
 
@@ -115,7 +114,7 @@ impl PlanCommand {
             new: new.text.clone(),
             old_name: first.name.clone(),
             new_name: new.name.clone(),
-            ring: self.ring.as_deref().map(|path| input::read(path, MAX_PAGE_BYTES)).transpose()?,
+            ring: self.ring.as_deref().map(|path| input::read(path, Limit::Ring)).transpose()?,
             settings: self.settings.iter().map(settings::for_plan).collect(),
         };
         let is_same_file =

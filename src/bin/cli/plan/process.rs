@@ -6,9 +6,7 @@ use std::path::PathBuf;
 use std::process::{Command, ExitStatus, Stdio};
 use std::time::Duration;
 
-use ringside::plan::MAX_MANIFEST_BYTES;
-
-use crate::input;
+use crate::input::{self, Limit};
 use crate::terminal::Progress;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
@@ -48,8 +46,9 @@ impl Scratch {
             std::thread::sleep(POLL_INTERVAL);
             waited += POLL_INTERVAL;
         }
-        let read =
-            |path| input::read(path, MAX_MANIFEST_BYTES).map_err(|error| io::Error::other(error.to_string()));
+        let read = |path| {
+            input::read(path, Limit::ClusterFiles).map_err(|error| io::Error::other(error.to_string()))
+        };
         Ok(Output { status: child.wait()?, stdout: read(&stdout)?, stderr: read(&stderr)? })
     }
 }

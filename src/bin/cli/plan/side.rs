@@ -4,7 +4,6 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use ringside::base::text::format_short_list;
-use ringside::plan::MAX_MANIFEST_BYTES;
 use ringside_cluster::command::quote;
 use ringside_cluster::facts::ResourceNames;
 use ringside_config::finder::{FileQuestion, Installation, Need};
@@ -14,10 +13,10 @@ use ringside_whatif::cluster::reading::{ClusterReading, read_manifests_of};
 use ringside_whatif::survives::summary::Summary;
 
 use super::PlanCommand;
-use super::base::{Base, resolve};
+use super::base::{Base, refuse_old, resolve};
 use super::unseen_changes::{describe_transformations, may_change_variables};
 use crate::files::{ClusterFiles, Usage};
-use crate::input::{self, InputError};
+use crate::input::{self, InputError, Limit};
 use crate::question::FilesQuestion;
 use crate::terminal::print_notice;
 
@@ -87,7 +86,7 @@ impl Side {
         Ok(Self {
             path: path.to_owned(),
             name: input::display_name(path),
-            text: input::read(path, MAX_MANIFEST_BYTES)?,
+            text: input::read(path, Limit::ClusterFiles)?,
             ..Self::default()
         })
     }
@@ -171,8 +170,8 @@ impl PlanCommand {
                     .iter()
                     .any(|key| text.lines().any(|line| line.trim_start().starts_with(key)))
         };
-        *unused =
-            installation.included_by.iter().filter(may_restart).cloned().chain(files.found.unused).collect();
+        let including = installation.included_by.iter().filter(may_restart).cloned();
+        *unused = including.chain(files.found.unused).chain(files.walk.too_large).collect();
         Ok(Some(installation))
     }
 
@@ -202,7 +201,10 @@ impl PlanCommand {
         let old = match base {
             Some(base) if new.is_none() => {
                 let path = base.old_path(&self.old)?.filter(|_| base.knows(&self.old));
-                let side = path.as_deref().map(Side::of_file).transpose()?;
+                let side = path.as_deref().map(Side::of_file).transpose().map_err(|error| match error {
+                    InputError::TooLarge { .. } if base.differs(&self.old) => refuse_old(&self.old),
+                    error => error,
+                })?;
                 side.map(|side| Side { path: self.old.clone(), name: input::display_name(&self.old), ..side })
             }
             _ if old.is_some() || self.new.is_some() => Some(read(&self.old, old)?),
@@ -210,8 +212,10 @@ impl PlanCommand {
         };
 
         let is_same = |old: &str, new: &str| {
-            let [before, after] = [old, new].map(describe_transformations);
-            old == new || new.contains("resources:") && before.is_some() && before == after
+            old == new
+                || new.contains("resources:")
+                    && describe_transformations(old)
+                        .is_some_and(|it| Some(it) == describe_transformations(new))
         };
         let read_text = |path: &String| fs::read_to_string(path).unwrap_or_default();
         let old_texts: Vec<_> = old_unused.iter().map(read_text).collect();

@@ -2,7 +2,6 @@
 
 use std::path::{Path, PathBuf};
 
-use ringside::doctor::config::MAX_BYTES;
 use ringside::doctor::input::kind::{self, InputKind};
 use ringside::doctor::input::unsupported::UnsupportedInput;
 use ringside::whatif::WhatIfQuery;
@@ -11,13 +10,10 @@ use ringside_cluster::command::quote;
 use super::questions::{SURVIVES, all_questions};
 use crate::files::ClusterFiles;
 use crate::files::walk::Walk;
-use crate::input::{self, InputError};
+use crate::input::{self, InputError, Limit};
 use crate::question::FilesQuestion;
 use crate::remote::is_address;
 use crate::suggest::did_you_mean;
-
-/// The size limit for a query file. Any real query or saved answer is far smaller.
-const MAX_QUERY_BYTES: usize = 4 << 20;
 
 pub(super) struct Request {
     pub(super) query: WhatIfQuery,
@@ -47,7 +43,7 @@ impl Request {
                 question.clone_from(&inputs[0]);
                 paths.remove(0);
             }
-            Some(FirstArgument::File(text)) => walk.add_named(&paths[0], text),
+            Some(FirstArgument::File(text)) => walk.add_named(&paths[0], text)?,
             Some(FirstArgument::Folder) | None => {}
         }
 
@@ -82,7 +78,7 @@ fn identify(argument: &str) -> Result<FirstArgument, InputError> {
         )));
     }
 
-    let text = input::read(path, MAX_BYTES.max(MAX_QUERY_BYTES))?;
+    let text = input::read(path, Limit::ClusterFiles)?;
     let error = match WhatIfQuery::from_json(&text) {
         Ok(query) => return Ok(to_question(query)),
         Err(error) => InputError::in_file(path, error),

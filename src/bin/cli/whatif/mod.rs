@@ -9,7 +9,6 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use clap::Args;
 use ringside::base::document::{Document, DocumentWriter as _, Inline};
 use ringside::base::text::join_sentences;
-use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use ringside::whatif::{AllowedValues, Samples, WhatIfAnswer, WhatIfQuery, WhatifError};
 use ringside_cluster::command::quote;
 use ringside_cluster::facts::ClusterFacts;
@@ -25,7 +24,7 @@ use self::arguments::{Request, quote_path, refuse_namespace, suggest_plan};
 use self::questions::{COMPARE, SURVIVES, all_questions};
 use crate::clock::system_now;
 use crate::files::{ClusterFiles, Usage};
-use crate::input::{self, InputError};
+use crate::input::{self, InputError, Limit};
 use crate::settings::{self, Setting, parse_setting, reference};
 use crate::terminal::{Progress, fit_screen, is_stdout_terminal, print_warning};
 use crate::{CommandOutcome, parallel};
@@ -162,7 +161,7 @@ impl WhatifCommand {
         }
 
         if let Some(path) = &self.ring {
-            let page = input::parse_ring_page(path, &input::read(path, MAX_PAGE_BYTES)?)?;
+            let page = input::parse_ring_page(path, &input::read(path, Limit::Ring)?)?;
             query.use_real_ring(page).map_err(InputError::scenario)?;
         }
         for (name, value) in &settings {

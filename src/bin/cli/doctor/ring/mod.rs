@@ -9,10 +9,10 @@ use ringside::base::document::{Document, DocumentWriter as _};
 use ringside::base::go::strconv::format_3g;
 use ringside::base::time::{WallTime, format_age};
 use ringside::cluster::endpoints::response;
-use ringside::cluster::endpoints::ring::{MAX_PAGE_BYTES, RingPage};
+use ringside::cluster::endpoints::ring::RingPage;
 use ringside::cluster::pasted::{self, ProcessPages};
 use ringside::cluster::pod_list;
-use ringside::cluster::recording::{self, MAX_RECORDING_BYTES};
+use ringside::cluster::recording::{self};
 use ringside::doctor::input::kind::InputKind;
 use ringside::doctor::rings::{ProcessEvidence, RingAssumptions};
 use ringside::draw::geometry::Size;
@@ -25,11 +25,11 @@ use ringside::loki::tally::{InstanceStats, RingStats};
 use ringside_engine::internal::Table;
 use serde_json::{Value, json};
 
-use super::gather::CheckInputs;
+use super::gather::{CheckInputs, begins_like_page};
 use super::live::LiveCluster;
 use super::report;
 use crate::CommandOutcome;
-use crate::input::{self, InputError, RingSettingsArgs};
+use crate::input::{self, InputError, Limit, RingSettingsArgs};
 use crate::remote::{HttpArgs, Snapshot, is_address, parse_timeout};
 
 mod members;
@@ -83,14 +83,18 @@ impl RingCommand {
         for path in self.inputs.iter().filter(|path| !path.to_str().is_some_and(is_address)) {
             if path.is_dir() {
                 for file in input::list_files(path)? {
-                    // A folder may contain unrelated files, so errors are ignored.
-                    if let Ok(text) = input::read(&file, MAX_PAGE_BYTES) {
-                        let _ = inputs.add_page(&input::display_name(&file), &text);
+                    // A folder may contain unrelated files, so other errors are ignored.
+                    match input::read(&file, Limit::Ring) {
+                        Ok(text) => _ = inputs.add_page(&input::display_name(&file), &text),
+                        Err(error @ InputError::TooLarge { .. }) if begins_like_page(&file) => {
+                            return Err(error);
+                        }
+                        Err(_) => {}
                     }
                 }
                 continue;
             }
-            let (name, text) = (input::display_name(path), input::read(path, MAX_RECORDING_BYTES)?);
+            let (name, text) = (input::display_name(path), input::read(path, Limit::Recording)?);
             if recording::looks_like_recording(&text) {
                 inputs.add_page(&name, &text).map_err(|error| InputError::unusable(name, error))?;
                 continue;
