@@ -11,7 +11,8 @@
     const settings = [...address.keys()].filter((key) => !["embed", "theme", "only"].includes(key));
     try {
       const isOwn = settings.length ? String(settings) !== "example" : !("embedded" in root.dataset) && ["cluster", "files"].some((entry) => sessionStorage.getItem(`ringside-${entry}`));
-      if (isOwn) root.dataset.awaits = "cluster";
+      // upgrade.js keeps the reader's own fields in the history's state.
+      if (isOwn || history.state?.plan) root.dataset.awaits = "cluster";
     } catch {
       // Without storage, the tab has no cluster.
     }

@@ -1,11 +1,16 @@
 // "Before you merge": asks a worker what a change of files does. The answer comes as the HTML of each part of the page.
-// The page opens with the tab's files, or else with the answer to an example.
+// The page opens with what it had before a reload, or with the tab's files, or else with the answer to an example.
 
 import { offerSnippets, preload, withSite } from "./answer-page.js";
 import { copy } from "./clipboard.js";
+import { guessOrder } from "./file-order.js";
 import { readFile } from "./read-file.js";
 import { loadChart, loadFiles } from "./tab-files.js";
 import { ask, open } from "./workers.js";
+
+/** @typedef {import("./tab-files.js").TextFile} TextFile */
+/** @typedef {import("./file-order.js").Clue} Clue */
+/** @typedef {{sides: [text: string, isFromTab: boolean][], layers: TextFile[], names: object, settings: object, clue?: Clue}} Kept */
 
 const element = (id) => document.getElementById(id);
 const main = element("main");
@@ -13,8 +18,6 @@ const fields = ["old", "new", "ring"].map(element);
 const [now, after, ring] = fields;
 const site = new URL("..", document.baseURI).href;
 
-/** The plan's limit for manifests. */
-const MAX_BYTES = 32 << 20;
 /** Time after the last key before an answer is computed. */
 const PAUSE = 500;
 
@@ -25,6 +28,8 @@ let layers = [];
 /** The names of chosen files, and the assumptions that the reader changed. */
 let names = {};
 let settings = {};
+/** @type {Clue | undefined} Why two files that came together are in this order, until the reader decides. */
+let clue;
 
 const isFromTab = (field) => field.classList.contains("from-tab");
 const fill = (field, text, comesFromTab = false) => {
@@ -37,6 +42,22 @@ const clear = () => {
   layers = [];
   names = {};
   settings = {};
+  clue = undefined;
+};
+
+/** The history's state outlasts a reload, but unlike the address it is never shared, and no other page can read it. */
+const keep = () => {
+  const isWorthKeeping = !isExample && fields.some((field) => field.value && !(field === now && isFromTab(now)));
+  /** @type {Kept} */
+  const plan = { sides: fields.map((field) => [field.value, isFromTab(field)]), layers, names, settings, clue };
+  // A browser may refuse a large state, and the previous one must not pass for it.
+  for (const state of [isWorthKeeping ? { plan } : null, null]) {
+    try {
+      return history.replaceState(state, "");
+    } catch {
+      // The fields still have it.
+    }
+  }
 };
 /** A later document overrides an earlier one, as a later values file does. */
 const join = (files) => files.map(({ text }) => text).join("\n---\n");
@@ -70,7 +91,10 @@ const compute = async ({ plan = question(), fix = false, isWhole = false } = {})
   const mine = ++turn;
   const is = () => mine === turn;
   clearTimeout(pause);
+  pause = undefined;
   complain();
+  showOrder();
+  keep();
   if (isBusy) {
     // It would first finish what is no longer asked. A new one starts quickly.
     worker.then((busy) => busy.terminate());
@@ -91,6 +115,7 @@ const compute = async ({ plan = question(), fix = false, isWhole = false } = {})
     const first = await ask(own, { ...request, first: true, fix });
     if (!is()) return;
     show(awaitsAfter ? { html: { "old-what": first.html["old-what"] } } : first);
+    if (fix) keep();
     if (isWhole && !alone()) {
       showFields(false);
       element("headline").focus();
@@ -119,6 +144,7 @@ const show = ({ html = {}, asked, verdict, link } = {}) => {
     for (const field of fields) field.value = asked[field.id] ?? "";
     settings = asked.settings ?? {};
     names = { old: asked.old_name, new: asked.new_name };
+    showOrder();
   }
   if (!verdict) {
     showFields(true);
@@ -136,6 +162,22 @@ const show = ({ html = {}, asked, verdict, link } = {}) => {
   offerSnippets({ link: `${site}whatif/plan.html#${link ?? ""}` });
 };
 const PARTS = ["subject", "cluster", "old-what", "new-what", "headline", "reason", "progress", "found", "runs", "assumed", "unchecked"];
+
+const CLUES = { dates: " That is a guess from the files’ dates.", nothing: " Their names don’t say which is newer, so check that." };
+
+/** A change that is read backwards gets the opposite answer, so the names stay in sight while the fields are closed. */
+const showOrder = () => {
+  const isPair = now.value.trim() && after.value.trim() && (names.old || names.new);
+  element("order").hidden = !isPair;
+  // The tab's files are what runs now.
+  element("swap").hidden = isFromTab(now);
+  /** @param {string} [name] */
+  const toWord = (name) => (name ? Object.assign(document.createElement("strong"), { textContent: name }) : "your pasted text");
+  const words = ["The new file is ", toWord(names.new), ", and the current one is ", toWord(names.old), `.${CLUES[clue] ?? ""}`];
+  const line = element("order-words");
+  // A screen reader would repeat the same words after every edit.
+  if (line.textContent !== words.map((word) => word.textContent ?? word).join("")) line.replaceChildren(...words);
+};
 
 const describeSides = () => {
   const notes = [];
@@ -187,35 +229,49 @@ main.addEventListener("input", ({ target, inputType }) => {
   if (replacesAll) forgetSource(target);
   if (replacesAll && target === now) layers = [];
   if (replacesAll && inputType === "insertFromPaste") return void compute({ isWhole: target === after });
+  // Browsers limit how often the history may change, so further keys wait for the pause.
+  if (!pause) keep();
   clearTimeout(pause);
   pause = setTimeout(compute, PAUSE);
 });
 const forgetSource = (field) => {
   field.classList.remove("from-tab");
   delete names[field.id];
+  if (field !== ring) clue = undefined;
   // A link says whether its files were masked.
   if (field === now) settings = { ...settings, masked: "", trimmed: "" };
 };
 // The reader's own files are not to be compared with the example.
 main.addEventListener("paste", ({ target }) => isExample && fields.includes(target) && clear());
 
+/**
+ * @param {File[]} chosen
+ * @param {HTMLTextAreaElement} field
+ */
 const take = async (chosen, field) => {
-  const large = chosen.find((file) => file.size > MAX_BYTES);
-  if (large) return complain(`${field.id}: ${large.name} is larger than 32 MiB, which is the limit for manifests.`);
-  const files = await Promise.all(chosen.map(readFile));
-  if (!files.length) return;
+  const pair = chosen.length === 2 && field !== ring ? guessOrder(chosen) : undefined;
+  const files = await Promise.all((pair?.files ?? chosen).map(readFile)).catch((error) => complain(`${field.id}: ${error.message}`));
+  if (!files?.length) return;
   if (isExample) clear();
-  forgetSource(field);
+  /** @type {(side: HTMLTextAreaElement, file: TextFile) => void} */
+  const put = (side, { name, text }) => {
+    forgetSource(side);
+    fill(side, text);
+    names[side.id] = name;
+  };
 
   const layersOf = (file) => layers.filter(({ name }) => name.split("/").pop() === file.name);
   if (layers.length > 1 && files.every((file) => layersOf(file).length === 1)) {
+    forgetSource(field);
     fill(field, join(layers.map((layer) => files.find((file) => layersOf(file)[0] === layer) ?? layer)), files.length < layers.length);
-  } else if (files.length === 1 || (files.length === 2 && field === now && !layers.length)) {
-    files.forEach(({ name, text }, index) => {
-      const side = index ? after : field;
-      fill(side, text);
-      names[side.id] = name;
-    });
+  } else if (files.length === 1) {
+    put(field, files[0]);
+  } else if (pair && (layers.length < 2 || pair.clue === "names")) {
+    // Beside a cluster of several layers, two files with other names are more likely two of its layers.
+    layers = [];
+    put(now, files[0]);
+    put(after, files[1]);
+    clue = pair.clue;
   } else {
     return complain(`${field.id}: the order of these files isn’t known. Paste them one after the other, with a line of --- between them.`);
   }
@@ -243,7 +299,18 @@ element("clear").addEventListener("click", () => {
   now.focus();
 });
 element("edit").addEventListener("click", ({ target }) => showFields(target.ariaExpanded !== "true"));
+element("swap").addEventListener("click", () => {
+  const [text, comesFromTab] = [after.value, isFromTab(after)];
+  fill(after, now.value);
+  fill(now, text, comesFromTab);
+  names = { old: names.new, new: names.old };
+  settings = { ...settings, chart: settings.old_chart, old_chart: settings.chart };
+  layers = [];
+  clue = undefined;
+  compute();
+});
 element("start-from-now").addEventListener("click", () => {
+  forgetSource(after);
   fill(after, now.value, isFromTab(now));
   after.setSelectionRange(0, 0);
   after.focus();
@@ -305,7 +372,20 @@ const follow = () => {
   compute({ plan: { link } });
   return true;
 };
-addEventListener("hashchange", follow);
+const restore = () => {
+  /** @type {Kept | undefined} */
+  const kept = history.state?.plan;
+  if (!kept) return false;
+  isExample = false;
+  ({ layers, names, settings, clue } = kept);
+  fields.forEach((field, index) => fill(field, ...kept.sides[index]));
+  show();
+  showFields(!now.value.trim() || !after.value.trim());
+  compute();
+  return true;
+};
+// An anchor starts a new entry of the history, which has no state yet.
+addEventListener("hashchange", () => restore() || follow() || keep());
 
 const startFromTab = (files) => {
   clear();
@@ -316,7 +396,7 @@ const startFromTab = (files) => {
   after.focus();
 };
 delete document.documentElement.dataset.awaits;
-if (!follow()) {
+if (!restore() && !follow()) {
   if (loadFiles().length) startFromTab(loadFiles());
   if (isExample) preload(start);
   else compute();

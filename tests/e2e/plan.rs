@@ -168,6 +168,75 @@ fn invalid_file_shows_the_line_of_its_error() {
 }
 
 #[test]
+fn two_dropped_files_are_ordered_by_their_names_and_can_be_swapped() {
+    let fewer = VALUES.replace("replicas: 6", "replicas: 3");
+    let site = Site::start();
+    let page = open_plan_page(&site);
+
+    page.drop_files("main", &[("new.yaml", &fewer), ("old.yaml", VALUES)]);
+    page.wait_for_text("#changes", "ingester.replicas");
+    assert_eq!(wait_for_final_headline(&page), expected_headline(VALUES, &fewer));
+    assert_eq!(page.text("#order-words"), "The new file is new.yaml, and the current one is old.yaml.");
+
+    page.click("#swap");
+    page.wait_for_text("#order", "The new file is old.yaml, and the current one is new.yaml.");
+    assert_eq!(wait_for_final_headline(&page), expected_headline(&fewer, VALUES));
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn the_usual_names_of_two_files_decide_their_order_on_either_field() {
+    let site = Site::start();
+    let page = open_plan_page(&site);
+
+    for (old, new) in [
+        ("before.yaml", "after.yaml"),
+        ("values.yaml", "values-new.yaml"),
+        ("values.yaml.orig", "values.yaml"),
+        ("oldValues.yml", "currentValues.yml"),
+        ("current.yaml", "proposed.yaml"),
+        ("values-v9.yaml", "values-v10.yaml"),
+        ("loki-2025-12-31.yaml", "loki-2026-01-02.yaml"),
+        ("values.yaml", "values (1).yaml"),
+    ] {
+        for (field, files) in [("#old", [new, old]), ("#new", [old, new])] {
+            page.eval("document.querySelector('#clear').click()", &[]);
+            page.drop_files(field, &files.map(|name| (name, VALUES)));
+            page.wait_for_text("#order", &format!("The new file is {new}, and the current one is {old}."));
+        }
+    }
+    page.drop_files("main", &[("newton.yaml", VALUES), ("golden.yaml", VALUES)]);
+    page.wait_for_text("#order", "Their names don’t say which is newer");
+}
+
+#[test]
+fn a_reload_keeps_the_pasted_values_out_of_the_address_until_the_reader_starts_over() {
+    let new = VALUES
+        .replace("replicas: 6", "replicas: 3")
+        .replace("    type: s3\n", "    type: s3\n    s3: {secretAccessKey: planted}\n");
+    let site = Site::start();
+    let page = open_with_tab(&site, &[("values.yaml", VALUES)]);
+    page.wait_for_text("#old-what", "6 ingesters");
+    paste_into(&page, "#new", &new);
+    page.wait_for_text("#changes", "ingester.replicas");
+    let headline = wait_for_final_headline(&page);
+
+    page.reload();
+    page.wait_for_text("#changes", "ingester.replicas");
+    assert_eq!(wait_for_final_headline(&page), headline);
+    assert_eq!(field_value(&page, "#new"), new);
+    let elsewhere = page.eval("return location.href + JSON.stringify([localStorage, sessionStorage])", &[]);
+    assert!(!elsewhere.to_string().contains("planted"), "{elsewhere}");
+
+    page.click("#edit");
+    page.click("#clear");
+    page.reload();
+    page.wait_for_text("#headline", "Paste the new values.");
+    assert_eq!(field_value(&page, "#new"), "");
+    page.assert_console_is_clean();
+}
+
+#[test]
 fn plan_works_without_a_mouse() {
     let site = Site::start();
     let page = open_plan_page(&site);

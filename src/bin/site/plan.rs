@@ -33,6 +33,10 @@ pub(crate) fn build_page(layout: &PageLayout) -> Result<String, SiteError> {
                     button type="button" class="line" id="clear" { "Use your own files" }
                     button type="button" class="line" id="edit" aria-controls="sides" aria-expanded="false" { "Edit" }
                 }
+                p id="order" hidden {
+                    span id="order-words" aria-live="polite" {}
+                    button type="button" id="swap" { "Swap" }
+                }
                 div id="sides" {
                     (file_field("old", "Now", "Paste the manifests or values that your cluster runs with.", EXAMPLE_VALUES, &old_summary))
                     (file_field("new", "After", "Paste the new manifests or values, or a diff.", &new_values, &start_button))
