@@ -7,5 +7,6 @@ querier: {replicas: 2, maxUnavailable: 1}
 queryFrontend: {replicas: 2, maxUnavailable: 1}
 queryScheduler: {replicas: 2}
 indexGateway: {replicas: 2, maxUnavailable: 1}
-compactor: {replicas: 1}
+compactor: {replicas: 1, persistence: {enabled: true}}
+ruler: {replicas: 1, sidecar: true}
 defaults: {service: {publishNotReadyAddresses: false}}
