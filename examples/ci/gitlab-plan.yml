@@ -1,5 +1,5 @@
 # Plans each merge request; the plan is empty if nothing of Loki changes. The job's image needs git and ringside.
-# Exit status 3 means that the files don't show enough; GitLab then shows a warning.
+# The job also fails if the files don't show enough (exit status 3), because such a change can hide all stored logs.
 plan:
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
@@ -8,8 +8,6 @@ plan:
     GIT_DEPTH: 0
   script:
     - ringside plan "$VALUES" --base "$CI_MERGE_REQUEST_DIFF_BASE_SHA" --fail-on worse --markdown > plan.md
-  allow_failure:
-    exit_codes: 3
   artifacts:
     when: always
     paths: [plan.md]
