@@ -48,6 +48,8 @@ pub(super) struct KeyLists {
     pub(super) chart_loki_distributed: Vec<&'static str>,
     /// Keys that the legacy chart `loki-stack` has next to `loki`.
     pub(super) chart_loki_stack: Vec<&'static str>,
+    /// The keys of `limits_config` in any Loki from 2.9 to 3.7.
+    pub(super) limits: Vec<&'static str>,
     /// Keys other than ring settings whose values hold no secrets, so that a fix may show their lines.
     pub(super) shown_in_fixes: Vec<&'static str>,
     /// Maps keys to flags, for the flags whose names can't be derived from the key. Many are the

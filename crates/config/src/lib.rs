@@ -14,6 +14,7 @@ mod assumed_version;
 pub mod changed_keys;
 pub(crate) mod compare;
 mod compat;
+mod credentials;
 #[doc(hidden)]
 pub mod edit;
 
@@ -58,6 +59,8 @@ mod tests;
 
 pub use compare::compare;
 #[doc(hidden)]
+pub use credentials::{Credential, is_credential_key};
+#[doc(hidden)]
 pub use edit::changes::CHART_KEY;
 pub use edit::changes::{ConfigChange, diff_configs};
 pub use edit::diff::Fix;
@@ -69,6 +72,8 @@ pub use examine::examine_without_fixes;
 pub use examine::{build_setting_fix, examine, syntax_error_report};
 #[doc(hidden)]
 pub use facts::periods::{SchemaPeriod, names_chunk_bucket, read_periods};
+#[doc(hidden)]
+pub use facts::retention::{FOREVER, Retention, RetentionScope, read_retention};
 #[doc(hidden)]
 pub use facts::storage::AUTO_DELETE_KEY;
 #[doc(hidden)]
@@ -92,6 +97,8 @@ pub use rules::build_finding;
 pub use rules::cluster::check_manifests;
 #[doc(hidden)]
 pub use rules::misplaced::intended_path;
+#[doc(hidden)]
+pub use rules::requirements::check_on_day;
 pub use scenario::{ConfigScenario, build_scenario};
 #[doc(hidden)]
 pub use site_page::SitePage;

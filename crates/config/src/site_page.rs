@@ -12,7 +12,9 @@ impl SitePage {
 
     pub fn of_rule(rule: &str) -> Option<Self> {
         match rule {
-            "INDEX-REMOVED" | "SCHEMA-NONE" | "SCHEMA-ORDER" | "SCHEMA-TSDB" => Some(Self::IndexTypes),
+            "INDEX-REMOVED" | "SCHEMA-METADATA" | "SCHEMA-NONE" | "SCHEMA-ORDER" | "SCHEMA-TSDB" => {
+                Some(Self::IndexTypes)
+            }
             "SCALABLE-GONE" => Some(Self::LeavingSimpleScalable),
             _ => None,
         }

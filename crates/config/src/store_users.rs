@@ -1,10 +1,11 @@
-//! Lists the flags and variables that tell each component where the stored logs are. They are outside Loki's
-//! configuration, so a comparison of two configurations misses them.
+//! Lists the flags and variables that tell each component where the stored logs are, and its credentials. They are
+//! outside Loki's configuration, so a comparison of two configurations misses them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use ringside_engine::sim::Target;
 
+use crate::credentials::Credential;
 use crate::manifests::installation::Installation;
 use crate::value::display_value;
 
@@ -41,6 +42,7 @@ pub(crate) const DEFINITION_FIELDS: [&str; 5] = [
 pub struct StoreUser {
     pub name: String,
     pub has_ingester: bool,
+    pub credentials: Vec<Credential>,
     flags: BTreeMap<String, String>,
     /// The definitions of the variables, by the key of the configuration that has them.
     variables: BTreeMap<String, Vec<String>>,
@@ -94,6 +96,7 @@ impl StoreUser {
         flags: impl Iterator<Item = (String, String)>,
         definitions: &BTreeMap<&str, String>,
         used: &LocationVariables<'_>,
+        credentials: Vec<Credential>,
     ) -> Self {
         let mut variables = BTreeMap::<_, Vec<_>>::new();
         for (key, name) in &used.0 {
@@ -103,7 +106,7 @@ impl StoreUser {
                 .push(definitions.get(name).cloned().unwrap_or_default());
         }
         let flags = flags.filter(|(name, _)| is_location_flag(name)).collect();
-        Self { name: name.to_owned(), has_ingester, flags, variables }
+        Self { name: name.to_owned(), has_ingester, credentials, flags, variables }
     }
 
     /// Names the first difference, such as `the flag -s3.endpoint`. A variable's name stays out of that, because the
@@ -130,7 +133,13 @@ impl Installation {
             let definitions = items
                 .map(|it| (it.text_at("name"), DEFINITION_FIELDS.map(|field| it.text_at(field)).join(" ")));
             let identity = (pods.id.safe_name(), pods.runs(Target::has_ingester));
-            Some(StoreUser::new(identity, loki.flags.clone().into_iter(), &definitions.collect(), &used))
+            Some(StoreUser::new(
+                identity,
+                loki.flags.clone().into_iter(),
+                &definitions.collect(),
+                &used,
+                self.list_credentials(pods),
+            ))
         });
         users.collect()
     }

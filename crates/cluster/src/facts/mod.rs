@@ -124,7 +124,22 @@ pub struct FileFacts {
     pub uses_thanos_clients: bool,
     /// Whether the chart gives the ingesters a volume, even if Loki's folders are elsewhere.
     pub has_chart_volume: bool,
+    /// How far back queries ask the ingesters, if manifests limit that.
+    pub query_window_secs: Option<u64>,
+    pub unattended: Vec<Unattended>,
+    /// The day before which Loki refuses its configuration, such as `2024-04-01`.
+    pub first_valid_day: Option<String>,
     pub outline: Option<Outline>,
+}
+
+/// Work that Loki is configured to do, but that no pod does.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum Unattended {
+    Retention,
+    Rules,
+    /// A ruler runs, but the folder with its rules is empty.
+    RuleFiles,
 }
 
 /// What starts Loki.
@@ -423,6 +438,9 @@ impl ClusterFacts {
             schema_periods: Vec::new(),
             uses_thanos_clients: false,
             has_chart_volume: false,
+            query_window_secs: None,
+            unattended: Vec::new(),
+            first_valid_day: None,
             outline: None,
         },
     };

@@ -191,6 +191,7 @@ fn merged_entries<'a>(file: &'a ConfigFile<'_>, map: Option<NodeId>) -> BTreeMap
 /// Formats a value so that it is safe to show in a pull request.
 fn format_value(path: &str, node: &Node) -> String {
     match node.text() {
+        Some("") if !node.is_null() && may_be_secret(path) => "empty".to_owned(),
         Some(text) if text.len() <= MAX_VALUE_LEN && is_safe_to_show(path, text) => display_value(text),
         None if node.is_null() => "null".to_owned(),
         None if !node.is_filled() => "empty".to_owned(),

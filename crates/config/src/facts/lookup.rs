@@ -41,9 +41,9 @@ pub(super) struct Launch {
 
 /// A value, with its line unless it is a default.
 #[derive(Clone, Copy)]
-pub(super) struct Located<T> {
-    pub(super) value: T,
-    pub(super) line: Option<usize>,
+pub(crate) struct Located<T> {
+    pub(crate) value: T,
+    pub(crate) line: Option<usize>,
 }
 
 pub(super) type Read<T> = Result<Located<T>, Reason>;

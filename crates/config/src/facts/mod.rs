@@ -1,6 +1,7 @@
 //! The one reader of `ClusterFacts`. It reads the merged values for every chart that fits them. A fact on which
 //! those charts differ is unknown.
 
+mod background;
 mod charts;
 pub(super) mod effective;
 mod installation;
@@ -11,6 +12,8 @@ pub(crate) mod periods;
 mod pods;
 mod probes;
 mod process;
+pub(crate) mod requirements;
+pub(crate) mod retention;
 pub(super) mod settings;
 pub(super) mod storage;
 pub(crate) mod store_users;
@@ -62,6 +65,8 @@ pub(super) fn read_facts(file: &ConfigFile<'_>) -> Option<ClusterFacts> {
     if file.lacks_base() && file.layering.unread.is_empty() && file.layering.unused.is_empty() {
         facts.add_leftovers([Leftover::MissingBase]);
     }
+    facts.files.unattended = background::find_unattended(file);
+    facts.files.first_valid_day = requirements::read_first_valid_day(file);
     facts.files.outline = outline::make_outline(file, &facts);
     Some(facts)
 }

@@ -7,7 +7,7 @@ use ringside_cluster::facts::{
 use ringside_engine::base::go::duration;
 use serde_json::{Map, Value, json};
 
-use super::periods::parse_index_period;
+use super::periods::parse_model_duration;
 use crate::helm::retired;
 use crate::keys::flag_name;
 use crate::pod_spec::{HOSTNAME_LABEL, is_local_storage};
@@ -132,7 +132,7 @@ fn mask_scalar(text: &str, is_plain: bool, keys: &[String]) -> Value {
     let is_amount = text.parse::<f64>().is_ok() || duration::parse(text).is_ok();
 
     let is_kept = KEPT_KEYS.contains(&key)
-        || key == "period" && parse_index_period(text).is_some()
+        || key == "period" && parse_model_duration(text).is_some()
         || key.starts_with("storageClass") && is_local_storage(text)
         || matches!(key, "key" | "operator") && matches!(text, HOSTNAME_LABEL | "metadata.name" | "In")
         || key == "name" && is_below(&VOLUME_LISTS)

@@ -55,6 +55,12 @@ pub struct PeriodLayout {
     index_period: Option<Duration>,
 }
 
+impl SchemaPeriod {
+    pub fn is_on_disk(&self) -> bool {
+        self.layout.object_store == "filesystem"
+    }
+}
+
 /// The periods of Helm values or of Loki's configuration, oldest first. `None` if a part of one is unknown.
 pub fn read_periods(text: &str) -> Option<Vec<SchemaPeriod>> {
     let file = ConfigFile::parse(text).ok()?;
@@ -79,9 +85,9 @@ pub(crate) fn read_periods_with(
     })
 }
 
-/// Replaces `${NAME}` and `${NAME:-default}` as Loki does, if the value could be a bucket, a prefix or a date.
+/// Replaces `${NAME}` and `${NAME:-default}` as Loki does, if the value could be a bucket, a prefix, a date or a duration.
 /// Other values might break the YAML, and no period needs them.
-fn expand_names(text: &str, variables: &BTreeMap<String, String>) -> String {
+pub(super) fn expand_names(text: &str, variables: &BTreeMap<String, String>) -> String {
     const MAX_NAME_LEN: usize = 255;
 
     let is_name = |value: &&String| {
@@ -118,18 +124,31 @@ pub(crate) fn normalize_day(text: &str) -> Option<String> {
     Some(format!("{year:04}-{month:02}-{day:02}"))
 }
 
-/// Unlike most durations, this one can also be given in days or weeks, such as `1d`.
-pub(crate) fn parse_index_period(text: &str) -> Option<Duration> {
-    let in_unit = |(unit, days): (char, u32)| {
-        DAY.checked_mul(text.strip_suffix(unit)?.parse().ok()?)?.checked_mul(days)
-    };
-    [('d', 1), ('w', 7)].into_iter().find_map(in_unit).or_else(|| duration::parse(text).ok())
+/// The periods of an index and of retention are Prometheus's durations, which also have years, weeks and days.
+pub(crate) fn parse_model_duration(text: &str) -> Option<Duration> {
+    let (mut total, mut rest) = (Duration::ZERO, text);
+    for (unit, days) in [('y', 365), ('w', 7), ('d', 1)] {
+        if let Some((count, smaller_units)) = rest.split_once(unit) {
+            total = total.checked_add(DAY.checked_mul(count.parse().ok()?)?.checked_mul(days)?)?;
+            rest = smaller_units;
+        }
+    }
+    if rest.is_empty() && !text.is_empty() {
+        Some(total)
+    } else {
+        total.checked_add(duration::parse(rest).ok()?)
+    }
 }
 
 impl Reader<'_> {
     /// The variables of the ingesters' pods whose values are written in the Helm values.
     fn read_variables(self) -> BTreeMap<String, String> {
-        let items = self.pod_list("extraEnv").unwrap_or_default().into_iter();
+        self.read_variables_of(&self.pod_key(""))
+    }
+
+    /// The same for the pods whose keys begin with `pods`.
+    pub(super) fn read_variables_of(self, pods: &str) -> BTreeMap<String, String> {
+        let items = self.list_for(pods, "extraEnv").unwrap_or_default().into_iter();
         let read = |item, key| Some(self.file.tree.node_at(item, key)?.literal()?.to_owned());
         items.filter_map(|item| read(item, "name").zip(read(item, "value"))).collect()
     }
@@ -154,7 +173,7 @@ impl Reader<'_> {
             schema: text("/schema", ""),
             index_prefix: text("/index/prefix", ""),
             index_path: text("/index/path_prefix", "index/"),
-            index_period: parse_index_period(&text("/index/period", "24h")),
+            index_period: parse_model_duration(&text("/index/period", "24h")),
         };
         Some(SchemaPeriod { from: normalize_day(&text("/from", ""))?, layout, bucket })
     }

@@ -1,7 +1,9 @@
 //! Reads the components that use the object store from Helm values.
 
 use super::find_likeliest_deployer;
+use super::lookup::{Entry, Reader};
 use super::process::read_with;
+use crate::credentials::{Credential, ROLE_KEYS, is_in_effect};
 use crate::source::file::ConfigFile;
 use crate::store_users::{DEFINITION_FIELDS, LocationVariables, StoreUser, uses_store};
 
@@ -26,8 +28,53 @@ pub fn list_store_users(values: &str) -> Vec<StoreUser> {
                 flags,
                 &definitions.collect(),
                 &used,
+                reader.list_credentials(&section)?,
             ))
         });
         users.collect()
     })
+}
+
+impl Reader<'_> {
+    /// Those of the pods whose keys begin with `pods`.
+    fn list_credentials(self, pods: &str) -> Option<Vec<Credential>> {
+        const SECRET_FIELDS: [(&str, &str); 3] = [
+            ("extraEnvFrom", "secretRef.name"),
+            ("extraEnv", "valueFrom.secretKeyRef.name"),
+            ("extraVolumes", "secret.secretName"),
+        ];
+
+        let tree = &self.file.tree;
+        let mut credentials = Vec::new();
+        for (list, field) in SECRET_FIELDS {
+            for name in self.list_for(pods, list).ok()?.into_iter().filter_map(|it| tree.text_at(it, field)) {
+                credentials.push(Credential::secret(name));
+            }
+        }
+        let variables = self.list_for(pods, "extraEnv").ok()?.into_iter();
+        credentials.extend(variables.filter_map(|item| Credential::variable(tree.text_at(item, "name")?)));
+
+        let mut maps = Vec::new();
+        for owner in ["loki.", "defaults.", "global.", pods] {
+            maps.extend(["podAnnotations", "podLabels"].map(|field| format!("{owner}{field}")));
+        }
+        // The chart only annotates an account that it creates.
+        let own_account = format!("{pods}serviceAccount");
+        let has_own_account = self.switch(&format!("{own_account}.create"), false).ok()?.value;
+        if has_own_account {
+            maps.push(format!("{own_account}.annotations"));
+        } else if self.switch("serviceAccount.create", true).ok()?.value {
+            maps.push("serviceAccount.annotations".to_owned());
+        }
+        let has_key = |path: &str, key| match self.entry(path) {
+            Ok(Entry::Found(map)) => tree
+                .get(map, key)
+                .and_then(|entry| tree.node(entry.value.node).text())
+                .is_some_and(is_in_effect),
+            _ => false,
+        };
+        let roles = ROLE_KEYS.into_iter().filter(|key| maps.iter().any(|path| has_key(path, key)));
+        credentials.extend(roles.map(Credential::Role));
+        Some(credentials)
+    }
 }

@@ -17,6 +17,8 @@ use super::object::{ObjectId, file_content, is_workload_kind, mentions_workload}
 use super::workload::{Replicas, UpdateStrategy, Workload, has_frontend};
 use super::yaml::Node;
 use crate::examine::examine_without_fixes;
+use crate::facts::read_query_window;
+use crate::facts::requirements::read_first_valid_day;
 use crate::facts::storage::StorageFacts;
 use crate::leftovers::add_unused_findings;
 use crate::mounts::by_risk;
@@ -24,6 +26,7 @@ use crate::pod_spec::asks_ready;
 use crate::release::installer::{RENAMING_FIELDS, to_resource_name};
 use crate::rules::cluster::report_unwritable;
 use crate::rules::stopping::summarize;
+use crate::source::file::ConfigFile;
 use crate::{ConfigReport, ConfigValue, EffectiveValue, RETIRED_CHARTS, ValueOrigin};
 
 /// The manifests of several files, as one text.
@@ -176,6 +179,7 @@ impl Installation {
             ..worst_wal.clone()
         };
         worst.add_to(&mut facts);
+        self.add_config_details(&mut facts.files);
         if let Some(service) = self.gossip_service() {
             facts.tuning.set(Tunable::PublishNotReadyAddresses, Tuned::switch(service.publishes_unready));
         }
@@ -196,6 +200,14 @@ impl Installation {
         facts.add_leftovers(self.leftovers());
         add_unused_findings(&mut facts, &self.report);
         Some(facts)
+    }
+
+    fn add_config_details(&self, files: &mut FileFacts) {
+        let config = self.config.as_ref().map(|(_, config)| ConfigFile::read(&config.text, &self.startup()));
+        let Some(Ok(file)) = config else { return };
+        files.query_window_secs = read_query_window(&file).map(|(window, _)| window.as_secs());
+        files.unattended = self.find_unattended(&file);
+        files.first_valid_day = read_first_valid_day(&file);
     }
 
     /// Such a hook makes an ingester flush and leave the ring.

@@ -231,7 +231,7 @@ impl Installation {
     }
 
     /// In a move to zones, the old ingesters don't count.
-    pub(super) fn startup(&self) -> Startup {
+    pub(crate) fn startup(&self) -> Startup {
         let has_zones = self.ingesters().any(|set| set.zone().is_some());
         let counts = |it: &&Workload| !has_zones || it.zone().is_some() || !it.runs(Target::has_ingester);
         to_startup(&self.running(|_| true).filter(counts).take(MAX_RING_WORKLOADS).collect::<Vec<_>>())

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use ringside_cluster::facts::{
     ASSUMED_FLUSH_SECS, ChunkStore, ClaimDeletion, ClusterFacts, FileFacts, InstallMethod, Judgement,
-    LineHarm, Minio, Mode, Newer, Outline, Reason,
+    LineHarm, Minio, Mode, Newer, Outline, Reason, Unattended,
 };
 use ringside_engine::base::go::duration;
 use ringside_engine::base::text::{format_list, is_or_are, plural_without_separators};
@@ -27,7 +27,15 @@ pub(crate) fn check(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Vec<ConfigFi
     let mut findings =
         if facts.files.charts.is_empty() { Vec::new() } else { check_storage(facts, &flush_key) };
     findings.extend(check_temporary_folder(facts));
-    findings.extend(check_query_window(file, facts));
+    if let Some((window, line)) = read_query_window(file) {
+        findings.extend(check_query_window(
+            facts,
+            window,
+            line,
+            &key_names::for_file(file, QUERY_WINDOW_KEY),
+        ));
+    }
+    findings.extend(check_unattended(facts));
     findings.extend(check_newer(facts));
     findings.extend(check_retired_quorum(file, facts));
     findings.extend(check_minio_images(file, facts));
@@ -59,9 +67,13 @@ pub(crate) fn check(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Vec<ConfigFi
 }
 
 /// A single binary is exempt, because Loki works out for itself how far back its queries ask the ingester.
-fn check_query_window(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Option<ConfigFinding> {
+fn check_query_window(
+    facts: &ClusterFacts,
+    window: Duration,
+    window_line: Option<usize>,
+    key: &str,
+) -> Option<ConfigFinding> {
     let age = Duration::from_secs(facts.max_chunk_age_secs.as_read()? as u64);
-    let (window, window_line) = read_query_window(file)?;
     if age <= window || facts.mode.candidates().contains(&Mode::SingleBinary) {
         return None;
     }
@@ -69,9 +81,17 @@ fn check_query_window(file: &ConfigFile<'_>, facts: &ClusterFacts) -> Option<Con
     let wanted = Duration::from_secs(age.as_secs().next_multiple_of(3_600) + 3_600);
     let [age, window, wanted] =
         [age, window, wanted].map(|time| duration::format(time).replace("m0s", "m").replace("h0m", "h"));
-    let key = key_names::for_file(file, QUERY_WINDOW_KEY);
     let args: &TemplateArgs<'_> = &[("age", &age), ("window", &window), ("wanted", &wanted), ("key", &key)];
     Some(build_finding("QUERY-WINDOW", facts.max_chunk_age_secs.line().or(window_line), args))
+}
+
+fn check_unattended(facts: &ClusterFacts) -> impl Iterator<Item = ConfigFinding> {
+    let rules = facts.files.unattended.iter().map(|work| match work {
+        Unattended::Retention => "COMPACTOR-NONE",
+        Unattended::Rules => "RULER-NONE",
+        Unattended::RuleFiles => "RULER-NONE/files",
+    });
+    rules.map(|rule| build_finding(rule, None, &[]))
 }
 
 fn manifests_command(facts: &ClusterFacts) -> &'static str {
@@ -117,10 +137,16 @@ pub(crate) fn qualify(file: &ConfigFile<'_>, findings: &mut [ConfigFinding]) {
     }
 }
 
-/// The findings about the storage of a cluster that manifests describe.
+/// The findings about a cluster that need its manifests, and not only its configuration.
 #[doc(hidden)]
 pub fn check_manifests(facts: &ClusterFacts) -> Vec<ConfigFinding> {
     let mut findings = check_storage(facts, &key_names::for_any_file(FLUSH_KEY));
+    if let Some(secs) = facts.files.query_window_secs {
+        let key = key_names::for_any_file(QUERY_WINDOW_KEY);
+        let finding = check_query_window(facts, Duration::from_secs(secs), None, &key);
+        findings.extend(finding.map(|finding| ConfigFinding { line: None, ..finding }));
+    }
+    findings.extend(check_unattended(facts));
     findings.extend(check_newer(facts));
     findings
 }

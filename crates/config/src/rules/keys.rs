@@ -22,6 +22,7 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
         check_section(context, &format!("{}.kvstore", section.path), &KVSTORE_KEYS, findings);
     }
     check_top_level(context, findings);
+    check_limits(context, findings);
     check_shapes(context, findings);
     findings.extend(check_ignored_by_chart(context));
     findings.extend(context.invalid_values.iter().map(|invalid| invalid_value_finding(context, invalid)));
@@ -51,6 +52,36 @@ fn check_section(
             findings.extend(check_duplicate_key(context, node, index));
         }
     }
+}
+
+/// An unknown limit is never urgent, because every release of Loki adds some, and many have similar names.
+fn check_limits(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
+    /// The list of limits doesn't have those that were removed earlier.
+    const OLDEST_LISTED: (u32, u32) = (2, 9);
+
+    if context.file.predates(OLDEST_LISTED) {
+        return;
+    }
+    for section in context.file.section_entries("limits_config") {
+        let maps = context.file.tree.with_merged(section.value.node);
+        for entry in maps.flat_map(|map| context.file.tree.node(map).entries()).take(MAX_KEYS_PER_SECTION) {
+            if entry.is_template || entry.key == "<<" || KEY_LISTS.limits.contains(&entry.key.as_str()) {
+                continue;
+            }
+            let name = display_value(&entry.key);
+            let args: &TemplateArgs<'_> = &[("name", &name), ("meant", &find_nearest_limit(&name))];
+            findings.push(build_finding("KEY-UNKNOWN/limit", Some(entry.line), args));
+        }
+    }
+}
+
+/// A typo changes few letters, and a name that is misremembered keeps most of its words.
+fn find_nearest_limit(name: &str) -> &'static str {
+    let distance = |limit: &&str| {
+        let foreign_words = name.split('_').filter(|word| limit.split('_').all(|other| other != *word));
+        strsim::osa_distance(name, limit) + 2 * foreign_words.map(str::len).sum::<usize>()
+    };
+    KEY_LISTS.limits.iter().copied().min_by_key(distance).unwrap_or_default()
 }
 
 /// Checks that the sections around the settings are mappings, and that none has a key twice.

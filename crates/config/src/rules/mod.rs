@@ -20,6 +20,7 @@ mod modes;
 pub(super) mod peers;
 mod removals;
 mod replication_factor;
+pub(super) mod requirements;
 mod schema;
 pub(super) mod stopping;
 mod stores;
@@ -65,8 +66,15 @@ pub(super) struct RuleContext<'a> {
 pub(super) fn check_all(context: &RuleContext<'_>) -> Vec<ConfigFinding> {
     type Check = fn(&RuleContext<'_>, &mut Vec<ConfigFinding>);
     // Whether Loki can read the file at all.
-    const SYNTAX_RULES: [Check; 6] =
-        [keys::check, ignored::check, misplaced::check, versions::check, removals::check, schema::check];
+    const SYNTAX_RULES: [Check; 7] = [
+        keys::check,
+        ignored::check,
+        misplaced::check,
+        versions::check,
+        removals::check,
+        schema::check,
+        requirements::check,
+    ];
     const VALUE_RULES: [Check; 10] = [
         validate::check_all,
         chart::check,

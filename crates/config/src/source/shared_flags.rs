@@ -7,12 +7,15 @@ use crate::mounts::has_variable;
 
 const INGESTERS: &[&str] = &["all", "write", "ingester"];
 const DISTRIBUTORS: &[&str] = &["all", "write", "distributor"];
+const COMPACTORS: &[&str] = &["all", "backend", "compactor"];
 const FRONTENDS: &[&str] = &["all", "read", "query-frontend"];
 const RING_CLIENTS: &[&str] = &["all", "write", "read", "distributor", "querier"];
 const RING_USERS: &[&str] = &["all", "write", "read", "distributor", "querier", "ingester"];
 
 /// The start of a flag's name, and the targets whose value decides. The first that fits counts.
-const DECIDING_TARGETS: [(&str, &[&str]); 14] = [
+const DECIDING_TARGETS: [(&str, &[&str]); 16] = [
+    ("compactor.", COMPACTORS),
+    ("store.retention", COMPACTORS),
     ("distributor.replication-factor", RING_CLIENTS),
     ("distributor.", DISTRIBUTORS),
     ("ingester.client.", DISTRIBUTORS),

@@ -55,6 +55,25 @@ pub(super) const EXAMPLES: &[(&str, &str)] = &[
         "SCHEMA-TSDB",
         "auth_enabled: false\nschema_config: {configs: [{store: tsdb, index: {period: 168h}}]}\n",
     ),
+    (
+        "COMPACTOR-NONE",
+        "deploymentMode: Distributed\ningester: {replicas: 3}\n\
+         loki: {useTestSchema: true, storage: {bucketNames: {chunks: a, ruler: b}}, compactor: {retention_enabled: true, delete_request_store: s3}}\n",
+    ),
+    (
+        "RULER-NONE",
+        "deploymentMode: Distributed\ningester: {replicas: 3}\n\
+         loki: {useTestSchema: true, storage: {bucketNames: {chunks: a, ruler: b}}, rulerConfig: {alertmanager_url: alerts}}\n",
+    ),
+    ("RETENTION-STORE", "auth_enabled: false\ncompactor: {retention_enabled: true}\n"),
+    (
+        "SCHEMA-METADATA",
+        "auth_enabled: false\nschema_config: {configs: [{store: boltdb-shipper, schema: v12}]}\n",
+    ),
+    (
+        "SCHEMA-TSDB",
+        "auth_enabled: false\nschema_config: {configs: [{store: tsdb, index: {prefix: index_}}]}\n",
+    ),
     ("STORE-CLIENTS", "# image: grafana/loki:4.0.0\nstorage_config: {aws: {region: a}}\n"),
     (
         "ENV-UNEXPANDED",
@@ -343,6 +362,7 @@ pub(super) const EXAMPLES: &[(&str, &str)] = &[
     ),
     ("KEY-UNKNOWN", "server: {}\nclients: []\nscrape_configs: []\n"),
     ("KEY-UNKNOWN", "server: {}\ncolours: {}\n"),
+    ("KEY-UNKNOWN", "auth_enabled: false\nlimits_config: {max_streams_per_tenant: 0}\n"),
     (
         "KEY-OWN",
         "common:\n  replication_factor: 1\nquery_scheduler:\n  scheduler_ring:\n    replication_factor: 1\n",

@@ -11,7 +11,7 @@ use crate::rules::RULES;
 use crate::{Severity, examine, redact_changed_config};
 
 /// Rules without a fix, because none exists or because it would be a guess.
-pub(super) const RULES_WITHOUT_FIX: [&str; 38] = [
+pub(super) const RULES_WITHOUT_FIX: [&str; 42] = [
     "AUTOFORGET-THREE",
     "CHART-BUCKETS",
     "CHART-OLD",
@@ -22,6 +22,7 @@ pub(super) const RULES_WITHOUT_FIX: [&str; 38] = [
     "CHART-ZONES",
     "CHUNKS-UNREADABLE",
     "CLAIM-DELETED",
+    "COMPACTOR-NONE",
     "CONFIG-PART",
     "CONFIG-TEXT",
     "DOCUMENTS",
@@ -40,7 +41,10 @@ pub(super) const RULES_WITHOUT_FIX: [&str; 38] = [
     "QUERY-WINDOW",
     "READ-ONLY",
     "RESTART-LOSS",
+    "RETENTION-STORE",
+    "RULER-NONE",
     "SCALABLE-GONE",
+    "SCHEMA-METADATA",
     "SCHEMA-NONE",
     "SCHEMA-ORDER",
     "SCHEMA-TSDB",

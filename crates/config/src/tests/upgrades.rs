@@ -10,7 +10,7 @@ read: {replicas: 0}
 backend: {replicas: 0}
 loki:
   commonConfig: {replication_factor: 1}
-  schemaConfig: {configs: [{store: tsdb, object_store: s3}]}
+  schemaConfig: {configs: [{store: tsdb, object_store: s3, index: {period: 24h}}]}
   storage:
     bucketNames: {chunks: a, ruler: b}
     s3: {accessKeyId: someone}

@@ -14,10 +14,10 @@ use ringside::doctor::config::{
 use ringside::doctor::finding::Verdict;
 use ringside::doctor::input::kind;
 use ringside::doctor::input::kind::InputKind;
-use ringside_config::SitePage;
 use ringside_config::finder::{FileQuestion, FileRole, Installation, UsedFile};
-use ringside_config::setup::{SetupFile, examine_setup};
+use ringside_config::setup::{Setup, SetupFile, read_setup};
 use ringside_config::upgrade_loss::is_upgrade_loss;
+use ringside_config::{SitePage, check_on_day};
 use ringside_engine::internal::Table;
 use ringside_whatif::cluster::reading::read_manifests_of;
 use ringside_whatif::survives::summary::Summary;
@@ -26,6 +26,7 @@ use serde_json::Value as Json;
 
 use super::blocks::{add_row, add_scenario, add_title, row_prefix, verdict_style};
 use crate::CommandOutcome;
+use crate::clock::today;
 use crate::files::walk::Walk;
 use crate::files::{ClusterFiles, Usage};
 use crate::input::{self, InputError, Limit};
@@ -345,12 +346,13 @@ pub(crate) fn report_for_config(name: &str, text: &str) -> Result<(Document, Com
 }
 
 fn named_reports(files: &[SetupFile]) -> Vec<(String, ConfigReport)> {
-    let mut reports: Vec<_> =
-        examine_setup(files).into_iter().map(|report| (report.name, report.examined)).collect();
+    let Setup { reports, facts } = read_setup(files);
+    let mut reports: Vec<_> = reports.into_iter().map(|report| (report.name, report.examined)).collect();
     // Only the manifests together show the volumes.
     let sources: Vec<_> = files.iter().filter_map(SetupFile::source).collect();
-    let mut findings =
-        read_manifests_of(&sources).as_ref().map(ringside_config::check_manifests).unwrap_or_default();
+    let of_manifests = read_manifests_of(&sources);
+    let mut findings = of_manifests.as_ref().map(ringside_config::check_manifests).unwrap_or_default();
+    findings.extend(of_manifests.or(facts).and_then(|facts| check_on_day(&facts, &today())));
     findings.retain(|finding| reports.iter().all(|(_, report)| !report.findings.contains(finding)));
     if let Some((_, report)) = reports.first_mut() {
         report.findings.extend(findings);
