@@ -11,7 +11,7 @@ inputs:
     description: "`true` lets each workload's own image verify its configuration, in Docker. Needs manifests or `--chart`."
     default: "false"
   fail-on:
-    description: "`worse` fails the job for what the change makes worse, `any` also for what every restart costs."
+    description: "`worse` fails the job for what the change makes worse and for any loss of logs, `any` also for an outage that every restart causes."
     default: worse
   token:
     description: A token that may comment on pull requests.

@@ -35,6 +35,7 @@ mod nothing_changes;
 mod outages;
 mod pasted;
 mod plan;
+mod plan_losses;
 mod plan_survival;
 mod plan_values;
 mod premises;

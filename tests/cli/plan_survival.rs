@@ -67,7 +67,7 @@ fn another_bucket_fails_the_plan_wherever_the_values_name_it() {
     let in_flag = format!("{THREE_WRITERS}global: {{extraArgs: [-s3.buckets=first]}}\n");
     let in_url = "auth_enabled: false\ncommon: {replication_factor: 1, ring: {kvstore: {store: inmemory}}}\n\
         storage_config: {aws: {s3: \"s3://id:hunter2@eu-west-1/first\"}}\n\
-        schema_config: {configs: [{from: 2024-04-01, store: tsdb, schema: v13, object_store: s3}]}\n";
+        schema_config: {configs: [{from: 2024-04-01, store: tsdb, schema: v13, object_store: s3, index: {period: 24h}}]}\n";
 
     for old in [&*in_variable, &in_flag, in_url] {
         let new = old.replace("first", "second");

@@ -19,6 +19,7 @@ use ringside_survival::new_losses::NewLoss;
 
 use super::PlanError;
 use super::concerns::doubt::Doubt;
+use super::concerns::retention::RetentionChanges;
 use super::concerns::stored_logs::PeriodChanges;
 use super::context::PlanContext;
 use super::deployment::{
@@ -80,6 +81,7 @@ pub(crate) struct ClusterComparison {
     /// Whether all ingesters get new tokens in the upgrade.
     pub(super) regenerates_tokens: bool,
     pub(super) periods: PeriodChanges,
+    pub(super) retention: RetentionChanges,
     pub(super) simulation: Option<SimulatedUpgrade>,
     /// The events that cost more lines afterwards. It is empty until the comparison is simulated.
     pub(super) new_losses: Vec<NewLoss>,
@@ -87,14 +89,18 @@ pub(crate) struct ClusterComparison {
 
 impl ClusterComparison {
     pub(super) fn new(
-        old: Option<DeployedCluster>,
-        new: DeployedCluster,
+        mut old: Option<DeployedCluster>,
+        mut new: DeployedCluster,
         settings: PlanSettings,
         ring_page: Option<RingPage>,
     ) -> Result<Self, PlanError> {
+        if let Some(today) = &settings.today {
+            old.iter_mut().chain([&mut new]).for_each(|cluster| cluster.check_on_day(today));
+        }
         let (mut effects, mut unanalyzed_change) = (ValueEffects::default(), None);
+        let folders = FolderChanges::between(old.as_ref().unwrap_or(&new), &new);
         let periods = match (&old, &settings.today) {
-            (Some(old), Some(today)) => PeriodChanges::between(old, &new, today),
+            (Some(old), Some(today)) => PeriodChanges::between(old, &new, folders, today),
             _ => PeriodChanges::default(),
         };
         let is_explained = |key: &str| periods.explains(key);
@@ -146,8 +152,10 @@ impl ClusterComparison {
         stale_entries.iter_mut().for_each(|member| member.is_healthy = false);
         let rings_with_stale_entries =
             (!stale_entries.is_empty()).then(|| new.build_rings(&[final_members, stale_entries].concat()));
+        let retention = old.as_ref().map(|old| RetentionChanges::between(old, &new, &transition.changes));
         Ok(Self {
-            folders: FolderChanges::between(current, &new),
+            retention: retention.unwrap_or_default(),
+            folders,
             old,
             new,
             unanalyzed_change,
@@ -219,6 +227,29 @@ impl ClusterComparison {
 
     pub(super) fn migration_page(&self) -> Option<SitePage> {
         self.is_leaving_simple_scalable().then_some(SitePage::LeavingSimpleScalable)
+    }
+
+    /// Why the ingesters get more load, if that is the very purpose of the change.
+    pub(super) fn explain_intended_load(&self) -> Option<&'static str> {
+        if self.is_leaving_simple_scalable() {
+            Some(
+                "The new ingesters take over the load of the write pods, so together they need as much memory as those had.",
+            )
+        } else if self.current().migration.is_some() && self.new.migration.is_none() && self.new.is_zoned() {
+            Some(
+                "The ingesters in zones take over the load of the old ones, so together they need as much memory as those had.",
+            )
+        } else if self.new.shape.replication_factor > self.current().shape.replication_factor
+            && !self.is_shrunk()
+        {
+            Some("The ingesters keep more copies of each line, so check that they have the memory for them.")
+        } else {
+            None
+        }
+    }
+
+    const fn is_shrunk(&self) -> bool {
+        self.ingester_counts.1 < self.ingester_counts.0
     }
 
     /// The factor by which the load of the busiest ingester grows, if that is noticeable.

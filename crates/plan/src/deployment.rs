@@ -18,7 +18,7 @@ pub(super) use ringside_config::manifests::settings::{
 use ringside_config::setup::read_layers;
 use ringside_config::{
     ChartValues, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, EffectiveValue, RequestPath,
-    RolloutSettings, Severity, ValueOrigin, ZoneMigration,
+    RolloutSettings, Severity, StoreUser, ValueOrigin, ZoneMigration, check_on_day, list_store_users,
 };
 use ringside_engine::base::text::plural_without_separators;
 use ringside_engine::dskit::ring::{RingConfig, push_quorum};
@@ -41,6 +41,8 @@ pub(super) struct DeployedCluster {
     /// The Kubernetes objects; `None` unless the file is rendered manifests.
     pub(super) installation: Option<Arc<Installation>>,
     pub(super) report: ConfigReport,
+    /// The findings that need the manifests, and not only the configuration in them.
+    pub(super) manifest_findings: Vec<ConfigFinding>,
     /// Without a [`Self::description`], it only has the pod groups.
     pub(super) facts: ClusterFacts,
     /// That of What if's table, with the pods that the file lays out.
@@ -112,6 +114,7 @@ impl DeployedCluster {
         let mut cluster = Self {
             text: text.to_owned(),
             installation: None,
+            manifest_findings: Vec::new(),
             request_path: RequestPath::read(text, &report),
             migration: topology.and_then(|topology| topology.updates.migration),
             strategy_source: topology.map(|it| it.updates.strategy.clone()).filter(|it| !it.key.is_empty()),
@@ -290,6 +293,24 @@ impl DeployedCluster {
     /// The findings of the configuration's rules that need action.
     pub(super) fn blocking_findings(&self) -> impl Iterator<Item = &ConfigFinding> {
         self.report.findings.iter().filter(|finding| finding.severity == Severity::Act)
+    }
+
+    /// All that `ringside config` reports for the same files.
+    pub(super) fn findings(&self) -> impl Iterator<Item = &ConfigFinding> {
+        self.report.findings.iter().chain(&self.manifest_findings)
+    }
+
+    /// Adds the finding that depends on the date, unless it is there already.
+    pub(super) fn check_on_day(&mut self, today: &str) {
+        let finding = check_on_day(&self.facts, today).filter(|it| !self.report.findings.contains(it));
+        self.report.findings.splice(..0, finding);
+    }
+
+    pub(super) fn list_store_users(&self) -> Vec<StoreUser> {
+        match &self.installation {
+            Some(installation) => installation.list_store_users(),
+            None => list_store_users(&self.text),
+        }
     }
 
     /// A sentence about what stops Loki or its requests, even while all ingesters are up.

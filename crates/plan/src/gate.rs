@@ -3,6 +3,7 @@
 use serde::Serialize;
 
 use super::PlanVerdict;
+use super::concerns::Concern;
 
 /// What a finding is about.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -17,9 +18,9 @@ pub(crate) enum Scope {
 /// The findings that fail the gate.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum FailOn {
-    /// Only what the change makes worse.
+    /// Only what the change makes worse, and lost logs.
     Worse,
-    /// Also what every restart of the cluster costs.
+    /// Also an outage that every restart of the cluster causes.
     #[default]
     Any,
 }
@@ -40,8 +41,8 @@ impl Gate {
         self.accepted_keys.iter().any(|accepted| accepted.eq_ignore_ascii_case(key))
     }
 
-    pub(crate) fn lets_pass(&self, key: &str, scope: Scope) -> bool {
-        self.accepts(key) || (self.fail_on, scope) == (FailOn::Worse, Scope::Restart)
+    pub(crate) fn lets_pass(&self, concern: &Concern) -> bool {
+        self.accepts(concern.key) || self.fail_on == FailOn::Worse && concern.is_usual_outage()
     }
 }
 

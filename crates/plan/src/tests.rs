@@ -724,7 +724,7 @@ fn a_pod_with_its_chunks_on_an_empty_dir_is_not_told_to_flush_and_restart() {
 fn turning_the_operator_on_asks_for_its_crds() {
     let plan = plan_request(ZONED_VALUES, &zoned_values(&ENABLE_OPERATOR)).preliminary_plan().unwrap();
 
-    assert!(plan.verdict == PlanVerdict::Unknown && plan.headline.contains("CRDs"), "{}", plan.headline);
+    assert!(plan.verdict == PlanVerdict::Worse && plan.headline.contains("CRDs"), "{}", plan.headline);
 }
 
 #[test]

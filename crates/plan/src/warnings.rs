@@ -7,6 +7,7 @@ use ringside_engine::base::text::capitalize;
 use serde::Serialize;
 
 use crate::comparison::ClusterComparison;
+use crate::concerns::new_findings;
 use crate::gate::Scope;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -42,29 +43,20 @@ impl Warning {
 
 pub(crate) fn find_warnings(comparison: &ClusterComparison) -> Vec<Warning> {
     let checks = [
-        secret_missing,
+        retention_changed,
         gateway_moves,
         index_gateways_move,
         lines_hidden,
         period_ahead,
         last_gateway,
-        load_handed_over,
+        load_increased,
     ];
-    checks.into_iter().filter_map(|check| check(comparison)).collect()
+    let own = checks.into_iter().filter_map(|check| check(comparison));
+    own.chain(new_findings::find_warnings(comparison)).collect()
 }
 
-fn secret_missing(comparison: &ClusterComparison) -> Option<Warning> {
-    let (set, secret) = comparison.transition.handover.without_secret.as_ref()?;
-    let explanation = format!(
-        "{set} doesn’t use {secret}. If that Secret holds the credentials of your object store, the new pods can’t flush \
-         or read logs."
-    );
-    let warning = Warning::new(
-        "new-pods-lack-secret",
-        "the new pods lack a Secret that the current ones have",
-        explanation,
-    );
-    Some(warning.explained_on(comparison.migration_page()))
+fn retention_changed(comparison: &ClusterComparison) -> Option<Warning> {
+    comparison.retention.to_warning()
 }
 
 fn gateway_moves(comparison: &ClusterComparison) -> Option<Warning> {
@@ -92,12 +84,11 @@ fn index_gateways_move(comparison: &ClusterComparison) -> Option<Warning> {
     Some(warning.explained_on(Some(SitePage::LeavingSimpleScalable)))
 }
 
-fn load_handed_over(comparison: &ClusterComparison) -> Option<Warning> {
-    let page = comparison.migration_page()?;
+fn load_increased(comparison: &ClusterComparison) -> Option<Warning> {
+    let explanation = comparison.explain_intended_load()?;
     let summary =
         format!("the busiest ingester gets {:.1} times as many logs as now", comparison.load_growth()?);
-    let explanation = "The new ingesters take over the load of the write pods, so together they need as much memory as those had.";
-    Some(Warning::new("more-load", summary, explanation).explained_on(Some(page)))
+    Some(Warning::new("more-load", summary, explanation).explained_on(comparison.migration_page()))
 }
 
 fn lines_hidden(comparison: &ClusterComparison) -> Option<Warning> {

@@ -106,7 +106,7 @@ fn no_stage_fails_the_plan_and_the_guide_explains_each_warning() {
             );
             for key in warnings {
                 assert!(GUIDE.contains(&format!("`{key}`")), "{stage}: {key}");
-                assert!(!["new-pods-lack-secret", "index-gateways-move"].contains(&&*key), "{stage}: {key}");
+                assert_ne!(key, "index-gateways-move", "{stage}");
             }
         }
     }
@@ -129,12 +129,53 @@ fn a_plan_notices_what_a_stage_leaves_out() {
         assert!(answer.status == 1 && answer.findings.contains(&"new-pods-lack-volume".into()), "{answer:?}");
 
         let answer = start_with(stage, &format!("{secret_holder}: {{extraEnvFrom: []}}"));
-        assert!(answer.status == 0 && answer.warnings.contains(&"new-pods-lack-secret".into()), "{answer:?}");
+        assert!(answer.status == 3 && answer.findings.contains(&"new-pods-lack-secret".into()), "{answer:?}");
     }
 
     let mut layers = TO_DISTRIBUTED.map(read_stage).to_vec();
     layers.insert(3, "querier: {extraArgs: []}".to_owned());
     assert!(planner.plan_last(&layers).warnings.contains(&"index-gateways-move".into()));
+}
+
+#[test]
+#[ignore = "skipped: it needs Helm, which `make test-helm` installs"]
+fn the_stages_keep_retention_and_rules_and_a_plan_notices_if_they_do_not() {
+    const IN_USE: &str = "loki:
+  compactor: {retention_enabled: true, delete_request_store: s3}
+  limits_config: {retention_period: 744h}
+  rulerConfig: {alertmanager_url: 'http://alerts:9093', storage: {type: local, local: {directory: /rules}}}\n";
+
+    let Some(planner) = Planner::new("background") else { return };
+    for (omission, expected) in [
+        ("{}", &[][..]),
+        ("compactor: {replicas: 0}", &["COMPACTOR-NONE"]),
+        ("ruler: {replicas: 0}", &["RULER-NONE"]),
+        ("ruler: {sidecar: false}", &["RULER-NONE"]),
+    ] {
+        let mut layers = TO_DISTRIBUTED.map(read_stage).to_vec();
+        layers.splice(2..2, [IN_USE, omission].map(str::to_owned));
+
+        assert_eq!(planner.plan_last(&layers).findings, expected, "{omission}");
+    }
+}
+
+#[test]
+#[ignore = "skipped: it needs Helm, which `make test-helm` installs"]
+fn the_guides_plan_command_passes_every_stage() {
+    let Some(planner) = Planner::new("command") else { return };
+    let path = |stage: &str| format!("{STAGES}/{stage}.yaml");
+
+    for stages in TO_DISTRIBUTED.windows(2) {
+        fs::copy(path(stages[0]), planner.folder.join("old.yaml")).unwrap();
+        fs::copy(path(stages[1]), planner.folder.join("new.yaml")).unwrap();
+        let earlier = TO_DISTRIBUTED.iter().take_while(|stage| **stage != stages[1]);
+        let layers: Vec<_> = earlier.map(|stage| format!("-f{}", path(stage))).collect();
+        let mut arguments = vec!["--chart", planner.chart.to_str().unwrap()];
+        arguments.extend(layers.iter().map(String::as_str));
+
+        let answer = planner.plan(&arguments);
+        assert_eq!(answer.status, 0, "{}: {answer:?}", stages[1]);
+    }
 }
 
 #[test]

@@ -11,12 +11,21 @@ pub(super) const NEWLY_LOST_KEY: &str = "newly-lost";
 pub(crate) const RISKY_SETTING_KEY: &str = "risky-setting";
 pub(super) const STORED_LOGS_KEY: &str = "stored-logs";
 
+/// What a cost of every restart consists of.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum RestartCost {
+    Outage,
+    /// It is the merge that restarts the pods, so no gate excuses this.
+    LostLogs,
+}
+
 /// A reason not to merge, or a reason why the outcome is uncertain.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Concern {
     /// The name for `--accept`. Users have it in their CI jobs, so it never changes.
     pub(crate) key: &'static str,
-    pub(crate) scope: Scope,
+    /// `None` unless every restart of the cluster costs this, with or without the change.
+    pub(crate) restart_cost: Option<RestartCost>,
     pub(crate) verdict: PlanVerdict,
     /// The clause that follows "Don't merge yet" in the headline.
     pub(crate) summary: String,
@@ -44,7 +53,7 @@ pub(crate) fn regression(
 ) -> Concern {
     Concern {
         key,
-        scope: Scope::Change,
+        restart_cost: None,
         verdict: PlanVerdict::Worse,
         summary: summary.into(),
         is_summary_a_sentence: false,
@@ -70,8 +79,16 @@ pub(crate) fn open_question(
 impl Concern {
     /// Marks this as a cost of every restart. It gets a key of its own, so that accepting the cost doesn't
     /// accept a change that causes the same.
-    pub(crate) fn usual_if(self, is_usual: bool, key: &'static str) -> Self {
-        if is_usual { Self { key, scope: Scope::Restart, ..self } } else { self }
+    pub(crate) fn usual_if(self, is_usual: bool, key: &'static str, cost: RestartCost) -> Self {
+        if is_usual { Self { key, restart_cost: Some(cost), ..self } } else { self }
+    }
+
+    pub(crate) const fn scope(&self) -> Scope {
+        if self.restart_cost.is_some() { Scope::Restart } else { Scope::Change }
+    }
+
+    pub(crate) fn is_usual_outage(&self) -> bool {
+        self.restart_cost == Some(RestartCost::Outage)
     }
 
     pub(crate) fn acceptable_if(self, exception: &'static str) -> Self {

@@ -48,7 +48,7 @@ impl Doubt {
     pub(crate) fn undermines_finding(&self, concern: &Concern) -> bool {
         let is_independent = [NEWLY_LOST_KEY, STORED_LOGS_KEY].contains(&concern.key)
             && !matches!(self, Self::Blind(_) | Self::MixedModes);
-        self.undermines(concern.scope) && !is_independent
+        self.undermines(concern.scope()) && !is_independent
     }
 
     /// Whether a finding of this scope may be wrong because of the doubt.

@@ -2,9 +2,9 @@
 
 use ringside_config::ChartValues;
 
-use super::find_concerns;
 use super::questions::to_question;
 use super::values_alone::touches_loki;
+use super::{Concern, find_concerns};
 use crate::comparison::ClusterComparison;
 use crate::concerns::doubt::Doubt;
 use crate::deployment::{DeployedCluster, is_excerpt};
@@ -56,12 +56,12 @@ pub(crate) fn find_version_doubt(comparison: &ClusterComparison) -> Option<Doubt
     restart_doubt
 }
 
-/// Whether the change itself is safe, and whether it is with the costs of every restart. Versions that only
+/// Whether the change itself is safe, and whether it is with the outages of every restart. Versions that only
 /// disagree on why it isn't lead to the same decision.
 fn safety(comparison: &ClusterComparison) -> (bool, bool) {
     let mut concerns = find_concerns(comparison);
     concerns.retain(|concern| !comparison.gate.accepts(concern.key));
-    (concerns.iter().all(|concern| concern.scope == Scope::Restart), concerns.is_empty())
+    (concerns.iter().all(Concern::is_usual_outage), concerns.is_empty())
 }
 
 /// What a verdict depends on. Most chart versions agree on it, and comparing large rings takes time.
@@ -70,6 +70,7 @@ fn behaviour(old: &DeployedCluster, new: &DeployedCluster, effects: ValueEffects
         (
             cluster.options(),
             cluster.strategy_source.clone(),
+            cluster.judge_restart().map(|judgement| judgement.worst()),
             cluster.blocking_findings().map(|finding| finding.rule).collect::<Vec<_>>(),
         )
     });

@@ -12,6 +12,7 @@ use ringside_engine::dskit::ring::push_quorum;
 use super::concern::{Concern, open_question, regression};
 use super::questions::{UNREAD_SETTING_KEY, WITH_MANIFESTS, WITH_VERSION};
 use crate::comparison::ClusterComparison;
+use crate::concerns::RestartCost;
 use crate::deployment::{DeployedCluster, RolloutStrategy};
 use crate::report::format::describe_share;
 use crate::rollout::folders::FolderChange;
@@ -120,8 +121,11 @@ fn loss_unknown(comparison: &ClusterComparison) -> Option<Concern> {
         worst.predicate()
     );
     let is_version = reason == Reason::Chart;
-    let question = open_question(UNREAD_SETTING_KEY, "a restart may lose logs", outcomes)
-        .usual_if(is_version, "restart-chart-version");
+    let question = open_question(UNREAD_SETTING_KEY, "a restart may lose logs", outcomes).usual_if(
+        is_version,
+        "restart-chart-version",
+        RestartCost::LostLogs,
+    );
     Some(question.with_step(if is_version { WITH_VERSION } else { WITH_MANIFESTS }))
 }
 
@@ -146,7 +150,7 @@ fn lost_in_restart(comparison: &ClusterComparison) -> Option<Concern> {
     let concern = regression("lost-logs", summary, explanation)
         .with_step(flush_step(comparison))
         .with_step("Merge.".into());
-    Some(concern.usual_if(comparison.folders.wal.is_none(), "restart-loses-logs"))
+    Some(concern.usual_if(comparison.folders.wal.is_none(), "restart-loses-logs", RestartCost::LostLogs))
 }
 
 /// Unflushed logs are lost, because the ingesters that hold them lose their WAL or are removed.
@@ -246,7 +250,7 @@ pub(super) fn flush_cut_short(comparison: &ClusterComparison) -> Option<Concern>
         .with_step(request_flush("POST /flush to every ingester, with", &wait))
         .with_step("Raise terminationGracePeriodSeconds in an upgrade of its own, and then merge.".into());
     let is_usual = comparison.removed_members.is_empty() && !current.is_persistent();
-    Some(concern.usual_if(is_usual, "restart-cuts-flush"))
+    Some(concern.usual_if(is_usual, "restart-cuts-flush", RestartCost::LostLogs))
 }
 
 pub(super) fn minio_removed(comparison: &ClusterComparison) -> Option<Concern> {

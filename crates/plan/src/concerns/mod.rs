@@ -2,18 +2,21 @@
 //! exact calculation, or on a simulation.
 
 mod concern;
+mod credentials;
 pub(super) mod doubt;
 pub(super) mod guessed_version;
 mod lost_logs;
 mod migrations;
+pub(super) mod new_findings;
 mod newly_lost;
 mod outages;
 pub(super) mod questions;
+pub(super) mod retention;
 mod store_inputs;
 pub(super) mod stored_logs;
 pub(super) mod values_alone;
 
-pub(super) use concern::{Concern, RISKY_SETTING_KEY, open_question, regression};
+pub(super) use concern::{Concern, RISKY_SETTING_KEY, RestartCost, open_question, regression};
 use lost_logs::{
     DRAIN_PROOF, DRAIN_REQUEST, chunks_left_behind, flush_cut_short, minio_removed, unflushed_logs_lost,
 };
@@ -25,7 +28,7 @@ use outages::{mixed_settings_fail, requests_interrupted};
 use ringside_change::route::step::Wait;
 use ringside_change::tolerance::Rings;
 use ringside_cluster::facts::{Judgement, Mode};
-use ringside_config::{ConfigFinding, SitePage, compare};
+use ringside_config::{ConfigFinding, compare};
 use ringside_engine::base::text::{format_short_list, is_or_are, join_sentences, plural_without_separators};
 use ringside_engine::base::time::DurationStyle;
 
@@ -69,7 +72,10 @@ fn estimate_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
     }
     found.extend(minio_removed(comparison));
     found.extend(comparison.periods.to_concern());
+    found.extend(comparison.retention.to_concern());
     found.extend(store_inputs::store_input_changed(comparison));
+    found.extend(credentials::credentials_removed(comparison));
+    found.extend(new_findings::find_concerns(comparison));
     found.extend(kubernetes_hazards(comparison));
     if found.iter().any(|concern| !concern.can_simulate && !comparison.gate.accepts(concern.key)) {
         found.extend(lines_newly_lost(comparison));
@@ -126,12 +132,7 @@ fn blocking_findings(comparison: &ClusterComparison) -> Vec<Concern> {
     let is_new = |finding: &&ConfigFinding| {
         comparison.old.iter().flat_map(DeployedCluster::blocking_findings).all(|old| old.rule != finding.rule)
     };
-    let to_concern = |finding: &ConfigFinding| {
-        let concern =
-            regression(finding.rule, &*finding.what, join_sentences([&*finding.why, &*finding.advice]));
-        Concern { is_summary_a_sentence: true, ..concern.without_simulation().fatal() }
-            .explained_on(SitePage::of_rule(finding.rule))
-    };
+    let to_concern = |finding| new_findings::to_concern(finding).without_simulation().fatal();
     comparison.new.blocking_findings().filter(is_new).map(to_concern).collect()
 }
 
@@ -155,7 +156,11 @@ fn no_quorum(comparison: &ClusterComparison) -> Option<Concern> {
     let running = old.filter(|old| !old.lacks_buckets() || new.lacks_buckets());
     let is_usual = running.is_some_and(|old| old.has_quorum() == Some(false));
     let summary = if is_usual { "all pushes fail, as they do today" } else { "afterwards, all pushes fail" };
-    Some(regression("no-quorum", summary, explanation).fatal().usual_if(is_usual, "still-no-quorum"))
+    Some(regression("no-quorum", summary, explanation).fatal().usual_if(
+        is_usual,
+        "still-no-quorum",
+        RestartCost::Outage,
+    ))
 }
 
 /// Ingesters that are already unhealthy before the upgrade.
@@ -339,8 +344,8 @@ fn unanalyzed_difference(comparison: &ClusterComparison) -> Option<Concern> {
 
 /// The busiest ingester gets noticeably more load.
 fn load_increased(comparison: &ClusterComparison) -> Option<Concern> {
-    // In that move, the new ingesters only take over the load that the write pods had. It gets a warning instead.
-    let growth = comparison.load_growth().filter(|_| !comparison.is_leaving_simple_scalable())?;
+    // An intended growth gets a warning instead.
+    let growth = comparison.load_growth().filter(|_| comparison.explain_intended_load().is_none())?;
     let concern = open_question(
         "more-load",
         format!("the busiest ingester gets {growth:.1} times as many logs as now"),

@@ -14,6 +14,7 @@ use super::concern::{Concern, regression};
 use super::lost_logs::describe_removal_from;
 use crate::DEFAULT_STREAMS_PER_PUSH;
 use crate::comparison::{ClusterComparison, SimulatedUpgrade};
+use crate::concerns::RestartCost;
 use crate::deployment::RolloutStrategy;
 use crate::report::format::{describe_failing_requests, describe_share};
 use crate::report::{side_effects, table};
@@ -84,7 +85,7 @@ pub(super) fn requests_interrupted(comparison: &ClusterComparison) -> Option<Con
         }),
         ..regression("outage", format!("{upgrade_phrase} stops {summary}"), explanation)
     };
-    Some(concern.usual_if(comparison.fails_like_any_restart(), "restart-outage"))
+    Some(concern.usual_if(comparison.fails_like_any_restart(), "restart-outage", RestartCost::Outage))
 }
 
 /// It is never a usual cost of a restart, because the cluster doesn't recover from it.
@@ -122,7 +123,7 @@ fn pods_overlap(comparison: &ClusterComparison, part: Unsimulated, upgrade: &str
         let summary = format!("requests may fail briefly in {upgrade}");
         Concern { is_unavoidable: true, ..regression("outage", summary, part.explain()) }
     };
-    concern.usual_if(comparison.fails_like_any_restart(), "restart-outage")
+    concern.usual_if(comparison.fails_like_any_restart(), "restart-outage", RestartCost::Outage)
 }
 
 /// Returns a phrase for the requests that fail most, and sentences about the others. Each pair is a failing
@@ -175,7 +176,7 @@ pub(crate) fn pods_unreachable(comparison: &ClusterComparison) -> Option<Concern
         format!("{upgrade_phrase} stops {}", side_effects::describe_gaps(&gaps, DurationStyle::Words)?);
     let concern =
         Concern { is_unavoidable: true, ..regression("pod-gap", summary, side_effects::explain_gaps(&gaps)) };
-    Some(concern.usual_if(gaps.iter().all(|gap| gap.is_usual), "restart-pod-gap"))
+    Some(concern.usual_if(gaps.iter().all(|gap| gap.is_usual), "restart-pod-gap", RestartCost::Outage))
 }
 
 /// Requests that fail only while some pods still have the old settings.

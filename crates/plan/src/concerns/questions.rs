@@ -7,6 +7,7 @@ use ringside_engine::base::text::format_short_list;
 
 use super::concern::{Concern, open_question};
 use crate::PlanVerdict;
+use crate::concerns::RestartCost;
 use crate::concerns::doubt::Doubt;
 use crate::gate::{Gate, Scope};
 use crate::step::Step;
@@ -38,7 +39,7 @@ pub(super) fn apply_doubts(concerns: &mut Vec<Concern>, doubts: &[Doubt], gate: 
     let mut questions = Vec::new();
     for doubt in doubts {
         let Some(question) = to_question(doubt) else {
-            for concern in concerns.iter_mut().filter(|concern| concern.scope == Scope::Restart) {
+            for concern in concerns.iter_mut().filter(|concern| concern.scope() == Scope::Restart) {
                 concern.verdict = PlanVerdict::Unknown;
                 concern.summary = format!("if the chart restarts the pods, {}", concern.summary);
                 concern.steps = vec![WITH_HELM];
@@ -147,9 +148,11 @@ pub(crate) fn to_question(doubt: &Doubt) -> Option<Concern> {
     };
     let is_fatal = matches!(doubt, Doubt::OtherFiles(_));
     let question = Concern { is_fatal, ..open_question(key, summary, explanation).with_step(command) };
-    Some(
-        question.usual_if(matches!(doubt, Doubt::GuessedVersion(_, Scope::Restart)), "restart-chart-version"),
-    )
+    Some(question.usual_if(
+        matches!(doubt, Doubt::GuessedVersion(_, Scope::Restart)),
+        "restart-chart-version",
+        RestartCost::Outage,
+    ))
 }
 
 pub(crate) fn ask_to_fill_templates() -> Concern {

@@ -1,19 +1,12 @@
 //! Compares the flags and variables that tell each component where the stored logs are.
 
-use ringside_config::list_store_users;
-
 use super::concern::{Concern, RISKY_SETTING_KEY, open_question};
 use crate::comparison::ClusterComparison;
-use crate::deployment::DeployedCluster;
 
 /// A flag or a variable points some pods at another place than before. New components are held to the old ingesters.
 pub(super) fn store_input_changed(comparison: &ClusterComparison) -> Option<Concern> {
-    let list = |cluster: &DeployedCluster| match &cluster.installation {
-        Some(installation) => installation.list_store_users(),
-        None => list_store_users(&cluster.text),
-    };
-    let old = list(comparison.old.as_ref().filter(|_| !comparison.periods.changes_bucket)?);
-    let (pods, difference) = list(&comparison.new).into_iter().find_map(|pods| {
+    let old = comparison.old.as_ref().filter(|_| !comparison.periods.changes_bucket)?.list_store_users();
+    let (pods, difference) = comparison.new.list_store_users().into_iter().find_map(|pods| {
         let earlier =
             old.iter().find(|it| it.name == pods.name).or_else(|| old.iter().find(|it| it.has_ingester))?;
         let difference = pods.find_difference(earlier)?;

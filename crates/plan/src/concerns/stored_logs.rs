@@ -5,6 +5,7 @@ use ringside_config::{SchemaPeriod, SitePage, names_chunk_bucket, read_periods};
 
 use super::concern::{Concern, RISKY_SETTING_KEY, STORED_LOGS_KEY, open_question, regression};
 use crate::deployment::DeployedCluster;
+use crate::rollout::folders::FolderChanges;
 
 /// What a change does to the periods of the schema. Each day has the form `2024-04-01`.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -15,6 +16,8 @@ pub(crate) struct PeriodChanges {
     /// The first day of the earliest new period that hasn't begun.
     pub(crate) upcoming: Option<String>,
     pub(super) changes_bucket: bool,
+    /// Whether Loki gets its first bucket, whose settings then can't hide any logs.
+    adds_first_bucket: bool,
     /// The first day of a new period for which the files name no bucket, although they do for the old periods.
     without_bucket: Option<String>,
 }
@@ -36,7 +39,12 @@ fn read(cluster: &DeployedCluster) -> Option<Vec<SchemaPeriod>> {
 }
 
 impl PeriodChanges {
-    pub(crate) fn between(old: &DeployedCluster, new: &DeployedCluster, today: &str) -> Self {
+    pub(crate) fn between(
+        old: &DeployedCluster,
+        new: &DeployedCluster,
+        folders: FolderChanges,
+        today: &str,
+    ) -> Self {
         // The chart's MinIO replaces the store in the values, and starts with empty buckets.
         let has_minio = |cluster: &DeployedCluster| cluster.shape.minio != Minio::Off;
         let moves_to_minio = !has_minio(old) && has_minio(new);
@@ -65,6 +73,9 @@ impl PeriodChanges {
             damage: damage.into_iter().flatten().next(),
             upcoming: added().find(|period| !has_begun(period)).map(|period| period.from.clone()),
             changes_bucket: moved.is_some(),
+            adds_first_bucket: old.iter().all(SchemaPeriod::is_on_disk)
+                && new.iter().any(|period| period.bucket.is_some())
+                && (folders.has_chunk_folders || !new.iter().any(SchemaPeriod::is_on_disk)),
             without_bucket: added()
                 .find(|period| period.bucket.is_none() && old.iter().all(|it| it.bucket.is_some()))
                 .filter(|period| !old.is_empty() && !has_begun(period))
@@ -76,7 +87,13 @@ impl PeriodChanges {
     pub(crate) fn explains(&self, key: &str) -> bool {
         let is_of_schema =
             ["schemaConfig.", "schema_config.", "useTestSchema"].iter().any(|part| key.contains(part));
-        self.are_known && is_of_schema || self.changes_bucket && names_chunk_bucket(key)
+        let is_of_store =
+            ["loki.storage.", "common.storage.", "storage_config.aws.", "storage_config.filesystem."]
+                .iter()
+                .any(|part| key.contains(part));
+        self.are_known && is_of_schema
+            || self.adds_first_bucket && is_of_store
+            || self.changes_bucket && names_chunk_bucket(key)
     }
 
     pub(super) fn to_concern(&self) -> Option<Concern> {

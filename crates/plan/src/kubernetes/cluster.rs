@@ -5,7 +5,7 @@ use ringside_cluster::facts::{Fact, Update};
 use ringside_cluster::shape::ClusterShape;
 use ringside_config::manifests::installation::Installation;
 use ringside_config::manifests::workload::Workload;
-use ringside_config::{ConfigValue, RequestPath, ServingComponent, ZoneMigration};
+use ringside_config::{ConfigValue, RequestPath, ServingComponent, ZoneMigration, check_manifests};
 use ringside_engine::sim::Target;
 
 use crate::PlanError;
@@ -52,6 +52,7 @@ pub(crate) fn into_cluster(
     let old_set = if installation.has_zones() { installation.ingesters().find(is_unzoned) } else { None };
     let mut cluster = DeployedCluster {
         text: String::new(),
+        manifest_findings: check_manifests(&facts),
         request_path: to_request_path(&installation),
         migration: old_set.map(|set| ZoneMigration {
             old: Some(set.pod_count()),

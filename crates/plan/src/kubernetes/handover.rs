@@ -1,7 +1,5 @@
 //! `Handover`: what can go wrong when new workloads take over from old ones, as in a change of the deployment mode.
 
-use std::collections::BTreeSet;
-
 use ringside_config::manifests::installation::{Installation, proxies};
 use ringside_config::manifests::object::ObjectId;
 use ringside_config::manifests::workload::{Workload, has_frontend};
@@ -14,8 +12,6 @@ use super::addresses::index_gateway_address;
 pub(crate) struct Handover {
     /// New ingesters whose WAL goes with their pod, although the old ingesters keep theirs on a volume.
     pub(crate) without_volume: Option<ObjectId>,
-    /// Pods that use the object store, and a Secret that only their predecessors get.
-    pub(crate) without_secret: Option<(ObjectId, ObjectId)>,
     /// A proxy, and the Service that it moves to, all of whose pods the same upgrade creates.
     pub(crate) early_route: Option<(ObjectId, ObjectId)>,
     /// A Service of index gateways that loses its pods before the queriers that use it have restarted.
@@ -31,7 +27,6 @@ impl Handover {
             without_volume: added()
                 .find(|set| had_volume && new.wal_volume(set).is_none())
                 .map(|set| set.id.clone()),
-            without_secret: find_missing_secret(old, new),
             early_route: find_early_route(old, new),
             lost_index_gateways: find_lost_index_gateways(old, new),
         }
@@ -46,22 +41,6 @@ fn has_pods(installation: &Installation, id: &ObjectId) -> bool {
 fn store_users(installation: &Installation) -> impl Iterator<Item = &Workload> {
     let others = installation.running(uses_store).filter(|pods| !pods.runs(Target::has_ingester));
     installation.ingesters().chain(others)
-}
-
-fn find_missing_secret(old: &Installation, new: &Installation) -> Option<(ObjectId, ObjectId)> {
-    fn secrets(pods: &Workload) -> BTreeSet<&ObjectId> {
-        pods.references.iter().filter(|id| id.kind == "Secret").collect()
-    }
-
-    store_users(new).find_map(|pods| {
-        let own = secrets(pods);
-        let earlier = match old.workloads.get(&pods.id).filter(|before| before.pod_count() > 0) {
-            // Pods that get another Secret in its place have only had their credentials rotated.
-            Some(before) => Some(secrets(before)).filter(|earlier| own.is_subset(earlier))?,
-            None => old.ingesters().flat_map(secrets).collect(),
-        };
-        Some((pods.id.clone(), (*earlier.difference(&own).next()?).clone()))
-    })
 }
 
 pub(super) fn find_unexpanded_variables(old: &Installation, new: &Installation) -> Option<ObjectId> {

@@ -270,7 +270,7 @@ fn a_new_operator_needs_crds_that_no_upgrade_installs() {
     let role = "---\napiVersion: rbac.authorization.k8s.io/v1\nkind: Role\nmetadata: {name: operator}\n\
                 rules: [{resources: [zoneawarepoddisruptionbudgets], verbs: [list]}]\n";
 
-    assert_plan(&request(&base(), &(base() + role)), PlanVerdict::Unknown, "CRDs");
+    assert_plan(&request(&base(), &(base() + role)), PlanVerdict::Worse, "CRDs");
 }
 
 #[test]
@@ -331,7 +331,7 @@ fn with_kafka_the_partitions_decide() {
 }
 
 #[test]
-fn new_ingesters_need_the_volume_and_should_have_the_secret_of_the_old_ones() {
+fn new_ingesters_need_the_volume_and_the_secret_of_the_old_ones() {
     let single = edit(WRITER, &[("writer", "single"), ("-target=write", "-target=all")]);
     let (pods, _) = single.split_once("  volumeClaimTemplates:").unwrap();
     let without_claim = edit(pods, &[("volumes: [", "volumes: [{name: data, emptyDir: {}}, ")]);
@@ -345,7 +345,11 @@ fn new_ingesters_need_the_volume_and_should_have_the_secret_of_the_old_ones() {
         &base(),
         &[("          args:", "          envFrom: [{secretRef: {name: bucket}}]\n          args:")],
     );
-    assert_plan(&request(&with_secret, &(with_secret.clone() + &single)), PlanVerdict::Safe, "lack a Secret");
+    assert_plan(
+        &request(&with_secret, &(with_secret.clone() + &single)),
+        PlanVerdict::Unknown,
+        "lack the Secret",
+    );
 }
 
 #[test]
@@ -449,13 +453,13 @@ fn the_pods_must_keep_what_the_settings_of_their_store_rely_on() {
             PlanVerdict::Unknown,
             "-s3.endpoint changes for the reader pods",
         ),
-        (("[{secretRef: {name: keys}}]", "[]"), PlanVerdict::Safe, "lack a Secret"),
+        (("[{secretRef: {name: keys}}]", "[]"), PlanVerdict::Unknown, "lack the Secret"),
     ] {
         assert_plan(&request(&old, &edit(&old, &[change])), verdict, phrase);
     }
 
     let rotated = edit(&old, &[("name: keys", "name: new-keys")]);
-    assert!(!request(&old, &rotated).preliminary_plan().unwrap().to_text().contains("lack a Secret"));
+    assert!(!request(&old, &rotated).preliminary_plan().unwrap().to_text().contains("lack the Secret"));
 }
 
 #[test]

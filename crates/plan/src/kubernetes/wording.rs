@@ -9,6 +9,7 @@ use ringside_engine::sim::Target;
 
 use super::hazard::{Flaw, Hazard, Question, Refusal, Requests, UnknownRing};
 use super::transition::Transition;
+use crate::concerns::RestartCost;
 use crate::concerns::{
     Concern, OPERATOR_CRDS_KEY, RISKY_SETTING_KEY, describe_removal, open_question, regression,
 };
@@ -113,7 +114,7 @@ fn describe(hazard: &Hazard) -> Concern {
             let condition = if *needs_feature_gate { " where the feature gate MaxUnavailableStatefulSet is on" } else { "" };
             let concern = regression("down-together", summary, format!("Its update strategy allows that{condition}, and requests fail meanwhile."));
             // The key stays the same, because jobs accept it by that name.
-            concern.usual_if(!is_new, "down-together")
+            concern.usual_if(!is_new, "down-together", RestartCost::Outage)
         }
         Hazard::ZonesUncoordinated => regression(
             "down-together",
@@ -126,7 +127,7 @@ fn describe(hazard: &Hazard) -> Concern {
                 format!("the restart of {id} loses all stored logs"),
                 "Loki stores its chunks in the filesystem, in a folder that isn’t on a persistent volume.",
             );
-            concern.usual_if(!is_new, "restart-loses-chunks")
+            concern.usual_if(!is_new, "restart-loses-chunks", RestartCost::LostLogs)
         }
         Hazard::ClaimDeleted { id, has_chunks } => describe_deleted_claim(id, *has_chunks),
         Hazard::PartitionsOrphaned { first, last } => {
@@ -284,12 +285,12 @@ fn describe_question(question: &Question) -> Concern {
             format!("all pods of {id} restart at the same time"),
             "Loki’s configuration names it, so requests may fail meanwhile.",
         ),
-        Question::OperatorCrds => open_question(
+        Question::OperatorCrds => regression(
             OPERATOR_CRDS_KEY,
-            "the files don’t show whether the rollout operator’s CRDs are installed",
-            "Helm doesn’t install them in an upgrade. Without them the operator doesn’t start, and with OnDelete, later \
-             upgrades then restart no ingester.",
+            "the rollout operator needs CRDs that this upgrade doesn’t install",
+            "Without them the operator doesn’t start, and with OnDelete, later upgrades then restart no ingester.",
         )
+        .acceptable_if("you have installed them")
         .with_step(Step::Checked(
             &APPLY_CRDS,
             "Apply the two CRDs of rollout-operator.grafana.com, which helm show crds prints for your chart.".into(),

@@ -54,10 +54,10 @@ impl PlanReview {
     pub(crate) fn new(plan: Plan, steps: Vec<Step>, concerns: &[Concern], gate: &Gate) -> Self {
         let to_finding = |concern: &Concern| GatedFinding {
             key: concern.key,
-            scope: concern.scope,
+            scope: concern.scope(),
             verdict: concern.verdict,
             summary: concern.summary.trim_end_matches('.').to_owned(),
-            passes: gate.lets_pass(concern.key, concern.scope),
+            passes: gate.lets_pass(concern),
             page: concern.page,
         };
         Self {

@@ -4,7 +4,7 @@ use ringside_change::outcome::LineOutcome;
 use ringside_cluster::facts::{Leftover, LeftoverKind, Machines, Minio};
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::omissions::{describe_liveness, describe_lone_pods, describe_newer};
-use ringside_config::{ValueOrigin, is_loki_value};
+use ringside_config::{ConfigFinding, ValueOrigin, is_loki_value};
 use ringside_engine::base::text::{capitalize, format_short_list, join_sentences, plural_without_separators};
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::internal::format_whole_percent;
@@ -75,7 +75,7 @@ fn evaluate_change(
     let (verdict, headline, reason) = judge_concerns(main_concern, concerns, &comparison.gate);
     let reason =
         join_sentences([&*reason, retries, &risk_note(&comparison.new), &name_unchecked_keys(comparison)]);
-    let is_usual = |it: &Concern| it.scope == Scope::Restart && comparison.gate.lets_pass(it.key, it.scope);
+    let is_usual = |it: &Concern| it.is_usual_outage() && comparison.gate.lets_pass(it);
     if concerns.iter().all(is_usual)
         && comparison.new.has_quorum() != Some(false)
         && !comparison.gate.accepts(main_concern.key)
@@ -95,11 +95,7 @@ fn evaluate_change(
 /// The concern for the headline: the first of those that matter most to the gate.
 pub(crate) fn main_concern<'c>(concerns: &'c [Concern], gate: &Gate) -> Option<&'c Concern> {
     concerns.iter().min_by_key(|concern| {
-        (
-            gate.lets_pass(concern.key, concern.scope),
-            concern.verdict != PlanVerdict::Worse,
-            concern.scope == Scope::Restart,
-        )
+        (gate.lets_pass(concern), concern.verdict != PlanVerdict::Worse, concern.scope() == Scope::Restart)
     })
 }
 
@@ -111,7 +107,7 @@ pub(crate) fn judge_concerns(
 ) -> (PlanVerdict, String, String) {
     let prefix = match main_concern.verdict {
         _ if gate.accepts(main_concern.key) => "Accepted",
-        _ if gate.lets_pass(main_concern.key, main_concern.scope) => NO_WORSE,
+        _ if gate.lets_pass(main_concern) => NO_WORSE,
         PlanVerdict::Unknown => "Can’t tell",
         _ if concerns.iter().all(|concern| concern.is_unavoidable) => "Merge in a quiet moment",
         _ => "Don’t merge yet",
@@ -122,7 +118,7 @@ pub(crate) fn judge_concerns(
         let advice = if other.is_summary_a_sentence { &*other.explanation } else { "" };
         format!(" Also, {}. {advice}", other.summary.trim_end_matches('.')).trim_end().to_owned()
     });
-    let scope_note = match main_concern.scope {
+    let scope_note = match main_concern.scope() {
         Scope::Restart => " This happens on every restart of this cluster, whatever you change.",
         Scope::Change => "",
     };
@@ -130,7 +126,7 @@ pub(crate) fn judge_concerns(
     let verdict = worst_verdict(concerns.iter().map(|concern| concern.verdict));
     let separator = if main_concern.is_summary_a_sentence { "." } else { ":" };
     let headline = match concerns {
-        [only] if only.key == OPERATOR_CRDS_KEY && !gate.lets_pass(only.key, only.scope) => {
+        [only] if only.key == OPERATOR_CRDS_KEY && !gate.lets_pass(only) => {
             "Safe once the rollout operator’s CRDs are installed.".to_owned()
         }
         _ => format!("{prefix}{separator} {}.", main_concern.summary.trim_end_matches('.')),
@@ -224,7 +220,10 @@ fn name_unchecked_keys(comparison: &ClusterComparison) -> String {
         given.any(|setting| setting.key.rsplit('.').next() == key.rsplit('.').next())
     };
 
-    let added = comparison.transition.changes.iter().filter(|change| change.was.is_none());
+    let added = comparison.transition.changes.iter().filter(|change| {
+        let is_refused = |it: &ConfigFinding| it.rule == "KEY-UNKNOWN" && it.line == change.line;
+        change.was.is_none() && !report.findings.iter().any(is_refused)
+    });
     let keys: Vec<_> =
         added.map(|change| &*change.key).filter(|key| is_of_loki(key) && !is_checked(key)).collect();
     if keys.is_empty() || comparison.context.loki_gaps.is_some() {

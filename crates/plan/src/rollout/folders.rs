@@ -17,6 +17,8 @@ pub(crate) enum FolderChange {
 pub(crate) struct FolderChanges {
     pub(crate) wal: Option<FolderChange>,
     pub(crate) are_chunks_moved: bool,
+    /// Whether both sides name a folder for chunks, so that a move would have shown.
+    pub(crate) has_chunk_folders: bool,
 }
 
 impl FolderChanges {
@@ -39,7 +41,11 @@ impl FolderChanges {
         };
         let keeps_chunks =
             |it: &DeployedCluster| it.shape.folders.chunks.is_some_and(Lifetime::is_persistent);
-        Self { wal, are_chunks_moved: keeps_chunks(old) && keeps_chunks(new) && is_moved(1) }
+        Self {
+            wal,
+            are_chunks_moved: keeps_chunks(old) && keeps_chunks(new) && is_moved(1),
+            has_chunk_folders: paths.iter().flatten().all(|[_, chunks]| chunks.is_some()),
+        }
     }
 
     /// For a rule, a folder that is never read is one that ends with its pod.

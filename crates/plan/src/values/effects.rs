@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 
 use ringside_cluster::version::Version;
 use ringside_config::manifests::settings::is_risky_setting;
-use ringside_config::{CHART_KEY, ChartValues, ConfigChange, ConfigFlavour, DeploymentMode, known_component};
+use ringside_config::{
+    CHART_KEY, ChartValues, ConfigChange, ConfigFlavour, DeploymentMode, known_component, strategy_key,
+};
 use ringside_engine::sim::Target;
 
 use super::facts::{AUTOSCALERS, Effect, FACTS, IMAGE_TAG_KEY, Layout, SWITCHES, key_and_sections};
@@ -162,6 +164,19 @@ fn simulated_effect(key: &str, old: &Side<'_>, new: &Side<'_>) -> Option<Effect>
         ["ingester", "zoneAwareReplication", "migration", "readPath"] => restart(Target::Querier),
         ["ingester", "zoneAwareReplication", "enabled" | "migration", ..] => restart(Target::Distributor),
         ["ingester", ..] if key == new.cluster.chart()?.strategy.key => Effect::Nothing,
+        [component, "strategy", "type" | "rollingUpdate"]
+            if component == ingesters
+                && let Some(effect) = strategy_effect(component, old, new) =>
+        {
+            effect
+        }
+        // A budget restarts nothing, and the table of events shows what a looser one costs.
+        ["write", "maxUnavailable"] | [.., "podDisruptionBudget", "maxUnavailable"]
+            if !new.has(&key.replace("maxUnavailable", "minAvailable"))
+                && !new.has("write.podDisruptionBudget.minAvailable") =>
+        {
+            Effect::Nothing
+        }
         // Kubernetes refuses some combinations of a strategy's fields, and the table only tried those that are listed.
         [_, field, ..] if field.to_lowercase().ends_with("strategy") => Effect::Unclear,
         // Whether Kubernetes takes these depends on the chart's defaults, or on what runs.
@@ -197,6 +212,21 @@ fn simulated_effect(key: &str, old: &Side<'_>, new: &Side<'_>) -> Option<Effect>
         [first, ..] if first == "test" || first.starts_with("x-") => Effect::Nothing,
         _ => return None,
     })
+}
+
+/// The effect of holding the ingesters' restarts back, or of releasing them. `None` for any other strategy.
+fn strategy_effect(component: &str, old: &Side<'_>, new: &Side<'_>) -> Option<Effect> {
+    let key = strategy_key(new.release, component, new.cluster.has_set_per_zone()).0?;
+    let is_held = |side: &Side<'_>| side.values.text_at(&format!("{key}.type")) == Some("OnDelete");
+    let is_rolling = matches!(new.values.text_at(&format!("{key}.type")), None | Some("RollingUpdate"));
+    // Kubernetes refuses the chart's default for this beside OnDelete.
+    if key != format!("{component}.strategy") || !new.values.is_null(&format!("{key}.rollingUpdate")) {
+        None
+    } else if is_held(old) && is_rolling {
+        Some(Effect::Restarts(new.cluster.stateful_sets().map(|set| set.target).collect()))
+    } else {
+        (is_held(new) || is_rolling).then_some(Effect::Nothing)
+    }
 }
 
 fn recorded_effect(change: &ConfigChange, old: &Side<'_>, new: &Side<'_>) -> Effect {

@@ -204,7 +204,7 @@ impl TestCluster {
         }
     }
 
-    fn with_store(&self, store: &str) -> Self {
+    pub(crate) fn with_store(&self, store: &str) -> Self {
         let index = json!({ "prefix": "index_", "period": "24h" });
         let period = json!({ "from": "2025-01-01", "store": "tsdb", "object_store": store, "schema": "v13", "index": index });
         self.with("loki.storage.type", store).with("loki.schemaConfig.configs", vec![period])

@@ -2,6 +2,7 @@
 
 mod agreement;
 mod links;
+mod own_advice;
 mod snapshots;
 mod spread;
 mod zones;

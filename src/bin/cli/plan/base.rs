@@ -11,6 +11,7 @@ use ringside_config::ChartValues;
 use ringside_config::finder::{Installation, is_candidate};
 
 use super::process::Scratch;
+use super::templates::is_template;
 use crate::files::ClusterFiles;
 use crate::files::walk::{Walk, to_name};
 use crate::input::{self, InputError, Limit};
@@ -203,6 +204,15 @@ impl Base {
 
     pub(super) fn was_any_change_read(&self) -> bool {
         !self.used.borrow().is_empty()
+    }
+
+    /// The changed templates in or beside `side` that Helm hasn't rendered.
+    pub(super) fn unread_templates(&self, side: &Path) -> Vec<String> {
+        let side = resolve(side);
+        let folder = if side.is_dir() { &side } else { side.parent().unwrap_or(&side) };
+        let unread = self.changes.keys().filter(|file| !self.used.borrow().contains(*file));
+        let templates = unread.filter(|file| file.starts_with(folder) && is_template(file));
+        templates.map(|file| file.strip_prefix(&self.root).unwrap_or(file).display().to_string()).collect()
     }
 
     /// The changed files that weren't read, but that `values` names, that give it a chart, or that may be another

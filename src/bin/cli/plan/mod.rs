@@ -6,6 +6,7 @@ pub(crate) mod helm;
 mod loki;
 mod process;
 mod side;
+mod templates;
 mod unseen_changes;
 
 use std::path::{Path, PathBuf};
@@ -22,7 +23,7 @@ use ringside_plan::context::{MissingOld, PlanContext};
 use self::base::{Base, resolve};
 use self::helm::{HelmArgs, RenderFailure};
 use crate::CommandOutcome;
-use crate::clock::system_now;
+use crate::clock::today;
 use crate::input::{self, InputError, Limit};
 use crate::settings::{self, parse_setting};
 use crate::terminal::{Progress, fit_screen, is_stdout_terminal, print_notice};
@@ -80,9 +81,9 @@ pub(crate) struct PlanCommand {
 
 #[derive(Clone, Copy, ValueEnum)]
 enum FailOnArg {
-    /// Only what this change makes worse
+    /// What this change makes worse, and any loss of logs
     Worse,
-    /// Also what every restart of this cluster costs
+    /// Also an outage that every restart of this cluster causes
     Any,
 }
 
@@ -133,7 +134,7 @@ impl PlanCommand {
             other_files: new.other_changes.clone(),
             is_other_release: first.is_other_release(&new),
             missing_old,
-            today: Some(system_now().to_rfc3339().chars().take(10).collect()),
+            today: Some(today()),
             shared_file: is_same_file.then(|| request.new_name.clone()),
             ..PlanContext::default()
         };
@@ -200,7 +201,13 @@ impl PlanCommand {
                 Err(RenderFailure::Input(error)) => return Err(error),
             }
         }
+        if let Some(new) = &self.new
+            && !self.helm.has_old_chart()
+        {
+            context.other_files.extend(templates::list_differences(&self.old, new));
+        }
         if let Some(base) = base {
+            context.other_files.extend(base.unread_templates(&self.old));
             if !paths[1].is_dir() {
                 context.other_files.extend(base.related_files(paths[1]));
             }
