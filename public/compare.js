@@ -168,7 +168,7 @@ element("route").addEventListener("click", ({ target }) => {
 element("edit").addEventListener("click", () => (element("edit").ariaExpanded = String(element("edit").ariaExpanded !== "true")));
 element("options").addEventListener("click", ({ target }) => target instanceof HTMLButtonElement && run((askNow) => turnStepper(askNow, target.id)));
 // The next page has to know that this cluster is an example.
-element("list").addEventListener("click", ({ target }) => target instanceof Element && target.closest("a") && state.isExample && !turn && keepExample());
+element("list").addEventListener("click", ({ target }) => target instanceof Element && target.closest("a") && keepExample());
 addEventListener("hashchange", () => {
   anchor = findAnchor();
   if (anchor) whenApplied().then(update);

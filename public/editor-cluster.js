@@ -1,8 +1,8 @@
 // "Use my cluster" on the Embed page. What if's worker reads the files, and asks what they leave open.
 
 import { messageOf, one } from "./dom.js";
-import { acceptFiles, advance, BLANK_STATE, TABLE } from "./file-box.js";
-import { isFromFiles, load, loadTab } from "./tab-files.js";
+import { acceptAnswers, acceptFiles, advance, BLANK_STATE, TABLE } from "./file-box.js";
+import { load, loadOwnCluster, loadTab } from "./tab-files.js";
 import { ask, lazyWorker } from "./workers.js";
 
 /** @typedef {import("./page-state.js").Edit} Edit */
@@ -49,12 +49,30 @@ export const computeOutcomes = async (settings) => {
   return (rows ?? []).map(([assumed]) => assumed);
 };
 
-const podNames = () => (isFromFiles() && loadTab()?.names) || undefined;
+/** The comment that names the changes in a block of a trial, with the parameters that undo them. */
+export const TRIAL_LINE = /^# (Trial with .*) \((was_\S*)\)\n/m;
 
 /**
  * @param {{clusterLines(settings: string, names?: string): string}} program
+ * @param {import("./page-state.js").State} state
+ */
+const toLines = (program, { settings, trial, whose }) => {
+  const marks = new URLSearchParams([...new URLSearchParams(settings)].filter(([name]) => name.startsWith("was_")));
+  const names = (whose === "files" && loadTab()?.names) || undefined;
+  return (trial ? `# ${trial} (${marks})\n` : "") + program.clusterLines(settings, names);
+};
+
+/**
+ * The cluster lines for a link of What if. Only its worker can name a trial's changes.
+ * @param {Parameters<typeof toLines>[0]} program
+ * @param {string} link A query string.
+ */
+export const readLink = async (program, link) => (link.includes("&was_") ? toLines(program, await advance(BLANK_STATE, [{ open: link }])) : program.clusterLines(link));
+
+/**
+ * @param {Parameters<typeof toLines>[0]} program
  * @param {(lines: string) => Promise<void>} useCluster
- * @returns {string} The lines of the cluster in the tab's files, if it has any.
+ * @returns {string} The lines of the cluster in the tab's files, if it has any. They never have a trial.
  */
 export const offerOwnCluster = (program, useCluster) => {
   const toggle = one(document, "#use-mine", HTMLButtonElement);
@@ -72,20 +90,29 @@ export const offerOwnCluster = (program, useCluster) => {
     (isOpen ? values : toggle).focus();
   };
 
-  /** @param {Edit | Promise<Edit>} pending */
+  /**
+   * @param {Edit | Promise<Edit>} pending
+   * @returns {Promise<string | void>} Why an answer was refused.
+   */
   const apply = async (pending) => {
-    refusal.textContent = question.textContent = "";
+    const earlierNote = note.textContent;
+    refusal.textContent = "";
     note.textContent = "Reading…";
     try {
       const edit = await pending;
-      const next = await advance("name" in edit ? state : BLANK_STATE, [edit]);
+      const next = await advance("answer" in edit ? state : BLANK_STATE, [edit]);
+      if (next.unreadable && "answer" in edit) {
+        note.textContent = earlierNote;
+        return next.unreadable;
+      }
+      question.textContent = "";
       if (next.unreadable) throw new Error(next.unreadable);
       // The table's page asks about files. The block is in the address, so Back leads to it.
       if ("change" in edit && loadTab()?.isAsking) return location.assign(TABLE);
       values.value = "";
       if (next.finding) throw new Error(`${next.finding.what} ${next.finding.explanation}`);
       state = next;
-      await useCluster(program.clusterLines(state.settings, podNames()));
+      await useCluster(toLines(program, state));
       show(false);
       note.textContent = next.note ?? "";
 
@@ -99,20 +126,21 @@ export const offerOwnCluster = (program, useCluster) => {
     }
   };
 
-  if (new URLSearchParams(load("cluster")).get("from") === "what-if") {
-    const lines = program.clusterLines(load("cluster")).split("\n").slice(0, 4);
-    one(form, "#carried small", HTMLElement).textContent = lines.join(" · ");
-    one(form, "#carried", HTMLElement).hidden = false;
-  }
+  /** The reader's own cluster comes before one that the tab is only visiting. */
+  const offerCarried = () => {
+    const tab = new URLSearchParams(load("cluster"));
+    const settings = loadOwnCluster() || tab.get("visited");
+    one(form, "#carried", HTMLElement).hidden = !settings;
+    one(form, "#carried strong", HTMLElement).textContent = loadOwnCluster() ? "From your files" : "From What if";
+    if (settings) one(form, "#carried small", HTMLElement).textContent = program.clusterLines(loadOwnCluster() || `${settings}&${tab.get("trial")}`).split("\n").slice(0, 4).join(" · ");
+  };
   toggle.disabled = false;
-  toggle.addEventListener("click", () => show(toggle.ariaExpanded !== "true"));
+  toggle.addEventListener("click", () => {
+    offerCarried();
+    show(toggle.ariaExpanded !== "true");
+  });
   acceptFiles(form, (addition) => apply(Promise.resolve(addition).then((files) => ({ change: { ...files, startsOver: true } }))));
-  one(form, "[value=carried]", HTMLElement).addEventListener("click", () => apply({ open: "" }));
-  question.addEventListener("click", ({ target }) => {
-    if (target instanceof HTMLButtonElement) apply({ name: target.name, value: question.querySelector("input")?.value ?? target.value });
-  });
-  question.addEventListener("keydown", ({ target, key }) => {
-    if (target instanceof HTMLInputElement && key === "Enter") question.querySelector("button")?.click();
-  });
-  return isFromFiles() && !loadTab()?.finding ? program.clusterLines(load("cluster"), podNames()) : "";
+  one(form, "[value=carried]", HTMLElement).addEventListener("click", () => apply(loadOwnCluster() ? { own: true } : { open: "" }));
+  acceptAnswers(question, async (edit) => (await apply(edit)) ?? null);
+  return loadOwnCluster() && !loadTab()?.finding ? program.clusterLines(loadOwnCluster(), loadTab()?.names ?? undefined) : "";
 };

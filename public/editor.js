@@ -1,7 +1,7 @@
 // The Embed page: a block beside its figure. The block is in the address, and the figure is the real element.
 
 import { all, create, messageOf, one } from "./dom.js";
-import { computeOutcomes, offerOwnCluster } from "./editor-cluster.js";
+import { computeOutcomes, offerOwnCluster, readLink, TRIAL_LINE } from "./editor-cluster.js";
 import { linkTo, offerExports } from "./editor-export.js";
 import { load } from "./ringside.js";
 
@@ -10,6 +10,8 @@ import { load } from "./ringside.js";
 /** @typedef {{errors: Remark[], warnings: Remark[]}} Review */
 
 const REDRAW_MILLIS = 300;
+/** It stays in the block, so the warning outlasts a reload and reaches those who get the link. */
+const STALE_CAPTIONS = "# The captions were written for another cluster. Check them, and delete this line.\n";
 /** Starting a larger cluster blocks the page for a moment, which must not happen between two keys. */
 const MAX_INGESTERS_WHILE_TYPING = 100;
 
@@ -59,7 +61,7 @@ const mirror = () => {
 
 const followCursor = () => {
   if (document.activeElement !== source) return;
-  const line = source.value.slice(0, source.selectionStart).split("\n").length;
+  const line = lineAt(source.selectionStart);
   const step = String(stepLines.findLastIndex((first) => first <= line) + 1);
   if (step === "0" || step === figure.getAttribute("step")) return;
   figure.setAttribute("step", step);
@@ -86,15 +88,33 @@ const toParagraph = ({ line, text }) => {
   return create("p", {}, link, ` ${text}`);
 };
 
+/** @param {number} index The position of a character in the block. */
+const lineAt = (index) => source.value.slice(0, index).split("\n").length;
+
+/** @returns {Remark[]} */
+const findStaleCaptions = () => {
+  const index = source.value.indexOf(STALE_CAPTIONS);
+  const text = "The captions were written for another cluster, so they may contradict the figure. Rewrite them, or choose a template.";
+  return index < 0 ? [] : [{ text, line: lineAt(index) }];
+};
+
+/** @returns {HTMLElement[]} */
+const describeTrial = () => {
+  const [, trial, marks] = TRIAL_LINE.exec(source.value) ?? [];
+  const undo = async () => useCluster(await readLink(program, `${program.tableSettings(source.value)}&${marks}&undo=`));
+  const button = create("button", { type: "button", id: "undo-trial", className: "line", disabled: review.errors.length > 0, onclick: undo }, "Undo the trial");
+  return trial ? [create("p", {}, button, ` ${trial}.`)] : [];
+};
+
 /** @param {Review} next After an error, the last good figure stays. */
 const showReview = (next) => {
   review = next;
   const [mistake] = review.errors;
   element("mistake").replaceChildren(...review.errors.map(toParagraph));
-  element("warnings").replaceChildren(...review.warnings.map(toParagraph));
+  element("warnings").replaceChildren(...describeTrial(), ...review.warnings.map(toParagraph));
   Object.assign(element("outdated"), { hidden: !mistake, textContent: mistake?.line ? `Not updated: see line ${mistake.line}` : "Not updated" });
   main.classList.toggle("has-mistake", Boolean(mistake));
-  main.classList.toggle("has-warning", review.warnings.length > 0);
+  main.classList.toggle("has-warning", element("warnings").hasChildNodes());
   source.ariaInvalid = String(Boolean(mistake));
 };
 
@@ -102,7 +122,7 @@ const redraw = () => {
   clearTimeout(timer);
   /** @type {Block & Review} */
   const block = JSON.parse(program.checkBlock(source.value));
-  showReview(block);
+  showReview({ errors: block.errors, warnings: [...findStaleCaptions(), ...block.warnings] });
   if (block.errors.length) {
     exports.withdraw();
   } else {
@@ -154,11 +174,21 @@ const useTemplate = async (name, method) => {
 };
 
 /** @param {string} lines */
+const isOtherCluster = (lines) => {
+  try {
+    return program.tableSettings(source.value) !== program.tableSettings(lines);
+  } catch {
+    return true; // The block has a mistake, or no cluster lines.
+  }
+};
+
+/** @param {string} lines */
 const useCluster = async (lines) => {
   const name = currentTemplate();
   cluster = lines;
-  if (name) await useTemplate(name, "pushState");
-  else setBlock(program.replaceCluster(source.value, lines), "pushState");
+  if (name) return useTemplate(name, "pushState");
+  const isStale = /^(step|caption):/m.test(source.value) && !source.value.includes(STALE_CAPTIONS) && isOtherCluster(lines);
+  setBlock(program.replaceCluster(source.value.replace(TRIAL_LINE, ""), isStale ? lines + STALE_CAPTIONS : lines), "pushState");
 };
 
 /** Other pages link here with a run or a cluster, which becomes a block. */
@@ -170,7 +200,7 @@ const openAddress = async () => {
   try {
     if (state) return setBlock(program.blockOfRun(state, settings ?? ""), "replaceState");
     // Not every question of What if has a cluster.
-    if (new URLSearchParams(settings ?? "").has("ingesters")) cluster = program.clusterLines(settings);
+    if (settings && new URLSearchParams(settings).has("ingesters")) cluster = await readLink(program, settings);
     if (block === null) await useTemplate(address.get("template") ?? "incident", "replaceState");
     else setBlock(block, "replaceState");
   } catch (error) {

@@ -1,8 +1,8 @@
 // The one way from any box to the tab's cluster. What if's worker reads the files (crates/whatif/src/files/).
 
-import { all, one } from "./dom.js";
+import { all, create, one } from "./dom.js";
 import { readFile, readFolder } from "./read-file.js";
-import { isStored, load, loadTab, store } from "./tab-files.js";
+import { isStored, load, loadTab, restoreFiles, setFilesAside, store } from "./tab-files.js";
 import { ask, lazyWorker } from "./workers.js";
 
 /** @typedef {{add: {name?: string, text: string}[], startsOver?: boolean, isFolder?: boolean, isExample?: boolean, others?: string[], unopened?: string[]}} Addition */
@@ -13,7 +13,7 @@ import { ask, lazyWorker } from "./workers.js";
 export const startReader = lazyWorker();
 
 /** @type {State} */
-export const BLANK_STATE = { name: "survives", settings: "", cluster: "", isExample: true };
+export const BLANK_STATE = { name: "survives", settings: "", cluster: "" };
 
 /**
  * Returns the state after the edits, and stores what the tab's other pages need of it.
@@ -23,13 +23,42 @@ export const BLANK_STATE = { name: "survives", settings: "", cluster: "", isExam
  */
 export const advance = async (state, edits) => {
   const worker = await startReader();
+  if (edits.some((edit) => "own" in edit)) restoreFiles();
   const cluster = load("cluster") || (edits.some((edit) => "open" in edit) ? "" : state.cluster);
   const outline = JSON.parse(load("outline") || "null");
-  const { tab, ...next } = await ask(worker, { state: { ...state, cluster, outline, tab: loadTab() }, edits });
+  const { tab, ...next } = await ask(worker, { state: { ...state, cluster, outline, tab: loadTab(), hasFilesAside: Boolean(load("aside")) }, edits });
+  if (tab?.isExample) setFilesAside();
+  else if (tab) store("aside", "");
+  else if (tab === null && load("aside")) {
+    // Without the example's files, the tab has the reader's again.
+    restoreFiles();
+    return advance(state, [{ own: true }]);
+  }
   store("outline", JSON.stringify(next.outline));
   store("cluster", next.cluster);
   if (tab !== undefined) store("files", tab ? JSON.stringify(tab) : "");
   return next;
+};
+
+/**
+ * Listens to the question in `box`. If an answer is refused, the field stays, and gets the reason.
+ * @param {HTMLElement} box
+ * @param {(edit: {answer: string, value: string}) => Promise<string | null | undefined>} send Returns why it was refused.
+ */
+export const acceptAnswers = (box, send) => {
+  box.addEventListener("click", async ({ target }) => {
+    if (!(target instanceof HTMLButtonElement)) return;
+    const field = box.querySelector("input");
+    const refusal = await send({ answer: target.name, value: field?.value ?? target.value });
+    if (!field || !refusal) return box.querySelector("button")?.focus({ preventScroll: true });
+    box.querySelector(".error")?.remove();
+    box.append(create("p", { className: "error", role: "alert" }, refusal));
+    field.ariaInvalid = "true";
+    field.select();
+  });
+  box.addEventListener("keydown", ({ target, key }) => {
+    if (target instanceof HTMLInputElement && key === "Enter") box.querySelector("button")?.click();
+  });
 };
 
 export const TABLE = new URL("whatif/index.html", import.meta.url).href;

@@ -9,7 +9,14 @@ import { loadTab } from "./tab-files.js";
 
 /** @typedef {import("./file-box.js").Change} Change */
 
-const TITLES = { example: "An example, not your cluster", files: "Your cluster", link: "The cluster of this link", simulate: "The cluster from Simulate" };
+const TITLES = {
+  files: "Your cluster",
+  example: "An example, not your cluster",
+  link: "The cluster of this link",
+  form: "The cluster that you entered",
+  simulate: "The cluster from Simulate",
+};
+const TRIAL_TITLE = "A trial, based on your files";
 const NO_FILES = { "open-source": "Paste your files", "file-question": "", "file-list": "", "file-command": "", "finding-count": "", findings: "" };
 
 const main = one(document, "#main", HTMLElement);
@@ -31,10 +38,10 @@ const needsAttention = () => Boolean(box.querySelector(".needed") ?? (ownFiles()
 
 main.addEventListener("state", () => {
   const tab = ownFiles();
-  const whose = tab?.isExample ? "example" : (state.whose ?? "example");
+  const whose = tab?.isExample || state.whose === "sample" ? "example" : (state.whose ?? "example");
   bar.dataset.whose = whose;
   main.toggleAttribute("data-asking", Boolean(tab?.isAsking));
-  setPart("whose", TITLES[whose]);
+  setPart("whose", whose === "files" && state.trial ? TRIAL_TITLE : TITLES[whose]);
   field.placeholder = tab?.hint ?? usualHint;
   const parts = { ...(tab?.html ?? NO_FILES), ...(isTable ? {} : { "finding-count": "" }) };
   const changed = Object.entries(parts).filter(([id, content]) => setPart(id, content));

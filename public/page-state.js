@@ -1,10 +1,10 @@
-// Connects a page of What if to its state (crates/whatif/src/cluster/page.rs). It sends the reader's edits, and copies the result
+// Connects a page of What if to its state (crates/whatif/src/page_state/). It sends the reader's edits, and copies the result
 // to the form, the address and the tab's storage.
 
 import { isEmbedded, preload, revealSettings } from "./answer-page.js";
 import { create, messageOf, one } from "./dom.js";
-import { advance, startReader } from "./file-box.js";
-import { load, loadTab, store } from "./tab-files.js";
+import { acceptAnswers, advance, startReader } from "./file-box.js";
+import { load, loadOwnCluster, loadTab, store } from "./tab-files.js";
 
 /**
  * @typedef {object} State
@@ -12,7 +12,7 @@ import { load, loadTab, store } from "./tab-files.js";
  * @property {string} settings A query string, like `cluster` and `comparison`.
  * @property {string} cluster What goes along to the tab's other pages.
  * @property {string} [comparison] The settings with which Compare starts from here.
- * @property {boolean} isExample
+ * @property {boolean} [isAside] Whether the page shows an example of its own in place of that.
  * @property {unknown} [ring]
  * @property {{what: string, explanation: string} | null} [finding] The words of a finding that stops Loki.
  * @property {unknown} [outline] What the steps need of the last files, without their secrets.
@@ -20,12 +20,13 @@ import { load, loadTab, store } from "./tab-files.js";
  * @property {string} [carried] Where the settings came from.
  * @property {string | null} [ask] The HTML of an open question, unless the answer brings that.
  * @property {Record<string, string>} [strip] The HTML of the facts, by ID.
- * @property {"example" | "files" | "link" | "simulate"} [whose] Where the cluster is from.
+ * @property {"files" | "sample" | "example" | "link" | "form" | "simulate"} [whose] Where the cluster is from.
+ * @property {string | null} [trial] The changes to that cluster, in words.
  * @property {string} [note] What was read from the files.
  * @property {string} [ignored] What the link has and the question doesn't.
  * @property {string | null} [unreadable] Why the files of the last edit couldn't be read.
  */
-/** @typedef {{open: string} | {name: string, value: string} | {undo: true} | {change: import("./file-box.js").Change}} Edit */
+/** @typedef {{open: string} | {name: string, value: string} | {answer: string, value: string} | {undo: true} | {own: true} | {change: import("./file-box.js").Change}} Edit */
 
 /** @param {string} id */
 const element = (id) => one(document, `#${id}`, HTMLElement);
@@ -52,6 +53,8 @@ const parts = new WeakMap();
 export const setPart = (id, content) => {
   const part = document.getElementById(id);
   if (!part || (parts.get(part) ?? part.innerHTML) === content) return false;
+  // The reader still has to correct a refused answer.
+  if (id === "ask" && part.querySelector(".error")) return false;
   const hasFocus = part !== document.activeElement && part.contains(document.activeElement);
   parts.set(part, content);
   part.innerHTML = content;
@@ -97,7 +100,7 @@ looks.forEach(([key]) => link.delete(key));
 // Firefox fills in what a form had before the page was loaded again. The address has it all.
 form.reset();
 /** @type {State} */
-export let state = { name: main.dataset.question ?? "compare", settings: main.dataset.settings ?? String(readForm()), cluster: main.dataset.cluster ?? "", isExample: true };
+export let state = { name: main.dataset.question ?? "compare", settings: main.dataset.settings ?? String(readForm()), cluster: main.dataset.cluster ?? "" };
 export const settings = () => Object.fromEntries(new URLSearchParams(state.settings));
 link.forEach((value, name) => value && fill(name, value));
 let shown = readForm();
@@ -105,7 +108,7 @@ let shown = readForm();
 /** Whether a question about the tab's files takes the place of the answer. */
 let isAsking = false;
 /** The tab's files, if the page is about them. */
-export const ownFiles = () => (isAsking || state.whose === "files" ? loadTab() : null);
+export const ownFiles = () => (isAsking || state.whose === "files" || state.whose === "sample" ? loadTab() : null);
 
 const showQuestion = () => {
   history.replaceState(null, "", location.pathname);
@@ -131,6 +134,8 @@ const show = (isOpening) => {
   for (const [id, content] of Object.entries({ ...state.strip, ask: state.ask })) if (typeof content === "string") setPart(id, content);
   main.dispatchEvent(new Event("state"));
   document.querySelector("#compare")?.setAttribute("href", `compare.html?${state.comparison}`);
+  // Without this mark, a reload would make the example the tab's cluster.
+  if (state.isAside) values.set("example", "");
   try {
     history.replaceState(null, "", `?${new URLSearchParams([...looks, ...values])}${location.hash}`);
   } catch {
@@ -159,32 +164,33 @@ const flush = async () => {
     listener.update();
   } catch (error) {
     state.unreadable = element("refused").textContent = messageOf(error);
+  } finally {
+    if (!pending.length) element("trial").ariaBusy = null;
   }
 };
 
 /** @param {Edit[]} edits */
 export const apply = (...edits) => {
   pending.push(...edits);
+  element("ask").querySelector(".error")?.remove();
   if (edits.some((edit) => "change" in edit)) root.dataset.awaits ??= "answer";
   main.classList.add("old");
+  element("trial").ariaBusy = "true";
   listener.outdate();
   return (applied = applied.then(flush));
 };
 
-/** Makes the page's example the cluster of the tab, which needs no worker. The reader's own values stay one click away. */
+/** Makes the page's example the cluster of a tab that has none, which needs no worker. */
 export const keepExample = () => {
-  const own = new URLSearchParams(load("cluster")).get("as_read");
-  store("cluster", own ? `${state.cluster}&as_read=${encodeURIComponent(own)}` : state.cluster);
-  return own;
+  if (!load("cluster")) store("cluster", state.cluster);
 };
 
 /** @param {typeof listener} page `outdate` drops the answer that is being computed, and `update` computes that of `state`. */
 export const follow = (page) => {
   listener = page;
   revealAnswer();
-  if (main.dataset.cluster && link.size === 1 && link.has("example")) {
-    const own = keepExample();
-    if (own) element("examples").append(create("a", { href: `survives.html?${own}`, textContent: "Your files" }));
+  if (main.dataset.cluster && link.size === 1 && link.has("example") && !loadOwnCluster() && !load("aside")) {
+    store("cluster", state.cluster);
   } else if (!link.size && !load("cluster") && loadTab()?.isAsking && document.querySelector("#files-bar")) {
     isAsking = true;
     state.cluster = "";
@@ -203,21 +209,15 @@ main.addEventListener("input", ({ target }) => {
   shown = readForm();
   if (changed.length) apply(...changed.map(([name, value]) => ({ name, value })));
 });
-element("ask").addEventListener("click", async ({ target }) => {
-  if (!(target instanceof HTMLButtonElement)) return;
-  const field = element("ask").querySelector("input");
-  await apply({ name: target.name, value: field?.value ?? target.value });
-  if (field && state.unreadable) {
-    field.setCustomValidity(state.unreadable);
-    field.reportValidity();
-  } else {
-    element("ask").querySelector("button")?.focus({ preventScroll: true });
-  }
+acceptAnswers(element("ask"), (edit) => apply(edit).then(() => state.unreadable));
+element("trial").addEventListener("click", ({ target }) => {
+  if (target instanceof HTMLButtonElement) apply(target.id === "undo-facts" ? { undo: true } : { own: true });
 });
-element("ask").addEventListener("keydown", ({ target, key }) => {
-  if (!(target instanceof HTMLInputElement)) return;
-  target.setCustomValidity("");
-  if (key === "Enter") element("ask").querySelector("button")?.click();
+// Back can restore this page from memory, although other pages have changed the tab since.
+addEventListener("pageshow", ({ persisted }) => {
+  if (!persisted || load("cluster") === state.cluster) return;
+  element("trial").ariaBusy = "true";
+  location.reload();
 });
 // The next page has to get the last edit.
 document.addEventListener("click", (event) => {

@@ -45,6 +45,9 @@ const previousPicture = create("canvas", {});
 const hasEnding = Boolean(main.querySelector("#ending"));
 /** The part of Learn that this story is, if any. */
 const tour = hasEnding ? "tour" : new URLSearchParams(location.search).get("tour");
+/** What marks the story's cluster as a trial on the pages of What if, such as `&was_gateway=1`. */
+const trial = [...new URLSearchParams(location.search)].filter(([name]) => name.startsWith("was_")).map((pair) => `&${new URLSearchParams([pair])}`).join("");
+const undoTrial = main.querySelector("#undo-trial");
 const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
 
 /** @type {Player | undefined} */
@@ -126,6 +129,7 @@ const showStep = () => {
   back.disabled = index === 0;
   if (tour && index >= steps.length - 1) markFinished(tour);
   element("table").hidden = index > 0 || !table;
+  undoTrial?.toggleAttribute("hidden", index > 0 || !table || !trial);
   all(element("steps"), "a", HTMLAnchorElement).forEach((link, place) => {
     link.ariaCurrent = place === index ? "step" : null;
     link.classList.toggle("done", place < index);
@@ -265,9 +269,10 @@ const openBlock = (program, text) => {
   /** @type {{title: string, steps: Step[], table: string | null, comparison: string | null}} */
   const outline = JSON.parse(player.outline());
   steps = outline.steps;
-  table = hasEnding ? null : outline.table && `../whatif/survives.html?${outline.table}`;
-  comparison = outline.comparison && `../whatif/compare.html?${outline.comparison}#change`;
+  table = hasEnding ? null : outline.table && `../whatif/survives.html?${outline.table}${trial}`;
+  comparison = outline.comparison && `../whatif/compare.html?${outline.comparison}${trial}#change`;
   if (table) element("table").setAttribute("href", table);
+  undoTrial?.setAttribute("href", `${table}&undo=`);
   main.querySelector("#embed")?.setAttribute("href", `../embed/index.html#${new URLSearchParams({ block })}`);
   element("title").textContent = outline.title;
   document.title = `${outline.title || "A story"} · Ringside`;

@@ -22,9 +22,7 @@ const outdate = () => {
 
 const update = async () => {
   const mine = turn;
-  const request = { name: "survives", settings: settings(), finding: state.finding, files: state.files };
-  const whose = element("files-bar").dataset.whose;
-  setPart("table-title", `What ${whose === "files" ? "your cluster" : whose === "example" ? "this example" : "this cluster"} survives`);
+  const request = { name: "survives", settings: settings(), finding: state.finding, files: state.files, whose: state.whose };
   setPart("first-fix", "");
   try {
     const worker = await simulator();
@@ -36,7 +34,6 @@ const update = async () => {
       for (const [id, content] of Object.entries(step.html)) setPart(id, content);
       revealAnswer();
     }
-    element("tour").querySelector("#toured")?.replaceChildren(whose === "files" ? "your cluster" : whose === "example" ? "this example" : "this cluster");
     offerSnippets({ ...step.share, markdown: step.share.markdown + (ownFiles()?.markdown ?? "") });
     element("open-share").removeAttribute("disabled");
   } catch (error) {
@@ -47,9 +44,8 @@ const update = async () => {
 
 const fold = element("fact-cluster");
 fold.addEventListener("click", () => (fold.ariaExpanded = String(fold.ariaExpanded !== "true")));
-element("undo-facts").addEventListener("click", () => apply({ undo: true }));
 element("remedy").addEventListener("click", ({ target }) => target instanceof HTMLButtonElement && apply({ name: target.name, value: target.value }));
-main.addEventListener("click", ({ target }) => target instanceof Element && target.closest("a.further, .further a, #compare, #remedy a") && state.isExample && !turn && keepExample());
+main.addEventListener("click", ({ target }) => target instanceof Element && target.closest("a.further, .further a, #compare, #remedy a") && keepExample());
 
 follow({ outdate, update });
 preload(simulator);

@@ -15,7 +15,7 @@
  * @property {Record<string, string>} html The list of files and the findings, by ID.
  * @property {string} markdown The findings.
  */
-/** @typedef {"cluster" | "outline" | "files" | "namespace"} Entry Simulate also uses the first (crates/browser/src/handover.rs). */
+/** @typedef {"cluster" | "outline" | "files" | "aside" | "namespace"} Entry The first is a `TabCluster` (crates/simulator/src/setup/tab_cluster.rs). */
 
 const isEmbedded = "embedded" in document.documentElement.dataset;
 /** @type {Map<Entry, string>} */
@@ -53,18 +53,30 @@ export const isStored = (entry) => !unstored.has(entry);
 /** @returns {TabFiles | null} */
 export const loadTab = () => JSON.parse(load("files") || "null");
 
-/** An example, a link or a run in Simulate can take the place of the files' cluster. */
-export const isFromFiles = () => {
-  const cluster = new URLSearchParams(load("cluster"));
-  return cluster.has("as_read") && cluster.get("as_read") === cluster.get("unedited");
+/** The cluster from the reader's files and answers, without any trial, as a query string. It is empty if there is none. */
+export const loadOwnCluster = () => new URLSearchParams(load("cluster")).get("own") ?? "";
+
+/** @type {Entry[]} */
+const OF_FILES = ["cluster", "outline", "files"];
+
+/** A link can open an example's files, which must not cost the reader their own. */
+export const setFilesAside = () => {
+  if (loadOwnCluster()) store("aside", JSON.stringify(OF_FILES.map(load)));
+};
+
+export const restoreFiles = () => {
+  /** @type {string[]} */
+  const texts = JSON.parse(load("aside") || "[]");
+  texts.forEach((text, index) => store(OF_FILES[index], text));
+  store("aside", "");
 };
 
 /** @returns {TextFile[]} Those of the reader's own cluster, in the order of their layers. */
 export const loadFiles = () => {
   const tab = loadTab();
-  if (!tab || tab.isExample || tab.chosen === null || !isFromFiles()) return [];
+  if (!tab || tab.chosen === null || !loadOwnCluster()) return [];
   return tab.installations[tab.chosen].files.map(({ name, text }) => ({ name, text }));
 };
 
 /** What the reader gave as the chart of those files, such as `loki-6.55.0`. */
-export const loadChart = () => (isFromFiles() && loadTab()?.chart) || "";
+export const loadChart = () => (loadOwnCluster() && loadTab()?.chart) || "";

@@ -104,7 +104,7 @@ fn respond(request: &Value) -> Value {
 fn drop_folder(files: &Files) -> Vec<Value> {
     let add: Vec<_> = files.iter().map(|(name, text)| json!({ "name": name, "text": text })).collect();
     let edit = json!({ "change": { "add": add, "isFolder": true } });
-    let state = respond(&json!({ "state": { "name": "survives", "isExample": true }, "edits": [edit] }));
+    let state = respond(&json!({ "state": { "name": "survives" }, "edits": [edit] }));
     state["tab"]["installations"].as_array().unwrap().iter().map(|it| it["files"].clone()).collect()
 }
 

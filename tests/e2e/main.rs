@@ -21,5 +21,6 @@ mod server;
 mod simulator;
 mod site;
 mod survives;
+mod trials;
 mod webdriver;
 mod whatif;

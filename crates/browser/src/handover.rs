@@ -4,20 +4,20 @@
 use js_sys::Reflect;
 use ringside_cluster::facts::{ClusterFacts, Fact, Storage};
 use ringside_cluster::shape::ClusterShape;
-use ringside_engine::base::query;
+use ringside_cluster::shape::presets::DESCRIBED_NAME;
 use ringside_engine::base::time::Instant;
 use ringside_engine::internal::{ChunkStorage, RunSettings, RunSpec};
 use ringside_engine::sim::Scenario;
 use ringside_simulator::setup::from_ring::ScenarioAt;
+use ringside_simulator::setup::tab_cluster::{ClusterSource, TabCluster};
+use ringside_simulator::setup::trial::name_trial;
 use ringside_simulator::share::RunLink;
 use serde_json::Value;
 
 use super::browser;
 
-/// The entry in the session storage, which `public/page-state.js` also reads and writes.
+/// The entry in the session storage, which `public/tab-files.js` also reads and writes.
 const CLUSTER_KEY: &str = "ringside-cluster";
-/// Of the other parameters in that entry, these belong to one cluster.
-const CLUSTER_PARAMETERS: [&str; 3] = ["from", "new", "unedited"];
 /// The property of `window` with the scenario that the simulator opens next, and its time in nanoseconds. My
 /// cluster and the simulator are separate WASM modules, so they share no memory.
 const PENDING_PROPERTY: &str = "ringsidePendingScenario";
@@ -46,36 +46,34 @@ pub fn take_pending_scenario() -> Option<(RunLink, bool)> {
     Some((RunLink { at: Instant::from_nanos(nanos), ..RunLink::new(spec) }, autoplay))
 }
 
-/// Where the numbers were last entered.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Origin {
-    Simulate,
-    /// `is_new` holds until Simulate has started or offered the cluster.
-    WhatIf {
-        is_new: bool,
-    },
-}
-
 /// The cluster that Simulate and What if hand to each other within a browser tab.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct CarriedCluster {
-    pub facts: ClusterFacts,
-    pub origin: Origin,
-}
+pub struct CarriedCluster(pub TabCluster);
 
 impl CarriedCluster {
+    fn load_or_empty() -> Self {
+        Self(TabCluster::parse(&browser::session_storage_get(CLUSTER_KEY).unwrap_or_default()))
+    }
+
     pub fn load() -> Option<Self> {
-        let text = browser::session_storage_get(CLUSTER_KEY)?;
-        let has = |name: &str, expected: &str| {
-            query::decode(&text).any(|(key, value)| key == name && value.as_deref() == Some(expected))
-        };
-        let origin = if has("from", "what-if") {
-            Origin::WhatIf { is_new: has("new", "1") }
-        } else {
-            Origin::Simulate
-        };
-        let facts = ClusterFacts::try_from(text).ok()?;
-        facts.ingesters.assumed().map(|_| Self { facts, origin })
+        Some(Self::load_or_empty()).filter(|carried| !carried.0.is_empty())
+    }
+
+    /// Simulate stores only what it shows, so the cluster is no longer new to it.
+    pub fn store(&mut self) {
+        self.0.is_new = false;
+        browser::session_storage_set(CLUSTER_KEY, Some(&self.0.write()));
+    }
+
+    pub fn shape(&self) -> ClusterShape {
+        ClusterShape::settle(&self.0.facts())
+    }
+
+    /// The title of its run, which goes into links.
+    pub fn title(&self) -> String {
+        let usual =
+            if self.0.source() == ClusterSource::Files { "Your cluster" } else { "The cluster from What if" };
+        name_trial(&self.0.list_changes()).unwrap_or_else(|| usual.to_owned())
     }
 
     /// `described` has what the run doesn't show.
@@ -96,24 +94,27 @@ impl CarriedCluster {
         facts
     }
 
-    /// Makes a run the tab's cluster.
-    pub fn store_run(spec: &RunSpec, described: Option<ClusterFacts>) {
-        let facts = Self::facts_of(spec, described);
-        let is_replaced = |name: &str| ClusterFacts::is_setting(name) || CLUSTER_PARAMETERS.contains(&name);
-        replace_parameters(&is_replaced, &format!("{}&from=simulate", String::from(facts)));
+    /// The tab's cluster once a run has other settings. For a run of that cluster they are a trial, which its title names.
+    pub fn follow_edit(spec: &RunSpec, edited: &mut RunSpec) -> Self {
+        let mut carried = Self::load_or_empty();
+        let is_carried =
+            !carried.0.is_empty() && spec.name == DESCRIBED_NAME && spec.title == carried.title();
+        if is_carried {
+            let [before, after] = [spec, &*edited].map(|run| Self::facts_of(run, Some(carried.0.facts())));
+            carried.0.try_changes(&before, &after);
+        } else {
+            carried.0.visit(ClusterSource::Simulate, &Self::facts_of(edited, None));
+        }
+        if spec.name == DESCRIBED_NAME {
+            edited.title = carried.title();
+        }
+        carried
     }
 
     /// The cluster from What if, unless Simulate has seen it before.
-    pub fn take_new() -> Option<ClusterFacts> {
-        let carried = Self::load().filter(|carried| carried.origin == Origin::WhatIf { is_new: true })?;
-        replace_parameters(&|name| name == "new", "new=0");
-        Some(carried.facts)
+    pub fn take_new() -> Option<Self> {
+        let mut carried = Self::load().filter(|carried| carried.0.is_new)?;
+        carried.store();
+        Some(carried)
     }
-}
-
-fn replace_parameters(is_replaced: &dyn Fn(&str) -> bool, added: &str) {
-    let previous = browser::session_storage_get(CLUSTER_KEY).unwrap_or_default();
-    let kept =
-        previous.split('&').filter(|pair| pair.split_once('=').is_some_and(|(name, _)| !is_replaced(name)));
-    browser::session_storage_set(CLUSTER_KEY, Some(&Vec::from_iter(kept.chain([added])).join("&")));
 }

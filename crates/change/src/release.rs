@@ -50,7 +50,7 @@ pub fn to_run(shape: ClusterShape) -> RunSpec {
     add_other_pods(shape, &mut spec.options.groups);
     spec.settings.gateways = shape.simulated_gateways();
     spec.name = DESCRIBED_NAME.into();
-    spec.title = "Your cluster".into();
+    spec.title = "A Loki cluster".into();
     spec.about = join_sentences([&*describe_risks(shape), &describe_updates(shape)]);
     spec.until = GoDuration::secs(600);
     spec

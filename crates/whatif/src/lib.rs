@@ -55,6 +55,8 @@ use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::WallTime;
 use ringside_engine::internal::CollectTree;
 use ringside_engine::sim::SimulationError;
+use ringside_simulator::setup::tab_cluster::ClusterSource;
+use ringside_simulator::setup::trial::WAS;
 pub use share::{AnswerSnippets, SITE_PLACEHOLDER};
 pub use unit::ChartUnit;
 
@@ -77,6 +79,10 @@ pub struct WhatIfQuery {
     further: Settings,
     /// What `values` and `further` describe.
     cluster: ClusterFacts,
+    /// The earlier values of the settings that are on trial, by the names of their parameters.
+    trial: Settings,
+    /// Whose cluster it is, without the trial.
+    source: ClusterSource,
     /// The words of a finding that stops Loki. No link has them, so they are only known while the files are at hand.
     finding: Option<FindingWords>,
     /// The reader's files, against which steps are checked.
@@ -294,6 +300,8 @@ impl WhatIfQuery {
             ring: None,
             further: Settings::new(),
             cluster: ClusterFacts::BLANK,
+            trial: Settings::new(),
+            source: ClusterSource::Link,
             finding: None,
             outline: None,
             now: None,
@@ -308,6 +316,7 @@ impl WhatIfQuery {
         let value = number.as_deref().unwrap_or(value);
         match self.question.knobs.iter().position(|parameter| parameter.name == name) {
             Some(index) => self.set_parameter(index, value)?,
+            None if self.takes_further(name) && name.starts_with(WAS) => self.mark_change(name, value)?,
             None if self.takes_further(name) => {
                 let value = value.trim();
                 ClusterFacts::read(&|other| if other == name { value } else { "" })?;
@@ -324,7 +333,8 @@ impl WhatIfQuery {
     }
 
     fn takes_further(&self, name: &str) -> bool {
-        name == SOURCES || ClusterFacts::is_setting(name) && self.setting("ingesters").is_some()
+        let setting = name.strip_prefix(WAS).unwrap_or(name);
+        name == SOURCES || ClusterFacts::is_setting(setting) && self.setting("ingesters").is_some()
     }
 
     fn set_parameter(&mut self, index: usize, value: &str) -> Result<(), WhatifError> {

@@ -67,8 +67,9 @@ impl WhatIfQuery {
             _ => query_string,
         };
         let mut parsed_query = if example.is_some() { Self::blank_survival() } else { Self::new(name)? };
-        // `embed` and `theme` only control how the web UI looks in an iframe.
-        let settings = query::decode(query_string).filter(|(name, _)| !matches!(*name, "embed" | "theme"));
+        // `embed` and `theme` only control how the web UI looks in an iframe, and `example` what its tab keeps.
+        let settings =
+            query::decode(query_string).filter(|(name, _)| !matches!(*name, "embed" | "theme" | "example"));
         for (name, value) in settings {
             // A value that can't be decoded becomes U+FFFD, which isn't a valid value of any parameter.
             parsed_query.set(name, &value.unwrap_or_else(|| "\u{fffd}".to_owned()))?;
@@ -87,7 +88,7 @@ impl WhatIfQuery {
             "runs": self.runs,
             "seed": self.seed,
         });
-        for (name, value) in &self.further {
+        for (name, value) in self.further.iter().chain(&self.trial) {
             json["settings"][name] = number_or_string(value);
         }
         if let Some(page) = &self.ring {

@@ -8,7 +8,7 @@
 //! | that request plus `"samples"` of all jobs | the answer |
 //! | a request for `compare`, plus `"first": true` to leave out all simulations, or `"table": true` that of the steps | the answer, with its HTML and Markdown |
 //! | a request for `compare`, plus a step of its `"list"` | `{"html", "changes"}`: that part of the list of changes |
-//! | a request for `survives`, plus the `"rows"` of its last response and the state's `"finding"` | `{"html", "rows"}`: the next step; the last has `"share"` |
+//! | a request for `survives`, plus the `"rows"` of its last response and the state's `"finding"` and `"whose"` | `{"html", "rows"}`: the next step; the last has `"share"` |
 //! | either of those, plus the state's `"files"` and the time as `"now"` | the same, checked against those files |
 //! | `{"cards", "at"}`: a run's link, and the playhead | `{"html"}`: its pods |
 //! | `{"read"}`: a ring, Helm values or a configuration | `{"settings", "note", "unknown", "ring"}`: the cluster in it |
@@ -21,12 +21,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ringside_change::outcome::Outcome;
-use ringside_cluster::facts::{FindingWords, Outline};
+use ringside_cluster::facts::{FindingWords, Named, Outline};
 use ringside_draw::geometry::Size;
 use ringside_draw::scene::Scene;
 use ringside_draw::svg;
 use ringside_draw::svg::SvgColours;
 use ringside_engine::base::time::WallTime;
+use ringside_simulator::setup::tab_cluster::ClusterSource;
 use ringside_simulator::share::Permalink;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -81,6 +82,9 @@ struct WorkerRequest {
     finding: Option<FindingWords>,
     /// What it has of the reader's files.
     files: Option<Outline>,
+    /// Where its cluster is from.
+    #[serde(default)]
+    whose: String,
     /// In seconds since 1970.
     now: Option<u32>,
 }
@@ -125,6 +129,7 @@ fn handle_request(
     report_progress: &mut dyn FnMut(Duration),
 ) -> Result<Value, WhatifError> {
     let mut query = request.experiment.into_query()?;
+    query.source = ClusterSource::named(&request.whose).unwrap_or_default();
     query.outline = request.files.map(Arc::new);
     query.now = request.now.map(|secs| WallTime::from_unix_secs(secs.into()));
     if query.is_survival() {

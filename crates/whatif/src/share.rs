@@ -28,11 +28,11 @@ impl WhatIfQuery {
         query::encode(self.all_settings())
     }
 
-    /// The parameters that have a value, and then the rest of the cluster.
+    /// The parameters that have a value, and then the rest of the cluster, and its trial.
     pub(super) fn all_settings(&self) -> impl Iterator<Item = (&str, &str)> {
         let given =
             self.settings().filter(|(parameter, value)| !(parameter.default.is_empty() && value.is_empty()));
-        let further = self.further.iter().map(|(name, value)| (&**name, &**value));
+        let further = self.further.iter().chain(&self.trial).map(|(name, value)| (&**name, &**value));
         given.map(|(parameter, value)| (parameter.name, value)).chain(further)
     }
 }

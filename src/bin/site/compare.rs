@@ -6,7 +6,7 @@ use ringside_whatif::cluster::examples::EXAMPLES;
 use ringside_whatif::cluster::strip::{STRIP_FACTS, StripFact};
 use serde_json::{Map, Value, json};
 
-use crate::answer_page::{ask, share_dialog};
+use crate::answer_page::{ask, share_dialog, trial_notice};
 use crate::fields::{fact, field};
 use crate::files_bar::files_bar;
 use crate::learn::page_layout::{PageHead, PageLayout};
@@ -60,11 +60,12 @@ pub(crate) fn build_page(layout: &PageLayout) -> Result<String, WhatifError> {
         main class="whatif" id="main" tabindex="-1" data-site=(SITE_PLACEHOLDER) data-settings=(settings) data-cluster=[state["cluster"].as_str()] {
             section class="compare listing" id="change" {
                 (questions::render_menu(NAME, None))
-                (files_bar(parts.get("examples").0, &html! {}))
+                (files_bar(parts.get("examples").0))
                 div class="change-bar" hidden {
                     p id="changed" {}
                     button type="button" class="line" id="edit" aria-controls="knobs" aria-expanded="false" { "Edit" }
                 }
+                (trial_notice())
                 p class="error" role="alert" id="refused" {}
                 div class="ask" id="ask" aria-live="polite" {}
                 header {

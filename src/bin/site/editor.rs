@@ -145,7 +145,7 @@ fn render_source() -> Markup {
                 textarea id="values" rows="3" spellcheck="false" aria-label="Helm values" placeholder="Paste Helm values, manifests, a Compose file or Loki’s configuration" {}
                 (file_buttons())
                 p class="error" role="alert" {}
-                p class="note" { "Steps that you wrote stay as they are." }
+                p class="note" { "Steps that you wrote stay as they are, so check their captions." }
             }
             p id="read" class="note" role="status" {}
             div id="ask" class="ask" aria-live="polite" {}

@@ -2,8 +2,8 @@
 
 use maud::{Markup, PreEscaped, html};
 
-/// `examples` is the HTML of their links, and `extra` stands beside them.
-pub(crate) fn files_bar(examples: &str, extra: &Markup) -> Markup {
+/// `examples` is the HTML of their links.
+pub(crate) fn files_bar(examples: &str) -> Markup {
     html! {
         div id="files-bar" {
             div class="whose" {
@@ -12,7 +12,6 @@ pub(crate) fn files_bar(examples: &str, extra: &Markup) -> Markup {
                 span class="drop" { "Drop a folder here, or" }
                 button type="button" id="open-source" aria-expanded="false" aria-controls="paste" { "Paste your files" }
                 button type="button" class="line" name="clear" { "Start over" }
-                (extra)
                 span id="finding-count" {}
             }
             div id="file-question" aria-live="polite" {}

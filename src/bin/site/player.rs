@@ -75,6 +75,7 @@ fn render_player(tour: Option<&Opening>) -> Markup {
             section id="words" aria-label="Caption" {
                 h1 id="headline" { @if let Some(step) = steps.first() { (render_spans(&step.caption.headline)) } @else { "Loading…" } }
                 p id="caption" class="lead" { @if let Some(step) = steps.first() { (render_spans(&step.caption.body)) } }
+                @if tour.is_none() { a id="undo-trial" href="../whatif/index.html" hidden { "Undo the trial changes" } }
                 noscript { p class="warn" { "The player needs JavaScript and WebAssembly. " a href="../learn/index.html" { "The essays" } " don’t." } }
             }
             section id="picture" aria-label="Picture" { @if let Some(tour) = tour { (PreEscaped(&tour.picture)) } }

@@ -6,7 +6,7 @@ use ringside_whatif::cluster::examples::Example;
 use ringside_whatif::cluster::strip::{STRIP_FACTS, StripFact};
 use serde_json::{Map, Value, json};
 
-use crate::answer_page::{ask, share_dialog};
+use crate::answer_page::{ask, share_dialog, trial_notice};
 use crate::fields::{fact, field};
 use crate::files_bar::files_bar;
 use crate::learn::page_layout::{PageHead, PageLayout};
@@ -28,7 +28,7 @@ pub(crate) fn build_page(layout: &PageLayout, example: &Example) -> Result<Strin
         {
             section {
                 (questions::render_menu("", state["comparison"].as_str()))
-                (files_bar(part("examples").0, &html! { button type="button" class="line" id="undo-facts" {} }))
+                (files_bar(part("examples").0))
                 form id="knobs" class="settings facts" {
                     button type="button" class="line" id="fact-cluster" aria-expanded="false" { (part("fact-cluster")) }
                     @for StripFact { label, settings, meaning } in STRIP_FACTS {
@@ -43,6 +43,7 @@ pub(crate) fn build_page(layout: &PageLayout, example: &Example) -> Result<Strin
                         (fact(label, &id, part(&id).0, &editor))
                     }
                 }
+                (trial_notice())
                 p class="error" role="alert" id="refused" {}
                 header {
                     div {
@@ -92,7 +93,9 @@ fn compute_table(example: &Example) -> (Map<String, Value>, Value) {
     let mut parts = Map::new();
     let mut step = Value::Null;
     loop {
-        step = ask(&json!({ "name": "survives", "settings": settings, "rows": step["rows"] }));
+        step = ask(
+            &json!({ "name": "survives", "settings": settings, "whose": "example", "rows": step["rows"] }),
+        );
         parts.extend(step["html"].as_object().cloned().unwrap_or_default());
         if step["rows"].is_null() {
             // The Embed page offers these.

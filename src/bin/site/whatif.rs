@@ -13,7 +13,7 @@ use ringside_whatif::compare::comparison_query;
 use ringside_whatif::supplement::{AnswerTable, Supplement};
 use serde_json::json;
 
-use crate::answer_page::{ask, share_dialog};
+use crate::answer_page::{ask, share_dialog, trial_notice};
 use crate::fields::{CLUSTER_SETTINGS, fact, field, more_button};
 use crate::learn::page_layout::{PageHead, PageLayout, Section, SiteAddresses};
 use crate::pack::{self, SiteError};
@@ -74,6 +74,7 @@ fn answer_section(query: &WhatIfQuery, answer: &WhatIfAnswer, file: &str) -> Mar
         section {
             (questions::render_menu(query.question.name, comparison.as_deref()))
             (settings_form(query))
+            (trial_notice())
             p class="note" role="status" id="carried" {}
             p class="error" role="alert" id="refused" {}
             div class="ask" id="ask" aria-live="polite" {}

@@ -8,4 +8,8 @@ pub mod from_ring;
 #[doc(hidden)]
 pub mod own_cluster;
 pub mod settings;
+#[doc(hidden)]
+pub mod tab_cluster;
+#[doc(hidden)]
+pub mod trial;
 pub mod yaml;

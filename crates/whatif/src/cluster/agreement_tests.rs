@@ -6,12 +6,13 @@ use ringside_change::event::Event;
 use ringside_change::harm::Harm;
 use ringside_change::outcome::{LineOutcome, Outcome};
 use ringside_change::release::{to_cluster, to_run};
-use ringside_cluster::facts::{ClusterFacts, Judgement, LineHarm};
+use ringside_cluster::facts::{Judgement, LineHarm};
 use ringside_cluster::shape::ClusterShape;
 use ringside_config::Severity;
 use ringside_config::setup::{Setup, SetupFile, read_layers, read_setup};
 use ringside_engine::internal::RunSpec;
 use ringside_plan::PlanRequest;
+use ringside_simulator::setup::tab_cluster::TabCluster;
 use ringside_simulator::share::RunLink;
 use ringside_testing::sweep;
 use serde_json::json;
@@ -175,7 +176,7 @@ pub(super) fn run_in_simulate(values: &str) -> RunSpec {
         &[json!({ "change": { "add": [{ "text": values }] } })],
     )
     .unwrap();
-    let carried = ClusterFacts::try_from(state["cluster"].as_str().unwrap().to_owned()).unwrap();
+    let carried = TabCluster::parse(state["cluster"].as_str().unwrap()).facts();
     to_run(ClusterShape::settle(&carried))
 }
 

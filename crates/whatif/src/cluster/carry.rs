@@ -1,8 +1,8 @@
-//! Takes a cluster from one question to another. Simulate reads the same settings (`browser/handover.rs`).
+//! Takes a cluster from one question to another.
 
 use ringside_cluster::facts::{ClusterFacts, Named};
-use ringside_engine::base::query;
-use ringside_engine::internal::CollectTree;
+use ringside_engine::base::text::join_sentences;
+pub(crate) use ringside_simulator::setup::trial::{decode, encode, value};
 
 use super::Settings;
 use super::open::describe_setting;
@@ -18,39 +18,8 @@ fn further_settings() -> impl Iterator<Item = &'static str> {
     ClusterFacts::written_names().filter(is_further)
 }
 
-pub(crate) fn decode(text: &str) -> Settings {
-    // A value that can't be decoded becomes U+FFFD, which no parameter takes.
-    query::decode(text)
-        .map(|(name, value)| (name.to_owned(), value.unwrap_or("\u{fffd}".into())))
-        .collect_tree()
-}
-
-pub(crate) fn value<'a>(settings: &'a Settings, name: &str) -> &'a str {
-    settings.get(name).map_or("", String::as_str)
-}
-
 pub(crate) fn number(settings: &Settings, name: &str) -> Option<usize> {
     value(settings, name).parse::<u16>().ok().map(usize::from)
-}
-
-/// Makes `cluster` that of a question, if the question has one.
-pub(crate) fn update_cluster(cluster: &mut Settings, settings: &Settings) {
-    if settings.contains_key("ingesters") {
-        cluster.retain(|name, _| further_settings().all(|other| other != name));
-    }
-    for name in
-        ["ingesters", "replication_factor"].into_iter().chain(further_settings()).chain(WORKLOAD_SETTINGS)
-    {
-        cluster.extend(settings.get(name).map(|value| (name.to_owned(), value.clone())));
-    }
-    // Most questions count zones only with zone awareness, so "none" also fits a cluster with zones that has it off.
-    let (zones, is_aware) = match number(settings, "zones") {
-        Some(zones @ 2..) => (zones, value(settings, "zone_awareness") != "off"),
-        Some(_) if value(cluster, "zone_awareness") == "on" => (1, false),
-        _ => return,
-    };
-    cluster.insert("zones".into(), zones.to_string());
-    cluster.insert("zone_awareness".into(), is_aware.name().into());
 }
 
 impl WhatIfQuery {
@@ -90,12 +59,32 @@ impl WhatIfQuery {
             }
         }
         if has_switch {
-            *self = self.with(&[("zone_awareness", (is_aware || zones <= 1).name())]);
+            *self = self.with(&[("zone_awareness", is_aware.name())]);
         }
         if self.number_value("lost") > ingesters && self.set("lost", &ingesters.to_string()).is_err() {
             self.reset("lost");
         }
         refused
+    }
+
+    /// Names what this question shows in place of the cluster's own values.
+    pub(crate) fn describe_substitutes(&self, cluster: &Settings) -> String {
+        let mut settings = cluster.clone();
+        let mut premise = String::new();
+        if self.setting("zone_awareness").is_some() && number(cluster, "zones").is_none_or(|zones| zones < 2)
+        {
+            let zones = self.text_value("zones");
+            settings.insert("zones".into(), zones.into());
+            premise = format!(
+                "Loki knows no zones in this cluster. This answer assumes that the ingesters happen to be spread over {zones} zones, \
+                 but they may all be in one."
+            );
+        }
+
+        let refused = self.clone().take_cluster(&settings).join(" or ");
+        let refusal =
+            if refused.is_empty() { refused } else { format!("This question can’t take {refused}.") };
+        join_sentences([&*premise, &*refusal])
     }
 
     fn reset(&mut self, name: &str) {
@@ -110,8 +99,4 @@ impl WhatIfQuery {
             own => format!("{words} (it uses {own})"),
         }
     }
-}
-
-pub(crate) fn encode(settings: &Settings) -> String {
-    query::encode(settings.iter().map(|(name, value)| (&**name, &**value)))
 }

@@ -131,7 +131,7 @@ fn the_page_shows_the_finding_and_its_link_only_names_the_rule() {
         let request = json!({ "name": "survives", "settings": settings, "finding": state["finding"] });
         serde_json::from_str::<Value>(&respond(&request.to_string())).unwrap()["html"].take()
     };
-    let state = paste(&json!({ "name": "survives", "isExample": true }), "ring-in-memory.yaml");
+    let state = paste(&json!({ "name": "survives" }), "ring-in-memory.yaml");
     let html = first_step(&state);
     let link = format!("survives.html?{}", state["settings"].as_str().unwrap());
     let linked = table(&WhatIfQuery::from_link(&link).unwrap());

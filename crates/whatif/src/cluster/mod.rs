@@ -24,10 +24,7 @@ pub mod strip;
 pub(crate) mod test_clusters;
 #[cfg(test)]
 mod tests;
-
-use std::collections::BTreeMap;
+pub(crate) mod trial;
 
 pub use ringside_simulator::setup::examples;
-
-/// Values by the names of their parameters. Unlike a query, it can hold what a question refuses.
-pub type Settings = BTreeMap<String, String>;
+pub use ringside_simulator::setup::trial::Settings;

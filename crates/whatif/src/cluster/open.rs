@@ -14,6 +14,7 @@ use ringside_cluster::shape::omissions::{
     describe_claims, describe_lone_pods, describe_newer, describe_risks,
 };
 use ringside_engine::base::text::{capitalize, format_list, join_sentences};
+use ringside_simulator::setup::trial::name_trial;
 use serde::Serialize;
 
 use crate::{WhatIfQuery, notes};
@@ -286,11 +287,16 @@ impl WhatIfQuery {
 
     /// `assumption` is the guess on which the headline rests. No other condition may hide it.
     pub(crate) fn condition_with(&self, assumption: Option<String>) -> String {
-        match (self.caveat_condition(), assumption) {
+        let condition = match (self.caveat_condition(), assumption) {
             (Some(caveat), Some(assumption)) => format!("{caveat}, and {assumption}: "),
             (Some(caveat), None) => format!("{caveat}: "),
             (None, Some(assumption)) => format!("{}: ", capitalize(&assumption)),
             (None, None) => String::new(),
+        };
+        match name_trial(&self.list_changes()) {
+            Some(trial) if condition.is_empty() => format!("{trial}: "),
+            Some(trial) => format!("{trial}. {condition}"),
+            None => condition,
         }
     }
 

@@ -20,6 +20,8 @@ use ringside_engine::base::text::{
 };
 use ringside_engine::base::time::WallTime;
 use ringside_engine::internal::CollectTree;
+use ringside_simulator::setup::tab_cluster::ClusterSource;
+use ringside_simulator::setup::trial::read_facts;
 use serde_json::{Map, Value, json};
 
 use super::Settings;
@@ -161,9 +163,15 @@ impl ClusterReading {
             query.further.clear();
         }
         let refused = query.take_cluster(&cluster);
+        query.source = ClusterSource::Files;
         query.finding = self.finding().cloned();
         query.outline = self.outline().cloned().map(Arc::new);
         if refused.is_empty() { Ok(()) } else { Err(ReadingError::Refused(refused)) }
+    }
+
+    /// The cluster as a link has it: with the worst of what the files leave open, and none of their text.
+    pub(crate) fn to_facts(&self) -> ClusterFacts {
+        read_facts(&self.settings).unwrap_or(ClusterFacts::BLANK)
     }
 
     /// The cluster in its written form, as a query string.

@@ -4,18 +4,15 @@ use maud::{Markup, html};
 use ringside_change::assumptions::list_unknown;
 use ringside_cluster::facts::{ClusterFacts, Fact, InstallMethod, Named, Storage};
 use ringside_cluster::shape::ClusterShape;
-use ringside_engine::base::text::{capitalize, plural_without_separators as plural};
+use ringside_engine::base::text::capitalize;
+use ringside_simulator::setup::tab_cluster::{ClusterSource, TabCluster};
+use ringside_simulator::setup::trial::read_facts;
 use serde_json::{Map, Value};
 
-use super::Settings;
-use super::carry::{decode, value};
+use super::carry::decode;
 use super::examples::{EXAMPLES, Example};
 use super::open::describe_setting;
 use crate::WhatIfQuery;
-
-/// The entries of the tab's cluster that hold settings: as they were read from files, and as they were before any edit.
-pub(crate) const AS_READ: &str = "as_read";
-pub(crate) const UNEDITED: &str = "unedited";
 
 #[derive(Debug)]
 pub struct StripFact {
@@ -76,6 +73,7 @@ enum Source {
     Example,
     Given,
     Values,
+    Answer,
     Changed,
     Unknown,
 }
@@ -88,6 +86,7 @@ impl Source {
             Self::Example => ("hollow", "example"),
             Self::Given => ("solid", "as given"),
             Self::Values => ("solid", "in your files"),
+            Self::Answer => ("solid", "your answer"),
             Self::Changed => ("solid", "you changed it"),
             Self::Unknown => ("unknown", "not known"),
         };
@@ -142,21 +141,30 @@ pub(crate) fn describe_facts(query: &WhatIfQuery) -> String {
     STRIP_FACTS.map(|fact| format!("{}: {}", fact.label, describe_value(query, fact.settings[0]))).join(" · ")
 }
 
-/// The content of the strip's elements, by ID. `cluster` is that of the tab.
-pub(crate) fn render_strip(query: &WhatIfQuery, cluster: &Settings) -> Map<String, Value> {
-    let unedited_text = value(cluster, UNEDITED);
-    let unedited = decode(unedited_text);
-    let earlier_cluster = ClusterFacts::read(&|name| value(&unedited, name)).unwrap_or(ClusterFacts::BLANK);
-    let origin = if cluster.get(AS_READ).is_some_and(|read| read == unedited_text) {
-        Source::Values
-    } else if cluster.is_empty() || EXAMPLES.iter().any(|example| decode(example.settings) == unedited) {
-        Source::Example
-    } else {
-        Source::Given
+/// The content of the strip's elements, by ID. `tab` is `None` if the page shows an example of its own.
+pub(crate) fn render_strip(
+    query: &WhatIfQuery,
+    tab: Option<&TabCluster>,
+    answered: &[&str],
+) -> Map<String, Value> {
+    let base = tab.map_or_else(|| query.cluster.clone(), TabCluster::base_facts);
+    let origin = match tab.map(TabCluster::source) {
+        Some(ClusterSource::Files) => Source::Values,
+        Some(ClusterSource::Link | ClusterSource::Form | ClusterSource::Simulate) => Source::Given,
+        Some(ClusterSource::Sample | ClusterSource::Example) | None => Source::Example,
     };
+    let is_changed = |name: &str| tab.is_some_and(|tab| tab.is_changed(name));
     let source_of = |name: &&str| {
-        let (parameter, current) = query.setting(name)?;
-        Some(match unedited.get(*name) {
+        let (_, current) = query.setting(name)?;
+        Some(match base.get(name) {
+            _ if is_changed(name) => Source::Changed,
+            // Only Distributed mode has zones.
+            _ if *name == "mode"
+                && is_changed("zones")
+                && query.shape().mode() != ClusterShape::settle(&base).mode() =>
+            {
+                Source::Changed
+            }
             _ if matches!(*name, "chart" | "unready_pods")
                 && query.shape().platform != InstallMethod::Helm =>
             {
@@ -167,27 +175,19 @@ pub(crate) fn render_strip(query: &WhatIfQuery, cluster: &Settings) -> Map<Strin
                 Source::Assumed
             }
             _ if is_unknown(query, name) => Source::Unknown,
-            _ if query.is_default(name) => Source::Default,
-            // The link from a story back to the table has the values, but not their sources.
-            Some(earlier) if earlier == current && matches!(earlier_cluster.get(name), Fact::Default(_)) => {
-                Source::Default
-            }
-            None if cluster.is_empty() => origin,
-            None if current == parameter.default => Source::Assumed,
-            None if unedited.is_empty() => origin,
-            // An answer to a question can equal the value that was assumed.
-            Some(earlier) if earlier == current && !is_open(&earlier_cluster, name) => origin,
-            _ => Source::Changed,
+            fact if fact.assumed() != query.cluster.get(name).assumed() => Source::Assumed,
+            Fact::Default(_) => Source::Default,
+            _ if answered.contains(name) => Source::Answer,
+            _ => origin,
         })
     };
 
     let mut html = Map::new();
-    let mut change_count = 0;
     // The facts of a comparison are those after the change.
     let after = query.is_comparison().then(|| query.to_survival("after_"));
     if after.is_some() {
         let address = format!("survives.html?{}", query.to_survival("").to_query_string());
-        let link = html! { a href=(address) { "Correct what you have today" } };
+        let link = html! { a href=(address) { "See what you have today" } };
         html.insert("edit-now".into(), link.0.into());
     }
     for StripFact { settings, .. } in STRIP_FACTS {
@@ -198,15 +198,10 @@ pub(crate) fn render_strip(query: &WhatIfQuery, cluster: &Settings) -> Map<Strin
         let further =
             settings[1..].iter().filter_map(|name| source_of(name).filter(|source| counts(name, *source)));
         let source = further.chain(source_of(&settings[0])).max().unwrap_or(origin);
-        change_count += usize::from(source == Source::Changed);
         let shown = after.as_ref().unwrap_or(query);
-        let source = match source {
-            _ if settings.iter().any(|name| shown.text_value(name) != query.text_value(name)) => {
-                Source::Changed
-            }
-            Source::Changed if after.is_some() => Source::Given,
-            source => source,
-        };
+        let differs = settings.iter().any(|name| shown.text_value(name) != query.text_value(name))
+            || describe_value(shown, settings[0]) != describe_value(query, settings[0]);
+        let source = if differs { Source::Changed } else { source };
         let content = html! { strong { (describe_value(shown, settings[0])) } (source.render()) };
         html.insert(format!("fact-{}", settings[0]), content.0.into());
         let questions = list_questions_about(query.shape(), settings[0]);
@@ -215,25 +210,33 @@ pub(crate) fn render_strip(query: &WhatIfQuery, cluster: &Settings) -> Map<Strin
     }
 
     let shape = query.shape();
+    let carried = tab.map_or(shape, |tab| ClusterShape::settle(&tab.facts()));
+    let has_substitutes = shape.ingesters != carried.ingesters
+        || shape.replication_factor != carried.replication_factor
+        || shape.zones > 1 && shape.zones != carried.zones;
+    let source = if has_substitutes {
+        Source::Assumed
+    } else if query.trial.is_empty() {
+        origin
+    } else {
+        Source::Changed
+    };
     let summary = html! {
         strong {
             (describe_setting("ingesters", query.text_value("ingesters")))
             @if shape.zones > 1 { " in " (shape.zones) " zones" }
             ", factor " (shape.replication_factor)
         }
-        (if change_count > 0 { Source::Changed } else { origin }.render())
+        (source.render())
     };
     let choices = html! {
         @for Example { title, page, settings } in EXAMPLES {
             @let address = if after.is_some() { format!("compare.html?{settings}") } else { format!("{page}.html?example") };
-            a href=(address) aria-current=[(decode(settings) == unedited).then_some("true")] { (title) }
-        }
-        @if let Some(read) = cluster.get(AS_READ) {
-            a href={ "survives.html?" (read) } aria-current=[(origin == Source::Values).then_some("true")] { "Your files" }
+            @let is_current = origin == Source::Example && read_facts(&decode(settings)).as_ref() == Some(&base);
+            a href=(address) aria-current=[is_current.then_some("true")] { (title) }
         }
     };
-    let undo = html! { @if change_count > 0 { "Undo " (plural(change_count, "change")) } };
-    for (id, content) in [("fact-cluster", summary), ("examples", choices), ("undo-facts", undo)] {
+    for (id, content) in [("fact-cluster", summary), ("examples", choices)] {
         html.insert(id.into(), content.0.into());
     }
     html

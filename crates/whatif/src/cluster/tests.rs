@@ -6,13 +6,17 @@ use crate::{WhatIfQuery, page_state};
 
 fn open(name: &str, link: &str, cluster: &Value) -> Value {
     let settings = WhatIfQuery::new(name).unwrap().to_query_string();
-    let state = json!({ "name": name, "settings": settings, "cluster": cluster, "isExample": true });
+    let state = json!({ "name": name, "settings": settings, "cluster": cluster });
     page_state::apply(&state, &[json!({ "open": link })]).unwrap()
 }
 
 fn with_files(names: &[&str]) -> Value {
     let files: Value = names.iter().map(|name| json!({ "name": name, "text": fixture(name) })).collect();
     page_state::apply(&open("compare", "", &Value::Null), &[json!({ "change": { "add": files } })]).unwrap()
+}
+
+fn answer(state: &Value, name: &str, value: &str) -> Value {
+    page_state::apply(state, &[json!({ "answer": name, "value": value })]).unwrap()
 }
 
 fn edit(state: &Value, name: &str, value: &str) -> Value {
@@ -41,7 +45,7 @@ fn an_open_question_survives_an_edit_a_link_and_the_way_to_another_page() {
 
 #[test]
 fn an_answer_settles_the_question_for_both_clusters_and_for_other_pages() {
-    let answered = edit(&with_files(&["no-version.yaml"]), "flush_on_shutdown", "on");
+    let answered = answer(&with_files(&["no-version.yaml"]), "flush_on_shutdown", "on");
 
     assert_has(&answered["settings"], "after_flush_on_shutdown=on");
     assert_eq!(open("compare", answered["settings"].as_str().unwrap(), &Value::Null)["ask"], "");
@@ -107,7 +111,7 @@ fn facts_keep_their_sources_through_an_edit_a_reload_and_an_undo() {
         assert_has(&state["strip"]["fact-volumes"], "in your files");
         assert_has(&state["strip"]["fact-replication_factor"], "by default");
         assert_has(&state["strip"]["fact-flush_on_shutdown"], "you changed it");
-        assert_has(&state["strip"]["undo-facts"], "Undo 1 change");
+        assert_has(&state["strip"]["trial"], "Undo 1 change");
     }
     assert_eq!(undone["strip"], read["strip"]);
 }

@@ -1,13 +1,13 @@
 //! Finds the question that explains a row of the table.
 
 use ringside_cluster::facts::{ClusterFacts, Named};
+use ringside_simulator::setup::trial::WAS;
 
 use super::COMPARE;
 use super::model::{Comparison, Metric};
 use crate::WhatIfQuery;
 use crate::cluster::Settings;
-use crate::cluster::carry::{decode, encode, number, update_cluster, value};
-use crate::cluster::strip::{AS_READ, UNEDITED};
+use crate::cluster::carry::{WORKLOAD_SETTINGS, decode, encode, number, value};
 
 /// `None` unless some question has this row's number for the second cluster.
 pub(super) fn question_behind(
@@ -58,33 +58,31 @@ pub(super) fn question_behind(
             query.settle(name);
         }
     }
-    Some(query)
+    Some(query.into_trial_of(asked))
 }
 
 /// The query string with which Compare starts from a question's cluster.
 pub fn comparison_query(query: &WhatIfQuery) -> String {
-    start_comparison(Settings::new(), &decode(&query.to_query_string()))
+    start_comparison(decode(&query.to_query_string()))
 }
 
-pub(crate) fn start_comparison(mut cluster: Settings, settings: &Settings) -> String {
-    update_cluster(&mut cluster, settings);
-    if value(&cluster, "zone_awareness") != "on" {
-        cluster.insert("zones".into(), "0".into());
+/// Takes the settings of any question.
+pub(crate) fn start_comparison(mut settings: Settings) -> String {
+    let grown = number(&settings, "ingesters").zip(number(&settings, "added"));
+    if value(&settings, "zone_awareness") == "off" || number(&settings, "zones").is_none_or(|zones| zones < 2)
+    {
+        settings.insert("zones".into(), "0".into());
     }
-    cluster.retain(|name, value| {
-        let has_field = COMPARE.knobs.iter().any(|parameter| parameter.name == name);
-        let is_needed = if has_field && name != "platform" {
+    settings.retain(|name, value| match &**name {
+        "streams_per_push" | "down_minutes" | "not_active" => true,
+        "zone_awareness" => false,
+        name if name.starts_with(WAS) => true,
+        name if !ClusterFacts::is_setting(name) && !WORKLOAD_SETTINGS.contains(&name) => false,
+        name if name != "platform" && COMPARE.knobs.iter().any(|parameter| parameter.name == name) => {
             value != "default"
-        } else {
-            !ClusterFacts::is_implied(name, value)
-        };
-        is_needed && !matches!(&**name, "zone_awareness" | "from" | "new" | AS_READ | UNEDITED)
+        }
+        name => !ClusterFacts::is_implied(name, value),
     });
-    for name in ["streams_per_push", "down_minutes", "not_active"] {
-        cluster.extend(settings.get(name).map(|value| (name.to_owned(), value.clone())));
-    }
-    if let Some((count, added)) = number(settings, "ingesters").zip(number(settings, "added")) {
-        cluster.insert("after_ingesters".into(), (count + added).to_string());
-    }
-    encode(&cluster)
+    settings.extend(grown.map(|(count, added)| ("after_ingesters".into(), (count + added).to_string())));
+    encode(&settings)
 }

@@ -219,7 +219,7 @@ pub(super) fn to_web_json(
             "rings": comparison.assumptions.tenant.draw(releases).0,
             "size": size::to_html(&comparison).0,
             "rows": views::rows(&comparison, query).0,
-            "trade": comparison.render_trade(&link_to_table(&after, comparison.shapes)).0,
+            "trade": comparison.render_trade(&link_to_table([&now, &after], comparison.shapes)).0,
             "route": views::steps(&comparison).0,
             "runs": views::runs(&comparison).0,
             "conditions": views::assumptions(&comparison).0,
@@ -227,17 +227,17 @@ pub(super) fn to_web_json(
         "opensSize": comparison.is_about_size(),
         "offersCompose": views::has_choice_of_platform(&comparison),
         "headline": answer.headline,
-        "markdown": format!("{markdown}\n[Open this comparison in Ringside]({})\n", share.link),
+        "markdown": format!("{markdown}\n{}\n", query.link_report("comparison", &share.link)),
         "link": answer.link,
         "share": share,
     })
 }
 
-/// The table for After, with what the steps change besides.
-fn link_to_table(query: &WhatIfQuery, [now, after]: [ClusterShape; 2]) -> String {
+/// The table for After, with what the steps change besides. It is a trial, because the files don't have the change.
+fn link_to_table([earlier, query]: [&WhatIfQuery; 2], [now, after]: [ClusterShape; 2]) -> String {
     let settings = list_completions(now, after);
     let settings: Vec<_> = settings.iter().map(|(name, value)| (*name, &**value)).collect();
-    format!("survives.html?{}&example", query.with(&settings).to_query_string())
+    format!("survives.html?{}", query.with(&settings).into_trial_of(earlier).to_query_string())
 }
 
 /// `None` unless the query is a comparison.

@@ -288,7 +288,11 @@ fn a_new_volume_comes_without_a_probe_that_would_kill_each_replay() {
 
     assert!(comparison_steps(&query).contains("remove any `livenessProbe`"));
     assert!(!shapes[1].kills_replay());
-    let table = WhatIfQuery::from_link(&super::link_to_table(&query.to_survival("after_"), shapes)).unwrap();
+    let table = WhatIfQuery::from_link(&super::link_to_table(
+        [&query.to_survival(""), &query.to_survival("after_")],
+        shapes,
+    ))
+    .unwrap();
     assert!(!table.shape().kills_replay());
 }
 

@@ -10,6 +10,7 @@ use ringside_engine::internal::sort;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use super::answers::Answers;
 use super::replacement::FileKind;
 use crate::cluster::reading::{ClusterReading, ReadingError, restore_indent};
 
@@ -31,7 +32,9 @@ pub(crate) struct TabFiles {
     pub(super) other_count: usize,
     /// As the reader gave it, such as `loki-6.55.0`.
     pub(crate) chart: String,
-    pub(super) is_example: bool,
+    pub(crate) is_example: bool,
+    #[serde(default)]
+    pub(crate) answers: Answers,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -159,7 +162,9 @@ impl TabFiles {
         if files.is_empty() {
             let others = names(&change["others"]);
             let unopened = names(&change["unopened"]);
-            *self = Self { other_count: others.len(), others, unopened, is_example, ..Self::default() };
+            let answers = std::mem::take(&mut self.answers);
+            *self =
+                Self { other_count: others.len(), others, unopened, is_example, answers, ..Self::default() };
         }
         let are_picked_together = origin == Origin::Named && added.len() > 1;
         let overlay_count = if lacked_base { files.len() } else { 0 };

@@ -14,7 +14,7 @@ const ONE_POD: &str = include_str!("../../../../tests/fixtures/clusters/one-pod.
 
 fn after(changes: &[Value]) -> Value {
     let edits: Vec<_> = changes.iter().map(|change| json!({ "change": change })).collect();
-    page_state::apply(&json!({ "name": "survives", "isExample": true }), &edits).unwrap()
+    page_state::apply(&json!({ "name": "survives" }), &edits).unwrap()
 }
 
 fn paste(text: &str) -> Value {
@@ -77,7 +77,7 @@ fn the_output_of_compose_replaces_the_files_that_it_merges() {
 
     let merged = COMPOSE.replace("- ./conf", "- data:/loki\n      - /srv/conf");
     let state = after(&[both, paste(&merged)]);
-    assert!(state["cluster"].as_str().unwrap().contains("volumes=on"), "{state}");
+    assert!(state["settings"].as_str().unwrap().contains("volumes=on"), "{state}");
 }
 
 #[test]

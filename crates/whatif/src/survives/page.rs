@@ -11,6 +11,7 @@ use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::document::Markdown;
 use ringside_engine::base::text::{plural_without_separators as plural, spell_number};
 use ringside_simulator::pods::ingester_cards;
+use ringside_simulator::setup::tab_cluster::ClusterSource;
 use ringside_survival::runs;
 use ringside_survival::table::ROW_COUNT;
 use serde_json::{Map, Value, json};
@@ -40,6 +41,7 @@ pub(crate) fn take_step(
     let mut set = |id: &str, content: Markup| html.insert(id.to_owned(), content.0.into());
     match rows {
         None => {
+            set("table-title", html! { "What " (name_subject(query)) " survives" });
             set("emblems", render_emblems(shape));
             for row in 0..ROW_COUNT {
                 set(&format!("event-{row}"), render_empty_row(&table, row));
@@ -82,7 +84,7 @@ fn finish(query: &WhatIfQuery, table: QueryTable) -> Result<Value, WhatifError> 
     let mut share = json!(report.to_answer().share_snippets(query));
     let link = share["link"].as_str().unwrap_or_default();
     let markdown = report.write::<Markdown>(SITE_PLACEHOLDER, None).text;
-    share["markdown"] = format!("{markdown}\n[Open this table in Ringside]({link})\n").into();
+    share["markdown"] = format!("{markdown}\n{}\n", query.link_report("table", link)).into();
     let mut table = report.table_to_json();
     table["markdown"] = report.write_table::<Markdown>(SITE_PLACEHOLDER).text.into();
     let guides = render_guides(report.table.given().shape, report.recommended_guide());
@@ -107,11 +109,20 @@ fn finish(query: &WhatIfQuery, table: QueryTable) -> Result<Value, WhatifError> 
     Ok(json!({ "html": html, "share": share, "table": table }))
 }
 
-/// Without a `tour`, the button keeps its place until the table is done. `public/survives.js` says whose cluster it is.
+fn name_subject(query: &WhatIfQuery) -> &'static str {
+    match query.source {
+        _ if !query.trial.is_empty() => "this trial",
+        ClusterSource::Files => "your cluster",
+        ClusterSource::Sample | ClusterSource::Example => "this example",
+        ClusterSource::Link | ClusterSource::Form | ClusterSource::Simulate => "this cluster",
+    }
+}
+
+/// Without a `tour`, the button keeps its place until the table is done.
 fn render_tour(table: &QueryTable, tour: Option<&Tour>) -> Markup {
     html! {
         @if let Some(tour) = tour {
-            a class="button primary plays" href=(tour.address_in_path()) { span { "Tour " span id="toured" { "this example" } } }
+            a class="button primary plays" href=(tour.address_in_path()) { span { "Tour " (name_subject(&table.query)) } }
             p { "See these answers in " (spell_number(tour.steps.len())) " steps, or play one row of the table." }
         } @else if !table.is_broken() && !table.is_complete() {
             button type="button" class="primary plays" disabled { "Preparing the tour…" }

@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use ringside_browser::handover::CarriedCluster;
-use ringside_cluster::shape::presets::DESCRIBED_NAME;
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::Scenario;
 use ringside_simulator::actions::script;
@@ -128,11 +127,12 @@ impl SettingsPanelContext {
             let spec = simulator.current().spec();
             let previous = spec.base();
             let scenario = draft.scenario_for_restart(&previous, just_after(simulator.now()))?;
-            let edited = spec.with_base(scenario);
-            simulator.restart_with_spec(edited.clone())?;
-            if edited.options != spec.options {
-                let described = if spec.name == DESCRIBED_NAME { CarriedCluster::load() } else { None };
-                CarriedCluster::store_run(&edited, described.map(|carried| carried.facts));
+            let mut edited = spec.with_base(scenario);
+            let carried =
+                (edited.options != spec.options).then(|| CarriedCluster::follow_edit(&spec, &mut edited));
+            simulator.restart_with_spec(edited)?;
+            if let Some(mut carried) = carried {
+                carried.store();
             }
             Ok(())
         })

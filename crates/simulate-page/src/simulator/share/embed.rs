@@ -12,7 +12,7 @@ use crate::simulator::playback::commands::safe_file_name;
 
 #[component]
 pub(super) fn EmbedTab(permalink: RunLink) -> impl IntoView {
-    let cluster = CarriedCluster::load().map(|carried| String::from(carried.facts)).unwrap_or_default();
+    let cluster = CarriedCluster::load().map(|carried| String::from(carried.0.facts())).unwrap_or_default();
     let shown = RunLink { selected: None, fingerprint: None, ..permalink.clone() };
     let editor = shown.to_query_string().ok().map(|state| {
         format!(

@@ -14,7 +14,6 @@ pub(super) use panel::SharePanel;
 use ringside_browser::browser;
 use ringside_browser::handover::{CarriedCluster, take_pending_scenario};
 use ringside_change::release::to_run;
-use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::presets::DESCRIBED_NAME;
 use ringside_components::page::{PageContext, drag_has_files, listen_on_window};
 use ringside_engine::base::query;
@@ -112,15 +111,8 @@ fn open_first_run(session: SimulatorSession, restore: RestoreContext, uses_stora
     });
     session.error_message.set(link_error);
     let carried = uses_storage.then(CarriedCluster::take_new).flatten();
-    let carried = carried.as_ref().map(ClusterShape::settle).filter(|shape| shape.is_valid());
-    let open_carried = |shape| {
-        let mut spec = to_run(shape);
-        // It may be one of the examples.
-        spec.title = "The cluster from What if".into();
-        spec.steps.push(an_hour_of_lines());
-        session.open_and_play(spec)
-    };
-    if !opened_stored && carried.is_some_and(open_carried) {
+    let carried = carried.filter(|carried| carried.shape().is_valid());
+    if !opened_stored && carried.clone().is_some_and(|carried| open_carried(session, carried)) {
         return restore.status.set(Some(RestoreStatus::CarriedOver));
     }
     if !opened_stored && let Some(scenario) = default_run() {
@@ -130,6 +122,15 @@ fn open_first_run(session: SimulatorSession, restore: RestoreContext, uses_stora
     if carried.is_some() {
         session.side_tab.set(Some(SideTab::Cluster));
     }
+}
+
+/// Runs a cluster of What if, which the tab's other pages then also show. Returns whether that worked.
+pub(super) fn open_carried(session: SimulatorSession, mut carried: CarriedCluster) -> bool {
+    let mut spec = to_run(carried.shape());
+    spec.title = carried.title();
+    spec.steps.push(an_hour_of_lines());
+    carried.store();
+    session.open_and_play(spec)
 }
 
 /// Opens the menu of clusters if the URL has `panel=cluster`.
@@ -312,6 +313,26 @@ pub(super) fn MismatchWarning() -> impl IntoView {
     let restore = expect_context::<RestoreContext>();
     let session = expect_context::<SimulatorSession>();
     let is_mismatch = move || matches!(restore.status.get(), Some(RestoreStatus::Checked(_)));
+    // Unlike the other notes, this one can't be dismissed, and comes back after a reload.
+    let trial = Memo::new(move |_| {
+        session.edit_count.track();
+        let title = session.with(|state| state.simulator.current().spec().title.clone())?;
+        CarriedCluster::load()
+            .filter(|carried| !carried.0.list_changes().is_empty() && carried.title() == title)
+    });
+    let render_trial = move |mut carried: CarriedCluster| {
+        let title = carried.title();
+        carried.0.undo();
+        let undo = move |_| {
+            open_carried(session, carried.clone());
+        };
+        view! {
+            <div class="lab-arrival" role="status" data-testid="trial">
+                <p>{title}"."</p>
+                <button type="button" class="quiet" on:click=undo>"Undo the trial"</button>
+            </div>
+        }
+    };
     let text = move || match restore.status.get()? {
         RestoreStatus::Seeking { .. } | RestoreStatus::Checked(FingerprintCheck::Same(_)) => None,
         RestoreStatus::CarriedOver => {
@@ -327,6 +348,7 @@ pub(super) fn MismatchWarning() -> impl IntoView {
         )),
     };
     view! {
+        {move || trial.get().map(render_trial)}
         {move || text().map(|text| view! {
             <div class="lab-arrival" role="status" data-testid="arrival">
                 <p class:bad=is_mismatch>{text}</p>

@@ -11,8 +11,10 @@ use ringside_engine::internal::RunSpec;
 use ringside_engine::sim::{Scenario, Target};
 use ringside_simulator::setup::examples::{EXAMPLES, Example};
 use ringside_simulator::setup::own_cluster::an_hour_of_lines;
+use ringside_simulator::setup::tab_cluster::ClusterSource;
 
 use crate::simulator::session::SimulatorSession;
+use crate::simulator::share::open_carried;
 
 const EDITOR: &str = "whatif/survives.html";
 
@@ -62,17 +64,40 @@ fn summarize(shape: ClusterShape) -> String {
     format!("{mode} · {size} · {storage}")
 }
 
+/// What the tab shows, and then the reader's own cluster if that is another.
+fn list_carried() -> Vec<CarriedCluster> {
+    let Some(shown) = CarriedCluster::load() else { return Vec::new() };
+    let mut own = shown.clone();
+    own.0.return_to_own();
+
+    let mut clusters = vec![shown, own];
+    clusters.dedup();
+    clusters.retain(|carried| {
+        let is_example = carried.0.source() == ClusterSource::Example && carried.0.list_changes().is_empty();
+        !carried.0.is_empty() && !is_example && carried.shape().is_valid()
+    });
+    clusters
+}
+
 #[component]
 pub(super) fn ClusterMenu() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let running = session.edit_memo(|state| Some(state.simulator.current().spec()));
-    let render_cluster = move |name: &'static str, title: &'static str, shape: ClusterShape| {
+    // Without `carried`, it is an example.
+    let render_cluster = move |title: String, shape: ClusterShape, carried: Option<CarriedCluster>| {
+        let name = if carried.is_some() { DESCRIBED_NAME } else { EXAMPLE_NAME };
+        let [label, run_title] = [title.clone(), title.clone()];
         let open = move |_| {
-            let mut spec = to_run(shape);
-            spec.name = name.into();
-            spec.title = title.into();
-            spec.steps.push(an_hour_of_lines());
-            if session.open_and_play(spec) {
+            let is_open = if let Some(carried) = &carried {
+                open_carried(session, carried.clone())
+            } else {
+                let mut spec = to_run(shape);
+                spec.name = name.into();
+                spec.title.clone_from(&run_title);
+                spec.steps.push(an_hour_of_lines());
+                session.open_and_play(spec)
+            };
+            if is_open {
                 session.side_tab.set(None);
             }
         };
@@ -83,7 +108,7 @@ pub(super) fn ClusterMenu() -> impl IntoView {
         view! {
             <button type="button" class="quiet" aria-current=move || is_current().to_string() on:click=open>
                 <span aria-hidden="true" inner_html=dots></span>
-                <strong>{title}</strong>
+                <strong>{label}</strong>
                 <small>{summarize(shape)}</small>
             </button>
         }
@@ -92,13 +117,11 @@ pub(super) fn ClusterMenu() -> impl IntoView {
         let facts = ClusterFacts::try_from(example.settings.to_owned()).ok()?;
         Some((example.title, ClusterShape::settle(&facts)))
     });
-    let own = CarriedCluster::load()
-        .map(|carried| ClusterShape::settle(&carried.facts))
-        .filter(|shape| shape.is_valid() && examples.clone().all(|(_, example)| example != *shape));
-    let examples = examples.map(|(title, shape)| render_cluster(EXAMPLE_NAME, title, shape));
+    let carried = list_carried().into_iter().map(|it| render_cluster(it.title(), it.shape(), Some(it)));
+    let examples = examples.map(|(title, shape)| render_cluster(title.to_owned(), shape, None));
     view! {
         <div class="lab-clusters lab-choices">
-            {own.map(|shape| render_cluster(DESCRIBED_NAME, "Your cluster", shape))}
+            {carried.collect_view()}
             <h3>"What if’s examples"</h3>
             {examples.collect_view()}
             <p>

@@ -37,7 +37,7 @@ impl SimulatorSession {
 
 /// The cluster of What if, if this run was made from it.
 fn find_description(simulation: &Simulation) -> Option<ClusterShape> {
-    let shape = ClusterShape::settle(&CarriedCluster::load()?.facts);
+    let shape = CarriedCluster::load()?.shape();
     (shape.is_valid() && to_run(shape).options.groups == simulation.world.options.groups).then_some(shape)
 }
 

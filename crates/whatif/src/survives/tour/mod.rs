@@ -19,11 +19,11 @@ use ringside_figure::block::described::{write_lines, write_reset};
 use ringside_figure::block::rows::{Row, RowScript, Subject, find_worst_row, write_wait};
 use ringside_survival::remedy::list_completions;
 
+use crate::cluster::carry::encode;
 use crate::survives::remedy::Recommendation;
 use crate::survives::table::QueryTable;
 
 const PLAYER: &str = "../present/index.html";
-const TITLE: &str = "A tour of your cluster";
 /// The rows that a tour shows before the worst one: the upgrade, a crash, and the loss of more than one pod.
 const EVERYDAY_ROWS: [usize; 3] = [0, 1, 3];
 /// With MinIO, a lost node comes second. No run shows that MinIO is lost, so only that step's caption can warn of it.
@@ -34,6 +34,8 @@ const EVERYDAY_STEP_COUNT: usize = 2;
 pub(crate) struct Tour {
     pub(crate) block: String,
     pub(crate) steps: Vec<StepTopic>,
+    /// The parameters that mark trial changes. A block can't hold them, so the player passes them on from its address.
+    trial: String,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -95,7 +97,7 @@ impl Tour {
         let events = Event::of_table(table.given().shape);
         let worst = find_worst_row(table.given().shape, &outcomes)?;
 
-        let mut tour = Self::begin(TITLE, &stage, &table.write_opening(variant), "");
+        let mut tour = Self::begin(table, variant, &table.write_title(), &stage, "");
         let rows =
             if stage.subject.shape.minio == Minio::Off { EVERYDAY_ROWS } else { EVERYDAY_ROWS_WITH_MINIO };
         let everyday = rows.into_iter().filter_map(|row| Some((events[row], outcomes[row]?)));
@@ -119,7 +121,7 @@ impl Tour {
         let words = stage.words(row);
 
         // Only a story with a reset starts as the table's runs do.
-        let mut story = Self::begin(&words.title(), &stage, &table.write_opening(variant), "reset: yes\n");
+        let mut story = Self::begin(table, variant, &words.title(), &stage, "reset: yes\n");
         story.add_onset(&stage, row, &words.explain(), &words.button());
         story.add_end(&stage, row);
         Some(story)
@@ -133,21 +135,27 @@ impl Tour {
 
     /// The address of the player, from a page of What if.
     pub(crate) fn address(&self) -> String {
-        format!("{PLAYER}#{}", self.to_fragment())
+        let separator = if self.trial.is_empty() { "" } else { "?" };
+        format!("{PLAYER}{separator}{}#{}", self.trial, self.to_fragment())
     }
 
     /// The same, for the last part of Learn's path. The player ticks that part when the tour ends.
     pub(crate) fn address_in_path(&self) -> String {
-        format!("{PLAYER}?tour=your-cluster#{}", self.to_fragment())
+        let separator = if self.trial.is_empty() { "" } else { "&" };
+        format!("{PLAYER}?tour=your-cluster{separator}{}#{}", self.trial, self.to_fragment())
     }
 
     fn to_fragment(&self) -> String {
         query::encode([("block", &*self.block)])
     }
 
-    fn begin(title: &str, stage: &Stage, caption: &str, lines: &str) -> Self {
-        let mut tour = Self { block: format!("caption: {title}\n{}", stage.lines), steps: Vec::new() };
-        tour.add_step(StepTopic::Healthy, caption, lines);
+    fn begin(table: &QueryTable, variant: usize, title: &str, stage: &Stage, lines: &str) -> Self {
+        let trial = encode(&table.query.trial);
+        // The title stays in view after the first step, which names the changes.
+        let mark = if trial.is_empty() { "" } else { " (trial)" };
+        let mut tour =
+            Self { block: format!("caption: {title}{mark}\n{}", stage.lines), steps: Vec::new(), trial };
+        tour.add_step(StepTopic::Healthy, &table.write_opening(variant), lines);
         tour
     }
 

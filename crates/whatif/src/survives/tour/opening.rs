@@ -4,6 +4,7 @@ use ringside_change::words::pod_noun;
 use ringside_cluster::facts::{LeftoverKind, Machines, Minio, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::{format_list, join_sentences, spell_number};
+use ringside_simulator::setup::tab_cluster::ClusterSource;
 
 use super::event_captions::plural_noun;
 use crate::cluster::open::{describe_choice, name_setting};
@@ -11,9 +12,31 @@ use crate::cluster::ring_state::NOT_ACTIVE;
 use crate::survives::table::QueryTable;
 
 impl QueryTable {
+    pub(super) fn write_title(&self) -> String {
+        let changed = if self.query.trial.is_empty() { "" } else { "changes to " };
+        format!("A tour of {changed}{}", self.name_cluster())
+    }
+
+    /// A tour is made to be shared, so it doesn't say how another cluster came into this tab.
+    const fn name_cluster(&self) -> &'static str {
+        match self.query.source {
+            ClusterSource::Files => "your cluster",
+            ClusterSource::Sample | ClusterSource::Example => "an example cluster",
+            ClusterSource::Link | ClusterSource::Form | ClusterSource::Simulate => "a Loki cluster",
+        }
+    }
+
+    fn introduce(&self) -> String {
+        let cluster = match &self.query.list_changes()[..] {
+            [] => self.name_cluster().to_owned(),
+            changes => format!("a trial: {} with {}", self.name_cluster(), format_list(changes)),
+        };
+        let is_degraded = self.query.number_value(NOT_ACTIVE.name) > 0;
+        format!("This is {cluster}{}.", if is_degraded { ", once its ring is repaired" } else { "" })
+    }
+
     pub(super) fn write_opening(&self, variant: usize) -> String {
         let shape = self.variants[variant].shape;
-        let is_degraded = self.query.number_value(NOT_ACTIVE.name) > 0;
         let leftover = match self.query.cluster.main_leftover() {
             Some(LeftoverKind::Ring) => "Its pods may not form one ring, but this tour assumes that they do.",
             Some(LeftoverKind::Base) => {
@@ -26,11 +49,7 @@ impl QueryTable {
         };
 
         join_sentences([
-            if is_degraded {
-                "This is your cluster, once its ring is repaired."
-            } else {
-                "This is your cluster."
-            },
+            &*self.introduce(),
             &format!(
                 "Each new log line goes to {}, and later to {}.",
                 name_ingesters(shape),

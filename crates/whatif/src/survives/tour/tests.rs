@@ -7,6 +7,7 @@ use ringside_engine::base::query;
 use ringside_figure::block::{Draft, FigureBlock};
 use ringside_figure::player::ways_on::{COMPARABLE_SETTINGS, WaysOn};
 use ringside_figure::storyboard::{Panel, Storyboard};
+use ringside_simulator::setup::tab_cluster::ClusterSource;
 use ringside_survival::table::ROW_COUNT;
 use ringside_testing::snapshots::assert_snapshot;
 use ringside_testing::sweep;
@@ -23,7 +24,12 @@ use crate::survives::report::SurvivalReport;
 const SIMPLE_SCALABLE: &str = include_str!("../../../../../examples/simple-scalable/values.yaml");
 
 fn report_of(settings: &str) -> SurvivalReport {
-    SurvivalReport::of(&WhatIfQuery::from_link(&format!("survives.html?{settings}")).unwrap()).unwrap()
+    report_from(ClusterSource::Link, settings)
+}
+
+fn report_from(source: ClusterSource, settings: &str) -> SurvivalReport {
+    let query = WhatIfQuery::from_link(&format!("survives.html?{settings}")).unwrap();
+    SurvivalReport::of(&WhatIfQuery { source, ..query }).unwrap()
 }
 
 pub(crate) fn report_of_values(values: &str) -> SurvivalReport {
@@ -110,11 +116,13 @@ pub(crate) fn list_disagreements(tour: &Tour, report: &SurvivalReport) -> Vec<St
 
 #[test]
 fn the_tour_of_each_example_agrees_with_its_table() {
-    let examples = EXAMPLES.iter().map(|example| (example.page, report_of(example.settings)));
+    let examples =
+        EXAMPLES.iter().map(|example| (example.page, report_from(ClusterSource::Example, example.settings)));
     for (name, report) in examples.chain([("simple-scalable", report_of_values(SIMPLE_SCALABLE))]) {
         let tour = report.tour().unwrap();
 
         assert_eq!(list_disagreements(&tour, &report), [""; 0], "{name}");
+        assert_eq!(tour.block.contains("your cluster"), name == "simple-scalable", "{}", tour.block);
         assert_snapshot("whatif/tours", name, &tour.block);
     }
 }
@@ -139,6 +147,25 @@ fn the_tour_of_the_default_cluster_ends_with_a_second_gateway_and_leads_to_its_s
     let steps = comparison_document(&query).unwrap().to_markdown();
     assert!(steps.contains("gateway:\n") && steps.contains("replicas: 2"), "{steps}");
     assert!(steps.contains("Afterwards, you can lose a gateway pod."), "{steps}");
+}
+
+#[test]
+fn a_trial_is_named_in_its_tour_its_rows_and_its_report() {
+    let report =
+        report_from(ClusterSource::Files, &format!("{}&volumes=off&was_volumes=on", EXAMPLES[2].settings));
+
+    for story in [report.tour().unwrap(), Tour::of_row(&report.table, 0).unwrap()] {
+        assert!(
+            story.block.contains("step: This is a trial: your cluster with no volumes."),
+            "{}",
+            story.block
+        );
+        assert!(
+            story.address().contains("?was_volumes=on#")
+                && story.address_in_path().contains("&was_volumes=on#")
+        );
+    }
+    assert!(report.to_markdown().contains("Trial with no volumes: "), "{}", report.to_markdown());
 }
 
 #[test]

@@ -1,0 +1,80 @@
+//! How a link says that its cluster is a trial: `gateway=2&was_gateway=1`. Any tab can then name the changes and undo them.
+
+use std::collections::BTreeMap;
+
+use ringside_change::words::describe_setting;
+use ringside_cluster::facts::{ClusterFacts, SOURCES};
+use ringside_engine::base::query;
+use ringside_engine::base::text::format_list;
+use ringside_engine::internal::CollectTree;
+
+/// Values by the names of their parameters. Unlike a query, it can hold what a question refuses.
+pub type Settings = BTreeMap<String, String>;
+
+/// It comes before the name of a changed setting. The value is empty if the cluster didn't have that setting.
+pub const WAS: &str = "was_";
+
+pub fn decode(text: &str) -> Settings {
+    // A value that can't be decoded becomes U+FFFD, which no parameter takes.
+    query::decode(text)
+        .map(|(name, value)| (name.to_owned(), value.unwrap_or("\u{fffd}".into())))
+        .collect_tree()
+}
+
+pub fn encode(settings: &Settings) -> String {
+    query::encode(settings.iter().map(|(name, value)| (&**name, &**value)))
+}
+
+pub fn value<'a>(settings: &'a Settings, name: &str) -> &'a str {
+    settings.get(name).map_or("", String::as_str)
+}
+
+/// `None` if a value is invalid. Other parameters than a cluster's are ignored.
+pub fn read_facts(settings: &Settings) -> Option<ClusterFacts> {
+    ClusterFacts::read(&|name| value(settings, name)).ok()
+}
+
+pub fn write_facts(facts: &ClusterFacts) -> Settings {
+    facts.write().into_iter().map(|(name, value)| (name.to_owned(), value)).collect_tree()
+}
+
+/// A link's settings without its trial changes.
+pub fn undo(link: &Settings) -> Settings {
+    let mut settings = link.clone();
+    for (name, earlier) in link {
+        let Some(name) = name.strip_prefix(WAS) else { continue };
+        // Only the sources of the changed settings are missing from the link.
+        let kept = if name == SOURCES { format!(",{}", value(link, SOURCES)) } else { String::new() };
+        settings.insert(name.to_owned(), format!("{earlier}{kept}"));
+    }
+    settings
+}
+
+/// Each change of a link, in words that follow "with". `cluster` is the one with the changes.
+pub fn list_changes(link: &Settings, cluster: &ClusterFacts) -> Vec<String> {
+    let written = write_facts(cluster);
+    let mut changes = Vec::new();
+    let mut removed = Vec::new();
+    for name in ClusterFacts::written_names() {
+        let Some(earlier) = link.get(&format!("{WAS}{name}")) else { continue };
+        let now = cluster.get(name).assumed().or_else(|| written.get(name).cloned());
+        match (name, now.as_deref()) {
+            (SOURCES, _) => {}
+            (_, None) => removed.push(format!("unknown {}", name.replace('_', " "))),
+            ("disruption_budget", Some("one")) => changes.push("a disruption budget".to_owned()),
+            ("ingesters" | "replication_factor" | "gateway", Some(now))
+                if !earlier.is_empty() && earlier != now =>
+            {
+                changes.push(format!("{} instead of {earlier}", describe_setting(name, now)));
+            }
+            (_, Some(now)) => changes.push(describe_setting(name, now)),
+        }
+    }
+    // A setting only disappears as the side effect of another change.
+    if changes.is_empty() { removed } else { changes }
+}
+
+/// `None` without changes.
+pub fn name_trial(changes: &[String]) -> Option<String> {
+    (!changes.is_empty()).then(|| format!("Trial with {}", format_list(changes)))
+}
