@@ -56,6 +56,10 @@ impl WhatIfQuery {
             };
             if self.set(name, &count.to_string()).is_err() {
                 refused.push(self.describe_refusal(name, &words));
+                // The substitute isn't the default of the reader's chart.
+                if self.is_default(name) {
+                    self.settle(name);
+                }
             }
         }
         if has_switch {

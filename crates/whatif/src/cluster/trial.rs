@@ -1,5 +1,7 @@
 //! A query whose cluster is a trial, and how a page tells whether a link is about the tab's cluster.
 
+use std::cell::LazyCell;
+
 use maud::{Markup, html};
 use ringside_cluster::facts::{ClusterFacts, Fact};
 use ringside_cluster::shape::ClusterShape;
@@ -45,10 +47,12 @@ impl WhatIfQuery {
 
     /// Whether `linked` is what this blank question makes of `cluster`. Links lose some sources, and gain what a page assumes.
     pub(crate) fn shows_as(&self, cluster: &ClusterFacts, linked: &ClusterFacts) -> bool {
-        let settings = write_facts(cluster);
-        let pages = [self.clone(), Self::blank_survival(), Self::blank_comparison()].map(|mut page| {
-            page.take_cluster(&settings);
-            page.cluster
+        let pages = LazyCell::new(|| {
+            let settings = write_facts(cluster);
+            [self.clone(), Self::blank_survival(), Self::blank_comparison()].map(|mut page| {
+                page.take_cluster(&settings);
+                page.cluster
+            })
         });
         let count_zones = |facts| ClusterShape::settle(facts).aware_zones();
 

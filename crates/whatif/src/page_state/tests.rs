@@ -1,4 +1,8 @@
+use std::collections::BTreeSet;
+
 use ringside_engine::base::prng::Prng;
+use ringside_figure::block::FigureBlock;
+use ringside_figure::block::described::{to_query_string, write_lines};
 use ringside_simulator::setup::tab_cluster::TabCluster;
 use ringside_testing::sweep;
 use serde_json::{Value, json};
@@ -6,6 +10,8 @@ use serde_json::{Value, json};
 use super::{apply, text};
 use crate::cluster::carry::{decode, encode};
 use crate::cluster::examples::EXAMPLES;
+use crate::compare::comparison_query;
+use crate::survives::table::QueryTable;
 use crate::{WhatIfQuery, all_questions, respond};
 
 const VALUES: &str = include_str!("../../../../examples/simple-scalable/values.yaml");
@@ -170,6 +176,15 @@ fn the_zone_page_gives_a_cluster_without_zones_no_zone_awareness_and_no_zones() 
 }
 
 #[test]
+fn three_pods_only_survive_a_zone_if_they_happen_to_be_spread() {
+    let mut tab = Tab::with_files(VALUES);
+    tab.open("lose-a-zone", "");
+
+    assert_has(text(&tab.ask(json!({}))["headline"]), "Only if the ingesters run in 3 different zones: ");
+    assert!(!tab.get("carried").contains("By default: 3 zones"), "{}", tab.get("carried"));
+}
+
+#[test]
 fn what_a_question_assumes_in_place_of_the_files_stays_on_its_page() {
     let large = VALUES.replace("replicas: 3", "replicas: 40");
     for values in [&*large, &without_version(), ZONES, ONE_POD, ONE_CONTAINER] {
@@ -180,6 +195,42 @@ fn what_a_question_assumes_in_place_of_the_files_stays_on_its_page() {
             assert_shows_files(tab.open("compare", &link));
         }
     }
+}
+
+#[test]
+fn the_links_of_a_tour_and_of_a_recommendation_lead_back_to_the_readers_cluster() {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/fixtures/clusters");
+    let mut strangers = Vec::new();
+    let paths = BTreeSet::from_iter(std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()));
+    for path in sweep::one_in(8, paths) {
+        let tab = Tab::with_files(&std::fs::read_to_string(&path).unwrap());
+        let query = WhatIfQuery::from_link(&format!("survives.html?{}", tab.get("settings")));
+        let Some(query) =
+            query.ok().filter(|it| tab.get("whose") == "files" && it.cluster.stopped_by.is_none())
+        else {
+            continue;
+        };
+
+        let table = QueryTable::new(&query);
+        for variant in &table.variants {
+            let lines = write_lines(&String::from(variant.cluster.clone()), None).unwrap();
+            let assumed = variant.setting.map(|name| table.query.with(&[(name, &variant.value(name))]));
+            let links = [
+                ("survives", to_query_string(&FigureBlock::parse(&lines).unwrap()).unwrap()),
+                ("compare", comparison_query(assumed.as_ref().unwrap_or(&table.query))),
+            ];
+            for (name, link) in links {
+                if !tab.clone().open(name, &link).part("trial").is_empty() {
+                    strangers.push(format!(
+                        "{}: {name}.html?{link} isn’t {}",
+                        path.display(),
+                        tab.get("settings")
+                    ));
+                }
+            }
+        }
+    }
+    assert!(strangers.is_empty(), "{strangers:#?}");
 }
 
 #[test]
@@ -252,7 +303,7 @@ fn after_any_walk_through_the_pages_the_trial_is_named_and_undo_leads_to_the_fil
     ];
     let questions: Vec<_> = all_questions().collect();
 
-    for seed in sweep::seeds(10, 200) {
+    for seed in sweep::seeds(5, 200) {
         let mut prng = Prng::stream(1, "trials", seed);
         let values =
             [VALUES, &without_version(), ZONES, ONE_POD, ONE_CONTAINER][seed as usize % 5].to_owned();

@@ -74,6 +74,10 @@ fn build_answer(query: &WhatIfQuery) -> WhatIfAnswer {
     {
         headline += " Lose one more pod, and every query for recent logs fails.";
     }
+    // Without zone awareness, nothing in Loki or the chart keeps the ingesters in different zones.
+    if !is_zone_aware && !breaks_queries(selected_cases) {
+        headline.insert_str(0, &format!("Only if the ingesters run in {} different zones: ", sizes.len()));
+    }
     let rule = match replica_map.replicas_per_stream() {
         1 => "A stream has only 1 copy.".to_owned(),
         _ if !is_zone_aware => {
