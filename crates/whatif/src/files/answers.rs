@@ -3,25 +3,14 @@
 use ringside_cluster::facts::{ClusterFacts, Outline};
 use ringside_engine::base::text::{format_list, join_sentences};
 use ringside_simulator::setup::tab_cluster::TabCluster;
-use serde::{Deserialize, Serialize};
 
-use super::tab::TabFiles;
+use super::tab::{Answers, TabFiles};
 use crate::cluster::carry::{decode, encode};
 use crate::cluster::open::{CHART_VERSION, describe_setting};
 use crate::cluster::reading::ClusterReading;
 
 /// This many lines are enough to recognise files.
 const MAX_LINES: usize = 200;
-
-#[derive(Debug, Default, Serialize, Deserialize)]
-pub(crate) struct Answers {
-    /// A query string, which can also have the chart's version.
-    values: String,
-    /// The other fields describe the files that the answers are about.
-    mode: Option<String>,
-    installation: String,
-    line_hashes: Vec<u32>,
-}
 
 fn hash_lines(tab: &TabFiles) -> impl Iterator<Item = u32> {
     let hash =

@@ -1,6 +1,6 @@
 //! The reader's files in a browser tab: which ones it keeps, the list and the questions about them, and their findings.
 
-pub(crate) mod answers;
+mod answers;
 mod findings;
 pub(crate) mod folder;
 mod list;

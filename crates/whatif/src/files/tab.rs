@@ -10,7 +10,6 @@ use ringside_engine::internal::sort;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::answers::Answers;
 use super::replacement::FileKind;
 use crate::cluster::reading::{ClusterReading, ReadingError, restore_indent};
 
@@ -35,6 +34,17 @@ pub(crate) struct TabFiles {
     pub(crate) is_example: bool,
     #[serde(default)]
     pub(crate) answers: Answers,
+}
+
+/// What the reader has said about settings that the files leave open.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Answers {
+    /// A query string, which can also have the chart's version.
+    pub(super) values: String,
+    /// The other fields describe the files that the answers are about.
+    pub(super) mode: Option<String>,
+    pub(super) installation: String,
+    pub(super) line_hashes: Vec<u32>,
 }
 
 #[derive(Debug, Serialize, Deserialize)]

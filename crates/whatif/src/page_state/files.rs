@@ -9,8 +9,7 @@ use super::PageState;
 use crate::cluster::open::CHART_VERSION;
 use crate::cluster::reading::{ClusterReading, ReadingError};
 use crate::cluster::ring_state::NOT_ACTIVE;
-use crate::files::answers::Answers;
-use crate::files::tab::TabFiles;
+use crate::files::tab::{Answers, TabFiles};
 use crate::files::view::{has_findings, to_stored};
 
 impl PageState {
