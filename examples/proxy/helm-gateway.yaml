@@ -1,8 +1,9 @@
-# Adds headers to what the gateway already serves; it does not expose any new path. If your values
-# or your chart version already have an httpSnippet or serverSnippet, keep those lines and add
-# these. The gateway still answers for any host name, so put an Ingress with a fixed host in front
-# or set a password. It sends /ring to one pod; to compare pods, read them one by one. Tested with
-# nginx 1.22, in a configuration that follows the chart's template.
+# Adds headers to what the gateway already serves, and refuses POST to the ring pages. It does not
+# expose any new path. If your values or your chart version already have an httpSnippet or
+# serverSnippet, keep those lines and add these. The gateway still answers for any host name, so put
+# an Ingress with a fixed host in front or set a password. It sends /ring to one pod; to compare
+# pods, read them one by one. Tested with nginx 1.22, in a configuration that follows the chart's
+# template.
 gateway:
   nginxConfig:
     httpSnippet: |
@@ -12,3 +13,10 @@ gateway:
       }
     serverSnippet: |
       add_header Access-Control-Allow-Origin $ringside_origin always;
+      set $ringside_method GET;
+      if ($uri ~ "^(?!/loki/api/v1/|/api/prom/).*/(ring|partition-ring|memberlist)/*$") {
+          set $ringside_method $request_method;
+      }
+      if ($ringside_method !~ "^(GET|HEAD|OPTIONS)$") {
+          return 403 "The ring is read-only here. Send this request to a Loki process itself.\n";
+      }

@@ -8,13 +8,21 @@ use ringside::cluster::access::origin::Origin;
 use ringside::cluster::endpoints::paths::rings_and_memberlist;
 
 use super::proxy::Proxy;
+use super::read_only::assert_ring_is_read_only;
 use super::upstream::{FakeLoki, RING_PAGE, RawResponse, send_request};
 use super::{FOREIGN_HOSTS, HOSTILE_TARGETS, WEB_UI_ORIGIN};
 
 /// Starts Caddy with the snippet for this upstream; only the port differs from what users paste.
 fn start_caddy(test_name: &str, upstream: &str, with_auth: bool) -> Proxy {
+    start_with(test_name, &snippet(upstream, with_auth))
+}
+
+fn snippet(upstream: &str, with_auth: bool) -> String {
     let page_origin = Origin::parse(WEB_UI_ORIGIN).unwrap();
-    let text = cors::caddy_snippet(&page_origin, &Origin::parse(upstream).unwrap(), with_auth).text;
+    cors::caddy_snippet(&page_origin, &Origin::parse(upstream).unwrap(), with_auth).text
+}
+
+fn start_with(test_name: &str, text: &str) -> Proxy {
     let site = format!("http://:{} {{", LISTEN_ADDRESS.split_once(':').unwrap().1);
     assert_eq!(text.matches(&site).count(), 1);
     Proxy::start("caddy", test_name, |command, folder, port| {
@@ -70,7 +78,7 @@ fn caddy_proxies_ring_endpoints_and_nothing_else() {
         let response = send_request(&proxy.address, "GET /ring", &[("Host", host)]);
         assert_eq!((response.status, response.allowed_origin()), (404, None), "{host}");
     }
-    assert_eq!(send(&proxy, "POST /ring", &[("Content-Length", "0")]).status, 404);
+    assert_eq!(send(&proxy, "POST /ring", &[("Content-Length", "0")]).status, 403);
     assert_eq!(upstream.requests().len(), request_count, "Loki has seen nothing of that");
     let target = "GET /memberlist?viewKey=collectors%2Fring&format=json";
     assert_eq!(send_request(&proxy.address, target, &[("Host", "localhost")]).status, 200);
@@ -92,4 +100,27 @@ fn caddy_answers_preflights_and_returns_502_when_loki_is_down() {
     assert_eq!(send(&proxy, "OPTIONS /loki/api/v1/push", &preflight_headers).status, 404);
     let response = send(&proxy, "GET /ring", &[]);
     assert_eq!((response.status, response.allowed_origin()), (502, Some(WEB_UI_ORIGIN)));
+}
+
+#[test]
+#[ignore = "skipped: it needs Caddy, which `make test-proxies` installs"]
+fn a_site_that_forwards_everything_else_refuses_to_change_a_ring() {
+    let upstream = FakeLoki::start();
+    let text = snippet(&upstream.origin, false)
+        .replace("respond 404", &format!("reverse_proxy {}", upstream.origin));
+
+    assert_ring_is_read_only(&start_with("existing", &text), &upstream, &[]);
+}
+
+#[test]
+#[ignore = "skipped: it needs Caddy, which `make test-proxies` installs"]
+fn the_gateway_of_three_containers_refuses_to_change_a_ring() {
+    let upstream = FakeLoki::start();
+    let text = include_str!("../../examples/cluster/three-containers/Caddyfile")
+        .replace("\n:3100 {", "\nhttp://:3101 {\n\tbind 127.0.0.1")
+        .replace("loki-1:3100 loki-2:3100 loki-3:3100", &upstream.origin)
+        // Its requests would mix with those of the test.
+        .replace("health_uri /ready", "");
+
+    assert_ring_is_read_only(&start_with("three-containers", &text), &upstream, &[]);
 }

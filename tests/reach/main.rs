@@ -11,6 +11,7 @@ mod gateway;
 mod kubernetes;
 mod nginx;
 mod proxy;
+mod read_only;
 mod relay;
 mod serve;
 mod server;

@@ -11,11 +11,12 @@ use ringside::cluster::endpoints::paths::rings_and_memberlist;
 use serde_json::Value;
 
 use super::proxy::Proxy;
+use super::read_only::assert_ring_is_read_only;
 use super::upstream::{FakeLoki, RING_PAGE, RawResponse, send_request};
 use super::{FOREIGN_HOSTS, HOSTILE_TARGETS, WEB_UI_ORIGIN};
 
 /// The locations that the chart's gateway proxies, according to its template; everything else is 404.
-const CHART_LOCATIONS: [&str; 8] = [
+const CHART_LOCATIONS: [&str; 12] = [
     "= /ring",
     "= /memberlist",
     "= /distributor/ring",
@@ -24,6 +25,10 @@ const CHART_LOCATIONS: [&str; 8] = [
     "= /indexgateway/ring",
     "= /ruler/ring",
     "^~ /loki/api/v1/",
+    "= /otlp/v1/logs",
+    "= /flush",
+    "^~ /ingester/",
+    "^~ /ui",
 ];
 
 const AUTH_HEADER: (&str, &str) = ("Authorization", "Basic bG9raTpzZWNyZXQ=");
@@ -246,4 +251,50 @@ fn the_site_is_served_beside_the_rings_with_correct_mime_types() {
     assert_eq!(get(&proxy, "/ringside/", &[]).body, "<!doctype html>");
     assert_eq!(get(&proxy, "/ringside/../ring", &[]).body, RING_PAGE);
     assert_eq!(get(&proxy, "/ringside../nginx-page/nginx.conf", &[]).status, 404);
+}
+
+#[test]
+#[ignore = "skipped: it needs nginx, which `make test-proxies` installs"]
+fn the_charts_gateway_refuses_to_change_a_ring() {
+    for with_auth in [false, true] {
+        let upstream = FakeLoki::start();
+        let proxy = start_chart_gateway(&format!("read-only-{with_auth}"), &upstream, with_auth);
+
+        assert_ring_is_read_only(&proxy, &upstream, &[AUTH_HEADER]);
+    }
+}
+
+/// Starts a server that forwards every request, with these additions to the `http` and the `server` block.
+fn start_existing_server(test_name: &str, upstream: &FakeLoki, http: &str, server: &str) -> Proxy {
+    let location = format!("location / {{ proxy_pass {}; }}", upstream.origin);
+    Proxy::start_nginx(
+        test_name,
+        &format!("{http}server {{\nlisten {LISTEN_ADDRESS};\n{location}\n{server}}}\n"),
+    )
+}
+
+#[test]
+#[ignore = "skipped: it needs nginx, which `make test-proxies` installs"]
+fn a_server_that_hosts_the_site_refuses_to_change_a_ring() {
+    let upstream = FakeLoki::start();
+    let proxy = start_existing_server("read-only-site", &upstream, "", &cors::same_origin_snippet().text);
+
+    assert_ring_is_read_only(&proxy, &upstream, &[]);
+}
+
+#[test]
+#[ignore = "skipped: it needs nginx, which `make test-proxies` installs"]
+fn the_lines_for_an_existing_server_refuse_to_change_a_ring() {
+    for with_auth in [false, true] {
+        let upstream = FakeLoki::start();
+        let text = cors::nginx_snippet(&origin(WEB_UI_ORIGIN), &origin(&upstream.origin), with_auth).text;
+        // The snippet's note names these parts.
+        let maps = &text[..text.find("server {").unwrap()];
+        let lines = &text[text.find("add_header").unwrap()..];
+        let refusal = lines.find("return 403").unwrap();
+        let lines = &lines[..=refusal + lines[refusal..].find('}').unwrap()];
+        let proxy = start_existing_server(&format!("read-only-existing-{with_auth}"), &upstream, maps, lines);
+
+        assert_ring_is_read_only(&proxy, &upstream, &[]);
+    }
 }

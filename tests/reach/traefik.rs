@@ -11,14 +11,16 @@ use super::proxy::Proxy;
 use super::upstream::{FakeLoki, RING_PAGE, RawResponse, send_request};
 use super::{FOREIGN_HOSTS, HOSTILE_TARGETS, WEB_UI_ORIGIN};
 
-fn start_traefik(upstream: &str) -> Proxy {
+/// `routers` are those that the user had before.
+fn start_traefik(test_name: &str, upstream: &str, routers: &str) -> Proxy {
     let snippet = cors::traefik_snippet(
         &Origin::parse(WEB_UI_ORIGIN).unwrap(),
         &Origin::parse(upstream).unwrap(),
         true,
     );
-    let proxy = Proxy::start("traefik", "ring", |command, folder, port| {
-        fs::write(folder.join("routes.yaml"), &snippet.text).unwrap();
+    let proxy = Proxy::start("traefik", test_name, |command, folder, port| {
+        let text = snippet.text.replace("  routers:\n", &format!("  routers:\n{routers}"));
+        fs::write(folder.join("routes.yaml"), text).unwrap();
         command.current_dir(folder).stdout(fs::File::create(folder.join("log")).unwrap());
         command.arg(format!("--entryPoints.web.address=127.0.0.1:{port}"));
         command.args(["--providers.file.filename=routes.yaml", "--global.checkNewVersion=false"]);
@@ -41,7 +43,7 @@ fn send(proxy: &Proxy, request_line: &str, extra_headers: &[(&str, &str)]) -> Ra
 #[ignore = "skipped: it needs Traefik, which `make test-traefik` installs"]
 fn traefik_proxies_reads_of_ring_endpoints_and_nothing_else() {
     let upstream = FakeLoki::start();
-    let proxy = start_traefik(&upstream.origin);
+    let proxy = start_traefik("ring", &upstream.origin, "");
     for endpoint in rings_and_memberlist() {
         let response = send(&proxy, &format!("GET {}", endpoint.path), &[]);
         assert_eq!(
@@ -54,9 +56,10 @@ fn traefik_proxies_reads_of_ring_endpoints_and_nothing_else() {
         [("Access-Control-Request-Method", "GET"), ("Access-Control-Request-Headers", "authorization")];
     let response = send(&proxy, "OPTIONS /ring", &preflight);
     assert_eq!(response.header("access-control-allow-headers"), Some("Authorization,X-Scope-OrgID"));
-    for line in ["GET /config", "GET /loki/api/v1/query", "GET /ingester/shutdown", "POST /ring"] {
+    for line in ["GET /config", "GET /loki/api/v1/query", "GET /ingester/shutdown"] {
         assert_eq!(send(&proxy, line, &[("Content-Length", "0")]).status, 404, "{line}");
     }
+    assert_eq!(send(&proxy, "POST /ring", &[("Content-Length", "0")]).status, 418);
     for host in FOREIGN_HOSTS {
         assert_eq!(send_request(&proxy.address, "GET /ring", &[("Host", host)]).status, 404, "{host}");
     }
@@ -70,4 +73,20 @@ fn traefik_proxies_reads_of_ring_endpoints_and_nothing_else() {
         let line = request.lines().next().unwrap();
         assert!(["GET /ring", "GET /%72ing", "GET /ring?forget=ingester-0"].contains(&line), "{line}");
     }
+}
+
+#[test]
+#[ignore = "skipped: it needs Traefik, which `make test-traefik` installs"]
+fn traefik_keeps_another_router_from_changing_a_ring() {
+    let upstream = FakeLoki::start();
+    let router = "    loki:\n      rule: Host(`127.0.0.1`)\n      service: ringside\n";
+    let proxy = start_traefik("existing", &upstream.origin, router);
+    let post = |path: &str| send(&proxy, &format!("POST {path}"), &[("Content-Length", "0")]).status;
+
+    for path in
+        rings_and_memberlist().map(|endpoint| endpoint.path).chain(["//ring", "/%72ing", "/ring?forget=a"])
+    {
+        assert_eq!(post(path), 418, "{path}");
+    }
+    assert_eq!(["/loki/api/v1/push", "/loki/api/v1/query_range"].map(post), [200; 2]);
 }

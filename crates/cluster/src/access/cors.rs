@@ -10,6 +10,9 @@
 //! site could point its own name at the server (DNS rebinding), and its pages would count as same-origin.
 //! Paths are compared as the client sent them, because a proxy forwards them unchanged: a rule for the
 //! normalised path would let `/config%2f..%2fring` through.
+//!
+//! A POST to a ring endpoint can remove an ingester, so every configuration refuses it, even where it only adds to a
+//! server that proxies the endpoint already.
 
 use std::collections::BTreeSet;
 
@@ -27,6 +30,16 @@ pub const LISTEN_ADDRESS: &str = "127.0.0.1:3101";
 
 /// The host names that are accepted by configurations that open a new server.
 pub const ALLOWED_HOSTS: [&str; 2] = ["localhost", "127.0.0.1"];
+
+/// The end of the path of every ring endpoint and of `/memberlist`. The start is left open for a path prefix, and for
+/// the proxy of Loki's UI.
+const RING_PATH_END_REGEX: &str = "/(ring|partition-ring|memberlist)/*$";
+
+/// Below these paths, `ring` can be the name of a group of alerting rules.
+const API_PREFIXES: [&str; 2] = ["/loki/api/v1/", "/api/prom/"];
+
+/// The response to a POST, for those who try to forget an ingester.
+const READ_ONLY_MESSAGE: &str = "The ring is read-only here. Send this request to a Loki process itself.";
 
 /// A ready-made configuration to paste, with notes on how to use it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -96,11 +109,13 @@ pub fn helm_snippet(origin: &Origin, with_auth: bool) -> ProxySnippet {
     text.push_str(&indent(&nginx_maps(origin, with_auth), 6));
     text.push_str("    serverSnippet: |\n");
     text.push_str(&indent(&nginx_headers(with_auth), 6));
+    text.push_str(&indent(&nginx_read_only_ring(), 6));
     ProxySnippet {
         name: "Helm values for the chart's gateway",
         language: "yaml",
         text,
-        note: "Adds headers to what the gateway already serves; it does not expose any new path. If your values or \
+        note: "Adds headers to what the gateway already serves, and refuses POST to the ring pages. It does not \
+               expose any new path. If your values or \
                your chart version already have an httpSnippet or serverSnippet, keep those lines and add these. \
                The gateway still answers for any host name, so put an Ingress with a fixed host in front or set a \
                password. It sends /ring to one pod; to compare pods, read them one by one.",
@@ -116,6 +131,7 @@ pub fn nginx_snippet(origin: &Origin, upstream: &Origin, with_auth: bool) -> Pro
         ALLOWED_HOSTS.join(" ")
     ));
     text.push_str(&indent(&nginx_headers(with_auth), 4));
+    text.push_str(&indent(&nginx_read_only_ring(), 4));
     text.push_str("    if ($ringside_origin = \"\") {\n        return 404;\n    }\n");
     text.push_str("    location / {\n        limit_except GET {\n            deny all;\n        }\n");
     text.push_str(&format!("        proxy_pass {upstream};\n        proxy_pass_request_body off;\n"));
@@ -126,9 +142,8 @@ pub fn nginx_snippet(origin: &Origin, upstream: &Origin, with_auth: bool) -> Pro
         text,
         note: "A file for conf.d. It forwards only GET requests to the ring pages, and only for this machine. To \
                let others in, change listen and server_name and add a certificate. If you already run nginx in \
-               front of Loki, copy the maps, and into your server block the lines from add_header to the first \
-               closing brace (without a password only the add_header line). A location with its own add_header \
-               needs them again.",
+               front of Loki, copy the maps, and into your server block the lines from add_header to the brace \
+               after return 403. A location with its own add_header needs the add_header lines again.",
     }
 }
 
@@ -149,16 +164,20 @@ pub fn caddy_snippet(origin: &Origin, upstream: &Origin, with_auth: bool) -> Pro
     }
     text.push_str("\t\t\trespond 204\n\t\t}\n\t\thandle {\n");
     text.push_str("\t\t\trequest_body {\n\t\t\t\tmax_size 1\n\t\t\t}\n");
+    text.push_str(&format!("\t\t\treverse_proxy {upstream}\n\t\t}}\n\t}}\n"));
     text.push_str(&format!(
-        "\t\t\treverse_proxy {upstream}\n\t\t}}\n\t}}\n\thandle {{\n\t\trespond 404\n\t}}\n}}\n"
+        "\t@ring_change {{\n\t\tnot method GET HEAD OPTIONS\n\t\tnot path {}*\n\t\tpath_regexp {RING_PATH_END_REGEX}\n\t}}\n\
+         \thandle @ring_change {{\n\t\trespond \"{READ_ONLY_MESSAGE}\" 403\n\t}}\n",
+        API_PREFIXES.join("* ")
     ));
+    text.push_str("\thandle {\n\t\trespond 404\n\t}\n}\n");
     ProxySnippet {
         name: "Caddy",
         language: "caddyfile",
         text,
         note: "A site for the Caddyfile. It forwards only GET requests to the ring pages, and only for this \
-               machine. To let others in, change bind and host. In an existing site, copy @ring and its handle, \
-               and put authentication next to reverse_proxy.",
+               machine. To let others in, change bind and host. In an existing site, copy @ring and \
+               @ring_change with their handles, and put authentication next to reverse_proxy.",
     }
 }
 
@@ -177,7 +196,9 @@ pub fn traefik_snippet(origin: &Origin, upstream: &Origin, with_auth: bool) -> P
     let text = format!(
         "http:\n  routers:\n    ringside:\n      rule: >-\n        ({hosts}) &&\n        (Method(`GET`) || \
          Method(`OPTIONS`)) && !Query(`deleteMessages`, `true`) && (\n        \
-         {paths})\n      middlewares: [ringside]\n      service: ringside\n  middlewares:\n    ringside:\n      \
+         {paths})\n      middlewares: [ringside]\n      service: ringside\n    \
+         ringside-read-only:\n      rule: >-\n        ({hosts}) &&\n        !Method(`GET`) && !Method(`HEAD`) && \
+         !Method(`OPTIONS`) && (\n        {paths})\n      service: noop@internal\n  middlewares:\n    ringside:\n      \
          headers:\n        accessControlAllowOriginList: [\"{origin}\"]\n        accessControlAllowMethods: [GET]\n\
          {headers}        addVaryHeader: true\n  services:\n    ringside:\n      loadBalancer:\n        servers:\n          \
          - url: \"{upstream}\"\n"
@@ -186,8 +207,9 @@ pub fn traefik_snippet(origin: &Origin, upstream: &Origin, with_auth: bool) -> P
         name: "Traefik",
         language: "yaml",
         text,
-        note: "For the file provider. Set your host in the rule, and your entry point and TLS in the router. List \
-               any authentication middleware after ringside, which answers the browser's OPTIONS request itself.",
+        note: "For the file provider. Set your host, entry point and TLS in both routers. The second one answers a \
+               POST to the ring pages with 418, so that no other router forwards it. List any authentication \
+               middleware after ringside, which answers the browser's OPTIONS request itself.",
     }
 }
 
@@ -261,9 +283,10 @@ pub fn same_origin_snippet() -> ProxySnippet {
                text/html html;\n        text/css css;\n        text/javascript js;\n        application/json json;\n        \
                application/wasm wasm;\n        image/svg+xml svg;\n    }\n    add_header X-Content-Type-Options nosniff \
                always;\n}\n"
-            .to_owned(),
-        note: "Goes into the server block that serves /ring. Copy dist/ to the alias folder (with Helm, mount it \
-               with gateway.extraVolumes and put the location into serverSnippet), then enter /ring as the address \
+            .to_owned()
+            + &nginx_read_only_ring(),
+        note: "Goes into the server block that serves /ring, and refuses POST to the ring pages. Copy dist/ to the alias folder (with Helm, mount it \
+               with gateway.extraVolumes and put these lines into serverSnippet), then enter /ring as the address \
                in My cluster.",
     }
 }
@@ -297,6 +320,17 @@ fn nginx_headers(with_auth: bool) -> String {
         );
     }
     text
+}
+
+/// The directives for a server block that refuse to change a ring. They need no `map` and no `location`, so they fit
+/// into any server, whichever locations it has. `$uri` is normalized, so another spelling of a path is also refused.
+fn nginx_read_only_ring() -> String {
+    format!(
+        "set $ringside_method GET;\n\
+         if ($uri ~ \"^(?!{}).*{RING_PATH_END_REGEX}\") {{\n    set $ringside_method $request_method;\n}}\n\
+         if ($ringside_method !~ \"^(GET|HEAD|OPTIONS)$\") {{\n    return 403 \"{READ_ONLY_MESSAGE}\\n\";\n}}\n",
+        API_PREFIXES.join("|")
+    )
 }
 
 /// A regular expression for the allowed request targets: one of the allowed paths, spelled exactly, followed
@@ -353,8 +387,10 @@ mod tests {
             for endpoint in rings_and_memberlist() {
                 assert!(snippet.text.contains(endpoint.path), "{}: {}", snippet.name, endpoint.path);
             }
+            let allowing_lines =
+                snippet.text.lines().filter(|line| !line.contains("(?!") && !line.contains("not path"));
             for path in ["/loki/api", "/metrics", "/ready", "/config"] {
-                assert!(!snippet.text.contains(path), "{}: {path}", snippet.name);
+                assert!(!allowing_lines.clone().any(|line| line.contains(path)), "{}: {path}", snippet.name);
             }
         }
     }
