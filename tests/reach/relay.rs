@@ -7,7 +7,7 @@ use std::net::{TcpListener, TcpStream};
 use ringside::cluster::endpoints::paths;
 
 use super::server::{Server, assert_refuses_to_start};
-use super::upstream::{FakeLoki, RING_PAGE, RawResponse, send_request};
+use super::upstream::{FakeLoki, RELAYED_METRICS, RING_PAGE, RawResponse, send_request};
 use super::{FOREIGN_HOSTS, HOSTILE_TARGETS, WEB_UI_ORIGIN};
 
 struct Relay(Server);
@@ -32,10 +32,10 @@ impl Relay {
 }
 
 #[test]
-fn every_page_is_relayed_unchanged_with_only_the_allowed_headers() {
+fn every_page_but_the_metrics_is_relayed_unchanged_with_only_the_allowed_headers() {
     let upstream = FakeLoki::start();
     let relay = Relay::start(&upstream.origin, &[]);
-    for page in paths::all() {
+    for page in paths::all().filter(|page| page.path != "/metrics") {
         let response = relay.send(&format!("GET {}", page.path), &[("Accept", "application/json")]);
         assert_eq!(
             (response.status, &*response.body, response.allowed_origin()),
@@ -62,6 +62,20 @@ fn every_page_is_relayed_unchanged_with_only_the_allowed_headers() {
     let query = "/memberlist?viewKey=collectors%2Fring&format=json";
     assert_eq!(relay.send(&format!("GET {query}"), &[]).status, 200);
     assert!(upstream.requests().last().unwrap().starts_with(&format!("GET {query}\n")));
+}
+
+#[test]
+fn only_the_metrics_that_the_web_ui_reads_are_relayed() {
+    let upstream = FakeLoki::start();
+    let relay = Relay::start(&upstream.origin, &[]);
+    for (tenant, status, body) in [("metrics", 200, RELAYED_METRICS), ("broken", 500, "")] {
+        let response = relay.send("GET /metrics", &[("X-Scope-OrgID", tenant)]);
+
+        assert_eq!(
+            (response.status, &*response.body, response.allowed_origin()),
+            (status, body, Some(WEB_UI_ORIGIN))
+        );
+    }
 }
 
 #[test]

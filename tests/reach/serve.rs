@@ -9,7 +9,7 @@ use flate2::write::GzEncoder;
 use ringside::base::query;
 
 use super::server::{Server, assert_refuses_to_start};
-use super::upstream::{FakeLoki, RING_PAGE, send_request};
+use super::upstream::{FakeLoki, RELAYED_METRICS, RING_PAGE, send_request};
 use super::{FOREIGN_HOSTS, HOSTILE_TARGETS, WEB_UI_ORIGIN};
 
 /// The files of a minimal built site.
@@ -110,6 +110,18 @@ fn cluster_redirect_lists_each_loki_and_they_are_proxied_without_cors() {
         assert_eq!(upstream.requests().len(), 1);
     }
     assert!(upstreams[1].requests()[0].starts_with("GET /pods/loki-1:3100/proxy/ring\n"));
+}
+
+#[test]
+fn serve_only_returns_the_metrics_that_the_web_ui_reads() {
+    let upstream = FakeLoki::start();
+    let server = start_server(&write_sites("metrics")[0], &[&upstream.origin]);
+    let line = format!("GET /relay/{}/metrics", upstream.origin.trim_start_matches("http://"));
+
+    let response =
+        send_request(&server.address, &line, &[("Host", &server.address), ("X-Scope-OrgID", "metrics")]);
+
+    assert_eq!(response.body, RELAYED_METRICS);
 }
 
 #[test]

@@ -17,6 +17,16 @@ use tokio::net::TcpListener;
 /// The body of a ring page.
 pub(crate) const RING_PAGE: &str = "{\"shards\":null,\"now\":\"2026-08-22T10:11:12Z\"}";
 
+/// The body of `/metrics`, for the tenant `metrics`. The web UI reads all but the last series.
+const METRICS_PAGE: &str = "loki_distributor_replication_factor 3\n\
+                            loki_discarded_samples_total{reason=\"rate_limited\",tenant=\"acme\"} 2\n\
+                            loki_discarded_samples_total{reason=\"rate_limited\",tenant=\"globex\"} 3\n\
+                            loki_ingester_memory_streams{tenant=\"acme\"} 7\n";
+
+/// What the web UI may get of those metrics.
+pub(crate) const RELAYED_METRICS: &str =
+    "loki_discarded_samples_total{reason=\"rate_limited\"} 5\nloki_distributor_replication_factor{} 3\n";
+
 /// A running fake Loki.
 pub(crate) struct FakeLoki {
     /// `http://127.0.0.1:PORT`.
@@ -77,6 +87,7 @@ async fn respond(head: &Parts) -> Response {
     let (status, body) = match head.headers.get("x-scope-orgid").map(HeaderValue::as_bytes) {
         Some(b"missing") => (404, "value not found".to_owned()),
         Some(b"broken") => (500, "too many unhealthy instances in the ring".to_owned()),
+        Some(b"metrics") => (200, METRICS_PAGE.to_owned()),
         Some(b"elsewhere") => (302, String::new()),
         Some(b"full") => (200, " ".repeat(MAX_PAGE_BYTES - 1)),
         Some(b"large") => (200, " ".repeat(MAX_PAGE_BYTES + 1)),

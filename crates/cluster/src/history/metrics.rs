@@ -1,4 +1,4 @@
-//! The part of a `/metrics` response that a history keeps.
+//! The part of a `/metrics` response that a history keeps, and that the relay lets through.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt::Write as _;
@@ -7,7 +7,7 @@ use std::time::Duration;
 use ringside_engine::base::time::WallTime;
 
 use crate::counters::{CounterWatch, MAX_DELAY};
-use crate::endpoints::metrics::{label, metric_value};
+use crate::endpoints::metrics::{self, label, metric_value};
 use crate::endpoints::ready::Readiness;
 use crate::traffic::TrafficSample;
 
@@ -92,9 +92,25 @@ pub(super) struct Readings {
     pub(super) readiness: VecDeque<(WallTime, Readiness)>,
 }
 
-pub(super) fn trim(metrics: &str) -> String {
+pub(super) fn trim(text: &str) -> String {
+    add_up(text.lines().filter(|line| is_kept(line)), &KEPT_LABELS)
+}
+
+/// All that the web UI reads of a `/metrics` response. It has no names of tenants.
+#[doc(hidden)]
+pub fn metrics_for_web_ui(text: &str) -> String {
+    // These describe the present, so a history doesn't keep them.
+    let of_rings = text.lines().filter(|line| !is_kept(line) && metrics::parse(line).is_some());
+    trim(text) + &add_up(of_rings, &["key", "name", "state"])
+}
+
+fn is_kept(line: &str) -> bool {
+    KEPT.iter().any(|name| line.starts_with(name))
+}
+
+fn add_up<'l>(lines: impl Iterator<Item = &'l str>, kept_labels: &[&str]) -> String {
     let mut sums = BTreeMap::<String, f64>::new();
-    for line in metrics.lines().filter(|line| KEPT.iter().any(|name| line.starts_with(name))) {
+    for line in lines {
         let Some(value) = metric_value(line).filter(|value| value.is_finite()) else { continue };
         let name = line.split(['{', ' ']).next().unwrap_or_default();
         if name.starts_with("loki_kv_") && label(line, "kv_name") != Some("ingester-lifecycler") {
@@ -102,7 +118,7 @@ pub(super) fn trim(metrics: &str) -> String {
         }
 
         let is_about_logs = |route: &str| ["ush", "api_v1_query", "otlp"].iter().any(|it| route.contains(it));
-        let labels = KEPT_LABELS.iter().filter_map(|key| match (*key, label(line, key)?) {
+        let labels = kept_labels.iter().filter_map(|key| match (*key, label(line, key)?) {
             ("route" | "operation", route) if !is_about_logs(route) => None,
             (key, value) => Some(format!("{key}=\"{value}\"")),
         });
@@ -133,5 +149,19 @@ mod tests {
 
         assert_eq!(text, "loki_discarded_samples_total{reason=\"rate_limited\"} 5\n");
         assert_eq!(trim(&text), text);
+    }
+
+    #[test]
+    fn the_web_ui_reads_the_same_from_its_metrics_as_from_all() {
+        let all = "loki_discarded_samples_total{reason=\"rate_limited\",tenant=\"acme\"} 2\n\
+                   loki_ingester_memory_streams{tenant=\"acme\"} 7\nloki_distributor_replication_factor 3\n\
+                   cortex_ring_members{name=\"ingester\",state=\"ACTIVE\",tenant=\"acme\"} 3\n\
+                   loki_memberlist_client_cluster_node_health_score 2\n\
+                   loki_memberlist_client_kv_store_value_tombstones{key=\"collectors/ring\"} 1\n";
+
+        let relayed = metrics_for_web_ui(all);
+
+        assert!(!relayed.contains("acme") && !relayed.contains("memory_streams"), "{relayed}");
+        assert_eq!((trim(&relayed), metrics::parse(&relayed)), (trim(all), metrics::parse(all)));
     }
 }

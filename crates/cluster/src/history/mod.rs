@@ -18,7 +18,7 @@ pub use change::{ChangeKind, InstanceChange, changes_between};
 pub use frame::{RingFrame, Roster, RosterEntry};
 pub(crate) use metrics::MAX_SERIES_BYTES;
 #[doc(hidden)]
-pub use metrics::MetricsFrame;
+pub use metrics::{MetricsFrame, metrics_for_web_ui};
 use ringside_engine::base::time::WallTime;
 use ringside_engine::internal::sort;
 

@@ -9,6 +9,7 @@ use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use axum::response::Response;
 use ringside::cluster::access::cors::{ALLOWED_HEADERS, MAX_AGE_SECONDS};
+use ringside_cluster::history::metrics_for_web_ui;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use super::rules::{RelayAction, RelayRules};
@@ -80,7 +81,9 @@ impl Relay {
             RelayAction::Forward(endpoint) => {
                 let query = request.uri.query().unwrap_or_default().to_owned();
                 let headers = forwarded_headers(&request.headers);
-                self.proxy(name, get(Forwarded { endpoint, query, headers })).await
+                let response = get(Forwarded { endpoint, query, headers });
+                self.proxy(name, async { response.await.map(|it| without_unread_metrics(endpoint, it)) })
+                    .await
             }
         };
         let status = response.status();
@@ -116,6 +119,18 @@ impl Relay {
             ),
             Err(failure) => failure_response(name, &failure),
         }
+    }
+}
+
+/// Other metrics have the names of tenants. So may an error, which quotes the series that couldn't be collected.
+fn without_unread_metrics(endpoint: Endpoint, response: remote::Response) -> remote::Response {
+    if endpoint != Endpoint::METRICS {
+        return response;
+    }
+    remote::Response {
+        status: response.status,
+        content_type: Some(HeaderValue::from_static("text/plain; charset=utf-8")),
+        body: metrics_for_web_ui(&response.text()).into(),
     }
 }
 

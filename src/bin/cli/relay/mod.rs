@@ -2,7 +2,8 @@
 //!
 //! `rules` decides which requests are allowed, `forward` is the HTTP handler that sends them to Loki,
 //! and `deadline` closes connections whose client stops reading. The relay stores nothing, and only forwards
-//! GET requests for the endpoints in `cluster::endpoints::paths`.
+//! GET requests for the endpoints in `cluster::endpoints::paths`. Of `/metrics`, it only returns what the web UI
+//! reads.
 
 mod deadline;
 mod forward;
