@@ -69,6 +69,8 @@ fn submit_home_paste(session: ClusterSession) {
             Ok(address) => session.watch_user_source("", &address, Default::default(), false),
             Err(error) => return show_error(&error.to_string()),
         }
+        // The address may have a token in it, and the home page is only hidden.
+        field.set_value("");
     } else if !text.trim().is_empty() {
         session.add_text(&text);
     }

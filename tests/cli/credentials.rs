@@ -69,6 +69,40 @@ fn error_for_an_invalid_address_omits_the_password() {
 }
 
 #[test]
+fn no_error_quotes_the_query_or_the_fragment_of_an_address() {
+    for address in [
+        "http://127.0.0.1:1/ring?sid=hunter",
+        "http://bob:hunter@127.0.0.1:1/ring?token=hunter&sid=hunter#hunter",
+        "http://127.0.0.1:1/ring?sid=hunter@hunter:x",
+        "http://127.0.0.1:1/ring;jsessionid=hunter",
+        "http://127.0.0.1:1/a//b#hunter",
+        "http://bob:hunter%40127.0.0.1:1/ring",
+        "127.0.0.1:1?hunter",
+        "localhost/ring?sid=hunter",
+        "ftp://127.0.0.1:1/ring?sid=hunter",
+    ] {
+        for command in [
+            "check",
+            "ring",
+            "serve",
+            "config",
+            "decode",
+            "whatif",
+            "run",
+            "figure",
+            "owner --labels {a=\"b\"}",
+            "relay --allow-origin https://docs.example --to",
+            "relay --to 127.0.0.1:1 --allow-origin",
+            "relay --allow-origin https://docs.example",
+            "serve --listen",
+        ] {
+            assert_no_secret_printed(&command.split(' ').chain([address]).collect::<Vec<_>>(), "");
+        }
+        assert_no_secret_printed(&[address], "");
+    }
+}
+
+#[test]
 fn check_sends_the_password_and_does_not_print_it() {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let address = format!("http://bob:hunter/@2@{}", listener.local_addr().unwrap());

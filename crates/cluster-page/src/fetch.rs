@@ -11,17 +11,21 @@ use ringside_browser::browser;
 use ringside_cluster::access::failure::{
     BrowserPermission, FailedRequest, FetchFailure, ProbeResults, is_loopback,
 };
+use ringside_cluster::access::masked::MaskedAddress;
 use ringside_cluster::endpoints::ring::MAX_PAGE_BYTES;
 use ringside_cluster::follow::answer;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{AbortController, ReadableStreamDefaultReader, RequestCache, RequestCredentials, RequestMode};
+use web_sys::{
+    AbortController, ReadableStreamDefaultReader, RequestCache, RequestCredentials, RequestMode,
+    RequestRedirect, ResponseType,
+};
 
 /// The timeout for the complete response, including its body.
 pub(super) const RESPONSE_TIMEOUT: Duration = Duration::from_secs(15);
 const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Headers entered by the user. They are only kept in memory and never stored.
+/// The login that the user entered for one origin. It is only kept in memory and never stored.
 #[derive(Clone, PartialEq, Eq, Default)]
 pub struct UserHeaders {
     /// `X-Scope-OrgID`; empty for none.
@@ -34,10 +38,10 @@ pub struct UserHeaders {
 
 impl UserHeaders {
     /// Describes a request with these headers, for explaining its failure.
-    pub(super) fn request_to(&self, address: &str) -> FailedRequest {
+    pub(super) fn request_to(&self, url: &str) -> FailedRequest {
         // Either header needs the server's permission in a CORS preflight.
         let needs_consent = !self.tenant.is_empty() || !self.authorization.is_empty();
-        FailedRequest { address: address.to_owned(), page_origin: browser::origin(), needs_consent }
+        FailedRequest { address: MaskedAddress::new(url), page_origin: browser::origin(), needs_consent }
     }
 }
 
@@ -71,7 +75,7 @@ pub(super) async fn fetch_endpoint(
         Err(_) if controller.signal().aborted() => Err(FetchError::Aborted),
         Err(Some(failure)) => Err(FetchError::Failed(request_info, failure)),
         Err(None) => {
-            let probes = run_probes(&request_info).await;
+            let probes = run_probes(url, &request_info).await;
             let failure = FetchFailure::from_network_error(&request_info, probes);
             Err(FetchError::Failed(request_info, failure))
         }
@@ -100,6 +104,10 @@ fn with_headers(request: RequestBuilder, headers: &UserHeaders) -> RequestBuilde
             request = request.header(name, value);
         }
     }
+    // On a redirect to another origin, browsers drop `Authorization` but no other header.
+    if !headers.tenant.is_empty() {
+        request = request.redirect(RequestRedirect::Manual);
+    }
     if headers.sends_cookies { request.credentials(RequestCredentials::Include) } else { request }
 }
 
@@ -109,6 +117,9 @@ async fn send_and_read(
     controller: &AbortController,
 ) -> Result<String, Option<FetchFailure>> {
     let response = send(request, controller).await.ok_or(None)?;
+    if response.type_() == ResponseType::Opaqueredirect {
+        return Err(Some(FetchFailure::Redirected));
+    }
     if let Some(failure) = FetchFailure::from_status(response.status()) {
         return Err(Some(failure));
     }
@@ -140,10 +151,10 @@ async fn read_body(response: &Response) -> Result<String, FetchFailure> {
 }
 
 /// Sends further requests to distinguish failures that the browser reports identically.
-async fn run_probes(request_info: &FailedRequest) -> ProbeResults {
-    let responds_opaque = responds(Request::get(&request_info.address).mode(RequestMode::NoCors)).await;
+async fn run_probes(url: &str, request_info: &FailedRequest) -> ProbeResults {
+    let responds_opaque = responds(Request::get(url).mode(RequestMode::NoCors)).await;
     let responds_without_headers = if request_info.needs_consent {
-        Some(responds(with_headers(Request::get(&request_info.address), &UserHeaders::default())).await)
+        Some(responds(with_headers(Request::get(url), &UserHeaders::default())).await)
     } else {
         None
     };

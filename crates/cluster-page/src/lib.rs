@@ -33,6 +33,7 @@ use losses::Losses;
 use ring::canvas::RingFigure;
 use ringside_browser::browser;
 use ringside_cluster::access::address;
+use ringside_cluster::access::masked::MaskedAddress;
 use ringside_cluster::settings::RingSettings;
 use ringside_components::app::Route;
 use ringside_components::page::listen_on_window;
@@ -128,7 +129,8 @@ fn apply_url(session: ClusterSession, hash: &str) {
         session.follow_cluster();
     }
     let current_addresses = untrack(|| session.polled_addresses());
-    for address in url_state.addresses.iter().filter(|address| !current_addresses.contains(*address)) {
+    let is_new = |address: &&String| !current_addresses.contains(&*MaskedAddress::new(address));
+    for address in url_state.addresses.iter().filter(is_new) {
         // The link may be untrusted, so its addresses are only requested after the user agrees. Addresses
         // that the web UI's own server proxies are trusted, because they were chosen when the server was
         // started.
@@ -142,6 +144,12 @@ fn apply_url(session: ClusterSession, hash: &str) {
 fn EmbeddedView() -> impl IntoView {
     let settings_note =
         expect_context::<DiagnosisMemo>().select(|result| describe_settings(&result.assumptions));
+    let session = expect_context::<ClusterSession>();
+    // The iframe's own URL may have a token in it.
+    let link = move || {
+        let url = browser::standalone_url();
+        format!("{}#{}", url.split('#').next().unwrap_or_default(), input::link::format_hash(session))
+    };
     view! {
         <div class="guest">
             <StaleNotice />
@@ -151,7 +159,7 @@ fn EmbeddedView() -> impl IntoView {
             <div class="fold-list"><OtherFindings /></div>
             <Basis />
             <p class="basis">{settings_note}</p>
-            <p class="note"><a href=browser::standalone_url target="_blank" rel="noopener">"Open in Ringside"</a></p>
+            <p class="note"><a href=link target="_blank" rel="noopener">"Open in Ringside"</a></p>
         </div>
     }
 }

@@ -76,6 +76,8 @@ pub(super) struct TrackedSource {
     /// Whether it is a pod of the followed cluster, which decides when to ask it and how long to keep it.
     pub(super) is_followed: bool,
     pub(super) poller: Option<Poller>,
+    /// What is requested. It may have a token in it, so everything else uses `source.address`.
+    pub(super) secret_url: String,
     pub(super) headers: UserHeaders,
     pub(super) extra_pages: ExtraPages,
     /// Aborts the request that is in flight.

@@ -11,6 +11,7 @@ use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::lifecycle::RingKind;
 use serde::{Deserialize, Serialize};
 
+use super::access::masked::MaskedAddress;
 use super::endpoints::memberlist::MemberlistPage;
 use super::endpoints::metrics::MetricsPage;
 use super::endpoints::partition_ring::Partition;
@@ -154,15 +155,16 @@ fn parse_capture(text: &str) -> Option<BookmarkletCapture> {
 
 fn pages_from_capture(capture: BookmarkletCapture) -> Result<ProcessPages, PageError> {
     let mut pages = ProcessPages {
-        origin: Some(redact(&capture.origin).into_owned()).filter(|origin| !origin.is_empty()),
+        origin: Some(MaskedAddress::new(&capture.origin).to_string()).filter(|origin| !origin.is_empty()),
         at: WallTime::parse_rfc3339(&capture.at).ok(),
         ..ProcessPages::default()
     };
     let mut error = None;
     for page in capture.pages {
         if page.status != 200 {
-            error =
-                error.or(Some(PageError::Status { status: format!("{} for {}", page.status, page.path) }));
+            error = error.or(Some(PageError::Status {
+                status: format!("{} for {}", page.status, MaskedAddress::new(&page.path)),
+            }));
             continue;
         }
         let path = page.path.split('?').next().unwrap_or_default().trim_end_matches('/').to_owned();

@@ -8,6 +8,7 @@ use ringside_engine::dskit::lifecycle::RingKind;
 
 use super::access::address::process_host;
 use super::access::failure::host_of;
+use super::access::masked::MaskedAddress;
 use super::access::request_error::RequestError;
 use super::endpoints::memberlist::MemberlistPage;
 use super::endpoints::metrics::MetricsPage;
@@ -34,7 +35,7 @@ pub enum SourceKind {
 pub struct Source {
     pub name: Arc<str>,
     /// The polled URL; empty for pasted responses.
-    pub address: Arc<str>,
+    pub address: MaskedAddress,
     pub kind: SourceKind,
     /// The source's copies of the ring over time.
     pub history: SourceHistory,
@@ -61,7 +62,7 @@ impl Source {
     pub fn new(name: &str, address: &str, kind: SourceKind) -> Self {
         Self {
             name: name.into(),
-            address: address.into(),
+            address: MaskedAddress::new(address),
             kind,
             history: SourceHistory::default(),
             memberlist: None,

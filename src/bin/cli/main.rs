@@ -25,6 +25,7 @@ mod suggest;
 mod terminal;
 mod whatif;
 
+use std::path::Path;
 use std::process::ExitCode;
 
 use clap::error::ErrorKind;
@@ -32,6 +33,7 @@ use clap::{ColorChoice, CommandFactory as _, FromArgMatches as _, Parser, Subcom
 use input::InputError;
 use ringside::base::document::Document;
 use ringside::whatif::WhatIfQuery;
+use ringside_cluster::access::masked::MaskedAddress;
 
 /// See, break and understand Grafana Loki's ring.
 #[derive(Parser)]
@@ -133,7 +135,7 @@ fn main() -> ExitCode {
         Ok(CommandOutcome::Unhealthy) => 1,
         Ok(CommandOutcome::Unknown) => 3,
         Err(error) => {
-            terminal::print_error(&error.to_string());
+            terminal::print_error(&mask_typed_addresses(&error.to_string()));
             if let InputError::Files(open) = error {
                 open.print_commands();
             }
@@ -150,6 +152,28 @@ fn typed_words() -> Vec<String> {
     std::env::args_os().skip(1).filter_map(|argument| argument.into_string().ok()).collect()
 }
 
+/// An address may be given in place of any argument, and errors quote the argument that they refuse.
+fn mask_typed_addresses(error: &str) -> String {
+    let words = typed_words();
+    let values = words.iter().map(|word| match word.split_once('=') {
+        Some((flag, value)) if flag.starts_with("--") => value,
+        _ => word,
+    });
+    let mut addresses: Vec<_> = values.filter(|it| it.contains("://") || remote::is_address(it)).collect();
+    // One address may begin with another.
+    addresses.sort_by_key(|address| std::cmp::Reverse(address.len()));
+
+    addresses.into_iter().fold(error.to_owned(), |error, address| {
+        let masked = MaskedAddress::new(address);
+        let name = input::display_name(Path::new(address));
+        // An error about a file begins with this name, which keeps most of a query.
+        match error.strip_prefix(&format!("{name}: ")) {
+            Some(reason) => format!("{masked}: {}", reason.replace(address, &masked)),
+            None => error.replace(address, &masked),
+        }
+    })
+}
+
 fn print_usage_error(error: &clap::Error) {
     match (error.kind(), &typed_words()[..]) {
         (ErrorKind::MissingRequiredArgument, [command]) => {
@@ -159,7 +183,7 @@ fn print_usage_error(error: &clap::Error) {
         (ErrorKind::InvalidSubcommand, [question, ..]) if WhatIfQuery::new(question).is_ok() => {
             terminal::print_error(&format!("that is a question of whatif. Run `ringside whatif {question}`"));
         }
-        _ => terminal::print_usage_error(error),
+        _ => terminal::print_usage_error(&mask_typed_addresses(&error.render().to_string())),
     }
 }
 

@@ -65,6 +65,10 @@ pub(crate) fn InputForm(has_inputs: Memo<bool>) -> impl IntoView {
         }
         error.set(result.err());
     };
+    let start_over = move |_| {
+        options.clear();
+        session.start_over();
+    };
     view! {
         <form class="cluster-field" on:submit=move |event: SubmitEvent| {
             event.prevent_default();
@@ -83,7 +87,7 @@ pub(crate) fn InputForm(has_inputs: Memo<bool>) -> impl IntoView {
                         </details>
                     </Show>
                     <Show when=move || has_inputs.get()>
-                        <button type="button" class="quiet" id="start-over" on:click=move |_| session.start_over()>
+                        <button type="button" class="quiet" id="start-over" on:click=start_over>
                             "Start over"
                         </button>
                     </Show>
@@ -187,10 +191,20 @@ impl AddressOptions {
         headers.sends_cookies = self.send_cookies.get_untracked().is_some_and(|node| node.checked());
         let with_extra_pages = self.fetch_extra.get_untracked().is_none_or(|node| node.checked());
         session.watch_user_source(input_value(self.name).trim(), &address, headers, with_extra_pages);
-        if let Some(name) = self.name.get_untracked() {
-            name.set_value("");
-        }
+        self.clear();
         Ok(())
+    }
+
+    /// The panel is usually closed, so a login that stayed in it would go to the next address unnoticed.
+    fn clear(self) {
+        for node in [self.name, self.tenant, self.user, self.secret] {
+            if let Some(field) = node.get_untracked() {
+                field.set_value("");
+            }
+        }
+        if let Some(checkbox) = self.send_cookies.get_untracked() {
+            checkbox.set_checked(false);
+        }
     }
 }
 
@@ -201,12 +215,15 @@ fn AddressOptionsPanel(options: AddressOptions) -> impl IntoView {
         <details class="field-more" id="given-options">
             <summary>"Options"</summary>
             <div>
-                <p class="note">"For an address that you enter:"</p>
+                <p class="note">"For the next address that you enter:"</p>
                 <TextInput id="live-name" title="Name" kind="text" node=name />
                 <TextInput id="live-tenant" title="Tenant (X-Scope-OrgID); ring pages need none" kind="text" node=tenant />
                 <TextInput id="live-user" title="User; leave it empty to send a token" kind="text" node=user />
                 <TextInput id="live-secret" title="Password or token" kind="password" node=secret />
-                <p class="note">"These stay in this page’s memory. Links and recordings never have them."</p>
+                <p class="note">
+                    "A login only goes to that address’s server, and stays in this page’s memory until you remove its \
+                     addresses. Links and recordings never have it."
+                </p>
                 <label class="check" for="live-cookies">
                     <input id="live-cookies" type="checkbox" node_ref=send_cookies />
                     "Send my cookies, for a gateway with a login page"
@@ -236,10 +253,12 @@ fn TextInput(
     kind: &'static str,
     node: NodeRef<Input>,
 ) -> impl IntoView {
+    // Browsers ignore `off` for a password, and would fill in the login that they saved for another address.
+    let autocomplete = if kind == "password" { "new-password" } else { "off" };
     view! {
         <div class="field">
             <label for=id>{title}</label>
-            <input id=id type=kind autocomplete="off" spellcheck="false" node_ref=node />
+            <input id=id type=kind autocomplete=autocomplete spellcheck="false" node_ref=node />
         </div>
     }
 }

@@ -216,6 +216,7 @@ impl ClusterSession {
             is_example: false,
             is_followed: false,
             poller: None,
+            secret_url: String::new(),
             headers: UserHeaders::default(),
             extra_pages: Default::default(),
             abort_controller: None,

@@ -6,6 +6,7 @@ use ringside_browser::browser;
 use ringside_cluster::access::address;
 use ringside_cluster::access::cors::{ProxySnippet, snippets};
 use ringside_cluster::access::failure::{FailedRequest, FetchFailure, is_loopback};
+use ringside_cluster::access::masked::MaskedAddress;
 use ringside_cluster::access::origin::Origin;
 
 use super::connect::SERVE_COMMAND;
@@ -75,7 +76,7 @@ pub(crate) fn BlockedHelp(
     Some(view! {
         <div class="part" id="blocked">
             {reasons.into_iter().map(|reason| view! { <p class:lead=has_headline>{reason}</p> }).collect_view()}
-            {paste_ring_view(request.address.clone(), has_headline)}
+            {paste_ring_view(&request.address, has_headline)}
             {live_way}
             <div class="fold-list">
                 <Fold title="Let this page read the address" note="For a whole team: the lines to add to your proxy">
@@ -88,9 +89,16 @@ pub(crate) fn BlockedHelp(
     })
 }
 
-fn paste_ring_view(address: String, takes_focus: bool) -> impl IntoView {
+/// For below a command that requests `address`.
+pub(super) fn missing_query_note(address: &MaskedAddress) -> impl IntoView + use<> {
+    address.lacks_query().then(|| {
+        view! { <p class="soft">"Add your address’s query yourself. It is left out here, because it may be a token."</p> }
+    })
+}
+
+fn paste_ring_view(address: &MaskedAddress, takes_focus: bool) -> impl IntoView + use<> {
     let session = expect_context::<ClusterSession>();
-    let command = address::curl_command(&address);
+    let command = address::curl_command(address);
 
     let node = NodeRef::<Textarea>::new();
     node.on_load(move |field| {
@@ -108,12 +116,13 @@ fn paste_ring_view(address: String, takes_focus: bool) -> impl IntoView {
             </div>
             <div class="way-work">
                 <CommandBlock command />
+                {missing_query_note(address)}
                 // A paste is taken at once. The event is for text that arrives in another way.
                 <textarea id=RING_OUTPUT_ID node_ref=node spellcheck="false" aria-label="The command’s output"
                     placeholder="Paste the output here"
                     on:change=move |event| session.add_text(&event_target_value(&event))></textarea>
                 <p class="soft">
-                    "Without curl: "<a href=address target="_blank" rel="noopener noreferrer">"open the ring page"</a>
+                    "Without curl: "<a href=address.to_string() target="_blank" rel="noopener noreferrer">"open the ring page"</a>
                     ", select everything, and paste that."
                 </p>
             </div>

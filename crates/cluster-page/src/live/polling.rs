@@ -1,13 +1,13 @@
 //! Polls the watched processes, and reports how old their responses are.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 use std::time::Duration;
 
 use leptos::prelude::*;
 use ringside_browser::browser;
 use ringside_cluster::access::address;
 use ringside_cluster::access::failure::{FailedRequest, FetchFailure};
+use ringside_cluster::access::masked::MaskedAddress;
 use ringside_cluster::access::served_configs::{CONFIGS_PATH, UnreadConfig, keep_last_good, unread_configs};
 use ringside_cluster::answers::Answers;
 use ringside_cluster::endpoints::ready::Readiness;
@@ -35,10 +35,61 @@ const CONFIGS_RETRY_INTERVAL: Duration = Duration::from_secs(10);
 const MAX_BACKOFF_WHILE_DOWN: Duration = Duration::from_secs(10);
 
 impl ClusterSession {
-    /// Starts polling one of the user's own processes, which replaces any examples.
+    /// Starts polling one of the user's own processes, which replaces any examples. Without `headers`, it gets
+    /// those that were entered for its origin.
     pub fn watch_user_source(self, name: &str, address: &str, headers: UserHeaders, with_extra_pages: bool) {
         self.drop_examples();
+        let headers = if headers == UserHeaders::default() {
+            self.login_for(&MaskedAddress::new(address)).unwrap_or(headers)
+        } else {
+            headers
+        };
         self.watch(name, address, headers, with_extra_pages, false);
+    }
+
+    /// Only sources hold a login, so it is forgotten with the last source of its origin.
+    fn login_for(self, address: &MaskedAddress) -> Option<UserHeaders> {
+        let has_login = |tracked: &&TrackedSource| {
+            tracked.headers != UserHeaders::default()
+                && address::shares_login(&tracked.source.address, address)
+                // The advice for this failure is to add the address again without the headers.
+                && !matches!(tracked.failure, Some((_, FetchFailure::PreflightRefused)))
+        };
+        self.tracked_sources.with_untracked(|sources| Some(sources.iter().rfind(has_login)?.headers.clone()))
+    }
+
+    /// The source that polls `url` from now on. It is created if there is none.
+    fn source_for_url(self, name: &str, url: &str) -> u32 {
+        let address = MaskedAddress::new(url);
+        // A recording is never turned into a polled source.
+        let looks_alike = |tracked: &TrackedSource| {
+            *tracked.source.address == *address
+                && !tracked.is_followed
+                && tracked.source.kind != SourceKind::Recorded
+        };
+        // Links have no tokens, and tokens expire. Otherwise, another query may select another process.
+        let awaits_token = |tracked: &TrackedSource| {
+            tracked.responded_at.is_none() && !tracked.source.address.lacks_query()
+                || matches!(tracked.failure, Some((_, FetchFailure::Login(_))))
+        };
+        let existing = self
+            .find_source(|tracked| looks_alike(tracked) && tracked.secret_url == url)
+            .or_else(|| self.find_source(|tracked| looks_alike(tracked) && awaits_token(tracked)));
+
+        let id = existing.unwrap_or_else(|| {
+            let alike_count =
+                self.tracked_sources.read_untracked().iter().filter(|it| looks_alike(it)).count();
+            let name = match (name, alike_count) {
+                ("", 0) => address::display_name(&address).to_owned(),
+                ("", count) => format!("{} ({})", address::display_name(&address), count + 1),
+                (name, _) => name.to_owned(),
+            };
+            self.add_source(Source::new(&name, &address, SourceKind::Polled))
+        });
+        self.update_source(id, |tracked| {
+            (tracked.source.address, tracked.secret_url) = (address, url.to_owned())
+        });
+        id
     }
 
     /// Starts polling an address, or refreshes it if it is already polled. Returns the source's ID.
@@ -60,16 +111,7 @@ impl ClusterSession {
         } else {
             is_partition_ring.then_some(PARTITIONS_PATH).into_iter().collect::<Vec<_>>()
         };
-        // A recording is never turned into a polled source.
-        let existing = self.find_source(|tracked| {
-            *tracked.source.address == *address
-                && !tracked.is_followed
-                && tracked.source.kind != SourceKind::Recorded
-        });
-        let id = existing.unwrap_or_else(|| {
-            let name = if name.is_empty() { address::display_name(address) } else { name };
-            self.add_source(Source::new(name, address, SourceKind::Polled))
-        });
+        let id = self.source_for_url(name, address);
         // Seeds the jitter, so that several users don't send their requests at the same time.
         let seed = u64::from(id) ^ (browser::wall_clock().unix_nanos() / 1_000_000) as u64;
         self.update_source(id, |tracked| {
@@ -137,7 +179,7 @@ impl ClusterSession {
         let Ok(controller) = AbortController::new() else { return };
         let request = self.update_source(id, |tracked| {
             tracked.abort_controller = Some(controller.clone());
-            (Arc::clone(&tracked.source.address), tracked.headers.clone())
+            (tracked.secret_url.clone(), tracked.headers.clone())
         });
         let Some((address, headers)) = request else { return };
         // Only the first request changes the displayed status while it is in flight.
@@ -200,7 +242,8 @@ impl ClusterSession {
         match failure {
             None => Ok(FetchedResponse { text, latency: Duration::ZERO }),
             Some(failure) => {
-                let request = FailedRequest { address: address.to_owned(), ..FailedRequest::default() };
+                let request =
+                    FailedRequest { address: MaskedAddress::new(address), ..FailedRequest::default() };
                 Err(FetchError::Failed(request, failure))
             }
         }
@@ -241,10 +284,9 @@ impl ClusterSession {
                             tracked.source.history.record(at, &page, self.max_heartbeat_gap());
                             None
                         }
-                        Err(error) => Some((
-                            tracked.headers.request_to(&tracked.source.address),
-                            FetchFailure::Page(error),
-                        )),
+                        Err(error) => {
+                            Some((tracked.headers.request_to(&tracked.secret_url), FetchFailure::Page(error)))
+                        }
                     }
                 }
             };
@@ -339,7 +381,7 @@ impl ClusterSession {
         }
     }
 
-    /// The polled addresses, for the URL. Headers are never included.
+    /// The polled addresses, for the URL. They are masked, and headers are never included.
     pub(crate) fn polled_addresses(self) -> BTreeSet<String> {
         self.tracked_sources.with(|sources| {
             let polled = sources.iter().filter(|tracked| tracked.poller.is_some() && !tracked.is_example);

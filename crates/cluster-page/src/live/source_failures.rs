@@ -6,7 +6,7 @@ use ringside_cluster::access::failure::{Circumstances, FailedRequest, FetchFailu
 use ringside_cluster::endpoints::paths::RING_PATHS;
 use ringside_engine::base::text::format_short_list;
 
-use super::blocked::BlockedHelp;
+use super::blocked::{BlockedHelp, missing_query_note};
 use crate::session::ClusterSession;
 use crate::verdict::diagnosis::DiagnosisMemo;
 use crate::verdict::pending::is_only_blocked;
@@ -74,6 +74,7 @@ fn FailurePanel(failing: FailingSource) -> impl IntoView {
             <details>
                 <summary>"Check from a terminal"</summary>
                 <CommandBlock command=format!("{curl} | head -c 400") />
+                {missing_query_note(&request.address)}
             </details>
             {failure.needs_path_help().then(|| view! { <RingPathList /> })}
             <div class="row">

@@ -81,7 +81,7 @@ impl ClusterSession {
             return;
         };
         let page = frame.to_page();
-        let address = self.with_selected_source(|source| Arc::clone(&source.address)).unwrap_or_default();
+        let address = self.with_selected_source(|source| source.address.clone()).unwrap_or_default();
         config.strategy = match (ignore_unhealthy, ring_kind::detect(&address, &page)) {
             (Some(true), _) | (None, None) => ReplicationStrategy::IgnoreUnhealthy,
             (Some(false), _) => ReplicationStrategy::Default,

@@ -1,5 +1,6 @@
 //! Completes and splits the ring endpoint URLs that users type, and builds a curl command that fetches one.
 
+use super::masked::{MaskedAddress, PATH_ENDS, split_scheme};
 use crate::endpoints::paths::RING_PATHS;
 
 /// Why a text is not a usable address.
@@ -21,9 +22,11 @@ pub enum EndpointError {
         scheme: String,
     },
     /// The address contains whitespace, quotes or control characters, or has no host.
-    #[error("{text:?} is not an address: it contains a space, a quote or a control character")]
+    #[error(
+        "{text:?} is not an address: it has no host, or contains a space, a quote, a backslash or a control character"
+    )]
     Malformed {
-        /// The input, truncated for the message.
+        /// The input, masked and truncated for the message.
         text: String,
     },
 }
@@ -40,45 +43,72 @@ pub fn complete_address(input: &str) -> Result<String, EndpointError> {
     if input.contains('@') {
         return Err(EndpointError::User);
     }
-    if input.chars().any(|c| c.is_whitespace() || c.is_control() || matches!(c, '"' | '\'' | '<' | '>' | '`'))
-    {
-        return Err(EndpointError::Malformed { text: input.chars().take(60).collect() });
+    let malformed =
+        || EndpointError::Malformed { text: MaskedAddress::new(input).chars().take(60).collect() };
+    // Browsers read a backslash as a slash, so `/\host` would look like a path and lead to another server.
+    if input.chars().any(|c| c.is_whitespace() || c.is_control() || "\"'<>`\\".contains(c)) {
+        return Err(malformed());
     }
     if input.starts_with('/') && !input.starts_with("//") {
         return Ok(input.to_owned());
     }
-    let (scheme, rest) = match input.split_once("://") {
-        Some((scheme, rest)) => (scheme.to_ascii_lowercase(), rest),
-        None => ("http".to_owned(), input.trim_start_matches('/')),
+    let (scheme, rest) = match split_scheme(input) {
+        ("", rest) => ("http".to_owned(), rest.trim_start_matches('/')),
+        (scheme, rest) => (scheme.trim_end_matches("://").to_ascii_lowercase(), rest),
     };
     if !matches!(&*scheme, "http" | "https") {
         return Err(EndpointError::Scheme { scheme });
     }
-    let (host, path) = rest.split_at(rest.find(['/', '?', '#']).unwrap_or(rest.len()));
-    if host.is_empty() {
-        return Err(EndpointError::Malformed { text: input.chars().take(60).collect() });
+    let (location, query) = rest.split_at(rest.find(['?', '#']).unwrap_or(rest.len()));
+    let (host, path) = location.split_at(location.find('/').unwrap_or(location.len()));
+    if host.is_empty() || path.starts_with("//") && host.ends_with(':') {
+        return Err(malformed());
     }
     let path = if matches!(path, "" | "/") { "/ring" } else { path };
-    Ok(format!("{scheme}://{host}{path}"))
+    Ok(format!("{scheme}://{host}{path}{query}"))
 }
 
 /// Whether `text` is clearly an address, such as `loki-0:3100` or `10.0.0.1:3100/ring`, rather than other
-/// pasted text.
+/// pasted text. A password or a query mustn't make it count as a log, because reports quote those.
 pub fn looks_like_address(text: &str) -> bool {
     let text = text.trim();
-    if text.starts_with("http://") || text.starts_with("https://") {
-        return !text.contains(char::is_whitespace);
+    if text.contains(char::is_whitespace) {
+        return false;
     }
-    let (host, path) = text.split_at(text.find('/').unwrap_or(text.len()));
+    let scheme = split_scheme(text).0;
+    scheme.eq_ignore_ascii_case("http://")
+        || scheme.eq_ignore_ascii_case("https://")
+        || looks_like_host_or_ring(text)
+        || scheme.is_empty() && text.rsplit_once('@').is_some_and(|(_, rest)| looks_like_host_or_ring(rest))
+}
+
+fn looks_like_host_or_ring(text: &str) -> bool {
+    let (location, tail) = text.split_at(text.find(PATH_ENDS).unwrap_or(text.len()));
+    let (host, path) = location.split_at(location.find('/').unwrap_or(location.len()));
     let is_host_char =
         |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '.' | '_' | ':' | '[' | ']' | '@');
     let has_port = host.rsplit_once(':').is_some_and(|(_, port)| {
         !port.is_empty() && port.len() <= 5 && port.bytes().all(|digit| digit.is_ascii_digit())
     });
-    let has_ring_suffix = path.ends_with("/ring") || path.ends_with("/partition-ring");
-    let is_ring_path = has_ring_suffix && !path.contains(char::is_whitespace);
+    let is_ring_path = path.ends_with("/ring") || path.ends_with("/partition-ring");
+    let has_query = tail.starts_with('?') && (has_port || tail.contains('='));
     host.chars().all(is_host_char)
-        && (has_port && (path.is_empty() || is_ring_path || path == "/") || is_ring_path)
+        && (has_port && matches!(path, "" | "/") || is_ring_path || !host.is_empty() && has_query)
+}
+
+/// Whether a login that was entered for one address may be sent to the other. It belongs to an origin, and
+/// behind `ringside serve` to one of the servers that share this origin.
+#[doc(hidden)]
+pub fn shares_login(address: &MaskedAddress, other: &MaskedAddress) -> bool {
+    fn relayed_host(path: &str) -> Option<&str> {
+        path.strip_prefix(RELAY_PREFIX)?.split('/').next()
+    }
+
+    let ((origin, path), (other_origin, other_path)) = (split_origin(address), split_origin(other));
+    // Addresses that are masked whole look alike, wherever they lead.
+    !address.is_masked_whole()
+        && origin.eq_ignore_ascii_case(other_origin)
+        && relayed_host(path) == relayed_host(other_path)
 }
 
 /// The URL of another endpoint of the same process. For example, `/memberlist` next to
@@ -149,7 +179,7 @@ pub fn split_origin(address: &str) -> (&str, &str) {
 }
 
 /// A curl command that fetches `address` as JSON, for the user to paste into a shell.
-pub fn curl_command(address: &str) -> String {
+pub fn curl_command(address: &MaskedAddress) -> String {
     format!("curl -s -H 'Accept: application/json' '{}'", address.replace('\'', r"'\''"))
 }
 
@@ -167,12 +197,22 @@ mod tests {
             "/loki/ring",
             "gateway/ring",
             "loki:3100/partition-ring",
+            "HTTP://a/b",
+            "gateway/ring?sid=a",
+            "gateway:80/loki?a",
+            "loki.example?sid=a",
+            "/ring#a",
+            "htp://loki?sid=a",
+            "bob:p!w&d@loki:3100",
         ] {
             assert!(looks_like_address(address), "{address}");
         }
         for text in [
             "",
             "goroutine",
+            "why?",
+            "s3://bob:a@store/b",
+            "/loki/api/v1/query?query=a",
             "target: all",
             "level=error",
             "{\"shards\":[]}",
@@ -191,6 +231,7 @@ mod tests {
             (" http://loki:3100/ ", "http://loki:3100/ring"),
             ("HTTPS://loki/compactor/ring", "https://loki/compactor/ring"),
             ("/ring", "/ring"),
+            ("loki:3100?next=http://a", "http://loki:3100/ring?next=http://a"),
             ("gateway/ring?token=s3cret", "http://gateway/ring?token=s3cret"),
             ("10.0.0.1:3100/ring?tokens=true", "http://10.0.0.1:3100/ring?tokens=true"),
         ] {
@@ -200,9 +241,18 @@ mod tests {
 
     #[test]
     fn invalid_addresses_are_rejected() {
-        for input in
-            ["", "  ", "ftp://loki/ring", "javascript://x", "http://", "loki ring", "a'b", "http:///ring"]
-        {
+        for input in [
+            "",
+            "  ",
+            "ftp://loki/ring",
+            "javascript://x",
+            "http://",
+            "loki ring",
+            "a'b",
+            "http:///ring",
+            r"/\loki",
+            "git+ssh://loki",
+        ] {
             assert!(complete_address(input).is_err(), "{input}");
         }
     }
@@ -221,6 +271,30 @@ mod tests {
             assert_eq!(error, EndpointError::User);
             assert!(!format!("{error} {error:?}").contains("s3cret"));
         }
+    }
+
+    #[test]
+    fn no_error_quotes_a_query() {
+        for input in
+            ["http://loki/ring?sid='s3cret", "http://?sid=s3cret", "loki/a b#s3cret", "bob:s3cret://a"]
+        {
+            let error = complete_address(input).unwrap_err();
+
+            assert!(!format!("{error} {error:?}").contains("s3cret"), "{error}");
+        }
+    }
+
+    #[test]
+    fn a_login_is_shared_by_the_addresses_of_one_server() {
+        let shares = |address, other| shares_login(&MaskedAddress::new(address), &MaskedAddress::new(other));
+
+        assert!(shares("https://loki/ring?sid=a", "https://Loki/compactor/ring"));
+        assert!(shares("/relay/loki-0:3100/ring", "/relay/loki-0:3100/ruler/ring"));
+        for other in ["http://loki/ring", "https://loki:8443/ring", "https://loki.example/ring", "/ring"] {
+            assert!(!shares("https://loki/ring", other), "{other}");
+        }
+        assert!(!shares("/relay/loki-0:3100/ring", "/relay/loki-1:3100/ring"));
+        assert!(!shares("http://a:b/ring", "http://c:d/ring"));
     }
 
     #[test]
@@ -273,9 +347,9 @@ mod tests {
     #[test]
     fn the_curl_command_quotes_the_address() {
         assert_eq!(
-            curl_command("http://l:1/ring"),
+            curl_command(&MaskedAddress::new("http://l:1/ring?sid=a")),
             "curl -s -H 'Accept: application/json' 'http://l:1/ring'"
         );
-        assert!(curl_command("http://l/a'b").ends_with(r" 'http://l/a'\''b'"));
+        assert!(curl_command(&MaskedAddress::new("http://l/a'b")).ends_with(r" 'http://l/a'\''b'"));
     }
 }

@@ -10,6 +10,7 @@ use std::time::Duration;
 use ringside_engine::base::text::capitalize;
 
 use super::address::without_scheme;
+use super::masked::MaskedAddress;
 use crate::endpoints::ring::{MAX_PAGE_BYTES, PageError};
 
 /// The results of the probe requests.
@@ -39,7 +40,7 @@ pub enum BrowserPermission {
 /// A request that failed, and the origin that it came from.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct FailedRequest {
-    pub address: String,
+    pub address: MaskedAddress,
     /// The origin of the web UI.
     pub page_origin: String,
     /// Whether the request needs a CORS preflight, because it has an `Authorization` or `X-Scope-OrgID`
@@ -77,6 +78,9 @@ pub enum FetchFailure {
     Slow(Duration),
     /// The connection was lost during the response.
     BrokeOff,
+    /// A redirect wasn't followed, because it could have taken the tenant to another origin.
+    #[doc(hidden)]
+    Redirected,
 }
 
 impl FetchFailure {
@@ -133,6 +137,7 @@ impl FetchFailure {
             Self::Page(_) => "no-ring",
             Self::Slow(_) => "slow",
             Self::BrokeOff => "broke-off",
+            Self::Redirected => "redirected",
         }
     }
 
@@ -171,6 +176,7 @@ impl FetchFailure {
             }
             Self::Slow(timeout) => format!("No response within {} s.", timeout.as_secs()),
             Self::BrokeOff => "The connection was lost during the response.".to_owned(),
+            Self::Redirected => "The server redirects to another address.".to_owned(),
         }
     }
 
@@ -197,8 +203,8 @@ impl FetchFailure {
             }
             Self::PreflightRefused => {
                 "Before sending Authorization or X-Scope-OrgID, a browser makes an OPTIONS request, which Loki \
-                 answers with 405. Ring pages need neither header, so remove them. If a gateway in front requires \
-                 them, it must also answer OPTIONS."
+                 answers with 405. Ring pages need neither header, so add the address again without them. If a \
+                 gateway in front requires them, it must also answer OPTIONS."
                     .to_owned()
             }
             Self::MixedContent => {
@@ -218,8 +224,8 @@ impl FetchFailure {
             }
             Self::Login(_) => {
                 "A gateway or proxy in front of Loki requires a user or a token. Enter it under \
-                 “Options”; it is kept only in this page's memory. For a login with a cookie, turn on “Send my \
-                 cookies” there. Loki itself never requires a login for a ring page."
+                 “Options”, and add the address again. It is kept only in this page's memory. For a login with a \
+                 cookie, turn on “Send my cookies” there. Loki itself never requires a login for a ring page."
                     .to_owned()
             }
             Self::NotFound => {
@@ -244,6 +250,11 @@ impl FetchFailure {
                     .to_owned()
             }
             Self::Status(_) | Self::Page(_) => "This address serves something other than a ring page.".to_owned(),
+            Self::Redirected => {
+                "The browser would send your tenant there, even to another server. Open the address in another tab to \
+                 see where it leads, and add that address instead."
+                    .to_owned()
+            }
             Self::TooLarge => "Is this the address of a ring page?".to_owned(),
             Self::Slow(_) => {
                 "The process is overloaded or stuck, the network drops packets, or a proxy is waiting for a pod \
@@ -361,7 +372,7 @@ mod tests {
 
     fn failed_request(address: &str, page_origin: &str, needs_preflight: bool) -> FailedRequest {
         FailedRequest {
-            address: address.into(),
+            address: MaskedAddress::new(address),
             page_origin: page_origin.into(),
             needs_consent: needs_preflight,
         }

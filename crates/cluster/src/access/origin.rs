@@ -6,6 +6,8 @@
 use std::fmt;
 use std::net::{Ipv4Addr, Ipv6Addr};
 
+use super::masked::MaskedAddress;
+
 /// The limit that DNS sets for a host name.
 const MAX_HOST_BYTES: usize = 253;
 
@@ -17,7 +19,7 @@ pub struct Origin {
     port: Option<u16>,
 }
 
-/// Why a text is not an origin. Quoted parts are truncated and escaped.
+/// Why a text is not an origin. Quoted parts are masked, truncated and escaped.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum OriginError {
     #[error("enter an origin, such as https://docs.example")]
@@ -26,7 +28,7 @@ pub enum OriginError {
     #[error("an origin starts with http:// or https://, this one with {0:?}")]
     Scheme(String),
     /// The text has a trailing part after the host and port, such as a path or a query.
-    #[error("an origin ends after its host and port: remove {0:?}")]
+    #[error("an origin ends after its host and port: remove everything from {0:?} on")]
     Tail(String),
     /// The text contains a user name or password.
     #[error("an origin has no user name: remove everything up to the @")]
@@ -36,9 +38,9 @@ pub enum OriginError {
         "{0:?} is not a host: use letters, digits, dots and hyphens, or an IP address (IPv6 in brackets)"
     )]
     Host(String),
-    /// The port is not a number from 1 to 65535.
-    #[error("{0:?} is not a port: use 1 to 65535")]
-    Port(String),
+    /// The port is not a number from 1 to 65535. It isn't quoted, because it may be a password.
+    #[error("what follows the colon is not a port: use 1 to 65535")]
+    Port,
 }
 
 impl Origin {
@@ -59,7 +61,12 @@ impl Origin {
             _ => return Err(OriginError::Scheme(truncate_for_error(scheme))),
         };
         if let Some(end) = rest.find(['/', '?', '#', '\\']) {
-            return Err(OriginError::Tail(truncate_for_error(&rest[end..])));
+            let path = truncate_for_error(&rest[end..]);
+            return Err(OriginError::Tail(if path.starts_with('/') {
+                path
+            } else {
+                rest[end..=end].to_owned()
+            }));
         }
         // The colons of an IPv6 address are inside its brackets.
         let search_start = rest.rfind(']').map_or(0, |bracket| bracket + 1);
@@ -68,9 +75,7 @@ impl Origin {
             None => (rest, None),
         };
         let host = parse_host(host).ok_or_else(|| OriginError::Host(truncate_for_error(host)))?;
-        let port = port
-            .map(|port| parse_port(port).ok_or_else(|| OriginError::Port(truncate_for_error(port))))
-            .transpose()?;
+        let port = port.map(|port| parse_port(port).ok_or(OriginError::Port)).transpose()?;
         let default_port = if is_https { 443 } else { 80 };
         Ok(Self { is_https, host, port: port.filter(|&port| port != default_port) })
     }
@@ -131,7 +136,7 @@ fn parse_port(port: &str) -> Option<u16> {
 }
 
 fn truncate_for_error(text: &str) -> String {
-    text.chars().take(40).collect()
+    MaskedAddress::new(text).chars().take(40).collect()
 }
 
 #[cfg(test)]
@@ -170,7 +175,9 @@ mod tests {
             ("ftp://docs.example", Scheme(owned("ftp"))),
             ("https://docs.example/", Tail(owned("/"))),
             ("https://docs.example/ringside/", Tail(owned("/ringside/"))),
-            ("https://docs.example?a", Tail(owned("?a"))),
+            ("https://docs.example?a", Tail(owned("?"))),
+            ("https://docs.example/a#/cluster?url=b", Tail(owned("/a"))),
+            ("docs.example?sid=a", Scheme(owned("docs.example"))),
             ("https://docs.example\\@evil.example", User),
             ("bob:secret@docs.example", User),
             ("https://bob:sec/ret@docs.example", User),
@@ -184,10 +191,10 @@ mod tests {
             ("https://0x7f000001", Host(owned("0x7f000001"))),
             ("https://::1", Host(owned(""))),
             ("https://[::1", Host(owned("["))),
-            ("https://a:", Port(owned(""))),
-            ("https://a:0", Port(owned("0"))),
-            ("https://a:65536", Port(owned("65536"))),
-            ("https://a:+80", Port(owned("+80"))),
+            ("https://a:", Port),
+            ("https://a:0", Port),
+            ("https://a:65536", Port),
+            ("https://a:+80", Port),
         ] {
             assert_eq!(Origin::parse(input), Err(error), "{input}");
         }

@@ -127,7 +127,8 @@ fn an_address_leads_to_several_processes_once_its_answers_show_that() {
 fn an_address_is_one_process_by_its_path_or_while_its_metrics_agree() {
     let kind = |address: &str, start_times: &[f64]| {
         let at = WallTime::from_unix_secs(START);
-        let mut source = Source { address: address.into(), ..watch("abc") };
+        let mut source =
+            Source { address: crate::access::masked::MaskedAddress::new(address), ..watch("abc") };
         for time in start_times {
             source.history.record_metrics(at, &format!("process_start_time_seconds {time}"), Duration::ZERO);
         }

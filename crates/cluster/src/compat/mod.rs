@@ -61,7 +61,6 @@ pub(crate) mod in_cluster {
 
     pub mod origin {
         pub use crate::access::origin::OriginError;
-        pub use crate::compat::removed::without_user;
 
         renamed_types! { Origin = cluster::access::origin::Origin; }
     }

@@ -13,12 +13,12 @@ use std::time::Duration;
 
 use readings::ReadingsJson;
 use ringside_engine::base::json;
-use ringside_engine::base::redact::redact;
 use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::{DisplayedState, Tokens};
 use ringside_engine::internal::sort;
 use serde::{Deserialize, Serialize};
 
+use super::access::masked::MaskedAddress;
 use super::endpoints::partition_ring::Partition;
 use super::history::{FailedPoll, RingFrame, Roster, RosterEntry, SourceHistory};
 
@@ -31,7 +31,7 @@ const MAX_SOURCES: usize = 64;
 pub struct RecordedSource {
     pub name: String,
     /// The polled URL; empty for pasted responses.
-    pub address: String,
+    pub address: MaskedAddress,
     pub history: SourceHistory,
     /// The partitions that the source last reported, if Loki runs with Kafka.
     pub partitions: Option<Vec<Partition>>,
@@ -188,16 +188,21 @@ pub fn parse(text: &str, max_heartbeat_gap: Duration) -> Result<Vec<RecordedSour
         .collect()
 }
 
-/// Removes passwords from a source's name and address. Older recordings may contain them.
-fn without_password(name: &str, address: &str) -> (String, String) {
-    let redacted = redact(address);
-    let name =
-        if redacted == address { name.to_owned() } else { redact(&format!("://{name}"))[3..].to_owned() };
-    (name, redacted.into_owned())
+/// Older recordings may have secrets in an address, and in a name that was taken from it.
+fn mask_source(name: &str, address: &str) -> (String, MaskedAddress) {
+    let masked = MaskedAddress::new(address);
+    // Only the address had its secrets masked by name, so it may differ from the name after the `?`.
+    let is_from_address = address.contains(name.split('?').next().unwrap_or_default());
+    let name = if is_from_address && name.contains(['@', '?', '#', ';', '&']) {
+        MaskedAddress::new(name).to_string()
+    } else {
+        name.to_owned()
+    };
+    (name, masked)
 }
 
 fn to_source_json(name: &str, address: &str, history: &SourceHistory) -> SourceJson {
-    let (name, address) = without_password(name, address);
+    let (name, address) = mask_source(name, address);
     let mut rosters: Vec<&Arc<Roster>> = Vec::new();
     let mut frames = Vec::new();
     for frame in history.frames() {
@@ -236,7 +241,7 @@ fn to_source_json(name: &str, address: &str, history: &SourceHistory) -> SourceJ
     };
     SourceJson {
         name,
-        address,
+        address: address.to_string(),
         rosters: rosters.into_iter().map(|roster| roster.entries().iter().map(entry).collect()).collect(),
         frames,
         misses: history
@@ -297,7 +302,7 @@ fn parse_source(
         Some(FailedPoll { at, until, why: miss.why })
     };
     let failures = source.misses.into_iter().filter_map(miss).collect();
-    let (name, address) = without_password(&source.name, &source.address);
+    let (name, address) = mask_source(&source.name, &source.address);
     let mut history = SourceHistory::from_frames(frames, failures, max_heartbeat_gap);
     let added = source.readings.add_to(&mut history);
     added.map_err(|error| RecordingError::Shape(format!("sources[{source_index}].readings.{error}")))?;
@@ -405,6 +410,17 @@ mod tests {
         let legacy_text = text.replace("http://pod/ring", address).replace("\"pod\"", &format!("\"{name}\""));
         let parsed = &parse(&legacy_text, MAX_HEARTBEAT_GAP).unwrap()[0];
         assert_eq!((&*parsed.name, &*parsed.address), ("pod", "http://pod/ring"));
+    }
+
+    #[test]
+    fn a_token_of_any_name_in_an_address_is_neither_written_nor_read() {
+        let (name, address) = ("pod/ring?sid=s3cret#s3cret", "http://pod/ring?sid=s3cret#s3cret");
+        let text = to_json(&[(name, address, &sample_history())]);
+        assert!(!text.contains("s3cret"), "{text}");
+
+        let legacy_text = text.replace("pod/ring", name);
+        let parsed = &parse(&legacy_text, MAX_HEARTBEAT_GAP).unwrap()[0];
+        assert_eq!((&*parsed.name, &*parsed.address), ("pod/ring", "http://pod/ring"));
     }
 
     #[test]

@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
+use ringside_cluster::access::masked::MaskedAddress;
 use tokio::runtime::Runtime;
 
-use crate::input::{self, InputError};
+use crate::input::InputError;
 use crate::kubernetes::{self, Client, KubernetesArgs, KubernetesError};
 use crate::remote::{self, Address, Addresses, Budget, HttpArgs, Snapshot};
 
@@ -50,11 +51,8 @@ impl LiveCluster {
 fn parse_addresses(arguments: &[&str], options: &HttpArgs) -> Result<Addresses, InputError> {
     let mut addresses = Vec::new();
     for argument in arguments {
-        let address = Address::parse(argument).map_err(|error| {
-            // The query may be a token.
-            let name = input::display_name(argument.as_ref());
-            InputError::Address { name: name.split('?').next().unwrap_or_default().to_owned(), error }
-        })?;
+        let address = Address::parse(argument)
+            .map_err(|error| InputError::Address { name: MaskedAddress::new(argument).to_string(), error })?;
         if !addresses.contains(&address) {
             addresses.push(address);
         }

@@ -7,6 +7,7 @@ use kube::client::{AuthError, Body};
 use ringside::base::query;
 use ringside::base::text::ellipsize;
 use ringside::cluster::platform::{is_valid_namespace, is_valid_pod_name};
+use ringside_cluster::access::masked::MaskedAddress;
 use ringside_cluster::counters::FLUSH_RETRY_WINDOW;
 use serde::de::DeserializeOwned;
 use tokio::sync::Mutex;
@@ -134,7 +135,8 @@ impl Client {
         let server = config.cluster_url.clone();
         let name =
             context.as_ref().map_or("this pod’s cluster".to_owned(), |name| format!("context {name}"));
-        let description = format!("{name} at {}", server.to_string().trim_end_matches('/'));
+        let description =
+            format!("{name} at {}", MaskedAddress::new(&server.to_string()).trim_end_matches('/'));
         let namespace = flags.namespace.clone().unwrap_or_else(|| config.default_namespace.clone());
         config.default_namespace.clone_from(&namespace);
         let namespace = Some(namespace).filter(|_| !flags.all_namespaces);

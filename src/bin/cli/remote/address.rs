@@ -27,10 +27,12 @@ pub(crate) struct Address {
 pub(crate) enum AddressError {
     #[error(transparent)]
     Origin(#[from] OriginError),
-    #[error("a path may only have letters, digits and -_.: between slashes, not {0:?}")]
-    InvalidPath(String),
+    #[error("a path may only have letters, digits and -_.: between slashes")]
+    InvalidPath,
     #[error("remove the part from ? on; send a token with --header or --bearer-token-file")]
     Query,
+    #[error("the host is unclear, because an @ follows a ? or a #; remove the query, or use --password-file")]
+    UnclearHost,
 }
 
 /// Whether an argument is an address, and not a file.
@@ -40,7 +42,20 @@ pub(crate) fn is_address(argument: &str) -> bool {
         scheme.eq_ignore_ascii_case("http") || scheme.eq_ignore_ascii_case("https")
     });
     let host = bare.split('/').next().unwrap_or_default();
-    has_scheme || host.contains(':') && looks_like_address(host) && !Path::new(argument).exists()
+    let has_port = host.contains(':') && looks_like_address(host);
+    let has_secret = argument.contains(['?', '#', '@']) && looks_like_address(argument);
+    has_scheme || (has_port || has_secret) && !Path::new(argument).exists()
+}
+
+/// Whether the last `@` may be part of a query. If it were taken for the end of a password, the query would be sent as
+/// a login to whatever follows it.
+fn has_unclear_host(text: &str) -> bool {
+    let before_query = text.rsplit_once('@').and_then(|(before, _)| before.split_once(['?', '#']));
+    before_query.is_some_and(|(location, _)| {
+        let location = split_user_info(location).1;
+        let host = without_scheme(&location).split('/').next().unwrap_or_default();
+        Origin::parse(&format!("http://{host}")).is_ok()
+    })
 }
 
 /// Whether a path is empty, or has only segments that no server reads as anything else.
@@ -52,6 +67,9 @@ pub(crate) fn is_plain_path(path: &str) -> bool {
 
 impl Address {
     pub(crate) fn parse(text: &str) -> Result<Self, AddressError> {
+        if has_unclear_host(text) {
+            return Err(AddressError::UnclearHost);
+        }
         // A password may contain a slash, so errors could otherwise quote parts of it as a port or a path.
         let (user_info, text) = split_user_info(text);
         let text = if text.contains("://") { text.into_owned() } else { format!("http://{text}") };
@@ -61,7 +79,7 @@ impl Address {
         let path = without_scheme(text).find('/').map_or("", |slash| &without_scheme(text)[slash..]);
         let origin = Origin::parse(&text[..text.len() - path.len()])?;
         if !is_plain_path(path) {
-            return Err(AddressError::InvalidPath(path.chars().take(80).collect()));
+            return Err(AddressError::InvalidPath);
         }
         // A browser's address bar has this after a click on a ring page.
         if !matches!(query, "" | "tokens=true" | "tokens=false") {
@@ -119,6 +137,7 @@ mod tests {
             ("loki:3100", "http://loki:3100", "/ring"),
             ("[::1]:3100/ring", "http://[::1]:3100", "/ring"),
             ("HTTPS://bob:a/b@loki/logs/ring?tokens=true", "https://loki/logs", "/ring"),
+            ("http://bob:a?b#c@loki", "http://loki", "/ring"),
             ("http://loki/compactor/ring", "http://loki", "/compactor/ring"),
             ("http://loki/a/memberlist", "http://loki/a", "/ring"),
             ("mimir:8080/ingester/ring", "http://mimir:8080", "/ring"),
@@ -131,9 +150,16 @@ mod tests {
     #[test]
     fn an_address_that_could_lead_to_another_endpoint_is_rejected() {
         for input in ["loki/a/../b", "loki/a//b", "loki/a%2f", "loki/a;b"] {
-            assert!(matches!(Address::parse(input), Err(AddressError::InvalidPath(_))), "{input}");
+            assert!(matches!(Address::parse(input), Err(AddressError::InvalidPath)), "{input}");
         }
         assert!(matches!(Address::parse("loki/ring?forget=a"), Err(AddressError::Query)));
+    }
+
+    #[test]
+    fn an_at_sign_in_a_query_does_not_name_the_host() {
+        for input in ["loki/ring?sid=a&user=bob@example.com", "https://bob:a@loki:3100#b@example.com"] {
+            assert!(matches!(Address::parse(input), Err(AddressError::UnclearHost)), "{input}");
+        }
     }
 
     #[test]

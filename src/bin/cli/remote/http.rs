@@ -10,6 +10,7 @@ use clap::Args;
 use hyper_util::client::proxy::matcher::Matcher;
 use reqwest::{Client, Url, redirect};
 use ringside::doctor::input::archive::decode_text;
+use ringside_cluster::access::masked::MaskedAddress;
 
 use super::{Address, Endpoint, Failure, Response, Secrets, is_plain_path, tls};
 
@@ -196,9 +197,10 @@ impl HttpClient {
             };
             redirects += 1;
             if redirects > MAX_REDIRECTS || !is_same_endpoint(&next, endpoint, query) {
-                // The query of a login page may have a token in it.
-                let location = format!("{}{}", next.origin().ascii_serialization(), next.path());
-                return Err(Failure::Redirect { status: head.status, location });
+                return Err(Failure::Redirect {
+                    status: head.status,
+                    location: MaskedAddress::new(next.as_str()),
+                });
             }
             if !may_keep_credentials(&url, &next) {
                 let accept = headers.remove(header::ACCEPT);

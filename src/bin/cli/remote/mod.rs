@@ -29,6 +29,7 @@ pub(crate) use process::{ProcessResponses, check_endpoint, check_readiness, grou
 use ringside::base::go::duration;
 use ringside::cluster::endpoints::paths::EndpointPath;
 use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
+use ringside_cluster::access::masked::MaskedAddress;
 pub(crate) use secrets::Secrets;
 pub(crate) use snapshot::{Obstacle, RING_LABEL, Snapshot};
 use tokio::runtime::Runtime;
@@ -126,7 +127,7 @@ pub(crate) enum Failure {
     #[error("it sent more than {MAX_PAGE_BYTES} bytes, too much for an endpoint of Loki")]
     TooLarge,
     #[error("it answered {status}, a redirect to {location}, which isn’t followed")]
-    Redirect { status: StatusCode, location: String },
+    Redirect { status: StatusCode, location: MaskedAddress },
     #[error("the check ran out of time; raise --timeout")]
     Deadline,
     #[error("Kubernetes doesn’t accept your login (401 Unauthorized)")]

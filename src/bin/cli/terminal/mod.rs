@@ -140,8 +140,8 @@ pub(crate) fn print_aside(document: &Document) {
     let _ = io::stderr().write_all(Layout::of_stderr().render(document).as_bytes());
 }
 
-pub(crate) fn print_usage_error(error: &clap::Error) {
-    let text = sanitize(&error.render().to_string()).into_owned();
+pub(crate) fn print_usage_error(error: &str) {
+    let text = sanitize(error).into_owned();
     let mut document = Document::default();
     match text.strip_prefix("error: ").and_then(|rest| rest.split_once('\n')) {
         Some((first, rest)) => {

@@ -2,6 +2,7 @@
 //! and every way in which a request can fail.
 
 mod blocked;
+mod credentials;
 mod failures;
 mod faults;
 mod following;
