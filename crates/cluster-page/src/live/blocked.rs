@@ -162,7 +162,11 @@ fn is_served_by_make() -> bool {
 }
 
 /// `None` unless the address is plain, because it may come from a link, and ends up in a shell.
-fn serve_argument(address: &str) -> Option<String> {
+fn serve_argument(address: &MaskedAddress) -> Option<String> {
+    // Masking has cut the path short, at a `;` or an `&`.
+    if address.lacks_query() && !address::split_origin(address).1.ends_with("ring") {
+        return None;
+    }
     let base = address::sibling_endpoint(address, "");
     let base = if is_loopback(address) { base.trim_start_matches("http://") } else { &base };
     let is_plain = base.chars().all(|c| c.is_ascii_alphanumeric() || "-_.:/[]".contains(c));
