@@ -18,7 +18,7 @@ use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{
     AbortController, ReadableStreamDefaultReader, RequestCache, RequestCredentials, RequestMode,
-    RequestRedirect, ResponseType,
+    RequestRedirect,
 };
 
 /// The timeout for the complete response, including its body.
@@ -117,9 +117,6 @@ async fn send_and_read(
     controller: &AbortController,
 ) -> Result<String, Option<FetchFailure>> {
     let response = send(request, controller).await.ok_or(None)?;
-    if response.type_() == ResponseType::Opaqueredirect {
-        return Err(Some(FetchFailure::Redirected));
-    }
     if let Some(failure) = FetchFailure::from_status(response.status()) {
         return Err(Some(failure));
     }

@@ -13,6 +13,9 @@ use super::address::without_scheme;
 use super::masked::MaskedAddress;
 use crate::endpoints::ring::{MAX_PAGE_BYTES, PageError};
 
+/// The status that browsers report for a redirect that they were told not to follow.
+const UNFOLLOWED_REDIRECT: u16 = 0;
+
 /// The results of the probe requests.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct ProbeResults {
@@ -78,9 +81,6 @@ pub enum FetchFailure {
     Slow(Duration),
     /// The connection was lost during the response.
     BrokeOff,
-    /// A redirect wasn't followed, because it could have taken the tenant to another origin.
-    #[doc(hidden)]
-    Redirected,
 }
 
 impl FetchFailure {
@@ -130,6 +130,7 @@ impl FetchFailure {
             Self::Login(_) => "login",
             Self::NotFound => "not-found",
             Self::Server(_) => "server-error",
+            Self::Status(UNFOLLOWED_REDIRECT) => "redirected",
             Self::Status(_) => "status",
             Self::Page(PageError::Html) => "html",
             Self::Page(PageError::Truncated { .. }) => "truncated",
@@ -137,7 +138,6 @@ impl FetchFailure {
             Self::Page(_) => "no-ring",
             Self::Slow(_) => "slow",
             Self::BrokeOff => "broke-off",
-            Self::Redirected => "redirected",
         }
     }
 
@@ -162,6 +162,7 @@ impl FetchFailure {
                 format!("The request was forwarded, but Loki didn’t answer it ({status}).")
             }
             Self::Server(status) => format!("The server failed ({status})."),
+            Self::Status(UNFOLLOWED_REDIRECT) => "The server redirects to another address.".to_owned(),
             Self::Status(status) => format!("The server answered {status} instead of a ring."),
             Self::Page(PageError::Html) => "The response is an HTML page, not JSON.".to_owned(),
             Self::Page(PageError::Truncated { line, column }) => {
@@ -176,7 +177,6 @@ impl FetchFailure {
             }
             Self::Slow(timeout) => format!("No response within {} s.", timeout.as_secs()),
             Self::BrokeOff => "The connection was lost during the response.".to_owned(),
-            Self::Redirected => "The server redirects to another address.".to_owned(),
         }
     }
 
@@ -249,12 +249,12 @@ impl FetchFailure {
                  next request shows whether it is still a problem."
                     .to_owned()
             }
-            Self::Status(_) | Self::Page(_) => "This address serves something other than a ring page.".to_owned(),
-            Self::Redirected => {
+            Self::Status(UNFOLLOWED_REDIRECT) => {
                 "The browser would send your tenant there, even to another server. Open the address in another tab to \
                  see where it leads, and add that address instead."
                     .to_owned()
             }
+            Self::Status(_) | Self::Page(_) => "This address serves something other than a ring page.".to_owned(),
             Self::TooLarge => "Is this the address of a ring page?".to_owned(),
             Self::Slow(_) => {
                 "The process is overloaded or stuck, the network drops packets, or a proxy is waiting for a pod \
