@@ -8,7 +8,6 @@ use std::time::Duration;
 
 use clap::Args;
 use ringside::base::go::duration;
-use ringside::base::redact::{redact, split_user_info};
 use ringside::base::time::WallTime;
 use ringside::cluster::endpoints::response::SavedResponse;
 use ringside::cluster::endpoints::ring::{self, MAX_PAGE_BYTES, RingPage};
@@ -23,6 +22,7 @@ use ringside::doctor::rings::RingAssumptions;
 use ringside::dskit::ring::Ring;
 use ringside::plan::MAX_MANIFEST_BYTES;
 use ringside::simulator::share::MAX_FILE_BYTES;
+use ringside_cluster::access::masked::MaskedAddress;
 use walkdir::WalkDir;
 
 pub(crate) use crate::clock::system_now;
@@ -260,7 +260,7 @@ pub(crate) fn display_name(path: &Path) -> String {
         "standard input".to_owned()
     } else if name.contains(':') && !path.exists() {
         // The user may have passed a URL instead of a file, so credentials are removed.
-        redact(&split_user_info(&name).1).into_owned()
+        MaskedAddress::new(&name).to_string()
     } else {
         name.into_owned()
     }

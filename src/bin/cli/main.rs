@@ -25,7 +25,6 @@ mod suggest;
 mod terminal;
 mod whatif;
 
-use std::path::Path;
 use std::process::ExitCode;
 
 use clap::error::ErrorKind;
@@ -163,15 +162,9 @@ fn mask_typed_addresses(error: &str) -> String {
     // One address may begin with another.
     addresses.sort_by_key(|address| std::cmp::Reverse(address.len()));
 
-    addresses.into_iter().fold(error.to_owned(), |error, address| {
-        let masked = MaskedAddress::new(address);
-        let name = input::display_name(Path::new(address));
-        // An error about a file begins with this name, which keeps most of a query.
-        match error.strip_prefix(&format!("{name}: ")) {
-            Some(reason) => format!("{masked}: {}", reason.replace(address, &masked)),
-            None => error.replace(address, &masked),
-        }
-    })
+    addresses
+        .into_iter()
+        .fold(error.to_owned(), |error, address| error.replace(address, &MaskedAddress::new(address)))
 }
 
 fn print_usage_error(error: &clap::Error) {
