@@ -236,6 +236,16 @@ fn an_edited_template_of_a_copied_chart_gets_a_question() {
 }
 
 #[test]
+fn a_flag_may_hold_queries_to_the_old_factor_but_not_lower_theirs() {
+    let held = edit(&[("read: {", "read: {extraArgs: [-distributor.replication-factor=1], ")]);
+    let one_copy = edit(&[("factor: 3", "factor: 1")]);
+
+    plan("staged", &one_copy, &held, "").exits(0).says("but queries keep replication factor 1");
+    plan("staged", &held, THREE_WRITERS, "").exits(0).omits("keep replication factor");
+    plan("staged", THREE_WRITERS, &held, "").exits(3);
+}
+
+#[test]
 fn the_gitlab_job_lets_no_open_question_merge() {
     assert!(!include_str!("../../examples/ci/gitlab-plan.yml").contains("allow_failure"));
 }

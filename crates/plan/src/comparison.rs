@@ -29,6 +29,7 @@ use super::gate::Gate;
 use super::kubernetes::transition::Transition;
 use super::rollout::folders::FolderChanges;
 use super::settings::PlanSettings;
+use super::staged_factor::StagedFactor;
 use super::values::ValueEffects;
 
 /// A load increase above this factor gets a warning. Random tokens alone cause differences of about 10 %.
@@ -82,6 +83,8 @@ pub(crate) struct ClusterComparison {
     pub(super) regenerates_tokens: bool,
     pub(super) periods: PeriodChanges,
     pub(super) retention: RetentionChanges,
+    /// The flag of the new cluster, if that is on its way to a higher replication factor.
+    pub(super) staged_factor: Option<StagedFactor>,
     pub(super) simulation: Option<SimulatedUpgrade>,
     /// The events that cost more lines afterwards. It is empty until the comparison is simulated.
     pub(super) new_losses: Vec<NewLoss>,
@@ -155,6 +158,7 @@ impl ClusterComparison {
         let retention = old.as_ref().map(|old| RetentionChanges::between(old, &new, &transition.changes));
         Ok(Self {
             retention: retention.unwrap_or_default(),
+            staged_factor: None,
             folders,
             old,
             new,

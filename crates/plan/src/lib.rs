@@ -28,6 +28,8 @@ mod request;
 mod rollout;
 #[doc(hidden)]
 pub mod settings;
+mod sides;
+mod staged_factor;
 mod step;
 #[cfg(test)]
 mod tests;
@@ -44,7 +46,6 @@ use context::PlanContext;
 use deployment::{DeployedCluster, RolloutStrategy};
 pub use gate::{FailOn, Gate};
 pub use kubernetes::chart::{HelmInput, MissingInput, ValuesLayer};
-use kubernetes::cluster::into_cluster;
 pub use patch::PatchError;
 use patch::Patched;
 pub use remedy::Remedy;
@@ -58,15 +59,14 @@ pub use report::table::PlanRow;
 pub use request::respond;
 use ringside_cluster::endpoints::ring;
 use ringside_cluster::endpoints::ring::PageError;
-use ringside_cluster::version::Version;
-use ringside_config::examine::{Examined, examine_for_chart};
 pub use ringside_config::manifests::installation::MAX_MANIFEST_BYTES;
-use ringside_config::manifests::installation::{MAX_WORKLOADS, ManifestError, read_installations};
-use ringside_config::{BlindSpot, ConfigError, ConfigFlavour, find_services};
+use ringside_config::manifests::installation::{MAX_WORKLOADS, ManifestError};
+use ringside_config::{BlindSpot, ConfigError, find_services};
 use ringside_engine::sim::OptionsError;
 use ringside_simulator::share::LinkError;
 use serde::{Deserialize, Serialize};
 use settings::PlanSettings;
+use sides::read_staged_clusters;
 pub use values::derive::{ChartRelease, derive_chart_facts};
 
 const DEFAULT_STREAMS_PER_PUSH: usize = 20;
@@ -248,15 +248,9 @@ impl PlanRequest {
         let page =
             self.ring.as_deref().filter(|ring| !ring.trim().is_empty()).map(ring::parse).transpose()?;
         let ingesters = settings.count("ingesters").or(page.as_ref().map(|page| page.desc.ingesters.len()));
-        let (old, new) = match read_installations(&before, &after).map_err(PlanError::of_manifests)? {
-            Some((old, new)) => (old.map(|old| into_cluster(old, ingesters)), into_cluster(new, ingesters)),
-            None => {
-                let (old, new) = examine_both(&before, &after, &settings)?;
-                let estimate = |text, report| DeployedCluster::estimate(text, report, ingesters);
-                (old.map(|old| estimate(&before, old)), estimate(&after, new))
-            }
-        };
-        let mut comparison = ClusterComparison::new(old.transpose()?, new?, settings, page)?;
+        let (old, new, staged_factor) = read_staged_clusters(&before, &after, &settings, ingesters)?;
+        let mut comparison = ClusterComparison::new(old, new, settings, page)?;
+        comparison.staged_factor = staged_factor;
         comparison.gate = gate.clone();
         comparison.doubts = find_doubts(&comparison);
         comparison.doubts.extend(find_version_doubt(&comparison));
@@ -340,77 +334,6 @@ fn is_compose_file(text: &str) -> bool {
     has_services && !find_services(text).is_empty()
 }
 
-/// Analyzes both texts, each as values for the chart version in `settings`.
-fn examine_both(
-    old: &str,
-    new: &str,
-    settings: &PlanSettings,
-) -> Result<(Option<Examined>, Examined), PlanError> {
-    let examine = |text, name: &'static str, to_error: fn(ConfigError) -> PlanError| {
-        let version = settings.chart_versions.get(name);
-        let examined =
-            examine_for_chart(text, version.and_then(|version| Version::parse(version))).map_err(to_error)?;
-        match version
-            .cloned()
-            .zip(examined.report.topology.as_ref().map(|topology| &topology.updates.release))
-        {
-            Some((value, named)) if value != *named => Err(PlanError::Value {
-                name: settings::common_name(name),
-                value,
-                allowed: format!("{named}, as the file says"),
-            }),
-            _ => Ok(examined),
-        }
-    };
-    let mut after = examine(new, "chart", PlanError::New)?;
-    if matches!(after.report.flavour, ConfigFlavour::Sibling(_)) {
-        return Err(PlanError::Sibling(after.report.flavour.title()));
-    } else if old.trim().is_empty() {
-        return Ok((None, after));
-    }
-    let mut before = examine(old, "old_chart", PlanError::Old)?;
-    align_chart_versions([(old, &mut before), (new, &mut after)]);
-    if before.report.flavour != after.report.flavour {
-        return Err(PlanError::Kinds {
-            old: before.report.flavour.title(),
-            new: after.report.flavour.title(),
-        });
-    }
-    Ok((Some(before), after))
-}
-
-/// If a file doesn't name its chart version, assumes that both files use the same one: the one that is named, or else
-/// the newest that fits both.
-fn align_chart_versions(files: [(&str, &mut Examined); 2]) {
-    let [Some(old), Some(new)] = files.each_ref().map(|(_, it)| it.report.topology.as_ref()) else { return };
-    let common = std::cmp::max_by_key(&old.updates, &new.updates, |rollout| {
-        (rollout.is_named, Version::parse(&rollout.release))
-    });
-    let is_named = common.is_named;
-    let [old_charts, new_charts] =
-        files.each_ref().map(|(_, it)| it.facts.as_ref().map_or(&[][..], |facts| &facts.files.charts));
-    let shared =
-        old_charts.iter().rfind(|chart| !is_named && !chart.is_retired && new_charts.contains(chart));
-    let version = shared.map(|chart| chart.version).or(Version::parse(&common.release));
-    for (text, examined) in files {
-        if examined.report.topology.as_ref().is_some_and(|topology| !topology.updates.is_named)
-            && let Ok(mut aligned) = examine_for_chart(text, version)
-        {
-            // No guess may keep a claim that another version deletes.
-            if let Some((guessed, read)) = aligned.facts.as_mut().zip(examined.facts.take())
-                && !is_named
-            {
-                guessed.claim_deletion = read.claim_deletion;
-            }
-            *examined = aligned;
-            // The version is still assumed rather than named in the text.
-            if let Some(topology) = &mut examined.report.topology {
-                topology.updates.is_named = false;
-            }
-        }
-    }
-}
-
 impl ClusterComparison {
     /// Compares what both clusters survive. It also simulates the upgrade, unless a concern makes that pointless or
     /// misleading.
@@ -424,6 +347,6 @@ impl ClusterComparison {
     /// Repeats the comparison for other clusters.
     fn with_clusters(&self, old: Option<DeployedCluster>, new: DeployedCluster) -> Option<Self> {
         let comparison = Self::new(old, new, self.settings.clone(), self.ring_page.clone()).ok()?;
-        Some(Self { doubts: find_doubts(&comparison), ..comparison })
+        Some(Self { doubts: find_doubts(&comparison), staged_factor: self.staged_factor, ..comparison })
     }
 }

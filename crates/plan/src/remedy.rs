@@ -36,8 +36,9 @@ pub struct Remedy {
 /// Tries the candidate fixes, and returns the first that resolves all concerns, with its result.
 pub(super) fn find_fix(comparison: &ClusterComparison) -> Option<(Fix, ClusterComparison)> {
     let is_unsure = comparison.doubts.iter().any(|doubt| doubt.undermines(Scope::Restart));
-    // A fix is an edit of the user's file, which manifests aren't.
-    if is_unsure || comparison.new.installation.is_some() || ring_concerns(comparison).is_empty() {
+    // A fix is an edit of the user's file, which manifests aren't, and neither is a text with a disabled flag.
+    let is_as_given = comparison.new.installation.is_none() && comparison.staged_factor.is_none();
+    if is_unsure || !is_as_given || ring_concerns(comparison).is_empty() {
         return None;
     }
     let (new, version) = (&comparison.new, comparison.new.chart().map(|chart| chart.release.as_str()));

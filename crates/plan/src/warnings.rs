@@ -9,6 +9,7 @@ use serde::Serialize;
 use crate::comparison::ClusterComparison;
 use crate::concerns::new_findings;
 use crate::gate::Scope;
+use crate::staged_factor::StagedFactor;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub(crate) struct Warning {
@@ -46,6 +47,7 @@ pub(crate) fn find_warnings(comparison: &ClusterComparison) -> Vec<Warning> {
         retention_changed,
         gateway_moves,
         index_gateways_move,
+        queries_held_back,
         lines_hidden,
         period_ahead,
         last_gateway,
@@ -91,6 +93,19 @@ fn load_increased(comparison: &ClusterComparison) -> Option<Warning> {
     Some(Warning::new("more-load", summary, explanation).explained_on(comparison.migration_page()))
 }
 
+fn queries_held_back(comparison: &ClusterComparison) -> Option<Warning> {
+    let configured = comparison.new.shape.replication_factor;
+    let factor = match comparison.staged_factor? {
+        StagedFactor::Pushes(_) => configured,
+        StagedFactor::Queries(factor) => factor,
+    };
+    let explanation = format!(
+        "Pushes already get more copies, but queries tolerate no more losses than today. Give queries the new factor once \
+         all ingesters have flushed their logs. The rest of this plan is for factor {configured}."
+    );
+    Some(Warning::new("query-factor", format!("queries keep replication factor {factor}"), explanation))
+}
+
 fn lines_hidden(comparison: &ClusterComparison) -> Option<Warning> {
     let of_restart = comparison.restarts_pods().then(|| comparison.restart_outcome().lines);
     let lines = of_restart.or(comparison.simulation.as_ref().map(|run| run.verdict.lines))?;
@@ -99,7 +114,9 @@ fn lines_hidden(comparison: &ClusterComparison) -> Option<Warning> {
     }
 
     let (old, new) = (comparison.current().shape, comparison.new.shape);
-    let (scope, explanation) = if new.replication_factor > old.replication_factor {
+    let (scope, explanation) = if new.replication_factor > old.replication_factor
+        && comparison.staged_factor.is_none()
+    {
         let explanation = "Until they are flushed, those logs have fewer copies than queries then expect. The command \
             ringside whatif compare has steps that avoid this.";
         (Scope::Change, explanation)

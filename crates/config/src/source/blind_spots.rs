@@ -70,6 +70,11 @@ impl<'a> ChartValues<'a> {
             .collect()
     }
 
+    /// The scalars in the list at `path`.
+    pub fn texts_at(&self, path: &str) -> Vec<&str> {
+        self.0.tree.texts_at(self.0.root, path).collect()
+    }
+
     pub fn parse(text: &'a str) -> Option<Self> {
         ConfigFile::parse(text).ok().map(Self)
     }

@@ -261,6 +261,7 @@ fn describe_tolerance_gain(comparison: &ClusterComparison) -> String {
         (comparison.rings_before.query_tolerance(), comparison.rings_after.query_tolerance());
     if table::tolerance_rank(after, new) <= table::tolerance_rank(before, current)
         || new.describe_proven_stoppage().is_some()
+        || comparison.staged_factor.is_some()
     {
         return String::new();
     }

@@ -29,6 +29,9 @@ fn list_clusters() -> Vec<TestCluster> {
         three_pods.with("write.maxUnavailable", 2),
         zones.with("ingester.zoneAwareReplication.enabled", false).on_empty_dirs(),
         zones.on_empty_dirs(),
+        zones
+            .with("ingester.zoneAwareReplication.enabled", false)
+            .with("loki.commonConfig.replication_factor", 1),
         Base::OnePod.cluster(),
         in_bucket,
         Base::ThreePods.cluster(),
@@ -62,8 +65,25 @@ fn paste(cluster: &mut TestCluster, Block { place, text, .. }: &Block) {
     }
 }
 
+/// Follows sentences such as "Add `-a=1` to `read.extraArgs` and `backend.extraArgs`."
+fn edit_flags(cluster: &mut TestCluster, prose: &str) {
+    for sentence in prose.lines().flat_map(|line| line.split(". ")).filter(|it| it.contains(".extraArgs`")) {
+        let mut quoted = sentence.split('`').skip(1).step_by(2);
+        let flag = quoted.next().unwrap();
+        for key in quoted {
+            let flags = if sentence.starts_with("Add") { vec![flag] } else { Vec::new() };
+            *cluster = cluster.with(key, flags);
+        }
+    }
+}
+
 /// What is wrong with the plan for one step.
 fn find_fault(old: &TestCluster, new: &TestCluster) -> Option<String> {
+    // Whether pushes fail while the factor rises really depends on the chart, so the plan has to ask for its version.
+    let factor = |cluster: &TestCluster| cluster.values["loki"]["commonConfig"]["replication_factor"].clone();
+    if old.chart.is_none() && factor(old) != factor(new) {
+        return None;
+    }
     let request = PlanRequest { old: old.text(), new: new.text(), ..PlanRequest::default() };
     let review = |accepted| {
         let context = PlanContext { today: Some(TODAY.to_owned()), ..PlanContext::default() };
@@ -108,8 +128,10 @@ fn a_plan_understands_every_step_of_every_remedy() {
             reading.apply(&mut query, &[]).unwrap();
 
             let mut now = cluster.clone();
-            for step in printed_steps::parse(&comparison_steps(&query)) {
+            let steps = comparison_steps(&query);
+            for (step, prose) in printed_steps::parse(&steps).into_iter().zip(steps.split("\n### ").skip(1)) {
                 let before = now.clone();
+                edit_flags(&mut now, prose);
                 step.blocks.iter().filter(|block| block.is_yaml).for_each(|block| paste(&mut now, block));
                 if now.values != before.values {
                     followed.insert(index);
