@@ -4,6 +4,7 @@ use std::time::Duration;
 
 pub(super) use ringside_change::assumptions::MAX_STREAMS;
 use ringside_cluster::facts::times::{SETTINGS_IN_SECONDS, parse_time_in};
+use ringside_engine::internal::parse_number;
 use ringside_simulator::share::MAX_LINK_BYTES;
 
 use super::WhatifError;
@@ -120,7 +121,7 @@ pub(super) fn parse_daily_volume(text: &str) -> Option<f64> {
     let (number, unit) = [("GB", 1e9), ("TB", 1e12)]
         .into_iter()
         .find_map(|(name, unit)| Some((text.strip_suffix(name)?, unit)))?;
-    let bytes = number.trim().parse::<f64>().ok()? * unit;
+    let bytes = parse_number(number.trim())? * unit;
     (1e8..=1e16).contains(&bytes).then_some(bytes / SECONDS_PER_DAY)
 }
 

@@ -2,6 +2,7 @@
 
 use ringside_cluster::facts::{Fact, Mode, Reason};
 use ringside_cluster::version::Version;
+use ringside_engine::internal::parse_number;
 
 use crate::helm::retired::RetiredChart;
 
@@ -188,6 +189,6 @@ impl<'a> Reader<'a> {
 
 /// Helm reads every number as a float.
 pub(super) fn parse_count(text: &str) -> Option<usize> {
-    let number: f64 = text.replace('_', "").parse().ok()?;
+    let number = parse_number(&text.replace('_', ""))?;
     ((0.0..=f64::from(u32::MAX)).contains(&number) && number.fract() == 0.0).then_some(number as usize)
 }

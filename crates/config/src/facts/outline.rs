@@ -5,6 +5,7 @@ use ringside_cluster::facts::{
     ChartChoice, ClusterFacts, Launcher, Outline, OutlineInstaller, ReleaseTool, ResourceNames,
 };
 use ringside_engine::base::go::duration;
+use ringside_engine::internal::parse_number;
 use serde_json::{Map, Value, json};
 
 use super::periods::parse_model_duration;
@@ -129,7 +130,7 @@ fn mask_scalar(text: &str, is_plain: bool, keys: &[String]) -> Value {
         .iter()
         .any(|word| key.to_lowercase().contains(word));
     let is_limit = key.ends_with("_per_user") || key.ends_with("_idle_period") || key == "num_tokens";
-    let is_amount = text.parse::<f64>().is_ok() || duration::parse(text).is_ok();
+    let is_amount = parse_number(text).is_some() || duration::parse(text).is_ok();
 
     let is_kept = KEPT_KEYS.contains(&key)
         || key == "period" && parse_model_duration(text).is_some()

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ringside_engine::dskit::settings::{COMMON, MEMBERLIST, OTHER_SETTINGS, RING, RINGS, ValueKind};
+use ringside_engine::internal::parse_number;
 
 use crate::edit::format_block;
 use crate::keys;
@@ -74,7 +75,7 @@ pub(crate) fn to_settings<'a>(flags: impl IntoIterator<Item = &'a Flag>) -> Opti
     let rendered = settings_by_path.into_iter().map(|(path, (kind, values, line))| {
         let value = match kind {
             ValueKind::List => format!("{values:?}"),
-            _ if values[0].parse::<f64>().is_ok() => values[0].to_owned(),
+            _ if parse_number(values[0]).is_some() => values[0].to_owned(),
             ValueKind::Text | ValueKind::Store => format!("{:?}", values[0]),
             _ => values[0].to_owned(),
         };

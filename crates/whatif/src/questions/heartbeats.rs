@@ -5,6 +5,7 @@ use ringside_change::event::Event;
 use ringside_change::judge::sample;
 use ringside_change::release::to_cluster;
 use ringside_engine::base::text::format_short_percent;
+use ringside_engine::internal::parse_number;
 
 use crate::counting::zone_sizes::ZONES;
 use crate::example_runs::scenario_link;
@@ -47,7 +48,7 @@ fn answer_heartbeats(query: &WhatIfQuery) -> WhatIfAnswer {
     let (period_secs, pause_secs) =
         (query.number_value("heartbeat_period") as f64, query.number_value("pause") as f64);
     let point = |timeout: &String| {
-        let timeout_secs: f64 = timeout.parse().unwrap_or_default();
+        let timeout_secs = parse_number(timeout).unwrap_or_default();
         let period_exceeds_timeout = period_secs >= timeout_secs;
         // The process can die at any time between two heartbeats, and is marked UNHEALTHY once its last
         // heartbeat is older than the timeout.
