@@ -3,11 +3,15 @@
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
+use ringside::base::text::join_sentences;
 use ringside::doctor::case::{ClusterInputs, DetectedInput, UnusableInput};
 use ringside::doctor::config::ConfigError;
 use ringside::doctor::input::archive;
 use ringside::doctor::input::kind::{self, DETECTION_BYTES, InputKind};
+use ringside_config::MAX_BYTES;
 use ringside_config::finder::{FileQuestion, FileRole, Installation, Origin, is_candidate, is_sample};
+use ringside_config::manifests::object::mentions_workload;
+use ringside_config::setup::SetupFile;
 use ringside_doctor::case::live::add_found_file;
 use ringside_doctor::input::saved::{SNIFF_BYTES, is_document_or_code, is_output_of_loki, may_be_output};
 
@@ -38,6 +42,10 @@ fn read_start(reader: &mut dyn Read, path: &Path, length: usize) -> Result<Vec<u
     let mut bytes = Vec::new();
     reader.take(length as u64).read_to_end(&mut bytes).map_err(|error| InputError::in_file(path, error))?;
     Ok(bytes)
+}
+
+fn is_too_large_to_check(name: &str, text: &str) -> bool {
+    mentions_workload(text) && matches!(SetupFile::read(name, text), Err(ConfigError::TooLarge { .. }))
 }
 
 fn is_config(bytes: &[u8]) -> bool {
@@ -193,7 +201,15 @@ impl CheckInputs {
 
             let is_wanted = matches!(file.role, FileRole::Config { .. })
                 || origin == Origin::Named && file.role != FileRole::Runs;
-            if is_wanted || is_config(bytes) {
+            // The table only needs the workloads, so it doesn't depend on the limit for a configuration.
+            if file.text.len() > MAX_BYTES && is_too_large_to_check(&file.path, &file.text) {
+                let gap = format!(
+                    "Loki’s objects in {} have over {} MiB, so the file wasn’t searched for mistakes.",
+                    file.path,
+                    MAX_BYTES >> 20
+                );
+                self.note = join_sentences([&*self.note, &gap]);
+            } else if is_wanted || is_config(bytes) {
                 self.add(file.path.clone(), bytes, origin)?;
             }
         }
