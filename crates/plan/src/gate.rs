@@ -3,7 +3,6 @@
 use serde::Serialize;
 
 use super::PlanVerdict;
-use super::concerns::Concern;
 
 /// What a finding is about.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -41,8 +40,8 @@ impl Gate {
         self.accepted_keys.iter().any(|accepted| accepted.eq_ignore_ascii_case(key))
     }
 
-    pub(crate) fn lets_pass(&self, concern: &Concern) -> bool {
-        self.accepts(concern.key) || self.fail_on == FailOn::Worse && concern.is_usual_outage()
+    pub(crate) fn excuses_usual_outages(&self) -> bool {
+        self.fail_on == FailOn::Worse
     }
 }
 

@@ -34,6 +34,7 @@ mod step;
 #[cfg(test)]
 mod tests;
 mod values;
+mod warning;
 mod warnings;
 
 use std::collections::BTreeMap;

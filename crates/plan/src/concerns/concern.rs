@@ -4,7 +4,7 @@ use ringside_config::SitePage;
 
 use crate::PlanVerdict;
 use crate::audience::Audience;
-use crate::gate::Scope;
+use crate::gate::{Gate, Scope};
 use crate::step::Step;
 
 pub(super) const NEWLY_LOST_KEY: &str = "newly-lost";
@@ -85,6 +85,10 @@ impl Concern {
 
     pub(crate) const fn scope(&self) -> Scope {
         if self.restart_cost.is_some() { Scope::Restart } else { Scope::Change }
+    }
+
+    pub(crate) fn passes(&self, gate: &Gate) -> bool {
+        gate.accepts(self.key) || gate.excuses_usual_outages() && self.is_usual_outage()
     }
 
     pub(crate) fn is_usual_outage(&self) -> bool {

@@ -18,7 +18,7 @@ pub(super) fn credentials_removed(comparison: &ClusterComparison) -> Option<Conc
     }
     let changed_keys =
         || comparison.transition.changes.iter().filter(|change| is_credential_key(&change.key));
-    // Whoever gives the pods other credentials in the same change is rotating them.
+    // A change that also gives the pods other credentials is a rotation.
     if changed_keys().any(|change| is_set(change.is.as_deref()) && !is_set(change.was.as_deref())) {
         return None;
     }

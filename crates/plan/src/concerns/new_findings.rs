@@ -7,7 +7,7 @@ use super::concern::{Concern, regression};
 use super::{heartbeat_timeout_too_short, tolerance_reduced};
 use crate::PlanVerdict;
 use crate::comparison::ClusterComparison;
-use crate::warnings::Warning;
+use crate::warning::Warning;
 
 enum Treatment {
     Concern(PlanVerdict),

@@ -7,7 +7,7 @@ use ringside_engine::base::text::plural_without_separators;
 
 use super::concern::{Concern, STORED_LOGS_KEY, open_question, regression};
 use crate::deployment::DeployedCluster;
-use crate::warnings::Warning;
+use crate::warning::Warning;
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct RetentionChanges {

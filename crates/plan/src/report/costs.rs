@@ -11,7 +11,8 @@ use super::side_effects::{describe_client_retries, describe_gaps};
 use super::table::{DURATION_ROW, FAILURES_ROW, describe_failure_duration, peak_failure_share};
 use crate::comparison::{ClusterComparison, SimulatedUpgrade};
 use crate::rollout::service_gaps::find_gaps;
-use crate::warnings::{Warning, find_warnings};
+use crate::warning::Warning;
+use crate::warnings::find_warnings;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Cost {

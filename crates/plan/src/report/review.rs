@@ -14,7 +14,7 @@ use crate::PlanVerdict;
 use crate::concerns::Concern;
 use crate::gate::{Gate, Scope, worst_verdict};
 use crate::step::Step;
-use crate::warnings::Warning;
+use crate::warning::Warning;
 
 /// A plan, and what a gate makes of its findings.
 #[derive(Debug, Clone, PartialEq)]
@@ -57,7 +57,7 @@ impl PlanReview {
             scope: concern.scope(),
             verdict: concern.verdict,
             summary: concern.summary.trim_end_matches('.').to_owned(),
-            passes: gate.lets_pass(concern),
+            passes: concern.passes(gate),
             page: concern.page,
         };
         Self {

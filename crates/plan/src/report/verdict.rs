@@ -75,7 +75,7 @@ fn evaluate_change(
     let (verdict, headline, reason) = judge_concerns(main_concern, concerns, &comparison.gate);
     let reason =
         join_sentences([&*reason, retries, &risk_note(&comparison.new), &name_unchecked_keys(comparison)]);
-    let is_usual = |it: &Concern| it.is_usual_outage() && comparison.gate.lets_pass(it);
+    let is_usual = |it: &Concern| it.is_usual_outage() && it.passes(&comparison.gate);
     if concerns.iter().all(is_usual)
         && comparison.new.has_quorum() != Some(false)
         && !comparison.gate.accepts(main_concern.key)
@@ -95,7 +95,7 @@ fn evaluate_change(
 /// The concern for the headline: the first of those that matter most to the gate.
 pub(crate) fn main_concern<'c>(concerns: &'c [Concern], gate: &Gate) -> Option<&'c Concern> {
     concerns.iter().min_by_key(|concern| {
-        (gate.lets_pass(concern), concern.verdict != PlanVerdict::Worse, concern.scope() == Scope::Restart)
+        (concern.passes(gate), concern.verdict != PlanVerdict::Worse, concern.scope() == Scope::Restart)
     })
 }
 
@@ -107,7 +107,7 @@ pub(crate) fn judge_concerns(
 ) -> (PlanVerdict, String, String) {
     let prefix = match main_concern.verdict {
         _ if gate.accepts(main_concern.key) => "Accepted",
-        _ if gate.lets_pass(main_concern) => NO_WORSE,
+        _ if main_concern.passes(gate) => NO_WORSE,
         PlanVerdict::Unknown => "Can’t tell",
         _ if concerns.iter().all(|concern| concern.is_unavoidable) => "Merge in a quiet moment",
         _ => "Don’t merge yet",
@@ -126,7 +126,7 @@ pub(crate) fn judge_concerns(
     let verdict = worst_verdict(concerns.iter().map(|concern| concern.verdict));
     let separator = if main_concern.is_summary_a_sentence { "." } else { ":" };
     let headline = match concerns {
-        [only] if only.key == OPERATOR_CRDS_KEY && !gate.lets_pass(only) => {
+        [only] if only.key == OPERATOR_CRDS_KEY && !only.passes(gate) => {
             "Safe once the rollout operator’s CRDs are installed.".to_owned()
         }
         _ => format!("{prefix}{separator} {}.", main_concern.summary.trim_end_matches('.')),

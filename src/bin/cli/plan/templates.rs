@@ -6,8 +6,6 @@ use std::path::{Path, PathBuf};
 
 use walkdir::WalkDir;
 
-use super::base::resolve;
-
 /// Whether `file` is a template or a packed subchart of a chart that is Loki's, or that depends on Loki's.
 pub(super) fn is_template(file: &Path) -> bool {
     let is_packed = file.extension().is_some_and(|extension| extension == "tgz");
@@ -29,7 +27,7 @@ pub(super) fn list_differences(old: &Path, new: &Path) -> Vec<String> {
 
     let max_depth = if new.is_dir() { usize::MAX } else { DEPTH_BESIDE_FILE };
     let [old, new] = [old, new].map(|side| {
-        let side = resolve(side);
+        let side = side.canonicalize().unwrap_or_else(|_| Path::new(".").join(side));
         side.parent().filter(|_| !side.is_dir()).unwrap_or(&side).to_owned()
     });
     if old == new {
