@@ -567,7 +567,7 @@ fn worker_applies_the_fix_and_keeps_comments() {
     let plan = plan_request(&old, &apply_edits(&old, &[NEW_IMAGE]));
     let request = serde_json::json!({ "plan": plan, "first": true, "fix": true });
     let response: serde_json::Value = serde_json::from_str(&respond(&request.to_string())).unwrap();
-    assert_eq!((&response["verdict"], &response["asked"]["old"]), (&"unknown".into(), &old.into()));
+    assert_eq!((&response["verdict"], &response["asked"]["old"]), (&"worse".into(), &old.into()));
     assert!(response["headline"].as_str().unwrap().contains("CRDs"), "{response}");
     assert!(response["asked"]["new"].as_str().unwrap().contains("enabled: true # Why"), "{response}");
 }

@@ -32,8 +32,8 @@ pub(super) fn credentials_removed(comparison: &ClusterComparison) -> Option<Conc
         let earlier = &same.or_else(|| earlier_users.iter().find(|it| it.has_ingester))?.credentials;
         let is_rotated = pods.credentials.iter().any(|credential| !earlier.contains(credential));
         // A new component may have Secrets for purposes of its own.
-        let lost =
-            earlier.iter().find(|it| !pods.credentials.contains(it) && !(is_rotated && same.is_some()));
+        let is_replaced = is_rotated && same.is_some();
+        let lost = earlier.iter().find(|it| !pods.credentials.contains(it)).filter(|_| !is_replaced);
         match lost {
             Some(credential) => Some((format!("the new {} pods", pods.name), describe(credential))),
             None => removed_key.filter(|_| !is_rotated).map(describe_key),
