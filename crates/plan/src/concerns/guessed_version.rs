@@ -5,6 +5,7 @@ use ringside_config::ChartValues;
 use super::questions::to_question;
 use super::values_alone::touches_loki;
 use super::{Concern, find_concerns};
+use crate::PlanVerdict;
 use crate::comparison::ClusterComparison;
 use crate::concerns::doubt::Doubt;
 use crate::deployment::{DeployedCluster, is_excerpt};
@@ -26,7 +27,13 @@ pub(crate) fn find_version_doubt(comparison: &ClusterComparison) -> Option<Doubt
     {
         return None;
     }
-    let assumed = safety(comparison);
+    let open = list_open_concerns(comparison);
+    // A chart that spares the cluster a cost of the change itself is no reason to withhold the answer.
+    let is_inherent = |concern: &Concern| concern.is_unavoidable && concern.verdict == PlanVerdict::Worse;
+    if open.iter().any(is_inherent) && open.iter().all(|it| is_inherent(it) || it.is_usual_outage()) {
+        return None;
+    }
+    let assumed = safety(&open);
     let mut restart_doubt = None;
     let mut compared = vec![behaviour(old, new, comparison.effects.clone())];
     let versions = ChartValues::parse(&old.text)?.possible_chart_versions();
@@ -46,7 +53,7 @@ pub(crate) fn find_version_doubt(comparison: &ClusterComparison) -> Option<Doubt
         compared.push(behaviour);
         let Some(mut other) = comparison.with_clusters(Some(old), new) else { continue };
         other.gate = comparison.gate.clone();
-        let (is_change_safe, is_safe) = safety(&other);
+        let (is_change_safe, is_safe) = safety(&list_open_concerns(&other));
         if is_change_safe != assumed.0 {
             return Some(Doubt::GuessedVersion(version, Scope::Change));
         } else if is_safe != assumed.1 {
@@ -56,11 +63,15 @@ pub(crate) fn find_version_doubt(comparison: &ClusterComparison) -> Option<Doubt
     restart_doubt
 }
 
-/// Whether the change itself is safe, and whether it is with the outages of every restart. Versions that only
-/// disagree on why it isn't lead to the same decision.
-fn safety(comparison: &ClusterComparison) -> (bool, bool) {
+fn list_open_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
     let mut concerns = find_concerns(comparison);
     concerns.retain(|concern| !comparison.gate.accepts(concern.key));
+    concerns
+}
+
+/// Whether the change itself is safe, and whether it is with the outages of every restart. Versions that only
+/// disagree on why it isn't lead to the same decision.
+fn safety(concerns: &[Concern]) -> (bool, bool) {
     (concerns.iter().all(Concern::is_usual_outage), concerns.is_empty())
 }
 

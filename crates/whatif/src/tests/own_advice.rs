@@ -79,11 +79,6 @@ fn edit_flags(cluster: &mut TestCluster, prose: &str) {
 
 /// What is wrong with the plan for one step.
 fn find_fault(old: &TestCluster, new: &TestCluster) -> Option<String> {
-    // Whether pushes fail while the factor rises really depends on the chart, so the plan has to ask for its version.
-    let factor = |cluster: &TestCluster| cluster.values["loki"]["commonConfig"]["replication_factor"].clone();
-    if old.chart.is_none() && factor(old) != factor(new) {
-        return None;
-    }
     let request = PlanRequest { old: old.text(), new: new.text(), ..PlanRequest::default() };
     let review = |accepted| {
         let context = PlanContext { today: Some(TODAY.to_owned()), ..PlanContext::default() };
