@@ -353,7 +353,8 @@ fn named_reports(files: &[SetupFile]) -> Vec<(String, ConfigReport)> {
     let of_manifests = read_manifests_of(&sources);
     let mut findings = of_manifests.as_ref().map(ringside_config::check_manifests).unwrap_or_default();
     findings.extend(of_manifests.or(facts).and_then(|facts| check_on_day(&facts, &today())));
-    findings.retain(|finding| reports.iter().all(|(_, report)| !report.findings.contains(finding)));
+    let reported = || reports.iter().flat_map(|(_, report)| &report.findings);
+    findings.retain(|new| reported().all(|other| (other.rule, &other.what) != (new.rule, &new.what)));
     if let Some((_, report)) = reports.first_mut() {
         report.findings.extend(findings);
         report.findings.sort_by_key(|finding| Verdict::from(finding.severity));
