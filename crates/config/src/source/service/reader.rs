@@ -6,6 +6,7 @@ use std::num::NonZeroU16;
 
 use ringside_cluster::facts::{Fact, InstallMethod, Leftover, Recovery};
 use ringside_engine::base::go::duration;
+use ringside_engine::internal::CollectTree;
 
 use super::{
     HealthCheck, ImageVersion, LokiService, MAX_SERVICES, OFFICIAL_IMAGE, compose_root, loki_version,
@@ -86,7 +87,7 @@ impl<'a> ServiceReader<'a> {
             let volumes = tree.items_at(service, "volumes").take(MAX_MOUNTS);
             volumes.filter(|it| !self.is_read_only(*it)).filter_map(|it| self.mount(it))
         };
-        let own: BTreeMap<_, _> = writable(service).collect();
+        let own: BTreeMap<_, _> = writable(service).collect_tree();
 
         let temporary = own.iter().filter(|(source, _)| is_temporary(source));
         let mut found: Vec<_> = temporary
