@@ -219,7 +219,7 @@ fn a_change_in_any_layer_is_found_in_the_base_and_never_called_nothing_without_i
         let mut command = Command::new(env!("CARGO_BIN_EXE_ringside"));
         assert_answer(command.current_dir(&folder).arg("plan").args(arguments), status, phrase)
     };
-    write_layers("password: a");
+    write_layers("replicas: 3");
     fs::copy(folder.join("logs/values.yaml"), folder.join("before.yaml")).unwrap();
     for step in [&["init", "-q"][..], &["add", "."], &["commit", "-q", "-m", "base"]] {
         git(&folder, step);
