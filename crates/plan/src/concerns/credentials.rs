@@ -1,15 +1,16 @@
 //! Notices when pods that use the object store lose what may be their credentials.
 
 use ringside_cluster::facts::{Minio, Storage};
-use ringside_config::{ConfigChange, Credential, is_credential_key};
+use ringside_config::{ConfigChange, Credential, StoreUser, is_credential_key};
 
 use super::concern::{Concern, open_question};
+use super::store_users::StoreUsers;
 use crate::comparison::ClusterComparison;
 
 const KEY: &str = "new-pods-lack-secret";
 
-pub(super) fn credentials_removed(comparison: &ClusterComparison) -> Option<Concern> {
-    let (old, new) = (comparison.old.as_ref()?, &comparison.new);
+pub(super) fn credentials_removed(comparison: &ClusterComparison, users: &StoreUsers) -> Option<Concern> {
+    let new = &comparison.new;
     // The chart writes the credentials of its own MinIO.
     if new.facts.durability.storage().as_read().is_some_and(|storage| storage != Storage::ObjectStore)
         || new.installation.is_none() && new.shape.minio != Minio::Off
@@ -23,23 +24,13 @@ pub(super) fn credentials_removed(comparison: &ClusterComparison) -> Option<Conc
         return None;
     }
 
-    let earlier_users = old.list_store_users();
     let removed_key =
         changed_keys().find(|change| is_set(change.was.as_deref()) && !is_set(change.is.as_deref()));
-    let users = new.list_store_users();
-    let of_pods = users.iter().find_map(|pods| {
-        let same = earlier_users.iter().find(|it| it.name == pods.name);
-        let earlier = &same.or_else(|| earlier_users.iter().find(|it| it.has_ingester))?.credentials;
-        let is_rotated = pods.credentials.iter().any(|credential| !earlier.contains(credential));
-        // A new component may have Secrets for purposes of its own.
-        let is_replaced = is_rotated && same.is_some();
-        let lost = earlier.iter().find(|it| !pods.credentials.contains(it)).filter(|_| !is_replaced);
-        match lost {
-            Some(credential) => Some((format!("the new {} pods", pods.name), describe(credential))),
-            None => removed_key.filter(|_| !is_rotated).map(describe_key),
-        }
-    });
-    let (subject, lost) = of_pods.or_else(|| removed_key.filter(|_| users.is_empty()).map(describe_key))?;
+    let (subject, lost) = if users.has_new_pods() {
+        users.pairs().find_map(|(pods, earlier)| describe_loss(pods, earlier, removed_key))?
+    } else {
+        describe_key(removed_key?)
+    };
 
     let summary = format!("{subject} may have no credentials for the object store");
     let explanation = format!(
@@ -52,6 +43,24 @@ pub(super) fn credentials_removed(comparison: &ClusterComparison) -> Option<Conc
             .with_steps(&[step])
             .explained_on(comparison.migration_page()),
     )
+}
+
+/// Names the pods and the credential that they lose, unless they get another one.
+fn describe_loss(
+    pods: &StoreUser,
+    earlier: &StoreUser,
+    removed_key: Option<&ConfigChange>,
+) -> Option<(String, String)> {
+    let is_rotated = pods.credentials.iter().any(|credential| !earlier.credentials.contains(credential));
+    // A new component may have Secrets for purposes of its own.
+    if is_rotated && pods.name == earlier.name {
+        return None;
+    }
+    match earlier.credentials.iter().find(|credential| !pods.credentials.contains(credential)) {
+        Some(credential) => Some((format!("the new {} pods", pods.name), describe(credential))),
+        None if is_rotated => None,
+        None => removed_key.map(describe_key),
+    }
 }
 
 /// A change shows a secret as `…`, so only these values are known to turn a credential off.

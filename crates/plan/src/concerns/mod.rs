@@ -13,6 +13,7 @@ mod outages;
 pub(super) mod questions;
 pub(super) mod retention;
 mod store_inputs;
+mod store_users;
 pub(super) mod stored_logs;
 pub(super) mod values_alone;
 
@@ -31,6 +32,7 @@ use ringside_cluster::facts::{Judgement, Mode};
 use ringside_config::{ConfigFinding, compare};
 use ringside_engine::base::text::{format_short_list, is_or_are, join_sentences, plural_without_separators};
 use ringside_engine::base::time::DurationStyle;
+use store_users::StoreUsers;
 
 use super::comparison::ClusterComparison;
 use super::deployment::{
@@ -73,8 +75,10 @@ fn estimate_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
     found.extend(minio_removed(comparison));
     found.extend(comparison.periods.to_concern());
     found.extend(comparison.retention.to_concern());
-    found.extend(store_inputs::store_input_changed(comparison));
-    found.extend(credentials::credentials_removed(comparison));
+    if let Some(users) = StoreUsers::list(comparison) {
+        found.extend(store_inputs::store_input_changed(comparison, &users));
+        found.extend(credentials::credentials_removed(comparison, &users));
+    }
     found.extend(new_findings::find_concerns(comparison));
     found.extend(kubernetes_hazards(comparison));
     if found.iter().any(|concern| !concern.can_simulate && !comparison.gate.accepts(concern.key)) {

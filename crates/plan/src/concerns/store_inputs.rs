@@ -1,17 +1,16 @@
 //! Compares the flags and variables that tell each component where the stored logs are.
 
 use super::concern::{Concern, RISKY_SETTING_KEY, open_question};
+use super::store_users::StoreUsers;
 use crate::comparison::ClusterComparison;
 
-/// A flag or a variable points some pods at another place than before. New components are held to the old ingesters.
-pub(super) fn store_input_changed(comparison: &ClusterComparison) -> Option<Concern> {
-    let old = comparison.old.as_ref().filter(|_| !comparison.periods.changes_bucket)?.list_store_users();
-    let (pods, difference) = comparison.new.list_store_users().into_iter().find_map(|pods| {
-        let earlier =
-            old.iter().find(|it| it.name == pods.name).or_else(|| old.iter().find(|it| it.has_ingester))?;
-        let difference = pods.find_difference(earlier)?;
-        Some((pods.name, difference))
-    })?;
+/// A flag or a variable points some pods at another place than before.
+pub(super) fn store_input_changed(comparison: &ClusterComparison, users: &StoreUsers) -> Option<Concern> {
+    if comparison.periods.changes_bucket {
+        return None;
+    }
+    let (pods, difference) =
+        users.pairs().find_map(|(pods, earlier)| Some((&pods.name, pods.find_difference(earlier)?)))?;
 
     Some(open_question(
         RISKY_SETTING_KEY,
