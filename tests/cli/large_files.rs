@@ -164,3 +164,12 @@ fn a_plan_does_not_pass_a_change_to_a_file_of_its_folder_that_is_over_the_limit(
 
     Project::new("large-unread", &files).run("plan old new").exits(3).says("rest.yaml");
 }
+
+#[test]
+fn a_file_of_headers_that_unpacks_to_more_than_its_limit_is_refused() {
+    let project = Project::new("large-headers", &[]);
+    let headers = ["\n".repeat(16 << 20), "X-Scope-OrgID: a".to_owned()].concat();
+    fs::write(project.path().join("headers.gz"), gzip(&headers)).unwrap();
+
+    project.run("check 127.0.0.1:1 -H @headers.gz").exits(2).says("headers.gz: more than 16 MiB");
+}

@@ -23,6 +23,7 @@ mod settings;
 mod simulator;
 mod suggest;
 mod terminal;
+mod text_file;
 mod whatif;
 
 use std::process::ExitCode;

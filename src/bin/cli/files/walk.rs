@@ -1,18 +1,17 @@
 //! Reads folders, and the files that other files name. It only opens regular files, and stays in the repository.
 
 use std::collections::BTreeMap;
-use std::fs;
-use std::io::{self, Read as _};
+use std::io;
 use std::path::{MAIN_SEPARATOR, Path, PathBuf};
 
 use ringside::doctor::config::MAX_BYTES;
-use ringside::doctor::input::archive::{self, UnpackError};
 use ringside_config::finder::{
     MAX_ENTRIES, MAX_FILE_BYTES, MAX_TOTAL_BYTES, Origin, SKIPPED_FOLDERS, SourceFile, is_candidate,
 };
 use walkdir::{DirEntry, WalkDir};
 
 use crate::input::{InputError, Limit};
+use crate::text_file::read_text;
 
 #[derive(Default)]
 pub(crate) struct Walk {
@@ -21,7 +20,7 @@ pub(crate) struct Walk {
     pub(crate) paths: Vec<PathBuf>,
     /// Each with its reason.
     pub(crate) unread: Vec<String>,
-    /// Those of them that are over the limit.
+    /// The paths of the files that weren't read because they are over the limit.
     pub(crate) too_large: Vec<String>,
     /// Texts that count in place of those on the disk. `None` hides a file.
     pub(crate) replaced: BTreeMap<PathBuf, Option<String>>,
@@ -132,7 +131,7 @@ impl Walk {
             if !is_regular && !self.is_allowed(entry.path()) {
                 return self.unread.push(format!("{path} (not a regular file of this folder)"));
             }
-            match read_text(entry.path(), buffer) {
+            match read_text(entry.path(), MAX_FILE_BYTES, buffer) {
                 // Other programs' large files must not use up the limit for the whole folder.
                 Ok(text) if text.len() > MAX_BYTES && !text.contains("loki") && !path.contains("loki") => {}
                 Ok(text) => {
@@ -154,19 +153,6 @@ impl Walk {
         if let Some(text) = self.replaced.get(path) {
             return text.clone();
         }
-        if self.is_allowed(path) { read_text(path, &mut Vec::new()).ok() } else { None }
-    }
-}
-
-fn read_text(path: &Path, buffer: &mut Vec<u8>) -> io::Result<String> {
-    buffer.clear();
-    fs::File::open(path)?.take(MAX_FILE_BYTES as u64 + 1).read_to_end(buffer)?;
-    match archive::decode_whole(buffer, MAX_FILE_BYTES) {
-        Ok(text) => Ok(String::from_utf8_lossy(&text).into_owned()),
-        Err(UnpackError::TooLarge) => Err(io::Error::new(
-            io::ErrorKind::FileTooLarge,
-            format!("more than {} MiB", MAX_FILE_BYTES >> 20),
-        )),
-        Err(error) => Err(io::Error::other(error)),
+        if self.is_allowed(path) { read_text(path, MAX_FILE_BYTES, &mut Vec::new()).ok() } else { None }
     }
 }

@@ -1,7 +1,7 @@
 //! The client for addresses: certificates, credentials, proxies and redirects.
 
 use std::path::{Path, PathBuf};
-use std::{env, fs, io};
+use std::{env, io};
 
 use axum::http::{self, HeaderMap, HeaderName, HeaderValue, StatusCode, Uri, header};
 use base64::Engine as _;
@@ -9,10 +9,10 @@ use base64::prelude::BASE64_STANDARD;
 use clap::Args;
 use hyper_util::client::proxy::matcher::Matcher;
 use reqwest::{Client, Url, redirect};
-use ringside::doctor::input::archive::decode_text;
 use ringside_cluster::access::masked::MaskedAddress;
 
 use super::{Address, Endpoint, Failure, Response, Secrets, is_plain_path, tls};
+use crate::text_file::read_text;
 
 const MAX_REDIRECTS: usize = 5;
 
@@ -142,8 +142,8 @@ impl HttpArgs {
 }
 
 fn read_file(path: &Path) -> Result<String, HttpError> {
-    let bytes = fs::read(path).map_err(|source| HttpError::File { path: path.to_owned(), source })?;
-    Ok(String::from_utf8_lossy(&decode_text(&bytes, MAX_FILE_BYTES)).into_owned())
+    read_text(path, MAX_FILE_BYTES, &mut Vec::new())
+        .map_err(|source| HttpError::File { path: path.to_owned(), source })
 }
 
 fn basic_authorization(user_info: &str) -> Option<HeaderValue> {

@@ -1,0 +1,20 @@
+//! Reads a whole file as text, or refuses it.
+
+use std::fs::File;
+use std::io::{self, Read as _};
+use std::path::Path;
+
+use ringside::doctor::input::archive::{self, UnpackError};
+
+/// A caller that reads many files can pass the same `buffer` each time.
+pub(crate) fn read_text(path: &Path, max_bytes: usize, buffer: &mut Vec<u8>) -> io::Result<String> {
+    buffer.clear();
+    File::open(path)?.take(max_bytes as u64 + 1).read_to_end(buffer)?;
+    match archive::decode_whole(buffer, max_bytes) {
+        Ok(text) => Ok(String::from_utf8_lossy(&text).into_owned()),
+        Err(UnpackError::TooLarge) => {
+            Err(io::Error::new(io::ErrorKind::FileTooLarge, format!("more than {} MiB", max_bytes >> 20)))
+        }
+        Err(error) => Err(io::Error::other(error)),
+    }
+}
