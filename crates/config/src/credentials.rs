@@ -17,11 +17,11 @@ pub(crate) const ROLE_KEYS: [&str; 5] = [
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[doc(hidden)]
 pub enum Credential {
-    /// It has the Secret's name, if that is safe to print.
+    /// A Kubernetes Secret, with its name if that is safe to print.
     Secret(String),
-    /// One of the variables from which the clouds' clients take their credentials.
+    /// An environment variable from which a cloud's client takes its credentials.
     Variable(&'static str),
-    /// It has one of `ROLE_KEYS`.
+    /// A cloud role, named by its annotation or label in `ROLE_KEYS`.
     Role(&'static str),
 }
 

@@ -470,7 +470,8 @@ pub fn read_layers(files: &[(&str, &str)]) -> Result<ClusterFacts, LayersError> 
         }
         excerpts.push((name, excerpt));
     }
-    let files = &Vec::from_iter(excerpts.iter().map(|(name, text)| (*name, &**text)))[..];
+    let files: Vec<(&str, &str)> = excerpts.iter().map(|(name, text)| (*name, text.as_ref())).collect();
+    let files = files.as_slice();
 
     let kinds: Vec<_> = files.iter().filter_map(|(_, text)| Some(Part::read(text)?.kind)).collect();
     // An older wrapper chart has its dependencies in a file of their own.

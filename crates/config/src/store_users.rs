@@ -90,7 +90,7 @@ impl<'a> LocationVariables<'a> {
 }
 
 impl StoreUser {
-    /// `definitions` has those of the pods' variables, by their names.
+    /// `definitions` maps each variable of the pods to its definition.
     pub(crate) fn new(
         (name, has_ingester): (&str, bool),
         flags: impl Iterator<Item = (String, String)>,

@@ -13,6 +13,7 @@ use crate::source::file::ConfigFile;
 use crate::source::startup::Startup;
 use crate::syntax::yaml::NodeId;
 
+pub(super) const FILESYSTEM: &str = "filesystem";
 pub(crate) const DAY: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// The names under which Loki takes the bucket of one kind of store.
@@ -57,7 +58,7 @@ pub struct PeriodLayout {
 
 impl SchemaPeriod {
     pub fn is_on_disk(&self) -> bool {
-        self.layout.object_store == "filesystem"
+        self.layout.object_store == FILESYSTEM
     }
 }
 

@@ -54,7 +54,10 @@ pub(crate) fn read_metadata_schema(file: &ConfigFile<'_>) -> Option<Located<Meta
     read_for_loki_3(file, |reader| {
         let metadata =
             reader.parsed_setting("limits_config.allow_structured_metadata", parse_bool, true).ok()?;
-        let periods = reader.schema_periods().ok().filter(|_| metadata.value)?;
+        if !metadata.value {
+            return None;
+        }
+        let periods = reader.schema_periods().ok()?;
         let text_at = |period, key| file.tree.node_at(period, key)?.literal();
         let has_metadata = |period| {
             let version: u32 = text_at(period, "schema")?.strip_prefix('v')?.parse().ok()?;

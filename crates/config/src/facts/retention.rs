@@ -132,8 +132,10 @@ impl Reader<'_> {
     fn read_table_period(self) -> Option<Duration> {
         let period = if matches!(self.deployer, Deployer::Chart(_)) {
             let is_on = |key| self.switch(key, false).is_ok_and(|it| it.value);
-            let deletes = is_on("tableManager.enabled") && is_on("tableManager.retention_deletes_enabled");
-            self.text("tableManager.retention_period", "0").ok().filter(|_| deletes)?.value.to_owned()
+            if !is_on("tableManager.enabled") || !is_on("tableManager.retention_deletes_enabled") {
+                return None;
+            }
+            self.text("tableManager.retention_period", "0").ok()?.value.to_owned()
         } else {
             let deletes = self.parsed_setting("table_manager.retention_deletes_enabled", parse_bool, false);
             deletes.ok().filter(|it| it.value)?;

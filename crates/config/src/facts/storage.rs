@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 
 use super::lookup::{Deployer, Entry, Located, Read, Reader, to_fact, unreadable};
 use super::outline::{MASK, is_plain_word, mask};
+use super::periods::FILESYSTEM;
 use crate::helm::OBJECT_STORES;
 use crate::minio::{find_used, host_of};
 use crate::mounts::{by_risk, is_inside};
@@ -17,7 +18,6 @@ use crate::value::parse_bool;
 #[doc(hidden)]
 pub const AUTO_DELETE_KEY: &str = "singleBinary.persistence.enableStatefulSetAutoDeletePVC";
 pub(crate) const TEST_SCHEMA_KEY: &str = "loki.useTestSchema";
-const FILESYSTEM: &str = "filesystem";
 const THANOS_FOLDER_KEYS: [&str; 2] =
     ["storage_config.object_store.filesystem.dir", "common.storage.object_store.filesystem.dir"];
 const CHUNK_FOLDER_KEYS: [&str; 2] =

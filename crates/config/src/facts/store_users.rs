@@ -36,7 +36,7 @@ pub fn list_store_users(values: &str) -> Vec<StoreUser> {
 }
 
 impl Reader<'_> {
-    /// Those of the pods whose keys begin with `pods`.
+    /// The credentials of one component. `pods` is the prefix of its keys in the values, such as `write.`.
     fn list_credentials(self, pods: &str) -> Option<Vec<Credential>> {
         const SECRET_FIELDS: [(&str, &str); 3] = [
             ("extraEnvFrom", "secretRef.name"),

@@ -94,7 +94,10 @@ fn is_name_char(c: char) -> bool {
 /// The column, the key and the first word of the value, in YAML or in JSON.
 fn read_field(line: &str) -> Option<(usize, &str, &str)> {
     let content = line.trim_start_matches([' ', '-']);
-    let (key, value) = content.split_once(':').filter(|_| !content.starts_with('#'))?;
+    if content.starts_with('#') {
+        return None;
+    }
+    let (key, value) = content.split_once(':')?;
     let word = value.split(|c| !is_name_char(c)).find(|word| !word.is_empty());
     Some((line.len() - content.len(), key.trim_matches('"'), word.unwrap_or_default()))
 }

@@ -12,7 +12,7 @@ use ringside::cluster::endpoints::response;
 use ringside::cluster::endpoints::ring::RingPage;
 use ringside::cluster::pasted::{self, ProcessPages};
 use ringside::cluster::pod_list;
-use ringside::cluster::recording::{self};
+use ringside::cluster::recording;
 use ringside::doctor::input::kind::InputKind;
 use ringside::doctor::rings::{ProcessEvidence, RingAssumptions};
 use ringside::draw::geometry::Size;
