@@ -6,7 +6,7 @@ import { copy, selectText } from "./clipboard.js";
 import { all, create, messageOf, one } from "./dom.js";
 import "./files-bar.js";
 import { addFields, withOwnNames } from "./own-names.js";
-import { apply, follow, hasAnswer, keepExample, revealAnswer, setPart, settings, state, whenApplied } from "./page-state.js";
+import { apply, follow, hasAnswer, keepExample, markTrialLinks, revealAnswer, setPart, settings, state, whenApplied } from "./page-state.js";
 import { ask, idle, open } from "./workers.js";
 
 /** @typedef {{html: Record<string, string>, markdown: string, link: string | null, opensSize: boolean, offersCompose: boolean, share: Record<string, string>}} Answer */
@@ -45,6 +45,7 @@ const show = ({ html, link, opensSize, offersCompose, share }) => {
   element("platform").hidden = !offersCompose;
   if (link) element("watch").setAttribute("href", `../#/simulate?${link}`);
   else element("watch").removeAttribute("href");
+  markTrialLinks();
   element("watch").ariaDisabled = String(!link);
   // Without a change or an anchor, the link would open the list.
   offerSnippets(hasChange(settings()) ? share : { ...share, link: `${share.link}#load` });

@@ -42,6 +42,14 @@ export const revealAnswer = () => {
   delete root.dataset.awaits;
 };
 
+/** Lets Simulate name the trial that a link's run is about, and lead back here to undo it. */
+export const markTrialLinks = () => {
+  const marks = state.trial ? `&${new URLSearchParams({ trial: state.settings, from: state.name })}` : "";
+  for (const anchor of main.querySelectorAll("a[href^='../#/simulate?s=']")) {
+    anchor.setAttribute("href", anchor.getAttribute("href")?.split("&trial=")[0] + marks);
+  }
+};
+
 /** @type {WeakMap<Element, string>} */
 const parts = new WeakMap();
 /**

@@ -151,7 +151,8 @@ const showStep = () => {
 const linkToSimulate = () => {
   const query = player?.simulateQuery();
   takeOver.hidden = !query;
-  takeOver.href = `../#/simulate?${query}`;
+  const marks = table && trial ? `&${new URLSearchParams({ trial: table.split("?")[1], from: "survives" })}` : "";
+  takeOver.href = `../#/simulate?${query}${marks}`;
 };
 
 /** @param {Status} status */

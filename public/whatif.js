@@ -2,7 +2,7 @@
 // first answer is part of the page.
 
 import { offerSnippets, preload } from "./answer-page.js";
-import { follow, hasAnswer, revealAnswer, settings, state } from "./page-state.js";
+import { follow, hasAnswer, markTrialLinks, revealAnswer, settings, state } from "./page-state.js";
 import "./playhead.js";
 import { ask, open } from "./workers.js";
 
@@ -115,6 +115,7 @@ const show = (now) => {
   element("watch").href = `../#/simulate?${now.link}`;
   offerSnippets(now.share);
   for (const [id, content] of Object.entries(now.html)) element(id).innerHTML = content;
+  markTrialLinks();
   look(-1);
 };
 

@@ -167,6 +167,42 @@ fn simulate_and_embed_can_undo_a_trial() {
 }
 
 #[test]
+fn a_run_of_a_trial_names_it_in_any_tab_and_leads_back_to_undo_it() {
+    let site = Site::start();
+    let page = open_with_files(&site, VALUES);
+    set_field(&page, "ingesters", "5");
+    page.wait_for_text("#tour", "Tour this trial");
+    let read_link = |selector: &str| {
+        let script = "return document.querySelector(arguments[0])?.hash ?? ''";
+        let read = |page: &Page| page.eval(script, &[selector.into()]).as_str().unwrap().to_owned();
+        page.wait_until(selector, |page| read(page).contains("&trial="));
+        read(&page)
+    };
+    let mut links = vec![read_link("a.simulate")];
+    page.click("#tour a");
+    links.push(read_link("#take-over"));
+    for question in ["lose-ingesters.html", "compare.html?ingesters=5&was_ingesters=3&after_ingesters=6"] {
+        page.navigate(&format!("whatif/{question}"));
+        links.push(read_link("#watch"));
+    }
+
+    for link in &links {
+        let other = Page::open_at(&site.address, link, Screen::DESKTOP);
+        other.wait_for_text("[data-testid=trial]", "Trial with 5 ingesters instead of 3");
+        other.reload();
+        other.click("[data-testid=trial] a");
+        let script = "return document.querySelector('#knobs')?.elements.ingesters.value ?? ''";
+        other.wait_until("three ingesters", |page| page.eval(script, &[]) == "3");
+        other.assert_console_is_clean();
+    }
+
+    page.navigate(&links[0]);
+    page.click("[data-testid=trial] a");
+    page.wait_for_text("#table-title", "What your cluster survives");
+    page.wait_until("the trial is undone", |page| read_stored(page, "trial") == "");
+}
+
+#[test]
 fn a_refused_chart_version_keeps_its_reason_and_an_accepted_one_outlasts_another_drop() {
     let values = VALUES.replace("# helm.sh/chart: loki-6.55.0", "");
     let site = Site::start();

@@ -78,3 +78,54 @@ pub fn list_changes(link: &Settings, cluster: &ClusterFacts) -> Vec<String> {
 pub fn name_trial(changes: &[String]) -> Option<String> {
     (!changes.is_empty()).then(|| format!("Trial with {}", format_list(changes)))
 }
+
+/// What a link to Simulate says about the trial that its run belongs to: `trial=SETTINGS&from=QUESTION`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LinkedTrial {
+    pub name: String,
+    question: String,
+    settings: Settings,
+}
+
+impl LinkedTrial {
+    pub fn read(link: &str) -> Option<Self> {
+        let link = decode(link);
+        let settings = decode(link.get("trial")?);
+        let name = name_trial(&list_changes(&settings, &read_facts(&settings)?))?;
+        // It becomes part of an address, which must not lead to another folder or site.
+        let question =
+            link.get("from").filter(|it| it.bytes().all(|c| c.is_ascii_lowercase() || c == b'-'))?;
+        Some(Self { name, question: question.clone(), settings })
+    }
+
+    /// The parameters for another link to the same run.
+    pub fn to_query_string(&self) -> String {
+        query::encode([("trial", &*encode(&self.settings)), ("from", &self.question)])
+    }
+
+    /// The same question without the trial, relative to the site.
+    pub fn undo_address(&self) -> String {
+        format!("whatif/{}.html?{}&undo=", self.question, encode(&self.settings))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const TRIAL: &str = "s=abc&trial=ingesters%3D5%26was_ingesters%3D3";
+
+    #[test]
+    fn a_link_to_simulate_names_its_trial_and_leads_back_to_its_question() {
+        let trial = LinkedTrial::read(&format!("{TRIAL}&from=lose-a-zone")).unwrap();
+        assert_eq!(trial.name, "Trial with 5 ingesters instead of 3");
+        assert_eq!(trial.undo_address(), "whatif/lose-a-zone.html?ingesters=5&was_ingesters=3&undo=");
+        assert_eq!(LinkedTrial::read(&trial.to_query_string()), Some(trial));
+    }
+
+    #[test]
+    fn a_link_without_changes_or_with_a_path_as_its_question_has_no_trial() {
+        assert_eq!(LinkedTrial::read("s=abc&trial=ingesters%3D5&from=survives"), None);
+        assert_eq!(LinkedTrial::read(&format!("{TRIAL}&from=../../elsewhere")), None);
+    }
+}

@@ -21,6 +21,7 @@ use ringside_simulator::actions::menu::MenuTarget;
 use ringside_simulator::run::ownership::CloudMode;
 use ringside_simulator::setup::own_cluster::cluster_label;
 use ringside_simulator::setup::own_cluster::{an_hour_of_lines, default_run};
+use ringside_simulator::setup::trial::LinkedTrial;
 use ringside_simulator::share::stored::StoredRun;
 use ringside_simulator::share::{FingerprintCheck, MAX_FILE_BYTES, Permalink, RunLink};
 use ringside_simulator::story::featured::FeaturedRun;
@@ -50,14 +51,25 @@ pub(super) struct RestoreContext {
     /// An embedded page has no story, and so no button to start a scenario that waits.
     is_embedded: bool,
     /// The query string of the link that was opened last.
-    opened_link: StoredValue<String>,
+    opened_link: RwSignal<String>,
+}
+
+impl RestoreContext {
+    /// The trial of the link that was opened last, until the user opens another run.
+    fn linked_trial(self, session: SimulatorSession) -> Option<LinkedTrial> {
+        let link = self.opened_link.get();
+        let trial = LinkedTrial::read(&link)?;
+        let linked = RunLink::from_query_string(&link).ok()??.scenario;
+        let shown = session.with(|state| state.simulator.current().spec())?;
+        (shown.name == linked.name && shown.title == linked.title).then_some(trial)
+    }
 }
 
 /// Opens the first run, and then the link in the URL whenever the hash changes.
 pub(super) fn open_from_url(session: SimulatorSession) {
     let is_embedded = expect_context::<PageContext>().is_embedded;
     let restore =
-        RestoreContext { status: RwSignal::new(None), is_embedded, opened_link: StoredValue::default() };
+        RestoreContext { status: RwSignal::new(None), is_embedded, opened_link: RwSignal::default() };
     provide_context(restore);
     let uses_storage = !is_embedded;
     open_first_run(session, restore, uses_storage);
@@ -104,7 +116,7 @@ fn open_first_run(session: SimulatorSession, restore: RestoreContext, uses_stora
     }
     let link_error = session.error_message.get_untracked();
     let opened_stored = stored.is_some_and(|StoredRun { permalink, is_playing, is_guided, link }| {
-        restore.opened_link.set_value(link);
+        restore.opened_link.set(link);
         let is_open = open_permalink(session, restore, permalink, is_playing);
         session.with(|state| state.is_guided = is_guided);
         is_open
@@ -158,7 +170,7 @@ fn capture_run(session: SimulatorSession, restore: RestoreContext) -> Option<Sto
     {
         (permalink.selected, permalink.observer) = (destination.selected, destination.observer);
     }
-    Some(StoredRun { permalink, is_playing, is_guided, link: restore.opened_link.get_value() })
+    Some(StoredRun { permalink, is_playing, is_guided, link: restore.opened_link.get_untracked() })
 }
 
 /// Opens the link in the URL. Returns whether there was a valid one.
@@ -191,7 +203,7 @@ fn open_link(session: SimulatorSession, restore: RestoreContext) -> bool {
         }
     };
     if is_open {
-        restore.opened_link.set_value(query);
+        restore.opened_link.set(query);
         tab_storage::mark_link_as_opened();
     }
     is_open
@@ -333,6 +345,19 @@ pub(super) fn MismatchWarning() -> impl IntoView {
             </div>
         }
     };
+    let linked_trial = Memo::new(move |_| {
+        session.edit_count.track();
+        restore.linked_trial(session)
+    });
+    let render_linked_trial = |trial: LinkedTrial| {
+        let address = trial.undo_address();
+        view! {
+            <div class="lab-arrival" role="status" data-testid="trial">
+                <p>{trial.name}"."</p>
+                <a class="button quiet" href=address>"Undo the trial"</a>
+            </div>
+        }
+    };
     let text = move || match restore.status.get()? {
         RestoreStatus::Seeking { .. } | RestoreStatus::Checked(FingerprintCheck::Same(_)) => None,
         RestoreStatus::CarriedOver => {
@@ -349,6 +374,7 @@ pub(super) fn MismatchWarning() -> impl IntoView {
     };
     view! {
         {move || trial.get().map(render_trial)}
+        {move || linked_trial.get().map(render_linked_trial)}
         {move || text().map(|text| view! {
             <div class="lab-arrival" role="status" data-testid="arrival">
                 <p class:bad=is_mismatch>{text}</p>

@@ -119,6 +119,8 @@ fn LinkTab(permalink: RunLink) -> impl IntoView {
         .ok()
         .map(|link| format!("{site}whatif/custom.html?{}", query::encode([("scenario", &**link)])));
     let is_too_long = link.is_err();
+    let trial =
+        restore.linked_trial(session).map_or_else(String::new, |it| format!("&{}", it.to_query_string()));
     let observer =
         permalink.observer.as_ref().map_or_else(String::new, |name| format!(", as {name} sees it"));
     let about = format!(
@@ -151,7 +153,7 @@ fn LinkTab(permalink: RunLink) -> impl IntoView {
     view! {
         {match link {
             Ok(link) => view! {
-                <CopyField label="link" id="share-link" text=format!("{site}#/simulate?{link}") rows=1 />
+                <CopyField label="link" id="share-link" text=format!("{site}#/simulate?{link}{trial}") rows=1 />
                 <p class="note" data-testid="share-about">{about}</p>
             }.into_any(),
             Err(error) => warning(format!("This run is too long: {error}.")),
