@@ -20,6 +20,7 @@ mod proxy;
 mod server;
 mod simulator;
 mod site;
+mod stored;
 mod survives;
 mod trials;
 mod webdriver;

@@ -98,16 +98,6 @@ pub(crate) fn serve_as_static_host(path: &str) -> String {
     format!("{}{path}/", listen(router))
 }
 
-/// Serves the figure's files as Ringside's first release shipped them, and allows requests from any origin.
-pub(crate) fn serve_first_release() -> String {
-    let allow_any_origin = middleware::map_response(async |mut response: Response| {
-        response.headers_mut().insert(ACCESS_CONTROL_ALLOW_ORIGIN, HeaderValue::from_static("*"));
-        response
-    });
-    let files = ServeDir::new(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/handbooks/released"));
-    listen(Router::new().fallback_service(files.precompressed_br()).layer(allow_any_origin))
-}
-
 /// The folder of the built site.
 pub(crate) fn dist_dir() -> PathBuf {
     std::env::var_os("RINGSIDE_DIST")

@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 use super::editor::copy;
 use crate::page::{Page, Screen, artefact_dir};
-use crate::server::{Site, dist_dir, listen, serve_first_release};
+use crate::server::{Site, dist_dir, listen};
 use crate::simulator::sharing::field_value;
 
 /// A script that posts a request to the figure in the page's first iframe, and returns the reply as
@@ -33,7 +33,7 @@ const POST_TO_IFRAME_SCRIPT: &str = "const frame = document.querySelector('ifram
 
 /// Serves `html` from another origin, with `policy` as its content security policy. In both strings,
 /// `RINGSIDE/` is replaced by the site's address.
-pub(super) fn serve_host_page(site: &Site, html: &str, policy: &str) -> String {
+pub(crate) fn serve_host_page(site: &Site, html: &str, policy: &str) -> String {
     let html = html.replace("RINGSIDE/", &site.address);
     let policy = policy.replace("RINGSIDE/", &site.address);
     let headers = [(CONTENT_TYPE, "text/html; charset=utf-8".to_owned()), (CONTENT_SECURITY_POLICY, policy)];
@@ -132,68 +132,6 @@ fn three_figures_share_a_wasm_module_and_leave_the_host_page_unchanged() {
     let wasm_count_script =
         "return performance.getEntriesByType('resource').filter(one => one.name.endsWith('_bg.wasm')).length";
     assert_eq!(page.eval(wasm_count_script, &[]), 1);
-    page.assert_console_is_clean();
-}
-
-#[test]
-fn a_page_written_for_the_first_release_still_works() {
-    let site = Site::start();
-    let html = include_str!("../../fixtures/handbooks/released.html");
-    let page = Page::open(
-        &serve_host_page(&site, html, "default-src * 'unsafe-inline' 'wasm-unsafe-eval'"),
-        Screen::DESKTOP,
-    );
-    let results = page.eval("return told", &[]);
-    let expected = json!({
-        "begun": 60, "state": "UNHEALTHY", "service": "works, no spare", "knows": [true, true, true], "height": 500,
-        "heard": ["milestone", "ready", "verdict"], "loaded": true, "shared": "works, no spare",
-        "frames": [["fails", true, 2], ["works, no spare", true, 2]], "found": results["found"],
-    });
-    assert_eq!(results, expected);
-    assert!(
-        results["found"].as_str().is_some_and(|reason| reason.contains("sees loki-1 as UNHEALTHY")),
-        "{results}"
-    );
-}
-
-#[test]
-fn the_first_release_and_this_build_run_side_by_side_and_agree() {
-    let site = Site::start();
-    // The script that loads first defines the custom element for the whole page.
-    let html = format!(
-        "<!doctype html><title>x</title><script type=module src={}/ringside.js></script>
-        <script type=module src=RINGSIDE/ringside.js></script><iframe width=600 height=300></iframe>
-        <ringside-figure scenario=six-ingesters seed=5 t=1m play=click></ringside-figure>
-        <script type=module src=RINGSIDE/blocks.js></script><pre class=ringside>ingesters: 4</pre>",
-        serve_first_release()
-    );
-    let policy = "default-src * 'unsafe-inline' 'wasm-unsafe-eval'";
-    let page = Page::open(&serve_host_page(&site, &html, policy), Screen::DESKTOP);
-    let script = "const old = document.querySelector('ringside-figure');
-        return (async () => {
-            for (const pod of ['ingester-1', 'ingester-4']) await old.apply({ kill: { pod } });
-            await old.until('unhealthy:ingester-4');
-            const { at, state } = await old.snapshot();
-            document.querySelector('iframe').src = `${arguments[0]}embed.html?${state}&play=click`;
-            return { at, knowsGoals: old.constructor.observedAttributes.includes('goal') };
-        })()";
-    page.eval("scrollTo(0, 9999)", &[]);
-    page.wait_for_text(".ringside-made >> .figure-sentence", "4 ingesters");
-    page.eval("scrollTo(0, 0)", &[]);
-    let old_result = page.eval(script, &[json!(site.address)]);
-    assert_eq!(old_result["knowsGoals"], false, "the element is not that of the first release");
-    let new_reply = page.eval(POST_TO_IFRAME_SCRIPT, &[json!({ "do": "snapshot" })]);
-    assert_eq!(new_reply[0]["at"], old_result["at"], "{new_reply}");
-    for question in ["state ingester-4", "state ingester-0", "pushes", "queries"] {
-        let old_answer = page
-            .eval("return document.querySelector('ringside-figure').ask(arguments[0])", &[json!(question)]);
-        assert!(old_answer.is_string(), "{question}");
-        assert_eq!(
-            page.eval(POST_TO_IFRAME_SCRIPT, &[json!({ "do": "ask", "with": question })])[0],
-            old_answer,
-            "{question}"
-        );
-    }
     page.assert_console_is_clean();
 }
 

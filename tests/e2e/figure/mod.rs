@@ -2,7 +2,7 @@
 
 mod docs;
 mod editor;
-mod embedding;
+pub(crate) mod embedding;
 mod stream;
 
 use serde_json::{Value, json};

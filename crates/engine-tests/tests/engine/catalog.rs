@@ -5,7 +5,7 @@ use ringside_engine::sim::experiment::catalog;
 
 /// The fingerprint of each built-in scenario with its default seed. Permalinks contain these
 /// fingerprints, so they must not change.
-const FINGERPRINTS: &str = include_str!("../../../../tests/fixtures/fingerprints.txt");
+const FINGERPRINTS: &str = include_str!("../../../../tests/stored/expected/built-in.txt");
 
 const DEFAULT_SEED_COUNT: u64 = 3;
 
