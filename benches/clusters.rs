@@ -3,8 +3,8 @@
 
 use std::time::Duration;
 
-use ringside::base::time::Instant;
-use ringside::sim::{GoDuration, Options, PodGroup, Simulation, Target};
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::{GoDuration, Options, PodGroup, Simulation, Target};
 
 /// Options for `node_count` ingesters that all join through the first three.
 pub(crate) fn cluster_options(node_count: usize) -> Options {

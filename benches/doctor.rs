@@ -7,9 +7,9 @@ mod logs;
 use std::fmt::Write as _;
 
 use criterion::{Criterion, Throughput, criterion_group, criterion_main};
-use ringside::base::time::WallTime;
-use ringside::doctor::case::ClusterInputs;
-use ringside::doctor::logs::LogAnalyzer;
+use ringside_doctor::case::ClusterInputs;
+use ringside_doctor::logs::LogAnalyzer;
+use ringside_engine::base::time::WallTime;
 
 /// Templates of the lines that members log about each other, and of the errors that follow when one of them
 /// isn't responding. `{at}` stands for the timestamp, and `{a}` for a peer's number.

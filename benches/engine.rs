@@ -7,11 +7,11 @@ use std::hint::black_box;
 use std::sync::Arc;
 
 use criterion::{BatchSize, Criterion, criterion_group, criterion_main};
-use ringside::dskit::ring::{
+use ringside_engine::dskit::ring::{
     Desc, InstanceDesc, LookupBuffer, Operation, RandomTokenGenerator, Ring, RingConfig,
     SpreadMinimizingTokenGenerator, wire,
 };
-use ringside::loki::{Labels, token_for};
+use ringside_engine::loki::{Labels, token_for};
 use workloads::{NOW, NOW_SECS, desc, generate_token_sets, keys, ring};
 
 fn bench_ring_get(c: &mut Criterion) {

@@ -10,7 +10,7 @@ use std::io::Write as _;
 
 use browser::page::{Page, Screen};
 use browser::server::Site;
-use ringside::dskit::ring::{Desc, InstanceDesc};
+use ringside_engine::dskit::ring::{Desc, InstanceDesc};
 use serde_json::{Value, json};
 
 /// The number of pointer moves in one measurement.
@@ -80,7 +80,8 @@ fn print_percentiles(name: &str, frame_times: &[f64]) {
 
 /// The JSON that `/ring` would return for this ring.
 fn ring_page(desc: &Desc) -> String {
-    let format_time = |seconds: i64| ringside::base::time::WallTime::from_unix_secs(seconds).to_rfc3339();
+    let format_time =
+        |seconds: i64| ringside_engine::base::time::WallTime::from_unix_secs(seconds).to_rfc3339();
     let to_shard_json = |(id, instance): (&std::sync::Arc<str>, &InstanceDesc)| {
         json!({
             "id": **id, "state": instance.state.name(), "address": *instance.addr, "zone": *instance.zone,

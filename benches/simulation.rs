@@ -7,14 +7,14 @@ use std::time::Duration;
 
 use clusters::{cluster_options, settled, warmed_up};
 use criterion::{BatchSize, Criterion, SamplingMode, criterion_group, criterion_main};
-use ringside::base::time::Instant;
-use ringside::draw::geometry::Size;
-use ringside::draw::scene::Scene;
-use ringside::figure::{Figure, FigureOptions};
-use ringside::sim::{GoDuration, Options, PodGroup, Scenario, Simulation, Timeline};
-use ringside::simulator::share::Permalink;
+use ringside_draw::geometry::Size;
+use ringside_draw::scene::Scene;
 use ringside_draw::space_time::{Focus, SpaceTime, Subject};
-use ringside_engine::internal::Trace;
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::trace::Trace;
+use ringside_engine::sim::{GoDuration, Options, PodGroup, Scenario, Simulation, Timeline};
+use ringside_figure::{Figure, FigureOptions};
+use ringside_simulator::share::Permalink;
 
 fn bench_simulated_second(c: &mut Criterion) {
     let mut group = c.benchmark_group("simulated second");

@@ -15,10 +15,10 @@ use std::time::Duration;
 
 use browser::page::{Page, Screen};
 use browser::server::Site;
-use ringside::base::time::Instant;
-use ringside::sim::Scenario;
-use ringside::simulator::share::Permalink;
 use ringside_cluster::shape::ClusterShape;
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::Scenario;
+use ringside_simulator::share::Permalink;
 use serde_json::{Value, json};
 
 /// How long each diagram runs.

@@ -5,7 +5,7 @@ mod workloads;
 
 #[cfg(target_arch = "wasm32")]
 mod web {
-    use ringside::dskit::ring::{LookupBuffer, Operation};
+    use ringside_engine::dskit::ring::{LookupBuffer, Operation};
     use wasm_bindgen_test::{Criterion, wasm_bindgen_bench, wasm_bindgen_test_configure};
 
     use super::workloads::{NOW, desc, keys, ring};

@@ -5,7 +5,7 @@ mod logs;
 
 #[cfg(target_arch = "wasm32")]
 mod web {
-    use ringside::doctor::logs::LogAnalyzer;
+    use ringside_doctor::logs::LogAnalyzer;
     use wasm_bindgen_test::{Criterion, wasm_bindgen_bench, wasm_bindgen_test_configure};
 
     use super::logs;

@@ -5,9 +5,9 @@
 #![allow(clippy::unwrap_used, reason = "a measurement whose question makes no sense has failed")]
 
 use criterion::{Criterion, criterion_group, criterion_main};
-use ringside::plan::PlanRequest;
-use ringside::whatif::{WhatIfQuery, respond};
+use ringside_plan::PlanRequest;
 use ringside_whatif::cluster::examples::EXAMPLES;
+use ringside_whatif::{WhatIfQuery, respond};
 use serde_json::{Value, json};
 
 /// A thread keeps the runs of its tables, so each measurement gets a new one.

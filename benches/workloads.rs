@@ -5,8 +5,8 @@
 
 use std::collections::BTreeSet;
 
-use ringside::base::time::WallTime;
-use ringside::dskit::ring::{Desc, InstanceDesc, RandomTokenGenerator, Ring, RingConfig, Tokens};
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::{Desc, InstanceDesc, RandomTokenGenerator, Ring, RingConfig, Tokens};
 
 pub(crate) const NOW_SECS: i64 = 1_700_000_000;
 pub(crate) const NOW: WallTime = WallTime::from_unix_secs(NOW_SECS);
@@ -47,6 +47,6 @@ pub(crate) fn ring(desc: &Desc, zone_count: usize) -> Ring {
 
 /// The keys to look up, in a fixed pseudo-random order.
 pub(crate) fn keys() -> Vec<u32> {
-    let mut rand = ringside::base::go::rand::GoRand::new(1);
+    let mut rand = ringside_engine::base::go::rand::GoRand::new(1);
     (0..4096).map(|_| rand.uint32()).collect()
 }

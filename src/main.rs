@@ -3,6 +3,6 @@
 fn main() {
     // start.js listens for the DOM event that the hook dispatches, and tells the user that the application
     // has stopped.
-    ringside::web::stopped::install_panic_hook("application-stopped");
+    ringside_browser::stopped::install_panic_hook("application-stopped");
     ringside::web::start();
 }

@@ -5,14 +5,14 @@
 
 use std::collections::BTreeSet;
 
-use ringside::base::go::strconv::format_3g;
-use ringside::base::time::WallTime;
-use ringside::dskit::ring::{
+use ringside_engine::base::go::strconv::format_3g;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::{
     Desc, InstanceDesc, InstanceState, LookupBuffer, Operation, RandomTokenGenerator, Ring, RingConfig,
     SpreadMinimizingTokenGenerator, ownership_percent, wire,
 };
-use ringside::loki::token_for;
-use ringside::sim::experiment::{ScenarioReport, catalog, swarm};
+use ringside_engine::loki::token_for;
+use ringside_engine::sim::experiment::{ScenarioReport, catalog, swarm};
 use sha2::{Digest as _, Sha256};
 
 #[cfg(target_arch = "wasm32")]

@@ -3,13 +3,12 @@
 use leptos::ev::{self, Custom};
 use leptos::prelude::*;
 use ringside_browser::browser;
+use ringside_cluster::access::address;
 use ringside_cluster_page::{ClusterPage, ClusterSession};
 use ringside_components::app::{Route, provide_page_context, router};
 use ringside_components::page::listen_on_window;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlTextAreaElement};
-
-use crate::cluster::access::address;
 
 /// My cluster, and the page for an address that isn't known.
 #[component]

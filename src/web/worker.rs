@@ -1,14 +1,10 @@
 //! The entry points in a web worker, which `public/worker.js` starts.
 
-use std::time::Duration;
-
 use js_sys::Array;
 use ringside_cluster_page::logs::worker;
 use ringside_cluster_page::runner::RunnerRequest;
 use wasm_bindgen::prelude::*;
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
-
-use crate::{plan, whatif};
 
 /// Reads logs.
 pub(super) fn serve_my_cluster() {
@@ -25,23 +21,22 @@ pub fn serve_runner() {
 }
 
 pub fn serve_plan() {
-    serve(|scope, data| _ = scope.post_message(&plan::respond(&data.as_string().unwrap_or_default()).into()));
+    serve(|scope, data| {
+        _ = scope.post_message(&ringside_plan::respond(&data.as_string().unwrap_or_default()).into())
+    });
 }
 
 pub fn serve_questions() {
-    serve_whatif(whatif::respond_with_progress);
-}
-
-pub(super) fn serve_whatif(respond: fn(&str, &mut dyn FnMut(Duration)) -> String) {
     // Posting a reply only fails if the main thread is gone, so the error is ignored.
     serve(move |scope, data| {
         let mut reported_minutes = 0;
-        let response = respond(&data.as_string().unwrap_or_default(), &mut |simulated| {
-            if simulated.as_secs() / 60 > reported_minutes {
-                reported_minutes = simulated.as_secs() / 60;
-                _ = scope.post_message(&(reported_minutes as f64).into());
-            }
-        });
+        let response =
+            ringside_whatif::respond_with_progress(&data.as_string().unwrap_or_default(), &mut |simulated| {
+                if simulated.as_secs() / 60 > reported_minutes {
+                    reported_minutes = simulated.as_secs() / 60;
+                    _ = scope.post_message(&(reported_minutes as f64).into());
+                }
+            });
         _ = scope.post_message(&response.into());
     });
 }

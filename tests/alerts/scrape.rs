@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use ringside::base::time::Instant;
-use ringside::sim::{Command, Scenario, Simulation, http_get};
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::{Command, Scenario, Simulation, http_get};
 
 use crate::promtool::{INTERVAL, Series, with_labels};
 

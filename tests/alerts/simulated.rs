@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use expect_test::expect_file;
-use ringside::sim::Scenario;
-use ringside::sim::experiment::catalog;
+use ringside_engine::sim::Scenario;
+use ringside_engine::sim::experiment::catalog;
 use ringside_testing::sweep;
 use serde::{Deserialize, Serialize};
 

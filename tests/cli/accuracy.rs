@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use ringside::sim::GoDuration;
-use ringside::whatif::WhatIfQuery;
+use ringside_engine::sim::GoDuration;
+use ringside_whatif::WhatIfQuery;
 use ringside_whatif::compare::comparison_route;
 
 const METHODS_PAGE: &str = include_str!("../../docs/dev/measuring.md");

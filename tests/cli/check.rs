@@ -6,12 +6,12 @@ use std::path::PathBuf;
 use std::process::{Command, Output};
 use std::time::Duration;
 
-use ringside::cluster::endpoints::ring;
-use ringside::cluster::history::SourceHistory;
-use ringside::cluster::recording;
-use ringside::sim::Scenario;
-use ringside::sim::experiment::catalog;
-use ringside::simulator::share::Permalink;
+use ringside_cluster::endpoints::ring;
+use ringside_cluster::history::SourceHistory;
+use ringside_cluster::recording;
+use ringside_engine::sim::Scenario;
+use ringside_engine::sim::experiment::catalog;
+use ringside_simulator::share::Permalink;
 use serde_json::Value;
 
 const PAGES_DIR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/pages");

@@ -5,7 +5,7 @@ use std::net::TcpListener;
 use std::path::Path;
 use std::{fs, thread};
 
-use ringside::plan::PlanRequest;
+use ringside_plan::PlanRequest;
 
 use crate::command;
 

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use ringside::base::prng::Prng;
+use ringside_engine::base::prng::Prng;
 use ringside_testing::sweep;
 use serde_json::{Value, json};
 
@@ -97,7 +97,7 @@ fn facts(working: &Path, input: &str) -> String {
 }
 
 fn respond(request: &Value) -> Value {
-    serde_json::from_str(&ringside::whatif::respond(&request.to_string())).unwrap()
+    serde_json::from_str(&ringside_whatif::respond(&request.to_string())).unwrap()
 }
 
 /// The texts of each installation that a tab keeps.

@@ -3,7 +3,7 @@
 use proptest::prelude::*;
 use proptest::sample::select;
 use proptest::test_runner::RngSeed;
-use ringside::plan::{PlanRequest, PlanVerdict};
+use ringside_plan::{PlanRequest, PlanVerdict};
 
 /// Each deployment mode, the chart's section for its ingesters, and their target.
 const MODES: [(&str, &str, &str); 3] = [

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use ringside::doctor::input::file;
+use ringside_doctor::input::file;
 use serde_json::json;
 
 use crate::command::run;

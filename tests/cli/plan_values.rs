@@ -194,6 +194,6 @@ fn secrets_stay_out_of_the_answer_and_its_link() {
     let (_, text) = run_form("plan three.yaml secret.yaml --markdown");
     assert!(text.contains("hooks.target") && !text.contains("FAKE"), "{text}");
     let json: Value = serde_json::from_str(&run_form("plan block-a.yaml block-b.yaml --json").1).unwrap();
-    let linked = ringside::plan::PlanRequest::from_link(json["link"].as_str().unwrap()).unwrap();
+    let linked = ringside_plan::PlanRequest::from_link(json["link"].as_str().unwrap()).unwrap();
     assert!(!linked.new.contains("admin"), "{}", linked.new);
 }

@@ -7,9 +7,9 @@ use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
 use proptest::test_runner::RngSeed;
 use regex::Regex;
-use ringside::base::time::WallTime;
-use ringside::doctor::case::ClusterInputs;
-use ringside::doctor::rings::{ClusterDiagnosis, Verdict};
+use ringside_doctor::case::ClusterInputs;
+use ringside_doctor::rings::{ClusterDiagnosis, Verdict};
+use ringside_engine::base::time::WallTime;
 use serde_json::{Value, json};
 
 /// What `check --save` read from a healthy Loki, at about 08:38:55.

@@ -6,7 +6,7 @@ use std::net::TcpListener;
 use std::{fs, thread};
 
 use flate2::read::GzDecoder;
-use ringside::cluster::endpoints::response::SavedResponse;
+use ringside_cluster::endpoints::response::SavedResponse;
 
 use crate::page_path;
 

@@ -2,10 +2,10 @@
 
 use std::fs;
 
-use ringside::base::time::WallTime;
-use ringside::cluster::endpoints::response::SavedResponse;
-use ringside::doctor::case::ClusterInputs;
-use ringside::doctor::rings::{ClusterDiagnosis, Verdict};
+use ringside_cluster::endpoints::response::SavedResponse;
+use ringside_doctor::case::ClusterInputs;
+use ringside_doctor::rings::{ClusterDiagnosis, Verdict};
+use ringside_engine::base::time::WallTime;
 
 use crate::{HEALTHY_PAGE, page_path, run_cli_with_input};
 

@@ -4,7 +4,6 @@ use std::fs;
 use std::process::{Child, Stdio};
 use std::time::{Duration, UNIX_EPOCH};
 
-use ringside::base::time::WallTime;
 use ringside_cluster::endpoints::ring;
 use ringside_cluster::follow::FollowedCluster;
 use ringside_cluster::follow::answer::{Answers, Reply, Response, parse_discovery};
@@ -12,6 +11,7 @@ use ringside_cluster::watch::{Source, SourceKind};
 use ringside_doctor::case::ClusterInputs;
 use ringside_doctor::case::assessment::{Assessment, UserChoices};
 use ringside_doctor::case::followed::add_followed;
+use ringside_engine::base::time::WallTime;
 use serde_json::{Value, json};
 use ureq::http::Request;
 

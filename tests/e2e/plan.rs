@@ -1,6 +1,6 @@
 //! Tests the "Before you merge" page, which compares two Helm values files and gives a verdict.
 
-use ringside::plan::respond;
+use ringside_plan::respond;
 use serde_json::{Value, json};
 
 use crate::page::{Page, Screen};

@@ -1,6 +1,6 @@
 //! Tests that only the reader's files and answers change "Your cluster", and that every page names a trial.
 
-use ringside::base::prng::Prng;
+use ringside_engine::base::prng::Prng;
 use ringside_testing::sweep;
 use serde_json::{Value, json};
 

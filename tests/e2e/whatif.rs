@@ -1,7 +1,7 @@
 //! Tests the "What if" pages: the answer appears at once, updates when an input ("knob") changes, and matches
 //! the CLI's answer.
 
-use ringside::whatif::WhatIfQuery;
+use ringside_whatif::WhatIfQuery;
 use serde_json::json;
 
 use crate::page::{Page, Screen};

@@ -6,13 +6,15 @@ use std::sync::Arc;
 
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
-use ringside::base::time::WallTime;
-use ringside::cluster::endpoints::ring;
-use ringside::cluster::endpoints::ring::{PageError, RingPage};
-use ringside::cluster::pasted::ProcessPages;
-use ringside::doctor::rings::{ProcessEvidence, RingAssumptions, diagnose};
-use ringside::dskit::ring::{DisplayedState, InstanceDesc, InstanceState, Ring, RingConfig, RingError};
-use ringside::loki::tally::{KEY_SPACE_SIZE, RingStats, instance_stats};
+use ringside_cluster::endpoints::ring::{self, PageError, RingPage};
+use ringside_cluster::pasted::ProcessPages;
+use ringside_doctor::case::ClusterInputs;
+use ringside_doctor::rings::{ProcessEvidence, RingAssumptions};
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::{
+    DisplayedState, InstanceDesc, InstanceState, Ring, RingConfig, RingError,
+};
+use ringside_engine::loki::tally::{KEY_SPACE_SIZE, RingStats, instance_stats};
 
 fn fixtures_dir() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/pages")
@@ -134,14 +136,20 @@ fn findings_text(page: RingPage, ring_config: RingConfig) -> String {
     };
     let assumptions =
         RingAssumptions { ring: ring_config, is_awareness_known: true, ..RingAssumptions::default() };
-    let texts = diagnose(&[process], &assumptions).findings.into_iter().flat_map(|finding| {
-        [
-            finding.explanation_and_advice(),
-            finding.what,
-            finding.first.what,
-            finding.first.command.unwrap_or_default(),
-        ]
-    });
+    let inputs = ClusterInputs::new(vec![process], &[], None);
+    let texts = inputs
+        .diagnose_with(&assumptions, WallTime::from_unix_secs(0))
+        .situation
+        .findings
+        .into_iter()
+        .flat_map(|finding| {
+            [
+                finding.explanation_and_advice(),
+                finding.what,
+                finding.first.what,
+                finding.first.command.unwrap_or_default(),
+            ]
+        });
     texts.collect::<Vec<_>>().join("\n")
 }
 

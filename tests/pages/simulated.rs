@@ -7,10 +7,10 @@
 use std::path::Path;
 use std::time::Duration;
 
-use ringside::base::time::Instant;
-use ringside::cluster::endpoints::ring;
-use ringside::dskit::ring::DisplayedState;
-use ringside::sim::{Command, Options, Response, Scenario, Simulation, http_get};
+use ringside_cluster::endpoints::ring;
+use ringside_engine::base::time::Instant;
+use ringside_engine::dskit::ring::DisplayedState;
+use ringside_engine::sim::{Command, Options, Response, Scenario, Simulation, http_get};
 
 /// Each ring's endpoint, and the name of its capture.
 const RING_CAPTURES: [(&str, &str); 7] = [
@@ -262,7 +262,7 @@ fn our_parser_reads_the_simulated_ring_and_the_process_clock() {
     let page = ring::parse(&cluster.body("/ring")).unwrap();
     assert_eq!(page.now.unwrap().to_rfc3339(), "2026-11-22T10:11:36.123456789Z");
     let process = cluster.simulation.pod("loki-1").unwrap().process.as_ref().unwrap();
-    assert_eq!(&page.desc, process.ring_desc(ringside::dskit::lifecycle::RingKind::Ingester).unwrap());
+    assert_eq!(&page.desc, process.ring_desc(ringside_engine::dskit::lifecycle::RingKind::Ingester).unwrap());
     let raw = ring::parse(&cluster.body(RAW_RING_PATH)).unwrap();
     assert_eq!(raw.desc, page.desc);
 }
@@ -459,7 +459,7 @@ fn paths_that_a_target_does_not_serve_return_404() {
 
 #[test]
 fn endpoints_report_disabled_rings_and_unused_memberlist() {
-    let mut options = Options { store: ringside::sim::StoreKind::Inmemory, ..Options::default() };
+    let mut options = Options { store: ringside_engine::sim::StoreKind::Inmemory, ..Options::default() };
     options.lifecycler.rings = vec![];
     let mut cluster = TestCluster { simulation: Simulation::new(options, 1).unwrap() }.run_until(40);
     let memberlist = cluster.get("loki-0", "/memberlist");

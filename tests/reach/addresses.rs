@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use ringside::cluster::access::cors::LISTEN_ADDRESS;
+use ringside_cluster::access::cors::LISTEN_ADDRESS;
 
 use super::WEB_UI_ORIGIN;
 use super::proxy::Proxy;

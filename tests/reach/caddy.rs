@@ -2,10 +2,9 @@
 
 use std::fs;
 
-use ringside::cluster::access::cors;
-use ringside::cluster::access::cors::LISTEN_ADDRESS;
-use ringside::cluster::access::origin::Origin;
-use ringside::cluster::endpoints::paths::rings_and_memberlist;
+use ringside_cluster::access::cors::{self, LISTEN_ADDRESS};
+use ringside_cluster::access::origin::Origin;
+use ringside_cluster::endpoints::paths::rings_and_memberlist;
 
 use super::proxy::Proxy;
 use super::read_only::assert_ring_is_read_only;

@@ -1,10 +1,9 @@
 //! Generates `examples/proxy/` from the snippets that the web UI offers, and parses those that `make test-proxies` doesn't run.
 
 use expect_test::expect_file;
-use ringside::cluster::access::cors;
-use ringside::cluster::access::cors::{ALLOWED_HEADERS, ProxySnippet};
-use ringside::cluster::access::origin::Origin;
-use ringside::cluster::endpoints::paths::rings_and_memberlist;
+use ringside_cluster::access::cors::{self, ALLOWED_HEADERS, ProxySnippet};
+use ringside_cluster::access::origin::Origin;
+use ringside_cluster::endpoints::paths::rings_and_memberlist;
 use serde_json::{Value, json};
 
 /// The file of each snippet, and what it was tested with.

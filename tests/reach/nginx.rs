@@ -4,10 +4,9 @@
 use std::fmt::Write as _;
 use std::fs;
 
-use ringside::cluster::access::cors;
-use ringside::cluster::access::cors::LISTEN_ADDRESS;
-use ringside::cluster::access::origin::Origin;
-use ringside::cluster::endpoints::paths::rings_and_memberlist;
+use ringside_cluster::access::cors::{self, LISTEN_ADDRESS};
+use ringside_cluster::access::origin::Origin;
+use ringside_cluster::endpoints::paths::rings_and_memberlist;
 use serde_json::Value;
 
 use super::proxy::Proxy;

@@ -7,7 +7,7 @@ use std::process::{Child, Command, Stdio};
 use std::thread;
 use std::time::Duration;
 
-use ringside::cluster::access::cors::LISTEN_ADDRESS;
+use ringside_cluster::access::cors::LISTEN_ADDRESS;
 
 /// Directories where packages install servers, which may not be in `PATH`.
 const SERVER_DIRS: [&str; 4] = ["/usr/sbin", "/usr/local/sbin", "/usr/local/bin", "/opt/homebrew/bin"];

@@ -1,6 +1,6 @@
 //! What every gateway in the examples must do: refuse to change a ring, and still take pushes and queries.
 
-use ringside::cluster::endpoints::paths::rings_and_memberlist;
+use ringside_cluster::endpoints::paths::rings_and_memberlist;
 
 use super::proxy::Proxy;
 use super::upstream::{FakeLoki, send_request};

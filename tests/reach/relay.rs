@@ -4,7 +4,7 @@
 use std::io::{Read as _, Write as _};
 use std::net::{TcpListener, TcpStream};
 
-use ringside::cluster::endpoints::paths;
+use ringside_cluster::endpoints::paths;
 
 use super::server::{Server, assert_refuses_to_start};
 use super::upstream::{FakeLoki, RELAYED_METRICS, RING_PAGE, RawResponse, send_request};

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use ringside::base::query;
+use ringside_engine::base::query;
 
 use super::server::{Server, assert_refuses_to_start};
 use super::upstream::{FakeLoki, RELAYED_METRICS, RING_PAGE, send_request};
@@ -104,7 +104,7 @@ fn cluster_redirect_lists_each_loki_and_they_are_proxied_without_cors() {
     let ring_urls: Vec<_> = query::decode(query_string).map(|(_, ring)| ring.unwrap()).collect();
     assert_eq!(ring_urls.len(), 2, "{ring_urls:?}");
     for (ring_url, upstream) in ring_urls.iter().zip(&upstreams) {
-        assert!(ringside::cluster::access::address::is_relayed(ring_url), "{ring_url}");
+        assert!(ringside_cluster::access::address::is_relayed(ring_url), "{ring_url}");
         let response = send_request(&server.address, &format!("GET {ring_url}"), &same_origin_headers);
         assert_eq!((response.status, &*response.body, response.allowed_origin()), (200, RING_PAGE, None));
         assert_eq!(upstream.requests().len(), 1);

@@ -3,9 +3,9 @@
 use std::time::Duration;
 use std::{fs, thread};
 
-use ringside::cluster::access::cors;
-use ringside::cluster::access::origin::Origin;
-use ringside::cluster::endpoints::paths::rings_and_memberlist;
+use ringside_cluster::access::cors;
+use ringside_cluster::access::origin::Origin;
+use ringside_cluster::endpoints::paths::rings_and_memberlist;
 
 use super::proxy::Proxy;
 use super::upstream::{FakeLoki, RING_PAGE, RawResponse, send_request};

@@ -11,7 +11,7 @@ use axum::extract::Request;
 use axum::http::request::Parts;
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::Response;
-use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
+use ringside_cluster::endpoints::ring::MAX_PAGE_BYTES;
 use tokio::net::TcpListener;
 
 /// The body of a ring page.

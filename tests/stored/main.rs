@@ -4,7 +4,6 @@
 
 #[path = "../cli/command.rs"]
 mod command;
-#[expect(dead_code, reason = "only a browser can check what a link shows")]
 mod files;
 
 use std::collections::BTreeMap;

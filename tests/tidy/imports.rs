@@ -40,7 +40,7 @@ fn crate_paths<'a>(tokens: &[Token<'a>], module: &[&'a str]) -> Vec<(usize, Modu
 pub(crate) fn file_graph(files: &Files) -> DependencyGraph<'_> {
     let modules: BTreeMap<_, _> = files
         .iter()
-        .filter(|(path, _)| source_path(path).is_some_and(|(_, path)| !path.starts_with("compat")))
+        .filter(|(path, _)| source_path(path).is_some())
         .map(|(path, text)| (module_of(path), tokenize(without_unit_tests(text))))
         .collect();
     let mut reexports = BTreeMap::new();

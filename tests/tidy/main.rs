@@ -7,7 +7,6 @@ mod cycles;
 mod dependencies;
 mod imports;
 mod lexer;
-mod public_items;
 mod published;
 mod rules;
 mod sweeps;

@@ -21,7 +21,6 @@ struct RecoverySlot {
 }
 
 /// Keeps the permalink of one element's last frame, until it is dropped.
-#[doc(hidden)]
 pub struct RecoveryPoint(Rc<RecoverySlot>);
 
 impl RecoveryPoint {

@@ -3,7 +3,7 @@
 use ringside_cluster::facts::{Machines, Minio};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::join_sentences;
-use ringside_engine::internal::Repair;
+use ringside_engine::sim::Repair;
 
 use super::condition::Condition;
 use super::event::Event;

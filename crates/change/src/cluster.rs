@@ -4,8 +4,11 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use ringside_cluster::shape::{ClusterShape, Strategy};
-use ringside_engine::internal::{Change, DEFAULT_TRIES, PodSettings, RunAction, RunSettings, RunSpec};
-use ringside_engine::sim::{Command, GoDuration, Options, PodGroup, Scenario, TimedCommand};
+use ringside_engine::loki::query_retry::DEFAULT_TRIES;
+use ringside_engine::sim::{
+    Change, Command, GoDuration, Options, PodGroup, PodSettings, RunAction, RunSettings, RunSpec, Scenario,
+    TimedCommand,
+};
 
 /// The time from a pod's exit until its successor runs. It is deleted, recreated and scheduled, and may have to pull
 /// an image.

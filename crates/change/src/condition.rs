@@ -2,7 +2,7 @@
 
 use ringside_cluster::facts::{Machines, Mode};
 use ringside_cluster::shape::ClusterShape;
-use ringside_engine::internal::Lifetime;
+use ringside_engine::sim::Lifetime;
 
 use super::event::Event;
 use super::outcome::{Outcome, RequestLevel};

@@ -6,9 +6,8 @@ use std::ops::{Range, RangeInclusive};
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Repair, run_settings};
-use ringside_engine::sim::Simulation;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
+use ringside_engine::sim::{Repair, Simulation};
 
 use super::hindrance::Hindrance;
 use super::lines::LineVerdict;
@@ -85,7 +84,7 @@ impl Moment {
 
 /// Whether the liveness probe would let a pod become Ready that has nothing to replay.
 fn has_time_without_replay(simulation: &Simulation) -> bool {
-    run_settings(simulation).liveness_limit > Some(simulation.world.options.lifecycler.min_ready_duration)
+    simulation.settings().liveness_limit > Some(simulation.world.options.lifecycler.min_ready_duration)
 }
 
 impl Course {

@@ -4,10 +4,14 @@ use std::ops::{Range, RangeInclusive};
 use std::time::Duration;
 
 use ringside_draw::rollout::{MIN_OUTAGE_SHARE, RolloutLanes};
+use ringside_engine::base::sort;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Change, Repair, RequestMeter, RunAction, RunSpec, RunStep, sort};
+use ringside_engine::sim::experiment::request_meter::RequestMeter;
 use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RequestKind, RolloutOutcome};
-use ringside_engine::sim::{Command, GoDuration, Pod, Process, ServiceState, Simulation, SimulationError};
+use ringside_engine::sim::{
+    Change, Command, GoDuration, Pod, Process, Repair, RunAction, RunSpec, RunStep, ServiceState, Simulation,
+    SimulationError,
+};
 
 use super::course::{Course, Moment};
 use super::harm::Harm;

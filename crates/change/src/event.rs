@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use ringside_cluster::facts::{DisruptionBudget, Machines, Minio, Storage};
 use ringside_cluster::shape::ClusterShape;
-use ringside_engine::internal::{
-    Change, EVICTION_TIME, GATEWAY_REPLACEMENT_TIME, ObjectStoreFault, RESTART_DELAY, RunAction, Supervisor,
+use ringside_engine::sim::{
+    Change, Command, EVICTION_TIME, GATEWAY_REPLACEMENT_TIME, ObjectStoreFault, RESTART_DELAY, RunAction,
+    Supervisor,
 };
-use ringside_engine::sim::Command;
 
 use super::cluster::Cluster;
 use super::driver::ChangeScript;

@@ -1,11 +1,9 @@
 //! What clients meet on their way to the ring, and behind it.
 
-use ringside_engine::internal::{
-    Folders, GatewayState, ObjectStoreFault, StaleEndpoint, Supervisor, is_cordoned, object_store_fault,
-    run_settings,
-};
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
-use ringside_engine::sim::{Pod, Simulation, Target};
+use ringside_engine::sim::{
+    Folders, GatewayState, ObjectStoreFault, Pod, Simulation, StaleEndpoint, Supervisor, Target,
+};
 
 use super::outcome::{RequestLevel, Unsimulated};
 
@@ -25,7 +23,7 @@ pub enum Hindrance {
 impl Hindrance {
     /// The one that matters most.
     pub fn find(simulation: &Simulation, kind: RequestKind) -> Option<Self> {
-        let is_store_down = object_store_fault(simulation) == Some(ObjectStoreFault::Everything);
+        let is_store_down = simulation.object_store_fault() == Some(ObjectStoreFault::Everything);
         let found = [
             replaces_query_pods(simulation).then_some(Self::Rollout),
             simulation.stale_endpoint(kind).map(Self::StaleEndpoint),
@@ -82,7 +80,7 @@ impl Unsimulated {
             && [Target::Backend, Target::QueryScheduler].iter().any(|it| is_out_of_reach(simulation, *it))
             && !simulation.lacks_scheduler();
         // Only a described cluster has Services.
-        let lacks_dns = simulation.world.dns.is_down() && run_settings(simulation).supervisor.is_some();
+        let lacks_dns = simulation.world.dns.is_down() && simulation.settings().supervisor.is_some();
 
         let found = [
             is_out_of_reach(simulation, Target::QueryFrontend).then_some(Self::NoQueryFrontend),
@@ -107,13 +105,13 @@ impl Unsimulated {
     }
 
     fn find_in_drain(simulation: &Simulation) -> Option<Self> {
-        let settings = run_settings(simulation);
+        let settings = simulation.settings();
         let part = Self::of_lone_pods(settings.lone_distributor, settings.lone_query_pod)?;
-        (simulation.is_rollout_in_progress() && simulation.pods.iter().any(is_cordoned)).then_some(part)
+        (simulation.is_rollout_in_progress() && simulation.pods.iter().any(Pod::is_cordoned)).then_some(part)
     }
 
     fn find_overlap(simulation: &Simulation) -> Option<Self> {
-        let settings = run_settings(simulation);
+        let settings = simulation.settings();
         if settings.supervisor != Some(Supervisor::RollingDeployment) || !simulation.is_rollout_in_progress()
         {
             return None;
@@ -121,7 +119,7 @@ impl Unsimulated {
         let mut ingesters = simulation.pods.iter().filter(|pod| pod.is_ingester());
         let first = ingesters.next()?;
         // Of several pods, the others do the work. And a drain evicts a pod before its successor exists.
-        if ingesters.next().is_some() || is_cordoned(first) || first.awaited_repair().is_some() {
+        if ingesters.next().is_some() || first.is_cordoned() || first.awaited_repair().is_some() {
             return None;
         }
         let Folders { wal, chunks, .. } = settings.folders?;
@@ -135,7 +133,7 @@ fn replaces_query_pods(simulation: &Simulation) -> bool {
     let is_query_pod = |pod: &Pod| !pod.foreign && pod.target.has_querier() && !pod.target.has_ingester();
 
     simulation.is_rollout_in_progress()
-        && run_settings(simulation).supervisor.is_some_and(Supervisor::is_kubernetes)
+        && simulation.settings().supervisor.is_some_and(Supervisor::is_kubernetes)
         && simulation.pods.iter().any(is_query_pod)
 }
 

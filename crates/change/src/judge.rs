@@ -2,9 +2,8 @@
 
 use ringside_cluster::facts::{DisruptionBudget, LineHarm, Minio, Mode};
 use ringside_cluster::shape::{ClusterShape, Strategy};
-use ringside_engine::internal::Lifetime;
-use ringside_engine::sim::SimulationError;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
+use ringside_engine::sim::{Lifetime, SimulationError};
 
 use super::driver::{ChangeRun, RecordedRun};
 use super::event::Event;

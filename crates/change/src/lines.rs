@@ -1,7 +1,8 @@
 //! The worst that has become of the log lines at one moment.
 
 use ringside_draw::timeline::LineLevel;
-use ringside_engine::internal::{LineAccount, LineShares, LineState, Omission};
+use ringside_engine::sim::Omission;
+use ringside_engine::sim::lines::{LineAccount, LineShares, LineState};
 
 use super::outcome::LineOutcome;
 

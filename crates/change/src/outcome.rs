@@ -1,6 +1,6 @@
 //! `Outcome`: what a stretch of a run does to pushes, queries and log lines. Pages only put it into words.
 
-use ringside_engine::internal::Repair;
+use ringside_engine::sim::Repair;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
 use serde::{Deserialize, Serialize};
 

@@ -5,10 +5,11 @@ use std::time::Duration;
 use ringside_cluster::facts::LineHarm;
 use ringside_draw::rollout::{LineMark, PodLane, RequestMark, RolloutLanes, Track};
 use ringside_draw::timeline::LineLevel;
+use ringside_engine::base::sort;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{IngesterPhase, LineAccount, LineWatcher, RunSpec, sort};
-use ringside_engine::sim::Simulation;
 use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RequestKind, RolloutOutcome};
+use ringside_engine::sim::lines::{IngesterPhase, LineAccount, LineWatcher};
+use ringside_engine::sim::{RunSpec, Simulation};
 
 use super::course::{Course, Moment};
 use super::harm::{Harm, HiddenLines};

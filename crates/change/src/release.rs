@@ -6,8 +6,7 @@ use ringside_cluster::shape::omissions::{describe_risks, describe_updates};
 use ringside_cluster::shape::presets::DESCRIBED_NAME;
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::base::text::join_sentences;
-use ringside_engine::internal::{PodSettings, RunSpec};
-use ringside_engine::sim::{GoDuration, Options, PodGroup, Target};
+use ringside_engine::sim::{GoDuration, Options, PodGroup, PodSettings, RunSpec, Target};
 
 use super::cluster::{Cluster, PodSet};
 

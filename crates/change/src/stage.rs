@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use ringside_engine::internal::RunAction;
-use ringside_engine::sim::Command;
+use ringside_engine::sim::{Command, RunAction};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Stage {

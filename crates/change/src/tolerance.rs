@@ -3,13 +3,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ringside_engine::base::collect::CollectTree;
 use ringside_engine::base::prng::Prng;
 use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::{
     Desc, InstanceDesc, InstanceState, LookupBuffer, Operation, Ring, RingConfig, Tokens,
 };
-use ringside_engine::internal::CollectTree;
-use ringside_engine::internal::{LoadChange, key_shares, sample_keys};
+use ringside_engine::loki::load::{LoadChange, key_shares, sample_keys};
 use ringside_engine::loki::tally::{KEY_SPACE_SIZE, estimate_write_stats};
 
 /// The maximum number of ring lookups per calculation. In a ring with more tokens, each lookup represents all

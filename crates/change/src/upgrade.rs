@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RolloutOutcome};
 use ringside_engine::sim::{Options, SimulationError};
 

@@ -3,8 +3,7 @@
 use ringside_cluster::facts::{InstallMethod, Machines, Mode};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::plural_without_separators as plural;
-use ringside_engine::internal::Repair;
-use ringside_engine::sim::Options;
+use ringside_engine::sim::{Options, Repair};
 
 use super::event::Event;
 use super::outcome::{AssumedTime, Outcome, Unsimulated};

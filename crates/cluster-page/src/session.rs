@@ -37,9 +37,9 @@ use ringside_doctor::logs::report::commands::DraftReport;
 use ringside_doctor::rings::detect_environment;
 use ringside_doctor::watch::Chronicle;
 use ringside_draw::RealRingFocus;
+use ringside_engine::base::sort;
 use ringside_engine::base::text::capitalize;
 use ringside_engine::base::time::{Instant, WallTime};
-use ringside_engine::internal::sort;
 use ringside_engine::loki::trace::StreamTrace;
 use web_sys::{AbortController, Blob};
 

@@ -157,9 +157,6 @@ impl fmt::Display for CopyDifference {
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_cluster_compare::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -75,7 +75,6 @@ impl ProcessPages {
 
     /// Notes the reader's clock, which can confirm that of a process. It never dates a ring, because that may have
     /// been saved long ago.
-    #[doc(hidden)]
     pub fn note_local_time(&mut self, now: WallTime) {
         let mut rings = self.ring.iter().chain(self.others.iter().map(|other| &other.page));
         if rings.all(|page| page.now.is_some()) {
@@ -203,9 +202,6 @@ t=JSON.stringify({ringside_capture:1,origin:l.origin,at:new Date().toISOString()
 try{await navigator.clipboard.writeText(t)}catch(e){const a=document.createElement('textarea');a.value=t;\
 document.body.append(a);a.select();document.execCommand('copy');a.remove()}\
 alert('Copied '+Math.ceil(t.length/1024)+' kB: paste it into Ringside.')})()";
-
-#[doc(hidden)]
-pub use crate::compat::in_cluster_pasted::*;
 
 #[cfg(test)]
 mod tests {

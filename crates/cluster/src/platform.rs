@@ -140,7 +140,6 @@ pub fn is_valid_namespace(name: &str) -> bool {
 }
 
 /// Whether a name ends in the two random parts that Kubernetes gives to the pods of a Deployment.
-#[doc(hidden)]
 pub fn is_deployment_pod(name: &str) -> bool {
     const GENERATED: &str = "bcdfghjklmnpqrstvwxz2456789";
 
@@ -160,7 +159,6 @@ pub(crate) const PLACEHOLDER_PREFIX: &str = "run:";
 
 /// The prefixes that identify a shell command: the name of an executable followed by a space, or the start of
 /// a placeholder.
-#[doc(hidden)]
 pub const COMMAND_PREFIXES: [&str; 11] = [
     "kubectl ",
     "oc ",
@@ -177,7 +175,6 @@ pub const COMMAND_PREFIXES: [&str; 11] = [
 
 /// Keeps untrusted input from suggesting shell commands, by replacing the backtick before each command with
 /// an apostrophe. Findings quote the input, and the web UI offers to copy every command in backticks.
-#[doc(hidden)]
 pub fn neutralize_commands(text: &str) -> Cow<'_, str> {
     if memchr::memchr(b'`', text.as_bytes()).is_none() {
         return Cow::Borrowed(text);
@@ -188,7 +185,6 @@ pub fn neutralize_commands(text: &str) -> Cow<'_, str> {
 }
 
 /// Returns `name` if it is safe to use in a shell command, and `placeholder` otherwise.
-#[doc(hidden)]
 pub fn safe_name_or<'a>(name: &'a str, placeholder: &'a str) -> &'a str {
     if is_valid_pod_name(name) { name } else { placeholder }
 }

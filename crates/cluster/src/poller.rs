@@ -113,7 +113,6 @@ impl Poller {
     }
 
     /// Brings the next request forward, unless it is due before `at` anyway.
-    #[doc(hidden)]
     pub fn poll_by(&mut self, at: Instant) {
         self.next_due = self.next_due.min(at);
     }
@@ -155,9 +154,6 @@ impl Poller {
 pub fn is_stale(age: Duration, interval: Duration) -> bool {
     age > (interval * 3).max(Duration::from_secs(10))
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_cluster_poller::*;
 
 #[cfg(test)]
 mod tests {

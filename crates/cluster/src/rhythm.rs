@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use ringside_engine::base::sort;
 use ringside_engine::base::time::WallTime;
-use ringside_engine::internal::sort;
 
 use super::history::{RingFrame, SourceHistory};
 use super::watch::Source;

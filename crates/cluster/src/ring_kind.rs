@@ -1,9 +1,8 @@
 //! Detects which of Loki's rings a response shows: from its URL path or, if it was pasted without one, from
 //! its instances.
 
-use ringside_engine::base::query;
+use ringside_engine::base::{query, sort};
 use ringside_engine::dskit::lifecycle::RingKind;
-use ringside_engine::internal::sort;
 
 use super::access::address;
 use super::endpoints::ring::RingPage;

@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_engine::base::sort;
 use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::DisplayedState;
-use ringside_engine::internal::sort;
 
 use super::answers::Answers;
 use super::endpoints::ready::Readiness;

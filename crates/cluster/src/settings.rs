@@ -152,9 +152,6 @@ fn ignored_message(input: &str, fallback: impl Display, reason: &str) -> String 
     format!("“{}” ignored, using {fallback}: {reason}", text::ellipsize(input, 24))
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_cluster_settings::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

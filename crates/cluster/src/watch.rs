@@ -123,7 +123,6 @@ impl Source {
     }
 
     /// The ingester that has this source's name or address.
-    #[doc(hidden)]
     pub fn own_id(&self, at: WallTime) -> Option<&Arc<str>> {
         // A pod that is on its way out or in is missing from its own ring.
         let frames = [self.history.frame_at(at), self.history.frames().next(), self.history.latest_frame()];
@@ -180,9 +179,6 @@ pub fn frames_at<'s>(sources: &[&'s Source], at: WallTime) -> Vec<Option<&'s Rin
 pub fn max_heartbeat_gap_for(heartbeat_timeout: Duration) -> Duration {
     (heartbeat_timeout / 2).max(Duration::from_secs(2))
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_cluster_watch::*;
 
 #[cfg(test)]
 mod tests {

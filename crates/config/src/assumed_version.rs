@@ -54,6 +54,6 @@ pub(super) fn qualify(
 fn urgent_findings(report: &ConfigReport) -> Vec<(&'static str, Option<usize>)> {
     let urgent = report.findings.iter().filter(|finding| finding.severity == Severity::Act);
     let mut urgent: Vec<_> = urgent.map(|finding| (finding.rule, finding.line)).collect();
-    ringside_engine::internal::sort::by(&mut urgent, Ord::cmp);
+    ringside_engine::base::sort::by(&mut urgent, Ord::cmp);
     urgent
 }

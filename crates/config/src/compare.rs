@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 use ringside_finding::templates::TemplateArgs;
 
 use super::rules::{ConfigRule, JOIN_MEMBERS_KEY, MemberAddress, RULES, build_finding};

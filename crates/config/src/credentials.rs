@@ -15,7 +15,6 @@ pub(crate) const ROLE_KEYS: [&str; 5] = [
 ];
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Credential {
     /// A Kubernetes Secret, with its name if that is safe to print.
     Secret(String),
@@ -52,7 +51,6 @@ impl Credential {
 }
 
 /// Whether a key of the values or of Loki's configuration holds credentials for the store of the chunks.
-#[doc(hidden)]
 pub fn is_credential_key(key: &str) -> bool {
     /// Without their separators, so that they fit Loki's keys and the chart's values.
     const NAMES: [&str; 11] = [

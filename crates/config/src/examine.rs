@@ -7,29 +7,29 @@ use std::collections::BTreeMap;
 use ringside_cluster::facts::{ClusterFacts, Leftover};
 use ringside_cluster::version::Version;
 use ringside_engine::base::redact::redact;
+use ringside_engine::base::sort;
 use ringside_engine::base::text::plural_without_separators;
-use ringside_engine::internal::sort;
 use ringside_finding::templates::TemplateArgs;
 
 use super::edit::YamlEditor;
 use super::facts::effective::Settings;
 use super::facts::{find_unwritable, read_facts, read_settings};
 use super::helm::versions;
-use super::rules::build_finding;
+use super::rules::{self, build_finding};
 use super::source::file::ConfigFile;
-use super::source::flags::CommandLine;
+use super::source::flags::{self, CommandLine};
 use super::source::helm_command::{find_installs, find_names};
 use super::source::service::{LokiService, find_services};
 use super::source::startup::Startup;
 use super::source::wrapper::ChartRef;
-use super::source::{flags, helm_set, recognise};
+use super::source::{helm_set, recognise};
 use super::syntax::{encoded, indent};
 use super::value::display_value;
 use super::{
     ConfigError, ConfigFinding, ConfigFlavour, ConfigReport, Fix, Severity, ValueOrigin, assumed_version,
-    leftovers, rules,
+    leftovers,
 };
-use ringside_engine::internal::CollectTree;
+use ringside_engine::base::collect::CollectTree;
 
 /// The maximum number of fixes that are verified. Any further fix is dropped, but real configurations have
 /// fewer findings than this. The limit keeps the time linear in the size of the text.

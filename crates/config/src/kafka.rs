@@ -4,7 +4,6 @@ use super::{ConfigReport, ConfigValue};
 
 /// Which requests use Kafka, and which use the ring of the ingesters. During a migration, pushes use both.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct KafkaUse {
     pub do_pushes_use_kafka: bool,
     pub do_pushes_use_ring: bool,

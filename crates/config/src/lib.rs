@@ -10,47 +10,35 @@
 //! `finder/` chooses the files. Start at `setup.rs`, which reads them, or at `examine.rs` for a single one.
 
 mod assumed_version;
-#[doc(hidden)]
 pub mod changed_keys;
 pub(crate) mod compare;
-mod compat;
 mod credentials;
-#[doc(hidden)]
 pub mod edit;
 
-#[doc(hidden)]
 pub mod examine;
 mod facts;
-#[doc(hidden)]
 pub mod finder;
 mod helm;
 mod kafka;
 mod keys;
-#[doc(hidden)]
 pub mod layout;
 mod leftovers;
-#[doc(hidden)]
 pub mod manifests;
 mod minio;
 mod mounts;
-#[doc(hidden)]
 pub mod outline;
 mod pod_spec;
-#[doc(hidden)]
 pub mod release;
 
 mod request_path;
 mod rules;
 mod scenario;
-#[doc(hidden)]
 pub mod setup;
 mod site_page;
 mod source;
 mod store_users;
 mod syntax;
-#[doc(hidden)]
 pub mod target;
-#[doc(hidden)]
 pub mod upgrade_loss;
 mod value;
 
@@ -58,74 +46,47 @@ mod value;
 mod tests;
 
 pub use compare::compare;
-#[doc(hidden)]
 pub use credentials::{Credential, is_credential_key};
-#[doc(hidden)]
 pub use edit::changes::CHART_KEY;
 pub use edit::changes::{ConfigChange, diff_configs};
 pub use edit::diff::Fix;
 pub use edit::mask::{find_scalar, mask_config};
-#[doc(hidden)]
 pub use edit::redact::redact_changed_config;
-#[doc(hidden)]
 pub use examine::examine_without_fixes;
 pub use examine::{build_setting_fix, examine, syntax_error_report};
-#[doc(hidden)]
 pub use facts::periods::{SchemaPeriod, names_chunk_bucket, read_periods};
-#[doc(hidden)]
 pub use facts::retention::{FOREVER, Retention, RetentionScope, read_retention};
-#[doc(hidden)]
 pub use facts::storage::AUTO_DELETE_KEY;
-#[doc(hidden)]
 pub use facts::store_users::list_store_users;
-#[doc(hidden)]
 pub use helm::retired::{RETIRED_CHARTS, RetiredChart};
 pub use helm::updates::{RolloutSettings, ZoneMigration};
-#[doc(hidden)]
 pub use helm::versions::{find_component, known_component, strategy_key};
 pub use helm::{ComponentReplicas, DeploymentMode, Topology};
-#[doc(hidden)]
 pub use kafka::KafkaUse;
-#[doc(hidden)]
 pub use request_path::{RequestPath, ServingComponent};
 use ringside_engine::dskit::settings;
 pub use ringside_finding::Severity;
 use ringside_finding::{Diagnostic, FindingKind, Step};
-#[doc(hidden)]
 pub use rules::build_finding;
-#[doc(hidden)]
 pub use rules::cluster::check_manifests;
-#[doc(hidden)]
 pub use rules::misplaced::intended_path;
-#[doc(hidden)]
 pub use rules::requirements::check_on_day;
 pub use scenario::{ConfigScenario, build_scenario};
-#[doc(hidden)]
 pub use site_page::SitePage;
-#[doc(hidden)]
 pub use source::blind_spots::{BlindSpot, ChartValues};
 pub use source::flags::FLAGS_COMMENT;
-#[doc(hidden)]
 pub use source::other_tool::is_of_other_tool;
 pub use source::product::Product;
-#[doc(hidden)]
 pub use source::recognise::{has_known_section, is_loki_value};
-#[doc(hidden)]
 pub use source::service::{config_of_image, find_services};
-#[doc(hidden)]
 pub use source::unread::find_unexplained_change;
-#[doc(hidden)]
 pub use store_users::{StoreUser, uses_store};
 pub use syntax::error::{ConfigError, MAX_BYTES, MAX_DEPTH, MAX_NODES, MAX_SCALAR_BYTES};
-#[doc(hidden)]
 pub use syntax::frames::strip_frames;
-#[doc(hidden)]
 pub use syntax::json::yaml_to_json;
-#[doc(hidden)]
 pub use syntax::paste::is_prompt;
 pub use value::{ConfigValue, without_password};
 
-#[doc(hidden)]
 pub const FACTOR_KEY: &str = "ingester.lifecycler.ring.replication_factor";
 
 /// The kind of configuration that a text holds.
@@ -171,12 +132,10 @@ pub enum ValueOrigin {
 
 impl ValueOrigin {
     /// The origin of a value that the Helm chart writes into Loki's configuration.
-    #[doc(hidden)]
     pub fn chart() -> Self {
         Self::derived("the chart", None)
     }
 
-    #[doc(hidden)]
     pub fn derived(from: impl Into<String>, line: Option<usize>) -> Self {
         Self::Derived { from: from.into(), line }
     }
@@ -203,7 +162,6 @@ impl EffectiveValue {
         }
     }
 
-    #[doc(hidden)]
     pub fn describe_origin(&self) -> String {
         let origin = match &self.origin {
             ValueOrigin::Given { line } => format!("line {line}"),
@@ -257,7 +215,6 @@ impl ConfigFinding {
     }
 
     /// Whether Loki may refuse to start because of it.
-    #[doc(hidden)]
     pub fn may_be_fatal(&self) -> bool {
         self.severity == Severity::Act
             || self.severity == Severity::Look
@@ -265,7 +222,6 @@ impl ConfigFinding {
     }
 
     /// Converts this for the cluster's diagnosis.
-    #[doc(hidden)]
     pub fn to_diagnostic(&self, kind: FindingKind) -> Diagnostic<'_> {
         Diagnostic::new(kind, self.severity.into(), Step::in_words(&self.advice)).describe(|text| {
             text.state(&self.what);
@@ -302,19 +258,16 @@ impl ConfigReport {
     }
 
     /// Whether this is about the output of `/config`, which spells out nearly every key.
-    #[doc(hidden)]
     pub fn is_of_dump(&self) -> bool {
         let explicit = self.effective.iter().filter(|value| value.is_explicit());
         self.flavour == ConfigFlavour::Loki && 2 * explicit.count() > self.effective.len()
     }
 
-    #[doc(hidden)]
     pub fn value(&self, key: &str) -> Option<&ConfigValue> {
         self.get(key).map(|effective| &effective.value)
     }
 
     /// Converts one of the findings for the cluster's diagnosis, and says how sure it is.
-    #[doc(hidden)]
     pub fn weigh<'a>(&self, finding: &'a ConfigFinding) -> Diagnostic<'a> {
         let mut diagnostic = finding.to_diagnostic(FindingKind::Config);
         diagnostic.basis = rules::basis(finding, self.flavour);

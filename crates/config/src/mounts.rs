@@ -1,7 +1,7 @@
 //! What is mounted where for a process, and the one rule for how long a folder lasts.
 
 use ringside_cluster::facts::{Fact, Reason};
-use ringside_engine::internal::Lifetime;
+use ringside_engine::sim::Lifetime;
 
 use crate::release::paths::segments;
 

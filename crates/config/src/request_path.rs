@@ -18,7 +18,6 @@ const DEPLOYMENT_STRATEGY_SINCE: Version = Version::new(17, 1, 0);
 
 /// What a request passes before it reaches the ring.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct RequestPath {
     /// Empty for a plain configuration, which doesn't say how it is deployed.
     pub components: Vec<ServingComponent>,
@@ -26,7 +25,6 @@ pub struct RequestPath {
 
 /// Pods that pushes or queries need on their way to the ingesters.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct ServingComponent {
     /// The chart's name for the component, such as `queryFrontend`.
     pub name: &'static str,

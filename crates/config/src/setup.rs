@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use std::mem::discriminant;
 
 use ringside_cluster::facts::{ClusterFacts, InstallMethod, Leftover, Outline, ReleaseTool};
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 use ringside_finding::Verdict;
 
 use super::examine::{

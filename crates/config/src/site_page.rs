@@ -1,7 +1,6 @@
 //! The pages of Ringside's site that explain a finding at length.
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum SitePage {
     IndexTypes,
     LeavingSimpleScalable,

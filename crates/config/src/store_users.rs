@@ -38,7 +38,6 @@ pub(crate) const DEFINITION_FIELDS: [&str; 5] = [
 ];
 
 /// The pods of one component that reads or writes the object store. It holds secrets, so it can't be printed.
-#[doc(hidden)]
 pub struct StoreUser {
     pub name: String,
     pub has_ingester: bool,
@@ -51,7 +50,6 @@ pub struct StoreUser {
 /// The variables of a configuration that are in a key about the store's location, each after that key.
 pub(crate) struct LocationVariables<'a>(BTreeSet<(&'a str, &'a str)>);
 
-#[doc(hidden)]
 pub const fn uses_store(target: Target) -> bool {
     !matches!(target, Target::Distributor | Target::QueryFrontend | Target::QueryScheduler)
 }

@@ -30,13 +30,11 @@ pub fn uses_ingester_ring(target: &str) -> bool {
 }
 
 impl ConfigReport {
-    #[doc(hidden)]
     pub fn may_run(&self, user: RingUser) -> bool {
         self.value("target").and_then(ConfigValue::as_text).is_none_or(|target| user.is_in(target))
     }
 
     /// `None` for a backend: Loki reports `mode: ring` for it, whatever its file says.
-    #[doc(hidden)]
     pub fn queries_through_gateway_ring(&self) -> Option<bool> {
         let text = |key| self.value(key).and_then(ConfigValue::as_text);
         let mut targets = text("target").unwrap_or("all").split(',');

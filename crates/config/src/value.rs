@@ -28,7 +28,6 @@ pub enum ConfigValue {
 }
 
 impl ConfigValue {
-    #[doc(hidden)]
     pub fn as_bool(&self) -> Option<bool> {
         match self {
             Self::Bool(value) => Some(*value),
@@ -36,7 +35,6 @@ impl ConfigValue {
         }
     }
 
-    #[doc(hidden)]
     pub fn as_int(&self) -> Option<i64> {
         match self {
             Self::Int(value) => Some(*value),
@@ -44,7 +42,6 @@ impl ConfigValue {
         }
     }
 
-    #[doc(hidden)]
     pub fn as_duration(&self) -> Option<Duration> {
         match self {
             Self::Span(value) => Some(*value),
@@ -52,7 +49,6 @@ impl ConfigValue {
         }
     }
 
-    #[doc(hidden)]
     pub fn as_text(&self) -> Option<&str> {
         match self {
             Self::Text(value) => Some(value),

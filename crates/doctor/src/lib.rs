@@ -4,17 +4,9 @@
 //! Start at `case/mod.rs`, where the page and the CLI enter.
 
 pub mod case;
-mod compat;
 pub mod input;
 pub mod logs;
 pub mod rings;
 mod role;
-#[doc(hidden)]
 pub mod runbook;
-#[doc(hidden)]
 pub mod watch;
-
-#[doc(inline)]
-pub use ringside_config as config;
-#[doc(inline)]
-pub use ringside_finding as finding;

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use ringside_engine::base::sort;
 use ringside_engine::base::text::{ellipsize, format_count, plural, short_names};
 use ringside_engine::dskit::ring::DisplayedState;
-use ringside_engine::internal::sort;
 
 use crate::snapshot::{Node, ProcessState, Snapshot};
 

@@ -25,13 +25,11 @@ impl Point {
         (dx * dx + dy * dy).sqrt()
     }
 
-    #[doc(hidden)]
     pub const fn offset(self, dx: f64, dy: f64) -> Self {
         Self::new(self.x + dx, self.y + dy)
     }
 
     /// The point at this fraction of the way to `other`.
-    #[doc(hidden)]
     pub fn lerp(self, other: Self, fraction: f64) -> Self {
         Self::new(self.x + (other.x - self.x) * fraction, self.y + (other.y - self.y) * fraction)
     }
@@ -110,9 +108,6 @@ impl KeySpan {
         (key - self.from).rem_euclid(KEY_COUNT) <= self.len
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_draw_geometry::*;
 
 #[cfg(test)]
 mod tests {

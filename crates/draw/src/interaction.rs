@@ -83,7 +83,6 @@ impl From<BeliefCell> for Hover {
 
 /// The index `step` places from `current` among `count` items in a circle. Without a current one, a step forward
 /// leads to the first item, and a step back to the last.
-#[doc(hidden)]
 pub fn step_around(current: Option<usize>, step: isize, count: usize) -> Option<usize> {
     let start = current.map_or(if step > 0 { -1 } else { 0 }, |index| index as isize);
     Some((start + step).checked_rem_euclid(count as isize)? as usize)

@@ -219,9 +219,6 @@ impl Rgb {
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_draw_palette::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

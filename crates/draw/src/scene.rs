@@ -75,7 +75,6 @@ pub struct Label {
     /// Whether the text runs from bottom to top, as column names do.
     pub upwards: bool,
     /// Whether the text begins where that of the previous label ends, whatever its anchor point.
-    #[doc(hidden)]
     pub continues: bool,
     /// The label's byte range in `Scene::text`.
     text_range: (u32, u32),
@@ -197,13 +196,11 @@ impl Scene {
     }
 
     /// Like [`Self::add_label`], for a text that needs no formatting.
-    #[doc(hidden)]
     pub fn add_text(&mut self, at: Point, role: Role, anchor: Anchor, text: &str) -> &mut Label {
         self.add_label(at, role, anchor, format_args!("{text}"))
     }
 
     /// Adds the background, layers and labels of another scene of this size, moved to `corner`.
-    #[doc(hidden)]
     pub fn insert(&mut self, other: &Self, corner: Point, size: Size) {
         let moved = |point: Point| Point::new(point.x + corner.x, point.y + corner.y);
         self.add_layer(other.ground, Style::Fill).rect(corner, size.width, size.height);
@@ -220,7 +217,6 @@ impl Scene {
     }
 
     /// Scales the layers and labels about the origin. Lines keep their width.
-    #[doc(hidden)]
     pub fn scale(&mut self, factor: f64) {
         let scale = |point: &mut Point| *point = Point::new(point.x * factor, point.y * factor);
         for layer in &mut self.layers[..self.used_layer_count] {
@@ -322,7 +318,6 @@ impl Layer {
         self.rect_with_radius(top_left, width, height, 4.0);
     }
 
-    #[doc(hidden)]
     pub fn rect_with_radius(&mut self, top_left: Point, width: f64, height: f64, radius: f64) {
         let radius = (width.min(height) / 2.0).min(radius);
         let first = top_left.offset(radius, radius);

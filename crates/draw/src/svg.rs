@@ -45,7 +45,6 @@ pub fn render_svg(scene: &Scene, size: Size, title: &str, colours: SvgColours<'_
 }
 
 /// The elements of `scene`, for use inside an SVG document.
-#[doc(hidden)]
 pub fn render_shapes(scene: &Scene, colours: SvgColours<'_>) -> String {
     let mut svg = scene.current_image().map(|image| render_image(image, colours)).unwrap_or_default();
     for layer in scene.layers() {
@@ -205,7 +204,6 @@ pub fn escape_xml(text: &str) -> String {
 }
 
 /// Replaces the characters that XML forbids even when they are escaped.
-#[doc(hidden)]
 pub fn replace_forbidden_chars(text: &str) -> String {
     let is_forbidden = |c: char| match c {
         '\t' | '\n' | '\r' => false,
@@ -213,9 +211,6 @@ pub fn replace_forbidden_chars(text: &str) -> String {
     };
     text.replace(is_forbidden, "\u{fffd}")
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_draw_svg::*;
 
 #[cfg(test)]
 mod tests {

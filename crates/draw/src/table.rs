@@ -3,8 +3,8 @@
 use std::cmp::Ordering;
 use std::time::Duration;
 
+use ringside_engine::base::sort;
 use ringside_engine::dskit::ring::DisplayedState;
-use ringside_engine::internal::sort;
 
 use super::state_style::severity_rank;
 
@@ -219,9 +219,6 @@ impl RowWindow {
         }
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_draw_table::*;
 
 #[cfg(test)]
 mod tests {

@@ -3,9 +3,10 @@
 use std::f64::consts::TAU;
 use std::time::Duration;
 
+use ringside_engine::base::sort;
 use ringside_engine::base::text::format_count;
 use ringside_engine::dskit::memberlist::Config;
-use ringside_engine::internal::{Arrival, sort};
+use ringside_engine::sim::experiment::convergence::spread::Arrival;
 
 use super::geometry::{Point, Size};
 use super::palette::Role;
@@ -315,7 +316,7 @@ fn paint_curve(curve: &[Point], bottom: f64, role: Role, scene: &mut Scene) {
 
 #[cfg(test)]
 mod tests {
-    use ringside_engine::internal::trace_update;
+    use ringside_engine::sim::experiment::convergence::spread::trace_update;
 
     use super::*;
 

@@ -23,7 +23,6 @@ pub enum SpanStyle {
 }
 
 impl Span {
-    #[doc(hidden)]
     pub fn plain(text: &str) -> Self {
         Self { style: SpanStyle::Plain, text: text.to_owned() }
     }

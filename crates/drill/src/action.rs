@@ -30,7 +30,6 @@ pub enum Action {
 
 /// An action without its target.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum ActionKind {
     Leave,
     Restart,
@@ -41,7 +40,6 @@ pub enum ActionKind {
 }
 
 impl Action {
-    #[doc(hidden)]
     pub const fn kind(&self) -> ActionKind {
         match self {
             Self::Leave => ActionKind::Leave,
@@ -54,7 +52,6 @@ impl Action {
     }
 
     /// The pod or the ring entry that the action is about.
-    #[doc(hidden)]
     pub fn target(&self) -> Option<String> {
         match self {
             Self::Restart(name) | Self::Forget { id: name, .. } => Some(name.clone()),

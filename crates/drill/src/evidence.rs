@@ -7,12 +7,10 @@ use std::time::Duration;
 use ringside_cluster::endpoints::ring;
 use ringside_engine::base::go::duration;
 use ringside_engine::base::logfmt::{Level, LogLine};
-use ringside_engine::base::text::format_short_percent;
-use ringside_engine::base::time::{Instant, WallTime};
+use ringside_engine::base::text::{capitalize_ascii, format_short_percent};
+use ringside_engine::base::time::{Instant, WallTime, format_heartbeat_age};
 use ringside_engine::dskit::ring::DisplayedState;
-use ringside_engine::internal::{capitalize_ascii, format_heartbeat_age};
-use ringside_engine::sim;
-use ringside_engine::sim::{DialResult, ExitReason, JournalEvent, Pod};
+use ringside_engine::sim::{self, DialResult, ExitReason, JournalEvent, Pod};
 
 use super::Drill;
 
@@ -267,13 +265,11 @@ impl Drill {
 }
 
 /// Formats a fraction of failed requests in whole percent. Even a few failures never read as none.
-#[doc(hidden)]
 pub fn format_fraction(fraction: f64) -> String {
     format_short_percent((fraction * 100.0).round().max(fraction.ceil()))
 }
 
 /// Lists pods with their common prefix once: `loki-0, 2 or 3`.
-#[doc(hidden)]
 pub fn format_pods(names: &[String], conjunction: &str) -> String {
     let numbers: Vec<_> = names.iter().map(|name| name.trim_start_matches("loki-")).collect();
     match numbers.split_last() {
@@ -283,7 +279,6 @@ pub fn format_pods(names: &[String], conjunction: &str) -> String {
 }
 
 impl RingRow {
-    #[doc(hidden)]
     pub fn is_unhealthy(&self) -> bool {
         self.state == DisplayedState::Unhealthy.name()
     }

@@ -8,14 +8,12 @@
 
 pub mod action;
 mod bookmark;
-mod compat;
 pub mod evidence;
 mod incident;
 mod incident_builder;
 mod incident_kinds;
 mod lesson;
 pub mod link;
-#[doc(hidden)]
 pub mod metrics;
 mod moral;
 mod offer;
@@ -51,7 +49,6 @@ pub struct Drill {
     /// The simulation, paused at the alert. Requests to its HTTP endpoints don't change it.
     pub simulation: Simulation,
     pub lesson: LessonLink,
-    #[doc(hidden)]
     pub samples: Vec<metrics::Sample>,
     claims: &'static [(moral::Claim, &'static str)],
     /// The age of the pods at the start of the run.

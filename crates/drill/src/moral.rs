@@ -38,7 +38,6 @@ impl Claim {
 
 impl Drill {
     /// The incident’s sentences that are true of `result`.
-    #[doc(hidden)]
     pub fn moral(&self, result: &DrillResult<'_>) -> Vec<&'static str> {
         let true_claims = self.claims.iter().filter(|(claim, _)| claim.holds(result) == Some(true));
         true_claims.map(|(_, sentence)| *sentence).collect()

@@ -47,19 +47,16 @@ impl DrillReview {
         Self { outcomes, was_healthy_at_alert, line_levels: Vec::new() }
     }
 
-    #[doc(hidden)]
     pub fn with_lines(trials: Vec<(TrialOutcome, Vec<LineLevel>)>, was_healthy_at_alert: bool) -> Self {
         let (outcomes, line_levels) = trials.into_iter().unzip();
         Self { outcomes, was_healthy_at_alert, line_levels }
     }
 
-    #[doc(hidden)]
     pub fn line_levels(&self, action: &Action) -> &[LineLevel] {
         let mut trials = self.outcomes.iter().zip(&self.line_levels);
         trials.find(|(outcome, _)| outcome.deed == *action).map_or(&[], |(_, levels)| levels)
     }
 
-    #[doc(hidden)]
     pub fn worst_line_level(&self, action: &Action) -> LineLevel {
         self.line_levels(action).iter().copied().max().unwrap_or(LineLevel::Unknown)
     }

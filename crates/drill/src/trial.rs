@@ -104,7 +104,6 @@ impl Trial {
     }
 
     /// Like [`Self::step`], and also gives the level of the log lines in each second.
-    #[doc(hidden)]
     pub fn step_with_lines(&mut self) -> Option<(TrialOutcome, Vec<LineLevel>)> {
         let outcome = self.step().cloned();
         let previous = self.line_levels.last().copied().unwrap_or(LineLevel::Unknown);

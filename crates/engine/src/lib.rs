@@ -4,9 +4,6 @@
 //! depend on `ringside`, which re-exports these modules.
 
 pub mod base;
-mod compat;
 pub mod dskit;
-#[doc(hidden)]
-pub mod internal;
 pub mod loki;
 pub mod sim;

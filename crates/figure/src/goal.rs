@@ -3,9 +3,9 @@
 
 use std::str::FromStr;
 
+use ringside_engine::base::numbers::parse_number;
 use ringside_engine::base::text::{format_list, plural_without_separators};
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::parse_number;
 use ringside_engine::loki::service::Availability;
 use ringside_engine::sim::Command;
 

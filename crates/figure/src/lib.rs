@@ -5,34 +5,24 @@
 //!
 //! Start at [`Figure`]. `block/` reads fenced blocks, and `explainer/` draws the essays' diagrams.
 
-#[doc(hidden)]
 pub mod annotations;
-#[doc(hidden)]
 pub mod block;
-mod compat;
 mod entries;
 pub mod explainer;
 mod goal;
 mod megabytes;
 mod options;
-#[doc(hidden)]
 pub mod player;
 mod probe;
-#[doc(hidden)]
 pub mod query_line;
-#[doc(hidden)]
 pub mod rest;
-#[doc(hidden)]
 pub mod spec;
 mod status;
-#[doc(hidden)]
 pub mod still;
-#[doc(hidden)]
 pub mod storyboard;
 mod stream;
 #[cfg(test)]
 mod tests;
-#[doc(hidden)]
 pub mod views;
 
 use std::sync::Arc;
@@ -51,10 +41,9 @@ use ringside_draw::snapshot::{Milestone, ProcessState};
 use ringside_draw::{Hover, Interaction};
 use ringside_engine::base::text::join_sentences;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::RunStep;
 use ringside_engine::loki::Labels;
 use ringside_engine::loki::service::Availability;
-use ringside_engine::sim::{Command, GoDuration, Pod, Simulation};
+use ringside_engine::sim::{Command, GoDuration, Pod, RunStep, Simulation};
 use ringside_simulator::narration::summary::Stretch;
 use ringside_simulator::narration::{describe_activity, narrate};
 use ringside_simulator::playback::run_until::StopCondition;
@@ -89,7 +78,6 @@ impl Figure {
         Self::from_spec(options.into())
     }
 
-    #[doc(hidden)]
     pub fn from_spec(options: FigureSpec) -> Result<Self, SimulatorError> {
         let traced_stream = StreamSelection { tenant: "fake".into(), labels: options.stream.clone() };
         let mut figure = Self {
@@ -127,7 +115,6 @@ impl Figure {
         self.simulator.current()
     }
 
-    #[doc(hidden)]
     pub fn caption_with_assumptions(&self, caption: &str) -> String {
         let spec = &self.options.shared.scenario;
         let omissions = if spec.name == DESCRIBED_NAME { &spec.about } else { "" };
@@ -245,7 +232,6 @@ impl Figure {
         self.apply_all(vec![command])
     }
 
-    #[doc(hidden)]
     pub fn apply_all(&mut self, commands: Vec<Command>) -> Result<(), SimulatorError> {
         let at = self.now() + Duration::from_nanos(1);
         let added =

@@ -2,8 +2,8 @@
 
 use ringside_cluster::facts::times::parse_time;
 use ringside_engine::base::go::duration;
+use ringside_engine::base::numbers::parse_number;
 use ringside_engine::base::query;
-use ringside_engine::internal::parse_number;
 use ringside_engine::loki::Labels;
 use ringside_simulator::clock::Speed;
 use ringside_simulator::run::ownership::CloudMode;

@@ -85,19 +85,16 @@ pub(super) fn badges(figure: &Figure) -> Vec<StatusBadge> {
 
 impl Figure {
     /// What has become of the log lines; `None` until clients begin.
-    #[doc(hidden)]
     pub fn line_status(&self) -> Option<&LineStatus> {
         self.branch().line_status()
     }
 
     /// Whether the third badge only holds with the exception of a WAL replay.
-    #[doc(hidden)]
     pub fn rests_on_replay(&self) -> bool {
         self.line_status().is_some_and(|lines| lines.rests_on_replay)
     }
 
     /// The third badge. It isn't among [`Self::badges`], whose two entries are released.
-    #[doc(hidden)]
     pub fn line_badge(&self) -> Option<StatusBadge> {
         let lines = self.line_status()?;
         Some(StatusBadge {

@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use ringside_draw::Interaction;
 use ringside_draw::beliefs::{BeliefMatrix, describe_matrix};
 use ringside_draw::copies::streams::Stream;
 use ringside_draw::copies::view::{CopiesPicture, StreamChoice};
@@ -12,11 +13,11 @@ use ringside_draw::pods::flow::motion::Pace;
 use ringside_draw::pods::flow::paint::PaintedFlow;
 use ringside_draw::scene::Scene;
 use ringside_draw::snapshot::Snapshot;
-use ringside_draw::wave::Wave;
-use ringside_draw::{Interaction, wave};
+use ringside_draw::wave::{self, Wave};
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Arrival, LineAccount, LineWatcher};
 use ringside_engine::loki::Labels;
+use ringside_engine::sim::experiment::convergence::spread::Arrival;
+use ringside_engine::sim::lines::{LineAccount, LineWatcher};
 use ringside_simulator::messages::{MessageReplay, MessageStory};
 use ringside_simulator::pods::PodsWatcher;
 use ringside_simulator::pods::flow::{paint_motion, picture_number};

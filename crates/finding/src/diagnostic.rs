@@ -3,14 +3,13 @@
 use std::collections::BTreeSet;
 
 use ringside_cluster::command::{Action, Command, Environment};
+use ringside_engine::base::sort;
 use ringside_engine::base::time::WallTime;
-use ringside_engine::internal::sort;
 
 use super::{Finding, FindingKind, NextStep, Stage, Verdict, scenarios};
 
 /// How something is known, surest first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub enum Basis {
     /// Responses or pod lists show it.
     Observed,
@@ -23,7 +22,6 @@ pub enum Basis {
 /// Holds a check's facts, and words them when it is called.
 type Writer<'a> = Box<dyn FnOnce(&mut Finding) + 'a>;
 
-#[doc(hidden)]
 pub struct Diagnostic<'a> {
     pub kind: FindingKind,
     pub verdict: Verdict,
@@ -97,7 +95,6 @@ impl<'a> Diagnostic<'a> {
 
 /// Drops what another diagnostic explains, and puts the most urgent first. At equal urgency, what is sure
 /// comes before what is assumed, and a cause before its effects.
-#[doc(hidden)]
 pub fn rank(diagnostics: &mut Vec<Diagnostic<'_>>) {
     let kinds: BTreeSet<_> = diagnostics.iter().map(|diagnostic| diagnostic.kind).collect();
     diagnostics.retain(|diagnostic| !kinds.iter().any(|kind| kind.explains(diagnostic.kind)));
@@ -106,7 +103,6 @@ pub fn rank(diagnostics: &mut Vec<Diagnostic<'_>>) {
 
 /// What to find out first. In its description, `{pods}` is the platform's word for processes.
 #[derive(Debug, Clone, Default)]
-#[doc(hidden)]
 pub struct Step {
     description: String,
     pub commands: Vec<Command>,

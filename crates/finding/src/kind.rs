@@ -4,7 +4,6 @@ use ringside_engine::dskit::lifecycle::RingKind;
 
 /// The place of a finding among those that are as urgent, from cause to effect.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub enum Stage {
     /// A log or a metric shows why the rings look as they do.
     RootCause,
@@ -27,7 +26,6 @@ macro_rules! finding_kinds {
     ($($stage:ident { $($(#[$doc:meta])* $kind:ident = $key:literal,)* })*) => {
         /// What a finding is about.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-        #[doc(hidden)]
 pub enum FindingKind {
             $($($(#[$doc])* $kind,)*)*
             /// The state of a ring that holds no streams.
@@ -187,13 +185,11 @@ finding_kinds! {
 
 impl FindingKind {
     /// Whether gossip that is a few seconds late looks the same.
-    #[doc(hidden)]
     pub const fn may_be_gossip_lag(self) -> bool {
         matches!(self, Self::Split | Self::Isolated | Self::MissingHeartbeats | Self::StaleCopy)
     }
 
     /// Whether it says what missing ingesters do to requests.
-    #[doc(hidden)]
     pub const fn is_about_losses(self) -> bool {
         matches!(self, Self::Requests | Self::Unverified | Self::ZoneAwarenessUnknown)
     }

@@ -3,20 +3,15 @@
 //!
 //! Start at `kind.rs`, which lists all findings.
 
-mod compat;
 mod diagnostic;
 mod kind;
 pub mod prose;
-#[doc(hidden)]
 pub mod scenarios;
 mod serialised;
-#[doc(hidden)]
 pub mod templates;
 mod verdict;
 
-#[doc(hidden)]
 pub use diagnostic::{Basis, Diagnostic, Step, rank};
-#[doc(hidden)]
 pub use kind::{FindingKind, Stage};
 use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_engine::base::time::WallTime;
@@ -25,12 +20,10 @@ pub use verdict::Verdict;
 
 /// A query does without one ingester of the ring, and a forgotten one doesn't count as that one. So after
 /// two are forgotten, it may skip the last copy of a line.
-#[doc(hidden)]
 pub const FORGET_COST: &str = "If you forget 2 or more ingesters, queries can succeed but lack recent \
     lines until those pods return with their disks. Keep their volumes.";
 
 /// It follows any advice to restart or delete a pod that may be an ingester.
-#[doc(hidden)]
 pub const RESTART_COST: &str = "A restart deletes any logs on an emptyDir.";
 
 /// The first thing to do about a finding. It only inspects the cluster and changes nothing.
@@ -43,7 +36,6 @@ pub struct NextStep {
 }
 
 /// Formats a fix as the follow-up to a `NextStep`: "Then: …". Returns an empty string if there is no fix.
-#[doc(hidden)]
 pub fn format_follow_up(fix: &str) -> String {
     if fix.is_empty() { String::new() } else { format!("Then: {fix}") }
 }
@@ -98,7 +90,6 @@ fn open_sentence(sentence: &str) -> String {
 
 impl Finding {
     /// Adds to the headline. The first call says what is wrong, and later ones what follows from it.
-    #[doc(hidden)]
     pub fn state(&mut self, sentence: impl AsRef<str>) {
         if self.what.is_empty() {
             self.gist = sentence.as_ref().len();
@@ -106,18 +97,15 @@ impl Finding {
         self.what = join_sentences([&*self.what, &open_sentence(sentence.as_ref())]);
     }
 
-    #[doc(hidden)]
     pub fn explain(&mut self, sentence: impl AsRef<str>) {
         self.why = join_sentences([&*self.why, &open_sentence(sentence.as_ref())]);
     }
 
     /// Adds a sentence about what not to do in the meantime.
-    #[doc(hidden)]
     pub fn warn(&mut self, sentence: &str) {
         self.avoid.push(sentence.to_owned());
     }
 
-    #[doc(hidden)]
     pub fn kind(&self) -> FindingKind {
         FindingKind::from_key(self.key)
     }
@@ -140,7 +128,6 @@ impl Finding {
     }
 
     /// The explanation and the warnings, except `shown_warning`, which the user has already seen.
-    #[doc(hidden)]
     pub fn explanation_without_warning(&self, shown_warning: Option<&String>) -> String {
         let warnings = self.avoid.iter().filter(|warning| Some(*warning) != shown_warning);
         join_sentences(std::iter::once(&self.why).chain(warnings).map(String::as_str))

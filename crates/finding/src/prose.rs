@@ -11,7 +11,6 @@ pub fn with_example_commands(text: &str) -> String {
 }
 
 /// Whether code is a command that can be run as it is. One with an ellipsis is incomplete.
-#[doc(hidden)]
 pub fn is_runnable(code: &str) -> bool {
     !code.contains('…') && COMMAND_PREFIXES.iter().any(|prefix| code.starts_with(prefix))
 }
@@ -34,7 +33,6 @@ pub fn split_into_passages(text: &str) -> Vec<Passage<'_>> {
 }
 
 /// The words before the first command, for where that command isn't shown.
-#[doc(hidden)]
 pub fn words_before_command(text: &str) -> String {
     split_at_commands(text).into_iter().next().map(|passage| passage.words).unwrap_or_default()
 }

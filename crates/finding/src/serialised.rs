@@ -49,7 +49,6 @@ pub enum Urgency {
 
 impl Urgency {
     /// The urgency of a whole log, from the most urgent verdict on its lines.
-    #[doc(hidden)]
     pub fn of_log(worst: Option<Verdict>) -> Self {
         match worst {
             None => Self::Unknown,

@@ -48,13 +48,11 @@ impl Verdict {
         !matches!(self, Self::Harmless | Self::Healthy)
     }
 
-    #[doc(hidden)]
     pub fn is_more_urgent_than(self, other: Self) -> bool {
         self < other
     }
 
     /// Lowers the urgency to `limit`, if it is above it.
-    #[doc(hidden)]
     pub fn at_most(self, limit: Self) -> Self {
         if self.is_more_urgent_than(limit) { limit } else { self }
     }

@@ -5,16 +5,14 @@ use ringside_change::tolerance::{LossImpact, RingMember, Rings};
 use ringside_change::upgrade::Upgrade;
 use ringside_cluster::endpoints::ring::RingPage;
 use ringside_cluster::facts::{ASSUMED_FLUSH_SECS, Mode};
-use ringside_config::SitePage;
 use ringside_config::{
-    CHART_KEY, ConfigChange, ConfigValue, EffectiveValue, diff_configs, find_unexplained_change,
+    CHART_KEY, ConfigChange, ConfigValue, EffectiveValue, SitePage, diff_configs, find_unexplained_change,
     is_loki_value,
 };
 use ringside_engine::dskit::ring::DisplayedState;
-use ringside_engine::internal::LoadChange;
-use ringside_engine::sim::PodGroup;
-use ringside_engine::sim::Target;
+use ringside_engine::loki::load::LoadChange;
 use ringside_engine::sim::experiment::rolling_update::RolloutOutcome;
+use ringside_engine::sim::{PodGroup, Target};
 use ringside_survival::new_losses::NewLoss;
 
 use super::PlanError;

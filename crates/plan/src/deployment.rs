@@ -20,9 +20,9 @@ use ringside_config::{
     ChartValues, ConfigFinding, ConfigFlavour, ConfigReport, ConfigValue, EffectiveValue, RequestPath,
     RolloutSettings, Severity, StoreUser, ValueOrigin, ZoneMigration, check_on_day, list_store_users,
 };
+use ringside_engine::base::sort;
 use ringside_engine::base::text::plural_without_separators;
 use ringside_engine::dskit::ring::{RingConfig, push_quorum};
-use ringside_engine::internal::sort;
 use ringside_engine::sim::{Options, PodGroup, Target};
 
 use super::PlanError;

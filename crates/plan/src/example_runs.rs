@@ -4,8 +4,7 @@
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{RunSpec, RunStep};
-use ringside_engine::sim::{Command, GoDuration};
+use ringside_engine::sim::{Command, GoDuration, RunSpec, RunStep};
 use ringside_simulator::share::RunLink;
 
 use super::deployment::DeployedCluster;

@@ -6,17 +6,13 @@
 //!
 //! Start at [`PlanRequest`].
 
-#[doc(hidden)]
 pub mod audience;
 mod comparison;
-mod compat;
 mod concerns;
-#[doc(hidden)]
 pub mod context;
 mod deployment;
 mod example_runs;
 mod gate;
-#[doc(hidden)]
 pub mod kubernetes;
 mod masking;
 #[cfg(test)]
@@ -26,7 +22,6 @@ mod remedy;
 mod report;
 mod request;
 mod rollout;
-#[doc(hidden)]
 pub mod settings;
 mod sides;
 mod staged_factor;

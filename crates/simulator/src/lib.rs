@@ -13,17 +13,12 @@
 extern crate self as ringside_simulator;
 
 pub mod actions;
-#[doc(hidden)]
 pub mod clock;
-mod compat;
 pub mod health;
-#[doc(hidden)]
 pub mod messages;
-#[doc(hidden)]
 pub mod metrics;
 pub mod narration;
 pub mod playback;
-#[doc(hidden)]
 pub mod pods;
 pub mod run;
 pub mod setup;
@@ -32,7 +27,7 @@ pub mod story;
 pub mod view;
 
 pub use clock::{PlaybackClock, Speed};
-pub use health::verdicts::{PushOutcomeCache, RequestVerdict, Verdicts, compute_verdicts};
+pub use health::verdicts::{PushOutcomeCache, RequestVerdict, Verdicts};
 pub use playback::run_until::{SearchHit, StopCondition};
 pub use playback::{FrameResult, Simulator, SimulatorError};
 pub use run::branch::Branch;

@@ -7,7 +7,7 @@ use ringside_cluster::facts::{
     ClusterFacts, DisruptionBudget, InstallMethod, Machines, Minio, Named, Storage, Update,
 };
 use ringside_cluster::shape::{ClusterShape, Strategy};
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 use ringside_engine::sim::SimulationError;
 
 use super::difference::{Difference, find_worse_cells};

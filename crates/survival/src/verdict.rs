@@ -1,7 +1,7 @@
 //! The worst that an everyday event does to a cluster.
 
 use ringside_change::outcome::{AssumedTime, LineOutcome, Outcome};
-use ringside_engine::internal::Repair;
+use ringside_engine::sim::Repair;
 
 use super::table::Outcomes;
 

@@ -9,8 +9,7 @@ use ringside_change::release::to_cluster;
 use ringside_change::stage::{Stage, StageEnd};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Lifetime, RunSpec, Supervisor};
-use ringside_engine::sim::{Command, GoDuration, Scenario};
+use ringside_engine::sim::{Command, GoDuration, Lifetime, RunSpec, Scenario, Supervisor};
 use ringside_simulator::share::RunLink;
 use serde_json::{Value, json};
 

@@ -7,15 +7,11 @@
 //!
 //! Start at [`WhatIfQuery`], or at `survives/` for the survival table.
 
-#[doc(hidden)]
 pub mod breaking_points;
 mod change_list;
 mod chart;
-#[doc(hidden)]
 pub mod cluster;
-#[doc(hidden)]
 pub mod compare;
-mod compat;
 mod counting;
 mod example_runs;
 mod failure_sample;
@@ -30,9 +26,7 @@ mod questions;
 mod request;
 mod run_view;
 mod share;
-#[doc(hidden)]
 pub mod supplement;
-#[doc(hidden)]
 pub mod survives;
 #[cfg(test)]
 mod tests;
@@ -46,14 +40,12 @@ pub use chart::BarChart;
 use cluster::Settings;
 pub use counting::estimate::Estimate;
 pub use parameter::{AllowedValues, Parameter, SuggestedValue};
-#[doc(hidden)]
-pub use request::respond_with_progress;
-pub use request::{AnswerRow, respond};
+pub use request::{AnswerRow, respond, respond_with_progress};
 use ringside_cluster::endpoints::ring::{PageError, RingPage};
 use ringside_cluster::facts::{ClusterFacts, FindingWords, Outline, SOURCES, SettingError};
 use ringside_cluster::shape::ClusterShape;
+use ringside_engine::base::collect::CollectTree;
 use ringside_engine::base::time::WallTime;
-use ringside_engine::internal::CollectTree;
 use ringside_engine::sim::SimulationError;
 use ringside_simulator::setup::tab_cluster::ClusterSource;
 use ringside_simulator::setup::trial::WAS;

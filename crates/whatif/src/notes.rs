@@ -30,7 +30,6 @@ pub(super) const RUNBOOKS_PAGE: &str = "learn/runbooks.html";
 pub(super) const SERVED_RUNBOOKS_PAGE: &str = "Ringside’s site, at learn/runbooks.html";
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[doc(hidden)]
 pub struct AnswerNote {
     pub title: &'static str,
     /// Text between backticks is code.

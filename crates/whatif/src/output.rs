@@ -4,11 +4,10 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::sync::Arc;
 
-use ringside_cluster::endpoints::ring;
-use ringside_cluster::endpoints::ring::RingPage;
+use ringside_cluster::endpoints::ring::{self, RingPage};
+use ringside_engine::base::collect::CollectTree;
 use ringside_engine::base::query;
 use ringside_engine::dskit::ring::InstanceDesc;
-use ringside_engine::internal::CollectTree;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 pub(super) use ringside_change::assumptions::MAX_STREAMS;
 use ringside_cluster::facts::times::{SETTINGS_IN_SECONDS, parse_time_in};
-use ringside_engine::internal::parse_number;
+use ringside_engine::base::numbers::parse_number;
 use ringside_simulator::share::MAX_LINK_BYTES;
 
 use super::WhatifError;

@@ -95,7 +95,6 @@ pub fn respond(request: &str) -> String {
 }
 
 /// `report_progress` gets how much time of a route has been simulated.
-#[doc(hidden)]
 pub fn respond_with_progress(request: &str, report_progress: &mut dyn FnMut(Duration)) -> String {
     let mut handle = |json: Value| match json["read"].as_str() {
         Some(text) => reading::read_cluster(text).map_err(|error| error.to_string()),

@@ -1,8 +1,9 @@
 //! What pages and the terminal show besides a `WhatIfAnswer`.
 
 use maud::{Markup, html};
+use ringside_engine::base::numbers::format_short_number;
+use ringside_engine::base::table::Table;
 use ringside_engine::base::text::capitalize;
-use ringside_engine::internal::{Table, format_short_number};
 
 use super::metrics::describe_metric;
 use super::notes::{

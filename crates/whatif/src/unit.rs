@@ -1,7 +1,7 @@
 //! The units of the numbers in a what-if answer, and their formatting.
 
+use ringside_engine::base::numbers::format_short_number;
 use ringside_engine::base::text::format_short_percent;
-use ringside_engine::internal::format_short_number;
 
 /// Assumes a month of 30 days.
 pub(super) const MINUTES_PER_MONTH: f64 = 43_200.0;

@@ -6,7 +6,7 @@ use std::sync::OnceLock;
 use std::time::Duration;
 
 use clap::Args;
-use ringside::plan::{ChartRelease, derive_chart_facts};
+use ringside_plan::{ChartRelease, derive_chart_facts};
 
 use crate::CommandOutcome;
 use crate::input::{self, InputError, Limit};

@@ -1,6 +1,6 @@
 //! The real time.
 
-use ringside::base::time::WallTime;
+use ringside_engine::base::time::WallTime;
 
 #[expect(clippy::disallowed_types, reason = "the command line is where the engine's clock comes from")]
 pub(crate) fn system_now() -> WallTime {

@@ -7,22 +7,21 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::Args;
-use ringside::base::go::duration;
-use ringside::base::time::WallTime;
-use ringside::cluster::endpoints::response::SavedResponse;
-use ringside::cluster::endpoints::ring::{self, MAX_PAGE_BYTES, RingPage};
-use ringside::cluster::pasted::ProcessPages;
-use ringside::cluster::recording::MAX_RECORDING_BYTES;
-use ringside::doctor::case::UnusableInput;
-use ringside::doctor::input::archive::UnpackError;
-use ringside::doctor::input::kind::InputKind;
-use ringside::doctor::input::unsupported::UnsupportedInput;
-use ringside::doctor::input::{archive, kind, unsupported};
-use ringside::doctor::rings::RingAssumptions;
-use ringside::dskit::ring::Ring;
-use ringside::plan::MAX_MANIFEST_BYTES;
-use ringside::simulator::share::MAX_FILE_BYTES;
 use ringside_cluster::access::masked::MaskedAddress;
+use ringside_cluster::endpoints::response::SavedResponse;
+use ringside_cluster::endpoints::ring::{self, MAX_PAGE_BYTES, RingPage};
+use ringside_cluster::pasted::ProcessPages;
+use ringside_cluster::recording::MAX_RECORDING_BYTES;
+use ringside_doctor::case::UnusableInput;
+use ringside_doctor::input::archive::{self, UnpackError};
+use ringside_doctor::input::kind::{self, InputKind};
+use ringside_doctor::input::unsupported::{self, UnsupportedInput};
+use ringside_doctor::rings::RingAssumptions;
+use ringside_engine::base::go::duration;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::Ring;
+use ringside_plan::MAX_MANIFEST_BYTES;
+use ringside_simulator::share::MAX_FILE_BYTES;
 use walkdir::WalkDir;
 
 pub(crate) use crate::clock::system_now;
@@ -66,7 +65,7 @@ pub(crate) enum InputError {
     #[error(transparent)]
     Kubernetes(#[from] crate::kubernetes::KubernetesError),
     #[error("--labels: {0}")]
-    Labels(#[from] ringside::loki::LabelsError),
+    Labels(#[from] ringside_engine::loki::LabelsError),
 }
 
 impl InputError {

@@ -31,9 +31,9 @@ use std::process::ExitCode;
 use clap::error::ErrorKind;
 use clap::{ColorChoice, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 use input::InputError;
-use ringside::base::document::Document;
-use ringside::whatif::WhatIfQuery;
 use ringside_cluster::access::masked::MaskedAddress;
+use ringside_engine::base::document::Document;
+use ringside_whatif::WhatIfQuery;
 
 /// See, break and understand Grafana Loki's ring.
 #[derive(Parser)]

@@ -1,6 +1,6 @@
 //! What the user has to settle before files give an answer, with the commands that do so.
 
-use ringside::base::document::Document;
+use ringside_engine::base::document::Document;
 
 use crate::terminal::print_aside;
 

@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::{self, Read as _};
 use std::path::Path;
 
-use ringside::doctor::input::archive::{self, UnpackError};
+use ringside_doctor::input::archive::{self, UnpackError};
 
 /// A caller that reads many files can pass the same `buffer` each time.
 pub(crate) fn read_text(path: &Path, max_bytes: usize, buffer: &mut Vec<u8>) -> io::Result<String> {

@@ -1,7 +1,7 @@
 //! What the pages of What if have in common.
 
 use maud::{Markup, html};
-use ringside::whatif::respond;
+use ringside_whatif::respond;
 use serde_json::Value;
 
 /// What a page's worker would respond.

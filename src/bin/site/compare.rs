@@ -1,9 +1,9 @@
 //! Renders "Change it". The page opens with an example's list of changes, which is computed here.
 
 use maud::{Markup, PreEscaped, html};
-use ringside::whatif::{AllowedValues, SITE_PLACEHOLDER, WhatIfQuery, WhatifError};
 use ringside_whatif::cluster::examples::EXAMPLES;
 use ringside_whatif::cluster::strip::{STRIP_FACTS, StripFact};
+use ringside_whatif::{AllowedValues, SITE_PLACEHOLDER, WhatIfQuery, WhatifError};
 use serde_json::{Map, Value, json};
 
 use crate::answer_page::{ask, share_dialog, trial_notice};

@@ -1,8 +1,8 @@
 //! The fields of the settings card, which all questions of What if share.
 
 use maud::{Markup, PreEscaped, html};
-use ringside::base::text::capitalize;
-use ringside::whatif::{AllowedValues, Parameter, SuggestedValue};
+use ringside_engine::base::text::capitalize;
+use ringside_whatif::{AllowedValues, Parameter, SuggestedValue};
 
 /// They come first on every page, in this order.
 pub(crate) const CLUSTER_SETTINGS: [&str; 5] =

@@ -27,11 +27,11 @@ pub(crate) enum SiteError {
     #[error("the example of \"Before you merge\": {0}")]
     Example(String),
     #[error(transparent)]
-    Options(#[from] ringside::figure::FigureOptionsError),
+    Options(#[from] ringside_figure::FigureOptionsError),
     #[error(transparent)]
-    Simulator(#[from] ringside::simulator::SimulatorError),
+    Simulator(#[from] ringside_simulator::SimulatorError),
     #[error(transparent)]
-    Whatif(#[from] ringside::whatif::WhatifError),
+    Whatif(#[from] ringside_whatif::WhatifError),
 }
 
 /// Rewrites the WASM modules in `dist` that haven't been compressed yet.

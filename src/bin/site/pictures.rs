@@ -5,15 +5,15 @@ use std::iter;
 use std::path::Path;
 
 use maud::{Markup, html};
-use ringside::base::time::Instant;
-use ringside::draw::geometry::Size;
-use ringside::draw::palette;
-use ringside::draw::scene::Scene;
-use ringside::draw::svg::{self, SvgColours};
-use ringside::figure::Figure;
-use ringside::sim::JournalEvent;
-use ringside::simulator::run::log_store::LogFilter;
+use ringside_draw::geometry::Size;
+use ringside_draw::palette;
+use ringside_draw::scene::Scene;
+use ringside_draw::svg::{self, SvgColours};
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::JournalEvent;
+use ringside_figure::Figure;
 use ringside_figure::spec::FigureSpec;
+use ringside_simulator::run::log_store::LogFilter;
 use ringside_simulator::share::lanes::paint_lanes;
 
 use crate::pack::{self, SiteError};

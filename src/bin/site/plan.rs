@@ -1,7 +1,7 @@
 //! Renders "Before you merge", in the layout of Change it. The page opens with an example, whose answer is computed here.
 
 use maud::{Markup, PreEscaped, html};
-use ringside::whatif::SITE_PLACEHOLDER;
+use ringside_whatif::SITE_PLACEHOLDER;
 use serde_json::json;
 
 use crate::answer_page::{ask, share_dialog};

@@ -4,9 +4,9 @@
 use std::path::Path;
 
 use maud::{Markup, PreEscaped, html};
-use ringside::draw::geometry::Size;
-use ringside::draw::scene::Scene;
-use ringside::draw::svg::{SvgColours, render_svg};
+use ringside_draw::geometry::Size;
+use ringside_draw::scene::Scene;
+use ringside_draw::svg::{SvgColours, render_svg};
 use ringside_engine::base::query;
 use ringside_figure::block::caption::{Span, SpanStyle};
 use ringside_figure::block::{BlockError, FigureBlock};

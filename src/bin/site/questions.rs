@@ -58,7 +58,7 @@ mod tests {
     #[test]
     fn every_question_has_a_short_title() {
         let mut grouped: Vec<_> = names().collect();
-        let mut all: Vec<_> = ringside::whatif::QUESTIONS
+        let mut all: Vec<_> = ringside_whatif::QUESTIONS
             .iter()
             .map(|question| question.name)
             .chain([PLAN, "compare"])

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use ringside::simulator::share::{FigureAssets, asset_file_names, standalone_html};
+use ringside_simulator::share::{FigureAssets, asset_file_names, standalone_html};
 
 use crate::pack::{self, SiteError};
 use crate::stills;

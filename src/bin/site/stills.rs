@@ -3,10 +3,10 @@
 
 use std::path::Path;
 
-use ringside::draw::geometry::Size;
-use ringside::draw::scene::Scene;
-use ringside::draw::svg::{self, SvgColours};
-use ringside::figure::{Figure, FigureOptions};
+use ringside_draw::geometry::Size;
+use ringside_draw::scene::Scene;
+use ringside_draw::svg::{self, SvgColours};
+use ringside_figure::{Figure, FigureOptions};
 
 use crate::pack::{self, SiteError};
 

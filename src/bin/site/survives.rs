@@ -1,9 +1,9 @@
 //! Renders "What your cluster survives", once for each example, by asking what the page would ask its workers.
 
 use maud::{Markup, PreEscaped, html};
-use ringside::whatif::{AllowedValues, SITE_PLACEHOLDER, WhatIfQuery, WhatifError};
 use ringside_whatif::cluster::examples::Example;
 use ringside_whatif::cluster::strip::{STRIP_FACTS, StripFact};
+use ringside_whatif::{AllowedValues, SITE_PLACEHOLDER, WhatIfQuery, WhatifError};
 use serde_json::{Map, Value, json};
 
 use crate::answer_page::{ask, share_dialog, trial_notice};

@@ -5,12 +5,12 @@ use std::path::Path;
 use std::thread;
 
 use maud::{Markup, PreEscaped, html};
-use ringside::whatif::{
-    Parameter, QUESTIONS, Question, SITE_PLACEHOLDER, WhatIfAnswer, WhatIfQuery, WhatifError,
-};
 use ringside_whatif::cluster::examples::EXAMPLES;
 use ringside_whatif::compare::comparison_query;
 use ringside_whatif::supplement::{AnswerTable, Supplement};
+use ringside_whatif::{
+    Parameter, QUESTIONS, Question, SITE_PLACEHOLDER, WhatIfAnswer, WhatIfQuery, WhatifError,
+};
 use serde_json::json;
 
 use crate::answer_page::{ask, share_dialog, trial_notice};

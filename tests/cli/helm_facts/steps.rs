@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::process::Command;
 
-use ringside::base::time::WallTime;
-use ringside::whatif::WhatIfQuery;
+use ringside_engine::base::time::WallTime;
 use ringside_testing::{printed_steps, sweep};
+use ringside_whatif::WhatIfQuery;
 use ringside_whatif::cluster::reading::{ClusterReading, set_time};
 use ringside_whatif::compare::comparison_steps;
 

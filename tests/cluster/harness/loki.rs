@@ -11,8 +11,8 @@ use axum::extract::Request;
 use axum::http::header::CONTENT_TYPE;
 use axum::http::{StatusCode, Uri};
 use axum::response::{IntoResponse as _, Redirect, Response};
-use ringside::base::time::Instant;
-use ringside::sim::{self, Pod, Simulation};
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::{self, Pod, Simulation};
 use tokio::net::TcpListener;
 use tokio::runtime::Runtime;
 

@@ -2,8 +2,8 @@
 
 use std::net::Ipv4Addr;
 
-use ringside::base::time::{Instant, WallTime};
-use ringside::sim::{JournalEvent, Pod, PodGroup, Simulation, Target};
+use ringside_engine::base::time::{Instant, WallTime};
+use ringside_engine::sim::{JournalEvent, Pod, PodGroup, Simulation, Target};
 use serde_json::{Value, json};
 
 use super::api::NODE_IP;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ringside::sim::Scenario;
+use ringside_engine::sim::Scenario;
 use serde_json::{Value, json};
 
 #[derive(Clone)]

@@ -6,9 +6,8 @@ use std::path::{Path, PathBuf};
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use ringside::cluster::endpoints::ring;
-use ringside::cluster::endpoints::ring::RingPage;
-use ringside::dskit::ring::{Ring, RingConfig};
+use ringside_cluster::endpoints::ring::{self, RingPage};
+use ringside_engine::dskit::ring::{Ring, RingConfig};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};

@@ -1,12 +1,12 @@
 //! Tests the ring diagram with a mouse: what the pointer hits must match the library's hit test.
 
-use ringside::cluster::settings::RingSettings;
-use ringside::draw::camera::Camera;
-use ringside::draw::geometry::{Point, Size};
-use ringside::draw::{RealRingDiagram, RealRingTarget};
-use ringside::dskit::ring::RingConfig;
-use ringside::loki::trace::trace_stream;
-use ringside::loki::{Labels, with_service_name};
+use ringside_cluster::settings::RingSettings;
+use ringside_draw::camera::Camera;
+use ringside_draw::geometry::{Point, Size};
+use ringside_draw::{RealRingDiagram, RealRingTarget};
+use ringside_engine::dskit::ring::RingConfig;
+use ringside_engine::loki::trace::trace_stream;
+use ringside_engine::loki::{Labels, with_service_name};
 use serde_json::json;
 
 use super::reader::{ClusterPage, from_json, parse_ring, read_capture};

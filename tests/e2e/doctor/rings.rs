@@ -1,9 +1,9 @@
 //! Tests that a pasted ring is shown as a diagram, a table and a verdict, and that settings and links change
 //! all three.
 
-use ringside::base::time::WallTime;
-use ringside::cluster::settings::RingSettings;
-use ringside::dskit::ring::RingConfig;
+use ringside_cluster::settings::RingSettings;
+use ringside_engine::base::time::WallTime;
+use ringside_engine::dskit::ring::RingConfig;
 use serde_json::json;
 
 use super::reader::{ClusterPage, from_json, parse_ring, read_capture};

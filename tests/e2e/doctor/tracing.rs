@@ -1,10 +1,12 @@
 //! Tests that the web UI traces a stream exactly as the library does. Other tests compare the library with
 //! Loki's Go code.
 
-use ringside::base::text::plural;
-use ringside::dskit::ring::{InstanceState, ReplicationStrategy, Ring, RingConfig, RingError, SkipReason};
-use ringside::loki::trace::{Candidate, Replicas, StreamTrace, UnhealthyReason, trace_stream};
-use ringside::loki::{Labels, with_service_name};
+use ringside_engine::base::text::plural;
+use ringside_engine::dskit::ring::{
+    InstanceState, ReplicationStrategy, Ring, RingConfig, RingError, SkipReason,
+};
+use ringside_engine::loki::trace::{Candidate, Replicas, StreamTrace, UnhealthyReason, trace_stream};
+use ringside_engine::loki::{Labels, with_service_name};
 use serde::Deserialize;
 use serde_json::json;
 

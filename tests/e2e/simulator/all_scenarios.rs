@@ -1,6 +1,6 @@
 //! Opens every scenario and applies typical user actions to it, all in one page that is never reloaded.
 
-use ringside_engine::internal::RunSpec;
+use ringside_engine::sim::RunSpec;
 use ringside_testing::sweep;
 
 use super::controls::SimulatorPage;

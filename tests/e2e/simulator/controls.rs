@@ -3,16 +3,16 @@
 use std::ops::Deref;
 use std::time::Duration;
 
-use ringside::base::time::Instant;
-use ringside::draw::geometry::{Point, Size};
-use ringside::draw::scene::Scene;
-use ringside::draw::{Hover, Interaction};
-use ringside::loki::Labels;
-use ringside::sim::experiment::catalog;
-use ringside::simulator::Simulator;
-use ringside::simulator::story::DEFAULT_STREAM;
-use ringside::simulator::view::cluster_picture::ClusterDiagram;
-use ringside::simulator::view::ring_view::StreamSelection;
+use ringside_draw::geometry::{Point, Size};
+use ringside_draw::scene::Scene;
+use ringside_draw::{Hover, Interaction};
+use ringside_engine::base::time::Instant;
+use ringside_engine::loki::Labels;
+use ringside_engine::sim::experiment::catalog;
+use ringside_simulator::Simulator;
+use ringside_simulator::story::DEFAULT_STREAM;
+use ringside_simulator::view::cluster_picture::ClusterDiagram;
+use ringside_simulator::view::ring_view::StreamSelection;
 use serde_json::json;
 
 use crate::doctor::reader::from_json;

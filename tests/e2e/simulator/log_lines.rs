@@ -1,8 +1,8 @@
 //! Tests what Simulate says about log lines, and the controls that hide, lose and restore them.
 
-use ringside::cluster::shape::ClusterShape;
-use ringside::simulator::share::RunLink;
-use ringside_engine::internal::RunSpec;
+use ringside_cluster::shape::ClusterShape;
+use ringside_engine::sim::RunSpec;
+use ringside_simulator::share::RunLink;
 
 use super::controls::SimulatorPage;
 use crate::page::Screen;

@@ -5,8 +5,8 @@
 //! `RINGSIDE_WALK_SEEDS=3` walks through every scenario with 3 seeds. A seed fixes the choices but not the
 //! timing, so a failure lists the steps that led to it.
 
-use ringside::base::prng::Prng;
-use ringside_engine::internal::RunSpec;
+use ringside_engine::base::prng::Prng;
+use ringside_engine::sim::RunSpec;
 use ringside_testing::sweep;
 use serde::Deserialize;
 use serde_json::json;

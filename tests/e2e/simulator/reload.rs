@@ -125,7 +125,7 @@ fn a_run_that_crashed_the_page_is_not_opened_again() {
 fn a_slow_replay_can_be_left_for_another_cluster() {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
-    let scenario = ringside::sim::experiment::catalog::find("healthy-1000").unwrap().to_value();
+    let scenario = ringside_engine::sim::experiment::catalog::find("healthy-1000").unwrap().to_value();
     let run = json!({ "ringside": 1, "at": "10h", "scenario": scenario });
     page.eval(
         "sessionStorage.setItem('ringside-run', arguments[0])",

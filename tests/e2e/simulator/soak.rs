@@ -4,8 +4,8 @@
 use std::thread;
 use std::time::Duration;
 
-use ringside::sim::Scenario;
-use ringside::simulator::share::Permalink;
+use ringside_engine::sim::Scenario;
+use ringside_simulator::share::Permalink;
 use serde_json::json;
 
 use super::controls::SimulatorPage;

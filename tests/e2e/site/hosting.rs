@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use ringside::cluster::access::cors::LISTEN_ADDRESS;
+use ringside_cluster::access::cors::LISTEN_ADDRESS;
 
 use crate::page::{Page, Screen};
 use crate::policy::CSP;

@@ -4,9 +4,9 @@ use std::path::Path;
 use std::thread;
 use std::time::Duration;
 
-use ringside::base::time::Instant;
-use ringside::sim::Scenario;
-use ringside::simulator::share::Permalink;
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::Scenario;
+use ringside_simulator::share::Permalink;
 use ringside_testing::sweep;
 use serde_json::json;
 

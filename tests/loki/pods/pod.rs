@@ -7,7 +7,7 @@ use std::process::{Child, Command, Stdio};
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, UNIX_EPOCH};
 
-use ringside::base::time::WallTime;
+use ringside_engine::base::time::WallTime;
 use serde_json::{Value, json};
 
 use super::chart::IMAGE;

@@ -6,10 +6,9 @@ mod workloads;
 use std::time::Duration;
 
 use numbered_lines::NumberedLines;
-use ringside::sim::{Command, GoDuration};
-use ringside::whatif::WhatIfQuery;
 use ringside_change::stage::StageEnd;
-use ringside_engine::internal::RunAction;
+use ringside_engine::sim::{Command, GoDuration, RunAction};
+use ringside_whatif::WhatIfQuery;
 use ringside_whatif::compare::comparison_route;
 use workloads::Workloads;
 

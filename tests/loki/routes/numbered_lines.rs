@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, RwLock};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant, UNIX_EPOCH};
 
-use ringside::sim::Target;
+use ringside_engine::sim::Target;
 use serde_json::{Value, json};
 
 use crate::client::agent;

@@ -9,9 +9,8 @@ use std::sync::atomic::{AtomicU8, Ordering};
 use std::thread;
 use std::time::Duration;
 
-use ringside::sim::{Command, PodGroup, Target};
 use ringside_change::stage::{Stage, StageEnd};
-use ringside_engine::internal::{Change, PodSettings, RunAction, RunSpec};
+use ringside_engine::sim::{Change, Command, PodGroup, PodSettings, RunAction, RunSpec, Target};
 
 use super::numbered_lines::{Endpoints, push_lines};
 use crate::client::agent;

@@ -5,9 +5,9 @@ mod release;
 mod values;
 
 use release::Release;
-use ringside::base::time::WallTime;
-use ringside::whatif::WhatIfQuery;
+use ringside_engine::base::time::WallTime;
 use ringside_testing::printed_steps;
+use ringside_whatif::WhatIfQuery;
 use ringside_whatif::cluster::reading::{ClusterReading, set_time};
 use ringside_whatif::compare::comparison_steps;
 use values::Values;

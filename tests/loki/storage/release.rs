@@ -7,8 +7,7 @@ use std::fs;
 use std::path::PathBuf;
 use std::time::{Duration, Instant, UNIX_EPOCH};
 
-use ringside::sim::GoDuration;
-use ringside_engine::internal::IndexIntervals;
+use ringside_engine::sim::{GoDuration, IndexIntervals};
 use ringside_testing::printed_steps::{Block, PrintedStep};
 use ringside_testing::sweep;
 

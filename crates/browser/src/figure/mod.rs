@@ -6,7 +6,6 @@
 mod dom;
 mod elements;
 mod input;
-#[doc(hidden)]
 pub mod setup;
 mod zone_menu;
 

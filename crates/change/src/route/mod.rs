@@ -11,8 +11,7 @@ use std::time::Duration;
 
 use planner::Planner;
 use ringside_cluster::shape::ClusterShape;
-use ringside_engine::internal::{ChunkStorage, IndexIntervals};
-use ringside_engine::sim::{GoDuration, SimulationError};
+use ringside_engine::sim::{ChunkStorage, GoDuration, IndexIntervals, SimulationError};
 use step::{Action, Purpose, RouteTimers, Step, Wait};
 
 use super::driver::{ChangeScript, RecordedRun};

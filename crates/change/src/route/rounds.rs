@@ -2,8 +2,7 @@
 
 use std::time::Duration;
 
-use ringside_engine::internal::{Change, RunAction};
-use ringside_engine::sim::{Command, GoDuration};
+use ringside_engine::sim::{Change, Command, GoDuration, RunAction};
 
 use super::step::{Action, Farewell, RouteTimers, Step, Wait};
 use crate::cluster::POD_REPLACEMENT;

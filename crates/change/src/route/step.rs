@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use ringside_engine::base::time::DurationStyle;
-use ringside_engine::internal::IndexIntervals;
+use ringside_engine::sim::IndexIntervals;
 
 use crate::release::Release;
 

@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 use ringside_browser::browser;
 use ringside_cluster::follow::pod::PodChange;
+use ringside_engine::base::sort;
 use ringside_engine::base::time::WallTime;
-use ringside_engine::internal::sort;
 
 use crate::session::ClusterSession;
 

@@ -7,8 +7,8 @@ use ringside_cluster::follow::answer::ListingFailure;
 use ringside_cluster::follow::pod::PodState;
 use ringside_cluster::follow::{Contact, Coverage, FollowedCluster};
 use ringside_draw::table::natural_cmp;
+use ringside_engine::base::sort;
 use ringside_engine::base::text::{format_short_list, join_sentences, plural_without_separators as count};
-use ringside_engine::internal::sort;
 
 use super::connect::SERVE_COMMAND;
 use crate::session::ClusterSession;

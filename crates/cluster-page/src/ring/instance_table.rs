@@ -8,7 +8,7 @@ use ringside_draw::palette::Role;
 use ringside_draw::state_style;
 use ringside_draw::table::{InstanceColumn, InstanceRow, SortOrder, filter_and_sort};
 use ringside_engine::base::text;
-use ringside_engine::internal::format_heartbeat_age;
+use ringside_engine::base::time::format_heartbeat_age;
 
 use crate::session::ClusterSession;
 use crate::widgets::virtual_table::virtual_table;

@@ -98,7 +98,6 @@ fn looks_like_host_or_ring(text: &str) -> bool {
 
 /// Whether a login that was entered for one address may be sent to the other. It belongs to an origin, and
 /// behind `ringside serve` to one of the servers that share this origin.
-#[doc(hidden)]
 pub fn shares_login(address: &MaskedAddress, other: &MaskedAddress) -> bool {
     fn relayed_host(path: &str) -> Option<&str> {
         path.strip_prefix(RELAY_PREFIX)?.split('/').next()
@@ -155,7 +154,6 @@ pub(crate) fn pod_in_path(address: &str) -> Option<&str> {
 }
 
 /// The host and port that a request ends at, also through `ringside serve`. Empty if the address doesn't show them.
-#[doc(hidden)]
 pub fn process_host(address: &str) -> &str {
     match address.strip_prefix(RELAY_PREFIX) {
         // Such a request goes to Kubernetes.

@@ -277,7 +277,6 @@ impl FetchFailure {
 
 /// What a page knows about a request besides its probes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-#[doc(hidden)]
 pub struct Circumstances {
     pub has_worked: bool,
     pub sends_cookies: bool,
@@ -330,7 +329,6 @@ fn is_mixed_content(request: &FailedRequest) -> bool {
     is_downgrade(request) && !is_loopback(&request.address)
 }
 
-#[doc(hidden)]
 pub fn is_loopback(address: &str) -> bool {
     let host = host_of(address);
     matches!(host, "localhost" | "[::1]") || host.parse::<Ipv4Addr>().is_ok_and(|ip| ip.is_loopback())

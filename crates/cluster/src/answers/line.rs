@@ -4,8 +4,8 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ringside_engine::base::sort;
 use ringside_engine::base::time::WallTime;
-use ringside_engine::internal::sort;
 
 use super::freshness::{Freshness, clock_offset_millis, have_one_clock, is_clock_near};
 use crate::history::RingFrame;

@@ -14,9 +14,9 @@ use std::time::Duration;
 pub use address::AddressKind;
 pub use freshness::{COMPARED_ANSWERS, Freshness};
 use line::Line;
+use ringside_engine::base::sort;
 use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::DisplayedState;
-use ringside_engine::internal::sort;
 
 use super::history::{ChangeKind, RingFrame};
 use super::rhythm::{self, heartbeat_age};

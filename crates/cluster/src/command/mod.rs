@@ -13,5 +13,4 @@ mod tests;
 pub use action::{Action, Command};
 pub use environment::{Environment, Runtime};
 pub use placeholder::{CommandTarget, fill_commands, fill_commands_about};
-#[doc(hidden)]
 pub use render::{describe_detour, quote};

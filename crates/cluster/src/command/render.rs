@@ -55,7 +55,6 @@ impl Command {
     }
 
     /// What to do if this command times out. `None` unless it reaches a pod through the API server.
-    #[doc(hidden)]
     pub fn detour(&self, environment: &Environment) -> Option<String> {
         let is_request = matches!(
             self.action,

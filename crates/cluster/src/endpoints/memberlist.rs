@@ -6,8 +6,8 @@
 
 use std::collections::BTreeMap;
 
+use ringside_engine::base::sort;
 use ringside_engine::base::time::WallTime;
-use ringside_engine::internal::sort;
 use serde::Deserialize;
 
 use super::page_text;

@@ -4,9 +4,9 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use ringside_engine::base::collect::CollectTree;
+use ringside_engine::base::go::json::parse_go_time;
 use ringside_engine::base::time::WallTime;
-use ringside_engine::internal::CollectTree;
-use ringside_engine::internal::parse_go_time;
 
 /// A table row, keyed by column header.
 pub(crate) type TableRow<'t> = BTreeMap<&'t str, &'t str>;

@@ -6,12 +6,12 @@
 
 use std::collections::BTreeMap;
 
+use ringside_engine::base::go::json::{OrNull, UnixSeconds, parse_go_time};
 use ringside_engine::base::json;
 use ringside_engine::base::time::WallTime;
 pub use ringside_engine::dskit::ring::Partition;
-use ringside_engine::dskit::ring::{PartitionState, add_missing_tokens};
-use ringside_engine::internal::{
-    OrNull, PartitionStateJson, UnixSeconds, parse_go_time, parse_partition_state,
+use ringside_engine::dskit::ring::{
+    PartitionState, PartitionStateJson, add_missing_tokens, parse_partition_state,
 };
 use serde::Deserialize;
 use serde::de::{Deserializer, Error as _};

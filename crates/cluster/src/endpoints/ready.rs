@@ -24,7 +24,6 @@ pub fn names_blocking_instance(body: &str) -> bool {
 
 /// Whether all of Loki's checks have passed, and it only waits for `min_ready_duration`. That wait begins with the
 /// first request to `/ready`.
-#[doc(hidden)]
 pub fn is_counting_down(body: &str) -> bool {
     parse(body) == Some(Readiness::NotYet) && body.trim_end().ends_with(" after being ready")
 }

@@ -134,7 +134,6 @@ fn split_heading(text: &str) -> Option<(&str, &str)> {
 }
 
 /// The pod in `kubectl get --raw …/pods/POD:3100/proxy/…`, if that command was copied above its output.
-#[doc(hidden)]
 pub fn pod_in_command(text: &str) -> Option<&str> {
     const MAX_COMMAND_LINES: usize = 3;
 

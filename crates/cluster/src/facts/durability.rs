@@ -1,6 +1,6 @@
 //! Where a cluster keeps log lines, and the one rule for what a restart does to them.
 
-use ringside_engine::internal::Lifetime;
+use ringside_engine::sim::Lifetime;
 use serde::{Deserialize, Serialize};
 
 use super::fact::{Fact, Reason};

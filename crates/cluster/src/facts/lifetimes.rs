@@ -1,7 +1,7 @@
 //! The settings that spell the lifetimes of Loki's folders: `volumes`, `storage`, `unmounted` and the lifetimes' own
 //! names. Where two contradict each other, the shorter lifetime counts.
 
-use ringside_engine::internal::Lifetime;
+use ringside_engine::sim::Lifetime;
 
 use super::{ChunkFolder, ClusterFacts, Fact, InstallMethod, Storage};
 

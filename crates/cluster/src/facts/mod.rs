@@ -134,7 +134,6 @@ pub struct FileFacts {
 
 /// Work that Loki is configured to do, but that no pod does.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Unattended {
     Retention,
     Rules,

@@ -3,8 +3,7 @@
 
 use ringside_engine::base::query;
 use ringside_engine::base::text::format_list;
-use ringside_engine::internal::Lifetime;
-use ringside_engine::sim::StoreKind;
+use ringside_engine::sim::{Lifetime, StoreKind};
 
 use super::fact::distinct;
 use super::tuning::Tuning;

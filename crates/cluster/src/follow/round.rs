@@ -5,8 +5,8 @@
 
 use std::time::Duration;
 
+use ringside_engine::base::sort;
 use ringside_engine::base::time::WallTime;
-use ringside_engine::internal::sort;
 
 use super::pod::{FollowedPod, elapsed};
 

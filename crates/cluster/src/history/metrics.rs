@@ -54,7 +54,6 @@ const KEPT_LABELS: [&str; 10] = [
 
 /// One response of `/metrics`.
 #[derive(Debug, Clone)]
-#[doc(hidden)]
 pub struct MetricsFrame {
     pub at: WallTime,
     /// What this reading and the earlier ones show.
@@ -97,7 +96,6 @@ pub(super) fn trim(text: &str) -> String {
 }
 
 /// All that the web UI reads of a `/metrics` response. It has no names of tenants.
-#[doc(hidden)]
 pub fn metrics_for_web_ui(text: &str) -> String {
     // These describe the present, so a history doesn't keep them.
     let of_rings = text.lines().filter(|line| !is_kept(line) && metrics::parse(line).is_some());

@@ -17,10 +17,9 @@ use std::time::Duration;
 pub use change::{ChangeKind, InstanceChange, changes_between};
 pub use frame::{RingFrame, Roster, RosterEntry};
 pub(crate) use metrics::MAX_SERIES_BYTES;
-#[doc(hidden)]
 pub use metrics::{MetricsFrame, metrics_for_web_ui};
+use ringside_engine::base::sort;
 use ringside_engine::base::time::WallTime;
-use ringside_engine::internal::sort;
 
 use super::endpoints::ring::RingPage;
 use super::poller::is_stale;
@@ -128,7 +127,6 @@ impl SourceHistory {
     }
 
     /// The two frames between which a change was seen.
-    #[doc(hidden)]
     pub fn frames_around(&self, change: &InstanceChange) -> Option<(&RingFrame, &RingFrame)> {
         let index = self.frames.partition_point(|frame| frame.at < change.at);
         Some((self.frames.get(index.checked_sub(1)?)?, self.frames.get(index)?))
@@ -155,7 +153,6 @@ impl SourceHistory {
     }
 
     /// The times without responses, such as those of a hidden tab. Each begins when a response was due.
-    #[doc(hidden)]
     pub fn gaps(&self) -> Vec<Range<WallTime>> {
         /// The interval can change, so each is compared with this many on either side.
         const NEIGHBOURS: usize = 4;
@@ -237,9 +234,6 @@ impl SourceHistory {
         history
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_cluster_history::*;
 
 #[cfg(test)]
 mod tests;

@@ -13,7 +13,6 @@ const MAX_TEXT_BYTES: usize = 4 << 20;
 
 impl SourceHistory {
     /// `interval` is the time that should have passed since the last reading.
-    #[doc(hidden)]
     pub fn record_metrics(&mut self, at: WallTime, metrics: &str, interval: Duration) {
         let Readings { metrics: frames, text_bytes, .. } = &mut self.readings;
         let at = frames.back().map_or(at, |last| at.max(last.at));
@@ -29,19 +28,16 @@ impl SourceHistory {
     }
 
     /// The oldest first.
-    #[doc(hidden)]
     pub fn metrics(&self) -> impl DoubleEndedIterator<Item = &MetricsFrame> + Clone {
         self.readings.metrics.iter()
     }
 
     /// The last reading until `at`, however old it is.
-    #[doc(hidden)]
     pub fn metrics_at(&self, at: WallTime) -> Option<&MetricsFrame> {
         let frames = &self.readings.metrics;
         frames.get(frames.partition_point(|frame| frame.at <= at).checked_sub(1)?)
     }
 
-    #[doc(hidden)]
     pub fn record_readiness(&mut self, at: WallTime, readiness: Readiness) {
         let last = self.readings.readiness.back();
         let is_new =
@@ -56,7 +52,6 @@ impl SourceHistory {
     }
 
     /// The oldest first.
-    #[doc(hidden)]
     pub fn readiness_changes(&self) -> impl DoubleEndedIterator<Item = (WallTime, Readiness)> + Clone {
         self.readings.readiness.iter().copied()
     }
@@ -68,7 +63,6 @@ impl SourceHistory {
     }
 
     /// The last answer until `at`, even if the process has stopped responding since.
-    #[doc(hidden)]
     pub fn readiness_at(&self, at: WallTime) -> Option<Readiness> {
         Some(self.readiness_changes().rfind(|(time, _)| *time <= at)?.1)
     }

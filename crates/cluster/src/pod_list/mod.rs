@@ -11,9 +11,7 @@ mod table;
 mod termination;
 
 pub use pod::ListedPod;
-#[doc(hidden)]
 pub use pod_json::{deleted_pods, last_exits, stateful_sets, stopping_pods};
-#[doc(hidden)]
 pub use status::describe_status;
 
 /// A list or a description must begin within this many lines. The lines before it may hold the command that
@@ -48,9 +46,6 @@ pub fn parse(text: &str) -> Option<Vec<ListedPod>> {
 pub fn looks_like_pod_list(prefix: &str) -> bool {
     pod_json::looks_like_pod_json(prefix) || parse(prefix).is_some()
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_cluster_pod_list::*;
 
 #[cfg(test)]
 mod tests {

@@ -151,21 +151,18 @@ pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
 }
 
 /// The name and the replicas of each StatefulSet that is listed with the pods.
-#[doc(hidden)]
 pub fn stateful_sets(text: &str) -> Vec<(String, u32)> {
     let sets = items(text).filter(|object| object.kind == "StatefulSet");
     sets.map(|set| (set.metadata.name, set.spec.replicas)).collect()
 }
 
 /// The pods that the kubelet was told to stop, according to the events that are listed with them.
-#[doc(hidden)]
 pub fn stopping_pods(text: &str) -> Vec<String> {
     let events = items(text).filter(|object| object.message.starts_with("Stopping container "));
     events.map(|event| event.involved_object.name).collect()
 }
 
 /// When a container of each pod last exited.
-#[doc(hidden)]
 pub fn last_exits(text: &str) -> Vec<(String, WallTime)> {
     let last_exit = |pod: KubePod| {
         let states = pod.status.container_statuses.into_iter().filter_map(|it| it.last_state.terminated);
@@ -176,7 +173,6 @@ pub fn last_exits(text: &str) -> Vec<(String, WallTime)> {
 }
 
 /// The pods that a StatefulSet has deleted, according to the events that are listed with it.
-#[doc(hidden)]
 pub fn deleted_pods(text: &str) -> Vec<String> {
     let name_in = |event: KubePod| {
         let (name, _) = event.message.split_once("delete Pod ")?.1.split_once(" in StatefulSet ")?;

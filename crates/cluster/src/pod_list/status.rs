@@ -8,7 +8,6 @@ pub(super) fn with_detail(status: &str, detail: Option<&str>) -> String {
 }
 
 /// The status as a short phrase, such as `Error with exit code 1`.
-#[doc(hidden)]
 pub fn describe_status(status: &str) -> String {
     match status.strip_suffix(')').and_then(|status| status.split_once(" (")) {
         Some(("Exited", code)) => format!("exited with code {code}"),

@@ -12,10 +12,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use readings::ReadingsJson;
-use ringside_engine::base::json;
 use ringside_engine::base::time::WallTime;
+use ringside_engine::base::{json, sort};
 use ringside_engine::dskit::ring::{DisplayedState, Tokens};
-use ringside_engine::internal::sort;
 use serde::{Deserialize, Serialize};
 
 use super::access::masked::MaskedAddress;
@@ -329,9 +328,6 @@ fn build_roster(entries: Vec<RosterEntryJson>) -> Result<Arc<Roster>, Arc<str>> 
         None => Ok(Arc::new(Roster::new(entries))),
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_cluster_recording::*;
 
 #[cfg(test)]
 mod tests {

@@ -5,8 +5,7 @@ pub mod presets;
 mod run;
 
 use ringside_engine::dskit::ring::{push_quorum, query_quorum, query_spare_zones};
-use ringside_engine::internal::{Folders, Lifetime};
-use ringside_engine::sim::{StoreKind, Target};
+use ringside_engine::sim::{Folders, Lifetime, StoreKind, Target};
 
 use crate::facts::tuning::{Tunable, Tuning};
 use crate::facts::{

@@ -1,8 +1,7 @@
 //! Words what a cluster has and no run shows, so that every page names it in the same way.
 
 use ringside_engine::base::text::{join_sentences, plural};
-use ringside_engine::internal::{Lifetime, Omission};
-use ringside_engine::sim::Target;
+use ringside_engine::sim::{Lifetime, Omission, Target};
 
 use super::{ClusterShape, Strategy};
 use crate::facts::{ClaimDeletion, Machines, Minio, Mode, Newer, Recovery};

@@ -2,8 +2,7 @@
 
 use std::time::Duration;
 
-use ringside_engine::internal::{ChunkStorage, Omission, RunSettings, Supervisor};
-use ringside_engine::sim::{GoDuration, Options, PodGroup};
+use ringside_engine::sim::{ChunkStorage, GoDuration, Omission, Options, PodGroup, RunSettings, Supervisor};
 
 use super::ClusterShape;
 use crate::facts::tuning::{Tunable, Tuned, Tuning};

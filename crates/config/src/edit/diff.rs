@@ -10,8 +10,8 @@ use std::ops::Range;
 use std::sync::LazyLock;
 
 use ringside_engine::base::redact::redact;
+use ringside_engine::base::sort;
 use ringside_engine::dskit::settings::SECTIONS;
-use ringside_engine::internal::sort;
 
 use super::Edit;
 use crate::keys::KEY_LISTS;

@@ -4,7 +4,7 @@
 use std::ops::Range;
 
 use ringside_engine::base::redact::redact;
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 
 use super::Edit;
 use super::changes::{ConfigChange, has_secret_keys, is_safe_to_show, may_be_secret};

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 use serde_json::Value;
 
 use super::Edit;

@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use ringside_engine::internal::{CollectTree, sort};
+use ringside_engine::base::collect::CollectTree;
+use ringside_engine::base::sort;
 
 use super::Edit;
 use super::diff::apply_edits;

@@ -4,10 +4,10 @@
 //! Models Loki's pkg/loki/config_wrapper.go:71-212, 305-313, 391-512, 567-579, 783-789 and dskit's defaults.
 
 use ringside_cluster::facts::Reason;
+use ringside_engine::base::sort;
 use ringside_engine::dskit::settings::{
     COMMON, MEMBERLIST, OTHER_SETTINGS, RING, RINGS, RingSection, Setting, ValueKind,
 };
-use ringside_engine::internal::sort;
 
 use super::lookup::{Entry, Reader};
 use super::process::Given;

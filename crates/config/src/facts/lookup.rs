@@ -2,7 +2,7 @@
 
 use ringside_cluster::facts::{Fact, Mode, Reason};
 use ringside_cluster::version::Version;
-use ringside_engine::internal::parse_number;
+use ringside_engine::base::numbers::parse_number;
 
 use crate::helm::retired::RetiredChart;
 

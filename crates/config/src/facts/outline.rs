@@ -5,7 +5,7 @@ use ringside_cluster::facts::{
     ChartChoice, ClusterFacts, Launcher, Outline, OutlineInstaller, ReleaseTool, ResourceNames,
 };
 use ringside_engine::base::go::duration;
-use ringside_engine::internal::parse_number;
+use ringside_engine::base::numbers::parse_number;
 use serde_json::{Map, Value, json};
 
 use super::periods::parse_model_duration;

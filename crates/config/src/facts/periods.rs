@@ -35,7 +35,6 @@ const STORES: [Store; 7] = [
     Store { kind: "bos", section: "bos", key: "bucket_name", flag: "bos.bucket-name" },
 ];
 
-#[doc(hidden)]
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SchemaPeriod {
     /// The day on which it begins, such as `2024-04-01`.

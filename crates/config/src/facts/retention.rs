@@ -16,11 +16,9 @@ use crate::syntax::yaml::{NodeId, YamlTree};
 use crate::value::{display_value, parse_bool};
 
 /// The period of logs that nothing deletes. Loki writes it as 0.
-#[doc(hidden)]
 pub const FOREVER: Duration = Duration::MAX;
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct Retention {
     /// Whether a pod deletes the logs that are older than their period. `None` if the files don't show it.
     pub is_enforced: Option<bool>,
@@ -31,7 +29,6 @@ pub struct Retention {
 
 /// The logs that a rule is for.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub struct RetentionScope {
     pub tenant: Option<String>,
     pub selector: Option<String>,
@@ -71,7 +68,6 @@ fn parse_period(text: &str) -> Option<Duration> {
 }
 
 /// For Helm values, or for Loki's configuration.
-#[doc(hidden)]
 pub fn read_retention(text: &str) -> Option<Retention> {
     let file = ConfigFile::parse(text).ok()?;
     let (deployer, mode) = find_likeliest_deployer(&file);

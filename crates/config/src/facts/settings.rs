@@ -18,7 +18,6 @@ const TOKENS_FILE_KEY: &str = "ingester.lifecycler.tokens_file_path";
 
 impl ConfigReport {
     /// They say nothing about pods or volumes.
-    #[doc(hidden)]
     pub fn to_facts(&self) -> ClusterFacts {
         Settings { values: self.effective.clone(), ..Settings::default() }.to_facts()
     }

@@ -3,7 +3,7 @@
 
 use ringside_cluster::facts::{ChunkStore, ClusterFacts, Fact, FileFacts, Minio, Mode, Reason, Storage, Wal};
 use ringside_cluster::version::Version;
-use ringside_engine::internal::Lifetime;
+use ringside_engine::sim::Lifetime;
 use serde_json::{Value, json};
 
 use super::lookup::{Deployer, Entry, Located, Read, Reader, to_fact, unreadable};
@@ -15,7 +15,6 @@ use crate::mounts::{by_risk, is_inside};
 use crate::syntax::yaml::NodeId;
 use crate::value::parse_bool;
 
-#[doc(hidden)]
 pub const AUTO_DELETE_KEY: &str = "singleBinary.persistence.enableStatefulSetAutoDeletePVC";
 pub(crate) const TEST_SCHEMA_KEY: &str = "loki.useTestSchema";
 const THANOS_FOLDER_KEYS: [&str; 2] =

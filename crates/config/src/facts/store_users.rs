@@ -8,7 +8,6 @@ use crate::source::file::ConfigFile;
 use crate::store_users::{DEFINITION_FIELDS, LocationVariables, StoreUser, uses_store};
 
 /// Leaves out a component whose flags or variables can't be read.
-#[doc(hidden)]
 pub fn list_store_users(values: &str) -> Vec<StoreUser> {
     let Ok(file) = ConfigFile::parse(values) else { return Vec::new() };
     let (deployer, mode) = find_likeliest_deployer(&file);

@@ -7,7 +7,6 @@ use super::versions::parse_loki_version;
 use crate::syntax::yaml::Subtree;
 
 #[derive(Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct RetiredChart {
     pub name: &'static str,
     /// Earlier versions have other defaults, and may have no WAL.
@@ -111,7 +110,6 @@ const SIMPLE_SCALABLE: RetiredChart = RetiredChart {
 };
 
 /// Those with names of their own.
-#[doc(hidden)]
 pub const RETIRED_CHARTS: [&RetiredChart; 3] = [&DISTRIBUTED, &STACK, &SIMPLE_SCALABLE];
 
 impl RetiredChart {

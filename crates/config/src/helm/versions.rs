@@ -6,12 +6,12 @@ use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use ringside_cluster::version::Version;
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 use ringside_engine::sim::Target;
 use serde::Deserialize;
 
 use super::constraint::VersionRange;
-use ringside_engine::internal::CollectTree;
+use ringside_engine::base::collect::CollectTree;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -81,7 +81,6 @@ pub(crate) struct ModeSpec {
 /// One kind of pod that the chart can deploy.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-#[doc(hidden)]
 pub struct ComponentSpec {
     pub(crate) name: String,
     pub(crate) target: Target,
@@ -186,7 +185,6 @@ pub(crate) fn mode_names(chart_version: Version) -> Vec<&'static str> {
 }
 
 /// Looks up a component by the chart's name for it.
-#[doc(hidden)]
 pub fn find_component(name: &str) -> Option<&'static ComponentSpec> {
     TABLES.pods.iter().find(|component| component.name == name)
 }
@@ -197,7 +195,6 @@ pub(crate) fn component_names() -> impl Iterator<Item = &'static str> {
 }
 
 /// Returns `name` as a static string if it is a chart component that runs Loki.
-#[doc(hidden)]
 pub fn known_component(name: &str) -> Option<&'static str> {
     component_names().chain(TABLES.other_pods.iter().map(String::as_str)).find(|component| *component == name)
 }
@@ -218,7 +215,6 @@ pub(crate) fn config_default(chart_version: Version, key: &str) -> Option<&'stat
 }
 
 /// The Helm value with a component's update strategy, if this chart version has one, and its default type.
-#[doc(hidden)]
 pub fn strategy_key(
     chart_version: Version,
     component: &str,

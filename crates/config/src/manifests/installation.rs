@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ringside_cluster::platform::safe_name_or;
+use ringside_engine::base::collect::CollectTree;
+use ringside_engine::base::sort;
 use ringside_engine::base::text::plural_without_separators;
-use ringside_engine::internal::CollectTree;
-use ringside_engine::internal::sort;
 use ringside_engine::sim::{PodGroup, Target};
 use serde_json::json;
 

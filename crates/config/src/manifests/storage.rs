@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ringside_cluster::facts::{ChunkStore, ClusterFacts, Fact, Machines};
-use ringside_engine::internal::CollectTree;
+use ringside_engine::base::collect::CollectTree;
 
 use super::installation::{Installation, MAX_RING_WORKLOADS};
 use super::object::ObjectId;

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use ringside_engine::internal::CollectTree;
+use ringside_engine::base::collect::CollectTree;
 use ringside_engine::sim::Target;
 
 use super::object::ObjectId;

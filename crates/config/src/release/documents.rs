@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 
 use super::installer::{Installer, Layer, Tool, Yaml, read_oci_repository};
 use super::paths::likeness;

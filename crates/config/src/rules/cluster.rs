@@ -138,7 +138,6 @@ pub(crate) fn qualify(file: &ConfigFile<'_>, findings: &mut [ConfigFinding]) {
 }
 
 /// The findings about a cluster that need its manifests, and not only its configuration.
-#[doc(hidden)]
 pub fn check_manifests(facts: &ClusterFacts) -> Vec<ConfigFinding> {
     let mut findings = check_storage(facts, &key_names::for_any_file(FLUSH_KEY));
     if let Some(secs) = facts.files.query_window_secs {

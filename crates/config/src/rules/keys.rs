@@ -14,7 +14,7 @@ use crate::syntax::paste;
 use crate::syntax::yaml::{MapEntry, Node};
 use crate::value::{display_value, is_unknown};
 use crate::{ConfigFinding, ConfigFlavour};
-use ringside_engine::internal::CollectTree;
+use ringside_engine::base::collect::CollectTree;
 
 pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>) {
     for section in &SECTIONS {

@@ -102,7 +102,6 @@ pub(super) fn check_entry(
 }
 
 /// The full path that was meant by a ring setting that doesn't exist in the section at `path`.
-#[doc(hidden)]
 pub fn intended_path(path: &str, key: &str) -> Option<String> {
     match correct_location(path, key)? {
         CorrectLocation::Below(keys) => Some(format!("{path}.{}.{key}", keys.join("."))),

@@ -35,12 +35,10 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::time::Duration;
 
-use ringside_engine::dskit::settings;
-use ringside_engine::dskit::settings::{RINGS, RingSection};
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
+use ringside_engine::dskit::settings::{self, RINGS, RingSection};
 use ringside_finding::Verdict;
 use ringside_finding::templates::TemplateArgs;
-#[doc(hidden)]
 pub use table::build_finding;
 pub(super) use table::{ConfigRule, RULES, basis};
 

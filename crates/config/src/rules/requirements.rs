@@ -19,7 +19,6 @@ pub(super) fn check(context: &RuleContext<'_>, findings: &mut Vec<ConfigFinding>
 }
 
 /// The finding that depends on the date, which the other rules don't know. `today` has the form `2024-04-01`.
-#[doc(hidden)]
 pub fn check_on_day(facts: &ClusterFacts, today: &str) -> Option<ConfigFinding> {
     let day = facts.files.first_valid_day.as_deref().filter(|day| *day > today)?;
     Some(build_finding("SCHEMA-METADATA/early", None, &[("day", &day)]))

@@ -10,7 +10,6 @@ use crate::{ConfigFinding, ConfigFlavour, ConfigReport, Severity};
 
 impl ConfigReport {
     /// The first finding that stops Loki or its requests.
-    #[doc(hidden)]
     pub fn stopping_finding(&self) -> Option<StoppingFinding> {
         self.findings.iter().find(|finding| self.is_stopped_by(finding)).map(summarize)
     }

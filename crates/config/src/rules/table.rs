@@ -71,7 +71,6 @@ pub(crate) static RULES: LazyLock<Vec<ConfigRule>> =
     LazyLock::new(|| parse_table(include_str!("rules.json")).expect("rules.json is valid"));
 
 /// Builds the finding of the named rule, with `args` filled into its placeholders.
-#[doc(hidden)]
 pub fn build_finding(name: &str, line: Option<usize>, args: &TemplateArgs<'_>) -> ConfigFinding {
     let resolve = |placeholder: &str| match placeholder.strip_prefix(PATH_PREFIX) {
         Some(key) => Some(key_names::for_any_file(key)),

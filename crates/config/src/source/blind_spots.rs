@@ -12,7 +12,6 @@ use crate::{ConfigError, ConfigFlavour, helm};
 
 /// Why a text doesn't describe the whole cluster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum BlindSpot {
     /// The text is for another chart, or for the Loki Operator.
     OtherChart,
@@ -57,7 +56,6 @@ impl BlindSpot {
 }
 
 /// The values in a text, for questions that a `ConfigReport` doesn't answer.
-#[doc(hidden)]
 pub struct ChartValues<'a>(pub(super) ConfigFile<'a>);
 
 impl<'a> ChartValues<'a> {

@@ -3,12 +3,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ringside_engine::base::numbers::parse_number;
 use ringside_engine::dskit::settings::{COMMON, MEMBERLIST, OTHER_SETTINGS, RING, RINGS, ValueKind};
-use ringside_engine::internal::parse_number;
 
 use crate::edit::format_block;
 use crate::keys;
-use ringside_engine::internal::CollectTree;
+use ringside_engine::base::collect::CollectTree;
 
 const MAX_FLAGS: usize = 1000;
 

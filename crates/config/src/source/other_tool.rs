@@ -4,7 +4,6 @@ fn has_instruction(dockerfile: &str, instruction: &str) -> bool {
     dockerfile.lines().any(|line| line.starts_with(instruction))
 }
 
-#[doc(hidden)]
 pub fn is_of_other_tool(text: &str) -> bool {
     let is_dockerfile = || text.lines().any(|line| line.starts_with("FROM ") && line.contains("loki"));
     let has_command = text.contains("grafana/loki:") && text.contains("-config.file");

@@ -128,7 +128,6 @@ pub(crate) fn detect_excerpt_section(tree: &YamlTree, root: NodeId) -> Option<&'
 
 /// Whether the text has a known section with keys below it. If so, a text that fails to parse was probably
 /// meant as a configuration.
-#[doc(hidden)]
 pub fn has_known_section(text: &str) -> bool {
     let clean_text = paste::strip_markup(text);
     content_lines(&clean_text).zip(content_lines(&clean_text).skip(1)).any(|(line, next)| {
@@ -147,7 +146,6 @@ pub(crate) fn opens_section(line: &str) -> bool {
 }
 
 /// Whether the chart writes the value `loki.KEY` into Loki's configuration.
-#[doc(hidden)]
 pub fn is_loki_value(key: &str) -> bool {
     let lists = [&KEY_LISTS.only_loki, &KEY_LISTS.loki_and_chart, &KEY_LISTS.below_loki];
     key.ends_with("Config")

@@ -13,7 +13,6 @@ use crate::syntax::yaml::NodeId;
 
 /// Returns the location of the first difference that `changes` doesn't account for, such as
 /// `spec.replicas in document 2` or `line 7`.
-#[doc(hidden)]
 pub fn find_unexplained_change(old: &str, new: &str, changes: &[ConfigChange]) -> Option<String> {
     let (Ok(before), Ok(after)) = (ConfigFile::parse(old), ConfigFile::parse(new)) else {
         let chart_versions = ChartRef::from_text(old).version.zip(ChartRef::from_text(new).version);

@@ -155,7 +155,6 @@ pub(crate) fn is_harmless_kind(kind: &str) -> bool {
 
 impl ConfigError {
     /// Whether the file only has an object that can be skipped beside those that describe Loki.
-    #[doc(hidden)]
     pub fn is_harmless(&self) -> bool {
         matches!(self, Self::Wrapped { kind } if is_harmless_kind(kind))
     }

@@ -4,7 +4,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-use ringside_engine::internal::CollectTree;
+use ringside_engine::base::collect::CollectTree;
 
 use super::error::{MAX_MANIFEST_BYTES, MAX_SCALAR_BYTES};
 

@@ -10,7 +10,6 @@ const FENCE: &str = "```";
 const FENCE_TAGS: [&str; 6] = ["{code", "{noformat}", "<pre", "</pre>", "<code", "</code>"];
 
 /// Turns other kinds of code blocks into Markdown's fences, and blanks out what is neither content nor a fence.
-#[doc(hidden)]
 pub fn strip_frames(text: &str) -> Cow<'_, str> {
     let lines = || text.split_inclusive('\n');
     let has_times = lines().all(|line| line.trim().is_empty() || time_len(line) > 0);

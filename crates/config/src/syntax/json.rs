@@ -3,9 +3,8 @@
 use serde_json::Value;
 
 use super::yaml::{NodeKind, NodeRef, YamlTree};
-use ringside_engine::internal::CollectTree;
+use ringside_engine::base::collect::CollectTree;
 
-#[doc(hidden)]
 pub fn yaml_to_json(text: &str) -> Option<String> {
     let text = super::paste::strip_markup(text);
     let tree = YamlTree::parse(&text, 0..text.len()).ok()?;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 
 use super::error::{MAX_DEPTH, MAX_NODES};
 use super::yaml::{MapEntry, Node, NodeId, NodeKind, NodeRef, YamlTree};
@@ -14,7 +14,6 @@ const MAX_COPIED_ENTRIES: usize = MAX_NODES;
 
 /// What a `null` in a later layer does.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Nulls {
     /// It reaches Helm, and removes the chart's default.
     Stay,

@@ -66,7 +66,6 @@ fn strip_markup_without_bom(text: &str) -> Cow<'_, str> {
 }
 
 /// Whether a line begins with a shell's prompt. A command that opens a heredoc is left to `candidate_blocks`.
-#[doc(hidden)]
 pub fn is_prompt(line: &str) -> bool {
     let Some((before, command)) = line.split_once(['$', '#', '%', '❯', '➜']) else {
         return line.starts_with("PS ");

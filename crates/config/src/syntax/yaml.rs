@@ -13,7 +13,7 @@ use granit_parser::{ErrorKind, Event, Options, Parser, ScalarStyle, ScanError, S
 use super::error::{ConfigError, MAX_DEPTH, MAX_NODES, MAX_SCALAR_BYTES};
 use super::indent;
 use super::template_mask::TemplateMask;
-use ringside_engine::internal::CollectTree;
+use ringside_engine::base::collect::CollectTree;
 
 /// Index of a node in a [`YamlTree`].
 pub(crate) type NodeId = usize;

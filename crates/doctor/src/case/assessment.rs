@@ -135,14 +135,12 @@ pub struct Assessment {
 
 impl ClusterInputs<'_> {
     /// Adds what polled and recorded sources have shown until `at`, beyond their latest rings.
-    #[doc(hidden)]
     pub fn add_histories(&mut self, sources: &[&Source], at: WallTime) {
         self.census.is_polled |= sources.iter().any(|source| source.kind == SourceKind::Polled);
         self.census.add_histories(sources, at);
     }
 
     /// `coverage` is that of a followed cluster. `steady` is for a live verdict, which mustn't flap.
-    #[doc(hidden)]
     pub fn assess(
         mut self,
         choices: &UserChoices,

@@ -34,7 +34,6 @@ pub fn link_to_configs(report: LogReport, configs: &[(&str, &ConfigReport)]) -> 
 }
 
 /// Renders and links a draft. Its ranked causes cover rings in memory.
-#[doc(hidden)]
 pub fn render_with_configs(
     draft: DraftReport,
     known: &Environment,

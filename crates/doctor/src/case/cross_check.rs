@@ -12,9 +12,8 @@ use ringside_config::{
 };
 use ringside_engine::base::go::duration;
 use ringside_engine::base::text::plural_without_separators;
-use ringside_engine::base::time::WallTime;
+use ringside_engine::base::time::{WallTime, format_heartbeat_age};
 use ringside_engine::dskit::ring::{DisplayedState, InstanceState, push_quorum, query_quorum};
-use ringside_engine::internal::format_heartbeat_age;
 use ringside_finding::templates::TemplateArgs;
 
 use crate::logs::{LogEventKind, LogReport, cluster_label, strip_random_suffix};
@@ -227,9 +226,6 @@ pub(crate) fn check_cluster_label((config, name): NamedConfig<'_>, log: &LogFact
     Some(finding)
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_doctor_case_cross_check::*;
-
 #[cfg(test)]
 mod tests {
     use ringside_cluster::endpoints::ring;
@@ -237,6 +233,18 @@ mod tests {
     use ringside_testing::snapshots::assert_snapshots;
 
     use super::*;
+
+    fn compare(
+        config: Option<&ConfigReport>,
+        ring: Option<RingObservation<'_>>,
+        log: Option<&LogFacts>,
+    ) -> Vec<ConfigFinding> {
+        let config = config.map(|config| (config, None));
+        let mut findings = ring.map_or_else(Vec::new, |ring| compare_with_ring(config.as_slice(), ring, log));
+        findings.extend(config.zip(log).and_then(|(config, log)| check_cluster_label(config, log)));
+        findings.sort_by_key(|finding| std::cmp::Reverse(finding.severity));
+        findings
+    }
 
     const HEALTHY_PAGE: &str =
         include_str!("../../../../tests/fixtures/pages/02_healthy/loki-1.ring.json.http");

@@ -7,8 +7,8 @@ use ringside_cluster::platform::neutralize_commands;
 use ringside_config as config;
 use ringside_config::upgrade_loss::UpgradeLoss;
 use ringside_config::{ConfigFinding, ConfigReport};
+use ringside_engine::base::sort;
 use ringside_engine::base::text::format_short_list;
-use ringside_engine::internal::sort;
 use ringside_finding::{Basis, Diagnostic, FindingKind, Stage, Step, Verdict};
 
 use super::cross_check::{LogFacts, RingObservation};

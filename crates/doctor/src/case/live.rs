@@ -21,13 +21,11 @@ impl ClusterInputs<'_> {
         self.census.live = Some(access.clone().into());
     }
 
-    #[doc(hidden)]
     pub fn identify_processes(&mut self) {
         identity::identify(&mut self.witnesses, &mut self.census);
     }
 
     /// The state of each ingester's process, even if no process is left to send a ring.
-    #[doc(hidden)]
     pub fn process_states(&self, assumptions: &RingAssumptions) -> BTreeMap<Arc<str>, ProcessState> {
         let mut states = rings::process_states(&self.witnesses, assumptions);
         for name in self.census.silent.keys() {
@@ -37,7 +35,6 @@ impl ClusterInputs<'_> {
     }
 
     /// The ingesters that refuse writes for lack of disk space.
-    #[doc(hidden)]
     pub fn full_disks(&self) -> Vec<String> {
         let full = self.census.ingesters().filter(|(_, it)| it.disk == Some(DiskState::RefusesWrites));
         full.map(|(name, _)| name.clone()).collect()
@@ -98,7 +95,6 @@ impl ClusterDiagnosis {
     }
 
     /// For files that give no answer until the user has chosen among them, or added one.
-    #[doc(hidden)]
     pub fn ask_for_files(&mut self, headline: &str, detail: &str) {
         let diagnostic = Diagnostic::new(FindingKind::Unread, Verdict::CantTell, Step::in_words(""));
         let mut finding = diagnostic.into_finding(&Environment::default());
@@ -114,7 +110,6 @@ impl ClusterDiagnosis {
     }
 
     /// For such files beside a ring or a log. They may have a fault, so the cluster doesn't count as healthy.
-    #[doc(hidden)]
     pub fn add_unread_files(&mut self, question: &str, detail: &str) {
         let diagnostic = Diagnostic::new(FindingKind::Unread, Verdict::CantTell, Step::in_words(question));
         let mut finding = diagnostic.into_finding(&Environment::default());
@@ -130,7 +125,6 @@ impl ClusterDiagnosis {
 
     /// Adds what a cluster survives to the diagnosis of its files alone. That leads, unless a finding matters more.
     /// The verdict stays, because a risk isn't a fault.
-    #[doc(hidden)]
     pub fn add_survival(&mut self, headline: &str, detail: &str, step: &str, loses_lines: bool) {
         if self.verdict == Verdict::Act {
             return;
@@ -149,7 +143,6 @@ impl ClusterDiagnosis {
     }
 
     /// Puts the loss above any fix. A Loki that may be failing right now keeps the headline, and the loss ends it.
-    #[doc(hidden)]
     pub fn add_upgrade_loss(&mut self, loss: &UpgradeLoss, has_only_files: bool) {
         let diagnostic =
             Diagnostic::new(FindingKind::Config, Verdict::CantTell, Step::in_words(&loss.advice));
@@ -180,20 +173,17 @@ impl ClusterDiagnosis {
     }
 
     /// Whether the copies of the ring disagree, as they also do for a few seconds after a pod comes back.
-    #[doc(hidden)]
     pub fn may_be_gossip_lag(&self) -> bool {
         self.verdict == Verdict::Act
             && self.findings.first().is_some_and(|top| top.kind().may_be_gossip_lag())
     }
 
     /// Whether nothing is more urgent than that Loki has yet to call itself ready.
-    #[doc(hidden)]
     pub fn awaits_readiness(&self) -> bool {
         self.verdict == Verdict::Wait && self.findings.iter().any(|it| it.kind() == FindingKind::NoneReady)
     }
 
     /// Whether it only says what a cluster survives.
-    #[doc(hidden)]
     pub fn is_about_survival(&self) -> bool {
         matches!(&self.findings[..], [only] if only.kind() == FindingKind::Survival)
     }

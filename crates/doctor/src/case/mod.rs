@@ -2,17 +2,13 @@
 //! web UI, the CLI and the tests.
 
 mod already_set;
-#[doc(hidden)]
 pub mod assessment;
 pub mod config_causes;
 pub mod cross_check;
 pub(crate) mod diagnosis;
-#[doc(hidden)]
 pub mod followed;
-#[doc(hidden)]
 pub mod live;
 pub mod report;
-#[doc(hidden)]
 pub mod steady;
 mod steps;
 mod unknown_lines;
@@ -53,16 +49,13 @@ pub struct ClusterInputs<'a> {
     /// The report on logs that the caller has already analyzed.
     log_report: Option<&'a LogReport>,
     /// The runbooks of the logs' incidents. A caller with its own report sets them.
-    #[doc(hidden)]
     pub faults: Vec<LoggedFault>,
     census: PodCensus,
     /// The names of the inputs that may matter, but couldn't be read.
-    #[doc(hidden)]
     pub unread: Vec<String>,
     /// Files in folders and archives that are only tried as logs because they look like nothing else.
     possibly_unrelated: BTreeSet<String>,
     /// Whether all logs are such files, and none has a line of a log.
-    #[doc(hidden)]
     pub are_logs_unrelated: bool,
 }
 
@@ -187,12 +180,10 @@ impl<'a> ClusterInputs<'a> {
     }
 
     /// Sets the pods of lists whose processes the caller has already parsed.
-    #[doc(hidden)]
     pub fn with_census(self, census: PodCensus) -> Self {
         Self { census, ..self }
     }
 
-    #[doc(hidden)]
     pub fn add_excerpt(&mut self, excerpt: Excerpt) {
         if !self.census.excerpts.contains(&excerpt) {
             self.census.excerpts.push(excerpt);
@@ -211,7 +202,6 @@ impl<'a> ClusterInputs<'a> {
     }
 
     /// The names and texts of the configurations. Empty if one of them isn't valid YAML.
-    #[doc(hidden)]
     pub fn config_sources(&self) -> Vec<(&str, &str)> {
         self.setup.iter().map(|(_, file)| file.source()).collect::<Option<_>>().unwrap_or_default()
     }
@@ -243,7 +233,6 @@ impl<'a> ClusterInputs<'a> {
         (result, report)
     }
 
-    #[doc(hidden)]
     pub fn diagnose_with_steps(mut self, now: WallTime) -> (CheckResult, report::InputsReport, Steps) {
         for pages in self.witnesses.iter_mut().filter_map(|process| process.answer.as_mut().ok()) {
             pages.note_local_time(now);
@@ -268,7 +257,6 @@ impl<'a> ClusterInputs<'a> {
     }
 
     /// Like `diagnose_with`, and also returns the steps.
-    #[doc(hidden)]
     pub fn check(mut self, assumptions: &RingAssumptions) -> (CheckResult, Steps) {
         self.identify_processes();
         self.finish_configs();
@@ -295,13 +283,11 @@ impl<'a> ClusterInputs<'a> {
     }
 
     /// The steps for the report that `decode` has returned.
-    #[doc(hidden)]
     pub fn steps_for(&self, report: &LogReport) -> Steps {
         diagnosis::check_all(self, &self.assumptions(), Some(report)).1
     }
 
     /// A project's folder gets the same answer as its configurations alone.
-    #[doc(hidden)]
     pub fn skips_logs(&self) -> bool {
         self.are_logs_unrelated && self.witnesses.is_empty() && !self.configs.is_empty()
     }

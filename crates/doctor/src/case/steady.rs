@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use ringside_cluster::command::Environment;
 use ringside_cluster::traffic::RequestCounts;
+use ringside_engine::base::sort;
 use ringside_engine::base::time::WallTime;
-use ringside_engine::internal::sort;
 use ringside_finding::{Diagnostic, Finding, FindingKind, Step};
 
 use super::live::healthy_lead;

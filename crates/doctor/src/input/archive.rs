@@ -82,7 +82,6 @@ pub fn decode_text(bytes: &[u8], max_bytes: usize) -> Cow<'_, [u8]> {
 }
 
 /// Like [`decode_text`], but never returns only a part of the text.
-#[doc(hidden)]
 pub fn decode_whole(bytes: &[u8], max_bytes: usize) -> Result<Cow<'_, [u8]>, UnpackError> {
     if bytes.len() > max_bytes {
         return Err(UnpackError::TooLarge);

@@ -34,7 +34,6 @@ pub enum UnusableInput {
 
 impl UnusableInput {
     /// Whether the file seems to be about something other than Loki, rather than broken.
-    #[doc(hidden)]
     pub const fn is_unrelated(&self) -> bool {
         match self {
             Self::Page(error) => {
@@ -47,7 +46,6 @@ impl UnusableInput {
     }
 }
 
-#[doc(hidden)]
 pub fn is_named_like_log(name: &str) -> bool {
     name.rsplit('/').next().unwrap_or(name).split(['.', '-', '_']).any(|word| matches!(word, "log" | "logs"))
 }
@@ -60,7 +58,6 @@ pub(crate) fn is_named_like_page(name: &str) -> bool {
 }
 
 /// Whether a name is that of a running process's response to `/config`.
-#[doc(hidden)]
 pub fn is_named_like_dump(name: &str) -> bool {
     name.ends_with("/config")
 }
@@ -71,7 +68,6 @@ pub struct OpenedFile<'r> {
     /// Whether the file came from an archive, which may also hold unrelated files.
     pub is_packed: bool,
     /// The bytes that have been read so far.
-    #[doc(hidden)]
     pub buffer: Vec<u8>,
     reader: Box<dyn Read + 'r>,
 }

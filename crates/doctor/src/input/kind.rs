@@ -144,7 +144,6 @@ pub fn identify(prefix: &[u8], is_whole: bool) -> Result<InputKind, UnsupportedI
 }
 
 /// What a whole text is an excerpt of, unless it can be read as a response or a log.
-#[doc(hidden)]
 pub fn as_excerpt(text: &str) -> Option<Excerpt> {
     if text.len() > MAX_SNIFF_BYTES || is_endpoint_response(text.trim_start()) || has_log_line(text) {
         return None;

@@ -81,7 +81,6 @@ impl<'o> LogAnalyzer<'o> {
     }
 
     /// Like `finish_with_verdicts`, for a caller that may know the platform from other inputs.
-    #[doc(hidden)]
     pub fn finish_draft(mut self) -> (DraftReport, LineVerdicts) {
         self.end_file();
         incidents::summarize(self.analysis)

@@ -31,7 +31,6 @@ pub use model::{
 };
 pub(super) use parse::fields::cluster_label;
 pub(super) use parse::stream::GZIP_MAGIC;
-#[doc(hidden)]
 pub use report::fault::LoggedFault;
 pub(super) use report::headline::LogHeadline;
 pub use secrets::{is_secret_name, mask_line};

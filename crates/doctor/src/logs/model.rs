@@ -163,13 +163,11 @@ pub struct Incident {
 
 impl Incident {
     /// The verdict on the scale that all findings share. The field holds it under its name in JSON.
-    #[doc(hidden)]
     pub fn verdict(&self) -> Verdict {
         self.verdict.into()
     }
 
     /// Whether Loki, or a client that quotes it, says that a limit refuses pushes.
-    #[doc(hidden)]
     pub fn is_about_limits(&self) -> bool {
         let is_refused_batch = |line: &EvidenceLine| {
             let fields = LogFields::parse(&line.text);

@@ -1,7 +1,7 @@
 //! Runs the checks on endpoint responses and pod lists.
 
+use ringside_engine::base::sort;
 use ringside_engine::dskit::lifecycle::RingKind;
-use ringside_engine::internal::sort;
 use ringside_finding::{Diagnostic, FindingKind as Kind, Stage, Verdict, rank};
 
 use super::heartbeats::{history, skew, stale};

@@ -7,8 +7,8 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use ringside_cluster::command::{Action, fill_commands};
+use ringside_engine::base::sort;
 use ringside_engine::base::time::format_age;
-use ringside_engine::internal::sort;
 use ringside_engine::loki::service::describe_failures;
 use ringside_finding::{
     Basis, Diagnostic, Finding, FindingKind as Kind, IncidentSection, Stage, Step, Verdict,

@@ -21,12 +21,11 @@ mod installation;
 pub(crate) mod membership;
 mod other_rings;
 mod pods;
-#[doc(hidden)]
 pub mod repair;
 mod requests;
 mod runbook_evidence;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 mod wording;
 
 use std::time::Duration;
@@ -141,7 +140,6 @@ pub fn has_wrong_clock(processes: &[ProcessEvidence]) -> bool {
 }
 
 /// Where the cluster runs, according to its pod lists, pasted commands, its logs, or else the names of its processes.
-#[doc(hidden)]
 pub fn detect_environment(
     processes: &[ProcessEvidence],
     census: &PodCensus,
@@ -165,6 +163,3 @@ pub fn detect_environment(
 pub fn fetch_all_rings_step() -> NextStep {
     wording::fetch_all_rings_step().render(&Environment::example())
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_doctor_rings::*;

@@ -6,11 +6,11 @@ use std::sync::{Arc, LazyLock};
 
 use ringside_cluster::command::Action;
 use ringside_cluster::ring_kind::OtherRing;
+use ringside_engine::base::sort;
 use ringside_engine::base::text::{format_short_percent, is_or_are, plural_without_separators};
-use ringside_engine::base::time::{DurationStyle, WallTime};
+use ringside_engine::base::time::{DurationStyle, WallTime, format_heartbeat_age};
 use ringside_engine::dskit::lifecycle::{LifecyclerKind, RingKind};
 use ringside_engine::dskit::ring::{DisplayedState, LookupBuffer, Operation, Ring, RingConfig, query_quorum};
-use ringside_engine::internal::{format_heartbeat_age, sort};
 use ringside_engine::loki::tally::RingStats;
 use ringside_finding::{Diagnostic, FindingKind as Kind, Stage, Step, Verdict};
 use serde::Deserialize;
@@ -317,8 +317,9 @@ fn describe(impairment: &Impairment, down_count: usize) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::rings::Finding;
     use crate::rings::facts::gather;
-    use crate::rings::{Finding, diagnose};
+    use crate::rings::tests::diagnose;
 
     const NOW: i64 = 1_000_000;
 

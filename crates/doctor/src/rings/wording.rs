@@ -5,8 +5,9 @@ use std::time::Duration;
 use ringside_cluster::access::failure::host_of;
 use ringside_cluster::command::{Action, Command};
 use ringside_engine::base::go::duration;
+use ringside_engine::base::sort;
 use ringside_engine::base::text::{format_short_list, format_short_percent, is_or_are};
-use ringside_engine::internal::{format_heartbeat_age, sort};
+use ringside_engine::base::time::format_heartbeat_age;
 use ringside_engine::loki::service::Availability;
 use ringside_finding::{FORGET_COST, Step};
 

@@ -9,10 +9,10 @@ use ringside_cluster::poller::is_stale;
 use ringside_cluster::watch::Source;
 use ringside_draw::real::live::levels::{Levels, RequestLevel, RingLevel};
 use ringside_draw::real::live::picture::{Flushes, LivePicture};
+use ringside_engine::base::sort;
 use ringside_engine::base::text::plural;
 use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::DisplayedState;
-use ringside_engine::internal::sort;
 
 use super::pods::PodDetails;
 use super::view::ClusterView;

@@ -13,9 +13,9 @@ use ringside_draw::palette::Role;
 use ringside_draw::real::live::picture::Member;
 use ringside_draw::ring::MAX_COLOURED;
 use ringside_draw::table::natural_cmp;
+use ringside_engine::base::sort;
 use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::DisplayedState;
-use ringside_engine::internal::sort;
 use ringside_finding::FindingKind;
 
 use super::observation::Observation;

@@ -407,6 +407,3 @@ pub fn describe_matrix(snapshot: &Snapshot) -> String {
         wrong_count => format!("{nodes_text}. {wrong_count} of {running_text} have a wrong view."),
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_draw_beliefs::*;

@@ -1,6 +1,6 @@
 //! The shapes of the picture. Each meaning has a shape of its own, so that none depends on colour.
 
-use ringside_engine::internal::LineState;
+use ringside_engine::sim::lines::LineState;
 
 use super::grid::{Cell, Place, Row};
 use crate::geometry::{Point, Size};

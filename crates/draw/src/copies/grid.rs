@@ -5,11 +5,10 @@ use std::sync::Arc;
 use ringside_engine::base::text::plural;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::lifecycle::RingKind;
-use ringside_engine::internal::{
-    Cause, ChunkStorage, CopyPlace, Fate, LineAccount, LineCopy, LineSpan, LineState, Outcome, Refusal,
-    run_settings,
+use ringside_engine::sim::lines::{
+    Cause, CopyPlace, Fate, LineAccount, LineCopy, LineSpan, LineState, Outcome, Refusal,
 };
-use ringside_engine::sim::{Pod, Process, Simulation};
+use ringside_engine::sim::{ChunkStorage, Pod, Process, Simulation};
 
 use crate::palette::Role;
 
@@ -210,7 +209,7 @@ impl Copies {
             let cells = lines.iter().map(|line| line.pod_cell(|pod| !holders.contains(&pod)));
             rows.push(Row::new(Place::OtherPods, &name, cells));
         }
-        rows.push(store_row(&lines, run_settings(simulation).chunks));
+        rows.push(store_row(&lines, simulation.settings().chunks));
         let result = match account.query_plans() {
             [] => Err("The query fails".to_owned()),
             _ => Ok(lines.iter().map(Line::state).collect()),

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::LineState;
+use ringside_engine::sim::lines::LineState;
 
 use super::glyph::{paint_bar, paint_cells, paint_icon, state_role, tint};
 use super::grid::{Answer, COLUMN_COUNT, Cell, Copies, Mark, Place, Row};

@@ -3,8 +3,8 @@
 use std::ops::Range;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Change, LineSpan, LineState, Outcome, RunAction, RunStep, run_steps};
-use ringside_engine::sim::{Command, Simulation};
+use ringside_engine::sim::lines::{LineSpan, LineState, Outcome};
+use ringside_engine::sim::{Change, Command, RunAction, RunStep, Simulation};
 
 use super::grid::{COLUMN_COUNT, Mark};
 
@@ -73,7 +73,7 @@ fn look_alike(a: &Outcome, b: &Outcome) -> bool {
 
 /// The steps so far that can affect log lines. Of several alike in a row, the first stands for all.
 pub(super) fn marks(simulation: &Simulation) -> Vec<Mark> {
-    let steps = run_steps(simulation);
+    let steps = simulation.steps();
     let ordered = RunStep::execution_order(steps).into_iter().map(|index| &steps[index]);
     let past = ordered.filter(|step| step.instant() <= simulation.now());
     let named: Vec<_> = past.filter_map(|step| Some((step.instant(), name_of(&step.action)?))).collect();

@@ -1,8 +1,8 @@
 //! All streams as a hundred dots, each of which stands for a stream that the reader can look at.
 
 use ringside_engine::base::text::format_hex;
-use ringside_engine::internal::{LineAccount, LineShares, LineState};
 use ringside_engine::loki::Labels;
+use ringside_engine::sim::lines::{LineAccount, LineShares, LineState};
 
 use super::glyph::{paint_dot, state_role};
 use super::paint::Layout;

@@ -1,8 +1,9 @@
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{LineAccount, LineState, LineWatcher, RunSpec};
 use ringside_engine::loki::Labels;
+use ringside_engine::sim::RunSpec;
+use ringside_engine::sim::lines::{LineAccount, LineState, LineWatcher};
 use serde_json::json;
 
 use super::grid::{COLUMN_COUNT, Cell};

@@ -1,8 +1,8 @@
 //! Copies for any run: one stream above all streams.
 
 use ringside_engine::base::text::format_list;
-use ringside_engine::internal::{LineAccount, LineWatcher};
 use ringside_engine::sim::Simulation;
+use ringside_engine::sim::lines::{LineAccount, LineWatcher};
 
 use super::grid::{Copies, Place};
 use super::paint::Layout;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use ringside_engine::base::text::format_list;
 use ringside_engine::base::time::DurationStyle;
-use ringside_engine::internal::{LineAccount, LineSpan, LineState, Outcome, Refusal};
+use ringside_engine::sim::lines::{LineAccount, LineSpan, LineState, Outcome, Refusal};
 
 use super::grid::{Answer, Cell, Copies, Place};
 

@@ -1,6 +1,6 @@
 //! Paints the gateway on the client's wire. Queries pass it too, but their wire would cross all others on its way.
 
-use ringside_engine::internal::{GatewayState, gateway_name};
+use ringside_engine::sim::{GatewayState, gateway_name};
 
 use super::layout::{Arrangement, Grid};
 use super::picture::{PodStatus, PodsPicture};

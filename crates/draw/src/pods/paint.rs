@@ -1,7 +1,6 @@
 //! Paints the Pods view from top to bottom: the ring's store, each area, the object store and the legend.
 
-use ringside_engine::internal::ObjectStoreFault;
-use ringside_engine::sim::Target;
+use ringside_engine::sim::{ObjectStoreFault, Target};
 
 use super::folded;
 use super::gateway::GatewayLook;

@@ -4,8 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ringside_engine::dskit::ring::DisplayedState;
-use ringside_engine::internal::{GatewayState, ObjectStoreFault};
-use ringside_engine::sim::{StoreKind, Target};
+use ringside_engine::sim::{GatewayState, ObjectStoreFault, StoreKind, Target};
 
 use super::unit::Unit;
 use crate::palette::Role;

@@ -3,7 +3,6 @@
 use std::fmt;
 
 use ringside_engine::base::text::plural;
-use ringside_engine::internal::run_settings;
 use ringside_engine::sim::Simulation;
 
 /// It is displayed as a singular noun.
@@ -17,7 +16,7 @@ pub enum Unit {
 
 impl Unit {
     pub fn of(simulation: &Simulation) -> Self {
-        match run_settings(simulation).supervisor {
+        match simulation.settings().supervisor {
             Some(supervisor) if !supervisor.is_kubernetes() => Self::Container,
             _ => Self::Pod,
         }

@@ -3,8 +3,7 @@
 use ringside_engine::base::text::{is_or_are, plural};
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::dskit::ring::DisplayedState;
-use ringside_engine::internal::ObjectStoreFault;
-use ringside_engine::sim::{StoreKind, Target};
+use ringside_engine::sim::{ObjectStoreFault, StoreKind, Target};
 
 use super::picture::{
     Area, Mark, PodCard, PodStatus, PodsPicture, Quorum, Remark, Request, RequestKind, RequestOutcome,

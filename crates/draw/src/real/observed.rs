@@ -7,10 +7,10 @@ use std::time::Duration;
 use ringside_cluster::compare;
 use ringside_cluster::history::{ChangeKind, RingFrame};
 use ringside_cluster::watch::{Source, frames_at, time_range};
+use ringside_engine::base::sort;
 use ringside_engine::base::time::{DurationStyle, Instant, WallTime};
 use ringside_engine::dskit::memberlist::MemberState;
 use ringside_engine::dskit::ring::DisplayedState;
-use ringside_engine::internal::sort;
 
 use crate::snapshot::{Belief, History, Lane, Milestone, Node, Phase, Snapshot};
 use crate::table::natural_cmp;

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use ringside_engine::base::sort;
 use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::{ReplicationStrategy, Ring, token_distance};
-use ringside_engine::internal::sort;
 use ringside_engine::loki::trace::KeyTrace;
 
 use crate::camera::Camera;
@@ -156,7 +156,6 @@ impl RealRingDiagram {
     }
 
     /// Marks what a loss would do. `ring` has the same instances as this one, and the settings of that answer.
-    #[doc(hidden)]
     pub fn set_outlook(&mut self, answer: Option<(Arc<Ring>, Outlook)>) {
         let (ring, outlook) = answer.unzip();
         // The answer may still be about the previous ring.
@@ -197,7 +196,6 @@ impl RealRingDiagram {
         (self.view.stream, self.overlays.walk) = (None, None);
     }
 
-    #[doc(hidden)]
     pub fn painter(&self) -> RingPainter<'_> {
         RingPainter::new(&self.view, &self.overlays)
     }
@@ -294,7 +292,6 @@ impl RealRingDiagram {
     }
 
     /// Like `paint`, while the user handles the stream.
-    #[doc(hidden)]
     pub fn paint_with_stream(
         &self,
         camera: &Camera,

@@ -36,7 +36,6 @@ impl ButtonPlacer {
     }
 
     /// Like `new`, for a part of the canvas.
-    #[doc(hidden)]
     pub fn within<'l>(layouts: impl Iterator<Item = &'l RingLayout>, canvas: Rect, scene: &Scene) -> Self {
         let text_rects = scene.labels().map(|(label, text)| {
             Rect::from_text(label.at, label.anchor, text_width(text, label.size, label.strong), label.size)
@@ -91,7 +90,6 @@ impl ButtonPlacer {
     }
 
     /// The centre for a button with this text in a free corner of the canvas.
-    #[doc(hidden)]
     pub fn place_in_corner(&self, text: &str) -> Option<Point> {
         let (dx, dy) = (
             button_bounds(Point::default(), text).width() / 2.0 + 3.0,

@@ -47,7 +47,6 @@ impl LayerCache {
 
 impl RingView {
     /// Whether the ingesters are in more than one zone.
-    #[doc(hidden)]
     pub fn has_zones(&self) -> bool {
         self.ingesters.first().map(|first| first.zone) != self.ingesters.last().map(|last| last.zone)
     }

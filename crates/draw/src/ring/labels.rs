@@ -4,7 +4,7 @@
 
 use std::f64::consts::{PI, TAU};
 
-use ringside_engine::internal::IngesterPhase;
+use ringside_engine::sim::lines::IngesterPhase;
 
 use super::annotations::{TextLine, draw_lines, text_size};
 use super::area::Rect;

@@ -83,7 +83,6 @@ const DOT_SPACING: f64 = 7.5;
 const MIN_SINGLE_ROW_SPACING: f64 = 6.0;
 
 /// Converts polar coordinates around `center` to a point. `angle` is in radians, clockwise from 12 o'clock.
-#[doc(hidden)]
 pub fn polar(center: Point, angle: f64, distance: f64) -> Point {
     let (sine, cosine) = angle.sin_cos();
     center.offset(sine * distance, -cosine * distance)
@@ -280,7 +279,6 @@ impl RingLayout {
     }
 
     /// The key in the direction of `point`.
-    #[doc(hidden)]
     pub fn key_at(&self, point: Point) -> u32 {
         key_at_angle(angle_at(self.center, point)) as u32
     }

@@ -30,33 +30,22 @@ pub use area::Rect;
 pub(super) use band::draw_arc;
 pub use button_placement::ButtonPlacer;
 use colours::Shade;
-#[doc(hidden)]
-pub use layout::polar;
-pub use layout::{DetailLevel, MAX_COLOURED, RingLayout};
+pub use layout::{DetailLevel, MAX_COLOURED, RingLayout, polar};
 pub use network::cut::RingCut;
-#[doc(hidden)]
 pub use network::hubs::{Push, Store};
-pub use network::traffic::FlightTiming;
-#[doc(hidden)]
-pub use network::traffic::MAX_INGESTERS_FOR_GOSSIP;
 use network::traffic::TrafficPainter;
+pub use network::traffic::{FlightTiming, MAX_INGESTERS_FOR_GOSSIP};
 use network::{hubs, links};
 pub use newcomers::Newcomer;
 use occupancy::Occupancy;
-#[doc(hidden)]
 pub use outlook::Outlook;
-#[doc(hidden)]
 pub use plain::{HANDLE_RADIUS, Heartbeat, Hop, RingParts};
-use ringside_engine::internal::IngesterPhase;
-#[doc(hidden)]
+use ringside_engine::sim::lines::IngesterPhase;
 pub use stream::StreamInteraction;
 use stream::StreamPainter;
-#[doc(hidden)]
 pub use stream::cloud::{Assignment, StreamCloud};
 use stream::regions::Regions;
-#[doc(hidden)]
 pub use stream::walk::{Refusal, Stop, Walk};
-#[doc(hidden)]
 pub use tracks::Tracks;
 use tracks::{Part, TrackPainter};
 use view::Unready;
@@ -117,7 +106,6 @@ const MIN_RADIUS_FOR_CENTER_BUTTON: f64 = 240.0;
 
 /// What a diagram shows in addition to its [`RingView`].
 #[derive(Debug, Clone, Default)]
-#[doc(hidden)]
 pub struct Overlays {
     /// The walk of the view’s stream.
     pub walk: Option<Walk>,
@@ -149,7 +137,6 @@ pub struct Overlays {
 
 /// Everything that one frame of the diagram is drawn from.
 #[derive(Debug, Clone, Copy)]
-#[doc(hidden)]
 pub struct RingPainter<'a> {
     pub view: &'a RingView,
     pub overlays: &'a Overlays,
@@ -161,7 +148,6 @@ pub struct RingPainter<'a> {
 
 /// Where the parts of a diagram were drawn, for hit testing.
 #[derive(Debug, Clone)]
-#[doc(hidden)]
 pub struct PaintedRing {
     pub layout: RingLayout,
     /// The box with the stream’s labels.
@@ -417,7 +403,6 @@ impl<'a> RingPainter<'a> {
 
 impl RingLayout {
     /// The centre of the handle of a stream with this key.
-    #[doc(hidden)]
     pub fn stream_handle(&self, key: u32) -> Point {
         self.point_at_key(key, self.lane_radius())
     }
@@ -453,6 +438,3 @@ impl RingLayout {
         is_on_band.then(|| RingTarget::Key(self.key_at(point)))
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_draw_ring::*;

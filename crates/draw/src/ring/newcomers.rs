@@ -30,7 +30,6 @@ impl Newcomer {
     }
 
     /// Like [`Self::find_all`], but those that registered within `period` still stand out in full.
-    #[doc(hidden)]
     pub fn find_within(ring: &Ring, view_indices: &[u32], now: WallTime, period: Duration) -> Vec<Self> {
         let highlight_duration = HIGHLIGHT_DURATION.max(period + FADE_DURATION);
         let to_wall_time = |seconds: i64| (seconds > 0).then(|| WallTime::from_unix_secs(seconds));

@@ -12,7 +12,6 @@ const PILL: Size = Size { width: 82.0, height: 19.0 };
 
 /// Ingesters are given by their index in the view.
 #[derive(Debug, Clone)]
-#[doc(hidden)]
 pub struct Outlook {
     /// The ingesters whose loss is supposed, and their zone if it is all of one.
     pub lost: Vec<u32>,

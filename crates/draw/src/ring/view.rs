@@ -6,9 +6,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ringside_engine::base::text::{common_prefix, format_count, format_list};
-use ringside_engine::base::time::WallTime;
+use ringside_engine::base::time::{WallTime, format_heartbeat_age};
 use ringside_engine::dskit::ring::{DisplayedState, InstanceState, Ring, Topology};
-use ringside_engine::internal::{IngesterPhase, format_heartbeat_age};
+use ringside_engine::sim::lines::IngesterPhase;
 
 use super::newcomers::Newcomer;
 use crate::snapshot::ProcessState;
@@ -185,7 +185,6 @@ impl RingEntry {
     }
 
     /// The state as `/ring` shows it.
-    #[doc(hidden)]
     pub fn displayed_state(self) -> DisplayedState {
         if self.is_unhealthy() { DisplayedState::Unhealthy } else { DisplayedState::Stated(self.state) }
     }

@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use ringside_engine::internal::IngesterPhase;
 use ringside_engine::sim::experiment::rolling_update::FailurePeriod;
+use ringside_engine::sim::lines::IngesterPhase;
 
 use crate::timeline::LineLevel;
 

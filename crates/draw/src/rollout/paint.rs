@@ -1,7 +1,8 @@
 //! Lays out the legend, the lanes and the axis.
 
-use ringside_engine::internal::{IngesterPhase, sort};
+use ringside_engine::base::sort;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
+use ringside_engine::sim::lines::IngesterPhase;
 
 use super::axis::{Axis, label_width};
 use super::bars::Bar;

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use ringside_engine::internal::CollectTree;
-use ringside_engine::internal::IngesterPhase;
+use ringside_engine::base::collect::CollectTree;
+use ringside_engine::sim::lines::IngesterPhase;
 
 use super::axis::label_width;
 use super::lanes::{PodLane, Track};

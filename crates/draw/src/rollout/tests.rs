@@ -1,4 +1,4 @@
-use ringside_engine::internal::IngesterPhase::{Active, Down, NotReady};
+use ringside_engine::sim::lines::IngesterPhase::{Active, Down, NotReady};
 
 use super::axis::Axis;
 use super::pods::fold;

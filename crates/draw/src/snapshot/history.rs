@@ -21,7 +21,6 @@ pub struct History {
 pub struct Lane {
     phases: Vec<(Instant, Phase)>,
     /// Whether the pod is ready, from each of these times on. It is ready before the first.
-    #[doc(hidden)]
     pub readiness: Vec<(Instant, bool)>,
 }
 

@@ -125,6 +125,3 @@ impl ProcessState {
         }
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_draw_snapshot::*;

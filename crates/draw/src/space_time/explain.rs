@@ -3,7 +3,8 @@
 use ringside_engine::base::text::{format_short_list, plural};
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::dskit::memberlist::MemberState;
-use ringside_engine::internal::{DnsAnswer, LogTopic, MessageContent, Peer, Trace, TraceKind};
+use ringside_engine::sim::DnsAnswer;
+use ringside_engine::sim::trace::{LogTopic, MessageContent, Peer, Trace, TraceKind};
 
 pub fn explain_line(trace: &Trace, line: usize) -> String {
     let event = &trace.events[line];

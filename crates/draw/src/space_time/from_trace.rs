@@ -9,10 +9,10 @@ use ringside_engine::base::text::{format_count, plural};
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::memberlist::{MemberState, MemberUpdate};
 use ringside_engine::dskit::ring::InstanceState;
-use ringside_engine::internal::{
-    DnsAnswer, LogTopic, MessageContent, Peer, ProcessChange, Trace, TraceEvent, TraceKind, TracedMessage,
+use ringside_engine::sim::trace::{
+    LogTopic, MessageContent, Peer, ProcessChange, Trace, TraceEvent, TraceKind, TracedMessage,
 };
-use ringside_engine::sim::member_state_label;
+use ringside_engine::sim::{DnsAnswer, member_state_label};
 
 use super::band::{Segment, member_role};
 use super::{Arrow, Band, Fate, Lane, Pin, SpaceTime, Timer};

@@ -14,7 +14,7 @@ pub use explain::explain_line;
 pub use from_trace::{Focus, Subject};
 use ringside_engine::base::logfmt::Level;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Peer, ProcessChange};
+use ringside_engine::sim::trace::{Peer, ProcessChange};
 
 use super::palette::Role;
 

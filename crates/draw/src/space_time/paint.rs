@@ -3,8 +3,8 @@
 use ringside_engine::base::logfmt::Level;
 use ringside_engine::base::text::ellipsize;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Peer, ProcessChange};
 use ringside_engine::sim::ExitReason;
+use ringside_engine::sim::trace::{Peer, ProcessChange};
 
 use super::axis::Axis;
 use super::band::{BAND_HEIGHT, label_width, paint_band, paint_death, paint_pod_disc, paint_tinted_box};

@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
-use ringside_engine::internal::{LogTopic, Trace};
 use ringside_engine::sim::experiment::{catalog, swarm};
+use ringside_engine::sim::trace::{LogTopic, Trace};
 use ringside_engine::sim::{Scenario, Simulation};
 
 use super::*;

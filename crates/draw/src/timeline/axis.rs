@@ -1,7 +1,7 @@
 //! Draws the timeline's time axis and the milestone flags above it.
 
+use ringside_engine::base::sort;
 use ringside_engine::base::text::ellipsize;
-use ringside_engine::internal::sort;
 
 use super::{AXIS_HEIGHT, FLAGS_HEIGHT, FONT_SIZE, TimelineDiagram};
 use crate::geometry::{Point, Size};

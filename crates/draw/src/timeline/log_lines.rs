@@ -9,7 +9,6 @@ use crate::scene::Scene;
 
 /// The worst that has become of a cluster's log lines, from best to worst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(hidden)]
 pub enum LineLevel {
     Safe,
     NoneAccepted,
@@ -26,7 +25,6 @@ pub enum LineLevel {
 
 /// A stretch of the lane. It lasts until the next one begins.
 #[derive(Debug, Clone, Copy, PartialEq)]
-#[doc(hidden)]
 pub struct LineBar {
     pub from: Instant,
     pub level: LineLevel,
@@ -63,7 +61,6 @@ impl LineLevel {
 }
 
 /// A share from 0 to 1, which is never rounded to none or to all.
-#[doc(hidden)]
 pub fn format_share(share: f64) -> String {
     match share {
         ..0.0095 => "under 1\u{202f}%".to_owned(),

@@ -1,7 +1,7 @@
 //! Draws the events of a simulated run above its lanes: filled dots for the past, hollow ones for the future.
 
+use ringside_engine::base::sort;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::sort;
 
 use super::{RunOverview, TimelineDiagram, label_width};
 use crate::geometry::Point;
@@ -16,7 +16,6 @@ const RADIUS: f64 = 4.0;
 const SPACING: f64 = 9.0;
 
 #[derive(Debug, Clone, Copy, PartialEq)]
-#[doc(hidden)]
 pub struct Marker<'a> {
     pub at: Instant,
     pub label: &'a str,

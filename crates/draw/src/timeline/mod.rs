@@ -6,7 +6,6 @@ mod axis;
 mod lanes;
 mod log_lines;
 mod markers;
-#[doc(hidden)]
 pub mod measured;
 mod overview;
 pub(super) mod requests;
@@ -14,14 +13,11 @@ pub(super) mod requests;
 mod tests;
 mod window;
 
-#[doc(hidden)]
 pub use log_lines::{LineBar, LineLevel, format_share};
 use markers::MARKER_OFFSET;
-#[doc(hidden)]
 pub use markers::Marker;
 use overview::{FOOTER_HEIGHT, MARKERS_HEIGHT, ROW_HEIGHT};
 pub use overview::{FaultSpan, INGESTER, RunOverview};
-#[doc(hidden)]
 pub use requests::format_length;
 use ringside_engine::base::text;
 use ringside_engine::base::text::plural;
@@ -71,13 +67,10 @@ pub struct TimelineDiagram {
     /// Each node's colour index in the ring diagram. If empty, ingesters are numbered in lane order.
     pub owners: Vec<Option<u32>>,
     /// The events of an overview, oldest first. Without them, it marks the commands.
-    #[doc(hidden)]
     pub markers: Option<Vec<Marker<'static>>>,
     /// Gives an overview a lane for log lines.
-    #[doc(hidden)]
     pub log_lines: Option<Vec<LineBar>>,
     /// Whether an overview also has lanes for pods.
-    #[doc(hidden)]
     pub shows_pods: bool,
     node_labels: NodeLabels,
     overview: Option<RunOverview>,
@@ -399,6 +392,3 @@ pub fn describe_timeline(history: &History, snapshot: &Snapshot) -> String {
     let breakdown = if parts.is_empty() { String::new() } else { format!(": {}", parts.join(", ")) };
     format!("{nodes_text} at {now}{breakdown}. {} so far.", plural(fault_count, "fault"))
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_draw_timeline::*;

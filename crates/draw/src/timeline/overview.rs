@@ -1,7 +1,7 @@
 //! The rows of a simulated run's timeline: what users meet and, once they are unfolded, the pods.
 
+use ringside_engine::base::sort;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::sort;
 use ringside_engine::loki::service::ServiceLevel;
 
 use super::{MIN_LABELLED_HEIGHT, Row, TimelineDiagram};

@@ -84,7 +84,6 @@ impl TimelineDiagram {
     }
 }
 
-#[doc(hidden)]
 pub fn format_length(length: Duration) -> String {
     match length.as_secs() {
         // Rounded minutes would disagree with the axis below the bar.

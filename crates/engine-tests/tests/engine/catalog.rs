@@ -1,6 +1,6 @@
 //! Runs every built-in scenario.
 
-use ringside_engine::internal::RunSpec;
+use ringside_engine::sim::RunSpec;
 use ringside_engine::sim::experiment::catalog;
 
 /// The fingerprint of each built-in scenario with its default seed. Permalinks contain these

@@ -3,8 +3,7 @@
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::MAX_WORK_PER_EVENT;
-use ringside_engine::sim::{Scenario, Simulation};
+use ringside_engine::sim::{MAX_WORK_PER_EVENT, Scenario, Simulation};
 
 #[test]
 fn advance_is_limited_by_work_not_by_event_count() {

@@ -140,9 +140,6 @@ fn has_key_quoted_with(text: &str, quotes: &[char]) -> bool {
     text.match_indices('{').any(|(offset, _)| text[offset + 1..].trim_start().starts_with(quotes))
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_base_encoding::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

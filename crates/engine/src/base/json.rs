@@ -141,9 +141,6 @@ fn end_of_string(bytes: &[u8], start: usize) -> usize {
     offset
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_base_json::*;
-
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeMap;

@@ -66,9 +66,6 @@ pub fn parse_spans(text: &str) -> Vec<TextSpan<'_>> {
     spans
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_base_markdown::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

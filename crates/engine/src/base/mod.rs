@@ -1,20 +1,20 @@
 //! Utilities that don't depend on Loki: time, random numbers, log lines, Go's formats, number formatting.
 
 pub(crate) mod bit_set;
-pub(crate) mod collect;
+pub mod collect;
 pub mod document;
 pub mod encoding;
 pub mod go;
 pub mod json;
 pub mod logfmt;
-pub(crate) mod logfmt_parser;
+pub mod logfmt_parser;
 pub mod markdown;
-pub(crate) mod numbers;
+pub mod numbers;
 pub(crate) mod prefetch;
 pub mod prng;
 pub mod query;
 pub mod redact;
-pub(crate) mod sort;
-pub(crate) mod table;
+pub mod sort;
+pub mod table;
 pub mod text;
 pub mod time;

@@ -60,9 +60,6 @@ fn unescape(text: &str) -> Option<String> {
     String::from_utf8(bytes).ok()
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_base_query::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -188,8 +188,14 @@ pub fn common_prefix<'a>(mut names: impl Iterator<Item = &'a str>) -> &'a str {
     first.get(..shared_len).and_then(|part| part.rfind('-')).map_or("", |hyphen| &first[..=hyphen])
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_base_text::*;
+/// Capitalizes the first letter if it is ASCII. Unicode case tables would add 6 kB to a figure's WASM module.
+pub fn capitalize_ascii(text: &str) -> String {
+    let mut text = text.to_owned();
+    if let Some(first) = text.get_mut(..1) {
+        first.make_ascii_uppercase();
+    }
+    text
+}
 
 #[cfg(test)]
 mod tests {

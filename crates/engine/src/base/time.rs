@@ -285,8 +285,10 @@ impl WallTime {
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_base_time::*;
+/// The age of a heartbeat, such as `75 s`. Only whole seconds count, because a ring's timestamps have no others.
+pub fn format_heartbeat_age(age: Duration) -> String {
+    DurationStyle::Elapsed.format(Duration::from_secs(age.as_secs()))
+}
 
 #[cfg(test)]
 mod tests {

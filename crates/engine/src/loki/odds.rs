@@ -41,9 +41,6 @@ fn binomial(n: usize, k: usize) -> f64 {
     (0..k).fold(1.0, |product, i| product * (n - i) as f64 / (i + 1) as f64)
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_loki_odds::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

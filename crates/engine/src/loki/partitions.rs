@@ -158,9 +158,6 @@ pub fn extract_partition_id(instance_name: &str) -> Option<i32> {
     number.parse().ok().filter(|_| number.bytes().all(|byte| byte.is_ascii_digit()))
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_loki_partitions::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

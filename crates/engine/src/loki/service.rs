@@ -137,9 +137,6 @@ fn build_prediction(
     RequestPrediction { service: availability, ingesters, error: None }
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_loki_service::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

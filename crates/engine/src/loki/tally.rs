@@ -176,6 +176,3 @@ pub fn estimate_write_stats(
     }
     stats
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_loki_tally::*;

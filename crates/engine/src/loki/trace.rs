@@ -102,7 +102,6 @@ pub fn trace_stream(ring: &Ring, tenant: &str, labels: &Labels, now: WallTime) -
 }
 
 /// Traces a bare position on the ring, as if a stream hashed to it. Its `canonical` is empty.
-#[doc(hidden)]
 pub fn trace_position(ring: &Ring, key: u32, now: WallTime) -> StreamTrace {
     let operation = match ring.config().strategy {
         ReplicationStrategy::Default => Operation::WRITE_NO_EXTEND,
@@ -236,6 +235,3 @@ fn describe_tolerance(healthy_count: usize, required: usize) -> String {
         }
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_loki_trace::*;

@@ -154,7 +154,6 @@ impl Simulation {
 
     /// How a pod's process reads the ingester ring. For the cluster as a whole, the options count until a
     /// distributor has started with other settings.
-    #[doc(hidden)]
     pub fn ring_config(&self, observer: Option<u32>) -> RingConfig {
         let own = observer.and_then(|pod| self.pods.get(pod as usize)?.process.as_deref());
         let reconfigured = || {

@@ -32,7 +32,6 @@ impl Simulation {
         self.schedule_step(timed_command.into())
     }
 
-    #[doc(hidden)]
     pub fn schedule_step(&mut self, step: RunStep) -> Result<(), CommandError> {
         match &step.action {
             RunAction::Command(command) => self.check(command)?,

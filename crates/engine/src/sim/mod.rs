@@ -19,20 +19,25 @@ mod events;
 pub mod experiment;
 mod invariants;
 pub(crate) mod kubernetes;
-pub(crate) mod lines;
+pub mod lines;
 pub(crate) mod network;
 pub(crate) mod process;
 pub(crate) mod scenario;
 mod simulation;
 pub(crate) mod spec;
 mod timeline;
-pub(crate) mod trace;
+pub mod trace;
 mod warm_start;
 mod world;
 
 pub use central_store::CentralStore;
+pub use clients::gateway::{GATEWAY_REPLACEMENT_TIME, GatewayState};
 pub use clients::ledger::{Ledger, RequestTotals};
+pub use clients::requests::QUERY_TIMEOUT;
 pub use clients::requests::RequestState;
+pub use clients::service::StaleEndpoint;
+pub use clients::traced::{IngesterOutcome, TracedRequest};
+pub use endpoints::process_metrics::{MetricState, ProcessMetrics, RingMembers};
 pub use endpoints::{Response, http_get};
 pub use events::event::{
     Event, EventKind, IngesterPush, PacketArrival, StreamError, StreamReply, StreamRequest,
@@ -42,7 +47,9 @@ pub use events::journal::{ExitReason, Journal, JournalEntry, JournalEvent, Trace
 pub use events::scheduler::{DueEvent, Scheduler};
 pub use invariants::{InvariantChecker, SETTLE_TIME, Violation};
 pub use kubernetes::pod::Pod;
+pub use kubernetes::supervision::{EVICTION_TIME, RESTART_DELAY, Repair};
 pub use network::dns::Dns;
+pub use network::dns::DnsAnswer;
 pub use network::traffic::{MessageKind, Traffic, TrafficTotals};
 pub use network::transport::{TransportCounters, WriterPool};
 pub use network::{DialResult, Network};
@@ -52,6 +59,7 @@ pub use process::joiner::Joiner;
 pub use process::modules::{Module, ModuleInstance, RingRole, ServiceState};
 pub use process::ring_slot::RingSlot;
 pub use scenario::cost::MAX_MEGABYTES;
+pub use scenario::cost::MAX_WORK_PER_EVENT;
 pub use scenario::error::{CommandError, SimulationError};
 pub use scenario::options::{
     CentralStoreOptions, DeploymentOptions, DnsOptions, IngesterOptions, LifecyclerOptions,
@@ -63,8 +71,11 @@ pub use scenario::{
     Command, Condition, Expectation, OptionsError, Scenario, ScenarioError, TimedCommand, WorkloadChange,
 };
 pub use simulation::{AdvanceResult, Simulation};
+pub use spec::RunSpec;
+pub use spec::change::{Change, ObjectStoreFault, PodSettings, gateway_name};
+pub use spec::condition::{LineCondition, RunCondition, RunExpectation};
+pub use spec::hosting::{Folders, Lifetime, Supervisor};
+pub use spec::settings::{ChunkStorage, IndexIntervals, Omission, RunSettings};
+pub use spec::step::{RunAction, RunStep};
 pub use timeline::{Timeline, first_difference_time};
 pub use world::{Host, World};
-
-#[doc(hidden)]
-pub use crate::compat::in_sim::*;

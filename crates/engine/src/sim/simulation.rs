@@ -620,3 +620,24 @@ impl super::process::Process {
         }
     }
 }
+
+impl Simulation {
+    /// All steps, past and scheduled.
+    pub fn steps(&self) -> &[RunStep] {
+        &self.steps
+    }
+
+    pub const fn settings(&self) -> RunSettings {
+        self.world.settings
+    }
+
+    /// `None` if the cluster has no object store.
+    pub fn object_store_fault(&self) -> Option<super::ObjectStoreFault> {
+        self.world.settings.chunks.is_shared().then_some(self.world.faults.object_store)
+    }
+
+    /// How late a pod's ingester responds.
+    pub fn response_delay(&self, pod: u32) -> Duration {
+        self.world.faults.delay(pod)
+    }
+}

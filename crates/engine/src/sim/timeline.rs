@@ -212,7 +212,6 @@ impl Timeline {
     }
 
     #[inline]
-    #[doc(hidden)]
     pub fn with_run_steps(&self, steps: Vec<RunStep>) -> Result<Self, SimulationError> {
         let mut spec = self.spec.clone();
         spec.steps = steps;
@@ -240,7 +239,6 @@ impl Timeline {
 
     /// A copy of the newest checkpoint at or before `at`, with the current commands.
     #[inline]
-    #[doc(hidden)]
     pub fn checkpoint_before(&self, at: Instant) -> Simulation {
         let count = self.checkpoints.partition_point(|checkpoint| checkpoint.now() <= at);
         let mut simulation = Simulation::clone(&self.checkpoints[count.saturating_sub(1)]);

@@ -7,7 +7,7 @@ use ringside_cluster::facts::spelling::parse_switch;
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::ring::{Ring, RingConfig};
-use ringside_engine::internal::RunSpec;
+use ringside_engine::sim::RunSpec;
 use ringside_simulator::setup::from_ring::{guess_zone_awareness, list_ingesters, scenario_from_ingesters};
 use ringside_simulator::share::{LinkError, RunLink};
 

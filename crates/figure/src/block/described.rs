@@ -17,8 +17,7 @@ use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::query;
 use ringside_engine::base::text::{format_list, join_sentences};
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Omission, RunSpec};
-use ringside_engine::sim::Command;
+use ringside_engine::sim::{Command, Omission, RunSpec};
 use ringside_simulator::share::RunLink;
 
 use super::cluster::{START, zone_names};

@@ -1,6 +1,6 @@
 //! Reads a block that may have mistakes, and finds all of them, and all that is doubtful.
 
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 use ringside_simulator::SimulatorError;
 
 use super::keys::{KEYS, STEP_KEYS, check_key, check_look, shapes_cluster};

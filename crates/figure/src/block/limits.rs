@@ -4,8 +4,7 @@
 use std::time::Duration;
 
 use ringside_engine::base::time::{DurationStyle, Instant};
-use ringside_engine::internal::RunAction;
-use ringside_engine::sim::Command;
+use ringside_engine::sim::{Command, RunAction};
 use ringside_simulator::share::RunLink;
 
 use super::schedule::split_actions;

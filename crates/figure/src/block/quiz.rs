@@ -1,6 +1,6 @@
 //! The block `ringside-predict`: a question that readers answer before the run does.
 
-use ringside_engine::internal::parse_number;
+use ringside_engine::base::numbers::parse_number;
 use ringside_simulator::share::RunLink;
 use serde_json::{Value, json};
 

@@ -4,8 +4,7 @@ use std::collections::BTreeMap;
 
 use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::text::plural;
-use ringside_engine::internal::{Change, RunAction, RunSpec};
-use ringside_engine::sim::Command;
+use ringside_engine::sim::{Change, Command, RunAction, RunSpec};
 use ringside_simulator::story::phrases::action_label;
 
 use super::draft::MAX_STEPS;

@@ -10,8 +10,7 @@ use ringside_change::release::to_cluster;
 use ringside_cluster::facts::Machines;
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{GATEWAY_REPLACEMENT_TIME, Repair, gateway_name};
-use ringside_engine::sim::{GoDuration, Options, PodGroup};
+use ringside_engine::sim::{GATEWAY_REPLACEMENT_TIME, GoDuration, Options, PodGroup, Repair, gateway_name};
 
 use super::described::read_cluster;
 use super::limits::MAX_POD_SECONDS;

@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Change, ObjectStoreFault, RunAction, RunSpec, RunStep, gateway_name};
-use ringside_engine::sim::{Command, GoDuration, Options};
+use ringside_engine::sim::{
+    Change, Command, GoDuration, ObjectStoreFault, Options, RunAction, RunSpec, RunStep, gateway_name,
+};
 use ringside_simulator::actions::menu::SLOW_DELAY;
 use ringside_simulator::setup::examples::EXAMPLES;
 use ringside_simulator::setup::own_cluster::an_hour_of_lines;

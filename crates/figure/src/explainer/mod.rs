@@ -6,10 +6,8 @@
 
 mod bend;
 mod deployment;
-#[doc(hidden)]
 pub mod drawing;
 mod gossip;
-#[doc(hidden)]
 pub mod ideas;
 mod lanes;
 mod limits;

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use ringside_engine::base::go::duration;
-use ringside_engine::internal::{FieldPair, parse_logfmt};
+use ringside_engine::base::logfmt_parser::{FieldPair, parse_logfmt};
 use serde_json::Value;
 
 const MAX_PASTED_BYTES: usize = 1_000_000;

@@ -1,4 +1,4 @@
-use ringside_engine::internal::parse_logfmt;
+use ringside_engine::base::logfmt_parser::parse_logfmt;
 use serde_json::{Map, Value, json};
 
 use super::cause::{Cause, Shares};

@@ -11,7 +11,7 @@ mod stories;
 mod templates;
 mod ticks;
 
-use ringside_engine::internal::{Change, ObjectStoreFault};
+use ringside_engine::sim::{Change, ObjectStoreFault};
 use ringside_simulator::share::Permalink;
 use ringside_simulator::story::FAILING_STREAMS;
 
@@ -243,7 +243,7 @@ fn a_figure_of_pods_draws_no_stream_and_no_tokens_but_still_lists_them() {
 
 #[test]
 fn a_figure_keeps_a_run_of_version_2_through_a_restart_and_into_its_link() {
-    let link = RunLink::new(ringside_engine::internal::generate_run(1));
+    let link = RunLink::new(ringside_engine::sim::experiment::swarm::changes::generate_run(1));
     let attribute = |name: &str| (name == "state").then(|| link.to_query_string().unwrap());
     let mut figure = Figure::from_spec(FigureSpec::from_attributes(attribute).unwrap()).unwrap();
     figure.restart().unwrap();

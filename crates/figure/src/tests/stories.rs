@@ -2,8 +2,7 @@
 
 use ringside_draw::sheet::Tone;
 use ringside_draw::svg::{SvgColours, render_svg};
-use ringside_engine::internal::RunStep;
-use ringside_engine::sim::{Command, GoDuration};
+use ringside_engine::sim::{Command, GoDuration, RunStep};
 use ringside_simulator::share::RunLink;
 
 use crate::Figure;

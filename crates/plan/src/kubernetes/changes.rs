@@ -7,7 +7,7 @@ use ringside_config::manifests::object::{ObjectId, is_workload_kind};
 use ringside_config::manifests::yaml::Node;
 use ringside_config::{ConfigChange, diff_configs};
 use ringside_engine::base::redact::redact;
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 use ringside_engine::sim::Target;
 
 const MAX_CHANGES: usize = 1_000;

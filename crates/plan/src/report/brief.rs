@@ -1,8 +1,8 @@
 //! Renders as much of a plan as fits one screen of a terminal.
 
 use ringside_engine::base::document::{Document, DocumentWriter as _, Style};
+use ringside_engine::base::table::{Mark, Table};
 use ringside_engine::base::text::plural_without_separators;
-use ringside_engine::internal::{Mark, Table};
 
 use super::output::Plan;
 use super::text::{add_steps, verdict_style};

@@ -1,7 +1,7 @@
 //! What a comment on a pull request says about a plan.
 
 use ringside_engine::base::document::{BlockRole, Document, DocumentWriter as _, Inline, Style};
-use ringside_engine::internal::Table;
+use ringside_engine::base::table::Table;
 
 use super::output::{MAX_LISTED_CHANGES, Plan, ValueChange};
 use super::table::{FAILURES_ROW, PlanRow};

@@ -76,7 +76,6 @@ impl PlanReview {
     }
 
     /// What the rollout does to requests, if it was simulated. The findings say what it does to log lines.
-    #[doc(hidden)]
     pub const fn outcome(&self) -> Option<Outcome> {
         self.outcome
     }
@@ -111,7 +110,6 @@ impl PlanReview {
     }
 
     /// Shorter and shorter forms for one screen. Each has the verdict, what changed, and the findings.
-    #[doc(hidden)]
     pub fn to_brief_documents(&self) -> Vec<Document> {
         let to_document = |brevity| {
             let mut document = self.plan.to_brief_document(&self.steps, brevity);

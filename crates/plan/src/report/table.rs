@@ -10,10 +10,10 @@ use ringside_change::tolerance::LossImpact;
 use ringside_change::words::describe_until;
 use ringside_cluster::facts::Reason;
 use ringside_config::EffectiveValue;
+use ringside_engine::base::numbers::format_whole_percent;
 use ringside_engine::base::time::DurationStyle;
-use ringside_engine::internal::{LoadChange, format_whole_percent};
-use ringside_engine::sim::experiment::rolling_update::RequestKind;
-use ringside_engine::sim::experiment::rolling_update::RequestKind::{Pushes, Queries};
+use ringside_engine::loki::load::LoadChange;
+use ringside_engine::sim::experiment::rolling_update::RequestKind::{self, Pushes, Queries};
 use ringside_survival::new_losses::NewLoss;
 use serde::Serialize;
 

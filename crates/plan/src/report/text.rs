@@ -2,7 +2,7 @@
 
 use ringside_change::footnotes::Footnotes;
 use ringside_engine::base::document::{Document, DocumentWriter as _, Style};
-use ringside_engine::internal::{Mark, Table};
+use ringside_engine::base::table::{Mark, Table};
 
 use super::output::{MAX_LISTED_CHANGES, Plan, PlanFile};
 use crate::step::Step;

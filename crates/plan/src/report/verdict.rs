@@ -5,9 +5,9 @@ use ringside_cluster::facts::{Leftover, LeftoverKind, Machines, Minio};
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::omissions::{describe_liveness, describe_lone_pods, describe_newer};
 use ringside_config::{ConfigFinding, ValueOrigin, is_loki_value};
+use ringside_engine::base::numbers::format_whole_percent;
 use ringside_engine::base::text::{capitalize, format_short_list, join_sentences, plural_without_separators};
 use ringside_engine::base::time::DurationStyle;
-use ringside_engine::internal::format_whole_percent;
 
 use super::table;
 use crate::PlanVerdict;

@@ -1,7 +1,7 @@
 //! Finds the folders in which a replaced pod won't find what its predecessor left.
 
 use ringside_cluster::shape::ClusterShape;
-use ringside_engine::internal::Lifetime;
+use ringside_engine::sim::Lifetime;
 
 use crate::deployment::DeployedCluster;
 

@@ -17,9 +17,8 @@ use ringside_change::outcome::{AssumedTime, LineOutcome, Outcome};
 use ringside_change::upgrade::{MAX_PODS_PER_SET, Upgrade};
 use ringside_cluster::facts::LineHarm;
 use ringside_cluster::shape::{ClusterShape, Strategy};
-use ringside_engine::internal::PodSettings;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
-use ringside_engine::sim::{GoDuration, PodGroup};
+use ringside_engine::sim::{GoDuration, PodGroup, PodSettings};
 
 use super::comparison::{ClusterComparison, SimulatedUpgrade};
 use super::deployment::RolloutStrategy;

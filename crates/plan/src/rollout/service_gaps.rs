@@ -6,10 +6,10 @@
 use std::time::Duration;
 
 use ringside_config::ServingComponent;
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 use ringside_engine::sim::Target;
-use ringside_engine::sim::experiment::rolling_update::RequestKind::{Pushes, Queries};
-use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RequestKind};
+use ringside_engine::sim::experiment::rolling_update::FailurePeriod;
+use ringside_engine::sim::experiment::rolling_update::RequestKind::{self, Pushes, Queries};
 
 use super::{POD_REPLACEMENT_SECS, RolloutStrategy};
 use crate::comparison::ClusterComparison;

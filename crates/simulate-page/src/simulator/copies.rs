@@ -10,7 +10,7 @@ use ringside_draw::copies::view::{CopiesPicture, StreamChoice};
 use ringside_draw::geometry::{Point, Size};
 use ringside_draw::scene::Scene;
 use ringside_draw::svg::{SvgColours, render_svg};
-use ringside_engine::internal::{LineAccount, LineWatcher};
+use ringside_engine::sim::lines::{LineAccount, LineWatcher};
 use ringside_simulator::story::DEFAULT_STREAM;
 use ringside_simulator::view::traced_stream::parse_typed_labels;
 

@@ -2,10 +2,9 @@
 //! user has selected a pod.
 
 use ringside_draw::ring::RingView;
-use ringside_engine::internal::{
-    Change, GatewayState, ObjectStoreFault, RunAction, object_store_fault, response_delay,
+use ringside_engine::sim::{
+    Change, Command, GatewayState, GoDuration, ObjectStoreFault, Pod, RunAction, Simulation, TimedCommand,
 };
-use ringside_engine::sim::{Command, GoDuration, Pod, Simulation, TimedCommand};
 
 use super::menu::zone::{ZoneAction, zone_commands};
 use super::partition::partition_command;
@@ -142,11 +141,11 @@ impl<'a> Situation<'a> {
 
     fn healing_changes(self) -> Vec<Change> {
         let simulation = self.simulation;
-        let slow_pods = simulation.pods.iter().filter(|pod| !response_delay(simulation, pod.index).is_zero());
+        let slow_pods = simulation.pods.iter().filter(|pod| !simulation.response_delay(pod.index).is_zero());
         let mut changes: Vec<_> = slow_pods
             .map(|pod| Change::Slow { pod: pod.name.to_string(), delay: GoDuration::ZERO })
             .collect();
-        if object_store_fault(simulation).is_some_and(|fault| fault != ObjectStoreFault::Nothing) {
+        if simulation.object_store_fault().is_some_and(|fault| fault != ObjectStoreFault::Nothing) {
             changes.push(Change::ObjectStore { fails: ObjectStoreFault::Nothing });
         }
         let lost_gateways =
@@ -270,8 +269,8 @@ mod tests {
         run_to(&mut simulator, later);
         click(QuickAction::Heal, &mut simulator);
         assert!(simulator.simulation().pods.iter().all(Pod::is_responsive));
-        assert_eq!(response_delay(simulator.simulation(), 3), Duration::ZERO);
-        assert_eq!(object_store_fault(simulator.simulation()), Some(ObjectStoreFault::Nothing));
+        assert_eq!(simulator.simulation().response_delay(3), Duration::ZERO);
+        assert_eq!(simulator.simulation().object_store_fault(), Some(ObjectStoreFault::Nothing));
         assert_eq!(effect(QuickAction::Heal, &simulator, None), Effect::Nothing);
     }
 

@@ -2,10 +2,8 @@
 
 use ringside_draw::pods::flow::paint::Part;
 use ringside_engine::dskit::lifecycle::RingKind;
-use ringside_engine::internal::{
-    Change, LineAccount, ObjectStoreFault, RunAction, object_store_fault, response_delay,
-};
-use ringside_engine::sim::{Command, GoDuration, Pod, Simulation};
+use ringside_engine::sim::lines::LineAccount;
+use ringside_engine::sim::{Change, Command, GoDuration, ObjectStoreFault, Pod, RunAction, Simulation};
 
 use super::menu::{SLOW_DELAY, pod_serving_ring};
 use crate::health::faults::is_object_store_failing;
@@ -80,7 +78,7 @@ pub fn part_actions(part: Part, simulation: &Simulation) -> Vec<PartAction> {
         Part::Disk(index) => {
             pod(index).filter(|pod| pod.is_ingester()).map(|pod| disk_actions(pod, simulation))
         }
-        Part::ObjectStore => object_store_fault(simulation).map(|fault| match fault {
+        Part::ObjectStore => simulation.object_store_fault().map(|fault| match fault {
             ObjectStoreFault::Nothing => vec![TakeStoreDown, FailStoreWrites],
             ObjectStoreFault::Writes => vec![TakeStoreDown, BringStoreBack],
             ObjectStoreFault::Everything => vec![BringStoreBack, FailStoreWrites],
@@ -101,7 +99,7 @@ fn pod_actions(pod: &Pod, simulation: &Simulation) -> Vec<PartAction> {
     } else if !process.stop_received {
         actions.push(PartAction::ShutDown(index));
     }
-    if !response_delay(simulation, index).is_zero() {
+    if !simulation.response_delay(index).is_zero() {
         actions.push(PartAction::SpeedUp(index));
     } else if pod.is_ingester() {
         actions.push(PartAction::SlowDown(index));
@@ -147,7 +145,7 @@ mod tests {
     use std::time::Duration;
 
     use PartAction::*;
-    use ringside_engine::internal::{ChunkStorage, RunSpec};
+    use ringside_engine::sim::{ChunkStorage, RunSpec};
 
     use super::*;
     use crate::Simulator;

@@ -2,8 +2,10 @@
 
 use ringside_engine::base::go::duration;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Change, ObjectStoreFault, PodSettings, RunAction, RunStep};
-use ringside_engine::sim::{Command, GoDuration, ScenarioError, Simulation, TimedCommand, WorkloadChange};
+use ringside_engine::sim::{
+    Change, Command, GoDuration, ObjectStoreFault, PodSettings, RunAction, RunStep, ScenarioError,
+    Simulation, TimedCommand, WorkloadChange,
+};
 use serde_json::Value;
 
 use super::menu::SLOW_DELAY;
@@ -40,7 +42,6 @@ pub fn parse(time_text: &str, command_json: &str, note: &str) -> Result<TimedCom
 }
 
 /// Like [`parse`], for a command of either version.
-#[doc(hidden)]
 pub fn parse_step(time_text: &str, command_json: &str, note: &str) -> Result<RunStep, ScriptError> {
     Ok(RunStep {
         at: parse_time(time_text)?,
@@ -87,7 +88,6 @@ pub fn with_field(json: &str, name: &str, text: &str) -> String {
 }
 
 /// [`templates`], and those for the commands of version 2.
-#[doc(hidden)]
 pub fn action_templates(simulation: &Simulation) -> Vec<(&'static str, RunAction)> {
     let ingester = simulation.pods.iter().rfind(|pod| pod.is_ingester());
     let pod = || ingester.map(|pod| pod.name.to_string()).unwrap_or_default();

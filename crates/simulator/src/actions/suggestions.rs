@@ -1,7 +1,7 @@
 //! What the story suggests next: the repair of a fault, or something to try.
 
 use ringside_draw::pods::unit::Unit;
-use ringside_engine::internal::{Change, RunAction, object_store_fault, response_delay};
+use ringside_engine::sim::{Change, RunAction};
 
 use super::parts::{PartAction, can_flush};
 use super::remedy::missing_ingesters;
@@ -67,7 +67,7 @@ pub fn suggest(run: &Branch, diagram: &ClusterDiagram, stage: Stage) -> Vec<Sugg
         (None, Stage::Scenario | Stage::OtherView, _) | (None, _, []) => Vec::new(),
         _ if matches!(latest, Some(RunAction::Change(Change::Flush { .. }))) => vec![FastForward, KillOne],
         _ if !running.iter().any(|pod| can_flush(pod, simulation)) => vec![KillOne],
-        (_, _, [only]) if object_store_fault(simulation).is_none() => {
+        (_, _, [only]) if simulation.object_store_fault().is_none() => {
             vec![Act(PartAction::LoseDisk(only.index)), WatchFlush]
         }
         _ => vec![KillOne, WatchFlush],
@@ -86,7 +86,7 @@ fn find_repair(run: &Branch) -> Option<PartAction> {
         if pod.disk_full {
             return Some(PartAction::FreeDisk(pod.index));
         }
-        (!response_delay(simulation, pod.index).is_zero()).then_some(PartAction::SpeedUp(pod.index))
+        (!simulation.response_delay(pod.index).is_zero()).then_some(PartAction::SpeedUp(pod.index))
     })
 }
 
@@ -106,9 +106,8 @@ pub fn flush_all(run: &Branch) -> Vec<Change> {
 mod tests {
     use std::time::Duration;
 
-    use ringside_engine::internal::RunSpec;
     use ringside_engine::loki::Labels;
-    use ringside_engine::sim::Command;
+    use ringside_engine::sim::{Command, RunSpec};
 
     use super::*;
     use crate::Simulator;

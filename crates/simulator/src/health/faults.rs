@@ -1,11 +1,8 @@
 //! Finds the faults that leave the ring healthy: full disks, slow ingesters, hung pods and the object store.
 
 use ringside_engine::dskit::ring::Ring;
-use ringside_engine::internal::{
-    ObjectStoreFault, QUERY_TIMEOUT, is_throttled, object_store_fault, response_delay,
-};
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
-use ringside_engine::sim::{Pod, Process, Simulation};
+use ringside_engine::sim::{ObjectStoreFault, Pod, Process, QUERY_TIMEOUT, Simulation};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ClientRequest {
@@ -56,16 +53,16 @@ pub(crate) fn awaits_readiness(simulation: &Simulation, request: ClientRequest) 
 }
 
 pub(crate) fn refuses_for_full_disk(pod: &Pod) -> bool {
-    pod.process.as_deref().is_some_and(is_throttled)
+    pod.process.as_deref().is_some_and(Process::is_throttled)
 }
 
 pub(crate) fn is_object_store_failing(simulation: &Simulation) -> bool {
-    object_store_fault(simulation).is_some_and(|fault| fault != ObjectStoreFault::Nothing)
+    simulation.object_store_fault().is_some_and(|fault| fault != ObjectStoreFault::Nothing)
 }
 
 /// Whether such requests succeed without the logs that are only in the object store.
 pub fn lacks_flushed_logs(simulation: &Simulation, request: ClientRequest) -> bool {
-    request == ClientRequest::Query && object_store_fault(simulation) == Some(ObjectStoreFault::Everything)
+    request == ClientRequest::Query && simulation.object_store_fault() == Some(ObjectStoreFault::Everything)
 }
 
 /// For each instance of the ring, whether it responds, and does so in time and without an error.
@@ -76,7 +73,7 @@ pub(crate) fn serving_instances(
     request: ClientRequest,
 ) -> Vec<bool> {
     let fails = |pod: &&Pod| {
-        let delay = response_delay(simulation, pod.index);
+        let delay = simulation.response_delay(pod.index);
         match request {
             ClientRequest::Push => {
                 refuses_for_full_disk(pod) || delay >= simulation.world.options.workload.push_timeout.0

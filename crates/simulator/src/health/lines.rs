@@ -2,8 +2,8 @@
 
 use ringside_change::lines::{LineVerdict, level_of, share_at};
 use ringside_draw::timeline::LineLevel;
-use ringside_engine::internal::{LineAccount, LineGap, LineWatcher, Omission};
-use ringside_engine::sim::Simulation;
+use ringside_engine::sim::lines::{LineAccount, LineGap, LineWatcher};
+use ringside_engine::sim::{Omission, Simulation};
 
 use super::usual_tokens::{USUAL_TOKENS, has_few_tokens};
 

@@ -5,11 +5,8 @@ use std::sync::Arc;
 use ringside_change::hindrance::Hindrance;
 use ringside_draw::pods::unit::Unit;
 use ringside_draw::snapshot::Phase;
-use ringside_engine::base::text::{common_prefix, format_list, is_or_are, plural};
-use ringside_engine::internal::{
-    ObjectStoreFault, capitalize_ascii, is_in_final_flush, object_store_fault, response_delay,
-};
-use ringside_engine::sim::{Pod, Simulation};
+use ringside_engine::base::text::{capitalize_ascii, common_prefix, format_list, is_or_are, plural};
+use ringside_engine::sim::{ObjectStoreFault, Pod, Process, Simulation};
 
 use super::faults::refuses_for_full_disk;
 use super::reachability::pod_name;
@@ -122,7 +119,7 @@ fn name_ingesters(
 
 /// `None` if no ingester is slow, or refuses pushes for a full disk.
 pub(crate) fn describe_impaired_ingesters(simulation: &Simulation) -> Option<Sentences> {
-    let is_slow = |pod: &Pod| !response_delay(simulation, pod.index).is_zero();
+    let is_slow = |pod: &Pod| !simulation.response_delay(pod.index).is_zero();
     let full = name_ingesters(simulation, &refuses_for_full_disk, ["has a full disk", "have full disks"]);
     let slow = name_ingesters(simulation, &is_slow, ["is slow", "are slow"]);
     let text =
@@ -139,14 +136,14 @@ pub(crate) fn describe_impaired_ingesters(simulation: &Simulation) -> Option<Sen
 
 /// `None` while the object store works.
 pub(crate) fn describe_object_store(simulation: &Simulation) -> Option<Sentences> {
-    let fault = match object_store_fault(simulation)? {
+    let fault = match simulation.object_store_fault()? {
         ObjectStoreFault::Nothing => return None,
         ObjectStoreFault::Writes => Sentences::new("The object store refuses writes."),
         ObjectStoreFault::Everything => {
             Sentences::new("The object store is down.").then("Queries can’t read older logs.")
         }
     };
-    let is_flushing = |pod: &Pod| pod.process.as_deref().is_some_and(is_in_final_flush);
+    let is_flushing = |pod: &Pod| pod.process.as_deref().is_some_and(Process::is_in_final_flush);
     let effect = match name_ingesters(simulation, &is_flushing, ["stays", "stay"]) {
         Some(stuck) => format!("{stuck} LEAVING, because the last flush can’t end."),
         None => "Ingesters can’t flush, so their memory grows.".to_owned(),
@@ -159,7 +156,7 @@ pub const LACKING_FLUSHED_LOGS: &str = "queries lack flushed logs";
 
 /// One sentence, for a story that is about something else. `None` while the object store works.
 pub fn object_store_note(simulation: &Simulation) -> Option<&'static str> {
-    match object_store_fault(simulation)? {
+    match simulation.object_store_fault()? {
         ObjectStoreFault::Nothing => None,
         ObjectStoreFault::Writes => Some("Ingesters can’t flush, because the object store refuses writes."),
         ObjectStoreFault::Everything => {

@@ -8,17 +8,14 @@ use std::sync::Arc;
 
 use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::go::duration;
-use ringside_engine::base::text;
-use ringside_engine::base::text::plural_without_separators;
-use ringside_engine::base::time::WallTime;
+use ringside_engine::base::text::{self, capitalize_ascii, plural_without_separators};
+use ringside_engine::base::time::{WallTime, format_heartbeat_age};
 use ringside_engine::dskit::ring::{Desc, DisplayedState, Operation, Ring, Topology};
-use ringside_engine::internal::{capitalize_ascii, format_heartbeat_age};
-use ringside_engine::loki::service::{Availability, RequestPrediction, ServiceLevel};
-use ringside_engine::loki::tally::{KEY_SPACE_SIZE, WriteStats};
+use ringside_engine::loki::service::{self, Availability, RequestPrediction, ServiceLevel};
+use ringside_engine::loki::tally::{self, KEY_SPACE_SIZE, WriteStats};
 use ringside_engine::loki::trace::{
     Candidate, Replicas, StreamTrace, UnhealthyReason, trace_key, trace_read,
 };
-use ringside_engine::loki::{service, tally};
 
 /// What an observer's copy of the ring means for clients and starting ingesters.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -372,9 +369,6 @@ fn format_failure_count(count: usize) -> String {
     if count == 0 { "no failure".to_owned() } else { plural_without_separators(count, "failure") }
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_simulator_health_verdicts::*;
-
 #[cfg(test)]
 mod tests {
     use ringside_engine::dskit::ring::{InstanceDesc, InstanceState, RingConfig};
@@ -382,6 +376,7 @@ mod tests {
     use ringside_testing::snapshots::assert_snapshots;
 
     use super::*;
+    use crate::tests::verdicts::compute_verdicts;
 
     const NOW: i64 = 1_000_000;
 

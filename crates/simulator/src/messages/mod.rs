@@ -10,8 +10,8 @@ use std::time::Duration;
 
 use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Change, RunAction, RunSpec, Trace};
-use ringside_engine::sim::{AdvanceResult, Command, Simulation, StoreKind};
+use ringside_engine::sim::trace::Trace;
+use ringside_engine::sim::{AdvanceResult, Change, Command, RunAction, RunSpec, Simulation, StoreKind};
 pub use story::MessageStory;
 use story::{LOOKAHEAD, SPREAD_TIME, whole_second};
 

@@ -8,10 +8,10 @@ use ringside_draw::space_time::{Focus, SpaceTime, Subject, explain_line};
 use ringside_engine::base::text::plural;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::memberlist::MemberState;
-use ringside_engine::internal::{
+use ringside_engine::sim::StoreKind;
+use ringside_engine::sim::trace::{
     LogTopic, MessageContent, Peer, ProcessChange, Trace, TraceEvent, TraceKind,
 };
-use ringside_engine::sim::StoreKind;
 
 use crate::run::log_store::StoredLogLine;
 

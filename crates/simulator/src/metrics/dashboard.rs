@@ -5,7 +5,7 @@ use std::time::Duration;
 use ringside_draw::timeline::{Marker, TimeWindow};
 use ringside_engine::base::text::format_short_list;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::MetricState;
+use ringside_engine::sim::MetricState;
 
 use super::panel::{Panel, Quantity};
 use super::scale::smallest_round_number;

@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use ringside_draw::palette::Role;
-use ringside_engine::internal::{MetricState, format_heartbeat_age};
+use ringside_engine::base::time::format_heartbeat_age;
+use ringside_engine::sim::MetricState;
 
 use crate::health::status::ClientRequest;
 use crate::run::scrapes::{Scrapes, Spread};

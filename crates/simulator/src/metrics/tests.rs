@@ -1,7 +1,7 @@
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{MetricState, RunSpec};
+use ringside_engine::sim::{MetricState, RunSpec};
 use serde_json::{Value, json};
 
 use super::dashboard::{Dashboard, Line};

@@ -73,7 +73,6 @@ pub fn request_chips(run: &Branch, diagram: &ClusterDiagram) -> [Chip; 2] {
 }
 
 /// If pushes fail for a share of streams in a ring with few tokens, what that share usually is.
-#[doc(hidden)]
 pub fn usual_push_share(run: &Branch, diagram: &ClusterDiagram) -> Option<String> {
     let simulation = run.simulation();
     let pushes = diagram.service_status().of(ClientRequest::Push);

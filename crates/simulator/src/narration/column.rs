@@ -1,7 +1,6 @@
 //! The text of Simulate's story column, which also has something to say while nothing happens.
 
-use ringside_engine::internal::{Change, RunAction, object_store_fault};
-use ringside_engine::sim::Simulation;
+use ringside_engine::sim::{Change, RunAction, Simulation};
 
 use super::{Narrator, cloud_legend};
 use crate::actions::suggestions::Stage;
@@ -40,7 +39,7 @@ pub fn tell(run: &Branch, diagram: &ClusterDiagram, stage: Stage, hint: &str) ->
 }
 
 fn destination(simulation: &Simulation) -> &'static str {
-    if object_store_fault(simulation).is_some() { "the object store" } else { "a local folder" }
+    if simulation.object_store_fault().is_some() { "the object store" } else { "a local folder" }
 }
 
 fn describe_choice(simulation: &Simulation, ingester_count: usize) -> Sentences {

@@ -3,7 +3,7 @@
 
 use std::sync::LazyLock;
 
-use ringside_engine::internal::RunSpec;
+use ringside_engine::sim::RunSpec;
 use serde::Deserialize;
 
 use crate::run::branch::Branch;

@@ -6,11 +6,11 @@ use ringside_draw::palette::Role;
 use ringside_draw::pods::unit::Unit;
 use ringside_draw::table::natural_cmp;
 use ringside_draw::timeline::{LineLevel, Marker};
-use ringside_engine::base::text::{format_list, plural};
+use ringside_engine::base::sort;
+use ringside_engine::base::text::{capitalize_ascii, format_list, plural};
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Change, capitalize_ascii, sort};
 use ringside_engine::loki::service::ServiceLevel;
-use ringside_engine::sim::{Command, Pod, Simulation, TimedCommand};
+use ringside_engine::sim::{Change, Command, Pod, Simulation, TimedCommand};
 
 use super::events::{Event, EventKind, pod_verb};
 use crate::run::pod_events::PodChange;

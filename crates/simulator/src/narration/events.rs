@@ -6,10 +6,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ringside_draw::timeline::LineLevel;
+use ringside_engine::base::sort;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Change, RunAction, run_steps, sort};
 use ringside_engine::loki::service::ServiceLevel;
-use ringside_engine::sim::{Command, Simulation, TimedCommand};
+use ringside_engine::sim::{Change, Command, RunAction, Simulation, TimedCommand};
 
 use crate::run::pod_events::PodChange;
 use crate::run::record::RunRecord;
@@ -52,7 +52,7 @@ impl Event {
 
 /// The recorded events and all commands, also the scheduled ones, oldest first.
 pub(crate) fn list_events(record: &RunRecord, simulation: &Simulation) -> Vec<Event> {
-    let commands = run_steps(simulation).iter().filter(|step| is_main_step(step)).filter_map(|step| {
+    let commands = simulation.steps().iter().filter(|step| is_main_step(step)).filter_map(|step| {
         let (pods, kind) = match &step.action {
             RunAction::Command(command) => {
                 (affected_pods(command, simulation), EventKind::Command(step.to_timed_command()?))

@@ -3,8 +3,7 @@
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::RunSpec;
-use ringside_engine::sim::Simulation;
+use ringside_engine::sim::{RunSpec, Simulation};
 
 use super::events::{Event, list_events};
 use crate::run::branch::{Branch, WORK_SLICE};

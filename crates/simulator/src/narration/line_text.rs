@@ -7,9 +7,9 @@ use ringside_cluster::shape::omissions::explain_omission;
 use ringside_draw::pods::unit::Unit;
 use ringside_draw::timeline::{LineLevel, format_share};
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Cause, LineGap};
 use ringside_engine::loki::service::Availability;
 use ringside_engine::sim::Simulation;
+use ringside_engine::sim::lines::{Cause, LineGap};
 
 use crate::health::lines::{LineStatus, REPLAY_EXCEPTION};
 use crate::health::usual_tokens::describe_usual_share;

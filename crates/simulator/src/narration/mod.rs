@@ -3,24 +3,18 @@
 //! same text.
 
 pub mod chips;
-#[doc(hidden)]
 pub mod column;
 pub mod ending;
 pub mod event_list;
-#[doc(hidden)]
 pub mod event_text;
-#[doc(hidden)]
 pub mod events;
-#[doc(hidden)]
 pub mod forecast;
 mod line_text;
 mod losses;
 mod outlook;
 pub mod overview;
-#[doc(hidden)]
 pub mod retelling;
 mod split;
-#[doc(hidden)]
 pub mod summary;
 
 use std::time::Duration;
@@ -35,11 +29,10 @@ use ringside_draw::ring::{
 };
 use ringside_draw::snapshot::{Phase, ProcessState};
 use ringside_draw::timeline::LineLevel;
-use ringside_engine::base::text::{is_or_are, join_sentences};
+use ringside_engine::base::text::{capitalize_ascii, is_or_are, join_sentences};
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::ring::InstanceState;
-use ringside_engine::internal::{Repair, capitalize_ascii};
-use ringside_engine::sim::{Command, Pod, ServiceState, Simulation};
+use ringside_engine::sim::{Command, Pod, Repair, ServiceState, Simulation};
 
 use super::health::faults::is_object_store_failing;
 use super::health::reasons::{
@@ -61,7 +54,6 @@ const ANNOUNCE_WINDOW: Duration = Duration::from_secs(10);
 /// A fix counts as the cause of a recovery within this time.
 const FIX_WINDOW: Duration = Duration::from_secs(120);
 /// From this size up, ingesters are drawn as dots, and watching gossip teaches more than killing an ingester.
-#[doc(hidden)]
 pub const MIN_LARGE_CLUSTER_SIZE: usize = 31;
 /// In a headline, a longer list of names is replaced by a count.
 const MAX_HEADLINE_NAMES_LEN: usize = 26;
@@ -112,7 +104,6 @@ pub fn caption(run: &Branch, diagram: &ClusterDiagram, hint: &str) -> Sentences 
 }
 
 /// Describes what is happening; `None` while the cluster is healthy and nothing is about to happen.
-#[doc(hidden)]
 pub fn describe_activity(run: &Branch, diagram: &ClusterDiagram) -> Option<Sentences> {
     Narrator::new(run, diagram).describe_activity()
 }

@@ -4,8 +4,7 @@ use std::time::Duration;
 
 use ringside_draw::sheet::{RequestError, Verdict};
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::RunSpec;
-use ringside_engine::sim::SimulationError;
+use ringside_engine::sim::{RunSpec, SimulationError};
 
 use super::ending::for_scenario;
 use super::events::{Event, list_events};

@@ -14,12 +14,11 @@ use ringside_draw::pods::strip::PodStrip;
 use ringside_draw::pods::unit::Unit;
 use ringside_draw::sheet::{RequestError, Tone, Verdict};
 use ringside_draw::timeline::LineLevel;
-use ringside_engine::base::text::plural;
+use ringside_engine::base::text::{capitalize_ascii, plural};
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{ChunkStorage, Omission, Repair, capitalize_ascii, run_settings};
 use ringside_engine::loki::service::Availability;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
-use ringside_engine::sim::{Simulation, Target};
+use ringside_engine::sim::{ChunkStorage, Omission, Repair, Simulation, Target};
 
 use super::split::explain_lasting_split;
 use crate::health::errors::most_frequent_error;
@@ -40,7 +39,7 @@ pub fn describe_cluster(simulation: &Simulation) -> String {
 
 pub fn list_cluster_traits(simulation: &Simulation) -> Vec<String> {
     let options = &simulation.world.options;
-    let settings = run_settings(simulation);
+    let settings = simulation.settings();
     let sets = || options.groups.iter().filter(|group| !group.foreign && group.target.has_ingester());
     let mode = match sets().next().map(|set| set.target) {
         Some(Target::Write) => "simple scalable",
@@ -311,7 +310,7 @@ impl<'a> Stretch<'a> {
                 self.describe_past_hindrance(request, worst)
             }
             _ if request.kind() == RequestKind::Queries
-                && run_settings(self.run.simulation()).find_omission() == Some(Omission::SharedDisk) =>
+                && self.run.simulation().settings().find_omission() == Some(Omission::SharedDisk) =>
             {
                 request_verdict(Tone::Warns, request, (false, "may lack stored logs"), "")
             }

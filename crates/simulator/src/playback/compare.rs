@@ -5,8 +5,7 @@ use std::sync::Arc;
 use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::text::{capitalize, format_short_list};
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{RunSettings, RunSpec, RunStep};
-use ringside_engine::sim::Scenario;
+use ringside_engine::sim::{RunSettings, RunSpec, RunStep, Scenario};
 
 use super::{Simulator, SimulatorError};
 use crate::run::branch::Branch;
@@ -55,7 +54,6 @@ pub fn titles(a: &Branch, b: &Branch) -> [String; 2] {
 }
 
 /// A distinct label for each run, which says how it differs from the oldest one.
-#[doc(hidden)]
 pub fn run_labels(runs: &[Branch]) -> Vec<String> {
     let scenarios: Vec<_> = runs.iter().map(Branch::spec).collect();
     let Some(oldest) = scenarios.first() else { return Vec::new() };

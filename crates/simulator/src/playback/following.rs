@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::Arrival;
+use ringside_engine::sim::experiment::convergence::spread::Arrival;
 use ringside_engine::sim::{Pod, Simulation};
 
 use super::{PendingJob, Simulator};
@@ -226,7 +226,6 @@ impl Simulator {
     }
 
     /// How the followed heartbeat will spread, if nothing interferes.
-    #[doc(hidden)]
     pub fn expected_arrivals(&self) -> Option<Arc<[Arrival]>> {
         self.following.slow_motion.as_ref().map(|slow_motion| Arc::clone(&slow_motion.arrivals))
     }

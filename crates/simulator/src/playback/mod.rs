@@ -3,7 +3,6 @@
 
 pub mod compare;
 mod following;
-#[doc(hidden)]
 pub mod pace;
 pub mod run_until;
 mod undo;
@@ -14,10 +13,9 @@ use std::time::Duration;
 use following::FollowState;
 use pace::AutoSpeed;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{RunAction, RunSpec, RunStep};
 use ringside_engine::sim::{
-    Command, CommandError, GoDuration, MAX_MEGABYTES, Scenario, ScenarioError, Simulation, SimulationError,
-    TimedCommand,
+    Command, CommandError, GoDuration, MAX_MEGABYTES, RunAction, RunSpec, RunStep, Scenario, ScenarioError,
+    Simulation, SimulationError, TimedCommand,
 };
 use run_until::{ConditionSearch, SearchHit, SearchProgress, StopCondition};
 use undo::{DeletedBranch, UndoEntry};
@@ -44,7 +42,6 @@ pub struct Simulator {
     auto_speed: AutoSpeed,
     following: FollowState,
     /// Set to record each run's metrics.
-    #[doc(hidden)]
     pub scraper: Option<Scraper>,
 }
 
@@ -95,7 +92,6 @@ impl Simulator {
         Self::from_spec(scenario.into())
     }
 
-    #[doc(hidden)]
     pub fn from_spec(scenario: RunSpec) -> Result<Self, SimulatorError> {
         let branch = Branch::from_spec("run 1", scenario)?;
         Ok(Self {
@@ -157,7 +153,6 @@ impl Simulator {
     }
 
     /// Whether the compared run, if there is one, is at the cursor.
-    #[doc(hidden)]
     pub fn are_runs_aligned(&self) -> bool {
         self.compared().is_none_or(|compared| compared.now() == self.now())
     }
@@ -371,7 +366,6 @@ impl Simulator {
         self.apply_actions(commands.into_iter().map(RunAction::from).collect())
     }
 
-    #[doc(hidden)]
     pub fn apply_actions(&mut self, actions: Vec<RunAction>) -> Result<(), SimulatorError> {
         let at = GoDuration(Duration::from_nanos(self.now().nanos().saturating_add(1)));
         let new_steps = actions.into_iter().map(|action| RunStep::new(at, action));
@@ -390,7 +384,6 @@ impl Simulator {
         self.replace_run_steps(steps.into_iter().map(RunStep::from).collect())
     }
 
-    #[doc(hidden)]
     pub fn replace_run_steps(&mut self, steps: Vec<RunStep>) -> Result<(), SimulatorError> {
         let at = self.now();
         let old_branch = self.current();
@@ -427,7 +420,6 @@ impl Simulator {
         self.open_spec(scenario.into())
     }
 
-    #[doc(hidden)]
     pub fn open_spec(&mut self, scenario: RunSpec) -> Result<(), SimulatorError> {
         let branch = Branch::from_spec("run 1", scenario)?;
         let at = self.now();
@@ -452,7 +444,6 @@ impl Simulator {
         self.restart_with_spec(scenario.into())
     }
 
-    #[doc(hidden)]
     pub fn restart_with_spec(&mut self, scenario: RunSpec) -> Result<(), SimulatorError> {
         let branch = Branch::from_spec(&self.next_branch_name(), scenario)?;
         self.add_branch(branch);

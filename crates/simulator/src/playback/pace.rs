@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use ringside_engine::internal::Cause;
+use ringside_engine::sim::lines::Cause;
 
 use crate::clock::Speed;
 use crate::run::branch::Branch;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{RunSpec, RunStep};
+use ringside_engine::sim::{RunSpec, RunStep};
 
 use crate::run::branch::Branch;
 

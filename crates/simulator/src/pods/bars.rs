@@ -6,10 +6,10 @@ use ringside_draw::pods::strip::Bar;
 use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::text::{capitalize, format_short_list};
 use ringside_engine::base::time::{DurationStyle, Instant};
-use ringside_engine::internal::{
-    Change, GatewayState, ObjectStoreFault, RunAction, RunStep, gateway_name, object_store_fault, run_steps,
+use ringside_engine::sim::{
+    Change, Command, GatewayState, ObjectStoreFault, Pod, RunAction, RunStep, Simulation, StoreKind,
+    gateway_name,
 };
-use ringside_engine::sim::{Command, Pod, Simulation, StoreKind};
 
 use crate::view::islands::find_islands;
 
@@ -64,7 +64,7 @@ impl Part {
             (false, false) => fine(format!("{name} works")),
         };
         match self {
-            Self::ObjectStore => match object_store_fault(simulation) {
+            Self::ObjectStore => match simulation.object_store_fault() {
                 None => fine("This cluster has no object store"),
                 Some(ObjectStoreFault::Writes) => fault("Object store refuses writes"),
                 Some(state) => service("Object store", state == ObjectStoreFault::Everything),
@@ -100,7 +100,7 @@ impl Part {
 pub(super) fn list_bars(simulation: &Simulation, start: Instant) -> Vec<Bar> {
     let mut bars = Vec::new();
     for part in Part::ALL {
-        let touches = run_steps(simulation).iter().filter_map(|step| {
+        let touches = simulation.steps().iter().filter_map(|step| {
             let (touched, breaks) = Part::touched_by(&step.action)?;
             (touched == part)
                 .then_some(breaks && start < step.instant() && step.instant() <= simulation.now())
@@ -150,8 +150,7 @@ fn describe_hardware(simulation: &Simulation) -> Vec<Bar> {
         selected.iter().any(|pod| test(&simulation.pods[*pod as usize]))
     };
     let is_dark = |pod: &Pod| !pod.is_up() && simulation.world.hosts[pod.index as usize].dark;
-    let past: Vec<_> =
-        run_steps(simulation).iter().filter(|step| step.instant() <= simulation.now()).collect();
+    let past: Vec<_> = simulation.steps().iter().filter(|step| step.instant() <= simulation.now()).collect();
     let has_started_since = |pod: &Pod, step: &RunStep| {
         let is_restart = |later: &&RunStep| match &later.action {
             RunAction::Command(Command::Start { pod: selector, .. })

@@ -1,8 +1,8 @@
 //! Finds the pods that share a ring. Unlike islands, these groups come from member lists, so they include pods
 //! that only gossip or whose ring is still empty.
 
+use ringside_engine::base::sort;
 use ringside_engine::dskit::memberlist::Memberlist;
-use ringside_engine::internal::sort;
 use ringside_engine::sim::{Pod, Simulation, StoreKind};
 
 /// Reading every member list takes quadratic time. Above this many pods, a list is only read if no other has led

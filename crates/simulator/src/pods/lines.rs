@@ -2,11 +2,9 @@
 
 use ringside_draw::pods::flow::lines::{DiskState, Pile, Scale, StreamLines, to_squares};
 use ringside_draw::pods::flow::motion::seconds_at;
-use ringside_engine::internal::{
-    Cause, CopyPlace, LineAccount, LineSpan, LineState, Outcome, Refusal, object_store_fault,
-};
 use ringside_engine::loki::Labels;
 use ringside_engine::sim::Simulation;
+use ringside_engine::sim::lines::{Cause, CopyPlace, LineAccount, LineSpan, LineState, Outcome, Refusal};
 
 use super::requests::MAX_UNFOLDED;
 
@@ -51,7 +49,7 @@ fn find_holders(simulation: &Simulation, spans: &[LineSpan]) -> Vec<u32> {
     if ingesters.clone().count() <= MAX_UNFOLDED {
         return ingesters.map(|pod| pod.index).collect();
     }
-    let has_own_storage = object_store_fault(simulation).is_none();
+    let has_own_storage = simulation.object_store_fault().is_none();
     let mut holders = Vec::new();
     for span in spans.iter().rev() {
         let Outcome::Accepted(fate) = &span.outcome else { continue };

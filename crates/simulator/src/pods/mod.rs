@@ -21,7 +21,6 @@ use ringside_draw::pods::picture::{
     Area, PodCard, PodsPicture, Remark, Request, RequestKind, RequestOutcome,
 };
 use ringside_draw::pods::unit::Unit;
-use ringside_engine::internal::object_store_fault;
 use ringside_engine::loki::Labels;
 use ringside_engine::sim::{Pod, Simulation};
 use workloads::{CardMaker, pod_colours};
@@ -94,7 +93,7 @@ impl PodsWatcher {
             replication_factor: simulation.ring_config(None).replication_factor,
             ring_store: simulation.world.options.store,
             is_ring_store_down: simulation.world.is_store_down(),
-            object_store: object_store_fault(simulation),
+            object_store: simulation.object_store_fault(),
             gateways: simulation.gateways().collect(),
         }
     }

@@ -11,11 +11,8 @@ use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::ring::{
     DisplayedState, InstanceDesc, Operation, push_quorum, query_quorum, query_spare_zones,
 };
-use ringside_engine::internal::{
-    IngesterOutcome, RunStep, TracedRequest, is_throttled, response_delay, run_steps,
-};
 use ringside_engine::loki::Labels;
-use ringside_engine::sim::{Pod, Process, ServiceState, Simulation};
+use ringside_engine::sim::{IngesterOutcome, Pod, Process, RunStep, ServiceState, Simulation, TracedRequest};
 
 use super::entries::Entries;
 use crate::view::snapshot::RingCopy;
@@ -78,12 +75,12 @@ impl RequestTracer {
             ingester: process.modules.iter().find(|it| it.module.name == "ingester").map(|it| it.state),
             is_listening: process.serves_http(),
             is_stopping: process.stop_received,
-            is_throttled: is_throttled(process),
+            is_throttled: process.is_throttled(),
         };
         let is_past = |step: &&RunStep| Instant::START + step.at.0 <= simulation.now();
         let conditions = Conditions {
             labels: labels.clone(),
-            past_steps: run_steps(simulation).iter().filter(is_past).cloned().collect(),
+            past_steps: simulation.steps().iter().filter(is_past).cloned().collect(),
             processes: simulation.pods.iter().map(|pod| pod.process.as_deref().map(condition)).collect(),
             lacks_scheduler: simulation.lacks_scheduler(),
             lacks_gateway: simulation.lacks_gateway(),
@@ -189,7 +186,7 @@ fn depends_on_chance(simulation: &Simulation) -> bool {
     let round_trip =
         2 * (options.network.latency_max.0 + options.network.latency_between_zones.0 + link_delay);
     let is_borderline = |pod: &Pod| {
-        let delay = response_delay(simulation, pod.index);
+        let delay = simulation.response_delay(pod.index);
         (delay..=delay + round_trip).contains(&options.workload.push_timeout.0)
             || noticeable(delay) != noticeable(delay + round_trip)
     };

@@ -3,7 +3,7 @@
 use ringside_draw::pods::picture::{PodCard, PodStatus};
 use ringside_draw::pods::setback::{CardNote, Setback};
 use ringside_engine::dskit::ring::DisplayedState;
-use ringside_engine::internal::IngesterPhase;
+use ringside_engine::sim::lines::IngesterPhase;
 use ringside_engine::sim::{Pod, ServiceState, Simulation};
 
 use super::entries::Entries;

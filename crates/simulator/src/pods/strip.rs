@@ -7,8 +7,7 @@ use ringside_draw::pods::setback::{CardNote, Setback};
 use ringside_draw::pods::strip::{LoneEntry, PodStrip};
 use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Change, RunAction, run_steps};
-use ringside_engine::sim::{Command, Pod, Simulation};
+use ringside_engine::sim::{Change, Command, Pod, RunAction, Simulation};
 
 use super::bars::list_bars;
 use super::entries::Entries;
@@ -44,7 +43,7 @@ pub(crate) fn make_strip(run: &Branch, start: Instant, worst: Option<Instant>) -
     let notes: Vec<_> = pods.iter().filter_map(|pod| find_note(pod, &maker, earlier.as_ref())).collect();
 
     // Later steps count too, so that all pictures of a story have the same parts.
-    let selectors: Vec<_> = run_steps(simulation).iter().flat_map(|step| selectors(&step.action)).collect();
+    let selectors: Vec<_> = simulation.steps().iter().flat_map(|step| selectors(&step.action)).collect();
     let is_named = |pod: &Pod| selectors.contains(&&*pod.name);
     let noteworthy = find_noteworthy(&notes, simulation, &is_named);
 

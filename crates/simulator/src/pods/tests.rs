@@ -5,8 +5,10 @@ use std::time::Duration;
 use ringside_draw::pods::picture::{Mark, Request, RequestOutcome};
 use ringside_draw::scene::Scene;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{IngesterOutcome, RunSpec, RunStep, TracedRequest, generate_run};
-use ringside_engine::sim::{Command, GoDuration, PodGroup, Target};
+use ringside_engine::sim::experiment::swarm::changes::generate_run;
+use ringside_engine::sim::{
+    Command, GoDuration, IngesterOutcome, PodGroup, RunSpec, RunStep, Target, TracedRequest,
+};
 use ringside_testing::sweep;
 
 use super::*;

@@ -5,10 +5,10 @@ use std::time::Duration;
 
 use ringside_draw::palette::{OWNER_HUE_COUNT, Role};
 use ringside_draw::pods::picture::{Mark, PodCard, PodStatus, RequestKind, RingArc, RingUse, Tile, Workload};
+use ringside_engine::base::sort;
 use ringside_engine::base::text::common_prefix;
 use ringside_engine::dskit::ring::DisplayedState;
-use ringside_engine::internal::{Repair, object_store_fault, response_delay, sort};
-use ringside_engine::sim::{ExitReason, Pod, Simulation, Target};
+use ringside_engine::sim::{ExitReason, Pod, Repair, Simulation, Target};
 
 use super::entries::Entries;
 use super::requests::{MAX_UNFOLDED, MarkedRequest};
@@ -201,7 +201,7 @@ impl CardMaker<'_> {
             pod: Some(pod.index),
             ring_use: ring_use(pod.target),
             colour: self.colours[pod.index as usize],
-            has_own_storage: pod.is_ingester() && object_store_fault(self.simulation).is_none(),
+            has_own_storage: pod.is_ingester() && self.simulation.object_store_fault().is_none(),
             has_pile: self.holders.contains(&pod.index),
             is_selected: self.selected == Some(pod.index),
             ..self.entry_card(&pod.name, self.status(pod))
@@ -222,7 +222,7 @@ impl CardMaker<'_> {
             Some(_) if pod.paused => PodStatus::Paused,
             Some(process) if process.stop_received => PodStatus::Terminating,
             Some(_) if pod.disk_full => PodStatus::DiskFull,
-            Some(_) if !response_delay(self.simulation, pod.index).is_zero() => PodStatus::Slow,
+            Some(_) if !self.simulation.response_delay(pod.index).is_zero() => PodStatus::Slow,
             Some(_) if self.simulation.is_ready(pod.index) => PodStatus::Ready,
             Some(_) => PodStatus::NotReady,
         }

@@ -4,9 +4,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{RunSpec, RunStep};
 use ringside_engine::sim::{
-    AdvanceResult, GoDuration, Scenario, Simulation, SimulationError, TimedCommand, Timeline,
+    AdvanceResult, GoDuration, RunSpec, RunStep, Scenario, Simulation, SimulationError, TimedCommand,
+    Timeline,
 };
 
 use super::record::RunRecord;
@@ -44,7 +44,6 @@ impl Branch {
         Self::from_spec(name, scenario.into())
     }
 
-    #[doc(hidden)]
     pub fn from_spec(name: &str, mut scenario: RunSpec) -> Result<Self, SimulationError> {
         let requested_journal_size = scenario.options.journal;
         scenario.options.journal = requested_journal_size.clamp(JOURNAL_SIZE_RANGE.0, JOURNAL_SIZE_RANGE.1);
@@ -74,7 +73,6 @@ impl Branch {
     }
 
     /// A copy of the cluster at an earlier instant.
-    #[doc(hidden)]
     pub fn simulation_at(&self, at: Instant) -> Simulation {
         let mut simulation = self.timeline.checkpoint_before(at);
         simulation.run_until(at);
@@ -91,7 +89,6 @@ impl Branch {
     }
 
     /// What has become of the log lines at the cursor; `None` until clients begin.
-    #[doc(hidden)]
     pub fn line_status(&self) -> Option<&LineStatus> {
         self.record.lines.at(self.now())
     }
@@ -111,7 +108,6 @@ impl Branch {
     }
 
     /// All that defines the run.
-    #[doc(hidden)]
     pub fn spec(&self) -> RunSpec {
         let mut spec = RunSpec::of(&self.timeline).clone();
         spec.options.journal = self.requested_journal_size;
@@ -123,7 +119,6 @@ impl Branch {
     }
 
     /// Like [`Self::steps`], with the commands of version 2.
-    #[doc(hidden)]
     pub fn run_steps(&self) -> &[RunStep] {
         &RunSpec::of(&self.timeline).steps
     }
@@ -238,7 +233,6 @@ impl Branch {
     }
 
     /// Scrapes the pods from the furthest instant that has been simulated.
-    #[doc(hidden)]
     pub fn record_metrics(&mut self, scraper: Scraper) {
         if self.record.scrapes.scraper.replace(scraper).is_none() && self.is_at_latest() {
             self.record.scrapes.scrape_if_due(self.timeline.simulation());

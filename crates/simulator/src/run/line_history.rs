@@ -7,7 +7,6 @@ use ringside_engine::sim::Simulation;
 use crate::health::lines::{LineProbe, LineStatus};
 
 #[derive(Debug, Clone, Default)]
-#[doc(hidden)]
 pub struct LineHistory {
     probe: LineProbe,
     changes: Vec<(Instant, LineStatus)>,

@@ -178,7 +178,6 @@ impl StoredLogLine {
     }
 
     /// Whether the line comes from code that reacts to a message, or to a missing one.
-    #[doc(hidden)]
     pub fn is_caused_by_messages(&self) -> bool {
         match self.line.caller.split_once(':') {
             Some(("memberlist_logger.go" | "tcp_transport.go" | "resolver.go", _)) => true,

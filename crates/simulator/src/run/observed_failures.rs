@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use ringside_draw::snapshot::{History, Phase};
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{QUERY_TIMEOUT, retry_window, run_settings, run_steps};
+use ringside_engine::loki::query_retry::retry_window;
 use ringside_engine::loki::service::ServiceLevel;
-use ringside_engine::sim::Simulation;
+use ringside_engine::sim::{QUERY_TIMEOUT, Simulation};
 
 use super::health_history::{FAILURE_SPACING, HealthHistory};
 use crate::health::status::{Cause, ClientRequest, ObservedReason, RequestHealth, ServiceStatus};
@@ -64,12 +64,12 @@ fn is_still_retried(queries: &RequestHealth, simulation: &Simulation, course: &H
     let gap =
         course.transitions(now).iter().rev().take_while(|(_, health)| health.fails(ClientRequest::Query));
     let began_at = gap.last().map_or(now, |(at, _)| *at);
-    now.since(began_at) < retry_window(run_settings(simulation).query_tries)
+    now.since(began_at) < retry_window(simulation.settings().query_tries)
 }
 
 /// Compose replaces all containers of a machine at once, and their query frontends with them.
 pub(super) fn is_rolling(simulation: &Simulation) -> bool {
-    let settings = run_settings(simulation);
+    let settings = simulation.settings();
     let is_at_once = settings.one_machine && !settings.supervisor.is_some_and(|it| it.is_kubernetes());
     simulation.is_rollout_in_progress() && !is_at_once
 }
@@ -127,6 +127,6 @@ fn stray_reason(
         (at >= from).then_some((at, pod, phase))
     });
     let pod_change = changes.max().map(|(_, pod, phase)| ObservedReason::PodChanged { pod, phase });
-    let has_command = || main_step_times(run_steps(simulation)).any(|at| (from..=to).contains(&at));
+    let has_command = || main_step_times(simulation.steps()).any(|at| (from..=to).contains(&at));
     pod_change.or_else(|| has_command().then_some(ObservedReason::RecentCommand))
 }

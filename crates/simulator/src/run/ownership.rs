@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use ringside_draw::ring::{Assignment, RingView, StreamCloud};
 use ringside_draw::table::natural_cmp;
+use ringside_engine::base::sort;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::ring::Desc;
-use ringside_engine::internal::{RunStep, run_steps, sort};
 use ringside_engine::loki::{Labels, token_for, with_service_name};
-use ringside_engine::sim::{Simulation, StoreKind};
+use ringside_engine::sim::{RunStep, Simulation, StoreKind};
 
 use crate::view::snapshot::ring_seen_by;
 
@@ -86,7 +86,7 @@ impl OwnershipHistory {
             return;
         }
         let now = simulation.now();
-        let command_times = run_steps(simulation).iter().map(RunStep::instant);
+        let command_times = simulation.steps().iter().map(RunStep::instant);
         let last_command_at = command_times.filter(|at| *at <= now).max();
         self.record_ring(now, &ring_seen_by(simulation, None).unwrap_or_default(), last_command_at);
     }
@@ -148,7 +148,6 @@ impl OwnershipHistory {
     }
 }
 
-#[doc(hidden)]
 pub fn sample_streams() -> impl Iterator<Item = Labels> {
     (0..STREAM_COUNT).map(|index| {
         Labels::from_pairs([("app", APPS[index % APPS.len()]), ("env", ENVIRONMENTS[index / APPS.len()])])

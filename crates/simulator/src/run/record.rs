@@ -14,9 +14,11 @@ use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::lifecycle::RingKind;
 use ringside_engine::dskit::memberlist::MemberState;
 use ringside_engine::dskit::ring::InstanceState;
-use ringside_engine::internal::{RunAction, RunStep, retry_window, run_settings, run_steps};
+use ringside_engine::loki::query_retry::retry_window;
 use ringside_engine::loki::service::ServiceLevel;
-use ringside_engine::sim::{ExitReason, JournalEntry, JournalEvent, Pod, Simulation, StoreKind};
+use ringside_engine::sim::{
+    ExitReason, JournalEntry, JournalEvent, Pod, RunAction, RunStep, Simulation, StoreKind,
+};
 
 use super::health_history::HealthHistory;
 use super::line_history::LineHistory;
@@ -61,10 +63,8 @@ pub struct RunRecord {
     ownership_spread: Option<(f64, f64)>,
     ownership: OwnershipHistory,
     pub(crate) pod_events: Vec<PodEvent>,
-    #[doc(hidden)]
     pub lines: LineHistory,
     pub(crate) moments: Course,
-    #[doc(hidden)]
     pub scrapes: Scrapes,
 }
 
@@ -123,7 +123,7 @@ impl RunRecord {
     /// advance.
     pub(crate) fn next_sample_at(&self, simulation: &Simulation) -> Instant {
         let times =
-            main_step_times(run_steps(simulation)).chain([self.series.next_at(), self.scrapes.next_at()]);
+            main_step_times(simulation.steps()).chain([self.series.next_at(), self.scrapes.next_at()]);
         times.filter(|at| *at > simulation.now()).min().unwrap_or(Instant::NEVER)
     }
 
@@ -144,7 +144,7 @@ impl RunRecord {
             self.series.push(snapshot::take_sample(simulation, spread));
         }
         let mut commands =
-            run_steps(simulation).iter().filter(|step| step.instant() == now && is_main_step(step));
+            simulation.steps().iter().filter(|step| step.instant() == now && is_main_step(step));
         // A fix has only reached one pod so far, which isn't worth an event about requests.
         let is_measured = is_due || commands.clone().any(is_user_fault);
         if is_measured {
@@ -166,19 +166,17 @@ impl RunRecord {
             Moment::new(simulation, status.requests.each_ref().map(RequestHealth::level_in_ring), lines);
         // In a rollout, the status has already allowed for that time.
         if status.of(ClientRequest::Query).lacks_ingesters() && !is_rolling(simulation) {
-            moment.retry_time = retry_window(run_settings(simulation).query_tries);
+            moment.retry_time = retry_window(simulation.settings().query_tries);
         }
         moment
     }
 
     /// What the status has said during a stretch that has been simulated.
-    #[doc(hidden)]
     pub fn outcome(&self, stretch: RangeInclusive<Instant>) -> Outcome {
         self.moments.outcome(stretch)
     }
 
     /// Who owns a fixed set of streams at `now`, and which of them the last scaling step moved.
-    #[doc(hidden)]
     pub fn stream_cloud(&self, now: Instant, view: &RingView, mode: CloudMode) -> Option<StreamCloud> {
         self.ownership.cloud(now, view, mode)
     }
@@ -209,7 +207,6 @@ impl RunRecord {
     }
 
     /// Completes `status`, measured in `simulation`, with the requests that have failed in spite of it.
-    #[doc(hidden)]
     pub fn with_observed_failures(&self, status: &ServiceStatus, simulation: &Simulation) -> ServiceStatus {
         add_observed_failures(status.clone(), simulation, &self.course, &self.history)
     }
@@ -316,7 +313,7 @@ impl RunRecord {
         let (last_at, count) = self.command_entries;
         let index = if last_at == entry.at { count } else { 0 };
         self.command_entries = (entry.at, index + 1);
-        let due = run_steps(simulation).iter().filter(|step| step.instant() == entry.at);
+        let due = simulation.steps().iter().filter(|step| step.instant() == entry.at);
         if let Some(step) = due.clone().nth(index) {
             self.history.milestones.push(command_milestone(step, simulation));
         } else {

@@ -3,8 +3,7 @@
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{MetricState, ProcessMetrics};
-use ringside_engine::sim::Simulation;
+use ringside_engine::sim::{MetricState, ProcessMetrics, Simulation};
 
 /// Beyond this, every other scrape is dropped, and the interval doubles.
 pub(crate) const MAX_SCRAPES: usize = 720;

@@ -6,9 +6,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use ringside_engine::base::sort;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::ring::{DisplayedState, InstanceDesc, ReplicationStrategy, Ring};
-use ringside_engine::internal::sort;
 use ringside_engine::sim::{Command, GoDuration, Options, PodGroup, Scenario, Target, TimedCommand};
 use serde::{Deserialize, Serialize};
 
@@ -45,7 +45,6 @@ pub struct ScenarioAt {
 
 /// An instance of a real ring.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[doc(hidden)]
 pub struct RealIngester {
     pub name: String,
     /// The StatefulSet that the name suggests.
@@ -56,7 +55,6 @@ pub struct RealIngester {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[doc(hidden)]
 pub enum Condition {
     Active,
     /// It takes no pushes, but still answers queries.
@@ -100,14 +98,12 @@ impl RealIngester {
 }
 
 /// A ring page doesn't show zone awareness. Ingesters are rarely given zones for any other reason.
-#[doc(hidden)]
 pub fn guess_zone_awareness(ingesters: &[RealIngester]) -> bool {
     let mut zones = ingesters.iter().map(|ingester| &ingester.zone).filter(|zone| !zone.is_empty());
     zones.next().is_some_and(|first| zones.any(|zone| zone != first))
 }
 
 /// The instances of `ring`, by StatefulSet and ordinal.
-#[doc(hidden)]
 pub fn list_ingesters(
     ring: &Ring,
     condition: impl Fn(&str, &InstanceDesc) -> Condition,
@@ -152,7 +148,6 @@ fn are_stateful_set_pods<'a>(names: impl Iterator<Item = &'a str>) -> bool {
 }
 
 /// The ingesters of each StatefulSet, in their given order.
-#[doc(hidden)]
 pub fn by_group(ingesters: &[RealIngester]) -> BTreeMap<&str, Vec<&RealIngester>> {
     let mut groups = BTreeMap::<_, Vec<_>>::new();
     for ingester in ingesters {
@@ -162,7 +157,6 @@ pub fn by_group(ingesters: &[RealIngester]) -> BTreeMap<&str, Vec<&RealIngester>
 }
 
 /// Builds a running cluster of these ingesters with the settings in `options`.
-#[doc(hidden)]
 pub fn scenario_from_ingesters(ingesters: &[RealIngester], mut options: Options) -> ScenarioAt {
     let token_owners = ingesters.iter().filter(|ingester| !ingester.tokens.is_empty());
     options.tokens_files = token_owners.map(|owner| (owner.name.clone(), owner.tokens.clone())).collect();
@@ -248,9 +242,6 @@ fn guess_target(ingesters: &[RealIngester]) -> Target {
     }
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_simulator_setup_from_ring::*;
-
 #[cfg(test)]
 mod tests {
     use ringside_cluster::endpoints::ring;
@@ -260,6 +251,7 @@ mod tests {
 
     use super::*;
     use crate::tests::go_to;
+    use crate::tests::walks::scenario_from_ring;
     use crate::{Simulator, observe_ring};
 
     /// A ring and the time at which it was observed. Each entry is `(id, state, zone)`.

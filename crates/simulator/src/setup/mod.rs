@@ -2,14 +2,10 @@
 //! few numbers, and the demo cluster.
 
 pub mod demo;
-#[doc(hidden)]
 pub mod examples;
 pub mod from_ring;
-#[doc(hidden)]
 pub mod own_cluster;
 pub mod settings;
-#[doc(hidden)]
 pub mod tab_cluster;
-#[doc(hidden)]
 pub mod trial;
 pub mod yaml;

@@ -3,8 +3,7 @@
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::presets::{DESCRIBED_NAME, EXAMPLE_NAME, PRESET_NAME, SCENARIO_NAME};
 use ringside_engine::base::text::plural;
-use ringside_engine::internal::{Change, RunSpec, RunStep};
-use ringside_engine::sim::{GoDuration, Scenario, StoreKind};
+use ringside_engine::sim::{Change, GoDuration, RunSpec, RunStep, Scenario, StoreKind};
 
 use crate::story::{DEFAULT_SCENARIO, LOG_LINE_SCENARIO};
 
@@ -15,7 +14,6 @@ pub fn is_plain_cluster(scenario_name: &str) -> bool {
 }
 
 /// What Simulate opens if nothing else is asked for: the home page's cluster, with an hour of log lines in it.
-#[doc(hidden)]
 pub fn default_run() -> Option<RunSpec> {
     let mut spec = RunSpec::built_in(DEFAULT_SCENARIO)?;
     spec.options.settled = true;
@@ -25,7 +23,6 @@ pub fn default_run() -> Option<RunSpec> {
 }
 
 /// A cluster without a past has flushed nothing, so its storage would have nothing to lose.
-#[doc(hidden)]
 pub fn an_hour_of_lines() -> RunStep {
     RunStep::new(GoDuration::ZERO, Change::Skip { time: GoDuration::secs(3_600) })
 }

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use ringside_change::words::describe_setting;
 use ringside_cluster::facts::{ClusterFacts, SOURCES};
+use ringside_engine::base::collect::CollectTree;
 use ringside_engine::base::query;
 use ringside_engine::base::text::format_list;
-use ringside_engine::internal::CollectTree;
 
 /// Values by the names of their parameters. Unlike a query, it can hold what a question refuses.
 pub type Settings = BTreeMap<String, String>;

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ringside_engine::internal::{Change, PodSettings, RunAction};
-use ringside_engine::sim::{Command, Options, Target, WorkloadOptions};
+use ringside_engine::sim::{Change, Command, Options, PodSettings, RunAction, Target, WorkloadOptions};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -142,8 +141,8 @@ mod tests {
     use ringside_engine::sim::Scenario;
 
     use crate::Simulator;
-    use crate::setup::from_ring::scenario_from_ring;
     use crate::share::Permalink;
+    use crate::tests::walks::scenario_from_ring;
 
     #[test]
     fn anonymizing_removes_real_names_and_keeps_the_scenario_valid() {

@@ -2,8 +2,7 @@
 //! version is the oldest that can hold the run.
 
 use ringside_engine::base::json;
-use ringside_engine::internal::RunSpec;
-use ringside_engine::sim::ScenarioError;
+use ringside_engine::sim::{RunSpec, ScenarioError};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

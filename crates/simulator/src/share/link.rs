@@ -3,8 +3,7 @@
 use ringside_engine::base::go::duration;
 use ringside_engine::base::query;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::RunSpec;
-use ringside_engine::sim::ScenarioError;
+use ringside_engine::sim::{RunSpec, ScenarioError};
 
 use super::minimal::minimal_spec_json;
 use super::packed::{UnpackedText, pack, unpack};

@@ -1,8 +1,7 @@
 //! Shortens the JSON of a scenario by leaving out defaults.
 
-use ringside_engine::internal::CollectTree;
-use ringside_engine::internal::{RunSettings, RunSpec};
-use ringside_engine::sim::{Options, PodGroup, Scenario};
+use ringside_engine::base::collect::CollectTree;
+use ringside_engine::sim::{Options, PodGroup, RunSettings, RunSpec, Scenario};
 use serde_json::{Value, json};
 
 /// The scenario's JSON without any default values.

@@ -5,34 +5,27 @@
 //! The size of untrusted input is checked before it is parsed.
 
 mod anonymize;
-#[doc(hidden)]
 pub mod embed;
 mod file;
 mod fingerprint;
-#[doc(hidden)]
 pub mod lanes;
 mod link;
 mod minimal;
-#[doc(hidden)]
 pub mod outage;
 mod packed;
 mod permalink;
-#[doc(hidden)]
 pub mod run_link;
 mod snippets;
 pub(crate) mod standalone;
-#[doc(hidden)]
 pub mod stored;
 
 pub use embed::{EmbedFormat, EmbedOptions, EmbedTheme, figure_attributes};
 pub use file::MAX_FILE_BYTES;
 pub use fingerprint::FingerprintCheck;
 pub use minimal::minimal_json;
-#[doc(hidden)]
 pub use packed::{pack, unpack};
 pub use permalink::Permalink;
 use ringside_engine::sim::ScenarioError;
-#[doc(hidden)]
 pub use run_link::RunLink;
 pub use snippets::EmbedSnippets;
 pub use standalone::{FigureAssets, asset_file_names, standalone_html};

@@ -241,8 +241,7 @@ fn summarize_lines(run: &Branch) -> String {
 mod tests {
     use ringside_change::outcome::RequestOutcome;
     use ringside_draw::sheet::{Tone, WIDTH};
-    use ringside_engine::internal::RunSpec;
-    use ringside_engine::sim::Command;
+    use ringside_engine::sim::{Command, RunSpec};
 
     use super::*;
 

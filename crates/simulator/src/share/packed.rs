@@ -13,7 +13,6 @@ use super::{LinkError, check_length};
 
 pub(super) const MAX_UNPACKED_BYTES: usize = 2_000_000;
 
-#[doc(hidden)]
 pub fn pack(text: &str) -> String {
     let mut packed = compress_to_vec(text.as_bytes(), 9);
     packed.extend(checksum(text.as_bytes()));
@@ -25,7 +24,6 @@ fn checksum(text: &[u8]) -> [u8; 4] {
 }
 
 #[derive(Debug, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct UnpackedText {
     pub text: String,
     /// Whether the text was verified against a checksum. Older links have none.
@@ -33,7 +31,6 @@ pub struct UnpackedText {
 }
 
 /// Unpacks a text, and fails if it is longer than `MAX_UNPACKED_BYTES`.
-#[doc(hidden)]
 pub fn unpack(packed: &str) -> Result<UnpackedText, LinkError> {
     let damaged = |reason: String| LinkError::Packed { reason };
     let deflated = BASE64_URL_SAFE_NO_PAD.decode(packed).map_err(|error| damaged(error.to_string()))?;

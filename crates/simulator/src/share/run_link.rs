@@ -1,7 +1,7 @@
 //! `RunLink`: a run of any version, with the instant and the view at which it opens.
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::RunSpec;
+use ringside_engine::sim::RunSpec;
 
 /// The content of a link or a file.
 #[derive(Debug, Clone, PartialEq, Eq)]

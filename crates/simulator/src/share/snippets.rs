@@ -51,7 +51,6 @@ impl EmbedFormat {
     }
 
     /// Like [`Self::snippet`], for a run of any version.
-    #[doc(hidden)]
     pub fn snippet_of_link(
         self,
         site: &str,

@@ -1,7 +1,7 @@
 //! The scenarios that a newcomer should see, in their order. Each asks its question before it shows the answer.
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::RunSpec;
+use ringside_engine::sim::RunSpec;
 
 use super::{main_step_times, opening_time_of};
 

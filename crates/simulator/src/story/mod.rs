@@ -1,20 +1,17 @@
 //! How a scenario is presented: its main events, the stream to trace, and the time at which it opens.
 
-#[doc(hidden)]
 pub mod featured;
-#[doc(hidden)]
 pub mod ingester_names;
-#[doc(hidden)]
 pub mod phrases;
-#[doc(hidden)]
 pub mod prelude;
 pub mod sentences;
 
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Change, RunAction, RunSpec, RunStep, run_steps};
-use ringside_engine::sim::{Command, GoDuration, Scenario, Simulation, TimedCommand};
+use ringside_engine::sim::{
+    Change, Command, GoDuration, RunAction, RunSpec, RunStep, Scenario, Simulation, TimedCommand,
+};
 
 /// Expectations and commands before this time are about the pods' startup.
 const STARTUP_PERIOD: GoDuration = GoDuration::secs(20);
@@ -24,16 +21,13 @@ const SETTLE_TIME: Duration = Duration::from_secs(60);
 const LEAD_TIME: Duration = Duration::from_secs(5);
 
 /// The scenario that Simulate opens if its link names none. It is the same cluster as on the home page.
-#[doc(hidden)]
 pub const DEFAULT_SCENARIO: &str = "six-ingesters";
 /// Three pods with an hour of log lines, and nothing scripted.
-#[doc(hidden)]
 pub const LOG_LINE_SCENARIO: &str = "follow-a-log-line";
 /// The stream that is traced by default. It hashes to the right side of the diagram, where there is space for
 /// its labels.
 pub const DEFAULT_STREAM: &str = "{app=\"blog\"}";
 /// Scenarios in which only some streams fail, each with one of its failing streams.
-#[doc(hidden)]
 pub const FAILING_STREAMS: &[(&str, &str)] = &[("some-streams-fail", "{app=\"docs\"}")];
 
 /// The labels of the stream to trace in a scenario.
@@ -74,19 +68,17 @@ pub(crate) fn is_main_step(step: &RunStep) -> bool {
 }
 
 /// Scenarios have round times. A command that is given while watching runs a nanosecond after the cursor.
-#[doc(hidden)]
 pub fn is_by_user(command_at: Instant) -> bool {
     !command_at.nanos().is_multiple_of(1_000_000)
 }
 
-#[doc(hidden)]
 pub fn main_step_times(steps: &[RunStep]) -> impl Iterator<Item = Instant> {
     steps.iter().filter(|step| is_main_step(step)).map(RunStep::instant)
 }
 
 pub(crate) fn latest_main_step(simulation: &Simulation) -> Option<&RunStep> {
     let past =
-        run_steps(simulation).iter().filter(|step| is_main_step(step) && step.instant() <= simulation.now());
+        simulation.steps().iter().filter(|step| is_main_step(step) && step.instant() <= simulation.now());
     past.max_by_key(|step| step.at)
 }
 
@@ -96,7 +88,6 @@ pub fn opening_time(scenario: &Scenario) -> Instant {
     opening_time_of(&scenario.clone().into())
 }
 
-#[doc(hidden)]
 pub fn opening_time_of(scenario: &RunSpec) -> Instant {
     let startup_end = Instant::START + STARTUP_PERIOD.0;
     let is_about_startup =

@@ -5,8 +5,7 @@ use std::time::Duration;
 use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::text::{format_short_list, format_short_percent, plural_without_separators};
 use ringside_engine::base::time::DurationStyle;
-use ringside_engine::internal::{Change, RunAction};
-use ringside_engine::sim::{Command, GoDuration, Simulation, StoreKind};
+use ringside_engine::sim::{Change, Command, GoDuration, RunAction, Simulation, StoreKind};
 
 use super::ingester_names::MAX_NAMES;
 use super::sentences::Phrase;

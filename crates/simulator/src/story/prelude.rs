@@ -3,8 +3,7 @@
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{RunStep, run_steps};
-use ringside_engine::sim::{GoDuration, Options, Simulation};
+use ringside_engine::sim::{GoDuration, Options, RunStep, Simulation};
 
 pub(crate) const KILLED_AT: GoDuration = GoDuration::secs(1);
 pub(crate) const LEAVES_AT: GoDuration = GoDuration::secs(8);
@@ -25,7 +24,7 @@ pub(crate) fn duration(options: &Options) -> Duration {
 /// When the story begins. A command that isn't part of the prelude ends it early.
 pub(crate) fn end(simulation: &Simulation) -> Instant {
     let options = &simulation.world.options;
-    let steps = run_steps(simulation);
+    let steps = simulation.steps();
     if !is_copy(options) || steps.iter().all(|step| step.at != KILLED_AT) {
         return Instant::START;
     }

@@ -3,7 +3,7 @@
 
 use std::fmt;
 
-use ringside_engine::internal::capitalize_ascii;
+use ringside_engine::base::text::capitalize_ascii;
 
 /// A paragraph whose first sentence can be set apart.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]

@@ -2,9 +2,10 @@
 
 mod random_walk;
 mod requests;
+pub(crate) mod verdicts;
 mod version_2;
 mod views_agree;
-mod walks;
+pub(crate) mod walks;
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -4,24 +4,21 @@
 
 use std::time::Duration;
 
-use ringside_draw::beliefs::BeliefMatrix;
+use ringside_draw::beliefs::{self, BeliefMatrix};
 use ringside_draw::geometry::Point;
 use ringside_draw::scene::Scene;
 use ringside_draw::snapshot::Snapshot;
-use ringside_draw::timeline::{TimeWindow, TimelineDiagram};
-use ringside_draw::{Hover, Interaction, beliefs, summarize_nodes, timeline};
+use ringside_draw::timeline::{self, TimeWindow, TimelineDiagram};
+use ringside_draw::{Hover, Interaction, summarize_nodes};
 use ringside_engine::base::prng::Prng;
 use ringside_engine::base::time::{Instant, WallTime};
 use ringside_engine::dskit::ring::Ring;
-use ringside_engine::internal::RunSpec;
 use ringside_engine::loki::Labels;
-use ringside_engine::sim::{Command, Pod, Scenario};
+use ringside_engine::sim::{Command, Pod, RunSpec, Scenario};
 
 use super::finish_in_slices;
 use super::walks::{MAX_SEEK_SECS, SIZE, run_walks};
-use crate::actions::menu::{
-    MenuTarget, common_disabled_reason, menu_for, menu_with_changes, primary_actions,
-};
+use crate::actions::menu::{MenuTarget, common_disabled_reason, menu_for, menu_with_changes};
 use crate::actions::partition::partition_command;
 use crate::actions::remedy::offers::offers;
 use crate::narration::caption;
@@ -29,12 +26,13 @@ use crate::narration::chips::usual_push_share;
 use crate::narration::ending::for_finished_run;
 use crate::setup::settings;
 use crate::share::lanes::paint_lanes;
+use crate::tests::verdicts::compute_verdicts;
 use crate::view::cluster_picture::{ClusterDiagram, min_flight_time};
 use crate::view::inspect;
 use crate::view::islands::find_islands;
 use crate::view::ring_view::{StreamSelection, responding_instances};
 use crate::view::snapshot::{SnapshotBuilder, SnapshotRequest};
-use crate::{PushOutcomeCache, Simulator, SimulatorError, Speed, compute_verdicts, observe_ring};
+use crate::{PushOutcomeCache, Simulator, SimulatorError, Speed, observe_ring};
 
 /// The state of the simulator's web UI, without a browser.
 struct HeadlessUi {
@@ -299,7 +297,7 @@ impl HeadlessUi {
             MenuTarget::Store,
         ] {
             let items = menu_for(target, observer, simulation);
-            let _ = (primary_actions(&items), common_disabled_reason(&items));
+            let _ = common_disabled_reason(&items);
         }
         let summaries = [
             summarize_nodes(&self.snapshot),

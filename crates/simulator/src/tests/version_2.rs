@@ -3,8 +3,10 @@
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Change, LineAccount, RunSpec, generate_run};
 use ringside_engine::sim::experiment::catalog;
+use ringside_engine::sim::experiment::swarm::changes::generate_run;
+use ringside_engine::sim::lines::LineAccount;
+use ringside_engine::sim::{Change, RunSpec};
 use serde_json::json;
 
 use super::go_to;

@@ -8,9 +8,9 @@ use ringside_draw::geometry::Size;
 use ringside_draw::pods::flow::motion::Pace;
 use ringside_draw::pods::picture::{Mark, RequestKind};
 use ringside_engine::base::prng::Prng;
-use ringside_engine::internal::{CopyPlace, LineAccount, Outcome, RunSpec};
 use ringside_engine::loki::Labels;
-use ringside_engine::sim::{PodGroup, Target};
+use ringside_engine::sim::lines::{CopyPlace, LineAccount, Outcome};
+use ringside_engine::sim::{PodGroup, RunSpec, Target};
 
 use super::{at_second, go_to};
 use crate::Simulator;

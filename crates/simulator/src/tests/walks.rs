@@ -6,10 +6,12 @@ use ringside_cluster::endpoints::ring;
 use ringside_draw::geometry::Size;
 use ringside_engine::base::prng::Prng;
 use ringside_engine::base::time::WallTime;
-use ringside_engine::dskit::ring::{Ring, RingConfig};
-use ringside_engine::sim::Scenario;
+use ringside_engine::dskit::ring::{DisplayedState, Ring, RingConfig};
 use ringside_engine::sim::experiment::catalog;
-use ringside_simulator::setup::from_ring::scenario_from_ring;
+use ringside_engine::sim::{GoDuration, Options, Scenario};
+use ringside_simulator::setup::from_ring::{
+    FromRingError, ScenarioAt, list_ingesters, scenario_from_ingesters,
+};
 use ringside_testing::sweep;
 
 pub(super) const SIZE: Size = Size { width: 720.0, height: 480.0 };
@@ -45,4 +47,18 @@ fn dead_ring_scenarios() -> impl Iterator<Item = Scenario> {
         let ring = Ring::new(&ring_response.desc, RingConfig::default());
         scenario_from_ring(&ring, WallTime::from_unix_secs(1000)).unwrap().scenario
     })
+}
+
+/// Builds the cluster for `ring` as seen at `now`. What a ring doesn't show gets Loki's defaults.
+pub(crate) fn scenario_from_ring(ring: &Ring, now: WallTime) -> Result<ScenarioAt, FromRingError> {
+    let (config, health) = (ring.config(), ring.health_at(now));
+    let ingesters =
+        list_ingesters(ring, |_, instance| DisplayedState::from_instance(instance, health).into())?;
+    let mut options = Options {
+        replication_factor: config.replication_factor,
+        zone_awareness_enabled: config.zone_awareness_enabled,
+        ..Options::default()
+    };
+    options.lifecycler.heartbeat_timeout = GoDuration(config.heartbeat_timeout);
+    Ok(scenario_from_ingesters(&ingesters, options))
 }

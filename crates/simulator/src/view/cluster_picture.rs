@@ -11,13 +11,14 @@ use ringside_draw::ring::{
 };
 use ringside_draw::scene::{Anchor, Layer, Scene, Style};
 use ringside_draw::snapshot::{Message, ProcessState};
-use ringside_draw::wave::Wave;
-use ringside_draw::{Hover, Interaction, wave};
+use ringside_draw::wave::{self, Wave};
+use ringside_draw::{Hover, Interaction};
 use ringside_engine::base::text::format_list;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::ring::Desc;
-use ringside_engine::internal::{Arrival, IngesterPhase};
 use ringside_engine::loki::service::{Availability, RequestPrediction, describe_failures};
+use ringside_engine::sim::experiment::convergence::spread::Arrival;
+use ringside_engine::sim::lines::IngesterPhase;
 use ringside_engine::sim::{Pod, Simulation};
 
 use super::islands::{Island, find_islands};
@@ -36,20 +37,15 @@ use crate::story::sentences::Sentences;
 pub struct ClusterDiagram {
     /// The stream whose path is shown.
     pub traced: StreamSelection,
-    #[doc(hidden)]
     pub stream_handle: StreamHandle,
     /// Whether the diagram of another run stands beside this one.
-    #[doc(hidden)]
     pub is_beside_another: bool,
     /// See [`Overlays::keeps_strip`].
-    #[doc(hidden)]
     pub keeps_strip: bool,
     /// The start of the step that the player shows. The arcs that have changed hands since then stay raised. See
     /// also [`Overlays::is_presented`].
-    #[doc(hidden)]
     pub presented_since: Option<Instant>,
     /// How the followed heartbeat will spread. Its wave is laid out for this, so that the pods stay in place.
-    #[doc(hidden)]
     pub expected_arrivals: Option<Arc<[Arrival]>>,
     /// How it has spread so far.
     arrivals: Vec<Arrival>,
@@ -100,7 +96,6 @@ struct PaintedPartition {
 
 /// An element of the diagram that no other diagram has, and that [`Hover`] therefore doesn’t name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum DiagramPart {
     /// The stream’s handle, by which it is dragged.
     Stream,
@@ -179,7 +174,6 @@ impl ClusterDiagram {
     }
 
     /// Shows these messages until the next update. The rings of a split cluster show none.
-    #[doc(hidden)]
     pub fn show_traffic(&mut self, messages: &[Message], timing: FlightTiming) {
         let messages = if self.partitions.len() == 1 { messages } else { &[] };
         self.flight_timing = timing;
@@ -295,7 +289,6 @@ impl ClusterDiagram {
     }
 
     /// The view whose ingesters [`Self::walk`] refers to.
-    #[doc(hidden)]
     pub fn shown_view(&self) -> &RingView {
         &self.shown().view
     }
@@ -319,13 +312,11 @@ impl ClusterDiagram {
     }
 
     /// The traced stream’s walk; `None` without a ring, and if the cluster has split.
-    #[doc(hidden)]
     pub fn walk(&self) -> Option<&Walk> {
         self.shown().overlays.walk.as_ref()
     }
 
     /// Moves the walk’s arrow on by this much real time. Returns whether it is still on its way.
-    #[doc(hidden)]
     pub fn advance_walk(&mut self, real_time: Duration) -> bool {
         self.stream_handle.advance_walk(self.partitions[0].overlays.walk.as_ref(), real_time);
         self.stream_handle.interaction.elapsed.is_some()
@@ -333,7 +324,6 @@ impl ClusterDiagram {
 
     /// Shows a cloud of streams in place of the traced one, until the next update. It isn’t shown while the
     /// cluster is split, because then no ingester is a stream’s one owner.
-    #[doc(hidden)]
     pub fn show_cloud(&mut self, cloud: Option<StreamCloud>) {
         self.failing_copy.take_if(|_| cloud.is_some());
         if let [partition] = self.partitions.as_mut_slice() {
@@ -342,7 +332,6 @@ impl ClusterDiagram {
     }
 
     /// Leaves the traced stream out, until the next update.
-    #[doc(hidden)]
     pub fn hide_stream(&mut self) {
         for partition in self.partitions.iter_mut().chain(&mut self.failing_copy) {
             (Arc::make_mut(&mut partition.view).stream, partition.overlays.walk) = (None, None);
@@ -350,7 +339,6 @@ impl ClusterDiagram {
     }
 
     /// Leaves the tokens out, until the next update.
-    #[doc(hidden)]
     pub fn hide_tokens(&mut self) {
         for partition in self.partitions.iter_mut().chain(&mut self.failing_copy) {
             partition.overlays.hides_tokens = true;
@@ -362,13 +350,11 @@ impl ClusterDiagram {
     }
 
     /// Where the box with the stream’s labels was last painted.
-    #[doc(hidden)]
     pub fn stream_label(&self) -> Option<Rect> {
         self.partitions[0].painted.as_ref()?.ring.stream_label
     }
 
     /// The stream’s handle or the store, if it is within `radius` of `point`.
-    #[doc(hidden)]
     pub fn part_at(&self, point: Point, radius: f64) -> Option<DiagramPart> {
         let PaintedPartition { ring: PaintedRing { layout, store, .. }, view, .. } =
             self.painted_at(point)?;
@@ -380,7 +366,6 @@ impl ClusterDiagram {
     }
 
     /// The key that the stream gets if it is dragged from `start` to `point`.
-    #[doc(hidden)]
     pub fn key_at(&self, start: Point, point: Point) -> Option<u32> {
         Some(self.painted_at(start)?.ring.layout.key_at(point))
     }
@@ -396,7 +381,6 @@ impl ClusterDiagram {
     }
 
     /// Each partition's observer and view.
-    #[doc(hidden)]
     pub fn views(&self) -> impl Iterator<Item = (Option<u32>, &RingView)> {
         self.partitions.iter().map(|partition| (partition.observer, &*partition.view))
     }
@@ -411,7 +395,6 @@ impl ClusterDiagram {
     }
 
     /// Whether pushes and queries work, by the state of the last update.
-    #[doc(hidden)]
     pub fn service_status(&self) -> &ServiceStatus {
         &self.service_status
     }
@@ -519,7 +502,6 @@ impl ClusterDiagram {
     }
 
     /// Leaves each ring to `paint_ring`. With `names_success`, a side of a split also says that its pushes work.
-    #[doc(hidden)]
     pub fn paint_with(
         &mut self,
         interaction: &Interaction,

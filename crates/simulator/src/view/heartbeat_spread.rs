@@ -11,7 +11,7 @@ use ringside_draw::ring::{FollowedHeartbeat, HeartbeatHop, Hop, RingView};
 use ringside_engine::base::text::format_count;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::lifecycle::RingKind;
-use ringside_engine::internal::Arrival;
+use ringside_engine::sim::experiment::convergence::spread::Arrival;
 use ringside_engine::sim::{HeartbeatDelivery, Pod, Simulation, TracedHeartbeat};
 
 use super::ring_view::next_heartbeat;
@@ -109,7 +109,6 @@ pub(crate) fn followed_view(
 
 /// The messages by which a recent heartbeat of a pod first reached each ingester. Another process on the way is left out.
 /// `rewind` returns the simulation as it was at an earlier time.
-#[doc(hidden)]
 pub fn trace_recent_hops(
     simulation: &Simulation,
     origin: &Pod,

@@ -1,7 +1,7 @@
 //! Finds the islands of a cluster: groups of processes that each have their own ring, because the network is
 //! partitioned, because they haven't heard from each other since it was, or because they never met.
 
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 use ringside_engine::sim::{Pod, Simulation};
 
 use super::healing::Healing;

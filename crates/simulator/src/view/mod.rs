@@ -1,9 +1,7 @@
 //! A run at one instant, as data for the diagrams and the inspector.
 
-pub mod chart;
 pub mod cluster_picture;
 mod healing;
-#[doc(hidden)]
 pub mod heartbeat_spread;
 pub mod inspect;
 pub mod islands;
@@ -11,5 +9,4 @@ pub mod ring_view;
 pub(super) mod series;
 pub(crate) mod service_status;
 pub mod snapshot;
-#[doc(hidden)]
 pub mod traced_stream;

@@ -10,13 +10,14 @@ use ringside_draw::ring::{
     RingView, Store, TracedStream, Tracks, Walk,
 };
 use ringside_draw::snapshot::ProcessState;
+use ringside_engine::base::sort;
 use ringside_engine::dskit::lifecycle::RingKind;
 use ringside_engine::dskit::memberlist::MemberState;
 use ringside_engine::dskit::ring::{Desc, Operation, Ring};
-use ringside_engine::internal::{IngesterPhase, LineAccount, sort};
-use ringside_engine::loki::service::{Availability, RequestPrediction};
+use ringside_engine::loki::service::{self, Availability, RequestPrediction};
 use ringside_engine::loki::trace::trace_key;
-use ringside_engine::loki::{Labels, service, token_for, with_service_name};
+use ringside_engine::loki::{Labels, token_for, with_service_name};
+use ringside_engine::sim::lines::{IngesterPhase, LineAccount};
 use ringside_engine::sim::{Pod, Simulation, StoreKind, Target, TracedHeartbeat};
 
 use super::service_status::EvaluatedRing;

@@ -28,7 +28,6 @@ pub struct SnapshotBuilder {
     /// The next row of the belief matrix to update. Each row holds one process's view of all pods.
     next_row: usize,
     /// Set if no further snapshots will follow soon, to fill in the rest of a large matrix.
-    #[doc(hidden)]
     pub updates_all_rows: bool,
     /// The newest entry of every instance when the last snapshot was taken.
     merged_ring: Desc,

@@ -1,7 +1,7 @@
 //! Edits of Helm values or of Loki's configuration: as YAML to paste, and applied to an outline.
 
 use ringside_config::yaml_to_json;
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 use serde_json::Value;
 
 use super::step_text::Paste;

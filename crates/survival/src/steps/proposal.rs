@@ -9,7 +9,7 @@ use ringside_cluster::facts::{
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::version::Version;
 use ringside_config::AUTO_DELETE_KEY;
-use ringside_engine::internal::Lifetime;
+use ringside_engine::sim::Lifetime;
 
 use super::edits::ValueEdit;
 use super::keys::{

@@ -5,8 +5,8 @@ use ringside_cluster::facts::{
     ChunkStore, InstallMethod, Launcher, Named, OutlineInstaller, Recovery, Storage,
 };
 use ringside_cluster::shape::ClusterShape;
+use ringside_engine::base::sort;
 use ringside_engine::base::text::join_sentences;
-use ringside_engine::internal::sort;
 
 use super::edits::{ValueEdit, format_item, format_text, to_pastes};
 use super::kubectl::{APPLY_MANIFESTS, follow_log, workload_kind};

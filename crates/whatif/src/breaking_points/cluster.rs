@@ -12,12 +12,11 @@ use ringside_cluster::facts::{ClusterFacts, Fact, Judgement, Reason};
 use ringside_cluster::shape::omissions::describe_risks;
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_draw::snapshot::ProcessState;
-use ringside_engine::base::query;
 use ringside_engine::base::text::{format_list, format_short_list, is_or_are, join_sentences};
 use ringside_engine::base::time::{Instant, WallTime};
+use ringside_engine::base::{query, sort};
 use ringside_engine::dskit::ring::{DisplayedState, HeartbeatHealth, Ring, RingConfig};
-use ringside_engine::internal::{RunSettings, RunSpec, sort};
-use ringside_engine::sim::{Command, GoDuration, Options, TimedCommand};
+use ringside_engine::sim::{Command, GoDuration, Options, RunSettings, RunSpec, TimedCommand};
 use ringside_simulator::setup::from_ring::{
     Condition, FromRingError, RealIngester, ScenarioAt, by_group, guess_zone_awareness, list_ingesters,
     scenario_from_ingesters,

@@ -1,8 +1,8 @@
 //! One line of the card, and the words for what fails.
 
 use ringside_change::tolerance::LossImpact;
+use ringside_engine::base::numbers::format_whole_percent;
 use ringside_engine::base::text::format_count;
-use ringside_engine::internal::format_whole_percent;
 use ringside_engine::sim::{Command, GoDuration};
 use serde::{Deserialize, Serialize};
 

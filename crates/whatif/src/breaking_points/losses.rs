@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use ringside_change::tolerance::{LossImpact, Rings};
+use ringside_engine::base::sort;
 use ringside_engine::base::text::plural;
-use ringside_engine::internal::sort;
 use ringside_engine::sim::Command;
 use ringside_simulator::story::ingester_names::zone_label;
 

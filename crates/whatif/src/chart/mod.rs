@@ -7,7 +7,7 @@ mod scale;
 use ringside_draw::geometry::{Point, Size};
 use ringside_draw::palette::Role;
 use ringside_draw::scene::{Anchor, Label, Scene, Style};
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 use scale::AxisScale;
 
 use super::{DataPoint as Group, Estimate, WhatIfAnswer};

@@ -10,7 +10,7 @@ use ringside_cluster::facts::{Judgement, LineHarm};
 use ringside_cluster::shape::ClusterShape;
 use ringside_config::Severity;
 use ringside_config::setup::{Setup, SetupFile, read_layers, read_setup};
-use ringside_engine::internal::RunSpec;
+use ringside_engine::sim::RunSpec;
 use ringside_plan::PlanRequest;
 use ringside_simulator::setup::tab_cluster::TabCluster;
 use ringside_simulator::share::RunLink;

@@ -3,8 +3,7 @@
 use std::sync::Arc;
 
 use ringside_change::assumptions::{assume_worst, list_unknown};
-use ringside_cluster::endpoints::ring;
-use ringside_cluster::endpoints::ring::RingPage;
+use ringside_cluster::endpoints::ring::{self, RingPage};
 use ringside_cluster::facts::{
     ClusterFacts, Fact, FindingWords, InstallMethod, Leftover, LeftoverKind, Minio, Outline,
     OutlineInstaller, Reason,
@@ -14,12 +13,12 @@ use ringside_config::manifests::installation::{MAX_MANIFEST_BYTES, MAX_WORKLOADS
 use ringside_config::outline::{parse_chart, read_outline};
 use ringside_config::release::grouping::Part;
 use ringside_config::setup::{LayersError, SetupFile, read_layers, read_setup};
+use ringside_engine::base::collect::CollectTree;
 use ringside_engine::base::query;
 use ringside_engine::base::text::{
     format_list, format_short_list, join_sentences, plural_without_separators as plural,
 };
 use ringside_engine::base::time::WallTime;
-use ringside_engine::internal::CollectTree;
 use ringside_simulator::setup::tab_cluster::ClusterSource;
 use ringside_simulator::setup::trial::read_facts;
 use serde_json::{Map, Value, json};

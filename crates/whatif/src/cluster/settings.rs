@@ -1,7 +1,7 @@
 //! Writes a cluster as the settings of a question.
 
 use ringside_cluster::facts::ClusterFacts;
-use ringside_engine::internal::CollectTree;
+use ringside_engine::base::collect::CollectTree;
 
 use super::Settings;
 

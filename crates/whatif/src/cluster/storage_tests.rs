@@ -2,7 +2,7 @@
 
 use ringside_cluster::facts::{ClusterFacts, Minio};
 use ringside_cluster::shape::ClusterShape;
-use ringside_engine::internal::Lifetime::{self, Claim, Container, Node, Pod, Process};
+use ringside_engine::sim::Lifetime::{self, Claim, Container, Node, Pod, Process};
 use serde_json::{Value, json};
 
 use super::reading::{ClusterReading, state_setting};

@@ -5,7 +5,7 @@ use ringside_change::event::Event;
 use ringside_change::outcome::{Column, LineOutcome};
 use ringside_change::words::describe_event;
 use ringside_cluster::shape::ClusterShape;
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 use ringside_survival::difference::{Difference, find_worse_cells};
 use ringside_survival::table::{Outcomes, ROW_COUNT, judge_all};
 

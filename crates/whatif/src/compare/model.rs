@@ -12,7 +12,8 @@ use ringside_change::route::step::Action;
 use ringside_change::upgrade::SampleCache;
 use ringside_cluster::facts::{LineHarm, Outline, Storage};
 use ringside_cluster::shape::ClusterShape;
-use ringside_engine::internal::{IndexIntervals, sort};
+use ringside_engine::base::sort;
+use ringside_engine::sim::IndexIntervals;
 use ringside_survival::steps::keys::{LONGER_GRACE_SECS, needs_longer_grace};
 use ringside_survival::steps::proposal::{Premises, Proposal};
 

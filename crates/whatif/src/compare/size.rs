@@ -4,8 +4,8 @@ use std::ops::RangeInclusive;
 
 use maud::{Markup, html};
 use ringside_cluster::shape::ClusterShape;
+use ringside_engine::base::numbers::format_short_number;
 use ringside_engine::base::text::{format_count, plural_without_separators as plural};
-use ringside_engine::internal::format_short_number;
 
 use super::model::Comparison;
 use crate::ChartUnit;

@@ -8,9 +8,9 @@ use ringside_change::route::ChangeRoute;
 use ringside_change::route::step::{Action, Purpose, Transfer, Wait};
 use ringside_change::words::format_outage;
 use ringside_cluster::facts::{ChunkStore, LineHarm, Storage};
+use ringside_engine::base::sort;
 use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_engine::base::time::DurationStyle;
-use ringside_engine::internal::sort;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
 use ringside_survival::steps::standalone::only_moves_wal;
 

@@ -6,8 +6,8 @@ use ringside_change::route::ChangeRoute;
 use ringside_cluster::facts::{InstallMethod, Mode, Named};
 use ringside_draw::rollout::RolloutLanes;
 use ringside_engine::base::document::{BlockRole, DocumentWriter, Style};
+use ringside_engine::base::table::Table;
 use ringside_engine::base::text::{capitalize, join_sentences, plural_without_separators as plural};
-use ringside_engine::internal::Table;
 use ringside_simulator::share::{Permalink, RunLink};
 use ringside_survival::steps::step_text::StepText;
 

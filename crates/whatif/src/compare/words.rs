@@ -5,9 +5,9 @@ use ringside_change::route::step::{Action, Step};
 use ringside_cluster::facts::{DisruptionBudget, InstallMethod, LineHarm};
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_draw::timeline::format_share;
+use ringside_engine::base::numbers::format_short_number;
 use ringside_engine::base::text::{join_sentences, plural_without_separators as plural};
 use ringside_engine::dskit::ring::push_quorum;
-use ringside_engine::internal::format_short_number;
 use ringside_survival::steps::obstacle::Obstacle;
 
 use super::model::{Comparison, Metric, Row, Trend};

@@ -1,6 +1,6 @@
 //! `Estimate`: a value with a confidence interval or a percentile range.
 
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 
 /// A number that is either exact or estimated from simulation runs.
 #[derive(Debug, Clone, Copy, PartialEq)]

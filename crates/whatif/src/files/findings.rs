@@ -2,14 +2,13 @@
 
 use maud::{Markup, html};
 use ringside_cluster::facts::ClusterFacts;
-use ringside_config::SitePage;
 use ringside_config::setup::{SetupFile, examine_setup};
 use ringside_config::upgrade_loss::is_upgrade_loss;
-use ringside_config::{ConfigFinding, NamedConfigReport, Severity, ValueOrigin, check_manifests};
+use ringside_config::{ConfigFinding, NamedConfigReport, Severity, SitePage, ValueOrigin, check_manifests};
 use ringside_engine::base::document::{BlockRole, DocumentWriter, Inline, Markdown, Style};
 use ringside_engine::base::markdown::TextSpan;
+use ringside_engine::base::sort;
 use ringside_engine::base::text::plural_without_separators as plural;
-use ringside_engine::internal::sort;
 use ringside_finding::Verdict;
 use ringside_finding::prose::parse_sources;
 

@@ -6,7 +6,7 @@ use ringside_config::edit::trim::keep_lokis_parts;
 use ringside_config::finder::{FileQuestion, Found, Installation, Origin, SourceFile, find};
 use ringside_config::release::grouping::{Part, layer_rank};
 use ringside_config::setup::{LayersError, SetupFile};
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

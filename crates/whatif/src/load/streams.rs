@@ -11,7 +11,7 @@ use ringside_change::release::Release;
 use ringside_draw::timeline::format_share;
 use ringside_engine::base::text::{format_count, plural_without_separators as plural};
 use ringside_engine::dskit::ring::push_quorum;
-use ringside_engine::internal::stream_share;
+use ringside_engine::loki::limits::stream_share;
 
 use super::bars::{BarGroup, Line, LoadBar, draw_bars};
 use crate::counting::random_ring::rings_of_release;

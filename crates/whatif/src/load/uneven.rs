@@ -8,7 +8,7 @@ use ringside_engine::base::prng::Prng;
 use ringside_engine::dskit::ring::{
     LookupBuffer, Ring, RingConfig, SpreadMinimizingError, SpreadMinimizingTokenGenerator,
 };
-use ringside_engine::internal::key_shares;
+use ringside_engine::loki::load::key_shares;
 
 use crate::counting::estimate::Estimate;
 use crate::counting::random_ring;

@@ -5,7 +5,7 @@ use ringside_change::release::{Mode, Release};
 use ringside_change::tolerance::TYPICAL_RING_COUNT;
 use ringside_change::upgrade::Upgrade;
 use ringside_cluster::shape::ClusterShape;
-use ringside_engine::internal::LoadChange;
+use ringside_engine::loki::load::LoadChange;
 
 use crate::counting::random_ring::rings_of;
 use crate::counting::zone_sizes::{ZONES, even_zone_sizes, format_unequal_sizes};

@@ -4,8 +4,8 @@ use maud::{Markup, html};
 use ringside_change::event::Event;
 use ringside_change::judge::sample;
 use ringside_change::release::to_cluster;
+use ringside_engine::base::numbers::parse_number;
 use ringside_engine::base::text::format_short_percent;
-use ringside_engine::internal::parse_number;
 
 use crate::counting::zone_sizes::ZONES;
 use crate::example_runs::scenario_link;

@@ -3,8 +3,8 @@
 
 use ringside_change::release::{Mode, to_cluster};
 use ringside_cluster::shape::ClusterShape;
+use ringside_engine::base::sort;
 use ringside_engine::base::text::{format_count, plural};
-use ringside_engine::internal::sort;
 
 use crate::counting::zone_sizes::ZONES;
 use crate::load::bars::{BarGroup, Line, LoadBar, draw_bars};

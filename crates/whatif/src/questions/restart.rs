@@ -14,9 +14,8 @@ use ringside_cluster::facts::{LineHarm, Storage};
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::base::text::capitalize;
 use ringside_engine::base::time::DurationStyle;
-use ringside_engine::internal::{IndexIntervals, RunSpec};
 use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RequestKind};
-use ringside_engine::sim::{GoDuration, SimulationError};
+use ringside_engine::sim::{GoDuration, IndexIntervals, RunSpec, SimulationError};
 
 use super::store_outage;
 use super::store_outage::FAILURE_TIME_METRICS;

@@ -7,8 +7,9 @@ use ringside_change::event::Event;
 use ringside_change::release::to_cluster;
 use ringside_cluster::facts::Named;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{RunSpec, RunStep};
-use ringside_engine::sim::{Command, GoDuration, JournalEvent, RequestTotals, Scenario, Simulation};
+use ringside_engine::sim::{
+    Command, GoDuration, JournalEvent, RequestTotals, RunSpec, RunStep, Scenario, Simulation,
+};
 use ringside_simulator::view::snapshot;
 
 use crate::example_runs::FIRST_STEP_AT;

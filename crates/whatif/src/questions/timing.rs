@@ -3,9 +3,8 @@
 use std::time::Duration;
 
 use ringside_engine::dskit::memberlist::Config;
-use ringside_engine::internal::trace_update;
-use ringside_engine::sim::experiment::convergence;
-use ringside_engine::sim::experiment::convergence::ConvergenceMetric;
+use ringside_engine::sim::experiment::convergence::spread::trace_update;
+use ringside_engine::sim::experiment::convergence::{self, ConvergenceMetric};
 use serde_json::json;
 
 use crate::supplement::Supplement;

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use maud::{Markup, html};
 use ringside_draw::rollout::RolloutLanes;
-use ringside_engine::internal::{Change, RunAction, RunSpec};
+use ringside_engine::sim::{Change, RunAction, RunSpec};
 
 const SKIP_WIDTH: u64 = 60;
 

@@ -7,7 +7,7 @@ use ringside_change::outcome::{Column, LineOutcome};
 use ringside_cluster::facts::Storage;
 use ringside_draw::pods::picture::PodStatus;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{ObjectStoreFault, RunSpec, object_store_fault};
+use ringside_engine::sim::{ObjectStoreFault, RunSpec};
 use ringside_simulator::pods::ingester_cards;
 use ringside_simulator::run::record::RunRecord;
 use ringside_simulator::share::RunLink;
@@ -52,7 +52,7 @@ fn render_cards(spec: &RunSpec, position: i64) -> Markup {
                 "And " (others.len()) " more, "
                 @if troubled_count == 0 { "Ready and ACTIVE. " } @else { (troubled_count) " of them not healthy. " }
             }
-            @if object_store_fault(&simulation) == Some(ObjectStoreFault::Everything) {
+            @if simulation.object_store_fault() == Some(ObjectStoreFault::Everything) {
                 span class="outcome fails" { "The object store doesn’t respond." }
             }
         }

@@ -15,7 +15,7 @@ use ringside_change::outcome::Column;
 use ringside_change::release::add_other_pods;
 use ringside_cluster::shape::omissions::describe_omissions;
 use ringside_engine::base::text::join_sentences;
-use ringside_engine::internal::Repair;
+use ringside_engine::sim::Repair;
 use ringside_simulator::share::{Permalink, RunLink};
 
 use super::WhatIfQuery;

@@ -8,8 +8,7 @@ use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::omissions::describe_folders;
 use ringside_config::SitePage;
 use ringside_engine::base::text::join_sentences;
-use ringside_engine::internal::Lifetime;
-use ringside_engine::sim::StoreKind;
+use ringside_engine::sim::{Lifetime, StoreKind};
 
 pub(super) struct Guide {
     pub(super) reason: &'static str,

@@ -2,12 +2,13 @@
 
 use ringside_change::cell::Cell;
 use ringside_change::event::Event;
-use ringside_change::outcome;
-use ringside_change::outcome::{Column, LineOutcome, RequestLevel, RequestOutcome, UNTIL_REPAIRED_SECS};
+use ringside_change::outcome::{
+    self, Column, LineOutcome, RequestLevel, RequestOutcome, UNTIL_REPAIRED_SECS,
+};
 use ringside_cluster::facts::InstallMethod;
 use ringside_engine::base::document::{BlockRole, DocumentWriter, Markdown, Style};
+use ringside_engine::base::table::Table as TextTable;
 use ringside_engine::base::text::{capitalize, join_sentences};
-use ringside_engine::internal::Table as TextTable;
 use ringside_engine::sim::SimulationError;
 use ringside_survival::table::{Outcomes, ROW_COUNT};
 use serde_json::{Value, json};

@@ -4,8 +4,8 @@ use ringside_change::cell::Cell;
 use ringside_change::footnotes::Footnotes;
 use ringside_change::outcome::Column;
 use ringside_engine::base::document::{BlockRole, Document, DocumentWriter as _, Style};
+use ringside_engine::base::table::{Mark, Table as TextTable, TableCell};
 use ringside_engine::base::text::{capitalize, join_sentences};
-use ringside_engine::internal::{Mark, Table as TextTable, TableCell};
 use ringside_survival::table::ROW_COUNT;
 
 use super::report::SurvivalReport;

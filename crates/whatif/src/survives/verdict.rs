@@ -13,7 +13,7 @@ use ringside_config::outline::read_outline;
 use ringside_engine::base::text::{
     format_list, is_or_are, join_sentences, plural_without_separators as plural,
 };
-use ringside_engine::internal::Lifetime;
+use ringside_engine::sim::Lifetime;
 use ringside_survival::table::Outcomes;
 use ringside_survival::verdict::Verdict;
 

@@ -11,7 +11,7 @@ use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::{
     capitalize, format_list, join_sentences, plural_without_separators as plural,
 };
-use ringside_engine::internal::Repair;
+use ringside_engine::sim::Repair;
 use ringside_survival::remedy::Remedy;
 
 use super::charts::AT_WORST;

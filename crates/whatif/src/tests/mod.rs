@@ -16,9 +16,8 @@ use ringside_draw::scene::{Anchor, Scene};
 use ringside_engine::base::time::{Instant, WallTime};
 use ringside_engine::dskit::lifecycle::RingKind;
 use ringside_engine::dskit::ring::{Desc, InstanceDesc, Ring, RingConfig};
-use ringside_engine::internal::{LineAccount, LineState};
-use ringside_engine::loki::service;
-use ringside_engine::loki::service::Availability;
+use ringside_engine::loki::service::{self, Availability};
+use ringside_engine::sim::lines::{LineAccount, LineState};
 use ringside_engine::sim::{Command, Scenario, Simulation};
 use ringside_simulator::share::Permalink;
 

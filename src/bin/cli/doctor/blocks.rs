@@ -1,9 +1,9 @@
 //! The parts of a report that `check`, `decode` and `config` share.
 
-use ringside::base::document::{Document, Style};
-use ringside::base::redact::redact;
-use ringside::doctor::finding::Verdict;
-use ringside::doctor::finding::prose::{Passage, split_into_passages};
+use ringside_engine::base::document::{Document, Style};
+use ringside_engine::base::redact::redact;
+use ringside_finding::Verdict;
+use ringside_finding::prose::{Passage, split_into_passages};
 
 pub(super) fn verdict_style(verdict: Verdict) -> Style {
     match verdict {

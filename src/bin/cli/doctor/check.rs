@@ -4,14 +4,14 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::Args;
-use ringside::base::document::Document;
-use ringside::base::go::duration;
-use ringside::base::text::join_sentences;
-use ringside::doctor::rings::ClusterDiagnosis;
-use ringside::whatif::WhatIfQuery;
 use ringside_config::upgrade_loss::UpgradeLoss;
 use ringside_doctor::case::live::log_file_names;
+use ringside_doctor::rings::ClusterDiagnosis;
 use ringside_doctor::runbook::Steps;
+use ringside_engine::base::document::Document;
+use ringside_engine::base::go::duration;
+use ringside_engine::base::text::join_sentences;
+use ringside_whatif::WhatIfQuery;
 use ringside_whatif::cluster::reading::read_manifests_of;
 use ringside_whatif::survives::summary::Summary;
 

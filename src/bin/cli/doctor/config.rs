@@ -4,21 +4,19 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use ringside::base::document::{Document, DocumentWriter as _, Style};
-use ringside::doctor::case::ClusterInputs;
-use ringside::doctor::case::report::{describe_origin, format_finding_counts};
-use ringside::doctor::config;
-use ringside::doctor::config::{
-    ConfigError, ConfigFinding, ConfigReport, ConfigValue, EffectiveValue, Fix, Severity, ValueOrigin,
-};
-use ringside::doctor::finding::Verdict;
-use ringside::doctor::input::kind;
-use ringside::doctor::input::kind::InputKind;
 use ringside_config::finder::{FileQuestion, FileRole, Installation, UsedFile};
 use ringside_config::setup::{Setup, SetupFile, read_setup};
 use ringside_config::upgrade_loss::is_upgrade_loss;
-use ringside_config::{SitePage, check_on_day};
-use ringside_engine::internal::Table;
+use ringside_config::{
+    ConfigError, ConfigFinding, ConfigReport, ConfigValue, EffectiveValue, Fix, Severity, SitePage,
+    ValueOrigin, check_on_day,
+};
+use ringside_doctor::case::ClusterInputs;
+use ringside_doctor::case::report::{describe_origin, format_finding_counts};
+use ringside_doctor::input::kind::{self, InputKind};
+use ringside_engine::base::document::{Document, DocumentWriter as _, Style};
+use ringside_engine::base::table::Table;
+use ringside_finding::Verdict;
 use ringside_whatif::cluster::reading::read_manifests_of;
 use ringside_whatif::survives::summary::Summary;
 use serde::Serialize;
@@ -140,7 +138,7 @@ impl ConfigCommand {
                 Ok(file)
                     if is_alone
                         && (file.needs_config() || file.needs_values())
-                        && let Err(error) = config::examine(text)
+                        && let Err(error) = ringside_config::examine(text)
                         && (file.needs_values() || matches!(error, ConfigError::Named { .. })) =>
                 {
                     return Err(open.map_or_else(|| InputError::unusable(name, error), InputError::from));
@@ -448,7 +446,9 @@ fn format_json(files: &[(String, ConfigReport)], cross_file_findings: &[ConfigFi
                 ConfigValue::Unknown => Json::Null,
                 ConfigValue::Bool(value) => (*value).into(),
                 ConfigValue::Int(value) => (*value).into(),
-                ConfigValue::List(items) => items.iter().map(|item| config::without_password(item)).collect(),
+                ConfigValue::List(items) => {
+                    items.iter().map(|item| ringside_config::without_password(item)).collect()
+                }
                 other => other.to_string().into(),
             },
             origin: match value.origin {

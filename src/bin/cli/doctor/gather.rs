@@ -3,17 +3,16 @@
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
-use ringside::base::text::join_sentences;
-use ringside::doctor::case::{ClusterInputs, DetectedInput, UnusableInput};
-use ringside::doctor::config::ConfigError;
-use ringside::doctor::input::archive;
-use ringside::doctor::input::kind::{self, DETECTION_BYTES, InputKind};
-use ringside_config::MAX_BYTES;
 use ringside_config::finder::{FileQuestion, FileRole, Installation, Origin, is_candidate, is_sample};
 use ringside_config::manifests::object::mentions_workload;
 use ringside_config::setup::SetupFile;
+use ringside_config::{ConfigError, MAX_BYTES};
 use ringside_doctor::case::live::add_found_file;
+use ringside_doctor::case::{ClusterInputs, DetectedInput, UnusableInput};
+use ringside_doctor::input::archive;
+use ringside_doctor::input::kind::{self, DETECTION_BYTES, InputKind};
 use ringside_doctor::input::saved::{SNIFF_BYTES, is_document_or_code, is_output_of_loki, may_be_output};
+use ringside_engine::base::text::join_sentences;
 
 use crate::files::walk::{Walk, to_name};
 use crate::files::{ClusterFiles, Usage};

@@ -4,13 +4,13 @@
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
-use ringside::base::document::Document;
-use ringside::cluster::endpoints::response::SavedResponse;
-use ringside::cluster::endpoints::{partition_ring, response, ring};
-use ringside::dskit::ring::{Operation, Partition, PartitionRing, Ring, SkipReason};
-use ringside::loki::partitions::{PartitionReader, PartitionTrace, trace_partition};
-use ringside::loki::trace::{KeyTrace, trace_key};
-use ringside::loki::{Labels, token_for, with_service_name};
+use ringside_cluster::endpoints::response::{self, SavedResponse};
+use ringside_cluster::endpoints::{partition_ring, ring};
+use ringside_engine::base::document::Document;
+use ringside_engine::dskit::ring::{Operation, Partition, PartitionRing, Ring, SkipReason};
+use ringside_engine::loki::partitions::{PartitionReader, PartitionTrace, trace_partition};
+use ringside_engine::loki::trace::{KeyTrace, trace_key};
+use ringside_engine::loki::{Labels, token_for, with_service_name};
 use serde::Serialize;
 use serde_json::json;
 

@@ -1,13 +1,12 @@
 //! Formats a diagnosis, as text or as JSON.
 
-use ringside::base::document::Document;
-use ringside::base::text::format_short_list;
-use ringside::base::time::WallTime;
-use ringside::doctor::case::report::{InputsReport, NamedConfigReport};
-use ringside::doctor::case::{CheckResult, ClusterInputs};
-use ringside::doctor::config;
-use ringside::doctor::rings::{ClusterDiagnosis, Finding, NextStep, Verdict};
+use ringside_doctor::case::report::{InputsReport, NamedConfigReport};
+use ringside_doctor::case::{CheckResult, ClusterInputs};
+use ringside_doctor::rings::{ClusterDiagnosis, Finding, NextStep, Verdict};
 use ringside_doctor::runbook::Steps;
+use ringside_engine::base::document::Document;
+use ringside_engine::base::text::format_short_list;
+use ringside_engine::base::time::WallTime;
 use serde_json::{Value, json};
 
 use super::blocks::{add_advice, add_scenario, join_reports};
@@ -193,7 +192,7 @@ fn add_contradictions(
     document: &mut Document,
     CheckResult { situation: diagnosis, together: contradictions }: &CheckResult,
 ) {
-    let is_unreported = |contradiction: &&config::ConfigFinding| {
+    let is_unreported = |contradiction: &&ringside_config::ConfigFinding| {
         Verdict::from(contradiction.severity).needs_attention()
             && diagnosis.findings.iter().all(|finding| finding.key != contradiction.rule)
     };
@@ -202,14 +201,14 @@ fn add_contradictions(
     }
 }
 
-fn add_config_finding(document: &mut Document, location: &str, finding: &config::ConfigFinding) {
+fn add_config_finding(document: &mut Document, location: &str, finding: &ringside_config::ConfigFinding) {
     document.blank_line();
     document.heading(format!("{location}{}", finding.what));
     document.item("  ", format!("{} {}", finding.why, finding.advice));
 }
 
 fn contradiction_json(
-    config::ConfigFinding { rule, severity, what: summary, why: reason, advice, .. }: &config::ConfigFinding,
+    ringside_config::ConfigFinding { rule, severity, what: summary, why: reason, advice, .. }: &ringside_config::ConfigFinding,
 ) -> Value {
     json!({ "rule": rule, "severity": severity.name(), "what": summary, "why": reason, "do_first": advice })
 }

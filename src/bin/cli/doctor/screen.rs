@@ -1,9 +1,9 @@
 //! The top of a diagnosis, and the shorter forms of it that fit one screen.
 
-use ringside::base::document::{Document, Style};
-use ringside::doctor::rings::ClusterDiagnosis;
 use ringside_doctor::case::live::healthy_lead;
+use ringside_doctor::rings::ClusterDiagnosis;
 use ringside_doctor::runbook::Steps;
+use ringside_engine::base::document::{Document, Style};
 
 use super::blocks::{add_advice, verdict_style};
 use super::steps::add_first_step;

@@ -1,8 +1,8 @@
 //! Prints a runbook's steps.
 
-use ringside::base::document::{Document, Style};
-use ringside::base::text::format_list;
 use ringside_doctor::runbook::{StepCard, Steps, Work};
+use ringside_engine::base::document::{Document, Style};
+use ringside_engine::base::text::format_list;
 
 use crate::terminal::is_stdout_terminal;
 

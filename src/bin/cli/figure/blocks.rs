@@ -1,14 +1,14 @@
 //! The block for a cluster's files, and what a block is printed as.
 
-use ringside::base::document::{Document, DocumentWriter as _};
-use ringside::base::go::strconv;
-use ringside::draw::palette;
-use ringside::draw::svg::{self, SvgColours};
-use ringside::whatif::WhatIfQuery;
 use ringside_draw::adaptive_svg::render_adaptive_svg;
+use ringside_draw::palette;
 use ringside_draw::sheet::Picture;
+use ringside_draw::svg::{self, SvgColours};
+use ringside_engine::base::document::{Document, DocumentWriter as _};
+use ringside_engine::base::go::strconv;
 use ringside_figure::block::templates::write_template;
 use ringside_figure::block::{BlockError, FigureBlock, described};
+use ringside_whatif::WhatIfQuery;
 use ringside_whatif::survives::report::SurvivalReport;
 
 use crate::files::{ClusterFiles, Usage};

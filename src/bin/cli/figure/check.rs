@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Component, Path};
 
-use ringside::figure::Figure;
+use ringside_figure::Figure;
 use ringside_figure::block::log::LogBlock;
 use ringside_figure::block::page::{FoundBlock, Language, Page};
 use ringside_figure::block::quiz::Quiz;

@@ -10,12 +10,12 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::Args;
-use ringside::base::document::{Document, DocumentWriter as _};
-use ringside::base::time::Instant;
-use ringside::draw::geometry::Size;
-use ringside::figure::Figure;
-use ringside::loki::Labels;
 use ringside_cluster::command::quote;
+use ringside_draw::geometry::Size;
+use ringside_engine::base::document::{Document, DocumentWriter as _};
+use ringside_engine::base::time::Instant;
+use ringside_engine::loki::Labels;
+use ringside_figure::Figure;
 use ringside_figure::block::{BlockKind, FigureBlock};
 use ringside_figure::spec::FigureSpec;
 use ringside_figure::still::{default_size, paint_captioned, paint_still};

@@ -3,8 +3,8 @@
 use std::fs;
 use std::path::Path;
 
-use ringside::base::text::plural;
 use ringside_config::finder::SKIPPED_FOLDERS;
+use ringside_engine::base::text::plural;
 use ringside_figure::block::BlockKind;
 use ringside_figure::storyboard::Storyboard;
 use walkdir::{DirEntry, WalkDir};

@@ -2,10 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
-use ringside::base::text::plural;
-use ringside::doctor::input::kind::{self, DETECTION_BYTES, InputKind};
-use ringside::doctor::input::unsupported::UnsupportedInput;
-use ringside_engine::internal::RunSpec;
+use ringside_doctor::input::kind::{self, DETECTION_BYTES, InputKind};
+use ringside_doctor::input::unsupported::UnsupportedInput;
+use ringside_engine::base::text::plural;
+use ringside_engine::sim::RunSpec;
 use ringside_figure::block::page::Page;
 use ringside_figure::block::{BlockError, Draft, FigureBlock, scenario_from_ring_page};
 use ringside_simulator::share::run_link::RunLink;

@@ -5,11 +5,11 @@ pub(crate) mod walk;
 
 use std::path::{Path, PathBuf};
 
-use ringside::base::text::{format_list, format_short_list, join_sentences, plural};
 use ringside_cluster::command::quote;
 use ringside_config::finder::{
     self, FileQuestion, FileRole, Found, Installation, MAX_INSTALLATIONS, Need, Origin,
 };
+use ringside_engine::base::text::{format_list, format_short_list, join_sentences, plural};
 use ringside_whatif::cluster::reading::ClusterReading;
 
 use self::scope::Scope;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::{MAIN_SEPARATOR, Path, PathBuf};
 
-use ringside::doctor::config::MAX_BYTES;
+use ringside_config::MAX_BYTES;
 use ringside_config::finder::{
     MAX_ENTRIES, MAX_FILE_BYTES, MAX_TOTAL_BYTES, Origin, SKIPPED_FOLDERS, SourceFile, is_candidate,
 };

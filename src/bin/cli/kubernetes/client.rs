@@ -4,11 +4,11 @@ use std::time::Duration;
 
 use axum::http::{self, StatusCode, Uri, header};
 use kube::client::{AuthError, Body};
-use ringside::base::query;
-use ringside::base::text::ellipsize;
-use ringside::cluster::platform::{is_valid_namespace, is_valid_pod_name};
 use ringside_cluster::access::masked::MaskedAddress;
 use ringside_cluster::counters::FLUSH_RETRY_WINDOW;
+use ringside_cluster::platform::{is_valid_namespace, is_valid_pod_name};
+use ringside_engine::base::query;
+use ringside_engine::base::text::ellipsize;
 use serde::de::DeserializeOwned;
 use tokio::sync::Mutex;
 use tokio::time::Instant;

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use ringside::base::time::WallTime;
-use ringside::cluster::access::discovery::LiveAccess;
+use ringside_cluster::access::discovery::LiveAccess;
 use ringside_cluster::services::{HttpService, PodSelection};
 use ringside_cluster::upgrade::Upgrade;
+use ringside_engine::base::time::WallTime;
 use serde_json::{Value, json};
 
 use super::KubernetesError;

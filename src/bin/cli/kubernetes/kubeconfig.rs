@@ -9,8 +9,8 @@ use hyper_util::client::proxy::matcher::Matcher;
 use kube::Config;
 use kube::client::AuthError;
 use kube::config::{Context, ExecAuthCluster, Kubeconfig, KubeconfigError};
-use ringside::base::text::{ellipsize, format_short_list};
-use ringside::doctor::logs::mask_line;
+use ringside_doctor::logs::mask_line;
+use ringside_engine::base::text::{ellipsize, format_short_list};
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject as _;
 

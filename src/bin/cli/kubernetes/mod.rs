@@ -22,8 +22,8 @@ pub(crate) use client::Client;
 use futures_util::future::join_all;
 pub(crate) use installation::Installation;
 use kubeconfig::ConnectError;
-use ringside::base::text::format_short_list;
-use ringside::cluster::platform::is_valid_namespace;
+use ringside_cluster::platform::is_valid_namespace;
+use ringside_engine::base::text::format_short_list;
 pub(crate) use server::LokiPod;
 pub(crate) use survey::{list_again, locate_pods, read_config};
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ringside::base::time::WallTime;
+use ringside_engine::base::time::WallTime;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 

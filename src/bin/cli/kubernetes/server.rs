@@ -1,6 +1,6 @@
 //! Recognises Loki's container in a pod, and works out where it listens.
 
-use ringside::doctor::config::find_scalar;
+use ringside_config::find_scalar;
 
 use super::objects::{Container, ContainerStatus, Pod};
 use crate::remote::{Endpoint, Failure, Response, is_plain_path};

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ringside::base::text::{format_short_list, plural};
+use ringside_engine::base::text::{format_short_list, plural};
 
 use super::client::{Client, LogRange, RECENT_SECS};
 use super::objects::{Event, Pod, StatefulSet};

@@ -4,15 +4,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use ringside::base::time::WallTime;
-use ringside::cluster::access::discovery::MAX_DISCOVERED_PODS;
-use ringside::cluster::endpoints::memberlist;
-use ringside::doctor::config::{FLAGS_COMMENT, examine, mask_config};
-use ringside::doctor::logs::LogAnalyzer;
+use ringside_cluster::access::discovery::MAX_DISCOVERED_PODS;
+use ringside_cluster::endpoints::memberlist;
 use ringside_cluster::platform::neutralize_commands;
 use ringside_cluster::traffic::TrafficSample;
 use ringside_cluster::upgrade::{StartError, Upgrade};
+use ringside_config::{FLAGS_COMMENT, examine, mask_config};
 use ringside_doctor::case::followed::find_start_error;
+use ringside_doctor::logs::LogAnalyzer;
+use ringside_engine::base::time::WallTime;
 use serde_json::Value;
 
 use super::client::{Client, Listing, LogRange, MAX_LOG_LINES, RECENT_SECS, Request};

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use ringside::base::time::WallTime;
 use ringside_cluster::upgrade::Upgrade;
+use ringside_engine::base::time::WallTime;
 
 use super::objects::{Pod, StatefulSet};
 use super::server::find_container;

@@ -6,9 +6,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use ringside::plan::HelmInput;
 use ringside_config::ChartValues;
 use ringside_config::finder::{Installation, is_candidate};
+use ringside_plan::HelmInput;
 
 use super::process::Scratch;
 use super::templates::is_template;

@@ -8,10 +8,10 @@ use std::process::Command;
 use std::time::Duration;
 
 use clap::Args;
-use ringside::base::go::duration;
-use ringside::base::redact::redact;
-use ringside::plan::{HelmInput, HelmObstacle, MissingInput, PlanRequest, ValuesLayer};
+use ringside_engine::base::go::duration;
+use ringside_engine::base::redact::redact;
 use ringside_plan::context::{MissingOld, PlanContext};
+use ringside_plan::{HelmInput, HelmObstacle, MissingInput, PlanRequest, ValuesLayer};
 
 use super::base::{Base, copy_folder, resolve};
 use super::process::Scratch;

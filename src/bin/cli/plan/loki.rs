@@ -5,8 +5,8 @@ use std::process::Command;
 use std::time::Duration;
 use std::{fs, io};
 
-use ringside::base::text::format_short_list;
-use ringside::plan::PlanRequest;
+use ringside_engine::base::text::format_short_list;
+use ringside_plan::PlanRequest;
 use ringside_plan::context::PlanContext;
 use ringside_plan::kubernetes::launch::{Launch, read_launches};
 

@@ -13,12 +13,11 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
-use ringside::base::document::Document;
-use ringside::base::go::duration;
-use ringside::doctor::config;
-use ringside::plan::{FailOn, Gate, PlanRequest, PlanReview, PlanVerdict};
 use ringside_cluster::command::quote;
+use ringside_engine::base::document::Document;
+use ringside_engine::base::go::duration;
 use ringside_plan::context::{MissingOld, PlanContext};
+use ringside_plan::{FailOn, Gate, PlanRequest, PlanReview, PlanVerdict};
 
 use self::base::{Base, resolve};
 use self::helm::{HelmArgs, RenderFailure};
@@ -238,5 +237,6 @@ impl PlanCommand {
 fn is_broken_yaml(text: &str) -> bool {
     let is_template = ["{{", "{%", "%{"].iter().any(|mark| text.contains(mark));
     !is_template
-        && config::examine(text).is_err_and(|error| config::syntax_error_report("", &error).is_some())
+        && ringside_config::examine(text)
+            .is_err_and(|error| ringside_config::syntax_error_report("", &error).is_some())
 }

@@ -3,12 +3,12 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use ringside::base::text::format_short_list;
 use ringside_cluster::command::quote;
 use ringside_cluster::facts::ResourceNames;
 use ringside_config::finder::{FileQuestion, Installation, Need};
 use ringside_config::manifests::description::join_manifests;
 use ringside_config::release::flatten::{FlatValues, flatten};
+use ringside_engine::base::text::format_short_list;
 use ringside_whatif::cluster::reading::{ClusterReading, read_manifests_of};
 use ringside_whatif::survives::summary::Summary;
 

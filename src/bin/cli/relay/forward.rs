@@ -8,7 +8,7 @@ use axum::body::{Body, Bytes};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use axum::response::Response;
-use ringside::cluster::access::cors::{ALLOWED_HEADERS, MAX_AGE_SECONDS};
+use ringside_cluster::access::cors::{ALLOWED_HEADERS, MAX_AGE_SECONDS};
 use ringside_cluster::history::metrics_for_web_ui;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 

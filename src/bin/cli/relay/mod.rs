@@ -17,8 +17,8 @@ use std::time::Duration;
 use clap::Args;
 pub(crate) use deadline::DeadlineListener;
 pub(crate) use forward::{Forwarded, Relay, error_response, router, uncached_response};
-use ringside::base::go::duration;
-use ringside::cluster::access::origin::OriginError;
+use ringside_cluster::access::origin::OriginError;
+use ringside_engine::base::go::duration;
 pub(crate) use rules::RelayRules;
 
 use crate::listen::{self, ListenError};

@@ -4,8 +4,8 @@ use std::net::IpAddr;
 
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header};
-use ringside::cluster::access::origin::{Origin, OriginError};
-use ringside::cluster::endpoints::paths;
+use ringside_cluster::access::origin::{Origin, OriginError};
+use ringside_cluster::endpoints::paths;
 
 use crate::remote::Endpoint;
 

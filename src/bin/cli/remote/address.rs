@@ -4,10 +4,10 @@ use std::fmt;
 use std::net::IpAddr;
 use std::path::Path;
 
-use ringside::base::redact::split_user_info;
-use ringside::cluster::access::address::{looks_like_address, without_scheme};
-use ringside::cluster::access::origin::{Origin, OriginError};
-use ringside::cluster::endpoints::paths;
+use ringside_cluster::access::address::{looks_like_address, without_scheme};
+use ringside_cluster::access::origin::{Origin, OriginError};
+use ringside_cluster::endpoints::paths;
+use ringside_engine::base::redact::split_user_info;
 
 use super::Endpoint;
 

@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use futures_util::future::join_all;
-use ringside::base::text::format_short_list;
-use ringside::cluster::endpoints::ready;
 use ringside_cluster::access::served_configs::ServedConfigs;
+use ringside_cluster::endpoints::ready;
+use ringside_engine::base::text::format_short_list;
 
 use super::configs::RunningConfigs;
 use super::gateway;

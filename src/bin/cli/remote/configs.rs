@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use axum::http::StatusCode;
-use ringside::doctor::config::{ConfigFlavour, ConfigReport, ConfigValue, examine, find_scalar, mask_config};
 use ringside_cluster::access::served_configs::{IngesterId, UnreadConfig};
 use ringside_config::target::uses_ingester_ring;
+use ringside_config::{ConfigFlavour, ConfigReport, ConfigValue, examine, find_scalar, mask_config};
 
 use super::{Failure, Response, Secrets, group_by_reason};
 use crate::terminal::check_list::{CheckLine, CheckStatus};

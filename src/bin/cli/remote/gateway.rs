@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use ringside::cluster::endpoints::ring::{self, RingPage};
-use ringside::cluster::recording;
-use ringside::cluster::watch::{Source, SourceKind};
 use ringside_cluster::answers::{AddressKind, Answers, COMPARED_ANSWERS};
+use ringside_cluster::endpoints::ring::{self, RingPage};
+use ringside_cluster::recording;
+use ringside_cluster::watch::{Source, SourceKind};
 use tokio::time::{Instant, sleep};
 
 use super::{Endpoint, Failure, ProcessResponses, Response};

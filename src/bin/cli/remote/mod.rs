@@ -26,10 +26,10 @@ pub(crate) use configs::{CONFIG_LABEL, NoText, response_text};
 pub(crate) use http::{HttpArgs, HttpClient, HttpError};
 use http_body_util::{BodyExt as _, LengthLimitError, Limited};
 pub(crate) use process::{ProcessResponses, check_endpoint, check_readiness, group_by_reason};
-use ringside::base::go::duration;
-use ringside::cluster::endpoints::paths::EndpointPath;
-use ringside::cluster::endpoints::ring::MAX_PAGE_BYTES;
 use ringside_cluster::access::masked::MaskedAddress;
+use ringside_cluster::endpoints::paths::EndpointPath;
+use ringside_cluster::endpoints::ring::MAX_PAGE_BYTES;
+use ringside_engine::base::go::duration;
 pub(crate) use secrets::Secrets;
 pub(crate) use snapshot::{Obstacle, RING_LABEL, Snapshot};
 use tokio::runtime::Runtime;
@@ -241,7 +241,7 @@ mod tests {
     use std::future::pending;
 
     use futures_util::future::join_all;
-    use ringside::cluster::endpoints::paths;
+    use ringside_cluster::endpoints::paths;
 
     use super::*;
 

@@ -5,10 +5,10 @@ use std::fmt::Write as _;
 
 use axum::http::StatusCode;
 use futures_util::future::join_all;
-use ringside::base::text::{ellipsize, format_short_list};
-use ringside::cluster::endpoints::ready::{self, Readiness};
-use ringside::cluster::endpoints::response::NO_RESPONSE_PREFIX;
-use ringside::cluster::endpoints::{memberlist, ring};
+use ringside_cluster::endpoints::ready::{self, Readiness};
+use ringside_cluster::endpoints::response::NO_RESPONSE_PREFIX;
+use ringside_cluster::endpoints::{memberlist, ring};
+use ringside_engine::base::text::{ellipsize, format_short_list};
 
 use super::{Endpoint, Failure, Response};
 use crate::terminal::check_list::{CheckLine, CheckStatus};

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use ringside::base::redact::redact;
-use ringside::doctor::logs::{is_secret_name, mask_line};
+use ringside_doctor::logs::{is_secret_name, mask_line};
+use ringside_engine::base::redact::redact;
 
 const MASK: &str = "REDACTED";
 

@@ -8,8 +8,8 @@ use std::time::UNIX_EPOCH;
 
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use ringside::cluster::access::discovery::LiveAccess;
-use ringside::doctor::rings::Verdict;
+use ringside_cluster::access::discovery::LiveAccess;
+use ringside_doctor::rings::Verdict;
 
 use crate::terminal::check_list::{CheckLine, CheckStatus};
 

@@ -17,10 +17,10 @@ use axum::response::Redirect;
 use axum::{Router, routing};
 use clap::Args;
 use cluster::Cluster;
-use ringside::base::go::duration;
-use ringside::base::query;
-use ringside::cluster::access::address::{MAX_ADDRESSES_IN_LINK, RELAY_PREFIX, without_scheme};
-use ringside::cluster::access::origin::OriginError;
+use ringside_cluster::access::address::{MAX_ADDRESSES_IN_LINK, RELAY_PREFIX, without_scheme};
+use ringside_cluster::access::origin::OriginError;
+use ringside_engine::base::go::duration;
+use ringside_engine::base::query;
 use site::SiteError;
 
 use crate::kubernetes::{KubernetesArgs, KubernetesError};

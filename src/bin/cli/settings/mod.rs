@@ -3,12 +3,12 @@
 mod meanings;
 pub(crate) mod reference;
 
-use ringside::whatif::{WhatIfQuery, WhatifError};
 use ringside_cluster::facts::ClusterFacts;
 use ringside_cluster::facts::spelling::{parse_switch, to_written_word};
 use ringside_config::outline::parse_chart;
 use ringside_plan::settings::request_key;
 use ringside_whatif::cluster::open::CHART_VERSION;
+use ringside_whatif::{WhatIfQuery, WhatifError};
 
 use crate::input::InputError;
 use crate::suggest::did_you_mean;

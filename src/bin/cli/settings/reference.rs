@@ -1,11 +1,11 @@
 //! The reference of settings: all of them, or those of one question.
 
-use ringside::base::document::{Document, DocumentWriter as _, Style};
-use ringside::whatif::{AllowedValues, Parameter, Question};
 use ringside_cluster::facts::ClusterFacts;
 use ringside_cluster::facts::times::SETTINGS_IN_SECONDS;
-use ringside_engine::internal::Table;
+use ringside_engine::base::document::{Document, DocumentWriter as _, Style};
+use ringside_engine::base::table::Table;
 use ringside_plan::settings::list_settings;
+use ringside_whatif::{AllowedValues, Parameter, Question};
 
 use super::AFTER;
 use super::meanings::{GROUPS, meaning_of};

@@ -7,8 +7,10 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::Args;
-use ringside::dskit::memberlist::Config;
-use ringside::sim::experiment::convergence::{self, ConvergenceMetric, KsComparison, ReferenceData, Samples};
+use ringside_engine::dskit::memberlist::Config;
+use ringside_engine::sim::experiment::convergence::{
+    self, ConvergenceMetric, KsComparison, ReferenceData, Samples,
+};
 
 use crate::input::InputError;
 use crate::terminal::Progress;

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use clap::Args;
-use ringside::base::go::duration;
-use ringside::base::time::Instant;
-use ringside::sim;
+use ringside_engine::base::go::duration;
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim;
 
 use super::run::{load_scenario, parse_instant, show_simulating};
 use crate::CommandOutcome;

@@ -4,13 +4,12 @@ use std::path::Path;
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
-use ringside::base::document::{Document, DocumentWriter as _};
-use ringside::base::go::duration;
-use ringside::base::time::Instant;
-use ringside::sim::experiment::ScenarioReport;
-use ringside::sim::{JournalEvent, Simulation};
 use ringside_cluster::facts::times::parse_time;
-use ringside_engine::internal::RunSpec;
+use ringside_engine::base::document::{Document, DocumentWriter as _};
+use ringside_engine::base::go::duration;
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::experiment::ScenarioReport;
+use ringside_engine::sim::{JournalEvent, RunSpec, Simulation};
 use ringside_figure::block::BlockKind;
 use ringside_figure::storyboard::Storyboard;
 use ringside_simulator::narration::retelling::Retelling;
@@ -196,7 +195,7 @@ fn event_details(event: &JournalEvent, report: &ScenarioReport) -> Value {
         JournalEvent::Started { run } => json!({ "run": run }),
         JournalEvent::Exited { reason } => json!({ "reason": format!("{reason:?}").to_lowercase() }),
         JournalEvent::Member { name, state } => {
-            json!({ "member": name, "state": ringside::sim::member_state_label(*state) })
+            json!({ "member": name, "state": ringside_engine::sim::member_state_label(*state) })
         }
         JournalEvent::Instance { ring, id, state } => {
             json!({ "ring": ring, "id": id, "state": state.name() })

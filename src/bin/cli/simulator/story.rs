@@ -1,11 +1,10 @@
 //! Lays out what `run` tells: what was done, what that did to requests and log lines, and the totals.
 
-use ringside::base::document::{Document, DocumentWriter as _, Style};
-use ringside::base::text::{capitalize, plural};
-use ringside::sim::experiment::ScenarioReport;
 use ringside_draw::sheet::{RequestError, Tone, Verdict};
-use ringside_engine::base::text::join_sentences;
-use ringside_engine::internal::{Mark, Table, TableCell};
+use ringside_engine::base::document::{Document, DocumentWriter as _, Style};
+use ringside_engine::base::table::{Mark, Table, TableCell};
+use ringside_engine::base::text::{capitalize, join_sentences, plural};
+use ringside_engine::sim::experiment::ScenarioReport;
 use ringside_figure::storyboard::{Panel, Storyboard};
 use ringside_simulator::narration::retelling::{Chapter, Retelling};
 

@@ -4,8 +4,8 @@ use std::convert::Infallible;
 use std::fmt::Write as _;
 
 use clap::Args;
-use ringside::sim::experiment::swarm;
-use ringside_engine::internal::{generate_run, run_with_line_checks};
+use ringside_engine::sim::experiment::swarm;
+use ringside_engine::sim::experiment::swarm::changes::{generate_run, run_with_line_checks};
 
 use crate::input::InputError;
 use crate::terminal::Progress;

@@ -1,7 +1,7 @@
 //! A list of what was checked, one line each.
 
-use ringside::base::document::{Document, Span, Style};
-use ringside_engine::internal::Mark;
+use ringside_engine::base::document::{Document, Span, Style};
+use ringside_engine::base::table::Mark;
 use serde::Serialize;
 
 use super::table::mark_style;

@@ -3,8 +3,8 @@
 use std::borrow::Cow;
 use std::fmt::Write as _;
 
-use ringside::base::go::strconv;
-use ringside::base::redact::redact;
+use ringside_engine::base::go::strconv;
+use ringside_engine::base::redact::redact;
 
 /// Redacts the credentials in addresses, and escapes control characters.
 pub(super) fn sanitize(text: &str) -> Cow<'_, str> {

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use clap::Command;
-use ringside::base::document::{Document, Style};
+use ringside_engine::base::document::{Document, Style};
 
 use super::is_stdout_terminal;
 use super::layout::{MAX_WIDTH, ansi_style};

@@ -3,9 +3,9 @@
 use std::io::{self, IsTerminal as _};
 
 use anstyle::AnsiColor;
-use ringside::base::document::{Block, BlockRole, Document, Span, Style};
-use ringside::base::markdown::{TextSpan, parse_spans};
-use ringside_engine::internal::Table;
+use ringside_engine::base::document::{Block, BlockRole, Document, Span, Style};
+use ringside_engine::base::markdown::{TextSpan, parse_spans};
+use ringside_engine::base::table::Table;
 use terminal_size::{Height, Width, terminal_size_of};
 use textwrap::core::display_width;
 use textwrap::{Options, WordSplitter};
@@ -189,7 +189,7 @@ pub(super) fn ansi_style(style: Style) -> anstyle::Style {
 
 #[cfg(test)]
 mod tests {
-    use ringside::base::document::DocumentWriter as _;
+    use ringside_engine::base::document::DocumentWriter as _;
 
     use super::*;
 

@@ -18,7 +18,7 @@ use clap::builder::StyledStr;
 use escape::{sanitize, sanitize_line};
 use layout::Layout;
 pub(crate) use progress::{Progress, ProgressReader};
-use ringside::base::document::{Document, Style};
+use ringside_engine::base::document::{Document, Style};
 
 /// Applies `--color`. With `auto`, the terminal and the variables NO_COLOR, CLICOLOR_FORCE and TERM decide.
 pub(crate) fn set_colour(choice: ColorChoice) {

@@ -3,7 +3,7 @@
 use std::io::{self, IsTerminal as _, Read, Write as _};
 use std::sync::{Mutex, PoisonError};
 
-use ringside::base::text::format_bytes;
+use ringside_engine::base::text::format_bytes;
 use terminal_size::{Width, terminal_size_of};
 use textwrap::core::display_width;
 

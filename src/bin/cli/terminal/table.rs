@@ -1,9 +1,9 @@
 //! Fits a table into a terminal: its cells wrap, and the columns that find no room continue below.
 
 use comfy_table::{CellAlignment, ColumnConstraint, ContentLineStyle, LineStyle, TableStyle, Width};
-use ringside::base::document::{Span, Style};
-use ringside::base::markdown::{TextSpan, parse_spans};
-use ringside_engine::internal::{Mark, Table, TableCell};
+use ringside_engine::base::document::{Span, Style};
+use ringside_engine::base::markdown::{TextSpan, parse_spans};
+use ringside_engine::base::table::{Mark, Table, TableCell};
 use textwrap::core::display_width;
 use textwrap::{Options, WordSplitter};
 

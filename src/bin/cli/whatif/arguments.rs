@@ -2,10 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
-use ringside::doctor::input::kind::{self, InputKind};
-use ringside::doctor::input::unsupported::UnsupportedInput;
-use ringside::whatif::WhatIfQuery;
 use ringside_cluster::command::quote;
+use ringside_doctor::input::kind::{self, InputKind};
+use ringside_doctor::input::unsupported::UnsupportedInput;
+use ringside_whatif::WhatIfQuery;
 
 use super::questions::{SURVIVES, all_questions};
 use crate::files::ClusterFiles;

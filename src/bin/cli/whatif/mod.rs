@@ -7,11 +7,10 @@ use std::path::PathBuf;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use clap::Args;
-use ringside::base::document::{Document, DocumentWriter as _, Inline};
-use ringside::base::text::join_sentences;
-use ringside::whatif::{AllowedValues, Samples, WhatIfAnswer, WhatIfQuery, WhatifError};
 use ringside_cluster::command::quote;
 use ringside_cluster::facts::ClusterFacts;
+use ringside_engine::base::document::{Document, DocumentWriter as _, Inline};
+use ringside_engine::base::text::join_sentences;
 use ringside_whatif::cluster::open::{CHART_VERSION, OpenQuestion};
 use ringside_whatif::cluster::reading::{
     ClusterReading, ReadingError, describe_sources, set_time, state_setting,
@@ -19,6 +18,7 @@ use ringside_whatif::cluster::reading::{
 use ringside_whatif::compare::{brief_comparison_documents, comparison_document};
 use ringside_whatif::supplement::{AnswerTable, Supplement};
 use ringside_whatif::survives::report::SurvivalReport;
+use ringside_whatif::{AllowedValues, Samples, WhatIfAnswer, WhatIfQuery, WhatifError};
 
 use self::arguments::{Request, quote_path, refuse_namespace, suggest_plan};
 use self::questions::{COMPARE, SURVIVES, all_questions};

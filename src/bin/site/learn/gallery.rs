@@ -1,8 +1,8 @@
 //! The gallery page: all built-in scenarios, each listed with the question that it answers and its lanes.
 
 use maud::{Markup, html};
-use ringside::simulator::narration::ending;
-use ringside_engine::internal::RunSpec;
+use ringside_engine::sim::RunSpec;
+use ringside_simulator::narration::ending;
 
 use super::html::{anchor_id, render_plain};
 use super::page_layout::{PageHead, PageLayout};

@@ -2,7 +2,7 @@
 
 use maud::{Markup, PreEscaped, html};
 use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
-use ringside::draw::ring::MAX_COLOURED;
+use ringside_draw::ring::MAX_COLOURED;
 
 pub(super) fn render_plain(markdown: &str) -> Markup {
     to_html(parse(markdown))

@@ -2,7 +2,7 @@
 //! follows the link that the address asks for.
 
 use maud::html;
-use ringside::base::text::capitalize;
+use ringside_engine::base::text::capitalize;
 
 use super::OutputFile;
 use super::page_layout::{PageHead, PageLayout};

@@ -1,7 +1,7 @@
 //! The path through Learn: six parts, of which each leads to the next.
 
 use maud::{Markup, PreEscaped, html};
-use ringside::drill::{Difficulty, DrillSet};
+use ringside_drill::{Difficulty, DrillSet};
 
 pub(crate) struct Part {
     target: Target,

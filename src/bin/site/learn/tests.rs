@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
-use ringside::drill::LessonLink;
-use ringside_engine::internal::RunSpec;
+use ringside_drill::LessonLink;
+use ringside_engine::sim::RunSpec;
 
 use ringside_cluster::command::{Environment, Runtime};
 use ringside_doctor::runbook::Runbook;

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use axum::Router;
 use axum::body::Body;
 use axum::http::{Method, Request, Response, header};
-use ringside::base::query;
+use ringside_engine::base::query;
 
 use super::pod::{CorsPolicy, MockPod, RingResponse};
 use super::ring_json;

@@ -4,8 +4,8 @@
 use std::io::{BufRead as _, BufReader};
 use std::process::{Child, Command, Stdio};
 
-use ringside::cluster::access::cors::nginx_snippet;
-use ringside::cluster::access::origin::Origin;
+use ringside_cluster::access::cors::nginx_snippet;
+use ringside_cluster::access::origin::Origin;
 
 use super::pod::{CorsPolicy, MockPod};
 use super::ring_json;

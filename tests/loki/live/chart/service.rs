@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 
-use ringside::base::prng::Prng;
+use ringside_engine::base::prng::Prng;
 
 use crate::faults::proxy::forward;
 

@@ -3,7 +3,7 @@ mod shapes;
 use ringside_engine::base::prng::Prng;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::lifecycle::RingKind;
-use ringside_engine::internal::RunSpec;
+use ringside_engine::sim::RunSpec;
 use ringside_testing::sweep;
 use shapes::random_shape;
 

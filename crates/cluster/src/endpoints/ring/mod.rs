@@ -14,15 +14,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use ringside_engine::base::json;
-use ringside_engine::base::json::JsonError;
+use ringside_engine::base::collect::CollectTree;
+use ringside_engine::base::go::json::{OptionalTime, OrNull, UnixSeconds};
+use ringside_engine::base::json::{self, JsonError};
 use ringside_engine::base::redact::redact;
+use ringside_engine::base::sort;
 use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::{
     Desc, DisplayedState, HeartbeatHealth, InstanceDesc, InstanceState, Tokens,
 };
-use ringside_engine::internal::CollectTree;
-use ringside_engine::internal::{OptionalTime, OrNull, UnixSeconds, sort};
 use serde::Deserialize;
 use serde::de::{Deserializer, Error as _, IgnoredAny};
 
@@ -312,7 +312,6 @@ impl RingPage {
     }
 
     /// The time to evaluate the ring at. If nothing says when it was fetched, that is its newest heartbeat.
-    #[doc(hidden)]
     pub fn evaluation_time(&self, fetched_at: Option<WallTime>) -> WallTime {
         self.now.or(fetched_at).unwrap_or_else(|| {
             let heartbeats = self.desc.ingesters.values().map(|instance| instance.timestamp);

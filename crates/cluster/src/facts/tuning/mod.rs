@@ -5,7 +5,7 @@ mod table;
 use std::time::Duration;
 
 use ringside_engine::base::text::{format_list, join_sentences};
-use ringside_engine::internal::DEFAULT_TRIES;
+use ringside_engine::loki::query_retry::DEFAULT_TRIES;
 use ringside_engine::sim::{GoDuration, Options};
 use table::{Fields, Number};
 pub use table::{Tunable, Unit};

@@ -34,7 +34,6 @@ pub(crate) enum ImageVersion {
 
 /// Processes of Loki that are started in the same way.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct LokiService {
     /// The names under which the other containers of a Compose file reach it.
     pub(crate) hosts: Vec<String>,
@@ -143,7 +142,6 @@ impl LokiService {
 }
 
 /// The settings of `/etc/loki/local-config.yaml` in Grafana's image (loki cmd/loki/loki-docker-config.yaml).
-#[doc(hidden)]
 pub fn config_of_image(is_before_3: bool) -> String {
     let (store, schema) = if is_before_3 { ("boltdb-shipper", "v11") } else { ("tsdb", "v13") };
     format!(
@@ -165,7 +163,6 @@ schema_config:
     )
 }
 
-#[doc(hidden)]
 pub fn find_services(text: &str) -> Vec<LokiService> {
     if text.len() > MAX_BYTES || !text.contains("loki") {
         return Vec::new();

@@ -5,8 +5,8 @@ use std::net::Ipv4Addr;
 use std::num::NonZeroU16;
 
 use ringside_cluster::facts::{Fact, InstallMethod, Leftover, Recovery};
+use ringside_engine::base::collect::CollectTree;
 use ringside_engine::base::go::duration;
-use ringside_engine::internal::CollectTree;
 
 use super::{
     HealthCheck, ImageVersion, LokiService, MAX_SERVICES, OFFICIAL_IMAGE, compose_root, loki_version,

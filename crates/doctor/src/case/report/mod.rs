@@ -48,6 +48,7 @@ mod tests {
     use ringside_engine::base::time::WallTime;
 
     use super::*;
+    use crate::case::ClusterInputs;
     use crate::logs::LogAnalyzer;
     use crate::rings::facts::gather;
 
@@ -73,7 +74,8 @@ mod tests {
         let configs = configs
             .iter()
             .map(|config| NamedConfigReport { name: "config".into(), examined: examine(config).unwrap() });
-        InputsReport::new(log, &processes, configs.collect(), WallTime::from_unix_secs(0))
+        let configs: Vec<_> = configs.collect();
+        ClusterInputs::new(processes, &configs, log.as_ref()).diagnose_in_full(WallTime::from_unix_secs(0)).1
     }
 
     #[test]

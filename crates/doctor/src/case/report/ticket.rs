@@ -2,7 +2,7 @@
 
 use ringside_config::{ConfigFinding, EffectiveValue, ValueOrigin};
 use ringside_engine::base::document::{BlockRole, Document, DocumentWriter as _, Inline, Style};
-use ringside_engine::internal::Table;
+use ringside_engine::base::table::Table;
 
 use super::{InputsReport, NamedConfigReport};
 use crate::logs::report::ticket::add_log_report;
@@ -116,7 +116,8 @@ pub fn describe_origin(value: &EffectiveValue) -> String {
 mod tests {
     use super::*;
     use crate::case::report::tests::{DEAD_JOIN_LIST_LOG, FAULTY_CONFIG, build_report};
-    use crate::rings::{RingAssumptions, diagnose_all};
+    use crate::rings::RingAssumptions;
+    use crate::rings::tests::diagnose_all;
 
     fn render_report(report: &InputsReport) -> String {
         let configs: Vec<_> = report.configs.iter().map(|config| &config.examined).collect();

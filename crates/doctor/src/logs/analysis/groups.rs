@@ -7,7 +7,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 
 use super::MAX_NAME_BYTES;
 use super::line_facts::WINDOW_GAP_SECS;

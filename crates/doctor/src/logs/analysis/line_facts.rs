@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ringside_engine::base::logfmt::Level;
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 
 use super::process::{host_of, strip_random_suffix};
 use super::unknown::evict_if_full;

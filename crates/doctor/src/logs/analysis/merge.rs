@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use ringside_cluster::command::Runtime;
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 
 use super::LogAnalysis;
 use super::process::{LogProcess, ProcessRun, extend_unique};

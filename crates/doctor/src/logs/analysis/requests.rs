@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 use ringside_finding::Verdict;
 
 use super::line_facts::WINDOW_GAP_SECS;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 
 use crate::logs::model::{EvidenceLine, UnknownLine};
 use crate::logs::parse::fields::LogFields;

@@ -33,7 +33,6 @@ use crate::runbook::Runbook;
 pub const CATALOGUE_JSON: &str = include_str!("catalogue.json");
 
 /// The entry for pushes that a limit rejects. The site explains it in a lesson, and not on an error page.
-#[doc(hidden)]
 pub const LIMITS_ENTRY: &str = "H42";
 
 /// The parsed catalogue, with its patterns compiled.
@@ -278,7 +277,6 @@ impl CatalogueEntry {
     }
 
     /// The title, the check and the fix of each case that a line's own text tells apart, worded for any line.
-    #[doc(hidden)]
     pub fn cases(&self) -> Vec<[String; 3]> {
         let mut cases = Vec::new();
         for rule in self.rules.iter().filter(|rule| !rule.when.with.is_empty()) {

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 
 use crate::logs::model::PeerCount;
 use ringside_finding::templates::TemplateArgs;

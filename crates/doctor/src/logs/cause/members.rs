@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 
 use super::user_impact::final_shutdown_at;
 use crate::logs::analysis::LogAnalysis;

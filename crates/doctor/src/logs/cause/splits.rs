@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use ringside_engine::base::sort;
 use ringside_engine::base::text::format_list;
-use ringside_engine::internal::sort;
 use ringside_finding::templates::TemplateArgs;
 
 use super::kind::CauseCase;

@@ -7,8 +7,8 @@ use std::sync::LazyLock;
 use ringside_cluster::command::Runtime;
 use ringside_cluster::version::Version;
 use ringside_config::NamedConfigReport;
+use ringside_engine::base::sort;
 use ringside_engine::base::text::capitalize;
-use ringside_engine::internal::sort;
 use serde::Deserialize;
 
 use crate::logs::model::{Incident, LogReport};

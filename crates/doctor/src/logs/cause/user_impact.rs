@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 use ringside_engine::loki::service::describe_failures;
 
 use crate::logs::analysis::LogAnalysis;

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use ringside_engine::base::logfmt::Level;
-use ringside_engine::internal::{FieldPair, parse_logfmt};
+use ringside_engine::base::logfmt_parser::{FieldPair, parse_logfmt};
 use serde_json::Value;
 
 use super::plain::{self, PlainFormat, PlainLine};

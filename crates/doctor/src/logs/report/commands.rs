@@ -43,7 +43,6 @@ impl DraftReport {
     }
 
     /// The incidents whose steps are all a runbook's. `report` is what this draft was rendered to.
-    #[doc(hidden)]
     pub fn faults(
         &self,
         report: &LogReport,

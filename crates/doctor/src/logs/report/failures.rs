@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 
 use crate::logs::analysis::LogAnalysis;
 use crate::logs::analysis::groups::LineGroup;

@@ -4,7 +4,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use ringside_engine::internal::sort;
+use ringside_engine::base::sort;
 use ringside_finding::{Urgency, Verdict};
 
 use super::ranking::{self, Candidate, Ranking};

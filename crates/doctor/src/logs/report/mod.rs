@@ -1,6 +1,5 @@
 //! Turns the analysis of logs into a report: incidents, most urgent first, with their texts and commands.
 
-#[doc(hidden)]
 pub mod commands;
 mod failures;
 pub(super) mod fault;

@@ -4,8 +4,8 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use ringside_engine::base::sort;
 use ringside_engine::base::text::capitalize;
-use ringside_engine::internal::sort;
 use ringside_finding::Verdict;
 
 use super::message::{self, CAUSE_LAG_SECS};

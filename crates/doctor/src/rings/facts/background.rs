@@ -102,7 +102,6 @@ pub struct PodCensus {
     deleted: BTreeSet<String>,
     pub(super) last_exits: BTreeMap<String, WallTime>,
     /// If the user has read the ring again to see whether a repair worked: the logs that they had added before.
-    #[doc(hidden)]
     pub logs_before_new_ring: Option<BTreeSet<String>>,
     pub traffic: Option<TrafficSample>,
     pub(crate) selection: PodSelection,
@@ -322,7 +321,6 @@ impl PodCensus {
     }
 
     /// Forgets what a list has said about a pod that has since come back.
-    #[doc(hidden)]
     pub fn mark_as_back(&mut self, name: &str) {
         self.reported_down.remove(name);
         if let Some(pod) = self.listed.get_mut(name) {

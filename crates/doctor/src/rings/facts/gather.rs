@@ -339,7 +339,6 @@ pub fn is_named_after_endpoint(file_name: &str) -> bool {
 const MAX_POLL_AGE: Duration = Duration::from_secs(30);
 /// The maximum age of a pasted response. It is longer than `MAX_POLL_AGE`, because the user may take a while
 /// to paste the next response.
-#[doc(hidden)]
 pub const MAX_PASTE_AGE: Duration = Duration::from_secs(180);
 
 impl ProcessEvidence {
@@ -353,7 +352,6 @@ impl ProcessEvidence {
     }
 
     /// The endpoint responses that the process itself returned.
-    #[doc(hidden)]
     pub fn pages(&self) -> Option<&ProcessPages> {
         self.answer.as_ref().ok().filter(|pages| pages.pod.is_none())
     }
@@ -373,7 +371,6 @@ impl ProcessEvidence {
     }
 
     /// Whether the process is only known from a pod list, without any response of its own.
-    #[doc(hidden)]
     pub fn has_only_pod_status(&self) -> bool {
         self.pod().is_some()
     }

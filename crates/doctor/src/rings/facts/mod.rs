@@ -1,6 +1,5 @@
 //! Extracts facts from the responses of the processes. The diagnosis is built on these facts.
 
-#[doc(hidden)]
 pub mod background;
 pub mod gather;
 pub(crate) mod identity;

@@ -8,9 +8,9 @@ use std::time::Duration;
 use ringside_cluster::answers::Freshness;
 use ringside_cluster::command::{Action, Environment};
 use ringside_cluster::history::{ChangeKind, InstanceChange, RingFrame, SourceHistory};
+use ringside_engine::base::sort;
 use ringside_engine::base::time::{WallTime, format_age};
 use ringside_engine::dskit::ring::{DisplayedState, InstanceState};
-use ringside_engine::internal::sort;
 use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, Step, Verdict};
 
 use crate::rings::facts::background::FLAPPING_WINDOW;

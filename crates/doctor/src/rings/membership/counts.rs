@@ -4,9 +4,9 @@ use std::cmp::Reverse;
 
 use ringside_cluster::access::failure::is_loopback;
 use ringside_cluster::command::Action;
+use ringside_engine::base::sort;
 use ringside_engine::base::text::{capitalize, format_bytes, is_or_are, plural_without_separators};
 use ringside_engine::dskit::ring::{RingConfig, push_quorum, query_quorum};
-use ringside_engine::internal::sort;
 use ringside_engine::loki::service::describe_failures;
 use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
 

@@ -3,9 +3,9 @@
 
 use ringside_cluster::access::failure::host_of;
 use ringside_cluster::command::Action;
+use ringside_engine::base::sort;
 use ringside_engine::base::text::{capitalize, format_list, is_or_are};
 use ringside_engine::dskit::ring::DisplayedState;
-use ringside_engine::internal::sort;
 use ringside_engine::loki::service::Availability;
 use ringside_finding::{Diagnostic, FindingKind as Kind, RESTART_COST, Step, Verdict};
 

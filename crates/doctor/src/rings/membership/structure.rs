@@ -6,15 +6,15 @@ use std::time::Duration;
 
 use ringside_cluster::command::Action;
 use ringside_cluster::endpoints::ring::RingPage;
+use ringside_engine::base::sort;
 use ringside_engine::base::text::{
     capitalize, format_short_percent, is_or_are, plural, plural_without_separators,
 };
-use ringside_engine::base::time::{WallTime, format_age};
+use ringside_engine::base::time::{WallTime, format_age, format_heartbeat_age};
 use ringside_engine::dskit::lifecycle::RingKind;
 use ringside_engine::dskit::ring::{
     DisplayedState, InstanceDesc, InstanceState, Ring, RingConfig, push_quorum,
 };
-use ringside_engine::internal::{format_heartbeat_age, sort};
 use ringside_engine::loki::tally;
 use ringside_finding::{Diagnostic, FindingKind as Kind, Stage, Step, Verdict};
 
@@ -374,8 +374,8 @@ mod tests {
     use ringside_cluster::endpoints::ring;
 
     use super::*;
-    use crate::rings::diagnose;
     use crate::rings::facts::{gather, view};
+    use crate::rings::tests::diagnose;
 
     const NOW: i64 = 1_000_000;
 

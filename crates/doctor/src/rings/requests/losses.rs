@@ -2,8 +2,8 @@
 
 use ringside_cluster::access::request_error::RequestError;
 use ringside_engine::base::text::{capitalize, format_list, is_or_are};
+use ringside_engine::base::time::format_heartbeat_age;
 use ringside_engine::dskit::ring::InstanceState;
-use ringside_engine::internal::format_heartbeat_age;
 use ringside_finding::{Finding, RESTART_COST};
 
 use crate::rings::facts::instances::{DownEvidence, InstanceEvidence};

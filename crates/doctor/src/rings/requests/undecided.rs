@@ -4,10 +4,10 @@
 use std::collections::BTreeSet;
 
 use ringside_cluster::command::Action;
+use ringside_engine::base::sort;
 use ringside_engine::base::text::{capitalize, format_short_percent};
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::dskit::ring::InstanceState;
-use ringside_engine::internal::sort;
 use ringside_engine::loki::service::Availability;
 use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
 

@@ -7,7 +7,8 @@ use super::situations::{
     FORGET_KEY, HEALTHY_RING, NOW, assert_diagnosis, finding_keys, process_with_ring, ring_entries_mut,
     with_members,
 };
-use crate::rings::{ProcessEvidence, RingAssumptions, Verdict, diagnose};
+use crate::rings::tests::diagnose;
+use crate::rings::{ProcessEvidence, RingAssumptions, Verdict};
 
 fn diagnosed_keys(processes: &[ProcessEvidence]) -> Vec<&'static str> {
     finding_keys(&diagnose(processes, &RingAssumptions::default()))

@@ -20,3 +20,30 @@ mod suggested_commands;
 mod warnings;
 mod whole_cases;
 mod with_configs_and_logs;
+
+use ringside_config::ConfigReport;
+
+use super::conclusion::conclude;
+use super::facts::background::PodCensus;
+use super::facts::overview::ClusterEvidence;
+use super::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict};
+use crate::logs::LogReport;
+
+/// The conclusion from these pages alone, with the settings that a test knows to be true.
+pub(crate) fn diagnose(processes: &[ProcessEvidence], assumptions: &RingAssumptions) -> ClusterDiagnosis {
+    diagnose_all(processes, assumptions, None, &[])
+}
+
+pub(crate) fn diagnose_all(
+    processes: &[ProcessEvidence],
+    assumptions: &RingAssumptions,
+    log_report: Option<&LogReport>,
+    configs: &[&ConfigReport],
+) -> ClusterDiagnosis {
+    let config_findings =
+        configs.iter().flat_map(|config| config.findings.iter().map(|finding| config.weigh(finding)));
+    let config_findings = config_findings.filter(|finding| finding.verdict == Verdict::Act);
+    let evidence = ClusterEvidence::new(processes, assumptions, log_report)
+        .with_background(PodCensus::default(), configs);
+    conclude(&evidence, configs.len(), config_findings).diagnosis
+}

@@ -8,7 +8,8 @@ use super::situations::{
     process_with_ring, unresponsive_process,
 };
 use crate::rings::facts::gather;
-use crate::rings::{ClusterDiagnosis, ProcessEvidence, Verdict, diagnose};
+use crate::rings::tests::diagnose;
+use crate::rings::{ClusterDiagnosis, ProcessEvidence, Verdict};
 
 const ACTIVE: u8 = 2;
 const INACTIVE: u8 = 3;

@@ -12,9 +12,9 @@ use crate::case::ClusterInputs;
 use crate::rings::facts::gather;
 use crate::rings::facts::instances::InstanceEvidence;
 use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::tests::diagnose;
 use crate::rings::{
-    ClusterDiagnosis, Finding, ProcessEvidence, Readiness, RingAssumptions, Verdict, diagnose,
-    fetch_all_rings_step,
+    ClusterDiagnosis, Finding, ProcessEvidence, Readiness, RingAssumptions, Verdict, fetch_all_rings_step,
 };
 
 /// An entry of a `/ring` response, as (instance ID, state, heartbeat age in seconds on the responding

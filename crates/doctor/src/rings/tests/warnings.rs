@@ -4,7 +4,8 @@ use ringside_finding::{FORGET_COST, Urgency};
 
 use super::situations::{HEALTHY_RING, RingRow, process_with_ring};
 use crate::logs::LogReport;
-use crate::rings::{ClusterDiagnosis, RingAssumptions, diagnose, diagnose_all};
+use crate::rings::tests::{diagnose, diagnose_all};
+use crate::rings::{ClusterDiagnosis, RingAssumptions};
 
 /// Diagnoses a cluster whose third ingester has this entry.
 fn diagnose_with_third_row(row: RingRow) -> ClusterDiagnosis {

@@ -11,7 +11,8 @@ use super::situations::{
     HEALTHY_RING, NOW, RingRow, assert_top_finding, diagnose_with_log, process_with_ring,
     unresponsive_process,
 };
-use crate::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict, diagnose, diagnose_all};
+use crate::rings::tests::{diagnose, diagnose_all};
+use crate::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict};
 
 #[test]
 fn config_is_only_reported_if_it_needs_action() {

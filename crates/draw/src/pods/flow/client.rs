@@ -1,6 +1,6 @@
 //! Paints the lines that the client still has, because Loki refused them.
 
-use ringside_engine::internal::CLIENT_PATIENCE_SECS;
+use ringside_engine::sim::lines::CLIENT_PATIENCE_SECS;
 
 use super::lines::StreamLines;
 use super::motion::BEAT_SECS;

@@ -1,7 +1,6 @@
 //! Adds the log lines to the painted pods: the piles, the client's queue, the object store, and the ways between.
 
-use ringside_engine::internal::ObjectStoreFault;
-use ringside_engine::sim::StoreKind;
+use ringside_engine::sim::{ObjectStoreFault, StoreKind};
 
 use super::client::{QUEUE_HEIGHT, paint_queue, paint_queue_bar};
 use super::lines::{DiskState, FlowPicture, Scale};

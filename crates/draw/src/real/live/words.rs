@@ -4,8 +4,7 @@ use std::time::Duration;
 
 use ringside_cluster::traffic::{FlushState, RequestCounts};
 use ringside_engine::base::text::{common_prefix, ellipsize, format_count, format_short_list, plural};
-use ringside_engine::base::time::DurationStyle;
-use ringside_engine::internal::format_heartbeat_age;
+use ringside_engine::base::time::{DurationStyle, format_heartbeat_age};
 
 use super::levels::RequestLevel;
 use super::picture::{

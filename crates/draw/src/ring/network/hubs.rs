@@ -16,7 +16,6 @@ use crate::scene::{Anchor, Scene, Style};
 
 /// The server that keeps the ring for all processes: Consul or etcd.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct Store {
     pub name: &'static str,
     pub is_down: bool,
@@ -24,7 +23,6 @@ pub struct Store {
 
 /// A push of the traced stream.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct Push {
     /// The index in [`RingView::others`] of the processes that send it.
     pub sender: usize,

@@ -16,7 +16,6 @@ use crate::scene::{Anchor, Layer, Scene, Style};
 use crate::snapshot::{Message, ProcessState};
 
 /// Among more ingesters, routine messages would be a texture, so only the selected ingester’s are drawn.
-#[doc(hidden)]
 pub const MAX_INGESTERS_FOR_GOSSIP: usize = 12;
 const MAX_DARTS: usize = 48;
 /// On a narrower canvas, pings aren't drawn.

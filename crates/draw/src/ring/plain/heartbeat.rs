@@ -16,7 +16,6 @@ const REST_SECS: f64 = 2.0;
 
 /// Pods are given by their index in the simulation.
 #[derive(Debug, Clone, Copy)]
-#[doc(hidden)]
 pub struct Heartbeat<'a> {
     pub origin: u32,
     /// In the order of their arrival.
@@ -26,7 +25,6 @@ pub struct Heartbeat<'a> {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct Hop {
     pub from: u32,
     pub to: u32,

@@ -29,7 +29,6 @@ const DIMMED: f64 = 0.2;
 const MIN_SIDE_ROOM: f64 = 130.0;
 
 #[derive(Debug, Clone, Copy, Default)]
-#[doc(hidden)]
 pub struct RingParts<'a> {
     pub tokens: bool,
     /// Whether one arc and its token are labelled.

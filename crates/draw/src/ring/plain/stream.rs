@@ -13,7 +13,6 @@ use crate::ring::{Stop, TracedStream, polar};
 use crate::scene::{Scene, Style};
 
 /// With its halo. A finger needs that much.
-#[doc(hidden)]
 pub const HANDLE_RADIUS: f64 = 22.0;
 /// In a smaller ring, a badge only has its ordinal.
 const MIN_RADIUS_FOR_LONG_BADGES: f64 = 160.0;

@@ -15,7 +15,6 @@ pub(super) const TITLE_HEIGHT: f64 = 32.0;
 
 /// The same streams, assigned to ingesters in two ways.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-#[doc(hidden)]
 pub struct StreamCloud {
     /// By the first token clockwise.
     pub on_ring: Vec<Assignment>,
@@ -29,7 +28,6 @@ pub struct StreamCloud {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct Assignment {
     pub key: u32,
     /// The owner’s index in the view.

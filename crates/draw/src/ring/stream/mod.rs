@@ -33,7 +33,6 @@ const MAX_STOPS: usize = 9;
 
 /// What the user is doing with the stream.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-#[doc(hidden)]
 pub struct StreamInteraction {
     /// Whether the stream is hovered or dragged.
     pub is_held: bool,

@@ -10,14 +10,12 @@ use crate::ring::view::RingView;
 
 /// The tokens that Loki looks at for one key, in order.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-#[doc(hidden)]
 pub struct Walk {
     pub stops: Vec<Stop>,
 }
 
 /// A token on a walk.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub struct Stop {
     pub token: u32,
     /// The owner’s index in the view.
@@ -26,7 +24,6 @@ pub struct Stop {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum StopOutcome {
     /// The owner is one of the stream’s replicas, counted from 1. If it refuses the stream, Loki doesn’t look
     /// for another.
@@ -41,7 +38,6 @@ pub enum StopOutcome {
 
 /// Why a replica gets no copy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[doc(hidden)]
 pub enum Refusal {
     State(InstanceState),
     Unhealthy,

@@ -68,7 +68,6 @@ struct Replica {
 
 /// The tracks of one ring. There may be half a million ranges, so they are only worked out once.
 #[derive(Debug)]
-#[doc(hidden)]
 pub struct Tracks {
     pub ring: Arc<Ring>,
     /// The index in the view of each of the ring's instances.

@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{
-    Cause, IngesterOutcome, LineAccount, LineState, RunSpec, TracedRequest, is_in_final_flush,
-};
 use ringside_engine::loki::Labels;
-use ringside_engine::sim::{JournalEvent, RequestTotals, Simulation};
+use ringside_engine::sim::lines::{Cause, LineAccount, LineState};
+use ringside_engine::sim::{
+    IngesterOutcome, JournalEvent, Process, RequestTotals, RunSpec, Simulation, TracedRequest,
+};
 use serde_json::{Value, json};
 
 use super::rules::{cluster, gaps_at, on, shares_at};
@@ -184,7 +184,7 @@ fn a_flush_that_cannot_end_keeps_the_pod_until_it_is_killed_and_only_a_volume_sa
         let mut simulation =
             cluster(3, &settings, &[(5, object_store("writes")), (10, on("terminate", "group:i"))]);
         run_to(&mut simulation, 309);
-        assert!(simulation.pods[0].process.as_deref().is_some_and(is_in_final_flush));
+        assert!(simulation.pods[0].process.as_deref().is_some_and(Process::is_in_final_flush));
         assert_eq!(shares_at(&mut simulation, 311).of(LineState::Lost), lost);
         assert!(!simulation.pods[0].is_up());
     }

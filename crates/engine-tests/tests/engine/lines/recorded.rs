@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{CopyPlace, Fate, LineAccount, LineState, Outcome, QueryPlan};
+use ringside_engine::sim::lines::{CopyPlace, Fate, LineAccount, LineState, Outcome, QueryPlan};
 
 use super::recording::{Recording, stream_keys};
 

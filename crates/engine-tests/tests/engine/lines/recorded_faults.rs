@@ -7,9 +7,9 @@ use std::time::Duration;
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{LineAccount, LineState, RunAction, RunSpec, RunStep, TracedRequest};
 use ringside_engine::loki::Labels;
-use ringside_engine::sim::{GoDuration, Pod, Simulation};
+use ringside_engine::sim::lines::{LineAccount, LineState};
+use ringside_engine::sim::{GoDuration, Pod, RunAction, RunSpec, RunStep, Simulation, TracedRequest};
 use serde::Deserialize;
 use serde_json::{Value, json};
 

@@ -7,9 +7,10 @@ use std::time::Duration;
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use ringside_engine::base::time::WallTime;
-use ringside_engine::internal::{Change, PodSettings, RunAction, RunSpec, RunStep};
 use ringside_engine::loki::token_for;
-use ringside_engine::sim::{Command, GoDuration, PodGroup, Target};
+use ringside_engine::sim::{
+    Change, Command, GoDuration, PodGroup, PodSettings, RunAction, RunSpec, RunStep, Target,
+};
 use serde::Deserialize;
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/fixtures/lines");

@@ -4,10 +4,9 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{
-    Cause, LineAccount, LineShares, LineState, Outcome, Refusal, RunSpec, generate_run, run_with_line_checks,
-};
-use ringside_engine::sim::Simulation;
+use ringside_engine::sim::experiment::swarm::changes::{generate_run, run_with_line_checks};
+use ringside_engine::sim::lines::{Cause, LineAccount, LineShares, LineState, Outcome, Refusal};
+use ringside_engine::sim::{RunSpec, Simulation};
 use serde_json::{Value, json};
 
 /// A settled cluster of ingesters `i-0`, `i-1` and so on, with a distributor and a querier.

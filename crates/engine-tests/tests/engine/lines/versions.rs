@@ -1,8 +1,7 @@
 //! Tests of the two versions of the scenario format.
 
-use ringside_engine::internal::RunSpec;
-use ringside_engine::sim::Scenario;
 use ringside_engine::sim::experiment::catalog;
+use ringside_engine::sim::{RunSpec, Scenario};
 
 fn parse(fields: &str) -> Result<RunSpec, String> {
     RunSpec::parse(&format!(r#"{{"name": "t", "until": "30s", {fields}}}"#))

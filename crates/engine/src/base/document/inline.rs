@@ -2,7 +2,6 @@
 
 use super::{Span, Style};
 
-#[doc(hidden)]
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Inline {
     /// Our sentences, in which text between backticks is code. The names in them can't become tags or bracketed links,

@@ -5,7 +5,6 @@ use crate::base::markdown::{TextSpan, code_block, escape, inline_code, parse_spa
 use crate::base::table::{Table, TableCell};
 
 /// A report as Markdown. A WASM module can write to this directly, which keeps `Document` out of it.
-#[doc(hidden)]
 #[derive(Debug, Default)]
 pub struct Markdown {
     pub text: String,
@@ -13,7 +12,6 @@ pub struct Markdown {
 }
 
 impl Document {
-    #[doc(hidden)]
     pub fn to_markdown(&self) -> String {
         let mut markdown = Markdown::default();
         for (block, details) in self.blocks.iter().zip(&self.details) {

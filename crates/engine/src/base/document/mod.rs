@@ -5,7 +5,6 @@ mod markdown;
 
 use std::fmt;
 
-#[doc(hidden)]
 pub use self::{inline::Inline, markdown::Markdown};
 use super::table::Table;
 
@@ -27,7 +26,6 @@ struct BlockDetails {
     inlines: Vec<Inline>,
 }
 
-#[doc(hidden)]
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum BlockRole {
     Plain,
@@ -145,7 +143,6 @@ impl Document {
 }
 
 /// Takes the blocks of a report. Each gets a blank line before it, unless it continues a list.
-#[doc(hidden)]
 pub trait DocumentWriter: Default {
     fn add_prose(&mut self, role: BlockRole, inlines: &[Inline]);
 
@@ -237,18 +234,15 @@ impl Document {
         }
     }
 
-    #[doc(hidden)]
     pub fn blocks_with_roles(&self) -> impl Iterator<Item = (&Block, &BlockRole)> {
         self.blocks.iter().zip(self.details.iter().map(|details| &details.role))
     }
 
     /// Adds an item of a list right below the block before.
-    #[doc(hidden)]
     pub fn add_to_list(&mut self, inlines: impl Into<Vec<Inline>>) {
         self.push_prose(BlockRole::ListItem, vec![Style::Plain.span(BULLET)], inlines.into());
     }
 
-    #[doc(hidden)]
     pub fn add_fold(&mut self, summary: &str, content: Self) {
         self.add_prose(BlockRole::FoldStart, &[Inline::literal(summary)]);
         self.blank_line();

@@ -1,6 +1,6 @@
 //! The parts of Go's standard library whose exact behaviour is visible in Loki's output.
 
 pub mod duration;
-pub(crate) mod json;
+pub mod json;
 pub mod rand;
 pub mod strconv;

@@ -25,6 +25,3 @@ pub use registry::MessageRegistry;
 pub use snapshot::KvSnapshot;
 pub use store::{ContestedTokens, KvStore, StateTransition};
 pub use value::StoredRing;
-
-#[doc(hidden)]
-pub use crate::compat::in_dskit_kv::*;

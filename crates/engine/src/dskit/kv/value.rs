@@ -498,7 +498,6 @@ impl StoredRing {
 
     /// Whether both rings use the same allocation for their entries. If so, they differ at most in
     /// heartbeats; the converse doesn't hold.
-    #[doc(hidden)]
     pub fn shares_entries(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.shared_entries, &other.shared_entries)
     }

@@ -245,6 +245,3 @@ impl From<LogLine> for Effect {
         Self::Log(line)
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_dskit_lifecycle::*;

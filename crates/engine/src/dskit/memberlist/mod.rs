@@ -46,6 +46,3 @@ pub use message::{
 };
 pub use node::Memberlist;
 pub use output::{MemberlistTimer, NodeEvent, NodeOutput};
-
-#[doc(hidden)]
-pub use crate::compat::in_dskit_memberlist::*;

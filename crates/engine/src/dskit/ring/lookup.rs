@@ -220,7 +220,6 @@ impl Ring {
     }
 
     /// The instances that a push of `key` picks, healthy or not. Unlike [`Self::trace`], this doesn't allocate.
-    #[doc(hidden)]
     pub fn push_replicas<'b>(&self, key: u32, buffer: &'b mut LookupBuffer) -> &'b [u32] {
         buffer.picked.clear();
         if !self.topology.tokens().is_empty() {

@@ -30,6 +30,7 @@ pub use instance_map::InstanceMap;
 pub use lookup::{LookupBuffer, Ring, RingConfig, RingUpdate, SkipReason, WalkStep, WalkTrace};
 pub use operation::Operation;
 pub use ownership::{TokenRangesError, ownership_percent, token_distance};
+pub use partition_json::{PartitionStateJson, parse_partition_state};
 pub use partition_ring::{NoActivePartition, Partition, PartitionRing, PartitionState, add_missing_tokens};
 pub use replication::{
     QuorumError, ReplicationSet, ReplicationStrategy, RingError, push_quorum, query_quorum, query_spare_zones,
@@ -41,6 +42,3 @@ pub use spread_minimizing::{SpreadMinimizingError, SpreadMinimizingTokenGenerato
 pub use state::InstanceState;
 pub use tokens::{RandomTokenGenerator, Tokens};
 pub use topology::Topology;
-
-#[doc(hidden)]
-pub use crate::compat::in_dskit_ring::*;

@@ -35,7 +35,6 @@ impl Tokens {
     }
 
     /// How many tokens are in both lists.
-    #[doc(hidden)]
     pub fn common_count(&self, other: &Self) -> usize {
         self.iter().filter(|token| other.binary_search(token).is_ok()).count()
     }

@@ -218,9 +218,6 @@ const fn bytes_eq(a: &[u8], b: &[u8]) -> bool {
     index == a.len() && index == b.len()
 }
 
-#[doc(hidden)]
-pub use crate::compat::in_dskit_settings::*;
-
 #[cfg(test)]
 mod tests {
     use super::*;

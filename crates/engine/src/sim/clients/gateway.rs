@@ -23,7 +23,6 @@ pub enum GatewayState {
 
 impl Simulation {
     /// The state of each gateway pod. There are none if clients reach Loki directly.
-    #[doc(hidden)]
     pub fn gateways(&self) -> impl Iterator<Item = GatewayState> + Clone {
         (0..self.world.settings.gateways).map(|index| {
             let lost_at = self.world.faults.lost_gateways.get(&index);
@@ -36,7 +35,6 @@ impl Simulation {
     }
 
     /// Whether requests have to pass a gateway, and none is up.
-    #[doc(hidden)]
     pub fn lacks_gateway(&self) -> bool {
         !self.world.faults.lost_gateways.is_empty() && self.gateways().all(|it| it != GatewayState::Ready)
     }

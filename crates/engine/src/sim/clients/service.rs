@@ -42,7 +42,6 @@ impl Simulation {
     }
 
     /// A paused process still accepts connections, so only its readiness probe takes it out of the Service.
-    #[doc(hidden)]
     pub fn gets_requests(&self, pod: &Pod) -> bool {
         let settings = &self.world.settings;
         let must_be_ready = (pod.paused || settings.waits_for_ready) && !settings.unready_pods_get_requests;
@@ -51,7 +50,6 @@ impl Simulation {
 
     /// An ingester's pod that the Service still lists for such requests, although it doesn't take them. The simulated
     /// clients don't try it.
-    #[doc(hidden)]
     pub fn stale_endpoint(&self, kind: RequestKind) -> Option<StaleEndpoint> {
         let settings = &self.world.settings;
         let pods = self.pods.iter().filter(|pod| pod.is_ingester() && pod.epoch > 0);
@@ -75,7 +73,6 @@ impl Simulation {
     }
 
     /// Whether the query schedulers have pods of their own, of which none responds.
-    #[doc(hidden)]
     pub fn lacks_scheduler(&self) -> bool {
         let schedules = |pod: &Pod| {
             let process = pod.process.as_deref();

@@ -60,7 +60,6 @@ pub fn http_get(simulation: &mut Simulation, pod: u32, path: &str) -> Response {
 impl Process {
     /// Whether the process serves HTTP. Routes exist once all modules are built and the server module runs.
     /// The server keeps running while the other modules stop.
-    #[doc(hidden)]
     pub fn serves_http(&self) -> bool {
         let is_serving = |state| matches!(state, ServiceState::Running | ServiceState::Lingering);
         self.modules.iter().any(|instance| instance.module.name == "server" && is_serving(instance.state))

@@ -5,11 +5,8 @@ pub mod catalog;
 pub mod convergence;
 mod expect;
 mod report;
-pub(crate) mod request_meter;
+pub mod request_meter;
 pub mod rolling_update;
 pub mod swarm;
 
 pub use report::{ExpectationResult, ScenarioReport};
-
-#[doc(hidden)]
-pub use crate::compat::in_sim_experiment::*;

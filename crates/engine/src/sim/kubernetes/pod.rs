@@ -93,6 +93,11 @@ pub(crate) struct BindConfig {
 }
 
 impl Pod {
+    /// Whether its node is being drained.
+    pub const fn is_cordoned(&self) -> bool {
+        self.supervision.is_cordoned
+    }
+
     /// Whether a process is running.
     pub fn is_up(&self) -> bool {
         self.process.is_some()

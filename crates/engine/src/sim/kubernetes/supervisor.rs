@@ -139,7 +139,6 @@ impl Pod {
         }
     }
 
-    #[doc(hidden)]
     pub fn awaited_repair(&self) -> Option<Repair> {
         if self.supervision.liveness_kills >= KILLS_IN_A_LOOP {
             return Some(Repair::FixProbe);
@@ -150,7 +149,6 @@ impl Pod {
 
 impl Simulation {
     /// What a person has to do before all pods work again.
-    #[doc(hidden)]
     pub fn awaited_repair(&self) -> Option<Repair> {
         let desired = self.pods.iter().filter(|pod| !pod.foreign && !self.is_scaled_down(pod));
         desired.filter_map(Pod::awaited_repair).max()

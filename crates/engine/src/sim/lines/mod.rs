@@ -25,3 +25,10 @@ pub(super) mod storage;
 pub(super) mod timing;
 pub(crate) mod watcher;
 mod words;
+
+pub use account::{LineAccount, LineSpan, Outcome};
+pub use fate::{CLIENT_PATIENCE_SECS, Cause, CopyPlace, Fate, LineCopy, LineState, Refusal};
+pub use phase::IngesterPhase;
+pub use queries::QueryPlan;
+pub use shares::{LineGap, LineShares};
+pub use watcher::LineWatcher;

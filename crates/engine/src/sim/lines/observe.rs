@@ -64,7 +64,6 @@ impl Simulation {
     }
 
     /// Moves the histories of all lines into the past, as if the cluster had stayed as it is for this long.
-    #[doc(hidden)]
     pub fn age_lines(&mut self, seconds: u64) {
         let skipped = Duration::from_secs(self.world.ledger.age(seconds));
         for process in self.pods.iter_mut().filter_map(|pod| pod.process.as_deref_mut()) {

@@ -103,6 +103,16 @@ pub(super) enum LeavePhase {
 }
 
 impl Process {
+    /// Whether an ingester refuses pushes because its disk is full.
+    pub const fn is_throttled(&self) -> bool {
+        self.is_throttled
+    }
+
+    /// Whether an ingester is in the flush of its shutdown.
+    pub const fn is_in_final_flush(&self) -> bool {
+        self.final_flush.is_some()
+    }
+
     /// How long the process has been running, including any time before the run.
     pub fn uptime(&self, now: Instant) -> Duration {
         now.since(self.began) + self.prior_uptime

@@ -453,7 +453,6 @@ impl PodGroup {
     }
 
     /// The name of the pod with this zero-based ordinal.
-    #[doc(hidden)]
     pub fn pod_name(&self, ordinal: usize) -> String {
         let custom_name = self.names.get(ordinal).cloned();
         custom_name.unwrap_or_else(|| format!("{}-{}", self.name, self.first + ordinal))

@@ -17,8 +17,10 @@ use serde_json::Value;
 use settings::RunSettings;
 use step::{RunAction, RunStep};
 
+use super::experiment::ScenarioReport;
 use super::scenario::{add_omitted_options, apply_settings, one, to_scenario_error};
 use super::{Expectation, GoDuration, Options, OptionsError, Scenario, ScenarioError};
+use super::{Simulation, SimulationError, Timeline};
 use crate::base::json;
 
 /// A cluster, the commands for it, and the expected results.
@@ -184,5 +186,56 @@ impl RunSpec {
     #[inline]
     pub fn from_value(value: &Value) -> Result<Self, ScenarioError> {
         Self::parse(&value.to_string())
+    }
+}
+
+impl RunSpec {
+    /// Like [`catalog::find`], for scenarios of any version.
+    #[inline]
+    pub fn built_in(name: &str) -> Option<Self> {
+        let mut files = crate::sim::experiment::catalog::all_groups().flat_map(|(_, files)| files);
+        Self::parse(files.find(|(candidate, _)| *candidate == name)?.1).ok()
+    }
+
+    /// Like [`catalog::names`], for scenarios of any version.
+    pub fn built_in_names() -> impl Iterator<Item = &'static str> {
+        crate::sim::experiment::catalog::all_groups().flat_map(|(_, files)| files).map(|(name, _)| *name)
+    }
+
+    /// Like [`catalog::groups`], for scenarios of any version.
+    pub fn built_in_groups() -> impl Iterator<Item = (&'static str, Vec<Self>)> {
+        let parse = |(_, text): &(&str, &str)| Self::parse(text).ok();
+        crate::sim::experiment::catalog::all_groups()
+            .map(move |(heading, files)| (heading, files.iter().filter_map(parse).collect()))
+    }
+
+    /// Whether this is a built-in scenario, unchanged except for its seed.
+    #[inline]
+    pub fn is_built_in(&self) -> bool {
+        Self::built_in(&self.name).is_some_and(|mut built_in| {
+            built_in.seed = self.seed;
+            built_in == *self
+        })
+    }
+
+    /// Like [`Simulation::from_scenario`].
+    pub fn start(&self) -> Result<Simulation, SimulationError> {
+        Simulation::from_spec(self)
+    }
+
+    /// Like [`ScenarioReport::run`].
+    pub fn run(&self) -> Result<ScenarioReport, SimulationError> {
+        ScenarioReport::run_spec(self)
+    }
+
+    /// Like [`Timeline::new`].
+    #[inline]
+    pub fn into_timeline(self) -> Result<Timeline, SimulationError> {
+        Timeline::from_spec(self)
+    }
+
+    /// What reproduces a timeline, with its current steps.
+    pub fn of(timeline: &Timeline) -> &Self {
+        &timeline.spec
     }
 }

@@ -186,7 +186,6 @@ impl RunSettings {
     }
 
     /// Why lines may not be safe, even where a run finds them so.
-    #[doc(hidden)]
     pub fn find_omission(&self) -> Option<Omission> {
         // A described cluster only starts without its stored logs if nothing says which pods can read them.
         let lacks_stored_logs = self.folders.is_some() && !self.chunks.is_shared() && !self.stored_logs;

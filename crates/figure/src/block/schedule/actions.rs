@@ -9,10 +9,9 @@ use std::time::Duration;
 use ringside_cluster::facts::times::parse_time;
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{
-    Change, ObjectStoreFault, RunAction, RunStep, gateway_name, run_settings, run_steps,
+use ringside_engine::sim::{
+    Change, Command, GoDuration, ObjectStoreFault, RunAction, RunStep, Simulation, gateway_name,
 };
-use ringside_engine::sim::{Command, GoDuration, Simulation};
 use ringside_simulator::actions::menu::SLOW_DELAY;
 use xxhash_rust::xxh64::xxh64;
 
@@ -218,7 +217,7 @@ impl Context<'_> {
     }
 
     fn set_object_store(&self, fails: ObjectStoreFault) -> Result<Vec<RunAction>, ActionError> {
-        if run_settings(self.simulation).chunks.is_shared() {
+        if self.simulation.settings().chunks.is_shared() {
             Ok(vec![Change::ObjectStore { fails }.into()])
         } else {
             Err(ActionError::of_cluster(
@@ -304,7 +303,7 @@ impl Context<'_> {
     /// The simulator ignores the start of a pod that is still stopping.
     pub(super) fn starts_too_early(&self, (at, action): &(Instant, RunAction)) -> bool {
         let RunAction::Command(Command::Start { pod, .. }) = action else { return false };
-        let last_exit = run_steps(self.simulation).iter().rfind(|step| match &step.action {
+        let last_exit = self.simulation.steps().iter().rfind(|step| match &step.action {
             RunAction::Command(Command::Terminate { pod: other } | Command::Kill { pod: other, .. })
             | RunAction::Change(Change::LoseDisk { pod: other }) => other == pod && step.instant() <= *at,
             _ => false,
@@ -327,7 +326,7 @@ impl Context<'_> {
 
     /// The steps up to now, in the order in which they run.
     fn past_actions(&self) -> impl DoubleEndedIterator<Item = &RunAction> {
-        let steps = run_steps(self.simulation);
+        let steps = self.simulation.steps();
         let ordered = RunStep::execution_order(steps).into_iter().map(|index| &steps[index]);
         ordered.filter(|step| step.instant() <= self.at).map(|step| &step.action)
     }
@@ -407,7 +406,7 @@ impl Context<'_> {
     }
 
     fn find_gateway(&self, name: &str) -> Option<u8> {
-        let mut indices = 0..run_settings(self.simulation).gateways;
+        let mut indices = 0..self.simulation.settings().gateways;
         indices.find(|index| gateway_name(*index) == name).filter(|_| !self.has_pod(name))
     }
 

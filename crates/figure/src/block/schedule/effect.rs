@@ -1,8 +1,7 @@
 //! Finds the actions that would change nothing, so that their author doesn't take green ticks for an answer.
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Change, RunAction, run_settings};
-use ringside_engine::sim::{Command, Simulation, StoreKind};
+use ringside_engine::sim::{Change, Command, RunAction, Simulation, StoreKind};
 
 use super::roster::{Fault, FaultChange, Member, Process, Roster};
 use crate::block::warning::Doubt;
@@ -57,8 +56,8 @@ impl Effects<'_> {
                 (true, if is_right { Doubt::NoFault } else { Doubt::Repeated })
             }
             Command::Scale { group, count } => {
-                let starts_none = run_settings(self.simulation).supervisor.is_some()
-                    || all(&format!("group:{group}"), &is_up);
+                let starts_none =
+                    self.simulation.settings().supervisor.is_some() || all(&format!("group:{group}"), &is_up);
                 (self.roster.size_of(group) == Some(*count) && starts_none, Doubt::SameSize)
             }
             Command::Cut { from, to } => {

@@ -5,8 +5,7 @@ use ringside_change::event::Event;
 use ringside_change::outcome::Outcome;
 use ringside_cluster::facts::{Minio, Mode};
 use ringside_cluster::shape::ClusterShape;
-use ringside_engine::internal::{Change, RunAction, RunStep, run_settings};
-use ringside_engine::sim::{Command, Simulation};
+use ringside_engine::sim::{Change, Command, RunAction, RunStep, Simulation};
 
 use super::actions::Restarts;
 use super::roster::{Fault, Member, Roster};
@@ -65,7 +64,7 @@ impl Premises<'_> {
 
     fn assumes_kept_claims(&self) -> bool {
         let is_open = |shape: ClusterShape| shape.platform.is_kubernetes() && shape.claim_deletion.is_none();
-        run_settings(self.simulation).volumes && self.restarts.shape.is_none_or(is_open)
+        self.simulation.settings().volumes && self.restarts.shape.is_none_or(is_open)
     }
 
     /// Whether a disk is only full for some of the containers that share their machine.

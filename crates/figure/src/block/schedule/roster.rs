@@ -1,8 +1,7 @@
 //! What the steps up to an instant have done to each pod. It reads the steps, and doesn't run them.
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Change, RunAction, RunStep, Supervisor, run_settings, run_steps};
-use ringside_engine::sim::{Command, PodGroup, Simulation, Target};
+use ringside_engine::sim::{Change, Command, PodGroup, RunAction, RunStep, Simulation, Supervisor, Target};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Process {
@@ -162,7 +161,7 @@ impl Roster {
 
     /// Steps are only ever added at or after the last `at`, so those that were applied stay the first.
     pub(super) fn advance(&mut self, simulation: &Simulation, at: Instant) {
-        let steps = run_steps(simulation);
+        let steps = simulation.steps();
         let pending = RunStep::execution_order(steps).into_iter().skip(self.applied_count);
         for step in pending.map(|index| &steps[index]).take_while(|step| step.instant() <= at) {
             self.apply_to_processes(simulation, step);
@@ -203,9 +202,9 @@ impl Roster {
         } else {
             Process::Unknown
         };
-        let is_deployment = run_settings(simulation).supervisor.is_some_and(Supervisor::is_deployment);
+        let is_deployment = simulation.settings().supervisor.is_some_and(Supervisor::is_deployment);
         if let RunAction::Command(Command::Kill { pod, dark: true }) = &step.action
-            && run_settings(simulation).one_machine
+            && simulation.settings().one_machine
             && self.select(pod).any(Member::is_ingester)
         {
             self.members.iter_mut().filter(|it| it.is_ingester()).for_each(|member| member.process = killed);
@@ -262,7 +261,7 @@ impl Roster {
         let old_count = self.size_of(name).unwrap_or(0);
         self.sizes.push((name.to_owned(), count));
         // Without a supervisor, scaling also starts the pods that were killed.
-        let first_started = if run_settings(simulation).supervisor.is_some() { old_count } else { 0 };
+        let first_started = if simulation.settings().supervisor.is_some() { old_count } else { 0 };
         self.update(&selector, &mut |member| {
             if member.ordinal >= count && !member.is_down() {
                 member.process = Process::Stopped(at);

@@ -5,7 +5,7 @@ use std::time::Duration;
 use ringside_draw::space_time::{Focus, Subject};
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::ring::InstanceState;
-use ringside_engine::internal::{LogTopic, ProcessChange, Trace, TraceKind};
+use ringside_engine::sim::trace::{LogTopic, ProcessChange, Trace, TraceKind};
 use ringside_engine::sim::{Command, GoDuration, Options, PodGroup, Simulation};
 
 use super::messages::draw_diagram;

@@ -8,9 +8,9 @@ use ringside_draw::space_time::{Focus, SpaceTime, explain_line};
 use ringside_engine::base::logfmt::LogLine;
 use ringside_engine::base::text::ellipsize;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::Trace;
 use ringside_engine::sim::Simulation;
 use ringside_engine::sim::experiment::catalog;
+use ringside_engine::sim::trace::Trace;
 
 use crate::explainer::SettingsError;
 use crate::explainer::drawing::Drawing;

@@ -6,7 +6,7 @@ use ringside_draw::space_time::{Focus, Subject};
 use ringside_engine::base::text::plural;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::memberlist::MemberState;
-use ringside_engine::internal::{LogTopic, MessageContent, Trace, TraceKind};
+use ringside_engine::sim::trace::{LogTopic, MessageContent, Trace, TraceKind};
 use ringside_engine::sim::{Command, GoDuration, Options, PodGroup, Simulation};
 
 use super::messages::draw_diagram;

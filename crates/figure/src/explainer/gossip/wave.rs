@@ -4,11 +4,10 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use ringside_draw::scene::Scene;
-use ringside_draw::wave;
-use ringside_draw::wave::Wave;
+use ringside_draw::wave::{self, Wave};
 use ringside_engine::base::text::format_count;
 use ringside_engine::dskit::memberlist::Config;
-use ringside_engine::internal::{Arrival, trace_update};
+use ringside_engine::sim::experiment::convergence::spread::{Arrival, trace_update};
 
 use crate::explainer::SettingsError;
 use crate::explainer::drawing::Drawing;

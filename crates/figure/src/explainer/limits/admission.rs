@@ -1,7 +1,7 @@
 //! Which streams the ingesters take. They arrive one by one, each in a push of its own.
 
 use ringside_engine::dskit::ring::{Ring, push_quorum};
-use ringside_engine::internal::stream_share;
+use ringside_engine::loki::limits::stream_share;
 use ringside_engine::loki::service::predict_push;
 use ringside_engine::loki::token_for;
 

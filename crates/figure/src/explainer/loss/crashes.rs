@@ -2,7 +2,8 @@
 
 use ringside_draw::copies::grid::{Answer, Cell};
 use ringside_engine::base::text::plural;
-use ringside_engine::internal::{Change, ChunkStorage, LineState};
+use ringside_engine::sim::lines::LineState;
+use ringside_engine::sim::{Change, ChunkStorage};
 use serde_json::json;
 
 use super::run::{LINE_COUNT, Run, STORED_COUNT, draw, draw_with_two_answers, kill, start};

@@ -2,8 +2,8 @@
 
 use ringside_draw::copies::grid::{Answer, Cell};
 use ringside_engine::base::text::plural;
-use ringside_engine::internal::LineState;
 use ringside_engine::sim::Command;
+use ringside_engine::sim::lines::LineState;
 use serde_json::json;
 
 use super::run::{

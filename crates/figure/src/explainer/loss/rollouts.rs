@@ -6,8 +6,8 @@ use ringside_draw::geometry::Point;
 use ringside_draw::palette::Role;
 use ringside_draw::scene::{Anchor, Scene, Style};
 use ringside_engine::base::time::DurationStyle;
-use ringside_engine::internal::{Change, IndexIntervals, LineState};
-use ringside_engine::sim::Command;
+use ringside_engine::sim::lines::LineState;
+use ringside_engine::sim::{Change, Command, IndexIntervals};
 use serde_json::json;
 
 use super::run::{DOWNLOAD_LINE, LINE_COUNT, Run, SECONDS_PER_LINE, draw, name_restarts, start};

@@ -8,10 +8,11 @@ use ringside_draw::geometry::Size;
 use ringside_draw::scene::Scene;
 use ringside_draw::svg::{SvgColours, render_svg};
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{
-    Change, ChunkStorage, IndexIntervals, LineAccount, LineState, RunAction, RunSpec, RunStep,
+use ringside_engine::sim::lines::{LineAccount, LineState};
+use ringside_engine::sim::{
+    Change, ChunkStorage, Command, GoDuration, IndexIntervals, Options, RunAction, RunSpec, RunStep,
+    Simulation,
 };
-use ringside_engine::sim::{Command, GoDuration, Options, Simulation};
 use serde_json::{Value, json};
 
 use crate::explainer::drawing::Drawing;

@@ -1,8 +1,9 @@
 //! Which streams each replica returns for the same query.
 
 use maud::{Markup, html};
-use ringside_engine::internal::{IngesterOutcome, LineAccount, LineState, TracedRequest};
 use ringside_engine::loki::Labels;
+use ringside_engine::sim::lines::{LineAccount, LineState};
+use ringside_engine::sim::{IngesterOutcome, TracedRequest};
 use ringside_simulator::pods::details::PodDetails;
 
 use super::cards::row;

@@ -6,8 +6,8 @@ use ringside_draw::pods::picture::{PodCard, PodStatus};
 use ringside_draw::scene::Scene;
 use ringside_draw::svg::{SvgColours, render_shapes};
 use ringside_engine::dskit::ring::DisplayedState;
-use ringside_engine::internal::{IngesterOutcome, IngesterPhase, LineAccount};
-use ringside_engine::sim::Simulation;
+use ringside_engine::sim::lines::{IngesterPhase, LineAccount};
+use ringside_engine::sim::{IngesterOutcome, Simulation};
 use ringside_simulator::pods::details::PodDetails;
 
 use super::frame::{Frame, colour_name};

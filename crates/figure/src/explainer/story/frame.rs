@@ -7,9 +7,9 @@ use ringside_draw::pods::picture::Mark;
 use ringside_draw::scene::Scene;
 use ringside_draw::svg::{SvgColours, render_shapes};
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{Trace, TraceEvent, TracedRequest};
 use ringside_engine::loki::Labels;
-use ringside_engine::sim::Simulation;
+use ringside_engine::sim::trace::{Trace, TraceEvent};
+use ringside_engine::sim::{Simulation, TracedRequest};
 use ringside_simulator::pods::details::PodDetails;
 
 use super::script::Script;

@@ -5,9 +5,8 @@ use std::net::Ipv4Addr;
 use maud::{Markup, html};
 use ringside_draw::pods::picture::Mark;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{
-    DnsAnswer, MessageContent, Peer, ProcessChange, TraceKind, TracedMessage, run_steps,
-};
+use ringside_engine::sim::DnsAnswer;
+use ringside_engine::sim::trace::{MessageContent, Peer, ProcessChange, TraceKind, TracedMessage};
 
 use super::frame::{Frame, colour_name, percent, render_mark};
 use super::script::SERVICE;
@@ -60,7 +59,7 @@ pub(super) fn service(frame: &Frame<'_>) -> Markup {
 /// What became of the subject's calls to other pods, since the story's last action.
 pub(super) fn calls(frame: &Frame<'_>) -> Markup {
     let subject = Peer::Pod(frame.subject.pod.index);
-    let action_times = run_steps(frame.simulation).iter().map(|step| step.instant());
+    let action_times = frame.simulation.steps().iter().map(|step| step.instant());
     let last_action = action_times.filter(|at| *at <= frame.simulation.now()).max();
     let events = frame.events().filter(|event| Some(event.at) >= last_action);
     let messages: Vec<_> =

@@ -17,7 +17,7 @@ use std::time::Duration;
 use frame::{Frame, render_buttons};
 use maud::{Markup, html};
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{LogTopic, Trace, TraceKind};
+use ringside_engine::sim::trace::{LogTopic, Trace, TraceKind};
 use ringside_simulator::RunRecord;
 use ringside_simulator::pods::details::pod_details;
 use script::Script;

@@ -2,10 +2,9 @@
 
 use maud::{Markup, html};
 use ringside_draw::timeline::LineLevel;
-use ringside_engine::internal::{
-    IngesterPhase, LineAccount, ObjectStoreFault, ProcessChange, TraceKind, object_store_fault,
-};
-use ringside_engine::sim::ExitReason;
+use ringside_engine::sim::lines::{IngesterPhase, LineAccount};
+use ringside_engine::sim::trace::{ProcessChange, TraceKind};
+use ringside_engine::sim::{ExitReason, ObjectStoreFault};
 use ringside_simulator::health::lines::LineProbe;
 
 use super::cards::{activity, card, entry_list};
@@ -55,7 +54,7 @@ pub(super) fn flush(frame: &Frame<'_>) -> Markup {
     let Frame { simulation, subject, .. } = frame;
     let account = LineAccount::new(simulation);
     let is_flushing = account.phase(subject.pod) == IngesterPhase::Flushing;
-    let is_down = object_store_fault(simulation) != Some(ObjectStoreFault::Nothing);
+    let is_down = simulation.object_store_fault() != Some(ObjectStoreFault::Nothing);
     let grace_secs = simulation.world.options.deployment.termination_grace_period.0.as_secs();
     let used_secs = frame.second().min(grace_secs);
     let was_killed = frame

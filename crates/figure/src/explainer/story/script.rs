@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::RunSpec;
+use ringside_engine::sim::RunSpec;
 use ringside_simulator::share::RunLink;
 use serde_json::{Value, json};
 

@@ -14,9 +14,8 @@ use ringside_draw::svg::{SvgColours, render_svg};
 use ringside_engine::base::prng::Prng;
 use ringside_engine::base::time::{DurationStyle, Instant};
 use ringside_engine::dskit::backoff::Backoff;
-use ringside_engine::internal::RunSpec;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
-use ringside_engine::sim::{Command, GoDuration};
+use ringside_engine::sim::{Command, GoDuration, RunSpec};
 use ringside_simulator::pods::details::pod_details;
 
 use super::cards::{activity, card};

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use ringside_draw::pods::flow::lines::count;
 use ringside_draw::pods::picture::{Area, RequestOutcome};
 use ringside_draw::ring::RingView;
-use ringside_engine::internal::CLIENT_PATIENCE_SECS;
+use ringside_engine::sim::lines::CLIENT_PATIENCE_SECS;
 
 use super::*;
 

@@ -5,7 +5,7 @@ use ringside_browser::browser;
 use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::go::duration;
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{RunAction, RunStep};
+use ringside_engine::sim::{RunAction, RunStep};
 use ringside_simulator::actions::script;
 use ringside_simulator::story::phrases::action_label;
 

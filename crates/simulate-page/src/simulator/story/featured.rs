@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use ringside_browser::browser;
-use ringside_engine::internal::RunSpec;
+use ringside_engine::sim::RunSpec;
 use ringside_simulator::story::featured::FeaturedRun;
 
 use crate::simulator::session::SimulatorSession;

@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use ringside_components::text::render_prose;
 use ringside_draw::pods::unit::Unit;
 use ringside_draw::timeline::LineLevel;
-use ringside_engine::internal::capitalize_ascii;
+use ringside_engine::base::text::capitalize_ascii;
 use ringside_engine::loki::service::{Availability, ServiceLevel};
 use ringside_simulator::Branch;
 use ringside_simulator::actions::menu::MenuTarget;

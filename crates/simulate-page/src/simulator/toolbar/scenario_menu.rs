@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use leptos::prelude::*;
 use ringside_components::text::render_prose;
-use ringside_engine::internal::RunSpec;
+use ringside_engine::sim::RunSpec;
 use ringside_simulator::story::featured::FEATURED;
 
 use crate::simulator::session::SimulatorSession;

@@ -4,7 +4,6 @@ mod item;
 mod network;
 mod node;
 mod prompt;
-#[doc(hidden)]
 pub mod zone;
 
 use item::MenuGroup::{Disk, Network, Ring};
@@ -12,11 +11,9 @@ pub use item::{MenuAction, MenuGroup, MenuItem};
 pub use node::pod_serving_ring;
 pub use prompt::MenuPrompt;
 use ringside_draw::pods::unit::Unit;
-use ringside_engine::internal::{Change, ObjectStoreFault, object_store_fault, response_delay};
-use ringside_engine::sim::{Command, GoDuration, Pod, Simulation, StoreKind};
+use ringside_engine::sim::{Change, Command, GoDuration, ObjectStoreFault, Pod, Simulation, StoreKind};
 
 /// The usual delay of a slow ingester, which is longer than a distributor waits by default.
-#[doc(hidden)]
 pub const SLOW_DELAY: GoDuration = GoDuration::secs(8);
 
 /// The element of the diagram that a menu's actions apply to.
@@ -69,7 +66,6 @@ pub fn menu_for(target: MenuTarget, observer: Option<u32>, simulation: &Simulati
 }
 
 /// Like [`menu_for`], with the commands of version 2. A `MenuAction` can't hold one, so it comes beside its item.
-#[doc(hidden)]
 pub fn menu_with_changes(
     target: MenuTarget,
     observer: Option<u32>,
@@ -97,7 +93,7 @@ pub fn menu_with_changes(
 }
 
 fn slow_entry(pod: &Pod, simulation: &Simulation) -> (MenuItem, Change) {
-    let (item, delay) = if response_delay(simulation, pod.index).is_zero() {
+    let (item, delay) = if simulation.response_delay(pod.index).is_zero() {
         let about =
             format!("It responds to pushes and queries {SLOW_DELAY} late. Its heartbeats stay on time.");
         (Network.fault('z', "Slow it down", about), SLOW_DELAY)
@@ -108,7 +104,7 @@ fn slow_entry(pod: &Pod, simulation: &Simulation) -> (MenuItem, Change) {
 }
 
 fn object_store_entry(simulation: &Simulation) -> Option<(MenuItem, Change)> {
-    let (item, fails) = if object_store_fault(simulation)? == ObjectStoreFault::Nothing {
+    let (item, fails) = if simulation.object_store_fault()? == ObjectStoreFault::Nothing {
         let about = "Flushes fail, and queries lack the flushed lines.";
         (Network.fault('o', "Take the object store down", about), ObjectStoreFault::Everything)
     } else {
@@ -169,9 +165,6 @@ fn store_item(simulation: &Simulation) -> MenuItem {
     item.runs([Command::Store { down: !is_down }])
         .disabled_if(ring_location.map(|location| format!("{location}, so there’s no store to take down")))
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_simulator_actions_menu::*;
 
 #[cfg(test)]
 mod tests;

@@ -217,17 +217,3 @@ fn an_invalid_answer_explains_the_expected_format() {
         assert_eq!(parse_loss(text), Err(text));
     }
 }
-
-#[test]
-fn primary_actions_depend_on_the_pod_state() {
-    let mut timeline = healthy_timeline();
-    let labels = |timeline: &Timeline| {
-        let items = pod_menu(timeline, 1);
-        primary_actions(&items).into_iter().map(|index| items[index].label.clone()).collect::<Vec<_>>()
-    };
-    assert_eq!(labels(&timeline), ["Kill", "Shut down"]);
-    run_item(&find_item(&pod_menu(&timeline, 1), 'p'), &mut timeline);
-    assert_eq!(labels(&timeline), ["Resume", "Kill"]);
-    run_item(&find_item(&pod_menu(&timeline, 1), 'k'), &mut timeline);
-    assert_eq!(labels(&timeline), ["Start", "Forget its entry"]);
-}

@@ -2,7 +2,6 @@
 //! of the run.
 
 mod adviser;
-#[doc(hidden)]
 pub mod offers;
 
 pub use adviser::Adviser;

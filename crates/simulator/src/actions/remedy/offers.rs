@@ -1,8 +1,8 @@
 //! What the story offers while ingesters are down: to bring their lines back, to hide them, or to lose them.
 
 use ringside_draw::timeline::LineLevel;
-use ringside_engine::internal::{Cause, Change, RunAction};
-use ringside_engine::sim::{Command, Pod, Simulation};
+use ringside_engine::sim::lines::Cause;
+use ringside_engine::sim::{Change, Command, Pod, RunAction, Simulation};
 
 use super::{Remedy, missing_ingesters};
 use crate::run::branch::Branch;

@@ -9,10 +9,8 @@ use ringside_draw::copies::view::{CopiesPicture, StreamChoice};
 use ringside_draw::ring::RingView;
 use ringside_draw::timeline::LineLevel;
 use ringside_engine::base::prng::Prng;
-use ringside_engine::internal::{
-    Change, LineAccount, LineGap, LineState, LineWatcher, ObjectStoreFault, RunAction, RunSpec,
-};
-use ringside_engine::sim::{Command, GoDuration};
+use ringside_engine::sim::lines::{LineAccount, LineGap, LineState, LineWatcher};
+use ringside_engine::sim::{Change, Command, GoDuration, ObjectStoreFault, RunAction, RunSpec};
 use ringside_testing::sweep;
 
 use super::{diagram_of, seek_secs};

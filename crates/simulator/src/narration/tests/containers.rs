@@ -5,8 +5,7 @@ use ringside_cluster::facts::ClusterFacts;
 use ringside_cluster::shape::ClusterShape;
 use ringside_draw::pods::flow::motion::Pace;
 use ringside_draw::scene::Scene;
-use ringside_engine::internal::{Change, RunAction, RunStep};
-use ringside_engine::sim::GoDuration;
+use ringside_engine::sim::{Change, GoDuration, RunAction, RunStep};
 
 use super::*;
 use crate::actions::faults::{Effect, QuickAction, Situation};

@@ -9,8 +9,8 @@ mod unseen_faults;
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use ringside_engine::internal::RunSpec;
 use ringside_engine::loki::Labels;
+use ringside_engine::sim::RunSpec;
 use ringside_testing::snapshots::assert_snapshots;
 
 use super::*;

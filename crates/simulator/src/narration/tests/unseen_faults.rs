@@ -3,9 +3,8 @@
 use ringside_draw::Interaction;
 use ringside_draw::geometry::Size;
 use ringside_draw::scene::Scene;
-use ringside_engine::internal::{Change, ObjectStoreFault, RunAction};
 use ringside_engine::loki::service::Availability;
-use ringside_engine::sim::GoDuration;
+use ringside_engine::sim::{Change, GoDuration, ObjectStoreFault, RunAction};
 
 use super::*;
 use crate::narration::chips::request_chips;

@@ -12,9 +12,9 @@ use ringside_draw::ring::Rect;
 use ringside_draw::scene::Style;
 use ringside_draw::svg::{SvgColours, render_shapes};
 use ringside_engine::base::time::Instant;
-use ringside_engine::internal::{
-    CLIENT_PATIENCE_SECS, CopyPlace, LineAccount, LineState, RunSpec, generate_run,
-};
+use ringside_engine::sim::RunSpec;
+use ringside_engine::sim::experiment::swarm::changes::generate_run;
+use ringside_engine::sim::lines::{CLIENT_PATIENCE_SECS, CopyPlace, LineAccount, LineState};
 use ringside_testing::sweep;
 
 use super::*;

@@ -8,7 +8,6 @@ use super::draft::{SettingsDraft, effective_scenario, settled_if_possible};
 impl SettingsDraft {
     /// The scenario that begins with the settings in effect at `at`, plus the pending edits. Faults stay at
     /// their times.
-    #[doc(hidden)]
     pub fn scenario_for_restart(&self, scenario: &Scenario, at: Instant) -> Result<Scenario, ScenarioError> {
         let shown = with_live_changes_from_start(scenario, at);
         let is_scaled = shown.options.groups != scenario.options.groups;

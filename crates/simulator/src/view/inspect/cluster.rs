@@ -8,8 +8,7 @@ use ringside_engine::base::text::format_bytes;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::lifecycle::RingKind;
 use ringside_engine::dskit::ring::InstanceState;
-use ringside_engine::internal::{ObjectStoreFault, object_store_fault, response_delay};
-use ringside_engine::sim::{GoDuration, Pod, Simulation};
+use ringside_engine::sim::{GoDuration, ObjectStoreFault, Pod, Simulation};
 
 use super::{InspectorSection, RowTone, format_counts, pod_name};
 use crate::Sample;
@@ -109,9 +108,9 @@ fn faults_section(simulation: &Simulation) -> InspectorSection {
     rows.extend(describe_pods(|pod| (pod.is_up() && pod.paused).then_some("is paused")));
     rows.extend(describe_pods(|pod| pod.disk_full.then_some("has a full disk")));
     rows.extend(describe_pods(|pod| (pod.clock_offset != 0).then_some("has a wrong clock")));
-    let slow_pods = simulation.pods.iter().filter(|pod| !response_delay(simulation, pod.index).is_zero());
+    let slow_pods = simulation.pods.iter().filter(|pod| !simulation.response_delay(pod.index).is_zero());
     rows.extend(slow_pods.map(|pod| format!("{} is slow.", pod.name)));
-    if object_store_fault(simulation).is_some_and(|fault| fault != ObjectStoreFault::Nothing) {
+    if simulation.object_store_fault().is_some_and(|fault| fault != ObjectStoreFault::Nothing) {
         rows.push("The object store fails.".into());
     }
     let network = &world.network;

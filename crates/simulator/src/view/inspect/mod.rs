@@ -21,9 +21,8 @@ pub use instance::inspect_instance;
 pub use link::inspect_link;
 pub use message::{InFlightMessage, inspect_message, messages_between};
 pub use node::inspect_node;
-use ringside_engine::base::time::WallTime;
+use ringside_engine::base::time::{WallTime, format_heartbeat_age};
 use ringside_engine::dskit::memberlist::MemberState;
-use ringside_engine::internal::format_heartbeat_age;
 use ringside_engine::sim::member_state_label;
 pub use summary::summary_section;
 

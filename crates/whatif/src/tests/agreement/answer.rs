@@ -1,7 +1,7 @@
 //! The kind of an outcome: what a reader takes from it, without its seconds and its spares.
 
 use ringside_change::outcome::{LineOutcome, Outcome, RequestLevel, RequestOutcome, Unsimulated};
-use ringside_engine::internal::Repair;
+use ringside_engine::sim::Repair;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Answer {

@@ -1,14 +1,12 @@
 //! Clusters, and the right answer for each event. The answers follow from how Loki, Kubernetes and Docker work.
 
-use ringside_change::event::Event;
 use ringside_change::event::Event::{
-    Drain, FullDisk, NodeLoss, NodeOutage, ObjectStoreOutage, Upgrade, ZoneOutage,
+    self, Drain, FullDisk, NodeLoss, NodeOutage, ObjectStoreOutage, Upgrade, ZoneOutage,
 };
-use ringside_change::outcome::LineOutcome::{AllLost, Dropped, Hidden, Safe, UnflushedLost};
-use ringside_change::outcome::{LineOutcome, Unsimulated};
-use ringside_engine::internal::Repair;
-use ringside_engine::internal::Repair::{
-    FixProbe, FreeSpace, MoveVolume, ReplacePod, RestoreNode, Start, Uncordon,
+use ringside_change::outcome::LineOutcome::{self, AllLost, Dropped, Hidden, Safe, UnflushedLost};
+use ringside_change::outcome::Unsimulated;
+use ringside_engine::sim::Repair::{
+    self, FixProbe, FreeSpace, MoveVolume, ReplacePod, RestoreNode, Start, Uncordon,
 };
 use serde_json::{Value, json};
 

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use ringside::base::document::{Document, DocumentWriter as _};
-use ringside::base::text::format_bytes;
-use ringside::cluster::endpoints::memberlist::{Member, MemberlistPage};
-use ringside::doctor::rings::ProcessEvidence;
-use ringside_engine::internal::Table;
+use ringside_cluster::endpoints::memberlist::{Member, MemberlistPage};
+use ringside_doctor::rings::ProcessEvidence;
+use ringside_engine::base::document::{Document, DocumentWriter as _};
+use ringside_engine::base::table::Table;
+use ringside_engine::base::text::format_bytes;
 use serde_json::{Value, json};
 
 /// The `/memberlist` responses of all processes, each with the name of its process.

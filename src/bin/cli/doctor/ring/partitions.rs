@@ -2,14 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use ringside::base::document::{Document, DocumentWriter as _};
-use ringside::base::go::strconv::format_3g;
-use ringside::doctor::rings::ProcessEvidence;
-use ringside::draw::real::partitions::PartitionsView;
-use ringside::dskit::lifecycle::RingKind;
-use ringside::dskit::ring::{NoActivePartition, Partition, PartitionRing, ownership_percent};
-use ringside::loki::partitions::{IngesterRingAt, PartitionReader, partition_readers, unreadable_partitions};
-use ringside_engine::internal::Table;
+use ringside_doctor::rings::ProcessEvidence;
+use ringside_draw::real::partitions::PartitionsView;
+use ringside_engine::base::document::{Document, DocumentWriter as _};
+use ringside_engine::base::go::strconv::format_3g;
+use ringside_engine::base::table::Table;
+use ringside_engine::dskit::lifecycle::RingKind;
+use ringside_engine::dskit::ring::{NoActivePartition, Partition, PartitionRing, ownership_percent};
+use ringside_engine::loki::partitions::{
+    IngesterRingAt, PartitionReader, partition_readers, unreadable_partitions,
+};
 use serde_json::{Value, json};
 
 use super::{RingCopy, format_optional_time};

@@ -1,9 +1,8 @@
 //! Renders the index of errors and log messages: those with a page of their own, and then the whole catalogue.
 
 use maud::{Markup, html};
-use ringside::base::text::join_sentences;
-use ringside::doctor::logs::catalogue::{Catalogue, CatalogueEntry};
-use ringside_doctor::logs::catalogue::LIMITS_ENTRY;
+use ringside_doctor::logs::catalogue::{Catalogue, CatalogueEntry, LIMITS_ENTRY};
+use ringside_engine::base::text::join_sentences;
 use serde_json::json;
 
 use super::prose::{inline, message_text, paragraphs, rating_badge};

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use maud::{Markup, html};
 use prose::{inline, message_text, rating_badge};
-use ringside::doctor::logs::catalogue::{Catalogue, CatalogueEntry};
+use ringside_doctor::logs::catalogue::{Catalogue, CatalogueEntry};
 use ringside_doctor::runbook::Runbook;
 
 use super::glossary::legend_popover;

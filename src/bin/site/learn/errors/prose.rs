@@ -1,9 +1,9 @@
 //! Renders the texts of the catalogue as HTML: commands stand on their own lines, and settings are code.
 
 use maud::{Markup, html};
-use ringside::base::markdown::{TextSpan, parse_spans};
-use ringside::doctor::finding::prose::{split_into_passages, with_example_commands};
-use ringside::doctor::logs::catalogue::{CatalogueEntry, Rating};
+use ringside_doctor::logs::catalogue::{CatalogueEntry, Rating};
+use ringside_engine::base::markdown::{TextSpan, parse_spans};
+use ringside_finding::prose::{split_into_passages, with_example_commands};
 
 pub(super) fn paragraphs(text: &str) -> Markup {
     let text = with_example_commands(text);

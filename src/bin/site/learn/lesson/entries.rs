@@ -1,8 +1,8 @@
 //! Renders an `entries` block: the table on `/ring` of a simulated cluster.
 
 use maud::{Markup, html};
-use ringside::dskit::lifecycle::RingKind;
-use ringside::dskit::ring::DisplayedState;
+use ringside_engine::dskit::lifecycle::RingKind;
+use ringside_engine::dskit::ring::DisplayedState;
 
 use super::scene::LessonScene;
 

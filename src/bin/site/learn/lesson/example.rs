@@ -3,7 +3,7 @@
 use std::error::Error;
 
 use maud::{Markup, html};
-use ringside::whatif::WhatIfQuery;
+use ringside_whatif::WhatIfQuery;
 use ringside_whatif::cluster::reading::ClusterReading;
 
 /// A name and a text.

@@ -1,8 +1,8 @@
 //! Renders an `explainer` block: a diagram of one idea, with the controls that belong to it.
 
 use maud::{Markup, PreEscaped, html};
-use ringside::base::query;
-use ringside::figure::explainer::Explanation;
+use ringside_engine::base::query;
+use ringside_figure::explainer::Explanation;
 use ringside_figure::explainer::drawing::Drawing;
 use ringside_figure::explainer::ideas::{draw_simulated, draw_static, is_simulated};
 use serde_json::{Map, Value};

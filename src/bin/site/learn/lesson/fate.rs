@@ -1,7 +1,7 @@
 //! Renders a `fate` block: the label that says what becomes of recent log lines in a run.
 
 use maud::{Markup, html};
-use ringside_engine::internal::{LineAccount, LineState};
+use ringside_engine::sim::lines::{LineAccount, LineState};
 
 use super::scene::LessonScene;
 

@@ -4,8 +4,8 @@
 use std::ops::RangeInclusive;
 
 use maud::{Markup, html};
-use ringside::base::text::format_percent;
-use ringside::loki::odds::failed_push_fraction;
+use ringside_engine::base::text::format_percent;
+use ringside_engine::loki::odds::failed_push_fraction;
 
 const REPLICATION_FACTOR: usize = 3;
 const RING_SIZES: RangeInclusive<usize> = 3..=30;

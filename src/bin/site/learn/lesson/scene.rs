@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use maud::{Markup, PreEscaped, html};
-use ringside::figure::Figure;
+use ringside_figure::Figure;
 use ringside_figure::block::FigureBlock;
 
 /// The attributes of a `<ringside-figure>` element, by name.
@@ -58,7 +58,7 @@ pub(in crate::learn) fn figure_element(attributes: &FigureAttributes) -> Markup 
 
 #[cfg(test)]
 mod tests {
-    use ringside::base::prng::Prng;
+    use ringside_engine::base::prng::Prng;
     use ringside_figure::block::quiz::Quiz;
     use ringside_figure::block::{resolve_options, schedule_actions};
     use ringside_figure::spec::FigureSpec;

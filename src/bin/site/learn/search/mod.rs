@@ -2,8 +2,8 @@
 
 mod sections;
 
-use ringside::base::markdown::{TextSpan, parse_spans};
-use ringside::doctor::logs::catalogue::{Catalogue, CatalogueEntry};
+use ringside_doctor::logs::catalogue::{Catalogue, CatalogueEntry};
+use ringside_engine::base::markdown::{TextSpan, parse_spans};
 use ringside_whatif::cluster::examples::Example;
 use sections::{between, unescape};
 use serde_json::{Value, json};

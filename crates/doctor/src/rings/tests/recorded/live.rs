@@ -10,8 +10,9 @@ use ringside_testing::sweep;
 
 use crate::case::live::healthy_lead;
 use crate::input::archive::decode_text;
+use crate::rings::tests::diagnose;
 use crate::rings::tests::snapshots::fixtures_path;
-use crate::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict, diagnose};
+use crate::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict};
 
 const METHODS_PAGE: &str = include_str!("../../../../../../docs/dev/measuring.md");
 const KILLED_AT: i64 = 1_798_583_197;

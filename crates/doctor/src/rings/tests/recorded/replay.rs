@@ -19,7 +19,8 @@ use crate::rings::facts::overview::{ClusterEvidence, combine_with_queriers};
 use crate::rings::facts::{gather, process_outcome};
 use crate::rings::heartbeats::clock::ClockSkew;
 use crate::rings::heartbeats::skew::forgets_schedulers;
-use crate::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict, diagnose};
+use crate::rings::tests::diagnose;
+use crate::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, Verdict};
 
 /// Predictions that are known to be wrong because the recorded responses lack the necessary information, as
 /// (recording, second, reason).

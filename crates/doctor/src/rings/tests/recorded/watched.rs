@@ -8,8 +8,9 @@ use ringside_engine::base::time::WallTime;
 
 use super::capture::read_replay;
 use super::replay::responses_at;
+use crate::rings::tests::diagnose;
 use crate::rings::tests::snapshots::{fixtures_path, without_digits};
-use crate::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions, diagnose};
+use crate::rings::{ClusterDiagnosis, ProcessEvidence, RingAssumptions};
 
 /// Polls a recorded cluster every two seconds between `from` and `to`, and returns the diagnosis after each
 /// poll.

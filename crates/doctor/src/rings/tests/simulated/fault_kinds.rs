@@ -8,8 +8,9 @@ use ringside_testing::snapshots::assert_snapshot;
 use serde_json::{Value, json};
 
 use super::{assumptions_for, query_pods};
+use crate::rings::Verdict;
+use crate::rings::tests::diagnose;
 use crate::rings::tests::situations::assert_top_finding;
-use crate::rings::{Verdict, diagnose};
 
 /// A scenario with three ingesters, the given options merged into the defaults, and the given steps.
 fn build_scenario(options: &Value, steps: &Value) -> Scenario {

@@ -13,7 +13,8 @@ use ringside_testing::sweep;
 
 use super::{OBSERVATION_SECS, RequestResults, assumptions_for, observe_requests, query_pods};
 use crate::rings::facts::overview::ClusterEvidence;
-use crate::rings::{ClusterDiagnosis, ProcessEvidence, Readiness, Verdict, diagnose};
+use crate::rings::tests::diagnose;
+use crate::rings::{ClusterDiagnosis, ProcessEvidence, Readiness, Verdict};
 
 /// Requests may still be in flight for this long after a process dies.
 const IN_FLIGHT_SECS: u64 = 2;

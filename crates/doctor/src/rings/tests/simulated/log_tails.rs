@@ -12,7 +12,8 @@ use ringside_testing::sweep;
 
 use super::{assumptions_for, harmless_advice, observe_requests, query_pods};
 use crate::logs::{LogAnalyzer, LogReport};
-use crate::rings::{ClusterDiagnosis, Verdict, diagnose_all};
+use crate::rings::tests::diagnose_all;
+use crate::rings::{ClusterDiagnosis, Verdict};
 
 /// The number of log lines that users typically copy.
 const MAX_LINES: usize = 10;

@@ -8,8 +8,9 @@ use ringside_engine::sim::experiment::catalog;
 use ringside_finding::scenarios::FINDING_SCENARIOS;
 
 use super::{assumptions_for, query_pods};
+use crate::rings::Verdict;
+use crate::rings::tests::diagnose;
 use crate::rings::tests::situations::diagnose_with_log;
-use crate::rings::{Verdict, diagnose};
 
 /// The key of a finding that this test can't produce. It needs responses from several points in time, which
 /// show two processes writing one entry in turn.

@@ -17,7 +17,7 @@
 mod cluster;
 mod compare;
 mod reference;
-pub(crate) mod spread;
+pub mod spread;
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -156,6 +156,3 @@ fn measure_failure_detection(cluster: &mut GossipCluster, prng: &mut Prng, sampl
     samples.push(ConvergenceMetric::KillToFirstDead, since_kill(cluster.first_declared_dead_at()));
     samples.push(ConvergenceMetric::KillToDeadEverywhere, since_kill(dead_everywhere_at));
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_sim_experiment_convergence::*;

@@ -3,7 +3,7 @@
 //! A seed defines a scenario. All faults are repaired at the end of the scenario, and the cluster then has to
 //! converge.
 
-pub(crate) mod changes;
+pub mod changes;
 mod options;
 
 use std::time::Duration;
@@ -235,9 +235,6 @@ impl ScenarioGenerator {
         Command::Partition { parts: vec![left.to_vec(), right.to_vec()] }
     }
 }
-
-#[doc(hidden)]
-pub use crate::compat::in_sim_experiment_swarm::*;
 
 #[cfg(test)]
 mod tests {
