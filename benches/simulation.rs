@@ -13,8 +13,9 @@ use ringside_draw::space_time::{Focus, SpaceTime, Subject};
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::trace::Trace;
 use ringside_engine::sim::{GoDuration, Options, PodGroup, Scenario, Simulation, Timeline};
-use ringside_figure::{Figure, FigureOptions};
-use ringside_simulator::share::Permalink;
+use ringside_figure::Figure;
+use ringside_figure::spec::FigureSpec;
+use ringside_simulator::share::RunLink;
 
 fn bench_simulated_second(c: &mut Criterion) {
     let mut group = c.benchmark_group("simulated second");
@@ -102,6 +103,7 @@ fn bench_seek(c: &mut Criterion) {
         steps: Vec::new(),
         watch: Vec::new(),
         expect: Vec::new(),
+        ..Scenario::default()
     };
     let Ok(mut timeline) = Timeline::new(scenario) else { return };
     timeline.seek(Instant::START + Duration::from_secs(600));
@@ -124,13 +126,13 @@ fn bench_diagrams(c: &mut Criterion) {
 
     let scenario = Scenario::parse(SCENARIO).expect("the scenario is valid");
     let end = Instant::START + scenario.until.0;
-    let mut simulation = Simulation::from_scenario(&scenario).expect("the scenario is valid");
+    let mut simulation = scenario.start().expect("the scenario is valid");
     let trace = Trace::record(&mut simulation, |simulation| simulation.run_until(end));
     let events = trace.find(|event| event.log_line().is_some() && !event.causes.is_empty()).collect();
     let (subject, start) = (Subject::Member(7), trace.start);
     let focus = Focus { observer: 0, subject, events, chosen: None, start, end, shows_routine: false };
     let diagram = SpaceTime::new(&trace, &focus);
-    let options = FigureOptions::from_permalink(Permalink { at: end, ..Permalink::new(scenario) }, |_| None);
+    let options = FigureSpec::from_permalink(RunLink { at: end, ..RunLink::new(scenario) }, |_| None);
     let mut figure = Figure::new(options.expect("there are no attributes")).expect("the scenario is valid");
     figure.finish_pending_work();
     figure.set_playing(true);

@@ -18,7 +18,7 @@ use browser::server::Site;
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::Scenario;
-use ringside_simulator::share::Permalink;
+use ringside_simulator::share::RunLink;
 use serde_json::{Value, json};
 
 /// How long each diagram runs.
@@ -121,7 +121,7 @@ fn open_cluster_with_target(page: &Page, node_count: u32, target: &str, diagram:
 
 fn open_scenario(page: &Page, scenario: Scenario, diagram: &str, second: u64) {
     let at = Instant::from_nanos(second * 1_000_000_000);
-    let permalink = Permalink { at, picture: diagram.to_owned(), ..Permalink::new(scenario) };
+    let permalink = RunLink { at, picture: diagram.to_owned(), ..RunLink::new(scenario) };
     page.navigate("?bench=1#/");
     page.navigate(&format!("?bench=1#/simulate?{}", permalink.to_query_string().unwrap()));
     let expected_time = at.format_stopwatch(3);

@@ -12,7 +12,7 @@ use ringside_engine::dskit::ring::{
     SpreadMinimizingTokenGenerator, ownership_percent, wire,
 };
 use ringside_engine::loki::token_for;
-use ringside_engine::sim::experiment::{ScenarioReport, catalog, swarm};
+use ringside_engine::sim::experiment::{catalog, swarm};
 use sha2::{Digest as _, Sha256};
 
 #[cfg(target_arch = "wasm32")]
@@ -61,7 +61,7 @@ fn ring_results_are_the_same_natively_and_in_the_browser() {
 fn fifty_simulations_are_the_same_natively_and_in_the_browser() {
     let random_scenarios = (0..).map(swarm::generate_scenario);
     let fingerprints = catalog::all().chain(random_scenarios).take(50).map(|scenario| {
-        let report = ScenarioReport::run(&scenario).unwrap();
+        let report = scenario.run().unwrap();
         format!("{} {:016x}", scenario.name, report.simulation.fingerprint())
     });
     let fingerprints = fingerprints.collect::<Vec<_>>().join("\n");

@@ -23,7 +23,7 @@ pub(crate) fn run(mut scenario: Scenario, namespace: &str, seconds: u64) -> Run 
     scenario.steps.retain(|step| !matches!(step.command, Command::Workload(_)));
     scenario.options.workload.pushes_per_second = 5;
     scenario.options.workload.queries_per_second = 2;
-    let mut simulation = Simulation::from_scenario(&scenario).unwrap();
+    let mut simulation = scenario.start().unwrap();
     let (mut scrapes, mut failed_seconds, mut failed_count) = (Vec::new(), Vec::new(), 0);
     for second in 0..=seconds {
         simulation.run_until(Instant::START + Duration::from_secs(second));

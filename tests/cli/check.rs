@@ -11,7 +11,7 @@ use ringside_cluster::history::SourceHistory;
 use ringside_cluster::recording;
 use ringside_engine::sim::Scenario;
 use ringside_engine::sim::experiment::catalog;
-use ringside_simulator::share::Permalink;
+use ringside_simulator::share::RunLink;
 use serde_json::Value;
 
 const PAGES_DIR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/pages");
@@ -286,7 +286,7 @@ fn unreadable_input_is_never_reported_as_a_clean_log() {
 #[test]
 fn exported_files_are_accepted_or_the_right_command_is_suggested() {
     let scenario = Scenario { seed: 9, ..catalog::find("healthy-3").unwrap() };
-    let permalink_file = Permalink::new(scenario).to_file();
+    let permalink_file = RunLink::new(scenario).to_file();
     let mut history = SourceHistory::default();
     let page = ring::parse(&healthy_pages()[0]).unwrap();
     history.record(page.now.unwrap(), &page, Duration::from_secs(30));

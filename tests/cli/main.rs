@@ -583,7 +583,7 @@ fn invalid_run_exits_2_with_one_line_that_names_the_field() {
 #[test]
 fn scenarios_are_listed_and_a_printed_one_runs_from_its_file() {
     let list = stdout_text(&run_cli(&["scenarios"]));
-    assert_eq!(list.lines().count(), ringside_engine::sim::RunSpec::built_in_names().count(), "{list}");
+    assert_eq!(list.lines().count(), ringside_engine::sim::experiment::catalog::names().count(), "{list}");
     let json = stdout_text(&run_cli(&["scenarios", "sigkill-one-of-three"]));
     let file = write_temp_file("own.json", &json);
     let until_args = ["--until", "30s"];

@@ -99,7 +99,7 @@ impl TestCluster {
 
     fn from_scenario(scenario: &serde_json::Value) -> Self {
         let scenario = Scenario::parse(&scenario.to_string()).unwrap();
-        Self { simulation: Simulation::from_scenario(&scenario).unwrap() }
+        Self { simulation: scenario.start().unwrap() }
     }
 
     /// Runs to `secs` plus a fraction of a second, so that timestamps show their nanoseconds.

@@ -88,6 +88,17 @@ fn every_run_has_the_fingerprint_that_it_had() {
     assert_eq!(json!(found), parse(&read("expected/runs.json")));
 }
 
+/// Otherwise a command's description could change the fingerprints of links without failing a test.
+#[test]
+fn every_command_is_in_a_stored_run() {
+    let schema = parse(include_str!("../../docs/reference/schemas/scenario.json"));
+    let runs: String = list("runs.jsonl").iter().map(|name| read(name)).collect();
+    for command in schema["$defs"]["Command"]["oneOf"].as_array().unwrap() {
+        let name = &command["required"][0];
+        assert!(runs.contains(&format!("\"do\":{{{name}:")), "{name}");
+    }
+}
+
 #[test]
 fn a_saved_run_keeps_every_field() {
     for name in list("simulation.json") {

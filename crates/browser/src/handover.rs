@@ -6,7 +6,7 @@ use ringside_cluster::facts::{ClusterFacts, Fact, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::presets::DESCRIBED_NAME;
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{ChunkStorage, RunSettings, RunSpec, Scenario};
+use ringside_engine::sim::{ChunkStorage, RunSettings, Scenario};
 use ringside_simulator::setup::from_ring::ScenarioAt;
 use ringside_simulator::setup::tab_cluster::{ClusterSource, TabCluster};
 use ringside_simulator::setup::trial::name_trial;
@@ -40,7 +40,7 @@ pub fn take_pending_scenario() -> Option<(RunLink, bool)> {
     let json = Reflect::get(&js_sys::global(), &PENDING_PROPERTY.into()).ok()?.as_string()?;
     let _ = Reflect::delete_property(&js_sys::global(), &PENDING_PROPERTY.into());
     let (scenario, settings, nanos, autoplay): (Value, _, _, _) = serde_json::from_str(&json).ok()?;
-    let mut spec = RunSpec::from(Scenario::from_value(&scenario).ok()?);
+    let mut spec = Scenario::from_value(&scenario).ok()?;
     spec.settings = settings;
     Some((RunLink { at: Instant::from_nanos(nanos), ..RunLink::new(spec) }, autoplay))
 }
@@ -76,7 +76,7 @@ impl CarriedCluster {
     }
 
     /// `described` has what the run doesn't show.
-    pub fn facts_of(spec: &RunSpec, described: Option<ClusterFacts>) -> ClusterFacts {
+    pub fn facts_of(spec: &Scenario, described: Option<ClusterFacts>) -> ClusterFacts {
         let mut facts = described.unwrap_or_else(|| {
             let mut facts = ClusterFacts::BLANK;
             facts.set_volumes(&Fact::Stated(spec.settings.volumes, None));
@@ -85,7 +85,7 @@ impl CarriedCluster {
             }
             facts
         });
-        let ClusterShape { ingesters, zones, is_zone_aware, .. } = ClusterShape::of(&spec.base());
+        let ClusterShape { ingesters, zones, is_zone_aware, .. } = ClusterShape::of(spec);
         facts.ingesters.update(ingesters);
         facts.zones.update(if zones > 1 { zones } else { 0 });
         facts.zone_awareness.update(is_zone_aware || zones == 1);
@@ -94,7 +94,7 @@ impl CarriedCluster {
     }
 
     /// The tab's cluster once a run has other settings. For a run of that cluster they are a trial, which its title names.
-    pub fn follow_edit(spec: &RunSpec, edited: &mut RunSpec) -> Self {
+    pub fn follow_edit(spec: &Scenario, edited: &mut Scenario) -> Self {
         let mut carried = Self::load_or_empty();
         let is_carried =
             !carried.0.is_empty() && spec.name == DESCRIBED_NAME && spec.title == carried.title();

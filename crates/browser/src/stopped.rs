@@ -37,7 +37,7 @@ impl RecoveryPoint {
         match &mut *self.0.last_drawn.borrow_mut() {
             Some((stored_version, permalink)) if *stored_version == version => permalink.at = branch.now(),
             last_drawn => {
-                *last_drawn = Some((version, RunLink { at: branch.now(), ..RunLink::new(branch.spec()) }))
+                *last_drawn = Some((version, RunLink { at: branch.now(), ..RunLink::new(branch.scenario()) }))
             }
         }
     }

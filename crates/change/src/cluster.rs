@@ -6,8 +6,7 @@ use std::time::Duration;
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::loki::query_retry::DEFAULT_TRIES;
 use ringside_engine::sim::{
-    Change, Command, GoDuration, Options, PodGroup, PodSettings, RunAction, RunSettings, RunSpec, Scenario,
-    TimedCommand,
+    Command, GoDuration, Options, PodGroup, PodSettings, RunSettings, Scenario, TimedCommand,
 };
 
 /// The time from a pod's exit until its successor runs. It is deleted, recreated and scheduled, and may have to pull
@@ -132,24 +131,22 @@ impl Cluster {
     }
 
     /// What Kubernetes does when it is given `next` in place of this cluster.
-    pub(crate) fn actions_to(&self, next: &Self) -> Vec<RunAction> {
+    pub(crate) fn actions_to(&self, next: &Self) -> Vec<Command> {
         let scale = |set: &PodSet, count| Command::Scale { group: set.group.name.clone(), count };
-        let mut actions: Vec<RunAction> = Vec::new();
+        let mut actions: Vec<Command> = Vec::new();
         for set in &next.sets {
             let old = self.set(&set.group.name);
             let changed = old.iter().fold(set.template.clone(), |new, old| new.changed_since(&old.template));
             if changed != PodSettings::default() {
-                actions.push(
-                    Change::Configure { pod: format!("group:{}", set.group.name), set: changed }.into(),
-                );
+                actions.push(Command::Configure { pod: format!("group:{}", set.group.name), set: changed });
             }
             if old.map_or(0, |old| old.group.count) != set.group.count {
-                actions.push(scale(set, set.group.count).into());
+                actions.push(scale(set, set.group.count));
             }
         }
         let removed = self.sets.iter().filter(|set| next.set(&set.group.name).is_none());
-        actions.extend(removed.map(|set| scale(set, 0).into()));
-        actions.extend(self.rollouts_to(next).into_iter().map(RunAction::from));
+        actions.extend(removed.map(|set| scale(set, 0)));
+        actions.extend(self.rollouts_to(next));
         actions
     }
 
@@ -177,7 +174,7 @@ impl Cluster {
     }
 
     /// The running cluster. Its run ends when a change can begin.
-    pub fn to_spec(&self) -> RunSpec {
+    pub fn to_spec(&self) -> Scenario {
         const MAX_TIMEOUT: Duration = Duration::from_secs(300);
 
         let kill = |pod: &String| TimedCommand {
@@ -187,7 +184,7 @@ impl Cluster {
         };
         let timeout = self.options.lifecycler.heartbeat_timeout.0.min(MAX_TIMEOUT);
         let groups = self.sets.iter().map(|set| set.group.clone()).collect();
-        let mut spec = RunSpec::from(Scenario {
+        let mut spec = Scenario {
             name: "what-if".into(),
             title: String::new(),
             about: String::new(),
@@ -197,7 +194,8 @@ impl Cluster {
             steps: self.lost.iter().map(kill).collect(),
             watch: Vec::new(),
             expect: Vec::new(),
-        });
+            ..Scenario::default()
+        };
         spec.settings = self.settings;
         spec
     }

@@ -9,8 +9,8 @@ use ringside_engine::base::time::Instant;
 use ringside_engine::sim::experiment::request_meter::RequestMeter;
 use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RequestKind, RolloutOutcome};
 use ringside_engine::sim::{
-    Change, Command, GoDuration, Pod, Process, Repair, RunAction, RunSpec, RunStep, ServiceState, Simulation,
-    SimulationError,
+    Command, GoDuration, Pod, Process, Repair, Scenario, ServiceState, Simulation, SimulationError,
+    TimedCommand,
 };
 
 use super::course::{Course, Moment};
@@ -30,7 +30,7 @@ const STANDSTILL_TIME: Duration = Duration::from_secs(540);
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ChangeScript {
     /// The first stage begins at the end of this run.
-    pub cluster: RunSpec,
+    pub cluster: Scenario,
     pub stages: Vec<Stage>,
     /// A stage that takes longer is stuck, and ends the change.
     pub patience: Duration,
@@ -45,7 +45,7 @@ pub struct ChangeRun {
     pub first_tries: RolloutOutcome,
     pub stage_starts: Vec<Duration>,
     /// The same run for the simulator.
-    pub spec: RunSpec,
+    pub spec: Scenario,
     /// Its instants include the skipped waits. Unless the run was recorded, the lines are unknown.
     pub course: Course,
     /// From the first stage to the end.
@@ -78,7 +78,7 @@ impl ChangeRun {
 }
 
 impl ChangeScript {
-    pub const fn new(cluster: RunSpec, stages: Vec<Stage>) -> Self {
+    pub const fn new(cluster: Scenario, stages: Vec<Stage>) -> Self {
         Self { cluster, stages, patience: Duration::from_secs(3_600) }
     }
 
@@ -131,10 +131,11 @@ impl ChangeScript {
     }
 
     /// The run with the stages whose times are known without a simulation.
-    pub fn opening(&self) -> RunSpec {
+    pub fn opening(&self) -> Scenario {
         let mut spec = self.cluster.clone();
         for stage in &self.stages {
-            spec.steps.extend(stage.actions.iter().map(|action| RunStep::new(spec.until, action.clone())));
+            spec.steps
+                .extend(stage.actions.iter().map(|action| TimedCommand::new(spec.until, action.clone())));
             let StageEnd::Elapsed(time) = stage.until else { break };
             spec.until.0 += time;
         }
@@ -147,7 +148,7 @@ struct Driver<'a> {
     meter: RequestMeter,
     recorder: Option<&'a mut Recorder>,
     report_progress: &'a mut dyn FnMut(Duration),
-    spec: RunSpec,
+    spec: Scenario,
     /// The simulated time since the first stage.
     clock: Duration,
     /// Each skipped time, by the clock at which it was skipped.
@@ -252,16 +253,19 @@ impl<'a> Driver<'a> {
             recorder.observe_wait(&self.meter.simulation, skipped);
         }
         self.skips.push((self.clock, skipped));
-        self.schedule(self.clock + SECOND, Change::Skip { time: GoDuration(skipped) }.into())?;
+        self.schedule(self.clock + SECOND, Command::Skip { time: GoDuration(skipped) })?;
         self.run_until(self.clock + SECOND);
         Ok(())
     }
 
-    fn schedule(&mut self, at: Duration, action: RunAction) -> Result<(), SimulationError> {
-        let step = RunStep::new(GoDuration(self.script.cluster.until.0 + at), action);
+    fn schedule(&mut self, at: Duration, action: Command) -> Result<(), SimulationError> {
+        let step = TimedCommand::new(GoDuration(self.script.cluster.until.0 + at), action);
         let index = self.spec.steps.len();
         self.spec.steps.push(step.clone());
-        self.meter.simulation.schedule_step(step).map_err(|error| SimulationError::Command { index, error })
+        self.meter
+            .simulation
+            .schedule_command(step)
+            .map_err(|error| SimulationError::Command { index, error })
     }
 
     fn run_until(&mut self, clock: Duration) {
@@ -311,13 +315,8 @@ fn is_at_standstill(simulation: &Simulation) -> bool {
     simulation.awaited_repair().is_some_and(|repair| repair != Repair::FreeSpace)
 }
 
-const fn stops_pods_in_turn(action: &RunAction) -> bool {
-    matches!(
-        action,
-        RunAction::Command(
-            Command::Rollout { .. } | Command::OperatorRollout { .. } | Command::Terminate { .. }
-        )
-    )
+const fn stops_pods_in_turn(action: &Command) -> bool {
+    matches!(action, Command::Rollout { .. } | Command::OperatorRollout { .. } | Command::Terminate { .. })
 }
 
 /// Makes one period of each kind's failures.

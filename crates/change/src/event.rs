@@ -5,8 +5,7 @@ use std::time::Duration;
 use ringside_cluster::facts::{DisruptionBudget, Machines, Minio, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::sim::{
-    Change, Command, EVICTION_TIME, GATEWAY_REPLACEMENT_TIME, ObjectStoreFault, RESTART_DELAY, RunAction,
-    Supervisor,
+    Command, EVICTION_TIME, GATEWAY_REPLACEMENT_TIME, ObjectStoreFault, RESTART_DELAY, Supervisor,
 };
 
 use super::cluster::Cluster;
@@ -126,36 +125,33 @@ impl Event {
     }
 
     /// What it does to one pod.
-    fn faults(self, pod: String) -> Vec<RunAction> {
+    fn faults(self, pod: String) -> Vec<Command> {
         let fault = match self {
             Self::Upgrade => return Vec::new(),
-            Self::Drain => Change::Cordon { pod }.into(),
-            Self::Crash { .. } | Self::Death { .. } => Command::Kill { pod, dark: false }.into(),
-            Self::NodeOutage | Self::ZoneOutage => Command::Kill { pod, dark: true }.into(),
+            Self::Drain => Command::Cordon { pod },
+            Self::Crash { .. } | Self::Death { .. } => Command::Kill { pod, dark: false },
+            Self::NodeOutage | Self::ZoneOutage => Command::Kill { pod, dark: true },
             Self::NodeLoss => {
-                return vec![
-                    Command::Kill { pod: pod.clone(), dark: true }.into(),
-                    Change::LoseDisk { pod }.into(),
-                ];
+                return vec![Command::Kill { pod: pod.clone(), dark: true }, Command::LoseDisk { pod }];
             }
-            Self::FullDisk => Command::Disk { pod, full: true }.into(),
-            Self::GatewayLoss => Change::Gateway { index: 0, lost: true }.into(),
-            Self::Hang { .. } => Command::Pause { pod }.into(),
-            Self::ObjectStoreOutage => Change::ObjectStore { fails: ObjectStoreFault::Everything }.into(),
-            Self::RingStoreOutage { .. } => Command::Store { down: true }.into(),
+            Self::FullDisk => Command::Disk { pod, full: true },
+            Self::GatewayLoss => Command::Gateway { index: 0, lost: true },
+            Self::Hang { .. } => Command::Pause { pod },
+            Self::ObjectStoreOutage => Command::ObjectStore { fails: ObjectStoreFault::Everything },
+            Self::RingStoreOutage { .. } => Command::Store { down: true },
         };
         vec![fault]
     }
 
-    fn repair(self, pod: String) -> Option<RunAction> {
+    fn repair(self, pod: String) -> Option<Command> {
         Some(match self {
             Self::Upgrade | Self::Drain | Self::Death { .. } | Self::GatewayLoss => return None,
-            Self::Crash { .. } | Self::NodeOutage | Self::ZoneOutage => Change::Recover { pod }.into(),
-            Self::NodeLoss => Command::Start { pod, rename: None, address: None }.into(),
-            Self::FullDisk => Command::Disk { pod, full: false }.into(),
-            Self::Hang { .. } => Command::Resume { pod }.into(),
-            Self::ObjectStoreOutage => Change::ObjectStore { fails: ObjectStoreFault::Nothing }.into(),
-            Self::RingStoreOutage { .. } => Command::Store { down: false }.into(),
+            Self::Crash { .. } | Self::NodeOutage | Self::ZoneOutage => Command::Recover { pod },
+            Self::NodeLoss => Command::Start { pod, rename: None, address: None },
+            Self::FullDisk => Command::Disk { pod, full: false },
+            Self::Hang { .. } => Command::Resume { pod },
+            Self::ObjectStoreOutage => Command::ObjectStore { fails: ObjectStoreFault::Nothing },
+            Self::RingStoreOutage { .. } => Command::Store { down: false },
         })
     }
 

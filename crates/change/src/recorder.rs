@@ -9,7 +9,7 @@ use ringside_engine::base::sort;
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RequestKind, RolloutOutcome};
 use ringside_engine::sim::lines::{IngesterPhase, LineAccount, LineWatcher};
-use ringside_engine::sim::{RunSpec, Simulation};
+use ringside_engine::sim::{Scenario, Simulation};
 
 use super::course::{Course, Moment};
 use super::harm::{Harm, HiddenLines};
@@ -40,7 +40,7 @@ pub(super) struct Recorder {
 }
 
 impl Recorder {
-    pub(super) fn new(cluster: &RunSpec) -> Self {
+    pub(super) fn new(cluster: &Scenario) -> Self {
         let sets = cluster.options.groups.iter().filter(|group| group.target.has_ingester());
         let tokens_each = MAX_COUNTED_TOKENS.div_ceil(sets.map(|set| set.count).sum::<usize>().max(1));
         let is_large = tokens_each < cluster.options.lifecycler.num_tokens;

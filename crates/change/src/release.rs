@@ -6,7 +6,7 @@ use ringside_cluster::shape::omissions::{describe_risks, describe_updates};
 use ringside_cluster::shape::presets::DESCRIBED_NAME;
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::base::text::join_sentences;
-use ringside_engine::sim::{GoDuration, Options, PodGroup, PodSettings, RunSpec, Target};
+use ringside_engine::sim::{GoDuration, Options, PodGroup, PodSettings, Scenario, Target};
 
 use super::cluster::{Cluster, PodSet};
 
@@ -44,7 +44,7 @@ pub fn to_cluster(shape: ClusterShape) -> Cluster {
 }
 
 /// The cluster with all its pods, ready and with clients, and with nothing scripted.
-pub fn to_run(shape: ClusterShape) -> RunSpec {
+pub fn to_run(shape: ClusterShape) -> Scenario {
     let mut spec = to_cluster(shape).to_spec();
     add_other_pods(shape, &mut spec.options.groups);
     spec.settings.gateways = shape.simulated_gateways();

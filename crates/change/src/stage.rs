@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use ringside_engine::sim::{Command, RunAction};
+use ringside_engine::sim::Command;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Stage {
-    pub actions: Vec<RunAction>,
+    pub actions: Vec<Command>,
     pub until: StageEnd,
 }
 
@@ -23,8 +23,8 @@ pub enum StageEnd {
 }
 
 impl Stage {
-    pub fn new(actions: impl IntoIterator<Item = impl Into<RunAction>>, until: StageEnd) -> Self {
-        Self { actions: actions.into_iter().map(Into::into).collect(), until }
+    pub fn new(actions: impl IntoIterator<Item = Command>, until: StageEnd) -> Self {
+        Self { actions: actions.into_iter().collect(), until }
     }
 
     /// A script that deletes a batch of pods every `interval_secs`. Their successors start `gap_secs` later.

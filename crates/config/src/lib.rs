@@ -32,7 +32,6 @@ pub mod release;
 
 mod request_path;
 mod rules;
-mod scenario;
 pub mod setup;
 mod site_page;
 mod source;
@@ -71,7 +70,6 @@ pub use rules::build_finding;
 pub use rules::cluster::check_manifests;
 pub use rules::misplaced::intended_path;
 pub use rules::requirements::check_on_day;
-pub use scenario::{ConfigScenario, build_scenario};
 pub use site_page::SitePage;
 pub use source::blind_spots::{BlindSpot, ChartValues};
 pub use source::flags::FLAGS_COMMENT;

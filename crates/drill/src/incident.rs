@@ -44,6 +44,7 @@ pub(super) fn generate(level: Difficulty, seed: u64) -> DrillIncident {
         steps,
         watch: Vec::new(),
         expect: Vec::new(),
+        ..Scenario::default()
     };
     DrillIncident { scenario, alert_after: Duration::from_secs(alert_secs), pod_age, lesson, claims }
 }

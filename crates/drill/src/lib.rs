@@ -33,7 +33,7 @@ pub use review::{Assessment, DrillReview};
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::{Scenario, Simulation, SimulationError};
 use ringside_simulator::run::health_history::HealthProbe;
-use ringside_simulator::share::Permalink;
+use ringside_simulator::share::RunLink;
 pub use trial::{Trial, TrialOutcome};
 
 #[cfg(test)]
@@ -63,7 +63,7 @@ impl Drill {
 
     fn from_incident(level: Difficulty, seed: u64, incident: DrillIncident) -> Result<Self, SimulationError> {
         let DrillIncident { scenario, alert_after, pod_age, lesson, claims } = incident;
-        let simulation = Simulation::from_scenario(&scenario)?;
+        let simulation = scenario.start()?;
         let mut drill =
             Self { level, seed, scenario, simulation, lesson, samples: Vec::new(), claims, pod_age };
         drill.run_to_alert(alert_after);
@@ -84,7 +84,7 @@ impl Drill {
     /// A link that opens the simulator at the alert, and continues with the action of `outcome`.
     pub fn simulator_link(&self, outcome: &TrialOutcome) -> Option<String> {
         let scenario = Scenario { steps: outcome.commands.clone(), ..self.scenario.clone() };
-        Permalink { at: self.simulation.now(), ..Permalink::new(scenario) }.to_query_string().ok()
+        RunLink { at: self.simulation.now(), ..RunLink::new(scenario) }.to_query_string().ok()
     }
 
     /// Whether requests currently work, and every ingester is ready and ACTIVE.

@@ -99,7 +99,7 @@ impl Trial {
         if self.outcome.failing.len() < TRIAL_SECS {
             return None;
         }
-        self.outcome.commands = self.simulation.commands().to_vec();
+        self.outcome.commands = self.simulation.steps().to_vec();
         Some(&self.outcome)
     }
 

@@ -229,7 +229,7 @@ mod tests {
     use std::time::Duration;
 
     use super::*;
-    use crate::FigureOptions;
+    use crate::FigureSpec;
 
     fn figure_with_goal(scenario: &str, goal: &str) -> Figure {
         let attribute = |name: &str| match name {
@@ -237,7 +237,7 @@ mod tests {
             "t" => Some("1m".to_owned()),
             _ => None,
         };
-        let mut figure = Figure::new(FigureOptions::from_attributes(attribute).unwrap()).unwrap();
+        let mut figure = Figure::new(FigureSpec::from_attributes(attribute).unwrap()).unwrap();
         figure.finish_pending_work();
         figure.set_goal(Some(goal.parse().unwrap()));
         figure

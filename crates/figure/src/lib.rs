@@ -31,7 +31,7 @@ use std::time::Duration;
 use annotations::Annotations;
 pub use entries::{ListedEntry, RingListing};
 pub use goal::{Goal, GoalError, GoalProgress, GoalReached};
-pub use options::{Autoplay, FigureControls, FigureOptions, FigureOptionsError};
+pub use options::{Autoplay, FigureControls, FigureOptionsError};
 pub use probe::{FigureProbe, FigureProbeError};
 use ringside_cluster::shape::presets::DESCRIBED_NAME;
 use ringside_draw::geometry::{Point, Size};
@@ -43,7 +43,7 @@ use ringside_engine::base::text::join_sentences;
 use ringside_engine::base::time::Instant;
 use ringside_engine::loki::Labels;
 use ringside_engine::loki::service::Availability;
-use ringside_engine::sim::{Command, GoDuration, Pod, RunStep, Simulation};
+use ringside_engine::sim::{Command, GoDuration, Pod, Simulation, TimedCommand};
 use ringside_simulator::narration::summary::Stretch;
 use ringside_simulator::narration::{describe_activity, narrate};
 use ringside_simulator::playback::run_until::StopCondition;
@@ -74,14 +74,10 @@ pub struct Figure {
 impl Figure {
     /// Creates the cluster and begins seeking to the configured start time. The seek advances with each call
     /// to [`Self::advance_frame`].
-    pub fn new(options: FigureOptions) -> Result<Self, SimulatorError> {
-        Self::from_spec(options.into())
-    }
-
-    pub fn from_spec(options: FigureSpec) -> Result<Self, SimulatorError> {
+    pub fn new(options: FigureSpec) -> Result<Self, SimulatorError> {
         let traced_stream = StreamSelection { tenant: "fake".into(), labels: options.stream.clone() };
         let mut figure = Self {
-            simulator: Simulator::from_spec(options.shared.scenario.clone())?,
+            simulator: Simulator::new(options.shared.scenario.clone())?,
             diagram: ClusterDiagram::new(traced_stream),
             look: Interaction::default(),
             pending_heartbeat_follow: options.follow.clone(),
@@ -98,7 +94,7 @@ impl Figure {
     pub fn restart(&mut self) -> Result<(), SimulatorError> {
         let reduced_motion = self.look.reduced_motion;
         let goal = self.goal_progress.take().map(|progress| progress.goal);
-        *self = Self::from_spec(self.options.clone())?;
+        *self = Self::new(self.options.clone())?;
         self.set_goal(goal);
         self.look.reduced_motion = reduced_motion;
         self.set_playing(true);
@@ -234,20 +230,21 @@ impl Figure {
 
     pub fn apply_all(&mut self, commands: Vec<Command>) -> Result<(), SimulatorError> {
         let at = self.now() + Duration::from_nanos(1);
-        let added =
-            commands.into_iter().map(|command| RunStep::new(GoDuration(at.since(Instant::START)), command));
-        self.continue_with(self.branch().run_steps().iter().cloned().chain(added).collect(), 1, at)
+        let added = commands
+            .into_iter()
+            .map(|command| TimedCommand::new(GoDuration(at.since(Instant::START)), command));
+        self.continue_with(self.branch().steps().iter().cloned().chain(added).collect(), 1, at)
     }
 
     /// Replaces the run's steps, and shows their effect up to `until` immediately, even while paused.
     /// `action_count` counts towards the goal.
     fn continue_with(
         &mut self,
-        steps: Vec<RunStep>,
+        steps: Vec<TimedCommand>,
         action_count: u32,
         until: Instant,
     ) -> Result<(), SimulatorError> {
-        self.simulator.replace_run_steps(steps)?;
+        self.simulator.replace_steps(steps)?;
         if let Some(progress) = &mut self.goal_progress {
             progress.steps += action_count;
         }

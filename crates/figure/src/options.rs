@@ -1,25 +1,7 @@
 //! The options of a figure.
 
-use ringside_engine::loki::{Labels, LabelsError};
-use ringside_simulator::clock::Speed;
-use ringside_simulator::share::{LinkError, Permalink};
-
-/// A figure's initial state and settings, parsed from the attributes of its element.
-#[derive(Debug, Clone, PartialEq)]
-pub struct FigureOptions {
-    /// The permalink that gives the scenario, the start time, the pod whose view is shown, and in `picture`
-    /// the value of `show`.
-    pub shared: Permalink,
-    /// The log stream whose path is shown.
-    pub stream: Labels,
-    /// The ingester whose next heartbeat is followed.
-    pub follow: Option<String>,
-    /// The playback speed.
-    pub speed: Speed,
-    /// When playback starts.
-    pub play: Autoplay,
-    pub controls: FigureControls,
-}
+use ringside_engine::loki::LabelsError;
+use ringside_simulator::share::LinkError;
 
 /// When a figure starts playing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -61,10 +43,11 @@ pub enum FigureOptionsError {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::spec::FigureSpec;
 
-    fn parse_options(attributes: &[(&str, &str)]) -> Result<FigureOptions, FigureOptionsError> {
+    fn parse_options(attributes: &[(&str, &str)]) -> Result<FigureSpec, FigureOptionsError> {
         let value = |name: &str| attributes.iter().find(|(key, _)| *key == name);
-        FigureOptions::from_attributes(|name| value(name).map(|(_, value)| (*value).to_owned()))
+        FigureSpec::from_attributes(|name| value(name).map(|(_, value)| (*value).to_owned()))
     }
 
     #[test]

@@ -54,7 +54,7 @@ fn is_story_over(figure: &Figure) -> bool {
     let simulation = figure.simulation();
     // A fault takes this long to show in the ring.
     let timeout = simulation.ring_config(None).heartbeat_timeout;
-    let last_effect = main_step_times(run.run_steps()).max().map(|at| at + timeout);
+    let last_effect = main_step_times(run.steps()).max().map(|at| at + timeout);
     let expectations = figure.options.shared.scenario.expect.iter();
     let last_expected = expectations.filter_map(|expectation| Some(Instant::START + expectation.at?.0)).max();
     let is_starting = |pod: &Pod| pod.is_responsive() && !simulation.is_ready(pod.index);
@@ -85,7 +85,7 @@ mod tests {
     }
 
     fn open(text: &str) -> Figure {
-        let mut figure = Figure::from_spec(FigureBlock::parse(text).unwrap().resolve(None).unwrap()).unwrap();
+        let mut figure = Figure::new(FigureBlock::parse(text).unwrap().resolve(None).unwrap()).unwrap();
         figure.finish_pending_work();
         figure.set_playing(true);
         figure

@@ -7,60 +7,27 @@ use ringside_engine::base::query;
 use ringside_engine::loki::Labels;
 use ringside_simulator::clock::Speed;
 use ringside_simulator::run::ownership::CloudMode;
-use ringside_simulator::share::{Permalink, RunLink};
+use ringside_simulator::share::RunLink;
 use ringside_simulator::story::stream_to_trace;
 
 use super::annotations::Annotations;
-use super::options::{Autoplay, FigureControls, FigureOptions, FigureOptionsError};
+use super::options::{Autoplay, FigureControls, FigureOptionsError};
 
-/// Like [`FigureOptions`], for a run of any version.
+/// A figure's initial state and settings.
 #[derive(Debug, Clone, PartialEq)]
 pub struct FigureSpec {
+    /// The scenario, the start time, the pod whose view is shown, and in `picture` the value of `show`.
     pub shared: RunLink,
+    /// The log stream whose path is shown.
     pub stream: Labels,
     /// Whether the author named the stream. Otherwise Copies shows the worst one.
     pub is_stream_chosen: bool,
+    /// The ingester whose next heartbeat is followed.
     pub follow: Option<String>,
     pub speed: Speed,
     pub play: Autoplay,
     pub controls: FigureControls,
     pub annotations: Annotations,
-}
-
-impl From<FigureOptions> for FigureSpec {
-    fn from(FigureOptions { shared, stream, follow, speed, play, controls }: FigureOptions) -> Self {
-        Self {
-            shared: shared.into(),
-            stream,
-            is_stream_chosen: false,
-            follow,
-            speed,
-            play,
-            controls,
-            annotations: Annotations::default(),
-        }
-    }
-}
-
-impl FigureOptions {
-    /// Parses the element's attributes, and refuses a run of version 2. `scenario`, `seed`, `t` and `observer`
-    /// have the same meaning as in a permalink. `state` holds a whole permalink, whose values those four override.
-    pub fn from_attributes(attribute: impl Fn(&str) -> Option<String>) -> Result<Self, FigureOptionsError> {
-        Self::from_spec(FigureSpec::from_attributes(attribute)?)
-    }
-
-    /// Combines an already parsed permalink with the remaining attributes, which don't select the scenario.
-    pub fn from_permalink(
-        permalink: Permalink,
-        attribute: impl Fn(&str) -> Option<String>,
-    ) -> Result<Self, FigureOptionsError> {
-        Self::from_spec(FigureSpec::from_permalink(permalink.into(), attribute)?)
-    }
-
-    fn from_spec(spec: FigureSpec) -> Result<Self, FigureOptionsError> {
-        let FigureSpec { shared, stream, follow, speed, play, controls, .. } = spec;
-        Ok(Self { shared: shared.try_into()?, stream, follow, speed, play, controls })
-    }
 }
 
 /// The permalink query for the default scenario: a running cluster with clients, at a time when a heartbeat
@@ -71,6 +38,8 @@ const DEFAULT_PERMALINK_QUERY: &str = "scenario=six-ingesters&t=60.8s";
 pub(super) const SHOW_PODS: &str = "pods";
 
 impl FigureSpec {
+    /// `scenario`, `seed`, `t` and `observer` mean the same as in a link. `state` holds a whole link, whose values
+    /// those four override.
     pub fn from_attributes(attribute: impl Fn(&str) -> Option<String>) -> Result<Self, FigureOptionsError> {
         // A link only takes Go's units.
         let time = [("t", attribute("t").map(|text| parse_time(&text).map_or(text, duration::format)))];

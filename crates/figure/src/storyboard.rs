@@ -268,7 +268,7 @@ fn start_run(run: &StoryRun) -> Result<Figure, BlockError> {
     if !run.steps.is_empty() {
         spec.shared.at = run.time_of(run.steps.start).end;
     }
-    Ok(Figure::from_spec(spec)?)
+    Ok(Figure::new(spec)?)
 }
 
 fn paint_step(view: &str, figure: &mut Figure) -> Result<Picture, BlockError> {

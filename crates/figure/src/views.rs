@@ -133,7 +133,7 @@ impl View for Pods {
         } else {
             figure.now().nanos()
         };
-        let wanted = Some((time, branch.run_steps().len(), labels.clone(), figure.look.node));
+        let wanted = Some((time, branch.steps().len(), labels.clone(), figure.look.node));
         if self.made_for != wanted && !figure.is_busy() {
             self.made_for = wanted;
             self.picture = Some(make_flow(&mut self.watcher, figure, pace));
@@ -210,7 +210,7 @@ impl View for Copies {
         let labels = figure.stream_labels();
         let wanted = Some((
             figure.now().since(Instant::START).as_secs(),
-            figure.branch().run_steps().len(),
+            figure.branch().steps().len(),
             labels.clone(),
         ));
         if self.made_for != wanted {
@@ -302,7 +302,7 @@ struct Heartbeat {
 
 impl View for Heartbeat {
     fn update(&mut self, figure: &mut Figure, _: &mut dyn FnMut() -> bool) -> Option<String> {
-        let steps = figure.branch().run_steps().iter();
+        let steps = figure.branch().steps().iter();
         let step_count = steps.filter(|step| Instant::START + step.at.0 <= figure.now()).count();
         if self.step_count.replace(step_count) != Some(step_count) || self.sender.is_empty() {
             let mut copy = figure.simulation().clone();

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{Command, GoDuration, RunSpec, RunStep};
+use ringside_engine::sim::{Command, GoDuration, Scenario, TimedCommand};
 use ringside_simulator::share::RunLink;
 
 use super::deployment::DeployedCluster;
@@ -39,7 +39,7 @@ fn kill_link(cluster: &DeployedCluster, title: &str, targets: &[String], after_s
     // A backoff of zero disables restarts, so killed pods stay down.
     spec.options.deployment.restart_backoff = GoDuration::ZERO;
     spec.options.check().ok()?;
-    let kill = |pod: &String| RunStep::new(spec.until, Command::Kill { pod: pod.clone(), dark: false });
+    let kill = |pod: &String| TimedCommand::new(spec.until, Command::Kill { pod: pod.clone(), dark: false });
     spec.steps = targets.iter().map(kill).collect();
     let at = spec.until.0 + Duration::from_secs(after_secs);
     link_with_clients(spec, title, at, at + Duration::from_secs(60))
@@ -47,7 +47,7 @@ fn kill_link(cluster: &DeployedCluster, title: &str, targets: &[String], after_s
 
 /// A link that opens `spec` at `at`, with clients that push and query.
 pub(super) fn link_with_clients(
-    mut spec: RunSpec,
+    mut spec: Scenario,
     title: &str,
     at: Duration,
     until: Duration,

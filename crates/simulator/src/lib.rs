@@ -6,8 +6,6 @@
 //!
 //! Start at `playback/mod.rs`.
 
-#![cfg_attr(test, allow(clippy::disallowed_methods, reason = "tests also cover the released methods"))]
-
 // For a file that the tests of another crate also compile.
 #[cfg(test)]
 extern crate self as ringside_simulator;

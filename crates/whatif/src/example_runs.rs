@@ -9,7 +9,7 @@ use ringside_change::release::to_cluster;
 use ringside_change::stage::{Stage, StageEnd};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{Command, GoDuration, Lifetime, RunSpec, Scenario, Supervisor};
+use ringside_engine::sim::{Command, GoDuration, Scenario};
 use ringside_simulator::share::RunLink;
 use serde_json::{Value, json};
 
@@ -90,14 +90,14 @@ pub(super) fn steps_link(
         "options": options,
         "steps": std::iter::once((40, &start_workload)).chain(shifted_steps).map(step_json).collect::<Vec<_>>(),
     });
-    scenario_link(Scenario::from_value(&scenario).ok()?.into(), start_secs + open_after_secs)
+    scenario_link(Scenario::from_value(&scenario).ok()?, start_secs + open_after_secs)
 }
 
 /// A link to the first run in which a request failed, just after the failure. If none failed, the link opens
 /// the first run at `fallback_secs`.
 pub(super) fn first_failure_link(
     query: &WhatIfQuery,
-    scenario: impl Into<RunSpec>,
+    scenario: Scenario,
     runs: &Samples,
     fallback_secs: u64,
 ) -> Option<String> {
@@ -108,26 +108,15 @@ pub(super) fn first_failure_link(
     let (run_index, at_secs) = failed_run.map_or((0, fallback_secs), |(run_index, first_failure)| {
         (run_index, FIRST_STEP_AT.as_secs() + first_failure as u64 + 2)
     });
-    let mut spec = scenario.into();
+    let mut spec = scenario;
     spec.seed = query.seed.wrapping_add(run_index as u64);
     scenario_link(spec, at_secs)
 }
 
-/// Programs read these links with the released `Permalink`, which only takes version 1. That version implies a
-/// StatefulSet with claims, on which neither an empty WAL nor the index's timers matter.
-fn prefer_version_1(spec: RunSpec) -> RunSpec {
-    let mut plain = spec.clone();
-    plain.settings.folders.take_if(|folders| folders.wal == Lifetime::Claim);
-    plain.settings.supervisor.take_if(|supervisor| *supervisor == Supervisor::StatefulSet);
-    plain.settings.skips_empty_wal = false;
-    plain.settings.index.worst_case = false;
-    if plain.version() == 1 { plain } else { spec }
-}
-
 /// The query string of a link that opens `scenario` at `seconds` after its start.
-pub(super) fn scenario_link(scenario: RunSpec, seconds: u64) -> Option<String> {
+pub(super) fn scenario_link(scenario: Scenario, seconds: u64) -> Option<String> {
     let at = Instant::START + Duration::from_secs(seconds);
-    RunLink { at, ..RunLink::to_pods(prefer_version_1(scenario)) }
+    RunLink { at, ..RunLink::to_pods(scenario) }
         .to_query_string()
         .ok()
         .filter(|link| link.len() <= MAX_LINK_LEN)

@@ -28,7 +28,7 @@ use ringside_draw::svg;
 use ringside_draw::svg::SvgColours;
 use ringside_engine::base::time::WallTime;
 use ringside_simulator::setup::tab_cluster::ClusterSource;
-use ringside_simulator::share::Permalink;
+use ringside_simulator::share::RunLink;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -196,7 +196,7 @@ impl WhatIfAnswer {
     /// The answer's simulator link without its time, so that the simulation plays from the start and the user
     /// sees the failure happen.
     pub fn link_from_start(&self) -> Option<String> {
-        self.link.as_deref().map(Permalink::without_instant)
+        self.link.as_deref().map(RunLink::without_instant)
     }
 
     /// The answer as JSON for the web UI: the texts, the chart as SVG, the table, and a link to a simulation.

@@ -75,7 +75,7 @@ pub(crate) fn write(dist: &Path, previews: &[ScenarioPreview]) -> Result<(), Sit
             "tokens" => Some("8".into()),
             _ => None,
         })?;
-        let mut figure = Figure::from_spec(spec)?;
+        let mut figure = Figure::new(spec)?;
         figure.finish_pending_work();
         let (mut ring, title) = (Scene::default(), figure.narration());
         figure.paint(IMAGE_SIZE, &mut ring);

@@ -6,7 +6,8 @@ use std::path::Path;
 use ringside_draw::geometry::Size;
 use ringside_draw::scene::Scene;
 use ringside_draw::svg::{self, SvgColours};
-use ringside_figure::{Figure, FigureOptions};
+use ringside_figure::Figure;
+use ringside_figure::spec::FigureSpec;
 
 use crate::pack::{self, SiteError};
 
@@ -50,7 +51,7 @@ fn render_static_svg(attributes_text: &str) -> Result<String, SiteError> {
         let (value, _) = value.split_once('"')?;
         Some(value.replace("&quot;", "\"").replace("&lt;", "<").replace("&amp;", "&"))
     };
-    let mut figure = Figure::new(FigureOptions::from_attributes(attribute)?)?;
+    let mut figure = Figure::new(FigureSpec::from_attributes(attribute)?)?;
     figure.finish_pending_work();
     let mut scene = Scene::default();
     figure.paint(FIGURE_SIZE, &mut scene);

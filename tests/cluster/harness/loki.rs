@@ -148,7 +148,7 @@ impl Processes {
             group.address = format!("10.244.{subnet}.{host}");
             host += group.count;
         }
-        let mut simulation = Simulation::from_scenario(&scenario).unwrap();
+        let mut simulation = scenario.start().unwrap();
         simulation.run_until(Instant::START + scenario.until.0);
         Self {
             situation: situation.clone(),

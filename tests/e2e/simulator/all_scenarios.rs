@@ -1,6 +1,7 @@
 //! Opens every scenario and applies typical user actions to it, all in one page that is never reloaded.
 
-use ringside_engine::sim::RunSpec;
+use ringside_engine::sim::Scenario;
+use ringside_engine::sim::experiment::catalog;
 use ringside_testing::sweep;
 
 use super::controls::SimulatorPage;
@@ -24,7 +25,7 @@ fn every_scenario_survives_scaling_branching_killing_and_undo() {
     let page = SimulatorPage::open(&site);
     // A panel is only rendered when it is first opened.
     page.choose_from_more("side-settings");
-    let mut names: Vec<_> = RunSpec::built_in_names().collect();
+    let mut names: Vec<_> = catalog::names().collect();
     assert!(names.len() > 20, "{names:?}");
     // Killing 1,000 pods one by one takes longer than all other scenarios together.
     names.retain(|name| *name != "healthy-1000");

@@ -1,7 +1,7 @@
 //! Tests what Simulate says about log lines, and the controls that hide, lose and restore them.
 
 use ringside_cluster::shape::ClusterShape;
-use ringside_engine::sim::RunSpec;
+use ringside_engine::sim::Scenario;
 use ringside_simulator::share::RunLink;
 
 use super::controls::SimulatorPage;
@@ -40,8 +40,7 @@ fn after_three_kills_one_click_hides_lines_and_another_brings_them_back() {
 #[test]
 fn the_only_copy_is_lost_with_its_disk_or_by_a_shutdown_without_volumes() {
     let site = Site::start();
-    let mut spec =
-        RunSpec::from(ClusterShape { replication_factor: 1, ..ClusterShape::new(6, 1) }.scenario().unwrap());
+    let mut spec = ClusterShape { replication_factor: 1, ..ClusterShape::new(6, 1) }.scenario().unwrap();
     spec.settings.volumes = false;
     let route = format!("#/simulate?{}&play=1", RunLink::new(spec).to_query_string().unwrap());
     let page = SimulatorPage::open_at(&site.address, &route, Screen::DESKTOP);

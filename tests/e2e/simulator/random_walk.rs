@@ -6,7 +6,8 @@
 //! timing, so a failure lists the steps that led to it.
 
 use ringside_engine::base::prng::Prng;
-use ringside_engine::sim::RunSpec;
+use ringside_engine::sim::Scenario;
+use ringside_engine::sim::experiment::catalog;
 use ringside_testing::sweep;
 use serde::Deserialize;
 use serde_json::json;
@@ -179,9 +180,7 @@ fn random_clicks_drags_and_keys_cause_no_panic_console_error_or_policy_violation
     let site = Site::start();
     assert_eq!(ureq::get(&site.address).call().unwrap().headers()["content-security-policy"], CSP);
     let (scenarios, seed_count): (Vec<&str>, u64) = match std::env::var("RINGSIDE_WALK_SEEDS") {
-        Ok(seeds) => {
-            (RunSpec::built_in_names().collect(), seeds.parse().expect("RINGSIDE_WALK_SEEDS is a number"))
-        }
+        Ok(seeds) => (catalog::names().collect(), seeds.parse().expect("RINGSIDE_WALK_SEEDS is a number")),
         Err(_) => (DEFAULT_SCENARIOS.to_vec(), 1),
     };
     let mut routes: Vec<String> =

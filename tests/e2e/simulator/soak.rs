@@ -5,7 +5,7 @@ use std::thread;
 use std::time::Duration;
 
 use ringside_engine::sim::Scenario;
-use ringside_simulator::share::Permalink;
+use ringside_simulator::share::RunLink;
 use serde_json::json;
 
 use super::controls::SimulatorPage;
@@ -22,7 +22,7 @@ fn a_simulator_left_running_for_five_minutes_does_not_grow_or_slow_down() {
     let site = Site::start();
     let scenario = json!({ "name": "soak", "title": "A hundred ingesters", "until": "10m",
         "options": { "groups": [{ "name": "ingester", "count": 100, "target": "ingester" }] } });
-    let link = Permalink::new(Scenario::parse(&scenario.to_string()).unwrap()).to_query_string().unwrap();
+    let link = RunLink::new(Scenario::parse(&scenario.to_string()).unwrap()).to_query_string().unwrap();
     let page = SimulatorPage::open_at(&site.address, &format!("?bench=1#/simulate?{link}"), Screen::DESKTOP);
     page.scrub_to(120.0);
     page.click("[data-testid=speed]");

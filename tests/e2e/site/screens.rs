@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::Scenario;
-use ringside_simulator::share::Permalink;
+use ringside_simulator::share::RunLink;
 use ringside_testing::sweep;
 use serde_json::json;
 
@@ -76,7 +76,7 @@ fn every_cluster_diagram_fits_every_screen() {
         });
         let at = Instant::from_nanos(20_500_000_000);
         let scenario = Scenario::parse(&scenario.to_string()).unwrap();
-        let permalink = Permalink { at, picture: diagram.to_owned(), ..Permalink::new(scenario) };
+        let permalink = RunLink { at, picture: diagram.to_owned(), ..RunLink::new(scenario) };
         (
             format!("#/simulate?{}", permalink.to_query_string().unwrap()),
             format!("simulate-{node_count}-{diagram}"),

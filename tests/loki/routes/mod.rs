@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use numbered_lines::NumberedLines;
 use ringside_change::stage::StageEnd;
-use ringside_engine::sim::{Command, GoDuration, RunAction};
+use ringside_engine::sim::{Command, GoDuration};
 use ringside_whatif::WhatIfQuery;
 use ringside_whatif::compare::comparison_route;
 use workloads::Workloads;
@@ -46,8 +46,8 @@ fn assert_route_is_safe(name: &str, settings: &str) {
     }
 }
 
-fn restarts_ingesters(action: &RunAction) -> bool {
-    matches!(action, RunAction::Command(Command::Rollout { group }) if group.contains("ingester"))
+fn restarts_ingesters(action: &Command) -> bool {
+    matches!(action, Command::Rollout { group } if group.contains("ingester"))
 }
 
 #[test]

@@ -10,7 +10,7 @@ use std::thread;
 use std::time::Duration;
 
 use ringside_change::stage::{Stage, StageEnd};
-use ringside_engine::sim::{Change, Command, PodGroup, PodSettings, RunAction, RunSpec, Target};
+use ringside_engine::sim::{Command, PodGroup, PodSettings, Scenario, Target};
 
 use super::numbered_lines::{Endpoints, push_lines};
 use crate::client::agent;
@@ -20,7 +20,7 @@ use crate::{loki_path, mortal_command, wait_until};
 pub(super) struct Workloads {
     folder: PathBuf,
     subnet: u8,
-    spec: RunSpec,
+    spec: Scenario,
     sets: BTreeMap<String, (PodGroup, PodSettings)>,
     pods: BTreeMap<String, Pod>,
     /// Every pod gets a new address.
@@ -57,7 +57,7 @@ fn set_of(pod: &str) -> &str {
 }
 
 impl Workloads {
-    pub(super) fn start(name: &str, spec: &RunSpec) -> Self {
+    pub(super) fn start(name: &str, spec: &Scenario) -> Self {
         static SUBNETS: AtomicU8 = AtomicU8::new(200);
 
         // This also refuses to go on outside a network namespace.
@@ -109,27 +109,25 @@ impl Workloads {
         let mut requests = Vec::new();
         for action in stage.actions.clone() {
             match action {
-                RunAction::Change(Change::Configure { pod, set }) => {
+                Command::Configure { pod, set } => {
                     let (_, template) = self.sets.get_mut(pod.strip_prefix("group:").unwrap()).unwrap();
                     *template = set.or(template.clone());
                 }
-                RunAction::Change(Change::Flush { pod }) => {
+                Command::Flush { pod } => {
                     let pods = self.pods_of(pod.strip_prefix("group:").unwrap());
                     requests.extend(pods.into_iter().map(|pod| (pod, "/flush".to_owned())));
                 }
-                RunAction::Change(Change::PrepareShutdown { pod }) => {
-                    requests.push((pod, "/ingester/prepare_shutdown".into()))
-                }
-                RunAction::Change(Change::Shutdown { pod, flush, delete_ring_tokens }) => {
+                Command::PrepareShutdown { pod } => requests.push((pod, "/ingester/prepare_shutdown".into())),
+                Command::Shutdown { pod, flush, delete_ring_tokens } => {
                     let query =
                         format!("flush={flush}&delete_ring_tokens={delete_ring_tokens}&terminate=false");
                     requests.push((pod, format!("/ingester/shutdown?{query}")));
                 }
-                RunAction::Command(Command::Scale { group, count }) => self.scale(&group, count),
-                RunAction::Command(Command::Rollout { group }) => rolling.push(self.pods_of(&group)),
-                RunAction::Command(Command::Terminate { pod }) => deleted.push(pod),
-                RunAction::Command(Command::Start { pod, .. }) => self.spawn(&pod),
-                RunAction::Command(Command::WalReplay { .. }) => {}
+                Command::Scale { group, count } => self.scale(&group, count),
+                Command::Rollout { group } => rolling.push(self.pods_of(&group)),
+                Command::Terminate { pod } => deleted.push(pod),
+                Command::Start { pod, .. } => self.spawn(&pod),
+                Command::WalReplay { .. } => {}
                 other => panic!("these routes need no {other:?}"),
             }
         }
@@ -174,7 +172,7 @@ impl Workloads {
 
     fn spawn(&mut self, name: &str) {
         let (group, own) = &self.sets[set_of(name)];
-        let RunSpec { options, settings, .. } = &self.spec;
+        let Scenario { options, settings, .. } = &self.spec;
         self.last_host += 1;
         let ip = format!("10.244.{}.{}", self.subnet, self.last_host);
         // A pod that could join itself wouldn't wait for the others.

@@ -270,7 +270,10 @@ pub(super) fn button_target(model: &FigureModel, is_applied: fn(&Pod) -> bool) -
 
 /// The ingester to kill next, if the user has just killed the only one that is down.
 pub(super) fn second_victim(model: &FigureModel) -> Option<Arc<str>> {
-    let has_killed = matches!(model.branch().steps().last()?.command, Command::Kill { .. });
+    // A story adds these by itself.
+    let is_implied = |command: &Command| matches!(command, Command::Skip { .. } | Command::Recover { .. });
+    let last_step = model.branch().steps().iter().rfind(|step| !is_implied(&step.command))?;
+    let has_killed = matches!(last_step.command, Command::Kill { .. });
     let down_count = model.simulation().pods.iter().filter(|pod| !pod.is_up()).count();
     model.pod_to_kill().filter(|_| has_killed && down_count == 1)
 }

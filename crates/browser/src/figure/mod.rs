@@ -136,7 +136,7 @@ impl Figure {
         site_url: &str,
     ) -> Result<Self, FigureError> {
         let (autoplay, controls) = (options.play, options.controls);
-        let mut model = FigureModel::from_spec(options)?;
+        let mut model = FigureModel::new(options)?;
         model.look.reduced_motion = browser::prefers_reduced_motion();
         model.set_playing(autoplay == Autoplay::Visible && !model.look.reduced_motion);
         let elements = FigureElements::new(root, controls, site_url).ok_or(FigureError::NoCanvas)?;
@@ -407,7 +407,7 @@ impl FigureState {
         self.rest.after_frame(&mut self.model, elapsed);
         let is_walking = self.paint(elapsed);
         let branch = self.model.branch();
-        self.recovery_point.update(branch.run_steps().len() as u64, branch);
+        self.recovery_point.update(branch.steps().len() as u64, branch);
         self.elements.update_clock(&self.model);
         self.update_text();
         self.update_goal_progress();

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ringside_engine::sim::{Change, Command, GoDuration, RunAction};
+use ringside_engine::sim::{Command, GoDuration};
 
 use super::step::{Action, Farewell, RouteTimers, Step, Wait};
 use crate::cluster::POD_REPLACEMENT;
@@ -47,7 +47,7 @@ impl Step {
             Action::Copy(_) => once(vec![Stage::pause(StageEnd::Elapsed(flush_time(self.before)))]),
             Action::PrepareRollout => {
                 let pods = self.before.cluster(1).ingester_names();
-                let requests = pods.into_iter().map(|pod| Change::PrepareShutdown { pod });
+                let requests = pods.into_iter().map(|pod| Command::PrepareShutdown { pod });
                 once(vec![flush(self.before), Stage::new(requests, StageEnd::Stopped)])
             }
             Action::Remove => {
@@ -84,7 +84,7 @@ impl Step {
 
 fn flush(release: Release) -> Stage {
     let sets = release.ingester_sets().into_iter();
-    let flushes = sets.map(|set| Change::Flush { pod: format!("group:{}", set.group.name) });
+    let flushes = sets.map(|set| Command::Flush { pod: format!("group:{}", set.group.name) });
     Stage::new(flushes, StageEnd::Elapsed(flush_time(release)))
 }
 
@@ -93,7 +93,7 @@ const fn flush_time(release: Release) -> Duration {
 }
 
 fn drain(pods: &[String]) -> Stage {
-    let request = |pod| Change::Shutdown { pod, flush: true, delete_ring_tokens: true };
+    let request = |pod| Command::Shutdown { pod, flush: true, delete_ring_tokens: true };
     Stage::new(pods.iter().cloned().map(request), StageEnd::Stopped)
 }
 
@@ -101,12 +101,12 @@ fn upgrade(before: Release, after: Release) -> Vec<Stage> {
     vec![Stage::new(upgrade_actions(before, after), StageEnd::Ready), Stage::pause(StageEnd::Stopped)]
 }
 
-fn upgrade_actions(before: Release, after: Release) -> Vec<RunAction> {
+fn upgrade_actions(before: Release, after: Release) -> Vec<Command> {
     let [from, to] = [before, after].map(|release| release.cluster(1));
     let existing = from.ingester_names();
     let added = to.ingester_names().into_iter().filter(|pod| !existing.contains(pod));
     let mut actions = from.actions_to(&to);
-    actions.extend(added.map(|pod| Command::WalReplay { pod, takes: GoDuration::ZERO }.into()));
+    actions.extend(added.map(|pod| Command::WalReplay { pod, takes: GoDuration::ZERO }));
     actions
 }
 

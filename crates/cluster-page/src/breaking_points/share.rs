@@ -7,7 +7,7 @@ use ringside_browser::browser;
 use ringside_components::page::PageContext;
 use ringside_engine::base::query;
 use ringside_engine::base::text::format_count;
-use ringside_simulator::share::{MAX_LINK_BYTES, Permalink};
+use ringside_simulator::share::{MAX_LINK_BYTES, RunLink};
 use ringside_whatif::breaking_points::{Fault, LABELS};
 
 use super::{BreakingCard, answer_in_background};
@@ -98,7 +98,7 @@ pub(crate) fn DocsForm() -> impl IntoView {
     let save = move |_| {
         if let Some(cluster) = cluster.get_untracked() {
             let copy = cluster.scenario(&Fault::default());
-            let file = Permalink { at: copy.at, ..Permalink::new(copy.scenario) }.to_file();
+            let file = RunLink { at: copy.at, ..RunLink::new(copy.scenario) }.to_file();
             browser::download(FILE, &file, "application/json");
         }
     };

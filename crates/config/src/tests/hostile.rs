@@ -191,7 +191,7 @@ fn mutated_examples_never_panic() {
         for offset in (index % 7..text.len()).step_by(29).filter(|offset| text.is_char_boundary(*offset)) {
             for inserted in ["", "{", "\"", "\t", "&a ", "*a", "- ", "é", "\n"] {
                 if let Ok(report) = examine(&format!("{}{inserted}{}", &text[..offset], &text[offset..])) {
-                    let _ = crate::build_scenario(&report);
+                    let _ = report.to_facts();
                 }
             }
             let _ = examine(&text[..offset]);

@@ -12,7 +12,6 @@ mod lookalikes;
 mod reference;
 mod setups;
 mod shipped;
-mod simulated;
 mod snapshots;
 mod upgrades;
 mod versions;

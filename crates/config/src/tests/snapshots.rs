@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 use ringside_testing::snapshots::assert_snapshots;
 
 use super::examples::{EXAMPLES, VALID_CONFIG};
-use crate::{ConfigFinding, ConfigReport, build_scenario, compare, examine};
+use crate::{ConfigFinding, ConfigReport, compare, examine};
 
 /// Inputs that `examine` rejects, each for a different reason.
 const REJECTED_INPUTS: &[&str] = &[
@@ -72,18 +72,15 @@ fn configuration_texts_match_their_snapshots() {
     for text in REJECTED_INPUTS {
         record("refused inputs", format!("{}\n", examine(text).unwrap_err()));
     }
-    for config_scenario in EXAMPLE_REPORTS.iter().filter_map(|report| build_scenario(report).ok()) {
-        config_scenario
-            .assumed
-            .into_iter()
-            .for_each(|text| record("assumed in simulations", format!("{text}\n")));
-        config_scenario
-            .left_out
-            .into_iter()
-            .for_each(|text| record("left out of simulations", format!("{text}\n")));
-    }
     assert_snapshots(
         "doctor/config",
         cases.into_iter().map(|(case, texts)| (case, texts.into_iter().collect())),
     );
+}
+
+#[test]
+fn every_rule_links_to_a_scenario_that_exists() {
+    for name in crate::rules::RULES.iter().flat_map(|rule| &rule.scenario) {
+        assert!(ringside_engine::sim::experiment::catalog::find(name).is_some(), "{name}");
+    }
 }

@@ -8,7 +8,7 @@ use std::net::Ipv4Addr;
 use ringside_doctor::logs::catalogue::{Catalogue, LifecycleMark};
 use ringside_doctor::logs::{Incident, LogReport};
 use ringside_engine::dskit::lifecycle::RingKind;
-use ringside_engine::sim::experiment::{ScenarioReport, catalog, swarm};
+use ringside_engine::sim::experiment::{catalog, swarm};
 use ringside_engine::sim::{Command, JournalEvent, MemberlistOptions, Scenario, Simulation, StoreKind};
 use ringside_finding::Urgency;
 
@@ -197,11 +197,11 @@ fn run_and_score(mut scenario: Scenario, ends_with_repair: bool) -> Option<(Scor
         scenario.steps.retain(|step| step.at < repair_at);
         scenario.until = repair_at;
     }
-    let report = ScenarioReport::run(&scenario).ok()?;
+    let report = scenario.run().ok()?;
     let mut baseline = scenario.clone();
     baseline.steps.retain(|step| injects_no_fault(&step.command));
     let has_no_faults = baseline.steps.len() == scenario.steps.len();
-    let baseline_report = ScenarioReport::run(&baseline).ok()?;
+    let baseline_report = baseline.run().ok()?;
     let (baseline_impact, faulty_impact) = (impact(&baseline_report.simulation), impact(&report.simulation));
     // A cluster without faults only counts if it is a built-in scenario about a mistake in the settings.
     let had_effect = if has_no_faults {
@@ -280,7 +280,7 @@ fn a_cluster_without_faults_needs_no_action() {
         let is_simple_cluster =
             options.store == StoreKind::Memberlist && options.groups.len() < 2 && options.network.loss == 0;
         scenario.steps.clear();
-        let report = ScenarioReport::run(&scenario).unwrap();
+        let report = scenario.run().unwrap();
         // Some of these clusters can't work, for example if each pod waits for one whose readiness is never
         // probed.
         let are_all_running = report.simulation.pods.iter().all(|pod| pod.process.is_some());

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use ringside_doctor::logs::LogReport;
 use ringside_doctor::logs::catalogue::Catalogue;
 use ringside_engine::sim::JournalEvent;
-use ringside_engine::sim::experiment::{ScenarioReport, catalog};
+use ringside_engine::sim::experiment::catalog;
 use ringside_finding::Urgency;
 
 use crate::analyze_log;
@@ -16,7 +16,7 @@ use crate::analyze_log;
 fn run_scenario(name: &str) -> (String, BTreeSet<String>) {
     let mut scenario = catalog::find(name).unwrap();
     scenario.options.journal = usize::MAX;
-    let report = ScenarioReport::run(&scenario).unwrap();
+    let report = scenario.run().unwrap();
     let (mut log, mut responses) = (String::new(), BTreeSet::new());
     for entry in report.simulation.world.journal.entries() {
         match &entry.what {

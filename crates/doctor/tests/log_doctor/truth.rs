@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use ringside_engine::dskit::lifecycle::RingKind;
-use ringside_engine::sim::experiment::{ScenarioReport, catalog};
+use ringside_engine::sim::experiment::catalog;
 use ringside_engine::sim::{JournalEvent, Simulation};
 use ringside_finding::Urgency;
 
@@ -72,7 +72,7 @@ fn no_log_of_a_cluster_in_which_something_failed_is_called_harmless() {
     let mut lasting_count = 0;
     for mut scenario in catalog::all() {
         scenario.options.journal = usize::MAX;
-        let report = ScenarioReport::run(&scenario).unwrap();
+        let report = scenario.run().unwrap();
         let truth = ground_truth(&report.simulation);
         lasting_count += u32::from(truth.is_lasting);
         for (name, log) in named_logs(&report.simulation) {

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::lines::{LineSpan, LineState, Outcome};
-use ringside_engine::sim::{Change, Command, RunAction, RunStep, Simulation};
+use ringside_engine::sim::{Command, Simulation, TimedCommand};
 
 use super::grid::{COLUMN_COUNT, Mark};
 
@@ -74,9 +74,9 @@ fn look_alike(a: &Outcome, b: &Outcome) -> bool {
 /// The steps so far that can affect log lines. Of several alike in a row, the first stands for all.
 pub(super) fn marks(simulation: &Simulation) -> Vec<Mark> {
     let steps = simulation.steps();
-    let ordered = RunStep::execution_order(steps).into_iter().map(|index| &steps[index]);
+    let ordered = TimedCommand::execution_order(steps).into_iter().map(|index| &steps[index]);
     let past = ordered.filter(|step| step.instant() <= simulation.now());
-    let named: Vec<_> = past.filter_map(|step| Some((step.instant(), name_of(&step.action)?))).collect();
+    let named: Vec<_> = past.filter_map(|step| Some((step.instant(), name_of(&step.command)?))).collect();
     let to_mark = |alike: &[(Instant, &'static str)]| {
         let (at, name) = alike[0];
         let time = at.format_stopwatch(0);
@@ -86,22 +86,20 @@ pub(super) fn marks(simulation: &Simulation) -> Vec<Mark> {
     named.chunk_by(|a, b| a.1 == b.1).map(to_mark).collect()
 }
 
-fn name_of(action: &RunAction) -> Option<&'static str> {
+fn name_of(action: &Command) -> Option<&'static str> {
     Some(match action {
-        RunAction::Command(Command::Kill { .. }) => "killed",
-        RunAction::Command(Command::Terminate { .. }) | RunAction::Change(Change::Shutdown { .. }) => {
-            "stopped"
-        }
-        RunAction::Command(Command::Start { .. }) => "started",
-        RunAction::Command(Command::Pause { .. }) => "paused",
-        RunAction::Command(Command::Resume { .. }) => "resumed",
-        RunAction::Command(Command::Forget { .. }) => "forgotten",
-        RunAction::Command(Command::Partition { .. } | Command::Cut { .. }) => "cut",
-        RunAction::Command(Command::Heal {}) => "healed",
-        RunAction::Command(Command::Rollout { .. } | Command::OperatorRollout { .. }) => "rollout",
-        RunAction::Command(Command::Scale { .. }) => "scaled",
-        RunAction::Change(Change::LoseDisk { .. }) => "disk lost",
-        RunAction::Change(Change::Flush { .. }) => "flush",
+        Command::Kill { .. } => "killed",
+        Command::Terminate { .. } | Command::Shutdown { .. } => "stopped",
+        Command::Start { .. } => "started",
+        Command::Pause { .. } => "paused",
+        Command::Resume { .. } => "resumed",
+        Command::Forget { .. } => "forgotten",
+        Command::Partition { .. } | Command::Cut { .. } => "cut",
+        Command::Heal {} => "healed",
+        Command::Rollout { .. } | Command::OperatorRollout { .. } => "rollout",
+        Command::Scale { .. } => "scaled",
+        Command::LoseDisk { .. } => "disk lost",
+        Command::Flush { .. } => "flush",
         _ => return None,
     })
 }

@@ -2,7 +2,7 @@ use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
 use ringside_engine::loki::Labels;
-use ringside_engine::sim::RunSpec;
+use ringside_engine::sim::Scenario;
 use ringside_engine::sim::lines::{LineAccount, LineState, LineWatcher};
 use serde_json::json;
 
@@ -23,7 +23,7 @@ fn picture_at(ingester_count: usize, seconds: u64) -> CopiesPicture {
     });
     let options = json!({ "groups": [{ "count": ingester_count }], "settled": true, "deployment": { "restart_backoff": "0s" } });
     let spec = json!({ "name": "test", "until": "1m", "options": options, "steps": steps.concat() });
-    let mut simulation = RunSpec::from_value(&spec).unwrap().start().unwrap();
+    let mut simulation = Scenario::from_value(&spec).unwrap().start().unwrap();
     simulation.run_until(Instant::START + Duration::from_secs(seconds));
     let labels = Labels::parse("{app=\"api\"}").unwrap();
     let stream = Stream::new(&LineAccount::new(&simulation), &labels);

@@ -1,14 +1,14 @@
 use std::collections::BTreeSet;
 
+use ringside_engine::sim::Scenario;
 use ringside_engine::sim::experiment::{catalog, swarm};
 use ringside_engine::sim::trace::{LogTopic, Trace};
-use ringside_engine::sim::{Scenario, Simulation};
 
 use super::*;
 use crate::scene::Scene;
 
 fn record(scenario: &Scenario) -> Trace {
-    let mut simulation = Simulation::from_scenario(scenario).unwrap();
+    let mut simulation = scenario.start().unwrap();
     Trace::record(&mut simulation, |simulation| simulation.run_until(Instant::START + scenario.until.0))
 }
 

@@ -1,9 +1,8 @@
 //! Runs every built-in scenario.
 
-use ringside_engine::sim::RunSpec;
 use ringside_engine::sim::experiment::catalog;
 
-/// The fingerprint of each built-in scenario with its default seed. Permalinks contain these
+/// The fingerprint of each built-in scenario with its default seed. Links contain these
 /// fingerprints, so they must not change.
 const FINGERPRINTS: &str = include_str!("../../../../tests/stored/expected/built-in.txt");
 
@@ -14,7 +13,7 @@ const DEFAULT_SEED_COUNT: u64 = 3;
 #[test]
 fn scenario_expectations_hold_for_every_seed() {
     let seeds = std::env::var("RINGSIDE_SEEDS").map_or(DEFAULT_SEED_COUNT, |seeds| seeds.parse().unwrap());
-    for scenario in RunSpec::built_in_names().filter_map(RunSpec::built_in) {
+    for scenario in catalog::all() {
         for seed in 1..=seeds {
             let mut seeded = scenario.clone();
             seeded.seed = seed;
@@ -32,7 +31,7 @@ fn scenario_expectations_hold_for_every_seed() {
 fn every_scenario_has_one_fingerprint_and_a_tested_default_seed() {
     let mut fingerprinted_names: Vec<_> =
         FINGERPRINTS.lines().map(|line| line.split_once(' ').unwrap().0).collect();
-    let mut built_in_names: Vec<_> = RunSpec::built_in_names().collect();
+    let mut built_in_names: Vec<_> = catalog::names().collect();
     fingerprinted_names.sort_unstable();
     built_in_names.sort_unstable();
     assert_eq!(fingerprinted_names, built_in_names);

@@ -293,9 +293,10 @@ impl Drop for Cluster {
             seed: self.seed,
             until: GoDuration(self.now()),
             options: self.options.clone(),
-            steps: self.sim.commands().to_vec(),
+            steps: self.sim.steps().to_vec(),
             watch: Vec::new(),
             expect: Vec::new(),
+            ..Scenario::default()
         };
         let write_result = std::fs::write(&file, scenario.to_json());
         eprintln!("seed {}, at {:?}; again: cargo cli run {file} --format logfmt", self.seed, self.now());

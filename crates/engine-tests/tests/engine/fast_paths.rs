@@ -10,7 +10,7 @@ use ringside_engine::sim::{
 
 /// Runs a scenario, and returns its journal, each process's final KV state, and the fingerprint.
 fn run_and_dump(scenario: &Scenario, disable_fast_path: bool) -> (Vec<JournalEntry>, Vec<String>, u64) {
-    let mut simulation = Simulation::from_scenario(scenario).unwrap();
+    let mut simulation = scenario.start().unwrap();
     simulation.world.updates.looks_at_all = disable_fast_path;
     simulation.run_until(Instant::START + scenario.until.0);
     let kv_states = simulation.pods.iter().filter_map(|pod| pod.process.as_deref()).map(|process| {

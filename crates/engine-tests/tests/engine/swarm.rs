@@ -208,7 +208,7 @@ fn every_option_is_generated_with_a_non_default_value() {
 fn a_clone_made_mid_run_ends_in_the_same_state_as_the_original() {
     for seed in 0..40 {
         let scenario = swarm::generate_scenario(seed);
-        let mut original = Simulation::from_scenario(&scenario).unwrap();
+        let mut original = scenario.start().unwrap();
         let end = Instant::START + scenario.until.0;
         let split_at = Instant::from_nanos(end.nanos() / 40 * (1 + seed % 39));
         original.run_until(split_at);

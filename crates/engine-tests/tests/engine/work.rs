@@ -3,13 +3,13 @@
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{MAX_WORK_PER_EVENT, Scenario, Simulation};
+use ringside_engine::sim::{MAX_WORK_PER_EVENT, Scenario};
 
 #[test]
 fn advance_is_limited_by_work_not_by_event_count() {
     let json = r#"{"name": "x", "until": "1m", "options": {"workload": {"pushes_per_second": 10,
         "streams_per_push": 1000, "lines_per_stream": 3, "shards": 3}}}"#;
-    let mut simulation = Simulation::from_scenario(&Scenario::parse(json).unwrap()).unwrap();
+    let mut simulation = Scenario::parse(json).unwrap().start().unwrap();
     simulation.run_until(Instant::START + Duration::from_secs(30));
     let budget = 2_000;
     for _ in 0..200 {

@@ -11,7 +11,6 @@ use super::kubernetes::pod_names::is_multi_pod_selector;
 use super::lines::storage::StorageEvent;
 use super::scenario::validate::MAX_PODS;
 use super::simulation::deliver_to_process;
-use super::spec::step::{RunAction, RunStep};
 use super::trace::ProcessChange;
 use super::world::recorder::Step;
 use super::{Command, CommandError, GoDuration, Options, Simulation, TimedCommand};
@@ -28,20 +27,12 @@ impl Simulation {
 
     /// Schedules a future command. It runs before all other events with the same timestamp, so the result
     /// doesn't depend on when it was scheduled.
-    pub fn schedule_command(&mut self, timed_command: TimedCommand) -> Result<(), CommandError> {
-        self.schedule_step(timed_command.into())
-    }
-
-    pub fn schedule_step(&mut self, step: RunStep) -> Result<(), CommandError> {
-        match &step.action {
-            RunAction::Command(command) => self.check(command)?,
-            RunAction::Change(change) => self.check_change(change)?,
-        }
+    pub fn schedule_command(&mut self, step: TimedCommand) -> Result<(), CommandError> {
+        self.check(&step.command)?;
         let at = step.instant();
         if at < self.world.now || at == self.world.now && self.event_count() > 0 {
             return Err(CommandError::Past { at: step.at });
         }
-        self.commands.extend(step.to_timed_command());
         Arc::make_mut(&mut self.steps).push(step);
         self.enqueue_command(self.steps.len() - 1);
         Ok(())
@@ -58,19 +49,13 @@ impl Simulation {
         self.world.scheduler.schedule_first(at, command_index, event);
     }
 
-    /// All commands, past and scheduled.
-    pub fn commands(&self) -> &[TimedCommand] {
-        &self.commands
-    }
-
     /// Replaces the command list. `steps` must still contain the commands that have already run, and those
     /// must come first in execution order.
-    pub(super) fn replace_commands(&mut self, steps: &[RunStep]) {
+    pub(super) fn replace_commands(&mut self, steps: &[TimedCommand]) {
         self.world.scheduler.remove(|event| matches!(event.what, EventKind::Command(_)));
         self.steps = Arc::new(steps.to_vec());
-        self.commands = steps.iter().filter_map(RunStep::to_timed_command).collect();
         let pending: Vec<_> =
-            RunStep::execution_order(steps).into_iter().skip(self.executed_command_count).collect();
+            TimedCommand::execution_order(steps).into_iter().skip(self.executed_command_count).collect();
         pending.into_iter().for_each(|index| self.enqueue_command(index));
     }
 
@@ -84,7 +69,21 @@ impl Simulation {
             | Command::Resume { pod }
             | Command::Clock { pod, .. }
             | Command::BlockPort { pod, .. }
-            | Command::Disk { pod, .. } => self.check_selector(pod),
+            | Command::Disk { pod, .. }
+            | Command::LoseDisk { pod }
+            | Command::Flush { pod }
+            | Command::PrepareShutdown { pod }
+            | Command::Shutdown { pod, .. }
+            | Command::Recover { pod }
+            | Command::Cordon { pod }
+            | Command::Restart { pod } => self.check_selector(pod),
+            Command::Configure { pod, .. } | Command::Slow { pod, .. } => {
+                self.check_selector(pod)?;
+                self.check_values(command)
+            }
+            Command::Skip { .. } | Command::ObjectStore { .. } | Command::Gateway { .. } => {
+                self.check_values(command)
+            }
             Command::WalReplay { pod, .. }
             | Command::Init { pod, .. }
             | Command::FinalSleep { pod, .. }
@@ -199,7 +198,10 @@ impl Simulation {
     pub(super) fn apply_now(&mut self, command: &Command) -> Result<(), CommandError> {
         self.world
             .record(None, JournalEvent::Fault { text: command.describe(), hurts: command.is_harmful() });
-        self.world.add_to_fingerprint(command.describe().len() as u64);
+        // Stored links have fingerprints to which later commands added nothing.
+        if command.version() == 1 {
+            self.world.add_to_fingerprint(command.describe().len() as u64);
+        }
         match command {
             Command::Kill { .. }
             | Command::Terminate { .. }
@@ -223,6 +225,18 @@ impl Simulation {
             | Command::Drop { .. }
             | Command::Delay { .. }
             | Command::Network { .. } => self.apply_to_network(command)?,
+            Command::LoseDisk { .. }
+            | Command::Flush { .. }
+            | Command::PrepareShutdown { .. }
+            | Command::Shutdown { .. }
+            | Command::Configure { .. }
+            | Command::Skip { .. }
+            | Command::ObjectStore { .. }
+            | Command::Slow { .. }
+            | Command::Recover { .. }
+            | Command::Cordon { .. }
+            | Command::Restart { .. }
+            | Command::Gateway { .. } => self.apply_operation(command)?,
             Command::Workload(_) => {
                 command.update_options(Arc::make_mut(&mut self.world.options));
                 self.restart_clients();

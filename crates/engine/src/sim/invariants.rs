@@ -319,7 +319,7 @@ mod tests {
     fn checked_run_advances_to_the_given_time() {
         let scenario: Scenario =
             serde_json::from_str(include_str!("../../../../public/scenarios/healthy-3.json")).unwrap();
-        let mut simulation = Simulation::from_scenario(&scenario).unwrap();
+        let mut simulation = scenario.start().unwrap();
         let until = Instant::START + Duration::from_millis(10_123);
         InvariantChecker::default().run(&mut simulation, until).unwrap();
         assert_eq!(simulation.now(), until);

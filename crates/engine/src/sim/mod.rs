@@ -11,7 +11,6 @@
 //! ```
 
 mod central_store;
-mod changes;
 pub(crate) mod clients;
 mod commands;
 pub(crate) mod endpoints;
@@ -21,10 +20,10 @@ mod invariants;
 pub(crate) mod kubernetes;
 pub mod lines;
 pub(crate) mod network;
+mod operations;
 pub(crate) mod process;
 pub(crate) mod scenario;
 mod simulation;
-pub(crate) mod spec;
 mod timeline;
 pub mod trace;
 mod warm_start;
@@ -33,8 +32,7 @@ mod world;
 pub use central_store::CentralStore;
 pub use clients::gateway::{GATEWAY_REPLACEMENT_TIME, GatewayState};
 pub use clients::ledger::{Ledger, RequestTotals};
-pub use clients::requests::QUERY_TIMEOUT;
-pub use clients::requests::RequestState;
+pub use clients::requests::{QUERY_TIMEOUT, RequestState};
 pub use clients::service::StaleEndpoint;
 pub use clients::traced::{IngesterOutcome, TracedRequest};
 pub use endpoints::process_metrics::{MetricState, ProcessMetrics, RingMembers};
@@ -48,8 +46,7 @@ pub use events::scheduler::{DueEvent, Scheduler};
 pub use invariants::{InvariantChecker, SETTLE_TIME, Violation};
 pub use kubernetes::pod::Pod;
 pub use kubernetes::supervision::{EVICTION_TIME, RESTART_DELAY, Repair};
-pub use network::dns::Dns;
-pub use network::dns::DnsAnswer;
+pub use network::dns::{Dns, DnsAnswer};
 pub use network::traffic::{MessageKind, Traffic, TrafficTotals};
 pub use network::transport::{TransportCounters, WriterPool};
 pub use network::{DialResult, Network};
@@ -58,24 +55,21 @@ pub use process::gossip::member_state_label;
 pub use process::joiner::Joiner;
 pub use process::modules::{Module, ModuleInstance, RingRole, ServiceState};
 pub use process::ring_slot::RingSlot;
-pub use scenario::cost::MAX_MEGABYTES;
-pub use scenario::cost::MAX_WORK_PER_EVENT;
+pub use scenario::command::{Command, ObjectStoreFault, WorkloadChange, gateway_name};
+pub use scenario::condition::{Condition, Expectation};
+pub use scenario::cost::{MAX_MEGABYTES, MAX_WORK_PER_EVENT};
 pub use scenario::error::{CommandError, SimulationError};
+pub use scenario::hosting::{Folders, Lifetime, Supervisor};
 pub use scenario::options::{
     CentralStoreOptions, DeploymentOptions, DnsOptions, IngesterOptions, LifecyclerOptions,
     MemberlistOptions, NetworkOptions, Options, PodGroup, PodManagement, StoreKind, Target, WorkloadOptions,
 };
+pub use scenario::pod_settings::PodSettings;
+pub use scenario::settings::{ChunkStorage, IndexIntervals, Omission, RunSettings};
 pub use scenario::span::GoDuration;
+pub use scenario::step::TimedCommand;
 pub use scenario::validate::MAX_PODS;
-pub use scenario::{
-    Command, Condition, Expectation, OptionsError, Scenario, ScenarioError, TimedCommand, WorkloadChange,
-};
+pub use scenario::{OptionsError, Scenario, ScenarioError};
 pub use simulation::{AdvanceResult, Simulation};
-pub use spec::RunSpec;
-pub use spec::change::{Change, ObjectStoreFault, PodSettings, gateway_name};
-pub use spec::condition::{LineCondition, RunCondition, RunExpectation};
-pub use spec::hosting::{Folders, Lifetime, Supervisor};
-pub use spec::settings::{ChunkStorage, IndexIntervals, Omission, RunSettings};
-pub use spec::step::{RunAction, RunStep};
-pub use timeline::{Timeline, first_difference_time};
+pub use timeline::Timeline;
 pub use world::{Host, World};

@@ -14,12 +14,11 @@ use super::kubernetes::supervision::Supervision;
 use super::lines::timing::Timing;
 use super::process::client_errors::HEALTH_CHECK_TIMEOUT;
 use super::process::config::enabled_rings;
-use super::spec::RunSpec;
-use super::spec::change::PodSettings;
-use super::spec::settings::RunSettings;
-use super::spec::step::{RunAction, RunStep};
 use super::world::recorder::Step;
-use super::{Options, OptionsError, PodManagement, Scenario, SimulationError, TimedCommand, World};
+use super::{
+    Options, OptionsError, PodManagement, PodSettings, RunSettings, Scenario, SimulationError, TimedCommand,
+    World,
+};
 use crate::base::bit_set::BitSet;
 use crate::base::prng::Prng;
 use crate::base::time::Instant;
@@ -34,9 +33,7 @@ pub struct Simulation {
     pub world: World,
     /// Pod indices, sorted by name.
     pods_by_name: Vec<u32>,
-    pub(crate) steps: Arc<Vec<RunStep>>,
-    /// The steps that version 1 has, because [`Self::commands`] returns a slice of them.
-    pub(super) commands: Vec<TimedCommand>,
+    pub(crate) steps: Arc<Vec<TimedCommand>>,
     pub(super) rollouts: Vec<Rollout>,
     pub(super) groups: Vec<GroupState>,
     pub(super) executed_command_count: usize,
@@ -108,22 +105,20 @@ pub enum AdvanceResult {
     OutOfBudget,
 }
 
-impl Simulation {
-    /// Creates a scenario's cluster at the start of the run, with its commands scheduled.
-    pub fn from_scenario(scenario: &Scenario) -> Result<Self, SimulationError> {
-        Self::from_spec(&scenario.clone().into())
-    }
-
-    pub(crate) fn from_spec(spec: &RunSpec) -> Result<Self, SimulationError> {
-        spec.check()?;
-        let mut simulation = Self::create(spec.options.clone(), spec.settings, spec.seed);
-        for (index, step) in spec.steps.iter().enumerate() {
-            let result = simulation.schedule_step(step.clone());
+impl Scenario {
+    /// Creates the cluster at the start of the run, with its commands scheduled.
+    pub fn start(&self) -> Result<Simulation, SimulationError> {
+        self.check()?;
+        let mut simulation = Simulation::create(self.options.clone(), self.settings, self.seed);
+        for (index, step) in self.steps.iter().enumerate() {
+            let result = simulation.schedule_command(step.clone());
             result.map_err(|error| SimulationError::Command { index, error })?;
         }
         Ok(simulation)
     }
+}
 
+impl Simulation {
     /// Creates a cluster at the start of the run.
     pub fn new(options: Options, seed: u64) -> Result<Self, OptionsError> {
         options.check()?;
@@ -137,7 +132,6 @@ impl Simulation {
             pods: Vec::new(),
             pods_by_name: Vec::new(),
             steps: Arc::default(),
-            commands: Vec::new(),
             rollouts: Vec::new(),
             groups: vec![GroupState::default(); options.groups.len()],
             stream_sampler: StreamSampler::new(&options),
@@ -468,10 +462,7 @@ impl Simulation {
         match event_kind {
             EventKind::Command(index) => {
                 self.executed_command_count += 1;
-                let result = match self.steps[index as usize].action.clone() {
-                    RunAction::Command(command) => self.apply_now(&command),
-                    RunAction::Change(change) => self.apply_change(&change),
-                };
+                let result = self.apply_now(&self.steps[index as usize].command.clone());
                 // The command was checked when it was scheduled, but the cluster may have changed since.
                 if let Err(error) = result {
                     let text = format!("the last command had no effect: {error}");
@@ -623,7 +614,7 @@ impl super::process::Process {
 
 impl Simulation {
     /// All steps, past and scheduled.
-    pub fn steps(&self) -> &[RunStep] {
+    pub fn steps(&self) -> &[TimedCommand] {
         &self.steps
     }
 

@@ -5,8 +5,6 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::spec::RunSpec;
-use super::spec::step::RunStep;
 use super::{
     AdvanceResult, Command, CommandError, GoDuration, Scenario, Simulation, SimulationError, TimedCommand,
 };
@@ -15,8 +13,8 @@ use crate::base::time::Instant;
 /// A simulation with its checkpoints.
 #[derive(Debug, Clone)]
 pub struct Timeline {
-    /// `spec.steps` holds the current commands, which older checkpoints may lack.
-    pub(crate) spec: RunSpec,
+    /// `scenario.steps` holds the current commands, which older checkpoints may lack.
+    scenario: Scenario,
     simulation: Simulation,
     /// Clones of the simulation, oldest first. The first is the start of the run.
     checkpoints: Vec<Arc<Simulation>>,
@@ -67,14 +65,9 @@ impl Timeline {
     /// Creates a timeline at the start of `scenario`.
     #[inline]
     pub fn new(scenario: Scenario) -> Result<Self, SimulationError> {
-        Self::from_spec(scenario.into())
-    }
-
-    #[inline]
-    pub(crate) fn from_spec(spec: RunSpec) -> Result<Self, SimulationError> {
-        let simulation = Simulation::from_spec(&spec)?;
+        let simulation = scenario.start()?;
         let (bytes, checkpoints) = (simulation.bytes_per_clone(), vec![Arc::new(simulation.clone())]);
-        Ok(Self { spec, simulation, checkpoints, checkpoint_bytes: bytes, changed_table_bytes: 0 })
+        Ok(Self { scenario, simulation, checkpoints, checkpoint_bytes: bytes, changed_table_bytes: 0 })
     }
 
     /// The simulation at the current position.
@@ -92,13 +85,13 @@ impl Timeline {
     }
 
     /// All commands, past and scheduled, in the order in which they were added.
-    pub fn commands(&self) -> &[TimedCommand] {
-        self.simulation.commands()
+    pub fn steps(&self) -> &[TimedCommand] {
+        &self.scenario.steps
     }
 
     /// The length of the scenario.
     pub fn scenario_duration(&self) -> GoDuration {
-        self.spec.until
+        self.scenario.until
     }
 
     /// Runs up to `until`, using at most `work_budget` of [`Simulation::total_work`], and saves checkpoints
@@ -193,13 +186,12 @@ impl Timeline {
     }
 
     /// Schedules a future command, and drops the checkpoints that it invalidates.
-    pub fn schedule(&mut self, timed_command: TimedCommand) -> Result<(), CommandError> {
-        let step = RunStep::from(timed_command);
-        self.spec.check_cost_with(std::slice::from_ref(&step)).map_err(CommandError::Options)?;
-        self.simulation.schedule_step(step.clone())?;
+    pub fn schedule(&mut self, step: TimedCommand) -> Result<(), CommandError> {
+        self.scenario.check_cost_with(std::slice::from_ref(&step)).map_err(CommandError::Options)?;
+        self.simulation.schedule_command(step.clone())?;
         let at = step.instant();
         self.checkpoints.retain(|checkpoint| checkpoint.event_count() == 0 || checkpoint.now() < at);
-        self.spec.steps.push(step);
+        self.scenario.steps.push(step);
         Ok(())
     }
 
@@ -208,16 +200,11 @@ impl Timeline {
     /// first difference.
     #[inline]
     pub fn with_steps(&self, steps: Vec<TimedCommand>) -> Result<Self, SimulationError> {
-        self.with_run_steps(steps.into_iter().map(RunStep::from).collect())
-    }
-
-    #[inline]
-    pub fn with_run_steps(&self, steps: Vec<RunStep>) -> Result<Self, SimulationError> {
-        let mut spec = self.spec.clone();
-        spec.steps = steps;
+        let mut scenario = self.scenario.clone();
+        scenario.steps = steps;
         // Validate the commands exactly as those of a scenario file.
-        Simulation::from_spec(&spec)?;
-        let differs_at = RunStep::first_difference(&self.spec.steps, &spec.steps);
+        scenario.start()?;
+        let differs_at = TimedCommand::first_difference(&self.scenario.steps, &scenario.steps);
         let is_still_valid = |checkpoint: &Simulation| {
             checkpoint.event_count() == 0 || differs_at.is_none_or(|at| checkpoint.now() < at)
         };
@@ -226,9 +213,9 @@ impl Timeline {
         let latest_checkpoint = checkpoints.last().map_or(&self.simulation, |checkpoint| &**checkpoint);
         let mut simulation =
             if is_still_valid(&self.simulation) { &self.simulation } else { latest_checkpoint }.clone();
-        simulation.replace_commands(&spec.steps);
+        simulation.replace_commands(&scenario.steps);
         simulation.world.copy_tracing_settings(&self.simulation.world);
-        Ok(Self { spec, simulation, checkpoints, ..*self })
+        Ok(Self { scenario, simulation, checkpoints, ..*self })
     }
 
     /// Creates an independent branch at the current time.
@@ -242,13 +229,13 @@ impl Timeline {
     pub fn checkpoint_before(&self, at: Instant) -> Simulation {
         let count = self.checkpoints.partition_point(|checkpoint| checkpoint.now() <= at);
         let mut simulation = Simulation::clone(&self.checkpoints[count.saturating_sub(1)]);
-        simulation.replace_commands(&self.spec.steps);
+        simulation.replace_commands(&self.scenario.steps);
         simulation
     }
 
     /// The run so far, as a scenario that reproduces it.
-    pub fn to_scenario(&self) -> Scenario {
-        self.spec.base()
+    pub const fn scenario(&self) -> &Scenario {
+        &self.scenario
     }
 
     /// The total work at which the next checkpoint is due. Checkpoints are spread evenly over work rather
@@ -328,16 +315,9 @@ impl Timeline {
             return;
         };
         let previous = std::mem::replace(&mut self.simulation, Simulation::clone(checkpoint));
-        self.simulation.replace_commands(&self.spec.steps);
+        self.simulation.replace_commands(&self.scenario.steps);
         self.simulation.world.copy_tracing_settings(&previous.world);
     }
-}
-
-/// The time at which two lists of commands first differ, ignoring notes.
-pub fn first_difference_time(old: &[TimedCommand], new: &[TimedCommand]) -> Option<Instant> {
-    let to_steps =
-        |commands: &[TimedCommand]| commands.iter().cloned().map(RunStep::from).collect::<Vec<_>>();
-    RunStep::first_difference(&to_steps(old), &to_steps(new))
 }
 
 #[cfg(test)]
@@ -386,7 +366,7 @@ mod tests {
         live.seek(at(20));
         live.apply(Command::Kill { pod: "loki-1".into(), dark: false }).unwrap();
         let fingerprint = fingerprint_at(&mut live, 50);
-        let mut replay = Timeline::new(live.to_scenario()).unwrap();
+        let mut replay = Timeline::new(live.scenario().clone()).unwrap();
         assert_eq!(fingerprint_at(&mut replay, 50), fingerprint);
         live.seek(at(10));
         assert_eq!(fingerprint_at(&mut live, 50), fingerprint);
@@ -469,7 +449,7 @@ mod tests {
             assert_eq!(fingerprint_at(&mut edited, 110), fingerprint_at(&mut fresh, 110), "{case_index}");
             edited.seek(at(50));
             assert_eq!(fingerprint_at(&mut edited, 110), fresh.simulation().fingerprint(), "{case_index}");
-            assert_eq!(edited.to_scenario().steps, steps);
+            assert_eq!(edited.steps(), steps);
         }
     }
 
@@ -516,7 +496,7 @@ mod tests {
         timeline.seek(at(10));
         assert_eq!(fingerprint_at(&mut timeline, 60), fingerprint);
         assert_eq!(timeline.simulation().pods[3].epoch, 2, "killed, and started again");
-        let mut replay = Timeline::new(timeline.to_scenario()).unwrap();
+        let mut replay = Timeline::new(timeline.scenario().clone()).unwrap();
         assert_eq!(fingerprint_at(&mut replay, 60), fingerprint);
     }
 
@@ -542,7 +522,7 @@ mod tests {
         for (live, fingerprint) in [(&mut timeline, fingerprint), (&mut fork, other_fingerprint)] {
             live.seek(at(5));
             assert_eq!(fingerprint_at(live, 40), fingerprint);
-            assert_eq!(fingerprint_at(&mut Timeline::new(live.to_scenario()).unwrap(), 40), fingerprint);
+            assert_eq!(fingerprint_at(&mut Timeline::new(live.scenario().clone()).unwrap(), 40), fingerprint);
         }
     }
 }

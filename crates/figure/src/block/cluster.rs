@@ -7,7 +7,7 @@ use ringside_cluster::facts::spelling::parse_switch;
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::ring::{Ring, RingConfig};
-use ringside_engine::sim::RunSpec;
+use ringside_engine::sim::Scenario;
 use ringside_simulator::setup::from_ring::{guess_zone_awareness, list_ingesters, scenario_from_ingesters};
 use ringside_simulator::share::{LinkError, RunLink};
 
@@ -57,7 +57,7 @@ pub(super) fn from_attributes(attributes: Attributes<'_>) -> Result<Option<RunLi
         };
         group.names = (0..shape.ingesters).map(name).collect();
     }
-    Ok(Some(RunLink { at: Instant::START + START, ..RunLink::new(scenario.into()) }))
+    Ok(Some(RunLink { at: Instant::START + START, ..RunLink::new(scenario) }))
 }
 
 /// Spaces only separate names in a list that has neither commas nor quotes.
@@ -86,7 +86,7 @@ pub(super) fn zone_names(list: &str) -> Result<Vec<&str>, &'static str> {
     Ok(words)
 }
 
-pub(super) fn apply_settings(attributes: Attributes<'_>, spec: &mut RunSpec) -> Result<(), BlockError> {
+pub(super) fn apply_settings(attributes: Attributes<'_>, spec: &mut Scenario) -> Result<(), BlockError> {
     let factor = attributes.parse("replication-factor", "Enter a whole number from 1 to 100.", |text| {
         text.parse().ok().filter(|factor| (1..=100).contains(factor))
     })?;
@@ -115,5 +115,5 @@ pub fn scenario_from_ring_page(text: &str) -> Result<String, Box<dyn std::error:
     let ingesters = list_ingesters(&ring, |id, _| page.shown_state(id).into())?;
     let shape = ClusterShape { is_zone_aware: guess_zone_awareness(&ingesters), ..ClusterShape::new(3, 3) };
     let copy = scenario_from_ingesters(&ingesters, shape.scenario()?.options);
-    Ok(RunLink { at: copy.at + START, ..RunLink::new(copy.scenario.into()) }.to_file())
+    Ok(RunLink { at: copy.at + START, ..RunLink::new(copy.scenario) }.to_file())
 }

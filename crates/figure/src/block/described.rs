@@ -17,7 +17,7 @@ use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::query;
 use ringside_engine::base::text::{format_list, join_sentences};
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{Command, Omission, RunSpec};
+use ringside_engine::sim::{Command, Omission, Scenario};
 use ringside_simulator::share::RunLink;
 
 use super::cluster::{START, zone_names};
@@ -148,7 +148,7 @@ pub fn read_cluster(block: &FigureBlock) -> Result<ClusterFacts, BlockError> {
 }
 
 /// The cluster lines that a run doesn't follow.
-pub(super) fn list_warnings(block: &FigureBlock, spec: &RunSpec) -> Vec<Warning> {
+pub(super) fn list_warnings(block: &FigureBlock, spec: &Scenario) -> Vec<Warning> {
     let Ok(facts) = read_cluster(block) else { return Vec::new() };
     let mode = ClusterShape::settle(&facts).mode();
     let mut warnings = list_conflicts(block, &facts);
@@ -289,7 +289,7 @@ fn describe_unknown(facts: &ClusterFacts) -> String {
 }
 
 /// Applies the block's names for zones and for pods.
-fn rename(block: &FigureBlock, spec: &mut RunSpec) -> Result<(), BlockError> {
+fn rename(block: &FigureBlock, spec: &mut Scenario) -> Result<(), BlockError> {
     let listed = block.get("zones").filter(|zones| zones.parse::<i64>().is_err()).unwrap_or_default();
     let zones = zone_names(&listed).unwrap_or_default();
     let pattern = block.entry("names");

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use ringside_engine::base::time::{DurationStyle, Instant};
-use ringside_engine::sim::{Command, RunAction};
+use ringside_engine::sim::Command;
 use ringside_simulator::share::RunLink;
 
 use super::schedule::split_actions;
@@ -22,8 +22,8 @@ pub(super) fn check_actions(actions: &str) -> Result<(), BlockError> {
 }
 
 fn count_pods(link: &RunLink) -> usize {
-    let added = link.scenario.steps.iter().map(|step| match step.action {
-        RunAction::Command(Command::Scale { count, .. }) => count,
+    let added = link.scenario.steps.iter().map(|step| match step.command {
+        Command::Scale { count, .. } => count,
         _ => 0,
     });
     link.scenario.options.groups.iter().map(|group| group.count).sum::<usize>() + added.max().unwrap_or(0)

@@ -110,7 +110,7 @@ impl Quiz {
 
     /// Finds what would keep this figure from answering, without changing it.
     pub fn check(&self, figure: &Figure) -> Result<(), BlockError> {
-        let link = RunLink { at: figure.now(), ..RunLink::new(figure.branch().spec()) };
+        let link = RunLink { at: figure.now(), ..RunLink::new(figure.branch().scenario()) };
         self.review_with(link, true).errors.into_iter().next().map_or(Ok(()), Err)
     }
 

@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::text::plural;
-use ringside_engine::sim::{Change, Command, RunAction, RunSpec};
-use ringside_simulator::story::phrases::action_label;
+use ringside_engine::sim::{Command, Scenario};
+use ringside_simulator::story::phrases::command_label;
 
 use super::draft::MAX_STEPS;
 
 /// An action, and the second in which the user took it.
-pub(super) type Deed<'a> = (u64, &'a RunAction);
+pub(super) type Deed<'a> = (u64, &'a Command);
 
 pub(super) struct ToldStep<'a> {
     pub(super) caption: String,
@@ -18,13 +18,13 @@ pub(super) struct ToldStep<'a> {
 }
 
 /// A step for each second in which the user did something. One is left free, for the healthy cluster.
-pub(super) fn divide_into_steps<'a>(deeds: &[Deed<'a>], spec: &RunSpec) -> Vec<ToldStep<'a>> {
+pub(super) fn divide_into_steps<'a>(deeds: &[Deed<'a>], spec: &Scenario) -> Vec<ToldStep<'a>> {
     let groups = spec.options.groups.iter().filter(|group| !group.foreign && group.target.has_ingester());
     let mut sizes: BTreeMap<_, _> = groups.map(|group| (&*group.name, group.count)).collect();
     let mut steps = Vec::new();
     for deeds in deeds.chunk_by(|one, next| one.0 == next.0) {
         for (_, action) in deeds {
-            if let RunAction::Command(Command::Scale { group, count }) = action {
+            if let Command::Scale { group, count } = action {
                 sizes.entry(group).and_modify(|size| *size = *count);
             }
         }
@@ -53,28 +53,24 @@ fn write_caption(deeds: &[Deed<'_>], sizes: &BTreeMap<&str, usize>) -> String {
     sentences.join(" ")
 }
 
-const fn is_repair(action: &RunAction) -> bool {
+const fn is_repair(action: &Command) -> bool {
     match action {
-        RunAction::Command(command) => matches!(
-            command,
-            Command::Heal {}
-                | Command::Start { .. }
-                | Command::Resume { .. }
-                | Command::Disk { full: false, .. }
-                | Command::Dns { down: false }
-                | Command::Store { down: false }
-        ),
-        RunAction::Change(
-            change @ (Change::Slow { .. } | Change::ObjectStore { .. } | Change::Gateway { .. }),
-        ) => !change.is_harmful(),
-        RunAction::Change(_) => false,
+        Command::Heal {}
+        | Command::Start { .. }
+        | Command::Resume { .. }
+        | Command::Disk { .. }
+        | Command::Dns { .. }
+        | Command::Store { .. }
+        | Command::Slow { .. }
+        | Command::ObjectStore { .. }
+        | Command::Gateway { .. } => !action.is_harmful(),
+        _ => false,
     }
 }
 
-fn describe(action: &RunAction, sizes: &BTreeMap<&str, usize>) -> String {
+fn describe(action: &Command, sizes: &BTreeMap<&str, usize>) -> String {
     let name = |selector: &str| selector.replace("zone:zone", "zone").replace(':', " ");
-    let RunAction::Command(command) = action else { return describe_any(action) };
-    match command {
+    match action {
         Command::Rollout { .. } | Command::OperatorRollout { .. } => "You upgrade Loki.".to_owned(),
         Command::Scale { group, .. } if sizes.contains_key(&**group) => {
             format!("You scale to {}.", plural(sizes.values().sum::<usize>() as u64, "ingester"))
@@ -88,10 +84,6 @@ fn describe(action: &RunAction, sizes: &BTreeMap<&str, usize>) -> String {
         Command::Forget { id, .. } => format!("You forget {id}."),
         Command::Partition { .. } | Command::Cut { .. } => "You cut the network.".to_owned(),
         Command::Heal {} => "You heal the network.".to_owned(),
-        _ => describe_any(action),
+        _ => format!("Now {}.", command_label(action, Unit::Pod)),
     }
-}
-
-fn describe_any(action: &RunAction) -> String {
-    format!("Now {}.", action_label(action, Unit::Pod))
 }

@@ -8,7 +8,7 @@ use crate::still::paint_still;
 const OURS: &str = "ingesters: 9\nzones: eu-1a, eu-1b, eu-1c\nnames: logs-{zone}-{n}\n";
 
 fn open(text: &str, file: Option<&str>) -> Result<Figure, BlockError> {
-    let mut figure = Figure::from_spec(FigureBlock::find_in(text)?.resolve(file)?).unwrap();
+    let mut figure = Figure::new(FigureBlock::find_in(text)?.resolve(file)?).unwrap();
     figure.finish_pending_work();
     Ok(figure)
 }

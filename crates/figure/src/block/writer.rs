@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
+use ringside_engine::sim::experiment::catalog;
 use ringside_engine::sim::{
-    Change, Command, GoDuration, ObjectStoreFault, Options, RunAction, RunSpec, RunStep, gateway_name,
+    Command, GoDuration, ObjectStoreFault, Options, Scenario, TimedCommand, gateway_name,
 };
 use ringside_simulator::actions::menu::SLOW_DELAY;
 use ringside_simulator::setup::examples::EXAMPLES;
@@ -24,7 +25,7 @@ pub fn write_block(state: &str, cluster: &str) -> Result<String, LinkError> {
     let described = [cluster].into_iter().chain(EXAMPLES.map(|example| example.settings));
     let described = described.filter(|settings| !settings.is_empty()).map(|it| write_lines(it, None).ok());
     let others = [
-        RunSpec::built_in(&link.scenario.name).map(|spec| format!("scenario: {}\n", spec.name)),
+        catalog::find(&link.scenario.name).map(|spec| format!("scenario: {}\n", spec.name)),
         Some(write_numbers(&link.scenario)),
     ];
     let starts: Vec<_> = described.chain(others).flatten().collect();
@@ -36,7 +37,7 @@ pub fn write_block(state: &str, cluster: &str) -> Result<String, LinkError> {
 
     let readable = starts().find_map(|start| write_run(&link, start.clone()));
     let text = readable.unwrap_or_else(|| format!("state: {state}\n")) + &looks;
-    let built_in = RunSpec::built_in(&link.scenario.name).map(|spec| spec.steps).unwrap_or_default();
+    let built_in = catalog::find(&link.scenario.name).map(|spec| spec.steps).unwrap_or_default();
     let has_acted =
         link.scenario.steps.iter().any(|step| !built_in.contains(step) && *step != an_hour_of_lines());
     Ok(if has_acted {
@@ -67,8 +68,8 @@ fn quote_if_needed(value: &str) -> String {
     if is_plain { value.to_owned() } else { serde_json::Value::from(value).to_string() }
 }
 
-fn write_numbers(spec: &RunSpec) -> String {
-    let shape = ClusterShape::of(&spec.base());
+fn write_numbers(spec: &Scenario) -> String {
+    let shape = ClusterShape::of(spec);
     let mut lines =
         format!("ingesters: {}\nreplication-factor: {}\n", shape.ingesters, shape.replication_factor);
     let tokens = spec.options.lifecycler.num_tokens;
@@ -103,14 +104,14 @@ fn write_story(link: &RunLink, mut text: String) -> Option<String> {
     let is_same_cluster = start.options == Options { workload, settled, ..spec.options.clone() }
         && start.settings == spec.settings;
     let has_past = spec.steps.contains(&an_hour_of_lines());
-    let in_order = RunStep::execution_order(&spec.steps).into_iter().map(|index| &spec.steps[index]);
+    let in_order = TimedCommand::execution_order(&spec.steps).into_iter().map(|index| &spec.steps[index]);
     let own: Vec<_> =
         in_order.filter(|step| !start.steps.contains(step) && **step != an_hour_of_lines()).collect();
     if !is_same_cluster || own.last()?.instant() > link.at {
         return None;
     }
 
-    let deeds: Vec<_> = own.iter().map(|step| (to_secs(step.instant()), &step.action)).collect();
+    let deeds: Vec<_> = own.iter().map(|step| (to_secs(step.instant()), &step.command)).collect();
     if spec.seed != start.seed {
         text += &format!("seed: {}\n", spec.seed);
     }
@@ -122,10 +123,10 @@ fn write_story(link: &RunLink, mut text: String) -> Option<String> {
 
     let mut expected = start.steps;
     expected.extend(has_past.then(an_hour_of_lines));
-    let actions = || expected.iter().chain(own.iter().copied()).map(|step| &step.action);
+    let actions = || expected.iter().chain(own.iter().copied()).map(|step| &step.command);
     let has_same_actions = |story: &String| {
         resolve(story)
-            .is_some_and(|written| written.scenario.steps.iter().map(|step| &step.action).eq(actions()))
+            .is_some_and(|written| written.scenario.steps.iter().map(|step| &step.command).eq(actions()))
     };
     let steps = divide_into_steps(&deeds, spec);
     let stories =
@@ -141,10 +142,10 @@ fn write_steps(steps: &[ToldStep<'_>], end: u64, is_brief: bool) -> Option<Strin
         text += &format!("\nstep: {caption}\n");
         for (at, action) in deeds {
             let line = match action {
-                RunAction::Command(Command::Rollout { .. } | Command::OperatorRollout { .. }) if is_brief => {
+                Command::Rollout { .. } | Command::OperatorRollout { .. } if is_brief => {
                     "do: roll out\n".to_owned()
                 }
-                RunAction::Command(Command::Scale { count, .. }) if is_brief && is_only_scale(deeds) => {
+                Command::Scale { count, .. } if is_brief && is_only_scale(deeds) => {
                     format!("do: scale to {count}\n")
                 }
                 _ => format!("do: {}\n", write_action(action)?),
@@ -161,7 +162,7 @@ fn write_steps(steps: &[ToldStep<'_>], end: u64, is_brief: bool) -> Option<Strin
 
 fn is_only_scale(deeds: &[Deed<'_>]) -> bool {
     let scaled = deeds.iter().filter_map(|(_, action)| match action {
-        RunAction::Command(Command::Scale { group, .. }) => Some(group),
+        Command::Scale { group, .. } => Some(group),
         _ => None,
     });
     scaled.clone().zip(scaled.skip(1)).all(|(one, next)| one == next)
@@ -175,7 +176,7 @@ fn write_run(link: &RunLink, mut text: String) -> Option<String> {
     if !is_same_cluster || !start.scenario.steps.iter().all(|step| spec.steps.contains(step)) {
         return None;
     }
-    let in_order = RunStep::execution_order(&spec.steps).into_iter().map(|index| &spec.steps[index]);
+    let in_order = TimedCommand::execution_order(&spec.steps).into_iter().map(|index| &spec.steps[index]);
     let own: Vec<_> = in_order.filter(|step| !start.scenario.steps.contains(step)).collect();
     if own.iter().any(|step| step.instant() > link.at) {
         return None;
@@ -195,51 +196,47 @@ fn write_run(link: &RunLink, mut text: String) -> Option<String> {
     };
     for step in &own {
         wait_until(step.instant(), &mut text);
-        text += &format!("do: {}\n", write_action(&step.action)?);
+        text += &format!("do: {}\n", write_action(&step.command)?);
     }
     wait_until(link.at, &mut text);
 
     let written = resolve(&text)?.scenario;
-    let actions = written.steps[start.scenario.steps.len()..].iter().map(|step| &step.action);
-    actions.eq(own.iter().map(|step| &step.action)).then_some(text)
+    let actions = written.steps[start.scenario.steps.len()..].iter().map(|step| &step.command);
+    actions.eq(own.iter().map(|step| &step.command)).then_some(text)
 }
 
 fn write_time(secs: u64) -> String {
     GoDuration::secs(secs).to_string().replace("m0s", "m")
 }
 
-fn write_action(action: &RunAction) -> Option<String> {
+fn write_action(action: &Command) -> Option<String> {
     let (verb, target) = match action {
-        RunAction::Command(Command::Kill { pod, dark }) => (if *dark { "lose" } else { "kill" }, &**pod),
-        RunAction::Command(Command::Terminate { pod }) => ("stop", &**pod),
-        RunAction::Command(Command::Start { pod, rename: None, address: None }) => ("start", &**pod),
-        RunAction::Command(Command::Pause { pod }) => ("pause", &**pod),
-        RunAction::Command(Command::Resume { pod }) => ("resume", &**pod),
-        RunAction::Command(Command::Disk { pod, full: true }) => ("fill the disk of", &**pod),
-        RunAction::Command(Command::Disk { pod, full: false }) => ("free the disk of", &**pod),
-        RunAction::Command(Command::Rollout { group }) => ("roll out", &**group),
-        RunAction::Command(Command::Scale { group, count }) => {
+        Command::Kill { pod, dark } => (if *dark { "lose" } else { "kill" }, &**pod),
+        Command::Terminate { pod } => ("stop", &**pod),
+        Command::Start { pod, rename: None, address: None } => ("start", &**pod),
+        Command::Pause { pod } => ("pause", &**pod),
+        Command::Resume { pod } => ("resume", &**pod),
+        Command::Disk { pod, full: true } => ("fill the disk of", &**pod),
+        Command::Disk { pod, full: false } => ("free the disk of", &**pod),
+        Command::Rollout { group } => ("roll out", &**group),
+        Command::Scale { group, count } => {
             return Some(format!("scale {group} to {count}"));
         }
-        RunAction::Command(Command::Heal {}) => return Some("heal".to_owned()),
-        RunAction::Command(Command::Store { down }) => (if *down { "stop" } else { "start" }, "the store"),
-        RunAction::Command(Command::Dns { down }) => (if *down { "stop" } else { "start" }, "DNS"),
-        RunAction::Command(Command::BlockPort { pod, blocked: true }) => ("block the port of", &**pod),
-        RunAction::Command(Command::BlockPort { pod, blocked: false }) => ("unblock the port of", &**pod),
-        RunAction::Change(Change::Gateway { index, lost }) => {
+        Command::Heal {} => return Some("heal".to_owned()),
+        Command::Store { down } => (if *down { "stop" } else { "start" }, "the store"),
+        Command::Dns { down } => (if *down { "stop" } else { "start" }, "DNS"),
+        Command::BlockPort { pod, blocked: true } => ("block the port of", &**pod),
+        Command::BlockPort { pod, blocked: false } => ("unblock the port of", &**pod),
+        Command::Gateway { index, lost } => {
             return Some(format!("{} {}", if *lost { "lose" } else { "recover" }, gateway_name(*index)));
         }
-        RunAction::Change(Change::Recover { pod }) => ("recover", &**pod),
-        RunAction::Change(Change::LoseDisk { pod }) => ("lose the disk of", &**pod),
-        RunAction::Change(Change::Slow { pod, delay: SLOW_DELAY }) => ("slow down", &**pod),
-        RunAction::Change(Change::Slow { pod, delay: GoDuration::ZERO }) => ("speed up", &**pod),
-        RunAction::Change(Change::ObjectStore { fails: ObjectStoreFault::Everything }) => {
-            ("stop", "the object store")
-        }
-        RunAction::Change(Change::ObjectStore { fails: ObjectStoreFault::Writes }) => ("fail", "the flushes"),
-        RunAction::Change(Change::ObjectStore { fails: ObjectStoreFault::Nothing }) => {
-            ("start", "the object store")
-        }
+        Command::Recover { pod } => ("recover", &**pod),
+        Command::LoseDisk { pod } => ("lose the disk of", &**pod),
+        Command::Slow { pod, delay: SLOW_DELAY } => ("slow down", &**pod),
+        Command::Slow { pod, delay: GoDuration::ZERO } => ("speed up", &**pod),
+        Command::ObjectStore { fails: ObjectStoreFault::Everything } => ("stop", "the object store"),
+        Command::ObjectStore { fails: ObjectStoreFault::Writes } => ("fail", "the flushes"),
+        Command::ObjectStore { fails: ObjectStoreFault::Nothing } => ("start", "the object store"),
         _ => return serde_json::to_string(action).ok(),
     };
     Some(format!("{verb} {}", target.replace("zone:", "zone ").replace("group:", "group ")))

@@ -25,7 +25,7 @@ const RINGS: [RingKind; 4] =
     [RingKind::Ingester, RingKind::Distributor, RingKind::Scheduler, RingKind::Compactor];
 
 fn run(scenario: &Scenario, seconds: u64) -> (Simulation, PodsPicture) {
-    let mut simulation = Simulation::from_scenario(scenario).expect("built-in scenarios are valid");
+    let mut simulation = scenario.start().expect("built-in scenarios are valid");
     let mut record = RunRecord::new(&simulation);
     for second in 0..=seconds {
         simulation.run_until(Instant::START + Duration::from_secs(second));

@@ -124,7 +124,7 @@ impl Player {
         let mut player = Self {
             title: block.get("caption").unwrap_or_default(),
             steps: block.steps().to_vec(),
-            figure: Figure::from_spec(runs[0].spec.clone())?,
+            figure: Figure::new(runs[0].spec.clone())?,
             runs,
             run_index: 0,
             earlier_figures: Vec::new(),
@@ -206,7 +206,7 @@ impl Player {
 
         let mut figure = match self.earlier_figures.iter().position(|(index, _)| *index == wanted) {
             Some(place) => self.earlier_figures.swap_remove(place).1,
-            None => Figure::from_spec(self.runs[wanted].spec.clone())?,
+            None => Figure::new(self.runs[wanted].spec.clone())?,
         };
         figure.look.reduced_motion = self.figure.look.reduced_motion;
         self.earlier_figures.push((self.run_index, std::mem::replace(&mut self.figure, figure)));

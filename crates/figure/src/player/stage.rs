@@ -172,7 +172,7 @@ fn repeat_messages(figure: &Figure, waited: Duration) -> (Vec<Message>, Instant)
     let mut messages = Vec::new();
     collect_messages(figure.simulation(), window, &mut messages);
     // An earlier message could come from a pod that is dead by now.
-    let actions = figure.branch().run_steps().iter().map(|step| step.instant());
+    let actions = figure.branch().steps().iter().map(|step| step.instant());
     let last_action = actions.filter(|at| *at <= now).max();
     messages.retain(|message| Some(message.sent) > last_action);
 

@@ -20,7 +20,7 @@ fn resolve(text: &str) -> FigureSpec {
 }
 
 fn run(spec: FigureSpec) -> Figure {
-    let mut figure = Figure::from_spec(spec).unwrap();
+    let mut figure = Figure::new(spec).unwrap();
     figure.finish_pending_work();
     figure
 }

@@ -11,8 +11,8 @@ mod stories;
 mod templates;
 mod ticks;
 
-use ringside_engine::sim::{Change, ObjectStoreFault};
-use ringside_simulator::share::Permalink;
+use ringside_engine::sim::{Command, ObjectStoreFault};
+use ringside_simulator::share::RunLink;
 use ringside_simulator::story::FAILING_STREAMS;
 
 use super::*;
@@ -22,7 +22,7 @@ fn open_figure(attributes: &str) -> Figure {
         let mut pairs = attributes.split(' ').filter_map(|pair| pair.split_once('='));
         pairs.find(|(name, _)| *name == key).map(|(_, value)| value.to_owned())
     };
-    let mut figure = Figure::new(FigureOptions::from_attributes(attribute).unwrap()).unwrap();
+    let mut figure = Figure::new(FigureSpec::from_attributes(attribute).unwrap()).unwrap();
     figure.finish_pending_work();
     figure
 }
@@ -131,7 +131,7 @@ fn a_shared_link_opens_the_same_run_at_the_same_instant() {
     figure.kill_or_start("ingester-1").unwrap();
     play_for(&mut figure, Duration::from_secs(3));
     let link = figure.permalink_query().unwrap();
-    let permalink = Permalink::from_query_string(&link).unwrap().unwrap();
+    let permalink = RunLink::from_query_string(&link).unwrap().unwrap();
     assert_eq!(permalink.at, figure.now());
     let reopened = open_figure(&format!("state={link}"));
     assert_eq!(reopened.simulation().fingerprint(), figure.simulation().fingerprint());
@@ -245,17 +245,17 @@ fn a_figure_of_pods_draws_no_stream_and_no_tokens_but_still_lists_them() {
 fn a_figure_keeps_a_run_of_version_2_through_a_restart_and_into_its_link() {
     let link = RunLink::new(ringside_engine::sim::experiment::swarm::changes::generate_run(1));
     let attribute = |name: &str| (name == "state").then(|| link.to_query_string().unwrap());
-    let mut figure = Figure::from_spec(FigureSpec::from_attributes(attribute).unwrap()).unwrap();
+    let mut figure = Figure::new(FigureSpec::from_attributes(attribute).unwrap()).unwrap();
     figure.restart().unwrap();
     let reopened = RunLink::from_query_string(&figure.permalink_query().unwrap()).unwrap().unwrap();
     assert_eq!(reopened.scenario, link.scenario);
-    assert!(FigureOptions::from_attributes(attribute).unwrap_err().to_string().contains("version 2"));
+    assert!(FigureSpec::from_attributes(attribute).unwrap_err().to_string().contains("version 2"));
 }
 
 #[test]
 fn a_scenario_with_failing_streams_traces_a_failing_stream() {
     for (name, stream) in FAILING_STREAMS {
-        let options = FigureOptions::from_attributes(|key| match key {
+        let options = FigureSpec::from_attributes(|key| match key {
             "scenario" => Some((*name).to_owned()),
             "t" => Some("1m".to_owned()),
             _ => None,
@@ -272,8 +272,8 @@ fn a_scenario_with_failing_streams_traces_a_failing_stream() {
 #[test]
 fn queries_get_a_warning_while_the_object_store_is_down() {
     let mut figure = six_ingester_figure();
-    let outage = Change::ObjectStore { fails: ObjectStoreFault::Everything };
-    figure.simulator.apply_actions(vec![outage.into()]).unwrap();
+    let outage = Command::ObjectStore { fails: ObjectStoreFault::Everything };
+    figure.simulator.apply_commands(vec![outage]).unwrap();
     play_for(&mut figure, Duration::from_secs(5));
 
     assert_eq!(figure.badges()[1].text, "queries lack flushed logs");

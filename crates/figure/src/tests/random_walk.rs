@@ -7,15 +7,15 @@ use std::time::Duration;
 
 use ringside_draw::scene::Scene;
 use ringside_engine::base::time::Instant;
-use ringside_simulator::share::Permalink;
+use ringside_simulator::share::RunLink;
 use walks::{MAX_SEEK_SECS, SIZE, run_walks};
 
-use crate::{Figure, FigureOptions, FigureProbe};
+use crate::{Figure, FigureProbe, FigureSpec};
 
 #[test]
 fn a_figure_always_renders_and_has_a_caption() {
     run_walks(|scenario, prng, actions| {
-        let options = FigureOptions::from_permalink(Permalink::new(scenario), |_| None).unwrap();
+        let options = FigureSpec::from_permalink(RunLink::new(scenario), |_| None).unwrap();
         let mut figure = Figure::new(options).unwrap();
         let mut scene = Scene::default();
         for _ in 0..12 {

@@ -6,7 +6,7 @@ use ringside_change::release::to_run;
 use ringside_cluster::facts::ClusterFacts;
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{Command, GoDuration, RunSpec, RunStep};
+use ringside_engine::sim::{Command, GoDuration, Scenario, TimedCommand};
 use ringside_simulator::actions::ingesters;
 use ringside_simulator::setup::examples::EXAMPLES;
 use ringside_simulator::setup::own_cluster::{an_hour_of_lines, default_run};
@@ -16,10 +16,11 @@ use super::stories::tell;
 use crate::block::writer::write_block;
 
 /// Each list of commands comes at its second, and the user shares the run a minute after the last.
-fn share(mut spec: RunSpec, deeds: Vec<(u64, Vec<Command>)>) -> String {
+fn share(mut spec: Scenario, deeds: Vec<(u64, Vec<Command>)>) -> String {
     let at = Instant::START + Duration::from_secs(deeds[deeds.len() - 1].0 + 60);
     for (secs, commands) in deeds {
-        spec.steps.extend(commands.into_iter().map(|command| RunStep::new(GoDuration::secs(secs), command)));
+        spec.steps
+            .extend(commands.into_iter().map(|command| TimedCommand::new(GoDuration::secs(secs), command)));
     }
     write_block(&RunLink { at, ..RunLink::new(spec) }.to_long_query_string().unwrap(), "").unwrap()
 }

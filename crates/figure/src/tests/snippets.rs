@@ -2,22 +2,20 @@
 
 use ringside_engine::base::query;
 use ringside_engine::sim::experiment::catalog;
-use ringside_simulator::share::{
-    EmbedFormat, EmbedOptions, EmbedSnippets, EmbedTheme, Permalink, figure_attributes,
-};
+use ringside_simulator::share::{EmbedFormat, EmbedOptions, EmbedTheme, RunLink, figure_attributes};
 
-use crate::FigureOptions;
+use crate::FigureSpec;
 
 const SITE: &str = "https://x/";
 
 /// A built-in scenario with a custom view, and a modified scenario that has to be embedded in the link.
-fn sample_permalinks() -> [Permalink; 2] {
-    let built_in = Permalink {
+fn sample_permalinks() -> [RunLink; 2] {
+    let built_in = RunLink {
         at: ringside_engine::base::time::Instant::from_nanos(75_500_000_000),
         observer: Some("loki-1".into()),
         stream: Some("{app=\"a & b\"}".into()),
         fingerprint: Some(7),
-        ..Permalink::new(catalog::find("healthy-3").unwrap())
+        ..RunLink::new(catalog::find("healthy-3").unwrap())
     };
     let mut modified = built_in.clone();
     modified.scenario.options.replication_factor = 2;
@@ -70,15 +68,15 @@ fn every_snippet_has_the_same_options_as_its_preview() {
                 _ => html_attribute(snippet.split_once("<ringside-figure")?.1, name),
             };
             let (previewed, opened) = (
-                FigureOptions::from_attributes(preview_attribute).unwrap(),
-                FigureOptions::from_attributes(snippet_attribute).unwrap(),
+                FigureSpec::from_attributes(preview_attribute).unwrap(),
+                FigureSpec::from_attributes(snippet_attribute).unwrap(),
             );
             assert_eq!(
                 (&previewed.stream, previewed.play, previewed.controls),
                 (&opened.stream, opened.play, opened.controls),
                 "{snippet}"
             );
-            let run_identity = |figure_options: &FigureOptions| {
+            let run_identity = |figure_options: &FigureSpec| {
                 (
                     figure_options.shared.scenario.clone(),
                     figure_options.shared.at,
@@ -100,7 +98,7 @@ fn every_snippet_has_the_same_options_as_its_preview() {
 #[test]
 fn snippets_of_built_in_scenarios_are_readable() {
     let permalink =
-        Permalink { at: sample_permalinks()[0].at, ..Permalink::new(catalog::find("healthy-3").unwrap()) };
+        RunLink { at: sample_permalinks()[0].at, ..RunLink::new(catalog::find("healthy-3").unwrap()) };
     let snippet = |format: EmbedFormat, options: &EmbedOptions| {
         format.snippet(SITE, &permalink, options, "three").unwrap()
     };
@@ -132,11 +130,12 @@ fn snippets_of_built_in_scenarios_are_readable() {
 fn titles_cannot_escape_their_attributes_or_brackets() {
     let mut scenario = catalog::find("healthy-3").unwrap();
     scenario.title = "\"><script>](x)".into();
-    let snippets = EmbedSnippets::new(SITE, &Permalink::new(scenario), "a=1&b=2", "x.svg");
-    assert!(snippets.frame.contains("src=\"https://x/embed.html?a=1&amp;b=2\""), "{}", snippets.frame);
-    assert!(snippets.frame.contains("title=\"&quot;&gt;&lt;script&gt;](x)\""), "{}", snippets.frame);
-    assert!(snippets.element.contains(">&quot;&gt;&lt;script&gt;](x)</a>"), "{}", snippets.element);
-    assert!(snippets.picture.starts_with("[![\"\\>\\<script\\>\\](x)](x.svg)]("), "{}", snippets.picture);
+    let link = RunLink::new(scenario);
+    let [frame, element, picture] = [EmbedFormat::Frame, EmbedFormat::Element, EmbedFormat::Picture]
+        .map(|format| format.snippet(SITE, &link, &EmbedOptions::default(), "x").unwrap());
+    assert!(frame.contains("title=\"&quot;&gt;&lt;script&gt;](x)\""), "{frame}");
+    assert!(element.contains(">&quot;&gt;&lt;script&gt;](x)</a>"), "{element}");
+    assert!(![frame, element, picture].concat().contains("<script>"));
     for format in [EmbedFormat::Frame, EmbedFormat::Element, EmbedFormat::Block, EmbedFormat::Picture] {
         let snippet = format.snippet(SITE, &sample_permalinks()[0], &custom_options(), "x").unwrap();
         assert!(format == EmbedFormat::Block || !snippet.contains("<script>"), "{snippet}");

@@ -2,7 +2,7 @@
 
 use ringside_draw::sheet::Tone;
 use ringside_draw::svg::{SvgColours, render_svg};
-use ringside_engine::sim::{Command, GoDuration, RunStep};
+use ringside_engine::sim::{Command, GoDuration, TimedCommand};
 use ringside_simulator::share::RunLink;
 
 use crate::Figure;
@@ -59,7 +59,7 @@ fn an_action_without_a_wait_gets_a_second_and_a_step_without_actions_gets_none()
 #[test]
 fn a_disk_that_is_lost_early_also_takes_the_older_lines() {
     let block = FigureBlock::parse(&format!("{ONE_POD}do: lose the disk of loki-0\nwait: 5s")).unwrap();
-    let mut figure = Figure::from_spec(block.resolve(None).unwrap()).unwrap();
+    let mut figure = Figure::new(block.resolve(None).unwrap()).unwrap();
     figure.finish_pending_work();
     assert!(figure.line_badge().unwrap().why.contains("All stored lines"));
 }
@@ -180,8 +180,9 @@ fn a_shared_run_becomes_readable_lines_and_keeps_its_view() {
         assert!(story.ends_with(&actions) && story.matches("step: ").count() == 2, "{story}");
     }
 
-    let add_later_step =
-        |link: &mut RunLink| link.scenario.steps.push(RunStep::new(GoDuration::secs(500), Command::Heal {}));
+    let add_later_step = |link: &mut RunLink| {
+        link.scenario.steps.push(TimedCommand::new(GoDuration::secs(500), Command::Heal {}))
+    };
     let exact = share("ingesters: 4", add_later_step);
     assert!(exact.starts_with("state: s=") && exact.ends_with("so this is the exact run.\n"), "{exact}");
 }

@@ -109,7 +109,7 @@ pub fn SimulatorPage() -> impl IntoView {
 #[component]
 fn EmbeddedFigure() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let title = session.edit_memo(|state| state.simulator.current().spec().title);
+    let title = session.edit_memo(|state| state.simulator.current().scenario().title);
     view! {
         <h1 class="unseen">{title}</h1>
         <div class="lab-figure">

@@ -3,7 +3,7 @@
 
 use ringside_draw::ring::RingView;
 use ringside_engine::sim::{
-    Change, Command, GatewayState, GoDuration, ObjectStoreFault, Pod, RunAction, Simulation, TimedCommand,
+    Command, GatewayState, GoDuration, ObjectStoreFault, Pod, Simulation, TimedCommand,
 };
 
 use super::menu::zone::{ZoneAction, zone_commands};
@@ -21,7 +21,7 @@ pub enum QuickAction {
 /// What a click does.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Effect {
-    Commands(Vec<RunAction>),
+    Commands(Vec<Command>),
     /// There is nothing for the action to do.
     Nothing,
 }
@@ -56,9 +56,9 @@ impl QuickAction {
             Self::LoseZone => situation.lose_zone(),
             Self::Heal => situation.heal(),
         };
-        let mut actions: Vec<_> = commands.into_iter().map(RunAction::from).collect();
+        let mut actions: Vec<_> = commands;
         if self == Self::Heal {
-            actions.extend(situation.healing_changes().into_iter().map(RunAction::from));
+            actions.extend(situation.healing_changes());
         }
         if actions.is_empty() { Effect::Nothing } else { Effect::Commands(actions) }
     }
@@ -139,18 +139,18 @@ impl<'a> Situation<'a> {
         commands
     }
 
-    fn healing_changes(self) -> Vec<Change> {
+    fn healing_changes(self) -> Vec<Command> {
         let simulation = self.simulation;
         let slow_pods = simulation.pods.iter().filter(|pod| !simulation.response_delay(pod.index).is_zero());
         let mut changes: Vec<_> = slow_pods
-            .map(|pod| Change::Slow { pod: pod.name.to_string(), delay: GoDuration::ZERO })
+            .map(|pod| Command::Slow { pod: pod.name.to_string(), delay: GoDuration::ZERO })
             .collect();
         if simulation.object_store_fault().is_some_and(|fault| fault != ObjectStoreFault::Nothing) {
-            changes.push(Change::ObjectStore { fails: ObjectStoreFault::Nothing });
+            changes.push(Command::ObjectStore { fails: ObjectStoreFault::Nothing });
         }
         let lost_gateways =
             (0..=u8::MAX).zip(simulation.gateways()).filter(|(_, it)| *it != GatewayState::Ready);
-        changes.extend(lost_gateways.map(|(index, _)| Change::Gateway { index, lost: false }));
+        changes.extend(lost_gateways.map(|(index, _)| Command::Gateway { index, lost: false }));
         changes
     }
 
@@ -226,8 +226,8 @@ mod tests {
         action.effect(Situation { simulation, steps, view: diagram.view(), selected_pod })
     }
 
-    fn apply(simulator: &mut Simulator, actions: Vec<impl Into<RunAction>>) {
-        simulator.apply_actions(actions.into_iter().map(Into::into).collect()).unwrap();
+    fn apply(simulator: &mut Simulator, actions: Vec<Command>) {
+        simulator.apply_commands(actions.into_iter().collect()).unwrap();
         run_to(simulator, simulator.now() + Duration::from_secs(1));
     }
 
@@ -243,7 +243,7 @@ mod tests {
     #[test]
     fn kill_takes_the_selected_pod_or_else_an_owner_of_the_stream() {
         let simulator = after_a_minute(catalog::find("six-ingesters").unwrap());
-        let kill = |pod: &str| Effect::Commands(vec![Command::Kill { pod: pod.into(), dark: false }.into()]);
+        let kill = |pod: &str| Effect::Commands(vec![Command::Kill { pod: pod.into(), dark: false }]);
         assert_eq!(effect(QuickAction::Kill, &simulator, None), kill("ingester-4"));
         assert_eq!(effect(QuickAction::Kill, &simulator, Some(0)), kill("ingester-0"));
     }
@@ -263,8 +263,8 @@ mod tests {
             Command::Dns { down: true },
         ];
         apply(&mut simulator, others);
-        let slow = Change::Slow { pod: "ingester-3".into(), delay: GoDuration::secs(8) };
-        apply(&mut simulator, vec![slow, Change::ObjectStore { fails: ObjectStoreFault::Writes }]);
+        let slow = Command::Slow { pod: "ingester-3".into(), delay: GoDuration::secs(8) };
+        apply(&mut simulator, vec![slow, Command::ObjectStore { fails: ObjectStoreFault::Writes }]);
         let later = simulator.now() + Duration::from_secs(90);
         run_to(&mut simulator, later);
         click(QuickAction::Heal, &mut simulator);

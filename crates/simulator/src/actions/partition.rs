@@ -41,7 +41,7 @@ mod tests {
     use super::*;
 
     fn new_simulation(scenario: &str) -> Simulation {
-        Simulation::from_scenario(&catalog::find(scenario).unwrap()).unwrap()
+        catalog::find(scenario).unwrap().start().unwrap()
     }
 
     fn partitions_of(command: Command) -> Vec<Vec<String>> {

@@ -3,7 +3,7 @@
 use ringside_draw::pods::flow::paint::Part;
 use ringside_engine::dskit::lifecycle::RingKind;
 use ringside_engine::sim::lines::LineAccount;
-use ringside_engine::sim::{Change, Command, GoDuration, ObjectStoreFault, Pod, RunAction, Simulation};
+use ringside_engine::sim::{Command, GoDuration, ObjectStoreFault, Pod, Simulation};
 
 use super::menu::{SLOW_DELAY, pod_serving_ring};
 use crate::health::faults::is_object_store_failing;
@@ -47,23 +47,23 @@ impl PartAction {
     }
 
     /// `None` if its pod doesn't exist at this time of the run.
-    pub fn to_action(self, simulation: &Simulation) -> Option<RunAction> {
+    pub fn to_action(self, simulation: &Simulation) -> Option<Command> {
         let name = |pod: u32| Some(simulation.pods.get(pod as usize)?.name.to_string());
         Some(match self {
-            Self::Kill(pod) => Command::Kill { pod: name(pod)?, dark: false }.into(),
-            Self::ShutDown(pod) => Command::Terminate { pod: name(pod)? }.into(),
-            Self::Start(pod) => Command::Start { pod: name(pod)?, rename: None, address: None }.into(),
-            Self::Resume(pod) => Command::Resume { pod: name(pod)? }.into(),
-            Self::Forget(pod) => forget(simulation.pods.get(pod as usize)?, simulation)?.into(),
-            Self::SlowDown(pod) => Change::Slow { pod: name(pod)?, delay: SLOW_DELAY }.into(),
-            Self::SpeedUp(pod) => Change::Slow { pod: name(pod)?, delay: GoDuration::ZERO }.into(),
-            Self::Flush(pod) => Change::Flush { pod: name(pod)? }.into(),
-            Self::FillDisk(pod) => Command::Disk { pod: name(pod)?, full: true }.into(),
-            Self::FreeDisk(pod) => Command::Disk { pod: name(pod)?, full: false }.into(),
-            Self::LoseDisk(pod) => Change::LoseDisk { pod: name(pod)? }.into(),
-            Self::TakeStoreDown => Change::ObjectStore { fails: ObjectStoreFault::Everything }.into(),
-            Self::FailStoreWrites => Change::ObjectStore { fails: ObjectStoreFault::Writes }.into(),
-            Self::BringStoreBack => Change::ObjectStore { fails: ObjectStoreFault::Nothing }.into(),
+            Self::Kill(pod) => Command::Kill { pod: name(pod)?, dark: false },
+            Self::ShutDown(pod) => Command::Terminate { pod: name(pod)? },
+            Self::Start(pod) => Command::Start { pod: name(pod)?, rename: None, address: None },
+            Self::Resume(pod) => Command::Resume { pod: name(pod)? },
+            Self::Forget(pod) => forget(simulation.pods.get(pod as usize)?, simulation)?,
+            Self::SlowDown(pod) => Command::Slow { pod: name(pod)?, delay: SLOW_DELAY },
+            Self::SpeedUp(pod) => Command::Slow { pod: name(pod)?, delay: GoDuration::ZERO },
+            Self::Flush(pod) => Command::Flush { pod: name(pod)? },
+            Self::FillDisk(pod) => Command::Disk { pod: name(pod)?, full: true },
+            Self::FreeDisk(pod) => Command::Disk { pod: name(pod)?, full: false },
+            Self::LoseDisk(pod) => Command::LoseDisk { pod: name(pod)? },
+            Self::TakeStoreDown => Command::ObjectStore { fails: ObjectStoreFault::Everything },
+            Self::FailStoreWrites => Command::ObjectStore { fails: ObjectStoreFault::Writes },
+            Self::BringStoreBack => Command::ObjectStore { fails: ObjectStoreFault::Nothing },
         })
     }
 }
@@ -142,10 +142,11 @@ fn disk_actions(pod: &Pod, simulation: &Simulation) -> Vec<PartAction> {
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::sim::experiment::catalog;
     use std::time::Duration;
 
     use PartAction::*;
-    use ringside_engine::sim::{ChunkStorage, RunSpec};
+    use ringside_engine::sim::ChunkStorage;
 
     use super::*;
     use crate::Simulator;
@@ -161,13 +162,13 @@ mod tests {
             (Part::ObjectStore, [TakeStoreDown, BringStoreBack]),
             (Part::ObjectStore, [FailStoreWrites, BringStoreBack]),
         ] {
-            let mut simulator = Simulator::from_spec(RunSpec::built_in(LOG_LINE_SCENARIO).unwrap()).unwrap();
+            let mut simulator = Simulator::new(catalog::find(LOG_LINE_SCENARIO).unwrap()).unwrap();
             let place = part_actions(part, simulator.simulation())
                 .iter()
                 .position(|action| *action == pair[0])
                 .unwrap();
             for [action, next] in [pair, [pair[1], pair[0]]] {
-                simulator.apply_actions(vec![action.to_action(simulator.simulation()).unwrap()]).unwrap();
+                simulator.apply_commands(vec![action.to_action(simulator.simulation()).unwrap()]).unwrap();
                 let later = simulator.now() + Duration::from_secs(1);
                 go_to(&mut simulator, later);
                 assert_eq!(part_actions(part, simulator.simulation())[place], next);
@@ -177,9 +178,9 @@ mod tests {
 
     #[test]
     fn a_dead_ingester_can_be_forgotten_once() {
-        let mut simulator = Simulator::from_spec(RunSpec::built_in(LOG_LINE_SCENARIO).unwrap()).unwrap();
+        let mut simulator = Simulator::new(catalog::find(LOG_LINE_SCENARIO).unwrap()).unwrap();
         for (action, offered) in [(Kill(1), &[Start(1), Forget(1)][..]), (Forget(1), &[Start(1)])] {
-            simulator.apply_actions(vec![action.to_action(simulator.simulation()).unwrap()]).unwrap();
+            simulator.apply_commands(vec![action.to_action(simulator.simulation()).unwrap()]).unwrap();
             let later = simulator.now() + Duration::from_secs(10);
             go_to(&mut simulator, later);
 
@@ -189,12 +190,12 @@ mod tests {
 
     #[test]
     fn what_cannot_affect_the_cluster_is_not_offered() {
-        let scalable = RunSpec::built_in("simple-scalable").unwrap().start().unwrap();
+        let scalable = catalog::find("simple-scalable").unwrap().start().unwrap();
         let reader = scalable.pods.iter().find(|pod| !pod.is_ingester()).unwrap().index;
         assert_eq!(part_actions(Part::Pod(reader), &scalable), [Kill(reader), ShutDown(reader)]);
         assert_eq!(part_actions(Part::Disk(reader), &scalable), []);
 
-        let mut spec = RunSpec::built_in(LOG_LINE_SCENARIO).unwrap();
+        let mut spec = catalog::find(LOG_LINE_SCENARIO).unwrap();
         spec.settings.chunks = ChunkStorage::Filesystem;
         assert_eq!(part_actions(Part::ObjectStore, &spec.start().unwrap()), []);
     }

@@ -3,8 +3,8 @@
 use ringside_engine::base::go::duration;
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::{
-    Change, Command, GoDuration, ObjectStoreFault, PodSettings, RunAction, RunStep, ScenarioError,
-    Simulation, TimedCommand, WorkloadChange,
+    Command, GoDuration, ObjectStoreFault, PodSettings, ScenarioError, Simulation, TimedCommand,
+    WorkloadChange,
 };
 use serde_json::Value;
 
@@ -20,13 +20,6 @@ pub enum ScriptError {
     Command(#[from] ScenarioError),
 }
 
-/// Indices of the commands in the order in which they run.
-pub fn execution_order(steps: &[TimedCommand]) -> Vec<usize> {
-    let mut indices: Vec<_> = (0..steps.len()).collect();
-    indices.sort_by_key(|index| steps[*index].at);
-    indices
-}
-
 /// How many of the commands have run by `now`.
 pub fn executed_count(steps: &[TimedCommand], now: Instant) -> usize {
     steps.iter().filter(|step| Instant::START + step.at.0 <= now).count()
@@ -37,15 +30,6 @@ pub fn parse(time_text: &str, command_json: &str, note: &str) -> Result<TimedCom
     Ok(TimedCommand {
         at: parse_time(time_text)?,
         command: Command::parse(command_json)?,
-        note: note.trim().to_owned(),
-    })
-}
-
-/// Like [`parse`], for a command of either version.
-pub fn parse_step(time_text: &str, command_json: &str, note: &str) -> Result<RunStep, ScriptError> {
-    Ok(RunStep {
-        at: parse_time(time_text)?,
-        action: RunAction::parse(command_json)?,
         note: note.trim().to_owned(),
     })
 }
@@ -87,27 +71,6 @@ pub fn with_field(json: &str, name: &str, text: &str) -> String {
     value.to_string()
 }
 
-/// [`templates`], and those for the commands of version 2.
-pub fn action_templates(simulation: &Simulation) -> Vec<(&'static str, RunAction)> {
-    let ingester = simulation.pods.iter().rfind(|pod| pod.is_ingester());
-    let pod = || ingester.map(|pod| pod.name.to_string()).unwrap_or_default();
-    let set = PodSettings { flush_on_shutdown: Some(true), ..PodSettings::default() };
-    let changes = [
-        ("Lose a disk", Change::LoseDisk { pod: pod() }),
-        ("Flush", Change::Flush { pod: pod() }),
-        ("Prepare a shutdown", Change::PrepareShutdown { pod: pod() }),
-        (
-            "Shut down without terminating",
-            Change::Shutdown { pod: pod(), flush: true, delete_ring_tokens: false },
-        ),
-        ("Settings from the next start on", Change::Configure { pod: pod(), set }),
-        ("Slow ingester", Change::Slow { pod: pod(), delay: SLOW_DELAY }),
-        ("Object store down or up", Change::ObjectStore { fails: ObjectStoreFault::Everything }),
-    ];
-    let commands = templates(simulation).into_iter().map(|(label, command)| (label, command.into()));
-    commands.chain(changes.map(|(label, change)| (label, change.into()))).collect()
-}
-
 /// A labelled template for every kind of command, filled in with this cluster's pod and group names.
 pub fn templates(simulation: &Simulation) -> Vec<(&'static str, Command)> {
     let pod_name = |index: usize| {
@@ -117,6 +80,8 @@ pub fn templates(simulation: &Simulation) -> Vec<(&'static str, Command)> {
     let group = simulation.world.options.groups.first().map(|group| group.name.clone()).unwrap_or_default();
     let count = simulation.world.options.groups.first().map_or(3, |group| group.count + 1);
     let (pod, from, to, via) = (last_pod.clone(), first_pod.clone(), last_pod.clone(), first_pod);
+    let last = pod.clone();
+    let set = PodSettings { flush_on_shutdown: Some(true), ..PodSettings::default() };
     let one_second = GoDuration::secs(1);
     vec![
         ("Kill (SIGKILL)", Command::Kill { pod: pod.clone(), dark: false }),
@@ -183,6 +148,16 @@ pub fn templates(simulation: &Simulation) -> Vec<(&'static str, Command)> {
             Command::OperatorRollout { groups: vec![group.clone()], max_unavailable: None },
         ),
         ("Scale", Command::Scale { group, count }),
+        ("Lose a disk", Command::LoseDisk { pod: last.clone() }),
+        ("Flush", Command::Flush { pod: last.clone() }),
+        ("Prepare a shutdown", Command::PrepareShutdown { pod: last.clone() }),
+        (
+            "Shut down without terminating",
+            Command::Shutdown { pod: last.clone(), flush: true, delete_ring_tokens: false },
+        ),
+        ("Settings from the next start on", Command::Configure { pod: last.clone(), set }),
+        ("Slow ingester", Command::Slow { pod: last.clone(), delay: SLOW_DELAY }),
+        ("Object store down or up", Command::ObjectStore { fails: ObjectStoreFault::Everything }),
     ]
 }
 
@@ -195,7 +170,7 @@ mod tests {
     #[test]
     fn every_template_is_valid_and_round_trips_through_json() {
         for scenario in catalog::all() {
-            let simulation = Simulation::from_scenario(&scenario).unwrap();
+            let simulation = scenario.start().unwrap();
             for (label, command) in templates(&simulation) {
                 simulation.check(&command).unwrap_or_else(|error| panic!("{label}: {error}"));
                 assert_eq!(parse("1s", &to_json(&command), "").unwrap().command, command);
@@ -235,7 +210,7 @@ mod tests {
             note: String::new(),
         };
         let steps = [step(5), step(1), step(5)];
-        assert_eq!(execution_order(&steps), [1, 0, 2]);
+        assert_eq!(TimedCommand::execution_order(&steps), [1, 0, 2]);
         assert_eq!(
             [0, 1, 5].map(|secs| executed_count(&steps, Instant::START + GoDuration::secs(secs).0)),
             [0, 1, 3]

@@ -1,7 +1,7 @@
 //! What the story suggests next: the repair of a fault, or something to try.
 
 use ringside_draw::pods::unit::Unit;
-use ringside_engine::sim::{Change, RunAction};
+use ringside_engine::sim::Command;
 
 use super::parts::{PartAction, can_flush};
 use super::remedy::missing_ingesters;
@@ -58,14 +58,14 @@ pub fn suggest(run: &Branch, diagram: &ClusterDiagram, stage: Stage) -> Vec<Sugg
     let status = diagram.service_status();
     let is_broken = diagram.ring_count() > 1 || status.unheard.is_some() || status.has_failures();
     let running: Vec<_> = simulation.pods.iter().filter(|pod| pod.is_ingester() && pod.is_up()).collect();
-    let latest = latest_main_step(simulation).map(|step| &step.action);
+    let latest = latest_main_step(simulation).map(|step| &step.command);
     match (find_repair(run), stage, &running[..]) {
         (Some(start @ PartAction::Start(_)), Stage::Pods, [_, ..]) => vec![Act(start), KillAnother],
         (Some(repair @ PartAction::BringStoreBack), Stage::Pods, _) => vec![Act(repair), FastForward],
         (Some(repair), ..) => vec![Act(repair)],
         _ if is_broken => Vec::new(),
         (None, Stage::Scenario | Stage::OtherView, _) | (None, _, []) => Vec::new(),
-        _ if matches!(latest, Some(RunAction::Change(Change::Flush { .. }))) => vec![FastForward, KillOne],
+        _ if matches!(latest, Some(Command::Flush { .. })) => vec![FastForward, KillOne],
         _ if !running.iter().any(|pod| can_flush(pod, simulation)) => vec![KillOne],
         (_, _, [only]) if simulation.object_store_fault().is_none() => {
             vec![Act(PartAction::LoseDisk(only.index)), WatchFlush]
@@ -91,23 +91,24 @@ fn find_repair(run: &Branch) -> Option<PartAction> {
 }
 
 /// One command for each group of ingesters, so that it is one event.
-pub fn flush_all(run: &Branch) -> Vec<Change> {
+pub fn flush_all(run: &Branch) -> Vec<Command> {
     let simulation = run.simulation();
     let groups = simulation.world.options.groups.iter().zip(0..);
     groups
         .filter(|(_, index)| {
             simulation.pods.iter().any(|pod| pod.group == *index && can_flush(pod, simulation))
         })
-        .map(|(group, _)| Change::Flush { pod: format!("group:{}", group.name) })
+        .map(|(group, _)| Command::Flush { pod: format!("group:{}", group.name) })
         .collect()
 }
 
 #[cfg(test)]
 mod tests {
+    use ringside_engine::sim::experiment::catalog;
     use std::time::Duration;
 
     use ringside_engine::loki::Labels;
-    use ringside_engine::sim::{Command, RunSpec};
+    use ringside_engine::sim::Command;
 
     use super::*;
     use crate::Simulator;
@@ -118,7 +119,7 @@ mod tests {
 
     #[test]
     fn no_further_fault_is_suggested_from_a_cut_until_the_split_is_repaired() {
-        let mut simulator = Simulator::from_spec(RunSpec::built_in(LOG_LINE_SCENARIO).unwrap()).unwrap();
+        let mut simulator = Simulator::new(catalog::find(LOG_LINE_SCENARIO).unwrap()).unwrap();
         let cut = partition_command(simulator.simulation(), &[2]);
         let mut suggest_after = |commands: Vec<Command>, seconds: u64| {
             simulator.apply_commands(commands).unwrap();

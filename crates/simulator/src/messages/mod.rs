@@ -11,7 +11,7 @@ use std::time::Duration;
 use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::trace::Trace;
-use ringside_engine::sim::{AdvanceResult, Change, Command, RunAction, RunSpec, Simulation, StoreKind};
+use ringside_engine::sim::{AdvanceResult, Command, Scenario, Simulation, StoreKind};
 pub use story::MessageStory;
 use story::{LOOKAHEAD, SPREAD_TIME, whole_second};
 
@@ -30,7 +30,7 @@ const MAX_DETAILED_PODS: usize = 30;
 const MAX_EVENTS: usize = 250_000;
 
 pub struct MessageReplay {
-    scenario: RunSpec,
+    scenario: Scenario,
     simulation: Simulation,
     trace: Trace,
     window_start: Instant,
@@ -61,8 +61,8 @@ impl MessageReplay {
         const MAX_LENGTH: Duration = Duration::from_secs(90);
 
         let now = branch.now();
-        let past = branch.run_steps().iter().filter(|step| step.instant() <= now);
-        let faults = past.map(|step| (step.instant(), struck_pods(&step.action, branch.simulation())));
+        let past = branch.steps().iter().filter(|step| step.instant() <= now);
+        let faults = past.map(|step| (step.instant(), struck_pods(&step.command, branch.simulation())));
         let Some((struck_at, pods)) = faults.filter(|(_, pods)| !pods.is_empty()).max_by_key(|(at, _)| *at)
         else {
             return Self::story(replay, branch, (now, None), has_budget);
@@ -101,7 +101,7 @@ impl MessageReplay {
         (simulation.world.watch_packets, simulation.world.followed) = (false, None);
         follow_heartbeats(&mut simulation);
         let trace = begin_trace(&mut simulation);
-        Self { scenario: branch.spec(), simulation, trace, window_start, at }
+        Self { scenario: branch.scenario(), simulation, trace, window_start, at }
     }
 
     /// Whether to continue this replay, and not to start from a checkpoint again.
@@ -111,7 +111,7 @@ impl MessageReplay {
                 self.window_start..=self.trace.end.clamp(self.window_start, self.window_start + MAX_WINDOW);
             useful.contains(&window_start) && at >= self.at.min(self.trace.start)
         };
-        self.scenario == branch.spec() && (at == self.at || has_window())
+        self.scenario == branch.scenario() && (at == self.at || has_window())
     }
 
     /// Does one slice of work, and returns whether it has reached `until`, which is a whole second.
@@ -134,17 +134,21 @@ impl MessageReplay {
 }
 
 /// The pods whose gossip an action changes.
-fn struck_pods(action: &RunAction, simulation: &Simulation) -> Vec<u32> {
+fn struck_pods(action: &Command, simulation: &Simulation) -> Vec<u32> {
     let select = |selector: &String| simulation.select_pods(selector).unwrap_or_default();
     match action {
-        RunAction::Command(Command::Partition { parts }) => {
-            parts.last().into_iter().flatten().flat_map(select).collect()
-        }
-        RunAction::Change(Change::LoseDisk { pod }) => select(pod),
-        RunAction::Command(Command::Forget { .. } | Command::Disk { .. }) | RunAction::Change(_) => {
-            Vec::new()
-        }
-        RunAction::Command(command) => affected_pods(command, simulation),
+        Command::Partition { parts } => parts.last().into_iter().flatten().flat_map(select).collect(),
+        Command::Forget { .. }
+        | Command::Disk { .. }
+        | Command::Flush { .. }
+        | Command::PrepareShutdown { .. }
+        | Command::Shutdown { .. }
+        | Command::Configure { .. }
+        | Command::Slow { .. }
+        | Command::Recover { .. }
+        | Command::Cordon { .. }
+        | Command::Restart { .. } => Vec::new(),
+        command => affected_pods(command, simulation),
     }
 }
 

@@ -1,7 +1,8 @@
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{MetricState, RunSpec};
+use ringside_engine::sim::experiment::catalog;
+use ringside_engine::sim::{MetricState, Scenario};
 use serde_json::{Value, json};
 
 use super::dashboard::{Dashboard, Line};
@@ -19,21 +20,21 @@ fn at(second: u64) -> Instant {
     Instant::START + Duration::from_secs(second)
 }
 
-fn play(spec: RunSpec, seconds: u64) -> Branch {
-    let mut run = Branch::from_spec("run", spec).unwrap();
+fn play(spec: Scenario, seconds: u64) -> Branch {
+    let mut run = Branch::new("run", spec).unwrap();
     run.record_metrics(Scrape::take);
     run.advance(at(seconds), || true);
     run
 }
 
-fn cluster(pod_count: u32, steps: &[(&str, Value)]) -> RunSpec {
+fn cluster(pod_count: u32, steps: &[(&str, Value)]) -> Scenario {
     let steps: Vec<_> = steps.iter().map(|(at, command)| json!({ "at": at, "do": command })).collect();
     let options = json!({
         "groups": [{ "name": "loki", "count": pod_count }], "settled": true, "deployment": { "restart_backoff": "0s" },
         "workload": { "pushes_per_second": 5, "queries_per_second": 2 },
     });
 
-    RunSpec::parse(&json!({ "name": "test", "until": "5m", "options": options, "steps": steps }).to_string())
+    Scenario::parse(&json!({ "name": "test", "until": "5m", "options": options, "steps": steps }).to_string())
         .unwrap()
 }
 
@@ -96,7 +97,7 @@ fn pods_disagree_in_an_uneven_split_but_not_in_an_even_one() {
 
 #[test]
 fn without_consul_the_counts_freeze_and_only_the_age_shows_it() {
-    let shown = dashboard(&play(RunSpec::built_in("consul-outage").unwrap(), 200));
+    let shown = dashboard(&play(catalog::find("consul-outage").unwrap(), 200));
 
     assert_eq!(value(&shown, UNHEALTHY, 200), 0.0);
     assert_eq!(value(&shown, Quantity::HeartbeatAge, 200), 145.0);
@@ -137,7 +138,7 @@ fn neither_a_restart_nor_a_pause_counts_a_failure_twice() {
 fn a_fork_has_the_metrics_of_its_parent_and_scraping_changes_no_run() {
     let spec = cluster(6, &[("10s", on("kill", "loki-3")), ("10s", on("kill", "loki-4"))]);
     let mut parent = play(spec.clone(), 60);
-    let mut unscraped = Branch::from_spec("run", spec).unwrap();
+    let mut unscraped = Branch::new("run", spec).unwrap();
     unscraped.advance(at(60), || true);
     assert_eq!(parent.simulation().fingerprint(), unscraped.simulation().fingerprint());
 

@@ -1,6 +1,6 @@
 //! The text of Simulate's story column, which also has something to say while nothing happens.
 
-use ringside_engine::sim::{Change, RunAction, Simulation};
+use ringside_engine::sim::{Command, Simulation};
 
 use super::{Narrator, cloud_legend};
 use crate::actions::suggestions::Stage;
@@ -30,10 +30,10 @@ pub fn tell(run: &Branch, diagram: &ClusterDiagram, stage: Stage, hint: &str) ->
     }
 
     let hint = diagram.cloud().map_or(hint, |cloud| cloud_legend(cloud));
-    match (latest_main_step(simulation).map(|step| &step.action), stage) {
+    match (latest_main_step(simulation).map(|step| &step.command), stage) {
         (None, Stage::Pods) => describe_way(simulation, diagram.view().ingesters.len()),
         (None, Stage::OtherView) => describe_choice(simulation, diagram.view().ingesters.len()).then(hint),
-        (Some(RunAction::Change(Change::Flush { .. })), _) => describe_flush(simulation),
+        (Some(Command::Flush { .. }), _) => describe_flush(simulation),
         _ => narrator.describe_calm().then(hint),
     }
 }

@@ -3,7 +3,7 @@
 
 use std::sync::LazyLock;
 
-use ringside_engine::sim::RunSpec;
+use ringside_engine::sim::experiment::catalog;
 use serde::Deserialize;
 
 use crate::run::branch::Branch;
@@ -37,16 +37,16 @@ pub fn for_scenario(scenario_name: &str) -> Option<ScenarioEnding> {
 
 /// The ending to show for a run; `None` unless the run has finished and its built-in scenario is unmodified.
 pub fn for_finished_run(branch: &Branch) -> Option<ScenarioEnding> {
-    let scenario = branch.is_over().then(|| branch.spec())?;
+    let scenario = branch.is_over().then(|| branch.scenario())?;
     let ending = for_scenario(&scenario.name)?;
-    scenario.is_built_in().then_some(ending)
+    catalog::contains(&scenario).then_some(ending)
 }
 
 /// The scenario's description. It is empty for a built-in scenario whose commands or settings were changed,
 /// because it may be inaccurate then.
 pub fn description(branch: &Branch) -> String {
-    let scenario = branch.spec();
-    let is_accurate = RunSpec::built_in(&scenario.name).is_none() || scenario.is_built_in();
+    let scenario = branch.scenario();
+    let is_accurate = catalog::find(&scenario.name).is_none() || catalog::contains(&scenario);
     if is_accurate { scenario.about } else { String::new() }
 }
 
@@ -63,7 +63,7 @@ mod tests {
     #[test]
     fn every_scenario_has_an_ending_and_every_lesson_exists() {
         let names: Vec<_> = ENDINGS.iter().map(|row| row.scenario.as_str()).collect();
-        assert_eq!(names, RunSpec::built_in_names().collect::<Vec<_>>());
+        assert_eq!(names, catalog::names().collect::<Vec<_>>());
         let lessons_dir = concat!(env!("CARGO_MANIFEST_DIR"), "/../../content/lessons");
         let files = std::fs::read_dir(lessons_dir).unwrap().map(|file| file.unwrap().file_name());
         let files: Vec<_> = files.map(|file| file.into_string().unwrap()).collect();

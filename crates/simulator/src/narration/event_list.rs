@@ -8,9 +8,9 @@ use ringside_draw::snapshot::{Milestone, MilestoneCause, MilestoneTopic};
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::{Simulation, TimedCommand};
 
-use crate::actions::script::{executed_count, execution_order};
+use crate::actions::script::executed_count;
 use crate::run::branch::Branch;
-use crate::story::is_main_event;
+use crate::story::is_main_step;
 use crate::story::phrases::{Nouns, affected_pods, describe_command};
 
 const MAX_PAST_EVENTS: usize = 8;
@@ -92,9 +92,11 @@ pub fn upcoming_events(
     steps: &[TimedCommand],
     after: Instant,
 ) -> impl Iterator<Item = (TimelineEvent, Vec<u32>)> {
-    let pending =
-        execution_order(steps).into_iter().skip(executed_count(steps, after)).map(|index| &steps[index]);
-    pending.filter(|step| is_main_event(&step.command)).map(move |step| {
+    let pending = TimedCommand::execution_order(steps)
+        .into_iter()
+        .skip(executed_count(steps, after))
+        .map(|index| &steps[index]);
+    pending.filter(|step| is_main_step(step)).map(move |step| {
         let description = describe_command(&step.command, false, &Nouns::of(simulation)).into();
         let cause = (!step.note.is_empty()).then(|| MilestoneCause::Reason(step.note.as_str().into()));
         let event = TimelineEvent {

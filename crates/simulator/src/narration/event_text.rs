@@ -10,13 +10,13 @@ use ringside_engine::base::sort;
 use ringside_engine::base::text::{capitalize_ascii, format_list, plural};
 use ringside_engine::base::time::Instant;
 use ringside_engine::loki::service::ServiceLevel;
-use ringside_engine::sim::{Change, Command, Pod, Simulation, TimedCommand};
+use ringside_engine::sim::{Command, Pod, Simulation, TimedCommand};
 
 use super::events::{Event, EventKind, pod_verb};
 use crate::run::pod_events::PodChange;
 use crate::story::ingester_names::{MAX_NAMES, list_ingesters};
 use crate::story::is_by_user;
-use crate::story::phrases::{Nouns, Tense, change_clause, clause_in_tense};
+use crate::story::phrases::{Nouns, Tense, clause_in_tense, describe_plainly};
 use crate::story::sentences::Phrase;
 
 impl Event {
@@ -29,19 +29,6 @@ impl Event {
                 let is_by_user = tense == Tense::Present && is_by_user(self.at);
                 describe_step(step, &self.pods, tense, is_by_user, simulation)
             }
-            EventKind::Change(Change::LoseDisk { .. }) if !self.pods.is_empty() => {
-                let disks = if self.pods.len() == 1 { "disk" } else { "disks" };
-                format!(
-                    "The {disks} of {} {} lost",
-                    name_pods(&self.pods, simulation),
-                    to_be(self.pods.len(), tense)
-                )
-            }
-            // A pod's name keeps its case.
-            EventKind::Change(change) if change.selector().is_empty() || change.selector().contains(':') => {
-                capitalize_ascii(&change_clause(change, Unit::of(simulation)))
-            }
-            EventKind::Change(change) => change.describe(),
             EventKind::Pods(change) => {
                 let is_only_loss = simulation.pods.iter().filter(|pod| !pod.is_responsive()).count() <= 1;
                 let is_known = is_only_loss
@@ -79,8 +66,6 @@ impl Event {
     pub fn role(&self) -> Role {
         match &self.kind {
             EventKind::Command(step) if step.command.is_harmful() && !is_routine(&step.command) => Role::Bad,
-            EventKind::Change(Change::Shutdown { flush: true, .. }) => Role::LineStrong,
-            EventKind::Change(change) if change.is_harmful() => Role::Bad,
             EventKind::Requests(_, level) if level.has_failures() => Role::Bad,
             EventKind::Pods(PodChange::Killed | PodChange::Crashed) => Role::Bad,
             EventKind::Pods(PodChange::Suspected | PodChange::Dead | PodChange::Unhealthy) => Role::Warn,
@@ -101,22 +86,17 @@ impl Event {
                 Command::Dns { down: true } => "DNS down",
                 Command::Store { down: true } => "store down",
                 Command::Dns { down: false } | Command::Store { down: false } => "back",
+                Command::LoseDisk { .. } => "disk lost",
+                Command::Flush { .. } => "flushed",
+                Command::Shutdown { flush: true, .. } => "drained",
+                Command::Shutdown { .. } => "shut down",
+                Command::Skip { .. } => "wait",
+                Command::ObjectStore { .. } if step.command.is_harmful() => "object store fails",
+                Command::Slow { .. } if step.command.is_harmful() => "slow",
+                Command::Gateway { lost: true, .. } => "gateway lost",
+                Command::ObjectStore { .. } | Command::Slow { .. } | Command::Gateway { .. } => "back",
                 _ => pod_verb(step).map_or("", |(_, participle)| participle),
             },
-            EventKind::Change(Change::LoseDisk { .. }) => "disk lost",
-            EventKind::Change(Change::Flush { .. }) => "flushed",
-            EventKind::Change(Change::Shutdown { flush: true, .. }) => "drained",
-            EventKind::Change(Change::Shutdown { .. }) => "shut down",
-            EventKind::Change(Change::Skip { .. }) => "wait",
-            EventKind::Change(change @ Change::ObjectStore { .. }) if change.is_harmful() => {
-                "object store fails"
-            }
-            EventKind::Change(change @ Change::Slow { .. }) if change.is_harmful() => "slow",
-            EventKind::Change(Change::Gateway { lost: true, .. }) => "gateway lost",
-            EventKind::Change(Change::ObjectStore { .. } | Change::Slow { .. } | Change::Gateway { .. }) => {
-                "back"
-            }
-            EventKind::Change(_) => "",
             EventKind::Requests(..)
             | EventKind::Lines(_)
             | EventKind::Pods(PodChange::Ready | PodChange::Stopped) => return None,
@@ -142,7 +122,13 @@ pub fn events_around(events: &[Event], now: Instant) -> std::ops::Range<usize> {
 }
 
 const fn is_routine(command: &Command) -> bool {
-    matches!(command, Command::Terminate { .. } | Command::Rollout { .. } | Command::OperatorRollout { .. })
+    matches!(
+        command,
+        Command::Shutdown { flush: true, .. }
+            | Command::Terminate { .. }
+            | Command::Rollout { .. }
+            | Command::OperatorRollout { .. }
+    )
 }
 
 fn describe_step(
@@ -159,8 +145,18 @@ fn describe_step(
         }
         (None, Command::Partition { .. }) if is_by_user => "You cut the network".into(),
         (None, Command::Heal {}) if is_by_user => "You heal the network".into(),
-        (None, command) => clause_in_tense(command, tense, &Nouns::of(simulation))
-            .map_or_else(|| command.describe(), |clause| clause.at_start()),
+        (None, Command::LoseDisk { .. }) if !pods.is_empty() => {
+            let disks = if pods.len() == 1 { "disk" } else { "disks" };
+            format!("The {disks} of {} {} lost", name_pods(pods, simulation), to_be(pods.len(), tense))
+        }
+        (None, command) => {
+            if let Some(clause) = clause_in_tense(command, tense, &Nouns::of(simulation)) {
+                return clause.at_start();
+            }
+            let text = describe_plainly(command, Unit::of(simulation));
+            // A pod's name keeps its case.
+            if pods.iter().any(|pod| text.starts_with(&**pod)) { text } else { capitalize_ascii(&text) }
+        }
     }
 }
 

@@ -9,7 +9,7 @@ use ringside_draw::timeline::LineLevel;
 use ringside_engine::base::sort;
 use ringside_engine::base::time::Instant;
 use ringside_engine::loki::service::ServiceLevel;
-use ringside_engine::sim::{Change, Command, RunAction, Simulation, TimedCommand};
+use ringside_engine::sim::{Command, Simulation, TimedCommand};
 
 use crate::run::pod_events::PodChange;
 use crate::run::record::RunRecord;
@@ -32,7 +32,6 @@ pub struct Event {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum EventKind {
     Command(TimedCommand),
-    Change(Change),
     Pods(PodChange),
     /// `[pushes, queries]` begin to fail, or work again.
     Requests([bool; 2], ServiceLevel),
@@ -46,24 +45,16 @@ impl Event {
 
     /// Whether a person or a script caused it.
     pub(crate) const fn is_action(&self) -> bool {
-        matches!(self.kind, EventKind::Command(_) | EventKind::Change(_))
+        matches!(self.kind, EventKind::Command(_))
     }
 }
 
 /// The recorded events and all commands, also the scheduled ones, oldest first.
 pub(crate) fn list_events(record: &RunRecord, simulation: &Simulation) -> Vec<Event> {
-    let commands = simulation.steps().iter().filter(|step| is_main_step(step)).filter_map(|step| {
-        let (pods, kind) = match &step.action {
-            RunAction::Command(command) => {
-                (affected_pods(command, simulation), EventKind::Command(step.to_timed_command()?))
-            }
-            RunAction::Change(change) => (
-                simulation.select_pods(change.selector()).unwrap_or_default(),
-                EventKind::Change(change.clone()),
-            ),
-        };
-        let pods = pods.into_iter().map(|pod| Arc::clone(&simulation.pods[pod as usize].name)).collect();
-        Some(Event::new(step.instant(), kind, pods))
+    let commands = simulation.steps().iter().filter(|step| is_main_step(step)).map(|step| {
+        let pods = affected_pods(&step.command, simulation).into_iter();
+        let pods = pods.map(|pod| Arc::clone(&simulation.pods[pod as usize].name)).collect();
+        Event::new(step.instant(), EventKind::Command(step.clone()), pods)
     });
     let changes = record.pod_events.iter().map(|event| {
         Event::new(event.began_at(), EventKind::Pods(event.change), event.pod.iter().cloned().collect())
@@ -121,8 +112,13 @@ fn drop_repeats(events: &mut Vec<Event>) {
                 changes.retain(|earlier| *earlier != PodChange::Ready && change != PodChange::Ready);
                 changes.push(change);
             }
+            // These don't change what pods know of each other.
+            EventKind::Command(TimedCommand {
+                command: Command::Skip { .. } | Command::ObjectStore { .. } | Command::Gateway { .. },
+                ..
+            }) => {}
             EventKind::Command(_) if event.pods.is_empty() => seen.clear(),
-            EventKind::Command(_) | EventKind::Change(_) => {
+            EventKind::Command(_) => {
                 event.pods.iter().for_each(|pod| _ = seen.remove(&Some(Arc::clone(pod))))
             }
             EventKind::Requests(..) | EventKind::Lines(_) => {}
@@ -144,7 +140,7 @@ fn merge(events: &mut Vec<Event>, mut event: Event, now: Instant) {
             return;
         }
         // What follows a command is its effect, and so a new event.
-        if matches!(earlier.kind, EventKind::Command(_) | EventKind::Change(_)) {
+        if matches!(earlier.kind, EventKind::Command(_)) {
             break;
         }
     }
@@ -156,10 +152,9 @@ fn is_alike(earlier: &Event, later: &Event) -> bool {
     let have_pods = !earlier.pods.is_empty() && !later.pods.is_empty();
     match (&earlier.kind, &later.kind) {
         (EventKind::Command(a), EventKind::Command(b)) => {
-            gap.is_zero() && have_pods && pod_verb(a).is_some() && pod_verb(a) == pod_verb(b)
-        }
-        (EventKind::Change(Change::LoseDisk { .. }), EventKind::Change(Change::LoseDisk { .. })) => {
-            gap.is_zero()
+            let lose_disks =
+                matches!((&a.command, &b.command), (Command::LoseDisk { .. }, Command::LoseDisk { .. }));
+            gap.is_zero() && (lose_disks || have_pods && pod_verb(a).is_some() && pod_verb(a) == pod_verb(b))
         }
         (EventKind::Pods(a), EventKind::Pods(b)) => a == b && gap <= MAX_GAP && have_pods,
         (EventKind::Requests(_, a), EventKind::Requests(_, b)) => a == b && gap.is_zero(),

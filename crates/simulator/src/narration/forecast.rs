@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{RunSpec, Simulation};
+use ringside_engine::sim::{Scenario, Simulation};
 
 use super::events::{Event, list_events};
 use crate::run::branch::{Branch, WORK_SLICE};
@@ -20,7 +20,7 @@ const MAX_COPY_BYTES: u64 = 2 << 20;
 #[derive(Debug, Default)]
 pub struct Forecast {
     /// A scenario determines its run, so the forecast holds for as long as this is the same.
-    scenario: Option<RunSpec>,
+    scenario: Option<Scenario>,
     ahead: Option<(Simulation, RunRecord)>,
     events: Vec<Event>,
     /// How many changes the record had when `events` were listed, and how many of its pods' were past.
@@ -35,7 +35,7 @@ impl Forecast {
 
     /// Starts over if `run` has other commands or settings than before.
     pub fn follow(&mut self, run: &Branch) {
-        let scenario = Some(run.spec());
+        let scenario = Some(run.scenario());
         if self.scenario != scenario {
             *self = Self { scenario, ..Self::default() };
             self.update_events(run);

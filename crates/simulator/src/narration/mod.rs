@@ -199,7 +199,7 @@ impl<'r> Narrator<'r> {
     /// A headline for a cluster in which all is well. A scenario's question stands above it, and may be about a
     /// failure that is still to come, or over.
     fn describe_calm(&self) -> Sentences {
-        let first_step_at = main_step_times(self.run.run_steps()).min();
+        let first_step_at = main_step_times(self.run.steps()).min();
         let recovery = self.run.record().course.last_recovery(self.now());
         Sentences::new(match (first_step_at, recovery) {
             (Some(at), _) if at > self.now() => "Everything works so far.",
@@ -649,7 +649,8 @@ impl<'r> Narrator<'r> {
 
     /// Describes a recent command that has no visible effect in the diagram.
     fn describe_recent_command(&self) -> Option<Sentences> {
-        let past = main_events(self.run.steps()).filter(|(at, _)| *at <= self.now());
+        let past =
+            main_events(self.run.steps()).filter(|(at, command)| *at <= self.now() && is_about_ring(command));
         let (at, command) = past.max_by_key(|(at, _)| *at)?;
         if self.now().since(at) > RECENT_WINDOW {
             return None;
@@ -681,7 +682,7 @@ impl<'r> Narrator<'r> {
                 let group_index = groups.iter().position(|candidate| candidate.name == *group);
                 group_index.is_none_or(|group_index| self.simulation().desired_count(group_index) != *count)
             }
-            _ => true,
+            command => is_about_ring(command),
         };
         let upcoming =
             main_events(self.run.steps()).filter(|(at, command)| *at > self.now() && has_effect(command));
@@ -690,6 +691,30 @@ impl<'r> Narrator<'r> {
         let seconds = at.since(self.now()).as_nanos().div_ceil(1_000_000_000);
         Some(format!("In {seconds}\u{a0}s, {}.", describe_command(command, false, &self.nouns())))
     }
+}
+
+/// The ring's caption leaves out the other commands, because only the pods' picture shows what they do.
+const fn is_about_ring(command: &Command) -> bool {
+    use Command::{
+        Configure, Cordon, Flush, Gateway, LoseDisk, ObjectStore, PrepareShutdown, Recover, Restart,
+        Shutdown, Skip, Slow,
+    };
+
+    !matches!(
+        command,
+        LoseDisk { .. }
+            | Flush { .. }
+            | PrepareShutdown { .. }
+            | Shutdown { .. }
+            | Configure { .. }
+            | Skip { .. }
+            | ObjectStore { .. }
+            | Slow { .. }
+            | Recover { .. }
+            | Cordon { .. }
+            | Restart { .. }
+            | Gateway { .. }
+    )
 }
 
 const fn is_fix(command: &Command) -> bool {

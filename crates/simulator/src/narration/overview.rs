@@ -5,7 +5,6 @@ use ringside_draw::timeline::{FaultSpan, INGESTER, RunOverview};
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::{Command, Pod, Simulation, Target, TimedCommand};
 
-use crate::actions::script::execution_order;
 use crate::run::record::RunRecord;
 use crate::story::phrases::store_name;
 
@@ -41,7 +40,7 @@ fn fault_spans(simulation: &Simulation, steps: &[TimedCommand]) -> Vec<FaultSpan
     use LastingFault::{Dns, PacketLoss, Partition, Store};
 
     let mut spans = Vec::<(LastingFault, FaultSpan)>::new();
-    for step in execution_order(steps).into_iter().map(|index| &steps[index]) {
+    for step in TimedCommand::execution_order(steps).into_iter().map(|index| &steps[index]) {
         let (faults, begins): (&[LastingFault], bool) = match step.command {
             Command::Partition { .. } => (&[Partition], true),
             Command::Loss { millionths } => (&[PacketLoss], millionths > 0),

@@ -4,7 +4,8 @@ use std::time::Duration;
 
 use ringside_draw::sheet::{RequestError, Verdict};
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{RunSpec, SimulationError};
+use ringside_engine::sim::experiment::catalog;
+use ringside_engine::sim::{Scenario, SimulationError};
 
 use super::ending::for_scenario;
 use super::events::{Event, list_events};
@@ -36,11 +37,11 @@ pub struct Chapter {
 }
 
 impl Retelling {
-    pub fn of(spec: RunSpec) -> Result<Self, SimulationError> {
+    pub fn of(spec: Scenario) -> Result<Self, SimulationError> {
         let end = Instant::START + spec.until.0;
         let title = if spec.title.is_empty() { spec.name.clone() } else { spec.title.clone() };
-        let ending = if spec.is_built_in() { for_scenario(&spec.name) } else { None };
-        let mut run = Branch::from_spec("run", spec)?;
+        let ending = if catalog::contains(&spec) { for_scenario(&spec.name) } else { None };
+        let mut run = Branch::new("run", spec)?;
         let mut story = Self {
             title,
             cluster: describe_cluster(run.simulation()),

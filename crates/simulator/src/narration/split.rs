@@ -12,7 +12,7 @@ const MENDING_TIME: Duration = Duration::from_secs(30);
 
 pub(super) fn explain_lasting_split(simulation: &Simulation) -> Option<&'static str> {
     let world = &simulation.world;
-    let heals = simulation.commands().iter().filter(|step| matches!(step.command, Command::Heal {}));
+    let heals = simulation.steps().iter().filter(|step| matches!(step.command, Command::Heal {}));
     let healed_at =
         heals.map(|step| Instant::START + step.at.0).filter(|at| *at <= simulation.now()).max()?;
     if world.options.store != StoreKind::Memberlist

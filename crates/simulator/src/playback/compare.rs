@@ -5,12 +5,12 @@ use std::sync::Arc;
 use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::text::{capitalize, format_short_list};
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{RunSettings, RunSpec, RunStep, Scenario};
+use ringside_engine::sim::{RunSettings, Scenario, TimedCommand};
 
 use super::{Simulator, SimulatorError};
 use crate::run::branch::Branch;
 use crate::setup::settings::{SettingChange, SettingKind, SettingValues, group_index};
-use crate::story::phrases::action_label;
+use crate::story::phrases::command_label;
 
 /// The maximum number of differences that a title lists. Any others are summarized as "and N more".
 const MAX_NAMED_DIFFERENCES: usize = 2;
@@ -21,7 +21,7 @@ impl Simulator {
     /// Runs a changed scenario next to the current run, up to the same instant.
     pub fn compare_with(&mut self, changed: Scenario) -> Result<(), SimulatorError> {
         let (previous_name, at) = (Arc::clone(&self.current().name), self.now());
-        self.restart_with_spec(self.current().spec().with_base(changed))?;
+        self.restart(changed)?;
         self.compare(self.index_of(&previous_name));
         self.seek(at);
         Ok(())
@@ -31,7 +31,7 @@ impl Simulator {
 /// A title for each of two runs, based on their differences: `Zone awareness on` and `Zone awareness off`.
 /// Of two identical runs, one is the original and the other its copy.
 pub fn titles(a: &Branch, b: &Branch) -> [String; 2] {
-    let [scenario_a, scenario_b] = [a, b].map(Branch::spec);
+    let [scenario_a, scenario_b] = [a, b].map(Branch::scenario);
     let (mut differences_a, mut differences_b): (Vec<_>, Vec<_>) =
         setting_changes(&scenario_a, &scenario_b).into_iter().unzip();
     let (steps_a, steps_b) = differing_steps(&scenario_a.steps, &scenario_b.steps);
@@ -55,7 +55,7 @@ pub fn titles(a: &Branch, b: &Branch) -> [String; 2] {
 
 /// A distinct label for each run, which says how it differs from the oldest one.
 pub fn run_labels(runs: &[Branch]) -> Vec<String> {
-    let scenarios: Vec<_> = runs.iter().map(Branch::spec).collect();
+    let scenarios: Vec<_> = runs.iter().map(Branch::scenario).collect();
     let Some(oldest) = scenarios.first() else { return Vec::new() };
     let mut oldest_settings = Vec::new();
     let mut labels = vec![String::new()];
@@ -87,7 +87,7 @@ fn copy_label(run: &Branch) -> String {
 }
 
 /// Each setting that differs, as it is in `a` and in `b`.
-fn setting_changes(a: &RunSpec, b: &RunSpec) -> Vec<(String, String)> {
+fn setting_changes(a: &Scenario, b: &Scenario) -> Vec<(String, String)> {
     let options = option_changes(a, b).into_iter().map(|change| {
         (describe_setting(a, &change, &change.value), describe_setting(b, &change, &change.before))
     });
@@ -133,8 +133,8 @@ fn list_run_settings(settings: RunSettings) -> [String; 11] {
 }
 
 /// The options that differ between `a` and `b`, including those that only `b` has.
-fn option_changes(a: &RunSpec, b: &RunSpec) -> Vec<SettingChange> {
-    let (a, b) = (SettingValues::from_scenario(&a.base()), SettingValues::from_scenario(&b.base()));
+fn option_changes(a: &Scenario, b: &Scenario) -> Vec<SettingChange> {
+    let (a, b) = (SettingValues::from_scenario(a), SettingValues::from_scenario(b));
     let mut changes = a.changed_since(&b);
     for mut change in b.changed_since(&a) {
         if changes.iter().all(|existing| existing.path != change.path) {
@@ -147,7 +147,7 @@ fn option_changes(a: &RunSpec, b: &RunSpec) -> Vec<SettingChange> {
 
 /// Formats a setting and its value, such as `Zone awareness on` or `Replication factor 3`. If the cluster has
 /// several groups of pods, a group's setting is prefixed with the group's name.
-fn describe_setting(scenario: &RunSpec, change: &SettingChange, value: &str) -> String {
+fn describe_setting(scenario: &Scenario, change: &SettingChange, value: &str) -> String {
     let groups = &scenario.options.groups;
     let group = group_index(&change.path).and_then(|index| groups.get(index)).filter(|_| groups.len() > 1);
     let prefix = group.map_or_else(String::new, |group| format!("{}: ", group.name));
@@ -161,18 +161,21 @@ fn describe_setting(scenario: &RunSpec, change: &SettingChange, value: &str) -> 
 }
 
 /// For example, `loki-1 is killed at 1:20`.
-fn describe_step(step: &RunStep, run: &Branch) -> String {
-    let label = action_label(&step.action, Unit::of(run.simulation()));
+fn describe_step(step: &TimedCommand, run: &Branch) -> String {
+    let label = command_label(&step.command, Unit::of(run.simulation()));
     format!("{label} at {}", (Instant::START + step.at.0).format_stopwatch(0))
 }
 
-fn describe_condition(step: &RunStep, run: &Branch) -> String {
+fn describe_condition(step: &TimedCommand, run: &Branch) -> String {
     format!("if {}", describe_step(step, run))
 }
 
 /// The commands of each run that remain after removing the common prefix and suffix.
-fn differing_steps<'s>(a: &'s [RunStep], b: &'s [RunStep]) -> (&'s [RunStep], &'s [RunStep]) {
-    let is_same = |(a, b): &(&RunStep, &RunStep)| (a.at, &a.action) == (b.at, &b.action);
+fn differing_steps<'s>(
+    a: &'s [TimedCommand],
+    b: &'s [TimedCommand],
+) -> (&'s [TimedCommand], &'s [TimedCommand]) {
+    let is_same = |(a, b): &(&TimedCommand, &TimedCommand)| (a.at, &a.command) == (b.at, &b.command);
     let prefix_len = a.iter().zip(b).take_while(is_same).count();
     let (a, b) = (&a[prefix_len..], &b[prefix_len..]);
     let suffix_len = a.iter().rev().zip(b.iter().rev()).take_while(is_same).count();
@@ -221,9 +224,9 @@ mod tests {
     #[test]
     fn runs_that_differ_in_their_volumes_say_so() {
         let mut simulator = at_thirty_seconds("healthy-3");
-        let mut spec = simulator.current().spec();
+        let mut spec = simulator.current().scenario();
         spec.settings.volumes = false;
-        simulator.restart_with_spec(spec).unwrap();
+        simulator.restart(spec).unwrap();
         assert_eq!(run_labels(simulator.branches()), ["Volumes on", "Volumes off"]);
     }
 

@@ -14,8 +14,8 @@ use following::FollowState;
 use pace::AutoSpeed;
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::{
-    Command, CommandError, GoDuration, MAX_MEGABYTES, RunAction, RunSpec, RunStep, Scenario, ScenarioError,
-    Simulation, SimulationError, TimedCommand,
+    Command, CommandError, GoDuration, MAX_MEGABYTES, Scenario, ScenarioError, Simulation, SimulationError,
+    TimedCommand,
 };
 use run_until::{ConditionSearch, SearchHit, SearchProgress, StopCondition};
 use undo::{DeletedBranch, UndoEntry};
@@ -89,11 +89,7 @@ const MAX_UNDOS: usize = 50;
 impl Simulator {
     /// Creates a simulator with one run of `scenario`, positioned at its start.
     pub fn new(scenario: Scenario) -> Result<Self, SimulatorError> {
-        Self::from_spec(scenario.into())
-    }
-
-    pub fn from_spec(scenario: RunSpec) -> Result<Self, SimulatorError> {
-        let branch = Branch::from_spec("run 1", scenario)?;
+        let branch = Branch::new("run 1", scenario)?;
         Ok(Self {
             branches: vec![branch],
             current: 0,
@@ -362,15 +358,11 @@ impl Simulator {
 
     /// Applies commands at the current instant. If the run has already been simulated past that instant, this
     /// creates a branch.
-    pub fn apply_commands(&mut self, commands: Vec<Command>) -> Result<(), SimulatorError> {
-        self.apply_actions(commands.into_iter().map(RunAction::from).collect())
-    }
-
-    pub fn apply_actions(&mut self, actions: Vec<RunAction>) -> Result<(), SimulatorError> {
+    pub fn apply_commands(&mut self, actions: Vec<Command>) -> Result<(), SimulatorError> {
         let at = GoDuration(Duration::from_nanos(self.now().nanos().saturating_add(1)));
-        let new_steps = actions.into_iter().map(|action| RunStep::new(at, action));
-        let steps: Vec<_> = self.current().run_steps().iter().cloned().chain(new_steps).collect();
-        self.replace_run_steps(steps)?;
+        let new_steps = actions.into_iter().map(|action| TimedCommand::new(at, action));
+        let steps: Vec<_> = self.current().steps().iter().cloned().chain(new_steps).collect();
+        self.replace_steps(steps)?;
         // A paused clock would never reach the new commands, so seek to them to make their effect visible.
         if !self.clock.playing && !matches!(self.pending_job, Some(PendingJob::Search { .. })) {
             self.seek(Instant::START + at.0);
@@ -381,17 +373,13 @@ impl Simulator {
     /// Replaces the run's commands. If that changes anything already simulated, the old run is kept as a
     /// branch.
     pub fn replace_steps(&mut self, steps: Vec<TimedCommand>) -> Result<(), SimulatorError> {
-        self.replace_run_steps(steps.into_iter().map(RunStep::from).collect())
-    }
-
-    pub fn replace_run_steps(&mut self, steps: Vec<RunStep>) -> Result<(), SimulatorError> {
         let at = self.now();
         let old_branch = self.current();
-        let differs_at = RunStep::first_difference(old_branch.run_steps(), &steps);
+        let differs_at = TimedCommand::first_difference(old_branch.steps(), &steps);
         let only_changes_future =
             differs_at.is_none_or(|differs_at| differs_at > at && old_branch.is_at_latest());
         let name = if only_changes_future { old_branch.name.to_string() } else { self.next_branch_name() };
-        let mut branch = old_branch.with_run_steps(&name, steps)?;
+        let mut branch = old_branch.with_steps(&name, steps)?;
         if only_changes_future {
             branch.left.clone_from(&old_branch.left);
             // A running search continues. If it finds nothing, the run returns to this instant and keeps the
@@ -402,7 +390,7 @@ impl Simulator {
             let old_branch = std::mem::replace(&mut self.branches[self.current], branch);
             self.push_undo(UndoEntry::StepsChanged {
                 branch_name: Arc::clone(&old_branch.name),
-                previous_steps: old_branch.run_steps().to_vec(),
+                previous_steps: old_branch.steps().to_vec(),
                 at,
             });
         } else {
@@ -417,11 +405,7 @@ impl Simulator {
 
     /// Opens another scenario in place of all runs.
     pub fn open(&mut self, scenario: Scenario) -> Result<(), SimulatorError> {
-        self.open_spec(scenario.into())
-    }
-
-    pub fn open_spec(&mut self, scenario: RunSpec) -> Result<(), SimulatorError> {
-        let branch = Branch::from_spec("run 1", scenario)?;
+        let branch = Branch::new("run 1", scenario)?;
         let at = self.now();
         let runs = std::mem::replace(&mut self.branches, vec![branch]);
         let runs = runs.iter().map(DeletedBranch::new).collect();
@@ -441,11 +425,7 @@ impl Simulator {
 
     /// Starts over with another scenario or other settings. Old runs are kept, up to the branch limit.
     pub fn restart(&mut self, scenario: Scenario) -> Result<(), SimulatorError> {
-        self.restart_with_spec(scenario.into())
-    }
-
-    pub fn restart_with_spec(&mut self, scenario: RunSpec) -> Result<(), SimulatorError> {
-        let branch = Branch::from_spec(&self.next_branch_name(), scenario)?;
+        let branch = Branch::new(&self.next_branch_name(), scenario)?;
         self.add_branch(branch);
         self.compared = None;
         self.mark_changed();
@@ -516,7 +496,7 @@ impl Simulator {
             }
             Some(UndoEntry::StepsChanged { branch_name: branch, previous_steps: steps, at }) => {
                 if let Some(index) = self.index_of(&branch)
-                    && let Ok(mut restored) = self.branches[index].with_run_steps(&branch, steps)
+                    && let Ok(mut restored) = self.branches[index].with_steps(&branch, steps)
                 {
                     restored.left = self.branches[index].left.clone();
                     restored.visited_until = at;
@@ -570,11 +550,11 @@ impl Simulator {
     pub fn diverges_at(&self) -> Option<Instant> {
         let (current, compared) = (self.current(), self.compared()?);
         let seed_and_options = |branch: &Branch| {
-            let RunSpec { seed, options, settings, .. } = branch.spec();
+            let Scenario { seed, options, settings, .. } = branch.scenario();
             (seed, options, settings)
         };
         if seed_and_options(current) == seed_and_options(compared) {
-            RunStep::first_difference(current.run_steps(), compared.run_steps())
+            TimedCommand::first_difference(current.steps(), compared.steps())
         } else {
             Some(Instant::START)
         }

@@ -34,10 +34,10 @@ impl AutoSpeed {
     /// The speed for the next frame. `real_time` is the duration of the previous frame.
     pub(crate) fn speed(&mut self, run: &Branch, real_time: Duration) -> Speed {
         let now = run.now();
-        if main_step_times(run.run_steps()).any(is_by_user) {
+        if main_step_times(run.steps()).any(is_by_user) {
             return Speed::REAL_TIME;
         }
-        let past_event_count = main_step_times(run.run_steps()).filter(|at| *at <= now).count();
+        let past_event_count = main_step_times(run.steps()).filter(|at| *at <= now).count();
         let counts = (past_event_count, run.record().course.transitions(now).len());
         self.hold_remaining = if counts == self.last_counts {
             self.hold_remaining.saturating_sub(real_time)
@@ -57,7 +57,7 @@ impl AutoSpeed {
 /// reason to speed up.
 pub fn has_pending_changes(run: &Branch) -> bool {
     let now = run.now();
-    let has_scheduled_event = main_step_times(run.run_steps()).any(|at| at > now);
+    let has_scheduled_event = main_step_times(run.steps()).any(|at| at > now);
     let is_health_changing = run.record().course.transitions(now).last().is_none_or(|(_, health)| {
         // The ring doesn't mark the missing pods as UNHEALTHY yet, or requests fail although no pod is
         // missing.

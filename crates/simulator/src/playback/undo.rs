@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{RunSpec, RunStep};
+use ringside_engine::sim::{Scenario, TimedCommand};
 
 use crate::run::branch::Branch;
 
@@ -20,7 +20,7 @@ pub(crate) enum UndoEntry {
     /// A branch's commands were changed, without losing any recorded history.
     StepsChanged {
         branch_name: Arc<str>,
-        previous_steps: Vec<RunStep>,
+        previous_steps: Vec<TimedCommand>,
         at: Instant,
     },
     BranchDeleted(Box<DeletedBranch>),
@@ -38,7 +38,7 @@ pub(crate) enum UndoEntry {
 pub(crate) struct DeletedBranch {
     name: Arc<str>,
     forked_from: Option<(Arc<str>, Instant)>,
-    scenario: RunSpec,
+    scenario: Scenario,
     visited_until: Instant,
 }
 
@@ -47,14 +47,14 @@ impl DeletedBranch {
         Self {
             name: Arc::clone(&branch.name),
             forked_from: branch.left.clone(),
-            scenario: branch.spec(),
+            scenario: branch.scenario(),
             visited_until: branch.furthest_visited(),
         }
     }
 
     /// Recreates the branch, at its start.
     pub(crate) fn restore(self) -> Option<Branch> {
-        let mut branch = Branch::from_spec(&self.name, self.scenario).ok()?;
+        let mut branch = Branch::new(&self.name, self.scenario).ok()?;
         (branch.left, branch.visited_until) = (self.forked_from, self.visited_until);
         Some(branch)
     }

@@ -7,8 +7,7 @@ use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::text::{capitalize, format_short_list};
 use ringside_engine::base::time::{DurationStyle, Instant};
 use ringside_engine::sim::{
-    Change, Command, GatewayState, ObjectStoreFault, Pod, RunAction, RunStep, Simulation, StoreKind,
-    gateway_name,
+    Command, GatewayState, ObjectStoreFault, Pod, Simulation, StoreKind, TimedCommand, gateway_name,
 };
 
 use crate::view::islands::find_islands;
@@ -39,18 +38,16 @@ impl Part {
     ];
 
     /// The part, and whether the action breaks it.
-    fn touched_by(action: &RunAction) -> Option<(Self, bool)> {
+    fn touched_by(action: &Command) -> Option<(Self, bool)> {
         Some(match action {
-            RunAction::Change(Change::ObjectStore { fails }) => {
-                (Self::ObjectStore, *fails != ObjectStoreFault::Nothing)
-            }
-            RunAction::Command(Command::Store { down }) => (Self::RingStore, *down),
-            RunAction::Command(Command::Cut { .. } | Command::Partition { .. }) => (Self::Network, true),
-            RunAction::Command(Command::Dns { down }) => (Self::Dns, *down),
-            RunAction::Command(Command::BlockPort { blocked, .. }) => (Self::GossipPort, *blocked),
-            RunAction::Change(Change::Gateway { lost, .. }) => (Self::Gateway, *lost),
+            Command::ObjectStore { fails } => (Self::ObjectStore, *fails != ObjectStoreFault::Nothing),
+            Command::Store { down } => (Self::RingStore, *down),
+            Command::Cut { .. } | Command::Partition { .. } => (Self::Network, true),
+            Command::Dns { down } => (Self::Dns, *down),
+            Command::BlockPort { blocked, .. } => (Self::GossipPort, *blocked),
+            Command::Gateway { lost, .. } => (Self::Gateway, *lost),
             // That may also correct a clock.
-            RunAction::Command(Command::Clock { .. }) => (Self::Clock, false),
+            Command::Clock { .. } => (Self::Clock, false),
             _ => return None,
         })
     }
@@ -101,7 +98,7 @@ pub(super) fn list_bars(simulation: &Simulation, start: Instant) -> Vec<Bar> {
     let mut bars = Vec::new();
     for part in Part::ALL {
         let touches = simulation.steps().iter().filter_map(|step| {
-            let (touched, breaks) = Part::touched_by(&step.action)?;
+            let (touched, breaks) = Part::touched_by(&step.command)?;
             (touched == part)
                 .then_some(breaks && start < step.instant() && step.instant() <= simulation.now())
         });
@@ -151,10 +148,9 @@ fn describe_hardware(simulation: &Simulation) -> Vec<Bar> {
     };
     let is_dark = |pod: &Pod| !pod.is_up() && simulation.world.hosts[pod.index as usize].dark;
     let past: Vec<_> = simulation.steps().iter().filter(|step| step.instant() <= simulation.now()).collect();
-    let has_started_since = |pod: &Pod, step: &RunStep| {
-        let is_restart = |later: &&RunStep| match &later.action {
-            RunAction::Command(Command::Start { pod: selector, .. })
-            | RunAction::Change(Change::Recover { pod: selector }) => {
+    let has_started_since = |pod: &Pod, step: &TimedCommand| {
+        let is_restart = |later: &&TimedCommand| match &later.command {
+            Command::Start { pod: selector, .. } | Command::Recover { pod: selector } => {
                 later.at > step.at && any_pod(selector, &|other| other.index == pod.index)
             }
             _ => false,
@@ -166,16 +162,10 @@ fn describe_hardware(simulation: &Simulation) -> Vec<Bar> {
     let mut lost = Vec::new();
     let mut replaced = Vec::new();
     for step in &past {
-        let (list, selector) = match &step.action {
-            RunAction::Command(Command::Kill { pod, dark: true }) if any_pod(pod, &is_dark) => {
-                (&mut down, pod)
-            }
-            RunAction::Change(Change::LoseDisk { pod })
-                if any_pod(pod, &|it| !has_started_since(it, step)) =>
-            {
-                (&mut lost, pod)
-            }
-            RunAction::Change(Change::LoseDisk { pod }) => (&mut replaced, pod),
+        let (list, selector) = match &step.command {
+            Command::Kill { pod, dark: true } if any_pod(pod, &is_dark) => (&mut down, pod),
+            Command::LoseDisk { pod } if any_pod(pod, &|it| !has_started_since(it, step)) => (&mut lost, pod),
+            Command::LoseDisk { pod } => (&mut replaced, pod),
             _ => continue,
         };
         if !list.contains(&&**selector) {

@@ -12,7 +12,9 @@ use ringside_engine::dskit::ring::{
     DisplayedState, InstanceDesc, Operation, push_quorum, query_quorum, query_spare_zones,
 };
 use ringside_engine::loki::Labels;
-use ringside_engine::sim::{IngesterOutcome, Pod, Process, RunStep, ServiceState, Simulation, TracedRequest};
+use ringside_engine::sim::{
+    IngesterOutcome, Pod, Process, ServiceState, Simulation, TimedCommand, TracedRequest,
+};
 
 use super::entries::Entries;
 use crate::view::snapshot::RingCopy;
@@ -51,7 +53,7 @@ pub(super) struct RequestTracer {
 #[derive(Debug, Default, PartialEq)]
 struct Conditions {
     labels: Labels,
-    past_steps: Vec<RunStep>,
+    past_steps: Vec<TimedCommand>,
     processes: Vec<Option<ProcessCondition>>,
     lacks_scheduler: bool,
     lacks_gateway: bool,
@@ -77,7 +79,7 @@ impl RequestTracer {
             is_stopping: process.stop_received,
             is_throttled: process.is_throttled(),
         };
-        let is_past = |step: &&RunStep| Instant::START + step.at.0 <= simulation.now();
+        let is_past = |step: &&TimedCommand| Instant::START + step.at.0 <= simulation.now();
         let conditions = Conditions {
             labels: labels.clone(),
             past_steps: simulation.steps().iter().filter(is_past).cloned().collect(),

@@ -7,7 +7,7 @@ use ringside_draw::pods::setback::{CardNote, Setback};
 use ringside_draw::pods::strip::{LoneEntry, PodStrip};
 use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{Change, Command, Pod, RunAction, Simulation};
+use ringside_engine::sim::{Command, Pod, Simulation};
 
 use super::bars::list_bars;
 use super::entries::Entries;
@@ -43,7 +43,7 @@ pub(crate) fn make_strip(run: &Branch, start: Instant, worst: Option<Instant>) -
     let notes: Vec<_> = pods.iter().filter_map(|pod| find_note(pod, &maker, earlier.as_ref())).collect();
 
     // Later steps count too, so that all pictures of a story have the same parts.
-    let selectors: Vec<_> = simulation.steps().iter().flat_map(|step| selectors(&step.action)).collect();
+    let selectors: Vec<_> = simulation.steps().iter().flat_map(|step| selectors(&step.command)).collect();
     let is_named = |pod: &Pod| selectors.contains(&&*pod.name);
     let noteworthy = find_noteworthy(&notes, simulation, &is_named);
 
@@ -144,29 +144,27 @@ fn arrange(
 }
 
 /// The pods, zones and groups that an action names.
-fn selectors(action: &RunAction) -> Vec<&str> {
+fn selectors(action: &Command) -> Vec<&str> {
     match action {
-        RunAction::Command(Command::Start { pod, rename: Some(name), .. }) => vec![pod, name],
-        RunAction::Command(
-            Command::Kill { pod, .. }
-            | Command::Terminate { pod }
-            | Command::Start { pod, .. }
-            | Command::Pause { pod }
-            | Command::Resume { pod }
-            | Command::Disk { pod, .. }
-            | Command::BlockPort { pod, .. }
-            | Command::Clock { pod, .. }
-            | Command::Forget { id: pod, .. }
-            | Command::Rollout { group: pod }
-            | Command::Scale { group: pod, .. },
-        )
-        | RunAction::Change(Change::LoseDisk { pod } | Change::Slow { pod, .. } | Change::Flush { pod }) => {
+        Command::Start { pod, rename: Some(name), .. } => vec![pod, name],
+        Command::Kill { pod, .. }
+        | Command::Terminate { pod }
+        | Command::Start { pod, .. }
+        | Command::Pause { pod }
+        | Command::Resume { pod }
+        | Command::Disk { pod, .. }
+        | Command::BlockPort { pod, .. }
+        | Command::Clock { pod, .. }
+        | Command::Forget { id: pod, .. }
+        | Command::Rollout { group: pod }
+        | Command::Scale { group: pod, .. }
+        | Command::LoseDisk { pod }
+        | Command::Slow { pod, .. }
+        | Command::Flush { pod } => {
             vec![pod]
         }
-        RunAction::Command(Command::Cut { from, to }) => vec![from, to],
-        RunAction::Command(Command::Partition { parts }) => {
-            parts.iter().skip(1).flatten().map(String::as_str).collect()
-        }
+        Command::Cut { from, to } => vec![from, to],
+        Command::Partition { parts } => parts.iter().skip(1).flatten().map(String::as_str).collect(),
         _ => Vec::new(),
     }
 }

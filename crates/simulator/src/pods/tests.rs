@@ -5,9 +5,10 @@ use std::time::Duration;
 use ringside_draw::pods::picture::{Mark, Request, RequestOutcome};
 use ringside_draw::scene::Scene;
 use ringside_engine::base::time::Instant;
+use ringside_engine::sim::experiment::catalog;
 use ringside_engine::sim::experiment::swarm::changes::generate_run;
 use ringside_engine::sim::{
-    Command, GoDuration, IngesterOutcome, PodGroup, RunSpec, RunStep, Target, TracedRequest,
+    Command, GoDuration, IngesterOutcome, PodGroup, Target, TimedCommand, TracedRequest,
 };
 use ringside_testing::sweep;
 
@@ -18,7 +19,7 @@ fn stream() -> Labels {
 }
 
 fn run(scenario: &str, seconds: u64) -> Simulation {
-    let mut spec = RunSpec::built_in(scenario).unwrap();
+    let mut spec = catalog::find(scenario).unwrap();
     // Killed pods stay down.
     spec.options.deployment.restart_backoff = GoDuration::secs(0);
     let mut simulation = spec.start().unwrap();
@@ -34,8 +35,8 @@ fn kill(simulation: &mut Simulation, pods: impl IntoIterator<Item = usize>) {
     let at = simulation.now() + Duration::from_millis(1);
     for pod in pods {
         let command = Command::Kill { pod: simulation.pods[pod].name.to_string(), dark: true };
-        let step = RunStep::new(GoDuration(at.since(Instant::START)), command);
-        simulation.schedule_step(step).unwrap();
+        let step = TimedCommand::new(GoDuration(at.since(Instant::START)), command);
+        simulation.schedule_command(step).unwrap();
     }
     simulation.run_until(at);
 }
@@ -135,7 +136,7 @@ fn a_dead_ingester_gets_a_cross_while_active_and_a_dash_once_unhealthy() {
 #[test]
 fn a_split_keeps_its_areas_after_the_heal_unless_the_pods_rejoin() {
     for (scenario, area_count) in [("split-that-stays", 2), ("split-and-rejoin", 1)] {
-        let end = RunSpec::built_in(scenario).unwrap().until.0.as_secs();
+        let end = catalog::find(scenario).unwrap().until.0.as_secs();
         let areas = picture_of(&run(scenario, end)).areas;
         assert_eq!(areas.len(), area_count, "{scenario}");
         assert!(areas.iter().all(|area| !area.is_cut_off));
@@ -151,7 +152,7 @@ fn a_query_gets_no_response_without_a_backend_pod() {
 
 #[test]
 fn a_thousand_ingesters_fold_except_for_the_traced_selected_and_dead_ones() {
-    let mut spec = RunSpec::built_in("healthy-1000").unwrap();
+    let mut spec = catalog::find("healthy-1000").unwrap();
     for target in [Target::Distributor, Target::Querier] {
         spec.options.groups.push(PodGroup {
             name: target.name().into(),

@@ -5,8 +5,7 @@ use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::{
-    AdvanceResult, GoDuration, RunSpec, RunStep, Scenario, Simulation, SimulationError, TimedCommand,
-    Timeline,
+    AdvanceResult, GoDuration, Scenario, Simulation, SimulationError, TimedCommand, Timeline,
 };
 
 use super::record::RunRecord;
@@ -40,14 +39,10 @@ const JOURNAL_SIZE_RANGE: (usize, usize) = (20_000, 200_000);
 
 impl Branch {
     /// Creates a run of `scenario`, positioned at its start.
-    pub fn new(name: &str, scenario: Scenario) -> Result<Self, SimulationError> {
-        Self::from_spec(name, scenario.into())
-    }
-
-    pub fn from_spec(name: &str, mut scenario: RunSpec) -> Result<Self, SimulationError> {
+    pub fn new(name: &str, mut scenario: Scenario) -> Result<Self, SimulationError> {
         let requested_journal_size = scenario.options.journal;
         scenario.options.journal = requested_journal_size.clamp(JOURNAL_SIZE_RANGE.0, JOURNAL_SIZE_RANGE.1);
-        let mut timeline = scenario.into_timeline()?;
+        let mut timeline = Timeline::new(scenario)?;
         timeline.simulation_mut().world.watch_packets = true;
         let record = RunRecord::new(timeline.simulation());
         let mut branch = Self {
@@ -102,30 +97,20 @@ impl Branch {
         self.timeline.now()
     }
 
-    /// Exports the run as a scenario.
-    pub fn scenario(&self) -> Scenario {
-        self.spec().base()
-    }
-
     /// All that defines the run.
-    pub fn spec(&self) -> RunSpec {
-        let mut spec = RunSpec::of(&self.timeline).clone();
+    pub fn scenario(&self) -> Scenario {
+        let mut spec = self.timeline.scenario().clone();
         spec.options.journal = self.requested_journal_size;
         spec
     }
 
     pub(crate) fn scenario_name(&self) -> &str {
-        &RunSpec::of(&self.timeline).name
-    }
-
-    /// Like [`Self::steps`], with the commands of version 2.
-    pub fn run_steps(&self) -> &[RunStep] {
-        &RunSpec::of(&self.timeline).steps
+        &self.timeline.scenario().name
     }
 
     /// All commands, applied and scheduled, in the order in which they were given.
     pub fn steps(&self) -> &[TimedCommand] {
-        self.timeline.commands()
+        self.timeline.steps()
     }
 
     /// The length of the scenario.
@@ -260,12 +245,8 @@ impl Branch {
     /// moves back to it. The record after the cursor is only kept if the commands differ in nothing but their
     /// notes.
     pub fn with_steps(&self, name: &str, steps: Vec<TimedCommand>) -> Result<Self, SimulationError> {
-        self.with_run_steps(name, steps.into_iter().map(RunStep::from).collect())
-    }
-
-    pub(crate) fn with_run_steps(&self, name: &str, steps: Vec<RunStep>) -> Result<Self, SimulationError> {
-        let steps_differ = RunStep::first_difference(self.run_steps(), &steps).is_some();
-        let timeline = self.timeline.with_run_steps(steps)?;
+        let steps_differ = TimedCommand::first_difference(self.steps(), &steps).is_some();
+        let timeline = self.timeline.with_steps(steps)?;
         let forked_from = Some((Arc::clone(&self.name), timeline.now()));
         let record = self.record.clone();
         let mut branch = Self { name: name.into(), left: forked_from, timeline, record, ..*self };

@@ -336,7 +336,7 @@ mod tests {
 
     #[test]
     fn a_pod_removed_by_scaling_back_to_the_initial_count_is_not_missing() {
-        let mut simulation = Simulation::from_scenario(&catalog::find("healthy-3").unwrap()).unwrap();
+        let mut simulation = catalog::find("healthy-3").unwrap().start().unwrap();
         for (second, count) in [(60, 4), (120, 3)] {
             simulation.run_until(Instant::START + GoDuration::secs(second).0);
             simulation.apply(Command::Scale { group: "loki".into(), count }).unwrap();

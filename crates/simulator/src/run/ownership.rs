@@ -9,7 +9,7 @@ use ringside_engine::base::sort;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::ring::Desc;
 use ringside_engine::loki::{Labels, token_for, with_service_name};
-use ringside_engine::sim::{RunStep, Simulation, StoreKind};
+use ringside_engine::sim::{Simulation, StoreKind, TimedCommand};
 
 use crate::view::snapshot::ring_seen_by;
 
@@ -86,7 +86,7 @@ impl OwnershipHistory {
             return;
         }
         let now = simulation.now();
-        let command_times = simulation.steps().iter().map(RunStep::instant);
+        let command_times = simulation.steps().iter().map(TimedCommand::instant);
         let last_command_at = command_times.filter(|at| *at <= now).max();
         self.record_ring(now, &ring_seen_by(simulation, None).unwrap_or_default(), last_command_at);
     }

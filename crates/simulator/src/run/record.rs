@@ -17,7 +17,7 @@ use ringside_engine::dskit::ring::InstanceState;
 use ringside_engine::loki::query_retry::retry_window;
 use ringside_engine::loki::service::ServiceLevel;
 use ringside_engine::sim::{
-    ExitReason, JournalEntry, JournalEvent, Pod, RunAction, RunStep, Simulation, StoreKind,
+    ExitReason, JournalEntry, JournalEvent, Pod, Simulation, StoreKind, TimedCommand,
 };
 
 use super::health_history::HealthHistory;
@@ -538,33 +538,20 @@ fn pod_name(entry: &JournalEntry, simulation: &Simulation) -> Arc<str> {
     entry.pod.map_or_else(|| Arc::from(""), |pod| Arc::clone(&simulation.pods[pod as usize].name))
 }
 
-fn is_user_fault(step: &RunStep) -> bool {
-    let is_harmful = match &step.action {
-        RunAction::Command(command) => command.is_harmful(),
-        RunAction::Change(change) => change.is_harmful(),
-    };
-    is_harmful && is_by_user(step.instant())
+fn is_user_fault(step: &TimedCommand) -> bool {
+    step.command.is_harmful() && is_by_user(step.instant())
 }
 
-fn command_milestone(step: &RunStep, simulation: &Simulation) -> Milestone {
-    let (pods, is_fault, text) = match &step.action {
-        RunAction::Command(command) => {
-            let text = describe_command(command, true, &Nouns::of(simulation));
-            (affected_pods(command, simulation), command.is_harmful(), text)
-        }
-        RunAction::Change(change) => {
-            let pods = simulation.select_pods(change.selector()).unwrap_or_default();
-            (pods, change.is_harmful(), change.describe())
-        }
-    };
+fn command_milestone(step: &TimedCommand, simulation: &Simulation) -> Milestone {
+    let pods = affected_pods(&step.command, simulation);
     let (node, others) = split_milestone_pods(pods);
     Milestone {
         at: step.instant(),
         node,
         others,
-        is_fault,
+        is_fault: step.command.is_harmful(),
         topic: if is_main_step(step) { MilestoneTopic::Command } else { MilestoneTopic::Detail },
-        text: text.into(),
+        text: describe_command(&step.command, true, &Nouns::of(simulation)).into(),
         why: (!step.note.is_empty()).then(|| MilestoneCause::Reason(step.note.as_str().into())),
     }
 }

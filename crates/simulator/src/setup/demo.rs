@@ -45,7 +45,7 @@ impl DemoCluster {
         let mut scenario = Scenario::parse(SCENARIO_JSON).expect("the plan is valid");
         let started_at = now.unix_secs() - WARM_UP.as_secs() as i64;
         scenario.options.epoch = started_at;
-        let simulation = Simulation::from_scenario(&scenario).expect("the plan is valid");
+        let simulation = scenario.start().expect("the plan is valid");
         Self { simulation, started_at: WallTime::from_unix_secs(started_at) }
     }
 

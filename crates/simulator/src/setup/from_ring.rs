@@ -186,6 +186,7 @@ pub fn scenario_from_ingesters(ingesters: &[RealIngester], mut options: Options)
         steps,
         watch: Vec::new(),
         expect: Vec::new(),
+        ..Scenario::default()
     };
     ScenarioAt { scenario, at: Instant::START + matches_at }
 }

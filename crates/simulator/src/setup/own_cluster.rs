@@ -3,7 +3,8 @@
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::presets::{DESCRIBED_NAME, EXAMPLE_NAME, PRESET_NAME, SCENARIO_NAME};
 use ringside_engine::base::text::plural;
-use ringside_engine::sim::{Change, GoDuration, RunSpec, RunStep, Scenario, StoreKind};
+use ringside_engine::sim::experiment::catalog;
+use ringside_engine::sim::{Command, GoDuration, Scenario, StoreKind, TimedCommand};
 
 use crate::story::{DEFAULT_SCENARIO, LOG_LINE_SCENARIO};
 
@@ -14,17 +15,17 @@ pub fn is_plain_cluster(scenario_name: &str) -> bool {
 }
 
 /// What Simulate opens if nothing else is asked for: the home page's cluster, with an hour of log lines in it.
-pub fn default_run() -> Option<RunSpec> {
-    let mut spec = RunSpec::built_in(DEFAULT_SCENARIO)?;
+pub fn default_run() -> Option<Scenario> {
+    let mut spec = catalog::find(DEFAULT_SCENARIO)?;
     spec.options.settled = true;
-    spec.options.workload = RunSpec::built_in(LOG_LINE_SCENARIO)?.options.workload;
+    spec.options.workload = catalog::find(LOG_LINE_SCENARIO)?.options.workload;
     spec.steps = vec![an_hour_of_lines()];
     Some(spec)
 }
 
 /// A cluster without a past has flushed nothing, so its storage would have nothing to lose.
-pub fn an_hour_of_lines() -> RunStep {
-    RunStep::new(GoDuration::ZERO, Change::Skip { time: GoDuration::secs(3_600) })
+pub fn an_hour_of_lines() -> TimedCommand {
+    TimedCommand::new(GoDuration::ZERO, Command::Skip { time: GoDuration::secs(3_600) })
 }
 
 /// A one-line summary of a scenario's cluster, such as `12 ingesters · 3 zones · RF 3`.
@@ -52,8 +53,8 @@ mod tests {
     use std::time::Duration;
 
     use ringside_engine::base::time::Instant;
+    use ringside_engine::sim::TimedCommand;
     use ringside_engine::sim::experiment::catalog;
-    use ringside_engine::sim::{Simulation, TimedCommand};
 
     use super::*;
     use crate::story::opening_time;
@@ -77,9 +78,9 @@ mod tests {
     fn requests_work_from_the_start_and_survive_a_lost_zone_only_with_zone_awareness() {
         for is_zone_aware in [true, false] {
             let mut scenario = ClusterShape { is_zone_aware, ..TWELVE }.scenario().unwrap();
-            let command = ringside_engine::sim::Command::Kill { pod: "zone:zone-b".into(), dark: false };
+            let command = Command::Kill { pod: "zone:zone-b".into(), dark: false };
             scenario.steps.push(TimedCommand { at: GoDuration::secs(3), command, note: String::new() });
-            let mut simulation = Simulation::from_scenario(&scenario).unwrap();
+            let mut simulation = scenario.start().unwrap();
             simulation.run_until(Instant::START + Duration::from_secs(2));
             let before = simulation.world.ledger.tally;
             assert!(before.pushes_ok > 0 && before.queries_ok > 0, "{before:?}");

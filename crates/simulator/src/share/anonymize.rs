@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ringside_engine::sim::{Change, Command, Options, PodSettings, RunAction, Target, WorkloadOptions};
+use ringside_engine::sim::{Command, Options, PodSettings, Target, WorkloadOptions};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -23,13 +23,11 @@ impl RunLink {
         names.rename_options(&mut scenario.options);
         for (index, step) in scenario.steps.iter_mut().enumerate() {
             step.note.clear();
-            match &mut step.action {
-                RunAction::Command(Command::Start { rename: Some(name), .. }) => {
+            match &mut step.command {
+                Command::Start { rename: Some(name), .. } => {
                     names.pods.entry(name.clone()).or_insert_with(|| format!("renamed-{index}"));
                 }
-                RunAction::Change(Change::Configure {
-                    set: PodSettings { zone: Some(zone), .. }, ..
-                }) => {
+                Command::Configure { set: PodSettings { zone: Some(zone), .. }, .. } => {
                     rename(zone, "zone", &mut names.zones);
                 }
                 _ => {}
@@ -141,7 +139,7 @@ mod tests {
     use ringside_engine::sim::Scenario;
 
     use crate::Simulator;
-    use crate::share::Permalink;
+    use crate::share::RunLink;
     use crate::tests::walks::scenario_from_ring;
 
     #[test]
@@ -158,7 +156,7 @@ mod tests {
         let ring = Ring::new(&(0..3).map(instance).collect::<Desc>(), RingConfig::default());
         let from_ring = scenario_from_ring(&ring, WallTime::from_unix_secs(1_003)).unwrap();
         let permalink =
-            Permalink { observer: Some("loki-payments-1".into()), ..Permalink::new(from_ring.scenario) };
+            RunLink { observer: Some("loki-payments-1".into()), ..RunLink::new(from_ring.scenario) };
         assert!(permalink.custom_pod_names().any(|name| name == "loki-payments-2"));
         let anonymized = permalink.anonymized().unwrap();
         let text = anonymized.to_file();
@@ -179,7 +177,7 @@ mod tests {
                 {"at": "3s", "do": {"start": {"pod": "acme", "rename": "acme-new"}}},
                 {"at": "4s", "do": {"forget": {"via": "acme-new", "ring": "ingester", "id": "acme"}}}]}"#,
         );
-        let anonymized = Permalink::new(scenario.unwrap()).anonymized().unwrap();
+        let anonymized = RunLink::new(scenario.unwrap()).anonymized().unwrap();
         assert!(!anonymized.to_file().contains("acme"), "{}", anonymized.to_file());
         Simulator::new(anonymized.scenario).unwrap();
     }

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use ringside_draw::svg::escape_xml;
 use ringside_engine::base::query;
 
-use super::{LinkTooLong, Permalink, RunLink};
+use super::{LinkTooLong, RunLink};
 use crate::run::ownership::CloudMode;
 
 /// How a run is embedded. Different sites allow different formats.
@@ -87,15 +87,6 @@ pub(super) fn opening_tag<'a>(attributes: impl IntoIterator<Item = (&'a str, &'a
 /// The attributes of an element that shows `permalink` with these options. For an image, they are the
 /// attributes of its preview.
 pub fn figure_attributes(
-    permalink: &Permalink,
-    options: &EmbedOptions,
-    format: EmbedFormat,
-) -> Result<Vec<(String, String)>, LinkTooLong> {
-    link_attributes(&permalink.clone().into(), options, format)
-}
-
-/// Like [`figure_attributes`], for a run of any version.
-pub fn link_attributes(
     permalink: &RunLink,
     options: &EmbedOptions,
     format: EmbedFormat,

@@ -2,7 +2,7 @@
 //! version is the oldest that can hold the run.
 
 use ringside_engine::base::json;
-use ringside_engine::sim::{RunSpec, ScenarioError};
+use ringside_engine::sim::{Scenario, ScenarioError};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -14,7 +14,7 @@ pub const MAX_FILE_BYTES: usize = 20_000_000;
 /// The file format: a scenario, plus the instant and the state of the UI.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct PermalinkFile<S> {
+struct RunFile<S> {
     /// The version of the file format.
     ringside: u64,
     at: String,
@@ -39,7 +39,7 @@ struct PermalinkFile<S> {
 impl RunLink {
     /// Serializes the permalink as the contents of a file, in pretty-printed JSON.
     pub fn to_file(&self) -> String {
-        let file = PermalinkFile {
+        let file = RunFile {
             ringside: self.scenario.version(),
             at: format_instant(self.at),
             view: self.picture.clone(),
@@ -71,7 +71,7 @@ impl RunLink {
             serde_json::from_str(text).map_err(|error| shape_error("file", error.to_string()))?;
         let version = value.get("ringside");
         match version.map(Value::as_u64) {
-            None | Some(Some(1..=RunSpec::LATEST_VERSION)) => {}
+            None | Some(Some(1..=Scenario::LATEST_VERSION)) => {}
             Some(None | Some(0)) => {
                 let reason = "the format’s version must be the number 1 or 2, without quotes";
                 return Err(shape_error("ringside", reason.into()));
@@ -79,9 +79,9 @@ impl RunLink {
             Some(Some(newer)) => return Err(LinkError::Version { version: newer.to_string() }),
         }
         if version.is_none() || ["name", "until"].iter().any(|key| value.get(key).is_some()) {
-            return Ok(Self::new(RunSpec::parse(text)?));
+            return Ok(Self::new(Scenario::parse(text)?));
         }
-        let file: PermalinkFile<Value> =
+        let file: RunFile<Value> =
             json::parse(text).map_err(|error| shape_error(&error.path, error.reason))?;
         let invalid_value = |name, value: &str, allowed: &str| LinkError::Value {
             name,
@@ -94,7 +94,7 @@ impl RunLink {
             parse_fingerprint(text).ok_or_else(|| invalid_value("fingerprint", text, "16 hexadecimal digits"))
         });
         Ok(Self {
-            scenario: RunSpec::from_value(&file.scenario)?,
+            scenario: Scenario::from_value(&file.scenario)?,
             at,
             picture: file.view,
             second: file.view2,

@@ -26,7 +26,7 @@ impl RunLink {
     pub fn from_branch(branch: &Branch) -> Self {
         let fingerprint = Some(branch_fingerprint(branch));
         let follow = branch.simulation().world.followed.as_ref().map(|heartbeat| heartbeat.id.to_string());
-        Self { at: branch.now(), follow, fingerprint, ..Self::new(branch.spec()) }
+        Self { at: branch.now(), follow, fingerprint, ..Self::new(branch.scenario()) }
     }
 }
 
@@ -52,10 +52,10 @@ mod tests {
 
     use super::*;
     use crate::Simulator;
-    use crate::share::Permalink;
+    use crate::share::RunLink;
     use crate::tests::go_to;
 
-    fn open_permalink(permalink: &Permalink) -> Simulator {
+    fn open_permalink(permalink: &RunLink) -> Simulator {
         let mut simulator = Simulator::new(permalink.scenario.clone()).unwrap();
         go_to(&mut simulator, permalink.at);
         simulator
@@ -76,9 +76,9 @@ mod tests {
         go_to(&mut simulator, at_secs(70));
         for _ in 0..5 {
             simulator.step();
-            let permalink = Permalink::from_branch(simulator.current());
+            let permalink = RunLink::from_branch(simulator.current());
             let link = permalink.to_query_string().unwrap();
-            let parsed = Permalink::from_query_string(&link).unwrap().unwrap();
+            let parsed = RunLink::from_query_string(&link).unwrap().unwrap();
             assert_eq!(parsed, permalink);
             let fingerprint = permalink.fingerprint.unwrap();
             let reopened = open_permalink(&parsed);
@@ -96,7 +96,7 @@ mod tests {
         for scenario in catalog::all() {
             let name = scenario.name.clone();
             let simulator = Simulator::new(scenario).unwrap();
-            let link = Permalink::from_branch(simulator.current()).to_query_string().unwrap();
+            let link = RunLink::from_branch(simulator.current()).to_query_string().unwrap();
             assert!(link.starts_with(&format!("scenario={name}&seed=1&t=0s&fp=")), "{link}");
         }
     }

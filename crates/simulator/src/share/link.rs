@@ -3,9 +3,10 @@
 use ringside_engine::base::go::duration;
 use ringside_engine::base::query;
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{RunSpec, ScenarioError};
+use ringside_engine::sim::experiment::catalog;
+use ringside_engine::sim::{Scenario, ScenarioError};
 
-use super::minimal::minimal_spec_json;
+use super::minimal::minimal_json;
 use super::packed::{UnpackedText, pack, unpack};
 use super::{LinkError, LinkTooLong, MAX_LINK_BYTES, RunLink, check_length};
 
@@ -44,7 +45,7 @@ impl RunLink {
         let seed = self.scenario.seed.to_string();
         let at = format_instant(self.at);
         let fingerprint = self.fingerprint.map(|fingerprint| format!("{fingerprint:016x}"));
-        let packed = (!refer_by_name).then(|| pack(&minimal_spec_json(&self.scenario).to_string()));
+        let packed = (!refer_by_name).then(|| pack(&minimal_json(&self.scenario).to_string()));
         let scenario_params = match &packed {
             Some(packed) => [Some(("s", &**packed)), None],
             None => [Some(("scenario", &*self.scenario.name)), Some(("seed", &*seed))],
@@ -91,9 +92,19 @@ impl RunLink {
         }))
     }
 
+    /// Whether a link specifies an instant. Without one, the simulator chooses where to start.
+    pub fn has_instant(link: &str) -> bool {
+        query::decode(link).any(|(name, _)| name == "t")
+    }
+
+    /// Removes the instant (`t`) from a link, so that the scenario plays from the beginning.
+    pub fn without_instant(link: &str) -> String {
+        link.split('&').filter(|part| !part.starts_with("t=")).collect::<Vec<_>>().join("&")
+    }
+
     /// Whether a scenario is built in and unchanged, except for its seed.
     pub fn is_built_in(&self) -> bool {
-        self.scenario.is_built_in()
+        catalog::contains(&self.scenario)
     }
 }
 
@@ -112,11 +123,11 @@ pub(super) fn parse_fingerprint(text: &str) -> Option<u64> {
 }
 
 /// Unpacks and parses the scenario in a link's `s` parameter.
-fn unpack_scenario(packed: &str) -> Result<RunSpec, LinkError> {
+fn unpack_scenario(packed: &str) -> Result<Scenario, LinkError> {
     // Strip punctuation that the surrounding text added to the link. This is safe because URL-safe Base64
     // contains none besides `-` and `_`.
     let UnpackedText { text, is_verified: has_checksum } = unpack(packed.trim_end_matches(is_punctuation))?;
-    RunSpec::parse(&text).map_err(|error| match error {
+    Scenario::parse(&text).map_err(|error| match error {
         // Without a checksum, report a malformed scenario as a corrupted link, because only valid scenarios
         // are ever packed.
         ScenarioError::Shape { .. } if !has_checksum => {
@@ -144,10 +155,10 @@ fn is_punctuation(c: char) -> bool {
 }
 
 /// Looks up the built-in scenario that a link names. The error contains the untrimmed name.
-fn find_built_in(name: &str) -> Result<RunSpec, LinkError> {
-    RunSpec::built_in(name.trim_end_matches(is_punctuation)).ok_or_else(|| LinkError::UnknownScenario {
+fn find_built_in(name: &str) -> Result<Scenario, LinkError> {
+    catalog::find(name.trim_end_matches(is_punctuation)).ok_or_else(|| LinkError::UnknownScenario {
         name: name.to_owned(),
-        known: RunSpec::built_in_names().collect::<Vec<_>>().join(", "),
+        known: catalog::names().collect::<Vec<_>>().join(", "),
     })
 }
 

@@ -1,16 +1,12 @@
 //! Shortens the JSON of a scenario by leaving out defaults.
 
 use ringside_engine::base::collect::CollectTree;
-use ringside_engine::sim::{Options, PodGroup, RunSettings, RunSpec, Scenario};
+use ringside_engine::sim::{Options, PodGroup, RunSettings, Scenario};
 use serde_json::{Value, json};
 
 /// The scenario's JSON without any default values.
 pub fn minimal_json(scenario: &Scenario) -> Value {
-    minimal_spec_json(&scenario.clone().into())
-}
-
-pub(super) fn minimal_spec_json(spec: &RunSpec) -> Value {
-    let mut value = to_json(spec.versioned());
+    let mut value = to_json(scenario.versioned());
     if let Some(settings) = value.get_mut("settings") {
         *settings = without_defaults(settings.take(), &to_json(RunSettings::default()));
     }

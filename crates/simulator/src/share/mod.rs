@@ -13,7 +13,6 @@ mod link;
 mod minimal;
 pub mod outage;
 mod packed;
-mod permalink;
 pub mod run_link;
 mod snippets;
 pub(crate) mod standalone;
@@ -24,10 +23,8 @@ pub use file::MAX_FILE_BYTES;
 pub use fingerprint::FingerprintCheck;
 pub use minimal::minimal_json;
 pub use packed::{pack, unpack};
-pub use permalink::Permalink;
 use ringside_engine::sim::ScenarioError;
 pub use run_link::RunLink;
-pub use snippets::EmbedSnippets;
 pub use standalone::{FigureAssets, asset_file_names, standalone_html};
 
 /// The longest link that browsers, mail and chat clients all handle.
@@ -89,9 +86,6 @@ fn check_length(what: &'static str, length: usize, most: usize) -> Result<(), Li
 }
 
 fn explain_version(version: &str) -> String {
-    if version == "2" {
-        return "the run has settings or commands of version 2, which only Simulate, figures and `ringside run` open".into();
-    }
     let advice =
         if cfg!(target_arch = "wasm32") { "reload the page to update it" } else { "update Ringside" };
     format!("the file has version {version}, but this Ringside reads versions 1 and 2: {advice}")

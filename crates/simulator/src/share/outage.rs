@@ -241,12 +241,13 @@ fn summarize_lines(run: &Branch) -> String {
 mod tests {
     use ringside_change::outcome::RequestOutcome;
     use ringside_draw::sheet::{Tone, WIDTH};
-    use ringside_engine::sim::{Command, RunSpec};
+    use ringside_engine::sim::Command;
+    use ringside_engine::sim::experiment::catalog;
 
     use super::*;
 
     fn run_to(scenario: &str, second: u64) -> Branch {
-        let mut run = Branch::from_spec("run", RunSpec::built_in(scenario).unwrap()).unwrap();
+        let mut run = Branch::new("run", catalog::find(scenario).unwrap()).unwrap();
         run.advance(Instant::START + Duration::from_secs(second), || true);
         run
     }

@@ -1,12 +1,12 @@
-//! `RunLink`: a run of any version, with the instant and the view at which it opens.
+//! `RunLink`: a run, with the instant and the view at which it opens.
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::RunSpec;
+use ringside_engine::sim::Scenario;
 
 /// The content of a link or a file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RunLink {
-    pub scenario: RunSpec,
+    pub scenario: Scenario,
     /// The instant at which the simulation opens.
     pub at: Instant,
     /// The name of the diagram; empty for the default.
@@ -27,12 +27,12 @@ pub struct RunLink {
 
 impl RunLink {
     /// Like [`Self::new`], but it opens on the Pods view.
-    pub fn to_pods(scenario: RunSpec) -> Self {
+    pub fn to_pods(scenario: Scenario) -> Self {
         Self { second: Some("pods".into()), ..Self::new(scenario) }
     }
 
     /// A link to the start of `scenario`.
-    pub fn new(scenario: RunSpec) -> Self {
+    pub fn new(scenario: Scenario) -> Self {
         Self {
             scenario,
             at: Instant::START,

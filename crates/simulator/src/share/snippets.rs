@@ -5,36 +5,8 @@ use ringside_draw::svg::escape_xml;
 use ringside_engine::base::markdown::{code_block, escape};
 use ringside_engine::base::query;
 
-use super::embed::{EmbedFormat, EmbedOptions, EmbedTheme, link_attributes, opening_tag};
-use super::{LinkTooLong, Permalink, RunLink};
-
-/// The snippets that a page's author can copy.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct EmbedSnippets {
-    /// An `<iframe>`, for pages that allow no scripts from other sites.
-    pub frame: String,
-    /// A `<ringside-figure>` element, for pages that allow scripts. The figure becomes part of the host page.
-    pub element: String,
-    /// A linked image in Markdown, for sites that allow neither iframes nor scripts.
-    pub picture: String,
-}
-
-impl EmbedSnippets {
-    /// Builds the snippets for the run at `link`. `site` is the web UI's URL, with a trailing slash.
-    /// `image_file` is the name of the image that the author saves next to the text.
-    pub fn new(site: &str, permalink: &Permalink, link: &str, image_file: &str) -> Self {
-        let options = EmbedOptions::default();
-        let attributes =
-            [("state", link), ("controls", "time")].map(|(name, value)| (name.into(), value.into()));
-        let permalink = permalink.clone().into();
-        let title = embed_title(&permalink, &options);
-        Self {
-            frame: iframe_snippet(site, title, &attributes, &options),
-            element: element_snippet(site, title, &attributes, link),
-            picture: format!("[![{}]({image_file})]({site}#/simulate?{link})", escape(title)),
-        }
-    }
-}
+use super::embed::{EmbedFormat, EmbedOptions, EmbedTheme, figure_attributes, opening_tag};
+use super::{LinkTooLong, RunLink};
 
 impl EmbedFormat {
     /// The snippet that embeds a run in this format; empty for `File`, which isn't a snippet. `site` is the
@@ -43,23 +15,12 @@ impl EmbedFormat {
     pub fn snippet(
         self,
         site: &str,
-        permalink: &Permalink,
-        options: &EmbedOptions,
-        image_name: &str,
-    ) -> Result<String, LinkTooLong> {
-        self.snippet_of_link(site, &permalink.clone().into(), options, image_name)
-    }
-
-    /// Like [`Self::snippet`], for a run of any version.
-    pub fn snippet_of_link(
-        self,
-        site: &str,
         permalink: &RunLink,
         options: &EmbedOptions,
         image_name: &str,
     ) -> Result<String, LinkTooLong> {
         let title = embed_title(permalink, options);
-        let element_attributes = || link_attributes(permalink, options, self);
+        let element_attributes = || figure_attributes(permalink, options, self);
         Ok(match self {
             Self::Frame => iframe_snippet(site, title, &element_attributes()?, options),
             Self::Element => {

@@ -50,7 +50,7 @@ mod tests {
     #[test]
     fn a_stored_run_comes_back_whole_or_not_at_all() {
         let scenario = catalog::find("second-ghost").unwrap();
-        let permalink = RunLink { selected: Some("loki-1".into()), ..RunLink::new(scenario.into()) };
+        let permalink = RunLink { selected: Some("loki-1".into()), ..RunLink::new(scenario) };
         let mut run = StoredRun {
             permalink,
             is_playing: true,

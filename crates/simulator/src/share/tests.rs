@@ -9,14 +9,14 @@ use ringside_engine::sim::experiment::{catalog, swarm};
 
 use super::*;
 
-fn built_in_permalink() -> Permalink {
+fn built_in_permalink() -> RunLink {
     let scenario = Scenario { seed: 7, ..catalog::find("final-sleep").unwrap() };
-    Permalink {
+    RunLink {
         at: Instant::START + Duration::from_millis(42_180),
         picture: "mesh".into(),
         observer: Some("loki-2".into()),
         fingerprint: Some(0x0123_4567_89ab_cdef),
-        ..Permalink::new(scenario)
+        ..RunLink::new(scenario)
     }
 }
 
@@ -25,9 +25,9 @@ fn a_built_in_scenario_gives_a_readable_link() {
     let permalink = built_in_permalink();
     let link = permalink.to_query_string().unwrap();
     assert_eq!(link, "scenario=final-sleep&seed=7&t=42.18s&view=mesh&observer=loki-2&fp=0123456789abcdef");
-    assert_eq!(Permalink::from_query_string(&link), Ok(Some(permalink)));
-    let name_only = Permalink::from_query_string("scenario=final-sleep").unwrap().unwrap();
-    assert_eq!(name_only, Permalink::new(catalog::find("final-sleep").unwrap()));
+    assert_eq!(RunLink::from_query_string(&link), Ok(Some(permalink)));
+    let name_only = RunLink::from_query_string("scenario=final-sleep").unwrap().unwrap();
+    assert_eq!(name_only, RunLink::new(catalog::find("final-sleep").unwrap()));
 }
 
 #[test]
@@ -41,29 +41,29 @@ fn a_modified_scenario_is_embedded_in_the_link() {
     assert!(link.starts_with("s=") && link.contains("&t=1.5us&"), "{link}");
     assert!(link.bytes().all(|byte| byte.is_ascii_graphic() && byte != b'"' && byte != b'#'), "{link}");
     assert!(link.len() < 1_500, "{}", link.len());
-    assert_eq!(Permalink::from_query_string(&link), Ok(Some(permalink)));
+    assert_eq!(RunLink::from_query_string(&link), Ok(Some(permalink)));
 }
 
 #[test]
 fn a_link_without_a_scenario_is_none_and_unknown_parameters_are_ignored() {
-    assert_eq!(Permalink::from_query_string(""), Ok(None));
-    assert_eq!(Permalink::from_query_string("utm_source=%zz&t=never&&"), Ok(None));
+    assert_eq!(RunLink::from_query_string(""), Ok(None));
+    assert_eq!(RunLink::from_query_string("utm_source=%zz&t=never&&"), Ok(None));
     let link = "scenario=final-sleep&utm_source=%zz&seed=3&seed=9";
-    assert_eq!(Permalink::from_query_string(link).unwrap().unwrap().scenario.seed, 9);
+    assert_eq!(RunLink::from_query_string(link).unwrap().unwrap().scenario.seed, 9);
 }
 
 #[test]
 fn the_instant_can_be_removed_from_a_link() {
     let link = built_in_permalink().to_query_string().unwrap();
-    assert!(Permalink::has_instant(&link));
-    let without_instant = Permalink::without_instant(&link);
+    assert!(RunLink::has_instant(&link));
+    let without_instant = RunLink::without_instant(&link);
     assert_eq!(without_instant, "scenario=final-sleep&seed=7&view=mesh&observer=loki-2&fp=0123456789abcdef");
-    assert!(!Permalink::has_instant(&without_instant));
+    assert!(!RunLink::has_instant(&without_instant));
 }
 
 #[test]
 fn invalid_links_give_specific_errors() {
-    let error = |link: &str| Permalink::from_query_string(link).unwrap_err().to_string();
+    let error = |link: &str| RunLink::from_query_string(link).unwrap_err().to_string();
     assert!(error("scenario=nope").starts_with("there is no scenario \"nope\"; there are healthy-3, "));
     assert_eq!(
         error("scenario=final-sleep&t=soon"),
@@ -83,14 +83,14 @@ fn invalid_links_give_specific_errors() {
     assert!(error(&format!("s={}", pack("[]"))).starts_with("scenario: "));
     let deeply_nested = "[".repeat(100_000);
     assert!(error(&format!("s={}", pack(&deeply_nested))).contains("invalid type"));
-    assert!(Permalink::from_file(&deeply_nested).unwrap_err().to_string().contains("recursion limit"));
+    assert!(RunLink::from_file(&deeply_nested).unwrap_err().to_string().contains("recursion limit"));
 }
 
 #[test]
 fn trailing_punctuation_after_a_link_is_ignored() {
     let mut modified = built_in_permalink();
     modified.scenario.options.replication_factor = 1;
-    let ending_with_instant = |permalink: Permalink| Permalink {
+    let ending_with_instant = |permalink: RunLink| RunLink {
         fingerprint: None,
         observer: None,
         picture: String::new(),
@@ -100,7 +100,7 @@ fn trailing_punctuation_after_a_link_is_ignored() {
         let link = permalink.to_query_string().unwrap();
         for punctuation in [".", ")", "),", ">.", "%22", "%E2%80%9D", "**"] {
             assert_eq!(
-                Permalink::from_query_string(&format!("{link}{punctuation}")),
+                RunLink::from_query_string(&format!("{link}{punctuation}")),
                 Ok(Some(permalink.clone())),
                 "{punctuation}"
             );
@@ -119,14 +119,14 @@ fn damaged_links_are_reported_and_links_without_a_checksum_still_open() {
     let scenario = Scenario { seed: 7, ..catalog::find("second-ghost").unwrap() };
     let text = scenario.to_json();
     assert_eq!(
-        Permalink::from_query_string(&format!("s={}", pack_without_checksum(&text))),
-        Ok(Some(Permalink::new(scenario)))
+        RunLink::from_query_string(&format!("s={}", pack_without_checksum(&text))),
+        Ok(Some(RunLink::new(scenario)))
     );
     for damaged in [
         format!("s={}", pack_without_checksum(&text.replacen("\"kill\"", "\"killcu0s\"", 1))),
         "scenario=final-sleep&fp=0123456789abcde".to_owned(),
     ] {
-        let error = Permalink::from_query_string(&damaged).unwrap_err().to_string();
+        let error = RunLink::from_query_string(&damaged).unwrap_err().to_string();
         assert!(error.contains("damaged") && error.ends_with("copy the whole link again"), "{error}");
         assert!(!error.contains("killcu0s"), "{error}");
     }
@@ -139,21 +139,21 @@ fn a_scenario_too_long_for_a_link_fits_a_file() {
     permalink.scenario.watch = (0..800).map(|number| format!("{:x}", scramble(number))).collect();
     let error = permalink.to_query_string().unwrap_err();
     assert!(error.length > MAX_LINK_BYTES && error.to_string().contains("save a file"), "{error}");
-    assert_eq!(Permalink::from_file(&permalink.to_file()), Ok(permalink));
+    assert_eq!(RunLink::from_file(&permalink.to_file()), Ok(permalink));
 }
 
 #[test]
 fn a_file_round_trips_and_a_bare_scenario_also_opens() {
-    let permalink = Permalink { second: Some("beliefs".into()), ..built_in_permalink() };
+    let permalink = RunLink { second: Some("beliefs".into()), ..built_in_permalink() };
     let text = permalink.to_file();
     assert!(text.contains("\n  \"at\": \"42.18s\","), "{text}");
-    assert_eq!(Permalink::from_file(&text), Ok(permalink.clone()));
-    assert_eq!(Permalink::from_file(&permalink.scenario.to_json()), Ok(Permalink::new(permalink.scenario)));
+    assert_eq!(RunLink::from_file(&text), Ok(permalink.clone()));
+    assert_eq!(RunLink::from_file(&permalink.scenario.to_json()), Ok(RunLink::new(permalink.scenario)));
 }
 
 #[test]
 fn invalid_files_give_specific_errors() {
-    let error = |text: &str| Permalink::from_file(text).unwrap_err().to_string();
+    let error = |text: &str| RunLink::from_file(text).unwrap_err().to_string();
     assert!(error("{").starts_with("file: EOF while parsing"), "{}", error("{"));
     assert!(error("[]").starts_with("scenario: "));
     assert!(
@@ -173,18 +173,18 @@ fn invalid_files_give_specific_errors() {
 proptest! {
     #[test]
     fn parsing_arbitrary_text_never_panics(text in "\\PC{0,200}", tail in "[-_A-Za-z0-9%&=+]{0,200}") {
-        let _ = Permalink::from_query_string(&text);
-        let _ = Permalink::from_query_string(&format!("s={tail}"));
-        let _ = Permalink::from_query_string(&format!("scenario=final-sleep&{tail}"));
-        let _ = Permalink::from_file(&text);
-        let _ = Permalink::from_file(&format!("{{\"ringside\": 1, {text}"));
+        let _ = RunLink::from_query_string(&text);
+        let _ = RunLink::from_query_string(&format!("s={tail}"));
+        let _ = RunLink::from_query_string(&format!("scenario=final-sleep&{tail}"));
+        let _ = RunLink::from_file(&text);
+        let _ = RunLink::from_file(&format!("{{\"ringside\": 1, {text}"));
     }
 
     #[test]
     fn unpacking_arbitrary_bytes_never_panics(bytes in prop::collection::vec(any::<u8>(), 0..300)) {
         use base64::Engine as _;
         let packed = base64::prelude::BASE64_URL_SAFE_NO_PAD.encode(bytes);
-        let _ = Permalink::from_query_string(&format!("s={packed}"));
+        let _ = RunLink::from_query_string(&format!("s={packed}"));
     }
 
     #[test]
@@ -195,7 +195,7 @@ proptest! {
         picture in "\\PC{0,20}",
         fingerprint in any::<Option<u64>>(),
     ) {
-        let permalink = Permalink {
+        let permalink = RunLink {
             at: Instant::from_nanos(nanos >> 1),
             picture,
             second: names[0].clone(),
@@ -204,9 +204,9 @@ proptest! {
             follow: names[3].clone(),
             stream: names[4].clone(),
             fingerprint,
-            ..Permalink::new(swarm::generate_scenario(seed))
+            ..RunLink::new(swarm::generate_scenario(seed))
         };
-        prop_assert_eq!(Permalink::from_file(&permalink.to_file()), Ok(permalink.clone()));
-        prop_assert_eq!(Permalink::from_query_string(&permalink.to_query_string().unwrap()), Ok(Some(permalink)));
+        prop_assert_eq!(RunLink::from_file(&permalink.to_file()), Ok(permalink.clone()));
+        prop_assert_eq!(RunLink::from_query_string(&permalink.to_query_string().unwrap()), Ok(Some(permalink)));
     }
 }

@@ -1,9 +1,10 @@
 //! The scenarios that a newcomer should see, in their order. Each asks its question before it shows the answer.
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::RunSpec;
+use ringside_engine::sim::Scenario;
+use ringside_engine::sim::experiment::catalog;
 
-use super::{main_step_times, opening_time_of};
+use super::{main_step_times, opening_time};
 
 /// The picture that shows a scenario's point.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -84,12 +85,12 @@ pub struct FeaturedRun {
 }
 
 impl FeaturedRun {
-    pub fn of(spec: &RunSpec) -> Option<Self> {
+    pub fn of(spec: &Scenario) -> Option<Self> {
         let index = FEATURED.iter().position(|featured| featured.name == spec.name)?;
-        if !spec.is_built_in() {
+        if !catalog::contains(spec) {
             return None;
         }
-        let fault_at = main_step_times(&spec.steps).min().unwrap_or_else(|| opening_time_of(spec));
+        let fault_at = main_step_times(&spec.steps).min().unwrap_or_else(|| opening_time(spec));
         Some(Self { featured: &FEATURED[index], fault_at, next: FEATURED.get(index + 1) })
     }
 
@@ -108,8 +109,8 @@ mod tests {
     use crate::narration::ending::for_finished_run;
     use crate::tests::go_to;
 
-    fn spec_of(featured: &Featured) -> RunSpec {
-        RunSpec::built_in(featured.name).unwrap()
+    fn spec_of(featured: &Featured) -> Scenario {
+        catalog::find(featured.name).unwrap()
     }
 
     #[test]
@@ -119,7 +120,7 @@ mod tests {
         });
         assert_eq!(runs.clone().count(), FEATURED.len());
         for run in runs {
-            assert!(run.is_before_fault(opening_time_of(&spec_of(run.featured))), "{run:?}");
+            assert!(run.is_before_fault(opening_time(&spec_of(run.featured))), "{run:?}");
             assert!(!run.is_before_fault(run.fault_at + Duration::from_millis(1)), "{run:?}");
         }
     }
@@ -129,7 +130,7 @@ mod tests {
         for featured in &FEATURED {
             let spec = spec_of(featured);
             let fault_at = FeaturedRun::of(&spec).unwrap().fault_at;
-            let mut simulator = Simulator::from_spec(spec).unwrap();
+            let mut simulator = Simulator::new(spec).unwrap();
             go_to(&mut simulator, fault_at);
             simulator.clock.skips_idle = true;
             simulator.clock.playing = true;
@@ -143,9 +144,9 @@ mod tests {
 
     #[test]
     fn a_fault_of_the_readers_own_makes_it_an_ordinary_run() {
-        let mut simulator = Simulator::from_spec(spec_of(&FEATURED[2])).unwrap();
+        let mut simulator = Simulator::new(spec_of(&FEATURED[2])).unwrap();
         let kill = PartAction::Kill(0).to_action(simulator.simulation()).unwrap();
-        simulator.apply_actions(vec![kill]).unwrap();
-        assert_eq!(FeaturedRun::of(&simulator.current().spec()), None);
+        simulator.apply_commands(vec![kill]).unwrap();
+        assert_eq!(FeaturedRun::of(&simulator.current().scenario()), None);
     }
 }

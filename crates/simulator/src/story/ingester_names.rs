@@ -62,7 +62,7 @@ mod tests {
     use super::*;
 
     fn format_ingesters(scenario: &str, numbers: &[u32]) -> String {
-        let simulation = Simulation::from_scenario(&catalog::find(scenario).unwrap()).unwrap();
+        let simulation = catalog::find(scenario).unwrap().start().unwrap();
         let names: Vec<_> = numbers.iter().map(|number| format!("ingester-{number}")).collect();
         list_ingesters(&names.iter().map(String::as_str).collect::<Vec<_>>(), &simulation).to_string()
     }

@@ -9,9 +9,7 @@ pub mod sentences;
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{
-    Change, Command, GoDuration, RunAction, RunSpec, RunStep, Scenario, Simulation, TimedCommand,
-};
+use ringside_engine::sim::{Command, GoDuration, Scenario, Simulation, TimedCommand};
 
 /// Expectations and commands before this time are about the pods' startup.
 const STARTUP_PERIOD: GoDuration = GoDuration::secs(20);
@@ -36,35 +34,27 @@ pub fn stream_to_trace(scenario_name: &str) -> &'static str {
     entry.map_or(DEFAULT_STREAM, |(_, stream)| stream)
 }
 
-/// Whether a command is one of the scenario's main events. Client requests aren't, nor are commands that only
-/// take effect at a pod's next start.
-pub fn is_main_event(command: &Command) -> bool {
-    !matches!(
-        command,
+/// Whether a step is one of the scenario's main events. Client requests aren't, nor are commands that only
+/// set how long a pod's next start or stop takes.
+pub(crate) fn is_main_step(step: &TimedCommand) -> bool {
+    match step.command {
         Command::Workload(_)
-            | Command::Push { .. }
-            | Command::Query { .. }
-            | Command::Ready { .. }
-            | Command::WalReplay { .. }
-            | Command::Init { .. }
-            | Command::FinalSleep { .. }
-    )
+        | Command::Push { .. }
+        | Command::Query { .. }
+        | Command::Ready { .. }
+        | Command::WalReplay { .. }
+        | Command::Init { .. }
+        | Command::FinalSleep { .. } => false,
+        // At the start, this only gives the cluster a past.
+        Command::Skip { .. } => step.at > GoDuration::ZERO,
+        _ => true,
+    }
 }
 
 /// The main events among `steps` with their times, in list order.
 pub fn main_events(steps: &[TimedCommand]) -> impl Iterator<Item = (Instant, &Command)> {
-    let events = steps.iter().filter(|step| is_main_event(&step.command));
+    let events = steps.iter().filter(|step| is_main_step(step));
     events.map(|step| (Instant::START + step.at.0, &step.command))
-}
-
-/// Like [`is_main_event`], for a step of either version.
-pub(crate) fn is_main_step(step: &RunStep) -> bool {
-    match &step.action {
-        RunAction::Command(command) => is_main_event(command),
-        // At the start, this only gives the cluster a past.
-        RunAction::Change(Change::Skip { .. }) => step.at > GoDuration::ZERO,
-        RunAction::Change(_) => true,
-    }
 }
 
 /// Scenarios have round times. A command that is given while watching runs a nanosecond after the cursor.
@@ -72,11 +62,11 @@ pub fn is_by_user(command_at: Instant) -> bool {
     !command_at.nanos().is_multiple_of(1_000_000)
 }
 
-pub fn main_step_times(steps: &[RunStep]) -> impl Iterator<Item = Instant> {
-    steps.iter().filter(|step| is_main_step(step)).map(RunStep::instant)
+pub fn main_step_times(steps: &[TimedCommand]) -> impl Iterator<Item = Instant> {
+    steps.iter().filter(|step| is_main_step(step)).map(TimedCommand::instant)
 }
 
-pub(crate) fn latest_main_step(simulation: &Simulation) -> Option<&RunStep> {
+pub(crate) fn latest_main_step(simulation: &Simulation) -> Option<&TimedCommand> {
     let past =
         simulation.steps().iter().filter(|step| is_main_step(step) && step.instant() <= simulation.now());
     past.max_by_key(|step| step.at)
@@ -85,10 +75,6 @@ pub(crate) fn latest_main_step(simulation: &Simulation) -> Option<&RunStep> {
 /// The default time at which the simulator opens a scenario: shortly before the first event, with the cluster
 /// running. A scenario about startup opens at its start.
 pub fn opening_time(scenario: &Scenario) -> Instant {
-    opening_time_of(&scenario.clone().into())
-}
-
-pub fn opening_time_of(scenario: &RunSpec) -> Instant {
     let startup_end = Instant::START + STARTUP_PERIOD.0;
     let is_about_startup =
         scenario.expect.iter().any(|expectation| expectation.at.is_some_and(|at| at < STARTUP_PERIOD));
@@ -170,7 +156,7 @@ mod tests {
     #[test]
     fn the_cluster_is_healthy_at_any_opening_time_after_the_start() {
         for scenario in catalog::all().filter(|scenario| opening_time(scenario) > Instant::START) {
-            let mut simulation = Simulation::from_scenario(&scenario).unwrap();
+            let mut simulation = scenario.start().unwrap();
             simulation.run_until(opening_time(&scenario));
             let health = HealthProbe::default().measure(&simulation);
             assert!(health.all_requests_work() && health.missing == 0, "{}: {health:?}", scenario.name);

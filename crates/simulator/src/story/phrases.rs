@@ -5,7 +5,7 @@ use std::time::Duration;
 use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::text::{format_short_list, format_short_percent, plural_without_separators};
 use ringside_engine::base::time::DurationStyle;
-use ringside_engine::sim::{Change, Command, GoDuration, RunAction, Simulation, StoreKind};
+use ringside_engine::sim::{Command, GoDuration, Simulation, StoreKind};
 
 use super::ingester_names::MAX_NAMES;
 use super::sentences::Phrase;
@@ -43,36 +43,17 @@ pub(crate) fn store_name(simulation: &Simulation) -> Phrase {
 
 /// Like `command_clause`, but falls back to the journal's description of the command.
 pub(crate) fn describe_command(command: &Command, is_past: bool, nouns: &Nouns) -> String {
-    command_clause(command, is_past, nouns).map_or_else(|| command.describe(), |clause| clause.to_string())
+    command_clause(command, is_past, nouns)
+        .map_or_else(|| describe_plainly(command, nouns.unit), |clause| clause.to_string())
 }
 
-/// Like [`command_label`], for a command of either version.
-pub fn action_label(action: &RunAction, unit: Unit) -> String {
-    match action {
-        RunAction::Command(command) => command_label(command, unit),
-        RunAction::Change(change) => change_clause(change, unit),
-    }
-}
-
-/// Like [`Change::describe`], which only knows zones and groups of pods.
-pub(crate) fn change_clause(change: &Change, unit: Unit) -> String {
-    let mut change = change.clone();
-    if let Change::LoseDisk { pod: selector }
-    | Change::Flush { pod: selector }
-    | Change::PrepareShutdown { pod: selector }
-    | Change::Shutdown { pod: selector, .. }
-    | Change::Configure { pod: selector, .. }
-    | Change::Recover { pod: selector }
-    | Change::Slow { pod: selector, .. } = &mut change
-        && let Some((kind @ ("zone" | "group"), name)) = selector.split_once(':')
-    {
-        *selector = format!("each {unit} of {kind} {name}");
-    }
-    change.describe()
+/// The journal's description, which calls every unit a pod.
+pub(crate) fn describe_plainly(command: &Command, unit: Unit) -> String {
+    command.describe().replacen("each pod of", &format!("each {unit} of"), 1)
 }
 
 /// A command as an item of a list, in which it must differ from the others: a cut says whom it isolates.
-pub(crate) fn command_label(command: &Command, unit: Unit) -> String {
+pub fn command_label(command: &Command, unit: Unit) -> String {
     let clause = describe_command(command, false, &Nouns { store: Phrase::words(CENTRAL_STORE), unit });
     let Command::Partition { parts } = command else { return clause };
     // The first part is the rest of the cluster.
@@ -102,7 +83,16 @@ pub(crate) fn affected_pods(command: &Command, simulation: &Simulation) -> Vec<u
         | Command::BlockPort { pod, .. }
         | Command::Disk { pod, .. }
         | Command::Bind { pod, .. }
-        | Command::Forget { id: pod, .. } => vec![pod],
+        | Command::Forget { id: pod, .. }
+        | Command::LoseDisk { pod }
+        | Command::Flush { pod }
+        | Command::PrepareShutdown { pod }
+        | Command::Shutdown { pod, .. }
+        | Command::Configure { pod, .. }
+        | Command::Slow { pod, .. }
+        | Command::Recover { pod }
+        | Command::Cordon { pod }
+        | Command::Restart { pod } => vec![pod],
         Command::Cut { from, to }
         | Command::Clog { from, to, .. }
         | Command::LinkLoss { from, to, .. }

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{GoDuration, Options, RunStep, Simulation};
+use ringside_engine::sim::{GoDuration, Options, Simulation, TimedCommand};
 
 pub(crate) const KILLED_AT: GoDuration = GoDuration::secs(1);
 pub(crate) const LEAVES_AT: GoDuration = GoDuration::secs(8);
@@ -30,7 +30,7 @@ pub(crate) fn end(simulation: &Simulation) -> Instant {
     }
     let others =
         steps.iter().filter(|step| step.at > GoDuration::ZERO && ![KILLED_AT, LEAVES_AT].contains(&step.at));
-    others.map(RunStep::instant).fold(Instant::START + duration(options), Instant::min)
+    others.map(TimedCommand::instant).fold(Instant::START + duration(options), Instant::min)
 }
 
 /// What a reader of a copy has to know. Empty for any other cluster.

@@ -14,11 +14,12 @@ use ringside_engine::base::prng::Prng;
 use ringside_engine::base::time::{Instant, WallTime};
 use ringside_engine::dskit::ring::Ring;
 use ringside_engine::loki::Labels;
-use ringside_engine::sim::{Command, Pod, RunSpec, Scenario};
+use ringside_engine::sim::experiment::catalog;
+use ringside_engine::sim::{Command, Pod, Scenario};
 
 use super::finish_in_slices;
 use super::walks::{MAX_SEEK_SECS, SIZE, run_walks};
-use crate::actions::menu::{MenuTarget, common_disabled_reason, menu_for, menu_with_changes};
+use crate::actions::menu::{MenuTarget, common_disabled_reason, menu_for};
 use crate::actions::partition::partition_command;
 use crate::actions::remedy::offers::offers;
 use crate::narration::caption;
@@ -122,9 +123,8 @@ impl HeadlessUi {
                 (format!("replication factor {replication_factor}"), restart_result)
             }
             16 => {
-                let name =
-                    RunSpec::built_in_names().nth(prng.index(RunSpec::built_in_names().count())).unwrap();
-                (format!("open {name}"), self.simulator.open_spec(RunSpec::built_in(name).unwrap()))
+                let name = catalog::names().nth(prng.index(catalog::names().count())).unwrap();
+                (format!("open {name}"), self.simulator.open(catalog::find(name).unwrap()))
             }
             17 => {
                 let cut =
@@ -137,14 +137,17 @@ impl HeadlessUi {
                 (start.describe(), self.simulator.apply_commands(vec![start]))
             }
             19 => {
-                let target = MenuTarget::Node(prng.index(all_pods.len()) as u32);
-                let menu = menu_with_changes(target, None, self.simulator.simulation());
-                let change = menu.into_iter().find_map(|(_, change)| change).unwrap();
-                (change.describe(), self.simulator.apply_actions(vec![change.into()]))
+                let pod = self.simulator.simulation().pods[prng.index(all_pods.len())].name.to_string();
+                let command = if prng.index(2) == 0 {
+                    Command::LoseDisk { pod }
+                } else {
+                    Command::Slow { pod, delay: crate::actions::menu::SLOW_DELAY }
+                };
+                (command.describe(), self.simulator.apply_commands(vec![command]))
             }
             20 | 21 => match offers(self.simulator.current(), &self.cluster_diagram).get(prng.index(2)) {
                 Some(offer) => {
-                    (offer.label().to_owned(), self.simulator.apply_actions(offer.actions.clone()))
+                    (offer.label().to_owned(), self.simulator.apply_commands(offer.actions.clone()))
                 }
                 None => ("find no offer".to_owned(), Ok(())),
             },

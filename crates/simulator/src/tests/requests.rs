@@ -71,7 +71,7 @@ fn verdicts_predict_the_outcome_of_requests() {
     // Indexed by `[push, query]`, then by `[succeeded, failed]`.
     let mut outcome_counts = [[0; 2]; 2];
     for seed in 0..SEED_COUNT {
-        let mut simulation = Simulation::from_scenario(&random_scenario(seed)).unwrap();
+        let mut simulation = random_scenario(seed).start().unwrap();
         for (index, delay) in
             (0..COMMAND_COUNT).flat_map(|index| [2, 8, LAST_PROBE_SECS].map(|delay| (index, delay)))
         {

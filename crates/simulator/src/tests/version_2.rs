@@ -6,15 +6,15 @@ use ringside_engine::base::time::Instant;
 use ringside_engine::sim::experiment::catalog;
 use ringside_engine::sim::experiment::swarm::changes::generate_run;
 use ringside_engine::sim::lines::LineAccount;
-use ringside_engine::sim::{Change, RunSpec};
+use ringside_engine::sim::{Command, Scenario};
 use serde_json::json;
 
 use super::go_to;
 use crate::Simulator;
+use crate::share::RunLink;
 use crate::share::stored::StoredRun;
-use crate::share::{LinkError, Permalink, RunLink};
 
-fn random_runs() -> impl Iterator<Item = RunSpec> {
+fn random_runs() -> impl Iterator<Item = Scenario> {
     ringside_testing::sweep::seeds(8, 40).map(|seed| {
         let mut spec = generate_run(seed);
         let expectation = json!({"that": {"streams": {"state": "lost", "min_percent": 0, "max_percent": 5}}});
@@ -24,17 +24,14 @@ fn random_runs() -> impl Iterator<Item = RunSpec> {
 }
 
 #[test]
-fn links_files_and_stored_runs_keep_a_random_run_whole_and_the_released_functions_refuse_it() {
+fn links_files_and_stored_runs_keep_a_random_run_whole() {
     for spec in random_runs() {
         let link = RunLink::new(spec);
-        let refusal = LinkError::Version { version: "2".into() };
         let query = link.to_query_string().unwrap();
         assert_eq!(RunLink::from_query_string(&query), Ok(Some(link.clone())));
-        assert_eq!(Permalink::from_query_string(&query), Err(refusal.clone()));
         for file in [link.to_file(), link.scenario.to_json()] {
             assert!(file.starts_with("{\n  \"ringside\": 2,"));
             assert_eq!(RunLink::from_file(&file), Ok(link.clone()));
-            assert_eq!(Permalink::from_file(&file), Err(refusal.clone()));
         }
         let stored = StoredRun { permalink: link, is_playing: false, is_guided: false, link: query };
         assert_eq!(StoredRun::from_text(&stored.to_text().unwrap()), Some(stored));
@@ -45,21 +42,21 @@ fn links_files_and_stored_runs_keep_a_random_run_whole_and_the_released_function
 fn branches_comparisons_and_undo_keep_a_random_run_whole() {
     let at = |seconds| Instant::START + Duration::from_secs(seconds);
     for spec in random_runs() {
-        let mut simulator = Simulator::from_spec(spec.clone()).unwrap();
+        let mut simulator = Simulator::new(spec.clone()).unwrap();
         go_to(&mut simulator, at(30));
         simulator.fork();
         simulator.delete_branch(0);
         simulator.undo();
-        simulator.compare_with(spec.base()).unwrap();
+        simulator.compare_with(spec.clone()).unwrap();
         go_to(&mut simulator, at(20));
         let pod = simulator.simulation().pods[0].name.to_string();
-        simulator.apply_actions(vec![Change::LoseDisk { pod }.into()]).unwrap();
-        assert_eq!(simulator.current().run_steps().split_last().unwrap().1, spec.steps);
+        simulator.apply_commands(vec![Command::LoseDisk { pod }]).unwrap();
+        assert_eq!(simulator.current().steps().split_last().unwrap().1, spec.steps);
         simulator.open(catalog::find("healthy-3").unwrap()).unwrap();
         simulator.undo();
         simulator.undo();
         assert_eq!(simulator.branches().len(), 3);
-        simulator.branches().iter().for_each(|branch| assert_eq!(branch.spec(), spec));
+        simulator.branches().iter().for_each(|branch| assert_eq!(branch.scenario(), spec));
 
         go_to(&mut simulator, at(90));
         go_to(&mut simulator, at(70));
@@ -75,7 +72,7 @@ fn anonymizing_also_renames_the_pods_and_zones_of_new_commands() {
     let spec = json!({"name": "t", "until": "1m", "options": {"groups": [{"name": "secret"}]}, "steps": [
         {"at": "1s", "do": {"configure": {"pod": "secret-1", "set": {"zone": "secret-west"}}}},
         {"at": "2s", "do": {"lose_disk": {"pod": "zone:secret-west"}}}]});
-    let link = RunLink::new(RunSpec::from_value(&spec).unwrap()).anonymized().unwrap();
+    let link = RunLink::new(Scenario::from_value(&spec).unwrap()).anonymized().unwrap();
     assert!(!link.to_file().contains("secret"));
     assert_eq!(link.scenario.steps.len(), 2);
     link.scenario.start().unwrap();

@@ -9,8 +9,9 @@ use ringside_draw::pods::flow::motion::Pace;
 use ringside_draw::pods::picture::{Mark, RequestKind};
 use ringside_engine::base::prng::Prng;
 use ringside_engine::loki::Labels;
+use ringside_engine::sim::experiment::catalog;
 use ringside_engine::sim::lines::{CopyPlace, LineAccount, Outcome};
-use ringside_engine::sim::{PodGroup, RunSpec, Target};
+use ringside_engine::sim::{PodGroup, Scenario, Target};
 
 use super::{at_second, go_to};
 use crate::Simulator;
@@ -55,7 +56,7 @@ fn receivers_in_copies(simulator: &Simulator, labels: &Labels) -> Option<Names> 
     Some(copies.map(|copy| Arc::clone(&simulator.simulation().pods[copy.pod as usize].name)).collect())
 }
 
-fn simple_scalable(read_count: usize, backend_count: usize) -> RunSpec {
+fn simple_scalable(read_count: usize, backend_count: usize) -> Scenario {
     let group = |target: Target, count| PodGroup {
         name: format!("loki-{}", target.name()),
         count,
@@ -77,14 +78,14 @@ fn after_random_faults_ring_pods_and_copies_agree_on_who_gets_a_stream() {
         let mut random = Prng::stream(seed, "faults", 0);
         let spec = if seed % 2 == 0 { default_run().unwrap() } else { simple_scalable(2, 1) };
         let ingester_count = spec.options.groups[0].count as u64;
-        let mut simulator = Simulator::from_spec(spec).unwrap();
+        let mut simulator = Simulator::new(spec).unwrap();
         let mut done = Vec::new();
 
         for _ in 0..5 {
             let faults = [Kill, Kill, Kill, ShutDown, Start, Forget, FillDisk, FreeDisk, LoseDisk];
             let fault = faults[(random.next_u64() % 9) as usize]((random.next_u64() % ingester_count) as u32);
             let Some(action) = fault.to_action(simulator.simulation()) else { continue };
-            if simulator.apply_actions(vec![action]).is_err() {
+            if simulator.apply_commands(vec![action]).is_err() {
                 continue;
             }
             done.push(fault);
@@ -111,7 +112,7 @@ fn after_random_faults_ring_pods_and_copies_agree_on_who_gets_a_stream() {
 
 #[test]
 fn when_the_caption_blames_one_pods_ring_that_ring_is_drawn() {
-    let mut simulator = Simulator::from_spec(RunSpec::built_in("mixed-heartbeat-timeouts").unwrap()).unwrap();
+    let mut simulator = Simulator::new(catalog::find("mixed-heartbeat-timeouts").unwrap()).unwrap();
     let labels = Labels::parse(r#"{app="a"}"#).unwrap();
 
     let mut blame_count = 0;
@@ -134,7 +135,7 @@ fn when_the_caption_blames_one_pods_ring_that_ring_is_drawn() {
 
 #[test]
 fn the_default_cluster_has_flushed_lines_from_its_first_moment() {
-    let simulator = Simulator::from_spec(default_run().unwrap()).unwrap();
+    let simulator = Simulator::new(default_run().unwrap()).unwrap();
     let labels = Labels::parse(r#"{app="a"}"#).unwrap();
 
     assert!(PodsWatcher::default().flow(simulator.current(), &labels, None, Pace::Still).lines.flushed > 0);
@@ -143,7 +144,7 @@ fn the_default_cluster_has_flushed_lines_from_its_first_moment() {
 #[test]
 fn pods_that_no_request_passes_never_shrink_the_picture_much_and_stay_clickable() {
     let fit = |backend_count| {
-        let simulator = Simulator::from_spec(simple_scalable(3, backend_count)).unwrap();
+        let simulator = Simulator::new(simple_scalable(3, backend_count)).unwrap();
         let labels = Labels::parse(r#"{app="a"}"#).unwrap();
         PodsWatcher::default()
             .flow(simulator.current(), &labels, None, Pace::Still)

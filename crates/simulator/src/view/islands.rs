@@ -118,7 +118,7 @@ mod tests {
     use super::*;
 
     fn islands_at(scenario: &str, seconds: u64) -> Vec<Vec<u32>> {
-        let mut simulation = Simulation::from_scenario(&catalog::find(scenario).unwrap()).unwrap();
+        let mut simulation = catalog::find(scenario).unwrap().start().unwrap();
         simulation.run_until(Instant::from_nanos(seconds * 1_000_000_000));
         find_islands(&simulation).into_iter().map(|island| island.pods).collect()
     }
@@ -144,7 +144,7 @@ mod tests {
     #[test]
     fn processes_that_outlive_all_ingesters_are_one_island() {
         for scenario in ["second-ghost", "healthy-30-3-zones"] {
-            let mut simulation = Simulation::from_scenario(&catalog::find(scenario).unwrap()).unwrap();
+            let mut simulation = catalog::find(scenario).unwrap().start().unwrap();
             simulation.run_until(Instant::from_nanos(50_000_000_000));
             let is_ingester = |name: &str| name.contains("ingester");
             let names: Vec<_> = simulation.pods.iter().map(|pod| pod.name.to_string()).collect();

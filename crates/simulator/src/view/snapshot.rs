@@ -458,8 +458,7 @@ pub fn take_sample(simulation: &Simulation, (min_owned, max_owned): (f64, f64)) 
                     | Clog { .. }
             )
     };
-    let (agreeing, observers) =
-        count_agreeing(simulation, simulation.commands().iter().any(is_network_fault));
+    let (agreeing, observers) = count_agreeing(simulation, simulation.steps().iter().any(is_network_fault));
     Sample {
         at_nanos: world.now.nanos(),
         agreeing,

@@ -16,7 +16,7 @@ use ringside_engine::base::text::{format_list, format_short_list, is_or_are, joi
 use ringside_engine::base::time::{Instant, WallTime};
 use ringside_engine::base::{query, sort};
 use ringside_engine::dskit::ring::{DisplayedState, HeartbeatHealth, Ring, RingConfig};
-use ringside_engine::sim::{Command, GoDuration, Options, RunSettings, RunSpec, TimedCommand};
+use ringside_engine::sim::{Command, GoDuration, Options, RunSettings, TimedCommand};
 use ringside_simulator::setup::from_ring::{
     Condition, FromRingError, RealIngester, ScenarioAt, by_group, guess_zone_awareness, list_ingesters,
     scenario_from_ingesters,
@@ -278,7 +278,7 @@ impl RealCluster {
     /// [`Self::scenario`] with all names replaced. `None` if the simulator can't run it.
     pub fn shareable(&self, fault: &Fault) -> Option<RunLink> {
         let ScenarioAt { scenario, at } = self.scenario(fault);
-        let mut spec = RunSpec::from(scenario);
+        let mut spec = scenario;
         spec.settings = self.run_settings();
         RunLink { at, ..RunLink::new(spec) }.anonymized()
     }

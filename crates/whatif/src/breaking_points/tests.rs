@@ -8,7 +8,7 @@ use ringside_change::cluster::Cluster;
 use ringside_cluster::facts::{ClusterFacts, Fact};
 use ringside_cluster::shape::Strategy;
 use ringside_config::setup::read_layers;
-use ringside_config::{ConfigReport, build_scenario, examine};
+use ringside_config::{ConfigReport, examine};
 use ringside_doctor::rings::RingAssumptions;
 use ringside_draw::snapshot::ProcessState;
 use ringside_engine::base::prng::Prng;
@@ -124,7 +124,7 @@ pub(crate) fn read_settings(configs: &[&ConfigReport], facts: Option<&ClusterFac
 /// Whether pushes and whether queries fail in the simulator, from its start until shortly after it opens.
 fn simulated_failures(cluster: &RealCluster, fault: &Fault) -> (bool, bool) {
     let ScenarioAt { scenario, at } = cluster.scenario(fault);
-    let mut simulation = Simulation::from_scenario(&scenario).unwrap();
+    let mut simulation = scenario.start().unwrap();
     simulation.run_until(at + Duration::from_secs(20));
     let tally = simulation.world.ledger.tally;
     (tally.pushes_failed > 0, tally.queries_failed > 0)
@@ -207,7 +207,7 @@ fn the_zone_line_opens_the_real_ring_with_that_zone_down() {
     let cluster = shape(6, 3, 0).with(ZONE_AWARE);
     let ScenarioAt { scenario, at } =
         cluster.scenario(&losses::lose_a_zone(&cluster, &cluster.rings()).fault);
-    let mut simulation = Simulation::from_scenario(&scenario).unwrap();
+    let mut simulation = scenario.start().unwrap();
     simulation.run_until(at);
     for (name, instance) in shape(6, 3, 0).ring(NOW).instances() {
         let pod = &simulation.pods[simulation.find_pod(name).unwrap() as usize];
@@ -267,7 +267,6 @@ fn no_secret_reaches_a_link_and_a_shared_link_has_tokens_but_no_names() {
         join_members: ['dns+gossip.hunter2.svc:7946', 'http://user:hunter2@172.31.9.9']\n\
         ingester:\n  lifecycler:\n    availability_zone: hunter2\n    tokens_file_path: /hunter2\n    \
         ring: {zone_awareness_enabled: true, kvstore: {store: memberlist, prefix: hunter2, consul: {acl_token: hunter2}}}\n";
-    assert!(build_scenario(&examine(config).unwrap()).unwrap().scenario.to_json().contains("hunter2"));
     let cluster = shape(6, 3, 1).with(config);
     let token_sets = |link: &RunLink| {
         let mut sets: Vec<_> = link.scenario.options.tokens_files.values().cloned().collect();
@@ -275,7 +274,7 @@ fn no_secret_reaches_a_link_and_a_shared_link_has_tokens_but_no_names() {
         sets
     };
     for fault in build_card(&cluster).map(|line| line.fault).into_iter().chain([Fault::default()]) {
-        let own = RunLink::new(cluster.scenario(&fault).scenario.into());
+        let own = RunLink::new(cluster.scenario(&fault).scenario);
         assert!(!own.to_file().contains("hunter2") && !own.to_file().contains("172.31"));
         let query = cluster.shareable(&fault).unwrap().to_long_query_string().unwrap();
         let shared = RunLink::from_query_string(&query).unwrap().unwrap();
@@ -344,7 +343,7 @@ fn the_simulator_agrees_on_the_loss_of_a_pod_or_a_zone_and_on_who_can_restart() 
         workload.streams = 5_000;
         workload.streams_per_push = 1;
         workload.skew = 0;
-        let mut simulation = Simulation::from_scenario(&scenario).unwrap();
+        let mut simulation = scenario.start().unwrap();
         simulation.run_until(at);
 
         let chosen = &ingesters[prng.index(ingesters.len())];

@@ -10,7 +10,7 @@ use ringside_cluster::facts::{Judgement, LineHarm};
 use ringside_cluster::shape::ClusterShape;
 use ringside_config::Severity;
 use ringside_config::setup::{Setup, SetupFile, read_layers, read_setup};
-use ringside_engine::sim::RunSpec;
+use ringside_engine::sim::Scenario;
 use ringside_plan::PlanRequest;
 use ringside_simulator::setup::tab_cluster::TabCluster;
 use ringside_simulator::share::RunLink;
@@ -153,7 +153,7 @@ struct Restarter {
 }
 
 impl Restarter {
-    fn restart(&mut self, spec: &RunSpec) -> Restart {
+    fn restart(&mut self, spec: &Scenario) -> Restart {
         let mut cluster = Cluster::new(spec.options.clone(), self.table.strategy.unwrap());
         cluster.settings = spec.settings;
         // A link may show first tries, and have clients and tokens that suit its question.
@@ -170,7 +170,7 @@ impl Restarter {
     }
 }
 
-pub(super) fn run_in_simulate(values: &str) -> RunSpec {
+pub(super) fn run_in_simulate(values: &str) -> Scenario {
     let state = page_state::apply(
         &json!({ "name": "survives" }),
         &[json!({ "change": { "add": [{ "text": values }] } })],

@@ -13,7 +13,7 @@ use ringside_engine::base::prng::Prng;
 use ringside_engine::base::time::{Instant, WallTime};
 use ringside_engine::sim::GoDuration;
 use ringside_plan::PlanRequest;
-use ringside_simulator::share::{Permalink, RunLink};
+use ringside_simulator::share::RunLink;
 use ringside_survival::steps::edits::ValueEdit;
 use ringside_survival::steps::obstacle::Obstacle;
 use ringside_testing::snapshots::assert_snapshots;
@@ -85,7 +85,7 @@ fn the_link_of_a_route_plays_and_skips_its_waits() {
     let mut simulation = spec.start().unwrap();
     simulation.run_until(Instant::START + spec.until.0);
 
-    assert!(!Permalink::has_instant(&link) && spec.until.0 < Duration::from_secs(600));
+    assert!(!RunLink::has_instant(&link) && spec.until.0 < Duration::from_secs(600));
     let running = simulation.pods.iter().filter(|pod| pod.is_up() && pod.is_ingester());
     assert_eq!(running.map(|pod| &*pod.zone).collect::<Vec<_>>(), ["zone-a", "zone-b", "zone-c"]);
     let tally = simulation.world.ledger.tally;

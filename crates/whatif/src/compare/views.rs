@@ -8,7 +8,7 @@ use ringside_draw::rollout::RolloutLanes;
 use ringside_engine::base::document::{BlockRole, DocumentWriter, Style};
 use ringside_engine::base::table::Table;
 use ringside_engine::base::text::{capitalize, join_sentences, plural_without_separators as plural};
-use ringside_simulator::share::{Permalink, RunLink};
+use ringside_simulator::share::RunLink;
 use ringside_survival::steps::step_text::StepText;
 
 use super::links::question_behind;
@@ -174,7 +174,7 @@ pub(super) fn watch_link(comparison: &Comparison, run: &RecordedRun) -> Option<S
         ""
     };
     spec.about = join_sentences([outcome, copy, SKIPPED_WAITS]);
-    Some(Permalink::without_instant(&RunLink::to_pods(spec).to_long_query_string()?))
+    Some(RunLink::without_instant(&RunLink::to_pods(spec).to_long_query_string()?))
 }
 
 /// `runbooks_address` is the page that explains what a WAL replay can miss.

@@ -6,7 +6,7 @@ use ringside_engine::base::time::Instant;
 use ringside_engine::sim::experiment::catalog;
 use ringside_engine::sim::{Scenario, ScenarioError};
 use ringside_simulator::setup::settings;
-use ringside_simulator::share::Permalink;
+use ringside_simulator::share::RunLink;
 
 use super::store_outage;
 use super::store_outage::ScenarioJob;
@@ -106,7 +106,7 @@ fn create_jobs(query: &WhatIfQuery) -> Result<Vec<WhatIfJob>, WhatifError> {
 
 /// One scenario for each data point of the answer, in row-major order.
 fn point_scenarios(query: &WhatIfQuery) -> Result<Vec<Scenario>, WhatifError> {
-    let Permalink { mut scenario, .. } = base_permalink(query)?;
+    let RunLink { mut scenario, .. } = base_permalink(query)?;
     // The scenario's description, hints and expectations may be wrong under other settings.
     scenario.about.clear();
     scenario.watch.clear();
@@ -160,16 +160,16 @@ fn listed_values<'a>(query: &'a WhatIfQuery, values_param: &str) -> impl Iterato
 
 /// The permalink of the scenario to vary. The `scenario` parameter is either the name of a built-in scenario
 /// or a simulator link.
-fn base_permalink(query: &WhatIfQuery) -> Result<Permalink, WhatifError> {
+fn base_permalink(query: &WhatIfQuery) -> Result<RunLink, WhatifError> {
     let text = query.text_value("scenario");
     if let Some(scenario) = catalog::find(text) {
-        return Ok(Permalink {
+        return Ok(RunLink {
             at: Instant::START + FIRST_STEP_AT + Duration::from_secs(10),
-            ..Permalink::new(scenario)
+            ..RunLink::new(scenario)
         });
     }
     let query_string = text.split_once('?').map_or(text, |(_, query_string)| query_string);
-    Permalink::from_query_string(query_string)?.ok_or_else(|| WhatifError::Value {
+    RunLink::from_query_string(query_string)?.ok_or_else(|| WhatifError::Value {
         name: "scenario".into(),
         value: text.chars().take(40).collect(),
         allowed: "the name of a built-in scenario, or a link from Simulate".into(),
@@ -246,5 +246,36 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
         charted: metric_choice.metrics,
         unit: metric_choice.unit,
         link,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ringside_simulator::setup::own_cluster::default_run;
+
+    use super::*;
+
+    fn vary(scenario: &str) -> Vec<Scenario> {
+        let mut query = WhatIfQuery::new("custom").unwrap();
+        query.set("scenario", scenario).unwrap();
+        point_scenarios(&query).unwrap_or_else(|error| panic!("{scenario}: {error}"))
+    }
+
+    #[test]
+    fn every_built_in_scenario_can_be_varied_and_keeps_its_steps() {
+        for scenario in catalog::all() {
+            for varied in vary(&scenario.name) {
+                assert_eq!((&varied.steps, varied.settings), (&scenario.steps, scenario.settings));
+                varied.start().unwrap();
+            }
+        }
+    }
+
+    #[test]
+    fn a_link_to_the_default_run_of_simulate_can_be_varied() {
+        let run = default_run().unwrap();
+        let varied = vary(&RunLink::new(run.clone()).to_query_string().unwrap());
+        assert_eq!(Vec::from_iter(varied.iter().map(|it| it.options.replication_factor)), [1, 3, 5]);
+        assert!(varied.iter().all(|it| it.settings == run.settings && it.steps == run.steps));
     }
 }

@@ -15,7 +15,7 @@ use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::base::text::capitalize;
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RequestKind};
-use ringside_engine::sim::{GoDuration, IndexIntervals, RunSpec, SimulationError};
+use ringside_engine::sim::{GoDuration, IndexIntervals, Scenario, SimulationError};
 
 use super::store_outage;
 use super::store_outage::FAILURE_TIME_METRICS;
@@ -346,7 +346,7 @@ impl RestartPlan {
         ChangeScript { patience: script.patience.max(rollout.patience), ..script }
     }
 
-    fn scenario(&self) -> RunSpec {
+    fn scenario(&self) -> Scenario {
         // A pod is Ready about 45 seconds after its write-ahead log is replayed.
         let batch_secs = self.interval_secs.unwrap_or(self.down_secs + 45);
         let until =

@@ -7,9 +7,7 @@ use ringside_change::event::Event;
 use ringside_change::release::to_cluster;
 use ringside_cluster::facts::Named;
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{
-    Command, GoDuration, JournalEvent, RequestTotals, RunSpec, RunStep, Scenario, Simulation,
-};
+use ringside_engine::sim::{Command, GoDuration, JournalEvent, RequestTotals, Scenario, TimedCommand};
 use ringside_simulator::view::snapshot;
 
 use crate::example_runs::FIRST_STEP_AT;
@@ -56,7 +54,7 @@ impl ScenarioJob {
     /// - messages per second and bytes per second.
     pub(crate) fn run(&self, seed: u64, run: u32) -> Result<Vec<f64>, WhatifError> {
         let seed = seed.wrapping_add(u64::from(run));
-        let mut simulation = Simulation::from_scenario(&Scenario { seed, ..self.scenario.clone() })?;
+        let mut simulation = Scenario { seed, ..self.scenario.clone() }.start()?;
         let count_from = Instant::START + FIRST_STEP_AT;
         simulation.run_until(count_from);
         let initial_totals = simulation.world.ledger.tally;
@@ -188,7 +186,7 @@ pub(crate) static STORE: Question = Question {
     runs: 5,
     supplement,
     create_jobs: |query| {
-        let job = |outage: &String| ScenarioJob::without_ring_check(store_outage_run(query, outage).base());
+        let job = |outage: &String| ScenarioJob::without_ring_check(store_outage_run(query, outage));
         Ok(query.axis_values("outage").0.iter().map(job).collect())
     },
     build_answer: |query, samples| {
@@ -266,11 +264,11 @@ fn with_store(query: &WhatIfQuery) -> WhatIfQuery {
     query.with(&[("ring_store", query.text_value("store"))])
 }
 
-fn store_outage_run(query: &WhatIfQuery, outage_text: &str) -> RunSpec {
+fn store_outage_run(query: &WhatIfQuery, outage_text: &str) -> Scenario {
     let shape = with_store(query).shape();
     let outage_secs: u64 = outage_text.parse().unwrap_or(60);
     let repaired_at = FIRST_STEP_AT.as_secs() + outage_secs;
-    let step = |secs, down| RunStep::new(GoDuration::secs(secs), Command::Store { down });
+    let step = |secs, down| TimedCommand::new(GoDuration::secs(secs), Command::Store { down });
 
     let mut spec = to_cluster(shape).to_spec();
     spec.name = "store-outage".into();

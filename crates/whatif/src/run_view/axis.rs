@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use maud::{Markup, html};
 use ringside_draw::rollout::RolloutLanes;
-use ringside_engine::sim::{Change, RunAction, RunSpec};
+use ringside_engine::sim::{Command, Scenario};
 
 const SKIP_WIDTH: u64 = 60;
 
@@ -60,13 +60,13 @@ impl Axis {
 }
 
 /// The second on the simulator's clock that a position stands for, and the time that was skipped until then.
-pub(super) fn simulated_second(spec: &RunSpec, position: i64) -> (u64, Duration) {
+pub(super) fn simulated_second(spec: &Scenario, position: i64) -> (u64, Duration) {
     let fault_second = spec.steps.first().map_or(0, |step| step.at.0.as_secs());
     // A lane has the state at the end of each second, so it is still calm at 0.
     let mut second = fault_second.saturating_add_signed(if position > 0 { position } else { -1 });
     let mut skipped = Duration::ZERO;
     for step in &spec.steps {
-        if let RunAction::Change(Change::Skip { time }) = step.action {
+        if let Command::Skip { time } = step.command {
             let passed = second.saturating_sub(step.at.0.as_secs()).min(SKIP_WIDTH);
             second -= passed;
             skipped += Duration::from_secs(time.0.as_secs() * passed / SKIP_WIDTH);

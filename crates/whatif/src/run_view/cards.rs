@@ -7,7 +7,7 @@ use ringside_change::outcome::{Column, LineOutcome};
 use ringside_cluster::facts::Storage;
 use ringside_draw::pods::picture::PodStatus;
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{ObjectStoreFault, RunSpec};
+use ringside_engine::sim::{ObjectStoreFault, Scenario};
 use ringside_simulator::pods::ingester_cards;
 use ringside_simulator::run::record::RunRecord;
 use ringside_simulator::share::RunLink;
@@ -25,7 +25,7 @@ pub(crate) fn render_linked_cards(link: &str, position: i64) -> Result<Markup, W
         .unwrap_or_default())
 }
 
-fn render_cards(spec: &RunSpec, position: i64) -> Markup {
+fn render_cards(spec: &Scenario, position: i64) -> Markup {
     let Ok(mut simulation) = spec.start() else { return html! {} };
     let mut record = RunRecord::new(&simulation);
     let (last_second, skipped) = simulated_second(spec, position);

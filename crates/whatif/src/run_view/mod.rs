@@ -16,7 +16,7 @@ use ringside_change::release::add_other_pods;
 use ringside_cluster::shape::omissions::describe_omissions;
 use ringside_engine::base::text::join_sentences;
 use ringside_engine::sim::Repair;
-use ringside_simulator::share::{Permalink, RunLink};
+use ringside_simulator::share::RunLink;
 
 use super::WhatIfQuery;
 use super::notes::SKIPPED_WAITS;
@@ -36,7 +36,7 @@ impl<'a> RunView<'a> {
         spec.about = join_sentences([waits, &describe_omissions(judged.shape)]);
         add_other_pods(judged.shape, &mut spec.options.groups);
         let link =
-            Permalink::without_instant(&RunLink::to_pods(spec).to_long_query_string().unwrap_or_default());
+            RunLink::without_instant(&RunLink::to_pods(spec).to_long_query_string().unwrap_or_default());
         Self { judged, axis: Axis::of(&judged.recorded.lanes), link }
     }
 

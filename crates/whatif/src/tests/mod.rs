@@ -18,8 +18,8 @@ use ringside_engine::dskit::lifecycle::RingKind;
 use ringside_engine::dskit::ring::{Desc, InstanceDesc, Ring, RingConfig};
 use ringside_engine::loki::service::{self, Availability};
 use ringside_engine::sim::lines::{LineAccount, LineState};
-use ringside_engine::sim::{Command, Scenario, Simulation};
-use ringside_simulator::share::Permalink;
+use ringside_engine::sim::{Command, Scenario};
+use ringside_simulator::share::RunLink;
 
 use super::counting::replica_sets::ReplicaMap;
 use super::counting::zone_sizes::even_zone_sizes;
@@ -274,7 +274,7 @@ fn formula_equals_the_mean_over_all_losses_even_with_few_zones() {
 fn custom_question_accepts_a_scenario_link() {
     let text = r#"{"name": "mine", "until": "90s", "steps": [{"at": "40s", "do": {"workload": {"pushes_per_second": 5}}},
         {"at": "61s", "do": {"kill": {"pod": "loki-0"}}}, {"at": "61s", "do": {"kill": {"pod": "loki-1"}}}]}"#;
-    let link = Permalink::new(Scenario::parse(text).unwrap()).to_query_string().unwrap();
+    let link = RunLink::new(Scenario::parse(text).unwrap()).to_query_string().unwrap();
     for prefix in ["", "https://example.org/ringside/#/simulate?"] {
         let mut custom =
             query_with("custom", &[("scenario", &format!("{prefix}{link}")), ("values", "1, 3")]);
@@ -282,7 +282,7 @@ fn custom_question_accepts_a_scenario_link() {
         let answer = custom.answer().unwrap();
         assert!(metric_at(&answer, "3", "pushes_failed") > 0.0);
         assert!(metric_at(&answer, "3", "queries_failed") > 0.0, "the scenario itself has no queries");
-        let best = Permalink::from_query_string(answer.link.as_ref().unwrap()).unwrap().unwrap().scenario;
+        let best = RunLink::from_query_string(answer.link.as_ref().unwrap()).unwrap().unwrap().scenario;
         assert_eq!(best.options.replication_factor.to_string(), answer.points[answer.marked].at);
     }
     let error = query_with("custom", &[("scenario", "nonsense")]).answer().unwrap_err().to_string();
@@ -325,8 +325,8 @@ fn linked_simulation_matches_the_headline() {
         query.runs = query.runs.min(2);
         let answer = query.answer().unwrap();
         let link = answer.link.unwrap();
-        let Permalink { scenario, at, .. } = Permalink::from_query_string(&link).unwrap().unwrap();
-        let mut simulation = Simulation::from_scenario(&scenario).unwrap();
+        let RunLink { scenario, at, .. } = RunLink::from_query_string(&link).unwrap().unwrap();
+        let mut simulation = scenario.start().unwrap();
         let mut failures_until = |at| {
             simulation.run_until(at);
             let totals = simulation.world.ledger.tally;

@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use ringside_engine::sim::Simulation;
 use ringside_engine::sim::experiment::catalog;
 use ringside_engine::sim::experiment::convergence::ConvergenceMetric;
 use ringside_figure::explainer::ideas::draw_simulated;
@@ -25,7 +24,7 @@ fn the_essay_shows_the_time_that_what_if_answers() {
 
 #[test]
 fn a_followed_heartbeat_typically_takes_as_long_as_in_the_essay() {
-    let mut simulation = Simulation::from_scenario(&catalog::find("one-heartbeat-100").unwrap()).unwrap();
+    let mut simulation = catalog::find("one-heartbeat-100").unwrap().start().unwrap();
     let follow = |pod: usize| {
         simulation.world.followed = next_heartbeat(&simulation.pods[pod]);
         simulation.world.news.clear();

@@ -85,7 +85,7 @@ fn one_zone_size_applies_to_every_zone() {
 #[test]
 fn the_linked_run_loses_its_extra_pods_outside_the_lost_zone() {
     let link = query_with("lose-a-zone", &[("zones", "2"), ("more", "2")]).answer().unwrap().link.unwrap();
-    let scenario = Permalink::from_query_string(&link).unwrap().unwrap().scenario;
+    let scenario = RunLink::from_query_string(&link).unwrap().unwrap().scenario;
     let killed = scenario.steps.iter().filter_map(|step| match &step.command {
         Command::Kill { pod, .. } => Some(pod.as_str()),
         _ => None,

@@ -186,7 +186,7 @@ fn review_quiz(text: &str, subject: &Subject) -> Review {
 /// Only the run shows whether the pod logs such lines.
 fn review_log(path: &Path, text: &str) -> Review {
     let select = |spec: FigureSpec| {
-        let mut figure = Figure::from_spec(spec)?;
+        let mut figure = Figure::new(spec)?;
         figure.finish_pending_work();
         LogBlock::parse(text)?.select(&figure)
     };

@@ -238,7 +238,7 @@ impl FigureCommand {
             options.stream = Labels::parse(stream).map_err(InputError::scenario)?;
             options.is_stream_chosen = true;
         }
-        let mut figure = Figure::from_spec(options).map_err(InputError::scenario)?;
+        let mut figure = Figure::new(options).map_err(InputError::scenario)?;
         figure.finish_pending_work();
         if let Some(target_count) = self.heard {
             figure.set_playing(true);

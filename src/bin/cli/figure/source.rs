@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use ringside_doctor::input::kind::{self, DETECTION_BYTES, InputKind};
 use ringside_doctor::input::unsupported::UnsupportedInput;
 use ringside_engine::base::text::plural;
-use ringside_engine::sim::RunSpec;
+use ringside_engine::sim::experiment::catalog;
 use ringside_figure::block::page::Page;
 use ringside_figure::block::{BlockError, Draft, FigureBlock, scenario_from_ring_page};
 use ringside_simulator::share::run_link::RunLink;
@@ -34,7 +34,7 @@ impl Source {
     /// `expected` decides the error for a file that is none of them.
     pub(crate) fn read(name: &str, expected: Expected) -> Result<Self, InputError> {
         let path = Path::new(name);
-        if RunSpec::built_in(name).is_some() || name != "-" && !path.exists() {
+        if catalog::find(name).is_some() || name != "-" && !path.exists() {
             return Ok(Self::Run(load_permalink(name)?.into()));
         }
         if path.is_dir() {
@@ -138,7 +138,7 @@ fn is_json(text: &str) -> bool {
 /// Loads a built-in scenario by name, or a file. A file saved by the simulator's Share function also has a
 /// start time.
 pub(crate) fn load_permalink(name: &str) -> Result<RunLink, InputError> {
-    if let Some(scenario) = RunSpec::built_in(name) {
+    if let Some(scenario) = catalog::find(name) {
         return Ok(RunLink::new(scenario));
     }
     let path = Path::new(name);
@@ -146,7 +146,7 @@ pub(crate) fn load_permalink(name: &str) -> Result<RunLink, InputError> {
         return Err(InputError::scenario(format!(
             "there is no scenario or file {:?}.{} For the scenarios, run `ringside scenarios`",
             input::display_name(path),
-            did_you_mean(name, RunSpec::built_in_names())
+            did_you_mean(name, catalog::names())
         )));
     }
     parse_permalink(path, &input::read(path, Limit::Scenario)?)

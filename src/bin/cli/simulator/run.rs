@@ -8,8 +8,8 @@ use ringside_cluster::facts::times::parse_time;
 use ringside_engine::base::document::{Document, DocumentWriter as _};
 use ringside_engine::base::go::duration;
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::experiment::ScenarioReport;
-use ringside_engine::sim::{JournalEvent, RunSpec, Simulation};
+use ringside_engine::sim::experiment::{ScenarioReport, catalog};
+use ringside_engine::sim::{JournalEvent, Scenario, Simulation};
 use ringside_figure::block::BlockKind;
 use ringside_figure::storyboard::Storyboard;
 use ringside_simulator::narration::retelling::Retelling;
@@ -74,13 +74,13 @@ pub(crate) fn show_simulating(time: Duration) -> Progress {
 }
 
 /// Reads a scenario from a file, or returns the built-in one with this name.
-pub(crate) fn load_scenario(name: &str) -> Result<RunSpec, InputError> {
+pub(crate) fn load_scenario(name: &str) -> Result<Scenario, InputError> {
     Ok(load_permalink(name)?.scenario)
 }
 
 impl RunCommand {
     /// Also returns a block's own story, unless the options make it another run.
-    fn load(&self) -> Result<(RunSpec, Option<Retelling>), InputError> {
+    fn load(&self) -> Result<(Scenario, Option<Retelling>), InputError> {
         let (path, block) = match Source::read(&self.scenario, Expected::Scenario)? {
             Source::Run(link) => return Ok((link.scenario, None)),
             Source::Block(path, block) => (path, block),
@@ -234,9 +234,9 @@ impl ScenariosCommand {
         if let Some(name) = self.name {
             return Ok((format!("{}\n", load_scenario(&name)?.to_json()).into(), CommandOutcome::Healthy));
         }
-        let width = RunSpec::built_in_names().map(str::len).max().unwrap_or(0);
+        let width = catalog::names().map(str::len).max().unwrap_or(0);
         let mut document = Document::default();
-        for (heading, scenarios) in RunSpec::built_in_groups() {
+        for (heading, scenarios) in catalog::groups() {
             // Scripts take the first word of every line for a name.
             if is_stdout_terminal() {
                 document.add_heading(heading);

@@ -31,8 +31,7 @@ pub(crate) struct SwarmCommand {
 impl SwarmCommand {
     pub(crate) fn run(self) -> Result<(String, CommandOutcome), InputError> {
         if self.print {
-            let spec =
-                if self.lines { generate_run(self.from) } else { swarm::generate_scenario(self.from).into() };
+            let spec = if self.lines { generate_run(self.from) } else { swarm::generate_scenario(self.from) };
             return Ok((format!("{}\n", spec.to_json()), CommandOutcome::Healthy));
         }
         let progress = Progress::new();

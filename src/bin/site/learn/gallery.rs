@@ -1,7 +1,7 @@
 //! The gallery page: all built-in scenarios, each listed with the question that it answers and its lanes.
 
 use maud::{Markup, html};
-use ringside_engine::sim::RunSpec;
+use ringside_engine::sim::experiment::catalog;
 use ringside_simulator::narration::ending;
 
 use super::html::{anchor_id, render_plain};
@@ -106,7 +106,7 @@ impl ScenarioQuestion {
     fn parse(line: &str) -> Result<Self, String> {
         let parts = line.strip_prefix("- ").and_then(|line| line.split_once(" at "));
         let (name, at) = parts.ok_or_else(|| format!("`{line}` is not a `- scenario at 1m` line"))?;
-        let found = RunSpec::built_in(name).zip(ending::for_scenario(name));
+        let found = catalog::find(name).zip(ending::for_scenario(name));
         let (scenario, ending) = found.ok_or_else(|| format!("there is no scenario `{name}`"))?;
         let (at, observer) = at.split_once(" as ").map_or((at, None), |(at, pod)| (at, Some(pod.to_owned())));
         let preview = ScenarioPreview { scenario: name.to_owned(), time: at.to_owned(), observer };
@@ -142,7 +142,7 @@ mod tests {
     fn every_scenario_answers_one_question() {
         let gallery = gallery();
         let mut listed: Vec<_> = gallery.questions().map(|question| &*question.preview.scenario).collect();
-        let mut all_names: Vec<_> = RunSpec::built_in_names().collect();
+        let mut all_names: Vec<_> = catalog::names().collect();
         listed.sort_unstable();
         all_names.sort_unstable();
         assert_eq!(listed, all_names);

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use ringside_drill::LessonLink;
-use ringside_engine::sim::RunSpec;
+use ringside_engine::sim::experiment::catalog;
 
 use ringside_cluster::command::{Environment, Runtime};
 use ringside_doctor::runbook::Runbook;
@@ -98,7 +98,7 @@ fn every_link_to_a_lesson_an_error_or_a_scenario_resolves() {
             assert!(!is_generated_here || targets.contains(&link), "{path}: there is no {link}");
         }
         for scenario in values_after(content, "simulate?scenario=") {
-            assert!(RunSpec::built_in(scenario.split('&').next().unwrap()).is_some(), "{path}: {scenario}");
+            assert!(catalog::find(scenario.split('&').next().unwrap()).is_some(), "{path}: {scenario}");
         }
     }
     for (address, _) in search::search_titles() {

@@ -3,7 +3,7 @@ mod shapes;
 use ringside_engine::base::prng::Prng;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::lifecycle::RingKind;
-use ringside_engine::sim::RunSpec;
+use ringside_engine::sim::Scenario;
 use ringside_testing::sweep;
 use shapes::random_shape;
 
@@ -93,7 +93,7 @@ fn assert_no_worse(harm: &Harm, words: &Harm, case: &str) {
     );
 }
 
-fn assert_ends_at(spec: &RunSpec, goal: ClusterShape, case: &str) {
+fn assert_ends_at(spec: &Scenario, goal: ClusterShape, case: &str) {
     let mut simulation = spec.start().unwrap();
     simulation.run_until(Instant::START + spec.until.0);
     for pod in simulation.pods.iter().filter(|pod| pod.is_up()) {

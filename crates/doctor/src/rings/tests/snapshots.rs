@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use ringside_engine::base::prng::Prng;
 use ringside_engine::base::time::{Instant, WallTime};
-use ringside_engine::sim::{Simulation, WorkloadOptions};
+use ringside_engine::sim::WorkloadOptions;
 use ringside_testing::snapshots::{assert_sampled_snapshots, assert_snapshots};
 use ringside_testing::sweep;
 
@@ -116,7 +116,7 @@ fn diagnose_random_cluster(seed: u64) -> String {
     let mut scenario = harmless_advice::random_scenario(seed, seed % 4 == 3);
     // The responses don't depend on the workload.
     scenario.options.workload = WorkloadOptions::default();
-    let mut simulation = match Simulation::from_scenario(&scenario) {
+    let mut simulation = match scenario.start() {
         Ok(simulation) => simulation,
         Err(error) => return format!("not simulated: {error}"),
     };

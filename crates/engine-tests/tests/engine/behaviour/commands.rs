@@ -6,8 +6,7 @@ use std::collections::BTreeSet;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::memberlist::MemberState;
 use ringside_engine::sim::{
-    Command, CommandError, GoDuration, JournalEvent, MessageKind, Scenario, Simulation, Timeline,
-    WorkloadChange,
+    Command, CommandError, GoDuration, JournalEvent, MessageKind, Scenario, Timeline, WorkloadChange,
 };
 
 use crate::cluster::{Cluster, ms, secs};
@@ -74,7 +73,7 @@ fn command_that_comes_too_late_is_logged_as_having_no_effect() {
     let scenario = r#"{"name": "t", "until": "1m", "steps": [
         {"at": "20s", "do": {"drop": {"message": 0}}}, {"at": "21s", "do": {"kill": {"pod": "loki-1"}}},
         {"at": "22s", "do": {"ready": {"pod": "loki-1"}}}]}"#;
-    let mut simulation = Simulation::from_scenario(&Scenario::parse(scenario).unwrap()).unwrap();
+    let mut simulation = Scenario::parse(scenario).unwrap().start().unwrap();
     simulation.run_until(Instant::START + secs(30));
     let texts: Vec<_> = simulation
         .world
@@ -143,7 +142,7 @@ fn live_setting_changes_replay_identically_from_an_export() {
     let network = &live.simulation().world.options.network;
     assert_eq!((network.latency_min, network.latency_max), (GoDuration::millis(40), GoDuration::millis(40)));
     let fingerprint = live.simulation().fingerprint();
-    let mut replayed = Timeline::new(live.to_scenario()).unwrap();
+    let mut replayed = Timeline::new(live.scenario().clone()).unwrap();
     replayed.seek(at(50));
     assert_eq!(replayed.simulation().fingerprint(), fingerprint);
     live.seek(at(10));

@@ -20,7 +20,7 @@ use std::path::{Path, PathBuf};
 
 use known_differences::KNOWN_DIFFERENCES;
 use observations::{Observation, find_mismatches};
-use ringside_engine::sim::{Scenario, Simulation};
+use ringside_engine::sim::Scenario;
 use run::ProcessLogs;
 
 /// The number of seeds to try for each capture, counting up from the scenario's own seed.
@@ -94,8 +94,7 @@ fn replay_capture(
     scenario: &Scenario,
     observations: &[Observation],
 ) -> ReplayResult {
-    let mut simulation =
-        Simulation::from_scenario(scenario).unwrap_or_else(|error| panic!("{name}: {error}"));
+    let mut simulation = scenario.start().unwrap_or_else(|error| panic!("{name}: {error}"));
     let mut differences = find_mismatches(observations, &mut simulation, scenario.until);
     let mut all_logs = ProcessLogs::load_all(name, folder, &simulation);
     let known_differences_found =

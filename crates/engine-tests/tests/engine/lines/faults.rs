@@ -6,7 +6,7 @@ use ringside_engine::base::time::Instant;
 use ringside_engine::loki::Labels;
 use ringside_engine::sim::lines::{Cause, LineAccount, LineState};
 use ringside_engine::sim::{
-    IngesterOutcome, JournalEvent, Process, RequestTotals, RunSpec, Simulation, TracedRequest,
+    IngesterOutcome, JournalEvent, Process, RequestTotals, Scenario, Simulation, TracedRequest,
 };
 use serde_json::{Value, json};
 
@@ -29,7 +29,7 @@ fn spec(groups: &[(&str, usize)], settings: &Value, steps: &[(u64, Value)]) -> V
 }
 
 fn start(spec: &Value) -> Simulation {
-    RunSpec::from_value(spec).unwrap().start().unwrap()
+    Scenario::from_value(spec).unwrap().start().unwrap()
 }
 
 fn run_to(simulation: &mut Simulation, seconds: u64) {
@@ -241,9 +241,9 @@ fn pods_with_their_own_directories_hide_old_lines_unless_each_has_a_copy() {
 #[test]
 fn a_run_is_refused_if_its_storage_makes_no_sense() {
     let settings = json!({"chunks": "filesystem"});
-    let error = RunSpec::from_value(&spec(&[("write", 1), ("read", 1)], &settings, &[])).unwrap_err();
+    let error = Scenario::from_value(&spec(&[("write", 1), ("read", 1)], &settings, &[])).unwrap_err();
     assert!(error.to_string().contains("settings.chunks"), "{error}");
-    let spec = RunSpec::from_value(&spec(&[("all", 1)], &settings, &[(5, object_store("writes"))])).unwrap();
+    let spec = Scenario::from_value(&spec(&[("all", 1)], &settings, &[(5, object_store("writes"))])).unwrap();
     assert!(spec.start().unwrap_err().to_string().contains("settings.chunks"));
 }
 

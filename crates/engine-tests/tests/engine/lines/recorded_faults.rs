@@ -9,7 +9,7 @@ use base64::prelude::BASE64_STANDARD;
 use ringside_engine::base::time::Instant;
 use ringside_engine::loki::Labels;
 use ringside_engine::sim::lines::{LineAccount, LineState};
-use ringside_engine::sim::{GoDuration, Pod, RunAction, RunSpec, RunStep, Simulation, TracedRequest};
+use ringside_engine::sim::{Command, GoDuration, Pod, Scenario, Simulation, TimedCommand, TracedRequest};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -114,7 +114,7 @@ impl<'a> Replay<'a> {
                 "groups": [{"name": "loki-all", "count": pods, "started": 0}], "lifecycler": {"rings": []},
                 "ingester": {"flush_on_shutdown": flush_on_shutdown, "flush_duration": "500ms"},
                 "deployment": {"restart_backoff": "0s", "termination_grace_period": "1h"}}});
-        let simulation = RunSpec::from_value(&spec).unwrap().start().unwrap();
+        let simulation = Scenario::from_value(&spec).unwrap().start().unwrap();
         let mut replay = Self {
             recording,
             simulation,
@@ -192,8 +192,8 @@ impl<'a> Replay<'a> {
     fn apply(&mut self, action: &Value) {
         let pause = Duration::from_millis(1);
         let at = GoDuration(self.simulation.now().since(Instant::START) + pause);
-        let action = RunAction::parse(&action.to_string()).unwrap();
-        self.simulation.schedule_step(RunStep::new(at, action)).unwrap();
+        let action = Command::parse(&action.to_string()).unwrap();
+        self.simulation.schedule_command(TimedCommand::new(at, action)).unwrap();
         self.wait(pause);
     }
 

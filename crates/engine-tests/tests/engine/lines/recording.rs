@@ -8,9 +8,7 @@ use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use ringside_engine::base::time::WallTime;
 use ringside_engine::loki::token_for;
-use ringside_engine::sim::{
-    Change, Command, GoDuration, PodGroup, PodSettings, RunAction, RunSpec, RunStep, Target,
-};
+use ringside_engine::sim::{Command, GoDuration, PodGroup, PodSettings, Scenario, Target, TimedCommand};
 use serde::Deserialize;
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/fixtures/lines");
@@ -72,8 +70,8 @@ impl Recording {
         self.events.iter().any(|event| (event.t - time).abs() <= 3.0)
     }
 
-    pub(super) fn to_spec(&self) -> RunSpec {
-        let mut spec = RunSpec::parse(
+    pub(super) fn to_spec(&self) -> Scenario {
+        let mut spec = Scenario::parse(
             r#"{"name": "replay", "until": "20m", "options": {
                 "lifecycler": {"heartbeat_period": "15s", "rings": []}, "ingester": {"flush_duration": "500ms"},
                 "deployment": {"restart_backoff": "0s", "readiness_period": "0s"}, "dns": {"update_delay": "0s"}}}"#,
@@ -89,7 +87,7 @@ impl Recording {
                 spec.options.ingester.flush_after = serde_json::from_value(age.into()).unwrap();
             }
             let at = GoDuration(Duration::from_secs_f64(self.replay_time(event)));
-            spec.steps.extend(self.actions(event).into_iter().map(|action| RunStep::new(at, action)));
+            spec.steps.extend(self.actions(event).into_iter().map(|action| TimedCommand::new(at, action)));
         }
         spec
     }
@@ -105,23 +103,23 @@ impl Recording {
         }
     }
 
-    fn actions(&self, event: &Event) -> Vec<RunAction> {
+    fn actions(&self, event: &Event) -> Vec<Command> {
         let pod = event.pod.clone();
         match event.action.as_str() {
             "start" => vec![
-                Change::Configure { pod: pod.clone(), set: self.settings(event) }.into(),
-                Command::Start { pod, rename: None, address: None }.into(),
+                Command::Configure { pod: pod.clone(), set: self.settings(event) },
+                Command::Start { pod, rename: None, address: None },
             ],
-            "SIGKILL" => vec![Command::Kill { pod, dark: false }.into()],
-            "SIGTERM" => vec![Command::Terminate { pod }.into()],
+            "SIGKILL" => vec![Command::Kill { pod, dark: false }],
+            "SIGTERM" => vec![Command::Terminate { pod }],
             "forget" => {
-                vec![Command::Forget { via: "distributor-0".into(), ring: "ingester".into(), id: pod }.into()]
+                vec![Command::Forget { via: "distributor-0".into(), ring: "ingester".into(), id: pod }]
             }
-            "delete disk" => vec![Change::LoseDisk { pod }.into()],
-            "POST /flush" => vec![Change::Flush { pod }.into()],
-            "POST /ingester/prepare_shutdown" => vec![Change::PrepareShutdown { pod }.into()],
+            "delete disk" => vec![Command::LoseDisk { pod }],
+            "POST /flush" => vec![Command::Flush { pod }],
+            "POST /ingester/prepare_shutdown" => vec![Command::PrepareShutdown { pod }],
             "POST /ingester/shutdown?flush=true&delete_ring_tokens=true&terminate=false" => {
-                vec![Change::Shutdown { pod, flush: true, delete_ring_tokens: true }.into()]
+                vec![Command::Shutdown { pod, flush: true, delete_ring_tokens: true }]
             }
             "early lines pushed" | "early lines visible" | "audit" => Vec::new(),
             other => panic!("unknown action {other:?}"),

@@ -6,7 +6,7 @@ use std::time::Duration;
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::experiment::swarm::changes::{generate_run, run_with_line_checks};
 use ringside_engine::sim::lines::{Cause, LineAccount, LineShares, LineState, Outcome, Refusal};
-use ringside_engine::sim::{RunSpec, Simulation};
+use ringside_engine::sim::{Scenario, Simulation};
 use serde_json::{Value, json};
 
 /// A settled cluster of ingesters `i-0`, `i-1` and so on, with a distributor and a querier.
@@ -18,7 +18,7 @@ pub(super) fn cluster(ingesters: usize, settings: &[(&str, &str)], steps: &[(u64
         "groups": [{"name": "i", "count": ingesters, "target": "ingester"},
                    {"name": "d", "count": 1, "target": "distributor"}, {"name": "q", "count": 1, "target": "querier"}]}});
     let settings: Vec<_> = settings.iter().map(|(path, value)| ((*path).into(), (*value).into())).collect();
-    RunSpec::from_value(&spec).unwrap().with_settings(&settings).unwrap().start().unwrap()
+    Scenario::from_value(&spec).unwrap().with_settings(&settings).unwrap().start().unwrap()
 }
 
 pub(super) fn on(command: &str, pod: &str) -> Value {

@@ -1,17 +1,17 @@
 //! Tests of the two versions of the scenario format.
 
+use ringside_engine::sim::Scenario;
 use ringside_engine::sim::experiment::catalog;
-use ringside_engine::sim::{RunSpec, Scenario};
 
-fn parse(fields: &str) -> Result<RunSpec, String> {
-    RunSpec::parse(&format!(r#"{{"name": "t", "until": "30s", {fields}}}"#))
+fn parse(fields: &str) -> Result<Scenario, String> {
+    Scenario::parse(&format!(r#"{{"name": "t", "until": "30s", {fields}}}"#))
         .map_err(|error| error.to_string())
 }
 
 #[test]
 fn a_run_that_uses_nothing_new_is_written_as_version_1() {
     for scenario in catalog::all() {
-        assert_eq!(RunSpec::from(scenario.clone()).to_json(), scenario.to_json());
+        assert_eq!(scenario.clone().to_json(), scenario.to_json());
     }
     assert_eq!(parse(r#""ringside": 2, "settings": {"volumes": true}"#), parse(r#""seed": 1"#));
 }
@@ -25,7 +25,7 @@ fn the_released_parser_refuses_each_part_of_version_2() {
     ] {
         let spec = parse(fields).unwrap();
         assert!(Scenario::parse(&spec.to_json()).unwrap_err().to_string().contains("only reads version 1"));
-        assert_eq!(RunSpec::parse(&spec.to_json()), Ok(spec));
+        assert_eq!(Scenario::parse(&spec.to_json()), Ok(spec));
     }
 }
 

@@ -273,20 +273,21 @@ mod tests {
     use std::time::Duration;
 
     use super::*;
-    use crate::sim::spec::RunSpec;
-    use crate::sim::spec::step::RunStep;
-    use crate::sim::{Command, GoDuration};
+    use crate::sim::{Command, GoDuration, Scenario, TimedCommand};
 
     #[test]
     fn the_ledger_does_not_grow_with_lines_that_are_long_safe() {
-        let mut spec = RunSpec::parse(
+        let mut spec = Scenario::parse(
             r#"{"name": "t", "until": "1h", "settings": {"index": {"cut_period": "1m", "resync_interval": "1m"}},
                 "options": {"settled": true, "groups": [{"count": 4}], "ingester": {"flush_after": "1m"},
                             "workload": {"pushes_per_second": 5}}}"#,
         )
         .unwrap();
         let crash = |round: u64| {
-            RunStep::new(GoDuration::secs(round * 120), Command::Kill { pod: "loki-1".into(), dark: false })
+            TimedCommand::new(
+                GoDuration::secs(round * 120),
+                Command::Kill { pod: "loki-1".into(), dark: false },
+            )
         };
         spec.steps.extend((1..30).map(crash));
         let mut simulation = spec.start().unwrap();

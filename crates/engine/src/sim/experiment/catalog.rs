@@ -79,10 +79,6 @@ static GROUPS: &[Group] = catalog! {
         "consul-outage",
         "memberlist-has-no-outage",
     ],
-};
-
-/// A `Scenario` can't hold these, so the released functions leave them out.
-static VERSION_2_GROUPS: &[Group] = catalog! {
     "Log lines": [
         "rollout-without-volumes",
         "forget-hides-lines",
@@ -92,10 +88,6 @@ static VERSION_2_GROUPS: &[Group] = catalog! {
         "object-store-outage",
     ],
 };
-
-pub(crate) fn all_groups() -> impl Iterator<Item = Group> {
-    GROUPS.iter().chain(VERSION_2_GROUPS).copied()
-}
 
 /// All scenarios grouped for a menu, each group with its heading.
 pub fn groups() -> impl Iterator<Item = (&'static str, Vec<Scenario>)> {
@@ -120,6 +112,12 @@ pub fn find(name: &str) -> Option<Scenario> {
     Scenario::parse(text).ok()
 }
 
+/// Whether a scenario is built in and unchanged, except for its seed.
+#[inline]
+pub fn contains(scenario: &Scenario) -> bool {
+    find(&scenario.name).is_some_and(|built_in| Scenario { seed: scenario.seed, ..built_in } == *scenario)
+}
+
 /// The name and the JSON text of each scenario, in display order.
 fn names_and_json() -> impl Iterator<Item = (&'static str, &'static str)> {
     GROUPS.iter().flat_map(|(_, files)| *files).copied()
@@ -128,13 +126,12 @@ fn names_and_json() -> impl Iterator<Item = (&'static str, &'static str)> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sim::GoDuration;
-    use crate::sim::spec::RunSpec;
+    use crate::sim::{GoDuration, Scenario};
 
     #[test]
     fn every_scenario_parses_and_is_documented() {
-        for (name, text) in all_groups().flat_map(|(_, files)| files).copied() {
-            let scenario = RunSpec::parse(text).unwrap_or_else(|error| panic!("{name}: {error}"));
+        for (name, text) in names_and_json() {
+            let scenario = Scenario::parse(text).unwrap_or_else(|error| panic!("{name}: {error}"));
             assert_eq!(scenario.name, name);
             assert!(!scenario.title.is_empty() && !scenario.about.is_empty(), "{name}");
             assert!(!scenario.watch.is_empty(), "{name} has nothing to look at");
@@ -145,10 +142,8 @@ mod tests {
 
     #[test]
     fn every_scenario_file_is_listed_exactly_once() {
-        let mut listed: Vec<_> = RunSpec::built_in_groups()
-            .flat_map(|(_, scenarios)| scenarios)
-            .map(|scenario| scenario.name)
-            .collect();
+        let mut listed: Vec<_> =
+            groups().flat_map(|(_, scenarios)| scenarios).map(|scenario| scenario.name).collect();
         listed.sort_unstable();
         let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../public/scenarios");
         let file_names = std::fs::read_dir(folder).unwrap().map(|file| file.unwrap().file_name());

@@ -5,7 +5,6 @@ use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::DisplayedState;
 use crate::loki::Labels;
 use crate::sim::lines::account::LineAccount;
-use crate::sim::spec::condition::LineCondition;
 use crate::sim::{Condition, JournalEvent, Process, Simulation};
 
 /// Checks `condition`. If it does not hold, the error describes what was found instead.
@@ -54,19 +53,14 @@ pub(super) fn check_condition(condition: &Condition, simulation: &Simulation) ->
             check_range(simulation.world.ledger.tally.lines_lost, *min, *max)
         }
         Condition::Agreement {} => find_disagreement(simulation).map_or(Ok(()), Err),
-    }
-}
-
-pub(super) fn check_line_condition(condition: &LineCondition, simulation: &Simulation) -> Result<(), String> {
-    let account = LineAccount::new(simulation);
-    match condition {
-        LineCondition::Streams { state, min_percent, max_percent } => {
-            let percent = account.shares().of(*state) * 100.0;
+        Condition::Streams { state, min_percent, max_percent } => {
+            let percent = LineAccount::new(simulation).shares().of(*state) * 100.0;
             let is_in_range = (f64::from(*min_percent)..=f64::from(*max_percent)).contains(&percent);
             if is_in_range { Ok(()) } else { Err(format!("found {}", format_short_percent(percent))) }
         }
-        LineCondition::Stream { labels, state } => {
+        Condition::Stream { labels, state } => {
             let labels = Labels::parse(labels).map_err(|error| format!("labels: {error}"))?;
+            let account = LineAccount::new(simulation);
             match account.stream_state(account.key_of(&labels)) {
                 Some(actual) if actual == *state => Ok(()),
                 Some(actual) => Err(format!("found {}", actual.label())),

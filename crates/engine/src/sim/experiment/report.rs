@@ -9,9 +9,7 @@ use crate::base::time::Instant;
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::DisplayedState;
 use crate::sim::lines::account::LineAccount;
-use crate::sim::spec::RunSpec;
-use crate::sim::spec::condition::{RunCondition, RunExpectation};
-use crate::sim::{Condition, GoDuration, Scenario, Simulation, SimulationError};
+use crate::sim::{Condition, Expectation, GoDuration, Scenario, Simulation, SimulationError};
 
 /// The result of a scenario.
 #[derive(Debug, Clone)]
@@ -20,7 +18,6 @@ pub struct ScenarioReport {
     pub simulation: Simulation,
     /// The result of each expectation, in chronological order.
     pub checked: Vec<ExpectationResult>,
-    checked_lines: Vec<CheckedCondition>,
     name: String,
     seed: u64,
     /// The simulated time at which the scenario ends.
@@ -37,64 +34,34 @@ pub struct ExpectationResult {
     pub failure: Option<String>,
 }
 
-/// An `ExpectationResult` for conditions of either version.
-#[derive(Debug, Clone)]
-struct CheckedCondition {
-    at: GoDuration,
-    condition: RunCondition,
-    failure: Option<String>,
+impl Scenario {
+    /// Runs the scenario to its end, and checks its expectations on the way.
+    pub fn run(&self) -> Result<ScenarioReport, SimulationError> {
+        let mut simulation = self.start()?;
+        let mut expectations: Vec<_> = self.expect.iter().collect();
+        expectations.sort_by_key(|expectation| expectation.at.unwrap_or(self.until));
+        let mut results = Vec::new();
+        for Expectation { at, condition } in expectations {
+            let at = at.unwrap_or(self.until);
+            simulation.run_until(Instant::START + at.0);
+            let failure = expect::check_condition(condition, &simulation).err();
+            results.push(ExpectationResult { at, condition: condition.clone(), failure });
+        }
+        simulation.run_until(Instant::START + self.until.0);
+        Ok(ScenarioReport {
+            simulation,
+            checked: results,
+            name: self.name.clone(),
+            seed: self.seed,
+            until: self.until,
+        })
+    }
 }
 
 impl ScenarioReport {
-    /// Runs a scenario to its end, and checks its expectations on the way.
-    pub fn run(scenario: &Scenario) -> Result<Self, SimulationError> {
-        Self::run_spec(&scenario.clone().into())
-    }
-
-    pub(crate) fn run_spec(scenario: &RunSpec) -> Result<Self, SimulationError> {
-        let mut simulation = Simulation::from_spec(scenario)?;
-        let mut expectations: Vec<_> = scenario.expect.iter().collect();
-        expectations.sort_by_key(|expectation| expectation.at.unwrap_or(scenario.until));
-        let mut results = Vec::new();
-        let mut checked_lines = Vec::new();
-        for RunExpectation { at, condition } in expectations {
-            let at = at.unwrap_or(scenario.until);
-            simulation.run_until(Instant::START + at.0);
-            match condition {
-                RunCondition::Cluster(condition) => {
-                    let failure = expect::check_condition(condition, &simulation).err();
-                    results.push(ExpectationResult { at, condition: condition.clone(), failure });
-                }
-                RunCondition::Lines(lines) => {
-                    let failure = expect::check_line_condition(lines, &simulation).err();
-                    checked_lines.push(CheckedCondition { at, condition: condition.clone(), failure });
-                }
-            }
-        }
-        simulation.run_until(Instant::START + scenario.until.0);
-        Ok(Self {
-            simulation,
-            checked: results,
-            checked_lines,
-            name: scenario.name.clone(),
-            seed: scenario.seed,
-            until: scenario.until,
-        })
-    }
-
-    /// The results of all expectations, in chronological order.
-    fn results(&self) -> Vec<CheckedCondition> {
-        let of_cluster = self.checked.iter().cloned().map(|ExpectationResult { at, condition, failure }| {
-            CheckedCondition { at, condition: RunCondition::Cluster(condition), failure }
-        });
-        let mut results: Vec<_> = of_cluster.chain(self.checked_lines.iter().cloned()).collect();
-        results.sort_by_key(|result| result.at);
-        results
-    }
-
     /// Whether every expectation held.
     pub fn is_as_expected(&self) -> bool {
-        self.results().iter().all(|result| result.failure.is_none())
+        self.checked.iter().all(|result| result.failure.is_none())
     }
 
     /// The summary as one JSON object.
@@ -118,7 +85,7 @@ impl ScenarioReport {
             "tally": totals,
             "lines": LineAccount::new(&self.simulation).to_json(),
             "errors": self.simulation.world.ledger.errors,
-            "expectations": self.results().iter().map(|result| json!({
+            "expectations": self.checked.iter().map(|result| json!({
                 "at": result.at,
                 "that": result.condition,
                 "held": result.failure.is_none(),
@@ -173,7 +140,7 @@ impl ScenarioReport {
             let _ = writeln!(out, "  {count} x {error}");
         }
         let _ = writeln!(out, "{}", LineAccount::new(simulation).to_text());
-        for result in &self.results() {
+        for result in &self.checked {
             let condition = serde_json::to_string(&result.condition).unwrap_or_default();
             let _ = match &result.failure {
                 None => writeln!(out, "held    at {}: {condition}", result.at),

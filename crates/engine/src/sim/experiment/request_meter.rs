@@ -2,25 +2,31 @@
 
 use std::time::Duration;
 
-use super::rolling_update::{
-    FailurePeriod, QUERIES_PER_SECOND, RequestCounts, RequestKind, RolloutRun, SECOND, failure_periods,
-};
+use super::rolling_update::{FailurePeriod, RequestCounts, RequestKind, failure_periods};
 use crate::base::sort;
 use crate::base::time::Instant;
 use crate::loki::query_retry::retry_window;
-use crate::sim::spec::RunSpec;
-use crate::sim::spec::settings::RunSettings;
-use crate::sim::spec::step::RunAction;
-use crate::sim::{Command, RequestTotals, Simulation, SimulationError};
+use crate::sim::{
+    Command, GoDuration, RequestTotals, RunSettings, Scenario, Simulation, SimulationError, TimedCommand,
+    WorkloadChange, WorkloadOptions,
+};
 
 /// A period in which all queries fail has at least this share, because it begins and ends within a second.
 const MIN_OUTAGE_SHARE: f64 = 0.9;
 
-/// Runs a simulation second by second, with the clients of [`RolloutRun`]. Steps can be added on the way.
+const SECOND: Duration = Duration::from_secs(1);
+/// The push rate per ingester, per second. The total rate grows with the cluster, because each push has one
+/// stream and a restart affects a smaller share of the streams in a larger cluster.
+const PUSHES_PER_INGESTER: u32 = 3;
+const QUERIES_PER_SECOND: u32 = 2;
+const STREAM_COUNT: u32 = 10_000;
+const MAX_LENGTH: Duration = Duration::from_secs(3600);
+
+/// Runs a simulation second by second, with clients that send many pushes and queries. Steps can be added on the way.
 #[derive(Debug)]
 pub struct RequestMeter {
     pub simulation: Simulation,
-    spec: RunSpec,
+    spec: Scenario,
     query_tries: u8,
     start: Instant,
     pushes: Vec<RequestCounts>,
@@ -38,13 +44,13 @@ pub struct FailedRequests {
 }
 
 impl RequestMeter {
-    pub fn new(spec: &RunSpec, start: Duration) -> Result<Self, SimulationError> {
-        let mut spec = spec.with_base(RolloutRun::new(spec.base()).measuring_scenario(spec.seed, start));
+    pub fn new(spec: &Scenario, start: Duration) -> Result<Self, SimulationError> {
+        let mut spec = with_measuring_clients(spec, start);
         // Retries draw random numbers. They get a run of their own, so that they don't affect the pushes.
         let query_tries =
             std::mem::replace(&mut spec.settings.query_tries, 1).min(RunSettings::MAX_QUERY_TRIES);
         Ok(Self {
-            simulation: Simulation::from_spec(&spec)?,
+            simulation: spec.start()?,
             spec,
             query_tries,
             start: Instant::START + start,
@@ -95,11 +101,11 @@ impl RequestMeter {
         spec.settings.query_tries = self.query_tries;
         spec.steps = self.simulation.steps.to_vec();
         for step in &mut spec.steps {
-            if let RunAction::Command(Command::Workload(change)) = &mut step.action {
+            if let Command::Workload(change) = &mut step.command {
                 change.pushes_per_second = None;
             }
         }
-        let mut simulation = Simulation::from_spec(&spec)?;
+        let mut simulation = spec.start()?;
 
         // A query fails for good this much later than its first try.
         let delay = Duration::from_secs(retry_window(self.query_tries).as_secs());
@@ -115,6 +121,37 @@ impl RequestMeter {
             });
         Ok(failure_periods(RequestKind::Queries, seconds))
     }
+}
+
+/// The scenario, with its workload replaced by the one used for measuring.
+fn with_measuring_clients(original: &Scenario, start_offset: Duration) -> Scenario {
+    let mut scenario = Scenario { until: GoDuration(start_offset + MAX_LENGTH), ..original.clone() };
+    scenario.options.journal = 0;
+    // Requests only depend on the ingester ring, so the other rings are disabled: their heartbeats would
+    // be most of the simulation's work. The pattern ingester's ring stays, because it delays readiness.
+    let is_ring_needed = |name: &String| {
+        let forgets_in_ring =
+            |step: &TimedCommand| matches!(&step.command, Command::Forget { ring, .. } if ring == name);
+        name == "pattern-ingester" || original.steps.iter().any(forgets_in_ring)
+    };
+    scenario.options.lifecycler.rings.retain(is_ring_needed);
+    let ingester_groups = scenario.options.groups.iter().filter(|group| group.target.has_ingester());
+    let ingester_count = ingester_groups.map(|group| group.count as u32).sum::<u32>();
+    let workload = &mut scenario.options.workload;
+    *workload = WorkloadOptions {
+        tenant: std::mem::take(&mut workload.tenant),
+        streams: STREAM_COUNT,
+        ..Default::default()
+    };
+    scenario.steps.retain(|step| !matches!(step.command, Command::Workload(_)));
+    let change = WorkloadChange {
+        pushes_per_second: Some((ingester_count * PUSHES_PER_INGESTER).clamp(12, 90)),
+        queries_per_second: Some(QUERIES_PER_SECOND),
+        ..WorkloadChange::default()
+    };
+    let command = Command::Workload(change);
+    scenario.steps.push(TimedCommand { at: GoDuration(start_offset), command, note: String::new() });
+    scenario
 }
 
 fn count_second(simulation: &mut Simulation) -> RequestTotals {
@@ -139,7 +176,7 @@ mod tests {
         )
         .unwrap();
         scenario.options.ingester.wal_replay = GoDuration::secs(replay_secs);
-        let mut spec = RunSpec::from(scenario);
+        let mut spec = scenario;
         spec.settings.query_tries = tries;
         let mut meter = RequestMeter::new(&spec, 5 * SECOND).unwrap();
         (0..limit_secs).for_each(|_| meter.run_second());

@@ -3,10 +3,8 @@
 use std::sync::Arc;
 
 use super::pod::Pod;
-use crate::sim::World;
 use crate::sim::lines::storage::StorageEvent;
-use crate::sim::spec::change::PodSettings;
-use crate::sim::spec::hosting::{Folders, Lifetime};
+use crate::sim::{Folders, Lifetime, PodSettings, World};
 
 impl Pod {
     pub(crate) fn folders(&self, world: &World) -> Folders {

@@ -5,12 +5,11 @@ use std::time::Duration;
 
 use super::pod::Pod;
 use super::supervision::{Supervision, backoff_after};
-use crate::sim::World;
 use crate::sim::events::event::EventKind;
 use crate::sim::events::journal::{ExitReason, JournalEvent};
 use crate::sim::lines::storage::StorageEvent;
 use crate::sim::process::Process;
-use crate::sim::spec::hosting::{Lifetime, Supervisor};
+use crate::sim::{Lifetime, Supervisor, World};
 
 impl Pod {
     pub(crate) fn start(&mut self, world: &mut World) {

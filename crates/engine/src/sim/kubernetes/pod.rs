@@ -11,8 +11,7 @@ use crate::dskit::ring::Tokens;
 use crate::sim::events::event::EventKind;
 use crate::sim::network::dns::DEFAULT_PORT;
 use crate::sim::process::Process;
-use crate::sim::spec::change::PodSettings;
-use crate::sim::{GoDuration, Target, World};
+use crate::sim::{GoDuration, PodSettings, Target, World};
 
 #[derive(Debug, Clone)]
 pub struct Pod {

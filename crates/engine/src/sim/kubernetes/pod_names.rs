@@ -1,8 +1,6 @@
 //! Resolves the names that commands use: pods, groups, zones, rings and pod selectors.
 
 use crate::dskit::lifecycle::RingKind;
-use crate::sim::spec::change::Change;
-use crate::sim::spec::step::RunAction;
 use crate::sim::{Command, CommandError, Simulation, TimedCommand};
 
 impl Simulation {
@@ -25,7 +23,7 @@ impl Simulation {
             Command::Scale { group, count } => self.is_in_scaled_group(name, group, *count),
             _ => false,
         };
-        if self.commands.iter().any(creates_name) { Ok(()) } else { self.find_pod(name).map(drop) }
+        if self.steps.iter().any(creates_name) { Ok(()) } else { self.find_pod(name).map(drop) }
     }
 
     /// Whether the group `group_name` contains a pod called `name` once it is scaled to `pod_count` pods.
@@ -50,8 +48,8 @@ impl Simulation {
 
     fn check_zone(&self, name: &str) -> Result<(), CommandError> {
         let mut zones: Vec<&str> = Vec::new();
-        let later_zones = self.steps.iter().filter_map(|step| match &step.action {
-            RunAction::Change(Change::Configure { set, .. }) => set.zone.as_ref(),
+        let later_zones = self.steps.iter().filter_map(|step| match &step.command {
+            Command::Configure { set, .. } => set.zone.as_ref(),
             _ => None,
         });
         for zone in self.world.options.groups.iter().flat_map(|group| &group.zones).chain(later_zones) {
@@ -116,13 +114,13 @@ pub(crate) fn is_multi_pod_selector(selector: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
+
     use crate::sim::{Scenario, SimulationError};
 
     fn check_steps(steps: &str) -> Result<(), String> {
         let options = r#"{"groups": [{"name": "loki", "first": 1, "count": 3}]}"#;
         let json = format!(r#"{{"name": "t", "until": "2m", "options": {options}, "steps": [{steps}]}}"#);
-        match Simulation::from_scenario(&Scenario::parse(&json).unwrap()) {
+        match Scenario::parse(&json).unwrap().start() {
             Ok(_) => Ok(()),
             Err(SimulationError::Command { index, error }) => Err(format!("{index}: {error}")),
             Err(error) => Err(error.to_string()),

@@ -10,8 +10,7 @@ use crate::base::time::Instant;
 use crate::sim::events::event::EventKind;
 use crate::sim::events::journal::{ExitReason, JournalEvent};
 use crate::sim::lines::phase::waits_for_dead_entry;
-use crate::sim::spec::hosting::{Lifetime, Supervisor};
-use crate::sim::{Simulation, World};
+use crate::sim::{Lifetime, Simulation, Supervisor, World};
 
 /// Kubernetes' defaults: the third failure in a row kills the container.
 const PROBE_PERIOD: Duration = Duration::from_secs(10);

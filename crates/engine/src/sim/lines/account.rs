@@ -10,8 +10,7 @@ use super::storage::{Chunk, CopyState, Index};
 use super::timing::{Nanos, SECOND, nanos, nanos_at};
 use crate::base::time::Instant;
 use crate::loki::{Labels, token_for, with_service_name};
-use crate::sim::spec::settings::Omission;
-use crate::sim::{Ledger, Pod, Process, Simulation, Target};
+use crate::sim::{Ledger, Omission, Pod, Process, Simulation, Target};
 
 /// Answers what has become of the log lines by now. A line is known by its stream's ring key, and by the second of
 /// the run at which it was sent. Those that a settled cluster starts with have negative seconds.

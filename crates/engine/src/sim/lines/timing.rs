@@ -7,8 +7,7 @@
 use std::time::Duration;
 
 use crate::base::time::Instant;
-use crate::sim::Options;
-use crate::sim::spec::settings::RunSettings;
+use crate::sim::{Options, RunSettings};
 
 /// Nanoseconds since the start of the run. Unlike an `Instant`, it can be in a settled cluster's past.
 pub(crate) type Nanos = i64;

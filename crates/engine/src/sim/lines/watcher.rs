@@ -9,7 +9,7 @@ use super::shares::LineShares;
 use super::storage::{CopyState, Index};
 use super::timing::{Nanos, SECOND};
 use crate::base::sort;
-use crate::sim::spec::change::ObjectStoreFault;
+use crate::sim::ObjectStoreFault;
 
 #[derive(Debug, Clone, Default)]
 pub struct LineWatcher {

@@ -16,8 +16,7 @@ use crate::dskit::memberlist::{Address, Config, Memberlist, NodeName};
 use crate::sim::events::event::EventKind;
 use crate::sim::kubernetes::pod::Pod;
 use crate::sim::network::transport::OpenExchanges;
-use crate::sim::spec::change::PodSettings;
-use crate::sim::{Joiner, RequestState, StoreKind, World, WriterPool};
+use crate::sim::{Joiner, PodSettings, RequestState, StoreKind, World, WriterPool};
 
 /// The arguments for creating a memberlist node.
 pub(crate) struct MemberlistArgs {

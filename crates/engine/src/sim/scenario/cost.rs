@@ -8,10 +8,7 @@ use std::time::Duration;
 
 use crate::dskit::memberlist::Memberlist;
 use crate::sim::events::event::{Event, EventKind};
-use crate::sim::spec::RunSpec;
-use crate::sim::spec::change::Change;
-use crate::sim::spec::step::{RunAction, RunStep};
-use crate::sim::{Command, GoDuration, Options, OptionsError, Scenario, Simulation, Target};
+use crate::sim::{Command, GoDuration, Options, OptionsError, Scenario, Simulation, Target, TimedCommand};
 
 /// The work limit for one event. The web UI can't end an animation frame in the middle of an event, so each
 /// event must be short.
@@ -272,6 +269,10 @@ impl Options {
                     *value = new_value.unwrap_or(0).max(*value);
                 }
             }
+            Command::Configure { set, .. } => {
+                self.replication_factor =
+                    set.replication_factor.unwrap_or(0).min(100).max(self.replication_factor);
+            }
             Command::Network { latency_max, latency_between_zones, .. } => {
                 let network = &mut self.network;
                 network.latency_max = latency_max.unwrap_or_default().max(network.latency_max);
@@ -284,26 +285,11 @@ impl Options {
 }
 
 impl Scenario {
-    /// Returns the first invalid value, or an error if the run, including its commands, would be too
-    /// expensive.
-    pub fn check(&self) -> Result<(), OptionsError> {
-        RunSpec::from(self.clone()).check()
-    }
-}
-
-impl RunSpec {
     /// Checks that the run stays within the cost limits with `extra_steps` added.
-    pub(crate) fn check_cost_with(&self, extra_steps: &[RunStep]) -> Result<(), OptionsError> {
+    pub(crate) fn check_cost_with(&self, extra_steps: &[TimedCommand]) -> Result<(), OptionsError> {
         let mut peak = self.options.clone();
         for step in self.steps.iter().chain(extra_steps) {
-            match &step.action {
-                RunAction::Command(command) => peak.raise_to_peak(command),
-                RunAction::Change(Change::Configure { set, .. }) => {
-                    peak.replication_factor =
-                        set.replication_factor.unwrap_or(0).min(100).max(peak.replication_factor);
-                }
-                RunAction::Change(_) => {}
-            }
+            peak.raise_to_peak(&step.command);
         }
         let queries = &mut peak.workload.queries_per_second;
         *queries = queries.saturating_mul(self.settings.query_tries.into());

@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use crate::base::text::format_list;
-use crate::sim::{Command, GoDuration, WorkloadChange};
+use crate::base::time::DurationStyle;
+use crate::sim::{Command, GoDuration, ObjectStoreFault, WorkloadChange, gateway_name};
 
 impl Command {
     /// Whether the command can harm the cluster. Repairs, requests and workload changes don't.
@@ -18,7 +19,16 @@ impl Command {
             | Self::Query { .. }
             | Self::Ready { .. }
             | Self::Forget { .. }
-            | Self::Scale { .. } => false,
+            | Self::Scale { .. }
+            | Self::Flush { .. }
+            | Self::PrepareShutdown { .. }
+            | Self::Configure { .. }
+            | Self::Skip { .. }
+            | Self::Recover { .. }
+            | Self::Cordon { .. } => false,
+            Self::ObjectStore { fails } => !matches!(fails, ObjectStoreFault::Nothing),
+            Self::Gateway { lost, .. } => *lost,
+            Self::Slow { delay, .. } => !delay.0.is_zero(),
             Self::Dns { down } | Self::Store { down } => *down,
             Self::Disk { full, .. } => *full,
             Self::BlockPort { blocked, .. } => *blocked,
@@ -27,8 +37,8 @@ impl Command {
         }
     }
 
-    /// A short description for the journal. Its length is part of a run's fingerprint, so a new wording must
-    /// have the same length, or existing permalinks would not match their fingerprints.
+    /// A short description for the journal. Don't reword one of version 1: its length is part of a run's
+    /// fingerprint, which stored links contain.
     pub fn describe(&self) -> String {
         let step_size = |step_ms: &i64| GoDuration(Duration::from_millis(step_ms.unsigned_abs()));
         match self {
@@ -108,7 +118,36 @@ impl Command {
                 format!("rollout of {} by the operator", format_list(groups))
             }
             Self::Scale { group, count } => format!("scale {group} to {count}"),
+            Self::LoseDisk { pod } => format!("{} loses its disk", each(pod)),
+            Self::Flush { pod } => format!("{} flushes its chunks", each(pod)),
+            Self::PrepareShutdown { pod } => format!("{} is prepared for shutdown", each(pod)),
+            Self::Shutdown { flush: true, pod, .. } => format!("{} flushes and leaves the ring", each(pod)),
+            Self::Shutdown { flush: false, pod, .. } => {
+                format!("{} leaves the ring without a flush", each(pod))
+            }
+            Self::Configure { set, pod } => {
+                format!("{} gets {} from its next start", each(pod), set.describe())
+            }
+            Self::Skip { time } => format!("a wait of {} is skipped", DurationStyle::Words.format(time.0)),
+            Self::ObjectStore { fails: ObjectStoreFault::Nothing } => "the object store recovers".into(),
+            Self::ObjectStore { fails: ObjectStoreFault::Writes } => "the object store refuses writes".into(),
+            Self::ObjectStore { fails: ObjectStoreFault::Everything } => "the object store goes down".into(),
+            Self::Recover { pod } => format!("{} is left to its restart policy", each(pod)),
+            Self::Restart { pod } => format!("{} restarts", each(pod)),
+            Self::Gateway { index, lost: true } => format!("the node of {} is lost", gateway_name(*index)),
+            Self::Gateway { index, lost: false } => format!("the node of {} is back", gateway_name(*index)),
+            Self::Cordon { pod } => format!("the node of {} is cordoned", each(pod)),
+            Self::Slow { delay: GoDuration::ZERO, pod } => format!("{} responds on time again", each(pod)),
+            Self::Slow { delay, pod } => format!("{} responds {delay} late", each(pod)),
         }
+    }
+}
+
+/// A pod's name, or the words for a selector of several pods.
+fn each(selector: &str) -> String {
+    match selector.split_once(':') {
+        Some((kind @ ("zone" | "group"), name)) => format!("each pod of {kind} {name}"),
+        _ => selector.to_owned(),
     }
 }
 

@@ -7,7 +7,7 @@ use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema, schema_for};
 use serde_json::Value;
 
 use super::GoDuration;
-use crate::sim::spec::RunSpec;
+use crate::sim::Scenario;
 
 impl JsonSchema for GoDuration {
     fn schema_name() -> Cow<'static, str> {
@@ -71,7 +71,7 @@ fn list(schema: &Value, indent: &str) -> String {
 
 #[test]
 fn the_schema_and_the_reference_match_the_types() {
-    let schema = schema_for!(RunSpec).to_value();
+    let schema = schema_for!(Scenario).to_value();
     expect_file!["../../../../../docs/reference/schemas/scenario.json"].assert_eq(&format!("{schema:#}\n"));
     let mut text = "# Scenario reference\n\nEvery field of a [scenario](../simulator.md#scenarios), generated from the code. \
     There is also a [JSON schema](schemas/scenario.json).\n".to_owned();

@@ -3,7 +3,7 @@ use crate::sim::experiment::{catalog, swarm};
 use crate::sim::{JournalEvent, Scenario, Simulation};
 
 fn record(scenario: &Scenario) -> (Simulation, Trace) {
-    let mut simulation = Simulation::from_scenario(scenario).unwrap();
+    let mut simulation = scenario.start().unwrap();
     let end = Instant::START + scenario.until.0;
     let trace = Trace::record(&mut simulation, |simulation| simulation.run_until(end));
     (simulation, trace)
@@ -69,7 +69,7 @@ fn in_random_runs_messages_were_sent_causes_come_first_and_the_fingerprint_stays
     for seed in 0..25 {
         let mut scenario = swarm::generate_scenario(seed);
         (scenario.options.journal_packets, scenario.options.journal) = (true, 0);
-        let mut plain = Simulation::from_scenario(&scenario).unwrap();
+        let mut plain = scenario.start().unwrap();
         plain.world.journal = crate::sim::Journal::new(usize::MAX);
         plain.run_until(Instant::START + scenario.until.0);
         let (traced, trace) = record(&scenario);

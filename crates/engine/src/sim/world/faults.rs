@@ -6,7 +6,7 @@ use std::time::Duration;
 use litemap::LiteMap;
 
 use crate::base::time::Instant;
-use crate::sim::spec::change::ObjectStoreFault;
+use crate::sim::ObjectStoreFault;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Faults {

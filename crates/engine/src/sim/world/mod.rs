@@ -16,7 +16,6 @@ use super::lines::storage::StorageEvent;
 use super::network::addresses::AddressTable;
 use super::network::{DialFailure, DialTiming};
 use super::process::token_claims::TokenClaims;
-use super::spec::settings::RunSettings;
 use super::{
     CentralStore, Dns, HeartbeatDelivery, Journal, Ledger, Network, Options, Scheduler, StoreKind, Traffic,
 };
@@ -25,6 +24,7 @@ use crate::base::time::{Instant, WallTime};
 use crate::dskit::kv::{ContestedTokens, Key, MemberlistKv, MessageRegistry, ProcessClock};
 use crate::dskit::lifecycle::RingKind;
 use crate::dskit::memberlist::{Address, Config, NodeName, NodeOutput};
+use crate::sim::RunSettings;
 
 /// The state that all pods share: time, the event queue, randomness, the network and accounting.
 #[derive(Debug, Clone)]

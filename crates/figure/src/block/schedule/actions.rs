@@ -9,9 +9,7 @@ use std::time::Duration;
 use ringside_cluster::facts::times::parse_time;
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{
-    Change, Command, GoDuration, ObjectStoreFault, RunAction, RunStep, Simulation, gateway_name,
-};
+use ringside_engine::sim::{Command, GoDuration, ObjectStoreFault, Simulation, TimedCommand, gateway_name};
 use ringside_simulator::actions::menu::SLOW_DELAY;
 use xxhash_rust::xxh64::xxh64;
 
@@ -45,7 +43,7 @@ impl ActionError {
 /// What one written action stands for.
 #[derive(Default)]
 pub(super) struct Meaning {
-    pub(super) actions: Vec<(Instant, RunAction)>,
+    pub(super) actions: Vec<(Instant, Command)>,
     /// The pods that keep crashing from then on.
     pub(super) crashing: Vec<String>,
     /// Why there are no actions.
@@ -77,11 +75,11 @@ pub(super) struct Context<'a> {
 
 impl Context<'_> {
     pub(super) fn read(&self, text: &str) -> Result<Meaning, ActionError> {
-        let at = |time: Instant, actions: Vec<RunAction>| -> Vec<_> {
+        let at = |time: Instant, actions: Vec<Command>| -> Vec<_> {
             actions.into_iter().map(|action| (time, action)).collect()
         };
         if text.starts_with('{') {
-            let action = RunAction::parse(text).map_err(|error| ActionError::Words(error.to_string()))?;
+            let action = Command::parse(text).map_err(|error| ActionError::Words(error.to_string()))?;
             return Ok(Meaning { actions: at(self.at, vec![action]), ..Meaning::default() });
         }
 
@@ -96,7 +94,7 @@ impl Context<'_> {
                 }
                 let pod = self.roster.successor_of(pod);
                 meaning.crashing = self.roster.select(&pod).map(|member| member.name().to_owned()).collect();
-                meaning.actions = at(self.at, vec![Command::Kill { pod, dark: false }.into()]);
+                meaning.actions = at(self.at, vec![Command::Kill { pod, dark: false }]);
             }
             // Version 0.4 took these actions to bring every pod back, and so drew such a block.
             ["forget", pod] if self.list_ring_pages().next().is_none() && self.was_recovery_tried() => {
@@ -127,10 +125,10 @@ impl Context<'_> {
         text
     }
 
-    fn parse(&self, words: &[&str]) -> Result<Vec<RunAction>, ActionError> {
+    fn parse(&self, words: &[&str]) -> Result<Vec<Command>, ActionError> {
         let named = |pod: &str| self.roster.successor_of(pod);
-        let cut = |from: &str, to: &str| Command::Cut { from: named(from), to: named(to) }.into();
-        let change = |change: Change| Ok(vec![change.into()]);
+        let cut = |from: &str, to: &str| Command::Cut { from: named(from), to: named(to) };
+        let change = |change: Command| Ok(vec![change]);
         let is_dns = |word: &str| word.eq_ignore_ascii_case("dns") && !self.has_pod(word);
         let command = match *words {
             [verb @ ("stop" | "start"), name] | [verb @ ("stop" | "start"), "the", name] if is_dns(name) => {
@@ -139,12 +137,12 @@ impl Context<'_> {
             [verb @ ("kill" | "crash" | "lose"), pod] => {
                 Command::Kill { pod: named(pod), dark: verb == "lose" }
             }
-            ["restart", pod] => return change(Change::Restart { pod: named(pod) }),
+            ["restart", pod] => return change(Command::Restart { pod: named(pod) }),
             ["stop", pod] => Command::Terminate { pod: named(pod) },
             ["start", pod] => Command::Start { pod: named(pod), rename: None, address: None },
             ["replace", pod] => return self.replace(&named(pod), None),
             ["replace", pod, "with" | "by", name] => return self.replace(&named(pod), Some(name)),
-            ["recover", pod] => return change(Change::Recover { pod: named(pod) }),
+            ["recover", pod] => return change(Command::Recover { pod: named(pod) }),
             ["pause", pod] => Command::Pause { pod: named(pod) },
             ["resume", pod] => Command::Resume { pod: named(pod) },
             ["forget", pod] => return self.forget(pod),
@@ -157,9 +155,11 @@ impl Context<'_> {
                 Command::Disk { pod: named(pod), full: verb == "fill" }
             }
             ["slow", "down", pod] | ["slow", pod] => {
-                return change(Change::Slow { pod: named(pod), delay: SLOW_DELAY });
+                return change(Command::Slow { pod: named(pod), delay: SLOW_DELAY });
             }
-            ["speed", "up", pod] => return change(Change::Slow { pod: named(pod), delay: GoDuration::ZERO }),
+            ["speed", "up", pod] => {
+                return change(Command::Slow { pod: named(pod), delay: GoDuration::ZERO });
+            }
             ["stop", "the", "object", "store"] => return self.set_object_store(ObjectStoreFault::Everything),
             ["start", "the", "object", "store"] => return self.set_object_store(ObjectStoreFault::Nothing),
             ["fail", "the", "flushes"] | ["fail", "flushes"] => {
@@ -187,7 +187,7 @@ impl Context<'_> {
             }
             ["fix", "the", "clock" | "clocks", "of", pod] => return self.set_clock(&named(pod), 0),
             ["roll", "out"] | ["rollout"] if !self.restarts.upgrade.is_empty() => {
-                return Ok(self.restarts.upgrade.iter().cloned().map(RunAction::from).collect());
+                return Ok(self.restarts.upgrade.clone());
             }
             ["drain", "the" | "all", "nodes" | "node"] => return self.drain(),
             ["roll", "out", ref group @ ..] | ["rollout", ref group @ ..] => {
@@ -202,23 +202,23 @@ impl Context<'_> {
             [verb @ ("stop" | "start"), "the", "store"] => Command::Store { down: verb == "stop" },
             _ => return Err(ActionError::Words(list_choices(&words.join(" ")))),
         };
-        Ok(vec![command.into()])
+        Ok(vec![command])
     }
 
-    fn drain(&self) -> Result<Vec<RunAction>, ActionError> {
+    fn drain(&self) -> Result<Vec<Command>, ActionError> {
         if self.restarts.drain.is_empty() {
             return Err(ActionError::of_cluster(
                 "A drain needs cluster lines such as “mode”, Kubernetes, and a disruption budget that allows it.",
             ));
         }
         let sets = self.simulation.world.options.groups.iter().filter(|group| group.target.has_ingester());
-        let cordons = sets.map(|set| Change::Cordon { pod: format!("group:{}", set.name) }.into());
-        Ok(cordons.chain(self.restarts.drain.iter().cloned().map(RunAction::from)).collect())
+        let cordons = sets.map(|set| Command::Cordon { pod: format!("group:{}", set.name) });
+        Ok(cordons.chain(self.restarts.drain.iter().cloned()).collect())
     }
 
-    fn set_object_store(&self, fails: ObjectStoreFault) -> Result<Vec<RunAction>, ActionError> {
+    fn set_object_store(&self, fails: ObjectStoreFault) -> Result<Vec<Command>, ActionError> {
         if self.simulation.settings().chunks.is_shared() {
-            Ok(vec![Change::ObjectStore { fails }.into()])
+            Ok(vec![Command::ObjectStore { fails }])
         } else {
             Err(ActionError::of_cluster(
                 "This cluster keeps its chunks on disks. To give it an object store, write “storage: object-store”.",
@@ -227,7 +227,7 @@ impl Context<'_> {
     }
 
     /// As a Deployment does: the new pod has another name, another address and an empty disk.
-    fn replace(&self, selector: &str, chosen_name: Option<&str>) -> Result<Vec<RunAction>, ActionError> {
+    fn replace(&self, selector: &str, chosen_name: Option<&str>) -> Result<Vec<Command>, ActionError> {
         self.check_exists(selector)?;
         let members: Vec<_> = self.roster.select(selector).collect();
         if let Some(name) = chosen_name {
@@ -240,14 +240,14 @@ impl Context<'_> {
         for (member, address) in members.into_iter().zip(addresses.skip(self.roster.replacement_count())) {
             let pod = || member.name().to_owned();
             if member.process != Process::Killed {
-                actions.push(Command::Kill { pod: pod(), dark: false }.into());
+                actions.push(Command::Kill { pod: pod(), dark: false });
             }
             if member.faults.level(Fault::FullDisk) != 0 {
-                actions.push(Command::Disk { pod: pod(), full: false }.into());
+                actions.push(Command::Disk { pod: pod(), full: false });
             }
             let rename = Some(chosen_name.map_or_else(|| name_successor(member), str::to_owned));
             let address = Some(Ipv4Addr::from(address).to_string());
-            actions.push(Command::Start { pod: pod(), rename, address }.into());
+            actions.push(Command::Start { pod: pod(), rename, address });
         }
         Ok(actions)
     }
@@ -267,11 +267,11 @@ impl Context<'_> {
     }
 
     /// The engine only moves a clock by a step, and each pod may need another.
-    fn set_clock(&self, selector: &str, offset_millis: i64) -> Result<Vec<RunAction>, ActionError> {
+    fn set_clock(&self, selector: &str, offset_millis: i64) -> Result<Vec<Command>, ActionError> {
         self.check_exists(selector)?;
         let step = |member: &Member| {
             let step_ms = offset_millis.saturating_sub(member.faults.level(Fault::WrongClock));
-            Command::Clock { pod: member.name().to_owned(), step_ms }.into()
+            Command::Clock { pod: member.name().to_owned(), step_ms }
         };
         Ok(self.roster.select(selector).map(step).collect())
     }
@@ -290,7 +290,7 @@ impl Context<'_> {
 
         let options = &self.simulation.world.options;
         let last_fault = self.past_actions().rev().find_map(|action| match action {
-            RunAction::Change(Change::ObjectStore { fails }) => Some(*fails),
+            Command::ObjectStore { fails } => Some(*fails),
             _ => None,
         });
         if last_fault.is_some_and(|fault| fault != ObjectStoreFault::Nothing) && !self.flush_time().is_zero()
@@ -301,34 +301,34 @@ impl Context<'_> {
     }
 
     /// The simulator ignores the start of a pod that is still stopping.
-    pub(super) fn starts_too_early(&self, (at, action): &(Instant, RunAction)) -> bool {
-        let RunAction::Command(Command::Start { pod, .. }) = action else { return false };
-        let last_exit = self.simulation.steps().iter().rfind(|step| match &step.action {
-            RunAction::Command(Command::Terminate { pod: other } | Command::Kill { pod: other, .. })
-            | RunAction::Change(Change::LoseDisk { pod: other }) => other == pod && step.instant() <= *at,
+    pub(super) fn starts_too_early(&self, (at, action): &(Instant, Command)) -> bool {
+        let Command::Start { pod, .. } = action else { return false };
+        let last_exit = self.simulation.steps().iter().rfind(|step| match &step.command {
+            Command::Terminate { pod: other }
+            | Command::Kill { pod: other, .. }
+            | Command::LoseDisk { pod: other } => other == pod && step.instant() <= *at,
             _ => false,
         });
         last_exit.is_some_and(|step| {
-            matches!(step.action, RunAction::Command(Command::Terminate { .. }))
+            matches!(step.command, Command::Terminate { .. })
                 && at.since(step.instant()) <= self.flush_time() + Duration::from_millis(500)
         })
     }
 
-    fn lose_disk(&self, pod: &str) -> Vec<RunAction> {
-        let mut actions = vec![Change::LoseDisk { pod: pod.into() }.into()];
-        let was_filled =
-            |action: &RunAction| matches!(action, RunAction::Command(Command::Disk { full: true, .. }));
+    fn lose_disk(&self, pod: &str) -> Vec<Command> {
+        let mut actions = vec![Command::LoseDisk { pod: pod.into() }];
+        let was_filled = |action: &Command| matches!(action, Command::Disk { full: true, .. });
         if self.is_strict && self.past_actions().any(was_filled) {
-            actions.push(Command::Disk { pod: pod.into(), full: false }.into());
+            actions.push(Command::Disk { pod: pod.into(), full: false });
         }
         actions
     }
 
     /// The steps up to now, in the order in which they run.
-    fn past_actions(&self) -> impl DoubleEndedIterator<Item = &RunAction> {
+    fn past_actions(&self) -> impl DoubleEndedIterator<Item = &Command> {
         let steps = self.simulation.steps();
-        let ordered = RunStep::execution_order(steps).into_iter().map(|index| &steps[index]);
-        ordered.filter(|step| step.instant() <= self.at).map(|step| &step.action)
+        let ordered = TimedCommand::execution_order(steps).into_iter().map(|index| &steps[index]);
+        ordered.filter(|step| step.instant() <= self.at).map(|step| &step.command)
     }
 
     /// The parts of the network. The first also has the pods that none names.
@@ -336,10 +336,8 @@ impl Context<'_> {
         let whole = || vec![Vec::new()];
         let rename = |part: &Vec<String>| part.iter().map(|pod| self.roster.successor_of(pod)).collect();
         let latest = self.past_actions().rev().find_map(|action| match action {
-            RunAction::Command(Command::Partition { parts }) if !parts.is_empty() => {
-                Some(parts.iter().map(rename).collect())
-            }
-            RunAction::Command(Command::Partition { .. } | Command::Heal {}) => Some(whole()),
+            Command::Partition { parts } if !parts.is_empty() => Some(parts.iter().map(rename).collect()),
+            Command::Partition { .. } | Command::Heal {} => Some(whole()),
             _ => None,
         });
         latest.unwrap_or_else(whole)
@@ -357,7 +355,7 @@ impl Context<'_> {
     }
 
     /// A name stands for its own entry, also if its pod was replaced.
-    fn forget(&self, selector: &str) -> Result<Vec<RunAction>, ActionError> {
+    fn forget(&self, selector: &str) -> Result<Vec<Command>, ActionError> {
         self.check_exists(selector)?;
         let members = &self.roster.members;
         let ids: Vec<_> = if selector.starts_with("zone:") || selector.starts_with("group:") {
@@ -377,8 +375,10 @@ impl Context<'_> {
         let via = via.ok_or_else(|| {
             ActionError::of_cluster("no pod is running on whose /ring page you could click Forget")
         })?;
-        let forget = |id: &&str| {
-            Command::Forget { via: via.name().to_owned(), ring: "ingester".into(), id: (*id).into() }.into()
+        let forget = |id: &&str| Command::Forget {
+            via: via.name().to_owned(),
+            ring: "ingester".into(),
+            id: (*id).into(),
         };
         Ok(ids.iter().map(forget).collect())
     }
@@ -394,10 +394,7 @@ impl Context<'_> {
 
     fn was_recovery_tried(&self) -> bool {
         self.past_actions().any(|action| {
-            matches!(
-                action,
-                RunAction::Command(Command::Start { .. } | Command::Resume { .. } | Command::Scale { .. })
-            )
+            matches!(action, Command::Start { .. } | Command::Resume { .. } | Command::Scale { .. })
         })
     }
 
@@ -415,9 +412,9 @@ impl Context<'_> {
     }
 }
 
-fn parse_gateway_action(words: &[&str], index: u8) -> Result<RunAction, ActionError> {
+fn parse_gateway_action(words: &[&str], index: u8) -> Result<Command, ActionError> {
     match words {
-        [verb @ ("lose" | "recover"), _] => Ok(Change::Gateway { index, lost: *verb == "lose" }.into()),
+        [verb @ ("lose" | "recover"), _] => Ok(Command::Gateway { index, lost: *verb == "lose" }),
         _ => Err(ActionError::of_cluster(
             "Only the loss of a gateway’s node is simulated. Use “lose”, and then wait, or use “recover”.",
         )),

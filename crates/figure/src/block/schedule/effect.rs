@@ -1,7 +1,7 @@
 //! Finds the actions that would change nothing, so that their author doesn't take green ticks for an answer.
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{Change, Command, RunAction, Simulation, StoreKind};
+use ringside_engine::sim::{Command, Simulation, StoreKind};
 
 use super::roster::{Fault, FaultChange, Member, Process, Roster};
 use crate::block::warning::Doubt;
@@ -14,12 +14,12 @@ pub(super) struct Effects<'a> {
 
 impl Effects<'_> {
     /// `actions` are what one written action stands for. It is doubtful if none of them does anything.
-    pub(super) fn doubt<'a>(&self, actions: impl Iterator<Item = &'a RunAction>) -> Option<Doubt> {
+    pub(super) fn doubt<'a>(&self, actions: impl Iterator<Item = &'a Command>) -> Option<Doubt> {
         let doubts: Option<Vec<_>> = actions.map(|action| self.doubt_one(action)).collect();
         doubts?.into_iter().next()
     }
 
-    fn doubt_one(&self, action: &RunAction) -> Option<Doubt> {
+    fn doubt_one(&self, action: &Command) -> Option<Doubt> {
         if let Some(change) = FaultChange::of(action) {
             return self.doubt_fault(&change);
         }
@@ -30,14 +30,8 @@ impl Effects<'_> {
             process => process == Process::Killed,
         };
         let is_up = |member: &Member| matches!(member.process, Process::Running | Process::Paused);
-        let command = match action {
-            RunAction::Change(Change::Recover { pod }) => {
-                return all(pod, &is_up).then_some(Doubt::PodIsRunning);
-            }
-            RunAction::Change(_) => return None,
-            RunAction::Command(command) => command,
-        };
-        let (has_no_effect, doubt) = match command {
+        let (has_no_effect, doubt) = match action {
+            Command::Recover { pod } => (all(pod, &is_up), Doubt::PodIsRunning),
             Command::Kill { pod, dark: false } => (all(pod, &has_ended), Doubt::PodIsDown),
             // To stop a killed pod deletes it, with its emptyDir.
             Command::Terminate { pod } => {

@@ -15,7 +15,7 @@ use ringside_cluster::facts::times::parse_time;
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::plural;
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{Change, Command, GoDuration, RunAction, RunStep, Simulation};
+use ringside_engine::sim::{Command, GoDuration, Simulation, TimedCommand};
 use ringside_simulator::SimulatorError;
 use ringside_simulator::share::RunLink;
 use roster::Roster;
@@ -31,7 +31,7 @@ const WAIT_TOO_LONG: &str = "A wait lasts up to 1h. For a longer gap, wait a few
 
 /// Adds actions to a running figure, and carries out those before the first wait. Returns when the last one ends.
 pub fn schedule_actions(figure: &mut Figure, text: &str) -> Result<Instant, BlockError> {
-    let mut link = RunLink { at: figure.now(), ..RunLink::new(figure.branch().spec()) };
+    let mut link = RunLink { at: figure.now(), ..RunLink::new(figure.branch().scenario()) };
     let Schedule { action_count, first_wait, .. } = schedule(text, &mut link)?;
     figure.continue_with(link.scenario.steps, action_count, first_wait.unwrap_or(link.at))?;
     Ok(link.at)
@@ -185,8 +185,8 @@ impl Script<'_> {
         let start = link.at;
         for (at, action) in actions {
             check_size(&action)?;
-            let step = RunStep::new(GoDuration(at.since(Instant::START)), action);
-            simulation.schedule_step(step.clone()).map_err(ActionError::of_cluster)?;
+            let step = TimedCommand::new(GoDuration(at.since(Instant::START)), action);
+            simulation.schedule_command(step.clone()).map_err(ActionError::of_cluster)?;
             schedule.end_crash_loops(roster, &step);
             let premises = Premises { simulation, roster, restarts, is_story: *is_strict };
             doubt = doubt.or(premises.annotate(&step, &mut schedule.annotations));
@@ -221,11 +221,12 @@ impl Schedule {
         }
     }
 
-    fn end_crash_loops(&mut self, roster: &Roster, step: &RunStep) {
-        let (RunAction::Command(
-            Command::Start { pod, .. } | Command::Terminate { pod } | Command::Kill { pod, .. },
-        )
-        | RunAction::Change(Change::Recover { pod } | Change::Restart { pod })) = &step.action
+    fn end_crash_loops(&mut self, roster: &Roster, step: &TimedCommand) {
+        let (Command::Start { pod, .. }
+        | Command::Terminate { pod }
+        | Command::Kill { pod, .. }
+        | Command::Recover { pod }
+        | Command::Restart { pod }) = &step.command
         else {
             return;
         };
@@ -250,9 +251,9 @@ impl Schedule {
 }
 
 /// The engine has limits too, but it words them in settings that a block doesn't have.
-fn check_size(action: &RunAction) -> Result<(), ActionError> {
+fn check_size(action: &Command) -> Result<(), ActionError> {
     match action {
-        RunAction::Command(Command::Scale { count, .. }) if *count > ClusterShape::MAX_INGESTERS => {
+        Command::Scale { count, .. } if *count > ClusterShape::MAX_INGESTERS => {
             let most = plural(ClusterShape::MAX_INGESTERS as u64, "ingester");
             Err(ActionError::Words(format!("expected at most {most}")))
         }

@@ -5,7 +5,7 @@ use ringside_change::event::Event;
 use ringside_change::outcome::Outcome;
 use ringside_cluster::facts::{Minio, Mode};
 use ringside_cluster::shape::ClusterShape;
-use ringside_engine::sim::{Change, Command, RunAction, RunStep, Simulation};
+use ringside_engine::sim::{Command, Simulation, TimedCommand};
 
 use super::actions::Restarts;
 use super::roster::{Fault, Member, Roster};
@@ -22,17 +22,17 @@ pub(super) struct Premises<'a> {
 
 impl Premises<'_> {
     /// Returns a warning if the author can settle a premise with another line.
-    pub(super) fn annotate(&self, step: &RunStep, annotations: &mut Annotations) -> Option<Doubt> {
+    pub(super) fn annotate(&self, step: &TimedCommand, annotations: &mut Annotations) -> Option<Doubt> {
         let at = step.instant();
         let any = |selector: &str, test: fn(&Member) -> bool| self.roster.select(selector).any(test);
-        let event = match &step.action {
+        let event = match &step.command {
             _ if !self.is_story => return None,
-            RunAction::Command(Command::Kill { pod, dark: false }) => {
+            Command::Kill { pod, dark: false } => {
                 let takes_pushes = any(pod, |member| member.target.has_distributor() && member.may_respond());
                 annotations.conditions.extend(takes_pushes.then_some((at, Condition::Retry)));
                 return None;
             }
-            RunAction::Command(Command::Scale { group, count }) => {
+            Command::Scale { group, count } => {
                 let removes_ingesters = Some(*count) < self.roster.size_of(group)
                     && any(&format!("group:{group}"), Member::is_ingester);
                 if !removes_ingesters || !self.assumes_kept_claims() {
@@ -41,12 +41,10 @@ impl Premises<'_> {
                 annotations.remarks.push((at, Remark::KeptClaims));
                 return (self.restarts.shape?.mode() == Mode::SingleBinary).then_some(Doubt::AssumedClaims);
             }
-            RunAction::Command(Command::Kill { pod, dark: true }) if any(pod, Member::is_ingester) => {
-                Event::NodeOutage
-            }
-            RunAction::Change(Change::LoseDisk { pod }) if any(pod, Member::is_ingester) => Event::NodeLoss,
-            RunAction::Command(Command::Rollout { .. } | Command::OperatorRollout { .. }) => Event::Upgrade,
-            RunAction::Change(Change::Cordon { .. }) if self.restarts.shape?.minio == Minio::Ephemeral => {
+            Command::Kill { pod, dark: true } if any(pod, Member::is_ingester) => Event::NodeOutage,
+            Command::LoseDisk { pod } if any(pod, Member::is_ingester) => Event::NodeLoss,
+            Command::Rollout { .. } | Command::OperatorRollout { .. } => Event::Upgrade,
+            Command::Cordon { .. } if self.restarts.shape?.minio == Minio::Ephemeral => {
                 annotations.minio_lost_at.get_or_insert(at);
                 return None;
             }

@@ -1,7 +1,7 @@
 //! What the steps up to an instant have done to each pod. It reads the steps, and doesn't run them.
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{Change, Command, PodGroup, RunAction, RunStep, Simulation, Supervisor, Target};
+use ringside_engine::sim::{Command, PodGroup, Simulation, Supervisor, Target, TimedCommand};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Process {
@@ -53,19 +53,15 @@ pub(super) struct FaultChange<'a> {
 }
 
 impl<'a> FaultChange<'a> {
-    pub(super) fn of(action: &'a RunAction) -> Option<Self> {
+    pub(super) fn of(action: &'a Command) -> Option<Self> {
         let (selector, fault, level) = match action {
-            RunAction::Command(Command::Disk { pod, full }) => (Some(pod), Fault::FullDisk, i64::from(*full)),
-            RunAction::Command(Command::BlockPort { pod, blocked }) => {
-                (Some(pod), Fault::BlockedPort, i64::from(*blocked))
-            }
-            RunAction::Change(Change::Slow { pod, delay }) => {
-                (Some(pod), Fault::Slowness, delay.0.as_nanos() as i64)
-            }
-            RunAction::Command(Command::Dns { down }) => (None, Fault::Dns, i64::from(*down)),
-            RunAction::Command(Command::Store { down }) => (None, Fault::CentralStore, i64::from(*down)),
-            RunAction::Change(Change::ObjectStore { fails }) => (None, Fault::ObjectStore, *fails as i64),
-            RunAction::Command(Command::Heal {}) => (None, Fault::Network, 0),
+            Command::Disk { pod, full } => (Some(pod), Fault::FullDisk, i64::from(*full)),
+            Command::BlockPort { pod, blocked } => (Some(pod), Fault::BlockedPort, i64::from(*blocked)),
+            Command::Slow { pod, delay } => (Some(pod), Fault::Slowness, delay.0.as_nanos() as i64),
+            Command::Dns { down } => (None, Fault::Dns, i64::from(*down)),
+            Command::Store { down } => (None, Fault::CentralStore, i64::from(*down)),
+            Command::ObjectStore { fails } => (None, Fault::ObjectStore, *fails as i64),
+            Command::Heal {} => (None, Fault::Network, 0),
             _ => return None,
         };
         Some(Self { selector: selector.map(String::as_str), fault, level })
@@ -162,10 +158,10 @@ impl Roster {
     /// Steps are only ever added at or after the last `at`, so those that were applied stay the first.
     pub(super) fn advance(&mut self, simulation: &Simulation, at: Instant) {
         let steps = simulation.steps();
-        let pending = RunStep::execution_order(steps).into_iter().skip(self.applied_count);
+        let pending = TimedCommand::execution_order(steps).into_iter().skip(self.applied_count);
         for step in pending.map(|index| &steps[index]).take_while(|step| step.instant() <= at) {
             self.apply_to_processes(simulation, step);
-            self.apply_to_faults(&step.action);
+            self.apply_to_faults(&step.command);
             self.applied_count += 1;
         }
     }
@@ -195,7 +191,7 @@ impl Roster {
         self.members.iter_mut().filter(|member| member.matches(selector)).for_each(change);
     }
 
-    fn apply_to_processes(&mut self, simulation: &Simulation, step: &RunStep) {
+    fn apply_to_processes(&mut self, simulation: &Simulation, step: &TimedCommand) {
         let world = &simulation.world;
         let killed = if world.options.deployment.restart_backoff.0.is_zero() {
             Process::Killed
@@ -203,7 +199,7 @@ impl Roster {
             Process::Unknown
         };
         let is_deployment = simulation.settings().supervisor.is_some_and(Supervisor::is_deployment);
-        if let RunAction::Command(Command::Kill { pod, dark: true }) = &step.action
+        if let Command::Kill { pod, dark: true } = &step.command
             && simulation.settings().one_machine
             && self.select(pod).any(Member::is_ingester)
         {
@@ -216,37 +212,37 @@ impl Roster {
             Process::Running => Process::Running,
             _ => Process::Unknown,
         };
-        match &step.action {
-            RunAction::Command(Command::Kill { pod, dark: true }) if is_deployment => {
+        match &step.command {
+            Command::Kill { pod, dark: true } if is_deployment => {
                 set(pod, &|_| Process::Unknown);
             }
-            RunAction::Command(Command::Kill { pod, .. }) | RunAction::Change(Change::LoseDisk { pod }) => {
+            Command::Kill { pod, .. } | Command::LoseDisk { pod } => {
                 set(pod, &|_| killed);
             }
-            RunAction::Command(Command::Terminate { pod }) => set(pod, &|_| Process::Stopped(step.instant())),
-            RunAction::Command(Command::Pause { pod }) => {
+            Command::Terminate { pod } => set(pod, &|_| Process::Stopped(step.instant())),
+            Command::Pause { pod } => {
                 set(pod, &|member| if member.is_down() { member.process } else { Process::Paused });
             }
-            RunAction::Command(Command::Resume { pod }) => {
+            Command::Resume { pod } => {
                 set(pod, &|member| {
                     if member.process == Process::Paused { Process::Running } else { member.process }
                 });
             }
-            RunAction::Change(Change::Recover { pod } | Change::Shutdown { pod, .. }) => {
+            Command::Recover { pod } | Command::Shutdown { pod, .. } => {
                 set(pod, &|_| Process::Recovering);
             }
-            RunAction::Change(Change::Restart { pod }) => set(pod, &|_| Process::Running),
-            RunAction::Command(Command::Rollout { group }) => set(&format!("group:{group}"), &rolled),
-            RunAction::Command(Command::OperatorRollout { groups, .. }) => {
+            Command::Restart { pod } => set(pod, &|_| Process::Running),
+            Command::Rollout { group } => set(&format!("group:{group}"), &rolled),
+            Command::OperatorRollout { groups, .. } => {
                 groups.iter().for_each(|group| set(&format!("group:{group}"), &rolled));
             }
-            RunAction::Command(Command::Start { pod, rename, .. }) => self.update(pod, &mut |member| {
+            Command::Start { pod, rename, .. } => self.update(pod, &mut |member| {
                 if !matches!(member.process, Process::Running | Process::Paused) {
                     member.process = Process::Running;
                     member.names.extend(rename.clone());
                 }
             }),
-            RunAction::Command(Command::Scale { group, count }) => {
+            Command::Scale { group, count } => {
                 self.scale(simulation, group, *count, step.instant());
             }
             _ => {}
@@ -274,7 +270,7 @@ impl Roster {
             .extend((known_count..count).map(|ordinal| Member::new(group, ordinal, Process::Running)));
     }
 
-    fn apply_to_faults(&mut self, action: &RunAction) {
+    fn apply_to_faults(&mut self, action: &Command) {
         match FaultChange::of(action) {
             Some(FaultChange { selector: Some(selector), fault, level }) => {
                 self.update(selector, &mut |member| member.faults.set(fault, level));
@@ -282,8 +278,7 @@ impl Roster {
             Some(FaultChange { selector: None, fault, level }) => self.faults.set(fault, level),
             None => {}
         }
-        let RunAction::Command(command) = action else { return };
-        match command {
+        match action {
             Command::Clock { pod, step_ms } => self.update(pod, &mut |member| {
                 let offset = member.faults.level(Fault::WrongClock).saturating_add(*step_ms);
                 member.faults.set(Fault::WrongClock, offset);

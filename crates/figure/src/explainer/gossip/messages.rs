@@ -8,7 +8,6 @@ use ringside_draw::space_time::{Focus, SpaceTime, explain_line};
 use ringside_engine::base::logfmt::LogLine;
 use ringside_engine::base::text::ellipsize;
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::Simulation;
 use ringside_engine::sim::experiment::catalog;
 use ringside_engine::sim::trace::Trace;
 
@@ -22,7 +21,7 @@ pub(in crate::explainer) fn draw(query: &Query, width: f64) -> Result<Drawing, S
     let scenario = query.text("scenario").and_then(catalog::find).ok_or_else(|| query.invalid("scenario"))?;
     let until = query.number("until", 1..=600)?.ok_or_else(|| query.invalid("until"))?;
     let trace = memoized(&format!("messages {} {until}", scenario.name), || {
-        let mut simulation = Simulation::from_scenario(&scenario).expect("built-in scenarios are valid");
+        let mut simulation = scenario.start().expect("built-in scenarios are valid");
         Trace::record(&mut simulation, |simulation| {
             simulation.run_until(Instant::START + Duration::from_secs(until))
         })

@@ -3,7 +3,7 @@
 use ringside_draw::copies::grid::{Answer, Cell};
 use ringside_engine::base::text::plural;
 use ringside_engine::sim::lines::LineState;
-use ringside_engine::sim::{Change, ChunkStorage};
+use ringside_engine::sim::{ChunkStorage, Command};
 use serde_json::json;
 
 use super::run::{LINE_COUNT, Run, STORED_COUNT, draw, draw_with_two_answers, kill, start};
@@ -44,7 +44,7 @@ pub(in crate::explainer) fn wal(query: &Query, width: f64) -> Result<Drawing, Se
     run.mark(CRASH_LINE, "crash");
     run.schedule(CRASH_LINE, 1, kill(0));
     if !keeps_disk {
-        run.schedule(CRASH_LINE, 2, Change::LoseDisk { pod: ingester_name(0) });
+        run.schedule(CRASH_LINE, 2, Command::LoseDisk { pod: ingester_name(0) });
     }
     run.schedule(REPLAY_LINE - 1, 1, start(0));
     let mut copies = run.copies_with_client_at(line);
@@ -88,7 +88,7 @@ pub(in crate::explainer) fn filesystem(query: &Query, width: f64) -> Result<Draw
     let mut run = Run::single_binary(storage);
     run.mark(STORED_COUNT, "flush");
     run.mark(CRASH_LINE, "disk lost");
-    run.schedule(CRASH_LINE, 1, Change::LoseDisk { pod: ingester_name(0) });
+    run.schedule(CRASH_LINE, 1, Command::LoseDisk { pod: ingester_name(0) });
     run.schedule(CRASH_LINE, 2, start(0));
 
     let copies = run.copies_at(line);

@@ -7,7 +7,7 @@ use ringside_draw::palette::Role;
 use ringside_draw::scene::{Anchor, Scene, Style};
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::sim::lines::LineState;
-use ringside_engine::sim::{Change, Command, IndexIntervals};
+use ringside_engine::sim::{Command, IndexIntervals};
 use serde_json::json;
 
 use super::run::{DOWNLOAD_LINE, LINE_COUNT, Run, SECONDS_PER_LINE, draw, name_restarts, start};
@@ -31,8 +31,8 @@ pub(super) fn schedule_restarts(run: &mut Run, stop: Stop) {
         match stop {
             Stop::Clean => run.schedule(line, 1, Command::Terminate { pod }),
             Stop::DiskLost => {
-                run.schedule(line, 1, Change::Flush { pod: pod.clone() });
-                run.schedule(line, 8, Change::LoseDisk { pod });
+                run.schedule(line, 1, Command::Flush { pod: pod.clone() });
+                run.schedule(line, 8, Command::LoseDisk { pod });
             }
         }
         run.schedule(line + 2, 1, start(index));

@@ -10,8 +10,7 @@ use ringside_draw::svg::{SvgColours, render_svg};
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::lines::{LineAccount, LineState};
 use ringside_engine::sim::{
-    Change, ChunkStorage, Command, GoDuration, IndexIntervals, Options, RunAction, RunSpec, RunStep,
-    Simulation,
+    ChunkStorage, Command, GoDuration, IndexIntervals, Options, Scenario, Simulation, TimedCommand,
 };
 use serde_json::{Value, json};
 
@@ -80,7 +79,7 @@ impl Run {
 
     fn store_first_lines(spec: &Value, querier: &str) -> Self {
         let simulation =
-            RunSpec::from_value(spec).expect("the run is valid").start().expect("the run is valid");
+            Scenario::from_value(spec).expect("the run is valid").start().expect("the run is valid");
         let account = LineAccount::new(&simulation);
         let is_on_first_pods =
             |key: &u32| account.line(*key, 0).is_some_and(|fate| fate.copies.iter().all(|copy| copy.pod < 3));
@@ -95,7 +94,7 @@ impl Run {
             origin: third_download - DOWNLOAD_LINE * SECONDS_PER_LINE,
             marks: Vec::new(),
         };
-        run.after(1, Change::Flush { pod: "group:ingester".into() });
+        run.after(1, Command::Flush { pod: "group:ingester".into() });
         run.go_to_line(STORED_COUNT);
         run
     }
@@ -110,18 +109,18 @@ impl Run {
     }
 
     /// Schedules an action for some seconds after a line.
-    pub(super) fn schedule(&mut self, line: u64, seconds: u64, action: impl Into<RunAction>) {
-        self.schedule_at(self.time_of(line) + Duration::from_secs(seconds), action.into());
+    pub(super) fn schedule(&mut self, line: u64, seconds: u64, action: Command) {
+        self.schedule_at(self.time_of(line) + Duration::from_secs(seconds), action);
     }
 
     /// Schedules an action for some seconds from now.
-    pub(super) fn after(&mut self, seconds: u64, action: impl Into<RunAction>) {
-        self.schedule_at(self.simulation.now() + Duration::from_secs(seconds), action.into());
+    pub(super) fn after(&mut self, seconds: u64, action: Command) {
+        self.schedule_at(self.simulation.now() + Duration::from_secs(seconds), action);
     }
 
-    fn schedule_at(&mut self, at: Instant, action: RunAction) {
-        let step = RunStep::new(GoDuration(at.since(Instant::START)), action);
-        self.simulation.schedule_step(step).expect("the pod exists");
+    fn schedule_at(&mut self, at: Instant, action: Command) {
+        let step = TimedCommand::new(GoDuration(at.since(Instant::START)), action);
+        self.simulation.schedule_command(step).expect("the pod exists");
     }
 
     pub(super) fn mark(&mut self, line: u64, name: &'static str) {

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::RunSpec;
+use ringside_engine::sim::Scenario;
 use ringside_simulator::share::RunLink;
 use serde_json::{Value, json};
 
@@ -15,7 +15,7 @@ pub(super) const SERVICE: &str = "loki-memberlist";
 
 pub(super) struct Script<'q> {
     pub(super) query: &'q Query,
-    pub(super) spec: RunSpec,
+    pub(super) spec: Scenario,
     /// The instant of the run that the reader sees as 0 s.
     pub(super) origin: Instant,
     /// Never empty.
@@ -76,7 +76,7 @@ impl<'q> Moment<'q> {
 }
 
 /// Reads the lines `cluster`, `set` and `do`.
-pub(super) fn read_run(query: &Query) -> Result<RunSpec, SettingsError> {
+pub(super) fn read_run(query: &Query) -> Result<Scenario, SettingsError> {
     let reject = |name: &str, value: String| SettingsError::Value { name: name.to_owned(), value };
     let clusters: Value = serde_json::from_str(include_str!("clusters.json")).expect("the file is JSON");
     let options = query.text("cluster").and_then(|name| clusters.get(name));
@@ -89,7 +89,7 @@ pub(super) fn read_run(query: &Query) -> Result<RunSpec, SettingsError> {
         let (path, value) = setting.split_once('=').ok_or_else(|| reject("set", setting.into()))?;
         settings.push((path.to_owned(), value.to_owned()));
     }
-    let spec = RunSpec::from_value(&json!({ "name": "story", "until": "30m", "options": options }))
+    let spec = Scenario::from_value(&json!({ "name": "story", "until": "30m", "options": options }))
         .and_then(|spec| spec.with_settings(&settings))
         .map_err(|error| reject("set", error.to_string()))?;
 

@@ -15,7 +15,7 @@ use ringside_engine::base::prng::Prng;
 use ringside_engine::base::time::{DurationStyle, Instant};
 use ringside_engine::dskit::backoff::Backoff;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
-use ringside_engine::sim::{Command, GoDuration, RunSpec};
+use ringside_engine::sim::{Command, GoDuration, Scenario};
 use ringside_simulator::pods::details::pod_details;
 
 use super::cards::{activity, card};
@@ -40,7 +40,7 @@ fn uncovered_share(query: &Query) -> Result<f64, SettingsError> {
     Ok(if query.text("before").is_some() { progress(query.elapsed()?, PLAY_TIME) } else { end })
 }
 
-fn record(query: &Query, mut spec: RunSpec, stages: Vec<Stage>) -> Result<RecordedRun, SettingsError> {
+fn record(query: &Query, mut spec: Scenario, stages: Vec<Stage>) -> Result<RecordedRun, SettingsError> {
     spec.until = LEAD_TIME;
     let script = ChangeScript::new(spec, stages);
     let mut recorded = script.record(&mut |_| {}).map_err(|_| query.invalid("cluster"))?;
@@ -51,7 +51,7 @@ fn record(query: &Query, mut spec: RunSpec, stages: Vec<Stage>) -> Result<Record
     Ok(recorded)
 }
 
-fn rollout(spec: &RunSpec) -> Vec<Stage> {
+fn rollout(spec: &Scenario) -> Vec<Stage> {
     vec![Stage::new([Command::Rollout { group: spec.options.groups[0].name.clone() }], StageEnd::Ready)]
 }
 
@@ -203,7 +203,7 @@ pub(in crate::explainer) fn only_pod(query: &Query, width: f64) -> Result<Drawin
 }
 
 /// A script that deletes one pod after the other, `pace` apart.
-fn timed_restarts(spec: &RunSpec, pace: Duration) -> Vec<Stage> {
+fn timed_restarts(spec: &Scenario, pace: Duration) -> Vec<Stage> {
     let group = &spec.options.groups[0];
     let until_start = spec.options.ingester.flush_duration.0 + POD_REPLACEMENT.0 + Duration::from_secs(1);
     let batches = (0..group.count).rev().map(|ordinal| vec![format!("{}-{ordinal}", group.name)]);

@@ -114,7 +114,7 @@ fn simulate_takes_over_at_the_same_moment_and_in_the_same_view() {
         let link = RunLink::from_query_string(&query).unwrap().unwrap();
         assert_eq!((link.at, link.second.as_deref()), (player.end(), view));
         assert_eq!(link.stream.as_deref(), Some("{app=\"shop\"}"));
-        assert_eq!(link.scenario.steps, player.figure.branch().run_steps());
+        assert_eq!(link.scenario.steps, player.figure.branch().steps());
     }
 }
 

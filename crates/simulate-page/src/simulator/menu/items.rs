@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use ringside_browser::browser;
 use ringside_engine::sim::StoreKind;
 use ringside_simulator::actions::menu::{
-    MenuAction, MenuGroup, MenuItem, MenuPrompt, MenuTarget, common_disabled_reason, menu_with_changes,
+    MenuAction, MenuGroup, MenuItem, MenuPrompt, MenuTarget, common_disabled_reason, menu_for,
 };
 use wasm_bindgen::JsCast;
 
@@ -19,18 +19,15 @@ pub(crate) fn MenuItems(target: MenuTarget, on_done: Callback<()>) -> impl IntoV
     let session = expect_context::<SimulatorSession>();
     let list_ref = NodeRef::<Div>::new();
     let open_prompt = RwSignal::new(None::<(usize, MenuPrompt)>);
-    let items = session.tick_memo(move |state| {
-        let entries = menu_with_changes(target, session.observer.get(), state.simulator.simulation());
-        entries.into_iter().map(|(item, _)| item).collect::<Vec<_>>()
-    });
+    let items = session
+        .tick_memo(move |state| menu_for(target, session.observer.get(), state.simulator.simulation()));
     let groups = Memo::new(move |_| items.with(|items| group_items(items)));
     let hovered_index = RwSignal::new(None::<usize>);
     let run_item = move |index: usize| {
         // Rebuild the items, because the rendered list may be slightly out of date during playback.
         let observer = session.observer.get_untracked();
-        let current_items =
-            session.with(|state| menu_with_changes(target, observer, state.simulator.simulation()));
-        let Some((item, change)) = current_items.and_then(|items| items.into_iter().nth(index)) else {
+        let current_items = session.with(|state| menu_for(target, observer, state.simulator.simulation()));
+        let Some(item) = current_items.and_then(|items| items.into_iter().nth(index)) else {
             return;
         };
         match (item.disabled_reason, item.act) {
@@ -44,10 +41,7 @@ pub(crate) fn MenuItems(target: MenuTarget, on_done: Callback<()>) -> impl IntoV
             }
             (None, MenuAction::Do(commands)) => {
                 open_prompt.set(None);
-                match change {
-                    Some(change) => session.send_commands(vec![change]),
-                    None => session.send_commands(commands),
-                };
+                session.send_commands(commands);
                 on_done.run(());
             }
         }

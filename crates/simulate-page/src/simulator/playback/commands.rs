@@ -5,9 +5,9 @@ use ringside_browser::browser;
 use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::go::duration;
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{RunAction, RunStep};
+use ringside_engine::sim::{Command, TimedCommand};
 use ringside_simulator::actions::script;
-use ringside_simulator::story::phrases::action_label;
+use ringside_simulator::story::phrases::command_label;
 
 use crate::simulator::session::SimulatorSession;
 
@@ -33,9 +33,9 @@ enum EditTarget {
 pub(crate) fn CommandList() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let editing = RwSignal::new(EditTarget::Nothing);
-    let rows = session.edit_memo(|state| command_rows(state.simulator.current().run_steps(), state.unit()));
+    let rows = session.edit_memo(|state| command_rows(state.simulator.current().steps(), state.unit()));
     let executed_count = session.memo(|state| {
-        state.simulator.current().run_steps().iter().filter(|step| step.instant() <= state.now()).count()
+        state.simulator.current().steps().iter().filter(|step| step.instant() <= state.now()).count()
     });
     let numbered_rows = move || rows.with(|rows| rows.iter().cloned().enumerate().collect::<Vec<_>>());
     let summary = move || match (rows.with(Vec::len), executed_count.get()) {
@@ -44,13 +44,13 @@ pub(crate) fn CommandList() -> impl IntoView {
         (total, executed) => format!("{executed} done, {} to come", total - executed),
     };
     let save = move |_| {
-        if let Some(scenario) = session.with(|state| state.simulator.current().spec()) {
+        if let Some(scenario) = session.with(|state| state.simulator.current().scenario()) {
             let name = format!("{}.json", safe_file_name(&scenario.name));
             browser::download(&name, &scenario.to_json(), "application/json");
         }
     };
     let copy = move |_| {
-        let text = session.with(|state| serde_json::to_string_pretty(state.simulator.current().run_steps()));
+        let text = session.with(|state| serde_json::to_string_pretty(state.simulator.current().steps()));
         if let Some(Ok(text)) = text {
             session.copy_to_clipboard(text, "Save the file instead.");
         }
@@ -88,17 +88,13 @@ pub(crate) fn safe_file_name(name: &str) -> String {
     if name.is_empty() { "scenario".to_owned() } else { name }
 }
 
-fn to_json(action: &RunAction) -> String {
-    serde_json::to_string(action).unwrap_or_default()
-}
-
-fn command_rows(steps: &[RunStep], unit: Unit) -> Vec<CommandRow> {
+fn command_rows(steps: &[TimedCommand], unit: Unit) -> Vec<CommandRow> {
     let to_row = |step_index: usize| {
-        let RunStep { at, action: command, note } = &steps[step_index];
-        let (description, json) = (action_label(command, unit), to_json(command));
+        let TimedCommand { at, command, note } = &steps[step_index];
+        let (description, json) = (command_label(command, unit), script::to_json(command));
         CommandRow { step_index, at: Instant::START + at.0, description, note: note.clone(), json }
     };
-    RunStep::execution_order(steps).into_iter().map(to_row).collect()
+    TimedCommand::execution_order(steps).into_iter().map(to_row).collect()
 }
 
 #[component]
@@ -149,9 +145,9 @@ fn CommandRowView(
 fn CommandEditor(row: Option<CommandRow>, editing: RwSignal<EditTarget>) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let step_index = row.as_ref().map(|row| row.step_index);
-    let templates =
-        session.with(|state| script::action_templates(state.simulator.simulation())).unwrap_or_default();
-    let first_template = || templates.first().map(|(_, command)| to_json(command)).unwrap_or_default();
+    let templates = session.with(|state| script::templates(state.simulator.simulation())).unwrap_or_default();
+    let first_template =
+        || templates.first().map(|(_, command)| script::to_json(command)).unwrap_or_default();
     let now = session.with(|state| state.now()).unwrap_or_default();
     // Schedule a new command 5 seconds ahead by default, so that it doesn't change the recorded history.
     let at = row.as_ref().map_or(now + std::time::Duration::from_secs(5), |row| row.at);
@@ -162,8 +158,8 @@ fn CommandEditor(row: Option<CommandRow>, editing: RwSignal<EditTarget>) -> impl
     let field_names = Memo::new(move |_| {
         json.with(|json| script::scalar_fields(json)).into_iter().map(|(name, _)| name).collect::<Vec<_>>()
     });
-    let apply_steps = move |steps: Vec<RunStep>| {
-        let result = session.with(|state| state.simulator.replace_run_steps(steps)).unwrap_or(Ok(()));
+    let apply_steps = move |steps: Vec<TimedCommand>| {
+        let result = session.with(|state| state.simulator.replace_steps(steps)).unwrap_or(Ok(()));
         error_message.set(result.as_ref().err().map(ToString::to_string));
         if result.is_ok() {
             editing.set(EditTarget::Nothing);
@@ -171,14 +167,11 @@ fn CommandEditor(row: Option<CommandRow>, editing: RwSignal<EditTarget>) -> impl
         }
     };
     let current_steps =
-        move || session.with(|state| state.simulator.current().run_steps().to_vec()).unwrap_or_default();
+        move || session.with(|state| state.simulator.current().steps().to_vec()).unwrap_or_default();
     let save = move |event: leptos::ev::SubmitEvent| {
         event.prevent_default();
-        let parsed = script::parse_step(
-            time_text.get_untracked().trim(),
-            &json.get_untracked(),
-            &note.get_untracked(),
-        );
+        let parsed =
+            script::parse(time_text.get_untracked().trim(), &json.get_untracked(), &note.get_untracked());
         match parsed {
             Err(error) => error_message.set(Some(error.to_string())),
             Ok(new_step) => {
@@ -240,12 +233,12 @@ fn format_editable_time(at: Instant) -> String {
 
 /// Replaces `json` with the chosen template.
 #[component]
-fn TemplateSelect(templates: Vec<(&'static str, RunAction)>, json: RwSignal<String>) -> impl IntoView {
+fn TemplateSelect(templates: Vec<(&'static str, Command)>, json: RwSignal<String>) -> impl IntoView {
     let labels: Vec<_> = templates.iter().map(|(label, _)| *label).collect();
     let choose_template = move |event: leptos::ev::Event| {
         let index = event_target_value(&event).parse::<usize>().ok();
         if let Some((_, command)) = index.and_then(|index| templates.get(index)) {
-            json.set(to_json(command));
+            json.set(script::to_json(command));
         }
     };
     view! {

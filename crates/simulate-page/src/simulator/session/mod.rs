@@ -20,7 +20,7 @@ use ringside_draw::snapshot::Snapshot;
 use ringside_engine::base::time::{Instant, WallTime};
 use ringside_engine::dskit::ring::Ring;
 use ringside_engine::loki::Labels;
-use ringside_engine::sim::{MAX_MEGABYTES, RunAction, RunSpec};
+use ringside_engine::sim::{Command, MAX_MEGABYTES, Scenario};
 use ringside_simulator::actions::menu::MenuTarget;
 use ringside_simulator::actions::parts::PartAction;
 use ringside_simulator::actions::remedy::{Adviser, Remedy};
@@ -30,7 +30,7 @@ use ringside_simulator::playback::compare::titles;
 use ringside_simulator::run::ownership::CloudMode;
 use ringside_simulator::run::scrapes::Scrape;
 use ringside_simulator::story::featured::FeaturedRun;
-use ringside_simulator::story::{DEFAULT_STREAM, opening_time_of, stream_to_trace};
+use ringside_simulator::story::{DEFAULT_STREAM, opening_time, stream_to_trace};
 use ringside_simulator::view::cluster_picture::ClusterDiagram;
 use ringside_simulator::view::snapshot::{
     SnapshotBuilder, SnapshotRequest, collect_messages, observe_ring_from,
@@ -168,10 +168,10 @@ impl SimulatorSession {
     }
 
     /// Opens another scenario, and returns whether that worked. On failure, the current one stays.
-    pub(super) fn open(self, scenario: RunSpec) -> bool {
+    pub(super) fn open(self, scenario: Scenario) -> bool {
         // Trace the new scenario's default log stream, unless the user has chosen a stream.
         let previous_stream = self
-            .with(|state| stream_to_trace(&state.simulator.current().spec().name))
+            .with(|state| stream_to_trace(&state.simulator.current().scenario().name))
             .unwrap_or(DEFAULT_STREAM);
         let stream = stream_to_trace(&scenario.name);
         if self.traced_labels.with_untracked(|labels| labels == previous_stream) {
@@ -179,9 +179,9 @@ impl SimulatorSession {
         }
         let tab = StageTab::for_scenario(&scenario.name);
         let result = if self.state.with_value(Option::is_some) {
-            self.with(|state| state.simulator.open_spec(scenario)).unwrap_or(Ok(()))
+            self.with(|state| state.simulator.open(scenario)).unwrap_or(Ok(()))
         } else {
-            Simulator::from_spec(scenario).map(|mut simulator| {
+            Simulator::new(scenario).map(|mut simulator| {
                 let (speed, skips_idle) = self.initial_playback.get_value();
                 simulator.clock.speed = speed.unwrap_or(Speed::REAL_TIME);
                 simulator.clock.skips_idle = skips_idle;
@@ -203,9 +203,9 @@ impl SimulatorSession {
     }
 
     /// Opens a scenario at its default opening time, and plays it.
-    pub(super) fn open_and_play(self, scenario: impl Into<RunSpec>) -> bool {
+    pub(super) fn open_and_play(self, scenario: Scenario) -> bool {
         let scenario = scenario.into();
-        let at = opening_time_of(&scenario);
+        let at = opening_time(&scenario);
         let is_open = self.open(scenario);
         if is_open {
             self.start_playback_at(at, true);
@@ -214,9 +214,9 @@ impl SimulatorSession {
     }
 
     /// Like [`Self::open_and_play`], but a featured scenario waits before its fault, in the view that shows its point.
-    pub(super) fn present(self, scenario: RunSpec) -> bool {
+    pub(super) fn present(self, scenario: Scenario) -> bool {
         let Some(run) = FeaturedRun::of(&scenario) else { return self.open_and_play(scenario) };
-        let at = opening_time_of(&scenario);
+        let at = opening_time(&scenario);
         let is_open = self.open(scenario);
         if is_open {
             self.with(|state| state.is_guided = true);
@@ -341,14 +341,9 @@ impl SimulatorSession {
     }
 
     /// Sends commands to the cluster, and returns whether they were accepted.
-    pub(super) fn send_commands(self, commands: Vec<impl Into<RunAction>>) -> bool {
-        let actions: Vec<RunAction> = commands.into_iter().map(Into::into).collect();
-        let descriptions = actions.iter().map(|action| match action {
-            RunAction::Command(command) => command.describe(),
-            RunAction::Change(change) => change.describe(),
-        });
-        let description = descriptions.collect::<Vec<_>>().join(", ");
-        let succeeded = self.try_apply_change(|simulator| simulator.apply_actions(actions));
+    pub(super) fn send_commands(self, commands: Vec<Command>) -> bool {
+        let description = commands.iter().map(Command::describe).collect::<Vec<_>>().join(", ");
+        let succeeded = self.try_apply_change(|simulator| simulator.apply_commands(commands));
         if succeeded {
             // The caption and the timeline show the effect.
             self.announcement.set(description);
@@ -357,7 +352,7 @@ impl SimulatorSession {
     }
 
     /// Sends commands, and resumes playback to show their effect.
-    pub(super) fn send_and_play(self, commands: Vec<impl Into<RunAction>>) {
+    pub(super) fn send_and_play(self, commands: Vec<Command>) {
         if self.send_commands(commands) {
             self.apply_change(|simulator| simulator.clock.playing = !browser::prefers_reduced_motion());
         }
@@ -406,7 +401,7 @@ impl SimulatorSession {
         let is_playing = self.with(|state| {
             state.snapshot_version = None;
             state.forecast.follow(state.simulator.current());
-            state.featured = FeaturedRun::of(&state.simulator.current().spec());
+            state.featured = FeaturedRun::of(&state.simulator.current().scenario());
             state.diverges_at = state.simulator.diverges_at();
             state.needs_tick = true;
             state.last_tick_at = 0.0;

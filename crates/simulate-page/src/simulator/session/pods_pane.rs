@@ -11,7 +11,7 @@ use ringside_draw::scene::Scene;
 use ringside_draw::svg::{SvgColours, render_shapes, render_svg};
 use ringside_engine::base::time::Instant;
 use ringside_engine::loki::Labels;
-use ringside_engine::sim::RunSpec;
+use ringside_engine::sim::Scenario;
 use ringside_simulator::Simulator;
 use ringside_simulator::pods::PodsWatcher;
 use ringside_simulator::pods::flow::{paint_motion, picture_number};
@@ -40,7 +40,7 @@ pub(crate) struct PodsPane {
     shown: ShownPods,
     is_motion_reduced: bool,
     watcher: PodsWatcher,
-    watched: Option<RunSpec>,
+    watched: Option<Scenario>,
     inputs: Option<Inputs>,
     made_at: Instant,
     picture_number: u64,
@@ -91,7 +91,7 @@ impl PodsPane {
         let speed = simulator.speed().factor();
         let pace = if self.is_motion_reduced { Pace::Still } else { Pace::Speed(speed) };
         let selected = self.opened_pod.or(selected);
-        let past_step_count = run.run_steps().iter().filter(|step| step.instant() <= run.now()).count();
+        let past_step_count = run.steps().iter().filter(|step| step.instant() <= run.now()).count();
         let inputs = Inputs { edit_count, past_step_count, size: self.size, selected, pace };
         let number = picture_number(run, pace, speed);
         let started_at = browser::performance_now();
@@ -102,7 +102,7 @@ impl PodsPane {
         };
 
         let has_new_inputs = self.inputs.replace(inputs) != Some(inputs);
-        if has_new_inputs && self.watched.replace(run.spec()) != self.watched {
+        if has_new_inputs && self.watched.replace(run.scenario()) != self.watched {
             self.watcher = PodsWatcher::default();
         }
         if has_new_inputs || is_due {

@@ -60,7 +60,7 @@ impl SettingsPanelContext {
             // Read the memo instead of calling `track`, because Leptos only re-evaluates a memo that is read.
             command_progress.with(|_| ());
             let (scenario, now) =
-                session.with(|state| (state.simulator.current().spec().base(), state.now()))?;
+                session.with(|state| (state.simulator.current().scenario(), state.now()))?;
             Some(Arc::new(settings::effective_scenario(&scenario, just_after(now))))
         });
         let cluster_settings = Memo::new(move |_| {
@@ -75,7 +75,7 @@ impl SettingsPanelContext {
         });
         // The draft is discarded when the scenario changes.
         let scenario_identity = session.edit_memo(|state| {
-            let scenario = state.simulator.current().spec();
+            let scenario = state.simulator.current().scenario();
             Some((scenario.name, scenario.options))
         });
         Effect::new(move |previous_run: Option<()>| {
@@ -124,13 +124,11 @@ impl SettingsPanelContext {
     pub(crate) fn restart(self) -> bool {
         let draft = self.draft.get_untracked();
         self.session.try_apply_change(|simulator| {
-            let spec = simulator.current().spec();
-            let previous = spec.base();
-            let scenario = draft.scenario_for_restart(&previous, just_after(simulator.now()))?;
-            let mut edited = spec.with_base(scenario);
+            let spec = simulator.current().scenario();
+            let mut edited = draft.scenario_for_restart(&spec, just_after(simulator.now()))?;
             let carried =
                 (edited.options != spec.options).then(|| CarriedCluster::follow_edit(&spec, &mut edited));
-            simulator.restart_with_spec(edited)?;
+            simulator.restart(edited)?;
             if let Some(mut carried) = carried {
                 carried.store();
             }
@@ -142,7 +140,7 @@ impl SettingsPanelContext {
     pub(crate) fn compare(self) -> bool {
         let draft = self.draft.get_untracked();
         self.session.try_apply_change(|simulator| {
-            simulator.compare_with(draft.apply(&simulator.current().spec().base())?)
+            simulator.compare_with(draft.apply(&simulator.current().scenario())?)
         })
     }
 

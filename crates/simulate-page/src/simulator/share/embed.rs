@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use ringside_browser::browser;
 use ringside_browser::handover::CarriedCluster;
 use ringside_engine::base::query;
-use ringside_simulator::share::embed::link_attributes;
+use ringside_simulator::share::embed::figure_attributes;
 use ringside_simulator::share::{EmbedFormat, EmbedOptions, RunLink};
 
 use super::standalone_html;
@@ -37,7 +37,7 @@ pub(super) fn EmbedTab(permalink: RunLink) -> impl IntoView {
 fn save_button(permalink: &RunLink) -> impl IntoView + use<> {
     let file_name = format!("{}.html", safe_file_name(&permalink.scenario.name));
     let attributes =
-        link_attributes(permalink, &EmbedOptions::default(), EmbedFormat::File).unwrap_or_default();
+        figure_attributes(permalink, &EmbedOptions::default(), EmbedFormat::File).unwrap_or_default();
     let is_busy = RwSignal::new(false);
     let status = RwSignal::new(String::new());
     let label = format!("Save {file_name}");

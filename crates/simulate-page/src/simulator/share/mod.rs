@@ -19,13 +19,12 @@ use ringside_components::page::{PageContext, drag_has_files, listen_on_window};
 use ringside_engine::base::query;
 use ringside_simulator::actions::menu::MenuTarget;
 use ringside_simulator::run::ownership::CloudMode;
-use ringside_simulator::setup::own_cluster::cluster_label;
-use ringside_simulator::setup::own_cluster::{an_hour_of_lines, default_run};
+use ringside_simulator::setup::own_cluster::{an_hour_of_lines, cluster_label, default_run};
 use ringside_simulator::setup::trial::LinkedTrial;
 use ringside_simulator::share::stored::StoredRun;
-use ringside_simulator::share::{FingerprintCheck, MAX_FILE_BYTES, Permalink, RunLink};
+use ringside_simulator::share::{FingerprintCheck, MAX_FILE_BYTES, RunLink};
 use ringside_simulator::story::featured::FeaturedRun;
-use ringside_simulator::story::{opening_time_of, stream_to_trace};
+use ringside_simulator::story::{opening_time, stream_to_trace};
 use wasm_bindgen_futures::JsFuture;
 
 use super::session::SimulatorSession;
@@ -60,7 +59,7 @@ impl RestoreContext {
         let link = self.opened_link.get();
         let trial = LinkedTrial::read(&link)?;
         let linked = RunLink::from_query_string(&link).ok()??.scenario;
-        let shown = session.with(|state| state.simulator.current().spec())?;
+        let shown = session.with(|state| state.simulator.current().scenario())?;
         (shown.name == linked.name && shown.title == linked.title).then_some(trial)
     }
 }
@@ -160,7 +159,7 @@ fn url_query() -> String {
 /// The current run for the tab's storage. A run that is still replaying is stored with its destination.
 fn capture_run(session: SimulatorSession, restore: RestoreContext) -> Option<StoredRun> {
     let seek_target = session.with(|state| state.simulator.seek_progress())?.map(|(to, _)| to);
-    let (scenario, now) = session.with(|state| (state.simulator.current().spec(), state.now()))?;
+    let (scenario, now) = session.with(|state| (state.simulator.current().scenario(), state.now()))?;
     let (is_playing, is_guided) = session.with(|state| (state.simulator.clock.playing, state.is_guided))?;
     let at = seek_target.unwrap_or(now);
     let mut permalink = with_current_view(session, RunLink { at, ..RunLink::new(scenario) })?;
@@ -188,11 +187,11 @@ fn open_link(session: SimulatorSession, restore: RestoreContext) -> bool {
             session.present(link.scenario)
         }
         Ok(Some(mut permalink)) => {
-            let has_instant = Permalink::has_instant(&query);
+            let has_instant = RunLink::has_instant(&query);
             let autoplay = !has_instant || query::decode(&query).any(|(name, _)| name == "play");
             if !has_instant {
                 // A fingerprint is only valid for the instant at which it was taken.
-                (permalink.at, permalink.fingerprint) = (opening_time_of(&permalink.scenario), None);
+                (permalink.at, permalink.fingerprint) = (opening_time(&permalink.scenario), None);
             }
             open_permalink(session, restore, permalink, autoplay)
         }
@@ -276,7 +275,7 @@ fn with_current_view(session: SimulatorSession, permalink: RunLink) -> Option<Ru
         observer: observer.and_then(|pod| state.pod_name(pod)),
         selected: node.and_then(|pod| state.pod_name(pod)),
         stream: Some(labels)
-            .filter(|labels| labels != stream_to_trace(&state.simulator.current().spec().name)),
+            .filter(|labels| labels != stream_to_trace(&state.simulator.current().scenario().name)),
         ..permalink
     })
 }
@@ -328,7 +327,7 @@ pub(super) fn MismatchWarning() -> impl IntoView {
     // Unlike the other notes, this one can't be dismissed, and comes back after a reload.
     let trial = Memo::new(move |_| {
         session.edit_count.track();
-        let title = session.with(|state| state.simulator.current().spec().title.clone())?;
+        let title = session.with(|state| state.simulator.current().scenario().title.clone())?;
         CarriedCluster::load()
             .filter(|carried| !carried.0.list_changes().is_empty() && carried.title() == title)
     });
@@ -362,7 +361,7 @@ pub(super) fn MismatchWarning() -> impl IntoView {
         RestoreStatus::Seeking { .. } | RestoreStatus::Checked(FingerprintCheck::Same(_)) => None,
         RestoreStatus::CarriedOver => {
             session.edit_count.track();
-            let scenario = session.with(|state| state.simulator.current().spec().base())?;
+            let scenario = session.with(|state| state.simulator.current().scenario())?;
             (scenario.name == DESCRIBED_NAME).then(|| {
                 format!("This is the cluster from What if: {}. {}", cluster_label(&scenario), scenario.about)
             })

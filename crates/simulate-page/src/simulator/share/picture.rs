@@ -63,7 +63,7 @@ pub(super) fn PictureTab(caption: RwSignal<String>, permalink: RunLink) -> impl 
         let options =
             EmbedOptions { caption: caption.get(), theme: Some(theme.get()), ..EmbedOptions::default() };
         EmbedFormat::Picture
-            .snippet_of_link(&browser::site_url(), &permalink, &options, &name.get())
+            .snippet(&browser::site_url(), &permalink, &options, &name.get())
             .unwrap_or_default()
     });
     let canvas = move || render_canvas(picture()?, is_dark());
@@ -139,7 +139,7 @@ fn paint_ring(session: SimulatorSession) -> Option<Picture> {
         diagram.update(state.simulator.simulation(), observer, state.simulator.min_flight_time());
         let mut scene = Scene::default();
         diagram.paint(&Interaction { node, ..Interaction::default() }, RING_SIZE, &mut scene);
-        Picture { scene, size: RING_SIZE, title: state.simulator.current().spec().title }
+        Picture { scene, size: RING_SIZE, title: state.simulator.current().scenario().title }
     })
 }
 

@@ -2,14 +2,15 @@
 
 use leptos::prelude::*;
 use ringside_browser::browser;
-use ringside_engine::sim::RunSpec;
+use ringside_engine::sim::Scenario;
+use ringside_engine::sim::experiment::catalog;
 use ringside_simulator::story::featured::FeaturedRun;
 
 use crate::simulator::session::SimulatorSession;
 
 #[component]
 pub(super) fn Question(run: FeaturedRun) -> impl IntoView {
-    let title = RunSpec::built_in(run.featured.name).map(|spec| spec.title);
+    let title = catalog::find(run.featured.name).map(|spec| spec.title);
     view! { <div class="lab-question" data-testid="question"><h2>{title}</h2>" "<p>{run.featured.setup}</p></div> }
 }
 
@@ -30,7 +31,7 @@ pub(super) fn TriggerButton(run: FeaturedRun) -> impl IntoView {
 #[component]
 pub(super) fn NextButton(run: FeaturedRun) -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let Some(next) = run.next.and_then(|next| RunSpec::built_in(next.name)) else {
+    let Some(next) = run.next.and_then(|next| catalog::find(next.name)) else {
         return view! { <a class="button primary" data-testid="next" href="whatif/survives.html">"Next: try your own cluster"</a> }
             .into_any();
     };

@@ -40,7 +40,7 @@ pub(super) fn Story() -> impl IntoView {
         state.diagram().is_some_and(|diagram| diagram.view().ingesters.len() >= MIN_LARGE_CLUSTER_SIZE)
     });
     let stage = session.edit_memo(move |state| match session.stage_tab.get() {
-        _ if !is_plain_cluster(&state.simulator.current().spec().name) => Stage::Scenario,
+        _ if !is_plain_cluster(&state.simulator.current().scenario().name) => Stage::Scenario,
         StageTab::Pods => Stage::Pods,
         _ => Stage::OtherView,
     });

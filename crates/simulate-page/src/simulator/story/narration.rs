@@ -74,7 +74,7 @@ pub(super) fn Introduction() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let texts = session.edit_memo(|state| {
         let run = state.simulator.current();
-        let spec = run.spec();
+        let spec = run.scenario();
         let has_acted = main_step_times(&spec.steps).any(is_by_user);
         let title = match state.compared_titles() {
             Some([current, _]) => format!("In the run “{current}”"),
@@ -110,7 +110,7 @@ fn caption_text(
     }
     // Opening a cluster can be undone as well, but nothing has been done to it yet.
     let has_acted =
-        state.simulator.can_undo() && main_step_times(state.simulator.current().run_steps()).next().is_some();
+        state.simulator.can_undo() && main_step_times(state.simulator.current().steps()).next().is_some();
     let hint = if tab == StageTab::Ring { idle_hint_for(diagram.view(), has_acted) } else { "" };
     let text = tell(state.simulator.current(), diagram, stage, hint);
     let is_at_start = is_paused && state.now() == Instant::START;

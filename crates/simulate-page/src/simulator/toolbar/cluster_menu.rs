@@ -7,7 +7,7 @@ use ringside_cluster::facts::{ClusterFacts, Mode, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::presets::{DESCRIBED_NAME, EXAMPLE_NAME};
 use ringside_engine::base::text::plural;
-use ringside_engine::sim::{RunSpec, Scenario, Target};
+use ringside_engine::sim::{Scenario, Target};
 use ringside_simulator::setup::examples::{EXAMPLES, Example};
 use ringside_simulator::setup::own_cluster::an_hour_of_lines;
 use ringside_simulator::setup::tab_cluster::ClusterSource;
@@ -27,8 +27,8 @@ fn find_example(scenario: &Scenario) -> Option<&'static Example> {
     EXAMPLES.iter().find(|example| scenario.name == EXAMPLE_NAME && scenario.title == example.title)
 }
 
-fn editor_address(spec: &RunSpec) -> String {
-    let scenario = &spec.base();
+fn editor_address(spec: &Scenario) -> String {
+    let scenario = &spec;
     if let Some(example) = find_example(scenario) {
         return format!("{EDITOR}?{}", example.settings);
     }
@@ -81,7 +81,7 @@ fn list_carried() -> Vec<CarriedCluster> {
 #[component]
 pub(super) fn ClusterMenu() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
-    let running = session.edit_memo(|state| Some(state.simulator.current().spec()));
+    let running = session.edit_memo(|state| Some(state.simulator.current().scenario()));
     // Without `carried`, it is an example.
     let render_cluster = move |title: String, shape: ClusterShape, carried: Option<CarriedCluster>| {
         let name = if carried.is_some() { DESCRIBED_NAME } else { EXAMPLE_NAME };

@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use leptos::prelude::*;
 use ringside_components::text::render_prose;
-use ringside_engine::sim::RunSpec;
+use ringside_engine::sim::Scenario;
+use ringside_engine::sim::experiment::catalog;
 use ringside_simulator::story::featured::FEATURED;
 
 use crate::simulator::session::SimulatorSession;
@@ -14,12 +15,12 @@ use crate::simulator::widgets::panel::DetailsSection;
 pub(crate) fn ScenarioMenu() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let current = session.edit_memo(|state| {
-        let RunSpec { name, watch, seed, .. } = state.simulator.current().spec();
+        let Scenario { name, watch, seed, .. } = state.simulator.current().scenario();
         (name, watch, seed)
     });
     let is_current = move |name: &str| current.with(|(current_name, ..)| current_name == name);
     let expanded_titles = RwSignal::new(BTreeSet::new());
-    let render_scenario = move |scenario: RunSpec| {
+    let render_scenario = move |scenario: Scenario| {
         let (name, title) = (scenario.name.clone(), scenario.title.clone());
         let open = move |_| {
             if session.present(scenario.clone()) {
@@ -33,7 +34,7 @@ pub(crate) fn ScenarioMenu() -> impl IntoView {
             </li>
         }
     };
-    let render_list = move |scenarios: Vec<RunSpec>| {
+    let render_list = move |scenarios: Vec<Scenario>| {
         view! { <ul class="lab-choices">{scenarios.into_iter().map(render_scenario).collect_view()}</ul> }
     };
     let restart_with_seed = move |event: leptos::ev::Event| {
@@ -44,17 +45,17 @@ pub(crate) fn ScenarioMenu() -> impl IntoView {
             return;
         };
         session.try_apply_change(|simulator| {
-            let mut spec = simulator.current().spec();
+            let mut spec = simulator.current().scenario();
             spec.seed = seed;
-            simulator.restart_with_spec(spec)
+            simulator.restart(spec)
         });
     };
     view! {
         <div class="lab-scenario">
             <div>
-                {render_list(FEATURED.iter().filter_map(|featured| RunSpec::built_in(featured.name)).collect())}
+                {render_list(FEATURED.iter().filter_map(|featured| catalog::find(featured.name)).collect())}
                 <DetailsSection expanded_titles title="All".to_owned()>
-                    {RunSpec::built_in_groups().map(|(heading, scenarios)| view! {
+                    {catalog::groups().map(|(heading, scenarios)| view! {
                         <h4 class="lab-facts-title">{heading}</h4>
                         {render_list(scenarios)}
                     }).collect_view()}

@@ -11,7 +11,7 @@ pub use item::{MenuAction, MenuGroup, MenuItem};
 pub use node::pod_serving_ring;
 pub use prompt::MenuPrompt;
 use ringside_draw::pods::unit::Unit;
-use ringside_engine::sim::{Change, Command, GoDuration, ObjectStoreFault, Pod, Simulation, StoreKind};
+use ringside_engine::sim::{Command, GoDuration, ObjectStoreFault, Pod, Simulation, StoreKind};
 
 /// The usual delay of a slow ingester, which is longer than a distributor waits by default.
 pub const SLOW_DELAY: GoDuration = GoDuration::secs(8);
@@ -52,47 +52,34 @@ impl MenuTarget {
 /// `observer`, or to any running pod if `observer` is `None`.
 pub fn menu_for(target: MenuTarget, observer: Option<u32>, simulation: &Simulation) -> Vec<MenuItem> {
     match target {
-        MenuTarget::Node(pod) => simulation
-            .pods
-            .get(pod as usize)
-            .map_or_else(Vec::new, |pod| node::pod_items(pod, observer, simulation)),
+        MenuTarget::Node(pod) => {
+            simulation.pods.get(pod as usize).map_or_else(Vec::new, |pod| pod_menu(pod, observer, simulation))
+        }
         MenuTarget::Link { from, to } => network::link_items(from, to, simulation),
         MenuTarget::Zone(zone) => zone::zone_items(zone, simulation),
         MenuTarget::Message(message_id) => message_items(message_id, simulation),
         MenuTarget::Dns => vec![dns_item(simulation)],
         MenuTarget::Store => vec![store_item(simulation)],
-        MenuTarget::Network => network::network_items(simulation),
+        MenuTarget::Network => {
+            network::network_items(simulation).into_iter().chain(object_store_item(simulation)).collect()
+        }
     }
 }
 
-/// Like [`menu_for`], with the commands of version 2. A `MenuAction` can't hold one, so it comes beside its item.
-pub fn menu_with_changes(
-    target: MenuTarget,
-    observer: Option<u32>,
-    simulation: &Simulation,
-) -> Vec<(MenuItem, Option<Change>)> {
-    let mut entries: Vec<_> =
-        menu_for(target, observer, simulation).into_iter().map(|item| (item, None)).collect();
-    if target == MenuTarget::Network {
-        entries.extend(object_store_entry(simulation).map(|(item, change)| (item, Some(change))));
+fn pod_menu(pod: &Pod, observer: Option<u32>, simulation: &Simulation) -> Vec<MenuItem> {
+    let mut items = node::pod_items(pod, observer, simulation);
+    let lose_disk = Disk
+        .fault('l', "Lose its disk", "Destroys its WAL and its tokens file, and kills it if it runs.")
+        .runs([Command::LoseDisk { pod: pod.name.to_string() }]);
+    let slow = pod.target.has_ingester().then(|| slow_item(pod, simulation));
+    for item in std::iter::once(lose_disk).chain(slow) {
+        let position = items.iter().position(|other| other.group == item.group);
+        items.insert(position.unwrap_or(items.len()), item);
     }
-    let Some(pod) = target.pod_index().and_then(|pod| simulation.pods.get(pod as usize)) else {
-        return entries;
-    };
-    let lose_disk =
-        Disk.fault('l', "Lose its disk", "Destroys its WAL and its tokens file, and kills it if it runs.");
-    let mut added = vec![(lose_disk, Change::LoseDisk { pod: pod.name.to_string() })];
-    if pod.target.has_ingester() {
-        added.push(slow_entry(pod, simulation));
-    }
-    for (item, change) in added {
-        let position = entries.iter().position(|(other, _)| other.group == item.group);
-        entries.insert(position.unwrap_or(entries.len()), (item, Some(change)));
-    }
-    entries
+    items
 }
 
-fn slow_entry(pod: &Pod, simulation: &Simulation) -> (MenuItem, Change) {
+fn slow_item(pod: &Pod, simulation: &Simulation) -> MenuItem {
     let (item, delay) = if simulation.response_delay(pod.index).is_zero() {
         let about =
             format!("It responds to pushes and queries {SLOW_DELAY} late. Its heartbeats stay on time.");
@@ -100,10 +87,10 @@ fn slow_entry(pod: &Pod, simulation: &Simulation) -> (MenuItem, Change) {
     } else {
         (Network.item('z', "Speed it up", "It responds on time again."), GoDuration::ZERO)
     };
-    (item, Change::Slow { pod: pod.name.to_string(), delay })
+    item.runs([Command::Slow { pod: pod.name.to_string(), delay }])
 }
 
-fn object_store_entry(simulation: &Simulation) -> Option<(MenuItem, Change)> {
+fn object_store_item(simulation: &Simulation) -> Option<MenuItem> {
     let (item, fails) = if simulation.object_store_fault()? == ObjectStoreFault::Nothing {
         let about = "Flushes fail, and queries lack the flushed lines.";
         (Network.fault('o', "Take the object store down", about), ObjectStoreFault::Everything)
@@ -111,7 +98,7 @@ fn object_store_entry(simulation: &Simulation) -> Option<(MenuItem, Change)> {
         let about = "Ingesters can flush again.";
         (Network.item('o', "Bring the object store back", about), ObjectStoreFault::Nothing)
     };
-    Some((item, Change::ObjectStore { fails }))
+    Some(item.runs([Command::ObjectStore { fails }]))
 }
 
 /// The most frequent reason why items are disabled, to be shown once instead of next to each item.

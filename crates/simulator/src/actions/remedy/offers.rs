@@ -2,7 +2,7 @@
 
 use ringside_draw::timeline::LineLevel;
 use ringside_engine::sim::lines::Cause;
-use ringside_engine::sim::{Change, Command, Pod, RunAction, Simulation};
+use ringside_engine::sim::{Command, Pod, Simulation};
 
 use super::{Remedy, missing_ingesters};
 use crate::run::branch::Branch;
@@ -19,7 +19,7 @@ pub enum OfferKind {
 pub struct Offer {
     pub kind: OfferKind,
     pod_count: usize,
-    pub actions: Vec<RunAction>,
+    pub actions: Vec<Command>,
 }
 
 impl Offer {
@@ -62,11 +62,10 @@ pub fn offers(run: &Branch, diagram: &ClusterDiagram) -> Vec<Offer> {
             stopped.iter().filter_map(|pod| view.ingesters.get(view.ingester_index(pod.index)? as usize));
         let listed = ingesters.filter(|ingester| ingester.entry.is_some());
         let remedies = listed.filter_map(|ingester| Remedy::forget(&ingester.name, simulation));
-        let actions: Vec<_> = remedies.flat_map(|remedy| remedy.commands).map(RunAction::from).collect();
+        let actions: Vec<_> = remedies.flat_map(|remedy| remedy.commands).collect();
         offers.push(Offer { kind: OfferKind::Forget, pod_count: actions.len(), actions });
     } else if lines.is_some_and(|lines| lines.level == LineLevel::Hidden) {
-        let actions =
-            holders.iter().map(|pod| Change::LoseDisk { pod: pod.name.to_string() }.into()).collect();
+        let actions = holders.iter().map(|pod| Command::LoseDisk { pod: pod.name.to_string() }).collect();
         offers.push(Offer { kind: OfferKind::DeleteDisks, pod_count: holders.len(), actions });
     }
     offers.retain(|offer| !offer.actions.is_empty());
@@ -74,7 +73,7 @@ pub fn offers(run: &Branch, diagram: &ClusterDiagram) -> Vec<Offer> {
 }
 
 /// A pod that a scale-down removed comes back by scaling its group up to it.
-fn starts(pods: &[&Pod], simulation: &Simulation) -> Vec<RunAction> {
+fn starts(pods: &[&Pod], simulation: &Simulation) -> Vec<Command> {
     let (removed, down): (Vec<&Pod>, Vec<&Pod>) = pods.iter().partition(|pod| simulation.is_scaled_down(pod));
     let mut commands = Remedy::start("", &down).commands;
     for (group, index) in simulation.world.options.groups.iter().zip(0..) {
@@ -84,5 +83,5 @@ fn starts(pods: &[&Pod], simulation: &Simulation) -> Vec<RunAction> {
             commands.push(Command::Scale { group: group.name.clone(), count });
         }
     }
-    commands.into_iter().map(RunAction::from).collect()
+    commands
 }

@@ -10,7 +10,7 @@ use ringside_draw::ring::RingView;
 use ringside_draw::timeline::LineLevel;
 use ringside_engine::base::prng::Prng;
 use ringside_engine::sim::lines::{LineAccount, LineGap, LineState, LineWatcher};
-use ringside_engine::sim::{Change, Command, GoDuration, ObjectStoreFault, RunAction, RunSpec};
+use ringside_engine::sim::{Command, GoDuration, ObjectStoreFault, Scenario};
 use ringside_testing::sweep;
 
 use super::{diagram_of, seek_secs};
@@ -22,10 +22,10 @@ use crate::run::pod_events::PodChange;
 use crate::tests::{finish_pending_work, go_to};
 use crate::{Branch, Simulator};
 
-fn random_cluster(prng: &mut Prng) -> RunSpec {
+fn random_cluster(prng: &mut Prng) -> Scenario {
     let (ingesters, zones) = [(3, 1), (6, 1), (6, 3)][prng.index(3)];
     let shape = ClusterShape { is_zone_aware: zones > 1, ..ClusterShape::new(ingesters, zones) };
-    let mut spec = RunSpec::from(shape.preset().unwrap());
+    let mut spec = shape.preset().unwrap();
     spec.seed = prng.below(1_000);
     spec.settings.volumes = prng.index(3) > 0;
     spec.options.ingester.flush_on_shutdown = prng.index(2) == 0;
@@ -39,26 +39,26 @@ fn random_cluster(prng: &mut Prng) -> RunSpec {
     spec
 }
 
-fn random_actions(simulator: &Simulator, prng: &mut Prng) -> Vec<RunAction> {
+fn random_actions(simulator: &Simulator, prng: &mut Prng) -> Vec<Command> {
     let simulation = simulator.simulation();
     let target = &simulation.pods[prng.index(simulation.pods.len())];
     let pod = target.name.to_string();
     let mut offers = offers(simulator.current(), &diagram_of(simulator));
     vec![match prng.index(17) {
         0..4 if !offers.is_empty() => return offers.swap_remove(prng.index(offers.len())).actions,
-        4 => Change::LoseDisk { pod }.into(),
+        4 => Command::LoseDisk { pod },
         5 => {
             let neighbours = simulation.pods.iter().skip(target.index as usize).take(3);
-            return neighbours.map(|pod| Change::LoseDisk { pod: pod.name.to_string() }.into()).collect();
+            return neighbours.map(|pod| Command::LoseDisk { pod: pod.name.to_string() }).collect();
         }
-        6 => Change::Flush { pod }.into(),
-        7 | 8 => Command::Terminate { pod }.into(),
-        9 => Command::Pause { pod }.into(),
-        10 => partition_command(simulation, &[target.index]).into(),
-        11 => Command::Disk { pod, full: true }.into(),
-        12 => Change::Slow { pod, delay: GoDuration::secs(8) }.into(),
-        13 => Change::ObjectStore { fails: ObjectStoreFault::Everything }.into(),
-        _ => Command::Kill { pod, dark: false }.into(),
+        6 => Command::Flush { pod },
+        7 | 8 => Command::Terminate { pod },
+        9 => Command::Pause { pod },
+        10 => partition_command(simulation, &[target.index]),
+        11 => Command::Disk { pod, full: true },
+        12 => Command::Slow { pod, delay: GoDuration::secs(8) },
+        13 => Command::ObjectStore { fails: ObjectStoreFault::Everything },
+        _ => Command::Kill { pod, dark: false },
     }]
 }
 
@@ -136,13 +136,13 @@ fn status_lanes_events_and_copies_agree_with_the_engine_after_several_faults() {
     let mut levels = Vec::new();
     for seed in sweep::seeds(12, 100) {
         let mut prng = Prng::stream(seed, "faults", 0);
-        let mut simulator = Simulator::from_spec(random_cluster(&mut prng)).unwrap();
+        let mut simulator = Simulator::new(random_cluster(&mut prng)).unwrap();
         let mut forecast = Forecast::default();
         for second in 1..110 {
             let context = format!("seed {seed} at {second} s");
             seek_secs(&mut simulator, second);
             if second < 45 && prng.index(7) == 0 {
-                simulator.apply_actions(random_actions(&simulator, &mut prng)).unwrap();
+                simulator.apply_commands(random_actions(&simulator, &mut prng)).unwrap();
                 finish_pending_work(&mut simulator);
             }
             forecast.follow(simulator.current());

@@ -5,17 +5,17 @@ use ringside_cluster::facts::ClusterFacts;
 use ringside_cluster::shape::ClusterShape;
 use ringside_draw::pods::flow::motion::Pace;
 use ringside_draw::scene::Scene;
-use ringside_engine::sim::{Change, GoDuration, RunAction, RunStep};
+use ringside_engine::sim::{Command, GoDuration, TimedCommand};
 
 use super::*;
 use crate::actions::faults::{Effect, QuickAction, Situation};
-use crate::actions::menu::{MenuAction, MenuItem, MenuTarget, menu_with_changes};
+use crate::actions::menu::{MenuAction, MenuItem, MenuTarget, menu_for};
 use crate::actions::remedy::Remedy;
 use crate::actions::suggestions::{flush_all, suggest};
 use crate::narration::chips::{readiness_chip, request_chips};
 use crate::narration::events::list_events;
 use crate::pods::PodsWatcher;
-use crate::story::phrases::action_label;
+use crate::story::phrases::command_label;
 use crate::view::inspect::{inspect_cluster, inspect_node};
 
 const ONE: &str =
@@ -26,13 +26,13 @@ const SEVERAL: &str =
 fn open(settings: &str) -> Simulator {
     let facts = ClusterFacts::try_from(settings.to_owned()).unwrap();
     let mut spec = to_run(ClusterShape::settle(&facts));
-    spec.steps.push(RunStep::new(GoDuration::ZERO, Change::Skip { time: GoDuration::secs(3_600) }));
-    let mut simulator = Simulator::from_spec(spec).unwrap();
+    spec.steps.push(TimedCommand::new(GoDuration::ZERO, Command::Skip { time: GoDuration::secs(3_600) }));
+    let mut simulator = Simulator::new(spec).unwrap();
     seek_secs(&mut simulator, 5);
     simulator
 }
 
-fn menu_entries(simulation: &Simulation) -> Vec<(MenuItem, Option<Change>)> {
+fn menu_entries(simulation: &Simulation) -> Vec<MenuItem> {
     let link = MenuTarget::Link { from: 0, to: 1 };
     let targets = [
         MenuTarget::Node(0),
@@ -42,10 +42,10 @@ fn menu_entries(simulation: &Simulation) -> Vec<(MenuItem, Option<Change>)> {
         MenuTarget::Store,
         link,
     ];
-    targets.into_iter().flat_map(|target| menu_with_changes(target, None, simulation)).collect()
+    targets.into_iter().flat_map(|target| menu_for(target, None, simulation)).collect()
 }
 
-fn quick_actions(action: QuickAction, simulator: &Simulator) -> Vec<RunAction> {
+fn quick_actions(action: QuickAction, simulator: &Simulator) -> Vec<Command> {
     let diagram = diagram_of(simulator);
     let run = simulator.current();
     let situation = Situation {
@@ -60,17 +60,12 @@ fn quick_actions(action: QuickAction, simulator: &Simulator) -> Vec<RunAction> {
     }
 }
 
-fn all_faults(simulator: &Simulator) -> Vec<Vec<RunAction>> {
-    let mut faults = vec![flush_all(simulator.current()).into_iter().map(RunAction::from).collect()];
+fn all_faults(simulator: &Simulator) -> Vec<Vec<Command>> {
+    let mut faults = vec![flush_all(simulator.current())];
     faults.extend(QuickAction::ALL.map(|action| quick_actions(action, simulator)));
-    for (item, change) in menu_entries(simulator.simulation()) {
-        match (change, item.act) {
-            _ if item.disabled_reason.is_some() => {}
-            (Some(change), _) => faults.push(vec![change.into()]),
-            (None, MenuAction::Do(commands)) => {
-                faults.push(commands.into_iter().map(RunAction::from).collect())
-            }
-            (None, _) => {}
+    for item in menu_entries(simulator.simulation()) {
+        if let (None, MenuAction::Do(commands)) = (item.disabled_reason, item.act) {
+            faults.push(commands);
         }
     }
     faults
@@ -92,10 +87,10 @@ fn all_texts(simulator: &Simulator) -> Vec<String> {
     }
     texts.extend(run.line_status().map(|lines| lines.explanation(simulation)));
     texts.extend(list_events(run.record(), simulation).iter().map(|event| event.describe(None, simulation)));
-    texts.extend(run.run_steps().iter().map(|step| action_label(&step.action, unit)));
+    texts.extend(run.steps().iter().map(|step| command_label(&step.command, unit)));
     texts.extend(Remedy::candidates(simulation, run.steps()).into_iter().map(|remedy| remedy.words));
 
-    for (item, _) in menu_entries(simulation) {
+    for item in menu_entries(simulation) {
         texts.extend([item.label, item.about, item.disabled_reason.unwrap_or_default()]);
         if let MenuAction::Ask(prompt) = item.act {
             texts.push(prompt.text());
@@ -134,12 +129,12 @@ fn a_container_is_never_called_a_pod_during_any_fault_or_after_its_repair() {
         assert!(faults.len() > 20, "{faults:?}");
         for fault in faults {
             let mut simulator = open(settings);
-            simulator.apply_actions(fault).unwrap();
+            simulator.apply_commands(fault).unwrap();
             for second in [6, 15, 100, 101, 110, 180] {
                 seek_secs(&mut simulator, second);
                 wrong.extend(all_texts(&simulator).into_iter().filter(|text| is_about_kubernetes(text)));
                 if second == 100 {
-                    simulator.apply_actions(quick_actions(QuickAction::Heal, &simulator)).unwrap();
+                    simulator.apply_commands(quick_actions(QuickAction::Heal, &simulator)).unwrap();
                 }
             }
         }

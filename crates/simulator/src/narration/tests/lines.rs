@@ -2,6 +2,7 @@
 
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::sim::GoDuration;
+use ringside_engine::sim::experiment::catalog;
 
 use super::*;
 use crate::actions::remedy::offers::{OfferKind, offers};
@@ -30,7 +31,7 @@ fn headline(simulator: &Simulator) -> String {
 fn accept(simulator: &mut Simulator, kind: OfferKind) {
     let offer =
         offers(simulator.current(), &diagram_of(simulator)).into_iter().find(|offer| offer.kind == kind);
-    simulator.apply_actions(offer.unwrap().actions).unwrap();
+    simulator.apply_commands(offer.unwrap().actions).unwrap();
     go_to(simulator, simulator.now() + Duration::from_secs(20));
 }
 
@@ -93,12 +94,12 @@ fn the_story_says_why_requests_wait_without_a_backend_or_at_a_hung_pod() {
         (r#"{"kill": {"pod": "group:backend"}}"#, "No pod with a query scheduler runs"),
         (r#"{"pause": {"pod": "write-1"}}"#, "write-1 still gets its share of pushes"),
     ] {
-        let spec = RunSpec::parse(
+        let spec = Scenario::parse(
             r#"{"name": "t", "until": "5m", "options": {"settled": true, "groups": [
                 {"name": "write", "target": "write", "count": 3}, {"name": "read", "target": "read", "count": 1},
                 {"name": "backend", "target": "backend", "count": 1}]}}"#,
         );
-        let mut simulator = Simulator::from_spec(spec.unwrap()).unwrap();
+        let mut simulator = Simulator::new(spec.unwrap()).unwrap();
         apply_at(&mut simulator, &[(30, command)]);
         seek_secs(&mut simulator, 35);
         assert!(narration(&simulator).contains(sentence), "{}", narration(&simulator));
@@ -123,10 +124,10 @@ fn safe_lines_name_the_exception_once_every_copy_has_been_replayed() {
 #[test]
 fn an_upgrade_only_rests_on_the_replay_without_a_flush_on_shutdown() {
     for flushes_on_shutdown in [false, true] {
-        let mut spec = RunSpec::built_in("six-ingesters").unwrap();
+        let mut spec = catalog::find("six-ingesters").unwrap();
         spec.options.ingester.flush_on_shutdown = flushes_on_shutdown;
         spec.options.deployment.termination_grace_period = GoDuration::secs(300);
-        let mut simulator = Simulator::from_spec(spec).unwrap();
+        let mut simulator = Simulator::new(spec).unwrap();
         apply_at(&mut simulator, &[(60, r#"{"rollout": {"group": "ingester"}}"#)]);
         seek_secs(&mut simulator, 420);
         let text = simulator.current().line_status().unwrap().explanation(simulator.simulation());

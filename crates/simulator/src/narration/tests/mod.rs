@@ -10,7 +10,8 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use ringside_engine::loki::Labels;
-use ringside_engine::sim::RunSpec;
+use ringside_engine::sim::Scenario;
+use ringside_engine::sim::experiment::catalog;
 use ringside_testing::snapshots::assert_snapshots;
 
 use super::*;
@@ -24,7 +25,7 @@ fn instant_at_secs(second: u64) -> Instant {
 }
 
 fn open_scenario(scenario: &str) -> Simulator {
-    Simulator::from_spec(RunSpec::built_in(scenario).unwrap()).unwrap()
+    Simulator::new(catalog::find(scenario).unwrap()).unwrap()
 }
 
 fn seek_secs(simulator: &mut Simulator, seconds: u64) {
@@ -185,7 +186,7 @@ fn narration_matches_its_snapshots() {
     const MAX_HEADLINE_CHARS: usize = 70;
 
     let (mut cases, mut malformed) = (Vec::new(), Vec::new());
-    let built_in = RunSpec::built_in_names().map(|name| (name.to_owned(), name, &[][..]));
+    let built_in = catalog::names().map(|name| (name.to_owned(), name, &[][..]));
     let extra = EXTRA_INCIDENTS
         .iter()
         .map(|(name, commands)| (format!("six-ingesters with {name}"), "six-ingesters", *commands));
@@ -232,7 +233,7 @@ fn a_drained_pod_is_not_taken_for_a_newcomer_and_leaves_the_diagram_once_it_is_r
         "options": {"settled": true, "groups": [{"name": "ingester", "count": 6, "target": "ingester"}]},
         "steps": [{"at": "5s", "do": {"shutdown": {"pod": "ingester-5"}}},
                   {"at": "2m", "do": {"scale": {"group": "ingester", "count": 4}}}]}"#;
-    let mut simulator = Simulator::from_spec(RunSpec::parse(json).unwrap()).unwrap();
+    let mut simulator = Simulator::new(Scenario::parse(json).unwrap()).unwrap();
 
     seek_secs(&mut simulator, 90);
     assert!(narration(&simulator).contains("ingester-5 is out of the ring"), "{}", narration(&simulator));

@@ -4,23 +4,23 @@ use ringside_draw::Interaction;
 use ringside_draw::geometry::Size;
 use ringside_draw::scene::Scene;
 use ringside_engine::loki::service::Availability;
-use ringside_engine::sim::{Change, GoDuration, ObjectStoreFault, RunAction};
+use ringside_engine::sim::{Command, GoDuration, ObjectStoreFault};
 
 use super::*;
 use crate::narration::chips::request_chips;
 
 /// The scenario, 30 seconds after these faults began.
-fn with_faults(scenario: &str, faults: Vec<RunAction>) -> Simulator {
+fn with_faults(scenario: &str, faults: Vec<Command>) -> Simulator {
     let mut simulator = open_scenario(scenario);
     seek_secs(&mut simulator, 60);
-    simulator.apply_actions(faults).unwrap();
+    simulator.apply_commands(faults).unwrap();
     finish_pending_work(&mut simulator);
     seek_secs(&mut simulator, 90);
     simulator
 }
 
-fn object_store(fails: ObjectStoreFault) -> RunAction {
-    Change::ObjectStore { fails }.into()
+fn object_store(fails: ObjectStoreFault) -> Command {
+    Command::ObjectStore { fails }
 }
 
 fn ring_labels(simulator: &Simulator) -> String {
@@ -34,7 +34,7 @@ fn the_story_says_what_a_failing_object_store_breaks_also_beside_another_fault()
     for (fault, harm) in
         [(ObjectStoreFault::Everything, "read older logs"), (ObjectStoreFault::Writes, "can’t flush")]
     {
-        let kill = Command::parse(KILL_4).unwrap().into();
+        let kill = Command::parse(KILL_4).unwrap();
         for faults in [vec![object_store(fault)], vec![object_store(fault), kill]] {
             let simulator = with_faults("six-ingesters", faults);
             let diagram = diagram_of(&simulator);
@@ -63,8 +63,8 @@ fn queries_get_a_warning_while_they_cannot_read_the_object_store() {
 
 #[test]
 fn the_ring_counts_no_copy_on_an_ingester_that_is_too_slow_or_has_a_full_disk() {
-    let slow = || Change::Slow { pod: "write-1".into(), delay: GoDuration::secs(8) }.into();
-    let full = || Command::Disk { pod: "write-2".into(), full: true }.into();
+    let slow = || Command::Slow { pod: "write-1".into(), delay: GoDuration::secs(8) };
+    let full = || Command::Disk { pod: "write-2".into(), full: true };
     for (faults, expected) in [
         (vec![slow(), full()], "Pushes fail for every stream"),
         (vec![slow()], "Only 2 copies of every stream"),
@@ -79,7 +79,7 @@ fn the_ring_counts_no_copy_on_an_ingester_that_is_too_slow_or_has_a_full_disk() 
 fn the_ring_promises_no_copies_while_pushes_fail_for_a_reason_that_it_cannot_draw() {
     let cut = |to: &str| {
         let command = format!(r#"{{"cut": {{"from": "write-0", "to": "{to}"}}}}"#);
-        Command::parse(&command).unwrap().into()
+        Command::parse(&command).unwrap()
     };
     let simulator = with_faults("simple-scalable", vec![cut("write-1"), cut("write-2")]);
     assert!(diagram_of(&simulator).service_status().of(ClientRequest::Push).level.has_failures());

@@ -209,8 +209,7 @@ impl ConditionSearch {
             }
             // Don't simulate an hour of an outage that only the user can end.
             if self.condition == StopCondition::Served
-                && let Some(remedy) =
-                    Remedy::for_permanent_failure(timeline.simulation(), timeline.commands())
+                && let Some(remedy) = Remedy::for_permanent_failure(timeline.simulation(), timeline.steps())
             {
                 return SearchProgress::Nothing(remedy.words);
             }

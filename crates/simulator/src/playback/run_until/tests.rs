@@ -194,7 +194,7 @@ fn incremental_checks_match_the_naive_ones_after_every_event() {
         if scenario.options.groups.iter().map(|group| group.count).sum::<usize>() > 8 {
             continue;
         }
-        let mut simulation = Simulation::from_scenario(&scenario).unwrap();
+        let mut simulation = scenario.start().unwrap();
         let id = simulation.pods[0].name.to_string();
         let mut agreement_search = ConditionSearch::new(StopCondition::ViewsAgree, &simulation);
         let mut staleness_search = ConditionSearch::new(unhealthy(&id), &simulation);

@@ -12,7 +12,7 @@ use ringside_draw::ring::Rect;
 use ringside_draw::scene::Style;
 use ringside_draw::svg::{SvgColours, render_shapes};
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::RunSpec;
+use ringside_engine::sim::experiment::catalog;
 use ringside_engine::sim::experiment::swarm::changes::generate_run;
 use ringside_engine::sim::lines::{CLIENT_PATIENCE_SECS, CopyPlace, LineAccount, LineState};
 use ringside_testing::sweep;
@@ -35,9 +35,9 @@ fn seek(run: &mut Branch, millis: u64) {
 }
 
 fn tour(steps: &str, seconds: u64) -> Branch {
-    let mut spec = RunSpec::built_in(LOG_LINE_SCENARIO).unwrap();
+    let mut spec = catalog::find(LOG_LINE_SCENARIO).unwrap();
     spec.steps.append(&mut serde_json::from_str(steps).unwrap());
-    let mut run = Branch::from_spec("run", spec).unwrap();
+    let mut run = Branch::new("run", spec).unwrap();
     seek(&mut run, seconds * 1_000);
     run
 }
@@ -114,7 +114,7 @@ fn measure_memory(scene: &Scene, disk: Rect, colour: Role) -> Vec<f64> {
 fn in_random_runs_the_drawn_amounts_equal_the_engines_account() {
     let mut seen = BTreeSet::new();
     for seed in sweep::seeds(30, 100) {
-        let mut run = Branch::from_spec("run", generate_run(seed)).unwrap();
+        let mut run = Branch::new("run", generate_run(seed)).unwrap();
         for seconds in [45, 130, 340] {
             seek(&mut run, seconds * 1_000);
             let context = format!("seed {seed} at {seconds} s");
@@ -170,7 +170,7 @@ fn in_random_runs_the_drawn_amounts_equal_the_engines_account() {
 fn in_random_runs_seeking_gives_the_same_scene_as_playing_and_drawing_changes_nothing() {
     for seed in sweep::seeds(8, 100) {
         let pace = [REAL_TIME, Pace::Speed(100.0), REAL_TIME, Pace::Still][seed as usize % 4];
-        let mut played = Branch::from_spec("run", generate_run(seed)).unwrap();
+        let mut played = Branch::new("run", generate_run(seed)).unwrap();
         let mut sought = played.clone();
         let mut watcher = PodsWatcher::default();
         let mut frames = Vec::new();
@@ -242,7 +242,7 @@ fn a_restarted_pod_replays_its_wal_and_a_lost_disk_has_none() {
 
 fn example_run(settings: &str) -> Branch {
     let facts = ClusterFacts::try_from(settings.to_owned()).unwrap();
-    let mut run = Branch::from_spec("run", to_run(ClusterShape::settle(&facts))).unwrap();
+    let mut run = Branch::new("run", to_run(ClusterShape::settle(&facts))).unwrap();
     seek(&mut run, 5_000);
     run
 }

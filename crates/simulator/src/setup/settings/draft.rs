@@ -178,7 +178,7 @@ pub fn effective_scenario(scenario: &Scenario, at: Instant) -> Scenario {
 #[cfg(test)]
 mod tests {
     use ringside_engine::sim::experiment::catalog;
-    use ringside_engine::sim::{GoDuration, Simulation, WorkloadChange};
+    use ringside_engine::sim::{GoDuration, WorkloadChange};
 
     use super::*;
 
@@ -195,7 +195,7 @@ mod tests {
         let (running, mut draft) = (three_ingesters(), SettingsDraft::default());
         let effect = draft.add(&running, set_edit("network.latency_max", "3ms")).unwrap();
         let ChangeEffect::AtOnce(command @ Command::Network { .. }) = effect else { panic!("{effect:?}") };
-        Simulation::from_scenario(&running).unwrap().check(&command).unwrap();
+        running.start().unwrap().check(&command).unwrap();
         let effect = draft.add(&running, set_edit("workload.streams", "7")).unwrap();
         let change = WorkloadChange { streams: Some(7), ..WorkloadChange::default() };
         assert_eq!(effect, ChangeEffect::AtOnce(Command::Workload(change)));

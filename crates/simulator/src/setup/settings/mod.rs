@@ -290,6 +290,7 @@ fn default_scenario() -> Scenario {
         steps: Vec::new(),
         watch: Vec::new(),
         expect: Vec::new(),
+        ..Scenario::default()
     }
 }
 

@@ -1,7 +1,7 @@
 //! Builds the scenario for a restart, which begins with the settings that the panel shows.
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{Command, Scenario, ScenarioError, Simulation, TimedCommand, WorkloadChange};
+use ringside_engine::sim::{Command, Scenario, ScenarioError, TimedCommand, WorkloadChange};
 
 use super::draft::{SettingsDraft, effective_scenario, settled_if_possible};
 
@@ -52,8 +52,7 @@ fn with_live_changes_from_start(scenario: &Scenario, at: Instant) -> Scenario {
 
 /// Drops what refers to pods that a cluster no longer has after it was scaled down.
 fn without_impossible_steps(mut scenario: Scenario) -> Scenario {
-    let can_run =
-        |scenario: &Scenario| scenario.check().is_ok() && Simulation::from_scenario(scenario).is_ok();
+    let can_run = |scenario: &Scenario| scenario.check().is_ok() && scenario.start().is_ok();
     if can_run(&scenario) {
         return scenario;
     }

@@ -197,10 +197,7 @@ fn live_settings_have_a_command() {
         let command = command(&path, &non_default_value(setting));
         assert_eq!(command.is_some(), can_change_live(&path), "{path}");
         if let Some(command) = command {
-            ringside_engine::sim::Simulation::from_scenario(&default_scenario())
-                .unwrap()
-                .check(&command)
-                .unwrap();
+            default_scenario().start().unwrap().check(&command).unwrap();
         }
     }
 }

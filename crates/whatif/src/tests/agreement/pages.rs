@@ -44,7 +44,7 @@ pub(super) fn restart(reading: &ClusterReading) -> Outcome {
 pub(super) fn simulate(row: &JudgedEvent) -> Outcome {
     let spec = RunLink::from_query_string(&RunView::new(row, "").link).unwrap().unwrap().scenario;
     let stretch = spec.steps[0].instant()..=Instant::START + spec.until.0;
-    let mut run = Branch::from_spec("", spec).unwrap();
+    let mut run = Branch::new("", spec).unwrap();
     run.advance(*stretch.end(), || true);
     run.record().outcome(stretch)
 }

@@ -6,10 +6,11 @@ use ringside_change::release::to_run;
 use ringside_cluster::facts::ClusterFacts;
 use ringside_cluster::facts::tuning::{Tunable, Unit};
 use ringside_cluster::shape::ClusterShape;
+use ringside_config::examine;
 use ringside_config::setup::{SetupFile, read_setup};
-use ringside_config::{build_scenario, examine};
 use ringside_draw::sheet::Tone;
-use ringside_engine::sim::{GoDuration, Options, RunSpec};
+use ringside_engine::base::time::Instant;
+use ringside_engine::sim::{GoDuration, Options, Scenario};
 use ringside_figure::block::{FigureBlock, described};
 use ringside_figure::storyboard::Storyboard;
 use ringside_plan::PlanRequest;
@@ -92,18 +93,18 @@ fn with_setting(files: &Files, key: &str, value: impl Into<Value>) -> Files {
     }
 }
 
-fn run_of_link(settings: &str) -> RunSpec {
+fn run_of_link(settings: &str) -> Scenario {
     to_run(ClusterShape::settle(&ClusterFacts::try_from(settings.to_owned()).unwrap()))
 }
 
 /// By way of a link, and then of a block.
-fn run_of(reading: &ClusterReading) -> RunSpec {
+fn run_of(reading: &ClusterReading) -> Scenario {
     let block =
         FigureBlock::parse(&described::write_lines(&reading.to_query_string(), None).unwrap()).unwrap();
     run_of_link(&described::to_query_string(&block).unwrap())
 }
 
-fn run_of_text(text: &str) -> RunSpec {
+fn run_of_text(text: &str) -> Scenario {
     run_of(&ClusterReading::of_files(&[("loki.yaml", text)]).unwrap())
 }
 
@@ -256,10 +257,26 @@ fn one_container_stays_one_pod() {
     let text = "services:\n  loki:\n    image: grafana/loki:3.5.0\n    command: -config.file=/etc/loki/local-config.yaml\n";
     let setup = read_setup(&[SetupFile::read("compose.yaml", text).unwrap()]);
     let run = to_run(ClusterShape::settle(&assume_worst(&setup.facts.unwrap())));
-    let released = build_scenario(&setup.reports[0].examined).unwrap().scenario;
 
     assert_eq!(run, run_of_text(text));
-    for options in [&run.options, &released.options] {
-        assert_eq!((options.groups.len(), options.groups[0].count, options.replication_factor), (1, 1, 1));
-    }
+    let options = &run.options;
+    assert_eq!((options.groups.len(), options.groups[0].count, options.replication_factor), (1, 1, 1));
+}
+
+#[test]
+fn the_deadlock_that_a_rule_reports_happens_in_a_first_start_and_its_fix_ends_it() {
+    let count_ready_pods = |text: &str| {
+        let mut run = run_of_text(text);
+        run.options.settled = false;
+        let mut simulation = run.start().unwrap();
+        simulation.run_until(Instant::START + GoDuration::secs(280).0);
+        simulation.pods.iter().filter(|pod| pod.ready).count()
+    };
+    let values = "# helm.sh/chart: loki-6.55.0\ndeploymentMode: SingleBinary\nsingleBinary: {replicas: 3}\nloki:\n  \
+                  extraMemberlistConfig:\n    abort_if_cluster_fast_join_fails: true\n";
+    let report = examine(values).unwrap();
+    let finding = report.findings.iter().find(|finding| finding.rule == "ABORT-DEADLOCK").unwrap();
+
+    assert_eq!(count_ready_pods(values), 0);
+    assert_eq!(count_ready_pods(&finding.fix.as_ref().unwrap().apply(values)), 3);
 }

@@ -31,7 +31,7 @@ impl LessonScene {
         let mut block = FigureBlock::parse(&lines.join("\n")).map_err(|error| error.to_string())?;
         set_lesson_defaults(&mut block);
         let spec = block.resolve(None).map_err(|error| error.to_string())?;
-        let mut figure = Figure::from_spec(spec).map_err(|error| error.to_string())?;
+        let mut figure = Figure::new(spec).map_err(|error| error.to_string())?;
         figure.finish_pending_work();
         Ok(Self { figure, block })
     }
@@ -99,7 +99,7 @@ mod tests {
     fn a_random_block_gives_the_same_run_as_an_element_as_a_quiz_in_a_lesson_and_in_the_cli() {
         let run_of = |figure: &Figure| RunLink::from_branch(figure.branch());
         let start = |spec: FigureSpec| {
-            let mut figure = Figure::from_spec(spec).unwrap();
+            let mut figure = Figure::new(spec).unwrap();
             figure.finish_pending_work();
             run_of(&figure)
         };

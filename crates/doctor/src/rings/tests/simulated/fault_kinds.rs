@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{Scenario, Simulation};
+use ringside_engine::sim::Scenario;
 use ringside_testing::snapshots::assert_snapshot;
 use serde_json::{Value, json};
 
@@ -37,7 +37,7 @@ type ExpectedDiagnosisAt<'t> = (u64, Verdict, &'t str, &'t [&'t str]);
 /// Runs the scenario and checks the diagnosis at each expected time.
 fn check_scenario(options: &Value, steps: &Value, expected: &[ExpectedDiagnosisAt<'_>]) {
     let scenario = build_scenario(options, steps);
-    let mut simulation = Simulation::from_scenario(&scenario).unwrap();
+    let mut simulation = scenario.start().unwrap();
     for (second, verdict, finding_key, instance_ids) in expected {
         simulation.run_until(Instant::START + Duration::from_secs(*second));
         let diagnosis = diagnose(&query_pods(&mut simulation, |_| true), &assumptions_for(&scenario));
@@ -73,7 +73,7 @@ fn verdict_is_act_for_killed_ingesters_and_wait_for_restarted_ones() {
 fn ingesters_that_are_stopping_answer_queries_until_they_have_stopped() {
     let steps = json!([["60s", {"terminate": {"pod": "loki-2"}}], ["60s", {"terminate": {"pod": "loki-3"}}]]);
     let scenario = build_scenario(&json!({"lifecycler": {"final_sleep": "30s"}}), &steps);
-    let mut simulation = Simulation::from_scenario(&scenario).unwrap();
+    let mut simulation = scenario.start().unwrap();
     let mut headline_at = |second| {
         simulation.run_until(Instant::START + Duration::from_secs(second));
         diagnose(&query_pods(&mut simulation, |_| true), &assumptions_for(&scenario)).headline

@@ -5,7 +5,7 @@ use std::time::Duration;
 use ringside_cluster::endpoints::ring;
 use ringside_engine::base::prng::Prng;
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{self, Scenario, Simulation};
+use ringside_engine::sim::{self, Scenario};
 use ringside_finding::FindingKind;
 use ringside_testing::sweep;
 use serde_json::{Value, json};
@@ -44,7 +44,7 @@ fn watch(mode: &Mode, seed: u64, faults: &[Value]) -> Vec<Assessment> {
             "deployment": {"restart_backoff": "1h"},
         },
     });
-    let mut simulation = Simulation::from_scenario(&Scenario::from_value(&scenario).unwrap()).unwrap();
+    let mut simulation = Scenario::from_value(&scenario).unwrap().start().unwrap();
     let pods = (0..).zip(&simulation.pods).filter(|(_, pod)| pod.name.starts_with(mode.entrance));
     let pods: Vec<u32> = pods.map(|(index, _)| index).collect();
 

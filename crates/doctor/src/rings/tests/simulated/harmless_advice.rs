@@ -353,7 +353,7 @@ fn diagnoses_and_advice_hold_in_random_scenarios() {
     for seed in seeds.clone() {
         let has_network_faults = seed % 4 == 3;
         let scenario = random_scenario(seed, has_network_faults);
-        let mut simulation = match Simulation::from_scenario(&scenario) {
+        let mut simulation = match scenario.start() {
             Ok(simulation) => simulation,
             Err(error) => {
                 skipped_seeds.push(format!("seed {seed}: {error}"));

@@ -83,7 +83,7 @@ fn never_claims_that_pushes_work_while_the_log_shows_failures() {
     for seed in sweep::seeds(8, 40) {
         let mut scenario = harmless_advice::random_scenario(seed, false);
         scenario.steps.clear();
-        let Ok(mut simulation) = Simulation::from_scenario(&scenario) else { continue };
+        let Ok(mut simulation) = scenario.start() else { continue };
         let mut prng = Prng::stream(seed, "lines", 0);
         simulation.run_until(Instant::START + Duration::from_secs(STARTUP_SECS));
         let before = query_pods(&mut simulation, |_| true);

@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::Simulation;
 use ringside_engine::sim::experiment::catalog;
 use ringside_finding::scenarios::FINDING_SCENARIOS;
 
@@ -20,7 +19,7 @@ const HISTORY_FINDING_KEY: &str = "duplicate-id";
 /// seconds, it diagnoses all pods together, the first pod alone and the last pod alone.
 fn produces_finding(finding_key: &str, scenario_name: &str) -> bool {
     let scenario = catalog::find(scenario_name).unwrap();
-    let mut simulation = Simulation::from_scenario(&scenario).unwrap();
+    let mut simulation = scenario.start().unwrap();
     (15..=scenario.until.0.as_secs()).step_by(15).any(|second| {
         simulation.run_until(Instant::START + Duration::from_secs(second));
         let last_pod = simulation.pods.len() as u32 - 1;
@@ -53,7 +52,7 @@ fn each_linked_scenario_produces_its_finding() {
 fn verdict_after_scenario_of(log: &str) -> Verdict {
     let name = diagnose_with_log(&[], "log", log).findings[0].scenario.clone().unwrap();
     let scenario = catalog::find(&name).unwrap();
-    let mut simulation = Simulation::from_scenario(&scenario).unwrap();
+    let mut simulation = scenario.start().unwrap();
     simulation.run_until(Instant::START + scenario.until.0);
     diagnose(&query_pods(&mut simulation, |_| true), &assumptions_for(&scenario)).verdict
 }

@@ -8,18 +8,17 @@ use crate::base::time::Instant;
 use crate::sim::lines::account::LineAccount;
 use crate::sim::lines::fate::LineState;
 use crate::sim::lines::keys::KeySet;
-use crate::sim::spec::RunSpec;
-use crate::sim::spec::change::{Change, ObjectStoreFault, PodSettings};
-use crate::sim::spec::hosting::{Folders, Lifetime, Supervisor};
-use crate::sim::spec::settings::{ChunkStorage, IndexIntervals, RunSettings};
-use crate::sim::spec::step::{RunAction, RunStep};
-use crate::sim::{Command, GoDuration, InvariantChecker, Pod, Process, SETTLE_TIME, Simulation, Target};
+use crate::sim::{
+    ChunkStorage, Command, Folders, GoDuration, IndexIntervals, InvariantChecker, Lifetime, ObjectStoreFault,
+    Pod, PodSettings, Process, RunSettings, SETTLE_TIME, Scenario, Simulation, Supervisor, Target,
+    TimedCommand,
+};
 
 const CHECK_INTERVAL: Duration = Duration::from_secs(17);
 
 /// The scenario of a seed, with settings and commands of version 2 among its own.
-pub fn generate_run(seed: u64) -> RunSpec {
-    let mut spec = RunSpec::from(generate_scenario(seed));
+pub fn generate_run(seed: u64) -> Scenario {
+    let mut spec = generate_scenario(seed);
     let mut generator = ScenarioGenerator(Prng::stream(seed, "swarm", 1));
     // These are short enough for a line to pass through its whole life while the cluster settles.
     spec.options.ingester.flush_after = GoDuration::secs(10 + generator.up_to(70));
@@ -44,16 +43,16 @@ pub fn generate_run(seed: u64) -> RunSpec {
         let pod = if generator.one_in(4) { group.clone() } else { generator.one_of(&pods) };
         let change = generator.random_change(pod.clone(), pod != group);
         // These come before the repairs, which start the pods again.
-        if !matches!(change, Change::LoseDisk { .. }) {
+        if !matches!(change, Command::LoseDisk { .. }) {
             let stop_at = GoDuration(generator.0.between(at, repaired_at));
             let stop = if generator.one_in(2) {
                 Command::Terminate { pod }
             } else {
                 Command::Kill { pod, dark: false }
             };
-            spec.steps.insert(0, RunStep::new(stop_at, stop));
+            spec.steps.insert(0, TimedCommand::new(stop_at, stop));
         }
-        spec.steps.insert(0, RunStep::new(GoDuration(at), change));
+        spec.steps.insert(0, TimedCommand::new(GoDuration(at), change));
     }
     generator.add_faults_beyond_the_ring(&mut spec, &pods);
     if generator.one_in(3) {
@@ -63,7 +62,7 @@ pub fn generate_run(seed: u64) -> RunSpec {
 }
 
 impl ScenarioGenerator {
-    fn add_faults_beyond_the_ring(&mut self, spec: &mut RunSpec, pods: &[String]) {
+    fn add_faults_beyond_the_ring(&mut self, spec: &mut Scenario, pods: &[String]) {
         spec.settings.unready_pods_get_requests = self.one_in(3);
         let are_single_binaries = spec.options.groups.iter().all(|group| group.target == Target::All);
         if are_single_binaries && self.one_in(3) {
@@ -73,22 +72,22 @@ impl ScenarioGenerator {
         for _ in 0..self.up_to(3) {
             let changes = if spec.settings.chunks.is_shared() && self.one_in(2) {
                 let fault = self.one_of(&[ObjectStoreFault::Writes, ObjectStoreFault::Everything]);
-                [fault, ObjectStoreFault::Nothing].map(|fails| Change::ObjectStore { fails })
+                [fault, ObjectStoreFault::Nothing].map(|fails| Command::ObjectStore { fails })
             } else {
                 let pod = self.one_of(pods);
                 let seconds = self.one_of(&[1, 8, 45]);
                 [seconds, 0]
-                    .map(|seconds| Change::Slow { pod: pod.clone(), delay: GoDuration::secs(seconds) })
+                    .map(|seconds| Command::Slow { pod: pod.clone(), delay: GoDuration::secs(seconds) })
             };
             let from = self.0.between(Duration::from_secs(5), repaired_at);
             let times = [from, self.0.between(from, repaired_at)];
             let steps =
-                times.into_iter().zip(changes).map(|(at, change)| RunStep::new(GoDuration(at), change));
+                times.into_iter().zip(changes).map(|(at, change)| TimedCommand::new(GoDuration(at), change));
             spec.steps.splice(0..0, steps);
         }
     }
 
-    fn add_hosting(&mut self, spec: &mut RunSpec, pods: &[String]) {
+    fn add_hosting(&mut self, spec: &mut Scenario, pods: &[String]) {
         use Lifetime::{Claim, Container, Node, Pod, Process};
 
         let lifetimes = [Process, Container, Pod, Node, Claim];
@@ -107,21 +106,22 @@ impl ScenarioGenerator {
             ])),
             ..spec.settings
         };
-        for change in [Change::Cordon { pod: self.one_of(pods) }, Change::Recover { pod: self.one_of(pods) }]
+        for change in
+            [Command::Cordon { pod: self.one_of(pods) }, Command::Recover { pod: self.one_of(pods) }]
         {
             let at = self.0.between(Duration::from_secs(5), spec.until.0 - SETTLE_TIME);
-            spec.steps.insert(0, RunStep::new(GoDuration(at), change));
+            spec.steps.insert(0, TimedCommand::new(GoDuration(at), change));
         }
     }
 
-    fn random_change(&mut self, pod: String, is_one_pod: bool) -> Change {
+    fn random_change(&mut self, pod: String, is_one_pod: bool) -> Command {
         let mut set = PodSettings::default();
         match self.up_to(14) {
-            0..=1 => return Change::LoseDisk { pod },
-            2..=3 => return Change::Flush { pod },
-            4..=5 => return Change::PrepareShutdown { pod },
+            0..=1 => return Command::LoseDisk { pod },
+            2..=3 => return Command::Flush { pod },
+            4..=5 => return Command::PrepareShutdown { pod },
             6..=7 => {
-                return Change::Shutdown { pod, flush: !self.one_in(3), delete_ring_tokens: self.one_in(2) };
+                return Command::Shutdown { pod, flush: !self.one_in(3), delete_ring_tokens: self.one_in(2) };
             }
             8 => set.zone = Some(self.one_of(&["zone-a", "zone-b"]).into()),
             9 => set.zone_awareness_enabled = Some(self.one_in(2)),
@@ -131,14 +131,14 @@ impl ScenarioGenerator {
             13 if is_one_pod => set.tokens = Some((0..8).map(|_| self.0.next_u64() as u32).collect()),
             _ => set.replication_factor = Some(1 + self.up_to(2) as usize),
         }
-        Change::Configure { pod, set }
+        Command::Configure { pod, set }
     }
 }
 
 /// Runs what [`generate_run`] returns, and checks the invariants of the cluster and of its log lines.
-pub fn run_with_line_checks(spec: &RunSpec) -> SwarmOutcome {
+pub fn run_with_line_checks(spec: &Scenario) -> SwarmOutcome {
     let seed = spec.seed;
-    match Simulation::from_spec(spec) {
+    match spec.start() {
         Ok(mut simulation) => {
             let failure = check_run(spec, &mut simulation).err();
             SwarmOutcome {
@@ -154,7 +154,7 @@ pub fn run_with_line_checks(spec: &RunSpec) -> SwarmOutcome {
     }
 }
 
-fn check_run(spec: &RunSpec, simulation: &mut Simulation) -> Result<(), String> {
+fn check_run(spec: &Scenario, simulation: &mut Simulation) -> Result<(), String> {
     let mut checker = InvariantChecker::default();
     let mut prng = Prng::stream(spec.seed, "swarm", 2);
     let mut lost = KeySet::default();
@@ -206,13 +206,9 @@ fn check_lines(account: &LineAccount<'_>, lost_before: &KeySet, prng: &mut Prng)
     if lost_before.without(&lost).is_empty() { Ok(lost) } else { Err("lost lines came back".into()) }
 }
 
-fn keeps_wal_and_disks(spec: &RunSpec) -> bool {
-    let harms_disk = |step: &RunStep| {
-        matches!(
-            step.action,
-            RunAction::Change(Change::LoseDisk { .. })
-                | RunAction::Command(Command::Start { rename: Some(_), .. })
-        )
+fn keeps_wal_and_disks(spec: &Scenario) -> bool {
+    let harms_disk = |step: &TimedCommand| {
+        matches!(step.command, Command::LoseDisk { .. } | Command::Start { rename: Some(_), .. })
     };
     let may_leave_disk = spec.settings.deletes_claims
         || spec.settings.folders.is_some_and(|folders| folders.has(Lifetime::Node));

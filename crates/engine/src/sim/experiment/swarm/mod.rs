@@ -39,7 +39,7 @@ pub fn run_seed(seed: u64) -> SwarmOutcome {
 /// Runs a scenario whose last steps repair all faults, and checks every invariant. Returns the outcome and
 /// the simulation in its final state.
 pub fn run_scenario(scenario: &Scenario) -> Result<(SwarmOutcome, Simulation), SimulationError> {
-    let mut simulation = Simulation::from_scenario(scenario)?;
+    let mut simulation = scenario.start()?;
     let mut checker = InvariantChecker::default();
     let result = checker
         .run(&mut simulation, Instant::START + scenario.until.0)
@@ -83,13 +83,11 @@ pub fn generate_scenario(seed: u64) -> Scenario {
     Scenario {
         name: format!("swarm-{seed}"),
         title: "A random cluster".into(),
-        about: String::new(),
         seed,
         until: GoDuration(repaired_at.0 + SETTLE_TIME),
         options,
         steps,
-        watch: Vec::new(),
-        expect: Vec::new(),
+        ..Scenario::default()
     }
 }
 

@@ -1,4 +1,4 @@
-//! Validates and executes the commands of version 2.
+//! Validates and executes the commands for what lies around the ring: disks, flushes, nodes, gateways and the object store.
 //!
 //! Models the HTTP handlers of loki pkg/ingester/ingester.go and flush.go.
 
@@ -6,47 +6,41 @@ use std::sync::Arc;
 
 use super::kubernetes::pod_names::is_multi_pod_selector;
 use super::lines::storage::StorageEvent;
-use super::spec::change::{Change, ObjectStoreFault, PodSettings};
-use super::spec::hosting::Supervisor;
 use super::{
-    CommandError, GoDuration, JournalEvent, Pod, Process, RingRole, ServiceState, Simulation, World,
+    Command, CommandError, GoDuration, ObjectStoreFault, Pod, PodSettings, Process, RingRole, ServiceState,
+    Simulation, Supervisor, World,
 };
 use crate::dskit::lifecycle::{Lifecycler, RingKind};
 use crate::dskit::ring::RingConfig;
 
 impl Simulation {
-    pub(super) fn check_change(&self, change: &Change) -> Result<(), CommandError> {
+    pub(super) fn check_values(&self, command: &Command) -> Result<(), CommandError> {
         let reject =
             |what, value, allowed: &str| Err(CommandError::Value { what, value, allowed: allowed.into() });
-        if !matches!(change, Change::Skip { .. } | Change::ObjectStore { .. } | Change::Gateway { .. }) {
-            self.check_selector(change.selector())?;
-        }
-        match change {
-            Change::Skip { time } if !(1..=24 * 3600).contains(&time.0.as_secs()) => {
+        match command {
+            Command::Skip { time } if !(1..=24 * 3600).contains(&time.0.as_secs()) => {
                 reject("time", time.to_string(), "1s to 24h")
             }
-            Change::Slow { delay, .. } if *delay > GoDuration::secs(3600) => {
+            Command::Slow { delay, .. } if *delay > GoDuration::secs(3600) => {
                 reject("delay", delay.to_string(), "0s to 1h")
             }
-            Change::ObjectStore { .. } if !self.world.settings.chunks.is_shared() => {
+            Command::ObjectStore { .. } if !self.world.settings.chunks.is_shared() => {
                 reject("settings.chunks", "filesystem".into(), "object_store, or there is none that can fail")
             }
-            Change::Configure { pod, set } if set.tokens.is_some() && is_multi_pod_selector(pod) => {
+            Command::Configure { pod, set } if set.tokens.is_some() && is_multi_pod_selector(pod) => {
                 reject("pod", pod.clone(), "the name of one pod, because pods can't share tokens")
             }
-            Change::Gateway { index, .. } if *index >= self.world.settings.gateways => {
+            Command::Gateway { index, .. } if *index >= self.world.settings.gateways => {
                 reject("index", index.to_string(), "a number below settings.gateways")
             }
-            Change::Configure { set, .. } => set.check(),
+            Command::Configure { set, .. } => set.check(),
             _ => Ok(()),
         }
     }
 
-    /// Records a change in the journal and executes it immediately.
-    pub(super) fn apply_change(&mut self, change: &Change) -> Result<(), CommandError> {
-        self.world.record(None, JournalEvent::Fault { text: change.describe(), hurts: change.is_harmful() });
-        match change {
-            Change::LoseDisk { pod } => {
+    pub(super) fn apply_operation(&mut self, command: &Command) -> Result<(), CommandError> {
+        match command {
+            Command::LoseDisk { pod } => {
                 let mut pods = self.select_pods(pod)?;
                 if pods.iter().any(|pod| self.world.hosts[*pod as usize].dark) {
                     pods = self.add_neighbours(pods);
@@ -56,7 +50,7 @@ impl Simulation {
                 }
                 Ok(())
             }
-            Change::Recover { pod } => {
+            Command::Recover { pod } => {
                 for index in self.select_pods(pod)? {
                     if !self.is_scaled_down(&self.pods[index as usize]) {
                         self.pods[index as usize].apply_restart_policy(&mut self.world);
@@ -64,49 +58,50 @@ impl Simulation {
                 }
                 Ok(())
             }
-            Change::Restart { pod } => {
+            Command::Restart { pod } => {
                 self.select_pods(pod)?.into_iter().for_each(|index| self.restart(index));
                 Ok(())
             }
-            Change::Cordon { pod } => {
+            Command::Cordon { pod } => {
                 for index in self.select_pods(pod)? {
                     self.pods[index as usize].supervision.is_cordoned = true;
                 }
                 Ok(())
             }
-            Change::Flush { pod } => self.call_ingesters(pod, &|process, _, world| {
+            Command::Flush { pod } => self.call_ingesters(pod, &|process, _, world| {
                 world.record_storage(process.pod, StorageEvent::FlushRequested);
             }),
-            Change::PrepareShutdown { pod } => self.call_ingesters(pod, &|process, pod, _| {
+            Command::PrepareShutdown { pod } => self.call_ingesters(pod, &|process, pod, _| {
                 pod.has_shutdown_marker = true;
                 process.leave_on_shutdown(true, false);
             }),
-            Change::Shutdown { pod, flush, delete_ring_tokens } => {
+            Command::Shutdown { pod, flush, delete_ring_tokens } => {
                 self.call_ingesters(pod, &|process, pod, world| {
                     process.leave_on_shutdown(*flush, *delete_ring_tokens);
                     process.stop_ingester(pod, world);
                 })
             }
-            Change::Gateway { index, lost } => {
+            Command::Gateway { index, lost } => {
                 self.set_gateway_lost(*index, *lost);
                 Ok(())
             }
-            Change::Configure { pod, set } => self.configure(pod, set),
-            Change::Skip { time } => {
+            Command::Configure { pod, set } => self.configure(pod, set),
+            Command::Skip { time } => {
                 self.age_lines(time.0.as_secs());
                 Ok(())
             }
-            Change::ObjectStore { fails } => {
+            Command::ObjectStore { fails } => {
                 self.set_object_store_fault(*fails);
                 Ok(())
             }
-            Change::Slow { pod, delay } => {
+            Command::Slow { pod, delay } => {
                 for index in self.select_pods(pod)? {
                     self.world.faults.delays.insert(index, delay.0);
                 }
                 self.world.schedule_fault_check();
                 Ok(())
             }
+            _ => unreachable!("`apply_now` passes only the commands above"),
         }
     }
 
