@@ -137,19 +137,14 @@ fn findings_text(page: RingPage, ring_config: RingConfig) -> String {
     let assumptions =
         RingAssumptions { ring: ring_config, is_awareness_known: true, ..RingAssumptions::default() };
     let inputs = ClusterInputs::new(vec![process], &[], None);
-    let texts = inputs
-        .diagnose_with(&assumptions, WallTime::from_unix_secs(0))
-        .situation
-        .findings
-        .into_iter()
-        .flat_map(|finding| {
-            [
-                finding.explanation_and_advice(),
-                finding.what,
-                finding.first.what,
-                finding.first.command.unwrap_or_default(),
-            ]
-        });
+    let texts = inputs.check(&assumptions).0.situation.findings.into_iter().flat_map(|finding| {
+        [
+            finding.explanation_and_advice(),
+            finding.what,
+            finding.first.what,
+            finding.first.command.unwrap_or_default(),
+        ]
+    });
     texts.collect::<Vec<_>>().join("\n")
 }
 

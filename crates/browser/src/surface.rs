@@ -80,7 +80,7 @@ impl Surface {
 }
 
 /// The pointer's position relative to the canvas.
-pub fn pointer_position(event: &MouseEvent) -> Point {
+pub(crate) fn pointer_position(event: &MouseEvent) -> Point {
     Point::new(f64::from(event.offset_x()), f64::from(event.offset_y()))
 }
 

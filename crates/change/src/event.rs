@@ -111,7 +111,7 @@ impl Event {
         }
     }
 
-    pub const fn takes_node(self) -> bool {
+    pub(crate) const fn takes_node(self) -> bool {
         matches!(self, Self::NodeLoss | Self::NodeOutage | Self::ZoneOutage)
     }
 

@@ -167,7 +167,7 @@ pub fn spell_outage(secs: u64) -> String {
 }
 
 /// `None` if it is too short for a figure.
-pub fn round_outage(secs: u64) -> Option<String> {
+pub(crate) fn round_outage(secs: u64) -> Option<String> {
     Some(match round_secs(secs)? {
         secs @ (..60 | 90) => format!("{secs}\u{202f}s"),
         secs => format!("{}\u{202f}min", secs / 60),

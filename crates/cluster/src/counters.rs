@@ -245,7 +245,7 @@ impl CounterWatch {
         Some(self.readings.back()?.write_counts.since(&self.readings.front()?.write_counts))
     }
 
-    pub const fn leads_to_several(&self) -> bool {
+    pub(crate) const fn leads_to_several(&self) -> bool {
         self.switched_at.is_some()
     }
 

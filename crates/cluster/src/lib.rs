@@ -10,7 +10,6 @@ extern crate self as ringside_cluster;
 pub mod access;
 pub mod answers;
 pub mod command;
-pub mod compare;
 pub mod counters;
 pub mod endpoints;
 pub mod facts;

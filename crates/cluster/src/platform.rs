@@ -38,11 +38,6 @@ impl PlatformCli {
     }
 
     const ALL: [Self; 4] = [Self::Kubectl, Self::Oc, Self::Docker, Self::Podman];
-
-    /// The inverse of `platform_name`.
-    pub fn from_platform_name(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|cli| cli.platform_name() == name)
-    }
 }
 
 /// Where a cluster runs. A field is `None` if it is unknown.
@@ -70,7 +65,7 @@ impl Platform {
     }
 
     /// Infers the platform from a command line that was copied together with its output.
-    pub fn from_command(line: &str) -> Option<Self> {
+    pub(crate) fn from_command(line: &str) -> Option<Self> {
         let mut words = line.split_whitespace().skip_while(|word| cli_from_word(word).is_none());
         let cli = cli_from_word(words.next()?)?;
         let mut words = words.take_while(|word| !matches!(*word, "|" | "--")).peekable();

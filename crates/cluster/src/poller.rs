@@ -10,9 +10,9 @@ use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::backoff::Backoff;
 
 /// The shortest polling interval that a user may choose.
-pub const MIN_INTERVAL: Duration = Duration::from_secs(1);
+pub(crate) const MIN_INTERVAL: Duration = Duration::from_secs(1);
 /// The longest polling interval that a user may choose, which is also the maximum backoff.
-pub const MAX_INTERVAL: Duration = Duration::from_secs(300);
+pub(crate) const MAX_INTERVAL: Duration = Duration::from_secs(300);
 
 /// What the caller of a `Poller` should do next.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -144,7 +144,8 @@ impl Poller {
     }
 
     /// When the next request is due.
-    pub fn next_due(&self) -> Instant {
+    #[cfg(test)]
+    pub(crate) fn next_due(&self) -> Instant {
         self.next_due
     }
 }

@@ -18,7 +18,7 @@ pub struct OtherRing {
 
 /// The kind of ring that a URL or path serves; `None` if neither its path nor its `viewKey` parameter
 /// identifies one.
-pub fn from_address(address: &str) -> Option<RingKind> {
+pub(crate) fn from_address(address: &str) -> Option<RingKind> {
     let query = address.split_once('?').map_or("", |(_, query)| query);
     if let Some((_, key)) = query::decode(query).find(|(name, _)| *name == "viewKey") {
         let key = key.unwrap_or_default();

@@ -169,11 +169,6 @@ pub fn time_range(sources: &[&Source]) -> Option<(WallTime, WallTime)> {
     Some((first, last))
 }
 
-/// The frame of each source that was current at `at`; `None` for a source that had no frame yet.
-pub fn frames_at<'s>(sources: &[&'s Source], at: WallTime) -> Vec<Option<&'s RingFrame>> {
-    sources.iter().map(|source| source.history.frame_at(at).filter(|frame| frame.at <= at)).collect()
-}
-
 /// The longest gap between two heartbeats that isn't reported as a change: half the heartbeat timeout, but at
 /// least 2 s.
 pub fn max_heartbeat_gap_for(heartbeat_timeout: Duration) -> Duration {

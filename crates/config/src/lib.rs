@@ -79,7 +79,7 @@ pub use source::recognise::{has_known_section, is_loki_value};
 pub use source::service::{config_of_image, find_services};
 pub use source::unread::find_unexplained_change;
 pub use store_users::{StoreUser, uses_store};
-pub use syntax::error::{ConfigError, MAX_BYTES, MAX_DEPTH, MAX_NODES, MAX_SCALAR_BYTES};
+pub use syntax::error::{ConfigError, MAX_BYTES, MAX_DEPTH, MAX_NODES};
 pub use syntax::frames::strip_frames;
 pub use syntax::json::yaml_to_json;
 pub use syntax::paste::is_prompt;

@@ -153,7 +153,7 @@ impl Camera {
     }
 
     /// The range of keys that may be visible on the canvas, or within `margin` pixels of it.
-    pub fn visible_span(&self, margin: f64) -> KeySpan {
+    pub(crate) fn visible_span(&self, margin: f64) -> KeySpan {
         let Size { width, height } = self.size;
         if self.size.contains(self.center, margin + 1.0) {
             return KeySpan::ALL;

@@ -57,12 +57,12 @@ impl Size {
 }
 
 /// The angle of a key's position on the ring.
-pub fn angle_of(key: f64) -> f64 {
+pub(crate) fn angle_of(key: f64) -> f64 {
     key / KEY_COUNT * TAU
 }
 
 /// The key at an angle, in `0..2³²`.
-pub fn key_at_angle(angle: f64) -> f64 {
+pub(crate) fn key_at_angle(angle: f64) -> f64 {
     let key = angle.rem_euclid(TAU) / TAU * KEY_COUNT;
     if key < KEY_COUNT { key } else { 0.0 }
 }
@@ -92,7 +92,7 @@ impl KeySpan {
 
     /// The parts of the range `from..from + len` that lie within this span, as `(start, end)`. Like the
     /// span's own bounds, they may lie outside `0..2³²`.
-    pub fn clip(self, from: f64, len: f64) -> impl Iterator<Item = (f64, f64)> {
+    pub(crate) fn clip(self, from: f64, len: f64) -> impl Iterator<Item = (f64, f64)> {
         let turns = if self.is_all() { 0..=0 } else { -1..=1 };
         turns.filter_map(move |turn| {
             if self.is_all() {

@@ -65,12 +65,12 @@ impl Interaction {
     }
 
     /// Whether a node is selected or under the pointer.
-    pub fn highlights_node(&self, node: u32) -> bool {
+    pub(crate) fn highlights_node(&self, node: u32) -> bool {
         self.node == Some(node) || self.hovered_node() == Some(node)
     }
 
     /// Whether a message is selected or under the pointer.
-    pub fn highlights_message(&self, id: u64) -> bool {
+    pub(crate) fn highlights_message(&self, id: u64) -> bool {
         self.message == Some(id) || self.hover == Some(Hover::Message(id))
     }
 }

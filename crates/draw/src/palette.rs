@@ -52,7 +52,7 @@ pub enum Role {
 pub struct Tint(pub [(Role, f64); 2]);
 
 /// CSS custom properties for the roles before [`Role::OnOwner`], in declaration order.
-pub const CSS_PROPERTIES: [&str; 12] = [
+pub(crate) const CSS_PROPERTIES: [&str; 12] = [
     "--surface",
     "--ink",
     "--ink-soft",
@@ -66,7 +66,7 @@ pub const CSS_PROPERTIES: [&str; 12] = [
     "--mute",
     "--traffic",
 ];
-pub const ROLE_COUNT: usize = CSS_PROPERTIES.len() + OWNER_HUE_COUNT as usize * 2;
+pub(crate) const ROLE_COUNT: usize = CSS_PROPERTIES.len() + OWNER_HUE_COUNT as usize * 2;
 
 impl Role {
     /// The index in a table of [`ROLE_COUNT`] colours.
@@ -113,17 +113,17 @@ impl Role {
 }
 
 /// The CSS custom property for an owner's hue.
-pub fn owner_property(hue: u8) -> String {
+pub(crate) fn owner_property(hue: u8) -> String {
     format!("--owner-{}", hue + 1)
 }
 
 /// The CSS custom property for text on an owner's hue.
-pub fn on_owner_property(hue: u8) -> String {
+pub(crate) fn on_owner_property(hue: u8) -> String {
     format!("--on-owner-{}", hue + 1)
 }
 
 /// The colour of a kind of message.
-pub const fn message_role(kind: MessageKind) -> Role {
+pub(crate) const fn message_role(kind: MessageKind) -> Role {
     let hue = match kind {
         MessageKind::Ping | MessageKind::Ack => 0,
         MessageKind::IndirectPing => 7,
@@ -186,7 +186,7 @@ impl Rgb {
     }
 
     /// Formats as `#rrggbb`.
-    pub fn to_css(self) -> String {
+    pub(crate) fn to_css(self) -> String {
         let Self([red, green, blue]) = self;
         format!("#{red:02x}{green:02x}{blue:02x}")
     }
@@ -201,17 +201,20 @@ impl Rgb {
     }
 
     /// The contrast ratio of WCAG 2, from 1 to 21.
-    pub fn contrast_ratio(self, other: Self) -> f64 {
+    #[cfg(test)]
+    pub(crate) fn contrast_ratio(self, other: Self) -> f64 {
         let (a, b) = (self.luminance(), other.luminance());
         (a.max(b) + 0.05) / (a.min(b) + 0.05)
     }
 
-    fn luminance(self) -> f64 {
+    #[cfg(test)]
+    pub(crate) fn luminance(self) -> f64 {
         let [red, green, blue] = self.to_linear();
         0.2126 * red + 0.7152 * green + 0.0722 * blue
     }
 
-    fn to_linear(self) -> [f64; 3] {
+    #[cfg(test)]
+    pub(crate) fn to_linear(self) -> [f64; 3] {
         self.0.map(|channel| {
             let value = f64::from(channel) / 255.0;
             if value <= 0.04045 { value / 12.92 } else { ((value + 0.055) / 1.055).powf(2.4) }

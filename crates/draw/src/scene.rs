@@ -138,7 +138,7 @@ impl Scene {
     }
 
     /// Sets the scene's only image, `columns` by `rows` screen pixels, filled with tint 0.
-    pub fn new_image(&mut self, top_left: Point, columns: usize, rows: usize) -> &mut Image {
+    pub(crate) fn new_image(&mut self, top_left: Point, columns: usize, rows: usize) -> &mut Image {
         (self.image.at, self.image.columns) = (top_left, columns);
         self.image.texels.clear();
         self.image.texels.resize(columns * rows, 0);
@@ -165,7 +165,7 @@ impl Scene {
     }
 
     /// The layer at an index from `add_layers`.
-    pub fn layer_at(&mut self, index: usize) -> &mut Layer {
+    pub(crate) fn layer_at(&mut self, index: usize) -> &mut Layer {
         &mut self.layers[index]
     }
 
@@ -279,7 +279,7 @@ impl Layer {
 
     /// Fills the rectangle from `top_left` to `bottom_right` with diagonal lines, `spacing` apart. They rise
     /// to the right unless `is_descending` is set.
-    pub fn hatch(&mut self, top_left: Point, bottom_right: Point, spacing: f64, is_descending: bool) {
+    pub(crate) fn hatch(&mut self, top_left: Point, bottom_right: Point, spacing: f64, is_descending: bool) {
         let height = bottom_right.y - top_left.y;
         let stroke_count = ((bottom_right.x - top_left.x + height) / spacing) as u32;
         for stroke in 1..=stroke_count {

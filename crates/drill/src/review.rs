@@ -71,13 +71,13 @@ impl DrillReview {
 
     /// The outcome of the best first action. If several kinds of action are equally good, the least invasive
     /// kind wins.
-    pub fn best_outcome(&self) -> Option<&TrialOutcome> {
+    pub(crate) fn best_outcome(&self) -> Option<&TrialOutcome> {
         let kind = self.outcomes.iter().find(|outcome| self.is_as_good_as_best(&outcome.deed))?.deed.kind();
         let same_kind = self.outcomes.iter().filter(|outcome| outcome.deed.kind() == kind);
         same_kind.min_by_key(|outcome| outcome.failed_seconds())
     }
 
-    pub fn correct_assessment(&self) -> Assessment {
+    pub(crate) fn correct_assessment(&self) -> Assessment {
         match self.best_outcome().map(|best| &best.deed) {
             Some(Action::Leave) | None if self.was_healthy_at_alert => Assessment::Harmless,
             Some(Action::Leave) | None => Assessment::Wait,
@@ -111,7 +111,7 @@ impl DrillReview {
     }
 
     /// Whether `action` is as good as the best one, to within `TOLERANCE_SECS` of failed requests.
-    pub fn is_as_good_as_best(&self, action: &Action) -> bool {
+    pub(crate) fn is_as_good_as_best(&self, action: &Action) -> bool {
         let min_seconds = self.outcomes.iter().map(TrialOutcome::failed_seconds).min().unwrap_or_default();
         self.outcome_of(action)
             .is_some_and(|outcome| outcome.failed_seconds() <= min_seconds + TOLERANCE_SECS)
@@ -146,7 +146,7 @@ impl TrialOutcome {
 }
 
 /// A sentence on what the chosen action cost or saved, compared with the `baseline` of doing nothing.
-pub fn describe_outcome(chosen: &TrialOutcome, baseline: &TrialOutcome) -> String {
+pub(crate) fn describe_outcome(chosen: &TrialOutcome, baseline: &TrialOutcome) -> String {
     let format_seconds = |count: usize| plural(count as u64, "second");
     let failed_secs = chosen.failed_seconds();
     if chosen.deed == Action::Leave {

@@ -9,7 +9,7 @@ use ringside_simulator::health::lines::LineProbe;
 use super::{Action, Drill};
 
 /// How long the simulation continues after the action.
-pub const TRIAL_SECS: usize = 300;
+pub(crate) const TRIAL_SECS: usize = 300;
 
 const SECOND: Duration = Duration::from_secs(1);
 /// The time from a pod's exit until its replacement starts.
@@ -45,7 +45,7 @@ impl TrialOutcome {
     }
 
     /// Whether requests failed in most of the last 10 seconds.
-    pub fn is_still_failing(&self) -> bool {
+    pub(crate) fn is_still_failing(&self) -> bool {
         self.failing.iter().rev().take(10).filter(|fails| **fails).count() > 5
     }
 

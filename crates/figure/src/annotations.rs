@@ -69,13 +69,13 @@ impl Annotations {
         stretch.remarks.dedup();
     }
 
-    pub fn is_crash_looping(&self, pod: &str, now: Instant) -> bool {
+    pub(crate) fn is_crash_looping(&self, pod: &str, now: Instant) -> bool {
         let covers = |it: &CrashLoop| it.from <= now && it.until.is_none_or(|until| now < until);
         self.crash_loops.iter().any(|it| it.pod == pod && covers(it))
     }
 
     /// For the cards of a picture of `now`.
-    pub fn relabel<'t>(&self, tiles: impl IntoIterator<Item = &'t mut Tile>, now: Instant) {
+    pub(crate) fn relabel<'t>(&self, tiles: impl IntoIterator<Item = &'t mut Tile>, now: Instant) {
         for card in tiles.into_iter().flat_map(Tile::cards_mut) {
             if card.pod.is_some() && !card.status.is_running() && self.is_crash_looping(&card.name, now) {
                 card.status = PodStatus::CrashLoop;

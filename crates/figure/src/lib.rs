@@ -314,7 +314,7 @@ impl Figure {
     }
 
     /// Follows the next heartbeat of an ingester through the cluster, in slow motion.
-    pub fn follow_heartbeat(&mut self, name: &str) {
+    pub(crate) fn follow_heartbeat(&mut self, name: &str) {
         self.simulator.follow(Some(name));
         self.update_diagram();
     }
@@ -427,13 +427,14 @@ impl Figure {
     }
 
     /// The worst availability of pushes or queries on any side of a partitioned network.
-    pub fn worst_availability(&self) -> Option<Availability> {
+    #[cfg(test)]
+    pub(crate) fn worst_availability(&self) -> Option<Availability> {
         self.diagram.worst_outcomes().map(|(push, query)| push.service.min(query.service))
     }
 
     /// The worst availability of the traced stream's pushes, and that of queries, across all sides of a
     /// partitioned network.
-    pub fn worst_push_and_query(&self) -> (Availability, Availability) {
+    pub(crate) fn worst_push_and_query(&self) -> (Availability, Availability) {
         let worst = self.diagram.worst_outcomes();
         worst
             .map_or((Availability::Fails, Availability::Fails), |(push, query)| (push.service, query.service))

@@ -11,7 +11,7 @@ pub fn with_example_commands(text: &str) -> String {
 }
 
 /// Whether code is a command that can be run as it is. One with an ellipsis is incomplete.
-pub fn is_runnable(code: &str) -> bool {
+pub(crate) fn is_runnable(code: &str) -> bool {
     !code.contains('…') && COMMAND_PREFIXES.iter().any(|prefix| code.starts_with(prefix))
 }
 

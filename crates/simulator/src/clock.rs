@@ -9,11 +9,9 @@ pub struct Speed(i8);
 
 impl Speed {
     /// 1/100×.
-    pub const SLOWEST: Self = Self(-6);
+    pub(crate) const SLOWEST: Self = Self(-6);
     /// 1,000×.
-    pub const FASTEST: Self = Self(9);
-    /// 1/10× real time.
-    pub const TENTH: Self = Self(-3);
+    pub(crate) const FASTEST: Self = Self(9);
     pub const REAL_TIME: Self = Self(0);
     /// 10× real time.
     pub const TEN: Self = Self(3);
@@ -52,7 +50,7 @@ impl Speed {
     }
 
     /// The virtual time that passes in this much real time.
-    pub fn virtual_time(self, real_time: Duration) -> Duration {
+    pub(crate) fn virtual_time(self, real_time: Duration) -> Duration {
         let (numerator, denominator) = self.ratio();
         Duration::from_nanos((real_time.as_nanos() * u128::from(numerator) / u128::from(denominator)) as u64)
     }
@@ -109,7 +107,7 @@ impl PlaybackClock {
 
     /// The virtual time to simulate for a frame that took `real_time`. The clock doesn't catch up after a
     /// long frame.
-    pub fn frame_budget(&self, real_time: Duration) -> Duration {
+    pub(crate) fn frame_budget(&self, real_time: Duration) -> Duration {
         if self.playing { self.speed.virtual_time(Self::clamp_frame_time(real_time)) } else { Duration::ZERO }
     }
 
@@ -118,7 +116,7 @@ impl PlaybackClock {
     }
 
     /// Records how much virtual time a frame simulated.
-    pub fn record_frame(&mut self, real_time: Duration, simulated: Duration) {
+    pub(crate) fn record_frame(&mut self, real_time: Duration, simulated: Duration) {
         let decay_and_add = |old: f64, new: Duration| old * DECAY + new.as_nanos() as f64;
         self.recent_nanos = (
             decay_and_add(self.recent_nanos.0, simulated),

@@ -32,7 +32,6 @@ pub use run::branch::Branch;
 pub use run::log_store::LogStore;
 pub use run::record::RunRecord;
 pub use view::series::{Sample, Series};
-pub use view::snapshot::observe_ring;
 
 #[cfg(test)]
 mod tests;

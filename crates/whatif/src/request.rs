@@ -200,7 +200,7 @@ impl WhatIfAnswer {
     }
 
     /// The answer as JSON for the web UI: the texts, the chart as SVG, the table, and a link to a simulation.
-    pub fn to_web_json(&self, query: &WhatIfQuery, width: f64) -> Value {
+    pub(crate) fn to_web_json(&self, query: &WhatIfQuery, width: f64) -> Value {
         let row = |row: &AnswerRow<'_>| {
             let metrics = row.metrics.iter();
             let values =

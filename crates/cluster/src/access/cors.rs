@@ -29,7 +29,7 @@ pub const MAX_AGE_SECONDS: u32 = 600;
 pub const LISTEN_ADDRESS: &str = "127.0.0.1:3101";
 
 /// The host names that are accepted by configurations that open a new server.
-pub const ALLOWED_HOSTS: [&str; 2] = ["localhost", "127.0.0.1"];
+pub(crate) const ALLOWED_HOSTS: [&str; 2] = ["localhost", "127.0.0.1"];
 
 /// The end of the path of every ring endpoint and of `/memberlist`. The start is left open for a path prefix, and for
 /// the proxy of Loki's UI.
@@ -80,26 +80,6 @@ fn kubectl_snippet() -> ProxySnippet {
         note: "SITE is a folder with the files of Ringside's site. Use your own namespace and Service. This changes \
                nothing in the cluster, and only opens the ring pages, /memberlist, /metrics and /ready for reading. \
                You need permission to get services/proxy, or pods/proxy for the address of a pod.",
-    }
-}
-
-/// Shell commands that give access to the ring endpoints of one pod, through `kubectl proxy` and
-/// `ringside relay`.
-///
-/// This avoids `kubectl port-forward`, which would open the whole pod to requests from any website.
-pub fn tunnel_snippet(origin: &Origin) -> ProxySnippet {
-    ProxySnippet {
-        name: "kubectl proxy and the relay",
-        language: "sh",
-        text: format!(
-            "pod=/api/v1/namespaces/loki/pods/loki-write-0:3100/proxy\n\
-             kubectl proxy --port 3100 --reject-methods POST,PUT,PATCH,DELETE \\\n  \
-             --accept-paths \"^$pod/[a-z/-]*(ring|memberlist|metrics|ready)$\" &\n\
-             ringside relay --to http://127.0.0.1:3100$pod --allow-origin {origin}\n"
-        ),
-        note: "Changes nothing in the cluster, and allows only GET requests to the ring pages, /memberlist, \
-               /metrics and /ready. You need permission to get pods/proxy. Use your own namespace and pod. For \
-               several pods, run both commands for each, on different ports.",
     }
 }
 

@@ -352,7 +352,7 @@ pub fn host_of(address: &str) -> &str {
 }
 
 /// Whether an address looks like this machine or a private network.
-pub fn is_local_address(address: &str) -> bool {
+pub(crate) fn is_local_address(address: &str) -> bool {
     let host = host_of(address);
     let unbracketed_host = host.trim_matches(['[', ']']);
     match unbracketed_host.parse::<std::net::IpAddr>() {

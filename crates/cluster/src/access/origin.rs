@@ -80,10 +80,6 @@ impl Origin {
         Ok(Self { is_https, host, port: port.filter(|&port| port != default_port) })
     }
 
-    pub fn is_https(&self) -> bool {
-        self.is_https
-    }
-
     /// The name or address; IPv6 addresses are in brackets.
     pub fn host(&self) -> &str {
         &self.host

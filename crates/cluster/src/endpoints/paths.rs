@@ -71,13 +71,13 @@ pub const MEMBERLIST: EndpointPath = endpoint(
 );
 
 /// The endpoints that report on a process itself: its metrics and its readiness.
-pub const PROCESS_PATHS: &[EndpointPath] = &[
+pub(crate) const PROCESS_PATHS: &[EndpointPath] = &[
     endpoint("/metrics", "all", "all metrics, including those of rings and memberlist"),
     endpoint("/ready", "all", "whether the process is ready, and why not"),
 ];
 
 /// The maximum length of a query string in bytes. No endpoint needs a longer one.
-pub const MAX_QUERY_BYTES: usize = 512;
+pub(crate) const MAX_QUERY_BYTES: usize = 512;
 
 /// Why a query string is rejected instead of proxied.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -115,7 +115,7 @@ pub fn find(path: &str) -> Option<&'static EndpointPath> {
 impl EndpointPath {
     /// The allowed query parameters, which only change how the response looks. This is an allowlist because
     /// `/memberlist` also accepts `deleteMessages`, which has side effects.
-    pub fn allowed_parameters(&self) -> &'static [&'static str] {
+    pub(crate) fn allowed_parameters(&self) -> &'static [&'static str] {
         match self.path {
             "/memberlist" => &["viewKey", "format"],
             "/metrics" | "/ready" => &[],

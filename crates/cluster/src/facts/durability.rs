@@ -8,7 +8,7 @@ use super::fact::{Fact, Reason};
 /// How long a last flush is assumed to take, unless the user knows better.
 pub const ASSUMED_FLUSH_SECS: u64 = 30;
 /// A longer grace period changes no run.
-pub const MAX_GRACE_SECS: u64 = 86_400;
+pub(crate) const MAX_GRACE_SECS: u64 = 86_400;
 
 /// Whether the flush of a stopping ingester ends before Kubernetes kills it. A test holds this to the simulator.
 pub const fn flush_ends_in_time(flush_secs: u64, grace_secs: u64) -> bool {
@@ -126,7 +126,7 @@ impl LineHarm {
     }
 
     /// The harm of a restart, given whether its last flush ends. Lines are only hidden if that flush saves them.
-    pub const fn with_last_flush(self, ends_in_time: bool) -> Self {
+    pub(crate) const fn with_last_flush(self, ends_in_time: bool) -> Self {
         match self {
             Self::EarlierHidden if !ends_in_time => Self::UnflushedLost,
             harm => harm,

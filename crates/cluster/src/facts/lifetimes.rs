@@ -7,7 +7,7 @@ use super::{ChunkFolder, ClusterFacts, Fact, InstallMethod, Storage};
 
 impl InstallMethod {
     /// That of a folder of which it is only known whether it outlasts an upgrade.
-    pub const fn usual_lifetime(self, is_persistent: bool) -> Lifetime {
+    pub(crate) const fn usual_lifetime(self, is_persistent: bool) -> Lifetime {
         match self {
             _ if is_persistent => Lifetime::Claim,
             Self::Compose => Lifetime::Container,

@@ -11,9 +11,10 @@ pub mod times;
 pub mod tuning;
 mod written;
 
+pub(crate) use durability::MAX_GRACE_SECS;
 pub use durability::{
-    ASSUMED_FLUSH_SECS, ChunkFolder, ChunkStore, Durability, Judgement, LineHarm, MAX_GRACE_SECS, Minio,
-    Storage, Wal, flush_ends_in_time,
+    ASSUMED_FLUSH_SECS, ChunkFolder, ChunkStore, Durability, Judgement, LineHarm, Minio, Storage, Wal,
+    flush_ends_in_time,
 };
 pub use fact::{Fact, Reason};
 pub use leftover::{Leftover, LeftoverKind};
@@ -277,7 +278,7 @@ impl InstallMethod {
         matches!(self, Self::Helm | Self::Manifests)
     }
 
-    pub const fn usual_machines(self) -> Machines {
+    pub(crate) const fn usual_machines(self) -> Machines {
         if matches!(self, Self::Compose) { Machines::One } else { Machines::Separate }
     }
 }

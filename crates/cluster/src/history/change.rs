@@ -107,7 +107,11 @@ impl fmt::Display for ChangeKind {
 
 /// The differences between two frames, ordered by instance ID. A new heartbeat within `max_heartbeat_gap` of
 /// the previous one is not a change.
-pub fn changes_between(old: &RingFrame, new: &RingFrame, max_heartbeat_gap: Duration) -> Vec<InstanceChange> {
+pub(crate) fn changes_between(
+    old: &RingFrame,
+    new: &RingFrame,
+    max_heartbeat_gap: Duration,
+) -> Vec<InstanceChange> {
     // Any number of heartbeats may have come between distant frames.
     let was_watched = new.at.since(old.at) <= Some(max_heartbeat_gap);
     let max_heartbeat_gap = if was_watched { max_heartbeat_gap } else { Duration::MAX };

@@ -91,7 +91,7 @@ impl RingFrame {
     }
 
     /// Builds a frame from stored parts. `None` unless there is a state and a heartbeat for every entry.
-    pub fn from_parts(
+    pub(crate) fn from_parts(
         at: WallTime,
         server_now: Option<WallTime>,
         roster: Arc<Roster>,

@@ -14,7 +14,8 @@ use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 use std::time::Duration;
 
-pub use change::{ChangeKind, InstanceChange, changes_between};
+pub(crate) use change::changes_between;
+pub use change::{ChangeKind, InstanceChange};
 pub use frame::{RingFrame, Roster, RosterEntry};
 pub(crate) use metrics::MAX_SERIES_BYTES;
 pub use metrics::{MetricsFrame, metrics_for_web_ui};
@@ -51,7 +52,6 @@ pub struct SourceHistory {
     failures: VecDeque<FailedPoll>,
     /// Total number of frames, including dropped ones.
     recorded_count: u64,
-    dropped_change_count: u64,
     readings: metrics::Readings,
 }
 
@@ -71,7 +71,6 @@ impl SourceHistory {
         self.recorded_count += 1;
         while self.changes.len() > MAX_CHANGES {
             self.changes.pop_front();
-            self.dropped_change_count += 1;
         }
         self.downsample();
         change_count
@@ -180,12 +179,8 @@ impl SourceHistory {
         self.recorded_count
     }
 
-    pub fn dropped_change_count(&self) -> u64 {
-        self.dropped_change_count
-    }
-
     /// Approximate memory use.
-    pub fn memory_bytes(&self) -> usize {
+    pub(crate) fn memory_bytes(&self) -> usize {
         let mut bytes = 0;
         let mut previous_roster: Option<&Arc<Roster>> = None;
         for frame in &self.frames {
@@ -229,7 +224,6 @@ impl SourceHistory {
         history.frames = frames.into();
         while history.changes.len() > MAX_CHANGES {
             history.changes.pop_front();
-            history.dropped_change_count += 1;
         }
         history
     }

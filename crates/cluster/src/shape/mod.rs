@@ -242,13 +242,13 @@ impl ClusterShape {
     }
 
     /// The kinds with a single pod that requests pass.
-    pub fn lone_pods(self) -> impl Iterator<Item = Target> {
+    pub(crate) fn lone_pods(self) -> impl Iterator<Item = Target> {
         let lone = OTHER_TARGETS.into_iter().zip(self.other_pods).filter(|(_, count)| *count == Some(1));
         lone.map(|(target, _)| target).filter(|target| !matches!(target, Target::Compactor | Target::Ruler))
     }
 
     /// Whether a crash deletes a folder with this lifetime. Docker restarts a container with its files.
-    pub fn crash_ends(self, lifetime: Lifetime) -> bool {
+    pub(crate) fn crash_ends(self, lifetime: Lifetime) -> bool {
         lifetime == Lifetime::Process || lifetime == Lifetime::Container && self.platform.is_kubernetes()
     }
 

@@ -25,7 +25,7 @@ pub fn redact_changed_config(text: &str, changes: &[ConfigChange]) -> Option<Str
 /// Whether the value at a dotted path and a line has changed.
 pub type IsChanged<'a> = &'a dyn Fn(&str, usize) -> bool;
 
-pub fn redact_values(text: &str, is_changed: IsChanged<'_>) -> Option<String> {
+pub(crate) fn redact_values(text: &str, is_changed: IsChanged<'_>) -> Option<String> {
     replace_scalars(text, is_changed, &mut |scalar| match scalar {
         Scalar { is_template: true, .. } => Some("${x}"),
         Scalar { path, text, .. } if is_safe_to_show(path, text) || is_usual_storage(path, text) => None,

@@ -211,7 +211,7 @@ impl Installation {
     }
 
     /// Such a hook makes an ingester flush and leave the ring.
-    pub fn has_shutdown_hook(&self) -> bool {
+    pub(crate) fn has_shutdown_hook(&self) -> bool {
         self.ingesters().flat_map(|set| &set.loki).all(|loki| loki.has_shutdown_hook)
     }
 

@@ -25,7 +25,7 @@ pub const MAX_WORKLOADS: usize = 2_000;
 pub(super) const MAX_RING_WORKLOADS: usize = 32;
 
 /// No real object can have this name.
-pub const IMAGE_CONFIG_NAME: &str = "the image";
+pub(crate) const IMAGE_CONFIG_NAME: &str = "the image";
 
 /// The settings on which all processes of one ring must agree.
 const SHARED_KEYS: [&str; 4] = [
@@ -203,7 +203,7 @@ impl Installation {
     }
 
     /// Gives the only workload the configuration in Grafana's image, unless a mount replaces that.
-    pub fn use_config_of_image(&mut self) -> Option<()> {
+    pub(crate) fn use_config_of_image(&mut self) -> Option<()> {
         const PATH: &str = "/etc/loki/local-config.yaml";
 
         let [set] = self.running(|_| true).collect::<Vec<_>>()[..] else { return None };
@@ -257,7 +257,7 @@ impl Installation {
     }
 
     /// Whether there are workloads for this role, but none of them has a pod.
-    pub fn is_scaled_to_zero(&self, has_role: fn(Target) -> bool) -> bool {
+    pub(crate) fn is_scaled_to_zero(&self, has_role: fn(Target) -> bool) -> bool {
         !self.has(has_role) && self.workloads.values().filter_map(Workload::main_target).any(has_role)
     }
 

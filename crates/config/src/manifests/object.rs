@@ -52,7 +52,7 @@ pub fn mentions_workload(text: &str) -> bool {
 
 /// Parses a stream of manifests, and unpacks its `List`s. `None` as soon as there are more than
 /// `max_workloads`.
-pub fn parse_manifests(text: &str, max_workloads: usize) -> Result<Option<Vec<Node>>, ConfigError> {
+pub(crate) fn parse_manifests(text: &str, max_workloads: usize) -> Result<Option<Vec<Node>>, ConfigError> {
     let mut workload_count = 0;
     let documents = parse_until(&without_helm_output(text), &mut |entries| {
         // A reference to a workload also has its kind, but no metadata.
@@ -82,7 +82,7 @@ fn without_helm_output(text: &str) -> String {
 }
 
 /// The namespace of the first workload that names one.
-pub fn first_namespace(documents: &[Node]) -> Option<String> {
+pub(crate) fn first_namespace(documents: &[Node]) -> Option<String> {
     let workloads = documents.iter().filter(|document| is_workload_kind(document.text_at("kind")));
     workloads.filter_map(|document| document.at("metadata.namespace").text()).next().map(str::to_owned)
 }

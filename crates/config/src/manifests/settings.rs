@@ -101,7 +101,7 @@ fn without_variable_braces(text: &str) -> String {
 }
 
 /// The report for a configuration that isn't available: every value is unknown.
-pub fn unknown_report() -> Result<ConfigReport, ConfigError> {
+pub(crate) fn unknown_report() -> Result<ConfigReport, ConfigError> {
     let mut report = examine("common: {}\n")?;
     report.findings.clear();
     report.effective.iter_mut().for_each(|value| value.value = ConfigValue::Unknown);

@@ -10,7 +10,7 @@ use super::object::ObjectId;
 use super::yaml::Node;
 
 /// The zone that the chart gives to ingesters that aren't spread over zones.
-pub const DEFAULT_ZONE: &str = "zone-default";
+pub(crate) const DEFAULT_ZONE: &str = "zone-default";
 
 pub type Labels = BTreeMap<String, String>;
 
@@ -242,7 +242,7 @@ impl LokiContainer {
     }
 
     /// The objects and keys that may provide the file at `path`.
-    pub fn file_sources(&self, id: &ObjectId, path: &str) -> Option<Vec<(ObjectId, String)>> {
+    pub(crate) fn file_sources(&self, id: &ObjectId, path: &str) -> Option<Vec<(ObjectId, String)>> {
         let (volume, file) = self.volume_of(path)?;
         let with_key = |(id, source): (ObjectId, &Node)| {
             let renamed = source.get("items").items().iter().find(|item| item.text_at("path") == file);

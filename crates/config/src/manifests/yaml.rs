@@ -95,7 +95,7 @@ impl Node {
     }
 
     /// Whether this is a `|` block, whose lines are lines of the file.
-    pub fn is_literal_block(&self) -> bool {
+    pub(crate) fn is_literal_block(&self) -> bool {
         matches!(self.content, Content::Scalar(_, ScalarStyle::Literal))
     }
 
@@ -126,7 +126,7 @@ impl Node {
         1 + self.entries().map(|(_, value)| value).chain(self.items()).map(Self::depth).max().unwrap_or(0)
     }
 
-    pub fn into_items(self) -> Vec<Self> {
+    pub(crate) fn into_items(self) -> Vec<Self> {
         match self.content {
             Content::List(items) => items,
             _ => Vec::new(),
@@ -134,7 +134,7 @@ impl Node {
     }
 
     /// Removes the keys whose values are null or empty collections. To the API server, they are absent.
-    pub fn prune(&mut self) {
+    pub(crate) fn prune(&mut self) {
         match &mut self.content {
             Content::List(items) => items.iter_mut().for_each(Self::prune),
             Content::Map(entries) => entries.retain_mut(|(_, value)| {
@@ -206,7 +206,7 @@ pub fn parse_documents(text: &str) -> Result<Vec<Node>, ConfigError> {
 }
 
 /// Like `parse_documents`, but stops at the first mapping, at any depth, for which `is_enough` holds.
-pub fn parse_until(
+pub(crate) fn parse_until(
     text: &str,
     is_enough: &mut dyn FnMut(&Entries) -> bool,
 ) -> Result<Vec<Node>, ConfigError> {

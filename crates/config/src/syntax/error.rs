@@ -11,7 +11,7 @@ pub const MAX_NODES: usize = 200_000;
 /// Maximum nesting depth.
 pub const MAX_DEPTH: usize = 64;
 /// Maximum size of a single value.
-pub const MAX_SCALAR_BYTES: usize = 512 << 10;
+pub(crate) const MAX_SCALAR_BYTES: usize = 512 << 10;
 
 /// Why an input cannot be examined as a configuration. The messages quote nothing from the input except the
 /// names of its first keys. They don't say what a syntax error stops, because the text may be for Loki, for Helm

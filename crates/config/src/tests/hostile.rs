@@ -3,7 +3,8 @@
 use ringside_testing::snapshots::assert_snapshot;
 use ringside_testing::sweep;
 
-use crate::{ConfigError, MAX_BYTES, MAX_DEPTH, MAX_NODES, MAX_SCALAR_BYTES, examine};
+use crate::syntax::error::MAX_SCALAR_BYTES;
+use crate::{ConfigError, MAX_BYTES, MAX_DEPTH, MAX_NODES, examine};
 
 fn error_message(text: &str) -> String {
     examine(text).unwrap_err().to_string()

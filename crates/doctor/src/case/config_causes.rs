@@ -23,16 +23,6 @@ struct ConfigExplanation {
 
 type Explainer = fn(&Incident, &[(&str, &ConfigReport)]) -> Option<ConfigExplanation>;
 
-/// If the report's verdict is `Act`, rewrites the cause, check and fix of its first incident to point to the
-/// config setting that is responsible.
-pub fn link_to_configs(report: LogReport, configs: &[(&str, &ConfigReport)]) -> LogReport {
-    link(
-        report,
-        configs,
-        &[explain_burst, explain_shared_limit, explain_in_memory_ring, explain_by_config_finding],
-    )
-}
-
 /// Renders and links a draft. Its ranked causes cover rings in memory.
 pub fn render_with_configs(
     draft: DraftReport,
@@ -104,22 +94,6 @@ fn explain_by_config_finding(
     Some(ConfigExplanation { cause: finding.what.clone(), check, fix: finding.advice.clone() })
 }
 
-fn explain_in_memory_ring(
-    incident: &Incident,
-    configs: &[(&str, &ConfigReport)],
-) -> Option<ConfigExplanation> {
-    let (name, store) = configs.iter().find_map(|(name, config)| {
-        let store = config.get("ingester.lifecycler.ring.kvstore.store")?;
-        (store.value.as_text()? == "inmemory").then_some((name, store))
-    })?;
-    let location = store.line().map_or_else(String::new, |line| format!(" at line {line}"));
-    (incident.clue == Some(ConfigClue::EmptyRing)).then(|| ConfigExplanation {
-        cause: format!("The rings are in memory ({name}{location}), so each process has its own ring."),
-        check: "Does Loki run as one process, or as several?".to_owned(),
-        fix: "With several, set the store to memberlist. A single one first replays its WAL.".to_owned(),
-    })
-}
-
 /// A push that is larger than the burst fails at any rate, although its error only names the rate.
 fn explain_burst(incident: &Incident, configs: &[(&str, &ConfigReport)]) -> Option<ConfigExplanation> {
     let push_mb =
@@ -171,7 +145,14 @@ mod tests {
     use crate::logs::LogAnalyzer;
 
     fn first_incident(log: &str, config: &str) -> Incident {
-        link_to_configs(analyze_log(log), &[("loki.yaml", &examine(config).unwrap())]).incidents.remove(0)
+        let config = NamedConfigReport { name: "loki.yaml".into(), examined: examine(config).unwrap() };
+        render(log, &[config]).incidents.remove(0)
+    }
+
+    fn render(log: &str, configs: &[NamedConfigReport]) -> LogReport {
+        let mut analyzer = LogAnalyzer::new();
+        analyzer.feed(log.as_bytes());
+        render_with_configs(analyzer.finish_draft().0, &Environment::default(), configs)
     }
 
     fn analyze_log(log: &str) -> LogReport {
@@ -249,6 +230,6 @@ mod tests {
             assert!(fix.contains("ingestion_burst_size_mb") && !fix.contains("ingestion_rate_mb"), "{fix}");
         }
         assert!(fix("ingestion_burst_size_mb: 20").contains("ingestion_rate_mb"));
-        assert!(link_to_configs(analyze_log(&log), &[]).why.contains("6.06 MB"));
+        assert!(render(&log, &[]).why.contains("6.06 MB"));
     }
 }

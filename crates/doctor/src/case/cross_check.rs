@@ -31,7 +31,7 @@ pub struct LogFacts {
 }
 
 impl LogFacts {
-    pub fn from_report(report: &LogReport) -> Self {
+    pub(crate) fn from_report(report: &LogReport) -> Self {
         let evidence_lines = || report.incidents.iter().flat_map(|incident| &incident.evidence);
         let join_events = report.timeline.iter().filter(|event| event.kind == LogEventKind::Joined);
         // A log without its first lines only has the name of its file, which no ring would have.

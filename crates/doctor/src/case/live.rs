@@ -21,7 +21,7 @@ impl ClusterInputs<'_> {
         self.census.live = Some(access.clone().into());
     }
 
-    pub fn identify_processes(&mut self) {
+    pub(crate) fn identify_processes(&mut self) {
         identity::identify(&mut self.witnesses, &mut self.census);
     }
 

@@ -228,7 +228,7 @@ impl<'a> ClusterInputs<'a> {
 
     /// Like `diagnose`, and also returns the reports on the logs and the configs. They hold the findings that
     /// don't affect the verdict.
-    pub fn diagnose_in_full(self, now: WallTime) -> (CheckResult, report::InputsReport) {
+    pub(crate) fn diagnose_in_full(self, now: WallTime) -> (CheckResult, report::InputsReport) {
         let (result, report, _) = self.diagnose_with_steps(now);
         (result, report)
     }
@@ -252,11 +252,6 @@ impl<'a> ClusterInputs<'a> {
 
     /// Diagnoses the cluster with explicit ring settings, such as those the user entered. Unlike `diagnose`,
     /// it doesn't compare the processes' clocks with the reader's.
-    pub fn diagnose_with(self, assumptions: &RingAssumptions, _now: WallTime) -> CheckResult {
-        self.check(assumptions).0
-    }
-
-    /// Like `diagnose_with`, and also returns the steps.
     pub fn check(mut self, assumptions: &RingAssumptions) -> (CheckResult, Steps) {
         self.identify_processes();
         self.finish_configs();
@@ -556,7 +551,8 @@ mod tests {
         let mut analyzer = LogAnalyzer::new();
         analyzer.begin_file("a.log");
         analyzer.feed(DEAD_JOIN_LIST_LOG.as_bytes());
-        let log_report = report::link_to_configs(analyzer.finish(), &configs);
+        let log_report =
+            config_causes::render_with_configs(analyzer.finish_draft().0, &Default::default(), &configs);
         let from_analyzed = ClusterInputs::new(processes, &configs, Some(&log_report));
         assert_eq!(from_analyzed.diagnose(now()), from_raw.diagnose(now()));
     }

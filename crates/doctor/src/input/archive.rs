@@ -231,7 +231,7 @@ fn unpack_kubectl_dump(text: &str, collector: &mut FileCollector) -> Result<(), 
 
 /// Whether a text is a list of Kubernetes objects. `kubectl cluster-info dump --output-directory` writes such
 /// lists as separate files.
-pub fn is_kubernetes_list(text: &str) -> bool {
+pub(crate) fn is_kubernetes_list(text: &str) -> bool {
     const OBJECT_KINDS: [&str; 8] =
         ["DaemonSet", "Deployment", "Event", "Node", "Pod", "ReplicaSet", "ReplicationController", "Service"];
     let start_text = text.get(..100).unwrap_or(text);

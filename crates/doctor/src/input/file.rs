@@ -125,7 +125,7 @@ impl OpenedFile<'_> {
     }
 
     /// Feeds a log to the analyzer in chunks.
-    pub fn feed_to(mut self, analyzer: &mut LogAnalyzer<'_>) -> io::Result<()> {
+    pub(crate) fn feed_to(mut self, analyzer: &mut LogAnalyzer<'_>) -> io::Result<()> {
         const CHUNK_BYTES: usize = 256 << 10;
 
         analyzer.begin_file(&self.name);

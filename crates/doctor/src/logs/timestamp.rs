@@ -15,12 +15,12 @@ const PLAUSIBLE_SECS: std::ops::Range<i64> = 946_684_800..7_258_118_400;
 
 impl LogTime {
     #[must_use]
-    pub const fn plus_secs(self, seconds: i64) -> Self {
+    pub(crate) const fn plus_secs(self, seconds: i64) -> Self {
         Self(self.0.saturating_add(seconds.saturating_mul(NANOS_PER_SEC)))
     }
 
     /// The result is negative if `earlier` is actually later.
-    pub const fn seconds_since(self, earlier: Self) -> i64 {
+    pub(crate) const fn seconds_since(self, earlier: Self) -> i64 {
         self.0.saturating_sub(earlier.0) / NANOS_PER_SEC
     }
 

@@ -121,7 +121,7 @@ impl ClusterDiagnosis {
 
     /// Whether nothing is known to be wrong. An ingester that died a moment ago may not have been noticed
     /// yet.
-    pub fn is_all_clear(&self) -> bool {
+    pub(crate) fn is_all_clear(&self) -> bool {
         are_all_benign(self.findings.iter().map(|finding| (finding.kind(), finding.verdict)))
     }
 }
@@ -131,12 +131,6 @@ fn are_all_benign(mut findings: impl ExactSizeIterator<Item = (FindingKind, Verd
         !verdict.needs_attention() || (kind, verdict) == (FindingKind::Unverified, Verdict::CantTell)
     };
     findings.len() > 0 && findings.all(is_benign)
-}
-
-/// Whether the responses show that a process's clock is off.
-pub fn has_wrong_clock(processes: &[ProcessEvidence]) -> bool {
-    let views = facts::view::collect_views(processes, RingConfig::default().heartbeat_timeout);
-    !heartbeats::clock::find_skews(processes, &views).is_empty()
 }
 
 /// Where the cluster runs, according to its pod lists, pasted commands, its logs, or else the names of its processes.
@@ -160,6 +154,7 @@ pub fn detect_environment(
 
 /// The step that fetches the rings of all pods, with kubectl as an example. The command's output can be pasted
 /// into Ringside unchanged.
-pub fn fetch_all_rings_step() -> NextStep {
+#[cfg(test)]
+pub(crate) fn fetch_all_rings_step() -> NextStep {
     wording::fetch_all_rings_step().render(&Environment::example())
 }

@@ -65,7 +65,7 @@ impl BeliefMatrix {
                     add_cell_to(diagonal_layer);
                 }
                 let belief = Belief { member: shown_member(belief, true_state), ..belief };
-                label_cell(cell_lines(belief, tints, !beliefs.only_newest), origin, size, scene);
+                label_cell(cell_lines(belief, tints), origin, size, scene);
             }
         }
     }
@@ -118,11 +118,7 @@ impl BeliefMatrix {
         let bottom_right = Point::new(origin.x + grid.total_width() - 1.5, origin.y + grid.cell_height - 1.5);
         scene.layer_at(hatch_layer).hatch(origin, bottom_right, 7.0, false);
         let status = snapshot.nodes.get(observer as usize).map_or("", node_status);
-        let text = if snapshot.beliefs.only_newest {
-            "no page yet".to_owned()
-        } else {
-            format!("{status}: no view")
-        };
+        let text = format!("{status}: no view");
         if grid.cell_height >= super::MIN_LABELLED_SIZE
             && grid.total_width() > text.len() as f64 * CHAR_WIDTH + 16.0
         {
@@ -142,16 +138,16 @@ struct CellLine {
 }
 
 /// What the ring says, and what memberlist says unless that is a correct "alive".
-fn cell_lines(belief: Belief, tints: [u8; 2], knows_members: bool) -> [Option<CellLine>; 2] {
+fn cell_lines(belief: Belief, tints: [u8; 2]) -> [Option<CellLine>; 2] {
     let [is_ring_wrong, is_member_wrong] = tints.map(is_highlighted);
     let member_line =
         CellLine { spellings: member_spellings(belief.member), is_wrong: is_member_wrong, is_usual: false };
-    if knows_members && belief.ring.is_none() && belief.member.is_none() {
+    if belief.ring.is_none() && belief.member.is_none() {
         return [Some(CellLine { is_wrong: is_ring_wrong || is_member_wrong, ..member_line }), None];
     }
     let is_usual = !is_ring_wrong && matches!(belief.ring, None | Some(DisplayedState::ACTIVE));
     let ring_line = CellLine { spellings: ring_spellings(belief.ring), is_wrong: is_ring_wrong, is_usual };
-    let is_member_notable = knows_members && (is_member_wrong || belief.member != Some(MemberState::Alive));
+    let is_member_notable = is_member_wrong || belief.member != Some(MemberState::Alive);
     [Some(ring_line), is_member_notable.then_some(member_line)]
 }
 

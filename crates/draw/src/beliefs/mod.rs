@@ -20,6 +20,8 @@ use super::scene::{Anchor, Scene, Style};
 use super::text_width::{CHAR_WIDTH, text_width};
 use crate::snapshot::Snapshot;
 
+/// The top row shows the true state.
+const TOP_ROW_LABEL: &str = "truth";
 /// Rows and columns of at least this size are labelled with node names.
 const MIN_LABELLED_SIZE: f64 = 14.0;
 /// Cells narrower than this are painted pixel by pixel.
@@ -84,11 +86,10 @@ impl BeliefMatrix {
         self.labels.refresh(snapshot);
         let node_count = snapshot.beliefs.node_count().min(snapshot.nodes.len());
         let row_count = snapshot.beliefs.observer_count().min(node_count);
-        let label_lengths = (self.labels.max_len(), snapshot.beliefs.top_row_label().len());
+        let label_lengths = (self.labels.max_len(), TOP_ROW_LABEL.len());
         let has_titles = size.width.min(size.height) >= MIN_SIDE_FOR_TITLES;
         let inset = if has_titles { TITLE_SPACE } else { 0.0 };
-        // A real cluster’s page has its own verdict.
-        let has_headline = !snapshot.beliefs.only_newest && size.height >= MIN_HEIGHT_FOR_HEADLINE;
+        let has_headline = size.height >= MIN_HEIGHT_FOR_HEADLINE;
         let top = if has_headline { HEADLINE_HEIGHT } else { 0.0 };
         let room = Size { height: size.height - top - top / 4.0, ..size };
         self.grid =
@@ -170,7 +171,7 @@ impl BeliefMatrix {
     }
 
     /// The upper left corner and size of a cell.
-    pub fn cell_bounds(&self, cell: BeliefCell) -> (Point, Size) {
+    pub(crate) fn cell_bounds(&self, cell: BeliefCell) -> (Point, Size) {
         let grid = self.grid;
         let height = if cell.observer.is_none() { grid.top_row_height } else { grid.cell_height };
         (grid.cell_origin(cell.observer, cell.subject), Size { width: grid.cell_width, height })
@@ -215,8 +216,7 @@ impl BeliefMatrix {
             (grid.cell_height >= MIN_LABELLED_SIZE, grid.cell_width >= MIN_LABELLED_SIZE);
         let label_right = grid.origin.x - 7.0;
         let top_row_label_pos = Point::new(label_right, grid.origin.y + grid.top_row_height / 2.0);
-        scene.add_text(top_row_label_pos, Role::Ink, Anchor::End, snapshot.beliefs.top_row_label()).strong =
-            true;
+        scene.add_text(top_row_label_pos, Role::Ink, Anchor::End, TOP_ROW_LABEL).strong = true;
         for node in 0..grid.node_count {
             let name = self.labels.get(node);
             let text_width = name.chars().count() as f64 * CHAR_WIDTH;
@@ -391,15 +391,6 @@ pub fn describe_matrix(snapshot: &Snapshot) -> String {
     let (agreeing_count, observer_count) = snapshot.beliefs.agreement_counts();
     let nodes_text = plural(snapshot.beliefs.node_count() as u64, "node");
     let running_text = plural(observer_count as u64, "running node");
-    if snapshot.beliefs.only_newest {
-        let instances = plural(snapshot.beliefs.node_count() as u64, "instance");
-        let copies = if observer_count == 1 { "1 copy".into() } else { format!("{observer_count} copies") };
-        return match observer_count - agreeing_count {
-            _ if observer_count == 0 => format!("{instances}. No copy of the ring yet."),
-            0 => format!("{instances} in {copies}, which agree."),
-            wrong_count => format!("{instances}. {wrong_count} of {copies} differ from the newest."),
-        };
-    }
     match observer_count - agreeing_count {
         _ if observer_count == 0 => format!("{nodes_text}. None is running."),
         0 => format!("{nodes_text}. The view of every running node is correct ({running_text})."),

@@ -74,24 +74,17 @@ pub fn describe_wrong_beliefs(snapshot: &Snapshot, max_sentences: usize) -> Vec<
 pub fn describe_cell(snapshot: &Snapshot, cell: BeliefCell) -> String {
     let (observer_name, row) = match cell.observer {
         Some(observer) => (snapshot.node_name(observer), snapshot.beliefs.row(observer)),
-        None if snapshot.beliefs.only_newest => ("the newest copy", Some(snapshot.beliefs.true_states())),
         None => ("the truth", Some(snapshot.beliefs.true_states())),
     };
     let subject = snapshot.node_name(cell.subject);
     let Some(&belief) = row.and_then(|row| row.get(cell.subject as usize)) else {
-        return if snapshot.beliefs.only_newest {
-            format!("{observer_name} has not sent its ring yet")
-        } else {
-            format!("{observer_name} is not running, so it has no view")
-        };
+        return format!("{observer_name} is not running, so it has no view");
     };
     let ring_clause = match belief.ring {
         None | Some(DisplayedState::LEFT) => format!("does not show {subject} in the ring"),
         Some(state) => format!("shows {subject} as {} in the ring", state.name()),
     };
     match belief.member {
-        // In a real cluster only the ring is known, because no process was asked for its memberlist view.
-        None if snapshot.beliefs.only_newest => format!("{observer_name} {ring_clause}"),
         None => format!("{observer_name} {ring_clause} and does not know it as a member"),
         Some(state) => format!(
             "{observer_name} {ring_clause} and sees it as {} in memberlist",

@@ -132,7 +132,7 @@ impl RingLayout {
     }
 
     /// Applies a camera's zoom and pan. The circle grows, and the discs keep their distance from the band.
-    pub fn with_camera(mut self, camera: &Camera) -> Self {
+    pub(crate) fn with_camera(mut self, camera: &Camera) -> Self {
         /// Extra pixels around the canvas, so that thick shapes just outside it are still drawn.
         const MARGIN: f64 = 60.0;
 
@@ -158,7 +158,7 @@ impl RingLayout {
     }
 
     /// The length of one key along the band's outer edge, in pixels.
-    pub fn pixels_per_key(&self) -> f64 {
+    pub(crate) fn pixels_per_key(&self) -> f64 {
         self.radius * TAU / KEY_COUNT
     }
 
@@ -255,7 +255,7 @@ impl RingLayout {
     }
 
     /// The space that a disc's dial or rim takes around it.
-    pub fn rim_margin(&self) -> f64 {
+    pub(crate) fn rim_margin(&self) -> f64 {
         match self.scale {
             DetailLevel::Few => DIAL_MARGIN.min(self.disc * 0.5),
             DetailLevel::Numbered => (self.disc * 0.26).max(RIM_MARGIN),
@@ -289,7 +289,7 @@ impl RingLayout {
     }
 
     /// The point in the direction of `key`, at `distance` from the centre.
-    pub fn point_at_key(&self, key: u32, distance: f64) -> Point {
+    pub(crate) fn point_at_key(&self, key: u32, distance: f64) -> Point {
         polar(self.center, angle_of(f64::from(key)), distance)
     }
 }

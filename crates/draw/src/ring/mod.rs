@@ -7,7 +7,6 @@
 mod annotations;
 mod area;
 mod band;
-mod button_placement;
 mod colours;
 mod discs;
 mod labels;
@@ -28,7 +27,6 @@ use std::sync::Arc;
 
 pub use area::Rect;
 pub(super) use band::draw_arc;
-pub use button_placement::ButtonPlacer;
 use colours::Shade;
 pub use layout::{DetailLevel, MAX_COLOURED, RingLayout, polar};
 pub use network::cut::RingCut;

@@ -35,11 +35,6 @@ impl Occupancy {
         }
     }
 
-    /// Keeps text from coming nearer to the band’s outside than `radius` from the centre.
-    pub(super) fn reserve_outside_band(&mut self, radius: f64) {
-        self.band.2 = self.band.2.max(radius);
-    }
-
     /// Whether `bounds` is inside the viewport and overlaps nothing.
     pub(super) fn is_free(&self, bounds: &Rect) -> bool {
         let Rect { from, to } = bounds.grown(TEXT_MARGIN);

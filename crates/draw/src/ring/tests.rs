@@ -196,20 +196,6 @@ fn only_a_failure_is_red_and_its_ranges_are_explained() {
 }
 
 #[test]
-fn a_button_stays_beside_its_own_zone() {
-    for (width, height) in [STAGES[0], STAGES[1]] {
-        let (layout, scene) = paint_busy(&test_view(12, 3, 4, 2), (width, height));
-        let placer = ButtonPlacer::new([&layout].into_iter(), Size { width, height }, &scene);
-        for index in [1, 6, 10] {
-            let button = placer.place_beside(&layout, index, "Start zone-a").unwrap();
-            let distance = |disc: &usize| layout.discs[*disc].distance(button);
-            let nearest = (0..12).min_by(|a, b| distance(a).total_cmp(&distance(b))).unwrap();
-            assert_eq!(nearest / 4, index as usize / 4, "{width} by {height}");
-        }
-    }
-}
-
-#[test]
 fn ingesters_never_overlap_each_other_or_the_band() {
     for count in [3, 6, 7, 30, 31, 100, 300, 1000] {
         for (width, height) in SIZES {

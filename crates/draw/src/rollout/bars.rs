@@ -19,7 +19,7 @@ pub(super) struct Bar {
 }
 
 impl RolloutLanes {
-    pub fn request_marks(&self, kind: RequestKind) -> Track<RequestMark> {
+    pub(crate) fn request_marks(&self, kind: RequestKind) -> Track<RequestMark> {
         let track = if kind == RequestKind::Pushes { &self.pushes } else { &self.queries };
         // A track has the state at the end of each second.
         let periods = self.failures.iter().filter(|period| period.what == kind);

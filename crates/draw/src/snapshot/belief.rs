@@ -23,9 +23,6 @@ pub struct Beliefs {
     /// For each observer, whether it has a view, which requires a running process.
     has_view: Vec<bool>,
     true_states: Vec<Belief>,
-    /// Whether the true state is unknown, as in a real cluster. The top row then shows the newest state that
-    /// any observer knows instead.
-    pub only_newest: bool,
 }
 
 impl Beliefs {
@@ -38,18 +35,12 @@ impl Beliefs {
                 cells: vec![Belief::default(); observer_count * node_count],
                 has_view: vec![false; observer_count],
                 true_states: vec![Belief::default(); node_count],
-                only_newest: self.only_newest,
             };
         }
     }
 
-    pub fn observer_count(&self) -> usize {
+    pub(crate) fn observer_count(&self) -> usize {
         self.has_view.len()
-    }
-
-    /// The label of the top row, which shows the true state.
-    pub fn top_row_label(&self) -> &'static str {
-        if self.only_newest { "newest" } else { "truth" }
     }
 
     pub fn node_count(&self) -> usize {
@@ -108,7 +99,7 @@ impl Belief {
     }
 
     /// Whether two beliefs are equivalent for memberlist.
-    pub fn member_agrees_with(self, other: Self) -> bool {
+    pub(crate) fn member_agrees_with(self, other: Self) -> bool {
         let is_absent = |member: Option<MemberState>| {
             matches!(member, None | Some(MemberState::Dead | MemberState::Left))
         };
@@ -116,7 +107,7 @@ impl Belief {
     }
 
     /// Whether two beliefs are equivalent for the ring.
-    pub fn ring_agrees_with(self, other: Self) -> bool {
+    pub(crate) fn ring_agrees_with(self, other: Self) -> bool {
         self.visible_ring_state() == other.visible_ring_state()
     }
 }

@@ -134,12 +134,12 @@ impl Lane {
     }
 
     /// Whether the node has ever been in the ingester ring.
-    pub fn has_been_in_ring(&self) -> bool {
+    pub(crate) fn has_been_in_ring(&self) -> bool {
         self.phases.iter().any(|(_, phase)| (Phase::Pending..=Phase::Unhealthy).contains(phase))
     }
 
     /// Whether the node has ever been leaving, unhealthy, paused or down.
-    pub fn has_had_problem(&self) -> bool {
+    pub(crate) fn has_had_problem(&self) -> bool {
         let is_problem =
             |phase| matches!(phase, Phase::Leaving | Phase::Unhealthy | Phase::Paused | Phase::Down);
         self.phases.iter().any(|(_, phase)| is_problem(*phase))

@@ -35,7 +35,7 @@ type Bar = (BarLook, [String; 2]);
 
 impl MeasuredLanes<'_> {
     /// The room beside the lanes. My cluster's slider must have the same.
-    pub const NAMES_WIDTH: f64 = 64.0;
+    pub(crate) const NAMES_WIDTH: f64 = 64.0;
     pub const HEIGHT: f64 = TOP + 3.0 * ROW_HEIGHT + FOOTER_HEIGHT;
 
     /// `format_time` labels the axis.

@@ -192,7 +192,8 @@ impl TimelineDiagram {
     }
 
     /// The x coordinate of the time `at` in the last painted layout. It may be off the canvas.
-    pub fn x_of(&self, at: Instant) -> f64 {
+    #[cfg(test)]
+    pub(crate) fn x_of(&self, at: Instant) -> f64 {
         self.area.x_of(at)
     }
 
@@ -202,7 +203,7 @@ impl TimelineDiagram {
     }
 
     /// The y coordinate of the middle of a node's lane.
-    pub fn y_of(&self, node: u32) -> f64 {
+    pub(crate) fn y_of(&self, node: u32) -> f64 {
         self.area.lane_middle(self.lane_of(node))
     }
 

@@ -60,7 +60,7 @@ impl LogLine {
 
     /// Adds a field before `msg`.
     #[must_use]
-    pub fn with_context(mut self, key: &'static str, value: impl Into<Cow<'static, str>>) -> Self {
+    pub(crate) fn with_context(mut self, key: &'static str, value: impl Into<Cow<'static, str>>) -> Self {
         self.context.push((key, value.into()));
         self
     }

@@ -23,7 +23,7 @@ pub fn code_block(text: &str, language: &str) -> String {
 }
 
 /// Formats `text` as a Markdown code span. Blank text becomes `(empty)`.
-pub fn inline_code(text: &str) -> String {
+pub(crate) fn inline_code(text: &str) -> String {
     let fence = backtick_fence(text, 1);
     let text: String = text.chars().map(|c| if c.is_control() { ' ' } else { c }).collect();
     if text.trim().is_empty() {

@@ -30,7 +30,7 @@ impl Ratio {
     const SCALE: u32 = 1_000_000;
 
     /// Values above 1,000,000 are clamped.
-    pub const fn from_millionths(millionths: u32) -> Self {
+    pub(crate) const fn from_millionths(millionths: u32) -> Self {
         Self(if millionths < Self::SCALE { millionths } else { Self::SCALE })
     }
 

@@ -29,7 +29,7 @@ impl CentralStore {
         self.is_down
     }
 
-    pub fn set_down(&mut self, is_down: bool) {
+    pub(crate) fn set_down(&mut self, is_down: bool) {
         self.is_down = is_down;
     }
 
@@ -42,7 +42,7 @@ impl CentralStore {
     }
 
     /// Applies `edit` if the value is still at `expected_version`. Returns whether the write succeeded.
-    pub fn cas(&mut self, owner: u32, key: Key, expected_version: u64, edit: &RingEdit) -> bool {
+    pub(crate) fn cas(&mut self, owner: u32, key: Key, expected_version: u64, edit: &RingEdit) -> bool {
         let (version, desc) = self.get(owner, key);
         if version != expected_version {
             return false;
@@ -66,7 +66,7 @@ impl CentralStore {
     }
 
     /// Deletes the in-memory rings of a process that has exited.
-    pub fn drop_owner(&mut self, owner: u32) {
+    pub(crate) fn drop_owner(&mut self, owner: u32) {
         self.values.retain(|(entry_owner, _), _| *entry_owner != owner);
     }
 }
@@ -74,12 +74,12 @@ impl CentralStore {
 impl StoreKind {
     /// The error of a compare-and-swap that ran out of retries (dskit kv/consul/client.go:201,
     /// kv/etcd/etcd.go:200).
-    pub fn cas_exhausted_error(self, key: &str) -> String {
+    pub(crate) fn cas_exhausted_error(self, key: &str) -> String {
         format!("failed to CAS {key}")
     }
 
     /// The error of a client that can't reach the store.
-    pub const fn unreachable_error(self) -> &'static str {
+    pub(crate) const fn unreachable_error(self) -> &'static str {
         match self {
             Self::Consul => "Get \"http://consul:8500/v1/kv\": dial tcp: connect: connection refused",
             Self::Etcd => "context deadline exceeded",

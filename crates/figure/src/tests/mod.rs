@@ -160,13 +160,6 @@ fn painting_works_at_any_size_with_and_without_a_partition() {
                 figure.paint(size, &mut scene);
                 assert_drawable(&scene, size);
                 assert_eq!(figure.hit_test(Point::new(-500.0, -500.0), 12.0), None, "{size:?}");
-                for (text, pod) in [("Heal the network", None), ("Start ingester-1", Some(1))] {
-                    let position = figure.diagram.button_position(text, pod, size, &scene);
-                    let is_inside = |point: Point| {
-                        (0.0..=size.width).contains(&point.x) && (0.0..=size.height).contains(&point.y)
-                    };
-                    assert!(position.is_none_or(is_inside), "{text} at {position:?} in {size:?}");
-                }
             }
         }
         if !is_cut {

@@ -80,7 +80,8 @@ pub fn templates(simulation: &Simulation) -> Vec<(&'static str, Command)> {
     let group = simulation.world.options.groups.first().map(|group| group.name.clone()).unwrap_or_default();
     let count = simulation.world.options.groups.first().map_or(3, |group| group.count + 1);
     let (pod, from, to, via) = (last_pod.clone(), first_pod.clone(), last_pod.clone(), first_pod);
-    let last = pod.clone();
+    let ingester = simulation.pods.iter().rfind(|pod| pod.is_ingester());
+    let ingester = ingester.map(|pod| pod.name.to_string()).unwrap_or_default();
     let set = PodSettings { flush_on_shutdown: Some(true), ..PodSettings::default() };
     let one_second = GoDuration::secs(1);
     vec![
@@ -148,15 +149,15 @@ pub fn templates(simulation: &Simulation) -> Vec<(&'static str, Command)> {
             Command::OperatorRollout { groups: vec![group.clone()], max_unavailable: None },
         ),
         ("Scale", Command::Scale { group, count }),
-        ("Lose a disk", Command::LoseDisk { pod: last.clone() }),
-        ("Flush", Command::Flush { pod: last.clone() }),
-        ("Prepare a shutdown", Command::PrepareShutdown { pod: last.clone() }),
+        ("Lose a disk", Command::LoseDisk { pod: ingester.clone() }),
+        ("Flush", Command::Flush { pod: ingester.clone() }),
+        ("Prepare a shutdown", Command::PrepareShutdown { pod: ingester.clone() }),
         (
             "Shut down without terminating",
-            Command::Shutdown { pod: last.clone(), flush: true, delete_ring_tokens: false },
+            Command::Shutdown { pod: ingester.clone(), flush: true, delete_ring_tokens: false },
         ),
-        ("Settings from the next start on", Command::Configure { pod: last.clone(), set }),
-        ("Slow ingester", Command::Slow { pod: last.clone(), delay: SLOW_DELAY }),
+        ("Settings from the next start on", Command::Configure { pod: ingester.clone(), set }),
+        ("Slow ingester", Command::Slow { pod: ingester.clone(), delay: SLOW_DELAY }),
         ("Object store down or up", Command::ObjectStore { fails: ObjectStoreFault::Everything }),
     ]
 }

@@ -26,7 +26,7 @@ pub struct CutOffProcess {
 
 /// For `[pushes, queries]`: whether the cluster has started distributors (for pushes) or queriers (for
 /// queries), but none of them is responding.
-pub fn missing_entry_points(simulation: &Simulation) -> [bool; 2] {
+pub(crate) fn missing_entry_points(simulation: &Simulation) -> [bool; 2] {
     [Target::has_distributor, Target::has_querier].map(|handles_request| {
         let is_entry_point = |pod: &&Pod| !pod.foreign && pod.epoch > 0 && handles_request(pod.target);
         let mut entry_points = simulation.pods.iter().filter(is_entry_point).peekable();
@@ -35,7 +35,7 @@ pub fn missing_entry_points(simulation: &Simulation) -> [bool; 2] {
 }
 
 /// For each instance of the ring, whether it responds to the observer's requests.
-pub fn responding_instances(simulation: &Simulation, observer: Option<u32>, ring: &Ring) -> Vec<bool> {
+pub(crate) fn responding_instances(simulation: &Simulation, observer: Option<u32>, ring: &Ring) -> Vec<bool> {
     let pods = ring.instances().iter().map(|(id, _)| simulation.pod(id));
     pods.map(|pod| pod.is_some_and(|pod| responds_to(simulation, observer, pod))).collect()
 }
@@ -109,7 +109,7 @@ impl CutOffFinder {
 
 impl CutOffProcess {
     /// Whether requests fail in this process, as `[pushes, queries]`.
-    pub fn failing_requests(&self) -> [bool; 2] {
+    pub(crate) fn failing_requests(&self) -> [bool; 2] {
         [self.pushes != AffectedStreams::None, self.queries_fail]
     }
 

@@ -138,7 +138,7 @@ pub fn push_label(push: &RequestPrediction) -> String {
 }
 
 /// A short label for the outcome of queries of recent logs.
-pub fn query_label(query: &RequestPrediction) -> &'static str {
+pub(crate) fn query_label(query: &RequestPrediction) -> &'static str {
     match query.service {
         Availability::Fails => "queries fail",
         Availability::NoSpare => "queries work, no spare",

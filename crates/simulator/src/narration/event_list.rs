@@ -87,7 +87,7 @@ pub fn timeline_events(run: &Branch, pod: Option<u32>) -> Vec<TimelineEvent> {
 }
 
 /// The commands scheduled after an instant, in time order, each with the pods that it affects.
-pub fn upcoming_events(
+pub(crate) fn upcoming_events(
     simulation: &Simulation,
     steps: &[TimedCommand],
     after: Instant,

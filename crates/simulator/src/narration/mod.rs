@@ -69,7 +69,7 @@ pub const fn legend(ingester_count: usize) -> &'static str {
 
 /// Suggests what the user can try while nothing is happening. After their first action, the legend is shown
 /// instead.
-pub const fn idle_hint(ingester_count: usize, has_acted: bool) -> &'static str {
+pub(crate) const fn idle_hint(ingester_count: usize, has_acted: bool) -> &'static str {
     match (ingester_count, has_acted) {
         (MIN_LARGE_CLUSTER_SIZE.., _) => "Follow one heartbeat to see how it reaches them all.",
         (_, true) => legend(ingester_count),

@@ -74,7 +74,7 @@ impl Branch {
         simulation
     }
 
-    pub fn timeline_mut(&mut self) -> &mut Timeline {
+    pub(crate) fn timeline_mut(&mut self) -> &mut Timeline {
         &mut self.timeline
     }
 
@@ -124,12 +124,12 @@ impl Branch {
     }
 
     /// The latest instant that the user has visited.
-    pub fn furthest_visited(&self) -> Instant {
+    pub(crate) fn furthest_visited(&self) -> Instant {
         self.visited_until.max(self.record.history.explored)
     }
 
     /// Whether the cursor is at the furthest instant that has been simulated.
-    pub fn is_at_latest(&self) -> bool {
+    pub(crate) fn is_at_latest(&self) -> bool {
         self.now() >= self.record.history.explored
     }
 
@@ -212,7 +212,7 @@ impl Branch {
     }
 
     /// Adds new journal entries to the record, and takes a sample if one is due.
-    pub fn record_events(&mut self) {
+    pub(crate) fn record_events(&mut self) {
         self.record.read_journal(self.timeline.simulation());
         self.record.sample_if_due(self.timeline.simulation());
     }
@@ -233,7 +233,7 @@ impl Branch {
     }
 
     /// Discards everything recorded after the cursor, because the run may continue differently.
-    pub fn truncate_at_cursor(&mut self) {
+    pub(crate) fn truncate_at_cursor(&mut self) {
         // Finish all events at this instant before anything is changed.
         while self.timeline.advance(self.now(), u64::MAX) == AdvanceResult::OutOfBudget {}
         self.record.read_journal(self.timeline.simulation());

@@ -237,7 +237,7 @@ impl HealthHistory {
 
     /// The most recent recovery up to `now`. Requests that work for the first time, as a cluster starts,
     /// don't count as a recovery.
-    pub fn last_recovery(&self, now: Instant) -> Option<Recovery> {
+    pub(crate) fn last_recovery(&self, now: Instant) -> Option<Recovery> {
         let transitions = self.transitions(now);
         (1..transitions.len()).rev().find_map(|index| {
             let (before, (at, after)) = (transitions[index - 1].1, transitions[index]);

@@ -128,7 +128,7 @@ impl RunRecord {
     }
 
     /// Takes a sample, if one is due. The effect of a command doesn't wait for the next one.
-    pub fn sample_if_due(&mut self, simulation: &Simulation) {
+    pub(crate) fn sample_if_due(&mut self, simulation: &Simulation) {
         let now = simulation.now();
         if now < self.history.explored {
             return;
@@ -212,13 +212,13 @@ impl RunRecord {
     }
 
     /// For `[pushes, queries]`: the changes in how well they work, oldest first.
-    pub fn service_levels(&self) -> &[Vec<(Instant, ServiceLevel)>; 2] {
+    pub(crate) fn service_levels(&self) -> &[Vec<(Instant, ServiceLevel)>; 2] {
         &self.course.levels
     }
 
     /// Resets the journal cursor so that replayed events aren't recorded twice. Call this after rewinding the
     /// simulation.
-    pub fn on_rewind(&mut self, simulation: &Simulation) {
+    pub(crate) fn on_rewind(&mut self, simulation: &Simulation) {
         let journal = &simulation.world.journal;
         self.journal_cursor = (journal.total_written(), journal.non_message_count());
     }

@@ -18,7 +18,7 @@ use crate::story::prelude::{KILLED_AT, LEAVES_AT};
 /// Longer than any run.
 const LEAVES_FOR: GoDuration = GoDuration::secs(2 * 3_600);
 /// The largest ring that is simulated. Larger rings would be too slow to use.
-pub const MAX_INSTANCES: usize = 1_000;
+pub(crate) const MAX_INSTANCES: usize = 1_000;
 /// Every pod that serves requests sorts all tokens of the ring. Above this total, the ingesters leave that
 /// to one distributor and one querier.
 const MAX_SORTED_TOKENS: usize = 1_280_000;
@@ -251,9 +251,10 @@ mod tests {
     use ringside_engine::loki::tally::{InstanceStats, RingStats};
 
     use super::*;
+    use crate::Simulator;
     use crate::tests::go_to;
     use crate::tests::walks::scenario_from_ring;
-    use crate::{Simulator, observe_ring};
+    use crate::view::snapshot::observe_ring;
 
     /// A ring and the time at which it was observed. Each entry is `(id, state, zone)`.
     fn ring_with(entries: &[(&str, &str, &str)]) -> (Ring, WallTime) {

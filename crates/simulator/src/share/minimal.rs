@@ -5,7 +5,7 @@ use ringside_engine::sim::{Options, PodGroup, RunSettings, Scenario};
 use serde_json::{Value, json};
 
 /// The scenario's JSON without any default values.
-pub fn minimal_json(scenario: &Scenario) -> Value {
+pub(crate) fn minimal_json(scenario: &Scenario) -> Value {
     let mut value = to_json(scenario.versioned());
     if let Some(settings) = value.get_mut("settings") {
         *settings = without_defaults(settings.take(), &to_json(RunSettings::default()));

@@ -21,7 +21,6 @@ pub mod stored;
 pub use embed::{EmbedFormat, EmbedOptions, EmbedTheme, figure_attributes};
 pub use file::MAX_FILE_BYTES;
 pub use fingerprint::FingerprintCheck;
-pub use minimal::minimal_json;
 pub use packed::{pack, unpack};
 use ringside_engine::sim::ScenarioError;
 pub use run_link::RunLink;

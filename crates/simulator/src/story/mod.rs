@@ -19,7 +19,7 @@ const SETTLE_TIME: Duration = Duration::from_secs(60);
 const LEAD_TIME: Duration = Duration::from_secs(5);
 
 /// The scenario that Simulate opens if its link names none. It is the same cluster as on the home page.
-pub const DEFAULT_SCENARIO: &str = "six-ingesters";
+pub(crate) const DEFAULT_SCENARIO: &str = "six-ingesters";
 /// Three pods with an hour of log lines, and nothing scripted.
 pub const LOG_LINE_SCENARIO: &str = "follow-a-log-line";
 /// The stream that is traced by default. It hashes to the right side of the diagram, where there is space for
@@ -52,7 +52,7 @@ pub(crate) fn is_main_step(step: &TimedCommand) -> bool {
 }
 
 /// The main events among `steps` with their times, in list order.
-pub fn main_events(steps: &[TimedCommand]) -> impl Iterator<Item = (Instant, &Command)> {
+pub(crate) fn main_events(steps: &[TimedCommand]) -> impl Iterator<Item = (Instant, &Command)> {
     let events = steps.iter().filter(|step| is_main_step(step));
     events.map(|step| (Instant::START + step.at.0, &step.command))
 }

@@ -20,7 +20,8 @@ use ringside_engine::sim::{Command, Scenario};
 use super::actions::script;
 use super::view::inspect;
 use super::view::snapshot::{SnapshotBuilder, SnapshotRequest};
-use super::{Simulator, StopCondition, observe_ring};
+use super::{Simulator, StopCondition};
+use crate::view::snapshot::observe_ring;
 
 fn healthy_simulator() -> Simulator {
     Simulator::new(catalog::find("healthy-3").unwrap()).unwrap()

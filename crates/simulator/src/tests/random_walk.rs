@@ -22,6 +22,7 @@ use super::walks::{MAX_SEEK_SECS, SIZE, run_walks};
 use crate::actions::menu::{MenuTarget, common_disabled_reason, menu_for};
 use crate::actions::partition::partition_command;
 use crate::actions::remedy::offers::offers;
+use crate::health::reachability::responding_instances;
 use crate::narration::caption;
 use crate::narration::chips::usual_push_share;
 use crate::narration::ending::for_finished_run;
@@ -31,9 +32,9 @@ use crate::tests::verdicts::compute_verdicts;
 use crate::view::cluster_picture::{ClusterDiagram, min_flight_time};
 use crate::view::inspect;
 use crate::view::islands::find_islands;
-use crate::view::ring_view::{StreamSelection, responding_instances};
-use crate::view::snapshot::{SnapshotBuilder, SnapshotRequest};
-use crate::{PushOutcomeCache, Simulator, SimulatorError, Speed, observe_ring};
+use crate::view::ring_view::StreamSelection;
+use crate::view::snapshot::{SnapshotBuilder, SnapshotRequest, observe_ring};
+use crate::{PushOutcomeCache, Simulator, SimulatorError, Speed};
 
 /// The state of the simulator's web UI, without a browser.
 struct HeadlessUi {

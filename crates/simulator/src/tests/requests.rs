@@ -9,10 +9,10 @@ use ringside_engine::loki::{Labels, service, with_service_name};
 use ringside_engine::sim::{Command, Process, Scenario, Simulation};
 use serde_json::json;
 
+use crate::PushOutcomeCache;
+use crate::health::reachability::responding_instances;
 use crate::tests::verdicts::compute_verdicts;
-use crate::view::ring_view::responding_instances;
-use crate::view::snapshot::all_rings_correct;
-use crate::{PushOutcomeCache, observe_ring};
+use crate::view::snapshot::{all_rings_correct, observe_ring};
 
 const SEED_COUNT: u64 = 20;
 const COMMAND_INTERVAL_SECS: u64 = 20;

@@ -6,8 +6,8 @@ use std::time::Duration;
 use ringside_draw::geometry::{Point, Size};
 use ringside_draw::palette::Role;
 use ringside_draw::ring::{
-    ButtonPlacer, FlightTiming, Overlays, PaintedRing, Rect, RingCut, RingInteraction, RingPainter,
-    RingTarget, RingView, StreamCloud, Walk,
+    FlightTiming, Overlays, PaintedRing, Rect, RingCut, RingInteraction, RingPainter, RingTarget, RingView,
+    StreamCloud, Walk,
 };
 use ringside_draw::scene::{Anchor, Layer, Scene, Style};
 use ringside_draw::snapshot::{Message, ProcessState};
@@ -386,7 +386,8 @@ impl ClusterDiagram {
     }
 
     /// A sentence about the progress of the followed heartbeat.
-    pub fn heartbeat_status(&self) -> Option<String> {
+    #[cfg(test)]
+    pub(crate) fn heartbeat_status(&self) -> Option<String> {
         self.heartbeat_caption().map(|caption| caption.to_string())
     }
 
@@ -453,32 +454,6 @@ impl ClusterDiagram {
                 format_short_names(&beyond, view),
                 format_short_names(&near, view)
             ),
-        })
-    }
-
-    /// Finds free space for a button with this text on the last painted scene. The button goes next to `pod`
-    /// if one is given, and otherwise in the middle of the cluster or between its partitions.
-    pub fn button_position(&self, text: &str, pod: Option<u32>, size: Size, scene: &Scene) -> Option<Point> {
-        let painted = || self.partitions.iter().filter_map(|partition| partition.painted.as_ref());
-        let area = match self.partitions.as_slice() {
-            [PartitionView { painted: Some(painted), .. }] => painted.ring.free_area,
-            _ => Rect::new(Point::default(), size.width, size.height),
-        };
-        let placer = ButtonPlacer::within(painted().map(|painted| &painted.ring.layout), area, scene);
-        let Some(pod) = pod else {
-            let mut centers = painted().map(|painted| painted.bounds.center());
-            let first = centers.next()?;
-            return placer
-                .place_between(first, centers.next().unwrap_or(first), text)
-                .or_else(|| placer.place_in_corner(text));
-        };
-        painted().find_map(|PaintedPartition { ring: PaintedRing { layout, .. }, view, .. }| {
-            let index = view.ingester_index(pod)?;
-            // A corner could seem to belong to another zone.
-            let corner = || placer.place_in_corner(text).filter(|_| !view.has_zones());
-            placer
-                .place_beside(layout, middle_of_lost_zone(view, index).unwrap_or(index), text)
-                .or_else(corner)
         })
     }
 
@@ -620,14 +595,6 @@ impl PartitionView {
         let label = scene.add_text(top.offset(0.0, 28.0), Role::Bad, Anchor::Middle, failures);
         (label.size, label.strong) = (font_size, width >= 240.0);
     }
-}
-
-/// The ingester in the middle of this one’s zone, if all of that zone is down.
-fn middle_of_lost_zone(view: &RingView, index: u32) -> Option<u32> {
-    let zone = view.ingesters[index as usize].zone;
-    let [start, end] = [zone, zone + 1].map(|zone| view.ingesters.partition_point(|other| other.zone < zone));
-    let is_lost = view.ingesters[start..end].iter().all(|ingester| ingester.process == ProcessState::Down);
-    is_lost.then_some(start.midpoint(end) as u32)
 }
 
 /// Draws the cut in the network as a jagged line between the rings of a grid.

@@ -24,7 +24,7 @@ impl Island {
 }
 
 /// The islands of a cluster, ordered by their first pods.
-pub fn find_islands(simulation: &Simulation) -> Vec<Island> {
+pub(crate) fn find_islands(simulation: &Simulation) -> Vec<Island> {
     let network = &simulation.world.network;
     let running = simulation.pods.iter().filter(|pod| pod.is_up() && !pod.foreign);
     let mut islands = if network.is_partitioned() {

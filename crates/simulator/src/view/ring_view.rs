@@ -23,7 +23,6 @@ use ringside_engine::sim::{Pod, Simulation, StoreKind, Target, TracedHeartbeat};
 use super::service_status::EvaluatedRing;
 use super::snapshot::{observer_time, process_state, refresh_ring_from};
 use crate::health::faults::ClientRequest;
-pub use crate::health::reachability::responding_instances;
 use crate::health::reachability::{CutOffProcess, missing_entry_points, responds_to};
 use crate::health::status::{RingEvaluator, RingOutcome};
 use crate::health::verdicts::AffectedStreams;

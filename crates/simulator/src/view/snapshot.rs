@@ -231,7 +231,7 @@ fn true_ring(merged_ring: &Desc) -> Option<Desc> {
 
 /// Updates `ring` to the state that `observer` sees. Returns whether the ring's members have changed; it is
 /// only rebuilt if they have.
-pub fn refresh_ring(simulation: &Simulation, observer: Option<u32>, ring: &mut Option<Ring>) -> bool {
+pub(crate) fn refresh_ring(simulation: &Simulation, observer: Option<u32>, ring: &mut Option<Ring>) -> bool {
     refresh_ring_from(None, simulation, observer, ring)
 }
 
@@ -258,7 +258,11 @@ pub(super) fn refresh_ring_from(
 }
 
 /// Calls [`refresh_ring`] and returns the observer's wall-clock time.
-pub fn observe_ring(simulation: &Simulation, observer: Option<u32>, ring: &mut Option<Ring>) -> WallTime {
+pub(crate) fn observe_ring(
+    simulation: &Simulation,
+    observer: Option<u32>,
+    ring: &mut Option<Ring>,
+) -> WallTime {
     refresh_ring(simulation, observer, ring);
     observer_time(simulation, observer)
 }
@@ -275,7 +279,7 @@ pub fn observe_ring_from(
 }
 
 /// The time against which an observer evaluates heartbeats. This is the true time if there is no such pod.
-pub fn observer_time(simulation: &Simulation, observer: Option<u32>) -> WallTime {
+pub(crate) fn observer_time(simulation: &Simulation, observer: Option<u32>) -> WallTime {
     let observer = observer.and_then(|pod| simulation.pods.get(pod as usize));
     let offset = observer.map_or(0, |pod| pod.clock_offset);
     simulation.world.clock(offset).wall_time_at(simulation.world.now)
@@ -441,7 +445,7 @@ impl HeartbeatEvaluator {
 
 /// Measures the run at this instant. The ownership range is passed in, because it rarely changes and the
 /// caller caches it.
-pub fn take_sample(simulation: &Simulation, (min_owned, max_owned): (f64, f64)) -> Sample {
+pub(crate) fn take_sample(simulation: &Simulation, (min_owned, max_owned): (f64, f64)) -> Sample {
     let world = &simulation.world;
     let totals = &world.ledger.tally;
     // Comparing heartbeats takes quadratic time, and they only fall behind after a fault in the network.
@@ -524,7 +528,7 @@ fn count_agreeing(simulation: &Simulation, compares_heartbeats: bool) -> (u32, u
 }
 
 /// The smallest and largest share of the ring that an instance owns, in percent of an equal share within its zone.
-pub fn ownership_spread(simulation: &Simulation) -> (f64, f64) {
+pub(crate) fn ownership_spread(simulation: &Simulation) -> (f64, f64) {
     let Some(desc) = ring_seen_by(simulation, None) else { return (0.0, 0.0) };
     let ring = Ring::new(&desc, RingConfig::default());
     let topology = ring.topology();

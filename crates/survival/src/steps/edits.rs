@@ -88,7 +88,7 @@ fn list_at<'a>(document: &'a mut Value, key: &str) -> Option<&'a mut Vec<Value>>
 }
 
 /// A mapping as an item of a list.
-pub fn format_item(item: &Value) -> String {
+pub(crate) fn format_item(item: &Value) -> String {
     const ORDER: [&str; 5] = ["from", "store", "object_store", "schema", "index"];
 
     let mut entries: Vec<_> = item.as_object().into_iter().flatten().collect();
@@ -98,7 +98,7 @@ pub fn format_item(item: &Value) -> String {
 }
 
 /// Quotes a text unless every version of YAML reads it as one.
-pub fn format_text(text: &str) -> String {
+pub(crate) fn format_text(text: &str) -> String {
     const KEYWORDS: [&str; 9] = ["y", "n", "yes", "no", "on", "off", "true", "false", "null"];
 
     let is_word = text.starts_with(|c: char| c.is_ascii_alphabetic())
@@ -121,7 +121,7 @@ fn format_entry(key: &str, value: &Value) -> String {
 }
 
 /// The assignments as nested YAML, in the order in which their sections first appear.
-pub fn format_nested(assignments: &[(&str, &str)], indent: usize) -> String {
+pub(crate) fn format_nested(assignments: &[(&str, &str)], indent: usize) -> String {
     let margin = " ".repeat(indent);
     let mut text = String::new();
     let mut remaining = assignments.to_vec();

@@ -12,7 +12,7 @@ use super::edits::ValueEdit;
 
 const ZONES: &str = "ingester.zoneAwareReplication";
 pub const FACTOR_KEY: &str = "loki.commonConfig.replication_factor";
-pub const GATEWAY_BUDGET_KEY: &str = "gateway.podDisruptionBudget.maxUnavailable";
+pub(crate) const GATEWAY_BUDGET_KEY: &str = "gateway.podDisruptionBudget.maxUnavailable";
 
 /// What the keys depend on besides the release.
 #[derive(Clone, Copy)]
@@ -46,11 +46,11 @@ pub fn moves_onto_claim(before: ClusterShape, after: ClusterShape) -> bool {
         || before.chunks() == ChunkStore::Ephemeral && after.chunks() == ChunkStore::OnVolume
 }
 
-pub fn auto_delete_key(mode: Mode) -> String {
+pub(crate) fn auto_delete_key(mode: Mode) -> String {
     format!("{}.persistence.enableStatefulSetAutoDeletePVC", mode.component())
 }
 
-pub fn spare_edits(before: Release, after: Release) -> Vec<ValueEdit> {
+pub(crate) fn spare_edits(before: Release, after: Release) -> Vec<ValueEdit> {
     let shape = after.shape;
     let mut edits = Vec::new();
     if let Some(count) = shape.gateway_pods
@@ -114,7 +114,7 @@ fn describe_batch(before: Release, after: Release) -> Option<String> {
 }
 
 /// Twice what Loki's guide to the WAL measured, which is up to 15 GB at 5 MB/s, in steps of the chart's default.
-pub fn volume_gibibytes(bytes_per_second: f64) -> u64 {
+pub(crate) fn volume_gibibytes(bytes_per_second: f64) -> u64 {
     const GIBIBYTES_PER_MEGABYTE: f64 = 2.0 * 15.0 / 5.0;
 
     let needed = bytes_per_second / 1e6 * GIBIBYTES_PER_MEGABYTE;
@@ -132,7 +132,7 @@ pub const fn serving_components(mode: Mode) -> &'static [&'static str] {
 }
 
 /// Those that start or stop on the way, while another pod could take their requests.
-pub fn unready_components(route: &ChangeRoute) -> Vec<&'static str> {
+pub(crate) fn unready_components(route: &ChangeRoute) -> Vec<&'static str> {
     if matches!(&route.steps[..], [step] if step.action == Action::Upgrade(Purpose::KeepSpares)) {
         return Vec::new();
     }
@@ -143,7 +143,7 @@ pub fn unready_components(route: &ChangeRoute) -> Vec<&'static str> {
     components
 }
 
-pub fn service_edits(components: &[&str], lists_unready_pods: bool) -> Vec<ValueEdit> {
+pub(crate) fn service_edits(components: &[&str], lists_unready_pods: bool) -> Vec<ValueEdit> {
     let to_edit =
         |name| ValueEdit::set(format!("{name}.service.publishNotReadyAddresses"), lists_unready_pods);
     components.iter().map(to_edit).collect()

@@ -17,7 +17,7 @@ spec:
       storage: 10Gi";
 
 /// Two pods must not use the volume at once.
-pub const RECREATE: &str = "
+pub(crate) const RECREATE: &str = "
   strategy:
     type: Recreate
     rollingUpdate: null";

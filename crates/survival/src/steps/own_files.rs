@@ -61,7 +61,7 @@ fn promises(release: Release) -> Vec<(&'static str, String)> {
     settings
 }
 
-pub fn changes_files(step: &Step) -> bool {
+pub(crate) fn changes_files(step: &Step) -> bool {
     promises(step.before) != promises(step.after)
 }
 
@@ -114,7 +114,7 @@ impl OwnFiles {
             .then_some(files)
     }
 
-    pub fn into_new_warnings(mut self) -> Vec<ConfigFinding> {
+    pub(crate) fn into_new_warnings(mut self) -> Vec<ConfigFinding> {
         self.warnings.retain(|warning| !self.earlier_rules.contains(&warning.rule));
         self.warnings.dedup_by_key(|warning| warning.rule);
         self.warnings
@@ -192,7 +192,7 @@ impl OwnFiles {
     }
 
     /// The texts of Loki's own settings and of the chart's values for them, each with its path.
-    pub fn scalars(&self) -> Vec<(String, &str)> {
+    pub(crate) fn scalars(&self) -> Vec<(String, &str)> {
         let mut scalars = Vec::new();
         list_scalars(&self.outline.document, "", &mut scalars);
         if self.outline.chart().is_some() {
@@ -289,7 +289,7 @@ impl OwnFiles {
     }
 
     /// Helm replaces a list, so the whole list is printed where it is known.
-    pub fn fit_periods(&self, edit: &ValueEdit, list: String, day: &str) -> Vec<ValueEdit> {
+    pub(crate) fn fit_periods(&self, edit: &ValueEdit, list: String, day: &str) -> Vec<ValueEdit> {
         let mut periods = self.facts.files.schema_periods.clone();
         let mut edits = Vec::new();
         match edit.clone() {
@@ -362,7 +362,7 @@ impl OwnFiles {
         ])
     }
 
-    pub fn may_have_thanos_switch(&self) -> bool {
+    pub(crate) fn may_have_thanos_switch(&self) -> bool {
         loki_version(&self.outline).is_none_or(|version| version >= (3, 3))
     }
 
@@ -371,7 +371,7 @@ impl OwnFiles {
     }
 
     /// The edits for what only these files have, and the step can't keep.
-    pub fn further_edits(&self, step: &Step) -> Vec<ValueEdit> {
+    pub(crate) fn further_edits(&self, step: &Step) -> Vec<ValueEdit> {
         let [before, after] = [step.before.shape, step.after.shape];
         let gains_volume = !before.has_volumes() && after.has_volumes();
         let moves_chunks = before.chunks() == ChunkStore::Ephemeral && after.chunks() == ChunkStore::OnVolume;
@@ -451,7 +451,7 @@ impl OwnFiles {
     }
 
     /// A key that would send the logs elsewhere than to the bucket of the steps.
-    pub fn find_other_bucket(&self) -> Option<&'static str> {
+    pub(crate) fn find_other_bucket(&self) -> Option<&'static str> {
         const KEYS: [&str; 6] = [
             "minio.enabled",
             "loki.storage.s3.s3",
@@ -464,12 +464,12 @@ impl OwnFiles {
             .find(|key| self.outline.get(key).is_some_and(|value| *value != false && *value != ""))
     }
 
-    pub fn has_local_index(&self) -> bool {
+    pub(crate) fn has_local_index(&self) -> bool {
         self.facts.files.schema_periods.iter().any(|period| period["store"] == "boltdb")
     }
 
     /// Whether the chart's values for a bucket would give Loki two kinds of storage in `common`, which it refuses.
-    pub fn has_own_common_storage(&self) -> bool {
+    pub(crate) fn has_own_common_storage(&self) -> bool {
         !self.has_own_config()
             && ["loki.commonConfig.storage", "loki.structuredConfig.common.storage"]
                 .iter()

@@ -20,7 +20,7 @@ pub enum Requests {
 }
 
 /// It is a placeholder if a variable decides.
-pub fn listen_port(outline: Option<&Outline>) -> String {
+pub(crate) fn listen_port(outline: Option<&Outline>) -> String {
     const PARENTS: [&str; 5] = ["loki.structuredConfig.", "loki.config.", "loki.", "config.", ""];
 
     let stated = PARENTS.iter().find_map(|parent| outline?.get(&format!("{parent}server.http_listen_port")));

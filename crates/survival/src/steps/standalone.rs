@@ -101,7 +101,7 @@ fn to_absolute(folder: &str) -> String {
 }
 
 /// The outermost folders with logs, their index or the WAL that are on no volume.
-pub fn list_unkept_folders(files: &OwnFiles) -> Option<Vec<String>> {
+pub(crate) fn list_unkept_folders(files: &OwnFiles) -> Option<Vec<String>> {
     const KEYS: [&str; 3] =
         ["common.path_prefix", ".active_index_directory", "storage_config.boltdb.directory"];
 

@@ -10,8 +10,8 @@ use super::keys::retired_chart;
 use super::step_text::{Caveat, Check, Paste, Pause, StepText};
 
 /// What stands for a folder that no file names.
-pub const UNKNOWN_FOLDER: &str = "YOUR_CHUNKS";
-pub const THANOS_SWITCH: &str = "use_thanos_objstore";
+pub(crate) const UNKNOWN_FOLDER: &str = "YOUR_CHUNKS";
+pub(crate) const THANOS_SWITCH: &str = "use_thanos_objstore";
 const PERIODS_KEY: &str = "loki.schemaConfig.configs";
 const FOLDER_KEY: &str = "loki.storage_config.filesystem.directory";
 
@@ -35,12 +35,12 @@ fn adds_period(step: &Step) -> bool {
     step.action == Action::Upgrade(Purpose::AddBucket)
 }
 
-pub fn leaves_disk(step: &Step) -> bool {
+pub(crate) fn leaves_disk(step: &Step) -> bool {
     step.before.shape.storage() != Storage::ObjectStore && step.after.shape.storage() == Storage::ObjectStore
 }
 
 /// Whether the bucket enters the values in this step.
-pub fn names_bucket(step: &Step) -> bool {
+pub(crate) fn names_bucket(step: &Step) -> bool {
     adds_period(step) || leaves_disk(step) && !step.before.has_bucket_period
 }
 
@@ -61,17 +61,17 @@ pub fn new_period(model: Option<&Value>, day: &str) -> Value {
 }
 
 /// From Loki 4 on, the keys of `aws_values` only count with this.
-pub fn keep_old_clients(section: &str) -> ValueEdit {
+pub(crate) fn keep_old_clients(section: &str) -> ValueEdit {
     ValueEdit::set(format!("{section}.{THANOS_SWITCH}"), false)
 }
 
 /// Loki refuses a key that it doesn't know.
-pub fn explain_thanos_switch() -> Caveat {
+pub(crate) fn explain_thanos_switch() -> Caveat {
     Caveat::new("Is your Loki older than 3.3?", format!("Leave out `{THANOS_SWITCH}`, or it won’t start."))
 }
 
 /// The bucket in Loki's own keys, below `section`.
-pub fn aws_values(section: &str) -> Vec<ValueEdit> {
+pub(crate) fn aws_values(section: &str) -> Vec<ValueEdit> {
     let values = [
         ("bucketnames", "YOUR_BUCKET"),
         ("region", "YOUR_REGION"),
@@ -81,7 +81,7 @@ pub fn aws_values(section: &str) -> Vec<ValueEdit> {
     values.map(|(key, value)| ValueEdit::set(format!("{section}.aws.{key}"), value)).into()
 }
 
-pub fn storage_edits(step: &Step, context: &StorageContext<'_>) -> Vec<ValueEdit> {
+pub(crate) fn storage_edits(step: &Step, context: &StorageContext<'_>) -> Vec<ValueEdit> {
     let mode = step.before.shape.mode();
     let list = match context.chart {
         Chart::Retired => format!("{}.schema_config.configs", retired_chart(mode).settings),
@@ -231,7 +231,7 @@ pub fn wait_for_day(day: &str) -> Pause {
     )
 }
 
-pub fn bucket_caveats(platform: InstallMethod) -> Vec<Caveat> {
+pub(crate) fn bucket_caveats(platform: InstallMethod) -> Vec<Caveat> {
     let variables = match platform {
         InstallMethod::Helm => {
             "Put them in a Secret, and name that in `extraEnvFrom` of each kind of Loki pod, in this same upgrade."

@@ -59,7 +59,7 @@ impl Estimate {
     }
 
     /// The proportion of runs in which an event occurred, with its 95 % Wilson score interval.
-    pub fn proportion(hit_count: usize, run_count: usize) -> Self {
+    pub(crate) fn proportion(hit_count: usize, run_count: usize) -> Self {
         let count = run_count.max(1) as f64;
         let value = hit_count as f64 / count;
         let centre = (value + Z_95 * Z_95 / (2.0 * count)) / (1.0 + Z_95 * Z_95 / count);

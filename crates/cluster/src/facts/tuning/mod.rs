@@ -45,7 +45,7 @@ impl Tuned {
 
 impl Tunable {
     /// The engine's, which is Loki's.
-    pub fn default_number(self) -> u32 {
+    pub(crate) fn default_number(self) -> u32 {
         let mut fields = Fields { options: Options::default(), query_tries: DEFAULT_TRIES };
         (self.row().field)(&mut fields).get()
     }
@@ -110,7 +110,8 @@ impl Tunable {
 }
 
 impl Tuning {
-    pub const USUAL: Self = Self { values: [Tuned::Usual; Tunable::ALL.len()], are_others_unread: false };
+    pub(crate) const USUAL: Self =
+        Self { values: [Tuned::Usual; Tunable::ALL.len()], are_others_unread: false };
 
     pub fn from_fn(read: &dyn Fn(Tunable) -> Tuned) -> Self {
         let mut tuning = Self::USUAL;

@@ -22,13 +22,6 @@ pub struct InputsReport {
     pub together: Vec<ConfigFinding>,
 }
 
-/// Extends a log report with the config setting that caused its first incident, if there is one.
-pub fn link_to_configs(log: LogReport, configs: &[NamedConfigReport]) -> LogReport {
-    let named_configs: Vec<_> =
-        configs.iter().map(|config| (config.name.as_str(), &config.examined)).collect();
-    config_causes::link_to_configs(log, &named_configs)
-}
-
 /// Summarizes how many findings there are of each severity, such as
 /// `1 to act on, 0 to look at, 2 good to know`.
 pub fn format_finding_counts(findings: &[ConfigFinding]) -> String {

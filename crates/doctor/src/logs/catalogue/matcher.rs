@@ -73,13 +73,13 @@ impl Matcher {
     }
 
     /// Returns the start and end of the first match in `bytes` at or after `offset`.
-    pub fn find_from(&self, bytes: &[u8], offset: usize) -> Option<(usize, usize)> {
+    pub(crate) fn find_from(&self, bytes: &[u8], offset: usize) -> Option<(usize, usize)> {
         let found = self.automaton.as_ref()?.try_find(&Input::new(bytes).range(offset..)).ok()??;
         Some((found.start(), found.end()))
     }
 
     /// Fills `indexes` with the indexes of the patterns whose literal occurs in `text`, without duplicates.
-    pub fn find_candidate_patterns(&self, text: &str, indexes: &mut Vec<usize>) {
+    pub(crate) fn find_candidate_patterns(&self, text: &str, indexes: &mut Vec<usize>) {
         indexes.clear();
         let Some(automaton) = &self.automaton else { return };
         let (input, mut state) = (Input::new(text), OverlappingState::start());

@@ -582,14 +582,14 @@ impl Catalogue {
 
     /// Whether this entry overrides the verdict of a less severe line in which it appears as the nested
     /// error. That applies to errors that never clear on their own.
-    pub fn overrides_outer_verdict(&self, entry: usize) -> bool {
+    pub(crate) fn overrides_outer_verdict(&self, entry: usize) -> bool {
         const MIN_DECISIVE_WEIGHT: u8 = 80;
         self.entries[entry].weight >= MIN_DECISIVE_WEIGHT && self.effect(entry).is_none()
     }
 
     /// Returns the index of the entry under which `entry` is counted: its own, unless it is another wording
     /// of a message.
-    pub fn canonical_index(&self, entry: usize) -> usize {
+    pub(crate) fn canonical_index(&self, entry: usize) -> usize {
         self.canonical_indexes[entry]
     }
 
@@ -619,7 +619,7 @@ impl Catalogue {
     }
 
     /// Whether a finding of the configuration rule `rule_id` explains the incident `incident_id`.
-    pub fn is_explained_by(&self, incident_id: &str, rule_id: &str) -> bool {
+    pub(crate) fn is_explained_by(&self, incident_id: &str, rule_id: &str) -> bool {
         let mut rules = self.file.configs.iter().filter(|(prefix, _)| rule_id.starts_with(*prefix));
         rules.any(|(_, ids)| ids.iter().any(|candidate| candidate == incident_id))
     }

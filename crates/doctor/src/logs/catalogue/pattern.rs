@@ -97,7 +97,7 @@ impl Pattern {
 
     /// Returns the longest literal, in lower case. The pattern can't match a text that lacks it. Literals are
     /// first split at characters that log formats may escape, such as quotes and backslashes.
-    pub fn required_literal(&self) -> &[u8] {
+    pub(crate) fn required_literal(&self) -> &[u8] {
         let literals = self.blocks.iter().flat_map(|block| &block.literals);
         let pieces = literals.flat_map(|literal| literal.needle().split(|b| b"\"\\<>&".contains(b)));
         pieces.max_by_key(|piece| piece.len()).unwrap_or_default()

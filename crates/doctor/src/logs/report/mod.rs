@@ -5,7 +5,6 @@ mod failures;
 pub(super) mod fault;
 pub(super) mod headline;
 pub(super) mod incidents;
-pub mod lanes;
 mod message;
 pub(super) mod quote;
 mod ranking;

@@ -205,7 +205,7 @@ impl PodCensus {
     }
 
     /// Adds whether a polled source has gone silent or come back. `ingester` is from its last metrics.
-    pub fn add_watched(&mut self, source: &Source, ingester: Option<IngesterMetrics>, at: WallTime) {
+    pub(crate) fn add_watched(&mut self, source: &Source, ingester: Option<IngesterMetrics>, at: WallTime) {
         let history = &source.history;
         let Some(failure) = history.failures().rfind(|failure| failure.at <= at) else { return };
         let Some(frame) = history.frame_at(at).filter(|frame| frame.at <= at) else { return };
@@ -281,12 +281,12 @@ impl PodCensus {
     }
 
     /// Whether a page watches rings, and nothing shows what really happens to requests.
-    pub fn watches_only_rings(&self) -> bool {
+    pub(crate) fn watches_only_rings(&self) -> bool {
         self.is_polled && self.counted_traffic().is_none()
     }
 
     /// The pushes and the queries that a live check saw.
-    pub fn request_counts(&self) -> [RequestCounts; 2] {
+    pub(crate) fn request_counts(&self) -> [RequestCounts; 2] {
         self.traffic.as_ref().map(TrafficSample::totals).unwrap_or_default()
     }
 

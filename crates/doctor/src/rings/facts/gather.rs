@@ -247,7 +247,8 @@ pub fn add_source(processes: &mut Vec<ProcessEvidence>, mut new: ProcessEvidence
 }
 
 /// Adds the state of each source at the end of a recording.
-pub fn add_recording(processes: &mut Vec<ProcessEvidence>, text: &str) -> Result<(), RecordingError> {
+#[cfg(test)]
+pub(crate) fn add_recording(processes: &mut Vec<ProcessEvidence>, text: &str) -> Result<(), RecordingError> {
     add_recorded_sources(processes, text).map(drop)
 }
 

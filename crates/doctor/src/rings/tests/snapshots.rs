@@ -30,9 +30,7 @@ fn diagnose_with_log(
     assumptions: &RingAssumptions,
     log: Option<&LogReport>,
 ) -> ClusterDiagnosis {
-    ClusterInputs::new(processes.to_vec(), &[], log)
-        .diagnose_with(assumptions, WallTime::from_unix_secs(0))
-        .situation
+    ClusterInputs::new(processes.to_vec(), &[], log).check(assumptions).0.situation
 }
 
 /// Accumulates the diagnoses of one cluster, without repetitions.

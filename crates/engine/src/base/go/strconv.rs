@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 
 /// Appends `bytes` between double quotes (`strconv.AppendQuote`). Characters that Go considers unprintable
 /// are escaped, and invalid UTF-8 becomes `\xNN`.
-pub fn append_quote(out: &mut String, bytes: &[u8]) {
+pub(crate) fn append_quote(out: &mut String, bytes: &[u8]) {
     out.push('"');
     for chunk in bytes.utf8_chunks() {
         // Each simulated push quotes its labels, which rarely need an escape.
@@ -29,7 +29,7 @@ pub fn quote(text: &str) -> String {
 }
 
 /// `strconv.QuoteRune`, as printed by `%q`.
-pub fn quote_rune(c: char) -> String {
+pub(crate) fn quote_rune(c: char) -> String {
     let mut out = String::from("'");
     append_escaped(&mut out, c, '\'');
     out.push('\'');

@@ -1,7 +1,5 @@
 //! The messages by which ring changes are gossiped, with their digests, and a process's wall clock.
 
-use std::sync::Arc;
-
 use super::shared_entry::EntryUpdate;
 use crate::base::time::WallTime;
 use crate::dskit::ring::Desc;
@@ -39,16 +37,6 @@ pub struct MessageDigest {
     /// The index of the first entry in the sender's ring, where receivers look first.
     pub(super) index_hint: u32,
     pub(super) key: Key,
-}
-
-/// A message in a queue (dskit kv/memberlist/broadcast.go).
-#[derive(Debug, Clone)]
-pub struct RingBroadcast {
-    pub message: Arc<KvMessage>,
-    /// The version of the value on this node after the change.
-    pub version: u64,
-    /// A summary that can be compared without reading the message's entries.
-    pub digest: MessageDigest,
 }
 
 impl KvMessage {
@@ -99,20 +87,6 @@ impl KvMessage {
         self.key == older.key
             && older.entries.len() <= self.entries.len()
             && older.entries.iter().all(has_same_instance)
-    }
-}
-
-impl RingBroadcast {
-    /// `version` is the version that the change produced on this node.
-    pub fn new(message: Arc<KvMessage>, version: u64) -> Self {
-        Self { digest: message.digest, message, version }
-    }
-
-    /// Whether this message makes `older` obsolete. That is the case if both are for the same key, `older`
-    /// has no instance that this message lacks, and its version isn't later (dskit
-    /// kv/memberlist/broadcast.go:18-49).
-    pub fn invalidates(&self, older: &Self) -> bool {
-        self.version >= older.version && self.message.covers(&older.message)
     }
 }
 

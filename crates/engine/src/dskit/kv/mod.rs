@@ -20,7 +20,7 @@ pub use batch::Batch;
 pub use edit::{CasDecision, DescView, RingEdit};
 pub(crate) use instance_counter::InstanceCounter;
 pub use memberlist::{CasAttempt, KvCounters, MemberlistKv, count_tombstones};
-pub use message::{Key, KvMessage, MessageDigest, ProcessClock, RingBroadcast};
+pub use message::{Key, KvMessage, MessageDigest, ProcessClock};
 pub use registry::MessageRegistry;
 pub use snapshot::KvSnapshot;
 pub use store::{ContestedTokens, KvStore, StateTransition};

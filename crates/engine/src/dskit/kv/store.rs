@@ -179,11 +179,6 @@ impl KvStore {
         self.get_mut(key).into_iter().for_each(StoredRing::materialize);
     }
 
-    /// Builds and caches the full `Desc` of every ring, as `materialize` does.
-    pub fn materialize_all(&mut self) {
-        self.values.iter_mut().flatten().for_each(StoredRing::materialize);
-    }
-
     /// Deduplicates the entry lists of this store's rings: a ring that differs from one of `candidates` only
     /// in its heartbeats then shares that candidate's list. `candidates` holds the distinct rings of the
     /// nodes visited so far, and rings without a match are added to it.

@@ -91,11 +91,6 @@ impl StoredRing {
         })
     }
 
-    /// The ring, including tombstones. Its heartbeats may be older than those of [`Self::desc`].
-    pub fn desc_ignoring_heartbeats(&self) -> &Desc {
-        self.stale_desc.as_ref().unwrap_or_else(|| self.desc())
-    }
-
     /// All entries in ID order, with their state and heartbeat (Unix seconds). This doesn't assemble the
     /// ring.
     pub fn states_and_heartbeats(&self) -> impl Iterator<Item = (&Arc<str>, InstanceState, i64)> {

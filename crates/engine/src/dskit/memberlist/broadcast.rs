@@ -42,7 +42,11 @@ impl<M: Clone> TransmitLimitedQueue<M> {
     }
 
     /// Creates a queue that already holds `(message, size, name, times sent)` items, oldest first.
-    pub fn with_messages(retransmit_mult: u32, messages: impl Iterator<Item = (M, usize, u64, u32)>) -> Self {
+    #[cfg(test)]
+    pub(crate) fn with_messages(
+        retransmit_mult: u32,
+        messages: impl Iterator<Item = (M, usize, u64, u32)>,
+    ) -> Self {
         let mut queue = Self::new(retransmit_mult);
         for (message, bytes, name, times_sent) in messages {
             let queued = QueuedMessage::new(message, name, bytes);

@@ -90,21 +90,6 @@ impl Desc {
         self.merge_and_remove(upserts, &missing_ids, contested_tokens, now)
     }
 
-    /// The entries of `other` that a merge would accept. Merging only these has the same effect.
-    pub fn new_entries_in(&self, other: &Self) -> Self {
-        let entries = self.ingesters.as_slice();
-        let mut cursor = Cursor::default();
-        let new_entries =
-            other.ingesters.iter().filter(|(id, theirs)| match cursor.find(&self.ingesters, id) {
-                Some(index) => {
-                    let ours = &entries[index].1;
-                    supersedes(theirs, ours.timestamp, ours.state)
-                }
-                None => supersedes(theirs, 0, InstanceState::default()),
-            });
-        new_entries.map(|(id, entry)| (Arc::clone(id), entry.clone())).collect()
-    }
-
     fn merge_and_remove(
         &mut self,
         other: Self,

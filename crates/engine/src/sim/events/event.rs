@@ -219,7 +219,7 @@ impl EventKind {
 
 impl StreamError {
     /// The error message that Go produces.
-    pub fn go_message(self, to: Address) -> String {
+    pub(crate) fn go_message(self, to: Address) -> String {
         match self {
             Self::Refused => format!("dial tcp {to}: connect: connection refused"),
             Self::DialTimeout => format!("dial tcp {to}: i/o timeout"),

@@ -83,11 +83,11 @@ impl<E> Scheduler<E> {
 
     /// Schedules `event` before all events that [`Self::schedule`] adds for the time `at`. Events added this
     /// way are ordered by `rank`.
-    pub fn schedule_first(&mut self, at: Instant, rank: u32, event: E) {
+    pub(crate) fn schedule_first(&mut self, at: Instant, rank: u32, event: E) {
         self.heap.push(QueuedEvent { at_nanos: at.nanos(), sequence: rank.into(), event });
     }
 
-    pub fn pending_count(&self) -> usize {
+    pub(crate) fn pending_count(&self) -> usize {
         self.lanes[0].len() + self.lanes[1].len() + self.heap.len()
     }
 

@@ -73,7 +73,7 @@ impl Dns {
     }
 
     /// Whether pods are listed before they are ready.
-    pub fn publishes_not_ready_pods(&self) -> bool {
+    pub(crate) fn publishes_not_ready_pods(&self) -> bool {
         self.options.publish_not_ready_addresses
     }
 
@@ -91,12 +91,12 @@ impl Dns {
         self.is_down
     }
 
-    pub fn set_down(&mut self, is_down: bool) {
+    pub(crate) fn set_down(&mut self, is_down: bool) {
         self.is_down = is_down;
     }
 
     /// Adds an address to the service or removes it. Lookups reflect the change after `update_delay`.
-    pub fn set_listed(&mut self, now: Instant, ip: u32, is_listed: bool) {
+    pub(crate) fn set_listed(&mut self, now: Instant, ip: u32, is_listed: bool) {
         let effective_at = now + self.options.update_delay.0;
         self.changes.push(RecordChange { effective_at, ip, is_listed });
     }

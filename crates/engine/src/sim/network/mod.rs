@@ -208,7 +208,7 @@ impl Network {
     }
 
     /// The one-way latency over an open connection, or `None` if nothing gets through.
-    pub fn one_way_latency(&mut self, from: u32, to: u32) -> Option<Duration> {
+    pub(crate) fn one_way_latency(&mut self, from: u32, to: u32) -> Option<Duration> {
         self.dial_nanos(from, to, false, u64::MAX)
             .map(|timing| Duration::from_nanos(timing.delivered_after - timing.connected_after))
     }
@@ -276,18 +276,18 @@ impl Network {
     }
 
     /// Delays all traffic in one direction.
-    pub fn set_link_delay(&mut self, from: u32, to: u32, delay: Duration) {
+    pub(crate) fn set_link_delay(&mut self, from: u32, to: u32, delay: Duration) {
         self.set_link_faults(from, to, LinkFaults { delay: Some(delay), ..self.faults_of_link(from, to) });
     }
 
     /// Sets the loss in one direction. Zero falls back to the whole network's loss.
-    pub fn set_link_loss(&mut self, from: u32, to: u32, loss: Ratio) {
+    pub(crate) fn set_link_loss(&mut self, from: u32, to: u32, loss: Ratio) {
         let loss = (loss > Ratio::ZERO).then_some(loss);
         self.set_link_faults(from, to, LinkFaults { loss, ..self.faults_of_link(from, to) });
     }
 
     /// Removes the cut, delay and loss in one direction. Partitions stay.
-    pub fn heal_link(&mut self, from: u32, to: u32) {
+    pub(crate) fn heal_link(&mut self, from: u32, to: u32) {
         self.set_link_faults(from, to, LinkFaults::default());
     }
 
@@ -301,13 +301,13 @@ impl Network {
     }
 
     /// Changes latency and duplication. Use [`Self::set_loss`] to change the loss.
-    pub fn set_options(&mut self, options: &NetworkOptions) {
+    pub(crate) fn set_options(&mut self, options: &NetworkOptions) {
         self.options = options.clone();
         self.latency = LatencyRange::from_options(options);
     }
 
     /// Sets the share of lost segments.
-    pub fn set_loss(&mut self, loss: Ratio) {
+    pub(crate) fn set_loss(&mut self, loss: Ratio) {
         self.loss = loss;
     }
 

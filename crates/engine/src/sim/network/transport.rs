@@ -93,7 +93,7 @@ impl WriterPool {
 
     /// Marks a writer as busy until `until`.
     #[inline]
-    pub fn occupy(&mut self, writer: usize, until: Instant) {
+    pub(crate) fn occupy(&mut self, writer: usize, until: Instant) {
         self.free_at[writer] = until;
     }
 
@@ -113,7 +113,7 @@ impl WriterPool {
 
     /// The time at which a sender stops waiting for a writer, either because one becomes free or because the
     /// wait times out.
-    pub fn blocked_until(&self, now: Instant) -> Instant {
+    pub(crate) fn blocked_until(&self, now: Instant) -> Instant {
         self.earliest_free_writer().1.min(now.add_nanos(self.acquire_timeout_nanos)).max(now)
     }
 }

@@ -142,7 +142,7 @@ impl Joiner {
     }
 
     /// Whether a join is running.
-    pub fn is_joining(&self) -> bool {
+    pub(crate) fn is_joining(&self) -> bool {
         self.task.is_some()
     }
 
@@ -159,7 +159,7 @@ impl Joiner {
     }
 
     /// Joins a few nodes quickly, so that the store is not empty when the rings start.
-    pub fn fast_join(&mut self, ctx: &mut JoinContext<'_>) {
+    pub(crate) fn fast_join(&mut self, ctx: &mut JoinContext<'_>) {
         self.start_task(JoinKind::FastJoin { remaining_joins: 0 }, ctx);
     }
 
@@ -195,7 +195,7 @@ impl Joiner {
     }
 
     /// Continues with the result of a full state exchange.
-    pub fn on_exchange_done(&mut self, result: Result<(), String>, ctx: &mut JoinContext<'_>) {
+    pub(crate) fn on_exchange_done(&mut self, result: Result<(), String>, ctx: &mut JoinContext<'_>) {
         let Some(node_join) = self.task.as_mut().and_then(|task| task.current_node_join.as_mut()) else {
             return;
         };

@@ -151,7 +151,7 @@ impl Process {
     }
 
     /// The address that memberlist advertises.
-    pub fn memberlist_address(&self) -> Option<Address> {
+    pub(crate) fn memberlist_address(&self) -> Option<Address> {
         self.swim.as_ref().map(Memberlist::address)
     }
 }

@@ -242,13 +242,13 @@ fn ring_role(module: &Module, target: Target, rings: &[RingKind]) -> RingRole {
 
 impl ModuleInstance {
     /// Whether the module is waiting and all its dependencies are running.
-    pub fn can_start(&self, modules: &[Self]) -> bool {
+    pub(crate) fn can_start(&self, modules: &[Self]) -> bool {
         self.state == ServiceState::Waiting
             && self.dependency_indices(modules).all(|index| modules[index].state == ServiceState::Running)
     }
 
     /// Whether the module has been told to stop and all its dependents have ended.
-    pub fn can_stop(&self, modules: &[Self]) -> bool {
+    pub(crate) fn can_stop(&self, modules: &[Self]) -> bool {
         let is_dependent = |other: &&Self| {
             other.dependency_indices(modules).any(|index| modules[index].module == self.module)
         };

@@ -311,7 +311,7 @@ impl Process {
 
     /// The status and body of `/ready`. As in Loki, the request has a side effect: it is what marks an
     /// ingester as ready.
-    pub fn handle_ready_request(&mut self, world: &mut World) -> (u16, String) {
+    pub(crate) fn handle_ready_request(&mut self, world: &mut World) -> (u16, String) {
         self.not_running_response().unwrap_or_else(|| ready_response(|kind| self.check_ready(kind, world)))
     }
 

@@ -60,7 +60,7 @@ impl Lifetime {
 }
 
 impl Folders {
-    pub fn are_persistent(self) -> bool {
+    pub(crate) fn are_persistent(self) -> bool {
         self.wal.is_persistent() && self.chunks.is_none_or(Lifetime::is_persistent)
     }
 

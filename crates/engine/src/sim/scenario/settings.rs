@@ -179,7 +179,7 @@ impl Default for IndexIntervals {
 }
 
 impl RunSettings {
-    pub const MAX_QUERY_TRIES: u8 = 100;
+    pub(crate) const MAX_QUERY_TRIES: u8 = 100;
 
     pub fn is_default(&self) -> bool {
         *self == Self::default()

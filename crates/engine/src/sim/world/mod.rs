@@ -209,7 +209,7 @@ impl World {
     }
 
     /// Gives a machine a new address. The old one becomes free, unless another machine has taken it.
-    pub fn move_host(&mut self, host: u32, ip: u32) {
+    pub(crate) fn move_host(&mut self, host: u32, ip: u32) {
         let old_ip = std::mem::replace(&mut self.hosts[host as usize].ip, ip);
         if self.hosts_by_ip.get(old_ip) == Some(host) {
             self.hosts_by_ip.remove(old_ip);
@@ -232,7 +232,7 @@ impl World {
 
     /// Whether memberlist on `host` can be reached at `address`.
     #[inline]
-    pub fn listens_at(&self, host: u32, address: Address) -> bool {
+    pub(crate) fn listens_at(&self, host: u32, address: Address) -> bool {
         let machine = &self.hosts[host as usize];
         machine.gossips && machine.listens.unwrap_or(machine.ip) == address.ip
     }
@@ -265,7 +265,7 @@ impl World {
 
     /// The machine at an address.
     #[inline]
-    pub fn host_at(&self, address: Address) -> Option<u32> {
+    pub(crate) fn host_at(&self, address: Address) -> Option<u32> {
         self.hosts_by_ip.get(address.ip)
     }
 
@@ -280,7 +280,7 @@ impl World {
     }
 
     /// Whether a process runs at an address.
-    pub fn is_up_at(&self, ip: u32) -> bool {
+    pub(crate) fn is_up_at(&self, ip: u32) -> bool {
         self.hosts_by_ip.get(ip).is_some_and(|host| self.hosts[host as usize].epoch > 0)
     }
 
@@ -333,7 +333,7 @@ impl World {
     }
 
     /// The index of a zone, which is added if it is new.
-    pub fn intern_zone(&mut self, zone_name: &str) -> u16 {
+    pub(crate) fn intern_zone(&mut self, zone_name: &str) -> u16 {
         let existing = self.zones.iter().position(|existing| **existing == *zone_name);
         existing.unwrap_or_else(|| {
             self.zones.push(zone_name.into());
@@ -342,7 +342,7 @@ impl World {
     }
 
     /// The name of a ring's key in the store.
-    pub fn key_name(&self, key: Key) -> &'static str {
+    pub(crate) fn key_name(&self, key: Key) -> &'static str {
         let kind = self.rings.get(usize::from(key.0));
         kind.map_or("", |kind| kind.preset(self.options.lifecycler.uses_common_ring()).key)
     }
@@ -393,7 +393,7 @@ impl World {
     }
 
     /// Writes a process's log line to the journal, and adds it to the fingerprint.
-    pub fn write_log(&mut self, pod: u32, clock_offset: i64, line: LogLine) {
+    pub(crate) fn write_log(&mut self, pod: u32, clock_offset: i64, line: LogLine) {
         self.add_to_fingerprint(u64::from(pod) << 32 | line.message.len() as u64);
         self.log_unfingerprinted(pod, clock_offset, line);
     }
@@ -405,7 +405,7 @@ impl World {
     }
 
     #[inline]
-    pub fn add_to_fingerprint(&mut self, value: u64) {
+    pub(crate) fn add_to_fingerprint(&mut self, value: u64) {
         self.fingerprint = (self.fingerprint.rotate_left(5) ^ value).wrapping_mul(0x517c_c1b7_2722_0a95);
     }
 

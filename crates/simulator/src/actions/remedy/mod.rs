@@ -118,7 +118,7 @@ impl Remedy {
     /// The remedy for a failure that won't recover by itself: no command is scheduled, no pod is starting,
     /// and all running ingesters are healthy. Returns `None` if the cluster may recover by itself, or if that
     /// can't be decided without simulating further.
-    pub fn for_permanent_failure(simulation: &Simulation, steps: &[TimedCommand]) -> Option<Self> {
+    pub(crate) fn for_permanent_failure(simulation: &Simulation, steps: &[TimedCommand]) -> Option<Self> {
         if simulation.is_rollout_in_progress() || main_events(steps).any(|(at, _)| at > simulation.now()) {
             return None;
         }

@@ -86,7 +86,7 @@ pub struct ConditionSearch {
 }
 
 /// The maximum virtual time that a search simulates.
-pub const MAX_SEARCH_TIME: Duration = Duration::from_secs(3600);
+pub(crate) const MAX_SEARCH_TIME: Duration = Duration::from_secs(3600);
 /// Whether requests work must be polled, because heartbeats expire without any event.
 const PROBE_INTERVAL: Duration = Duration::from_secs(1);
 const NOTHING_SCHEDULED: &str = "nothing else is scheduled";
@@ -115,7 +115,7 @@ impl ConditionSearch {
     }
 
     /// When the search gives up.
-    pub fn time_limit(&self) -> Instant {
+    pub(crate) fn time_limit(&self) -> Instant {
         match self.condition {
             StopCondition::At(_) => Instant::NEVER,
             _ => self.started_at + MAX_SEARCH_TIME,

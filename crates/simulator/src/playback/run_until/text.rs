@@ -50,7 +50,8 @@ impl StopCondition {
 
     /// Formats the condition as it appears in a link's query string, such as `unhealthy:loki-1`.
     /// [`Self::from_str`] parses this form.
-    pub fn to_query_value(&self) -> String {
+    #[cfg(test)]
+    pub(crate) fn to_query_value(&self) -> String {
         match self {
             Self::FirstFailedPush => "push-fails".into(),
             Self::FirstFailedQuery => "query-fails".into(),

@@ -53,7 +53,7 @@ impl SettingsDraft {
 
     /// The scenario for a new run with all pending edits. If the user changed the pod groups, the run starts
     /// in its steady state (`settled`), unless the user set `settled` explicitly.
-    pub fn scenario_for_new_run(&self, base: &Scenario) -> Result<Scenario, ScenarioError> {
+    pub(crate) fn scenario_for_new_run(&self, base: &Scenario) -> Result<Scenario, ScenarioError> {
         let edited = self.apply(base)?;
         let keeps_start = self.sets_settled() || edited.options.groups == base.options.groups;
         Ok(if keeps_start { edited } else { settled_if_possible(edited) })

@@ -29,7 +29,7 @@ pub(crate) fn group_index(path: &str) -> Option<usize> {
 }
 
 /// The number of ingesters and zones; `None` unless the cluster has exactly one ingester group.
-pub fn ingester_layout(scenario: &Scenario) -> Option<IngesterLayout> {
+pub(crate) fn ingester_layout(scenario: &Scenario) -> Option<IngesterLayout> {
     let has_ingesters = |group: &PodGroup| !group.foreign && group.target.has_ingester();
     let mut ingester_groups =
         scenario.options.groups.iter().enumerate().filter(|(_, group)| has_ingesters(group));

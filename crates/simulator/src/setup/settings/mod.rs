@@ -14,7 +14,7 @@ use std::iter;
 
 pub use draft::{ChangeEffect, SettingEdit, SettingsDraft, effective_scenario};
 pub(crate) use groups::group_index;
-pub use groups::{IngesterLayout, add_group, ingester_layout, remove_group, with_ingesters, with_zones};
+pub use groups::{IngesterLayout, add_group, remove_group, with_ingesters, with_zones};
 use ringside_engine::sim::{
     Command, GoDuration, Options, OptionsError, Scenario, ScenarioError, WorkloadChange,
 };
@@ -225,7 +225,7 @@ pub fn set(scenario: &Scenario, path: &str, text: &str) -> Result<Scenario, Scen
 
 /// The command that applies one setting to a running cluster. `changed` is the scenario with the new value at
 /// `path`. Returns `None` if the setting only takes effect in a new run.
-pub fn live_command(changed: &Scenario, path: &str) -> Option<Command> {
+pub(crate) fn live_command(changed: &Scenario, path: &str) -> Option<Command> {
     const MAX_GROUP_SIZE: usize = 1000;
 
     let Options { network, workload, groups, .. } = &changed.options;

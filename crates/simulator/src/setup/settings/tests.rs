@@ -1,5 +1,6 @@
 //! Tests that the settings table agrees with the simulation's options and with Loki's defaults.
 
+use crate::setup::settings::groups::ingester_layout;
 use std::collections::BTreeSet;
 
 use ringside_config::examine;

@@ -9,15 +9,6 @@ use ringside_engine::dskit::ring::{DisplayedState, HeartbeatHealth, InstanceDesc
 
 use super::{InspectorSection, RowTone, format_relative_time};
 
-/// The sections for an instance, as a ring client sees it at `now`; empty if there is no such index.
-pub fn inspect_instance(ring: &Ring, index: u32, now: WallTime) -> Vec<InspectorSection> {
-    let Some((id, desc)) = ring.instances().get(index as usize) else { return Vec::new() };
-    let mut section = InspectorSection::new(format!("Instance {id}"));
-    add_entry_rows(&mut section, desc, now, ring.config().heartbeat_timeout);
-    add_ownership_row(&mut section, ring, index);
-    vec![section]
-}
-
 /// Adds rows for the fields of a ring entry.
 pub(super) fn add_entry_rows(
     section: &mut InspectorSection,

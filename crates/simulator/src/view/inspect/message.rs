@@ -30,7 +30,7 @@ pub struct InFlightMessage {
 }
 
 /// The messages in flight from one pod to another, next arrival first.
-pub fn messages_between(simulation: &Simulation, from: u32, to: u32) -> Vec<InFlightMessage> {
+pub(crate) fn messages_between(simulation: &Simulation, from: u32, to: u32) -> Vec<InFlightMessage> {
     let scheduled = simulation.world.scheduler.iter().filter(|(_, event)| event.pod == to);
     let from_sender = scheduled.filter_map(|(arrives, event)| {
         let (id, sender, kind) = match &event.what {

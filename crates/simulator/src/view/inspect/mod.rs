@@ -17,9 +17,9 @@ mod wrong_beliefs;
 use std::borrow::Cow;
 
 pub use cluster::{inspect_cluster, inspect_zone};
-pub use instance::inspect_instance;
 pub use link::inspect_link;
-pub use message::{InFlightMessage, inspect_message, messages_between};
+pub(crate) use message::messages_between;
+pub use message::{InFlightMessage, inspect_message};
 pub use node::inspect_node;
 use ringside_engine::base::time::{WallTime, format_heartbeat_age};
 use ringside_engine::dskit::memberlist::MemberState;

@@ -8,7 +8,7 @@ use ringside_engine::dskit::ring::{Ring, RingConfig};
 use ringside_engine::sim::{Command, EventKind, GoDuration, Scenario, Simulation, Timeline};
 
 use super::*;
-use crate::observe_ring;
+use crate::view::snapshot::observe_ring;
 
 fn timeline_at(secs: u64) -> Timeline {
     let json = r#"{"name": "t", "until": "5m", "options": {"deployment": {"restart_backoff": "0s"}}}"#;
@@ -152,22 +152,6 @@ fn inspecting_does_not_affect_the_run() {
     timeline.seek(at_secs(40));
     untouched.seek(at_secs(40));
     assert_eq!(timeline.simulation().fingerprint(), untouched.simulation().fingerprint());
-}
-
-#[test]
-fn an_instance_shows_its_heartbeat_age_timeout_and_tokens() {
-    let timeline = timeline_at(60);
-    let ring = ring_of_pod(timeline.simulation(), 0);
-    let now = WallTime::from_unix_secs(ring.instance(1).timestamp + 61);
-    let sections = inspect_instance(&ring, 1, now);
-    assert_eq!(find_row(&sections, "Instance loki-1", "State").value, "UNHEALTHY; its own state is ACTIVE");
-    let heartbeat = &find_row(&sections, "Instance", "Heartbeat").value;
-    assert!(
-        heartbeat.starts_with("61 s ago (00:00:5") && heartbeat.ends_with("), limit 1m0s"),
-        "{heartbeat}"
-    );
-    assert_eq!(find_row(&sections, "Instance", "Tokens").value, "128");
-    assert_eq!(inspect_instance(&ring, 9, now), []);
 }
 
 /// Steps until a message that matches `predicate` is in flight. Returns its ID, its arrival time and its

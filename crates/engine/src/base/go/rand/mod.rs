@@ -38,7 +38,7 @@ impl GoRand {
     }
 
     /// `Source64.Uint64`.
-    pub fn uint64(&mut self) -> u64 {
+    pub(crate) fn uint64(&mut self) -> u64 {
         self.tap = self.tap.checked_sub(1).unwrap_or(LENGTH - 1);
         self.feed = self.feed.checked_sub(1).unwrap_or(LENGTH - 1);
         let word = self.words[self.feed].wrapping_add(self.words[self.tap]);

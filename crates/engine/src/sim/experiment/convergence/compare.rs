@@ -60,7 +60,7 @@ impl Percentiles {
 
 /// The Kolmogorov-Smirnov distance: the largest difference between the two cumulative distributions. Both
 /// slices must be sorted.
-pub fn ks_distance(a: &[Duration], b: &[Duration]) -> f64 {
+pub(crate) fn ks_distance(a: &[Duration], b: &[Duration]) -> f64 {
     let cdf = |samples: &[Duration], value| {
         samples.partition_point(|sample| *sample <= value) as f64 / samples.len() as f64
     };

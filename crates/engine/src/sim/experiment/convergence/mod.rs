@@ -24,7 +24,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::GossipCluster;
-pub use compare::{KsComparison, Percentiles, ks_distance};
+pub use compare::{KsComparison, Percentiles};
 pub use reference::{ReferenceCase, ReferenceData, ReferenceError};
 
 use crate::base::prng::Prng;
