@@ -94,7 +94,7 @@ impl Table {
         widths
     }
 
-    pub(super) fn to_text(&self) -> String {
+    pub fn to_text(&self) -> String {
         let width_of = |cell: &TableCell| cell.text.chars().count() + if cell.mark.is_some() { 2 } else { 0 };
         let widths = self.column_widths(width_of);
         let mut text = String::new();

@@ -3,7 +3,7 @@
 use std::io::{self, IsTerminal as _};
 
 use anstyle::AnsiColor;
-use ringside_engine::base::document::{Block, BlockRole, Document, Span, Style};
+use ringside_engine::base::document::{Block, BlockRole, Document, Inline, Span, Style};
 use ringside_engine::base::markdown::{TextSpan, parse_spans};
 use ringside_engine::base::table::Table;
 use terminal_size::{Height, Width, terminal_size_of};
@@ -63,21 +63,25 @@ impl Layout {
     /// the redaction.
     pub(super) fn render(self, document: &Document) -> String {
         let mut out = String::new();
-        for (block, role) in document.blocks_with_roles() {
-            out += &match (block, role) {
-                (_, BlockRole::Table(table)) if let Some(width) = self.width => {
-                    self.render_table(table, width)
+        for block in document.blocks() {
+            out += &match block {
+                Block::Prose { role, prefix, text } => {
+                    let text: Vec<_> = text.iter().map(Inline::to_span).collect();
+                    match role {
+                        BlockRole::Title | BlockRole::Heading | BlockRole::Subheading => {
+                            self.render_heading(&text, role)
+                        }
+                        _ => self.render_prose(prefix, &text),
+                    }
                 }
-                (
-                    Block::Prose { text, .. },
-                    BlockRole::Title | BlockRole::Heading | BlockRole::Subheading,
-                ) => self.render_heading(text, role),
-                (Block::Prose { prefix, text }, _) => self.render_prose(prefix, text),
-                (Block::Command { indent, command }, _) => self.render_code(*indent, command),
-                (Block::Verbatim(text), BlockRole::Listing(_)) => self.render_code(0, text.trim_end()),
-                (Block::Diff(diff), _) if self.width.is_none() => self.render_diff(&sanitize_diff(diff)),
-                (Block::Diff(diff), _) => self.render_diff(&sanitize(&diff.replace("\r\n", "\n"))),
-                (Block::Verbatim(text), _) => sanitize(text).into_owned(),
+                Block::Command { indent, command } => self.render_code(*indent, command),
+                Block::Diff(diff) if self.width.is_none() => self.render_diff(&sanitize_diff(diff)),
+                Block::Diff(diff) => self.render_diff(&sanitize(&diff.replace("\r\n", "\n"))),
+                Block::Verbatim(text) => sanitize(text).into_owned(),
+                Block::Listing { text, .. } => self.render_code(0, text.trim_end()),
+                Block::Table(table) if let Some(width) = self.width => self.render_table(table, width),
+                Block::Table(table) => sanitize(&table.to_text()).into_owned(),
+                Block::FoldEnd => String::new(),
             };
         }
         out

@@ -42,7 +42,7 @@ impl Inline {
     }
 
     /// As a terminal shows it.
-    pub(crate) fn to_span(&self) -> Span {
+    pub fn to_span(&self) -> Span {
         match self {
             Self::Words(span) | Self::Literal(span) => span.clone(),
             Self::Link { title, address } => Style::Plain.span(format!("{title} ({address})")),

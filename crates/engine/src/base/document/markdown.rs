@@ -14,18 +14,18 @@ pub struct Markdown {
 impl Document {
     pub fn to_markdown(&self) -> String {
         let mut markdown = Markdown::default();
-        for (block, details) in self.blocks.iter().zip(&self.details) {
-            match (block, &details.role) {
-                (_, BlockRole::Table(table)) => markdown.write_table(table),
-                (Block::Prose { text, .. }, BlockRole::FoldStart) => markdown.write_fold_start(text),
-                (_, BlockRole::FoldEnd) => markdown.write(&["\n</details>\n"]),
-                (Block::Prose { .. }, role) => markdown.write_prose(role, &details.inlines),
-                (Block::Verbatim(text), BlockRole::Listing(language)) => {
-                    markdown.write_listing(language, text)
+        for block in &self.blocks {
+            match block {
+                Block::Prose { role: BlockRole::FoldStart, text, .. } => {
+                    markdown.write_fold_start(&Vec::from_iter(text.iter().map(Inline::to_span)));
                 }
-                (Block::Verbatim(text), _) => markdown.write(&[text]),
-                (Block::Command { command, .. }, _) => markdown.write_listing("sh", command),
-                (Block::Diff(diff), _) => markdown.write_listing("diff", diff),
+                Block::Prose { role, text, .. } => markdown.write_prose(role, text),
+                Block::Command { command, .. } => markdown.write_listing("sh", command),
+                Block::Diff(diff) => markdown.write_listing("diff", diff),
+                Block::Verbatim(text) => markdown.write(&[text]),
+                Block::Listing { language, text } => markdown.write_listing(language, text),
+                Block::Table(table) => markdown.write_table(table),
+                Block::FoldEnd => markdown.write(&["\n</details>\n"]),
             }
         }
         markdown.text

@@ -14,18 +14,9 @@ const BULLET: &str = "• ";
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Document {
     blocks: Vec<Block>,
-    /// One for each block.
-    details: Vec<BlockDetails>,
 }
 
-/// What the released `Block` has no place for.
-#[derive(Debug, Clone, PartialEq, Eq)]
-struct BlockDetails {
-    role: BlockRole,
-    /// The text of a paragraph.
-    inlines: Vec<Inline>,
-}
-
+/// What a paragraph is for.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum BlockRole {
     Plain,
@@ -37,13 +28,8 @@ pub enum BlockRole {
     NumberedItem(usize),
     /// Something to tick off.
     Task,
-    /// The summary of the blocks up to `FoldEnd`. Markdown hides those until the reader opens them.
+    /// The summary of the blocks up to [`Block::FoldEnd`]. Markdown hides those until the reader opens them.
     FoldStart,
-    FoldEnd,
-    /// Lines to copy, in this language.
-    Listing(&'static str),
-    /// Its block has it as plain text.
-    Table(Table),
 }
 
 impl BlockRole {
@@ -55,13 +41,27 @@ impl BlockRole {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Block {
     /// A paragraph. If it is wrapped, its further lines are indented by the width of `prefix`.
-    Prose { prefix: Vec<Span>, text: Vec<Span> },
+    Prose {
+        role: BlockRole,
+        prefix: Vec<Span>,
+        text: Vec<Inline>,
+    },
     /// A shell command, alone on its line so that it can be copied.
-    Command { indent: usize, command: String },
+    Command {
+        indent: usize,
+        command: String,
+    },
     /// A unified diff.
     Diff(String),
-    /// Text whose lines stay as they are, such as a table, a quoted log line or JSON.
+    /// Text whose lines stay as they are, such as a quoted log line or JSON.
     Verbatim(String),
+    /// Lines to copy.
+    Listing {
+        language: &'static str,
+        text: String,
+    },
+    Table(Table),
+    FoldEnd,
 }
 
 /// A run of text in one style.
@@ -100,7 +100,6 @@ impl Document {
 
     pub fn append(&mut self, other: Self) {
         self.blocks.extend(other.blocks);
-        self.details.extend(other.details);
     }
 
     pub fn blank_line(&mut self) {
@@ -129,16 +128,16 @@ impl Document {
     }
 
     pub fn command(&mut self, indent: usize, command: impl Into<String>) {
-        self.push(BlockRole::Plain, Block::Command { indent, command: command.into() });
+        self.blocks.push(Block::Command { indent, command: command.into() });
     }
 
     pub fn diff(&mut self, diff: impl Into<String>) {
-        self.push(BlockRole::Plain, Block::Diff(diff.into()));
+        self.blocks.push(Block::Diff(diff.into()));
     }
 
     /// Adds `text` as it is, without a line break of its own.
     pub fn verbatim(&mut self, text: impl Into<String>) {
-        self.push(BlockRole::Plain, Block::Verbatim(text.into()));
+        self.blocks.push(Block::Verbatim(text.into()));
     }
 }
 
@@ -198,7 +197,7 @@ impl DocumentWriter for Document {
             BlockRole::NumberedItem(number) => vec![Style::Plain.span(format!("{number}. "))],
             _ => Vec::new(),
         };
-        let is_in_list = self.details.last().is_some_and(|last| last.role.is_list_item());
+        let is_in_list = matches!(self.blocks.last(), Some(Block::Prose { role, .. }) if role.is_list_item());
         if !(is_in_list && role.is_list_item()) {
             self.set_apart();
         }
@@ -207,35 +206,24 @@ impl DocumentWriter for Document {
 
     fn add_listing(&mut self, language: &'static str, text: &str) {
         self.set_apart();
-        self.push(BlockRole::Listing(language), Block::Verbatim(format!("{text}\n")));
+        self.blocks.push(Block::Listing { language, text: format!("{text}\n") });
     }
 
     fn add_table(&mut self, table: Table) {
-        let text = table.to_text();
         self.set_apart();
-        self.push(BlockRole::Table(table), Block::Verbatim(text));
+        self.blocks.push(Block::Table(table));
     }
 }
 
 impl Document {
-    fn push(&mut self, role: BlockRole, block: Block) {
-        self.blocks.push(block);
-        self.details.push(BlockDetails { role, inlines: Vec::new() });
-    }
-
     fn push_prose(&mut self, role: BlockRole, prefix: Vec<Span>, inlines: Vec<Inline>) {
-        self.blocks.push(Block::Prose { prefix, text: inlines.iter().map(Inline::to_span).collect() });
-        self.details.push(BlockDetails { role, inlines });
+        self.blocks.push(Block::Prose { role, prefix, text: inlines });
     }
 
     fn set_apart(&mut self) {
         if !self.is_empty() {
             self.blank_line();
         }
-    }
-
-    pub fn blocks_with_roles(&self) -> impl Iterator<Item = (&Block, &BlockRole)> {
-        self.blocks.iter().zip(self.details.iter().map(|details| &details.role))
     }
 
     /// Adds an item of a list right below the block before.
@@ -247,7 +235,7 @@ impl Document {
         self.add_prose(BlockRole::FoldStart, &[Inline::literal(summary)]);
         self.blank_line();
         self.append(content);
-        self.push(BlockRole::FoldEnd, Block::Verbatim(String::new()));
+        self.blocks.push(Block::FoldEnd);
     }
 }
 
@@ -262,12 +250,18 @@ impl From<String> for Document {
 impl fmt::Display for Document {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.blocks.iter().try_for_each(|block| match block {
-            Block::Prose { prefix, text } => {
-                prefix.iter().chain(text).try_for_each(|span| f.write_str(&span.text))?;
+            Block::Prose { prefix, text, .. } => {
+                prefix
+                    .iter()
+                    .cloned()
+                    .chain(text.iter().map(Inline::to_span))
+                    .try_for_each(|span| f.write_str(&span.text))?;
                 writeln!(f)
             }
             Block::Command { indent, command } => writeln!(f, "{:indent$}{command}", ""),
-            Block::Diff(text) | Block::Verbatim(text) => f.write_str(text),
+            Block::Diff(text) | Block::Verbatim(text) | Block::Listing { text, .. } => f.write_str(text),
+            Block::Table(table) => f.write_str(&table.to_text()),
+            Block::FoldEnd => Ok(()),
         })
     }
 }
@@ -278,13 +272,13 @@ mod tests {
     use crate::base::table::Mark;
 
     #[test]
-    fn a_table_is_verbatim_text_for_released_readers_and_a_table_in_markdown() {
+    fn a_table_is_aligned_in_text_and_a_table_in_markdown() {
         let mut table = Table::new(&["Event", "Lines"]);
         table.add_row(["A crash".into(), Mark::Bad.cell("Lost")]);
         let mut document = Document::default();
         document.add_table(table);
 
-        assert_eq!(document.blocks(), [Block::Verbatim("Event    Lines\nA crash  × Lost\n".into())]);
+        assert_eq!(document.to_string(), "Event    Lines\nA crash  × Lost\n");
         assert_eq!(document.to_markdown(), "| Event   | Lines |\n| ---     | ---   |\n| A crash | Lost  |\n");
     }
 
