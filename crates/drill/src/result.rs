@@ -147,6 +147,7 @@ mod tests {
         let to_outcome = |(action, seconds): &(Action, usize)| TrialOutcome {
             deed: action.clone(),
             failing: (0..300).map(|second| second < *seconds).collect(),
+            line_levels: Vec::new(),
             commands: Vec::new(),
         };
         DrillReview::new(outcomes.iter().map(to_outcome).collect(), false)

@@ -26,8 +26,6 @@ pub struct DrillReview {
     outcomes: Vec<TrialOutcome>,
     /// Whether everything worked at the time of the alert.
     was_healthy_at_alert: bool,
-    /// For each outcome, the level of the log lines in each second. Empty if they weren't followed.
-    line_levels: Vec<Vec<LineLevel>>,
 }
 
 impl Assessment {
@@ -44,17 +42,11 @@ impl Assessment {
 
 impl DrillReview {
     pub fn new(outcomes: Vec<TrialOutcome>, was_healthy_at_alert: bool) -> Self {
-        Self { outcomes, was_healthy_at_alert, line_levels: Vec::new() }
-    }
-
-    pub fn with_lines(trials: Vec<(TrialOutcome, Vec<LineLevel>)>, was_healthy_at_alert: bool) -> Self {
-        let (outcomes, line_levels) = trials.into_iter().unzip();
-        Self { outcomes, was_healthy_at_alert, line_levels }
+        Self { outcomes, was_healthy_at_alert }
     }
 
     pub fn line_levels(&self, action: &Action) -> &[LineLevel] {
-        let mut trials = self.outcomes.iter().zip(&self.line_levels);
-        trials.find(|(outcome, _)| outcome.deed == *action).map_or(&[], |(_, levels)| levels)
+        self.outcome_of(action).map_or(&[], |outcome| &outcome.line_levels)
     }
 
     pub fn worst_line_level(&self, action: &Action) -> LineLevel {
@@ -175,7 +167,12 @@ mod tests {
     fn outcome(action: Action, failed_secs: usize, still_failing: bool) -> TrialOutcome {
         let fails =
             |second: usize| if still_failing { second >= 300 - failed_secs } else { second < failed_secs };
-        TrialOutcome { deed: action, failing: (0..300).map(fails).collect(), commands: Vec::new() }
+        TrialOutcome {
+            deed: action,
+            failing: (0..300).map(fails).collect(),
+            line_levels: Vec::new(),
+            commands: Vec::new(),
+        }
     }
 
     /// Describes an action, given the seconds of failed requests with it and without it.

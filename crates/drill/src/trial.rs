@@ -24,7 +24,6 @@ pub struct Trial {
     deleted_pods: Vec<(u32, usize)>,
     outcome: TrialOutcome,
     line_probe: LineProbe,
-    line_levels: Vec<LineLevel>,
 }
 
 /// The result of simulating an action.
@@ -34,6 +33,8 @@ pub struct TrialOutcome {
     pub deed: Action,
     /// For each second after the action, whether a push or a query failed.
     pub failing: Vec<bool>,
+    /// For each second, the level of the log lines.
+    pub line_levels: Vec<LineLevel>,
     /// All commands that were applied to the simulation. They are enough to replay it.
     pub commands: Vec<TimedCommand>,
 }
@@ -66,14 +67,9 @@ impl Trial {
     pub fn new(drill: &Drill, action: Action) -> Result<Self, CommandError> {
         let mut simulation = drill.simulation.clone();
         let deleted_pods = action.apply(&mut simulation)?.into_iter().map(|pod| (pod, 0)).collect();
-        let outcome = TrialOutcome { deed: action, failing: Vec::new(), commands: Vec::new() };
-        Ok(Self {
-            simulation,
-            deleted_pods,
-            outcome,
-            line_probe: LineProbe::default(),
-            line_levels: Vec::new(),
-        })
+        let outcome =
+            TrialOutcome { deed: action, failing: Vec::new(), line_levels: Vec::new(), commands: Vec::new() };
+        Ok(Self { simulation, deleted_pods, outcome, line_probe: LineProbe::default() })
     }
 
     /// Simulates one second. Returns the outcome once the trial is over.
@@ -96,20 +92,14 @@ impl Trial {
             let start = Command::Start { pod: pod.name.to_string(), rename: None, address: None };
             simulation.apply(start).is_err()
         });
+        let previous = self.outcome.line_levels.last().copied().unwrap_or(LineLevel::Unknown);
+        let level = self.line_probe.measure(&self.simulation).map_or(previous, |lines| lines.level);
+        self.outcome.line_levels.push(level);
         if self.outcome.failing.len() < TRIAL_SECS {
             return None;
         }
         self.outcome.commands = self.simulation.steps().to_vec();
         Some(&self.outcome)
-    }
-
-    /// Like [`Self::step`], and also gives the level of the log lines in each second.
-    pub fn step_with_lines(&mut self) -> Option<(TrialOutcome, Vec<LineLevel>)> {
-        let outcome = self.step().cloned();
-        let previous = self.line_levels.last().copied().unwrap_or(LineLevel::Unknown);
-        self.line_levels
-            .push(self.line_probe.measure(&self.simulation).map_or(previous, |lines| lines.level));
-        Some((outcome?, self.line_levels.clone()))
     }
 
     /// Runs the trial to completion.

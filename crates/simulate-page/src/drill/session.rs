@@ -65,7 +65,7 @@ struct OpenDrill {
     drill: Drill,
     untried_actions: Vec<Action>,
     current_trial: Option<Trial>,
-    outcomes: Vec<(TrialOutcome, Vec<LineLevel>)>,
+    outcomes: Vec<TrialOutcome>,
     /// Incremented for each drill that is opened, so that the trials of an earlier drill stop.
     generation: u32,
 }
@@ -81,7 +81,7 @@ impl OpenDrill {
             // An action that can't be applied gets no trial and no outcome.
             self.current_trial = self.untried_actions.pop().and_then(|it| Trial::new(&self.drill, it).ok());
         }
-        if let Some(outcome) = self.current_trial.as_mut().and_then(Trial::step_with_lines) {
+        if let Some(outcome) = self.current_trial.as_mut().and_then(Trial::step).cloned() {
             self.outcomes.push(outcome);
             self.current_trial = None;
         }
@@ -223,7 +223,7 @@ impl DrillSession {
     fn show_outcome_if_ready(self) {
         let DrillStage::Running { assessment, action } = self.stage.get_untracked() else { return };
         let review = self.with_open_drill(|open| {
-            let review = || DrillReview::with_lines(open.outcomes.clone(), open.drill.is_healthy());
+            let review = || DrillReview::new(open.outcomes.clone(), open.drill.is_healthy());
             open.is_finished().then(|| (review(), open.drill.level, open.drill.seed))
         });
         let Some((review, level, seed)) = review.flatten() else { return };
