@@ -11,7 +11,7 @@ mod table;
 mod termination;
 
 pub use pod::ListedPod;
-pub use pod_json::{deleted_pods, last_exits, stateful_sets, stopping_pods};
+use ringside_engine::base::time::WallTime;
 pub use status::describe_status;
 
 /// A list or a description must begin within this many lines. The lines before it may hold the command that
@@ -21,25 +21,48 @@ const MAX_PREAMBLE_LINES: usize = 5;
 /// The maximum length in bytes of a header line or a command line.
 const MAX_HEADER_LEN: usize = 1_000;
 
-/// The pods in a list or a description; `None` if the text is something else. If any pod's name or namespace
-/// contains `loki`, only those pods are returned.
-pub fn parse(text: &str) -> Option<Vec<ListedPod>> {
-    if let Some(containers) = containers::parse(text) {
-        return Some(containers);
-    }
-    let pods = match describe::parse(text).or_else(|| table::parse(text)) {
-        Some(mut pods) => {
-            scheduler::add_pasted_reasons(&mut pods, text);
-            pods
+/// A list or a description of pods. Only JSON has more than the pods.
+#[derive(Debug, Default, PartialEq)]
+pub struct PodList {
+    /// If any pod's name or namespace contains `loki`, only those pods.
+    pub pods: Vec<ListedPod>,
+    /// The name and the replicas of each StatefulSet.
+    pub stateful_sets: Vec<(String, u32)>,
+    /// The pods that the kubelet was told to stop.
+    pub stopping: Vec<String>,
+    /// The pods that a StatefulSet has deleted.
+    pub deleted: Vec<String>,
+    /// When a container of each pod last exited.
+    pub last_exits: Vec<(String, WallTime)>,
+}
+
+impl PodList {
+    /// `None` if the text is something else.
+    pub fn parse(text: &str) -> Option<Self> {
+        if let Some(pods) = containers::parse(text) {
+            return Some(Self { pods, ..Self::default() });
         }
-        None => pod_json::parse(text)?,
-    };
-    let is_loki = |pod: &ListedPod| {
-        let namespace = pod.place.namespace.as_deref();
-        pod.name.contains("loki") || namespace.is_some_and(|name| name.contains("loki"))
-    };
-    let has_loki = pods.iter().any(is_loki);
-    Some(pods.into_iter().filter(|pod| is_loki(pod) || !has_loki).collect())
+        let mut list = match describe::parse(text).or_else(|| table::parse(text)) {
+            Some(mut pods) => {
+                scheduler::add_pasted_reasons(&mut pods, text);
+                Self { pods, ..Self::default() }
+            }
+            None => pod_json::parse(text)?,
+        };
+        let is_loki = |pod: &ListedPod| {
+            let namespace = pod.place.namespace.as_deref();
+            pod.name.contains("loki") || namespace.is_some_and(|name| name.contains("loki"))
+        };
+        if list.pods.iter().any(is_loki) {
+            list.pods.retain(is_loki);
+        }
+        Some(list)
+    }
+}
+
+/// Only the pods of a [`PodList`].
+pub fn parse(text: &str) -> Option<Vec<ListedPod>> {
+    Some(PodList::parse(text)?.pods)
 }
 
 /// Whether `prefix`, the start of a text, looks like a list or a description of pods.

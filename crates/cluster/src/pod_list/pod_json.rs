@@ -7,8 +7,8 @@ use ringside_engine::base::time::WallTime;
 use serde::Deserialize;
 
 use super::pod::ListedPod;
-use super::termination::ContainerInfo;
-use super::{scheduler, termination};
+use super::termination::{self, ContainerInfo};
+use super::{PodList, scheduler};
 use crate::endpoints::response::SavedResponse;
 use crate::platform::{Platform, is_valid_namespace, is_valid_pod_name};
 
@@ -127,12 +127,13 @@ pub(super) fn looks_like_pod_json(text: &str) -> bool {
         && (kind.starts_with("Pod\"") || kind.starts_with("PodList\""))
 }
 
-pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
+pub(super) fn parse(text: &str) -> Option<PodList> {
     if !looks_like_pod_json(text) {
         return None;
     }
     let body = SavedResponse::parse(text).body;
     let KubeObject { kind, items } = serde_json::from_str(body).ok()?;
+    let mut list = read_surroundings(&items);
     let pods = match kind.as_str() {
         "Pod" => vec![serde_json::from_str(body).ok()?],
         _ => items,
@@ -147,43 +148,30 @@ pub(super) fn parse(text: &str) -> Option<Vec<ListedPod>> {
     for event in &others {
         events.entry(&*event.involved_object.name).or_default().push(&*event.message);
     }
-    Some(pods.map(|pod| to_listed_pod(pod, &killed, &events)).chain(missing).collect())
+    list.pods = pods.map(|pod| to_listed_pod(pod, &killed, &events)).chain(missing).collect();
+    Some(list)
 }
 
-/// The name and the replicas of each StatefulSet that is listed with the pods.
-pub fn stateful_sets(text: &str) -> Vec<(String, u32)> {
-    let sets = items(text).filter(|object| object.kind == "StatefulSet");
-    sets.map(|set| (set.metadata.name, set.spec.replicas)).collect()
-}
-
-/// The pods that the kubelet was told to stop, according to the events that are listed with them.
-pub fn stopping_pods(text: &str) -> Vec<String> {
-    let events = items(text).filter(|object| object.message.starts_with("Stopping container "));
-    events.map(|event| event.involved_object.name).collect()
-}
-
-/// When a container of each pod last exited.
-pub fn last_exits(text: &str) -> Vec<(String, WallTime)> {
-    let last_exit = |pod: KubePod| {
-        let states = pod.status.container_statuses.into_iter().filter_map(|it| it.last_state.terminated);
-        let times = states.filter_map(|state| WallTime::parse_rfc3339(&state.finished_at?).ok());
-        Some((pod.metadata.name, times.max()?))
-    };
-    items(text).filter_map(last_exit).collect()
-}
-
-/// The pods that a StatefulSet has deleted, according to the events that are listed with it.
-pub fn deleted_pods(text: &str) -> Vec<String> {
-    let name_in = |event: KubePod| {
+/// All that a list says besides the pods' present states.
+fn read_surroundings(items: &[KubePod]) -> PodList {
+    let sets = items.iter().filter(|object| object.kind == "StatefulSet");
+    let stops = items.iter().filter(|event| event.message.starts_with("Stopping container "));
+    let deleted_pod = |event: &KubePod| {
         let (name, _) = event.message.split_once("delete Pod ")?.1.split_once(" in StatefulSet ")?;
         is_valid_pod_name(name).then(|| name.to_owned())
     };
-    items(text).filter_map(name_in).collect()
-}
-
-fn items(text: &str) -> impl Iterator<Item = KubePod> {
-    let list = looks_like_pod_json(text).then(|| serde_json::from_str::<KubeObject>(text).ok()).flatten();
-    list.into_iter().flat_map(|list| list.items)
+    let last_exit = |pod: &KubePod| {
+        let states = pod.status.container_statuses.iter().filter_map(|it| it.last_state.terminated.as_ref());
+        let times = states.filter_map(|state| WallTime::parse_rfc3339(state.finished_at.as_ref()?).ok());
+        Some((pod.metadata.name.clone(), times.max()?))
+    };
+    PodList {
+        pods: Vec::new(),
+        stateful_sets: sets.map(|set| (set.metadata.name.clone(), set.spec.replicas)).collect(),
+        stopping: stops.map(|event| event.involved_object.name.clone()).collect(),
+        deleted: items.iter().filter_map(deleted_pod).collect(),
+        last_exits: items.iter().filter_map(last_exit).collect(),
+    }
 }
 
 /// The pods that the StatefulSets among `others` lack. Without this, their entries in the ring would look like
@@ -273,7 +261,7 @@ mod tests {
             {"kind":"StatefulSet","metadata":{"name":"loki"},"spec":{"replicas":2}},
             {"kind":"Event","involvedObject":{"kind":"Pod","name":"loki-0"},
              "message":"Container loki failed liveness probe, will be restarted"}],"kind":"List"}"#;
-        let pods = parse(list).unwrap();
+        let pods = parse(list).unwrap().pods;
         let summaries: Vec<_> =
             pods.iter().map(|pod| (&*pod.name, pod.is_down.as_deref(), pod.is_killed_by_probe)).collect();
         assert_eq!(summaries, [("loki-0", None, true), ("loki-1", Some(NOT_CREATED), false)]);
@@ -287,7 +275,7 @@ mod tests {
             )
         };
         let summarize = |status: &str| {
-            let pod = parse(&pod_json(status)).unwrap().remove(0);
+            let pod = parse(&pod_json(status)).unwrap().pods.remove(0);
             (pod.is_down, pod.container, pod.is_unready)
         };
         let container_json = |name: &str, ready: bool, state: &str| {
@@ -306,7 +294,7 @@ mod tests {
             (None, None, true)
         );
         assert_eq!(
-            parse(&format!("$ kubectl get pod loki-0 -o json\n{}\n$ ", pod_json(""))).unwrap().len(),
+            parse(&format!("$ kubectl get pod loki-0 -o json\n{}\n$ ", pod_json(""))).unwrap().pods.len(),
             1
         );
     }

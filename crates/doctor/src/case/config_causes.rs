@@ -9,7 +9,7 @@ use crate::input::file::is_named_like_dump;
 use crate::logs::catalogue::Catalogue;
 use crate::logs::report::commands::DraftReport;
 use crate::logs::report::rejections::{rate_limit, refused_bytes};
-use crate::logs::{CauseKind, ConfigClue, Incident, LogReport};
+use crate::logs::{CauseKind, Incident, LogReport};
 
 const MEGABYTE: f64 = 1_048_576.0;
 const DEFAULT_BURST_MB: f64 = 6.0;
@@ -151,20 +151,14 @@ mod tests {
 
     fn render(log: &str, configs: &[NamedConfigReport]) -> LogReport {
         let mut analyzer = LogAnalyzer::new();
+        analyzer.begin_file("log");
         analyzer.feed(log.as_bytes());
         render_with_configs(analyzer.finish_draft().0, &Environment::default(), configs)
     }
 
-    fn analyze_log(log: &str) -> LogReport {
-        let mut analyzer = LogAnalyzer::new();
-        analyzer.begin_file("log");
-        analyzer.feed(log.as_bytes());
-        analyzer.finish()
-    }
-
     /// Whether `explain` finds a cause in the config for the log's first incident.
     fn explains(explain: Explainer, log: &str, config: &str) -> bool {
-        let (report, config) = (analyze_log(log), examine(config).unwrap());
+        let (report, config) = (render(log, &[]), examine(config).unwrap());
         explain(&report.incidents[0], &[("loki.yaml", &config)]).is_some()
     }
 

@@ -9,7 +9,6 @@ use ringside_config::{ConfigFinding, Severity};
 pub use ringside_finding::Urgency;
 pub use ticket::{describe_origin, render_markdown};
 
-use super::config_causes;
 use crate::logs::LogReport;
 
 /// The analysed logs and configs of a cluster, and the contradictions between them and the rings.

@@ -7,14 +7,14 @@ use std::time::Duration;
 use ringside_cluster::access::served_configs::{IngesterId, UnreadConfig};
 use ringside_cluster::answers::Answers;
 use ringside_cluster::command::{Environment, Runtime};
-use ringside_cluster::endpoints::response::{KUBECTL_ERROR_PREFIX, NO_RESPONSE_PREFIX, SavedResponse};
-use ringside_cluster::endpoints::{ready, response};
+use ringside_cluster::endpoints::ready;
+use ringside_cluster::endpoints::response::{self, KUBECTL_ERROR_PREFIX, NO_RESPONSE_PREFIX, SavedResponse};
 use ringside_cluster::platform::{PlatformCli, neutralize_commands};
-use ringside_cluster::pod_list::ListedPod;
+use ringside_cluster::pod_list::{ListedPod, PodList};
 use ringside_cluster::services::PodSelection;
 use ringside_cluster::traffic::{IngesterMetrics, RequestCounts, TrafficSample};
 use ringside_cluster::watch::Source;
-use ringside_cluster::{pasted, pod_list, rhythm};
+use ringside_cluster::{pasted, rhythm};
 use ringside_config::{ConfigReport, ConfigValue, KafkaUse};
 use ringside_engine::base::redact::redact;
 use ringside_engine::base::time::WallTime;
@@ -149,14 +149,15 @@ impl PodCensus {
             // `kubectl get pods -o name` puts this prefix before each name.
             let queried = saved.name.and_then(|name| name.strip_prefix("pod/"));
             self.queried.extend(queried.map(str::to_owned));
-            self.replicas.extend(pod_list::stateful_sets(response));
-            self.stopping.extend(pod_list::stopping_pods(response));
-            self.deleted.extend(pod_list::deleted_pods(response));
-            self.last_exits.extend(pod_list::last_exits(response));
+            let PodList { pods, stateful_sets, stopping, deleted, last_exits } =
+                PodList::parse(response).unwrap_or_default();
+            self.replicas.extend(stateful_sets);
+            self.stopping.extend(stopping);
+            self.deleted.extend(deleted);
+            self.last_exits.extend(last_exits);
             if let Some(selection) = PodSelection::parse(response) {
                 self.selection = selection;
             }
-            let pods = pod_list::parse(response).unwrap_or_default();
             self.reported_down
                 .extend(pods.iter().filter(|it| it.is_down.is_some()).map(|it| it.name.clone()));
             // A description, or a list of one, is about a pod that the user picked.
