@@ -244,7 +244,9 @@ impl From<SettingError> for WhatifError {
 }
 
 /// All questions, in display order.
-pub const QUESTIONS: [&Question; 10] = [
+pub const QUESTIONS: [&Question; 12] = [
+    &survives::SURVIVES,
+    &compare::COMPARE,
     &questions::ingester_loss::LOSE_INGESTERS,
     &questions::zone_loss::LOSE_A_ZONE,
     &questions::replication_factor::REPLICATION_FACTOR,
@@ -257,27 +259,29 @@ pub const QUESTIONS: [&Question; 10] = [
     &questions::custom::CUSTOM,
 ];
 
-/// The first two came after `QUESTIONS` was released.
-fn all_questions() -> impl Iterator<Item = &'static Question> {
-    [&survives::SURVIVES, &compare::COMPARE].into_iter().chain(QUESTIONS)
-}
-
 fn question_names() -> String {
     ringside_engine::base::text::format_list(
-        &all_questions().map(|question| question.name).collect::<Vec<_>>(),
+        &QUESTIONS.into_iter().map(|question| question.name).collect::<Vec<_>>(),
     )
 }
 
 fn describe_parameters(question_name: &str) -> String {
-    let question = all_questions().find(|candidate| candidate.name == question_name);
+    let question = QUESTIONS.into_iter().find(|candidate| candidate.name == question_name);
     let names = question.into_iter().flat_map(|question| question.knobs).map(|parameter| parameter.name);
     format!("are {}", ringside_engine::base::text::format_list(&names.into_iter().collect::<Vec<_>>()))
+}
+
+impl Question {
+    /// Whether its answer is a chart over one setting. The table and the comparison have pages of their own.
+    pub fn is_charted(&self) -> bool {
+        ![survives::SURVIVES.name, compare::COMPARE.name].contains(&self.name)
+    }
 }
 
 impl WhatIfQuery {
     /// Creates a query for the question called `name`, with default values.
     pub fn new(name: &str) -> Result<Self, WhatifError> {
-        let question = all_questions().find(|question| question.name == name);
+        let question = QUESTIONS.into_iter().find(|question| question.name == name);
         let question = question.ok_or_else(|| WhatifError::Question(name.chars().take(40).collect()))?;
         Ok(Self::of(question))
     }

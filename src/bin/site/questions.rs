@@ -39,7 +39,7 @@ pub(crate) fn render_menu(current: &str, comparison: Option<&str>) -> Markup {
     let change_link = comparison.map_or("compare.html".to_owned(), |query| format!("compare.html?{query}"));
     html! {
         div class="crumbs" {
-            // Released links use this anchor for the other questions.
+            // Stored links use this anchor for the other questions.
             nav id="others" aria-label="What if" {
                 a href="index.html" aria-current=[mark("")] { "What you survive" }
                 a id=[(comparison.is_some() || current == "compare").then_some("compare")] href=(change_link) aria-current=[mark("compare")] { (short_title("compare")) }
@@ -61,7 +61,8 @@ mod tests {
         let mut all: Vec<_> = ringside_whatif::QUESTIONS
             .iter()
             .map(|question| question.name)
-            .chain([PLAN, "compare"])
+            .filter(|name| *name != "survives")
+            .chain([PLAN])
             .collect();
         grouped.sort_unstable();
         all.sort_unstable();

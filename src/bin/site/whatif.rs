@@ -34,8 +34,11 @@ pub(crate) fn write(dist: &Path, addresses: &SiteAddresses) -> Result<(), SiteEr
     // One thread per question, because some questions simulate hundreds of clusters.
     thread::scope(|scope| {
         let (layout, save) = (&layout, &save);
-        let handles = QUESTIONS
-            .map(|question| scope.spawn(move || save(question.name, render_page(question, layout)?)));
+        let handles: Vec<_> = QUESTIONS
+            .into_iter()
+            .filter(|question| question.is_charted())
+            .map(|question| scope.spawn(move || save(question.name, render_page(question, layout)?)))
+            .collect();
         save(questions::PLAN, plan::build_page(layout)?)?;
         save(compare::NAME, compare::build_page(layout)?)?;
         for (index, example) in EXAMPLES.iter().enumerate() {
@@ -170,7 +173,7 @@ mod tests {
     #[test]
     fn a_page_contains_its_answer() {
         let layout = PageLayout::from_index("", &SiteAddresses::default(), Section::WhatIf);
-        let page = render_page(QUESTIONS[0], &layout).unwrap();
+        let page = render_page(QUESTIONS[2], &layout).unwrap();
         assert!(page.contains("1 stream in 15"), "{page}");
         assert!(page.contains("<svg") && page.contains("aria-current=\"page\">Lose ingesters"), "{page}");
     }

@@ -22,7 +22,7 @@ use super::test_clusters::{Base, TestCluster};
 use crate::breaking_points::tests::{read_settings, restart_harm};
 use crate::survives::summary::Summary;
 use crate::survives::tests::upgrade_row;
-use crate::{WhatIfQuery, all_questions, page_state};
+use crate::{QUESTIONS, WhatIfQuery, page_state};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Loss {
@@ -189,7 +189,7 @@ fn find_dissenters(cluster: &TestCluster) -> Vec<String> {
     let mut restarter = Restarter { table: to_cluster(shape), results: Vec::new() };
     let mut restarts = vec![("Simulate".to_owned(), restarter.restart(&run_in_simulate(&values)))];
 
-    for question in all_questions().skip(1) {
+    for question in QUESTIONS.into_iter().skip(1) {
         let Some(query) = cluster.query(question.name) else { continue };
         // These have no cluster of the reader's.
         if query.setting("ingesters").is_none() {

@@ -17,7 +17,7 @@ use crate::run_view::RunView;
 use crate::supplement::Supplement;
 use crate::survives::report::SurvivalReport;
 use crate::survives::words::explain;
-use crate::{JobKind, WhatIfJob, all_questions};
+use crate::{JobKind, QUESTIONS, WhatIfJob};
 
 /// Pages, the settings that can't matter to them, and why. An empty list stands for all.
 const IRRELEVANT: &[(&[&str], &[&str], &str)] = &[
@@ -152,7 +152,7 @@ fn is_irrelevant(base: Base, page: &str, setting: &str) -> bool {
 }
 
 fn pages() -> Vec<&'static str> {
-    all_questions().map(|question| question.name).chain(["plan", "My cluster", "Simulate"]).collect()
+    QUESTIONS.into_iter().map(|question| question.name).chain(["plan", "My cluster", "Simulate"]).collect()
 }
 
 /// `None` if the page says that it can't take this cluster.

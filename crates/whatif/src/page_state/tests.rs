@@ -12,7 +12,7 @@ use crate::cluster::carry::{decode, encode};
 use crate::cluster::examples::EXAMPLES;
 use crate::compare::comparison_query;
 use crate::survives::table::QueryTable;
-use crate::{WhatIfQuery, all_questions, respond};
+use crate::{QUESTIONS, WhatIfQuery, respond};
 
 const VALUES: &str = include_str!("../../../../examples/simple-scalable/values.yaml");
 const ZONES: &str = include_str!("../../../../tests/fixtures/tab/zones.yaml");
@@ -189,7 +189,9 @@ fn what_a_question_assumes_in_place_of_the_files_stays_on_its_page() {
     let large = VALUES.replace("replicas: 3", "replicas: 40");
     for values in [&*large, &without_version(), ZONES, ONE_POD, ONE_CONTAINER] {
         let mut tab = Tab::with_files(values);
-        for question in all_questions().filter(|it| it.knobs.iter().any(|knob| knob.name == "ingesters")) {
+        for question in
+            QUESTIONS.into_iter().filter(|it| it.knobs.iter().any(|knob| knob.name == "ingesters"))
+        {
             assert_shows_files(tab.open(question.name, "").reload());
             let link = tab.get("comparison").to_owned();
             assert_shows_files(tab.open("compare", &link));
@@ -301,7 +303,7 @@ fn after_any_walk_through_the_pages_the_trial_is_named_and_undo_leads_to_the_fil
         ("storage", &["object-store", "filesystem"]),
         ("heartbeat_timeout", &["60", "300"]),
     ];
-    let questions: Vec<_> = all_questions().collect();
+    let questions: Vec<_> = QUESTIONS.into_iter().collect();
 
     for seed in sweep::seeds(5, 200) {
         let mut prng = Prng::stream(1, "trials", seed);

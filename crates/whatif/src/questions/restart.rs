@@ -212,7 +212,7 @@ fn rollout_metrics(runs: &Samples) -> Vec<(&'static str, Estimate)> {
         Estimate::median(runs.iter().map(|run| field(RolloutSample::decode(run))))
     };
     let mut metrics = store_outage::failure_metrics(runs);
-    // The order of the columns is released.
+    // Scripts rely on the order of the columns.
     metrics.splice(
         3..3,
         [("lasts", median(|run| run.lasts)), ("streams_refused", median(|run| run.streams_refused))],

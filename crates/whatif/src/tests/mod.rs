@@ -433,7 +433,7 @@ fn longer_timeout_tolerates_pauses_but_detects_deaths_later() {
 
 #[test]
 fn every_answer_renders_and_is_independent_of_worker_count() {
-    for question in QUESTIONS {
+    for question in QUESTIONS.into_iter().filter(|question| question.is_charted()) {
         let mut query = query_with(question.name, &[]);
         query.runs = query.runs.min(2);
         let jobs = query.jobs().unwrap();

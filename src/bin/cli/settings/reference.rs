@@ -95,11 +95,10 @@ mod tests {
     use ringside_whatif::cluster::open::CHART_VERSION;
 
     use super::*;
-    use crate::whatif::questions::all_questions;
 
     #[test]
     fn exactly_the_settings_that_are_read_have_a_meaning() {
-        let parameters = all_questions().into_iter().flat_map(|question| question.knobs);
+        let parameters = ringside_whatif::QUESTIONS.into_iter().flat_map(|question| question.knobs);
         let mut read: BTreeSet<_> = parameters.map(|it| it.name.trim_start_matches(AFTER)).collect();
         read.extend(ClusterFacts::written_names().chain([CHART_VERSION]));
         read.extend(list_settings().into_iter().map(|(name, _)| name));

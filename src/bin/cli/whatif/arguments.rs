@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 use ringside_cluster::command::quote;
 use ringside_doctor::input::kind::{self, InputKind};
 use ringside_doctor::input::unsupported::UnsupportedInput;
-use ringside_whatif::WhatIfQuery;
+use ringside_whatif::{QUESTIONS, WhatIfQuery};
 
-use super::questions::{SURVIVES, all_questions};
+use super::questions::SURVIVES;
 use crate::files::ClusterFiles;
 use crate::files::walk::Walk;
 use crate::input::{self, InputError, Limit};
@@ -74,7 +74,7 @@ fn identify(argument: &str) -> Result<FirstArgument, InputError> {
         return Err(InputError::scenario(format!(
             "there is no question, file or folder {:?}.{} For the questions, run `ringside whatif`",
             input::display_name(path),
-            did_you_mean(argument, all_questions().iter().map(|question| question.name))
+            did_you_mean(argument, QUESTIONS.iter().map(|question| question.name))
         )));
     }
 

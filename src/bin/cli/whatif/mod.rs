@@ -18,10 +18,10 @@ use ringside_whatif::cluster::reading::{
 use ringside_whatif::compare::{brief_comparison_documents, comparison_document};
 use ringside_whatif::supplement::{AnswerTable, Supplement};
 use ringside_whatif::survives::report::SurvivalReport;
-use ringside_whatif::{AllowedValues, Samples, WhatIfAnswer, WhatIfQuery, WhatifError};
+use ringside_whatif::{AllowedValues, QUESTIONS, Samples, WhatIfAnswer, WhatIfQuery, WhatifError};
 
 use self::arguments::{Request, quote_path, refuse_namespace, suggest_plan};
-use self::questions::{COMPARE, SURVIVES, all_questions};
+use self::questions::{COMPARE, SURVIVES};
 use crate::clock::system_now;
 use crate::files::{ClusterFiles, Usage};
 use crate::input::{self, InputError, Limit};
@@ -89,7 +89,7 @@ impl WhatifCommand {
     pub(crate) fn run(&self) -> Result<(Document, CommandOutcome), InputError> {
         let document = match &self.namespace {
             Some(namespace) => return Err(refuse_namespace(namespace).into()),
-            None if self.lists_settings => self.in_format(reference::describe_all(&all_questions())),
+            None if self.lists_settings => self.in_format(reference::describe_all(&QUESTIONS)),
             None if self.inputs.is_empty() && self.values.is_empty() && !self.settings.is_empty() => {
                 return Err(InputError::scenario(
                     "--set needs a cluster or a question, as in `ringside whatif . --set ingesters=5`",

@@ -8,14 +8,9 @@ use crate::settings::reference;
 pub(super) const SURVIVES: &str = "survives";
 pub(super) const COMPARE: &str = "compare";
 
-pub(crate) fn all_questions() -> Vec<&'static Question> {
-    let first = [SURVIVES, COMPARE].into_iter().flat_map(WhatIfQuery::new).map(|query| query.question);
-    first.chain(QUESTIONS).collect()
-}
-
 pub(super) fn list() -> Document {
     let mut document = Document::default();
-    for question in all_questions() {
+    for question in QUESTIONS {
         let name = Style::Strong.span(format!("{:20} ", question.name));
         document.styled([name], [Style::Plain.span(format!("What if {}", question.title))]);
     }
