@@ -149,9 +149,6 @@ impl ManualPage {
             div class="manual" {
                 main id="main" tabindex="-1" {
                     (PreEscaped(&self.html))
-                    @for (anchor, address) in moved::anchors_in_manual(&self.file_name) {
-                        a id=(anchor) data-moved href=(address) hidden {}
-                    }
                 }
                 nav aria-label="Manual" {
                     @for (heading, names) in GROUPS {

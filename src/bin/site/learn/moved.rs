@@ -9,8 +9,6 @@ use super::page_layout::{PageHead, PageLayout};
 
 /// A paragraph for each page: its file and new address, and then each anchor and its new address.
 const MOVES: &str = include_str!("../../../../content/moved.txt");
-/// A line for each anchor of a page that still exists.
-const MOVES_IN_MANUAL: &str = include_str!("../../../../content/moved-in-manual.txt");
 
 /// Marks the name of a figure, which other sites embed by its address, in a list of moved anchors.
 pub(super) const FIGURE_PREFIX: &str = "?figure=";
@@ -18,13 +16,6 @@ pub(super) const FIGURE_PREFIX: &str = "?figure=";
 /// Where a page is now, if it has moved. Both addresses are relative to `learn/`.
 pub(super) fn new_address(address: &str) -> Option<&'static str> {
     MOVES.lines().find_map(|line| line.strip_prefix(address)?.strip_prefix(" -> "))
-}
-
-/// Each former anchor of a page of the manual, with its new address.
-pub(super) fn anchors_in_manual(file: &str) -> impl Iterator<Item = (&'static str, &'static str)> {
-    MOVES_IN_MANUAL
-        .lines()
-        .filter_map(move |line| line.strip_prefix(file)?.strip_prefix('#')?.split_once(" -> "))
 }
 
 pub(super) fn pages(
@@ -42,7 +33,7 @@ pub(super) fn pages(
         let title = "This page has moved";
         let main_html = html! {
             main class="lesson" id="main" tabindex="-1" {
-                header { h1 { (title) } p { a href=(address) { "Open its new page" } ", or one of its sections:" } }
+                header { h1 { (title) } p { a href=(address) { "Open its new page" } (if anchors.is_empty() { "." } else { ", or one of its sections:" }) } }
                 ul class="link-rows" {
                     @for (anchor, address) in anchors {
                         li { a id=(anchor) href=(address) { (capitalize(&anchor.replace('-', " "))) } }

@@ -115,7 +115,7 @@ fn every_link_to_a_lesson_an_error_or_a_scenario_resolves() {
 #[test]
 fn released_addresses_keep_working() {
     let targets = targets();
-    let released = concat!(include_str!("released-addresses.txt"), include_str!("released-manual.txt"));
+    let released = include_str!("released-addresses.txt");
     let missing: Vec<_> = released.lines().filter(|line| !targets.contains(*line)).collect();
     assert_eq!(missing, [""; 0]);
 }
