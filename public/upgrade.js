@@ -10,7 +10,7 @@ import { ask, open } from "./workers.js";
 
 /** @typedef {import("./tab-files.js").TextFile} TextFile */
 /** @typedef {import("./file-order.js").Clue} Clue */
-/** @typedef {{sides: [text: string, isFromTab: boolean][], layers: TextFile[], names: object, settings: object, clue?: Clue}} Kept */
+/** @typedef {{sides: [text: string, isFromTab: boolean][], layers: TextFile[], names: object, settings: object, masking: object, clue?: Clue}} Kept */
 
 const element = (id) => document.getElementById(id);
 const main = element("main");
@@ -28,6 +28,8 @@ let layers = [];
 /** The names of chosen files, and the assumptions that the reader changed. */
 let names = {};
 let settings = {};
+/** What a link says about how its files were masked. */
+let masking = {};
 /** @type {Clue | undefined} Why two files that came together are in this order, until the reader decides. */
 let clue;
 
@@ -42,6 +44,7 @@ const clear = () => {
   layers = [];
   names = {};
   settings = {};
+  masking = {};
   clue = undefined;
 };
 
@@ -49,7 +52,7 @@ const clear = () => {
 const keep = () => {
   const isWorthKeeping = !isExample && fields.some((field) => field.value && !(field === now && isFromTab(now)));
   /** @type {Kept} */
-  const plan = { sides: fields.map((field) => [field.value, isFromTab(field)]), layers, names, settings, clue };
+  const plan = { sides: fields.map((field) => [field.value, isFromTab(field)]), layers, names, settings, masking, clue };
   // A browser may refuse a large state, and the previous one must not pass for it.
   for (const state of [isWorthKeeping ? { plan } : null, null]) {
     try {
@@ -72,7 +75,7 @@ const question = () => {
   const single = alone();
   const files = single ? { old: "", new: element(single).value, new_name: names[single] } : { old: now.value, new: after.value, old_name: names.old, new_name: names.new };
   const version = layers.length ? /\d+\.\d+\.\d+$/.exec(loadChart())?.[0] : undefined;
-  return { ...files, settings: { [single ? "chart" : "old_chart"]: version, ...settings }, ...(ring.value.trim() && { ring: ring.value }) };
+  return { ...files, ...masking, settings: { [single ? "chart_version" : "old_chart_version"]: version, ...settings }, ...(ring.value.trim() && { ring: ring.value }) };
 };
 
 let worker;
@@ -143,6 +146,7 @@ const show = ({ html = {}, asked, verdict, link } = {}) => {
   if (asked) {
     for (const field of fields) field.value = asked[field.id] ?? "";
     settings = asked.settings ?? {};
+    masking = { has_masked_secrets: asked.has_masked_secrets, is_trimmed: asked.is_trimmed };
     names = { old: asked.old_name, new: asked.new_name };
     showOrder();
   }
@@ -238,8 +242,7 @@ const forgetSource = (field) => {
   field.classList.remove("from-tab");
   delete names[field.id];
   if (field !== ring) clue = undefined;
-  // A link says whether its files were masked.
-  if (field === now) settings = { ...settings, masked: "", trimmed: "" };
+  if (field === now) masking = {};
 };
 // The reader's own files are not to be compared with the example.
 main.addEventListener("paste", ({ target }) => isExample && fields.includes(target) && clear());
@@ -304,7 +307,7 @@ element("swap").addEventListener("click", () => {
   fill(after, now.value);
   fill(now, text, comesFromTab);
   names = { old: names.new, new: names.old };
-  settings = { ...settings, chart: settings.old_chart, old_chart: settings.chart };
+  settings = { ...settings, chart_version: settings.old_chart_version, old_chart_version: settings.chart_version };
   layers = [];
   clue = undefined;
   compute();
@@ -377,7 +380,7 @@ const restore = () => {
   const kept = history.state?.plan;
   if (!kept) return false;
   isExample = false;
-  ({ layers, names, settings, clue } = kept);
+  ({ layers, names, settings, masking, clue } = kept);
   fields.forEach((field, index) => fill(field, ...kept.sides[index]));
   show();
   showFields(!now.value.trim() || !after.value.trim());

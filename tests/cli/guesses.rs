@@ -59,8 +59,8 @@ fn each_command_takes_the_spellings_of_the_others() {
         ("whatif heartbeats", "mode=single-binary", "mode=SingleBinary"),
         ("whatif heartbeats", "unready_pods=on", "unready-pods=true"),
         ("whatif lose-ingesters", "storage=object-store", "storage=s3"),
-        ("whatif lose-ingesters", "flush_time=120", "flush=2m"),
-        (&format!("whatif heartbeats {VALUES}"), "chart_version=loki-6.55.0", "chart=6.55.0"),
+        ("whatif lose-ingesters", "flush_time=120", "flush-time=2m"),
+        (&format!("whatif heartbeats {VALUES}"), "chart_version=loki-6.55.0", "chart-version=6.55.0"),
         (&format!("plan {VALUES}"), "chart=18.11.0", "chart_version=loki-18.11.0"),
         (&format!("plan {VALUES}"), "flush=2m", "flush-time=2m"),
     ] {

@@ -168,7 +168,12 @@ fn a_saved_answer_asks_the_same_question_again() {
 fn a_link_to_a_plan_keeps_both_files_and_its_settings() {
     for (place, link) in links_to(&["whatif/plan.html#"]) {
         let request = PlanRequest::from_link(&link).unwrap();
-        assert_keeps(&parse(&unpack(&link).unwrap().text), &json!(request), &place);
+        let mut stored = parse(&unpack(&link).unwrap().text);
+        for (name, value) in stored["settings"].take().as_object().into_iter().flatten() {
+            assert_eq!(request.settings[ringside_plan::stored::current_name(name)], *value, "{place}");
+        }
+        stored["settings"] = json!({});
+        assert_keeps(&stored, &json!(request), &place);
         assert_eq!(request.preliminary_plan().unwrap().verdict, ringside_plan::PlanVerdict::Worse, "{place}");
     }
 }

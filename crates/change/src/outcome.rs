@@ -150,7 +150,7 @@ impl Outcome {
         }
     }
 
-    /// As the released JSON has it.
+    /// As the documented JSON has it.
     pub const fn with_nominal_seconds(mut self) -> Self {
         self.pushes.failing_seconds = self.pushes.nominal_seconds();
         self.queries.failing_seconds = self.queries.nominal_seconds();

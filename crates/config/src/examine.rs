@@ -4,7 +4,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use ringside_cluster::facts::{ClusterFacts, Leftover};
+use ringside_cluster::facts::Leftover;
 use ringside_cluster::version::Version;
 use ringside_engine::base::redact::redact;
 use ringside_engine::base::sort;
@@ -44,41 +44,35 @@ pub(super) enum Certainty {
     Proven,
 }
 
-/// A report, with the facts that its released fields can't hold.
-#[derive(Debug, Clone, PartialEq)]
-pub struct Examined {
-    pub report: ConfigReport,
-    /// `None` if the text is for another product or chart.
-    pub facts: Option<ClusterFacts>,
-}
-
 /// Checks a pasted text, and returns its findings and effective values. The text may be a configuration, a
 /// document that wraps one, or the flags of a command line.
 pub fn examine(text: &str) -> Result<ConfigReport, ConfigError> {
-    Ok(examine_for_chart(text, None)?.report)
+    examine_for_chart(text, None)
 }
 
 /// Like [`examine`], for this version of the chart unless the text names another.
-pub fn examine_for_chart(text: &str, chart_version: Option<Version>) -> Result<Examined, ConfigError> {
+pub fn examine_for_chart(text: &str, chart_version: Option<Version>) -> Result<ConfigReport, ConfigError> {
     examine_alone(text, &Startup { chart_version, ..Startup::default() })
 }
 
 /// Like [`examine_for_chart`], but faster.
-pub fn examine_without_fixes(text: &str, chart_version: Option<Version>) -> Result<Examined, ConfigError> {
+pub fn examine_without_fixes(
+    text: &str,
+    chart_version: Option<Version>,
+) -> Result<ConfigReport, ConfigError> {
     examine_alone(text, &Startup { chart_version, omits_fixes: true, ..Startup::default() })
 }
 
-fn examine_alone(text: &str, startup: &Startup) -> Result<Examined, ConfigError> {
+fn examine_alone(text: &str, startup: &Startup) -> Result<ConfigReport, ConfigError> {
     let result = examine_with(text, startup, Certainty::Likely);
     let findings =
         if text.contains("healthcheck") { rules::health::check(&find_services(text)) } else { Vec::new() };
     if findings.is_empty() {
         return result;
     }
-    let mut examined =
-        result.or_else(|_| unknown_config_report().map(|report| Examined { report, facts: None }))?;
-    examined.report.findings.splice(..0, findings);
-    sort::by_key(&mut examined.report.findings, |finding| Reverse(finding.severity));
+    let mut examined = result.or_else(|_| unknown_config_report())?;
+    examined.findings.splice(..0, findings);
+    sort::by_key(&mut examined.findings, |finding| Reverse(finding.severity));
     Ok(examined)
 }
 
@@ -86,7 +80,7 @@ pub(super) fn examine_with(
     text: &str,
     startup: &Startup,
     certainty: Certainty,
-) -> Result<Examined, ConfigError> {
+) -> Result<ConfigReport, ConfigError> {
     let examine_copy = |copy: &str| {
         let file = ConfigFile::read(copy, startup).ok()?;
         let mut report = examine_file(&file);
@@ -126,10 +120,7 @@ pub(super) fn examine_with(
             && let Some(mut examined) = examine_copy(&text)
         {
             let spaces = plural_without_separators(indent, "space");
-            examined
-                .report
-                .findings
-                .insert(0, build_finding("FIRST-LINE", Some(line), &[("spaces", &spaces)]));
+            examined.findings.insert(0, build_finding("FIRST-LINE", Some(line), &[("spaces", &spaces)]));
             return Ok(examined);
         }
         // If the text looks like a configuration, report its syntax error. Parsing it as a command line could
@@ -140,7 +131,7 @@ pub(super) fn examine_with(
     } else if let Some((key, embedded)) = encoded::find(text)
         && let Some(mut examined) = examine_copy(&embedded)
     {
-        examined.report.place = key;
+        examined.place = key;
         return Ok(examined);
     }
     if let Some(values) = helm_set::parse(text) {
@@ -162,7 +153,7 @@ pub(super) fn examine_with(
 }
 
 /// Reads the facts, adds their findings, and lowers the urgent findings that are less certain than required.
-fn conclude(mut file: ConfigFile<'_>, mut report: ConfigReport, certainty: Certainty) -> Examined {
+fn conclude(mut file: ConfigFile<'_>, mut report: ConfigReport, certainty: Certainty) -> ConfigReport {
     let mut facts = read_facts(&file);
     if certainty == Certainty::Proven {
         assumed_version::qualify(&mut file, &mut report, examine_file);
@@ -197,7 +188,7 @@ fn conclude(mut file: ConfigFile<'_>, mut report: ConfigReport, certainty: Certa
             report.findings.insert(index.unwrap_or(report.findings.len()), finding);
         }
     }
-    Examined { report, facts }
+    ConfigReport { facts, ..report }
 }
 
 /// Returns a fix that sets `key` to `value`. The key may belong to Loki's configuration or to the Helm chart.
@@ -235,7 +226,14 @@ fn examine_file(file: &ConfigFile<'_>) -> ConfigReport {
         values.retain(|value| value.is_explicit() && value.key.starts_with("memberlist."));
     }
     let (topology, location) = (file.topology.clone(), file.root_path.clone());
-    ConfigReport { flavour: file.flavour, findings, effective: values, topology, place: location }
+    ConfigReport {
+        flavour: file.flavour,
+        findings,
+        effective: values,
+        topology,
+        place: location,
+        facts: None,
+    }
 }
 
 /// If lines were removed from the text and the first finding needs action, mentions the removal in that
@@ -337,13 +335,13 @@ fn verify_fixes(text: &str, startup: &Startup, report: &mut ConfigReport) {
 
 /// Checks the settings on a command line. Any setting that isn't a flag may be in a configuration file, if
 /// the command names one.
-fn examine_flags(command: &CommandLine, certainty: Certainty) -> Result<Examined, ConfigError> {
+fn examine_flags(command: &CommandLine, certainty: Certainty) -> Result<ConfigReport, ConfigError> {
     if let Some((path, line)) = command.config_file.clone().filter(|_| command.yaml.is_empty()) {
         return Err(ConfigError::Named { path: redact(&path).chars().take(80).collect(), line });
     }
     let mut examined =
         examine_generated_yaml(command, &Startup::default(), command.config_file.is_some(), certainty)?;
-    examined.report.findings.push(match &command.config_file {
+    examined.findings.push(match &command.config_file {
         Some((path, line)) => {
             build_finding("FLAGS-ONLY/file", Some(*line), &[("path", &display_value(path))])
         }
@@ -358,7 +356,7 @@ pub(super) fn examine_service_flags(services: &[LokiService]) -> Result<ConfigRe
     let is_cluster = services.len() > 1 || services.iter().any(|service| service.replicas > Some(1));
     let certainty = if is_cluster { Certainty::Likely } else { Certainty::Proven };
     examine_generated_yaml(&command, &Startup::default(), true, certainty)
-        .map(|examined| examined.report)
+        .map(|examined| examined)
         .or_else(|_| unknown_config_report())
 }
 
@@ -368,11 +366,11 @@ fn examine_generated_yaml(
     startup: &Startup,
     is_partial: bool,
     certainty: Certainty,
-) -> Result<Examined, ConfigError> {
+) -> Result<ConfigReport, ConfigError> {
     let mut file = ConfigFile::read(&command.yaml, startup)?;
     file.is_partial |= is_partial;
     let report = examine_file(&file);
-    let Examined { mut report, facts } = conclude(file, report, certainty);
+    let mut report = conclude(file, report, certainty);
     clear_fixes(&mut report);
     let original_line = |line: usize| command.source_lines.get(line.wrapping_sub(1)).copied().unwrap_or(line);
     for finding in &mut report.findings {
@@ -384,5 +382,5 @@ fn examine_generated_yaml(
             *line = original_line(*line);
         }
     }
-    Ok(Examined { report, facts })
+    Ok(report)
 }

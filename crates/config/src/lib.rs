@@ -46,13 +46,11 @@ mod tests;
 
 pub use compare::compare;
 pub use credentials::{Credential, is_credential_key};
-pub use edit::changes::CHART_KEY;
-pub use edit::changes::{ConfigChange, diff_configs};
+pub use edit::changes::{CHART_KEY, ConfigChange, diff_configs};
 pub use edit::diff::Fix;
 pub use edit::mask::{find_scalar, mask_config};
 pub use edit::redact::redact_changed_config;
-pub use examine::examine_without_fixes;
-pub use examine::{build_setting_fix, examine, syntax_error_report};
+pub use examine::{build_setting_fix, examine, examine_without_fixes, syntax_error_report};
 pub use facts::periods::{SchemaPeriod, names_chunk_bucket, read_periods};
 pub use facts::retention::{FOREVER, Retention, RetentionScope, read_retention};
 pub use facts::storage::AUTO_DELETE_KEY;
@@ -63,6 +61,7 @@ pub use helm::versions::{find_component, known_component, strategy_key};
 pub use helm::{ComponentReplicas, DeploymentMode, Topology};
 pub use kafka::KafkaUse;
 pub use request_path::{RequestPath, ServingComponent};
+use ringside_cluster::facts::ClusterFacts;
 use ringside_engine::dskit::settings;
 pub use ringside_finding::Severity;
 use ringside_finding::{Diagnostic, FindingKind, Step};
@@ -247,6 +246,8 @@ pub struct ConfigReport {
     /// The location of the configuration within the input, as a dotted path such as
     /// `spec.source.helm.values`. Empty if the configuration is the whole input.
     pub place: String,
+    /// `None` if the text is for another product or chart. Of a release's files, only one report has them.
+    pub facts: Option<ClusterFacts>,
 }
 
 impl ConfigReport {

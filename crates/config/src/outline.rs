@@ -3,7 +3,7 @@
 use ringside_cluster::facts::{ChartChoice, ClusterFacts, InstallMethod, Outline, OutlineInstaller};
 use ringside_cluster::version::Version;
 
-use crate::examine::{Certainty, Examined, examine_with};
+use crate::examine::{Certainty, examine_with};
 use crate::facts::read_for_chart;
 use crate::helm::constraint::VersionRange;
 use crate::helm::retired;
@@ -12,7 +12,7 @@ use crate::mounts::{Mount, Mounts, Root, Volume};
 use crate::source::file::ConfigFile;
 use crate::source::startup::Startup;
 use crate::source::wrapper::ChartRef;
-use crate::{ConfigFinding, Severity};
+use crate::{ConfigFinding, ConfigReport, Severity};
 
 /// It leaves out that some values may be unread.
 pub fn read_outline(outline: &Outline) -> Option<ClusterFacts> {
@@ -35,7 +35,7 @@ pub fn read_for_each_chart(outline: &Outline) -> Vec<(Version, ClusterFacts)> {
 /// Also what `config` would warn of, as far as that shows without the masked texts.
 pub fn read_with_warnings(outline: &Outline) -> Option<(ClusterFacts, Vec<ConfigFinding>)> {
     let examined = examine_outline(outline)?;
-    let mut warnings = examined.report.findings;
+    let mut warnings = examined.findings;
     warnings.retain(|finding| finding.severity > Severity::Note);
     Some((examined.facts?, warnings))
 }
@@ -68,7 +68,7 @@ fn to_startup(outline: &Outline) -> Startup {
     startup
 }
 
-fn examine_outline(outline: &Outline) -> Option<Examined> {
+fn examine_outline(outline: &Outline) -> Option<ConfigReport> {
     let text = format!("{:#}", outline.document);
     let mut examined = examine_with(&text, &to_startup(outline), Certainty::Proven).ok()?;
     // Masks make every command look unknown. The outline itself says whether the files had leftovers.

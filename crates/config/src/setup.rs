@@ -9,8 +9,7 @@ use ringside_engine::base::sort;
 use ringside_finding::Verdict;
 
 use super::examine::{
-    Certainty, Examined, examine, examine_service_flags, examine_with, syntax_error_report,
-    unknown_config_report,
+    Certainty, examine, examine_service_flags, examine_with, syntax_error_report, unknown_config_report,
 };
 use super::manifests::installation::MAX_WORKLOADS;
 use super::manifests::object::parse_manifests;
@@ -63,7 +62,7 @@ pub struct SetupFile {
     /// What decoding has repaired.
     repair: Option<ConfigFinding>,
     /// What it shows without the other files.
-    alone: Examined,
+    alone: ConfigReport,
     /// What it adds to a Helm release.
     part: Option<Part>,
 }
@@ -120,7 +119,7 @@ impl SetupFile {
                 ..Self::without_settings(name, report)
             });
         }
-        let own_role = match (&parsed, result.as_ref().map(|examined| &examined.report)) {
+        let own_role = match (&parsed, &result) {
             (Ok(file), _) if file.chart_values.is_some() => Role::Other,
             (Ok(file), _) if file.is_for_client() => Role::ClientConfig,
             // A configuration that is written into the file must not pass unread.
@@ -136,12 +135,11 @@ impl SetupFile {
             (_, Ok(report)) if report.flavour == ConfigFlavour::Loki => Role::LokiConfig,
             _ => Role::Other,
         };
-        let is_helm =
-            part.is_some() || result.as_ref().is_ok_and(|it| it.report.flavour == ConfigFlavour::Helm);
+        let is_helm = part.is_some() || result.as_ref().is_ok_and(|it| it.flavour == ConfigFlavour::Helm);
         let (role, alone) = if services.is_empty() || own_role == Role::LokiConfig || is_helm {
             (own_role, result?)
         } else {
-            (Role::Launcher, Examined { report: examine_service_flags(&services)?, facts: None })
+            (Role::Launcher, ConfigReport { facts: None, ..examine_service_flags(&services)? })
         };
         let part = part.or_else(|| Part::of_script(text));
         Ok(Self { name: name.to_owned(), text: text.to_owned(), role, services, repair: None, alone, part })
@@ -167,7 +165,7 @@ impl SetupFile {
             role: Role::Other,
             services: Vec::new(),
             repair: None,
-            alone: Examined { report, facts: None },
+            alone: ConfigReport { facts: None, ..report },
             part: None,
         }
     }
@@ -198,7 +196,7 @@ impl SetupFile {
     }
 
     pub const fn report(&self) -> &ConfigReport {
-        &self.alone.report
+        &self.alone
     }
 
     /// `None` unless it is a Compose file whose name can stand in a command. A pasted text has none.
@@ -265,7 +263,7 @@ fn list_releases(files: &[SetupFile]) -> Vec<Vec<usize>> {
 }
 
 /// What each file shows together with the others of its release.
-fn examine_releases(files: &[SetupFile]) -> Vec<Examined> {
+fn examine_releases(files: &[SetupFile]) -> Vec<ConfigReport> {
     let mut results: Vec<_> = files.iter().map(|file| file.alone.clone()).collect();
     let mut is_merged = vec![false; files.len()];
     for group in list_releases(files) {
@@ -273,9 +271,9 @@ fn examine_releases(files: &[SetupFile]) -> Vec<Examined> {
         for (index, merged) in group.into_iter().zip(JoinedFiles::new(&texts).examine().unwrap_or_default()) {
             if std::mem::replace(&mut is_merged[index], true) {
                 // Several releases share this file.
-                let findings = &mut results[index].report.findings;
-                findings.retain(|finding| !merged.report.findings.contains(finding));
-                findings.extend(merged.report.findings);
+                let findings = &mut results[index].findings;
+                findings.retain(|finding| !merged.findings.contains(finding));
+                findings.extend(merged.findings);
             } else {
                 results[index] = merged;
             }
@@ -286,11 +284,11 @@ fn examine_releases(files: &[SetupFile]) -> Vec<Examined> {
     let is = |index: usize, test: fn(&Part) -> bool| files[index].part.as_ref().is_some_and(test);
     if (0..files.len()).any(|index| is_merged[index] && is(index, Part::names_files)) {
         for index in (0..files.len()).filter(|index| !is_merged[*index] && is(*index, Part::is_overlay)) {
-            let Examined { report, facts } = &mut results[index];
+            let report = &mut results[index];
             report.findings = vec![build_finding("VALUES-UNREAD/unused", None, &[])];
             report.effective.clear();
             report.topology = None;
-            *facts = None;
+            report.facts = None;
         }
     }
     results
@@ -301,13 +299,13 @@ pub fn read_setup(files: &[SetupFile]) -> Setup {
 }
 
 /// Takes what each file shows without the files that start Loki.
-fn apply_launchers(files: &[SetupFile], results: Vec<Examined>) -> Setup {
+fn apply_launchers(files: &[SetupFile], results: Vec<ConfigReport>) -> Setup {
     let links = find_links(files);
     let mut all_facts = Vec::new();
     let mut unmounted = Vec::new();
     let is_unused = |index: &usize| {
-        let Examined { report, facts } = &results[*index];
-        facts.is_none()
+        let report = &results[*index];
+        report.facts.is_none()
             && report.findings.iter().any(|it| it.rule == "VALUES-UNREAD" && it.severity > Severity::Note)
     };
     let unused: Vec<_> = (0..files.len()).filter(is_unused).collect();
@@ -315,23 +313,22 @@ fn apply_launchers(files: &[SetupFile], results: Vec<Examined>) -> Setup {
     let of_other_tools = || files.iter().filter(|file| file.role == Role::OtherTool && has_config);
     let version = of_other_tools().find_map(|file| find_loki_version(&file.text));
     let has_loki = files.iter().any(|file| file.role != Role::ClientConfig);
-    let reports = files.iter().zip(results).enumerate().map(|(index, (file, examined))| {
+    let reports = files.iter().zip(results).enumerate().map(|(index, (file, mut report))| {
         let to_file = || links.iter().filter(|link| link.config == index);
         let readers: Vec<_> =
             to_file().map(|link| (link.service, &files[link.launcher].services[..])).collect();
-        let Examined { mut report, mut facts } = examined;
         if !readers.is_empty() {
             let mut startup = Startup::new(&readers, to_file().any(|link| link.is_guess));
             startup.version = startup.version.or(version);
             startup.launcher_text = to_file().next().map(|link| files[link.launcher].text.clone());
             if let Ok(started) = examine_with(&file.text, &startup, Certainty::Proven) {
-                Examined { report, facts } = started;
+                report = started;
             }
             // It is worth a report, but no container reads it.
             if file.role == Role::LokiConfig
                 && to_file().all(|link| link.launcher != index && link.service.uses_config_of_image())
             {
-                facts = None;
+                report.facts = None;
                 unmounted.push(display_value(&file.name));
             }
             if startup.is_guess {
@@ -341,17 +338,17 @@ fn apply_launchers(files: &[SetupFile], results: Vec<Examined>) -> Setup {
             if let Ok(known) =
                 examine_with(&file.text, &Startup { version, ..Startup::default() }, Certainty::Proven)
             {
-                Examined { report, facts } = known;
+                report = known;
             }
         } else if file.role == Role::ClientConfig && has_loki {
             report = unknown_config_report().unwrap_or(report);
             report.findings = vec![build_finding("OTHER-PRODUCT/client", None, &[])];
             report.effective.clear();
-            facts = None;
+            report.facts = None;
         } else if file.role == Role::OtherTool && has_config {
             report.findings.retain(|finding| finding.rule != "FLAGS-ONLY");
             report.effective.retain(|value| value.is_explicit());
-            facts = None;
+            report.facts = None;
         } else if file.role == Role::Launcher {
             let mut services: Vec<_> = file.services.iter().collect();
             services.dedup_by_key(|service| (service.config_path(), service.uses_config_of_image()));
@@ -359,16 +356,17 @@ fn apply_launchers(files: &[SetupFile], results: Vec<Examined>) -> Setup {
             // Its values must neither hide nor contradict those in the report on the configuration.
             let is_linked = links.iter().any(|link| link.launcher == index);
             report.effective.retain(|value| !is_linked && value.value != ConfigValue::Unknown);
-            facts = read_image(&file.services);
-            report.findings.extend(facts.as_ref().and_then(cluster::check_newer));
+            report.facts = read_image(&file.services);
+            report.findings.extend(report.facts.as_ref().and_then(cluster::check_newer));
         }
         if report.may_run(RingUser::Ingester) {
-            report.findings.splice(..0, facts.as_ref().and_then(cluster::check_container));
+            report.findings.splice(..0, report.facts.as_ref().and_then(cluster::check_container));
         }
         report.findings.extend(file.repair.clone());
         report.findings.extend(health::check(&file.services));
         sort::by_key(&mut report.findings, |finding| Verdict::from(finding.severity));
-        all_facts.extend(facts.map(|facts| (index, report.may_run(RingUser::Ingester), facts)));
+        all_facts
+            .extend(report.facts.clone().map(|facts| (index, report.may_run(RingUser::Ingester), facts)));
         NamedConfigReport { name: file.name.clone(), examined: report }
     });
     let reports: Vec<_> = reports.collect();

@@ -94,7 +94,7 @@ impl Figure {
         self.line_status().is_some_and(|lines| lines.rests_on_replay)
     }
 
-    /// The third badge. It isn't among [`Self::badges`], whose two entries are released.
+    /// The third badge. It isn't among [`Self::badges`], whose two entries are documented.
     pub fn line_badge(&self) -> Option<StatusBadge> {
         let lines = self.line_status()?;
         Some(StatusBadge {

@@ -268,7 +268,7 @@ impl ClusterComparison {
 
     pub(super) fn flush_secs(&self) -> u64 {
         let assumed = if self.current().shape.flushes_on_shutdown { ASSUMED_FLUSH_SECS } else { 0 };
-        self.settings.count("flush").map_or(assumed, |secs| secs as u64)
+        self.settings.count("flush_time").map_or(assumed, |secs| secs as u64)
     }
 
     pub(super) fn wal_replay_secs(&self) -> u64 {

@@ -9,7 +9,7 @@ use ringside_change::tolerance::{RingMember, Rings};
 use ringside_cluster::facts::{Chart, ClusterFacts, Durability, Fact, Judgement, Mode, Reason, Wal};
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_cluster::version::Version;
-use ringside_config::examine::{Examined, examine_without_fixes};
+use ringside_config::examine::examine_without_fixes;
 use ringside_config::layout::Layout;
 use ringside_config::manifests::installation::Installation;
 pub(super) use ringside_config::manifests::settings::{
@@ -76,11 +76,11 @@ impl DeployedCluster {
     /// Estimates what values deploy. `ingesters` is their number if the file doesn't have it.
     pub(super) fn estimate(
         text: &str,
-        Examined { report, facts }: Examined,
+        mut report: ConfigReport,
         ingesters: Option<usize>,
     ) -> Result<Self, PlanError> {
         let topology = report.topology.as_ref();
-        let mut facts = facts.unwrap_or_else(|| report.to_facts());
+        let mut facts = report.facts.take().unwrap_or_else(|| report.to_facts());
         if facts.files.charts.is_empty() {
             // A plan is about Kubernetes, even where a configuration could run anywhere.
             let wal_folder = facts.files.wal_folder;

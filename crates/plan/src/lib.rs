@@ -26,6 +26,7 @@ pub mod settings;
 mod sides;
 mod staged_factor;
 mod step;
+pub mod stored;
 #[cfg(test)]
 mod tests;
 mod values;
@@ -45,16 +46,15 @@ pub use kubernetes::chart::{HelmInput, MissingInput, ValuesLayer};
 pub use patch::PatchError;
 use patch::Patched;
 pub use remedy::Remedy;
-use report::details::PageDetails;
 pub use report::html::PlanHtml;
 pub use report::obstacle::HelmObstacle;
 use report::output::manual_steps;
 pub use report::output::{Assumption, Plan, PlanFailurePeriod, PlanFile, RolloutSummary};
+use report::page_details::PageDetails;
 pub use report::review::PlanReview;
 pub use report::table::PlanRow;
 pub use request::respond;
-use ringside_cluster::endpoints::ring;
-use ringside_cluster::endpoints::ring::PageError;
+use ringside_cluster::endpoints::ring::{self, PageError};
 pub use ringside_config::manifests::installation::MAX_MANIFEST_BYTES;
 use ringside_config::manifests::installation::{MAX_WORKLOADS, ManifestError};
 use ringside_config::{BlindSpot, ConfigError, find_services};
@@ -66,8 +66,6 @@ use sides::read_staged_clusters;
 pub use values::derive::{ChartRelease, derive_chart_facts};
 
 const DEFAULT_STREAMS_PER_PUSH: usize = 20;
-/// The `value` of the error about a Compose file. `PlanError` is released, so it can't get a variant for that.
-const COMPOSE_VALUE: &str = "compose";
 
 /// The files to compare, and what is known about the cluster.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -83,6 +81,14 @@ pub struct PlanRequest {
     pub ring: Option<String>,
     /// Overrides for the plan's assumptions, by name.
     pub settings: BTreeMap<String, String>,
+    /// Whether both sides only have Loki's parts of their files, as a tab keeps them.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_trimmed: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub has_masked_secrets: bool,
+    /// Whether an excerpt of values is completed with the chart's defaults, which no gate may do.
+    #[serde(skip)]
+    pub completes_excerpts: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -108,6 +114,10 @@ pub enum PlanError {
     Kinds {
         old: String,
         new: String,
+    },
+    /// The `old` or the `new` file is for Docker Compose.
+    Compose {
+        side: &'static str,
     },
     /// The `/ring` response can't be parsed.
     Page(#[from] PageError),
@@ -164,9 +174,9 @@ impl PlanRequest {
         };
         let concerns = concerns::find_concerns(&comparison);
         let steps = manual_steps(&comparison, &concerns);
-        let mut review = PlanReview::new(Plan::new(&comparison, None, true), steps, &concerns, &gate);
-        review.details = PageDetails::new(&comparison, &concerns);
-        Ok(review)
+        let plan =
+            Plan { details: PageDetails::new(&comparison, &concerns), ..Plan::new(&comparison, None, true) };
+        Ok(PlanReview::new(plan, steps, &concerns, &gate))
     }
 
     /// The complete plan, including the simulation and a fix.
@@ -217,8 +227,7 @@ impl PlanRequest {
         }
         for (name, text) in [("old", old), ("new", new)] {
             if is_compose_file(text) {
-                let allowed = "Helm values, manifests or Loki’s configuration".to_owned();
-                return Err(PlanError::Value { name, value: COMPOSE_VALUE.to_owned(), allowed });
+                return Err(PlanError::Compose { side: name });
             }
         }
         match (patch::is_diff(old), patch::is_diff(new)) {
@@ -240,7 +249,13 @@ impl PlanRequest {
     fn compare(&self, gate: &Gate, mut context: PlanContext) -> Result<ClusterComparison, PlanError> {
         let Patched { before, after, mut related_files, unrelated_files } = self.resolve_diff()?;
         related_files.append(&mut context.other_files);
-        let settings = PlanSettings { today: context.today.clone(), ..PlanSettings::parse(&self.settings)? };
+        let settings = PlanSettings {
+            today: context.today.clone(),
+            completes_excerpts: self.completes_excerpts,
+            has_masked_secrets: self.has_masked_secrets,
+            is_trimmed: self.is_trimmed,
+            ..PlanSettings::parse(&self.settings)?
+        };
         let page =
             self.ring.as_deref().filter(|ring| !ring.trim().is_empty()).map(ring::parse).transpose()?;
         let ingesters = settings.count("ingesters").or(page.as_ref().map(|page| page.desc.ingesters.len()));
@@ -273,6 +288,11 @@ impl PlanContext {
             PlanError::Kinds { old: was, new: is } => {
                 format!("{new}: this is {is}, and the old file is {was}; compare two files of one kind")
             }
+            PlanError::Compose { side } => format!(
+                "{}: a plan doesn’t take Compose files, only Helm values, manifests or Loki’s configuration. To see what an \
+                 upgrade does, run: ringside whatif FOLDER",
+                if *side == "old" { old } else { new }
+            ),
             PlanError::Page(cause) => format!("{ring}: {cause}"),
             PlanError::NoTokens => format!(
                 "{ring}: no instance has tokens, so this is not the ingesters’ ring; use the page /ring of a distributor"
@@ -281,12 +301,6 @@ impl PlanContext {
             PlanError::Options(cause) => format!("{new}: no such cluster can be simulated: {cause}"),
             PlanError::Value { name: side @ ("old" | "new"), value, allowed } => {
                 let file = if *side == "old" { old } else { new };
-                if value == COMPOSE_VALUE {
-                    return format!(
-                        "{file}: a plan doesn’t take Compose files, only {allowed}. To see what an upgrade does, run: \
-                         ringside whatif FOLDER"
-                    );
-                }
                 format!("{file}: this has {value}; a plan takes {allowed}")
             }
             PlanError::Value { name, value, allowed } => {
@@ -315,11 +329,10 @@ impl PlanContext {
         let link = comparison.new.installation.is_none().then(|| request.to_link()).flatten();
         let steps = remedy_steps.unwrap_or_else(|| manual_steps(&comparison, &concerns));
         let details = PageDetails::new(&comparison, &concerns);
-        let plan = Plan { link, ..Plan::new(&comparison, remedy, false) };
+        let plan = Plan { link, details, ..Plan::new(&comparison, remedy, false) };
         concerns.retain(|concern| comparison.old.is_some() || concern.is_fatal);
         let mut review = PlanReview::new(plan, steps, &concerns, gate);
         review.outcome = comparison.simulation.as_ref().map(|simulation| simulation.verdict);
-        review.details = details;
         review.warnings = warnings::find_warnings(&comparison);
         Ok(review)
     }

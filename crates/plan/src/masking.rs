@@ -4,7 +4,6 @@ use ringside_config::edit::secrets::{has_masked_secrets, mask_secrets};
 use ringside_config::edit::trim::keep_lokis_parts;
 
 use crate::remedy::{candidate_fixes, find_fix};
-use crate::settings::{MASKED_SETTING, TRIMMED_SETTING};
 use crate::{PlanError, PlanRequest, patch};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -31,10 +30,8 @@ impl PlanRequest {
         }
         let (old, new) = self.resolve_texts()?;
         let old = masking.apply(&old);
-        masked.settings.insert(TRIMMED_SETTING.into(), "true".into());
-        if has_masked_secrets(&old) {
-            masked.settings.insert(MASKED_SETTING.into(), "true".into());
-        }
+        masked.is_trimmed = true;
+        masked.has_masked_secrets |= has_masked_secrets(&old);
         // A diff leaves the other lines as they are, and has to keep naming its other files.
         if patch::is_diff(&self.old) || patch::is_diff(&self.new) {
             return Ok(masked);

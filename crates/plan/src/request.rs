@@ -17,7 +17,6 @@ use serde_json::{Value, json};
 use super::audience::Audience;
 use super::context::PlanContext;
 use super::masking::Masking;
-use super::settings::EXCERPT_SETTING;
 use super::{Gate, PlanError, PlanRequest};
 
 #[derive(Deserialize)]
@@ -62,7 +61,7 @@ fn handle_request(request: PlanWorkerRequest) -> Result<Value, PlanError> {
         PlanInput::Link { link } => (PlanRequest::from_link(&link)?, true),
         PlanInput::Files(plan_request) => (plan_request, false),
     };
-    plan_request.settings.insert(EXCERPT_SETTING.into(), "true".into());
+    plan_request.completes_excerpts = true;
     let masking = if masked { Masking::AsInTab } else { Masking::None };
     if applies_fix {
         plan_request = plan_request.with_fix(masking)?;

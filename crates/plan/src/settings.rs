@@ -12,20 +12,12 @@ use super::PlanError;
 /// The numeric settings, each with its maximum.
 const NUMERIC_SETTINGS: [(&str, u32); 5] = [
     ("wal_replay", 3_600),
-    ("flush", 3_600),
+    ("flush_time", 3_600),
     ("streams_per_push", 10_000),
     ("ingesters", 1_000),
     ("megabytes", 1_000_000),
 ];
-const VERSION_SETTINGS: [&str; 2] = ["chart", "old_chart"];
-/// The released names that JSON and links keep, each with the name that What if and blocks have for it.
-const COMMON_NAMES: [(&str, &str); 3] =
-    [("flush", "flush_time"), ("chart", "chart_version"), ("old_chart", "old_chart_version")];
-/// The web UI sets this.
-pub(super) const EXCERPT_SETTING: &str = "excerpt";
-/// The web UI sets these for a tab's files. As settings, they travel with a link.
-pub(super) const MASKED_SETTING: &str = "masked";
-pub(super) const TRIMMED_SETTING: &str = "trimmed";
+const VERSION_SETTINGS: [&str; 2] = ["chart_version", "old_chart_version"];
 
 /// The settings that the user supplied. For missing ones, the plan uses its assumptions.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -43,20 +35,11 @@ pub(super) struct PlanSettings {
     pub(super) is_trimmed: bool,
 }
 
-pub(super) fn common_name(name: &str) -> &str {
-    COMMON_NAMES.iter().find(|(released, _)| *released == name).map_or(name, |(_, common)| common)
-}
-
-/// The key that a setting has in a request, for either of its names.
-pub fn request_key(name: &str) -> &str {
-    COMMON_NAMES.iter().find(|(_, common)| *common == name).map_or(name, |(released, _)| released)
-}
-
 /// All that `--set` takes. A number comes with its range.
 pub fn list_settings() -> Vec<(&'static str, Option<[u32; 2]>)> {
     let numbers = NUMERIC_SETTINGS.map(|(name, max)| (name, Some([minimum_of(name), max])));
     let texts = VERSION_SETTINGS.into_iter().chain(["recreated"]).map(|name| (name, None));
-    numbers.into_iter().chain(texts).map(|(name, range)| (common_name(name), range)).collect()
+    numbers.into_iter().chain(texts).collect()
 }
 
 fn minimum_of(name: &str) -> u32 {
@@ -69,14 +52,14 @@ impl PlanSettings {
         for (key, value) in input.iter().filter(|(_, value)| !value.trim().is_empty()) {
             let value = value.trim();
             let invalid_value = |name: &'static str, allowed: String| PlanError::Value {
-                name: common_name(name),
+                name,
                 value: value.chars().take(40).collect(),
                 allowed,
             };
             if let Some((name, max)) = NUMERIC_SETTINGS.into_iter().find(|(name, _)| name == key) {
                 let min = f64::from(minimum_of(name));
                 let number = match (name, parse_time_in(Duration::from_secs(1), value)) {
-                    ("wal_replay" | "flush", Some(secs)) => Some(secs as f64),
+                    ("wal_replay" | "flush_time", Some(secs)) => Some(secs as f64),
                     _ => value.parse().ok(),
                 };
                 let number = number.filter(|number| (min..=f64::from(max)).contains(number));
@@ -93,12 +76,6 @@ impl PlanSettings {
                 settings.chart_versions.insert(name, version.to_owned());
             } else if key == "recreated" {
                 settings.recreated = value.split(',').map(|name| name.trim().to_owned()).collect();
-            } else if key == EXCERPT_SETTING {
-                settings.completes_excerpts = value == "true";
-            } else if key == TRIMMED_SETTING {
-                settings.is_trimmed = value == "true";
-            } else if key == MASKED_SETTING {
-                settings.has_masked_secrets = value == "true";
             } else {
                 let known: Vec<_> = list_settings().into_iter().map(|(name, _)| name).collect();
                 let known = format_list(&known);

@@ -1,14 +1,14 @@
 //! Reads the clusters on both sides of a change.
 
 use ringside_cluster::version::Version;
-use ringside_config::examine::{Examined, examine_for_chart};
+use ringside_config::examine::examine_for_chart;
 use ringside_config::manifests::installation::read_installations;
-use ringside_config::{ConfigError, ConfigFlavour};
+use ringside_config::{ConfigError, ConfigFlavour, ConfigReport};
 
 use crate::PlanError;
 use crate::deployment::DeployedCluster;
 use crate::kubernetes::cluster::into_cluster;
-use crate::settings::{self, PlanSettings};
+use crate::settings::PlanSettings;
 use crate::staged_factor::{StagedFactor, disable_flag, find_staged_factor, moves_up};
 
 fn read_clusters(
@@ -54,44 +54,36 @@ fn examine_both(
     old: &str,
     new: &str,
     settings: &PlanSettings,
-) -> Result<(Option<Examined>, Examined), PlanError> {
+) -> Result<(Option<ConfigReport>, ConfigReport), PlanError> {
     let examine = |text, name: &'static str, to_error: fn(ConfigError) -> PlanError| {
         let version = settings.chart_versions.get(name);
         let examined =
             examine_for_chart(text, version.and_then(|version| Version::parse(version))).map_err(to_error)?;
-        match version
-            .cloned()
-            .zip(examined.report.topology.as_ref().map(|topology| &topology.updates.release))
-        {
-            Some((value, named)) if value != *named => Err(PlanError::Value {
-                name: settings::common_name(name),
-                value,
-                allowed: format!("{named}, as the file says"),
-            }),
+        match version.cloned().zip(examined.topology.as_ref().map(|topology| &topology.updates.release)) {
+            Some((value, named)) if value != *named => {
+                Err(PlanError::Value { name, value, allowed: format!("{named}, as the file says") })
+            }
             _ => Ok(examined),
         }
     };
-    let mut after = examine(new, "chart", PlanError::New)?;
-    if matches!(after.report.flavour, ConfigFlavour::Sibling(_)) {
-        return Err(PlanError::Sibling(after.report.flavour.title()));
+    let mut after = examine(new, "chart_version", PlanError::New)?;
+    if matches!(after.flavour, ConfigFlavour::Sibling(_)) {
+        return Err(PlanError::Sibling(after.flavour.title()));
     } else if old.trim().is_empty() {
         return Ok((None, after));
     }
-    let mut before = examine(old, "old_chart", PlanError::Old)?;
+    let mut before = examine(old, "old_chart_version", PlanError::Old)?;
     align_chart_versions([(old, &mut before), (new, &mut after)]);
-    if before.report.flavour != after.report.flavour {
-        return Err(PlanError::Kinds {
-            old: before.report.flavour.title(),
-            new: after.report.flavour.title(),
-        });
+    if before.flavour != after.flavour {
+        return Err(PlanError::Kinds { old: before.flavour.title(), new: after.flavour.title() });
     }
     Ok((Some(before), after))
 }
 
 /// If a file doesn't name its chart version, assumes that both files use the same one: the one that is named, or else
 /// the newest that fits both.
-fn align_chart_versions(files: [(&str, &mut Examined); 2]) {
-    let [Some(old), Some(new)] = files.each_ref().map(|(_, it)| it.report.topology.as_ref()) else { return };
+fn align_chart_versions(files: [(&str, &mut ConfigReport); 2]) {
+    let [Some(old), Some(new)] = files.each_ref().map(|(_, it)| it.topology.as_ref()) else { return };
     let common = std::cmp::max_by_key(&old.updates, &new.updates, |rollout| {
         (rollout.is_named, Version::parse(&rollout.release))
     });
@@ -102,7 +94,7 @@ fn align_chart_versions(files: [(&str, &mut Examined); 2]) {
         old_charts.iter().rfind(|chart| !is_named && !chart.is_retired && new_charts.contains(chart));
     let version = shared.map(|chart| chart.version).or(Version::parse(&common.release));
     for (text, examined) in files {
-        if examined.report.topology.as_ref().is_some_and(|topology| !topology.updates.is_named)
+        if examined.topology.as_ref().is_some_and(|topology| !topology.updates.is_named)
             && let Ok(mut aligned) = examine_for_chart(text, version)
         {
             // No guess may keep a claim that another version deletes.
@@ -113,7 +105,7 @@ fn align_chart_versions(files: [(&str, &mut Examined); 2]) {
             }
             *examined = aligned;
             // The version is still assumed rather than named in the text.
-            if let Some(topology) = &mut examined.report.topology {
+            if let Some(topology) = &mut examined.topology {
                 topology.updates.is_named = false;
             }
         }

@@ -70,7 +70,7 @@ fn apply_edits(text: &str, edits: &[(&str, &str)]) -> String {
 fn plan_request(old: &str, new: &str) -> PlanRequest {
     // Short WAL replays and flushes keep the simulation fast.
     let settings =
-        [("wal_replay", "5"), ("flush", "5")].map(|(key, value)| (key.to_owned(), value.to_owned()));
+        [("wal_replay", "5"), ("flush_time", "5")].map(|(key, value)| (key.to_owned(), value.to_owned()));
     PlanRequest { old: old.into(), new: new.into(), settings: settings.into(), ..PlanRequest::default() }
 }
 
@@ -436,7 +436,7 @@ fn invalid_input_gives_an_error_with_advice() {
             .starts_with("wal_replay: \"soon\" is not allowed; it takes a number")
     );
     assert!(setting_error("replicas", "3").contains("there are wal_replay"));
-    assert!(setting_error("chart", "newest").contains("18.11.0"));
+    assert!(setting_error("chart_version", "newest").contains("18.11.0"));
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! What the element's script needs besides the released methods of a figure.
+//! What the element's script needs besides the documented methods of a figure.
 
 use ringside_figure::block::{BlockError, FigureBlock, resolve_options, schedule_actions};
 use ringside_figure::spec::FigureSpec;

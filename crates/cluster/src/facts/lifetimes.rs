@@ -184,7 +184,7 @@ impl ClusterFacts {
         }
     }
 
-    /// The released JSON field.
+    /// The value of the JSON field `unmounted`.
     pub(super) fn write_unmounted(&self) -> Fact<&'static str> {
         let may_be_unmounted = |fact: &Fact<Lifetime>| {
             self.is_on_kubernetes() && fact.candidates().contains(&Lifetime::Container)

@@ -7,6 +7,7 @@ mod leftover;
 mod lifetimes;
 mod outline;
 pub mod spelling;
+mod stored;
 pub mod times;
 pub mod tuning;
 mod written;

@@ -6,6 +6,7 @@ use ringside_engine::base::text::format_list;
 use ringside_engine::sim::{Lifetime, StoreKind};
 
 use super::fact::distinct;
+use super::stored::{self, Source};
 use super::tuning::Tuning;
 use super::{
     Chart, ClaimDeletion, ClusterFacts, DisruptionBudget, Fact, FindingWords, InstallMethod, Leftover,
@@ -15,7 +16,7 @@ use super::{
 /// The setting that says how the others are known, such as `zones,volumes:off:on,unread-values`. A name alone is a
 /// default. With a colon it is unknown, and its candidates follow.
 pub const SOURCES: &str = "facts";
-/// A released setting, which stands for some pairs of lifetimes.
+/// A short way to write for some pairs of lifetimes.
 pub(super) const UNMOUNTED: &str = "unmounted";
 /// They refine `volumes` and `storage`, so they are read after those.
 const LIFETIMES: [&str; 2] = ["wal_lifetime", "chunk_lifetime"];
@@ -28,16 +29,6 @@ const LEFTOVERS: [(LeftoverKind, &str); 3] = [
 const STOPPED_BY: &str = "stopped-by:";
 const MAX_SOURCES: usize = 64;
 const MAX_CANDIDATES: usize = 6;
-
-/// How released links wrote these in `facts`.
-const OLDER_ITEMS: [(&str, &str, &str); 6] = [
-    ("manual-updates", "manual_updates", "on"),
-    ("claim-deleted", "claims", "deleted"),
-    ("claim-kept", "claims", "kept"),
-    ("no-wal", "wal", "off"),
-    ("minio", "minio", "volume"),
-    ("ephemeral-minio", "minio", "empty-dir"),
-];
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{name} can't be {value:?}: it takes {allowed}")]
@@ -392,7 +383,7 @@ impl ClusterFacts {
             }
             match (name, self.unregisters.assumed()) {
                 _ if is_implied => {}
-                // A released question takes no other words for it.
+                // The questions take no other words for it.
                 ("unregister_on_shutdown", Some(is_on)) => settings.push((name, is_on.to_string())),
                 _ => settings.push((name, value)),
             }
@@ -448,7 +439,11 @@ impl ClusterFacts {
     }
 
     fn read_source<'a>(&mut self, item: &str, lookup: &dyn Fn(&str) -> &'a str) -> Option<()> {
-        let is_unset = |name| lookup(name).is_empty();
+        let item = match stored::update_source(item) {
+            Source::Item(item) => item,
+            Source::Setting(name, _) if !lookup(name).is_empty() => return Some(()),
+            Source::Setting(name, value) => return self.try_put(name, Fact::Stated(value, None)).ok(),
+        };
         match item {
             _ if let Some((kind, _)) = LEFTOVERS.into_iter().find(|(_, name)| *name == item) => {
                 self.unread.push(kind.into());
@@ -457,20 +452,7 @@ impl ClusterFacts {
                 .split(':')
                 .next()
                 .is_some_and(|name| name == UNMOUNTED || LIFETIMES.contains(&name)) => {}
-            "own-strategy" => return self.read_source("how:", lookup),
-            "unreadable-grace" => return self.read_source("grace_period:", lookup),
             _ if let Some(rule) = item.strip_prefix(STOPPED_BY) => self.stopped_by = Some(stopped_by(rule)?),
-            _ if let Some(secs) = item.strip_prefix("grace-period:") => {
-                if is_unset("grace_period") {
-                    self.durability.grace_secs = Fact::Stated(usize::parse(secs).ok()?, None);
-                }
-            }
-            _ if let Some((_, name, value)) =
-                OLDER_ITEMS.into_iter().find(|(older, name, _)| *older == item && is_unset(name)) =>
-            {
-                self.put(name, Fact::Stated(value, None));
-            }
-            _ if OLDER_ITEMS.iter().any(|(older, ..)| *older == item) => {}
             _ => {
                 let (name, candidates) = item.split_once(':').unwrap_or((item, ""));
                 let value = self.get(Self::NAMES.iter().find(|known| **known == name)?).assumed();

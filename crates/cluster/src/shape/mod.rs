@@ -108,7 +108,7 @@ impl ClusterShape {
         }
     }
 
-    /// Takes the first candidate of each fact. What is absent has the value that released links give it.
+    /// Takes the first candidate of each fact. What is absent has the value that stored links give it.
     pub fn settle(facts: &ClusterFacts) -> Self {
         /// A run gives up on a pod that takes much longer.
         const MAX_WAIT_SECS: u64 = 900;

@@ -1,7 +1,7 @@
 //! Examines the files of a release as one text, and hands each finding back to the file that it is about.
 
 use super::documents::SourceFile;
-use crate::examine::{Certainty, Examined, examine_with};
+use crate::examine::{Certainty, examine_with};
 use crate::source::file::ConfigFile;
 use crate::source::startup::Startup;
 use crate::{ConfigError, ConfigFinding, ConfigReport, ValueOrigin};
@@ -42,9 +42,8 @@ impl JoinedFiles {
     }
 
     /// Returns a report for each file. That of the file which sets the most values describes the cluster.
-    pub(crate) fn examine(&self) -> Result<Vec<Examined>, ConfigError> {
-        let Examined { report: mut whole, mut facts } =
-            examine_with(&self.text, &self.startup, Certainty::Proven)?;
+    pub(crate) fn examine(&self) -> Result<Vec<ConfigReport>, ConfigError> {
+        let mut whole = examine_with(&self.text, &self.startup, Certainty::Proven)?;
         let files = &self.startup.files;
         let owners: Vec<_> =
             whole.effective.iter().filter_map(|value| Some(self.locate(value.line()?).0)).collect();
@@ -67,7 +66,10 @@ impl JoinedFiles {
             }
         }
         let mut reports =
-            vec![ConfigReport { effective: Vec::new(), topology: None, ..whole.clone() }; files.len()];
+            vec![
+                ConfigReport { effective: Vec::new(), topology: None, facts: None, ..whole.clone() };
+                files.len()
+            ];
         reports[main] = whole;
         for finding in findings {
             let place = finding.line.map(|line| self.locate(line));
@@ -75,7 +77,6 @@ impl JoinedFiles {
             let fix = finding.fix.and_then(|fix| fix.within(&self.text, files[index].range.clone()));
             reports[index].findings.push(ConfigFinding { line: place.map(|(_, line)| line), fix, ..finding });
         }
-        let with_facts = |(index, report)| Examined { report, facts: facts.take_if(|_| index == main) };
-        Ok(reports.into_iter().enumerate().map(with_facts).collect())
+        Ok(reports)
     }
 }

@@ -21,7 +21,7 @@ use super::{ConfigReport, Severity, examine_without_fixes};
 
 /// Returns the IDs of the rules that a text triggers with at least `min_severity`.
 fn triggered_rules(text: &str, min_severity: Severity) -> Vec<&'static str> {
-    let report = examine_without_fixes(text, None).unwrap_or_else(|error| panic!("{error}\n{text}")).report;
+    let report = examine_without_fixes(text, None).unwrap_or_else(|error| panic!("{error}\n{text}"));
     report
         .findings
         .iter()

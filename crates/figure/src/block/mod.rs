@@ -289,7 +289,7 @@ fn resolve(
     if !is_described {
         cluster::apply_settings(attributes, &mut options.shared.scenario)?;
     }
-    // A story's own cluster runs on Kubernetes. A plain block, and a scenario, stay as they were released.
+    // A story's own cluster runs on Kubernetes. A plain block, and a scenario, keep the runs that stored blocks have.
     if script.is_strict && attribute("ingesters").is_some() {
         options.shared.scenario.settings.supervisor.get_or_insert(Supervisor::StatefulSet);
     }

@@ -223,7 +223,7 @@ pub(super) fn flush_cut_short(comparison: &ClusterComparison) -> Option<Concern>
     }
 
     // On an assumption alone, a flush that is cut short counts no more than a missing one.
-    let is_assumed = comparison.settings.count("flush").is_none();
+    let is_assumed = comparison.settings.count("flush_time").is_none();
     let removes_copies = current.shape.flushes_on_shutdown
         && !flush_ends_in_time(flush.as_secs(), grace.as_secs())
         && !comparison.removed_members.is_empty()

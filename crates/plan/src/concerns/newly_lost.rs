@@ -42,7 +42,7 @@ impl ClusterComparison {
         {
             facts.ingesters = Fact::Stated(cluster.ingester_count(), None);
         }
-        if let Some(secs) = self.settings.count("flush") {
+        if let Some(secs) = self.settings.count("flush_time") {
             facts.flush_secs = Fact::Stated(secs.min(MAX_FLUSH_SECS), None);
         }
         if let Some(secs) = self.settings.count("wal_replay") {

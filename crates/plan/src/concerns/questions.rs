@@ -25,7 +25,7 @@ const WITH_LAYERS: Step = Step::run(
     ", with -f for each other values file.",
 );
 pub(super) const WITH_VERSION: Step = Step::run(
-    "ringside plan OLD NEW --set chart=VERSION",
+    "ringside plan OLD NEW --set chart_version=VERSION",
     ", with the version that helm list shows, or add the comment # helm.sh/chart: loki-VERSION to the files.",
 );
 pub(super) const WITH_MANIFESTS: Step = Step::Command {

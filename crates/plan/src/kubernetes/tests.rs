@@ -204,7 +204,7 @@ fn logs_without_a_volume_need_a_flush_that_ends_in_time() {
     let restart = |old: &str| request(old, &edit(old, &[RESTART]));
     let mut slow_flush = restart(&without_volume);
     assert_plan(&slow_flush, PlanVerdict::Safe, "replay no WAL");
-    slow_flush.settings.insert("flush".into(), "900".into());
+    slow_flush.settings.insert("flush_time".into(), "900".into());
     assert_plan(&slow_flush, PlanVerdict::Worse, "killed after 5 minutes");
     let without_flush = edit(&without_volume, &[("flush_on_shutdown: true", "flush_on_shutdown: false")]);
     assert_plan(&restart(&without_flush), PlanVerdict::Worse, "can lose logs");

@@ -55,8 +55,7 @@ impl Plan {
         }
 
         if !self.assumed.is_empty() {
-            let assumed: String =
-                self.assumption_spans(|key| key).into_iter().map(|span| span.text).collect();
+            let assumed: String = self.assumption_spans().into_iter().map(|span| span.text).collect();
             comment.add_literal(BlockRole::Plain, &format!("Assumed: {assumed}"));
         }
     }

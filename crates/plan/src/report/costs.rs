@@ -7,45 +7,13 @@ use ringside_engine::sim::experiment::rolling_update::RequestKind;
 
 use super::format::describe_share;
 use super::output::Plan;
+use super::page_details::{Cost, Subject};
 use super::side_effects::{describe_client_retries, describe_gaps};
 use super::table::{DURATION_ROW, FAILURES_ROW, describe_failure_duration, peak_failure_share};
 use crate::comparison::{ClusterComparison, SimulatedUpgrade};
 use crate::rollout::service_gaps::find_gaps;
 use crate::warning::Warning;
 use crate::warnings::find_warnings;
-
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Cost {
-    pub(super) subject: Subject,
-    pub(super) value: String,
-    pub(super) note: String,
-    pub(super) is_failure: bool,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Subject {
-    Pushes,
-    Queries,
-    Failing,
-    Clients,
-    Lines,
-    Warning,
-    Time,
-}
-
-impl Subject {
-    pub(super) const fn label(self) -> &'static str {
-        match self {
-            Self::Pushes => "Pushes",
-            Self::Queries => "Queries",
-            Self::Failing => "Failing",
-            Self::Clients => "Clients",
-            Self::Lines => "Log lines",
-            Self::Warning => "Warning",
-            Self::Time => "Time",
-        }
-    }
-}
 
 impl Cost {
     fn new(subject: Subject, value: &str, note: &str) -> Self {

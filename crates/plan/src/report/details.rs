@@ -1,4 +1,4 @@
-//! What the page shows beyond the released fields of a plan.
+//! Computes what only the page shows of a plan, and draws its rollout.
 
 use std::time::Duration;
 
@@ -8,20 +8,12 @@ use ringside_draw::rollout::RolloutLanes;
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RequestKind};
 
-use super::costs::{Cost, find_costs};
+use super::costs::find_costs;
 use super::output::{Plan, PlanFailurePeriod};
+use super::page_details::PageDetails;
 use super::verdict::evaluate_plan;
 use crate::comparison::ClusterComparison;
 use crate::concerns::Concern;
-
-#[derive(Debug, Clone, Default, PartialEq)]
-pub(crate) struct PageDetails {
-    /// The plan's reason without the side effects, if those are among the costs.
-    pub(super) reason: Option<String>,
-    pub(super) costs: Vec<Cost>,
-    /// What was simulated, for the pictures.
-    pub(super) upgrade: Option<Upgrade>,
-}
 
 impl PageDetails {
     pub(crate) fn new(comparison: &ClusterComparison, concerns: &[Concern]) -> Self {

@@ -5,9 +5,10 @@ use ringside_draw::svg::replace_forbidden_chars;
 use ringside_engine::base::text::capitalize;
 use serde_json::{Value, json};
 
-use super::costs::{Cost, complete_costs};
+use super::costs::complete_costs;
 use super::details::RolloutPictures;
 use super::output::{Assumption, Plan, PlanFile, ValueChange};
+use super::page_details::Cost;
 use super::review::PlanReview;
 use super::table::PlanRow;
 use crate::Remedy;
@@ -56,7 +57,8 @@ impl Plan {
 impl PlanReview {
     /// The fragments, keyed by the ID of the element that holds each.
     pub(crate) fn render_page(&self, site_url: &str) -> Value {
-        let Self { plan, steps, details, .. } = self;
+        let Self { plan, steps, .. } = self;
+        let details = &plan.details;
         let pictures = RolloutPictures::draw(plan, details.upgrade.as_ref());
         let findings = html! {
             (render_panels(plan, &details.costs, &pictures.requests))

@@ -19,10 +19,7 @@ impl PlanRequest {
         }
         let mut changes = Vec::new();
         if !old.trim().is_empty() {
-            let reports = (
-                examine_without_fixes(&old, None).ok()?.report,
-                examine_without_fixes(&new, None).ok()?.report,
-            );
+            let reports = (examine_without_fixes(&old, None).ok()?, examine_without_fixes(&new, None).ok()?);
             changes = diff_configs((&old, &reports.0), (&new, &reports.1));
         }
         let redacted = Self {
@@ -46,7 +43,8 @@ impl PlanRequest {
     pub fn from_link(link: &str) -> Result<Self, LinkError> {
         let text = unpack(link)?.text;
         let to_link_error = |error: serde_json::Error| LinkError::Packed { reason: error.to_string() };
-        let value: Value = serde_json::from_str(&text).map_err(to_link_error)?;
+        let mut value: Value = serde_json::from_str(&text).map_err(to_link_error)?;
+        crate::stored::update_request(&mut value);
         serde_json::from_value(value).map_err(to_link_error)
     }
 }

@@ -3,12 +3,13 @@
 mod brief;
 mod comment;
 mod costs;
-pub(super) mod details;
+mod details;
 pub(super) mod format;
 pub(super) mod html;
 mod link;
 pub(super) mod obstacle;
 pub(super) mod output;
+pub(super) mod page_details;
 pub(super) mod review;
 pub(super) mod side_effects;
 pub(super) mod table;

@@ -8,17 +8,18 @@ use ringside_engine::sim::experiment::rolling_update::RequestKind;
 use serde::Serialize;
 use serde_json::{Value, json};
 
+use super::page_details::PageDetails;
 use super::side_effects::{describe_client_retries, describe_side_effects};
 use super::table::{PlanRow, build_rows};
 use super::verdict::{evaluate_plan, judge_concerns, main_concern};
 use crate::comparison::ClusterComparison;
-use crate::concerns::Concern;
+use crate::concerns::{self, Concern};
 use crate::deployment::{DeployedCluster, RolloutStrategy};
 use crate::gate::Gate;
 use crate::remedy::Remedy;
 use crate::rollout::service_gaps;
 use crate::step::Step;
-use crate::{DEFAULT_STREAMS_PER_PUSH, PlanVerdict, concerns};
+use crate::{DEFAULT_STREAMS_PER_PUSH, PlanVerdict};
 
 /// The result of comparing two values files.
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -41,6 +42,8 @@ pub struct Plan {
     pub unknown: Vec<String>,
     /// The fragment of a link that reproduces the request; see `PlanRequest::to_link`.
     pub link: Option<String>,
+    #[serde(skip)]
+    pub(crate) details: PageDetails,
 }
 
 /// An input file of a plan.
@@ -89,6 +92,7 @@ pub struct PlanFailurePeriod {
 /// Something that the plan assumes because no file specifies it. The user can override it if it has a key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Assumption {
+    #[serde(serialize_with = "crate::stored::serialize_key")]
     pub key: Option<&'static str>,
     pub label: String,
     pub value: Option<String>,
@@ -148,6 +152,7 @@ impl Plan {
             assumed: collect_assumptions(comparison),
             unknown: [unknown, comparison.context.notes(), vec![LIMITS_NOTE.to_owned()]].concat(),
             link: None,
+            details: PageDetails::default(),
         }
     }
 
@@ -167,6 +172,7 @@ impl Plan {
             assumed: Vec::new(),
             unknown: Vec::new(),
             link: None,
+            details: PageDetails::default(),
         }
     }
 
@@ -174,10 +180,10 @@ impl Plan {
         serde_json::to_value(self).unwrap_or_else(|error| json!({ "error": error.to_string() }))
     }
 
-    /// Lists the assumptions, each with the key that overrides it, as `spell` writes that.
-    pub(super) fn assumption_spans(&self, spell: fn(&str) -> &str) -> Vec<Span> {
+    /// Lists the assumptions, each with the key that overrides it.
+    pub(super) fn assumption_spans(&self) -> Vec<Span> {
         let overridable_texts = self.assumed.iter().filter_map(|Assumption { key, label, value }| {
-            let (key, value) = key.map(spell).zip(value.as_ref())?;
+            let (key, value) = key.zip(value.as_ref())?;
             let is_number = value.chars().all(|c| c.is_ascii_digit());
             Some(if is_number {
                 format!("{value} {label} ({key})")
@@ -291,7 +297,7 @@ fn collect_assumptions(comparison: &ClusterComparison) -> Vec<Assumption> {
     if comparison.restarts_pods() {
         add("wal_replay", "seconds to replay the WAL", Some(comparison.wal_replay_secs().to_string()));
         add(
-            "flush",
+            "flush_time",
             "seconds to flush logs when an ingester stops",
             Some(comparison.flush_secs().to_string()),
         );
@@ -304,11 +310,11 @@ fn collect_assumptions(comparison: &ClusterComparison) -> Vec<Assumption> {
     }
     let guess = |it: &DeployedCluster| Some(it.chart().filter(|chart| !chart.is_named)?.release.clone());
     if let Some(version) = comparison.old.as_ref().and_then(guess) {
-        add("old_chart", "current chart version", Some(version));
+        add("old_chart_version", "current chart version", Some(version));
     }
     if let Some(version) = guess(new) {
         add(
-            "chart",
+            "chart_version",
             if comparison.old.is_some() { "new chart version" } else { "chart version" },
             Some(version),
         );

@@ -7,7 +7,6 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::brief::Brevity;
-use super::details::PageDetails;
 use super::output::Plan;
 use super::text::verdict_style;
 use crate::PlanVerdict;
@@ -23,7 +22,6 @@ pub struct PlanReview {
     /// The steps of `plan.order`, with their commands.
     pub(super) steps: Vec<Step>,
     findings: Vec<GatedFinding>,
-    pub(crate) details: PageDetails,
     pub(crate) outcome: Option<Outcome>,
     pub(crate) warnings: Vec<Warning>,
 }
@@ -64,7 +62,6 @@ impl PlanReview {
             plan,
             steps,
             findings: concerns.iter().map(to_finding).collect(),
-            details: PageDetails::default(),
             outcome: None,
             warnings: Vec::new(),
         }

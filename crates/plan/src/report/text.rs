@@ -5,8 +5,8 @@ use ringside_engine::base::document::{Document, DocumentWriter as _, Style};
 use ringside_engine::base::table::{Mark, Table};
 
 use super::output::{MAX_LISTED_CHANGES, Plan, PlanFile};
+use crate::PlanVerdict;
 use crate::step::Step;
-use crate::{PlanVerdict, settings};
 
 impl Plan {
     /// Renders the plan as plain text.
@@ -35,7 +35,7 @@ impl Plan {
         add_steps(&mut document, steps);
         if !self.assumed.is_empty() {
             document.blank_line();
-            document.styled([Style::Plain.span("Assumed: ")], self.assumption_spans(settings::common_name));
+            document.styled([Style::Plain.span("Assumed: ")], self.assumption_spans());
             document.item("Not checked: ", self.unknown.join(" "));
         }
         document

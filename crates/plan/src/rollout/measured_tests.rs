@@ -48,7 +48,7 @@ impl RealRun {
             format!("{}/../../tests/fixtures/rollouts/{}.yaml", env!("CARGO_MANIFEST_DIR"), self.values);
         let old = std::fs::read_to_string(path).unwrap();
         let new = old.replacen(&self.edit.0, &self.edit.1, 1);
-        let settings = [("flush", self.flush), ("wal_replay", self.wal_replay)];
+        let settings = [("flush_time", self.flush), ("wal_replay", self.wal_replay)];
         let settings = settings.map(|(key, secs)| (key.to_owned(), secs.to_string())).into();
         PlanRequest { old, new, settings, ..PlanRequest::default() }
     }

@@ -96,7 +96,7 @@ impl PlanCommand {
     }
 
     fn has_two_versions(&self, request: &PlanRequest) -> bool {
-        let [old, new] = ["old_chart", "chart"].map(|name| request.settings.get(name));
+        let [old, new] = ["old_chart_version", "chart_version"].map(|name| request.settings.get(name));
         self.helm.has_old_chart() || old.is_some() && old != new
     }
 
@@ -116,6 +116,7 @@ impl PlanCommand {
             new_name: new.name.clone(),
             ring: self.ring.as_deref().map(|path| input::read(path, Limit::Ring)).transpose()?,
             settings: self.settings.iter().map(settings::for_plan).collect(),
+            ..PlanRequest::default()
         };
         let is_same_file =
             new_path.map(resolve) == Some(resolve(&self.old)) && !self.has_two_versions(&request);

@@ -6,7 +6,7 @@ pub(crate) mod reference;
 use ringside_cluster::facts::ClusterFacts;
 use ringside_cluster::facts::spelling::{parse_switch, to_written_word};
 use ringside_config::outline::parse_chart;
-use ringside_plan::settings::request_key;
+use ringside_plan::stored::current_name;
 use ringside_whatif::cluster::open::CHART_VERSION;
 use ringside_whatif::{WhatIfQuery, WhatifError};
 
@@ -23,24 +23,20 @@ pub(crate) fn parse_setting(text: &str) -> Result<Setting, String> {
     Ok((key.to_owned(), value.to_owned()))
 }
 
-/// Blocks write a name with hyphens, and `plan` was released with two others.
-fn common_name(name: &str, value: &str) -> String {
-    match &*name.replace('-', "_") {
-        "flush" => "flush_time".to_owned(),
-        "chart" if parse_chart(value).is_some() => CHART_VERSION.to_owned(),
-        name => name.to_owned(),
-    }
+/// Blocks write a name with hyphens.
+fn common_name(name: &str) -> String {
+    name.replace('-', "_")
 }
 
 pub(crate) fn for_plan((name, value): &Setting) -> Setting {
-    let name = common_name(name, value);
+    let name = common_name(name);
     let value = if name.contains("chart") { value.strip_prefix("loki-").unwrap_or(value) } else { value };
-    (request_key(&name).to_owned(), value.to_owned())
+    (current_name(&name).to_owned(), value.to_owned())
 }
 
 /// The setting as the question spells it.
 pub(crate) fn for_question(query: &WhatIfQuery, (name, value): &Setting) -> Result<Setting, InputError> {
-    let name = common_name(name, value);
+    let name = common_name(name);
     if name == CHART_VERSION {
         return Ok((name, value.clone()));
     }

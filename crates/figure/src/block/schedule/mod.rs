@@ -67,7 +67,7 @@ pub(super) struct Script<'a> {
     /// Set if the run would otherwise be too long.
     pub(super) max_wait_in_mins: Option<Duration>,
     /// Whether a lost disk makes way for an empty one, and a start that comes too early is refused. A plain block stays
-    /// as it was released.
+    /// as stored blocks expect.
     pub(super) is_strict: bool,
     /// Copied from the `FigureBlock`.
     pub(super) has_past: bool,

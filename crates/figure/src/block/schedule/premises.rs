@@ -16,7 +16,7 @@ pub(super) struct Premises<'a> {
     pub(super) simulation: &'a Simulation,
     pub(super) roster: &'a Roster,
     pub(super) restarts: &'a Restarts,
-    /// A plain block stays as it was released.
+    /// A plain block keeps the run that stored blocks have.
     pub(super) is_story: bool,
 }
 

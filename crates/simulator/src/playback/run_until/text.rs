@@ -5,7 +5,6 @@ use std::str::FromStr;
 
 use ringside_engine::base::go::duration;
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::GoDuration;
 
 use super::StopCondition;
 
@@ -60,7 +59,7 @@ impl StopCondition {
             Self::Unhealthy { id } => format!("unhealthy:{id}"),
             Self::Suspected { pod } => format!("suspected:{pod}"),
             Self::LogLine { text } => format!("log:{text}"),
-            Self::At(at) => format!("at:{}", GoDuration(at.since(Instant::START))),
+            Self::At(at) => format!("at:{}", ringside_engine::sim::GoDuration(at.since(Instant::START))),
             Self::NextMilestone => "milestone".into(),
         }
     }
