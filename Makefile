@@ -133,10 +133,6 @@ $(SITE): $(SOURCES) | toolchain
 	cargo build $(GENERATOR) --config profile.dev.package.ringside-pack.opt-level=2 --config profile.dev.package.brotli.opt-level=1
 	cp target/debug/ringside-site $@
 
-single: page ## One HTML file with a figure inside: ringside.html; FIGURE='scenario=second-ghost t=4m30s'
-	$(SITE) single dist ringside.html $(FIGURE)
-	@ls -l ringside.html
-
 package: page ## Figures as an npm package: target/release/ringside-figure.tgz
 	$(call write_package,target/release)
 

@@ -1,5 +1,5 @@
 //! `ringside-site`: the build tool for the web site. It generates the lessons (`learn`), post-processes the
-//! built site (`pack`), exports the figure (`single`, `package`) and reports download sizes (`sizes`).
+//! built site (`pack`), exports the figure (`package`) and reports download sizes (`sizes`).
 //!
 //! It isn't needed at run time: `dist/` works on any static host, at any path.
 
@@ -10,6 +10,7 @@ mod editor;
 mod fields;
 mod files_bar;
 mod hashed;
+mod inline_module;
 mod learn;
 mod pack;
 mod package;
@@ -17,7 +18,6 @@ mod pictures;
 mod plan;
 mod player;
 mod questions;
-mod single_file;
 mod sizes;
 mod stills;
 mod survives;
@@ -53,15 +53,6 @@ enum Command {
         /// Neither reorder nor compress, which takes most of the time
         #[arg(long)]
         uncompressed: bool,
-    },
-    /// Write one HTML file with a figure and its program inside
-    Single {
-        /// A packed folder
-        dist: PathBuf,
-        /// The file to write
-        out: PathBuf,
-        /// Attributes of the figure, such as scenario=second-ghost
-        attributes: Vec<String>,
     },
     /// Write the figure as a package for npm, CDNs and folders of documentation
     Package {
@@ -114,7 +105,6 @@ fn run(command: Command) -> Result<(), Box<dyn Error>> {
                 cache_busting::copy_previous_hashed_files(&dist, &previous_dist)
             })?;
         }
-        Command::Single { dist, out, attributes } => single_file::write(&dist, &out, &attributes)?,
         Command::Package { dist, out, address } => package::write(&dist, &out, address.as_deref())?,
         Command::Sizes { dist } => write!(std::io::stdout(), "{}", sizes::DownloadSizes::measure(&dist)?)?,
     }

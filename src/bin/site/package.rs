@@ -9,8 +9,8 @@ use std::path::Path;
 
 use serde_json::{Value, json};
 
+use crate::inline_module;
 use crate::pack::{self, SiteError};
-use crate::single_file;
 
 /// The template of `package.json`. The order of its export conditions matters, because a tool takes the first
 /// one that it supports.
@@ -69,7 +69,7 @@ pub(crate) fn write(dist: &Path, out: &Path, base_url: Option<&str>) -> Result<(
     for file in modules.chain([ENTRY_SCRIPTS[1]]).chain(SUPPORT_FILES) {
         pack::write(&out.join(file), pack::read_bytes(&dist.join(file))?)?;
     }
-    pack::write(&out.join("inside/program.js"), single_file::inline_script(dist, &element_script)?)?;
+    pack::write(&out.join("inside/program.js"), inline_module::inline_script(dist, &element_script)?)?;
     for script in ENTRY_SCRIPTS {
         let text = format!("import \"./program.js\";\nexport * from \"../{script}\";\n");
         pack::write(&out.join("inside").join(script), text)?;

@@ -1,4 +1,4 @@
-//! Tests figures embedded in third-party pages: as an element, in an iframe or in a single file, and with
+//! Tests figures embedded in third-party pages: as an element or in an iframe, and with
 //! various documentation tools.
 
 use std::fs;
@@ -238,25 +238,6 @@ fn nothing_is_cut_off_in_small_iframes() {
                 left >= 0 && top >= 0 && right <= innerWidth && bottom <= innerHeight) && document.documentElement.scrollHeight <= innerHeight";
         assert_eq!(page.eval(fits_script, &[]), true, "{width} by {height}");
     }
-}
-
-#[test]
-fn single_file_export_runs_without_network_requests() {
-    let file = artefact_dir("e2e").join("single.html");
-    let status = Command::new(env!("CARGO_BIN_EXE_ringside-site"))
-        .arg("single")
-        .args([&dist_dir(), &file])
-        .args(["scenario=second-ghost", "t=4m30s"])
-        .status();
-    assert!(status.expect("it starts").success());
-    let page = Page::open(&format!("file://{}", file.display()), Screen::DESKTOP);
-    page.wait_for_text("ringside-figure >> .figure-sentence", "ingester-5 was killed");
-    let request_count = page.eval(
-        "return performance.getEntriesByType('resource').filter(one => one.name.startsWith('http')).length",
-        &[],
-    );
-    assert_eq!(request_count, Value::from(0));
-    page.assert_console_is_clean();
 }
 
 #[test]

@@ -46,7 +46,7 @@ fn html_attribute(html: &str, name: &str) -> Option<String> {
 #[test]
 fn every_snippet_has_the_same_options_as_its_preview() {
     for permalink in sample_permalinks() {
-        for format in [EmbedFormat::Frame, EmbedFormat::Element, EmbedFormat::Block, EmbedFormat::File] {
+        for format in [EmbedFormat::Frame, EmbedFormat::Element, EmbedFormat::Block] {
             let preview = figure_attributes(&permalink, &custom_options(), format).unwrap();
             let preview_attribute =
                 |key: &str| preview.iter().find(|(name, _)| name == key).map(|(_, value)| value.clone());
@@ -64,7 +64,6 @@ fn every_snippet_has_the_same_options_as_its_preview() {
                     }
                 }
                 EmbedFormat::Block => crate::block::FigureBlock::find_in(&snippet).unwrap().get(name),
-                EmbedFormat::File => preview_attribute(name),
                 _ => html_attribute(snippet.split_once("<ringside-figure")?.1, name),
             };
             let (previewed, opened) = (

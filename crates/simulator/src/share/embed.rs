@@ -20,8 +20,6 @@ pub enum EmbedFormat {
     Block,
     /// A static image.
     Picture,
-    /// A self-contained HTML file.
-    File,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -55,7 +53,7 @@ impl EmbedOptions {
         self.theme.unwrap_or(match format {
             // Most documentation sites are light, regardless of the reader's system theme.
             EmbedFormat::Frame | EmbedFormat::Picture => EmbedTheme::Light,
-            EmbedFormat::Element | EmbedFormat::Block | EmbedFormat::File => EmbedTheme::Around,
+            EmbedFormat::Element | EmbedFormat::Block => EmbedTheme::Around,
         })
     }
 
@@ -100,16 +98,14 @@ pub fn figure_attributes(
         fingerprint: None,
         ..permalink.clone()
     };
-    let mut attributes = match format {
-        EmbedFormat::File => vec![("state".to_owned(), figure_permalink.to_self_contained_query())],
-        _ if figure_permalink.is_built_in() => {
-            let link = figure_permalink.to_query_string()?;
-            let attribute_name = |name: &str| if name == "view" { "show" } else { name }.to_owned();
-            let pairs =
-                query::decode(&link).map(|(name, value)| (attribute_name(name), value.unwrap_or_default()));
-            pairs.filter(|(name, value)| name != "seed" || value != "1").collect()
-        }
-        _ => vec![("state".to_owned(), figure_permalink.to_query_string()?)],
+    let mut attributes = if figure_permalink.is_built_in() {
+        let link = figure_permalink.to_query_string()?;
+        let attribute_name = |name: &str| if name == "view" { "show" } else { name }.to_owned();
+        let pairs =
+            query::decode(&link).map(|(name, value)| (attribute_name(name), value.unwrap_or_default()));
+        pairs.filter(|(name, value)| name != "seed" || value != "1").collect()
+    } else {
+        vec![("state".to_owned(), figure_permalink.to_query_string()?)]
     };
     let mut add = |name: &str, value: String| attributes.push((name.to_owned(), value));
     add("controls", "time".into());

@@ -21,7 +21,7 @@ impl RunLink {
     /// The query string of a link: `scenario=NAME&seed=7&t=42.18s&view=mesh`. A scenario that isn't built in
     /// is packed into `s=`.
     pub fn to_query_string(&self) -> Result<String, LinkTooLong> {
-        let link = self.encode_query(self.is_built_in());
+        let link = self.encode_query();
         if link.len() > MAX_LINK_BYTES { Err(LinkTooLong { length: link.len() }) } else { Ok(link) }
     }
 
@@ -30,22 +30,15 @@ impl RunLink {
     pub fn to_long_query_string(&self) -> Option<String> {
         // Random tokens hardly compress, which tells the outcome without packing megabytes.
         let token_count: usize = self.scenario.options.tokens_files.values().map(Vec::len).sum();
-        let link = (token_count * size_of::<u32>() <= MAX_PARSED_LINK_BYTES)
-            .then(|| self.encode_query(self.is_built_in()));
+        let link = (token_count * size_of::<u32>() <= MAX_PARSED_LINK_BYTES).then(|| self.encode_query());
         link.filter(|link| link.len() <= MAX_PARSED_LINK_BYTES)
     }
 
-    /// A query string that always embeds the scenario and has no length limit. It is for standalone files,
-    /// which can't load the built-in scenarios from the site.
-    pub(super) fn to_self_contained_query(&self) -> String {
-        self.encode_query(false)
-    }
-
-    fn encode_query(&self, refer_by_name: bool) -> String {
+    fn encode_query(&self) -> String {
         let seed = self.scenario.seed.to_string();
         let at = format_instant(self.at);
         let fingerprint = self.fingerprint.map(|fingerprint| format!("{fingerprint:016x}"));
-        let packed = (!refer_by_name).then(|| pack(&minimal_json(&self.scenario).to_string()));
+        let packed = (!self.is_built_in()).then(|| pack(&minimal_json(&self.scenario).to_string()));
         let scenario_params = match &packed {
             Some(packed) => [Some(("s", &**packed)), None],
             None => [Some(("scenario", &*self.scenario.name)), Some(("seed", &*seed))],

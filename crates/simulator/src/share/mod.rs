@@ -15,7 +15,6 @@ pub mod outage;
 mod packed;
 pub mod run_link;
 mod snippets;
-pub(crate) mod standalone;
 pub mod stored;
 
 pub use embed::{EmbedFormat, EmbedOptions, EmbedTheme, figure_attributes};
@@ -24,7 +23,6 @@ pub use fingerprint::FingerprintCheck;
 pub use packed::{pack, unpack};
 use ringside_engine::sim::ScenarioError;
 pub use run_link::RunLink;
-pub use standalone::{FigureAssets, asset_file_names, standalone_html};
 
 /// The longest link that browsers, mail and chat clients all handle.
 pub const MAX_LINK_BYTES: usize = 8_000;

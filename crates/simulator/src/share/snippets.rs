@@ -9,7 +9,7 @@ use super::embed::{EmbedFormat, EmbedOptions, EmbedTheme, figure_attributes, ope
 use super::{LinkTooLong, RunLink};
 
 impl EmbedFormat {
-    /// The snippet that embeds a run in this format; empty for `File`, which isn't a snippet. `site` is the
+    /// The snippet that embeds a run in this format. `site` is the
     /// web UI's URL, with a trailing slash. The images are `{image_name}.svg` and, for dark pages,
     /// `{image_name}-dark.svg`.
     pub fn snippet(
@@ -31,7 +31,6 @@ impl EmbedFormat {
                 code_block(&lines.collect::<String>(), "ringside")
             }
             Self::Picture => image_snippet(site, title, &permalink.to_query_string()?, options, image_name),
-            Self::File => String::new(),
         })
     }
 }

@@ -5,7 +5,6 @@ mod embed;
 mod fields;
 mod panel;
 mod picture;
-mod standalone_html;
 mod tab_storage;
 
 use leptos::ev;
