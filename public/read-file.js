@@ -7,13 +7,18 @@
 const MAX_FILE_BYTES = 32 << 20;
 const FILES_AT_ONCE = 64;
 
-/** @param {Blob} blob */
-const readText = async (blob) => {
-  const bytes = new Uint8Array(await blob.arrayBuffer());
-  // Windows PowerShell saves the output of `helm get values` in UTF-16.
-  const encoding = { 0xff: "utf-16le", 0xfe: "utf-16be" }[bytes[0]];
-  return new TextDecoder(encoding).decode(bytes);
-};
+/**
+ * Unlike `blob.text()`, this follows a byte order mark. Windows PowerShell saves a command's output in UTF-16.
+ * @param {Blob} blob
+ * @returns {Promise<string>}
+ */
+const readText = (blob) =>
+  new Promise((resolve, reject) => {
+    const reader = new FileReader();
+    reader.onload = () => resolve(String(reader.result));
+    reader.onerror = () => reject(reader.error);
+    reader.readAsText(blob);
+  });
 
 /**
  * Refuses a file that is over the limit, because its start may be valid and describe another cluster.

@@ -96,8 +96,14 @@ const colour = (element, property) => {
   return known.get(text);
 };
 
-/** PowerShell saves what it downloads as UTF-16. */
-const decode = (bytes) => new TextDecoder({ 0xff: "utf-16le", 0xfe: "utf-16be" }[bytes[0]]).decode(bytes);
+/** This follows a byte order mark, because PowerShell saves what it downloads as UTF-16. */
+const readText = (blob) =>
+  new Promise((resolve, reject) => {
+    const reader = new FileReader();
+    reader.onload = () => resolve(String(reader.result));
+    reader.onerror = () => reject(reader.error);
+    reader.readAsText(blob);
+  });
 
 /** Whether an answer of the run confirms a claim: a word, or a range of numbers such as `5..25`. */
 export const holds = (claim, answer) => {
@@ -298,7 +304,7 @@ class RingsideFigure extends HTMLElement {
     if (text === undefined && (ring || /[./]/.test(address ?? ""))) {
       const answer = await fetch(new URL(address, document.baseURI));
       if (!answer.ok) throw new Error(`${answer.url}: ${answer.status} ${answer.statusText}`);
-      file = decode(new Uint8Array(await answer.arrayBuffer()));
+      file = await readText(await answer.blob());
     }
     const { kind } = this.dataset;
     const program = await load(kind || ring || (this.getAttribute("view") ?? "ring") !== "ring" ? "views" : "ring");

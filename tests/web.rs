@@ -97,3 +97,16 @@ fn sample_desc() -> Desc {
         .map(|(id, instance)| (id.as_str(), instance.clone()))
         .collect()
 }
+
+#[wasm_bindgen_test]
+fn the_browser_decodes_a_log_in_utf_16_across_chunks() {
+    let log = include_str!("../public/samples/doctor/dead-join-list.log");
+    let analyze = |bytes: &[u8]| {
+        let mut analyzer = ringside_doctor::logs::LogAnalyzer::new();
+        analyzer.begin_file("loki.log");
+        bytes.chunks(333).for_each(|chunk| analyzer.feed(chunk));
+        analyzer.finish().headline
+    };
+    let utf_16: Vec<_> = format!("\u{feff}{log}").encode_utf16().flat_map(u16::to_le_bytes).collect();
+    assert_eq!(analyze(&utf_16), analyze(log.as_bytes()));
+}

@@ -236,10 +236,9 @@ fn page_gives_the_same_output_in_any_encoding() {
         .split('"')
         .enumerate()
         .map(|(index, part)| format!("{}{part}", if index > 0 { quotes[(index + 1) % 2] } else { "" }));
-    let encodings: [(&str, Vec<u8>); 6] = [
+    let encodings: [(&str, Vec<u8>); 5] = [
         ("as it is", page.clone().into()),
         ("PowerShell", encode_utf16(&format!("\u{feff}{page}\r\n"))),
-        ("PowerShell, appended", encode_utf16(&page)),
         ("Notepad", format!("\u{feff}{page}\r\n").into()),
         ("compressed", gzip(&page)),
         ("a chat", with_curly_quotes.collect::<String>().into()),

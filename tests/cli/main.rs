@@ -15,6 +15,7 @@ mod completion;
 mod compose;
 mod config;
 mod credentials;
+mod encodings;
 mod environments;
 mod examples;
 mod false_alarms;

@@ -4,6 +4,7 @@
 //! Start at `case/mod.rs`, where the page and the CLI enter.
 
 pub mod case;
+mod encoding;
 pub mod input;
 pub mod logs;
 pub mod rings;

@@ -339,7 +339,7 @@ impl PlanContext {
 }
 
 fn is_compose_file(text: &str) -> bool {
-    let has_services = text.trim_start_matches('\u{feff}').lines().any(|line| line.starts_with("services:"));
+    let has_services = text.lines().any(|line| line.starts_with("services:"));
     has_services && !find_services(text).is_empty()
 }
 

@@ -644,7 +644,7 @@ fn comments_layout_and_chart_version_changes_are_safe() {
     let reordered_secret = "# Why\ndata:\n  c: 'd'\n  a: b\nkind: Secret\n";
     for (old, new) in [
         (format!("{release}---\n{secret}"), format!("---\n{reordered_secret}---\n{release}---\n")),
-        (release.clone(), format!("\u{feff}{}", release.replace('\n', "\r\n"))),
+        (release.clone(), release.replace('\n', "\r\n")),
         (release, flux_release("loki", "6.55.0")),
         (
             terraform_release(),

@@ -5,6 +5,7 @@ use std::io::{self, Read as _};
 use std::path::Path;
 
 use ringside_doctor::input::archive::{self, UnpackError};
+use ringside_plan::MAX_MANIFEST_BYTES;
 
 /// A caller that reads many files can pass the same `buffer` each time.
 pub(crate) fn read_text(path: &Path, max_bytes: usize, buffer: &mut Vec<u8>) -> io::Result<String> {
@@ -17,4 +18,14 @@ pub(crate) fn read_text(path: &Path, max_bytes: usize, buffer: &mut Vec<u8>) -> 
         }
         Err(error) => Err(io::Error::other(error)),
     }
+}
+
+/// A file that only gives hints, so it counts as empty if it can't be read.
+pub(crate) fn read_or_empty(path: impl AsRef<Path>) -> String {
+    read_text(path.as_ref(), MAX_MANIFEST_BYTES, &mut Vec::new()).unwrap_or_default()
+}
+
+/// For bytes that a program printed from a file.
+pub(crate) fn decode(bytes: &[u8]) -> String {
+    String::from_utf8_lossy(&archive::decode_text(bytes, MAX_MANIFEST_BYTES)).into_owned()
 }

@@ -86,7 +86,7 @@ pub fn is_memberlist_unused(text: &str) -> bool {
 
 /// Parses a `/memberlist` response. `None` if the text is something else.
 pub fn parse(text: &str) -> Option<MemberlistPage> {
-    let text = text.trim_start_matches('\u{feff}').trim();
+    let text = text.trim();
     if !text.starts_with('{') {
         return parse_rendered(&page_text::rendered_text(text));
     }

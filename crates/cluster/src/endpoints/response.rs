@@ -82,7 +82,7 @@ pub struct SavedResponse<'t> {
 impl<'t> SavedResponse<'t> {
     /// Splits `text` into its parts, ignoring a byte order mark and surrounding white space.
     pub fn parse(text: &'t str) -> Self {
-        let text = text.trim_start_matches('\u{feff}').trim();
+        let text = text.trim();
         let (name, text) = split_heading(text).map_or((None, text), |(name, rest)| (Some(name), rest.trim()));
         let offset = if text.starts_with('#') {
             let line_end = text.find("\nHTTP/").or_else(|| text.find(&format!("\n{NO_RESPONSE_PREFIX}")));
@@ -202,7 +202,7 @@ mod tests {
         assert_eq!(saved.date(), None);
         let dated = SavedResponse::parse("HTTP/1.1 200 OK\r\nDate: Tue, 01 Dec 2026 15:56:59 GMT\r\n\r\n{}");
         assert_eq!(dated.date().map(WallTime::unix_secs), Some(1_796_140_619));
-        assert_eq!(SavedResponse::parse("\u{feff} {} ").body, "{}");
+        assert_eq!(SavedResponse::parse(" {} ").body, "{}");
         let from_terminal = SavedResponse::parse("$ curl -s x/ring\n{\"a\":\n1}me@host:~$ ");
         assert_eq!(
             (from_terminal.name, from_terminal.body),

@@ -163,7 +163,7 @@ pub fn to_json_with_partitions<'s>(
 
 /// Whether a text looks like a recording, valid or not.
 pub fn looks_like_recording(text: &str) -> bool {
-    text.trim_start_matches('\u{feff}').trim_start().starts_with("{\"ringside_recording\"")
+    text.trim_start().starts_with("{\"ringside_recording\"")
 }
 
 /// Parses a recording. A new heartbeat counts as a change if it is more than `max_heartbeat_gap` after the
@@ -172,7 +172,7 @@ pub fn parse(text: &str, max_heartbeat_gap: Duration) -> Result<Vec<RecordedSour
     if text.len() > MAX_RECORDING_BYTES {
         return Err(RecordingError::TooLarge(text.len()));
     }
-    let file: RecordingFile = json::parse(text.trim_start_matches('\u{feff}'))
+    let file: RecordingFile = json::parse(text)
         .map_err(|error| RecordingError::Shape(format!("{}: {}", error.path, error.source)))?;
     if file.ringside_recording != VERSION {
         return Err(RecordingError::Version(file.ringside_recording));

@@ -154,7 +154,7 @@ impl YamlEditor<'_> {
     /// The indentation of an entry; `None` unless its key begins a line.
     fn indent_of(&self, entry: &MapEntry) -> Option<&str> {
         let before = self.text.get(self.line_start(entry.span.start)..entry.span.start)?;
-        Some(before.trim_start_matches('\u{feff}')).filter(|indent| indent.trim().is_empty())
+        Some(before).filter(|indent| indent.trim().is_empty())
     }
 
     fn is_one_line(self, node: &Node) -> bool {

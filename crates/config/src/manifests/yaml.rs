@@ -213,7 +213,7 @@ pub(crate) fn parse_until(
     let mut options = Options::default();
     (options.emit_comments, options.block_nesting_limit, options.flow_nesting_limit) =
         (false, MAX_DEPTH, MAX_DEPTH);
-    let parser = Parser::new_from_str_with_options(text.trim_start_matches('\u{feff}'), options);
+    let parser = Parser::new_from_str_with_options(text, options);
     let mut events = parser.map(|event| {
         event.map(|(event, span)| (event, span.start.line())).map_err(|error| ConfigError::Syntax {
             line: error.marker().line(),

@@ -71,7 +71,7 @@ impl<'a> ConfigFile<'a> {
     }
 
     pub(crate) fn read(text: &'a str, startup: &Startup) -> Result<Self, ConfigError> {
-        let start = text.trim_start_matches('\u{feff}').trim_start();
+        let start = text.trim_start();
         let starts_with =
             |prefix: &str| start.get(..prefix.len()).is_some_and(|start| start.eq_ignore_ascii_case(prefix));
         if starts_with("<!doctype") || starts_with("<html") {

@@ -157,7 +157,7 @@ fn tokenize(text: &str, include_line: impl Fn(usize) -> bool) -> Vec<(usize, &st
     let mut offset = 0;
     for (index, line) in text.split_inclusive('\n').enumerate() {
         if include_line(offset) {
-            let words = line.trim_start_matches('\u{feff}').split_whitespace();
+            let words = line.split_whitespace();
             let uncommented = words.take_while(|word| !word.starts_with('#') && *word != "//");
             let parts = uncommented.flat_map(|word| word.split(['=', ',', '"', '\'']));
             tokens.extend(parts.filter(|word| !matches!(*word, "" | "\\")).map(|word| (index + 1, word)));

@@ -90,7 +90,6 @@ pub(crate) fn expected_indent(text: &str, line: usize) -> usize {
 /// Restores the first line's indentation to that of its siblings. The indentation is lost when a mouse
 /// selection starts at the first letter. Returns the repaired text, that line's number and its new indentation.
 pub(crate) fn reindent_first_line(text: &str) -> Option<(String, usize, usize)> {
-    let text = text.trim_start_matches('\u{feff}');
     let first = content_lines(text).next()?;
     let second = content_lines(text).nth(1)?;
     let min_indent = content_lines(text).skip(1).map(|line| line.spaces).min()?;

@@ -14,14 +14,6 @@ const QUOTE_MARKERS: [char; 2] = ['>', '│'];
 /// Blanks out markup that is not YAML, and straightens typographic quotes. Padding with spaces preserves all
 /// offsets.
 pub(crate) fn strip_markup(text: &str) -> Cow<'_, str> {
-    // A byte order mark would hide the markup at the start of the first line.
-    match text.strip_prefix('\u{feff}') {
-        Some(body) => Cow::Owned(format!("\u{feff}{}", strip_markup_without_bom(body))),
-        None => strip_markup_without_bom(text),
-    }
-}
-
-fn strip_markup_without_bom(text: &str) -> Cow<'_, str> {
     let unframed = strip_frames(text);
     let text = &*unframed;
     let is_quote_or_prose =

@@ -76,10 +76,8 @@ pub(crate) struct TemplateMask {
 impl TemplateMask {
     /// Masks the given byte range of `text`.
     pub(crate) fn new(text: &str, byte_range: Range<usize>) -> Self {
-        let start = byte_range.start;
-        let slice = text.get(byte_range).unwrap_or_default();
-        let body = slice.strip_prefix('\u{feff}').unwrap_or(slice);
-        let offset = start + slice.len() - body.len();
+        let offset = byte_range.start;
+        let body = text.get(byte_range).unwrap_or_default();
         let mut mask = Self { offset, ..Self::default() };
         let mut is_in_http_header = body.starts_with("HTTP/");
         // The indentation of the line that opened the block scalar that the current line is in.

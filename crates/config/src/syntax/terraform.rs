@@ -11,7 +11,7 @@ use super::yaml::{MapEntry, Node, NodeId, NodeKind, NodeRef, YamlTree};
 const MAX_HEREDOCS: usize = 100;
 
 pub(crate) fn has_release(text: &str) -> bool {
-    text.trim_start_matches('\u{feff}').lines().any(|line| strip_resource(line.trim_start()).is_some())
+    text.lines().any(|line| strip_resource(line.trim_start()).is_some())
 }
 
 /// What follows `resource "helm_release"`, which may lack its quotes.
@@ -22,7 +22,7 @@ fn strip_resource(text: &str) -> Option<&str> {
 }
 
 pub(crate) fn has_variables(text: &str) -> bool {
-    text.trim_start_matches('\u{feff}').lines().any(|line| {
+    text.lines().any(|line| {
         ["variable ", "locals ", "module \"", "output \""].iter().any(|start| line.starts_with(start))
             && line.contains('{')
     })
@@ -107,9 +107,7 @@ impl<'a> Parser<'a> {
 
     /// Also skips comments and commas, and returns the next character.
     fn skip_blanks(&mut self) -> Option<char> {
-        while !self.take_while(|c| c.is_whitespace() || ",\u{feff}".contains(c)).is_empty()
-            || self.skip_comment()
-        {}
+        while !self.take_while(|c| c.is_whitespace() || c == ',').is_empty() || self.skip_comment() {}
         self.rest().chars().next()
     }
 

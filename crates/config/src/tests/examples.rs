@@ -355,7 +355,7 @@ pub(super) const EXAMPLES: &[(&str, &str)] = &[
     ("KEY-UNKNOWN", "memberlist:\n  colour: red\n  join_members: [a]\n"),
     ("KEY-UNKNOWN", "common:\n  replication_factor: 1\n  ring:\n    kvstore:\n      stroe: memberlist\n"),
     ("KEY-UNKNOWN", "memberlst:\n  join_members: [a]\nserver: {}\n"),
-    ("KEY-UNKNOWN", "\u{feff}memberlist: {joinMembers: [a]}\n"),
+    ("KEY-UNKNOWN", "memberlist: {joinMembers: [a]}\n"),
     (
         "KEY-UNKNOWN",
         "common:\n  replication_factor: 3\nmemberlist_config:\n  join_members: [\"dns+a:7946\"]\n",

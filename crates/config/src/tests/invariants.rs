@@ -173,11 +173,9 @@ fn a_valid_configuration_has_no_findings() {
 }
 
 #[test]
-fn every_example_triggers_its_rule_with_crlf_and_a_bom() {
-    for (rule, text) in
-        sweep::one_in(5, EXAMPLES).filter(|(_, text)| !text.contains('\r') && !text.starts_with('\u{feff}'))
-    {
-        let text = format!("\u{feff}{}", text.replace('\n', "\r\n"));
+fn every_example_triggers_its_rule_with_crlf() {
+    for (rule, text) in sweep::one_in(5, EXAMPLES).filter(|(_, text)| !text.contains('\r')) {
+        let text = text.replace('\n', "\r\n");
         assert!(triggered_rules(&text, Severity::Note).contains(rule), "{rule}");
         for finding in examine(&text).unwrap().findings.iter().filter(|finding| finding.rule == *rule) {
             let Some(fix) = &finding.fix else { continue };

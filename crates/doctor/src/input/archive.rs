@@ -6,8 +6,9 @@ use std::io::{self, Cursor, Read};
 
 use flate2::read::{DeflateDecoder, MultiGzDecoder};
 use rawzip::{CompressionMethod, ZipArchive};
-use ringside_engine::base::encoding;
 
+use super::typography;
+use crate::encoding;
 use crate::logs::GZIP_MAGIC;
 
 /// A file from an archive.
@@ -76,9 +77,15 @@ fn is_kubectl_dump(prefix: &[u8]) -> bool {
 /// isn't converted.
 pub fn decode_text(bytes: &[u8], max_bytes: usize) -> Cow<'_, [u8]> {
     if !bytes.starts_with(GZIP_MAGIC) {
-        return encoding::to_plain_utf8(bytes);
+        return to_plain_text(bytes);
     }
-    encoding::to_plain_utf8(&gunzip(bytes, max_bytes)).into_owned().into()
+    to_plain_text(&gunzip(bytes, max_bytes)).into_owned().into()
+}
+
+fn to_plain_text(bytes: &[u8]) -> Cow<'_, [u8]> {
+    let text = encoding::to_utf8(bytes);
+    let repaired = str::from_utf8(&text).ok().and_then(typography::repair);
+    repaired.map_or(text, |repaired| repaired.into_bytes().into())
 }
 
 /// Like [`decode_text`], but never returns only a part of the text.
@@ -86,13 +93,13 @@ pub fn decode_whole(bytes: &[u8], max_bytes: usize) -> Result<Cow<'_, [u8]>, Unp
     if bytes.len() > max_bytes {
         return Err(UnpackError::TooLarge);
     } else if !bytes.starts_with(GZIP_MAGIC) {
-        return Ok(encoding::to_plain_utf8(bytes));
+        return Ok(to_plain_text(bytes));
     }
 
     let mut content = Vec::new();
     match MultiGzDecoder::new(bytes).take(max_bytes as u64 + 1).read_to_end(&mut content) {
         Ok(length) if length > max_bytes => Err(UnpackError::TooLarge),
-        Ok(_) => Ok(encoding::to_plain_utf8(&content).into_owned().into()),
+        Ok(_) => Ok(to_plain_text(&content).into_owned().into()),
         Err(error) => Err(UnpackError::Damaged(error.to_string())),
     }
 }

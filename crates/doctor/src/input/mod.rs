@@ -8,6 +8,7 @@ pub mod kind;
 mod release_tests;
 pub mod saved;
 pub mod sections;
+mod typography;
 pub mod unsupported;
 
 /// What My cluster calls a pasted text. Further ones get a number.

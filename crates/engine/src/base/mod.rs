@@ -3,7 +3,6 @@
 pub(crate) mod bit_set;
 pub mod collect;
 pub mod document;
-pub mod encoding;
 pub mod go;
 pub mod json;
 pub mod logfmt;

@@ -50,7 +50,7 @@ impl Entry {
 }
 
 pub(super) fn numbered_lines(text: &str) -> Vec<Line<'_>> {
-    (1..).zip(text.trim_start_matches('\u{feff}').lines()).collect()
+    (1..).zip(text.lines()).collect()
 }
 
 /// Whether a line is empty or a comment.

@@ -118,7 +118,7 @@ fn a_block_means_the_same_however_its_yaml_and_its_fence_are_typed() {
     let plain = spec_of("ingesters: 6\nzones: a, b\nvolumes: false\ndo: kill ingester-1\nwait: 5s");
     for text in [
         "# ours\ningesters: 6 # six\nzones: a, b  # as in production\nvolumes: no\ndo: kill ingester-1 # it's gone\nwait: 5 s",
-        "\u{feff}---\r\n'ingesters': \"6\"\r\nzones: [\"a\", 'b']\r\nvolumes: False\r\ndo: [kill ingester-1, wait 5s]\r\n",
+        "---\r\n'ingesters': \"6\"\r\nzones: [\"a\", 'b']\r\nvolumes: False\r\ndo: [kill ingester-1, wait 5s]\r\n",
         "ingesters:\t6\nzones:\n- a\n- b\nvolumes:\u{a0}off\ndo: # then\n  - \"kill ingester-1\"\n\n  - wait: 5s",
         "```ringside title=\"Ours\"\ningesters: 6\nzones: a b\nvolumes: false\ndo: |\n  kill ingester-1\n  wait 5s\n```",
         "  ~~~ {.ringside}\n  ingesters: 6\n  zones: a,b\n  volumes: false\n  do: kill ingester-1; wait 5s\n  ~~~\nt: 1h",

@@ -16,6 +16,7 @@ use crate::files::ClusterFiles;
 use crate::files::walk::{Walk, to_name};
 use crate::input::{self, InputError, Limit};
 use crate::question::FilesQuestion;
+use crate::text_file;
 
 /// How the working tree differs from a commit.
 pub(super) struct Base {
@@ -181,7 +182,7 @@ impl Base {
 
     pub(super) fn old_text(&self, file: &Path) -> Option<String> {
         let name = format!("{}:{}", self.commit, self.changes.get(file)?.as_ref()?);
-        Some(String::from_utf8_lossy(&git(&["cat-file", "blob", &name]).ok()?).into_owned())
+        Some(text_file::decode(&git(&["cat-file", "blob", &name]).ok()?))
     }
 
     /// Of any other file, such as one that a job has just rendered, git can't say whether it changed.

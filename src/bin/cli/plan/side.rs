@@ -19,6 +19,7 @@ use crate::files::{ClusterFiles, Usage};
 use crate::input::{self, InputError, Limit};
 use crate::question::FilesQuestion;
 use crate::terminal::print_notice;
+use crate::text_file;
 
 const MAX_LISTED: usize = 5;
 
@@ -164,7 +165,7 @@ impl PlanCommand {
         notes.push(files.describe());
         // What is harmless for the table, such as a new tag, may still restart pods.
         let may_restart = |path: &&String| {
-            let text = fs::read_to_string(path).unwrap_or_default();
+            let text = text_file::read_or_empty(path);
             !installation.has(path)
                 && ["images", "patches", "postBuild", "name", "common", "labels"]
                     .iter()
@@ -217,7 +218,7 @@ impl PlanCommand {
                     && describe_transformations(old)
                         .is_some_and(|it| Some(it) == describe_transformations(new))
         };
-        let read_text = |path: &String| fs::read_to_string(path).unwrap_or_default();
+        let read_text = |path: &String| text_file::read_or_empty(path);
         let old_texts: Vec<_> = old_unused.iter().map(read_text).collect();
         unused.retain(|path| match base {
             Some(base) => {

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use crate::text_file;
 use walkdir::WalkDir;
 
 /// Whether `file` is a template or a packed subchart of a chart that is Loki's, or that depends on Loki's.
@@ -12,7 +13,7 @@ pub(super) fn is_template(file: &Path) -> bool {
     let folder_name = if is_packed { "charts" } else { "templates" };
     let mut folders = file.ancestors().filter(|folder| folder.ends_with(folder_name));
     folders.any(|folder| {
-        let chart = fs::read_to_string(folder.with_file_name("Chart.yaml")).unwrap_or_default();
+        let chart = text_file::read_or_empty(folder.with_file_name("Chart.yaml"));
         chart.lines().any(|line| {
             let name = line.trim_start_matches([' ', '-']).strip_prefix("name:");
             name.is_some_and(|name| name.contains("loki"))

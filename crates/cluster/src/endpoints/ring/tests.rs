@@ -57,7 +57,7 @@ fn headers_before_the_body_are_ignored() {
         "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n\r\n",
         "HTTP/1.1 200 OK\nContent-Type: application/json\n\n",
         "### request\nGET /ring HTTP/1.1\n### response\nHTTP/1.1 200 OK\n\n",
-        "\u{feff}  \n",
+        "  \n",
     ] {
         assert_eq!(parse(&format!("{prefix}{ONE_INSTANCE_PAGE}\n")), parse(ONE_INSTANCE_PAGE));
     }

@@ -93,7 +93,7 @@ impl CsvColumns {
 /// Returns the cells of a header; none if the line can't be one.
 fn column_names(header: &str, delimiter: char) -> Vec<Cow<'_, str>> {
     let is_header = header.contains(delimiter) && !header.contains(['=', '{']);
-    if is_header { split_cells(header.trim_start_matches('\u{feff}'), delimiter) } else { Vec::new() }
+    if is_header { split_cells(header, delimiter) } else { Vec::new() }
 }
 
 /// Finds the first of `wanted`, also after a prefix: `@message`, `resource.labels.pod_name`.
@@ -132,7 +132,7 @@ mod tests {
 
     #[test]
     fn a_row_yields_its_log_line() {
-        let columns = CsvColumns::from_header("\u{feff}\"Date\",\"labels\",\"Line\",\"tsNs\"").unwrap();
+        let columns = CsvColumns::from_header("\"Date\",\"labels\",\"Line\",\"tsNs\"").unwrap();
         let row = "\"2024-08-19 14:56\",\"{\"\"pod\"\":\"\"a\"\"}\",\"level=warn msg=\"\"x, y\"\"\",\"1724072176000000000\"";
         let unwrapped = columns.unwrap_row(row);
         assert_eq!(unwrapped.body.fields().msg, "x, y");

@@ -1,11 +1,10 @@
 //! Turns the bytes of a file into lines. Detects gzip, byte order marks, UTF-16 and JSON documents
 //! from the first bytes.
 
-use ringside_engine::base::encoding::{Encoding, Utf16Decoder};
-
 use super::gunzip::GzipStreamDecoder;
 use super::json_export::JsonExport;
 use super::lines::{LineSink, LineSplitter};
+use crate::encoding::{ChunkDecoder, Encoding, split_mark};
 
 /// This many bytes are buffered to detect the encoding.
 const SNIFF_BYTES: usize = 256;
@@ -27,7 +26,7 @@ pub(crate) struct FileStream {
 
 enum TextFormat {
     Lines,
-    Utf16(Utf16Decoder),
+    Utf16(ChunkDecoder),
     Json(JsonExport),
 }
 
@@ -56,11 +55,10 @@ impl FileStream {
             self.gunzip = Some(Box::default());
             return self.feed(&first_bytes, sink);
         }
-        let (encoding, bom_len) = Encoding::detect(&first_bytes);
-        let text = &first_bytes[bom_len..];
-        self.byte_count = bom_len as u64;
+        let (encoding, text) = split_mark(&first_bytes);
+        self.byte_count = (first_bytes.len() - text.len()) as u64;
         self.format = Some(match encoding {
-            Encoding::Utf16 { big_endian } => TextFormat::Utf16(Utf16Decoder::new(big_endian)),
+            Encoding::Utf16(label) => TextFormat::Utf16(ChunkDecoder::new(label)),
             Encoding::Utf8 if JsonExport::starts(text) => TextFormat::Json(JsonExport::default()),
             Encoding::Utf8 => TextFormat::Lines,
         });
@@ -71,9 +69,7 @@ impl FileStream {
         self.byte_count += bytes.len() as u64;
         let line_splitter = &mut self.line_splitter;
         match &mut self.format {
-            Some(TextFormat::Utf16(decoder)) => {
-                decoder.feed(bytes, &mut |text| line_splitter.feed(text, sink))
-            }
+            Some(TextFormat::Utf16(decoder)) => line_splitter.feed(decoder.decode(bytes).as_bytes(), sink),
             Some(TextFormat::Json(export)) => {
                 if let Some(rest) = export.feed(bytes, &mut |record| line_splitter.emit_record(record, sink))
                 {

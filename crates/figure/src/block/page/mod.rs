@@ -57,7 +57,6 @@ pub struct Page {
 
 impl Page {
     pub fn read(text: &str) -> Self {
-        let text = text.trim_start_matches('\u{feff}');
         let lines: Vec<_> = text.lines().collect();
         let hidden = Hidden::find(text);
         let mut scanner = Scanner::new(&lines);

@@ -296,7 +296,7 @@ async fn read_file(file: web_sys::File) -> Result<RunLink, String> {
     if file.size() > MAX_FILE_BYTES as f64 {
         return Err(format!("{name} is larger than 20 MB, so it is not a Ringside file."));
     }
-    let text = JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string());
+    let text = browser::read_text(&file).await;
     let text = text.ok_or_else(|| format!("Could not read {name}. Has it been moved or deleted?"))?;
     RunLink::from_file(&text).map_err(|error| {
         let is_scenario = ["\"ringside\"", "\"until\""].iter().any(|key| text.contains(key));
