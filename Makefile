@@ -60,7 +60,7 @@ HOST = $(shell rustc -vV | sed -n 's/^host: //p')
 # What the published page is built from. Folders are included, because deleting a file changes their time.
 # A user's own file may have a name that make can't handle.
 SOURCES := Cargo.toml Cargo.lock Trunk.toml rust-toolchain.toml .cargo/config.toml \
-	$(shell find content crates docs examples index.html public src style -not -path 'docs/dev*' -not -path 'src/bin/cli*' \
+	$(shell find content crates docs examples index.html public src style -not -path 'docs/dev*' -not -path 'crates/tools/cli*' \
 		-not -path '*[!A-Za-z0-9_./-]*' 2>/dev/null)
 # What the build wrote into dist/. The archive takes nothing that was put there later.
 SITE_FILES := target/site-files.txt
@@ -262,12 +262,12 @@ clippy: toolchain
 
 # With the profile of the page, to reuse its compiled macros.
 clippy-web: toolchain
-	cargo clippy $(WEB) $(MODULE_PACKAGES) --profile wasm-release --lib --bins --test web --bench web -- --deny warnings
+	cargo clippy $(WEB) $(MODULE_PACKAGES) --profile wasm-release --bins --test web --bench web -- --deny warnings
 
 doc: toolchain
 	RUSTDOCFLAGS='--deny warnings --allow rustdoc::private_intra_doc_links' \
 		cargo doc --no-deps --document-private-items $(WEB) --profile wasm-release --lib \
-		$(patsubst crates/%,--package ringside-%,$(filter-out %-module %/engine-tests %/macros %/pack %/testing,$(wildcard crates/*)))
+		$(addprefix --package ringside-,$(notdir $(filter-out %-module crates/tools/%,$(wildcard crates/*/*))))
 
 # These scripts have no JSDoc types. All others are checked, including new ones.
 UNTYPED_JS := answer blocks embed ringside start theme upgrade whatif worker

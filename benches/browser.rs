@@ -4,7 +4,7 @@
 
 #[path = "../tests/e2e/page.rs"]
 pub(crate) mod page;
-#[path = "../src/bin/cli/serve/policy.rs"]
+#[path = "../crates/tools/cli/src/serve/policy.rs"]
 pub(crate) mod policy;
 #[path = "../tests/e2e/server.rs"]
 pub(crate) mod server;

@@ -1,4 +1,4 @@
-// Change it's list of named changes (crates/whatif/src/survives/change_list.rs). A row is a link before its quote arrives.
+// Change it's list of named changes (crates/features/whatif/src/survives/change_list.rs). A row is a link before its quote arrives.
 
 import { all, one } from "./dom.js";
 import { revealAnswer, setPart } from "./page-state.js";

@@ -1,4 +1,4 @@
-// The one way from any box to the tab's cluster. What if's worker reads the files (crates/whatif/src/files/).
+// The one way from any box to the tab's cluster. What if's worker reads the files (crates/features/whatif/src/files/).
 
 import { all, create, one } from "./dom.js";
 import { readFile, readFolder } from "./read-file.js";
@@ -82,7 +82,7 @@ export const readDropped = (dropped) => readFolder({ dropped }, select);
 const readNamed = async (files) => ({ add: await Promise.all(files.map(readFile)) });
 
 /**
- * Listens to a field with the buttons of src/bin/site/files_bar.rs, and to drops anywhere on the page.
+ * Listens to a field with the buttons of crates/tools/site/src/files_bar.rs, and to drops anywhere on the page.
  * @param {HTMLElement} box
  * @param {(addition: Addition | Promise<Addition>) => void} take
  */

@@ -1,4 +1,4 @@
-// Connects a page of What if to its state (crates/whatif/src/page_state/). It sends the reader's edits, and copies the result
+// Connects a page of What if to its state (crates/features/whatif/src/page_state/). It sends the reader's edits, and copies the result
 // to the form, the address and the tab's storage.
 
 import { isEmbedded, preload, revealSettings } from "./answer-page.js";

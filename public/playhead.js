@@ -1,4 +1,4 @@
-// Shows what holds at the playhead of a run (crates/whatif/src/run_view/). A worker draws the pods for that moment.
+// Shows what holds at the playhead of a run (crates/features/whatif/src/run_view/). A worker draws the pods for that moment.
 
 import { all, messageOf, one } from "./dom.js";
 import { ask, idle, lazyWorker } from "./workers.js";

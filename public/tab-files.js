@@ -2,7 +2,7 @@
 
 /** @typedef {{name: string, text: string}} TextFile */
 /**
- * What crates/whatif/src/files/ keeps: only Loki's parts of the files, with secrets masked.
+ * What crates/features/whatif/src/files/ keeps: only Loki's parts of the files, with secrets masked.
  * @typedef {object} TabFiles
  * @property {{files: TextFile[]}[]} installations
  * @property {number | null} chosen
@@ -15,7 +15,7 @@
  * @property {Record<string, string>} html The list of files and the findings, by ID.
  * @property {string} markdown The findings.
  */
-/** @typedef {"cluster" | "outline" | "files" | "aside" | "namespace"} Entry The first is a `TabCluster` (crates/simulator/src/setup/tab_cluster.rs). */
+/** @typedef {"cluster" | "outline" | "files" | "aside" | "namespace"} Entry The first is a `TabCluster` (crates/features/simulator/src/setup/tab_cluster.rs). */
 
 const isEmbedded = "embedded" in document.documentElement.dataset;
 /** @type {Map<Entry, string>} */

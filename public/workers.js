@@ -86,5 +86,5 @@ export const ask = (worker, request, showProgress) => {
 };
 
 const runner = lazyWorker("runner");
-/** @param {string} request JSON, like the response (crates/cluster-page/src/runner.rs). */
+/** @param {string} request JSON, like the response (crates/web/cluster-page/src/runner.rs). */
 export const askRunner = async (request) => JSON.stringify(await ask(await runner(), JSON.parse(request)));

@@ -36,7 +36,7 @@ write_placeholders() {
   done
 }
 
-# Only the root gets the feature `web`. The other packages share its crates' features, but don't wait for its library.
+# Only the root gets the feature `web`. The other packages share its crates' features, but don't wait for its other crates.
 compile() {
   cargo build --locked --target wasm32-unknown-unknown --profile quick --no-default-features --features ringside/web \
     --package ringside --package ringside-figure-module --package ringside-simulator-module "${@/#/--bin=ringside-}"

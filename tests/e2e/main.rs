@@ -13,7 +13,7 @@ mod files;
 mod page;
 mod page_helpers;
 mod plan;
-#[path = "../../src/bin/cli/serve/policy.rs"]
+#[path = "../../crates/tools/cli/src/serve/policy.rs"]
 mod policy;
 #[path = "../reach/proxy.rs"]
 mod proxy;

@@ -11,7 +11,7 @@ fn texts_with_commands() -> Files {
         "README.md",
         "content/",
         "docs/",
-        "src/bin/cli/terminal/help.rs",
+        "crates/tools/cli/src/terminal/help.rs",
         "tests/snapshots/doctor/commands/",
         "tests/snapshots/whatif/",
     ];
@@ -121,7 +121,7 @@ fn a_fix_of_the_doctor_that_restarts_a_pod_warns_of_an_empty_dir() {
     let advice = Regex::new(advice).unwrap();
 
     let mut files = text_files();
-    files.retain(|path, _| path.starts_with("crates/doctor/src/logs/") && path.ends_with(".json"));
+    files.retain(|path, _| path.starts_with("crates/analysis/doctor/src/logs/") && path.ends_with(".json"));
     assert!(!files.is_empty());
 
     assert_no_violations(find_lines(&files, |line| {
@@ -132,7 +132,7 @@ fn a_fix_of_the_doctor_that_restarts_a_pod_warns_of_an_empty_dir() {
 
 #[test]
 fn no_lesson_advises_a_key_that_some_charts_of_version_6_ignore() {
-    let releases = &text_files()["crates/config/src/helm/releases.json"];
+    let releases = &text_files()["crates/analysis/config/src/helm/releases.json"];
     let rows = releases.lines().filter_map(|line| serde_json::from_str(line.trim_end_matches(',')).ok());
     let is_late = |row: &Value| row["from"].as_str().is_some_and(|it| it.starts_with("6.") && it != "6.0.0");
     let keys: Vec<_> =
@@ -146,13 +146,13 @@ fn no_lesson_advises_a_key_that_some_charts_of_version_6_ignore() {
 #[test]
 fn every_kubectl_command_in_a_message_names_its_namespace() {
     const FOLDERS: [&str; 8] = [
-        "crates/cluster-page/src/",
-        "crates/config/src/",
-        "crates/doctor/src/",
-        "crates/plan/src/",
-        "crates/survival/src/",
-        "crates/whatif/src/",
-        "src/bin/cli/",
+        "crates/web/cluster-page/src/",
+        "crates/analysis/config/src/",
+        "crates/analysis/doctor/src/",
+        "crates/features/plan/src/",
+        "crates/analysis/survival/src/",
+        "crates/features/whatif/src/",
+        "crates/tools/cli/src/",
         "tests/snapshots/",
     ];
     let command =

@@ -19,9 +19,9 @@ fn no_files_or_folders_form_a_cycle() {
 fn a_cycle_of_files_is_caught_even_through_a_reexport() {
     let cycles_with = |source_a, source_b| {
         find_cycles(&fake_files(&[
-            ("crates/x/src/lib.rs", "pub use b::{self, B};"),
-            ("crates/x/src/a.rs", source_a),
-            ("crates/x/src/b.rs", source_b),
+            ("crates/core/x/src/lib.rs", "pub use b::{self, B};"),
+            ("crates/core/x/src/a.rs", source_a),
+            ("crates/core/x/src/b.rs", source_b),
         ]))
     };
     assert_eq!(
@@ -35,18 +35,18 @@ fn a_cycle_of_files_is_caught_even_through_a_reexport() {
 #[test]
 fn a_reexport_of_another_crates_item_forms_no_cycle() {
     assert_no_violations(find_cycles(&fake_files(&[
-        ("crates/x/src/a.rs", "use crate::b::Verdict; pub struct A;"),
-        ("crates/x/src/b.rs", "use crate::a::A; pub use ringside_finding::Verdict;"),
+        ("crates/core/x/src/a.rs", "use crate::b::Verdict; pub struct A;"),
+        ("crates/core/x/src/b.rs", "use crate::a::A; pub use ringside_finding::Verdict;"),
     ])));
 }
 
 #[test]
 fn a_cycle_of_folders_is_caught_although_no_file_is_in_a_cycle() {
     let files = fake_files(&[
-        ("crates/engine/src/a/mod.rs", "use crate::b::link::Link;"),
-        ("crates/engine/src/a/text.rs", ""),
-        ("crates/engine/src/b/link.rs", ""),
-        ("crates/engine/src/b/mod.rs", "use crate::a::text::wrap;"),
+        ("crates/core/engine/src/a/mod.rs", "use crate::b::link::Link;"),
+        ("crates/core/engine/src/a/text.rs", ""),
+        ("crates/core/engine/src/b/link.rs", ""),
+        ("crates/core/engine/src/b/mod.rs", "use crate::a::text::wrap;"),
     ]);
     assert_eq!(
         find_cycles(&files),

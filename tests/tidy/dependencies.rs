@@ -1,10 +1,10 @@
 //! Checks that `make serve` and the engine's tests don't wait for large dependencies that they don't need, and
 //! that the tests of one crate reuse what those of all have compiled.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
-use crate::repository_root;
+use crate::{repository_root, text_files};
 
 const CLI_ONLY: [&str; 10] = [
     "clap_complete",
@@ -61,7 +61,8 @@ fn trunk_builds_every_module_with_the_same_features() {
             "--features=web",
         ])
     };
-    let of_root = build("--package=ringside");
+    let mut of_root = build("--package=ringside");
+    of_root.retain(|line| !line.starts_with("ringside v"));
     for package in ["--package=ringside-figure-module", "--package=ringside-simulator-module"] {
         let of_module = build(package);
         let differing: Vec<_> = of_root.difference(&of_module).collect();
@@ -77,22 +78,43 @@ fn the_tests_of_one_crate_turn_on_the_same_features_as_those_of_all() {
         let differing: Vec<_> = of_one.difference(&of_all).collect();
         assert!(
             differing.is_empty(),
-            "crates/testing/Cargo.toml must add features for {package}: {differing:#?}"
+            "crates/tools/testing/Cargo.toml must add features for {package}: {differing:#?}"
         );
     }
 }
 
 #[test]
 fn the_two_groups_of_make_test_cover_all_packages_with_the_same_features() {
+    let programs = ["--package=ringside", "--package=ringside-cli", "--package=ringside-site"];
     let members = include_str!("../../Cargo.toml")
         .lines()
-        .filter_map(|line| line.strip_prefix("    \"crates/")?.strip_suffix("\","));
-    let crates: Vec<_> = members.map(|name| format!("--package=ringside-{name}")).collect();
+        .filter_map(|line| line.strip_prefix("    \"crates/")?.strip_suffix("\",")?.split_once('/'));
+    let mut crates: Vec<_> = members.map(|(_, name)| format!("--package=ringside-{name}")).collect();
+    crates.retain(|package| !programs.contains(&&**package));
 
     let of_crates = with_features(&crates.iter().map(String::as_str).collect::<Vec<_>>());
-    let of_root = with_features(&["--package=ringside"]);
+    let of_root = with_features(&programs);
     let differing = &(&of_crates | &of_root) ^ &with_features(&[]);
     assert!(differing.is_empty(), "{differing:#?}");
+}
+
+#[test]
+fn no_group_of_crates_depends_on_a_later_group() {
+    const GROUPS: [&str; 5] = ["core", "analysis", "features", "web", "tools"];
+
+    let files = text_files();
+    let manifests = files.iter().filter_map(|(path, text)| {
+        let (group, name) = path.strip_prefix("crates/")?.strip_suffix("/Cargo.toml")?.split_once('/')?;
+        Some((name, (GROUPS.iter().position(|known| *known == group).expect(path), text)))
+    });
+    let manifests: BTreeMap<_, _> = manifests.collect();
+    for (name, (layer, text)) in &manifests {
+        // Tests may use any crate.
+        let lines = text.lines().take_while(|line| !line.contains("dev-dependencies]"));
+        for used in lines.filter_map(|line| line.strip_prefix("ringside-")?.split(['.', ' ']).next()) {
+            assert!(manifests[used].0 <= *layer, "{name} uses {used}, which is in a later group");
+        }
+    }
 }
 
 #[test]

@@ -31,7 +31,7 @@ fn rust_files() -> Files {
 /// The crate of a file and its path below that crate's `src/`, or `None` for tests and benchmarks.
 fn source_path(path: &str) -> Option<(&str, &str)> {
     match path.strip_prefix("crates/") {
-        Some(path) => path.split_once("/src/"),
+        Some(path) => path.split_once('/')?.1.split_once("/src/"),
         None => Some(("ringside", path.strip_prefix("src/")?)),
     }
 }
@@ -47,7 +47,7 @@ fn read_repository() -> Files {
     let ignored = gitignore.lines().map(|line| line.trim_start_matches('/')).chain([".git"]).collect();
     let mut files = Files::new();
     read_folder(repository_root(), &ignored, &mut files);
-    assert!(files.contains_key("src/lib.rs"), "the walk must reach the source");
+    assert!(files.contains_key("src/main.rs"), "the walk must reach the source");
     files
 }
 

@@ -31,8 +31,8 @@ fn every_source_file_is_part_of_a_crate() {
 #[test]
 fn inexact_float_is_caught_outside_drawing_code_and_an_integer_is_not() {
     let text = "let a = x.ln();\nlet b = f64::powf(x, 2.0);\nlet c = n.ilog2() + x.sqrt() as u32;";
-    assert_eq!(find_inexact_floats("crates/engine/src/dskit/ring/desc.rs", text).len(), 2);
-    assert_no_violations(find_inexact_floats("crates/draw/src/band.rs", text));
+    assert_eq!(find_inexact_floats("crates/core/engine/src/dskit/ring/desc.rs", text).len(), 2);
+    assert_no_violations(find_inexact_floats("crates/core/draw/src/band.rs", text));
 }
 
 #[test]
@@ -88,7 +88,7 @@ fn find_uncompiled_files(files: &Files, manifest: &str) -> Vec<String> {
 fn is_compiled(path: &str, files: &Files, manifest: &str) -> bool {
     let (folder, file) = path.rsplit_once('/').unwrap();
     let (parent, module) = match file {
-        "main.rs" if folder.starts_with("src/bin/") => return manifest.contains(&format!("\"{path}\"")),
+        _ if folder.starts_with("src/bin") => return manifest.contains(&format!("\"{path}\"")),
         "lib.rs" | "main.rs" => return true,
         _ if matches!(folder, "tests" | "benches") => return true,
         "mod.rs" => folder.rsplit_once('/').unwrap(),

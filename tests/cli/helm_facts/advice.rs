@@ -166,7 +166,7 @@ fn every_advised_key_changes_what_helm_renders() {
 fn advised_keys() -> AdvisedKeys {
     let mut keys = AdvisedKeys::new();
     for file in ADVICE_FILES {
-        let text = fs::read_to_string(format!("{PROJECT}/crates/doctor/src/logs/{file}")).unwrap();
+        let text = fs::read_to_string(format!("{PROJECT}/crates/analysis/doctor/src/logs/{file}")).unwrap();
         visit_advice(&serde_json::from_str(&text).unwrap(), "", &mut keys);
     }
     keys

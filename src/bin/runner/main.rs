@@ -1,6 +1,0 @@
-//! The WASM module that simulates for My cluster, in a web worker.
-
-fn main() {
-    console_error_panic_hook::set_once();
-    ringside::web::worker::serve_runner();
-}

@@ -1,6 +1,0 @@
-//! The WASM module that answers "What if" in web workers, which `public/workers.js` starts.
-
-fn main() {
-    console_error_panic_hook::set_once();
-    ringside::web::worker::serve_questions();
-}
