@@ -7,8 +7,8 @@ use crate::{Files, assert_no_violations, fake_files, rust_files};
 
 /// The crates in which not only files, but also folders, must be free of dependency cycles. That keeps the layers of
 /// the engine in order.
-const CRATES_WITH_ACYCLIC_FOLDERS: [&str; 6] =
-    ["doctor", "engine", "simulate-page", "simulator", "survival", "whatif"];
+const CRATES_WITH_ACYCLIC_FOLDERS: [&str; 8] =
+    ["cli", "doctor", "engine", "plan", "simulate-page", "simulator", "survival", "whatif"];
 
 #[test]
 fn no_files_or_folders_form_a_cycle() {

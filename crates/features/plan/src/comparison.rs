@@ -16,19 +16,19 @@ use ringside_engine::sim::{PodGroup, Target};
 use ringside_survival::new_losses::NewLoss;
 
 use super::PlanError;
-use super::concerns::doubt::Doubt;
-use super::concerns::retention::RetentionChanges;
-use super::concerns::stored_logs::PeriodChanges;
 use super::context::PlanContext;
 use super::deployment::{
     DeployedCluster, REPLICATION_FACTOR_KEY, RING_KEYS, RolloutStrategy, ZONE_AWARENESS_KEY, resize_members,
 };
 use super::gate::Gate;
 use super::kubernetes::transition::Transition;
-use super::rollout::folders::FolderChanges;
 use super::settings::PlanSettings;
 use super::staged_factor::StagedFactor;
 use super::values::ValueEffects;
+use crate::doubt::Doubt;
+use crate::storage::folders::FolderChanges;
+use crate::storage::periods::PeriodChanges;
+use crate::storage::retention::RetentionChanges;
 
 /// A load increase above this factor gets a warning. Random tokens alone cause differences of about 10 %.
 pub(crate) const LOAD_WARNING_FACTOR: f64 = 1.25;

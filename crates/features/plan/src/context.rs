@@ -4,7 +4,7 @@ use ringside_engine::base::redact::redact;
 use ringside_engine::base::text::format_short_list;
 
 use super::audience::Audience;
-use super::concerns::{Concern, open_question, regression};
+use crate::concern::{Concern, open_question, regression};
 
 const MAX_MESSAGE_CHARS: usize = 600;
 

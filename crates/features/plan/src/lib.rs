@@ -7,12 +7,16 @@
 //! Start at [`PlanRequest`].
 
 pub mod audience;
+mod chart_facts;
 mod comparison;
+mod concern;
 mod concerns;
 pub mod context;
 mod deployment;
+mod doubt;
 mod example_runs;
 mod gate;
+mod impact;
 pub mod kubernetes;
 mod masking;
 #[cfg(test)]
@@ -26,6 +30,7 @@ pub mod settings;
 mod sides;
 mod staged_factor;
 mod step;
+mod storage;
 pub mod stored;
 #[cfg(test)]
 mod tests;
@@ -35,13 +40,15 @@ mod warnings;
 
 use std::collections::BTreeMap;
 
+pub use chart_facts::derive::{ChartRelease, derive_chart_facts};
 use comparison::ClusterComparison;
-use concerns::doubt::Doubt;
 use concerns::guessed_version::find_version_doubt;
 use concerns::values_alone::find_doubts;
 use context::PlanContext;
 use deployment::{DeployedCluster, RolloutStrategy};
+use doubt::Doubt;
 pub use gate::{FailOn, Gate};
+pub use impact::table::PlanRow;
 pub use kubernetes::chart::{HelmInput, MissingInput, ValuesLayer};
 pub use patch::PatchError;
 use patch::Patched;
@@ -52,7 +59,6 @@ use report::output::manual_steps;
 pub use report::output::{Assumption, Plan, PlanFailurePeriod, PlanFile, RolloutSummary};
 use report::page_details::PageDetails;
 pub use report::review::PlanReview;
-pub use report::table::PlanRow;
 pub use request::respond;
 use ringside_cluster::endpoints::ring::{self, PageError};
 pub use ringside_config::manifests::installation::MAX_MANIFEST_BYTES;
@@ -63,7 +69,6 @@ use ringside_simulator::share::LinkError;
 use serde::{Deserialize, Serialize};
 use settings::PlanSettings;
 use sides::read_staged_clusters;
-pub use values::derive::{ChartRelease, derive_chart_facts};
 
 const DEFAULT_STREAMS_PER_PUSH: usize = 20;
 

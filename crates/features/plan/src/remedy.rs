@@ -8,12 +8,13 @@ use ringside_engine::base::time::DurationStyle;
 use serde::Serialize;
 
 use super::comparison::ClusterComparison;
+use super::concern::{Concern, OPERATOR_CRDS_KEY};
 use super::concerns;
 use super::deployment::{HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, RolloutStrategy};
 use super::gate::Scope;
-use super::report::side_effects::describe_availability;
-use super::report::table;
 use super::step::{APPLY_CRDS, MERGE_OPERATOR, Step};
+use crate::impact::side_effects::describe_availability;
+use crate::impact::table;
 
 /// The maximum number of candidate fixes to try. It is low because each one may need a simulation.
 const MAX_CANDIDATES: usize = 3;
@@ -57,10 +58,10 @@ pub(super) fn find_fix(comparison: &ClusterComparison) -> Option<(Fix, ClusterCo
 
 /// The concerns that a fix has to resolve. No candidate is about the pods in front of the ring or about secrets,
 /// and the operator's CRDs are among the remedy's steps.
-fn ring_concerns(comparison: &ClusterComparison) -> Vec<concerns::Concern> {
+fn ring_concerns(comparison: &ClusterComparison) -> Vec<Concern> {
     let pod_gap = concerns::pods_unreachable(comparison);
     let mut found = concerns::find_concerns(comparison);
-    let unfixable = [concerns::OPERATOR_CRDS_KEY, concerns::questions::MASKED_SECRETS_KEY];
+    let unfixable = [OPERATOR_CRDS_KEY, concerns::questions::MASKED_SECRETS_KEY];
     found.retain(|concern| Some(concern) != pod_gap.as_ref() && !unfixable.contains(&concern.key));
     found
 }

@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 use std::fmt;
 
+use ringside_change::route::step::Wait;
 use ringside_cluster::command::{Action, Command, Runtime};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -73,4 +74,18 @@ impl fmt::Display for Step {
             Self::Command { before, command, after } => write!(f, "{before} {command}{after}"),
         }
     }
+}
+
+/// How to flush an ingester, and how to know that it worked. It is followed by the ingesters' names.
+pub(crate) const DRAIN_REQUEST: &str = "POST /ingester/shutdown?flush=true&terminate=false to";
+pub(crate) const DRAIN_PROOF: &str = "Keep each pod running until it answers 204, or its /services shows ingester => \
+    Terminated. If it logs “failed to flush”, repair the object store.";
+
+/// What to do for each ingester that is removed.
+pub(crate) fn describe_removal() -> String {
+    format!(
+        "First {DRAIN_REQUEST} any ingester that goes. {DRAIN_PROOF} Wait {} after one exits before you remove another, or \
+         queries lack recent logs.",
+        Wait::IndexAfterExit.describe_default()
+    )
 }

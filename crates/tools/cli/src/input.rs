@@ -24,7 +24,7 @@ use ringside_plan::MAX_MANIFEST_BYTES;
 use ringside_simulator::share::MAX_FILE_BYTES;
 use walkdir::WalkDir;
 
-pub(crate) use crate::clock::system_now;
+use crate::clock::system_now;
 use crate::remote::is_address;
 use crate::terminal::{self, ProgressReader};
 

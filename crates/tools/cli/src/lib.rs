@@ -11,6 +11,7 @@ mod files;
 #[path = "../../site/src/hashed.rs"]
 mod hashed;
 mod input;
+mod instant;
 mod kubernetes;
 mod listen;
 mod parallel;

@@ -3,9 +3,9 @@
 use ringside_cluster::facts::{Minio, Storage};
 use ringside_config::{ConfigChange, Credential, StoreUser, is_credential_key};
 
-use super::concern::{Concern, open_question};
 use super::store_users::StoreUsers;
 use crate::comparison::ClusterComparison;
+use crate::concern::{Concern, open_question};
 
 const KEY: &str = "new-pods-lack-secret";
 

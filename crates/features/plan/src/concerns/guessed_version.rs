@@ -2,13 +2,14 @@
 
 use ringside_config::ChartValues;
 
+use super::find_concerns;
 use super::questions::to_question;
 use super::values_alone::touches_loki;
-use super::{Concern, find_concerns};
 use crate::PlanVerdict;
 use crate::comparison::ClusterComparison;
-use crate::concerns::doubt::Doubt;
+use crate::concern::Concern;
 use crate::deployment::{DeployedCluster, is_excerpt};
+use crate::doubt::Doubt;
 use crate::gate::Scope;
 use crate::values::ValueEffects;
 

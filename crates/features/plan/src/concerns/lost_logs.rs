@@ -1,5 +1,6 @@
 //! Concerns about logs that go with their ingesters, or with their object store.
 
+use crate::step::describe_removal;
 use std::time::Duration;
 
 use ringside_change::outcome::{AssumedTime, LineOutcome};
@@ -9,14 +10,13 @@ use ringside_engine::base::text::{capitalize, format_short_list, join_sentences}
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::dskit::ring::push_quorum;
 
-use super::concern::{Concern, open_question, regression};
 use super::questions::{UNREAD_SETTING_KEY, WITH_MANIFESTS, WITH_VERSION};
 use crate::comparison::ClusterComparison;
-use crate::concerns::RestartCost;
+use crate::concern::{Concern, RestartCost, open_question, regression};
 use crate::deployment::{DeployedCluster, RolloutStrategy};
-use crate::report::format::describe_share;
-use crate::rollout::folders::FolderChange;
-use crate::step::Step;
+use crate::impact::format::describe_share;
+use crate::step::{DRAIN_PROOF, DRAIN_REQUEST, Step};
+use crate::storage::folders::FolderChange;
 
 /// Loki's image has no curl, so the request goes through the API server.
 const FLUSH_COMMAND: &str =
@@ -49,20 +49,6 @@ fn old_flush_step() -> Step {
 
 pub(crate) fn flush_step(comparison: &ClusterComparison) -> Step {
     if comparison.current().is_outdated() { old_flush_step() } else { prepare_shutdown_step() }
-}
-
-/// How to flush an ingester, and how to know that it worked. It is followed by the ingesters' names.
-pub(super) const DRAIN_REQUEST: &str = "POST /ingester/shutdown?flush=true&terminate=false to";
-pub(super) const DRAIN_PROOF: &str = "Keep each pod running until it answers 204, or its /services shows ingester => \
-    Terminated. If it logs “failed to flush”, repair the object store.";
-
-/// What to do for each ingester that is removed.
-pub(crate) fn describe_removal() -> String {
-    format!(
-        "First {DRAIN_REQUEST} any ingester that goes. {DRAIN_PROOF} Wait {} after one exits before you remove another, or \
-         queries lack recent logs.",
-        Wait::IndexAfterExit.describe_default()
-    )
 }
 
 /// Like `describe_removal`, but only with what the cluster needs, and with endpoints that its Loki has.

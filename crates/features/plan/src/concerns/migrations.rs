@@ -6,10 +6,10 @@ use ringside_config::{SitePage, ZoneMigration};
 use ringside_engine::base::text::format_short_list;
 use ringside_engine::sim::Target;
 
-use super::concern::{Concern, open_question, regression};
-use super::lost_logs::{DRAIN_PROOF, DRAIN_REQUEST};
 use crate::comparison::ClusterComparison;
+use crate::concern::{Concern, open_question, regression};
 use crate::deployment::{DeployedCluster, RolloutStrategy};
+use crate::step::{DRAIN_PROOF, DRAIN_REQUEST};
 
 /// New StatefulSets replace the existing ones.
 pub(super) fn stateful_sets_replaced(comparison: &ClusterComparison) -> Option<Concern> {

@@ -1,9 +1,7 @@
 //! Finds the reasons not to merge a change, most important first. Each concern is based on the files, on an
 //! exact calculation, or on a simulation.
 
-mod concern;
 mod credentials;
-pub(super) mod doubt;
 pub(super) mod guessed_version;
 mod lost_logs;
 mod migrations;
@@ -11,17 +9,14 @@ pub(super) mod new_findings;
 mod newly_lost;
 mod outages;
 pub(super) mod questions;
-pub(super) mod retention;
 mod store_inputs;
 mod store_users;
-pub(super) mod stored_logs;
 pub(super) mod values_alone;
 
-pub(super) use concern::{Concern, RISKY_SETTING_KEY, RestartCost, open_question, regression};
-use lost_logs::{
-    DRAIN_PROOF, DRAIN_REQUEST, chunks_left_behind, flush_cut_short, minio_removed, unflushed_logs_lost,
-};
-pub(super) use lost_logs::{describe_removal, describe_removal_from, flush_step};
+use crate::concern::{Concern, RestartCost, open_question, regression};
+use crate::step::{DRAIN_PROOF, DRAIN_REQUEST};
+use lost_logs::{chunks_left_behind, flush_cut_short, minio_removed, unflushed_logs_lost};
+pub(super) use lost_logs::{describe_removal_from, flush_step};
 use migrations::{new_pods_lack_volume, stateful_sets_replaced, unsafe_migration_step, zones_mixed};
 use newly_lost::lines_newly_lost;
 pub(super) use outages::pods_unreachable;
@@ -38,10 +33,9 @@ use super::comparison::ClusterComparison;
 use super::deployment::{
     DeployedCluster, HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, REPLICATION_FACTOR_KEY, RolloutStrategy,
 };
-use super::report::format::describe_failing_requests;
-use super::report::table::{self, describe_loss};
+use crate::impact::format::describe_failing_requests;
+use crate::impact::table::{self, describe_loss};
 
-pub(super) const OPERATOR_CRDS_KEY: &str = "operator-crds";
 const REMOVAL_KEYS: [&str; 4] = ["INDEX-REMOVED", "KEY-REMOVED", "SCALABLE-GONE", "target-removed"];
 
 pub(super) fn find_concerns(comparison: &ClusterComparison) -> Vec<Concern> {

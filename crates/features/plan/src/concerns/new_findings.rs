@@ -3,10 +3,10 @@
 use ringside_config::{ConfigFinding, Severity, SitePage};
 use ringside_engine::base::text::join_sentences;
 
-use super::concern::{Concern, regression};
 use super::{heartbeat_timeout_too_short, tolerance_reduced};
 use crate::PlanVerdict;
 use crate::comparison::ClusterComparison;
+use crate::concern::{Concern, regression};
 use crate::warning::Warning;
 
 enum Treatment {

@@ -9,8 +9,8 @@ use ringside_config::examine_without_fixes;
 use ringside_engine::base::text::join_sentences;
 use ringside_survival::new_losses::{NewLoss, find_new_losses};
 
-use super::concern::{Concern, NEWLY_LOST_KEY, open_question, regression};
 use crate::comparison::ClusterComparison;
+use crate::concern::{Concern, NEWLY_LOST_KEY, open_question, regression};
 use crate::deployment::DeployedCluster;
 
 /// The longest times that the table takes.

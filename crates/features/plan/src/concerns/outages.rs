@@ -10,14 +10,13 @@ use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
 
-use super::concern::{Concern, regression};
 use super::lost_logs::describe_removal_from;
 use crate::DEFAULT_STREAMS_PER_PUSH;
 use crate::comparison::{ClusterComparison, SimulatedUpgrade};
-use crate::concerns::RestartCost;
+use crate::concern::{Concern, RestartCost, regression};
 use crate::deployment::RolloutStrategy;
-use crate::report::format::{describe_failing_requests, describe_share};
-use crate::report::{side_effects, table};
+use crate::impact::format::{describe_failing_requests, describe_share};
+use crate::impact::{side_effects, table};
 use crate::rollout::service_gaps;
 use crate::step::Step;
 

@@ -5,10 +5,9 @@ use std::borrow::Cow;
 use ringside_config::BlindSpot;
 use ringside_engine::base::text::format_short_list;
 
-use super::concern::{Concern, open_question};
 use crate::PlanVerdict;
-use crate::concerns::RestartCost;
-use crate::concerns::doubt::Doubt;
+use crate::concern::{Concern, RestartCost, open_question};
+use crate::doubt::Doubt;
 use crate::gate::{Gate, Scope};
 use crate::step::Step;
 

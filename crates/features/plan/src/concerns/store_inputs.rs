@@ -1,8 +1,8 @@
 //! Compares the flags and variables that tell each component where the stored logs are.
 
-use super::concern::{Concern, RISKY_SETTING_KEY, open_question};
 use super::store_users::StoreUsers;
 use crate::comparison::ClusterComparison;
+use crate::concern::{Concern, RISKY_SETTING_KEY, open_question};
 
 /// A flag or a variable points some pods at another place than before.
 pub(super) fn store_input_changed(comparison: &ClusterComparison, users: &StoreUsers) -> Option<Concern> {

@@ -7,8 +7,8 @@ use ringside_config::{
 };
 
 use crate::comparison::ClusterComparison;
-use crate::concerns::doubt::Doubt;
 use crate::deployment::{DeployedCluster, RolloutStrategy, is_excerpt};
+use crate::doubt::Doubt;
 use crate::values::facts::Effect;
 
 pub(crate) fn find_doubts(comparison: &ClusterComparison) -> Vec<Doubt> {

@@ -11,7 +11,7 @@ mod estimate;
 mod handover;
 mod hazard;
 pub mod launch;
-pub(super) mod observation;
+pub(crate) mod observation;
 mod refusals;
 mod storage;
 #[cfg(test)]

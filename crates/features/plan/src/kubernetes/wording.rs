@@ -9,11 +9,8 @@ use ringside_engine::sim::Target;
 
 use super::hazard::{Flaw, Hazard, Question, Refusal, Requests, UnknownRing};
 use super::transition::Transition;
-use crate::concerns::RestartCost;
-use crate::concerns::{
-    Concern, OPERATOR_CRDS_KEY, RISKY_SETTING_KEY, describe_removal, open_question, regression,
-};
-use crate::step::{APPLY_CRDS, MERGE_OPERATOR, Step};
+use crate::concern::{Concern, OPERATOR_CRDS_KEY, RISKY_SETTING_KEY, RestartCost, open_question, regression};
+use crate::step::{APPLY_CRDS, MERGE_OPERATOR, Step, describe_removal};
 
 impl Transition {
     pub(crate) fn describe_hazards(&self) -> impl Iterator<Item = Concern> {

@@ -4,7 +4,7 @@ use ringside_engine::base::document::{BlockRole, Document, DocumentWriter as _, 
 use ringside_engine::base::table::Table;
 
 use super::output::{MAX_LISTED_CHANGES, Plan, ValueChange};
-use super::table::{FAILURES_ROW, PlanRow};
+use crate::impact::table::{FAILURES_ROW, PlanRow};
 
 const NO_VALUE: &str = "–";
 

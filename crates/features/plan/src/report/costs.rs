@@ -5,12 +5,12 @@ use ringside_engine::base::text::capitalize;
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
 
-use super::format::describe_share;
 use super::output::Plan;
 use super::page_details::{Cost, Subject};
-use super::side_effects::{describe_client_retries, describe_gaps};
-use super::table::{DURATION_ROW, FAILURES_ROW, describe_failure_duration, peak_failure_share};
 use crate::comparison::{ClusterComparison, SimulatedUpgrade};
+use crate::impact::format::describe_share;
+use crate::impact::side_effects::{describe_client_retries, describe_gaps};
+use crate::impact::table::{DURATION_ROW, FAILURES_ROW, describe_failure_duration, peak_failure_share};
 use crate::rollout::service_gaps::find_gaps;
 use crate::warning::Warning;
 use crate::warnings::find_warnings;

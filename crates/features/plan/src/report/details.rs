@@ -13,7 +13,7 @@ use super::output::{Plan, PlanFailurePeriod};
 use super::page_details::PageDetails;
 use super::verdict::evaluate_plan;
 use crate::comparison::ClusterComparison;
-use crate::concerns::Concern;
+use crate::concern::Concern;
 
 impl PageDetails {
     pub(crate) fn new(comparison: &ClusterComparison, concerns: &[Concern]) -> Self {

@@ -10,8 +10,8 @@ use super::details::RolloutPictures;
 use super::output::{Assumption, Plan, PlanFile, ValueChange};
 use super::page_details::Cost;
 use super::review::PlanReview;
-use super::table::PlanRow;
 use crate::Remedy;
+use crate::impact::table::PlanRow;
 use crate::step::{Step, StepCheck};
 
 /// The parts of the page "Before you merge" that depend on the plan.

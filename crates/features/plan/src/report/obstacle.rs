@@ -2,7 +2,7 @@
 
 use super::output::Plan;
 use super::review::PlanReview;
-use crate::concerns::{Concern, open_question, regression};
+use crate::concern::{Concern, open_question, regression};
 use crate::context::quote;
 use crate::gate::Gate;
 use crate::kubernetes::chart::MissingInput;

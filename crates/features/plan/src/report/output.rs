@@ -4,22 +4,24 @@ use ringside_change::outcome::LineOutcome;
 use ringside_config::{ConfigChange, ConfigFlavour};
 use ringside_engine::base::document::{Span, Style};
 use ringside_engine::base::text::{format_short_list, join_sentences};
+use ringside_engine::base::time::DurationStyle;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
 use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::page_details::PageDetails;
-use super::side_effects::{describe_client_retries, describe_side_effects};
-use super::table::{PlanRow, build_rows};
 use super::verdict::{evaluate_plan, judge_concerns, main_concern};
 use crate::comparison::ClusterComparison;
-use crate::concerns::{self, Concern};
+use crate::concern::Concern;
 use crate::deployment::{DeployedCluster, RolloutStrategy};
 use crate::gate::Gate;
+use crate::impact::side_effects::describe_client_retries;
+use crate::impact::table::{PlanRow, build_rows};
 use crate::remedy::Remedy;
 use crate::rollout::service_gaps;
 use crate::step::Step;
-use crate::{DEFAULT_STREAMS_PER_PUSH, PlanVerdict};
+use crate::warnings::find_warnings;
+use crate::{DEFAULT_STREAMS_PER_PUSH, PlanVerdict, concerns};
 
 /// The result of comparing two values files.
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -330,4 +332,18 @@ fn collect_assumptions(comparison: &ClusterComparison) -> Vec<Assumption> {
         found.extend(applies.then(|| Assumption { key: None, label: label.into(), value: None }));
     }
     found
+}
+
+/// Sentences about the effects of the rollout that don't decide the verdict; empty if there are none.
+fn describe_side_effects(comparison: &ClusterComparison) -> String {
+    let slow_queries =
+        comparison.simulation.as_ref().map(|run| run.slow_queries).filter(|time| !time.is_zero());
+    let slow_note = slow_queries.map_or_else(String::new, |time| {
+        format!(
+            "Queries are slow for {}, while the query frontend retries them.",
+            DurationStyle::Words.format(time)
+        )
+    });
+    let warnings = find_warnings(comparison).into_iter().map(|it| format!("Warning: {}", it.to_sentences()));
+    join_sentences([&*slow_note, &warnings.collect::<Vec<_>>().join(" ")])
 }

@@ -10,7 +10,7 @@ use super::brief::Brevity;
 use super::output::Plan;
 use super::text::verdict_style;
 use crate::PlanVerdict;
-use crate::concerns::Concern;
+use crate::concern::Concern;
 use crate::gate::{Gate, Scope, worst_verdict};
 use crate::step::Step;
 use crate::warning::Warning;

@@ -9,15 +9,16 @@ use ringside_engine::base::numbers::format_whole_percent;
 use ringside_engine::base::text::{capitalize, format_short_list, join_sentences, plural_without_separators};
 use ringside_engine::base::time::DurationStyle;
 
-use super::table;
 use crate::PlanVerdict;
 use crate::comparison::ClusterComparison;
-use crate::concerns::doubt::Doubt;
+use crate::concern::{Concern, OPERATOR_CRDS_KEY};
+use crate::concerns::describe_removal_from;
 use crate::concerns::questions::UNREAD_SETTING_KEY;
-use crate::concerns::{Concern, OPERATOR_CRDS_KEY, describe_removal_from};
 use crate::context::MissingOld;
 use crate::deployment::{DeployedCluster, RolloutStrategy, STORE_KEY};
+use crate::doubt::Doubt;
 use crate::gate::{Gate, Scope, worst_verdict};
+use crate::impact::table;
 use crate::warnings::find_warnings;
 
 const NO_WORSE: &str = "No worse than today";

@@ -5,7 +5,6 @@
 //! `maxUnavailable: 1`. From chart 8.1.1 on, Services have `publishNotReadyAddresses: true`, so restarting pods keep
 //! getting requests. The pods that answer queries also restart: in a real upgrade, 9 of 106 queries failed for that.
 
-pub(super) mod folders;
 #[cfg(test)]
 mod measured_tests;
 pub(super) mod service_gaps;

@@ -3,10 +3,8 @@
 //! The knowledge comes from `facts`, a table that `derive` makes by rendering the real chart. The only keys
 //! that are judged here are those that the simulation reads: the mode, replicas, zones and their rollout.
 
-pub(super) mod derive;
 mod effects;
 pub(super) mod facts;
-mod probe;
 #[cfg(test)]
 mod tests;
 

@@ -19,12 +19,12 @@ use super::gather::CheckInputs;
 use super::live::LiveCluster;
 use super::report::{Diagnosed, format_all};
 use super::second_look::wait_if_passing;
-use crate::CommandOutcome;
 use crate::files::Usage;
-use crate::input::{self, InputError};
+use crate::input::InputError;
 use crate::kubernetes::{KubernetesArgs, KubernetesError};
 use crate::remote::{HttpArgs, Snapshot, is_address, parse_timeout};
 use crate::terminal::Progress;
+use crate::{CommandOutcome, clock};
 
 /// The pause between two checks of `--wait`.
 const WAIT_INTERVAL: Duration = Duration::from_secs(3);
@@ -168,7 +168,7 @@ fn diagnose(files: &[&str], mut snapshot: Snapshot) -> Result<Diagnosed, InputEr
     let manifests = read_manifests_of(&sources);
     let sources: Vec<_> =
         sources.into_iter().map(|(name, text)| (name.to_owned(), text.to_owned())).collect();
-    let (mut result, report, mut steps) = cluster_inputs.diagnose_with_steps(input::system_now());
+    let (mut result, report, mut steps) = cluster_inputs.diagnose_with_steps(clock::system_now());
     let first_step = result.situation.first.clone();
     let has_only_configs = !has_processes && report.log.is_none();
     if let Some(loss) = manifests.as_ref().and_then(UpgradeLoss::of_manifests) {

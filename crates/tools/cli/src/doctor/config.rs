@@ -24,7 +24,7 @@ use serde_json::Value as Json;
 
 use super::blocks::{add_row, add_scenario, add_title, row_prefix, verdict_style};
 use crate::CommandOutcome;
-use crate::clock::today;
+use crate::clock::{self, today};
 use crate::files::walk::Walk;
 use crate::files::{ClusterFiles, Usage};
 use crate::input::{self, InputError, Limit};
@@ -176,7 +176,7 @@ impl ConfigCommand {
         files
             .iter()
             .for_each(|(name, report)| inputs.add_config(name[prefix_len..].to_owned(), report.clone()));
-        let cross_file_findings = inputs.diagnose(input::system_now()).together;
+        let cross_file_findings = inputs.diagnose(clock::system_now()).together;
         let needs_action = |finding: &ConfigFinding| finding.severity == Severity::Act;
         let all_findings = files.iter().flat_map(|(_, report)| &report.findings).chain(&cross_file_findings);
         let outcome = if all_findings.into_iter().any(needs_action) || !errors.is_empty() {

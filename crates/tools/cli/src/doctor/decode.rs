@@ -25,9 +25,9 @@ use super::blocks::{add_advice, add_row, add_scenario, add_title, join_reports, 
 use super::report::{format_diagnosis, to_outcome};
 use super::screen::Detail;
 use super::steps::{add_first_step, add_steps};
-use crate::CommandOutcome;
 use crate::input::{self, InputError};
 use crate::terminal::{self, BufferedStdout, json_line};
+use crate::{CommandOutcome, clock};
 
 const BUFFER_BYTES: usize = 256 << 10;
 
@@ -138,7 +138,7 @@ impl DecodeCommand {
         unusable_inputs.iter().for_each(|error| terminal::print_warning(&format!("not used: {error}")));
         // What the processes answer decides whether the logs' problems are over, so there is one verdict on all.
         if has_pages {
-            let (result, report, steps) = inputs.diagnose_with_steps(input::system_now());
+            let (result, report, steps) = inputs.diagnose_with_steps(clock::system_now());
             let mut document = format_diagnosis(&result.situation, &steps);
             let incidents = report.log.iter().flat_map(|log| &log.incidents).filter(|it| !it.routine);
             if terminal::is_stdout_terminal() {

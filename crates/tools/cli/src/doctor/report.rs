@@ -12,12 +12,12 @@ use serde_json::{Value, json};
 use super::blocks::{add_advice, add_scenario, join_reports};
 use super::screen::{Detail, add_own_steps, format_briefly, format_headline};
 use super::steps::add_steps;
-use crate::CommandOutcome;
-use crate::input::{self, InputError};
+use crate::input::InputError;
 use crate::question::FilesQuestion;
 use crate::remote::Snapshot;
 use crate::terminal::check_list::{CheckLine, CheckStatus, format_check_list};
 use crate::terminal::{fit_screen, fits_screen, is_stdout_terminal};
+use crate::{CommandOutcome, clock};
 
 const MAX_CHECKS_ON_SCREEN: usize = 3;
 
@@ -252,7 +252,7 @@ pub(crate) fn report_for_page(name: &str, page: &str) -> Result<(Document, Comma
     let mut inputs = ClusterInputs::default();
     inputs.add_page(name, page).map_err(|error| InputError::unusable(name, error))?;
     let (CheckResult { situation: diagnosis, .. }, _, steps) =
-        inputs.diagnose_with_steps(input::system_now());
+        inputs.diagnose_with_steps(clock::system_now());
     Ok((format_diagnosis(&diagnosis, &steps), to_outcome(&diagnosis)))
 }
 

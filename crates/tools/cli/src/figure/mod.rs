@@ -29,7 +29,7 @@ use self::source::{Expected, Source, read_named_file};
 use crate::CommandOutcome;
 use crate::files::ClusterFiles;
 use crate::input::InputError;
-use crate::simulator::run::parse_instant;
+use crate::instant::parse_instant;
 use crate::terminal::{Progress, is_stdout_terminal, to_paragraphs};
 
 const DEFAULT_STREAM: &str = r#"{app="api"}"#;

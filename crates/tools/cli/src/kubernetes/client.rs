@@ -17,7 +17,7 @@ use super::KubernetesArgs;
 use super::kubeconfig::{self, ConnectError, login_failure};
 use super::objects::{List, Status};
 use super::server::LokiPod;
-use crate::input;
+use crate::clock;
 use crate::remote::{Budget, Endpoint, Failure, Response};
 
 /// The most objects in one page of a list. A pod takes about 15 kB.
@@ -149,7 +149,7 @@ impl Client {
     pub(super) async fn renew_login(&self, failure: &Failure) -> bool {
         let (connection, last_attempt) = &mut *self.login.lock().await;
         let has_expired = matches!(failure, Failure::Unauthorized | Failure::Login(_))
-            || connection.valid_until().is_some_and(|end| end.as_second() <= input::system_now().unix_secs());
+            || connection.valid_until().is_some_and(|end| end.as_second() <= clock::system_now().unix_secs());
         if !has_expired || last_attempt.elapsed() < MIN_LOGIN_INTERVAL {
             return false;
         }

@@ -21,7 +21,7 @@ use super::installation::Installation;
 use super::objects::{ConfigMap, Event, Pod, Service, StatefulSet};
 use super::server::{self, LokiPod, Product, ServerSettings};
 use super::upgrade;
-use crate::input;
+use crate::clock;
 use crate::remote::{
     Budget, Endpoint, Failure, NoText, ProcessResponses, Response, Secrets, TrafficReader, response_text,
 };
@@ -97,7 +97,7 @@ pub(super) struct Log {
 
 impl Survey {
     pub(super) async fn take(client: &Client, budget: &Budget, installation: Installation) -> Self {
-        let (now, id) = (input::system_now(), &installation.id);
+        let (now, id) = (clock::system_now(), &installation.id);
         let namespace = Some(&*id.namespace);
         let is_recent =
             |event: &Event| event.age_secs(now) <= RECENT_SECS && concerns(event, &installation.pods);
@@ -203,12 +203,12 @@ pub(crate) async fn list_again(
         locate_pods(client, budget, installation),
     );
     let mut upgrade =
-        upgrade::find(&installation.pods, sets.as_deref().unwrap_or_default(), input::system_now());
+        upgrade::find(&installation.pods, sets.as_deref().unwrap_or_default(), clock::system_now());
     upgrade.error = read_start_error(client, installation, &located, &upgrade).await;
     let selection =
         installation.selection(client, &located.pods, &located.upstreams, services.as_deref().ok(), upgrade);
     let others = sets.iter().flatten().map(StatefulSet::to_json).chain([selection]).collect();
-    Ok((installation.to_json(others, input::system_now()), located))
+    Ok((installation.to_json(others, clock::system_now()), located))
 }
 
 /// Reads why the first new pod that has crashed did so.

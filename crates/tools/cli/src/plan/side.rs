@@ -1,6 +1,5 @@
 //! One side of a plan: a file, or an installation from a folder.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 
 use ringside_cluster::command::quote;

@@ -5,7 +5,6 @@ pub(crate) mod reference;
 
 use ringside_cluster::facts::ClusterFacts;
 use ringside_cluster::facts::spelling::{parse_switch, to_written_word};
-use ringside_config::outline::parse_chart;
 use ringside_plan::stored::current_name;
 use ringside_whatif::cluster::open::CHART_VERSION;
 use ringside_whatif::{WhatIfQuery, WhatifError};

@@ -7,9 +7,10 @@ use ringside_engine::base::go::duration;
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim;
 
-use super::run::{load_scenario, parse_instant, show_simulating};
+use super::run::{load_scenario, show_simulating};
 use crate::CommandOutcome;
 use crate::input::InputError;
+use crate::instant::parse_instant;
 
 /// Show a page of a simulated process at a given time, as JSON where Loki has it.
 #[derive(Args)]

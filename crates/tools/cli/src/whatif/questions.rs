@@ -1,7 +1,7 @@
 //! Lists the questions, and explains one.
 
 use ringside_engine::base::document::{Document, DocumentWriter as _, Style};
-use ringside_whatif::{QUESTIONS, Question, WhatIfQuery};
+use ringside_whatif::{QUESTIONS, WhatIfQuery};
 
 use crate::settings::reference;
 

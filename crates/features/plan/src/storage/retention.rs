@@ -5,7 +5,7 @@ use std::time::Duration;
 use ringside_config::{ConfigChange, FOREVER, Retention, RetentionScope, read_retention};
 use ringside_engine::base::text::plural_without_separators;
 
-use super::concern::{Concern, STORED_LOGS_KEY, open_question, regression};
+use crate::concern::{Concern, STORED_LOGS_KEY, open_question, regression};
 use crate::deployment::DeployedCluster;
 use crate::warning::Warning;
 
@@ -72,7 +72,7 @@ impl RetentionChanges {
         found
     }
 
-    pub(super) fn to_concern(&self) -> Option<Concern> {
+    pub(crate) fn to_concern(&self) -> Option<Concern> {
         let Some(cut) = &self.unnamed else {
             let explanation = "A variable, a template or a flag on only some pods decides the retention. If the period \
                 gets shorter, Loki deletes the older logs for good.";

@@ -2,11 +2,11 @@
 
 use serde_json::{Map, Value, json};
 
-use super::facts::{AUTOSCALERS, Layout, OTHER_KEYS, SWITCHES};
+use crate::values::facts::{AUTOSCALERS, Layout, OTHER_KEYS, SWITCHES};
 
 /// What to put into an empty list, or in place of `null`. A template may only work with one of them.
 #[derive(Debug, Clone, Copy)]
-pub(super) enum Filler {
+pub(crate) enum Filler {
     /// A text for `null`, and an object in a list.
     Usual,
     /// The other way round.
@@ -14,7 +14,7 @@ pub(super) enum Filler {
 }
 
 /// The values of a small cluster that every release with this layout accepts.
-pub(super) fn base_values(layout: Layout) -> Value {
+pub(crate) fn base_values(layout: Layout) -> Value {
     let schema = json!({"from": "2024-01-01", "store": "tsdb", "object_store": "s3", "schema": "v13",
         "index": {"prefix": "index_", "period": "24h"}});
     let mut values = json!({
@@ -52,7 +52,7 @@ pub(super) fn base_values(layout: Layout) -> Value {
 }
 
 /// Applies `layer` as Helm applies a values file.
-pub(super) fn merge(values: &mut Value, layer: &Value) {
+pub(crate) fn merge(values: &mut Value, layer: &Value) {
     match (values, layer) {
         (Value::Object(values), Value::Object(layer)) => {
             layer.iter().for_each(|(key, value)| merge(values.entry(key).or_insert(Value::Null), value));
@@ -61,17 +61,17 @@ pub(super) fn merge(values: &mut Value, layer: &Value) {
     }
 }
 
-pub(super) fn get<'a>(values: &'a Value, key: &str) -> Option<&'a Value> {
+pub(crate) fn get<'a>(values: &'a Value, key: &str) -> Option<&'a Value> {
     key.split('.').try_fold(values, |value, segment| value.get(segment))
 }
 
 /// The values that set only `key`.
-pub(super) fn nest(key: &str, value: Value) -> Value {
+pub(crate) fn nest(key: &str, value: Value) -> Value {
     key.rsplit('.').fold(value, |value, segment| json!({segment: value}))
 }
 
 /// The keys directly below `section` that can be probed. An empty `section` is the top level.
-pub(super) fn keys_below(values: &Value, section: &str) -> Vec<String> {
+pub(crate) fn keys_below(values: &Value, section: &str) -> Vec<String> {
     let (value, prefix) = match section {
         "" => (Some(values), String::new()),
         _ => (get(values, section), format!("{section}.")),
@@ -83,7 +83,7 @@ pub(super) fn keys_below(values: &Value, section: &str) -> Vec<String> {
 }
 
 /// Another value of the same shape. The switches of a section stay, because turning it off would hide the rest.
-pub(super) fn changed(value: &Value, filler: Filler) -> Value {
+pub(crate) fn changed(value: &Value, filler: Filler) -> Value {
     match (value, filler) {
         (Value::Null, Filler::Usual) => json!("probe"),
         (Value::Null, Filler::Other) => json!({"probe": "probe"}),
@@ -110,7 +110,7 @@ pub(super) fn changed(value: &Value, filler: Filler) -> Value {
 }
 
 /// The values that turn all switches in `section` on or off; `None` if they already are.
-pub(super) fn switched(section: &Value, on: bool) -> Option<Value> {
+pub(crate) fn switched(section: &Value, on: bool) -> Option<Value> {
     let switch = |(key, value): (&String, &Value)| match value {
         _ if AUTOSCALERS.contains(&key.as_str()) => None,
         Value::Bool(is_on) => {

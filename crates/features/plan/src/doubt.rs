@@ -4,7 +4,7 @@ use ringside_cluster::facts::Leftover;
 use ringside_cluster::version::Version;
 use ringside_config::BlindSpot;
 
-use super::concern::{Concern, NEWLY_LOST_KEY, STORED_LOGS_KEY};
+use crate::concern::{Concern, NEWLY_LOST_KEY, STORED_LOGS_KEY};
 use crate::gate::Scope;
 
 #[derive(Debug, Clone, PartialEq, Eq)]

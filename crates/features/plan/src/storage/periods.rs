@@ -3,9 +3,9 @@
 use ringside_cluster::facts::Minio;
 use ringside_config::{SchemaPeriod, SitePage, names_chunk_bucket, read_periods};
 
-use super::concern::{Concern, RISKY_SETTING_KEY, STORED_LOGS_KEY, open_question, regression};
+use crate::concern::{Concern, RISKY_SETTING_KEY, STORED_LOGS_KEY, open_question, regression};
 use crate::deployment::DeployedCluster;
-use crate::rollout::folders::FolderChanges;
+use crate::storage::folders::FolderChanges;
 
 /// What a change does to the periods of the schema. Each day has the form `2024-04-01`.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -15,7 +15,7 @@ pub(crate) struct PeriodChanges {
     damage: Option<Damage>,
     /// The first day of the earliest new period that hasn't begun.
     pub(crate) upcoming: Option<String>,
-    pub(super) changes_bucket: bool,
+    pub(crate) changes_bucket: bool,
     /// Whether Loki gets its first bucket, whose settings then can't hide any logs.
     adds_first_bucket: bool,
     /// The first day of a new period for which the files name no bucket, although they do for the old periods.
@@ -96,7 +96,7 @@ impl PeriodChanges {
             || self.changes_bucket && names_chunk_bucket(key)
     }
 
-    pub(super) fn to_concern(&self) -> Option<Concern> {
+    pub(crate) fn to_concern(&self) -> Option<Concern> {
         const ADD_PERIOD: &str =
             "Leave the existing periods as they are, and add a period whose date is in the future (UTC).";
 

@@ -11,11 +11,11 @@ use ringside_cluster::version::Version;
 use ringside_config::ConfigError;
 use serde_json::{Value, json};
 
-use super::facts::{
-    ChartFacts, Effect, IMAGE_TAG_KEY, Layout, OTHER_KEYS, SWITCHES, Span, SpansByKey, key_and_sections,
-};
 use super::probe::{Filler, base_values, changed, get, keys_below, merge, nest, switched};
 use crate::kubernetes::observation::{Variation, observe, parse_values};
+use crate::values::facts::{
+    ChartFacts, Effect, IMAGE_TAG_KEY, Layout, OTHER_KEYS, SWITCHES, Span, SpansByKey, key_and_sections,
+};
 
 /// Sections that stay unknown: the mode, which the plan reads itself; subcharts and tests, which aren't
 /// rendered; and parts that one changed key doesn't bring to light.

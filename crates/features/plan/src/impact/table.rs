@@ -17,19 +17,18 @@ use ringside_engine::sim::experiment::rolling_update::RequestKind::{self, Pushes
 use ringside_survival::new_losses::NewLoss;
 use serde::Serialize;
 
-use super::format::describe_share;
-use super::side_effects::{describe_client_retries, describe_gaps};
-use crate::comparison::LOAD_WARNING_FACTOR;
-use crate::comparison::{ClusterComparison, SimulatedUpgrade};
+use crate::comparison::{ClusterComparison, LOAD_WARNING_FACTOR, SimulatedUpgrade};
 use crate::deployment::{
     DeployedCluster, HEARTBEAT_PERIOD_KEY, HEARTBEAT_TIMEOUT_KEY, REPLICATION_FACTOR_KEY, RolloutStrategy,
     ZONE_AWARENESS_KEY, describe_origin,
 };
 use crate::example_runs;
+use crate::impact::format::describe_share;
+use crate::impact::side_effects::{describe_client_retries, describe_gaps};
 use crate::rollout::service_gaps;
 
-pub(super) const DURATION_ROW: &str = "rollout";
-pub(super) const FAILURES_ROW: &str = "failing";
+pub(crate) const DURATION_ROW: &str = "rollout";
+pub(crate) const FAILURES_ROW: &str = "failing";
 
 /// A row of the plan's table.
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -52,7 +51,7 @@ pub struct PlanRow {
 }
 
 impl PlanRow {
-    pub(super) fn is_about_rollout(&self) -> bool {
+    pub(crate) fn is_about_rollout(&self) -> bool {
         [DURATION_ROW, FAILURES_ROW].contains(&self.key)
     }
 
@@ -251,7 +250,7 @@ fn describe_rollout_failures(comparison: &ClusterComparison) -> Vec<String> {
 }
 
 /// `prefix` only goes before a number.
-pub(super) fn describe_failure_duration(run: &SimulatedUpgrade, kind: RequestKind, prefix: &str) -> String {
+pub(crate) fn describe_failure_duration(run: &SimulatedUpgrade, kind: RequestKind, prefix: &str) -> String {
     match run.verdict.requests(kind).until {
         Some(until) => describe_until(until.repair()).to_owned(),
         None if run.verdict.unsimulated == Some(Unsimulated::OverlappingPods) => {

@@ -7,9 +7,10 @@ use crate::audience::Audience;
 use crate::gate::{Gate, Scope};
 use crate::step::Step;
 
-pub(super) const NEWLY_LOST_KEY: &str = "newly-lost";
+pub(crate) const NEWLY_LOST_KEY: &str = "newly-lost";
 pub(crate) const RISKY_SETTING_KEY: &str = "risky-setting";
-pub(super) const STORED_LOGS_KEY: &str = "stored-logs";
+pub(crate) const OPERATOR_CRDS_KEY: &str = "operator-crds";
+pub(crate) const STORED_LOGS_KEY: &str = "stored-logs";
 
 /// What a cost of every restart consists of.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -100,7 +101,7 @@ impl Concern {
     }
 
     /// Moves the exception into the explanation, with what the audience can do about it.
-    pub(super) fn addressed_to(mut self, audience: Audience) -> Self {
+    pub(crate) fn addressed_to(mut self, audience: Audience) -> Self {
         let Some(exception) = self.exception.take() else { return self };
         self.explanation += &match audience {
             Audience::CommandLine => format!(" Use --accept {} if {exception}.", self.key),

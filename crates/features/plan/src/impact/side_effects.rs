@@ -6,11 +6,9 @@ use ringside_engine::base::time::DurationStyle;
 use ringside_engine::sim::Target;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
 
-use super::format::describe_share;
 use crate::comparison::{ClusterComparison, SimulatedUpgrade};
-use crate::rollout::service_gaps;
-use crate::rollout::service_gaps::ServiceGap;
-use crate::warnings::find_warnings;
+use crate::impact::format::describe_share;
+use crate::rollout::service_gaps::{self, ServiceGap};
 
 /// The requests that fail in `gaps` and for how long, such as `all pushes and queries for 7 seconds`. Gaps of
 /// several components happen at the same time, so the longest one counts.
@@ -47,20 +45,6 @@ pub(crate) fn explain_gaps(gaps: &[ServiceGap]) -> String {
         ""
     };
     join_sentences([unready_note, &*only_pod_note])
-}
-
-/// Sentences about the effects of the rollout that don't decide the verdict; empty if there are none.
-pub(crate) fn describe_side_effects(comparison: &ClusterComparison) -> String {
-    let slow_queries =
-        comparison.simulation.as_ref().map(|run| run.slow_queries).filter(|time| !time.is_zero());
-    let slow_note = slow_queries.map_or_else(String::new, |time| {
-        format!(
-            "Queries are slow for {}, while the query frontend retries them.",
-            DurationStyle::Words.format(time)
-        )
-    });
-    let warnings = find_warnings(comparison).into_iter().map(|it| format!("Warning: {}", it.to_sentences()));
-    join_sentences([&*slow_note, &warnings.collect::<Vec<_>>().join(" ")])
 }
 
 /// A clause for a rollout in which nothing fails in the ring. Requests may still fail before they reach it.
