@@ -98,7 +98,8 @@ fn sample_desc() -> Desc {
         .collect()
 }
 
-#[wasm_bindgen_test]
+#[cfg_attr(target_arch = "wasm32", wasm_bindgen_test::wasm_bindgen_test)]
+#[cfg_attr(not(target_arch = "wasm32"), test)]
 fn the_browser_decodes_a_log_in_utf_16_across_chunks() {
     let log = include_str!("../public/samples/doctor/dead-join-list.log");
     let analyze = |bytes: &[u8]| {

@@ -5,10 +5,10 @@ use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::join_sentences;
 use ringside_engine::sim::Repair;
 
-use super::condition::Condition;
+use super::condition::Proviso;
 use super::event::Event;
 use super::outcome::{
-    AssumedTime, Column, LineOutcome, Outcome, RequestLevel, RequestOutcome, Unsimulated, UntilRepaired,
+    AssumedTime, Column, EventOutcome, LineOutcome, RequestLevel, RequestOutcome, Unsimulated, UntilRepaired,
 };
 use super::words::{describe_until, format_outage, round_outage};
 
@@ -34,7 +34,7 @@ impl Cell {
         Self::new("loses", "All lost", "", "all LOST")
     }
 
-    pub fn of(column: Column, event: Event, outcome: Outcome, shape: ClusterShape) -> Self {
+    pub fn of(column: Column, event: Event, outcome: EventOutcome, shape: ClusterShape) -> Self {
         match column {
             Column::Pushes | Column::Queries if outcome.unsimulated == Some(Unsimulated::OverlappingPods) => {
                 Self::new("warns", "May fail briefly", "· not simulated", "may fail briefly, not simulated")
@@ -100,7 +100,7 @@ impl Cell {
         }
     }
 
-    fn of_lines(event: Event, outcome: Outcome, shape: ClusterShape) -> Self {
+    fn of_lines(event: Event, outcome: EventOutcome, shape: ClusterShape) -> Self {
         let (tone, text, detail, short) = match (outcome.lines, event) {
             (LineOutcome::AllLost, Event::Drain) if shape.minio == Minio::Ephemeral => {
                 ("loses", "All lost", "· with MinIO’s pod", "all LOST, with MinIO’s pod")
@@ -134,7 +134,7 @@ impl Cell {
         Self::new(tone, text, detail, short)
     }
 
-    fn of_hidden_lines(event: Event, outcome: Outcome, shape: ClusterShape) -> Self {
+    fn of_hidden_lines(event: Event, outcome: EventOutcome, shape: ClusterShape) -> Self {
         let (text, short) = match (outcome.lines, event) {
             (LineOutcome::NewHidden, _) => ("Some new ones hidden", "new ones hidden"),
             (_, Event::ObjectStoreOutage) => ("Older ones hidden", "older hidden"),
@@ -147,23 +147,23 @@ impl Cell {
         };
         // The cell's detail already has the retries.
         cell.given(Vec::from_iter(
-            Condition::of_cluster(event, outcome, shape).filter(|it| *it != Condition::Retry),
+            Proviso::of_cluster(event, outcome, shape).filter(|it| *it != Proviso::Retry),
         ))
     }
 
-    fn of_safe_lines(event: Event, outcome: Outcome, shape: ClusterShape) -> Self {
+    fn of_safe_lines(event: Event, outcome: EventOutcome, shape: ClusterShape) -> Self {
         if outcome.pushes.until.is_some() {
             let short = "safe while clients retry, then they drop some";
             return Self::new("warns", "Safe while clients retry", "· then they drop some", short);
         }
 
-        let conditions = Condition::of_safe_lines(event, outcome, shape);
+        let conditions = Proviso::of_safe_lines(event, outcome, shape);
         let has_copies = conditions.is_empty() && matches!(event, Event::NodeLoss | Event::ZoneOutage);
         let detail = if has_copies { "· the others have copies" } else { "" };
         Self::new("works", "Safe", detail, "safe").given(conditions)
     }
 
-    fn given(mut self, conditions: Vec<Condition>) -> Self {
+    fn given(mut self, conditions: Vec<Proviso>) -> Self {
         for (index, condition) in conditions.into_iter().enumerate() {
             let (long, short) = if index == 0 { (" if", " if") } else { (", and", " and") };
             self.text += &format!("{long} {}", condition.describe());

@@ -1,15 +1,15 @@
-//! `Condition`: what has to hold for log lines to fare as an outcome says.
+//! `Proviso`: what has to hold for log lines to fare as an outcome says.
 
 use ringside_cluster::facts::{Machines, Mode};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::sim::Lifetime;
 
 use super::event::Event;
-use super::outcome::{Outcome, RequestLevel};
+use super::outcome::{EventOutcome, RequestLevel};
 use super::words::format_outage;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Condition {
+pub enum Proviso {
     /// Pushes may be refused for a reason that no run has.
     Accepted,
     Retry,
@@ -27,9 +27,9 @@ pub enum Condition {
     NoLastFlush,
 }
 
-impl Condition {
+impl Proviso {
     /// The one that follows from the run alone.
-    pub fn of_requests(outcome: Outcome) -> Option<Self> {
+    pub fn of_requests(outcome: EventOutcome) -> Option<Self> {
         match (outcome.pushes.level, outcome.queries.level) {
             (RequestLevel::SomeFail | RequestLevel::Fail, _) => {
                 Some(Self::RetryFor { secs: outcome.pushes.failing_seconds })
@@ -42,7 +42,7 @@ impl Condition {
     }
 
     /// The one that a run takes for granted, although the files allow otherwise.
-    pub fn of_cluster(event: Event, outcome: Outcome, shape: ClusterShape) -> Option<Self> {
+    pub fn of_cluster(event: Event, outcome: EventOutcome, shape: ClusterShape) -> Option<Self> {
         let needs_claim = shape.folders.has(Lifetime::Claim) && !shape.is_pinned;
         let may_leave_folder =
             shape.folders.has(Lifetime::Node) && shape.platform.is_kubernetes() && !shape.is_pinned;
@@ -57,7 +57,7 @@ impl Condition {
     }
 
     /// All that have to hold for the lines of a row to be safe.
-    pub fn of_safe_lines(event: Event, outcome: Outcome, shape: ClusterShape) -> Vec<Self> {
+    pub fn of_safe_lines(event: Event, outcome: EventOutcome, shape: ClusterShape) -> Vec<Self> {
         let mut conditions = Vec::from_iter(Self::of_requests(outcome));
         if let Some(condition) = Self::of_cluster(event, outcome, shape) {
             condition.add_to(&mut conditions);

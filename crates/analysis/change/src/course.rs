@@ -12,7 +12,7 @@ use ringside_engine::sim::{Repair, Simulation};
 use super::hindrance::Hindrance;
 use super::lines::LineVerdict;
 use super::outcome::{
-    AssumedTime, LineOutcome, Outcome, RequestLevel, RequestOutcome, Unsimulated, UntilRepaired,
+    AssumedTime, EventOutcome, LineOutcome, RequestLevel, RequestOutcome, Unsimulated, UntilRepaired,
 };
 
 const KINDS: [RequestKind; 2] = [RequestKind::Pushes, RequestKind::Queries];
@@ -129,7 +129,7 @@ impl Course {
         moments.iter().zip(ends).map(|((from, moment), to)| (start.max(*from)..to, *moment)).collect()
     }
 
-    pub fn outcome(&self, stretch: RangeInclusive<Instant>) -> Outcome {
+    pub fn outcome(&self, stretch: RangeInclusive<Instant>) -> EventOutcome {
         let first_second = stretch.start().since(Instant::START).as_secs() as i64;
         let last = self.at(*stretch.end());
         let spans = self.spans(stretch);
@@ -140,7 +140,7 @@ impl Course {
             _ => moment.lines.outcome,
         });
         let [pushes, queries] = KINDS.map(|kind| sum_up_requests(&spans, kind));
-        Outcome {
+        EventOutcome {
             lines: lines.max().unwrap_or_default(),
             pushes,
             queries,

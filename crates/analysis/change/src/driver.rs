@@ -16,7 +16,7 @@ use ringside_engine::sim::{
 use super::course::{Course, Moment};
 use super::harm::Harm;
 use super::lines::LineVerdict;
-use super::outcome::{LineOutcome, Outcome, RequestLevel};
+use super::outcome::{EventOutcome, LineOutcome, RequestLevel};
 use super::recorder::Recorder;
 use super::stage::{Stage, StageEnd};
 
@@ -61,7 +61,7 @@ pub struct RecordedRun {
 }
 
 impl ChangeRun {
-    pub fn judge(&self) -> Outcome {
+    pub fn judge(&self) -> EventOutcome {
         let mut outcome = self.course.outcome(self.stretch.clone());
         // The run gave up on a change that may yet go on.
         if !self.outcome.finished && outcome.awaits.is_none() {

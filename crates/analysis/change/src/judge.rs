@@ -9,7 +9,7 @@ use super::driver::{ChangeRun, RecordedRun};
 use super::event::Event;
 use super::harm::Harm;
 use super::hindrance::Hindrance;
-use super::outcome::{LineOutcome, Outcome, RequestLevel, Unsimulated};
+use super::outcome::{EventOutcome, LineOutcome, RequestLevel, Unsimulated};
 use super::release::to_cluster;
 use super::upgrade::Upgrade;
 
@@ -48,7 +48,7 @@ impl Upgrade {
 pub struct JudgedEvent {
     pub event: Event,
     pub shape: ClusterShape,
-    pub outcome: Outcome,
+    pub outcome: EventOutcome,
     pub recorded: RecordedRun,
 }
 
@@ -70,7 +70,7 @@ impl JudgedEvent {
             Unsimulated::of_lone_pods(self.shape.has_lone_distributor(), self.shape.has_lone_query_pod());
         let Some(part) = part else { return self };
 
-        let Outcome { pushes, queries, unsimulated, .. } = &mut self.outcome;
+        let EventOutcome { pushes, queries, unsimulated, .. } = &mut self.outcome;
         *unsimulated = Some(part);
         for (requests, kind) in [(pushes, RequestKind::Pushes), (queries, RequestKind::Queries)] {
             requests.level = requests.level.max(Hindrance::Unsimulated(part).level(kind));

@@ -1,4 +1,4 @@
-//! `Outcome`: what a stretch of a run does to pushes, queries and log lines. Pages only put it into words.
+//! `EventOutcome`: what a stretch of a run does to pushes, queries and log lines. Pages only put it into words.
 
 use ringside_engine::sim::Repair;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
@@ -9,7 +9,7 @@ pub const UNTIL_REPAIRED_SECS: u64 = 3_600;
 
 /// The worse of two is the greater. By default, nothing happens.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Outcome {
+pub struct EventOutcome {
     pub lines: LineOutcome,
     pub pushes: RequestOutcome,
     pub queries: RequestOutcome,
@@ -142,7 +142,7 @@ impl RequestOutcome {
     }
 }
 
-impl Outcome {
+impl EventOutcome {
     pub const fn requests(self, kind: RequestKind) -> RequestOutcome {
         match kind {
             RequestKind::Pushes => self.pushes,

@@ -6,7 +6,7 @@ use ringside_engine::base::text::plural_without_separators as plural;
 use ringside_engine::sim::{Options, Repair};
 
 use super::event::Event;
-use super::outcome::{AssumedTime, Outcome, Unsimulated};
+use super::outcome::{AssumedTime, EventOutcome, Unsimulated};
 
 /// The sentence for a total loss.
 pub const ALL_LOST: &str = "all stored logs are lost";
@@ -86,7 +86,7 @@ pub const fn explain_repair(repair: Repair) -> &'static str {
 }
 
 /// The same for the repair that an outcome awaits, with its condition.
-pub fn describe_standstill(outcome: Outcome, options: &Options) -> String {
+pub fn describe_standstill(outcome: EventOutcome, options: &Options) -> String {
     let reason = outcome.awaits.map_or("", explain_repair);
     match outcome.rests_on {
         Some(time @ AssumedTime::Replay) => format!("{reason} That holds {}.", time.describe_for(options)),

@@ -356,7 +356,6 @@ pub(super) fn examine_service_flags(services: &[LokiService]) -> Result<ConfigRe
     let is_cluster = services.len() > 1 || services.iter().any(|service| service.replicas > Some(1));
     let certainty = if is_cluster { Certainty::Likely } else { Certainty::Proven };
     examine_generated_yaml(&command, &Startup::default(), true, certainty)
-        .map(|examined| examined)
         .or_else(|_| unknown_config_report())
 }
 

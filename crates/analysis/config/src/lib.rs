@@ -64,7 +64,7 @@ pub use request_path::{RequestPath, ServingComponent};
 use ringside_cluster::facts::ClusterFacts;
 use ringside_engine::dskit::settings;
 pub use ringside_finding::Severity;
-use ringside_finding::{Diagnostic, FindingKind, Step};
+use ringside_finding::{Diagnostic, DiagnosticStep, FindingKind};
 pub use rules::build_finding;
 pub use rules::cluster::check_manifests;
 pub use rules::misplaced::intended_path;
@@ -220,7 +220,7 @@ impl ConfigFinding {
 
     /// Converts this for the cluster's diagnosis.
     pub fn to_diagnostic(&self, kind: FindingKind) -> Diagnostic<'_> {
-        Diagnostic::new(kind, self.severity.into(), Step::in_words(&self.advice)).describe(|text| {
+        Diagnostic::new(kind, self.severity.into(), DiagnosticStep::in_words(&self.advice)).describe(|text| {
             text.state(&self.what);
             text.explain(&self.why);
             text.scenario = self.scenario();

@@ -1,7 +1,7 @@
 //! The cells in which one table is worse than another.
 
 use ringside_change::event::Event;
-use ringside_change::outcome::{Column, LineOutcome, Outcome, RequestLevel};
+use ringside_change::outcome::{Column, EventOutcome, LineOutcome, RequestLevel};
 
 use super::table::Outcomes;
 
@@ -56,6 +56,6 @@ pub fn find_worse_cells(events: &[Event], first: &Outcomes, second: &Outcomes) -
 }
 
 /// Whether some lines may never come back, as opposed to those that are hidden for a while.
-pub fn may_lose_lines(outcome: Outcome) -> bool {
+pub fn may_lose_lines(outcome: EventOutcome) -> bool {
     outcome.lines >= LineOutcome::Unknown
 }

@@ -1,7 +1,7 @@
 //! The rows of the table in which one cluster loses lines that another cluster keeps.
 
 use ringside_change::event::Event;
-use ringside_change::outcome::Outcome;
+use ringside_change::outcome::EventOutcome;
 use ringside_cluster::facts::{ClusterFacts, Machines};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::sim::SimulationError;
@@ -15,8 +15,8 @@ pub struct NewLoss {
     /// Now and after.
     pub shapes: [ClusterShape; 2],
     /// `None` if the event can't happen now.
-    pub now: Option<Outcome>,
-    pub after: Outcome,
+    pub now: Option<EventOutcome>,
+    pub after: EventOutcome,
     /// False if it only happens with some values of a setting that the files leave open.
     pub is_certain: bool,
 }

@@ -4,7 +4,7 @@ use ringside_change::assumptions::{assume_services, list_unknown};
 use ringside_change::event::Event;
 pub use ringside_change::event::ROW_COUNT;
 use ringside_change::judge::JudgedEvent;
-use ringside_change::outcome::Outcome;
+use ringside_change::outcome::EventOutcome;
 use ringside_cluster::facts::{ClusterFacts, Fact, Reason, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::sim::SimulationError;
@@ -15,7 +15,7 @@ use super::runs;
 const MAX_VARIANTS: usize = 8;
 
 /// `None` for an event that can't happen to the cluster.
-pub type Outcomes = [Option<Outcome>; ROW_COUNT];
+pub type Outcomes = [Option<EventOutcome>; ROW_COUNT];
 
 pub struct Table {
     /// The first is the cluster as it was given.
@@ -23,7 +23,7 @@ pub struct Table {
     /// Unknown settings that may have a value for which there is no variant.
     pub untried: Vec<&'static str>,
     /// The rows that are done, each with an outcome for each variant.
-    pub rows: Vec<Vec<Option<Outcome>>>,
+    pub rows: Vec<Vec<Option<EventOutcome>>>,
 }
 
 pub struct Variant {
@@ -135,14 +135,15 @@ impl Table {
         let harm = |index: &usize| {
             let outcomes = self.outcomes(*index);
             let losses = outcomes.map(|outcome| outcome.filter(|it| it.loses_lines()).map(|it| it.lines));
-            (losses, outcomes.map(|outcome| outcome.is_some_and(Outcome::has_failures)), outcomes)
+            (losses, outcomes.map(|outcome| outcome.is_some_and(EventOutcome::has_failures)), outcomes)
         };
         (0..self.variants.len()).rev().max_by_key(harm).unwrap_or(0)
     }
 
     /// The unknown setting to ask for: one that changes a cell, and best one that decides whether lines are lost.
     pub fn open_setting(&self) -> Option<&'static str> {
-        let losses = |index| self.outcomes(index).map(|outcome| outcome.is_some_and(Outcome::loses_lines));
+        let losses =
+            |index| self.outcomes(index).map(|outcome| outcome.is_some_and(EventOutcome::loses_lines));
         let differing = (1..self.variants.len()).filter(|index| {
             self.outcomes(*index).into_iter().zip(self.outcomes(0)).any(|pair| match pair {
                 (Some(a), Some(b)) => a.is_far_worse_anywhere_than(b) || b.is_far_worse_anywhere_than(a),

@@ -1,6 +1,6 @@
 //! The worst that an everyday event does to a cluster.
 
-use ringside_change::outcome::{AssumedTime, LineOutcome, Outcome};
+use ringside_change::outcome::{AssumedTime, EventOutcome, LineOutcome};
 use ringside_engine::sim::Repair;
 
 use super::table::Outcomes;
@@ -42,8 +42,8 @@ impl Verdict {
             _ if outcomes.iter().flatten().any(|it| it.lines == LineOutcome::Unknown) => Self::LinesUnknown,
             _ if crash.has_failures() => Self::CrashFailsRequests,
             _ if upgrade.has_failures() => Self::UpgradeFailsRequests,
-            _ if gateway_loss.is_some_and(Outcome::has_failures) => Self::GatewayFailsRequests,
-            _ if worse_loss.is_none_or(Outcome::has_failures) => Self::SurvivesOne,
+            _ if gateway_loss.is_some_and(EventOutcome::has_failures) => Self::GatewayFailsRequests,
+            _ if worse_loss.is_none_or(EventOutcome::has_failures) => Self::SurvivesOne,
             _ => Self::SurvivesMore,
         }
     }

@@ -30,12 +30,12 @@ pub struct Diagnostic<'a> {
     /// The instances or pods that it is about.
     pub subjects: Vec<String>,
     pub(crate) since: Option<WallTime>,
-    pub step: Step,
+    pub step: DiagnosticStep,
     writers: Vec<Writer<'a>>,
 }
 
 impl<'a> Diagnostic<'a> {
-    pub const fn new(kind: FindingKind, verdict: Verdict, step: Step) -> Self {
+    pub const fn new(kind: FindingKind, verdict: Verdict, step: DiagnosticStep) -> Self {
         Self {
             kind,
             verdict,
@@ -103,12 +103,12 @@ pub fn rank(diagnostics: &mut Vec<Diagnostic<'_>>) {
 
 /// What to find out first. In its description, `{pods}` is the platform's word for processes.
 #[derive(Debug, Clone, Default)]
-pub struct Step {
+pub struct DiagnosticStep {
     description: String,
     pub commands: Vec<Command>,
 }
 
-impl Step {
+impl DiagnosticStep {
     pub fn new(description: impl Into<String>, command: impl Into<Command>) -> Self {
         Self::in_words(description).then(command)
     }

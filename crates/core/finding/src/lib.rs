@@ -11,7 +11,7 @@ mod serialised;
 pub mod templates;
 mod verdict;
 
-pub use diagnostic::{Basis, Diagnostic, Step, rank};
+pub use diagnostic::{Basis, Diagnostic, DiagnosticStep, rank};
 pub use kind::{FindingKind, Stage};
 use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_engine::base::time::WallTime;
@@ -157,7 +157,7 @@ mod tests {
     #[test]
     fn headline_splits_after_its_summary_even_if_that_quotes_a_full_stop() {
         let summary = "loki-1 exits: “no disk. No luck”.";
-        let diagnostic = Diagnostic::new(FindingKind::Log, Verdict::Act, Step::default())
+        let diagnostic = Diagnostic::new(FindingKind::Log, Verdict::Act, DiagnosticStep::default())
             .describe(|text| text.state(summary))
             .describe(|text| text.state("Pushes fail. Queries work."));
         assert_eq!(

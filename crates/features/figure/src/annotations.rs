@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ringside_change::condition::Condition;
+use ringside_change::condition::Proviso;
 use ringside_change::outcome::LineOutcome;
 use ringside_draw::pods::picture::{PodStatus, Tile};
 use ringside_engine::base::time::Instant;
@@ -19,7 +19,7 @@ pub struct Annotations {
     /// When a drain evicts a MinIO that has no volume. No run has that pod.
     pub minio_lost_at: Option<Instant>,
     /// What has to hold for the log lines to be safe, each with the time of the action that it is about.
-    pub conditions: Vec<(Instant, Condition)>,
+    pub conditions: Vec<(Instant, Proviso)>,
     pub remarks: Vec<(Instant, Remark)>,
 }
 
@@ -59,8 +59,8 @@ impl Annotations {
         }
         stretch.names_whole_outage = self.names_whole_outage;
         // A retry is over within its step, but lines that may be lost stay so.
-        let applies = |(at, condition): &&(Instant, Condition)| {
-            *at <= now && (start <= *at || *condition != Condition::Retry)
+        let applies = |(at, condition): &&(Instant, Proviso)| {
+            *at <= now && (start <= *at || *condition != Proviso::Retry)
         };
         stretch.conditions =
             self.conditions.iter().filter(applies).map(|(_, condition)| *condition).collect();

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ringside_change::outcome::Outcome;
+use ringside_change::outcome::EventOutcome;
 use ringside_draw::geometry::{Point, Size};
 use ringside_draw::palette::Role;
 use ringside_draw::scene::Scene;
@@ -19,7 +19,7 @@ use serde_json::{Value, json};
 
 use super::Figure;
 use super::block::reset::StoryRun;
-use super::block::step::Step;
+use super::block::step::StoryStep;
 use super::block::{BlockError, FigureBlock};
 use super::still::{default_size, end_sentence, join_distinct, paint_captioned, paint_still};
 use super::views::find_view;
@@ -28,7 +28,7 @@ pub struct Storyboard {
     figure: Figure,
     title: String,
     view: Option<String>,
-    steps: Vec<Step>,
+    steps: Vec<StoryStep>,
     /// `figure` simulates the one at `run_index`.
     runs: Vec<StoryRun>,
     run_index: usize,
@@ -47,7 +47,7 @@ pub struct Panel {
     /// The stopwatch, or else the author's label, which may be empty.
     pub clock: String,
     /// Of the whole step.
-    pub outcome: Outcome,
+    pub outcome: EventOutcome,
     pub shown: SheetStep,
 }
 

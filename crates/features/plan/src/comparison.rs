@@ -1,6 +1,6 @@
 //! Compares the cluster before and after a change, including how many losses each ring tolerates.
 
-use ringside_change::outcome::Outcome;
+use ringside_change::outcome::EventOutcome;
 use ringside_change::tolerance::{LossImpact, RingMember, Rings};
 use ringside_change::upgrade::Upgrade;
 use ringside_cluster::endpoints::ring::RingPage;
@@ -38,7 +38,7 @@ pub(crate) const LOAD_WARNING_FACTOR: f64 = 1.25;
 pub(super) struct SimulatedUpgrade {
     pub(super) upgrade: Upgrade,
     pub(super) outcome: RolloutOutcome,
-    pub(super) verdict: Outcome,
+    pub(super) verdict: EventOutcome,
     /// For how long queries only succeed because the query frontend retries them.
     pub(super) slow_queries: std::time::Duration,
     /// The query string of a link that opens the run in the simulator.

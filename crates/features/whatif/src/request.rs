@@ -20,7 +20,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ringside_change::outcome::Outcome;
+use ringside_change::outcome::EventOutcome;
 use ringside_cluster::facts::{FindingWords, Named, Outline};
 use ringside_draw::geometry::Size;
 use ringside_draw::scene::Scene;
@@ -77,7 +77,7 @@ struct WorkerRequest {
     #[serde(default)]
     list: Value,
     /// The finished rows of what a cluster survives.
-    rows: Option<Vec<Vec<Option<Outcome>>>>,
+    rows: Option<Vec<Vec<Option<EventOutcome>>>>,
     /// What the page's state has of a finding that stops Loki.
     finding: Option<FindingWords>,
     /// What it has of the reader's files.

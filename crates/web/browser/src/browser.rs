@@ -307,7 +307,7 @@ pub fn session_storage_set(key: &str, value: Option<&str>) {
 }
 
 /// Unlike `Blob.text()`, this follows a byte order mark.
-pub async fn read_text(blob: &web_sys::Blob) -> Option<String> {
+pub async fn read_text(blob: &Blob) -> Option<String> {
     let reader = web_sys::FileReader::new().ok()?;
     reader.read_as_text(blob).ok()?;
     JsFuture::from(js_sys::Promise::new(&mut |resolve, _| reader.set_onloadend(Some(&resolve))))

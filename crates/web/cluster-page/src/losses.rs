@@ -13,7 +13,7 @@ use ringside_engine::base::sort;
 use ringside_engine::base::text::{common_prefix, ellipsize};
 use ringside_finding::FindingKind;
 use ringside_simulator::setup::from_ring::{FromRingError, RealIngester};
-use ringside_whatif::breaking_points::{KnownSettings, LossModel, Outcome, RealCluster, Victim};
+use ringside_whatif::breaking_points::{KnownSettings, LossModel, RealCluster, StateAfterLoss, Victim};
 
 use super::session::ClusterSession;
 use super::verdict::diagnosis::DiagnosisMemo;
@@ -34,7 +34,7 @@ pub(super) struct Losses {
     pub(super) model: Memo<Option<Arc<LossModel>>>,
     pub(super) victim: Memo<Option<Victim>>,
     /// The cluster without the victim, or else as it is.
-    pub(super) shown: Memo<Option<Outcome>>,
+    pub(super) shown: Memo<Option<StateAfterLoss>>,
     pub(super) restarts: Memo<Option<Restarts>>,
     /// The model counts these ingesters as down, because they take no copies.
     pub(super) full_disks: Memo<Vec<String>>,

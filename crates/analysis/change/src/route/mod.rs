@@ -12,7 +12,7 @@ use std::time::Duration;
 use planner::Planner;
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::sim::{ChunkStorage, GoDuration, IndexIntervals, SimulationError};
-use step::{Action, Purpose, RouteTimers, Step, Wait};
+use step::{Action, Purpose, RouteStep, RouteTimers, Wait};
 
 use super::driver::{ChangeScript, RecordedRun};
 use super::harm::Harm;
@@ -23,7 +23,7 @@ use super::upgrade::Upgrade;
 pub struct ChangeRoute {
     pub timers: RouteTimers,
     pub start: Release,
-    pub steps: Vec<Step>,
+    pub steps: Vec<RouteStep>,
     lacks_spare: bool,
 }
 
@@ -59,12 +59,12 @@ impl ChangeRoute {
             return None;
         }
         let mut steps =
-            vec![Step { action: Action::Upgrade(Purpose::Everything), before, after, wait: None }];
+            vec![RouteStep { action: Action::Upgrade(Purpose::Everything), before, after, wait: None }];
         let removed = Upgrade { from: before.cluster(1), to: after.cluster(1) }.removed_ingesters();
         // In the chart's zones, ingesters leave their entries behind.
         if before.shape.is_zone_aware && !removed.is_empty() {
             steps[0].wait = Some(Wait::Alarm);
-            steps.push(Step { action: Action::Forget(removed), before: after, after, wait: None });
+            steps.push(RouteStep { action: Action::Forget(removed), before: after, after, wait: None });
         }
         let stops_pods = self
             .steps

@@ -4,7 +4,7 @@ use ringside_cluster::facts::{ChunkStore, Storage};
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::dskit::ring::push_quorum;
 
-use super::step::{Action, Farewell, Purpose, Step, Transfer, Wait};
+use super::step::{Action, Farewell, Purpose, RouteStep, Transfer, Wait};
 use crate::cluster::PodSet;
 use crate::release::{Awareness, Chart, Migration, Mode, Release};
 
@@ -26,7 +26,7 @@ enum RestartTime {
 }
 
 pub(super) struct Planner {
-    pub(super) steps: Vec<Step>,
+    pub(super) steps: Vec<RouteStep>,
     pub(super) risk: Risk,
     current: Release,
     goal: ClusterShape,
@@ -82,7 +82,7 @@ impl Planner {
         self.risk.outages +=
             usize::from(before.write_ring().spare().is_some() && after.write_ring().spare().is_none());
         self.min_copies = self.min_copies.min(after.write_ring().replica_count());
-        self.steps.push(Step { action, before, after, wait });
+        self.steps.push(RouteStep { action, before, after, wait });
     }
 
     fn upgrade(&mut self, purpose: Purpose, after: Release) {

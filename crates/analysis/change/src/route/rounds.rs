@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use ringside_engine::sim::{Command, GoDuration};
 
-use super::step::{Action, Farewell, RouteTimers, Step, Wait};
+use super::step::{Action, Farewell, RouteStep, RouteTimers, Wait};
 use crate::cluster::POD_REPLACEMENT;
 use crate::release::Release;
 use crate::stage::{Stage, StageEnd};
@@ -17,7 +17,7 @@ pub struct Round {
     pub stages: Vec<Stage>,
 }
 
-impl Step {
+impl RouteStep {
     pub fn rounds(&self, timers: RouteTimers) -> Vec<Round> {
         let mut rounds = self.rounds_without_waits();
         // The next step stops drained pods, which makes them upload their index at once.

@@ -8,7 +8,7 @@ use ringside_engine::sim::IndexIntervals;
 use crate::release::Release;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Step {
+pub struct RouteStep {
     pub action: Action,
     pub before: Release,
     pub after: Release,

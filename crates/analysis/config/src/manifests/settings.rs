@@ -65,7 +65,6 @@ impl ConfigFile {
         let text = text + &image.unwrap_or_default();
         let report = examine_with(&text, startup, Certainty::Likely)
             .ok()
-            .map(|it| it)
             .filter(|report| report.flavour == ConfigFlavour::Loki)?;
         let root = parse_documents(&without_variable_braces(&text)).ok()?.pop()?;
         let first_line = node.line.saturating_sub(blank_lines);

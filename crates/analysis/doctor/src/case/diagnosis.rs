@@ -9,7 +9,7 @@ use ringside_config::upgrade_loss::UpgradeLoss;
 use ringside_config::{ConfigFinding, ConfigReport};
 use ringside_engine::base::sort;
 use ringside_engine::base::text::format_short_list;
-use ringside_finding::{Basis, Diagnostic, FindingKind, Stage, Step, Verdict};
+use ringside_finding::{Basis, Diagnostic, DiagnosticStep, FindingKind, Stage, Verdict};
 
 use super::cross_check::{LogFacts, RingObservation};
 use super::live::healthy_lead;
@@ -234,7 +234,8 @@ fn identify<'a>(report: &'a ConfigReport, finding: &ConfigFinding) -> FindingId<
 /// Keeps the other inputs from making the cluster count as healthy.
 fn unread_files(names: BTreeSet<&String>) -> Option<Diagnostic<'_>> {
     let names = Vec::from_iter(names);
-    let step = Step::in_words("Check that file alone to see why, or leave it out if it doesn’t matter");
+    let step =
+        DiagnosticStep::in_words("Check that file alone to see why, or leave it out if it doesn’t matter");
     (!names.is_empty()).then_some(Diagnostic::new(FindingKind::Unread, Verdict::CantTell, step).describe(
         move |text| {
             text.state(format!("{} couldn’t be read.", neutralize_commands(&format_short_list(&names, 3))));
@@ -254,7 +255,8 @@ fn unread_configs<'a>(
     let unread: Vec<_> = unread.iter().filter(|config| !silent.contains(&config.process)).collect();
     let first = *unread.first()?;
 
-    let step = Step::in_words("Request /config yourself to see why. If it is only slow, raise --timeout");
+    let step =
+        DiagnosticStep::in_words("Request /config yourself to see why. If it is only slow, raise --timeout");
     Some(Diagnostic::new(FindingKind::Unread, Verdict::CantTell, step).describe(move |text| {
         let names = format_short_list(&unread.iter().map(|config| &config.process).collect::<Vec<_>>(), 3);
         let reason = if unread.iter().all(|config| config.reason == first.reason) {

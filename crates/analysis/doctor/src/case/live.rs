@@ -9,7 +9,7 @@ use ringside_cluster::command::Environment;
 use ringside_cluster::traffic::DiskState;
 use ringside_config::upgrade_loss::UpgradeLoss;
 use ringside_draw::snapshot::ProcessState;
-use ringside_finding::{Diagnostic, FindingKind, Stage, Step};
+use ringside_finding::{Diagnostic, DiagnosticStep, FindingKind, Stage};
 
 use super::{ClusterInputs, DetectedInput, UnusableInput};
 use crate::rings::facts::identity;
@@ -76,7 +76,8 @@ impl ClusterDiagnosis {
     /// Adds that something on the way to Loki, such as a login, kept its ring from being read. That becomes the
     /// headline unless the other inputs show a problem.
     pub fn add_obstacle(&mut self, headline: &str, step: &str) {
-        let diagnostic = Diagnostic::new(FindingKind::Unread, Verdict::CantTell, Step::in_words(step));
+        let diagnostic =
+            Diagnostic::new(FindingKind::Unread, Verdict::CantTell, DiagnosticStep::in_words(step));
         let mut finding = diagnostic.into_finding(&Environment::default());
         finding.state(headline);
         finding.explain("Without the ring, it isn’t known whether pushes and queries work.");
@@ -96,7 +97,8 @@ impl ClusterDiagnosis {
 
     /// For files that give no answer until the user has chosen among them, or added one.
     pub fn ask_for_files(&mut self, headline: &str, detail: &str) {
-        let diagnostic = Diagnostic::new(FindingKind::Unread, Verdict::CantTell, Step::in_words(""));
+        let diagnostic =
+            Diagnostic::new(FindingKind::Unread, Verdict::CantTell, DiagnosticStep::in_words(""));
         let mut finding = diagnostic.into_finding(&Environment::default());
         finding.state(headline);
         finding.explain(detail);
@@ -111,7 +113,8 @@ impl ClusterDiagnosis {
 
     /// For such files beside a ring or a log. They may have a fault, so the cluster doesn't count as healthy.
     pub fn add_unread_files(&mut self, question: &str, detail: &str) {
-        let diagnostic = Diagnostic::new(FindingKind::Unread, Verdict::CantTell, Step::in_words(question));
+        let diagnostic =
+            Diagnostic::new(FindingKind::Unread, Verdict::CantTell, DiagnosticStep::in_words(question));
         let mut finding = diagnostic.into_finding(&Environment::default());
         finding.state("Some of Loki’s files weren’t checked.");
         finding.explain(detail);
@@ -129,7 +132,7 @@ impl ClusterDiagnosis {
         if self.verdict == Verdict::Act {
             return;
         }
-        let diagnostic = Diagnostic::new(FindingKind::Survival, self.verdict, Step::in_words(step));
+        let diagnostic = Diagnostic::new(FindingKind::Survival, self.verdict, DiagnosticStep::in_words(step));
         let mut finding = diagnostic.into_finding(&Environment::default());
         finding.state(headline);
         finding.explain(detail);
@@ -145,7 +148,7 @@ impl ClusterDiagnosis {
     /// Puts the loss above any fix. A Loki that may be failing right now keeps the headline, and the loss ends it.
     pub fn add_upgrade_loss(&mut self, loss: &UpgradeLoss, has_only_files: bool) {
         let diagnostic =
-            Diagnostic::new(FindingKind::Config, Verdict::CantTell, Step::in_words(&loss.advice));
+            Diagnostic::new(FindingKind::Config, Verdict::CantTell, DiagnosticStep::in_words(&loss.advice));
         let mut finding = diagnostic.into_finding(&Environment::default());
         finding.state(&loss.what);
         finding.explain(&loss.why);

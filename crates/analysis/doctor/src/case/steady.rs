@@ -8,7 +8,7 @@ use ringside_cluster::command::Environment;
 use ringside_cluster::traffic::RequestCounts;
 use ringside_engine::base::sort;
 use ringside_engine::base::time::WallTime;
-use ringside_finding::{Diagnostic, Finding, FindingKind, Step};
+use ringside_finding::{Diagnostic, DiagnosticStep, Finding, FindingKind};
 
 use super::live::healthy_lead;
 use crate::rings::facts::watched::Watched;
@@ -177,7 +177,7 @@ fn top_kind(diagnosis: &ClusterDiagnosis) -> Option<FindingKind> {
 }
 
 fn soften_disagreement(diagnosis: &mut ClusterDiagnosis) {
-    let diagnostic = Diagnostic::new(FindingKind::Transient, Verdict::Wait, Step::default());
+    let diagnostic = Diagnostic::new(FindingKind::Transient, Verdict::Wait, DiagnosticStep::default());
     let mut finding = diagnostic.into_finding(&Environment::default());
     finding.state("The copies of the ring disagree.");
     finding.state(format!("That counts as a fault once it has lasted {} seconds.", GOSSIP_LAG.as_secs()));

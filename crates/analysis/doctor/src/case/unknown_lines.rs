@@ -2,7 +2,7 @@
 
 use ringside_cluster::command::Environment;
 use ringside_engine::base::text::plural_without_separators;
-use ringside_finding::{Diagnostic, FindingKind, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, FindingKind, Verdict};
 
 use crate::logs::{LogReport, LogTime, UnknownLine};
 use crate::rings::ClusterDiagnosis;
@@ -44,8 +44,10 @@ pub(super) fn add_to(diagnosis: &mut ClusterDiagnosis, log: &LogReport, rings_at
     let current = unknown.clone().find(may_be_current);
     let Some(example) = current.or(unknown.next()) else { return };
     let (verdict, step) = match current {
-        Some(_) => (Verdict::CantTell, Step::in_words("Read those lines. `ringside decode` lists them")),
-        None => (Verdict::Healthy, Step::default()),
+        Some(_) => {
+            (Verdict::CantTell, DiagnosticStep::in_words("Read those lines. `ringside decode` lists them"))
+        }
+        None => (Verdict::Healthy, DiagnosticStep::default()),
     };
     let mut finding =
         Diagnostic::new(FindingKind::Unread, verdict, step).into_finding(&Environment::default());

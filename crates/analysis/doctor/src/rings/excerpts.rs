@@ -2,7 +2,7 @@
 
 use ringside_cluster::command::Action;
 use ringside_engine::base::text::{format_short_list, is_or_are, plural_without_separators};
-use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, Finding, FindingKind as Kind, Verdict};
 
 use crate::input::excerpt::{Excerpt, RingStates};
 use crate::rings::facts::overview::ClusterEvidence;
@@ -17,7 +17,9 @@ fn diagnose<'a>(evidence: &'a ClusterEvidence<'a>, excerpt: &'a Excerpt) -> Diag
     let step = match excerpt {
         Excerpt::RingStates(states) if evidence.views.is_empty() => return diagnose_states(evidence, states),
         Excerpt::Unresolved | Excerpt::NotConnected => Some(fetch_all_rings_step()),
-        Excerpt::Settings if is_only_input => Some(Step::new("Add the whole configuration", Action::Config)),
+        Excerpt::Settings if is_only_input => {
+            Some(DiagnosticStep::new("Add the whole configuration", Action::Config))
+        }
         _ => is_only_input.then(fetch_all_rings_step),
     };
     // Beside inputs that can be judged, it is only named.

@@ -11,7 +11,7 @@ use ringside_engine::base::sort;
 use ringside_engine::base::time::format_age;
 use ringside_engine::loki::service::describe_failures;
 use ringside_finding::{
-    Basis, Diagnostic, Finding, FindingKind as Kind, IncidentSection, Stage, Step, Verdict,
+    Basis, Diagnostic, DiagnosticStep, Finding, FindingKind as Kind, IncidentSection, Stage, Verdict,
 };
 
 use super::installation;
@@ -110,24 +110,26 @@ pub(super) fn add_log_findings<'a>(
         if report.failing.iter().any(|failure| failure.last > end(&incident)) {
             incident.consequence.clear();
         }
-        findings.push(Diagnostic::new(Kind::Log, Verdict::Healthy, Step::default()).describe(move |text| {
-            // The story of several restarts is too long for a heading.
-            let story = format!("{}.", incident.title);
-            let names: BTreeSet<_> = incident.peers.iter().map(|peer| &peer.name).collect();
-            let is_long = CauseKind::of(&incident) == Some(CauseKind::Lost) && incident.peers.len() > 1;
-            let restarted = is_long.then(|| format_names(names));
-            let headline = LogHeadline::of(&report.with_incidents(vec![incident]), Tense::Past);
-            if let Some(names) = restarted {
-                text.state(format!("Earlier: {names} stopped or stalled."));
-                text.explain(story);
-            } else {
-                text.state(headline.summary);
-                (text.brief, text.quote) = (headline.brief, headline.quote);
-            }
-            if index + 1 == count && report.unknown.iter().any(|line| line.level == "error") {
-                text.explain("The logs also have errors that Ringside doesn’t know.");
-            }
-        }));
+        findings.push(Diagnostic::new(Kind::Log, Verdict::Healthy, DiagnosticStep::default()).describe(
+            move |text| {
+                // The story of several restarts is too long for a heading.
+                let story = format!("{}.", incident.title);
+                let names: BTreeSet<_> = incident.peers.iter().map(|peer| &peer.name).collect();
+                let is_long = CauseKind::of(&incident) == Some(CauseKind::Lost) && incident.peers.len() > 1;
+                let restarted = is_long.then(|| format_names(names));
+                let headline = LogHeadline::of(&report.with_incidents(vec![incident]), Tense::Past);
+                if let Some(names) = restarted {
+                    text.state(format!("Earlier: {names} stopped or stalled."));
+                    text.explain(story);
+                } else {
+                    text.state(headline.summary);
+                    (text.brief, text.quote) = (headline.brief, headline.quote);
+                }
+                if index + 1 == count && report.unknown.iter().any(|line| line.level == "error") {
+                    text.explain("The logs also have errors that Ringside doesn’t know.");
+                }
+            },
+        ));
     }
     reported
 }
@@ -229,17 +231,17 @@ fn add_current<'a>(
         verdict
     };
     let step = if evidence.processes.is_empty() && is_one_uneventful_log(&report) {
-        Step::new(
+        DiagnosticStep::new(
             "See whether this process is ready. If it isn’t, add its log from the start. If it is, add \
              the error of whatever fails, or its /ring",
             Action::Ready,
         )
     } else if let Some((_, advice)) = report.known_cause() {
-        Step::in_words(fill_commands(&advice.check, &evidence.environment))
+        DiagnosticStep::in_words(fill_commands(&advice.check, &evidence.environment))
     } else if awaits_rings {
         fetch_all_rings_step()
     } else {
-        Step::in_words(top_incident.map_or("", |incident| &incident.check))
+        DiagnosticStep::in_words(top_incident.map_or("", |incident| &incident.check))
     };
     let since = top_incident.and_then(|incident| incident.first).map(unix_secs);
     let mut diagnostic = Diagnostic::new(Kind::Log, verdict, step).since(since);

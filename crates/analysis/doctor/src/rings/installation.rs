@@ -3,7 +3,7 @@
 use ringside_cluster::access::request_error::RequestError;
 use ringside_cluster::command::Action;
 use ringside_engine::dskit::ring::InstanceState;
-use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, FindingKind as Kind, Verdict};
 
 use crate::logs::{CauseKind, Incident};
 use crate::rings::facts::overview::ClusterEvidence;
@@ -66,7 +66,7 @@ fn missing_component<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic
     }
     // Without a StatefulSet that was scaled to 0, the component may run among pods that weren't listed.
     let verdict = if empty_set.is_some() { Verdict::Act } else { Verdict::CantTell };
-    let step = Step::in_words(format!("Find out who scaled the {name} down, or where it runs"));
+    let step = DiagnosticStep::in_words(format!("Find out who scaled the {name} down, or where it runs"));
     Some(Diagnostic::new(Kind::MissingComponent, verdict, step).describe(move |text| {
         text.state(match empty_set {
             Some(set) => format!("There is no {name}, because {set} has 0 replicas, so {effect}."),
@@ -88,8 +88,10 @@ fn missing_service<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'
         if names.is_empty() || names.iter().any(has_service) || counts.succeeded > 0 {
             return None;
         }
-        let step =
-            Step::new("Compare its labels with the selector of the Service", Action::Describe.on(names[0]));
+        let step = DiagnosticStep::new(
+            "Compare its labels with the selector of the Service",
+            Action::Describe.on(names[0]),
+        );
         Some(Diagnostic::new(Kind::MissingService, Verdict::CantTell, step).describe(move |text| {
             text.state(format!("No Service leads to {}.", format_names(names)));
             text.state(format!("Unless clients have another way there, {requests} fail."));
@@ -105,7 +107,7 @@ fn hung_component<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a
     let names: Vec<_> = timed_out.map(|process| &process.name).filter(is_hung).collect();
     // If no pod responds, it is more likely the way from here.
     let name = names.first().filter(|_| !evidence.views.is_empty())?;
-    let step = Step::new(format!("See what {name} is doing"), Action::Describe.on(name));
+    let step = DiagnosticStep::new(format!("See what {name} is doing"), Action::Describe.on(name));
     let do_requests_hang = census.request_counts().iter().any(|counts| counts.hangs());
     let verdict = if do_requests_hang { Verdict::Act } else { Verdict::CantTell };
     Some(Diagnostic::new(Kind::HungComponent, verdict, step).about(&names).describe(move |text| {
@@ -125,7 +127,7 @@ fn stalled<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
     } else {
         queries.is_stalled().then_some(("Queries", queries))?
     };
-    let step = Step::in_words("Check again. If it stays so, read the error that a client gets");
+    let step = DiagnosticStep::in_words("Check again. If it stays so, read the error that a client gets");
     Some(Diagnostic::new(Kind::Stalled, Verdict::CantTell, step).describe(move |text| {
         if counts.failed == 1 && counts.succeeded > counts.rejected && !counts.hangs() {
             return text.state(format!("{requests} arrive, and one failed during the check."));
@@ -194,7 +196,7 @@ pub(super) fn just_started<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diag
     if !census.is_snapshot() || !is_new || !is_starting || !is_intact {
         return None;
     }
-    let step = Step::in_words("Check again in a minute, or once all {pods} are ready");
+    let step = DiagnosticStep::in_words("Check again in a minute, or once all {pods} are ready");
     Some(Diagnostic::new(Kind::JustStarted, Verdict::Wait, step).describe(move |text| {
         text.state(format!("All ingesters started in the last {age_secs} s, and pods are still joining."));
         text.state("Requests may fail until they are ready.");

@@ -12,7 +12,7 @@ use ringside_engine::base::time::{DurationStyle, WallTime, format_heartbeat_age}
 use ringside_engine::dskit::lifecycle::{LifecyclerKind, RingKind};
 use ringside_engine::dskit::ring::{DisplayedState, LookupBuffer, Operation, Ring, RingConfig, query_quorum};
 use ringside_engine::loki::tally::RingStats;
-use ringside_finding::{Diagnostic, FindingKind as Kind, Stage, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, FindingKind as Kind, Stage, Verdict};
 use serde::Deserialize;
 
 use super::ProcessEvidence;
@@ -141,8 +141,8 @@ fn diagnose<'a>(
         _ if responding.len() == count => (kind_of(other_ring), Verdict::Healthy),
         _ => (Kind::Unverified, Verdict::CantTell),
     };
-    let step = inactive.first().map_or_else(Step::default, |id| {
-        Step::new(format!("See why {id} isn’t coming back"), Action::Describe.on(id))
+    let step = inactive.first().map_or_else(DiagnosticStep::default, |id| {
+        DiagnosticStep::new(format!("See why {id} isn’t coming back"), Action::Describe.on(id))
     });
     let mut diagnostic = Diagnostic::new(kind, verdict, step).about(&inactive);
     let do_requests_fail = evidence.log_failures.do_requests_fail();

@@ -3,7 +3,7 @@
 
 use ringside_cluster::endpoints::ring::RingPage;
 use ringside_engine::dskit::ring::{DisplayedState, InstanceState, push_quorum};
-use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, FindingKind as Kind, Verdict};
 
 use super::facts::background::PodCensus;
 use super::facts::overview::ClusterEvidence;
@@ -75,14 +75,16 @@ pub(super) fn add_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut Vec<Diag
     }
 
     found.retain(|other| !other.kind.is_about_losses());
-    found.push(Diagnostic::new(Kind::Repaired, Verdict::Healthy, Step::default()).describe(|text| {
-        text.state(match evidence.instances.len() {
-            1 => "The ring is repaired: its ingester is ACTIVE.".to_owned(),
-            count => format!("The ring is repaired: all {count} ingesters are ACTIVE."),
-        });
-        text.state(
+    found.push(Diagnostic::new(Kind::Repaired, Verdict::Healthy, DiagnosticStep::default()).describe(
+        |text| {
+            text.state(match evidence.instances.len() {
+                1 => "The ring is repaired: its ingester is ACTIVE.".to_owned(),
+                count => format!("The ring is repaired: all {count} ingesters are ACTIVE."),
+            });
+            text.state(
             "A ring doesn’t show what happens to requests, so see whether your clients’ errors have stopped.",
         );
-        text.explain("If you run more ingesters than that, the others haven’t joined yet.");
-    }));
+            text.explain("If you run more ingesters than that, the others haven’t joined yet.");
+        },
+    ));
 }

@@ -9,7 +9,7 @@ use ringside_engine::base::sort;
 use ringside_engine::base::text::{format_short_list, format_short_percent, is_or_are};
 use ringside_engine::base::time::format_heartbeat_age;
 use ringside_engine::loki::service::Availability;
-use ringside_finding::{FORGET_COST, Step};
+use ringside_finding::{DiagnosticStep, FORGET_COST};
 
 use crate::rings::ProcessEvidence;
 use crate::rings::facts::instances::InstanceEvidence;
@@ -137,8 +137,8 @@ pub(super) fn pod_and_address(process: Option<&ProcessEvidence>) -> (Option<&str
 }
 
 /// The step that fetches the rings of all pods.
-pub(super) fn fetch_all_rings_step() -> Step {
-    Step::new("Ask all {pods} for their rings, and give Ringside the output", Action::AllRings)
+pub(super) fn fetch_all_rings_step() -> DiagnosticStep {
+    DiagnosticStep::new("Ask all {pods} for their rings, and give Ringside the output", Action::AllRings)
 }
 
 /// A subject such as `The only ingester`, `Both ingesters` or `All 3 ingesters`.

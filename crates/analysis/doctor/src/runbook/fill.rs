@@ -4,7 +4,7 @@ use std::cell::Cell;
 
 use ringside_cluster::command::{Action, Command, Environment, Runtime};
 use ringside_engine::base::text::{capitalize, fill_template, format_short_list};
-use ringside_finding::{NextStep, RESTART_COST, Step};
+use ringside_finding::{DiagnosticStep, NextStep, RESTART_COST};
 
 use super::evidence::{AffectedPod, Case, Evidence, Output};
 use super::source::{Line, Part, Passage, Platform, Runbook, Subject};
@@ -43,14 +43,14 @@ impl Runbook {
     }
 
     /// The step for one ingester that is down, for a finding that has no runbook.
-    pub(crate) fn step_to_bring_back(pod: &str) -> Step {
+    pub(crate) fn step_to_bring_back(pod: &str) -> DiagnosticStep {
         let passages = &Self::for_dead_ingesters().passages;
         let Some(passage) = passages.iter().find(|passage| passage.case == Some(Case::Down)) else {
-            return Step::default();
+            return DiagnosticStep::default();
         };
         let title = fill_template(passage.title, |_| Some(pod.to_owned()));
 
-        passage.lines.iter().fold(Step::in_words(title), |step, line| match line {
+        passage.lines.iter().fold(DiagnosticStep::in_words(title), |step, line| match line {
             Line::Run { command, .. } => step.then(command.clone().with_pod(pod)),
             _ => step,
         })

@@ -10,7 +10,7 @@ use ringside_cluster::traffic::RequestCounts;
 use ringside_cluster::watch::{Source, SourceKind, time_range};
 use ringside_draw::real::live::levels::RequestLevel;
 use ringside_draw::real::live::picture::{
-    Condition, Copies, Flushes, MeasuredCluster, MeasuredPod, Member, ring_arcs,
+    Copies, Flushes, MeasuredCluster, MeasuredPod, Member, PodCondition, ring_arcs,
 };
 use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::DisplayedState;
@@ -235,7 +235,7 @@ impl PodEvidence<'_> {
         copies: &RingCopies,
         details: &PodDetails,
         uptime: Option<Duration>,
-    ) -> Condition {
+    ) -> PodCondition {
         let name = &self.member.name;
         let assessment = observation.assessment;
         // While the verdict only asks to wait, a pod that doesn't respond may be on its way out.
@@ -249,54 +249,54 @@ impl PodEvidence<'_> {
         let entry = copies.entries.get(name);
 
         if let Some(copy) = self.copy.filter(|copy| copy.is_separate) {
-            return Condition::Separate { size: copy.frame.roster.entries().len() };
+            return PodCondition::Separate { size: copy.frame.roster.entries().len() };
         }
         if let Some(PodState::Down(reason)) = &self.state
             && !is_restarting
         {
-            return Condition::Down(reason.clone());
+            return PodCondition::Down(reason.clone());
         }
         if copies.is_stale {
             // Without any answer, it may be the way to the cluster that is down, unless the verdict says otherwise.
             let is_down = is_silent && assessment.is_some_and(|it| it.verdict == Verdict::Act);
-            return if is_down { Condition::Silent } else { Condition::Stale };
+            return if is_down { PodCondition::Silent } else { PodCondition::Stale };
         }
         if self.is_replaying() {
-            return Condition::Replaying { lines: self.recovered_lines().unwrap_or_default() };
+            return PodCondition::Replaying { lines: self.recovered_lines().unwrap_or_default() };
         }
         let Some(entry) = entry else {
             let left_at = copies.departures.get(name).map(|(at, _)| *at);
             return match left_at.and_then(|at| observation.at.since(at)) {
-                Some(ago) => Condition::Away { ago },
-                None => Condition::Unlisted,
+                Some(ago) => PodCondition::Away { ago },
+                None => PodCondition::Unlisted,
             };
         };
         match entry.state {
             DisplayedState::Unhealthy if is_responding => {
-                Condition::Disputed { marking: entry.marking_count, copies: copies.copies.len() }
+                PodCondition::Disputed { marking: entry.marking_count, copies: copies.copies.len() }
             }
             DisplayedState::Unhealthy => {
-                Condition::Unhealthy { heartbeat_age: entry.heartbeat_age.unwrap_or_default() }
+                PodCondition::Unhealthy { heartbeat_age: entry.heartbeat_age.unwrap_or_default() }
             }
-            DisplayedState::ACTIVE if is_silent && !is_restarting => Condition::Silent,
-            DisplayedState::ACTIVE if is_silent => Condition::Changing(entry.state),
+            DisplayedState::ACTIVE if is_silent && !is_restarting => PodCondition::Silent,
+            DisplayedState::ACTIVE if is_silent => PodCondition::Changing(entry.state),
             DisplayedState::ACTIVE
                 if assessment.is_some_and(|it| it.full_disks.iter().any(|it| **it == **name)) =>
             {
-                Condition::FullDisk
+                PodCondition::FullDisk
             }
             DisplayedState::ACTIVE
                 if assessment
                     .is_some_and(|it| it.deliveries.iter().any(|it| it.is_unreached && *it.id == **name)) =>
             {
-                Condition::Unreached
+                PodCondition::Unreached
             }
-            DisplayedState::ACTIVE if details.is_ready == Some(false) => Condition::NotReady,
+            DisplayedState::ACTIVE if details.is_ready == Some(false) => PodCondition::NotReady,
             DisplayedState::ACTIVE if is_responding => {
-                Condition::Running { is_ready: details.is_ready.is_some(), uptime }
+                PodCondition::Running { is_ready: details.is_ready.is_some(), uptime }
             }
-            DisplayedState::ACTIVE => Condition::Unread,
-            state => Condition::Changing(state),
+            DisplayedState::ACTIVE => PodCondition::Unread,
+            state => PodCondition::Changing(state),
         }
     }
 }

@@ -5,7 +5,7 @@ use ringside_cluster::endpoints::ring;
 use ringside_cluster::recording;
 use ringside_cluster::watch::{Source, SourceKind};
 use ringside_draw::real::live::levels::{RequestLevel, RingLevel};
-use ringside_draw::real::live::picture::{Condition, Copies, Flushes, LivePicture, MeasuredCluster};
+use ringside_draw::real::live::picture::{Copies, Flushes, LivePicture, MeasuredCluster, PodCondition};
 use ringside_engine::base::time::WallTime;
 
 use super::{Chronicle, ClusterView, Happening, Observation};
@@ -111,7 +111,7 @@ fn rings_alone_measure_nothing_and_a_pod_that_was_not_asked_is_unread() {
     let conditions: Vec<_> = cluster.pods.iter().map(|pod| pod.condition.clone()).collect();
     assert_eq!(
         conditions,
-        [Condition::Running { is_ready: false, uptime: None }, Condition::Unread, Condition::Unread]
+        [PodCondition::Running { is_ready: false, uptime: None }, PodCondition::Unread, PodCondition::Unread]
     );
     assert_eq!(cluster.levels, [RequestLevel::Unmeasured; 2]);
     assert!(cluster.pods.iter().all(|pod| pod.chunks.is_none() && pod.flushes.is_none() && !pod.gets_writes));
@@ -124,7 +124,7 @@ fn old_answers_are_no_data_and_leave_a_gap_in_the_lanes() {
         pods_at(&sources, time(600))
             .pods
             .iter()
-            .all(|pod| pod.condition == Condition::Stale && pod.ring.is_none())
+            .all(|pod| pod.condition == PodCondition::Stale && pod.ring.is_none())
     );
 
     answer(&mut sources[0], 600, &ALL);

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use ringside_draw::real::live::levels::{Levels, RequestLevel, RingLevel};
-use ringside_draw::real::live::picture::{AnsweredRing, Condition, Copies, LivePicture, MeasuredCluster};
+use ringside_draw::real::live::picture::{AnsweredRing, Copies, LivePicture, MeasuredCluster, PodCondition};
 use ringside_engine::dskit::ring::DisplayedState;
 use ringside_engine::loki::service::Availability;
 
@@ -94,7 +94,7 @@ fn level_of_pods(cluster: &MeasuredCluster) -> RingLevel {
     if let Copies::Separate(count) = cluster.copies {
         return RingLevel::Separate(count);
     }
-    let names = |is_wanted: fn(&Condition) -> bool| {
+    let names = |is_wanted: fn(&PodCondition) -> bool| {
         cluster
             .pods
             .iter()
@@ -105,16 +105,19 @@ fn level_of_pods(cluster: &MeasuredCluster) -> RingLevel {
     let down = names(|it| {
         matches!(
             it,
-            Condition::Silent | Condition::Down(_) | Condition::Unhealthy { .. } | Condition::Disputed { .. }
+            PodCondition::Silent
+                | PodCondition::Down(_)
+                | PodCondition::Unhealthy { .. }
+                | PodCondition::Disputed { .. }
         )
     });
     let away = names(|it| {
         matches!(
             it,
-            Condition::Away { .. }
-                | Condition::Unlisted
-                | Condition::Changing(_)
-                | Condition::Replaying { .. }
+            PodCondition::Away { .. }
+                | PodCondition::Unlisted
+                | PodCondition::Changing(_)
+                | PodCondition::Replaying { .. }
         )
     });
     ring_level(cluster.pods.len(), down, away)

@@ -2,7 +2,7 @@
 //! is the cluster which it promises.
 
 use ringside_change::release::{Mode, Release};
-use ringside_change::route::step::Step;
+use ringside_change::route::step::RouteStep;
 use ringside_cluster::facts::{
     ChunkStore, ClusterFacts, Fact, InstallMethod, Named, Outline, Reason, Storage, Update,
 };
@@ -61,7 +61,7 @@ fn promises(release: Release) -> Vec<(&'static str, String)> {
     settings
 }
 
-pub(crate) fn changes_files(step: &Step) -> bool {
+pub(crate) fn changes_files(step: &RouteStep) -> bool {
     promises(step.before) != promises(step.after)
 }
 
@@ -175,7 +175,7 @@ impl OwnFiles {
     }
 
     /// What the step changes has to be certain. What it keeps may stay as open as it was.
-    pub fn verify(&self, &Step { before, after, .. }: &Step) -> Result<(), Mismatch> {
+    pub fn verify(&self, &RouteStep { before, after, .. }: &RouteStep) -> Result<(), Mismatch> {
         let kept = [promises(before), further_promises(before)].concat();
         let gains_peers = before.shape.ingesters == 1 && after.shape.ingesters > 1;
         for setting @ (name, value) in &promises(after) {
@@ -371,7 +371,7 @@ impl OwnFiles {
     }
 
     /// The edits for what only these files have, and the step can't keep.
-    pub(crate) fn further_edits(&self, step: &Step) -> Vec<ValueEdit> {
+    pub(crate) fn further_edits(&self, step: &RouteStep) -> Vec<ValueEdit> {
         let [before, after] = [step.before.shape, step.after.shape];
         let gains_volume = !before.has_volumes() && after.has_volumes();
         let moves_chunks = before.chunks() == ChunkStore::Ephemeral && after.chunks() == ChunkStore::OnVolume;

@@ -2,7 +2,7 @@
 
 use ringside_change::release::Chart;
 use ringside_change::route::ChangeRoute;
-use ringside_change::route::step::{Action, Purpose, Step};
+use ringside_change::route::step::{Action, Purpose, RouteStep};
 use ringside_cluster::facts::{
     ChartChoice, ChunkStore, ClaimDeletion, InstallMethod, Mode, Newer, Outline, Storage,
 };
@@ -271,10 +271,10 @@ impl Proposal {
     }
 
     /// For a release that has the chart's defaults in all that the cluster's facts don't say.
-    fn usual_edits(&self, step: &Step, folder: &str) -> Vec<ValueEdit> {
+    fn usual_edits(&self, step: &RouteStep, folder: &str) -> Vec<ValueEdit> {
         let chart = self.shapes[0].assumed_chart();
         let context = KeyContext { chart, gibibytes: self.volume_gibibytes };
-        let Step { before, after, .. } = *step;
+        let RouteStep { before, after, .. } = *step;
         let mut edits = match step.action {
             _ if after.shape.platform != InstallMethod::Helm => return Vec::new(),
             Action::Upgrade(Purpose::KeepSpares) => spare_edits(before, after),

@@ -1,7 +1,7 @@
 //! Words the steps that take logs off the pods' disks, with their keys and commands. Text between backticks is code.
 
 use ringside_change::release::{Chart, Mode, Release};
-use ringside_change::route::step::{Action, Purpose, Step, Transfer};
+use ringside_change::route::step::{Action, Purpose, RouteStep, Transfer};
 use ringside_cluster::facts::{InstallMethod, Storage};
 use serde_json::{Value, json};
 
@@ -31,16 +31,16 @@ rclone copy --s3-env-auth --exclude '/*' --exclude '/index/**' \
 rclone copy --s3-env-auth --copy-links "$copy" :s3:YOUR_BUCKET
 echo Copied"#;
 
-fn adds_period(step: &Step) -> bool {
+fn adds_period(step: &RouteStep) -> bool {
     step.action == Action::Upgrade(Purpose::AddBucket)
 }
 
-pub(crate) fn leaves_disk(step: &Step) -> bool {
+pub(crate) fn leaves_disk(step: &RouteStep) -> bool {
     step.before.shape.storage() != Storage::ObjectStore && step.after.shape.storage() == Storage::ObjectStore
 }
 
 /// Whether the bucket enters the values in this step.
-pub(crate) fn names_bucket(step: &Step) -> bool {
+pub(crate) fn names_bucket(step: &RouteStep) -> bool {
     adds_period(step) || leaves_disk(step) && !step.before.has_bucket_period
 }
 
@@ -81,7 +81,7 @@ pub(crate) fn aws_values(section: &str) -> Vec<ValueEdit> {
     values.map(|(key, value)| ValueEdit::set(format!("{section}.aws.{key}"), value)).into()
 }
 
-pub(crate) fn storage_edits(step: &Step, context: &StorageContext<'_>) -> Vec<ValueEdit> {
+pub(crate) fn storage_edits(step: &RouteStep, context: &StorageContext<'_>) -> Vec<ValueEdit> {
     let mode = step.before.shape.mode();
     let list = match context.chart {
         Chart::Retired => format!("{}.schema_config.configs", retired_chart(mode).settings),
@@ -147,7 +147,13 @@ fn debug_command(platform: InstallMethod, container: &str, options: &str, comman
 }
 
 /// Loki's image has no shell, so a second container reaches its files through its process.
-pub fn describe_copy(step: &Step, transfer: Transfer, container: &str, folder: &str, text: &mut StepText) {
+pub fn describe_copy(
+    step: &RouteStep,
+    transfer: Transfer,
+    container: &str,
+    folder: &str,
+    text: &mut StepText,
+) {
     let release = step.before;
     let platform = release.shape.platform;
     let pod = if release.shape.ingesters == 1 { "the pod" } else { "each ingester’s pod" };
@@ -260,8 +266,8 @@ pub(crate) fn bucket_caveats(platform: InstallMethod) -> Vec<Caveat> {
 }
 
 /// What the keys of a step can't say. Some of it is settled by the reader's files.
-pub fn storage_caveats(step: &Step, context: &StorageContext<'_>, has_files: bool) -> Vec<Caveat> {
-    let Step { before, after, .. } = *step;
+pub fn storage_caveats(step: &RouteStep, context: &StorageContext<'_>, has_files: bool) -> Vec<Caveat> {
+    let RouteStep { before, after, .. } = *step;
 
     let mut caveats = Vec::new();
     if context.folder == UNKNOWN_FOLDER && (adds_period(step) || matches!(step.action, Action::Copy(_))) {

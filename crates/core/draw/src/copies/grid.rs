@@ -6,7 +6,7 @@ use ringside_engine::base::text::plural;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::lifecycle::RingKind;
 use ringside_engine::sim::lines::{
-    Cause, CopyPlace, Fate, LineAccount, LineCopy, LineSpan, LineState, Outcome, Refusal,
+    Acceptance, Cause, CopyPlace, Fate, LineAccount, LineCopy, LineSpan, LineState, Refusal,
 };
 use ringside_engine::sim::{ChunkStorage, Pod, Process, Simulation};
 
@@ -102,11 +102,11 @@ impl Line {
     fn at(second: i64, spans: &[LineSpan]) -> Option<Self> {
         let span = spans.get(spans.partition_point(|span| span.seconds.end <= second))?;
         let (refusal, fate) = match span.outcome {
-            Outcome::Accepted(ref fate) => (None, Some(fate.clone())),
-            Outcome::Refused(refusal @ Refusal::Resent { second }) => {
+            Acceptance::Accepted(ref fate) => (None, Some(fate.clone())),
+            Acceptance::Refused(refusal @ Refusal::Resent { second }) => {
                 (Some(refusal), Self::at(second, spans)?.fate)
             }
-            Outcome::Refused(refusal) => (Some(refusal), None),
+            Acceptance::Refused(refusal) => (Some(refusal), None),
         };
         Some(Self { second, refusal, fate })
     }

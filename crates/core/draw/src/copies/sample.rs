@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::lines::{LineSpan, LineState, Outcome};
+use ringside_engine::sim::lines::{Acceptance, LineSpan, LineState};
 use ringside_engine::sim::{Command, Simulation, TimedCommand};
 
 use super::grid::{COLUMN_COUNT, Mark};
@@ -31,9 +31,9 @@ pub(super) fn sample_seconds(spans: &[LineSpan]) -> Vec<i64> {
     for alike in spans.chunk_by(|a, b| look_alike(&a.outcome, &b.outcome)) {
         let end = alike[alike.len() - 1].seconds.end;
         let importance = match &alike[0].outcome {
-            Outcome::Accepted(fate) if fate.state == LineState::Safe => 0,
-            Outcome::Refused(_) => 1,
-            Outcome::Accepted(fate) => 1 + fate.state as u8,
+            Acceptance::Accepted(fate) if fate.state == LineState::Safe => 0,
+            Acceptance::Refused(_) => 1,
+            Acceptance::Accepted(fate) => 1 + fate.state as u8,
         };
         let start = alike[0].seconds.start.max(oldest).min(end - 1);
         stretches.push(Stretch { seconds: start..end, importance, column_count: 0 });
@@ -64,9 +64,9 @@ pub(super) fn sample_seconds(spans: &[LineSpan]) -> Vec<i64> {
         .collect()
 }
 
-fn look_alike(a: &Outcome, b: &Outcome) -> bool {
+fn look_alike(a: &Acceptance, b: &Acceptance) -> bool {
     match (a, b) {
-        (Outcome::Accepted(a), Outcome::Accepted(b)) => a.state == b.state && a.copies == b.copies,
+        (Acceptance::Accepted(a), Acceptance::Accepted(b)) => a.state == b.state && a.copies == b.copies,
         _ => a == b,
     }
 }

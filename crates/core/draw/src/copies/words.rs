@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use ringside_engine::base::text::format_list;
 use ringside_engine::base::time::DurationStyle;
-use ringside_engine::sim::lines::{LineAccount, LineSpan, LineState, Outcome, Refusal};
+use ringside_engine::sim::lines::{Acceptance, LineAccount, LineSpan, LineState, Refusal};
 
 use super::grid::{Answer, Cell, Copies, Place};
 
@@ -76,9 +76,11 @@ pub(super) fn describe_stream(spans: &[LineSpan], account: &LineAccount<'_>) -> 
         let length = span.seconds.end.abs_diff(span.seconds.start);
         match &span.outcome {
             // Lines that were sent again share the fate of the first one after them.
-            Outcome::Accepted(fate) => seconds[fate.state as usize] += length + std::mem::take(&mut resent),
-            Outcome::Refused(Refusal::Resent { .. }) => resent = length,
-            Outcome::Refused(_) => refused += length,
+            Acceptance::Accepted(fate) => {
+                seconds[fate.state as usize] += length + std::mem::take(&mut resent)
+            }
+            Acceptance::Refused(Refusal::Resent { .. }) => resent = length,
+            Acceptance::Refused(_) => refused += length,
         }
     }
     let label_of = |state| match state {

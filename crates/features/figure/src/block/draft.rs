@@ -4,7 +4,7 @@ use ringside_engine::base::sort;
 use ringside_simulator::SimulatorError;
 
 use super::keys::{KEYS, STEP_KEYS, check_key, check_look, shapes_cluster};
-use super::step::Step;
+use super::step::StoryStep;
 use super::syntax::{self, Entry, Line};
 use super::warning::{Doubt, Warning};
 use super::{BlockError, BlockKind, FigureBlock, Schedule, described};
@@ -106,11 +106,11 @@ impl Draft {
             "do" => entry.items.iter().for_each(|(line, action)| self.add_action(*line, action)),
             "wait" => self.add_action(entry.line, &format!("wait {}", entry.value())),
             "step" => {
-                self.block.steps.push(Step::new(&entry));
+                self.block.steps.push(StoryStep::new(&entry));
                 if self.block.steps.len() == MAX_STEPS + 1 {
                     return Err(entry.error("A story has at most 12 steps. Begin another block."));
                 }
-                Step::check_caption(&entry)?;
+                StoryStep::check_caption(&entry)?;
             }
             key if keys == KEYS && STEP_KEYS.contains(&key) => match self.block.steps.last_mut() {
                 Some(step) => step.set(&entry)?,

@@ -38,7 +38,7 @@ use ringside_simulator::setup::own_cluster::an_hour_of_lines;
 use ringside_simulator::share::RunLink;
 use schedule::{Mistake, Script};
 pub use schedule::{Schedule, schedule_actions};
-use step::Step;
+use step::StoryStep;
 use syntax::{Entry, Line};
 use warning::Warning;
 
@@ -64,7 +64,7 @@ pub struct FigureBlock {
     /// The value of the attribute `do`. Each action is on the line on which the text has it, so that an error can
     /// name that line.
     actions: String,
-    steps: Vec<Step>,
+    steps: Vec<StoryStep>,
     /// The number of its first line in the text.
     first_line: usize,
     /// Set for each run of a story with resets. It then starts with an hour of logs, at the same moment as in the table.
@@ -112,7 +112,7 @@ impl FigureBlock {
             .any(|entry| needs_description(&entry.key) || entry.key == "view" && entry.value() == "survives")
     }
 
-    pub fn steps(&self) -> &[Step] {
+    pub fn steps(&self) -> &[StoryStep] {
         &self.steps
     }
 
@@ -209,7 +209,7 @@ impl FigureBlock {
 
     /// Finds the lines `draw` that name a pod which the story doesn't have.
     fn check_heartbeats(&self, run: &RunLink) -> Vec<Mistake> {
-        let check = |step: &Step| {
+        let check = |step: &StoryStep| {
             let pod = step.parts.as_ref()?.heartbeat.clone()?;
             let error = run.scenario.start().ok()?.check(&Command::Ready { pod }).err()?;
             Some(Mistake { error: step.draw.as_ref()?.error(error.to_string()), depends_on_cluster: true })

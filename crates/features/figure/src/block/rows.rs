@@ -5,7 +5,7 @@ use std::time::Duration;
 use ringside_change::cluster::POD_REPLACEMENT;
 use ringside_change::event::Event;
 use ringside_change::judge::eviction_order;
-use ringside_change::outcome::{LineOutcome, Outcome};
+use ringside_change::outcome::{EventOutcome, LineOutcome};
 use ringside_change::release::to_cluster;
 use ringside_cluster::facts::Machines;
 use ringside_cluster::shape::ClusterShape;
@@ -22,7 +22,7 @@ const LONG_FAULT_SECS: u64 = 300;
 const NODE_OUTAGE_SECS: u64 = 480;
 
 /// An event of the table, with what it does to the cluster.
-pub type Row = (Event, Outcome);
+pub type Row = (Event, EventOutcome);
 
 /// The lines that play a row.
 pub struct RowScript {
@@ -36,7 +36,7 @@ pub struct RowScript {
 }
 
 /// As in the table's headline, lost lines decide first, and then the earlier row, whose event is more common.
-pub fn find_worst_row(shape: ClusterShape, outcomes: &[Option<Outcome>]) -> Option<Row> {
+pub fn find_worst_row(shape: ClusterShape, outcomes: &[Option<EventOutcome>]) -> Option<Row> {
     let harm = |(_, outcome): &Row| {
         if outcome.loses_lines() {
             return (outcome.lines, None);

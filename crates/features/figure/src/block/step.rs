@@ -13,7 +13,7 @@ const MAX_BUTTON_CHARS: usize = 60;
 const MAX_WHEN_CHARS: usize = 20;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Step {
+pub struct StoryStep {
     /// The number of the line on which it begins.
     pub line: usize,
     pub caption: Caption,
@@ -33,7 +33,7 @@ pub struct Step {
     pub(super) actions: Vec<String>,
 }
 
-impl Step {
+impl StoryStep {
     pub(super) fn new(entry: &Entry) -> Self {
         let text: String = entry.value().chars().take(MAX_CAPTION_CHARS).collect();
         Self {

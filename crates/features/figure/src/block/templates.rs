@@ -1,7 +1,7 @@
 //! The blocks with which an author starts. The first story is the worst row of the cluster's table.
 
 use ringside_change::event::Event;
-use ringside_change::outcome::Outcome;
+use ringside_change::outcome::EventOutcome;
 use ringside_change::words::{describe_event, pod_noun};
 use ringside_engine::base::text::capitalize;
 
@@ -15,7 +15,11 @@ const WORST_FOR_EXAMPLE: Event = Event::Crash { pods: 2 };
 
 /// `cluster` has the author's cluster lines, or is empty. `outcomes` are those of its table, by row: a story needs them.
 /// Any other name gives the ring.
-pub fn write_template(name: &str, cluster: &str, outcomes: &[Option<Outcome>]) -> Result<String, BlockError> {
+pub fn write_template(
+    name: &str,
+    cluster: &str,
+    outcomes: &[Option<EventOutcome>],
+) -> Result<String, BlockError> {
     let example = match name {
         "incident" | "pods" => EXAMPLE,
         "survives" => {
@@ -32,7 +36,9 @@ pub fn write_template(name: &str, cluster: &str, outcomes: &[Option<Outcome>]) -
         "pods" => "\nview: pods\ncaption: A push and a query in our Loki\n".to_owned(),
         "incident" | "zone" if let Ok(subject) = Subject::of(&block) => match subject.zone(1) {
             Some(zone) if name == "zone" => write_zone_outage(zone),
-            _ if cluster.is_empty() => subject.write_story(Some((WORST_FOR_EXAMPLE, Outcome::default()))),
+            _ if cluster.is_empty() => {
+                subject.write_story(Some((WORST_FOR_EXAMPLE, EventOutcome::default())))
+            }
             _ => subject.write_story(find_worst_row(subject.shape, outcomes)),
         },
         _ => "\nhint: Click an ingester to kill it.\n".to_owned(),

@@ -25,7 +25,7 @@ use ways_on::WaysOn;
 
 use super::Figure;
 use super::block::reset::StoryRun;
-use super::block::step::Step;
+use super::block::step::StoryStep;
 use super::block::{BlockError, FigureBlock};
 use super::still::join_distinct;
 use super::storyboard::{describe_time, span_to_json, verdict_to_json};
@@ -41,7 +41,7 @@ const MAX_FRAME_TIME: Duration = Duration::from_millis(500);
 
 pub struct Player {
     pub title: String,
-    pub steps: Vec<Step>,
+    pub steps: Vec<StoryStep>,
     /// It simulates the run at `run_index`.
     figure: Figure,
     runs: Vec<StoryRun>,
@@ -142,7 +142,7 @@ impl Player {
 
     /// The title and the steps, for `public/player.js`.
     pub fn outline(&self) -> Value {
-        let to_json = |step: &Step| {
+        let to_json = |step: &StoryStep| {
             json!({
                 "headline": step.caption.headline.iter().map(span_to_json).collect::<Value>(),
                 "body": step.caption.body.iter().map(span_to_json).collect::<Value>(),

@@ -1,7 +1,7 @@
 //! Tests the blocks with which an author starts. `whatif` holds each row's story to that row's cells.
 
 use ringside_change::event::Event;
-use ringside_change::outcome::Outcome;
+use ringside_change::outcome::EventOutcome;
 use ringside_cluster::shape::ClusterShape;
 use ringside_draw::sheet::Tone;
 
@@ -51,7 +51,7 @@ fn every_row_and_every_template_fits_into_a_block_on_every_kind_of_cluster() {
     for cluster in [ONE_POD, &zoned, "mode: distributed\ningesters: 100\nwal-replay: 10m\n"] {
         let shape = ClusterShape::settle(&read_cluster(&FigureBlock::parse(cluster).unwrap()).unwrap());
         let events = Event::of_table(shape).into_iter().filter(|event| event.is_possible(shape));
-        let rows = events.map(|event| write_row(cluster, (event, Outcome::default())));
+        let rows = events.map(|event| write_row(cluster, (event, EventOutcome::default())));
         let templates = ["incident", "pods", "zone", "ring"].map(|name| write_template(name, cluster, &[]));
 
         for text in rows.chain(templates).map(Result::unwrap) {

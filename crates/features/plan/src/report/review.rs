@@ -1,6 +1,6 @@
 //! A plan as a CI job sees it: with the key of each finding, and whether the gate lets it pass.
 
-use ringside_change::outcome::Outcome;
+use ringside_change::outcome::EventOutcome;
 use ringside_config::SitePage;
 use ringside_engine::base::document::{BlockRole, Document, DocumentWriter as _, Inline, Style};
 use serde::Serialize;
@@ -22,7 +22,7 @@ pub struct PlanReview {
     /// The steps of `plan.order`, with their commands.
     pub(super) steps: Vec<Step>,
     findings: Vec<GatedFinding>,
-    pub(crate) outcome: Option<Outcome>,
+    pub(crate) outcome: Option<EventOutcome>,
     pub(crate) warnings: Vec<Warning>,
 }
 
@@ -73,7 +73,7 @@ impl PlanReview {
     }
 
     /// What the rollout does to requests, if it was simulated. The findings say what it does to log lines.
-    pub const fn outcome(&self) -> Option<Outcome> {
+    pub const fn outcome(&self) -> Option<EventOutcome> {
         self.outcome
     }
 

@@ -12,7 +12,7 @@ pub(super) mod service_gaps;
 use std::time::Duration;
 
 use ringside_change::cluster::{POD_REPLACEMENT, PodSet};
-use ringside_change::outcome::{AssumedTime, LineOutcome, Outcome};
+use ringside_change::outcome::{AssumedTime, EventOutcome, LineOutcome};
 use ringside_change::upgrade::{MAX_PODS_PER_SET, Upgrade};
 use ringside_cluster::facts::LineHarm;
 use ringside_cluster::shape::{ClusterShape, Strategy};
@@ -44,9 +44,9 @@ impl ClusterComparison {
 
     /// What it does to log lines that the ingesters restart, even if that is left to the user. A rule only says it where
     /// no run does.
-    pub(crate) fn restart_outcome(&self) -> Outcome {
+    pub(crate) fn restart_outcome(&self) -> EventOutcome {
         match &self.simulation {
-            _ if self.transition.updated_sets.is_empty() => Outcome::default(),
+            _ if self.transition.updated_sets.is_empty() => EventOutcome::default(),
             Some(run) if self.restarts_pods() && run.outcome.finished => run.verdict,
             _ => predict_restart(self.folders.end_with_pods(self.stopping_shape())),
         }
@@ -161,7 +161,7 @@ fn with_ring_settings_of(old: ClusterShape, shape: ClusterShape) -> ClusterShape
     }
 }
 
-fn predict_restart(shape: ClusterShape) -> Outcome {
+fn predict_restart(shape: ClusterShape) -> EventOutcome {
     let lines = match shape.restart_lines() {
         LineHarm::None => LineOutcome::Safe,
         LineHarm::NewHidden => LineOutcome::NewHidden,
@@ -170,5 +170,9 @@ fn predict_restart(shape: ClusterShape) -> Outcome {
         LineHarm::UnflushedLost => LineOutcome::UnflushedLost,
         LineHarm::AllLost => LineOutcome::AllLost,
     };
-    Outcome { lines, rests_on: shape.cuts_flush_short().then_some(AssumedTime::Flush), ..Outcome::default() }
+    EventOutcome {
+        lines,
+        rests_on: shape.cuts_flush_short().then_some(AssumedTime::Flush),
+        ..EventOutcome::default()
+    }
 }

@@ -3,10 +3,10 @@
 use std::ops::Range;
 use std::time::Duration;
 
-use ringside_change::condition::Condition;
+use ringside_change::condition::Proviso;
 use ringside_change::course::Moment;
 use ringside_change::outcome::{
-    AssumedTime, LineOutcome, Outcome, RequestLevel, RequestOutcome, Unsimulated, UntilRepaired,
+    AssumedTime, EventOutcome, LineOutcome, RequestLevel, RequestOutcome, Unsimulated, UntilRepaired,
 };
 use ringside_change::words::{ALL_LOST, describe_standstill, describe_until, format_outage};
 use ringside_cluster::shape::omissions::explain_omission;
@@ -84,9 +84,9 @@ pub struct Stretch<'a> {
     whole_outage_secs: [Option<u64>; 2],
     /// Whether “work again after” counts from the start of the outage, and not from that of the stretch.
     pub names_whole_outage: bool,
-    pub outcome: Outcome,
+    pub outcome: EventOutcome,
     /// What the cluster's description knows, and its run doesn't. The table has the same conditions.
-    pub conditions: Vec<Condition>,
+    pub conditions: Vec<Proviso>,
     pub remarks: Vec<&'static str>,
 }
 
@@ -349,14 +349,14 @@ impl<'a> Stretch<'a> {
     }
 
     /// Clients have to outlast the whole outage, even if it spreads over several steps.
-    fn list_conditions(&self, lines: &LineStatus) -> Vec<Condition> {
+    fn list_conditions(&self, lines: &LineStatus) -> Vec<Proviso> {
         let of_requests = match (
             self.whole_outage_secs[RequestKind::Pushes as usize],
-            Condition::of_requests(self.outcome),
+            Proviso::of_requests(self.outcome),
         ) {
-            (Some(secs @ 1..), _) => Some(Condition::RetryFor { secs }),
-            (_, Some(Condition::RetryFor { secs: 0 })) => Some(Condition::Retry),
-            (_, None) if lines.has_refused => Some(Condition::Retry),
+            (Some(secs @ 1..), _) => Some(Proviso::RetryFor { secs }),
+            (_, Some(Proviso::RetryFor { secs: 0 })) => Some(Proviso::Retry),
+            (_, None) if lines.has_refused => Some(Proviso::Retry),
             (_, condition) => condition,
         };
         let mut conditions = Vec::from_iter(of_requests);

@@ -4,7 +4,7 @@ use ringside_draw::pods::flow::lines::{DiskState, Pile, Scale, StreamLines, to_s
 use ringside_draw::pods::flow::motion::seconds_at;
 use ringside_engine::loki::Labels;
 use ringside_engine::sim::Simulation;
-use ringside_engine::sim::lines::{Cause, CopyPlace, LineAccount, LineSpan, LineState, Outcome, Refusal};
+use ringside_engine::sim::lines::{Acceptance, Cause, CopyPlace, LineAccount, LineSpan, LineState, Refusal};
 
 use super::requests::MAX_UNFOLDED;
 
@@ -52,7 +52,7 @@ fn find_holders(simulation: &Simulation, spans: &[LineSpan]) -> Vec<u32> {
     let has_own_storage = simulation.object_store_fault().is_none();
     let mut holders = Vec::new();
     for span in spans.iter().rev() {
-        let Outcome::Accepted(fate) = &span.outcome else { continue };
+        let Acceptance::Accepted(fate) = &span.outcome else { continue };
         let is_newest = holders.is_empty();
         for copy in &fate.copies {
             if (is_newest || has_own_storage || !is_flushed(copy.place)) && !holders.contains(&copy.pod) {
@@ -67,10 +67,10 @@ fn find_holders(simulation: &Simulation, spans: &[LineSpan]) -> Vec<u32> {
 fn add_span(lines: &mut StreamLines, LineSpan { seconds, outcome }: LineSpan) {
     let count = seconds.end - seconds.start;
     match outcome {
-        Outcome::Refused(Refusal::Waiting) => lines.waiting += count,
-        Outcome::Refused(Refusal::Dropped) => lines.dropped += count,
-        Outcome::Refused(Refusal::Resent { .. }) => lines.resent = seconds,
-        Outcome::Accepted(fate) => {
+        Acceptance::Refused(Refusal::Waiting) => lines.waiting += count,
+        Acceptance::Refused(Refusal::Dropped) => lines.dropped += count,
+        Acceptance::Refused(Refusal::Resent { .. }) => lines.resent = seconds,
+        Acceptance::Accepted(fate) => {
             // Lines that were sent again share the fate of the line with which they got through.
             let has_resent = !lines.resent.is_empty() && lines.resent.end == seconds.start;
             let seconds = if has_resent { lines.resent.start..seconds.end } else { seconds };

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use litemap::LiteMap;
 use ringside_change::course::{Course, Moment};
-use ringside_change::outcome::Outcome;
+use ringside_change::outcome::EventOutcome;
 use ringside_draw::ring::{RingView, StreamCloud};
 use ringside_draw::snapshot::{History, Lane, Milestone, MilestoneCause, MilestoneTopic, Phase};
 use ringside_engine::base::time::Instant;
@@ -172,7 +172,7 @@ impl RunRecord {
     }
 
     /// What the status has said during a stretch that has been simulated.
-    pub fn outcome(&self, stretch: RangeInclusive<Instant>) -> Outcome {
+    pub fn outcome(&self, stretch: RangeInclusive<Instant>) -> EventOutcome {
         self.moments.outcome(stretch)
     }
 

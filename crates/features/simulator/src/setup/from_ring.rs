@@ -51,11 +51,11 @@ pub struct RealIngester {
     pub(crate) group: String,
     pub zone: String,
     pub tokens: Vec<u32>,
-    pub condition: Condition,
+    pub condition: RealCondition,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Condition {
+pub enum RealCondition {
     Active,
     /// It takes no pushes, but still answers queries.
     Leaving,
@@ -63,7 +63,7 @@ pub enum Condition {
     Down,
 }
 
-impl From<DisplayedState> for Condition {
+impl From<DisplayedState> for RealCondition {
     fn from(state: DisplayedState) -> Self {
         match state {
             DisplayedState::ACTIVE => Self::Active,
@@ -75,7 +75,7 @@ impl From<DisplayedState> for Condition {
 
 impl RealIngester {
     pub fn is_lost(&self) -> bool {
-        self.condition != Condition::Active
+        self.condition != RealCondition::Active
     }
 
     fn prelude(&self) -> Vec<TimedCommand> {
@@ -83,10 +83,10 @@ impl RealIngester {
         let step = |at, command| TimedCommand { at, command, note: String::new() };
         let kill = step(KILLED_AT, Command::Kill { pod: pod(), dark: false });
         match self.condition {
-            Condition::Active => Vec::new(),
-            Condition::Down => vec![kill],
+            RealCondition::Active => Vec::new(),
+            RealCondition::Down => vec![kill],
             // A long `final_sleep` keeps it LEAVING, and that setting takes a restart.
-            Condition::Leaving => vec![
+            RealCondition::Leaving => vec![
                 step(KILLED_AT, Command::FinalSleep { pod: pod(), takes: LEAVES_FOR }),
                 step(KILLED_AT, Command::WalReplay { pod: pod(), takes: GoDuration::ZERO }),
                 kill,
@@ -106,7 +106,7 @@ pub fn guess_zone_awareness(ingesters: &[RealIngester]) -> bool {
 /// The instances of `ring`, by StatefulSet and ordinal.
 pub fn list_ingesters(
     ring: &Ring,
-    condition: impl Fn(&str, &InstanceDesc) -> Condition,
+    condition: impl Fn(&str, &InstanceDesc) -> RealCondition,
 ) -> Result<Vec<RealIngester>, FromRingError> {
     match ring.instances().len() {
         0 => return Err(FromRingError::Empty),
@@ -169,7 +169,7 @@ pub fn scenario_from_ingesters(ingesters: &[RealIngester], mut options: Options)
     // Killed pods stay down, as in the real cluster.
     options.deployment.restart_backoff = GoDuration::ZERO;
 
-    if ingesters.iter().any(|ingester| ingester.condition == Condition::Leaving) {
+    if ingesters.iter().any(|ingester| ingester.condition == RealCondition::Leaving) {
         options.deployment.termination_grace_period = LEAVES_FOR;
     }
 

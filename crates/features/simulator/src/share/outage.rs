@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ringside_change::outcome::{Outcome, RequestLevel};
+use ringside_change::outcome::{EventOutcome, RequestLevel};
 use ringside_draw::palette::Role;
 use ringside_draw::pods::strip::PodStrip;
 use ringside_draw::sheet::{Content, Picture, RequestError, Sheet, SheetStep, describe_symbols};
@@ -149,7 +149,7 @@ fn describe_failures(whole: &Stretch<'_>, run: &Branch) -> String {
 }
 
 /// Such as `queries and some pushes failed for about 90 s`.
-fn name_failures(outcome: Outcome, failed: &str) -> Option<String> {
+fn name_failures(outcome: EventOutcome, failed: &str) -> Option<String> {
     let mut failing: Vec<_> = ClientRequest::ALL.map(|it| (it, outcome.requests(it.kind()))).into();
     failing.retain(|(_, requests)| requests.has_failures());
     // “Some pushes and queries” would read as if only some queries failed.
@@ -269,7 +269,7 @@ mod tests {
         let name = |levels: [(RequestLevel, u64); 2]| {
             let [pushes, queries] =
                 levels.map(|(level, failing_seconds)| RequestOutcome { level, failing_seconds, until: None });
-            let text = name_failures(Outcome { pushes, queries, ..Outcome::default() }, "failed");
+            let text = name_failures(EventOutcome { pushes, queries, ..EventOutcome::default() }, "failed");
             text.unwrap().replace('\u{202f}', " ")
         };
         assert_eq!(name([(Work, 0), (Fail, 40)]), "queries failed for about 40 s");

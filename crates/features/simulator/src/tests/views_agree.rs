@@ -10,7 +10,7 @@ use ringside_draw::pods::picture::{Mark, RequestKind};
 use ringside_engine::base::prng::Prng;
 use ringside_engine::loki::Labels;
 use ringside_engine::sim::experiment::catalog;
-use ringside_engine::sim::lines::{CopyPlace, LineAccount, Outcome};
+use ringside_engine::sim::lines::{Acceptance, CopyPlace, LineAccount};
 use ringside_engine::sim::{PodGroup, Scenario, Target};
 
 use super::{at_second, go_to};
@@ -50,7 +50,9 @@ fn receivers_in_pods(simulator: &Simulator, labels: &Labels) -> Names {
 /// `None` if the newest line was refused, which Copies shows at the client.
 fn receivers_in_copies(simulator: &Simulator, labels: &Labels) -> Option<Names> {
     let account = LineAccount::new(simulator.simulation());
-    let Outcome::Accepted(fate) = account.stream(account.key_of(labels)).pop()?.outcome else { return None };
+    let Acceptance::Accepted(fate) = account.stream(account.key_of(labels)).pop()?.outcome else {
+        return None;
+    };
     let copies = fate.copies.iter().filter(|copy| copy.place != CopyPlace::Gone);
 
     Some(copies.map(|copy| Arc::clone(&simulator.simulation().pods[copy.pod as usize].name)).collect())

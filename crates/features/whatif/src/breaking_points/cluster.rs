@@ -18,7 +18,7 @@ use ringside_engine::base::{query, sort};
 use ringside_engine::dskit::ring::{DisplayedState, HeartbeatHealth, Ring, RingConfig};
 use ringside_engine::sim::{Command, GoDuration, Options, RunSettings, TimedCommand};
 use ringside_simulator::setup::from_ring::{
-    Condition, FromRingError, RealIngester, ScenarioAt, by_group, guess_zone_awareness, list_ingesters,
+    FromRingError, RealCondition, RealIngester, ScenarioAt, by_group, guess_zone_awareness, list_ingesters,
     scenario_from_ingesters,
 };
 use ringside_simulator::share::RunLink;
@@ -75,7 +75,7 @@ impl RealCluster {
         let health = HeartbeatHealth::at(now, self.options().lifecycler.heartbeat_timeout.0);
         self.ingesters = list_ingesters(ring, |name, instance| match process_states.get(name) {
             None | Some(ProcessState::Up) => DisplayedState::from_instance(instance, health).into(),
-            Some(_) => Condition::Down,
+            Some(_) => RealCondition::Down,
         })?;
         self.facts.ingesters = Fact::Stated(self.ingesters.len(), None);
         self.facts.zones = Fact::Stated(self.zones().len(), None);
@@ -130,7 +130,11 @@ impl RealCluster {
 
     /// Those of the lost ingesters that don't answer queries either.
     pub(super) fn down(&self) -> BTreeSet<&str> {
-        self.ingesters.iter().filter(|it| it.condition == Condition::Down).map(|down| &*down.name).collect()
+        self.ingesters
+            .iter()
+            .filter(|it| it.condition == RealCondition::Down)
+            .map(|down| &*down.name)
+            .collect()
     }
 
     /// For example, `loki-3 is unavailable`.

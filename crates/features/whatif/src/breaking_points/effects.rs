@@ -5,7 +5,7 @@ use ringside_engine::dskit::ring::{RingConfig, push_quorum};
 use ringside_engine::loki::service::Availability;
 
 use super::line::describe_streams;
-use super::pod_loss::Outcome;
+use super::pod_loss::StateAfterLoss;
 use crate::notes::REFUSED_LINES;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -23,7 +23,7 @@ const fn unit(config: &RingConfig) -> &'static str {
     if config.zone_awareness_enabled { "zone" } else { "ingester" }
 }
 
-impl Outcome {
+impl StateAfterLoss {
     /// For example, `10 % of streams`.
     pub fn unwritable_streams(&self) -> Option<String> {
         match self.impact.unwritable_share {

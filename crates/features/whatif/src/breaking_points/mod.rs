@@ -16,7 +16,7 @@ pub use effects::Effect;
 pub(crate) use line::Line;
 pub(super) use line::describe_pushes;
 pub use line::{Fault, Outlook};
-pub use pod_loss::{LossModel, Outcome, Victim};
+pub use pod_loss::{LossModel, StateAfterLoss, Victim};
 use ringside_engine::base::text::capitalize;
 pub use settings::KnownSettings;
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use ringside_change::tolerance::{LossImpact, Rings};
 use ringside_engine::dskit::ring::{Ring, push_quorum};
-use ringside_simulator::setup::from_ring::{Condition, RealIngester};
+use ringside_simulator::setup::from_ring::{RealCondition, RealIngester};
 
 use super::cluster::RealCluster;
 use super::line::Fault;
@@ -34,7 +34,7 @@ impl Victim {
 
 /// The state of requests and copies. Shares are those of all streams.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub struct Outcome {
+pub struct StateAfterLoss {
     pub impact: LossImpact,
     pub(crate) do_pushes_have_spare: bool,
     pub(crate) do_queries_have_spare: bool,
@@ -77,22 +77,22 @@ impl LossModel {
     }
 
     /// Without a victim, that of the cluster as it is.
-    pub fn outcome(&self, victim: Option<&Victim>) -> Outcome {
+    pub fn outcome(&self, victim: Option<&Victim>) -> StateAfterLoss {
         let mut victims = Vec::new();
         let mut conditions = Vec::new();
         let mut is_in_question = Vec::new();
         for ingester in self.ingesters() {
             let is_victim = victim.is_some_and(|victim| victim.includes(ingester));
             victims.extend(is_victim.then_some(&*ingester.name));
-            conditions.push(if is_victim { Condition::Down } else { ingester.condition });
+            conditions.push(if is_victim { RealCondition::Down } else { ingester.condition });
             is_in_question.push(is_victim || victim.is_none() && ingester.is_lost());
         }
-        let mut outcome = Outcome {
+        let mut outcome = StateAfterLoss {
             impact: impact_with(&self.cluster, &self.rings, &victims),
             do_pushes_have_spare: true,
             do_queries_have_spare: self
                 .rings
-                .query_spare(|index| conditions[index as usize] == Condition::Down)
+                .query_spare(|index| conditions[index as usize] == RealCondition::Down)
                 > Some(0),
             weakened_share: 0.0,
             min_copies: usize::MAX,
@@ -101,8 +101,8 @@ impl LossModel {
         self.rings.for_each_range(|replicas, share| {
             let count =
                 |condition| replicas.iter().filter(|index| conditions[**index as usize] == condition).count();
-            let active = count(Condition::Active);
-            let running = active + count(Condition::Leaving);
+            let active = count(RealCondition::Active);
+            let running = active + count(RealCondition::Leaving);
             outcome.do_pushes_have_spare &= active > self.quorum();
             outcome.min_copies = outcome.min_copies.min(running);
             if running == 0 {
@@ -132,7 +132,7 @@ impl LossModel {
         });
         let can_restart = |&index: &usize| {
             let is_down = |other: u32| {
-                other as usize == index || ingesters[other as usize].condition == Condition::Down
+                other as usize == index || ingesters[other as usize].condition == RealCondition::Down
             };
             !do_pushes_fail
                 && !is_needed[index]
@@ -146,7 +146,7 @@ impl LossModel {
     pub fn breaking_loss(&self, victim: &Victim) -> Fault {
         let mut weakened = RealCluster::clone(&self.cluster);
         for ingester in weakened.ingesters.iter_mut().filter(|ingester| victim.includes(ingester)) {
-            ingester.condition = Condition::Down;
+            ingester.condition = RealCondition::Down;
         }
         let mut fault = Fault { title: "loses ingesters".into(), ..victim.fault() };
         fault.commands.extend(lose_ingesters(&weakened, &self.rings).fault.commands);

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use ringside_change::cluster::Cluster;
 use ringside_change::harm::Harm;
-use ringside_change::outcome::Outcome;
+use ringside_change::outcome::EventOutcome;
 use ringside_change::tolerance::Rings;
 use ringside_change::upgrade::Upgrade;
 use ringside_change::words::describe_standstill;
@@ -24,7 +24,7 @@ use super::losses::impact_with;
 /// What a rollout costs the whole cluster.
 struct Cost {
     harm: Harm,
-    outcome: Outcome,
+    outcome: EventOutcome,
     lasts: Duration,
     /// For how long queries only succeed because the query frontend retries them.
     queries_are_slow: Duration,

@@ -15,7 +15,7 @@ use ringside_engine::base::prng::Prng;
 use ringside_engine::base::time::{Instant, WallTime};
 use ringside_engine::dskit::ring::{Desc, InstanceDesc, InstanceState, Ring, RingConfig};
 use ringside_engine::sim::{Command, GoDuration, Simulation};
-use ringside_simulator::setup::from_ring::{Condition, ScenarioAt};
+use ringside_simulator::setup::from_ring::{RealCondition, ScenarioAt};
 use ringside_simulator::share::{MAX_LINK_BYTES, RunLink};
 use ringside_testing::snapshots::assert_snapshots;
 use ringside_testing::sweep;
@@ -310,7 +310,7 @@ fn random_faulty_cluster(prng: &mut Prng) -> RealCluster {
     for _ in 0..=prng.index(4) / 3 {
         let index = prng.index(cluster.ingesters.len());
         cluster.ingesters[index].condition =
-            [Condition::Down, Condition::Down, Condition::Leaving][prng.index(3)];
+            [RealCondition::Down, RealCondition::Down, RealCondition::Leaving][prng.index(3)];
     }
     let facts = &mut cluster.facts;
     facts.zone_awareness = Fact::Stated(zones > 1 && prng.index(4) > 0, None);

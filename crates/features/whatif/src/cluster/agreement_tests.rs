@@ -4,7 +4,7 @@
 use ringside_change::cluster::Cluster;
 use ringside_change::event::Event;
 use ringside_change::harm::Harm;
-use ringside_change::outcome::{LineOutcome, Outcome};
+use ringside_change::outcome::{EventOutcome, LineOutcome};
 use ringside_change::release::{to_cluster, to_run};
 use ringside_cluster::facts::{Judgement, LineHarm};
 use ringside_cluster::shape::ClusterShape;
@@ -121,8 +121,8 @@ struct Restart {
     loss: Loss,
 }
 
-impl From<Outcome> for Restart {
-    fn from(Outcome { pushes, queries, lines, .. }: Outcome) -> Self {
+impl From<EventOutcome> for Restart {
+    fn from(EventOutcome { pushes, queries, lines, .. }: EventOutcome) -> Self {
         let loss = match lines {
             LineOutcome::AllLost => Loss::All,
             LineOutcome::UnflushedLost => Loss::Unflushed,

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use ringside_change::release::{Awareness, Chart, Mode, Release};
 use ringside_change::route::ChangeRoute;
-use ringside_change::route::step::{Action, Farewell, Purpose, RouteTimers, Step, Transfer, Wait};
+use ringside_change::route::step::{Action, Farewell, Purpose, RouteStep, RouteTimers, Transfer, Wait};
 use ringside_cluster::facts::InstallMethod;
 use ringside_draw::rollout::{StepMark, short_name};
 use ringside_engine::base::text::{join_sentences, plural_without_separators as plural};
@@ -59,7 +59,7 @@ impl Comparison {
         texts
     }
 
-    fn describe_step(&self, step: &Step, StepEdits { edits, folder }: &StepEdits) -> StepText {
+    fn describe_step(&self, step: &RouteStep, StepEdits { edits, folder }: &StepEdits) -> StepText {
         let chart = self.shapes[0].assumed_chart();
         let day = &*self.offer.day;
         let requests = self.requests();
@@ -133,7 +133,7 @@ impl Comparison {
     }
 
     /// Those that follow the step's requests and edits.
-    fn add_commands(&self, step: &Step, container: &str, text: &mut StepText) {
+    fn add_commands(&self, step: &RouteStep, container: &str, text: &mut StepText) {
         let kind = kubectl::workload_kind(step.before.shape.recovery);
         let workloads = kubectl::name_workloads(step.before);
         let mut delete = |place: &str, names: &[String], cascade| {
@@ -180,7 +180,7 @@ impl Comparison {
         text.pastes.extend(commands);
     }
 
-    fn add_waits(&self, step: &Step, text: &mut StepText) {
+    fn add_waits(&self, step: &RouteStep, text: &mut StepText) {
         let Some(wait) = step.wait else { return };
         let timers = self.route.timers;
         let time = DurationStyle::Words.format(wait.duration(timers));
@@ -227,7 +227,7 @@ impl Comparison {
 
     /// The step that ends a route which moves logs. It isn't simulated.
     fn last_check(&self) -> Option<StepText> {
-        let moves_logs = |step: &Step| !matches!(step.action, Action::Upgrade(_) | Action::Forget(_));
+        let moves_logs = |step: &RouteStep| !matches!(step.action, Action::Upgrade(_) | Action::Forget(_));
         if !self.route.steps.iter().any(moves_logs) {
             return None;
         }
@@ -261,7 +261,7 @@ fn needs_orphans(before: Release, after: Release) -> bool {
     before.shape.has_volumes() != after.shape.has_volumes() && !before.shape.recovery.is_deployment()
 }
 
-fn describe_cost(step: &Step) -> &'static str {
+fn describe_cost(step: &RouteStep) -> &'static str {
     let restarts = matches!(step.action, Action::Upgrade(Purpose::AddBucket | Purpose::LeaveDisk))
         || step.action == Action::Upgrade(Purpose::Configure) && !step.after.is_manual
         || matches!(step.action, Action::Replace(..));
@@ -273,11 +273,11 @@ fn describe_cost(step: &Step) -> &'static str {
 }
 
 /// An old Loki lacks the endpoint. And `/ready` fails after a shutdown, so a probe of it would restart the container.
-fn can_shut_down(step: &Step, chart: Chart) -> bool {
+fn can_shut_down(step: &RouteStep, chart: Chart) -> bool {
     chart != Chart::Retired && step.before.shape.liveness_limit_secs == 0
 }
 
-fn request_pastes(step: &Step, chart: Chart, requests: &Requests) -> Vec<Paste> {
+fn request_pastes(step: &RouteStep, chart: Chart, requests: &Requests) -> Vec<Paste> {
     match step.action {
         Action::Halt if !can_shut_down(step, chart) => {
             vec![Paste::shell(EACH_INGESTER, requests.post("/flush"))]
@@ -306,7 +306,7 @@ pub(super) fn check_services(lists_unready_pods: bool) -> Check {
     Check::new(format!("this {sign} the Service that your clients use"), remedy).with(command)
 }
 
-fn check_step(step: &Step, chart: Chart, requests: &Requests) -> Check {
+fn check_step(step: &RouteStep, chart: Chart, requests: &Requests) -> Check {
     const STRATEGIES: &str = "kubectl get statefulset -n NAMESPACE -o \\\n  custom-columns=NAME:.metadata.name,TYPE:.spec.updateStrategy.type";
 
     // In older versions of Loki, a pod that only runs an ingester doesn't serve it.
@@ -414,7 +414,7 @@ fn name_set(pod: &str) -> &str {
         .unwrap_or("old pods")
 }
 
-fn title(step: &Step) -> String {
+fn title(step: &RouteStep) -> String {
     let size = step.after.shape.ingesters;
     let pace = |batches: &[Vec<String>]| {
         if batches[0].len() == 1 { "one pod at a time" } else { "one zone at a time" }
@@ -450,8 +450,8 @@ fn title(step: &Step) -> String {
     }
 }
 
-fn describe_action(step: &Step, day: &str) -> String {
-    let Step { before, after, .. } = *step;
+fn describe_action(step: &RouteStep, day: &str) -> String {
+    let RouteStep { before, after, .. } = *step;
     match &step.action {
         Action::Upgrade(Purpose::AddBucket) => describe_new_period(day),
         Action::Upgrade(purpose) => describe_upgrade(*purpose, before, after),
@@ -603,8 +603,8 @@ fn describe_upgrade(purpose: Purpose, before: Release, after: Release) -> String
     }
 }
 
-fn describe_keys(step: &Step) -> String {
-    let Step { before, after, .. } = *step;
+fn describe_keys(step: &RouteStep) -> String {
+    let RouteStep { before, after, .. } = *step;
     let more = if after.shape.is_zone_aware && !before.shape.is_zone_aware {
         "Set `ingester.zoneAwareReplication.zoneA.nodeSelector: {topology.kubernetes.io/zone: YOUR_ZONE}`, and the \
          same with other zones for `zoneB` and `zoneC`."
@@ -615,7 +615,7 @@ fn describe_keys(step: &Step) -> String {
 }
 
 /// `None` if the wait only follows the whole step.
-fn describe_repeated_wait(step: &Step, timers: RouteTimers, time: &str) -> Option<String> {
+fn describe_repeated_wait(step: &RouteStep, timers: RouteTimers, time: &str) -> Option<String> {
     let reason = "until queriers have the index";
     Some(match (&step.action, step.rounds(timers).len()) {
         (Action::Drain(_), 1) => String::new(),

@@ -4,7 +4,7 @@ mod shapes;
 use std::collections::BTreeMap;
 
 use ringside_change::release::Release;
-use ringside_change::route::step::{Action, Farewell, Purpose, Step};
+use ringside_change::route::step::{Action, Farewell, Purpose, RouteStep};
 use ringside_change::upgrade::Upgrade;
 use ringside_cluster::facts::{LineHarm, Storage};
 use ringside_cluster::shape::ClusterShape;
@@ -383,7 +383,7 @@ fn every_disk_is_given_up_only_after_proof_of_a_flush() {
             sign.contains("the flush answers 204") || sign.contains("counter of failures")
         };
 
-        for (index, Step { action, before, after, .. }) in comparison.route.steps.iter().enumerate() {
+        for (index, RouteStep { action, before, after, .. }) in comparison.route.steps.iter().enumerate() {
             let keeps_disks = before.shape.has_volumes() && after.shape.has_volumes();
             let is_proven = match action {
                 Action::Remove | Action::Replace(_, Farewell::Drain) => has_proof(index),

@@ -1,7 +1,7 @@
 //! Words a comparison. Text between backticks is code.
 
 use ringside_change::release::Mode;
-use ringside_change::route::step::{Action, Step};
+use ringside_change::route::step::{Action, RouteStep};
 use ringside_cluster::facts::{DisruptionBudget, InstallMethod, LineHarm};
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_draw::timeline::format_share;
@@ -344,7 +344,7 @@ impl Comparison {
                 "Follow the steps, or you lose logs. The steps stop all pushes for 25 minutes or more."
             }
             _ if self.route.copies_chunks() => "Follow the steps, or queries no longer find the old logs.",
-            [Step { action: Action::Upgrade(_), .. }] if !needs_preparation => "",
+            [RouteStep { action: Action::Upgrade(_), .. }] if !needs_preparation => "",
             steps if steps.iter().all(|step| matches!(step.action, Action::Upgrade(_))) => {
                 "Follow the steps, or requests can fail."
             }

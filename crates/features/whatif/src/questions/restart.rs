@@ -5,7 +5,7 @@ use ringside_change::cluster::{Cluster, PodSet};
 use ringside_change::driver::{ChangeRun, ChangeScript, RecordedRun};
 use ringside_change::event::Event;
 use ringside_change::harm::Harm;
-use ringside_change::outcome::{LineOutcome, Outcome, RequestLevel, Unsimulated};
+use ringside_change::outcome::{EventOutcome, LineOutcome, RequestLevel, Unsimulated};
 use ringside_change::release::to_cluster;
 use ringside_change::stage::Stage;
 use ringside_change::upgrade::{MAX_PODS_PER_SET, SampleCache, Upgrade};
@@ -401,10 +401,10 @@ fn describe_failures(point: &DataPoint) -> (String, Option<String>) {
 }
 
 /// What the headline says besides its times, which are medians. At a fixed pace, the samples add what that pace does.
-pub(crate) fn judge_restart(query: &WhatIfQuery) -> Result<Outcome, SimulationError> {
+pub(crate) fn judge_restart(query: &WhatIfQuery) -> Result<EventOutcome, SimulationError> {
     let shape = query.shape().deployed();
     if shape.spare().is_none() {
-        return Ok(Outcome::default());
+        return Ok(EventOutcome::default());
     }
     Ok(Event::Upgrade.judge(shape)?.outcome)
 }
@@ -426,8 +426,8 @@ fn build_answer(query: &WhatIfQuery, samples: &[Samples]) -> WhatIfAnswer {
     let selected_index = query.choice_index(axis);
     let (selected_point, plan) =
         (&points[selected_index], RestartPlan::from_query(query, values[selected_index]));
-    let outcome =
-        judge_restart(query).unwrap_or(Outcome { lines: LineOutcome::Unknown, ..Outcome::default() });
+    let outcome = judge_restart(query)
+        .unwrap_or(EventOutcome { lines: LineOutcome::Unknown, ..EventOutcome::default() });
     let lines = outcome.lines;
     let premise = outcome
         .rests_on

@@ -1,7 +1,7 @@
 //! What stands beside the table: the parts that no run has, the questions behind a row, and the guides.
 
 use ringside_change::event::Event;
-use ringside_change::outcome::{AssumedTime, LineOutcome, Outcome, Unsimulated, UntilRepaired};
+use ringside_change::outcome::{AssumedTime, EventOutcome, LineOutcome, Unsimulated, UntilRepaired};
 use ringside_change::words::explain_repair;
 use ringside_cluster::facts::{InstallMethod, Minio, Mode};
 use ringside_cluster::shape::ClusterShape;
@@ -58,7 +58,7 @@ pub(super) fn describe_beside_row(shape: ClusterShape, event: Event) -> &'static
 }
 
 /// Why a row differs from that of a usual cluster, and what its outcome rests on.
-pub(crate) fn describe_conditions(shape: ClusterShape, event: Event, outcome: Outcome) -> String {
+pub(crate) fn describe_conditions(shape: ClusterShape, event: Event, outcome: EventOutcome) -> String {
     let repair = outcome.awaits.or(outcome.pushes.until.map(UntilRepaired::repair));
     let premise = match outcome.rests_on {
         Some(time @ AssumedTime::Replay) => format!("That holds {}.", time.describe(shape.replay_secs)),

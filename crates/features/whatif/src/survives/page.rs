@@ -3,7 +3,7 @@
 use maud::{Markup, PreEscaped, html};
 use ringside_change::event::Event;
 use ringside_change::judge::sample;
-use ringside_change::outcome::{Column, LineOutcome, Outcome};
+use ringside_change::outcome::{Column, EventOutcome, LineOutcome};
 use ringside_change::release::to_cluster;
 use ringside_change::words::{count_pods, describe_event};
 use ringside_cluster::facts::{FindingWords, Storage};
@@ -32,7 +32,7 @@ use crate::{SITE_PLACEHOLDER, WhatIfQuery, WhatifError};
 /// `html` has the new content of elements, by ID.
 pub(crate) fn take_step(
     query: &WhatIfQuery,
-    rows: Option<Vec<Vec<Option<Outcome>>>>,
+    rows: Option<Vec<Vec<Option<EventOutcome>>>>,
     finding: Option<FindingWords>,
 ) -> Result<Value, WhatifError> {
     let mut table = QueryTable::new(query);

@@ -27,7 +27,7 @@ use crate::{ChartUnit, DataPoint, Estimate, WhatIfAnswer, WhatIfQuery};
 const FAILING: RequestOutcome =
     RequestOutcome { level: RequestLevel::Fail, failing_seconds: UNTIL_REPAIRED_SECS, until: None };
 /// What scripts get for each event if the cluster doesn't work without it. Without rows, they would find no failure.
-const BROKEN: outcome::Outcome = outcome::Outcome {
+const BROKEN: outcome::EventOutcome = outcome::EventOutcome {
     lines: LineOutcome::Unknown,
     pushes: FAILING,
     queries: FAILING,
@@ -76,11 +76,11 @@ impl QueryTable {
     }
 
     /// Scripts get a number for each outage, and the worse of the two things that may happen to MinIO.
-    fn for_scripts(&self, row: usize, outcome: outcome::Outcome) -> outcome::Outcome {
+    fn for_scripts(&self, row: usize, outcome: outcome::EventOutcome) -> outcome::EventOutcome {
         let outcome = outcome.with_nominal_seconds();
         let shape = self.given().shape;
         if Event::of_table(shape)[row].may_lose_minio(shape) && !self.is_broken() {
-            return outcome::Outcome { lines: LineOutcome::AllLost, ..outcome };
+            return outcome::EventOutcome { lines: LineOutcome::AllLost, ..outcome };
         }
         outcome
     }
@@ -319,7 +319,7 @@ impl SurvivalReport {
     pub fn extend_json(&self, answer: &mut Value) {
         let row = |(row, outcomes): (usize, &Vec<_>)| {
             let [event, pushes, queries, lines] = self.table.row_texts(row);
-            let worst: Option<outcome::Outcome> = outcomes.iter().max().copied().flatten();
+            let worst: Option<outcome::EventOutcome> = outcomes.iter().max().copied().flatten();
             let mut outcome = worst.map(|outcome| self.table.for_scripts(row, outcome));
             if let Some(outcome) = &mut outcome
                 && self.table.query.has_unread_values()

@@ -1,7 +1,7 @@
 use std::sync::LazyLock;
 
 use ringside_change::event::Event;
-use ringside_change::outcome::{Column, LineOutcome, Outcome, RequestLevel, RequestOutcome};
+use ringside_change::outcome::{Column, EventOutcome, LineOutcome, RequestLevel, RequestOutcome};
 use ringside_engine::base::prng::Prng;
 use ringside_engine::base::time::Instant;
 use ringside_simulator::share::RunLink;
@@ -33,12 +33,12 @@ fn report(settings: &str) -> SurvivalReport {
     SurvivalReport::new(&query(settings))
 }
 
-fn outcome(settings: &str, event: Event) -> Outcome {
+fn outcome(settings: &str, event: Event) -> EventOutcome {
     event.judge(query(settings).shape()).unwrap().outcome
 }
 
 /// The outcomes that an upgrade may have, and the words for the worst that it does to log lines.
-pub(crate) fn upgrade_row(query: &WhatIfQuery) -> (Vec<Outcome>, String) {
+pub(crate) fn upgrade_row(query: &WhatIfQuery) -> (Vec<EventOutcome>, String) {
     let mut table = QueryTable::new(query);
     table.add_row().unwrap();
     (table.rows[0].iter().flatten().copied().collect(), table.cells(0, Column::Lines).remove(0).text)
@@ -65,7 +65,7 @@ fn an_upgrade_needs_query_retries_only_where_other_pods_answer_queries() {
 #[test]
 fn no_query_is_retried_while_every_single_binary_is_down() {
     let settings = "mode=single-binary&ingesters=2&replication_factor=1&unready_pods=on&wal_replay=1";
-    let Outcome { pushes, queries, .. } = outcome(settings, Event::Crash { pods: 2 });
+    let EventOutcome { pushes, queries, .. } = outcome(settings, Event::Crash { pods: 2 });
 
     assert_eq!((queries.level, queries.failing_seconds), (RequestLevel::Fail, pushes.failing_seconds));
 }
@@ -326,7 +326,7 @@ fn the_link_of_each_row_plays_its_run() {
         simulation.run_until(Instant::START + spec.until.0);
         let tally = simulation.world.ledger.tally;
 
-        let Outcome { pushes, queries, .. } = judged.outcome;
+        let EventOutcome { pushes, queries, .. } = judged.outcome;
         assert_eq!(
             [tally.pushes_failed, tally.queries_failed, tally.lines_lost].map(|count| count > 0),
             [pushes.has_failures(), queries.has_failures(), judged.outcome.loses_lines()],
@@ -373,7 +373,7 @@ fn random_settings(seed: u64) -> String {
 
 #[test]
 fn the_best_change_improves_a_cell_names_those_that_it_worsens_and_has_steps() {
-    let harm = |outcome: Option<Outcome>, column| {
+    let harm = |outcome: Option<EventOutcome>, column| {
         let of_requests = |it: RequestOutcome| ((it.level as u8).saturating_sub(1), it.failing_seconds);
         outcome.map_or((0, 0), |outcome| match column {
             Column::Pushes => of_requests(outcome.pushes),

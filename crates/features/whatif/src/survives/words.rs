@@ -3,7 +3,7 @@
 use ringside_change::cell::Cell;
 use ringside_change::event::Event;
 use ringside_change::outcome::{
-    AssumedTime, Column, LineOutcome, Outcome, RequestLevel, RequestOutcome, UntilRepaired,
+    AssumedTime, Column, EventOutcome, LineOutcome, RequestLevel, RequestOutcome, UntilRepaired,
 };
 use ringside_change::words::{describe_event, format_outage, pod_noun};
 use ringside_cluster::facts::{ChunkStore, DisruptionBudget, InstallMethod, Storage};
@@ -67,7 +67,7 @@ impl QueryTable {
         let event = Event::of_table(self.given().shape)[row];
         let outcomes =
             self.variants.iter().zip(&self.rows[row]).filter_map(|(it, outcome)| Some((it, (*outcome)?)));
-        let harm = |(_, outcome): &(_, Outcome)| match column {
+        let harm = |(_, outcome): &(_, EventOutcome)| match column {
             Column::Pushes => (outcome.pushes.level as u8, outcome.pushes.nominal_seconds()),
             Column::Queries => (outcome.queries.level as u8, outcome.queries.nominal_seconds()),
             // That cell says for how long clients have to retry.
@@ -123,7 +123,7 @@ pub(super) const fn explain_absence(shape: ClusterShape, event: Event) -> &'stat
 }
 
 /// What happens in a row's event, without what that does to log lines.
-pub(crate) fn explain_course(event: Event, shape: ClusterShape, outcome: Outcome) -> String {
+pub(crate) fn explain_course(event: Event, shape: ClusterShape, outcome: EventOutcome) -> String {
     let conditions = describe_conditions(shape, event, outcome);
     let course = match event {
         _ if !conditions.is_empty() => &*conditions,
@@ -187,7 +187,7 @@ pub(crate) fn explain_course(event: Event, shape: ClusterShape, outcome: Outcome
 }
 
 /// Why a row has its outcome.
-pub(crate) fn explain(event: Event, shape: ClusterShape, outcome: Outcome) -> String {
+pub(crate) fn explain(event: Event, shape: ClusterShape, outcome: EventOutcome) -> String {
     let effect = match outcome.lines {
         LineOutcome::AllLost => {
             "All stored logs go with the disk: flushing doesn’t help, because the chunks are also there."
@@ -378,8 +378,8 @@ impl Recommendation {
 }
 
 /// A cell as a clause.
-fn describe_harm(column: Column, before: Option<Outcome>, outcome: Outcome) -> String {
-    let fails_longer = |of: fn(Outcome) -> RequestOutcome| {
+fn describe_harm(column: Column, before: Option<EventOutcome>, outcome: EventOutcome) -> String {
+    let fails_longer = |of: fn(EventOutcome) -> RequestOutcome| {
         let [before, after] = [of(before?), of(outcome)];
         (before.level == after.level && after.has_failures())
             .then(|| after.failing_seconds.saturating_sub(before.failing_seconds))

@@ -39,7 +39,7 @@ pub fn start_figure(
 }
 
 /// Applies what the attribute `do` takes. Returns the second at which that ends.
-pub fn apply_commands(figure: &Figure, text: &str) -> Result<f64, BlockError> {
+pub fn apply_actions(figure: &Figure, text: &str) -> Result<f64, BlockError> {
     figure.wake();
     figure.update_model(|model| schedule_actions(model, text)).map(seconds_since_start)
 }

@@ -10,7 +10,7 @@ use ringside_draw::table::InstanceRow;
 use ringside_engine::base::text::{format_fixed_percent, format_signed_percent, plural};
 use ringside_engine::base::time::WallTime;
 use ringside_engine::loki::service::Availability;
-use ringside_simulator::setup::from_ring::Condition;
+use ringside_simulator::setup::from_ring::RealCondition;
 use ringside_whatif::breaking_points::{Effect, LossModel, Victim};
 
 use super::BreakingCard;
@@ -105,7 +105,7 @@ fn Loss() -> impl IntoView {
         let (victim, cluster) = losses.victim.get().zip(card.cluster.get())?;
         let mut pods = cluster.ingesters.iter().filter(|ingester| victim.includes(ingester));
         Some(match victim {
-            _ if pods.all(|pod| pod.condition == Condition::Down) => "If it stays away",
+            _ if pods.all(|pod| pod.condition == RealCondition::Down) => "If it stays away",
             Victim::Pod(_) => "If this one goes",
             Victim::Zone(_) => "If this zone goes",
         })

@@ -8,7 +8,6 @@ use std::time::Duration;
 use leptos::prelude::*;
 use ringside_browser::browser;
 use ringside_components::page::PageContext;
-use ringside_draw::timeline::LineLevel;
 use ringside_drill::score::DrillProgress;
 use ringside_drill::{Action, Assessment, Bookmark, Drill, DrillReview, DrillSet, Trial, TrialOutcome};
 

@@ -11,7 +11,7 @@ use ringside_cluster::history::{ChangeKind, InstanceChange, RingFrame, SourceHis
 use ringside_engine::base::sort;
 use ringside_engine::base::time::{WallTime, format_age};
 use ringside_engine::dskit::ring::{DisplayedState, InstanceState};
-use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, Finding, FindingKind as Kind, Verdict};
 
 use crate::rings::facts::background::FLAPPING_WINDOW;
 use crate::rings::membership::duplicates;
@@ -63,13 +63,15 @@ fn with_step<'a>(kind: Kind, verdict: Verdict, ids: &[impl AsRef<str>]) -> Diagn
     let step = match kind {
         Kind::FrozenResponse | Kind::LocalClockSkew => fetch_all_rings_step(),
         Kind::DuplicateId => duplicates::find_stranger_step(),
-        Kind::Flapping => Step::new(format!("See whether {id} is short of CPU"), Action::Usage.on(id))
-            .then(Action::StarvationLines.on(id)),
+        Kind::Flapping => {
+            DiagnosticStep::new(format!("See whether {id} is short of CPU"), Action::Usage.on(id))
+                .then(Action::StarvationLines.on(id))
+        }
         Kind::StuckPending | Kind::StuckJoining | Kind::StuckLeaving => {
-            Step::new(format!("See what {id} is doing"), Action::RecentLines.on(id))
+            DiagnosticStep::new(format!("See what {id} is doing"), Action::RecentLines.on(id))
                 .then(Action::Locate.on(id))
         }
-        _ => Step::default(),
+        _ => DiagnosticStep::default(),
     };
     Diagnostic::new(kind, verdict, step).about(ids)
 }

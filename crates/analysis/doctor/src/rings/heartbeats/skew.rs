@@ -1,7 +1,7 @@
 //! Says what a skewed clock does, and what else may look like one.
 
 use ringside_cluster::command::Action;
-use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, Finding, FindingKind as Kind, Verdict};
 
 use crate::rings::facts::instances::{InstanceEvidence, find_instance};
 use crate::rings::facts::overview::ClusterEvidence;
@@ -41,7 +41,7 @@ pub(crate) fn diagnose<'a>(evidence: &'a ClusterEvidence<'a>, skew: &'a ClockSke
     }
     if evidence.views.len() > 1 {
         diagnostic.step =
-            Step::new(format!("Find the node of {id}, and fix NTP there"), Action::Locate.on(id));
+            DiagnosticStep::new(format!("Find the node of {id}, and fix NTP there"), Action::Locate.on(id));
     }
     diagnostic.describe(|text| describe_skew(text, evidence, skew))
 }

@@ -6,7 +6,7 @@ use ringside_cluster::command::Action;
 use ringside_engine::base::text::is_or_are;
 use ringside_engine::base::time::format_age;
 use ringside_engine::loki::service::Availability;
-use ringside_finding::{Diagnostic, FindingKind as Kind, RESTART_COST, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, FindingKind as Kind, RESTART_COST, Verdict};
 
 use crate::rings::facts::instances::{DownEvidence, InstanceEvidence};
 use crate::rings::facts::overview::ClusterEvidence;
@@ -38,7 +38,7 @@ fn short_timeout<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>
     let (age, view) = unskewed_views.filter_map(min_premature_age).min_by_key(|(age, _)| *age)?;
     let name = &view.name;
     let command = fetch_command(Some(view.process), Action::IngesterHeartbeats);
-    let step = Step::new(format!("See the heartbeat_timeout of {name}"), command);
+    let step = DiagnosticStep::new(format!("See the heartbeat_timeout of {name}"), command);
     Some(Diagnostic::new(Kind::ShortTimeout, Verdict::Act, step).about([name]).describe(move |text| {
         let age = format_heartbeat_secs(age);
         text.state(format!(
@@ -68,7 +68,8 @@ fn missing_heartbeats<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnosti
             && (instance.down_evidence.iter().any(is_overdue) || evidence.own_views(instance).any(is_expired))
     });
     let first @ InstanceEvidence { id, .. } = *affected.first()?;
-    let step = Step::new(format!("See what {id} logs about heartbeats"), Action::HeartbeatLines.on(id));
+    let step =
+        DiagnosticStep::new(format!("See what {id} logs about heartbeats"), Action::HeartbeatLines.on(id));
     let step = evidence.gossip_port_step().unwrap_or(step);
     let diagnostic = Diagnostic::new(Kind::MissingHeartbeats, Verdict::Act, step).about(&affected);
     Some(diagnostic.since(Some(first.heartbeat_at)).describe(move |text| {
@@ -124,8 +125,8 @@ fn hung_processes<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a
     let worst = evidence.worst_if_down(InstanceEvidence::may_be_down)?;
     let do_pushes_fail = worst.outcome.push == Availability::Fails || evidence.log_failures.requests.pushes;
     let InstanceEvidence { id, heartbeat_at, .. } = hung[0];
-    let step =
-        Step::new(format!("See what {id} is doing"), Action::Describe.on(id)).then(Action::Usage.on(id));
+    let step = DiagnosticStep::new(format!("See what {id} is doing"), Action::Describe.on(id))
+        .then(Action::Usage.on(id));
     let diagnostic = Diagnostic::new(Kind::Hung, Verdict::Act, step).about(&hung).since(Some(*heartbeat_at));
     Some(diagnostic.describe(move |text| {
         let (ids, count) = (format_names(&hung), hung.len());

@@ -3,7 +3,7 @@
 use ringside_cluster::access::failure::host_of;
 use ringside_cluster::command::Action;
 use ringside_cluster::traffic::RequestCounts;
-use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, FindingKind as Kind, Verdict};
 
 use crate::rings::facts::instances::find_instance;
 use crate::rings::facts::names::PodNames;
@@ -24,7 +24,10 @@ fn running_without_entry<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagno
     });
     let names: Vec<_> = unlisted.map(|view| &view.name).collect();
     let name = names.first()?;
-    let step = Step::new(format!("See the name under which {name} joined"), Action::InstanceLines.on(name));
+    let step = DiagnosticStep::new(
+        format!("See the name under which {name} joined"),
+        Action::InstanceLines.on(name),
+    );
     Some(Diagnostic::new(Kind::RunningWithoutEntry, Verdict::CantTell, step).about(&names).describe(|text| {
         let state = agree(names.len(), "is running but isn’t", "are running but aren’t");
         text.state(format!("{} {state} in the ring.", format_names(names)));
@@ -46,7 +49,7 @@ pub(crate) fn down_without_entry<'a>(evidence: &'a ClusterEvidence<'a>) -> Optio
     let pod_names = PodNames::new(evidence);
     let names: Vec<_> = absent.map(|process| pod_names.resolve(&process.name).to_owned()).collect();
     let step = pod.and_then(|pod| step_for_pod(pod, &names[0])).unwrap_or_else(|| {
-        Step::new("See whether all {pods} are running", Action::ListPods)
+        DiagnosticStep::new("See whether all {pods} are running", Action::ListPods)
             .then(Action::LastLines.on(&names[0]))
     });
     let diagnostic = Diagnostic::new(Kind::DownWithoutEntry, Verdict::CantTell, step).about(&names);
@@ -88,7 +91,7 @@ fn wrong_address<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>
     let (advertised, actual) = *addresses.first()?;
     let worst = evidence.worst_if_down(|instance| instance.is_down() || ids.contains(&&*instance.id))?;
     let command = Action::Connect.at(advertised).with_port(Some(9095));
-    let step = Step::new("Try that address from another pod", command);
+    let step = DiagnosticStep::new("Try that address from another pod", command);
     Some(Diagnostic::new(Kind::WrongAddress, Verdict::Act, step).about(&ids).describe(move |text| {
         let pronoun = agree(ids.len(), "it", "they");
         let has = agree(ids.len(), "has the address", "have the addresses");
@@ -112,7 +115,7 @@ fn closed_grpc_port<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<
 
     // A test of the port would most likely succeed, and so explain nothing.
     let step = if is_intermittent {
-        Step::new(
+        DiagnosticStep::new(
             format!("See whether {} or its node is short of CPU", first.id),
             Action::Usage.on(&first.id),
         )

@@ -8,7 +8,7 @@ use ringside_engine::base::sort;
 use ringside_engine::base::text::{capitalize, format_bytes, is_or_are, plural_without_separators};
 use ringside_engine::dskit::ring::{RingConfig, push_quorum, query_quorum};
 use ringside_engine::loki::service::describe_failures;
-use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, FindingKind as Kind, Verdict};
 
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::wording::{agree, fetch_all_rings_step, fetch_command, format_names, not_responding_text};
@@ -28,8 +28,8 @@ pub(crate) const CHECKS: &[Check] = &[
     pods::all_running,
 ];
 
-fn ring_step(process: &ProcessEvidence) -> Step {
-    Step::new("Ask the same process for its ring", fetch_command(Some(process), Action::Ring))
+fn ring_step(process: &ProcessEvidence) -> DiagnosticStep {
+    DiagnosticStep::new("Ask the same process for its ring", fetch_command(Some(process), Action::Ring))
 }
 
 fn not_responding(processes: &[&ProcessEvidence]) -> String {
@@ -45,7 +45,7 @@ fn only_ingester_gone<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnosti
     let [ProcessEvidence { name, .. }] = evidence.processes else { return None };
     let silent = evidence.census.silent.get(name).filter(|silent| silent.last_ring.len() == 1)?;
 
-    let step = Step::new("See whether Loki is running", Action::ListPods);
+    let step = DiagnosticStep::new("See whether Loki is running", Action::ListPods);
     let since = Some(silent.last_response_at.unix_secs());
     Some(Diagnostic::new(Kind::Unresponsive, Verdict::Act, step).about([name]).since(since).describe(move |text| {
         text.state(format!("{name} has stopped responding."));
@@ -62,7 +62,8 @@ fn connection_lost<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'
     let [process] = evidence.processes else { return None };
     let silent = evidence.census.silent.get(&process.name)?;
 
-    let step = Step::new("Try the address from a terminal", fetch_command(Some(process), Action::Ring));
+    let step =
+        DiagnosticStep::new("Try the address from a terminal", fetch_command(Some(process), Action::Ring));
     let diagnostic = Diagnostic::new(Kind::Unresponsive, Verdict::CantTell, step).about([&process.name]);
     Some(diagnostic.since(Some(silent.last_response_at.unix_secs())).describe(move |text| {
         text.state(not_responding(&[process]));
@@ -79,7 +80,7 @@ fn unresponsive<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>>
         && !evidence.census.is_polled;
     let verdict = if processes.len() == 1 && !is_whole_loki { Verdict::CantTell } else { Verdict::Act };
     let it_is = agree(processes.len(), "it is", "they are");
-    let step = Step::new(format!("See whether {it_is} running"), Action::ListPods);
+    let step = DiagnosticStep::new(format!("See whether {it_is} running"), Action::ListPods);
     let subjects = processes.iter().map(|process| &process.name);
     Some(Diagnostic::new(Kind::Unresponsive, verdict, step).about(subjects).describe(move |text| {
         text.state(not_responding(&processes));
@@ -166,7 +167,7 @@ fn too_few_in_metrics<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnosti
     let (process, counts) = counts.find(|(_, counts)| counts.active < required || do_queries_fail(counts))?;
     let failures = describe_failures(true, do_queries_fail(&counts));
     let command = fetch_command(Some(process), Action::Ring);
-    let step = Step::new("Ask the same process for its ring, which names them", command);
+    let step = DiagnosticStep::new("Ask the same process for its ring, which names them", command);
     Some(Diagnostic::new(Kind::TooFewInMetrics, Verdict::Act, step).describe(move |text| {
         let (name, Counts { active, total, .. }) = (&process.name, counts);
         text.explain(format!(
@@ -205,7 +206,7 @@ fn no_ring_endpoint<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<
     if processes.is_empty() {
         return None;
     }
-    let step = Step::new("Ask a distributor or a querier for its ring", Action::Ring);
+    let step = DiagnosticStep::new("Ask a distributor or a querier for its ring", Action::Ring);
     Some(Diagnostic::new(Kind::NoRingEndpoint, Verdict::CantTell, step).describe(move |text| {
         let state = agree(processes.len(), "is running, but has", "are running, but have");
         text.state(format!("{} {state} no /ring.", names(&processes)));

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ringside_cluster::access::failure::host_of;
 use ringside_cluster::command::Action;
-use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, FindingKind as Kind, Verdict};
 
 use crate::rings::facts::instances::InstanceEvidence;
 use crate::rings::facts::overview::ClusterEvidence;
@@ -34,8 +34,8 @@ fn duplicate_id<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>>
     evidence.instances.iter().find_map(responds_twice).or_else(|| ambiguous.find_map(is_written_twice))
 }
 
-pub(crate) fn find_stranger_step() -> Step {
-    Step::new("Find out which one doesn’t belong here", Action::FindLokis)
+pub(crate) fn find_stranger_step() -> DiagnosticStep {
+    DiagnosticStep::new("Find out which one doesn’t belong here", Action::FindLokis)
 }
 
 pub(crate) fn shared_id<'a>(id: &'a str, addrs: BTreeSet<&'a str>) -> Diagnostic<'a> {
@@ -63,7 +63,7 @@ fn duplicate_member<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<
     // Both must respond, because a pod that has restarted may still be listed under its old address.
     let (name, addrs) =
         addrs_by_name.into_iter().find(|(_, addrs)| addrs.len() > 1 && addrs.is_subset(&hosts))?;
-    let step = Step::new("See which one is refused", Action::ConflictLines);
+    let step = DiagnosticStep::new("See which one is refused", Action::ConflictLines);
     Some(Diagnostic::new(Kind::DuplicateMember, Verdict::Act, step).about([name]).describe(move |text| {
         text.state(format!("2 processes use the name {name} in memberlist: {}.", format_names(addrs)));
         text.explain(
@@ -83,7 +83,7 @@ fn factor_mismatch<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'
     }
     let extremes = [names_by_factor.pop_first()?, names_by_factor.pop_last()?];
     let names = extremes.iter().flat_map(|(_, names)| names);
-    let step = Step::new("See which pods have which configuration", Action::ListConfigVersions);
+    let step = DiagnosticStep::new("See which pods have which configuration", Action::ListConfigVersions);
 
     // Every change of the factor passes through this state.
     let [pushes, _] = evidence.census.request_counts();

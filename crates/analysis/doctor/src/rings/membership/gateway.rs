@@ -6,7 +6,7 @@ use std::sync::Arc;
 use ringside_cluster::command::Action;
 use ringside_cluster::platform::neutralize_commands;
 use ringside_engine::base::text::is_or_are;
-use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, RESTART_COST, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, Finding, FindingKind as Kind, RESTART_COST, Verdict};
 
 use super::split::GOSSIP_CHECKLIST;
 use crate::rings::facts::instances::InstanceEvidence;
@@ -64,7 +64,7 @@ fn verdict_on_unconfirmed(evidence: &ClusterEvidence<'_>, gateway: &Gateway) -> 
 }
 
 fn down_or_cut_off<'a>(gateway: &'a Gateway, unheard: &'a [Arc<str>], verdict: Verdict) -> Diagnostic<'a> {
-    let step = Step::new("See whether all {pods} are running", Action::ListPods);
+    let step = DiagnosticStep::new("See whether all {pods} are running", Action::ListPods);
     Diagnostic::new(Kind::Requests, verdict, step).describe(move |text| {
         text.state("Heartbeats are missing from the latest answers.");
         text.state(format!(
@@ -87,8 +87,12 @@ fn explain_source(text: &mut Finding, gateway: &Gateway) {
 
 fn wrong_clock<'a>(gateway: &'a Gateway, side: &'a Side) -> Diagnostic<'a> {
     let step = match side.members.first() {
-        Some(id) => Step::new(format!("Find the node of {id}, and fix NTP there"), Action::Locate.on(id)),
-        None => Step::new("Compare the time on the nodes of all {pods}, and fix NTP", Action::ListPods),
+        Some(id) => {
+            DiagnosticStep::new(format!("Find the node of {id}, and fix NTP there"), Action::Locate.on(id))
+        }
+        None => {
+            DiagnosticStep::new("Compare the time on the nodes of all {pods}, and fix NTP", Action::ListPods)
+        }
     };
     Diagnostic::new(Kind::ClockSkew, Verdict::Act, step).about(&side.members).describe(move |text| {
         let count = side.members.len().max(1);
@@ -119,7 +123,7 @@ fn separate_rings<'a>(
     gateway: &'a Gateway,
     others: Vec<&'a Side>,
 ) -> Diagnostic<'a> {
-    let step = Step::new(
+    let step = DiagnosticStep::new(
         "See whether all pods have the same cluster_label and join_members",
         Action::AllClusterLabels,
     );
@@ -159,7 +163,7 @@ fn separate_rings<'a>(
 }
 
 fn silent_pod(gateway: &Gateway) -> Diagnostic<'_> {
-    let step = Step::new("See whether all {pods} are running", Action::ListPods);
+    let step = DiagnosticStep::new("See whether all {pods} are running", Action::ListPods);
     Diagnostic::new(Kind::PodBehindGateway, Verdict::CantTell, step).describe(|text| {
         text.state(format!("A pod behind {} isn’t responding.", neutralize_commands(&gateway.name)));
         text.state("Requests that are sent to it fail.");

@@ -6,7 +6,9 @@ use std::collections::BTreeSet;
 use ringside_cluster::command::Action;
 use ringside_engine::base::text::{capitalize, format_short_list, plural_without_separators};
 use ringside_engine::dskit::ring::InstanceState;
-use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, IncidentSection, Stage, Step, Verdict};
+use ringside_finding::{
+    Diagnostic, DiagnosticStep, Finding, FindingKind as Kind, IncidentSection, Stage, Verdict,
+};
 
 use crate::input::excerpt::{Excerpt, RingStates};
 use crate::logs::catalogue::{Catalogue, EntryRole, LifecycleMark};
@@ -219,7 +221,7 @@ fn ask_for_count<'a>(
     scenario: Option<&'a str>,
     report: &'a LogReport,
 ) -> Diagnostic<'a> {
-    let step = Step::in_words(
+    let step = DiagnosticStep::in_words(
         "Count your ingesters: the {pods} with names like loki-0, loki-write-0 or loki-ingester-0. Only if some \
          are missing from the ring, check the name in join_members, and TCP port 7946",
     );
@@ -246,7 +248,7 @@ fn ask_for_count<'a>(
 }
 
 fn note_join<'a>(listing: Listing, pods: Vec<Option<&'a str>>, scenario: Option<&'a str>) -> Diagnostic<'a> {
-    Diagnostic::new(Kind::Log, Verdict::Healthy, Step::default()).describe(move |text| {
+    Diagnostic::new(Kind::Log, Verdict::Healthy, DiagnosticStep::default()).describe(move |text| {
         text.state(format!("{} {} joined.", capitalize_subject(&pods), agree(pods.len(), "has", "have")));
         text.explain("The error was harmless if the ring has all your ingesters.");
         explain_listing(text, listing, scenario);
@@ -256,13 +258,13 @@ fn note_join<'a>(listing: Listing, pods: Vec<Option<&'a str>>, scenario: Option<
 fn doubt(outcome: Outcome, pods: Vec<Option<&str>>) -> Diagnostic<'_> {
     let pod = pods.first().copied().flatten().unwrap_or_default();
     let step = if matches!(outcome, Outcome::TooFew { .. }) {
-        Step::new(
+        DiagnosticStep::new(
             "Fetch that ring again five minutes after the error. If ingesters are still missing, see whether the \
              name in join_members resolves",
             Action::ResolveJoinName.on(pod),
         )
     } else {
-        Step::new(
+        DiagnosticStep::new(
             "Fetch the ring of the pod that logged the error, and give it to Ringside",
             Action::Ring.on(pod),
         )
@@ -270,7 +272,7 @@ fn doubt(outcome: Outcome, pods: Vec<Option<&str>>) -> Diagnostic<'_> {
     open_question(step).describe(move |text| describe_doubt(text, outcome, &subject(&pods)))
 }
 
-fn open_question<'a>(step: Step) -> Diagnostic<'a> {
+fn open_question<'a>(step: DiagnosticStep) -> Diagnostic<'a> {
     let mut diagnostic = Diagnostic::new(Kind::Log, Verdict::CantTell, step);
     diagnostic.stage = Stage::RootCause;
     diagnostic

@@ -7,7 +7,7 @@ use ringside_cluster::rollout::{MAX_PAUSE, Phase, Rollout};
 use ringside_engine::base::text::{is_or_are, plural_without_separators};
 use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::InstanceState;
-use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, Stage, Step, Verdict, rank};
+use ringside_finding::{Diagnostic, DiagnosticStep, Finding, FindingKind as Kind, Stage, Verdict, rank};
 
 use crate::rings::facts::instances::{InstanceEvidence, find_instance};
 use crate::rings::facts::overview::ClusterEvidence;
@@ -48,11 +48,12 @@ pub(crate) fn add_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut Vec<Diag
 
     found.retain(|other| !is_described(other.kind));
     let step = match rollout.phase {
-        Phase::Back => Step::default(),
-        Phase::Leaving | Phase::Away if rollout.number().is_none() => {
-            Step::in_words(format!("Wait for {}, unless you scaled down", format_names(&rollout.current)))
-        }
-        _ => Step::in_words(format!("Wait for {}", format_names(&rollout.current))),
+        Phase::Back => DiagnosticStep::default(),
+        Phase::Leaving | Phase::Away if rollout.number().is_none() => DiagnosticStep::in_words(format!(
+            "Wait for {}, unless you scaled down",
+            format_names(&rollout.current)
+        )),
+        _ => DiagnosticStep::in_words(format!("Wait for {}", format_names(&rollout.current))),
     };
     let diagnostic = Diagnostic::new(Kind::Rollout, Verdict::Wait, step).about(&rollout.current);
     found.push(
@@ -189,7 +190,7 @@ pub(crate) fn scaled_down<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagn
     if gone.len() < evidence.assumptions.ring.replication_factor.div_ceil(2).max(1) {
         return None;
     }
-    let step = Step::in_words(format!(
+    let step = DiagnosticStep::in_words(format!(
         "Unless each pod flushed before it left, scale {} up again. Then remove one pod at a time, as described on \
          Ringside’s site, at learn/runbooks.html#scaling-down",
         role::workload_of(gone[0])
@@ -211,19 +212,21 @@ pub(crate) fn hidden_lines<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diag
     if departed.len() < evidence.assumptions.ring.replication_factor.div_ceil(2).max(1) {
         return None;
     }
-    Some(Diagnostic::new(Kind::HiddenLines, Verdict::Healthy, Step::default()).about(departed).describe(
-        |text| {
-            text.state(format!(
-                "{} left the ring in the last {} minutes.",
-                plural_without_separators(departed.len(), "ingester"),
-                INDEX_DELAY.as_secs() / 60
-            ));
-            text.state("Queries can lack recent lines, unless those pods are back with their volumes.");
-            text.explain(format!(
-                "No replay of a write-ahead log was seen on {}.",
-                format_names(departed.iter())
-            ));
-            text.warn("Keep the volumes.");
-        },
-    ))
+    Some(
+        Diagnostic::new(Kind::HiddenLines, Verdict::Healthy, DiagnosticStep::default())
+            .about(departed)
+            .describe(|text| {
+                text.state(format!(
+                    "{} left the ring in the last {} minutes.",
+                    plural_without_separators(departed.len(), "ingester"),
+                    INDEX_DELAY.as_secs() / 60
+                ));
+                text.state("Queries can lack recent lines, unless those pods are back with their volumes.");
+                text.explain(format!(
+                    "No replay of a write-ahead log was seen on {}.",
+                    format_names(departed.iter())
+                ));
+                text.warn("Keep the volumes.");
+            }),
+    )
 }

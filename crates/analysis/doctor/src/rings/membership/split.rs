@@ -7,7 +7,7 @@ use ringside_engine::base::sort;
 use ringside_engine::base::text::{capitalize, format_list, is_or_are};
 use ringside_engine::dskit::ring::DisplayedState;
 use ringside_engine::loki::service::Availability;
-use ringside_finding::{Diagnostic, FindingKind as Kind, RESTART_COST, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, FindingKind as Kind, RESTART_COST, Verdict};
 
 use crate::rings::facts::instances::{InstanceEvidence, max_heartbeat_age};
 use crate::rings::facts::overview::ClusterEvidence;
@@ -44,11 +44,13 @@ fn split_brain<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> 
     let step = if let Some(pod) = unjoined.first() {
         let description = format!("See whether the name in memberlist.join_members resolves on {pod}");
         let name = evidence.log_failures.unresolved_name.unwrap_or_default();
-        Step::new(description, Action::ResolveJoinName.on(pod).with_address(name))
+        DiagnosticStep::new(description, Action::ResolveJoinName.on(pod).with_address(name))
     } else {
         let see = if verdict == Verdict::Wait { "If it lasts longer than a minute, see" } else { "See" };
         let description = format!("{see} whether all pods have the same cluster_label and join_members");
-        evidence.gossip_port_step().unwrap_or_else(|| Step::new(description, Action::AllClusterLabels))
+        evidence
+            .gossip_port_step()
+            .unwrap_or_else(|| DiagnosticStep::new(description, Action::AllClusterLabels))
     };
     let names = sides.iter().flatten().map(|view| &view.name);
     Some(Diagnostic::new(Kind::Split, verdict, step).about(names).describe(move |text| {
@@ -98,7 +100,8 @@ fn split_brain<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> 
 }
 
 fn split_in_memory<'a>(sides: Vec<Vec<&'a ProcessView<'a>>>) -> Diagnostic<'a> {
-    let step = Step::in_words("If these belong to one Loki, set their ring’s kvstore.store to memberlist");
+    let step =
+        DiagnosticStep::in_words("If these belong to one Loki, set their ring’s kvstore.store to memberlist");
     let names = sides.iter().flatten().map(|view| &view.name);
     Diagnostic::new(Kind::Split, Verdict::Act, step).about(names).describe(move |text| {
         text.state(describe_sides(&sides));
@@ -216,10 +219,13 @@ impl ClusterEvidence<'_> {
         })
     }
 
-    pub(crate) fn gossip_port_step(&self) -> Option<Step> {
+    pub(crate) fn gossip_port_step(&self) -> Option<DiagnosticStep> {
         let (id, host) = self.blocked_gossip_port()?;
         let command = Action::Connect.at(host).with_port(GOSSIP_PORT.parse().ok());
-        Some(Step::new(format!("Try port {GOSSIP_PORT} of {id} from the node of another pod"), command))
+        Some(DiagnosticStep::new(
+            format!("Try port {GOSSIP_PORT} of {id} from the node of another pod"),
+            command,
+        ))
     }
 }
 

@@ -16,7 +16,7 @@ use ringside_engine::dskit::ring::{
     DisplayedState, InstanceDesc, InstanceState, Ring, RingConfig, push_quorum,
 };
 use ringside_engine::loki::tally;
-use ringside_finding::{Diagnostic, FindingKind as Kind, Stage, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, FindingKind as Kind, Stage, Verdict};
 
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::facts::view::ProcessView;
@@ -50,7 +50,7 @@ pub(crate) fn empty_or_stale_ring<'a>(evidence: &'a ClusterEvidence<'a>) -> Opti
         if let Some(diagnostic) = drained_ring(evidence) {
             return Some(diagnostic);
         }
-        let step = Step::new(
+        let step = DiagnosticStep::new(
             "See whether it has found the others",
             fetch_command(Some(process), Action::Memberlist),
         );
@@ -62,7 +62,10 @@ pub(crate) fn empty_or_stale_ring<'a>(evidence: &'a ClusterEvidence<'a>) -> Opti
             );
         }));
     }
-    let step = Step::new("Get the ring together with its time", fetch_command(Some(process), Action::Ring));
+    let step = DiagnosticStep::new(
+        "Get the ring together with its time",
+        fetch_command(Some(process), Action::Ring),
+    );
     let shows_no_fault = |view: &ProcessView<'_>| {
         let entries = &view.page.desc.ingesters;
         let max_age = 2 * evidence.assumptions.heartbeat_period.as_secs() as i64;
@@ -108,7 +111,7 @@ fn drained_ring<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>>
     {
         return None;
     }
-    let step = Step::in_words(
+    let step = DiagnosticStep::in_words(
         "If you drained the ingesters for a change, go on with its steps, and keep their waits. \
          Otherwise see in their logs why they stopped",
     );
@@ -144,7 +147,7 @@ pub(crate) fn find_faults<'a>(
 
 /// Something that is good to know, and needs no step.
 fn note<'a>(kind: Kind) -> Diagnostic<'a> {
-    Diagnostic::new(kind, Verdict::Healthy, Step::default())
+    Diagnostic::new(kind, Verdict::Healthy, DiagnosticStep::default())
 }
 
 /// Reports instances that are named after a different product than the majority.
@@ -162,7 +165,7 @@ fn check_foreign_instances<'a>(view: &'a ProcessView<'a>) -> Option<Diagnostic<'
     let foreign_ids: Vec<_> = foreign_ids.map(|id| &**id).collect();
     let product = product_of(foreign_ids.first()?)?;
     let command = fetch_command(Some(view.process), Action::MemberNames);
-    let step = Step::new("See which processes are in memberlist", command);
+    let step = DiagnosticStep::new("See which processes are in memberlist", command);
     let diagnostic = Diagnostic::new(Kind::ForeignInstances, Verdict::Act, step).about(&foreign_ids);
     Some(diagnostic.describe(move |text| {
         let [product, main_product] = [product, main_product].map(capitalize);
@@ -203,7 +206,7 @@ fn check_shared_address<'a>(
     } else {
         Verdict::Wait
     };
-    let step = Step::new("List the pods with their addresses", Action::ListPods);
+    let step = DiagnosticStep::new("List the pods with their addresses", Action::ListPods);
     Some(Diagnostic::new(Kind::SharedAddress, verdict, step).about(ids).describe(move |text| {
         if are_both_alive {
             text.state(format!("{old_id} and {new_id} have the same address, {address}."));
@@ -234,7 +237,7 @@ fn check_missing_tokens<'a>(view: &'a ProcessView<'a>) -> Option<Diagnostic<'a>>
     }
     let mut without_tokens = view.page.desc.ingesters.iter().filter(|(_, desc)| desc.tokens.is_empty());
     let (id, _) = without_tokens.find(|(id, _)| view.page.shown_state(id) == DisplayedState::ACTIVE)?;
-    let step = Step::new("See what happened to its tokens", Action::TokenLines.on(id));
+    let step = DiagnosticStep::new("See what happened to its tokens", Action::TokenLines.on(id));
     Some(Diagnostic::new(Kind::MissingTokens, Verdict::NoSpare, step).about([id]).describe(move |text| {
         text.state(format!("{id} is ACTIVE but has no tokens."));
         text.explain(
@@ -259,7 +262,7 @@ fn check_contested_tokens<'a>(view: &'a ProcessView<'a>, ring: &Ring) -> Option<
     let is_settling = is_new(desc) || view.entry(owner_id).is_some_and(is_new);
     let verdict = if is_settling { Verdict::Wait } else { Verdict::Harmless };
     let owner = Arc::clone(owner_id);
-    let step = Step::new("Look again in a minute", fetch_command(Some(view.process), Action::Ring));
+    let step = DiagnosticStep::new("Look again in a minute", fetch_command(Some(view.process), Action::Ring));
     Some(Diagnostic::new(Kind::ContestedTokens, verdict, step).about([id, owner_id]).describe(move |text| {
         text.state(format!("{id} and {owner} claim the same {}.", agree(contested_count, "token", "tokens")));
         text.explain(format!(
@@ -280,7 +283,7 @@ fn check_zones<'a>(view: &'a ProcessView<'a>, config: &RingConfig) -> Option<Dia
         ids_by_zone.entry(&desc.zone).or_default().push(id);
     }
     // Each process only knows its own zone.
-    let step = Step::new("See which zone each ingester has been given", Action::AllZones);
+    let step = DiagnosticStep::new("See which zone each ingester has been given", Action::AllZones);
     if let Some(ids) = ids_by_zone.remove("") {
         return Some(Diagnostic::new(Kind::MissingZones, Verdict::Act, step).about(&ids).describe(|text| {
             let verb = agree(ids.len(), "has", "have");

@@ -4,7 +4,7 @@ use ringside_cluster::command::Action;
 use ringside_engine::base::text::is_or_are;
 use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::{DisplayedState, InstanceState};
-use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, FindingKind as Kind, Verdict};
 
 use super::split::PROPAGATION_SECS;
 use crate::rings::facts::instances::{InstanceEvidence, find_instance};
@@ -25,7 +25,9 @@ pub(crate) fn waiting_without_rings<'a>(evidence: &'a ClusterEvidence<'a>) -> Op
     if evidence.processes.is_empty() || !evidence.processes.iter().all(is_waiting) {
         return None;
     }
-    let step = Step::in_words("Ask /ready again in a minute. If it still isn’t ready, add its log and /ring");
+    let step = DiagnosticStep::in_words(
+        "Ask /ready again in a minute. If it still isn’t ready, add its log and /ring",
+    );
     Some(Diagnostic::new(Kind::NoneReady, Verdict::Wait, step).describe(|text| {
         text.state("Loki is running, but isn’t ready yet.");
         text.explain(
@@ -59,8 +61,10 @@ pub(crate) fn none_ready<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagno
     let verdict =
         if max_age > Some(MAX_STARTUP_SECS) && !is_countdown { Verdict::Act } else { Verdict::Wait };
     let ProcessView { name, process, .. } = evidence.views.first()?;
-    let step =
-        Step::new(format!("See what {name} is waiting for"), fetch_command(Some(process), Action::Ready));
+    let step = DiagnosticStep::new(
+        format!("See what {name} is waiting for"),
+        fetch_command(Some(process), Action::Ready),
+    );
     let names = evidence.views.iter().map(|view| &view.name);
     Some(Diagnostic::new(Kind::NoneReady, verdict, step).about(names.clone()).describe(move |text| {
         let it = agree(names.len(), "it", "them");
@@ -104,7 +108,7 @@ pub(crate) fn returning<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnos
     }
     let is_replaying = census.ingesters().any(|(_, ingester)| ingester.is_replaying);
 
-    Some(Diagnostic::new(Kind::Returning, Verdict::Wait, Step::default()).about(&names).describe(
+    Some(Diagnostic::new(Kind::Returning, Verdict::Wait, DiagnosticStep::default()).about(&names).describe(
         move |text| {
             text.state(format!("{} {} coming back.", format_names(&names), is_or_are(names.len())));
             text.state(if is_replaying {

@@ -9,7 +9,7 @@ use ringside_cluster::pod_list::{ListedPod, describe_status};
 use ringside_cluster::upgrade::{StartError, Upgrade};
 use ringside_engine::dskit::ring::InstanceState;
 use ringside_engine::loki::service::{Availability, describe_failures};
-use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict, rank};
+use ringside_finding::{Diagnostic, DiagnosticStep, FindingKind as Kind, Verdict, rank};
 
 use super::rollout::{is_described, is_running_or_being_replaced};
 use crate::logs::catalogue::{Catalogue, LifecycleMark};
@@ -203,7 +203,7 @@ fn is_effect(found: &Diagnostic<'_>, in_turn: &[&str]) -> bool {
 }
 
 fn progressing<'a>(evidence: &'a ClusterEvidence<'a>, in_turn: Vec<&'a str>) -> Diagnostic<'a> {
-    let step = Step::in_words("Wait until all pods have been replaced");
+    let step = DiagnosticStep::in_words("Wait until all pods have been replaced");
     Diagnostic::new(Kind::Rollout, Verdict::Wait, step).about(&in_turn).describe(move |text| {
         text.state("A rollout is under way.");
         if !in_turn.is_empty() {
@@ -226,7 +226,7 @@ fn stuck<'a>(evidence: &'a ClusterEvidence<'a>, pods: Vec<&'a ListedPod>) -> Dia
     let served = evidence.census.selection.upgrade.as_ref().and_then(|upgrade| upgrade.error.clone());
     let error = evidence.log.and_then(|log| find_start_error(log, &names)).or(served);
     let step = match &error {
-        Some(error) if !error.check.is_empty() => Step::in_words(&error.check),
+        Some(error) if !error.check.is_empty() => DiagnosticStep::in_words(&error.check),
         _ => step_for_pod(pod, &pod.name).unwrap_or_default(),
     };
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use ringside_cluster::command::Action;
 use ringside_cluster::pod_list::{ListedPod, describe_status};
 use ringside_engine::base::text::is_or_are;
-use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, Stage, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, Finding, FindingKind as Kind, Stage, Verdict};
 
 use super::next_step::{command_for, step_for_pod};
 use super::reasons::{
@@ -111,7 +111,7 @@ fn lead_with_memory<'a>(
     let is_upgrade_stuck = found.iter().any(|it| it.kind == Kind::StuckUpgrade && is_replaced(it));
     found.retain(|other| !is_replaced(other));
     for other in found.iter_mut().filter(|it| it.kind.is_about_losses() && is_only_about_them(it)) {
-        other.step = Step::default();
+        other.step = DiagnosticStep::default();
     }
 
     let is_any_down = pods.iter().any(|pod| pod.is_down.is_some());
@@ -166,7 +166,8 @@ fn describe_memory(
 
 fn ran_out_earlier(pods: Vec<&ListedPod>) -> Option<Diagnostic<'_>> {
     let names: Vec<_> = pods.into_iter().map(|pod| &pod.name).collect();
-    let mut diagnostic = Diagnostic::new(Kind::PodsRunning, Verdict::Healthy, Step::default()).about(&names);
+    let mut diagnostic =
+        Diagnostic::new(Kind::PodsRunning, Verdict::Healthy, DiagnosticStep::default()).about(&names);
     diagnostic.stage = Stage::Aside;
 
     (!names.is_empty()).then(|| {
@@ -178,8 +179,10 @@ fn ran_out_earlier(pods: Vec<&ListedPod>) -> Option<Diagnostic<'_>> {
 fn starting_again(pods: Vec<&ListedPod>) -> Option<Diagnostic<'_>> {
     let pod = *pods.first()?;
     let names: Vec<_> = pods.iter().map(|pod| &pod.name).collect();
-    let step =
-        Step::new(format!("See why {} stopped", pod.name), command_for(pod, &pod.name, Action::LastLines));
+    let step = DiagnosticStep::new(
+        format!("See why {} stopped", pod.name),
+        command_for(pod, &pod.name, Action::LastLines),
+    );
 
     let mut diagnostic = Diagnostic::new(Kind::PodsRunning, Verdict::CantTell, step).about(&names);
     diagnostic.stage = Stage::RootCause;

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use ringside_cluster::command::Action;
 use ringside_cluster::pod_list::{ListedPod, describe_status};
 use ringside_engine::base::text::is_or_are;
-use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, FindingKind as Kind, Verdict};
 
 use crate::rings::ProcessEvidence;
 use crate::rings::facts::overview::ClusterEvidence;
@@ -103,8 +103,10 @@ pub(super) fn all_running<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagn
             text.explain(explain_status(pod));
         })
     } else if let Some(((name, pod), names)) = matching(|pod| pod.is_unready) {
-        let step =
-            Step::new(format!("See what {name} is waiting for"), command_for(pod, name, Action::Ready));
+        let step = DiagnosticStep::new(
+            format!("See what {name} is waiting for"),
+            command_for(pod, name, Action::Ready),
+        );
         doubt(step).about(&names).describe(move |text| {
             text.state(format!("{} {} running but not ready.", format_names(&names), is_or_are(names.len())));
             text.explain("That’s normal while a process starts or replays its write-ahead log.");

@@ -4,7 +4,7 @@ use ringside_cluster::access::failure::host_of;
 use ringside_cluster::access::request_error::RequestError;
 use ringside_cluster::command::{Action, Command, Runtime};
 use ringside_cluster::pod_list::ListedPod;
-use ringside_finding::{Diagnostic, FindingKind as Kind, Step};
+use ringside_finding::{Diagnostic, DiagnosticStep, FindingKind as Kind};
 
 use super::reasons::{self, CauseLocation, PodReason};
 use crate::rings::ProcessEvidence;
@@ -16,14 +16,14 @@ use crate::runbook::Runbook;
 
 /// The step that shows why a pod is down or has restarted, beyond its status in Kubernetes. `None` if the pod
 /// is running and hasn't restarted.
-pub(crate) fn step_for_pod(pod: &ListedPod, name: &str) -> Option<Step> {
+pub(crate) fn step_for_pod(pod: &ListedPod, name: &str) -> Option<DiagnosticStep> {
     if pod.is_down.is_none() && !pod.has_restarted() {
         return None;
     }
     let PodReason { look: step_template, at: location, .. } = reasons::lookup(pod);
     let description = step_template.replace("{}", name);
     if pod.is_described && *location == CauseLocation::Events {
-        return Some(Step::in_words(format!(
+        return Some(DiagnosticStep::in_words(format!(
             "{description}. The events at the end of its description say so"
         )));
     }
@@ -32,7 +32,7 @@ pub(crate) fn step_for_pod(pod: &ListedPod, name: &str) -> Option<Step> {
         Some(container) => command(Action::LastLines).with_container(container),
         None => command(Action::LastLines),
     };
-    let step = Step::in_words(description);
+    let step = DiagnosticStep::in_words(description);
     Some(match location {
         CauseLocation::Log => step.then(last_lines),
         CauseLocation::LogAndLimits => step.then(last_lines).then(command(Action::MemoryLimit)),
@@ -51,13 +51,17 @@ pub(crate) fn command_for(pod: &ListedPod, name: &str, action: Action) -> Comman
 
 impl ClusterEvidence<'_> {
     /// The step that replaces a finding's first step if the user has already pasted that step's output.
-    pub(crate) fn step_beyond_inputs(&self, found: &Diagnostic<'_>, config_count: usize) -> Option<Step> {
+    pub(crate) fn step_beyond_inputs(
+        &self,
+        found: &Diagnostic<'_>,
+        config_count: usize,
+    ) -> Option<DiagnosticStep> {
         let census = &self.census;
 
         // `check -n` reads the configurations of both sides, and a difference is a finding of its own.
         if census.live.is_some() && config_count > 1 && found.step.is(Action::AllClusterLabels) {
             let step = "See whether a NetworkPolicy keeps the pods from each other’s port 7946";
-            return Some(Step::new(step, Action::ListNetworkPolicies));
+            return Some(DiagnosticStep::new(step, Action::ListNetworkPolicies));
         }
         let mut timed_out = self
             .instances
@@ -67,11 +71,11 @@ impl ClusterEvidence<'_> {
             timed_out.find(|it| census.is_running(&it.id) && asks_why_it_is_down(&found.step, &it.id))
         {
             let step = format!("{id} is running, but doesn’t respond. Look at its node and its events");
-            return Some(Step::new(step, Action::Describe.on(id)));
+            return Some(DiagnosticStep::new(step, Action::Describe.on(id)));
         }
         let wants_rings = found.step.is(Action::AllRings) || found.step.is(Action::AllRingsAgain);
         if wants_rings && census.is_polled && !census.were_all_queried() {
-            return Some(Step::in_words(
+            return Some(DiagnosticStep::in_words(
                 "Add the address of each ingester and distributor that is missing above. In Kubernetes, \
                  `ringside serve -n NAMESPACE` watches them all",
             ));
@@ -79,7 +83,7 @@ impl ClusterEvidence<'_> {
         // Only `check` counts requests without polling, so the user has it at hand.
         let is_check_of_address = census.traffic.is_some() && !census.is_polled && !census.is_snapshot();
         if wants_rings && is_check_of_address && self.environment.runtime == Some(Runtime::Kubernetes) {
-            return Some(Step::in_words("To ask every pod, run `ringside check -n NAMESPACE`"));
+            return Some(DiagnosticStep::in_words("To ask every pod, run `ringside check -n NAMESPACE`"));
         }
         let asks_for_rings = found.step.is(Action::AllRings) && census.were_all_queried();
         // A list may lack the addresses, and those are what two entries with one address are checked by.
@@ -94,9 +98,9 @@ impl ClusterEvidence<'_> {
         let name = unverified.chain(found.subjects.iter().map(String::as_str)).chain(others).next()?;
         Some(if census.contains(name) {
             let verb = if census.live.is_some() { "Read" } else { "Add" };
-            Step::new(format!("{verb} the end of the log of {name}"), Action::RecentLines.on(name))
+            DiagnosticStep::new(format!("{verb} the end of the log of {name}"), Action::RecentLines.on(name))
         } else {
-            Step::new(
+            DiagnosticStep::new(
                 format!("Find out where {name} runs, because it isn’t among these {{pods}}"),
                 Action::FindLokis,
             )
@@ -110,28 +114,30 @@ impl ClusterEvidence<'_> {
     }
 
     /// The next step when an ingester seems to be missing, but no response says which one.
-    pub(crate) fn missing_pods_step(&self) -> Step {
+    pub(crate) fn missing_pods_step(&self) -> DiagnosticStep {
         if !self.census.has_list() && !self.processes.iter().any(ProcessEvidence::has_only_pod_status) {
-            return Step::new("See whether all ingesters are running", Action::ListPods);
+            return DiagnosticStep::new("See whether all ingesters are running", Action::ListPods);
         }
         // The user already gave a pod list. If a pod is running but isn't in any ring, its log says why.
         let is_missing =
             |name: &str| find_instance(&self.instances, name).is_none() && self.is_named_like_ingester(name);
         let absent = self.processes.iter().find(|it| it.has_only_pod_status() && is_missing(&it.name));
         match absent {
-            Some(absent) => Step::new(
+            Some(absent) => DiagnosticStep::new(
                 format!("See why {} isn’t in the ring", absent.name),
                 Action::RecentLines.on(&absent.name),
             ),
             None if self.instances.iter().any(|instance| instance.is_unverified()) => fetch_all_rings_step(),
-            None => Step::new("See whether there should be more ingesters", Action::ListStatefulSets),
+            None => {
+                DiagnosticStep::new("See whether there should be more ingesters", Action::ListStatefulSets)
+            }
         }
     }
 }
 
 /// The next step for a lost ingester, which is to find the cause before trying a fix. An ingester that wasn't
 /// queried may not really be lost, so in that case the step is to query it.
-pub(crate) fn step_for_lost_instance(instance: &InstanceEvidence) -> Step {
+pub(crate) fn step_for_lost_instance(instance: &InstanceEvidence) -> DiagnosticStep {
     if instance.is_scaled_away() {
         return scale_down_step(&instance.id);
     }
@@ -148,7 +154,7 @@ pub(crate) fn step_for_lost_instance(instance: &InstanceEvidence) -> Step {
         return progress_step(&instance.id);
     }
     if instance.is_starting() {
-        return Step::new(
+        return DiagnosticStep::new(
             format!("See why {} isn’t ready yet", instance.id),
             Action::Describe.on(&instance.id),
         );
@@ -156,13 +162,13 @@ pub(crate) fn step_for_lost_instance(instance: &InstanceEvidence) -> Step {
     Runbook::step_to_bring_back(&instance.id)
 }
 
-pub(crate) fn scale_down_step(pod: &str) -> Step {
+pub(crate) fn scale_down_step(pod: &str) -> DiagnosticStep {
     let description =
         format!("Confirm that the StatefulSet {} was scaled down on purpose", role::workload_of(pod));
-    Step::new(description, Action::ListStatefulSets)
+    DiagnosticStep::new(description, Action::ListStatefulSets)
 }
 
-fn asks_why_it_is_down(step: &Step, pod: &str) -> bool {
+fn asks_why_it_is_down(step: &DiagnosticStep, pod: &str) -> bool {
     step.commands == [Action::Describe.on(pod)] || step.commands == Runbook::step_to_bring_back(pod).commands
 }
 
@@ -173,15 +179,15 @@ pub(crate) fn grpc_port(instance: &InstanceEvidence) -> u16 {
     instance.addrs.first().and_then(|addr| addr.rsplit_once(':')?.1.parse().ok()).unwrap_or(DEFAULT_PORT)
 }
 
-pub(crate) fn grpc_port_step(instance: &InstanceEvidence) -> Step {
+pub(crate) fn grpc_port_step(instance: &InstanceEvidence) -> DiagnosticStep {
     let (host, port) = (instance.addrs.first().map_or("", |addr| host_of(addr)), grpc_port(instance));
-    Step::new(
+    DiagnosticStep::new(
         format!("Try port {port} of {} from the node of a distributor", instance.id),
         Action::Connect.at(host).with_port(Some(port)),
     )
 }
 
 /// A step that shows whether a starting or stopping process is making progress.
-pub(crate) fn progress_step(name: &str) -> Step {
-    Step::new(format!("See whether {name} is making progress"), Action::RecentLines.on(name))
+pub(crate) fn progress_step(name: &str) -> DiagnosticStep {
+    DiagnosticStep::new(format!("See whether {name} is making progress"), Action::RecentLines.on(name))
 }

@@ -5,7 +5,7 @@ use ringside_cluster::pod_list::ListedPod;
 use ringside_cluster::services::HttpService;
 use ringside_cluster::traffic::RequestCounts;
 use ringside_engine::base::text::capitalize;
-use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, Finding, FindingKind as Kind, Verdict};
 
 use crate::rings::facts::background::PodCensus;
 use crate::rings::facts::overview::ClusterEvidence;
@@ -57,7 +57,7 @@ impl<'a> DeadEnd<'a> {
 
     fn into_diagnostic(self) -> Diagnostic<'a> {
         let pod = self.pods[0];
-        let step = Step::new(format!("See why {pod} isn’t ready"), Action::Describe.on(pod));
+        let step = DiagnosticStep::new(format!("See why {pod} isn’t ready"), Action::Describe.on(pod));
         Diagnostic::new(Kind::MissingService, Verdict::Act, step).about(&self.pods).describe(move |text| {
             self.state(text);
             text.explain("These requests never reach Loki, so its ring and its counters don’t show them.");

@@ -7,7 +7,7 @@ use ringside_cluster::platform::neutralize_commands;
 use ringside_cluster::traffic::FlushState;
 use ringside_engine::base::text::{capitalize, format_list};
 use ringside_engine::loki::service::describe_failures;
-use ringside_finding::{Diagnostic, FindingKind as Kind, Stage, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, FindingKind as Kind, Stage, Verdict};
 
 use crate::rings::Check;
 use crate::rings::facts::names::PodNames;
@@ -33,7 +33,8 @@ fn flushes<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
     };
     // A store that still fails looks the same between two retries.
     let verdict = if worst <= FlushState::Hanging { Verdict::Act } else { Verdict::CantTell };
-    let mut diagnostic = Diagnostic::new(Kind::Flushes, verdict, Step::new(step, Action::FlushLines.on(pod)));
+    let mut diagnostic =
+        Diagnostic::new(Kind::Flushes, verdict, DiagnosticStep::new(step, Action::FlushLines.on(pod)));
     match worst {
         // The step of any other finding could lead to a restart.
         FlushState::Failing | FlushState::Hanging => diagnostic.stage = Stage::RootCause,
@@ -89,7 +90,8 @@ fn unread<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
     let first = *unread.first()?;
     let names = pod_names(evidence, unread.iter().map(|it| &it.process));
 
-    let step = Step::in_words("Request it yourself to see why. If it is only slow, raise --timeout");
+    let step =
+        DiagnosticStep::in_words("Request it yourself to see why. If it is only slow, raise --timeout");
     Some(Diagnostic::new(Kind::Unread, Verdict::CantTell, step).about(&names).describe(move |text| {
         let paths: BTreeSet<_> = unread.iter().map(|it| &it.path).collect();
         let paths = format_list(&paths.into_iter().collect::<Vec<_>>());
@@ -105,14 +107,16 @@ fn uncounted<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
     if names.is_empty() {
         return None;
     }
-    Some(Diagnostic::new(Kind::Uncounted, Verdict::CantTell, Step::default()).describe(move |text| {
-        text.state("Pushes and queries haven’t been counted yet.");
-        text.explain(format!(
+    Some(Diagnostic::new(Kind::Uncounted, Verdict::CantTell, DiagnosticStep::default()).describe(
+        move |text| {
+            text.state("Pushes and queries haven’t been counted yet.");
+            text.explain(format!(
             "That takes two readings of /metrics from {}. If it stays so, a process keeps restarting, or an \
              address leads to several processes.",
             format_names(&names)
         ));
-    }))
+        },
+    ))
 }
 
 /// Such a process has a finding of its own.

@@ -4,7 +4,7 @@ use ringside_cluster::command::{Action, Runtime};
 use ringside_cluster::counters::FULL_DISK_PERCENT;
 use ringside_cluster::traffic::DiskState;
 use ringside_engine::loki::service::Availability;
-use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, Stage, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, Finding, FindingKind as Kind, Stage, Verdict};
 
 use super::counters::pod_names;
 use crate::rings::facts::instances::find_instance;
@@ -36,8 +36,10 @@ pub(crate) fn add_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut Vec<Diag
     let is_kubernetes =
         matches!(evidence.environment.runtime, Some(Runtime::Kubernetes | Runtime::OpenShift));
     let action = if is_kubernetes { Action::ListStorageClasses } else { Action::ListVolumes };
-    let step =
-        Step::new(format!("See whether the disk of {} can be enlarged", names[0]), action.on(&names[0]));
+    let step = DiagnosticStep::new(
+        format!("See whether the disk of {} can be enlarged", names[0]),
+        action.on(&names[0]),
+    );
     let mut diagnostic = Diagnostic::new(Kind::Disk, verdict, step).about(&names);
     if state >= DiskState::NearlyFull {
         diagnostic.stage = Stage::Note;

@@ -4,7 +4,7 @@ use ringside_cluster::access::request_error::RequestError;
 use ringside_cluster::command::Action;
 use ringside_engine::dskit::ring::InstanceState;
 use ringside_engine::loki::service::Availability;
-use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, FindingKind as Kind, Verdict};
 
 use super::undecided::zones_may_matter;
 use crate::rings::Check;
@@ -40,7 +40,7 @@ fn forgettable<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> 
     if worse.worst() == Availability::Fails {
         return None;
     }
-    let step = Step::new("Make sure that no pod is about to come back", Action::ListPods);
+    let step = DiagnosticStep::new("Make sure that no pod is about to come back", Action::ListPods);
     Some(Diagnostic::new(Kind::Forgettable, Verdict::Act, step).about(&dead).describe(move |text| {
         let (ids, entry) = (format_names(&dead), agree(dead.len(), "entry", "entries"));
         let pods = match dead.len() {

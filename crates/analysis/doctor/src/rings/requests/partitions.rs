@@ -9,7 +9,7 @@ use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::{InstanceState, Operation, Partition, PartitionState};
 use ringside_engine::loki::partitions::{extract_partition_id, is_queried, owner_instance_id};
 use ringside_engine::loki::service::Availability;
-use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, FindingKind as Kind, Verdict};
 
 use super::undecided::unverified_ingesters;
 use crate::rings::ProcessEvidence;
@@ -127,7 +127,7 @@ impl ClusterEvidence<'_> {
         let outcome = ring_pushes.map(|outcome| RequestOutcome { query, ..outcome });
         let are_active = down.is_empty() && self.instances.iter().all(|it| it.state == InstanceState::Active);
         let verdict = outcome.map_or(query, |outcome| outcome.worst()).into();
-        self.with_losses(verdict, down, Step::default()).describe(move |text| {
+        self.with_losses(verdict, down, DiagnosticStep::default()).describe(move |text| {
             if are_active {
                 text.state(self.describe_all_active());
             }
@@ -166,7 +166,7 @@ impl ClusterEvidence<'_> {
         &'a self,
         verdict: Verdict,
         down: Vec<&'a InstanceEvidence>,
-        step: Step,
+        step: DiagnosticStep,
     ) -> Diagnostic<'a> {
         let Some(first) = down.first() else { return Diagnostic::new(Kind::Requests, verdict, step) };
         let diagnostic = Diagnostic::new(Kind::Requests, verdict, step_for_lost_instance(first));
@@ -234,7 +234,7 @@ fn none_active(partitions: &[Partition], now: Option<WallTime>) -> Option<Diagno
     } else {
         (Verdict::Act, "No partition is Active, so pushes to Kafka fail.")
     };
-    let step = Step::new("See which ingesters are running", Action::ListIngesters);
+    let step = DiagnosticStep::new("See which ingesters are running", Action::ListIngesters);
     Some(Diagnostic::new(Kind::Requests, verdict, step).describe(move |text| {
         text.state(headline);
         text.explain(PENDING_EXPLANATION);
@@ -264,7 +264,7 @@ fn without_ring<'a>(
         });
     }
     let command = fetch_command(Some(process), Action::Ring);
-    let step = Step::new("Also ask the same process for the ring of the ingesters", command);
+    let step = DiagnosticStep::new("Also ask the same process for the ring of the ingesters", command);
     Diagnostic::new(Kind::Unverified, Verdict::CantTell, step).describe(|text| {
         text.state("Every partition has an owner.");
         text.state("Only the ring of the ingesters shows whether these owners are healthy.");
@@ -276,19 +276,22 @@ fn without_ring<'a>(
 }
 
 /// Looks at the ingester that should own a partition. Its name ends in the partition's number.
-fn owner_step(partitions: &[Partition], partition: &Partition) -> Step {
+fn owner_step(partitions: &[Partition], partition: &Partition) -> DiagnosticStep {
     let registered_name = partition.owners().first().map(|owner| owner_instance_id(owner).to_owned());
     let guess_name = || {
         let mut owners = partitions.iter().flat_map(Partition::owners);
         let other_owner = owners.find(|owner| extract_partition_id(owner).is_some())?;
         Some(format!("{}-{}", other_owner.rsplit_once('-')?.0, partition.id))
     };
-    let Some(name) = registered_name.or_else(guess_name) else { return Step::default() };
-    Step::new(format!("See whether {name} is running"), Action::Describe.on(&name))
+    let Some(name) = registered_name.or_else(guess_name) else { return DiagnosticStep::default() };
+    DiagnosticStep::new(format!("See whether {name} is running"), Action::Describe.on(&name))
 }
 
-fn partition_logs_step(owner: &str) -> Step {
-    Step::new(format!("See what {owner} logs about its partition"), Action::PartitionLines.on(owner))
+fn partition_logs_step(owner: &str) -> DiagnosticStep {
+    DiagnosticStep::new(
+        format!("See what {owner} logs about its partition"),
+        Action::PartitionLines.on(owner),
+    )
 }
 
 fn stuck_pending(partitions: &[Partition], now: Option<WallTime>) -> Option<Diagnostic<'_>> {

@@ -8,7 +8,7 @@ use ringside_engine::base::text::{capitalize, is_or_are, join_sentences};
 use ringside_engine::base::time::{DurationStyle, format_age};
 use ringside_engine::dskit::ring::push_quorum;
 use ringside_engine::loki::service::{Availability, describe_failures};
-use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, Finding, FindingKind as Kind, Verdict};
 
 use super::undecided;
 use crate::rings::facts::instances::InstanceEvidence;
@@ -69,7 +69,7 @@ pub(crate) fn check<'a>(
             Some(instance) => progress_step(&instance.id),
             None => evidence.missing_pods_step(),
         },
-        _ => Step::default(),
+        _ => DiagnosticStep::default(),
     };
     let diagnostic = Diagnostic::new(Kind::Requests, verdict, step).since(evidence.lost_since(&lost));
     Some(diagnostic.about(&lost).describe(move |text| {
@@ -321,7 +321,7 @@ impl ClusterEvidence<'_> {
     }
 
     /// The next step if requests fail and no ring shows why.
-    fn unexplained_failure_step(&self) -> Step {
+    fn unexplained_failure_step(&self) -> DiagnosticStep {
         let is_log_newer = self.log_failures.last_failure_at > self.log_failures.newest_response_at;
         if is_log_newer && !self.census.is_snapshot() {
             let description = format!(
@@ -329,13 +329,16 @@ impl ClusterEvidence<'_> {
                  not show there",
                 agree(self.views.len(), "ring page is", "ring pages are")
             );
-            Step::new(description, Action::AllRingsAgain)
+            DiagnosticStep::new(description, Action::AllRingsAgain)
         } else if self.instances.iter().any(InstanceEvidence::is_unverified) {
             fetch_all_rings_step()
         } else if self.log_failures.requests.queries && !self.log_failures.requests.pushes {
-            Step::in_words("Find the error in the logs of the queriers")
+            DiagnosticStep::in_words("Find the error in the logs of the queriers")
         } else {
-            Step::new("Find the error in the logs of the pods that take pushes", Action::FailedPushes)
+            DiagnosticStep::new(
+                "Find the error in the logs of the pods that take pushes",
+                Action::FailedPushes,
+            )
         }
     }
 

@@ -9,7 +9,7 @@ use ringside_engine::base::text::{capitalize, format_short_percent};
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::dskit::ring::InstanceState;
 use ringside_engine::loki::service::Availability;
-use ringside_finding::{Diagnostic, FindingKind as Kind, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, FindingKind as Kind, Verdict};
 
 use crate::rings::facts::instances::InstanceEvidence;
 use crate::rings::facts::overview::ClusterEvidence;
@@ -30,11 +30,11 @@ pub(super) fn single_ingester<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<D
     let command = fetch_command(evidence.views.first().map(|view| view.process), Action::ReplicationFactor);
     // A proxy that only forwards the ring has no /config either.
     let step = if evidence.census.is_polled {
-        Step::in_words(
+        DiagnosticStep::in_words(
             "Choose the replication factor beside the ring, or let this page read /metrics, which has it",
         )
     } else {
-        Step::new("See the replication factor", command)
+        DiagnosticStep::new("See the replication factor", command)
     };
     Some(Diagnostic::new(Kind::SingleIngester, Verdict::CantTell, step).describe(|text| {
         text.state(format!("{} is the only ingester.", instance.id));

@@ -4,7 +4,7 @@
 use ringside_cluster::command::Action;
 use ringside_engine::base::text::is_or_are;
 use ringside_engine::loki::service::Availability;
-use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, Finding, FindingKind as Kind, Verdict};
 
 use crate::rings::ProcessEvidence;
 use crate::rings::facts::background::PodCensus;
@@ -143,7 +143,7 @@ fn crash_loop<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
     let looping = evidence.instances_where(|instance| watched.looping.contains(&instance.id));
     let id = &looping.first()?.id;
 
-    let step = Step::new(format!("See why {id} stopped"), Action::LastLines.on(id));
+    let step = DiagnosticStep::new(format!("See why {id} stopped"), Action::LastLines.on(id));
     Some(Diagnostic::new(Kind::Flapping, Verdict::NoSpare, step).about(&looping).describe(move |text| {
         let keeps = agree(looping.len(), "keeps", "keep");
         text.state(format!("{} {keeps} restarting or stalling.", format_names(&looping)));
@@ -176,7 +176,7 @@ fn other_process_down<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnosti
         return None;
     }
 
-    let step = Step::new("See whether all {pods} are running", Action::ListPods);
+    let step = DiagnosticStep::new("See whether all {pods} are running", Action::ListPods);
     Some(Diagnostic::new(Kind::DownWithoutEntry, Verdict::CantTell, step).about(&names).describe(move |text| {
         text.state(format!("{} {}.", format_names(&names), not_responding_text(names.len())));
         text.state(format!("Requests that need {} may fail.", agree(names.len(), "it", "them")));

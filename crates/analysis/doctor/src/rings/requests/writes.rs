@@ -4,7 +4,7 @@ use ringside_cluster::command::Action;
 use ringside_cluster::writes::{Delivery, Rejections};
 use ringside_engine::base::text::{format_count, format_short_percent};
 use ringside_engine::loki::service::Availability;
-use ringside_finding::{Diagnostic, Finding, FindingKind as Kind, Stage, Step, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, Finding, FindingKind as Kind, Stage, Verdict};
 
 use crate::logs::catalogue::Catalogue;
 use crate::logs::report::rejections::RATE_LIMIT_FIX;
@@ -74,13 +74,15 @@ fn rejected<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
         (Verdict::Healthy, Stage::Note)
     };
     let step = match rejections.reason {
-        _ if verdict == Verdict::Healthy => Step::default(),
+        _ if verdict == Verdict::Healthy => DiagnosticStep::default(),
         // Loki may log nothing about these.
-        _ if rejections.are_silent() => {
-            Step::in_words("Find the tenant whose loki_discarded_samples_total grows, in Loki’s /metrics")
+        _ if rejections.are_silent() => DiagnosticStep::in_words(
+            "Find the tenant whose loki_discarded_samples_total grows, in Loki’s /metrics",
+        ),
+        Some(_) => {
+            DiagnosticStep::new("Find the tenant, and the error that its client gets", Action::RejectedPushes)
         }
-        Some(_) => Step::new("Find the tenant, and the error that its client gets", Action::RejectedPushes),
-        None => Step::in_words("Read the error that a client gets"),
+        None => DiagnosticStep::in_words("Read the error that a client gets"),
     };
 
     let mut diagnostic = Diagnostic::new(Kind::Rejected, verdict, step);
@@ -181,7 +183,7 @@ fn unreached<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
 
     let step = match (unreached.first(), senders.first()) {
         (Some(instance), _) => grpc_port_step(instance),
-        (None, sender) => Step::new(
+        (None, sender) => DiagnosticStep::new(
             format!("See whether a NetworkPolicy keeps {} from the other ingesters", sender?.id),
             Action::ListNetworkPolicies,
         ),

@@ -5,7 +5,7 @@ use std::time::Duration;
 use ringside_cluster::traffic::RequestCounts;
 
 use super::Canvas;
-use super::picture::{Condition, Flushes, MeasuredCluster, MeasuredPod, Member};
+use super::picture::{Flushes, MeasuredCluster, MeasuredPod, Member, PodCondition};
 use super::words::{clipped, summarize};
 use crate::geometry::Point;
 use crate::palette::Role;
@@ -62,7 +62,7 @@ impl MeasuredPod {
     pub(super) fn status(&self) -> PodStatus {
         match self.condition {
             _ if self.is_responding => PodStatus::Ready,
-            Condition::Unread => PodStatus::Ready,
+            PodCondition::Unread => PodStatus::Ready,
             _ if self.condition.is_fault() => PodStatus::Killed { ago: Duration::ZERO },
             _ => PodStatus::Stopped,
         }
@@ -77,11 +77,11 @@ impl MeasuredPod {
     }
 
     pub(super) fn is_separate(&self) -> bool {
-        matches!(self.condition, Condition::Separate { .. })
+        matches!(self.condition, PodCondition::Separate { .. })
     }
 
     pub(super) fn paint_frame(&self, frame: Rect, scene: &mut Scene) {
-        if self.condition == Condition::Unread {
+        if self.condition == PodCondition::Unread {
             return paint_box(frame, 12.0, Role::Surface, UNKNOWN_BORDER, scene);
         }
         self.status().paint_frame(frame, scene);
@@ -102,7 +102,7 @@ impl MeasuredPod {
     /// The mark on the wire to its ingester.
     pub(super) fn arrival(&self) -> Option<Mark> {
         match self.condition {
-            Condition::Unreached | Condition::FullDisk => Some(Mark::Failed),
+            PodCondition::Unreached | PodCondition::FullDisk => Some(Mark::Failed),
             _ => self.gets_writes.then_some(Mark::Answered),
         }
     }
@@ -135,8 +135,11 @@ impl MeasuredPod {
     fn paint_disk(&self, room: Rect, scene: &mut Scene) {
         let Some(share) = self.disk else { return paint_unknown(room, scene) };
         paint_track(room, scene);
-        let (role, opacity) =
-            if self.condition == Condition::FullDisk { (Role::Bad, 1.0) } else { (self.member.colour, 0.55) };
+        let (role, opacity) = if self.condition == PodCondition::FullDisk {
+            (Role::Bad, 1.0)
+        } else {
+            (self.member.colour, 0.55)
+        };
         let width = (room.width() * share.min(1.0)).max(4.0);
         let layer = scene.add_layer(role, Style::Fill).with_opacity(opacity);
         layer.rect_with_radius(room.from, width, room.height(), 2.0);

@@ -50,7 +50,7 @@ pub struct Member {
 #[derive(Debug, Clone, PartialEq)]
 pub struct MeasuredPod {
     pub member: Member,
-    pub condition: Condition,
+    pub condition: PodCondition,
     pub is_responding: bool,
     /// Whether it has started since the watch began.
     pub has_restarted: bool,
@@ -70,7 +70,7 @@ pub struct MeasuredPod {
 
 /// The one thing that a card says about its pod.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Condition {
+pub enum PodCondition {
     /// It responds, and its entry is ACTIVE.
     Running {
         is_ready: bool,
@@ -147,7 +147,7 @@ pub struct AnsweredEntry {
     pub heartbeat_age: Option<Duration>,
 }
 
-impl Condition {
+impl PodCondition {
     pub const fn is_fault(&self) -> bool {
         matches!(
             self,
@@ -171,7 +171,7 @@ impl Flushes {
 impl MeasuredPod {
     /// Whether it needs a card of its own among many pods.
     pub(super) fn stands_out(&self) -> bool {
-        !matches!(self.condition, Condition::Running { .. } | Condition::Unread | Condition::Stale)
+        !matches!(self.condition, PodCondition::Running { .. } | PodCondition::Unread | PodCondition::Stale)
     }
 }
 

@@ -25,7 +25,7 @@ fn counts(succeeded: u64, rejected: u64) -> RequestCounts {
 fn healthy(count: u32) -> MeasuredCluster {
     let pod = |index| MeasuredPod {
         member: member(index),
-        condition: Condition::Running { is_ready: true, uptime: Some(Duration::from_secs(120)) },
+        condition: PodCondition::Running { is_ready: true, uptime: Some(Duration::from_secs(120)) },
         is_responding: true,
         has_restarted: false,
         ring: Some(ring_arcs((0..count).map(|index| (Role::owner(index), DisplayedState::ACTIVE)))),
@@ -66,7 +66,7 @@ fn a_pod_that_is_away_keeps_its_place_and_nothing_is_red() {
     let mut cluster = healthy(3);
     let before = LivePicture::Pods(cluster.clone());
     cluster.pods[1] = MeasuredPod {
-        condition: Condition::Away { ago: Duration::from_secs(10) },
+        condition: PodCondition::Away { ago: Duration::from_secs(10) },
         is_responding: false,
         ring: None,
         requests: None,
@@ -97,8 +97,8 @@ fn each_fault_is_red_and_named_at_any_size() {
     let faults = [
         (reject, "15 rejected (4xx)"),
         (|it| it.pods[0].flushes = Some(Flushes::InDoubt(FlushState::Failing)), "Flushes fail on 1 pod"),
-        (|it| it.pods[0].condition = Condition::Separate { size: 1 }, "Alone"),
-        (|it| it.pods[0].condition = Condition::Unhealthy { heartbeat_age: Duration::ZERO }, "UNHEALTHY"),
+        (|it| it.pods[0].condition = PodCondition::Separate { size: 1 }, "Alone"),
+        (|it| it.pods[0].condition = PodCondition::Unhealthy { heartbeat_age: Duration::ZERO }, "UNHEALTHY"),
     ];
     for (count, width) in [1, 3, 30, 1_000].into_iter().flat_map(|count| WIDTHS.map(|width| (count, width))) {
         assert!(!has_red(&paint(&LivePicture::Pods(healthy(count)), width)));

@@ -8,7 +8,7 @@ use ringside_engine::base::time::{DurationStyle, format_heartbeat_age};
 
 use super::levels::RequestLevel;
 use super::picture::{
-    AnsweredEntry, AnsweredRing, Condition, Copies, Flushes, LivePicture, MeasuredCluster, MeasuredPod,
+    AnsweredEntry, AnsweredRing, Copies, Flushes, LivePicture, MeasuredCluster, MeasuredPod, PodCondition,
 };
 use crate::palette::Role;
 use crate::pods::picture::RequestKind;
@@ -29,7 +29,7 @@ impl MeasuredPod {
     pub fn describe(&self) -> [String; 2] {
         let both = |text: &str| [text.to_owned(), text.to_owned()];
         match &self.condition {
-            Condition::Running { is_ready, uptime } => {
+            PodCondition::Running { is_ready, uptime } => {
                 let state = if *is_ready { "Ready" } else { "ACTIVE" };
                 let short = if self.has_restarted { format!("{state} again") } else { state.to_owned() };
                 let long = match uptime.map(elapsed) {
@@ -39,40 +39,40 @@ impl MeasuredPod {
                 };
                 [long, short]
             }
-            Condition::Unread => {
+            PodCondition::Unread => {
                 ["ACTIVE in the ring · the pod wasn’t read".to_owned(), "Not read".to_owned()]
             }
-            Condition::Stale => both("No data"),
-            Condition::NotReady => both("Not Ready"),
-            Condition::Replaying { lines } => {
+            PodCondition::Stale => both("No data"),
+            PodCondition::NotReady => both("Not Ready"),
+            PodCondition::Replaying { lines } => {
                 [format!("Replays its WAL · {} so far", plural(*lines, "line")), "Replays its WAL".to_owned()]
             }
-            Condition::Changing(state) if self.is_responding => both(state.name()),
-            Condition::Changing(state) => [format!("{state} in the ring"), state.name().to_owned()],
-            Condition::Away { .. } if self.is_responding => {
+            PodCondition::Changing(state) if self.is_responding => both(state.name()),
+            PodCondition::Changing(state) => [format!("{state} in the ring"), state.name().to_owned()],
+            PodCondition::Away { .. } if self.is_responding => {
                 ["Responds, but isn’t in the ring".to_owned(), "Not in the ring".to_owned()]
             }
-            Condition::Away { ago } => {
+            PodCondition::Away { ago } => {
                 [format!("Left the ring {} ago", elapsed(*ago)), format!("Left {} ago", elapsed(*ago))]
             }
-            Condition::Unlisted => ["Most rings lack it".to_owned(), "Not in the ring".to_owned()],
-            Condition::Silent => ["Isn’t responding".to_owned(), "No response".to_owned()],
-            Condition::Down(reason) => {
+            PodCondition::Unlisted => ["Most rings lack it".to_owned(), "Not in the ring".to_owned()],
+            PodCondition::Silent => ["Isn’t responding".to_owned(), "No response".to_owned()],
+            PodCondition::Down(reason) => {
                 [format!("Not running: {}", clipped(reason)), "Not running".to_owned()]
             }
-            Condition::Unhealthy { heartbeat_age } => [
+            PodCondition::Unhealthy { heartbeat_age } => [
                 format!("UNHEALTHY · heartbeat {} old", format_heartbeat_age(*heartbeat_age)),
                 "UNHEALTHY".to_owned(),
             ],
-            Condition::Disputed { marking, copies } => {
+            PodCondition::Disputed { marking, copies } => {
                 [format!("UNHEALTHY in {marking} of {copies} rings"), "UNHEALTHY".to_owned()]
             }
-            Condition::Separate { size: 1 } => ["Alone in a separate ring".to_owned(), "Alone".to_owned()],
-            Condition::Separate { size } => {
+            PodCondition::Separate { size: 1 } => ["Alone in a separate ring".to_owned(), "Alone".to_owned()],
+            PodCondition::Separate { size } => {
                 [format!("In a separate ring of {size}"), "Other ring".to_owned()]
             }
-            Condition::Unreached => ["Most pushes don’t reach it".to_owned(), "Not reached".to_owned()],
-            Condition::FullDisk => ["Its disk is too full for pushes".to_owned(), "Disk full".to_owned()],
+            PodCondition::Unreached => ["Most pushes don’t reach it".to_owned(), "Not reached".to_owned()],
+            PodCondition::FullDisk => ["Its disk is too full for pushes".to_owned(), "Disk full".to_owned()],
         }
     }
 
@@ -195,7 +195,7 @@ impl MeasuredCluster {
 pub(super) fn summarize(pods: &[MeasuredPod]) -> String {
     let responding = pods.iter().filter(|pod| pod.is_responding).count();
     let unread =
-        pods.iter().filter(|pod| matches!(pod.condition, Condition::Unread | Condition::Stale)).count();
+        pods.iter().filter(|pod| matches!(pod.condition, PodCondition::Unread | PodCondition::Stale)).count();
     let mut parts = Vec::new();
     if responding > 0 || unread == 0 {
         parts.push(format!("{responding}/{} responding", pods.len()));

@@ -35,11 +35,11 @@ pub struct LineAccount<'a> {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LineSpan {
     pub seconds: Range<i64>,
-    pub outcome: Outcome,
+    pub outcome: Acceptance,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Outcome {
+pub enum Acceptance {
     Accepted(Fate),
     Refused(Refusal),
 }
@@ -124,8 +124,8 @@ impl<'a> LineAccount<'a> {
     /// The state of a stream's worst accepted line, if it has one.
     pub fn stream_state(&self, key: u32) -> Option<LineState> {
         let states = self.stream(key).into_iter().filter_map(|span| match span.outcome {
-            Outcome::Accepted(fate) => Some(fate.state),
-            Outcome::Refused(_) => None,
+            Acceptance::Accepted(fate) => Some(fate.state),
+            Acceptance::Refused(_) => None,
         });
         states.max()
     }
@@ -179,7 +179,7 @@ impl<'a> LineAccount<'a> {
                     Refusal::Resent { second: seconds.start },
                 ));
                 next_second = seconds.end;
-                spans.push(LineSpan { seconds, outcome: Outcome::Accepted(fate) });
+                spans.push(LineSpan { seconds, outcome: Acceptance::Accepted(fate) });
             }
         }
         spans.extend(refused_spans(next_second..all_seconds.end, Refusal::Waiting));
@@ -361,7 +361,7 @@ fn refused_spans(outage: Range<i64>, ending: Refusal) -> impl Iterator<Item = Li
     [(outage.start..oldest_kept, Refusal::Dropped), (oldest_kept..outage.end, ending)]
         .into_iter()
         .filter(|(seconds, _)| !seconds.is_empty())
-        .map(|(seconds, refusal)| LineSpan { seconds, outcome: Outcome::Refused(refusal) })
+        .map(|(seconds, refusal)| LineSpan { seconds, outcome: Acceptance::Refused(refusal) })
 }
 
 fn is_uploaded_by(copy: CopyState, time: Nanos) -> bool {

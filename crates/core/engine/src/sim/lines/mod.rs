@@ -26,7 +26,7 @@ pub(super) mod timing;
 pub(crate) mod watcher;
 mod words;
 
-pub use account::{LineAccount, LineSpan, Outcome};
+pub use account::{Acceptance, LineAccount, LineSpan};
 pub use fate::{CLIENT_PATIENCE_SECS, Cause, CopyPlace, Fate, LineCopy, LineState, Refusal};
 pub use phase::IngesterPhase;
 pub use queries::QueryPlan;

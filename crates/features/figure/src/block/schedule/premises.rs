@@ -1,8 +1,8 @@
 //! Finds what the run of an action takes for granted. The table names the same for its events.
 
-use ringside_change::condition::Condition;
+use ringside_change::condition::Proviso;
 use ringside_change::event::Event;
-use ringside_change::outcome::Outcome;
+use ringside_change::outcome::EventOutcome;
 use ringside_cluster::facts::{Minio, Mode};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::sim::{Command, Simulation, TimedCommand};
@@ -29,7 +29,7 @@ impl Premises<'_> {
             _ if !self.is_story => return None,
             Command::Kill { pod, dark: false } => {
                 let takes_pushes = any(pod, |member| member.target.has_distributor() && member.may_respond());
-                annotations.conditions.extend(takes_pushes.then_some((at, Condition::Retry)));
+                annotations.conditions.extend(takes_pushes.then_some((at, Proviso::Retry)));
                 return None;
             }
             Command::Scale { group, count } => {
@@ -52,10 +52,10 @@ impl Premises<'_> {
         };
 
         let shape = self.restarts.shape?;
-        let of_minio = event.may_lose_minio(shape).then_some(Condition::MinioElsewhere);
+        let of_minio = event.may_lose_minio(shape).then_some(Proviso::MinioElsewhere);
         let of_flush =
-            (event == Event::Upgrade && self.restarts.may_flush_harm).then_some(Condition::NoLastFlush);
-        let conditions = [Condition::of_cluster(event, Outcome::default(), shape), of_minio, of_flush];
+            (event == Event::Upgrade && self.restarts.may_flush_harm).then_some(Proviso::NoLastFlush);
+        let conditions = [Proviso::of_cluster(event, EventOutcome::default(), shape), of_minio, of_flush];
         annotations.conditions.extend(conditions.into_iter().flatten().map(|condition| (at, condition)));
         None
     }

@@ -1,7 +1,7 @@
 //! The captions of a tour's last two steps: the change that helps most, and what it gains.
 
 use ringside_change::event::Event;
-use ringside_change::outcome::{LineOutcome, Outcome, RequestLevel};
+use ringside_change::outcome::{EventOutcome, LineOutcome, RequestLevel};
 use ringside_change::words::describe_event;
 use ringside_engine::base::text::join_sentences;
 use ringside_survival::remedy::Remedy;
@@ -30,7 +30,7 @@ pub(crate) enum Gain {
 }
 
 impl Gain {
-    pub(super) fn between(before: Outcome, after: Outcome) -> Self {
+    pub(super) fn between(before: EventOutcome, after: EventOutcome) -> Self {
         let requests = [(before.pushes, after.pushes), (before.queries, after.queries)];
         let [pushes, queries] =
             requests.map(|(before, after)| before.has_failures() && after.level < RequestLevel::Unknown);
@@ -40,7 +40,7 @@ impl Gain {
                 && before.nominal_seconds() > after.nominal_seconds() + 5
         });
         let is_settled =
-            |outcome: Outcome| outcome.pushes.level.max(outcome.queries.level) <= RequestLevel::NoSpare;
+            |outcome: EventOutcome| outcome.pushes.level.max(outcome.queries.level) <= RequestLevel::NoSpare;
 
         match (before.lines, after.lines) {
             (LineOutcome::AllLost, LineOutcome::UnflushedLost) => Self::OlderLogsSurvive,
@@ -71,7 +71,7 @@ impl Gain {
             && !matches!(event, Event::Upgrade | Event::Drain)
     }
 
-    fn describe(self, after: Outcome) -> String {
+    fn describe(self, after: EventOutcome) -> String {
         match self {
             Self::OlderLogsSurvive => "your older logs survive".into(),
             Self::NoLinesLost if after.lines == LineOutcome::Dropped => {
@@ -147,7 +147,7 @@ const fn name_event(words: &EventWords) -> &'static str {
 
 /// What the event still costs.
 fn describe_remainder(words: &EventWords) -> String {
-    let Outcome { pushes, queries, lines, .. } = words.outcome;
+    let EventOutcome { pushes, queries, lines, .. } = words.outcome;
     let retried = [pushes, queries].map(|requests| requests.level == RequestLevel::Retried);
     let requests = match words.failures() {
         _ if lines == LineOutcome::AllLost => return "You still lose all logs.".to_owned(),

@@ -1,9 +1,9 @@
 //! The captions of the steps that play an event. Each sentence follows from the row's outcome, as its cells do.
 
-use ringside_change::condition::Condition;
+use ringside_change::condition::Proviso;
 use ringside_change::event::Event;
 use ringside_change::outcome::{
-    AssumedTime, LineOutcome, Outcome, RequestLevel, RequestOutcome, UntilRepaired,
+    AssumedTime, EventOutcome, LineOutcome, RequestLevel, RequestOutcome, UntilRepaired,
 };
 use ringside_change::words::{
     count_pods, describe_event, describe_until, explain_repair, pod_noun, spell_outage,
@@ -20,7 +20,7 @@ pub(super) const RETRIES_AT_GATEWAY: &str = "Some requests need a retry until Ku
 pub(super) struct EventWords {
     pub(super) event: Event,
     pub(super) shape: ClusterShape,
-    pub(super) outcome: Outcome,
+    pub(super) outcome: EventOutcome,
 }
 
 /// What a caption's first sentence says of an event. The first that applies counts.
@@ -51,7 +51,7 @@ pub(super) fn plural_noun(shape: ClusterShape) -> String {
 }
 
 /// Whether the picture shows queries that fail, but the pods are back so soon that Loki's own retries succeed.
-pub(super) fn queries_fail_briefly((event, outcome): (Event, Outcome)) -> bool {
+pub(super) fn queries_fail_briefly((event, outcome): (Event, EventOutcome)) -> bool {
     event == Event::Crash { pods: 2 }
         && outcome.pushes.has_failures()
         && outcome.queries.level == RequestLevel::Retried
@@ -109,7 +109,7 @@ impl EventWords {
     }
 
     fn headline(&self) -> Headline {
-        let Outcome { pushes, queries, lines, .. } = self.outcome;
+        let EventOutcome { pushes, queries, lines, .. } = self.outcome;
         let worst = pushes.level.max(queries.level);
         match worst {
             _ if self.outcome.loses_lines() => Headline::LinesLost,
@@ -133,7 +133,7 @@ impl EventWords {
 
     /// The requests that fail, such as `some pushes`, and their longest outage.
     pub(super) fn failures(&self) -> Option<(String, RequestOutcome)> {
-        let Outcome { pushes, queries, .. } = self.outcome;
+        let EventOutcome { pushes, queries, .. } = self.outcome;
         let longest = [pushes, queries]
             .into_iter()
             .max_by_key(|it| (it.has_failures(), it.until, it.failing_seconds))?;
@@ -319,12 +319,12 @@ impl EventWords {
     /// The cell of the log lines, unless accepted ones are lost.
     pub(super) fn describe_kept_lines(&self) -> String {
         let Self { event, shape, outcome } = *self;
-        let conditions = Condition::of_safe_lines(event, outcome, shape);
+        let conditions = Proviso::of_safe_lines(event, outcome, shape);
         let clauses = conditions.iter().map(|condition| match condition {
-            Condition::RetryFor { secs } if outcome.queries.failing_seconds <= *secs => {
+            Proviso::RetryFor { secs } if outcome.queries.failing_seconds <= *secs => {
                 "clients retry for that long".to_owned()
             }
-            Condition::RetryFor { secs } => format!("clients retry for {}", spell_outage(*secs)),
+            Proviso::RetryFor { secs } => format!("clients retry for {}", spell_outage(*secs)),
             condition => condition.describe(),
         });
         let clauses = clauses.collect::<Vec<_>>().join(", and ");

@@ -11,7 +11,7 @@ pub(crate) mod tests;
 use change_captions::Gain;
 use event_captions::EventWords;
 use ringside_change::event::Event;
-use ringside_change::outcome::Outcome;
+use ringside_change::outcome::EventOutcome;
 use ringside_cluster::facts::{ClusterFacts, Minio};
 use ringside_engine::base::query;
 use ringside_figure::block::FigureBlock;
@@ -211,7 +211,7 @@ impl QueryTable {
     }
 
     /// The index of the variant for which a row's outcome is worst, and that outcome.
-    pub(crate) fn worst_in_row(&self, row: usize) -> Option<(usize, Outcome)> {
+    pub(crate) fn worst_in_row(&self, row: usize) -> Option<(usize, EventOutcome)> {
         let outcomes = self.rows.get(row)?.iter().enumerate();
         outcomes
             .filter_map(|(index, outcome)| Some((index, (*outcome)?)))

@@ -1,7 +1,7 @@
 //! Holds each step of a tour to the row that it plays.
 
 use ringside_change::event::Event;
-use ringside_change::outcome::{LineOutcome, Outcome};
+use ringside_change::outcome::{EventOutcome, LineOutcome};
 use ringside_draw::sheet::Tone;
 use ringside_engine::base::query;
 use ringside_figure::block::{Draft, FigureBlock};
@@ -44,7 +44,7 @@ fn block_in(address: &str) -> String {
 }
 
 /// Whether pushes fail, whether queries fail, and whether lines are lost.
-fn harms(outcome: Outcome) -> [bool; 3] {
+fn harms(outcome: EventOutcome) -> [bool; 3] {
     [outcome.pushes.has_failures(), outcome.queries.has_failures(), outcome.loses_lines()]
 }
 
@@ -52,7 +52,7 @@ fn red_verdicts(panels: &[Panel]) -> [bool; 3] {
     [0, 1, 2].map(|column| panels.iter().any(|panel| panel.shown.verdicts[column].tone == Tone::Fails))
 }
 
-fn shows_gain(gain: Gain, panel: &Panel, before: Outcome) -> bool {
+fn shows_gain(gain: Gain, panel: &Panel, before: EventOutcome) -> bool {
     let after = panel.outcome;
     match gain {
         Gain::OlderLogsSurvive => after.lines == LineOutcome::UnflushedLost,

@@ -1,6 +1,6 @@
 //! The kind of an outcome: what a reader takes from it, without its seconds and its spares.
 
-use ringside_change::outcome::{LineOutcome, Outcome, RequestLevel, RequestOutcome, Unsimulated};
+use ringside_change::outcome::{EventOutcome, LineOutcome, RequestLevel, RequestOutcome, Unsimulated};
 use ringside_engine::sim::Repair;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -51,8 +51,8 @@ impl From<RequestOutcome> for Requests {
     }
 }
 
-impl From<Outcome> for Answer {
-    fn from(outcome: Outcome) -> Self {
+impl From<EventOutcome> for Answer {
+    fn from(outcome: EventOutcome) -> Self {
         Self {
             pushes: outcome.pushes.into(),
             queries: outcome.queries.into(),

@@ -13,7 +13,7 @@ use cases::Case;
 use files::Files;
 use pairs::Pair;
 use ringside_change::event::Event;
-use ringside_change::outcome::{LineOutcome, Outcome, RequestOutcome, Unsimulated};
+use ringside_change::outcome::{EventOutcome, LineOutcome, RequestOutcome, Unsimulated};
 use ringside_testing::sweep;
 
 use crate::cluster::test_clusters::Base;
@@ -27,7 +27,7 @@ fn find_wrong_pages(files: &Files, event: Event, right: Answer) -> Vec<String> {
     let reading = pages::read(files);
     let row = pages::table(&reading, event);
     let mut wrong = Vec::new();
-    let mut check = |page, outcome: Outcome, right| {
+    let mut check = |page, outcome: EventOutcome, right| {
         let answer = Answer::from(outcome);
         if answer != right {
             wrong.push(format!("{page} has {answer:?}"));

@@ -2,7 +2,7 @@
 
 use ringside_change::event::Event;
 use ringside_change::judge::JudgedEvent;
-use ringside_change::outcome::Outcome;
+use ringside_change::outcome::EventOutcome;
 use ringside_draw::sheet::Tone;
 use ringside_engine::base::time::Instant;
 use ringside_figure::block::templates::write_row;
@@ -36,12 +36,12 @@ pub(super) fn table(reading: &ClusterReading, event: Event) -> JudgedEvent {
     event.judge(ask("survives", reading).shape().deployed()).unwrap()
 }
 
-pub(super) fn restart(reading: &ClusterReading) -> Outcome {
+pub(super) fn restart(reading: &ClusterReading) -> EventOutcome {
     judge_restart(&ask("restart", reading)).unwrap()
 }
 
 /// Plays the run that a row of the table links to.
-pub(super) fn simulate(row: &JudgedEvent) -> Outcome {
+pub(super) fn simulate(row: &JudgedEvent) -> EventOutcome {
     let spec = RunLink::from_query_string(&RunView::new(row, "").link).unwrap().unwrap().scenario;
     let stretch = spec.steps[0].instant()..=Instant::START + spec.until.0;
     let mut run = Branch::new("", spec).unwrap();
@@ -63,7 +63,7 @@ pub(super) fn tell(reading: &ClusterReading, actions: &str) -> Panel {
     Storyboard::new(&block, None).unwrap().finish().unwrap().panels.remove(0)
 }
 
-pub(super) fn story(reading: &ClusterReading, actions: &str) -> Outcome {
+pub(super) fn story(reading: &ClusterReading, actions: &str) -> EventOutcome {
     let step = tell(reading, actions);
 
     let outcome = step.outcome;
@@ -78,12 +78,12 @@ pub(super) fn story(reading: &ClusterReading, actions: &str) -> Outcome {
 }
 
 /// `None` for Compose, which a plan doesn't take.
-pub(super) fn plan(files: &Files) -> Option<Outcome> {
+pub(super) fn plan(files: &Files) -> Option<EventOutcome> {
     (!matches!(files, Files::Compose { .. })).then(|| plan_change(files, files))
 }
 
 /// The change always has a new image. Its findings have to say what its run does.
-pub(super) fn plan_change(old: &Files, new: &Files) -> Outcome {
+pub(super) fn plan_change(old: &Files, new: &Files) -> EventOutcome {
     let [old, new] = [old, new].map(|files| files.render().remove(0).1);
     let request = PlanRequest { new: new.replace(TAG, "3.5.2"), old, ..PlanRequest::default() };
     let review = request.review(&Gate::default()).unwrap();

@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::lines::{CopyPlace, Fate, LineAccount, LineState, Outcome, QueryPlan};
+use ringside_engine::sim::lines::{Acceptance, CopyPlace, Fate, LineAccount, LineState, QueryPlan};
 
 use super::recording::{Recording, stream_keys};
 
@@ -212,8 +212,8 @@ fn after_a_hole_as_many_streams_are_incomplete_as_in_loki() {
             let pushed =
                 spans.filter(|span| pushes.clone().any(|(t, _)| span.seconds.contains(&(t.round() as i64))));
             let fates = pushed.map(|span| match span.outcome {
-                Outcome::Accepted(fate) => fate,
-                Outcome::Refused(_) => panic!("Loki accepted stream {stream} in {:?}", span.seconds),
+                Acceptance::Accepted(fate) => fate,
+                Acceptance::Refused(_) => panic!("Loki accepted stream {stream} in {:?}", span.seconds),
             });
             fates.collect()
         };

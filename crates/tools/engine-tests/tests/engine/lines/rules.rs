@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::experiment::swarm::changes::{generate_run, run_with_line_checks};
-use ringside_engine::sim::lines::{Cause, LineAccount, LineShares, LineState, Outcome, Refusal};
+use ringside_engine::sim::lines::{Acceptance, Cause, LineAccount, LineShares, LineState, Refusal};
 use ringside_engine::sim::{Scenario, Simulation};
 use serde_json::{Value, json};
 
@@ -127,8 +127,8 @@ fn a_client_resends_refused_lines_for_a_few_minutes() {
     assert_eq!(refused, [[1.0, 0.0], [1.0, 1.0], [0.0, 1.0]]);
     let spans = LineAccount::new(&simulation).stream(1).into_iter();
     let refusals = spans.filter_map(|span| match span.outcome {
-        Outcome::Refused(refusal) => Some((span.seconds, refusal)),
-        Outcome::Accepted(_) => None,
+        Acceptance::Refused(refusal) => Some((span.seconds, refusal)),
+        Acceptance::Accepted(_) => None,
     });
     assert_eq!(
         refusals.collect::<Vec<_>>(),

@@ -101,7 +101,7 @@ impl Figure {
 
     /// Applies actions, given in words or as JSON. Returns the second at which their last wait ends.
     pub fn apply(&self, actions: &str) -> Result<f64, JsError> {
-        Ok(apply_commands(&self.0, actions)?)
+        Ok(apply_actions(&self.0, actions)?)
     }
 
     /// A `ringside-predict` block about this figure, as JSON.

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use ringside_browser::browser;
 use ringside_browser::handover::CarriedCluster;
 use ringside_engine::base::query;
-use ringside_simulator::share::{EmbedFormat, EmbedOptions, RunLink};
+use ringside_simulator::share::RunLink;
 
 #[component]
 pub(super) fn EmbedTab(permalink: RunLink) -> impl IntoView {

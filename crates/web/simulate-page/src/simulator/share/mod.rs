@@ -24,7 +24,6 @@ use ringside_simulator::share::stored::StoredRun;
 use ringside_simulator::share::{FingerprintCheck, MAX_FILE_BYTES, RunLink};
 use ringside_simulator::story::featured::FeaturedRun;
 use ringside_simulator::story::{opening_time, stream_to_trace};
-use wasm_bindgen_futures::JsFuture;
 
 use super::session::SimulatorSession;
 use super::session::open_panels::{SideTab, StageTab};

@@ -2,7 +2,6 @@
 
 use leptos::prelude::*;
 use ringside_browser::browser;
-use ringside_engine::sim::Scenario;
 use ringside_engine::sim::experiment::catalog;
 use ringside_simulator::story::featured::FeaturedRun;
 
