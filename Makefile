@@ -60,7 +60,7 @@ HOST = $(shell rustc -vV | sed -n 's/^host: //p')
 # What the published page is built from. Folders are included, because deleting a file changes their time.
 # A user's own file may have a name that make can't handle.
 SOURCES := Cargo.toml Cargo.lock Trunk.toml rust-toolchain.toml .cargo/config.toml \
-	$(shell find content crates docs examples index.html public src style -not -path 'docs/dev*' -not -path 'crates/tools/cli*' \
+	$(shell find content crates docs examples index.html public src style -not -path 'docs/dev*' -not -path 'crates/tools/cli*' -not -path 'crates/tools/dev*' \
 		-not -path '*[!A-Za-z0-9_./-]*' 2>/dev/null)
 # What the build wrote into dist/. The archive takes nothing that was put there later.
 SITE_FILES := target/site-files.txt

@@ -4,7 +4,7 @@
 set -euo pipefail
 
 # The default members. tests/tidy/dependencies.rs checks that neither group makes cargo compile anything again.
-read -ra crates <<<"$(sed -En '/tools.(cli|site)/d; s|^    "crates/[a-z]+/([a-z-]+)",$|--package=ringside-\1|p' Cargo.toml | xargs)"
+read -ra crates <<<"$(sed -En '/tools.(cli|dev|site)/d; s|^    "crates/[a-z]+/([a-z-]+)",$|--package=ringside-\1|p' Cargo.toml | xargs)"
 
 run_tests() {
   cargo test --locked --no-fail-fast "$@" -- --quiet </dev/null
@@ -19,7 +19,7 @@ cargo test --locked --no-run
 
 announce 'Step 2 of 3: testing the crates'
 # The pipe holds back one group's output until the other is done.
-run_tests --package=ringside --package=ringside-cli --package=ringside-site 2>&1 | {
+run_tests --package=ringside --package=ringside-cli --package=ringside-dev --package=ringside-site 2>&1 | {
   status=0
   run_tests "${crates[@]}" || status=$?
   announce 'Step 3 of 3: testing the command line and the site'

@@ -91,11 +91,7 @@ fn expect_one_line_error(output: &Output) -> String {
 
 #[test]
 fn an_absurd_time_or_number_of_threads_is_refused_at_once() {
-    for arguments in [
-        "figure healthy-3 --at 100000h",
-        "page healthy-3 /ring --node loki-1 --at 100000h",
-        "whatif restart --threads 100000",
-    ] {
+    for arguments in ["figure healthy-3 --at 100000h", "whatif restart --threads 100000"] {
         let output = run_cli(&arguments.split(' ').collect::<Vec<_>>());
         assert_eq!(output.status.code(), Some(2));
         assert!(String::from_utf8_lossy(&output.stderr).contains("invalid value '100000"), "{arguments}");
@@ -359,9 +355,7 @@ fn hostile_file_name_cannot_control_the_terminal() {
     for path in [&missing_path, &existing_path] {
         for arguments in [
             &["config", path][..],
-            &["convergence", "--against", path],
             &["owner", path, "--tenant", "t", "--labels", "{a=\"b\"}"],
-            &["page", path, "/ring", "--node", "loki-0"],
             &["ring", path],
             &["run", path],
             &["scenarios", path],
@@ -399,8 +393,6 @@ fn hostile_file_content_cannot_control_the_terminal() {
         write_file("state.json", format!(r#"{{"shards":[{{"id":"a","state":{hostile_json}}}]}}"#));
     let scenario_file =
         write_file("scenario.json", format!(r#"{{"name":"x","until":"1m","options":{{{hostile_json}:1}}}}"#));
-    let cases_file =
-        write_file("cases.json", format!(r#"{{"cases":[{{{hostile_json}:1}}],{hostile_json}:2}}"#));
     let log_file = write_file(
         "a.log",
         format!("level=error ts=2026-11-22T10:00:00Z caller=x.go:1 msg={hostile_json}\n{HOSTILE_TEXT}\n"),
@@ -416,9 +408,7 @@ fn hostile_file_content_cannot_control_the_terminal() {
         &["owner", &ring_file, "--rf", "1", "--tenant", "t", "--labels", "{a=\"b\"}"],
         &["owner", &ring_file, "--rf", "1", "--tenant", "t", "--labels", "{a=\"b\"}", "--json"],
         &["run", &scenario_file],
-        &["page", &scenario_file, "/ring", "--node", "loki-0"],
         &["scenarios", &scenario_file],
-        &["convergence", "--against", &cases_file],
         &["decode", &log_file],
         &["decode", &log_file, "--json"],
         &["decode", &log_file, "--markdown"],
@@ -450,46 +440,6 @@ fn write_temp_file(name: &str, text: &str) -> String {
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
     std::fs::write(&path, text).unwrap();
     path.display().to_string()
-}
-
-#[test]
-fn convergence_is_compared_metric_by_metric_and_a_difference_exits_1() {
-    let samples_json = |first_suspect_samples: &str| {
-        format!(
-            r#"{{"cases":[{{"nodes":3,"message_to_half_ms":{{"samples":[20,60,100,140,180]}},
-            "message_to_all_ms":{{"samples":[20,60,105,140,190]}},
-            "kill_to_first_suspect_s":{{"samples":{first_suspect_samples}}},
-            "kill_to_first_dead_s":{{"samples":[25.5,27,28.1,30,33]}},
-            "kill_to_dead_everywhere_s":{{"samples":[25.6,27.1,28.2,30.1,33.1]}}}}]}}"#
-        )
-    };
-    let run = |path: &str| run_cli(&["convergence", "--against", path, "--trials", "30"]);
-    let matching_output = run(&write_temp_file("same.json", &samples_json("[5.5,7,8.1,10,13]")));
-    assert_eq!(matching_output.status.code(), Some(0));
-    let text = String::from_utf8(matching_output.stdout).unwrap();
-    assert_eq!(text.matches("  ok\n").count(), 5, "{text}");
-    assert!(text.ends_with("all 5 distributions agree (30 trials each)\n"), "{text}");
-
-    let differing_output = run(&write_temp_file("other.json", &samples_json("[1,1,2,2,3]")));
-    assert_eq!(differing_output.status.code(), Some(1));
-    let text = String::from_utf8(differing_output.stdout).unwrap();
-    assert!(
-        text.contains("MISS") && text.ends_with("1 of 5 distributions differ (30 trials each)\n"),
-        "{text}"
-    );
-}
-
-#[test]
-fn invalid_convergence_samples_exit_2_with_one_line() {
-    let run = |path: &str| expect_one_line_error(&run_cli(&["convergence", "--against", path]));
-    assert!(run("/no/such/file").contains("/no/such/file: No such file"));
-    assert!(
-        run(&write_temp_file("bad.json", "\u{1}{"))
-            .contains("not a file of convergence samples: expected value")
-    );
-    assert!(
-        run(&write_temp_file("empty.json", r#"{"cases":[]}"#)).contains("give at least one cluster size")
-    );
 }
 
 fn stdout_text(output: &Output) -> String {
@@ -590,29 +540,6 @@ fn scenarios_are_listed_and_a_printed_one_runs_from_its_file() {
     let until_args = ["--until", "30s"];
     let run = |name: &str| stdout_text(&run_cli(&[&["run", name], &until_args[..]].concat()));
     assert_eq!(run(&file), run("sigkill-one-of-three"));
-}
-
-#[test]
-fn a_swarm_without_failures_exits_0_and_prints_its_scenarios() {
-    let output = run_cli(&["swarm", "--seeds", "3", "--from", "5"]);
-    assert_eq!(output.status.code(), Some(0));
-    assert!(stdout_text(&output).starts_with("seeds 5 to 7: 0 failed"), "{}", stdout_text(&output));
-    let printed: Value =
-        serde_json::from_str(&stdout_text(&run_cli(&["swarm", "--print", "--from", "5"]))).unwrap();
-    assert_eq!(printed["name"], "swarm-5");
-}
-
-#[test]
-fn page_command_prints_the_ring_response_of_a_simulated_pod() {
-    let output = run_cli(&["page", "sigkill-one-of-three", "/ring", "--node", "loki-1", "--at", "30s"]);
-    assert_eq!(output.status.code(), Some(0));
-    let states: Vec<_> = stdout_json(&output)["shards"]
-        .as_array()
-        .unwrap()
-        .iter()
-        .map(|shard| shard["state"].clone())
-        .collect();
-    assert_eq!(states, ["ACTIVE", "ACTIVE", "ACTIVE"]);
 }
 
 fn log_path(name: &str) -> String {

@@ -77,7 +77,6 @@ fn commands_in_advice_are_alone_on_their_lines() {
 fn help_leads_with_the_five_main_jobs_and_their_examples() {
     let names = crate::reference::command_names();
     assert_eq!(names[..5], ["check", "whatif", "plan", "figure", "serve"]);
-    assert!(!names.iter().any(|name| ["swarm", "convergence", "page"].contains(&&**name)), "{names:?}");
     assert!(stdout_of(&mut ringside("--help")).contains("  ringside whatif .\n"));
 }
 
@@ -100,10 +99,7 @@ fn the_version_names_the_commit_of_a_checkout() {
 fn completions_offer_the_visible_commands_and_their_options() {
     for shell in ["bash", "zsh", "fish"] {
         let script = stdout_of(&mut ringside(&format!("completions {shell}")));
-        assert!(
-            script.contains("whatif") && script.contains("fail-on") && !script.contains("swarm"),
-            "{shell}"
-        );
+        assert!(script.contains("whatif") && script.contains("fail-on"), "{shell}");
     }
 }
 

@@ -85,7 +85,8 @@ fn the_tests_of_one_crate_turn_on_the_same_features_as_those_of_all() {
 
 #[test]
 fn the_two_groups_of_make_test_cover_all_packages_with_the_same_features() {
-    let programs = ["--package=ringside", "--package=ringside-cli", "--package=ringside-site"];
+    let programs =
+        ["--package=ringside", "--package=ringside-cli", "--package=ringside-dev", "--package=ringside-site"];
     let members = include_str!("../../Cargo.toml")
         .lines()
         .filter_map(|line| line.strip_prefix("    \"crates/")?.strip_suffix("\",")?.split_once('/'));

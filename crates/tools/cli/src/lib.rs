@@ -3,7 +3,6 @@
 //! Exit status: 0 healthy, 1 unhealthy, 2 bad input, 3 inconclusive. Errors go to standard error,
 //! on one line unless that is a terminal.
 
-mod chart_facts;
 mod clock;
 mod doctor;
 mod figure;
@@ -14,7 +13,7 @@ mod input;
 mod instant;
 mod kubernetes;
 mod listen;
-mod parallel;
+pub mod parallel;
 mod plan;
 mod question;
 mod relay;
@@ -78,18 +77,6 @@ enum Command {
     Completions(terminal::manual::CompletionsCommand),
     /// Print the man page, or write one for each command.
     Man(terminal::manual::ManCommand),
-    /// Derive the table of what the Helm chart's values do, by rendering its releases.
-    #[command(hide = true)]
-    ChartFacts(chart_facts::ChartFactsCommand),
-    /// Measure how fast simulated clusters converge, and compare with real ones.
-    #[command(hide = true)]
-    Convergence(simulator::convergence::ConvergenceCommand),
-    /// Show what an endpoint of a simulated process returns at a given time.
-    #[command(hide = true)]
-    Page(simulator::page::PageCommand),
-    /// Run random clusters with random faults, and check that every invariant holds.
-    #[command(hide = true)]
-    Swarm(simulator::swarm::SwarmCommand),
 }
 
 /// The result of a command, which decides the exit status.
@@ -193,23 +180,19 @@ fn colour_of_help() -> ColorChoice {
 
 fn run(command: Command, bundled_site: &'static [u8]) -> Result<CommandOutcome, InputError> {
     match command {
-        Command::ChartFacts(chart_facts) => print(chart_facts.run()?),
         Command::Check(check) => print(check.run()?),
         Command::Completions(completions) => done(completions.run(&Cli::command())),
         Command::Config(config) => print(config.run()?),
-        Command::Convergence(convergence) => print(convergence.run()?),
         Command::Decode(decode) => print(decode.run()?),
         Command::Figure(figure) => print(figure.run()?),
         Command::Man(man) => done(man.run(Cli::command())),
         Command::Owner(owner) => print(owner.run()?),
-        Command::Page(page) => print(page.run()?),
         Command::Plan(plan) => print(plan.run()?),
         Command::Relay(relay) => print(relay.run()?),
         Command::Ring(ring) => print(ring.run()?),
         Command::Run(run) => print(run.run()?),
         Command::Scenarios(scenarios) => print(scenarios.run()?),
         Command::Serve(serve) => print(serve.run(bundled_site)?),
-        Command::Swarm(swarm) => print(swarm.run()?),
         Command::Whatif(whatif) => print(whatif.run()?),
     }
 }
@@ -238,7 +221,7 @@ mod tests {
     #[test]
     fn the_first_screen_names_every_visible_command() {
         let help = definition().render_help().to_string();
-        for command in definition().get_subcommands().filter(|command| !command.is_hide_set()) {
+        for command in definition().get_subcommands() {
             assert!(help.contains(&format!("\n  {} ", command.get_name())), "{}", command.get_name());
         }
     }
@@ -246,7 +229,7 @@ mod tests {
     #[test]
     fn every_visible_command_has_examples_that_parse() {
         let root = definition();
-        let visible = root.get_subcommands().filter(|command| !command.is_hide_set());
+        let visible = root.get_subcommands();
         for name in visible.chain([&root]).map(clap::Command::get_name) {
             assert!(!examples(name).is_empty(), "{name} has no example");
             for (description, line) in examples(name) {

@@ -6,7 +6,7 @@ use std::{iter, panic, thread};
 
 /// Runs `task` for each index below `count`, by default on all CPUs, and returns the results in the order of
 /// their indices. A thread stops at its first error.
-pub(crate) fn try_map<T: Send, E: Send>(
+pub fn try_map<T: Send, E: Send>(
     count: usize,
     threads: Option<usize>,
     task: impl Fn(usize) -> Result<T, E> + Sync,

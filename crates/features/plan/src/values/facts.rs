@@ -1,4 +1,4 @@
-//! What the chart's values do, as observed by rendering its releases. `ringside chart-facts` writes the table;
+//! What the chart's values do, as observed by rendering its releases. `cargo dev chart-facts` writes the table;
 //! docs/dev/extending.md says how.
 
 use std::collections::{BTreeMap, BTreeSet};

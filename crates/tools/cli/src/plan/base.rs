@@ -114,7 +114,7 @@ impl Base {
             return Ok(Some(path.to_owned()));
         }
         let in_scratch =
-            |path: &Path| self.scratch.0.join(path.strip_prefix(&self.root).unwrap_or(Path::new("")));
+            |path: &Path| self.scratch.path().join(path.strip_prefix(&self.root).unwrap_or(Path::new("")));
         if resolved.is_dir() {
             copy_folder(&resolved, &in_scratch(&resolved)).map_err(failure)?;
         }

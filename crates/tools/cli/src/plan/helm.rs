@@ -185,7 +185,7 @@ impl HelmArgs {
         if resolve(&chart.join("values.yaml")) != resolve(new_values) {
             return Ok(chart.to_owned());
         }
-        let copy = helm.scratch.0.join("old-chart");
+        let copy = helm.scratch.path().join("old-chart");
         copy_folder(chart, &copy)
             .and_then(|()| fs::remove_file(copy.join("values.yaml")))
             .map_err(temporary_file_error)?;
@@ -356,7 +356,7 @@ impl Helm {
     }
 
     pub(crate) fn write_values(&self, index: usize, values: &str) -> Result<PathBuf, InputError> {
-        let path = self.scratch.0.join(format!("values-{index}.yaml"));
+        let path = self.scratch.path().join(format!("values-{index}.yaml"));
         fs::write(&path, values).map_err(temporary_file_error)?;
         Ok(path)
     }
@@ -371,7 +371,7 @@ impl Helm {
         if let Some(path) = self.downloads.get(chart) {
             return Ok(path.clone());
         }
-        let folder = self.scratch.0.join(format!("chart-{}", self.downloads.len()));
+        let folder = self.scratch.path().join(format!("chart-{}", self.downloads.len()));
         fs::create_dir(&folder).map_err(temporary_file_error)?;
         let mut arguments: Vec<OsString> = vec![
             "pull".into(),

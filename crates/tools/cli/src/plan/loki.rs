@@ -172,7 +172,7 @@ impl Loki {
     /// `input` is the configuration and the flags, if the manifests show them.
     fn ask(&self, launch: &Launch, input: Option<(String, Vec<String>)>) -> Answer {
         let Some((config, flags)) = input else { return Ok(Err(Gap::Unread)) };
-        let path = self.scratch.0.join("config.yaml").display().to_string();
+        let path = self.scratch.path().join("config.yaml").display().to_string();
         let arguments = [vec!["-verify-config".to_owned(), format!("-config.file={path}")], flags].concat();
         let Output { status, stderr, .. } = self.run(launch, &config, &arguments)?;
         if status.success() {
@@ -208,7 +208,7 @@ impl Loki {
     }
 
     fn run(&self, launch: &Launch, config: &str, arguments: &[String]) -> io::Result<Output> {
-        let path = self.scratch.0.join("config.yaml");
+        let path = self.scratch.path().join("config.yaml");
         fs::write(&path, config)?;
         // A container's user has to read it. The folder keeps other users out.
         #[cfg(unix)]

@@ -54,7 +54,7 @@ impl ManCommand {
 }
 
 fn visible_subcommands(root: &Command) -> impl Iterator<Item = &Command> {
-    root.get_subcommands().filter(|command| !command.is_hide_set())
+    root.get_subcommands()
 }
 
 fn write_pages(root: &Command, folder: &Path) -> io::Result<()> {

@@ -1,5 +1,5 @@
 //! Checks that small simulated clusters converge as fast as clusters that run the real Go library.
-//! `ringside convergence` compares all cluster sizes.
+//! `cargo dev convergence` compares all cluster sizes.
 
 use ringside_engine::dskit::memberlist::Config;
 use ringside_engine::sim::experiment::convergence::{self, ConvergenceMetric, KsComparison, ReferenceData};

@@ -96,7 +96,7 @@ fn run_seed(seed: u64) -> (Option<String>, BTreeMap<String, u64>) {
     let (outcome, simulation) = swarm::run_scenario(&scenario).unwrap();
     let failure = outcome.failure.map(|failure| {
         format!(
-            "seed {seed}: {failure}\n  again: cargo cli swarm --seeds 1 --from {seed}; its scenario: --print"
+            "seed {seed}: {failure}\n  again: cargo dev swarm --seeds 1 --from {seed}; its scenario: --print"
         )
     });
     let mut coverage = BTreeMap::new();

@@ -165,7 +165,7 @@ fn the_invariants_of_log_lines_hold_in_random_runs_with_every_new_command() {
         assert_eq!(
             run_with_line_checks(&spec).failure,
             None,
-            "cargo cli swarm --lines --seeds 1 --from {seed}"
+            "cargo dev swarm --lines --seeds 1 --from {seed}"
         );
         used.extend(
             serde_json::to_string(&(&spec.steps, spec.settings)).unwrap().split('"').map(str::to_owned),

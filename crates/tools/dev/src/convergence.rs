@@ -2,19 +2,19 @@
 //! ones.
 
 use std::convert::Infallible;
+use std::error::Error;
 use std::fmt::Write as _;
 use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::Args;
+use ringside_cli::parallel;
 use ringside_engine::dskit::memberlist::Config;
 use ringside_engine::sim::experiment::convergence::{
     self, ConvergenceMetric, KsComparison, ReferenceData, Samples,
 };
 
-use crate::input::InputError;
-use crate::terminal::Progress;
-use crate::{CommandOutcome, parallel};
+use crate::Report;
 
 /// Measure how fast simulated clusters converge, and compare with real ones.
 #[derive(Args)]
@@ -34,12 +34,8 @@ pub(crate) struct ConvergenceCommand {
 const TRIALS_PER_CHUNK: u32 = 10;
 
 impl ConvergenceCommand {
-    pub(crate) fn run(&self) -> Result<(String, CommandOutcome), InputError> {
-        let path = || self.against.display().to_string();
-        let text =
-            std::fs::read_to_string(&self.against).map_err(|error| InputError::unusable(path(), error))?;
-        let reference =
-            ReferenceData::parse(&text).map_err(|error| InputError::in_file(&self.against, error))?;
+    pub(crate) fn run(&self) -> Result<Report, Box<dyn Error>> {
+        let reference = ReferenceData::parse(&crate::read(&self.against)?)?;
 
         let mut text = format!(
             "{:>5}  {:<24}{:>42}   {:>42}   {:>6}  {:>6}\n",
@@ -63,18 +59,16 @@ impl ConvergenceCommand {
                 self.trials
             ),
         };
-        Ok((text, if mismatch_count == 0 { CommandOutcome::Healthy } else { CommandOutcome::Unhealthy }))
+        Ok(Report { text, has_passed: mismatch_count == 0 })
     }
 
     /// Runs the trials for one cluster size on all CPUs. The order of the samples does not depend on the
     /// number of threads.
     fn run_trials(&self, node_count: usize) -> Samples {
         let config = Config::dskit();
-        let progress = Progress::new();
         let Ok(chunks) = parallel::try_map(self.trials.div_ceil(TRIALS_PER_CHUNK) as usize, None, |chunk| {
             let start = chunk as u32 * TRIALS_PER_CHUNK;
             let trials = start..self.trials.min(start + TRIALS_PER_CHUNK);
-            progress.set(&format!("{node_count} nodes: {start} of {} trials", self.trials));
             Ok::<_, Infallible>(convergence::run(&config, node_count, self.seed, trials))
         });
         let mut samples = Samples::default();

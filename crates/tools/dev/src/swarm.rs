@@ -4,12 +4,11 @@ use std::convert::Infallible;
 use std::fmt::Write as _;
 
 use clap::Args;
+use ringside_cli::parallel;
 use ringside_engine::sim::experiment::swarm;
 use ringside_engine::sim::experiment::swarm::changes::{generate_run, run_with_line_checks};
 
-use crate::input::InputError;
-use crate::terminal::Progress;
-use crate::{CommandOutcome, parallel};
+use crate::Report;
 
 /// Run random clusters with random faults, and check that every invariant holds.
 #[derive(Args)]
@@ -29,14 +28,12 @@ pub(crate) struct SwarmCommand {
 }
 
 impl SwarmCommand {
-    pub(crate) fn run(self) -> Result<(String, CommandOutcome), InputError> {
+    pub(crate) fn run(self) -> Report {
         if self.print {
             let spec = if self.lines { generate_run(self.from) } else { swarm::generate_scenario(self.from) };
-            return Ok((format!("{}\n", spec.to_json()), CommandOutcome::Healthy));
+            return Report { text: format!("{}\n", spec.to_json()), has_passed: true };
         }
-        let progress = Progress::new();
         let Ok(outcomes) = parallel::try_map(self.seeds as usize, None, |index| {
-            progress.set(&format!("Running seed {} of {}", index + 1, self.seeds));
             let seed = self.from.wrapping_add(index as u64);
             Ok::<_, Infallible>(if self.lines {
                 run_with_line_checks(&generate_run(seed))
@@ -54,7 +51,7 @@ impl SwarmCommand {
         for outcome in &failures {
             let failure = outcome.failure.as_deref().unwrap_or_default();
             let _ = writeln!(out, "seed {}: {failure}", outcome.seed);
-            let _ = writeln!(out, "  replay: ringside swarm{flag} --seeds 1 --from {}", outcome.seed);
+            let _ = writeln!(out, "  replay: cargo dev swarm{flag} --seeds 1 --from {}", outcome.seed);
         }
         let last_seed = self.from.saturating_add(self.seeds).saturating_sub(1);
         let _ = writeln!(
@@ -63,6 +60,6 @@ impl SwarmCommand {
             self.from,
             failures.len()
         );
-        Ok((out, if failures.is_empty() { CommandOutcome::Healthy } else { CommandOutcome::Unhealthy }))
+        Report { text: out, has_passed: failures.is_empty() }
     }
 }
