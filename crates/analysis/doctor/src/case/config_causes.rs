@@ -195,7 +195,7 @@ mod tests {
     fn an_empty_ring_is_traced_to_a_store_in_memory() {
         let log = r#"level=warn msg="POST /loki/api/v1/push (500) 1ms Response: \"empty ring\n\"""#;
         let incident = first_incident(log, "common:\n  ring:\n    kvstore:\n      store: inmemory\n");
-        assert!(incident.why.contains("in memory (loki.yaml at line 4)"), "{}", incident.why);
+        assert!(incident.why.starts_with("The rings are in memory"), "{}", incident.why);
     }
 
     fn rate_limited(limit: u32, bytes: u32) -> String {

@@ -102,8 +102,8 @@ fn mutated_configurations_values_and_templates_never_panic() {
         "values/forms/merge-last.yaml",
         "values/forms/template.yaml",
         "chart/templates/loki.yaml",
-        "../../../examples/proxy/helm-gateway.yaml",
-        "../../../public/samples/doctor/mistakes.yaml",
+        "../../examples/proxy/helm-gateway.yaml",
+        "../../public/samples/doctor/mistakes.yaml",
     ]);
     assert_no_panic(&samples, 6, |text| {
         let _ = config::examine(text);
@@ -153,7 +153,7 @@ fn mutated_pages_never_panic() {
         "whole-cases/kafka-and-ring/rings.json",
         "whole-cases/table-with-spaces",
         "whole-cases/table-with-tabs",
-        "../../../public/samples/single-replica.json",
+        "../../public/samples/single-replica.json",
     ]);
     assert_no_panic(&samples, 10, |text| {
         let _ = (ring::parse(text), pasted::parse(text));

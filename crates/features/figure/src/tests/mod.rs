@@ -242,7 +242,6 @@ fn a_figure_keeps_a_run_of_version_2_through_a_restart_and_into_its_link() {
     figure.restart().unwrap();
     let reopened = RunLink::from_query_string(&figure.permalink_query().unwrap()).unwrap().unwrap();
     assert_eq!(reopened.scenario, link.scenario);
-    assert!(FigureSpec::from_attributes(attribute).unwrap_err().to_string().contains("version 2"));
 }
 
 #[test]

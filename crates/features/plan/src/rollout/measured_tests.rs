@@ -113,7 +113,7 @@ fn as_many_requests_fail_as_in_real_rollouts_and_the_docs_say_so() {
     let overloaded_count = runs.iter().filter(|run| run.overloaded).count();
     // The next test has one more run.
     let calm_count = runs.len() - overloaded_count + 1;
-    assert!(METHODS_PAGE.contains(&format!("the {calm_count} runs during which")));
+    assert!(METHODS_PAGE.contains(&format!("the {calm_count} runs without overload")));
     assert!(METHODS_PAGE.contains(&format!("In {miss_count} of the {overloaded_count} overloaded runs")));
     assert!(ACCURACY_PAGE.contains(&format!("In {calm_count} rollouts,")));
 

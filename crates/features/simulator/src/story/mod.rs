@@ -142,6 +142,12 @@ mod tests {
         ("autoforget-does-nothing", 25),
         ("consul-outage", 55),
         ("memberlist-has-no-outage", 55),
+        ("rollout-without-volumes", 25),
+        ("forget-hides-lines", 25),
+        ("flushed-not-findable", 25),
+        ("follow-a-log-line", 0),
+        ("full-disk", 15),
+        ("object-store-outage", 15),
     ];
 
     #[test]

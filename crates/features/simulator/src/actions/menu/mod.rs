@@ -93,10 +93,10 @@ fn slow_item(pod: &Pod, simulation: &Simulation) -> MenuItem {
 fn object_store_item(simulation: &Simulation) -> Option<MenuItem> {
     let (item, fails) = if simulation.object_store_fault()? == ObjectStoreFault::Nothing {
         let about = "Flushes fail, and queries lack the flushed lines.";
-        (Network.fault('o', "Take the object store down", about), ObjectStoreFault::Everything)
+        (Network.fault('o', "Stop object store", about), ObjectStoreFault::Everything)
     } else {
         let about = "Ingesters can flush again.";
-        (Network.item('o', "Bring the object store back", about), ObjectStoreFault::Nothing)
+        (Network.item('o', "Start object store", about), ObjectStoreFault::Nothing)
     };
     Some(item.runs([Command::ObjectStore { fails }]))
 }

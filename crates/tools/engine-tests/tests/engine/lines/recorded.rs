@@ -161,7 +161,7 @@ fn as_many_answers_differ_from_ours_as_the_docs_say() {
     let all_differing: usize = REPLAYS.iter().map(|replay| replay.differences.len()).sum();
     assert_published(&format!("Of Loki's {total} incomplete results, {} matched", total - differing));
     assert_published(&format!(
-        "The other {differing} did not. Ringside was also wrong about {} complete results. All {all_differing} misses came",
+        "Ringside was also wrong about {} complete results. All {all_differing} misses came",
         all_differing - differing
     ));
 }

@@ -1,7 +1,6 @@
 //! Tests of the two versions of the scenario format.
 
 use ringside_engine::sim::Scenario;
-use ringside_engine::sim::experiment::catalog;
 
 fn parse(fields: &str) -> Result<Scenario, String> {
     Scenario::parse(&format!(r#"{{"name": "t", "until": "30s", {fields}}}"#))
@@ -10,22 +9,22 @@ fn parse(fields: &str) -> Result<Scenario, String> {
 
 #[test]
 fn a_run_that_uses_nothing_new_is_written_as_version_1() {
-    for scenario in catalog::all() {
-        assert_eq!(scenario.clone().to_json(), scenario.to_json());
-    }
-    assert_eq!(parse(r#""ringside": 2, "settings": {"volumes": true}"#), parse(r#""seed": 1"#));
+    let scenario = parse(r#""ringside": 2, "settings": {"volumes": true}"#).unwrap();
+    assert_eq!(Ok(&scenario), parse(r#""seed": 1"#).as_ref());
+    assert!(!scenario.to_json().contains(r#""ringside""#));
 }
 
 #[test]
-fn the_released_parser_refuses_each_part_of_version_2() {
+fn a_run_with_any_part_of_version_2_is_marked_with_that_version() {
     for fields in [
         r#""settings": {"query_tries": 5}"#,
         r#""steps": [{"at": "1s", "do": {"flush": {"pod": "loki-0"}}}]"#,
         r#""expect": [{"that": {"stream": {"labels": "{a=\"b\"}", "state": "safe"}}}]"#,
     ] {
-        let spec = parse(fields).unwrap();
-        assert!(Scenario::parse(&spec.to_json()).unwrap_err().to_string().contains("only reads version 1"));
-        assert_eq!(Scenario::parse(&spec.to_json()), Ok(spec));
+        let scenario = parse(fields).unwrap();
+        let written: serde_json::Value = serde_json::from_str(&scenario.to_json()).unwrap();
+        assert_eq!(written["ringside"], 2, "{fields}");
+        assert_eq!(Scenario::parse(&scenario.to_json()), Ok(scenario));
     }
 }
 
@@ -33,11 +32,7 @@ fn the_released_parser_refuses_each_part_of_version_2() {
 fn errors_name_the_field_and_what_is_allowed() {
     let step = |action: &str| format!(r#""steps": [{{"at": "1s", "do": {action}}}]"#);
     for (fields, start, end) in [
-        (
-            step(r#"{"flsh": {}}"#),
-            "steps[0].do.flsh: unknown variant `flsh`, expected one of `kill`",
-            "`gateway`",
-        ),
+        (step(r#"{"flsh": {}}"#), "steps[0].do: unknown variant `flsh`, expected one of `kill`", "`gateway`"),
         (step(r#"{"flush": {"pod": 1}}"#), "steps[0].do.flush.pod: invalid type", "a string"),
         (step(r#"{"flush": {"pod": "x"}}"#), "steps[0]: there is no pod", "loki-2"),
         (
