@@ -1,6 +1,6 @@
 //! Reads a whole file as text, or refuses it.
 
-use std::fs::File;
+use std::fs::{self, File};
 use std::io::{self, Read as _};
 use std::path::Path;
 
@@ -23,6 +23,12 @@ pub(crate) fn read_text(path: &Path, max_bytes: usize, buffer: &mut Vec<u8>) -> 
 /// A file that only gives hints, so it counts as empty if it can't be read.
 pub(crate) fn read_or_empty(path: impl AsRef<Path>) -> String {
     read_text(path.as_ref(), MAX_MANIFEST_BYTES, &mut Vec::new()).unwrap_or_default()
+}
+
+/// A file that is only compared with another, which works at any size.
+pub(crate) fn read_to_compare(path: impl AsRef<Path>) -> String {
+    read_text(path.as_ref(), MAX_MANIFEST_BYTES, &mut Vec::new())
+        .unwrap_or_else(|_| String::from_utf8_lossy(&fs::read(path).unwrap_or_default()).into_owned())
 }
 
 /// For bytes that a program printed from a file.

@@ -217,7 +217,7 @@ impl PlanCommand {
                     && describe_transformations(old)
                         .is_some_and(|it| Some(it) == describe_transformations(new))
         };
-        let read_text = |path: &String| text_file::read_or_empty(path);
+        let read_text = |path: &String| text_file::read_to_compare(path);
         let old_texts: Vec<_> = old_unused.iter().map(read_text).collect();
         unused.retain(|path| match base {
             Some(base) => {
