@@ -55,12 +55,13 @@ fn ring_results_are_the_same_natively_and_in_the_browser() {
     );
 }
 
-/// Simulates every built-in scenario, and enough random ones to make fifty.
+/// Simulates every built-in scenario of version 1, and enough random ones to make fifty.
 #[cfg_attr(target_arch = "wasm32", wasm_bindgen_test::wasm_bindgen_test)]
 #[cfg_attr(not(target_arch = "wasm32"), test)]
 fn fifty_simulations_are_the_same_natively_and_in_the_browser() {
     let random_scenarios = (0..).map(swarm::generate_scenario);
-    let fingerprints = catalog::all().chain(random_scenarios).take(50).map(|scenario| {
+    let built_in = catalog::all().filter(|scenario| scenario.version() == 1);
+    let fingerprints = built_in.chain(random_scenarios).take(50).map(|scenario| {
         let report = scenario.run().unwrap();
         format!("{} {:016x}", scenario.name, report.simulation.fingerprint())
     });

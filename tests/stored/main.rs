@@ -198,8 +198,30 @@ fn a_recording_keeps_every_frame() {
         let written = recording::to_json_with_partitions(parts.map(|(source, address)| {
             ((&*source.name, &**address, &source.history), source.partitions.as_deref())
         }));
-        assert_keeps(&parse(&text), &parse(&written), &name);
+        let [stored, written] = [&text, &written].map(|text| with_totals_of_metrics(parse(text)));
+        assert_keeps(&stored, &written, &name);
     }
+}
+
+/// The reader adds up series that differ in a label that it doesn't use, so only each metric's total stays.
+/// Of the requests to the KV store, it only keeps the ingester's own.
+fn with_totals_of_metrics(mut recording: Value) -> Value {
+    let sources = recording.get_mut("sources").and_then(Value::as_array_mut).into_iter().flatten();
+    for readings in sources.filter_map(|source| source.get_mut("readings")) {
+        let series: Vec<String> = serde_json::from_value(readings["series"].take()).unwrap();
+        for reading in readings["metrics"].as_array_mut().unwrap() {
+            let mut totals = BTreeMap::<_, f64>::new();
+            for (series, value) in series.iter().zip(reading["values"].as_array().unwrap()) {
+                if !series.starts_with("loki_kv_") || series.contains("ingester-lifecycler") {
+                    *totals.entry(series.split('{').next().unwrap()).or_default() +=
+                        value.as_f64().unwrap_or(0.0);
+                }
+            }
+            totals.retain(|_, total| *total != 0.0);
+            reading["values"] = json!(totals);
+        }
+    }
+    recording
 }
 
 #[test]
