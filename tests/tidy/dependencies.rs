@@ -71,6 +71,17 @@ fn trunk_builds_every_module_with_the_same_features() {
 }
 
 #[test]
+fn the_other_default_members_turn_on_no_features_in_the_page() {
+    let page =
+        ["--target=wasm32-unknown-unknown", "--edges=no-dev", "--no-default-features", "--features=web"];
+    let of_root = with_features(&[&page[..], &["--package=ringside"]].concat());
+    // Trunk names no package, so cargo selects all default members.
+    let of_trunk = with_features(&page);
+    let differing: Vec<_> = of_root.difference(&of_trunk).collect();
+    assert!(differing.is_empty(), "{differing:#?}");
+}
+
+#[test]
 fn the_tests_of_one_crate_turn_on_the_same_features_as_those_of_all() {
     let of_all = with_features(&[]);
     for package in ["config", "doctor", "draw", "engine-tests", "figure", "simulator", "whatif"] {

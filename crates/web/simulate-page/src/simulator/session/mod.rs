@@ -204,7 +204,6 @@ impl SimulatorSession {
 
     /// Opens a scenario at its default opening time, and plays it.
     pub(super) fn open_and_play(self, scenario: Scenario) -> bool {
-        let scenario = scenario;
         let at = opening_time(&scenario);
         let is_open = self.open(scenario);
         if is_open {
