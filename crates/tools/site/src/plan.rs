@@ -2,9 +2,9 @@
 
 use maud::{Markup, PreEscaped, html};
 use ringside_whatif::SITE_PLACEHOLDER;
-use serde_json::json;
+use serde_json::{Value, json};
 
-use crate::answer_page::{ask, share_dialog};
+use crate::answer_page::share_dialog;
 use crate::learn::page_layout::{PageHead, PageLayout};
 use crate::pack::SiteError;
 use crate::questions::{self, PLAN};
@@ -13,8 +13,10 @@ const EXAMPLE_VALUES: &str = include_str!("../../../../content/values.yaml");
 
 pub(crate) fn build_page(layout: &PageLayout) -> Result<String, SiteError> {
     let new_values = EXAMPLE_VALUES.replace("tag: 3.7.2", "tag: 3.7.6");
-    let answer =
-        ask(&json!({ "plan": { "old": EXAMPLE_VALUES, "new": new_values }, "address": SITE_PLACEHOLDER }));
+    let request =
+        json!({ "plan": { "old": EXAMPLE_VALUES, "new": new_values }, "address": SITE_PLACEHOLDER });
+    let answer: Value =
+        serde_json::from_str(&ringside_plan::respond(&request.to_string())).unwrap_or_default();
     let link = answer["link"].as_str().ok_or_else(|| SiteError::Example(answer["error"].to_string()))?;
     let part = |id: &str| PreEscaped(answer["html"][id].as_str().unwrap_or_default());
 
