@@ -3,17 +3,16 @@
 
 use std::fs;
 use std::path::Path;
-use std::process::Command;
 
 use axum::Router;
 use axum::http::StatusCode;
 use axum::http::header::{CONTENT_SECURITY_POLICY, CONTENT_TYPE};
 use axum::routing::get;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::editor::copy;
-use crate::page::{Page, Screen, artefact_dir};
-use crate::server::{Site, dist_dir, listen};
+use crate::page::{Page, Screen};
+use crate::server::{Site, listen};
 use crate::simulator::sharing::field_value;
 
 /// A script that posts a request to the figure in the page's first iframe, and returns the reply as

@@ -1,6 +1,5 @@
 //! Opens every scenario and applies typical user actions to it, all in one page that is never reloaded.
 
-use ringside_engine::sim::Scenario;
 use ringside_engine::sim::experiment::catalog;
 use ringside_testing::sweep;
 

@@ -1,7 +1,6 @@
 //! Tests what Simulate says about log lines, and the controls that hide, lose and restore them.
 
 use ringside_cluster::shape::ClusterShape;
-use ringside_engine::sim::Scenario;
 use ringside_simulator::share::RunLink;
 
 use super::controls::SimulatorPage;

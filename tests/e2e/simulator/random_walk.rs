@@ -6,7 +6,6 @@
 //! timing, so a failure lists the steps that led to it.
 
 use ringside_engine::base::prng::Prng;
-use ringside_engine::sim::Scenario;
 use ringside_engine::sim::experiment::catalog;
 use ringside_testing::sweep;
 use serde::Deserialize;
