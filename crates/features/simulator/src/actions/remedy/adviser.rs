@@ -17,7 +17,7 @@ use crate::view::cluster_picture::ClusterDiagram;
 
 /// The simulated time between two health checks of a trial.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
-/// The maximum amount of simulation work per call to `advise`. See [`Simulation::work`] for the unit.
+/// The maximum amount of simulation work per call to `advise`. See [`Simulation::total_work`] for the unit.
 const WORK_BUDGET: u64 = 4_000;
 /// How long a remedy gets to end a failure, on top of a pod's WAL replay time.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(30);
