@@ -3,7 +3,7 @@
 import { offerSnippets, preload } from "./answer-page.js";
 import { messageOf, one } from "./dom.js";
 import "./files-bar.js";
-import { apply, follow, keepExample, markTrialLinks, ownFiles, revealAnswer, setPart, settings, state } from "./page-state.js";
+import { apply, follow, keepExample, ownFiles, revealAnswer, setPart, settings, state } from "./page-state.js";
 import { ask, lazyWorker } from "./workers.js";
 
 /** @param {string} id */
@@ -32,7 +32,6 @@ const update = async () => {
       step = await ask(worker, { ...request, rows: step.rows });
       if (mine !== turn) return;
       for (const [id, content] of Object.entries(step.html)) setPart(id, content);
-      markTrialLinks();
       revealAnswer();
     }
     offerSnippets({ ...step.share, markdown: step.share.markdown + (ownFiles()?.markdown ?? "") });

@@ -178,21 +178,22 @@ fn a_run_of_a_trial_names_it_in_any_tab_and_leads_back_to_undo_it() {
         page.wait_until(selector, |page| read(page).contains("&trial="));
         read(&page)
     };
-    let mut links = vec![read_link("a.simulate")];
     page.click("#tour a");
-    links.push(read_link("#take-over"));
-    for question in ["lose-ingesters.html", "compare.html?ingesters=5&was_ingesters=3&after_ingesters=6"] {
-        page.navigate(&format!("whatif/{question}"));
-        links.push(read_link("#watch"));
-    }
+    let mut links = vec![read_link("#take-over")];
+    page.navigate("whatif/lose-ingesters.html");
+    links.extend([read_link("#watch"), read_link("a.simulate")]);
+    page.navigate("whatif/compare.html?ingesters=5&was_ingesters=3&after_ingesters=6");
+    links.push(read_link("#watch"));
 
     for link in &links {
         let other = Page::open_at(&site.address, link, Screen::DESKTOP);
         other.wait_for_text("[data-testid=trial]", "Trial with 5 ingesters instead of 3");
         other.reload();
         other.click("[data-testid=trial] a");
-        let script = "return document.querySelector('#knobs')?.elements.ingesters.value ?? ''";
-        other.wait_until("three ingesters", |page| page.eval(script, &[]) == "3");
+        other.wait_until("three ingesters", |page| {
+            read_stored(page, "visited").as_str().is_some_and(|cluster| cluster.contains("ingesters=3"))
+        });
+        assert_eq!(read_stored(&other, "trial"), "", "{link}");
         other.assert_console_is_clean();
     }
 
