@@ -30,7 +30,6 @@ use incident::DrillIncident;
 pub use lesson::LessonLink;
 pub use link::{Difficulty, DrillLinkError, DrillSet};
 pub use review::{Assessment, DrillReview};
-use ringside_engine::base::time::Instant;
 use ringside_engine::sim::{Scenario, Simulation, SimulationError};
 use ringside_simulator::run::health_history::HealthProbe;
 use ringside_simulator::share::RunLink;
@@ -75,9 +74,7 @@ impl Drill {
         let noted_steps = self.scenario.steps.iter().filter(|step| !step.note.is_empty());
         let clock = self.simulation.world.clock(0);
         noted_steps
-            .map(|step| {
-                (clock.wall_time_at(Instant::START + step.at.0).format_time_of_day(), step.note.clone())
-            })
+            .map(|step| (clock.wall_time_at(step.instant()).format_time_of_day(), step.note.clone()))
             .collect()
     }
 

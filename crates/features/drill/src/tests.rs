@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-use ringside_engine::base::time::DurationStyle;
+use ringside_engine::base::time::{DurationStyle, Instant};
 use ringside_testing::sweep;
 use xxhash_rust::xxh64::xxh64;
 

@@ -303,7 +303,7 @@ struct Heartbeat {
 impl View for Heartbeat {
     fn update(&mut self, figure: &mut Figure, _: &mut dyn FnMut() -> bool) -> Option<String> {
         let steps = figure.branch().steps().iter();
-        let step_count = steps.filter(|step| Instant::START + step.at.0 <= figure.now()).count();
+        let step_count = steps.filter(|step| step.instant() <= figure.now()).count();
         if self.step_count.replace(step_count) != Some(step_count) || self.sender.is_empty() {
             let mut copy = figure.simulation().clone();
             copy.world.followed = copy.pods.iter().filter(|pod| !pod.paused).find_map(next_heartbeat);

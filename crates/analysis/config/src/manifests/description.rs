@@ -52,7 +52,7 @@ pub fn join_manifests(files: &[(&str, &str)]) -> Option<JoinedManifests> {
     let has_objects = |text: &str| text.contains("apiVersion") && text.contains("kind");
     let (manifests, mut others): (Vec<_>, Vec<_>) =
         files.iter().copied().partition(|(_, text)| has_objects(text));
-    let mut text = Vec::from_iter(manifests.iter().map(|(_, text)| *text)).join("\n---\n");
+    let mut text = manifests.iter().map(|(_, text)| *text).collect::<Vec<_>>().join("\n---\n");
     if !manifests.iter().any(|(_, text)| mentions_workload(text)) {
         return None;
     }

@@ -74,7 +74,7 @@ fn look_alike(a: &Acceptance, b: &Acceptance) -> bool {
 /// The steps so far that can affect log lines. Of several alike in a row, the first stands for all.
 pub(super) fn marks(simulation: &Simulation) -> Vec<Mark> {
     let steps = simulation.steps();
-    let ordered = TimedCommand::execution_order(steps).into_iter().map(|index| &steps[index]);
+    let ordered = TimedCommand::in_order(steps);
     let past = ordered.filter(|step| step.instant() <= simulation.now());
     let named: Vec<_> = past.filter_map(|step| Some((step.instant(), name_of(&step.command)?))).collect();
     let to_mark = |alike: &[(Instant, &'static str)]| {

@@ -104,7 +104,7 @@ fn write_story(link: &RunLink, mut text: String) -> Option<String> {
     let is_same_cluster = start.options == Options { workload, settled, ..spec.options.clone() }
         && start.settings == spec.settings;
     let has_past = spec.steps.contains(&an_hour_of_lines());
-    let in_order = TimedCommand::execution_order(&spec.steps).into_iter().map(|index| &spec.steps[index]);
+    let in_order = TimedCommand::in_order(&spec.steps);
     let own: Vec<_> =
         in_order.filter(|step| !start.steps.contains(step) && **step != an_hour_of_lines()).collect();
     if !is_same_cluster || own.last()?.instant() > link.at {
@@ -176,7 +176,7 @@ fn write_run(link: &RunLink, mut text: String) -> Option<String> {
     if !is_same_cluster || !start.scenario.steps.iter().all(|step| spec.steps.contains(step)) {
         return None;
     }
-    let in_order = TimedCommand::execution_order(&spec.steps).into_iter().map(|index| &spec.steps[index]);
+    let in_order = TimedCommand::in_order(&spec.steps);
     let own: Vec<_> = in_order.filter(|step| !start.scenario.steps.contains(step)).collect();
     if own.iter().any(|step| step.instant() > link.at) {
         return None;

@@ -22,7 +22,7 @@ pub enum ScriptError {
 
 /// How many of the commands have run by `now`.
 pub fn executed_count(steps: &[TimedCommand], now: Instant) -> usize {
-    steps.iter().filter(|step| Instant::START + step.at.0 <= now).count()
+    steps.iter().filter(|step| step.instant() <= now).count()
 }
 
 /// Parses a command from its input fields. `time_text` is an instant or a duration since the start.

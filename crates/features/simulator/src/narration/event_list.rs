@@ -92,15 +92,12 @@ pub(crate) fn upcoming_events(
     steps: &[TimedCommand],
     after: Instant,
 ) -> impl Iterator<Item = (TimelineEvent, Vec<u32>)> {
-    let pending = TimedCommand::execution_order(steps)
-        .into_iter()
-        .skip(executed_count(steps, after))
-        .map(|index| &steps[index]);
+    let pending = TimedCommand::in_order(steps).skip(executed_count(steps, after));
     pending.filter(|step| is_main_step(step)).map(move |step| {
         let description = describe_command(&step.command, false, &Nouns::of(simulation)).into();
         let cause = (!step.note.is_empty()).then(|| MilestoneCause::Reason(step.note.as_str().into()));
         let event = TimelineEvent {
-            at: Instant::START + step.at.0,
+            at: step.instant(),
             words: description,
             why: cause,
             kind: TimelineEventKind::Coming,

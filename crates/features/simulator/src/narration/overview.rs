@@ -2,7 +2,6 @@
 
 use ringside_draw::pods::unit::Unit;
 use ringside_draw::timeline::{FaultSpan, INGESTER, RunOverview};
-use ringside_engine::base::time::Instant;
 use ringside_engine::sim::{Command, Pod, Simulation, Target, TimedCommand};
 
 use crate::run::record::RunRecord;
@@ -40,7 +39,7 @@ fn fault_spans(simulation: &Simulation, steps: &[TimedCommand]) -> Vec<FaultSpan
     use LastingFault::{Dns, PacketLoss, Partition, Store};
 
     let mut spans = Vec::<(LastingFault, FaultSpan)>::new();
-    for step in TimedCommand::execution_order(steps).into_iter().map(|index| &steps[index]) {
+    for step in TimedCommand::in_order(steps) {
         let (faults, begins): (&[LastingFault], bool) = match step.command {
             Command::Partition { .. } => (&[Partition], true),
             Command::Loss { millionths } => (&[PacketLoss], millionths > 0),
@@ -49,7 +48,7 @@ fn fault_spans(simulation: &Simulation, steps: &[TimedCommand]) -> Vec<FaultSpan
             Command::Dns { down } => (&[Dns], down),
             _ => continue,
         };
-        let at = Instant::START + step.at.0;
+        let at = step.instant();
         for (_, span) in spans.iter_mut().filter(|(fault, _)| faults.contains(fault)) {
             span.to.get_or_insert(at);
         }

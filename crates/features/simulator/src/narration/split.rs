@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use ringside_engine::base::time::Instant;
 use ringside_engine::sim::{Command, GoDuration, Simulation, StoreKind};
 
 use crate::view::islands::find_islands;
@@ -13,8 +12,7 @@ const MENDING_TIME: Duration = Duration::from_secs(30);
 pub(super) fn explain_lasting_split(simulation: &Simulation) -> Option<&'static str> {
     let world = &simulation.world;
     let heals = simulation.steps().iter().filter(|step| matches!(step.command, Command::Heal {}));
-    let healed_at =
-        heals.map(|step| Instant::START + step.at.0).filter(|at| *at <= simulation.now()).max()?;
+    let healed_at = heals.map(|step| step.instant()).filter(|at| *at <= simulation.now()).max()?;
     if world.options.store != StoreKind::Memberlist
         || world.network.is_partitioned()
         || simulation.now().since(healed_at) < MENDING_TIME

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use ringside_draw::pods::unit::Unit;
 use ringside_engine::base::text::{capitalize, format_short_list};
-use ringside_engine::base::time::Instant;
 use ringside_engine::sim::{RunSettings, Scenario, TimedCommand};
 
 use super::{Simulator, SimulatorError};
@@ -163,7 +162,7 @@ fn describe_setting(scenario: &Scenario, change: &SettingChange, value: &str) ->
 /// For example, `loki-1 is killed at 1:20`.
 fn describe_step(step: &TimedCommand, run: &Branch) -> String {
     let label = command_label(&step.command, Unit::of(run.simulation()));
-    format!("{label} at {}", (Instant::START + step.at.0).format_stopwatch(0))
+    format!("{label} at {}", step.instant().format_stopwatch(0))
 }
 
 fn describe_condition(step: &TimedCommand, run: &Branch) -> String {
@@ -190,6 +189,7 @@ fn summarize(differences: &[String]) -> String {
 mod tests {
     use std::time::Duration;
 
+    use ringside_engine::base::time::Instant;
     use ringside_engine::sim::Command;
     use ringside_engine::sim::experiment::catalog;
 

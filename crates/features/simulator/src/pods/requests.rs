@@ -79,7 +79,7 @@ impl RequestTracer {
             is_stopping: process.stop_received,
             is_throttled: process.is_throttled(),
         };
-        let is_past = |step: &&TimedCommand| Instant::START + step.at.0 <= simulation.now();
+        let is_past = |step: &&TimedCommand| step.instant() <= simulation.now();
         let conditions = Conditions {
             labels: labels.clone(),
             past_steps: simulation.steps().iter().filter(is_past).cloned().collect(),

@@ -54,7 +54,7 @@ pub(crate) fn is_main_step(step: &TimedCommand) -> bool {
 /// The main events among `steps` with their times, in list order.
 pub(crate) fn main_events(steps: &[TimedCommand]) -> impl Iterator<Item = (Instant, &Command)> {
     let events = steps.iter().filter(|step| is_main_step(step));
-    events.map(|step| (Instant::START + step.at.0, &step.command))
+    events.map(|step| (step.instant(), &step.command))
 }
 
 /// Scenarios have round times. A command that is given while watching runs a nanosecond after the cursor.

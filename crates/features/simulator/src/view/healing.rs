@@ -95,7 +95,7 @@ fn last_healed_partition(simulation: &Simulation) -> Option<(&[Vec<String>], Ins
     if simulation.world.network.is_partitioned() {
         return None;
     }
-    let commands = simulation.steps().iter().map(|step| (Instant::START + step.at.0, &step.command));
+    let commands = simulation.steps().iter().map(|step| (step.instant(), &step.command));
     let past = commands.filter(|(at, _)| *at <= simulation.now());
     let partitions = past.clone().filter_map(|(at, command)| match command {
         Command::Partition { parts } => Some((at, parts)),

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ringside_draw::snapshot::{Belief, Message, Node, ProcessState, Snapshot};
-use ringside_engine::base::time::{Instant, WallTime};
+use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::kv::{DescView, StoredRing};
 use ringside_engine::dskit::lifecycle::RingKind;
 use ringside_engine::dskit::memberlist::MemberState;
@@ -451,7 +451,7 @@ pub(crate) fn take_sample(simulation: &Simulation, (min_owned, max_owned): (f64,
     // Comparing heartbeats takes quadratic time, and they only fall behind after a fault in the network.
     let is_network_fault = |step: &TimedCommand| {
         use Command::{BlockPort, Clog, Cut, LinkLoss, Loss, Partition};
-        Instant::START + step.at.0 <= world.now
+        step.instant() <= world.now
             && matches!(
                 step.command,
                 Partition { .. }

@@ -17,7 +17,7 @@ impl Document {
         for block in &self.blocks {
             match block {
                 Block::Prose { role: BlockRole::FoldStart, text, .. } => {
-                    markdown.write_fold_start(&Vec::from_iter(text.iter().map(Inline::to_span)));
+                    markdown.write_fold_start(&text.iter().map(Inline::to_span).collect::<Vec<_>>());
                 }
                 Block::Prose { role, text, .. } => markdown.write_prose(role, text),
                 Block::Command { command, .. } => markdown.write_listing("sh", command),

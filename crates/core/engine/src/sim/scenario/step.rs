@@ -36,10 +36,15 @@ impl TimedCommand {
         indices
     }
 
+    /// The steps in the order in which they run.
+    pub fn in_order(steps: &[Self]) -> impl DoubleEndedIterator<Item = &Self> + Clone {
+        Self::execution_order(steps).into_iter().map(|index| &steps[index])
+    }
+
     /// The time at which two lists of steps first differ, ignoring notes.
     pub fn first_difference(old: &[Self], new: &[Self]) -> Option<Instant> {
-        let mut old_steps = Self::execution_order(old).into_iter().map(|index| &old[index]);
-        let mut new_steps = Self::execution_order(new).into_iter().map(|index| &new[index]);
+        let mut old_steps = Self::in_order(old);
+        let mut new_steps = Self::in_order(new);
         loop {
             return match (old_steps.next(), new_steps.next()) {
                 (Some(a), Some(b)) if a.at == b.at && a.command == b.command => continue,

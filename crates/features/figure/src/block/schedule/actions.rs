@@ -128,7 +128,6 @@ impl Context<'_> {
     fn parse(&self, words: &[&str]) -> Result<Vec<Command>, ActionError> {
         let named = |pod: &str| self.roster.successor_of(pod);
         let cut = |from: &str, to: &str| Command::Cut { from: named(from), to: named(to) };
-        let change = |change: Command| Ok(vec![change]);
         let is_dns = |word: &str| word.eq_ignore_ascii_case("dns") && !self.has_pod(word);
         let command = match *words {
             [verb @ ("stop" | "start"), name] | [verb @ ("stop" | "start"), "the", name] if is_dns(name) => {
@@ -137,12 +136,12 @@ impl Context<'_> {
             [verb @ ("kill" | "crash" | "lose"), pod] => {
                 Command::Kill { pod: named(pod), dark: verb == "lose" }
             }
-            ["restart", pod] => return change(Command::Restart { pod: named(pod) }),
+            ["restart", pod] => Command::Restart { pod: named(pod) },
             ["stop", pod] => Command::Terminate { pod: named(pod) },
             ["start", pod] => Command::Start { pod: named(pod), rename: None, address: None },
             ["replace", pod] => return self.replace(&named(pod), None),
             ["replace", pod, "with" | "by", name] => return self.replace(&named(pod), Some(name)),
-            ["recover", pod] => return change(Command::Recover { pod: named(pod) }),
+            ["recover", pod] => Command::Recover { pod: named(pod) },
             ["pause", pod] => Command::Pause { pod: named(pod) },
             ["resume", pod] => Command::Resume { pod: named(pod) },
             ["forget", pod] => return self.forget(pod),
@@ -154,12 +153,8 @@ impl Context<'_> {
             | [verb @ ("fill" | "free"), "disk", pod] => {
                 Command::Disk { pod: named(pod), full: verb == "fill" }
             }
-            ["slow", "down", pod] | ["slow", pod] => {
-                return change(Command::Slow { pod: named(pod), delay: SLOW_DELAY });
-            }
-            ["speed", "up", pod] => {
-                return change(Command::Slow { pod: named(pod), delay: GoDuration::ZERO });
-            }
+            ["slow", "down", pod] | ["slow", pod] => Command::Slow { pod: named(pod), delay: SLOW_DELAY },
+            ["speed", "up", pod] => Command::Slow { pod: named(pod), delay: GoDuration::ZERO },
             ["stop", "the", "object", "store"] => return self.set_object_store(ObjectStoreFault::Everything),
             ["start", "the", "object", "store"] => return self.set_object_store(ObjectStoreFault::Nothing),
             ["fail", "the", "flushes"] | ["fail", "flushes"] => {
@@ -327,7 +322,7 @@ impl Context<'_> {
     /// The steps up to now, in the order in which they run.
     fn past_actions(&self) -> impl DoubleEndedIterator<Item = &Command> {
         let steps = self.simulation.steps();
-        let ordered = TimedCommand::execution_order(steps).into_iter().map(|index| &steps[index]);
+        let ordered = TimedCommand::in_order(steps);
         ordered.filter(|step| step.instant() <= self.at).map(|step| &step.command)
     }
 

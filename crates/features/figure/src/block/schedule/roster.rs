@@ -158,8 +158,8 @@ impl Roster {
     /// Steps are only ever added at or after the last `at`, so those that were applied stay the first.
     pub(super) fn advance(&mut self, simulation: &Simulation, at: Instant) {
         let steps = simulation.steps();
-        let pending = TimedCommand::execution_order(steps).into_iter().skip(self.applied_count);
-        for step in pending.map(|index| &steps[index]).take_while(|step| step.instant() <= at) {
+        let pending = TimedCommand::in_order(steps).skip(self.applied_count);
+        for step in pending.take_while(|step| step.instant() <= at) {
             self.apply_to_processes(simulation, step);
             self.apply_to_faults(&step.command);
             self.applied_count += 1;

@@ -155,7 +155,7 @@ pub(super) fn settled_if_possible(scenario: Scenario) -> Scenario {
 /// have run by then.
 pub fn effective_scenario(scenario: &Scenario, at: Instant) -> Scenario {
     let mut executed: Vec<&TimedCommand> =
-        scenario.steps.iter().filter(|step| Instant::START + step.at.0 <= at).collect();
+        scenario.steps.iter().filter(|step| step.instant() <= at).collect();
     executed.sort_by_key(|step| step.at);
     let initial_loss = scenario.options.network.loss;
     let mut effective = scenario.clone();

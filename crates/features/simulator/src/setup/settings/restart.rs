@@ -23,7 +23,7 @@ impl SettingsDraft {
 fn with_live_changes_from_start(scenario: &Scenario, at: Instant) -> Scenario {
     let mut shown = effective_scenario(scenario, at);
     let (initial, current) = (&scenario.options, shown.options.clone());
-    let has_run = |step: &TimedCommand| Instant::START + step.at.0 <= at;
+    let has_run = |step: &TimedCommand| step.instant() <= at;
     // Commands whose effect has been undone since, such as a healed loss, remain faults at their times.
     let is_setting = |command: &Command| match command {
         Command::Scale { .. } => current.groups != initial.groups,
