@@ -15,7 +15,7 @@
  * @property {Record<string, string>} html The list of files and the findings, by ID.
  * @property {string} markdown The findings.
  */
-/** @typedef {"cluster" | "outline" | "files" | "aside" | "namespace"} Entry The first is a `TabCluster` (crates/features/simulator/src/setup/tab_cluster.rs). */
+/** @typedef {"cluster" | "outline" | "files" | "aside" | "namespace" | "ring"} Entry The first is a `TabCluster` (crates/features/simulator/src/setup/tab_cluster.rs). */
 
 const isEmbedded = "embedded" in document.documentElement.dataset;
 /** @type {Map<Entry, string>} */

@@ -4,6 +4,7 @@
 import { offerSnippets, preload } from "./answer-page.js";
 import { follow, hasAnswer, markTrialLinks, revealAnswer, settings, state } from "./page-state.js";
 import "./playhead.js";
+import { load } from "./tab-files.js";
 import { ask, open } from "./workers.js";
 
 const element = (id) => document.getElementById(id);
@@ -28,10 +29,19 @@ let answer;
 /** What the page says once it is stopped. */
 let whenStopped;
 
+/** The ring that My cluster has left in the tab, as long as the question is about a cluster of its shape. */
+const handedRing = () => {
+  const ring = location.hash === "#ring" && name === "lose-ingesters" && JSON.parse(load("ring") || "null");
+  if (!ring) return undefined;
+  const { ingesters, zones, zone_sizes } = settings();
+  const zoneCount = new Set(ring.shards.map(({ zone }) => zone).filter(Boolean)).size;
+  return Number(ingesters) === ring.shards.length && [0, zoneCount].includes(Number(zones)) && !zone_sizes ? ring : undefined;
+};
+
 const compute = async () => {
   const mine = ++turn;
   const is = () => mine === turn;
-  const question = { name, settings: settings() };
+  const question = { name, settings: settings(), ring: handedRing() };
   const width = form.clientWidth;
   main.classList.add("old");
   element("progress").textContent = workers ? "" : "Loading the simulator\u2026";
@@ -145,7 +155,7 @@ element("chart").addEventListener("keydown", (event) => {
 const usual = settings();
 const update = () => {
   // The page opens with the answer to the usual settings.
-  if (!answer && Object.entries(settings()).every(([key, value]) => usual[key] === value)) {
+  if (!answer && !handedRing() && Object.entries(settings()).every(([key, value]) => usual[key] === value)) {
     element("progress").textContent = "";
     return revealAnswer();
   }

@@ -136,11 +136,6 @@ impl Page {
     /// Clicks the first element that matches a CSS selector.
     #[track_caller]
     pub(crate) fn click(&self, selector: &str) {
-        // This card changes its height when its answers arrive, so a click on anything below it could miss.
-        let may_move = "const busy = document.querySelector('#breaking[aria-busy=true] ul');
-            const it = busy && document.querySelector(arguments[0]);
-            return Boolean(it && busy.compareDocumentPosition(it) & Node.DOCUMENT_POSITION_FOLLOWING)";
-        self.wait_until("the layout has settled", |page| page.eval(may_move, &[json!(selector)]) == false);
         self.with_element(selector, |element| self.session.post(&format!("{element}/click"), json!({})));
     }
 

@@ -1,7 +1,7 @@
 //! End-to-end tests of the My cluster view.
 
 mod bad_input;
-mod breaking_points;
+mod loss_panel;
 mod empty_page;
 mod fetching;
 mod files;

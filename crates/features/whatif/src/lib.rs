@@ -7,7 +7,7 @@
 //!
 //! Start at [`WhatIfQuery`], or at `survives/` for the survival table.
 
-pub mod breaking_points;
+pub mod real_cluster;
 mod change_list;
 mod chart;
 pub mod cluster;

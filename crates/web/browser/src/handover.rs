@@ -17,9 +17,16 @@ use super::browser;
 
 /// The entry in the session storage, which `public/tab-files.js` also reads and writes.
 const CLUSTER_KEY: &str = "ringside-cluster";
+/// The entry with a real ring, which `public/whatif.js` reads.
+const RING_KEY: &str = "ringside-ring";
 /// The property of `window` with the scenario that the simulator opens next, and its time in nanoseconds. My
 /// cluster and the simulator are separate WASM modules, so they share no memory.
 const PENDING_PROPERTY: &str = "ringsidePendingScenario";
+
+/// Leaves a ring for What if. No address may have it, because of its names.
+pub fn keep_ring(ring: Option<&Value>) {
+    browser::session_storage_set(RING_KEY, ring.map(Value::to_string).as_deref());
+}
 
 pub fn open_in_simulator(scenario: &ScenarioAt, settings: RunSettings) {
     hand_over(scenario, settings, false);

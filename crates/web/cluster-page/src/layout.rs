@@ -3,7 +3,7 @@
 
 use leptos::prelude::*;
 
-use crate::breaking_points::BreakingCard;
+use crate::loss_panel::ShownCluster;
 use crate::input::menu::{InputProblems, SourceMenu};
 use crate::input::table::TableButton;
 use crate::live::events::EventList;
@@ -43,7 +43,7 @@ pub(super) fn FullView() -> impl IntoView {
         Layout::OnCall => "on-call",
     };
     let is_live = Memo::new(move |_| layout.get() == Layout::Live);
-    provide_context(BreakingCard::new());
+    provide_context(ShownCluster::new());
 
     view! {
         <div class="cluster" data-layout=layout_name class:has-lanes=move || has_history.get()>

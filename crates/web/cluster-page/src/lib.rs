@@ -7,7 +7,7 @@
 #![allow(unreachable_pub)]
 
 mod app;
-mod breaking_points;
+mod loss_panel;
 mod fetch;
 mod input;
 mod layout;

@@ -13,7 +13,7 @@ use ringside_engine::base::sort;
 use ringside_engine::base::text::{common_prefix, ellipsize};
 use ringside_finding::FindingKind;
 use ringside_simulator::setup::from_ring::{FromRingError, RealIngester};
-use ringside_whatif::breaking_points::{KnownSettings, LossModel, RealCluster, StateAfterLoss, Victim};
+use ringside_whatif::real_cluster::{KnownSettings, LossModel, RealCluster, StateAfterLoss, Victim};
 
 use super::session::ClusterSession;
 use super::verdict::diagnosis::DiagnosisMemo;

@@ -1,8 +1,7 @@
-//! What My cluster simulates. That has a WASM module of its own, so that no verdict waits for the simulator.
+//! My cluster's demo. That has a WASM module of its own, so that no verdict waits for the simulator.
 
 use ringside_browser::browser;
 use ringside_simulator::setup::demo::DemoCluster;
-use ringside_whatif::breaking_points::{RealCluster, build_card};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -19,8 +18,6 @@ extern "C" {
 
 #[derive(Serialize, Deserialize)]
 pub enum RunnerRequest {
-    /// The response is a `Card`.
-    Card(Box<RealCluster>),
     /// The response is `true`.
     StartDemo,
     /// The response is the status and the body at this URL.
@@ -37,7 +34,6 @@ impl RunnerRequest {
     /// Runs in the worker.
     pub fn respond(self, demo: &mut Option<DemoCluster>) -> Value {
         match self {
-            Self::Card(cluster) => json!(build_card(&cluster)),
             Self::StartDemo => {
                 *demo = Some(DemoCluster::start(browser::wall_clock()));
                 json!(true)

@@ -6,8 +6,8 @@ use leptos::prelude::*;
 use ringside_browser::browser;
 use ringside_doctor::case::report::{InputsReport, render_markdown};
 
-use crate::breaking_points::BreakingCard;
-use crate::breaking_points::share::{DocsForm, ShareForm};
+use crate::loss_panel::ShownCluster;
+use crate::loss_panel::share::{DocsForm, ShareForm};
 use crate::session::ClusterSession;
 use crate::verdict::diagnosis::DiagnosisMemo;
 use crate::widgets::menu::Menu;
@@ -37,7 +37,7 @@ fn save_recording(session: ClusterSession) {
 pub(super) fn ShareMenu() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let diagnosis = expect_context::<DiagnosisMemo>();
-    let card = expect_context::<BreakingCard>();
+    let card = expect_context::<ShownCluster>();
     let has_diagnosis = diagnosis.is_available();
     let has_ring = Memo::new(move |_| session.has_ring());
     let copy_report = move |_| {
@@ -63,8 +63,8 @@ pub(super) fn ShareMenu() -> impl IntoView {
                 </div>
             </Show>
             <Show when=move || card.cluster.with(Option::is_some)>
-                <CopyPart id="breaking-share" title="Copy a link" note="A simulated copy, without your names"><ShareForm /></CopyPart>
-                <CopyPart id="breaking-docs" title="Copy as a figure" note="For your own docs, with your names"><DocsForm /></CopyPart>
+                <CopyPart id="share-copy" title="Copy a link" note="A simulated copy, without your names"><ShareForm /></CopyPart>
+                <CopyPart id="share-figure" title="Copy as a figure" note="For your own docs, with your names"><DocsForm /></CopyPart>
             </Show>
         </Menu>
     }

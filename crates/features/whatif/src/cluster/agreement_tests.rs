@@ -19,7 +19,7 @@ use serde_json::json;
 
 use super::reading::ClusterReading;
 use super::test_clusters::{Base, TestCluster};
-use crate::breaking_points::tests::{read_settings, restart_harm};
+use crate::real_cluster::tests::{copy_of, read_settings};
 use crate::survives::summary::Summary;
 use crate::survives::tests::upgrade_row;
 use crate::{QUESTIONS, WhatIfQuery, page_state};
@@ -208,8 +208,8 @@ fn find_dissenters(cluster: &TestCluster) -> Vec<String> {
     let Setup { reports, facts } = read(&[("values.yaml", &values)]);
     let report = &reports[0].examined;
     let settings = read_settings(&[report], facts.as_ref()).unwrap();
-    let harm = restart_harm(shape.ingesters, shape.aware_zones(), settings);
-    restarts.push(("My cluster".into(), harm.into()));
+    let copy = copy_of(shape.ingesters, shape.aware_zones(), settings);
+    restarts.push(("My cluster".into(), restarter.restart(&copy)));
 
     restarts.retain(|(_, restart)| *restart != expected);
     let mut dissenters: Vec<_> =

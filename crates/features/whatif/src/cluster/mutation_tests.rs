@@ -11,7 +11,7 @@ use ringside_testing::sweep;
 
 use super::agreement_tests::run_in_simulate;
 use super::test_clusters::{Base, TestCluster};
-use crate::breaking_points::tests::{card_input, read_settings};
+use crate::real_cluster::tests::{copy_of, read_settings};
 use crate::compare::{Depth, comparison_route, to_web_json};
 use crate::run_view::RunView;
 use crate::supplement::Supplement;
@@ -172,8 +172,8 @@ fn render(page: &str, cluster: &TestCluster) -> Option<Output> {
             let setup = read_setup(&[SetupFile::read("values.yaml", &values).unwrap()]);
             let settings = read_settings(&[&setup.reports[0].examined], setup.facts.as_ref()).unwrap();
             let shape = cluster.query("survives").unwrap().shape();
-            let (run, footnotes) = card_input(shape.ingesters, shape.aware_zones(), settings);
-            Some(Output { results: format!("{run:?}"), footnotes })
+            let run = copy_of(shape.ingesters, shape.aware_zones(), settings);
+            Some(Output { results: format!("{:?}", (&run.options, run.settings)), footnotes: run.about })
         }
         "Simulate" => {
             let run = run_in_simulate(&values);

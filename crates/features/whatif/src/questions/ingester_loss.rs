@@ -27,7 +27,7 @@ use crate::{
 };
 
 /// The maximum number of lost ingesters on the chart's axis.
-const MAX_LOST_INGESTERS: usize = 10;
+pub(crate) const MAX_LOST_INGESTERS: usize = 10;
 /// The budget for replica set evaluations. If the number of possible losses times the number of replica sets
 /// exceeds it, losses are sampled.
 const MAX_EVALUATIONS: usize = 8_000_000;

@@ -19,7 +19,7 @@ use ringside_engine::sim::{GoDuration, IndexIntervals, Scenario, SimulationError
 
 use super::store_outage;
 use super::store_outage::FAILURE_TIME_METRICS;
-use crate::breaking_points::describe_pushes;
+use crate::real_cluster::describe_pushes;
 use crate::counting::random_ring::rings_of;
 use crate::counting::replica_sets::share_without_replicas;
 use crate::counting::zone_sizes::ZONES;

@@ -5,10 +5,10 @@ pub(super) mod pods;
 use leptos::prelude::*;
 use pods::PodsPicture;
 use ringside_cluster::watch::SourceKind;
-use ringside_whatif::breaking_points::Fault;
+use ringside_whatif::real_cluster::Fault;
 
-use crate::breaking_points::pod_card::PodCard;
-use crate::breaking_points::{BreakingCard, BreakingPoints, open_copy};
+use crate::loss_panel::pod_card::PodCard;
+use crate::loss_panel::{ShownCluster, LossPanel, open_copy};
 use crate::live::view::LiveView;
 use crate::ring::canvas::RingFigure;
 use crate::ring::instance_table::InstanceTable;
@@ -22,7 +22,7 @@ use crate::session::{ClusterSession, Tab};
 pub(super) fn Stage() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let live = expect_context::<LiveView>();
-    let card = expect_context::<BreakingCard>();
+    let card = expect_context::<ShownCluster>();
     let has_pods = Memo::new(move |_| live.view.with(Option::is_some));
     // Of a pasted ring, only the entries are known.
     let is_watched = move || session.with_sources(|all| all.iter().any(|it| it.kind != SourceKind::Given));
@@ -74,7 +74,7 @@ pub(super) fn StaleNotice() -> impl IntoView {
 #[component]
 fn RingSide() -> impl IntoView {
     let session = expect_context::<ClusterSession>();
-    let card = expect_context::<BreakingCard>();
+    let card = expect_context::<ShownCluster>();
     let is_asked = RwSignal::new(false);
     let shows_losses = Memo::new(move |_| is_asked.get() && card.is_offered.get());
     view! {
@@ -89,12 +89,12 @@ fn RingSide() -> impl IntoView {
                 <Show when=move || card.is_offered.get()>
                     <button type="button" class="quiet" id="losses-toggle" aria-expanded=move || is_asked.get().to_string()
                         on:click=move |_| is_asked.update(|is_asked| *is_asked = !*is_asked)>
-                        {move || if is_asked.get() { "Back to the table" } else { "How much can it lose?" }}
+                        {move || if is_asked.get() { "Back to the table" } else { "What if one goes?" }}
                     </button>
                 </Show>
             </div>
             <TracePanel />
-            <Show when=move || shows_losses.get()><BreakingPoints /></Show>
+            <Show when=move || shows_losses.get()><LossPanel /></Show>
             <div class="ring-tables" hidden=move || shows_losses.get()><InstanceTable /><TokenTable /></div>
             <PodCard />
         </div>

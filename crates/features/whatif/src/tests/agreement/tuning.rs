@@ -19,7 +19,7 @@ use serde_json::{Value, json};
 
 use super::files::{Files, TAG};
 use super::pages;
-use crate::breaking_points::tests::{card_input, read_settings};
+use crate::real_cluster::tests::{copy_of, read_settings};
 use crate::cluster::reading::ClusterReading;
 use crate::cluster::test_clusters::Base;
 
@@ -129,11 +129,11 @@ fn every_setting_of_the_engine_goes_from_each_kind_of_file_into_each_run() {
         let mut runs = vec![("a block", run_of(&reading).options.clone())];
         if matches!(files, Files::Compose { .. }) {
             let settings = read_settings(&[&examine(&text).unwrap()], reading.facts.as_ref()).unwrap();
-            let mut card = card_input(3, 0, settings).0.options;
+            let mut copy = copy_of(3, 0, settings).options;
             // A real ring brings its own tokens.
-            card.lifecycler.num_tokens = runs[0].1.lifecycler.num_tokens;
-            card.lifecycler.persist_tokens = runs[0].1.lifecycler.persist_tokens;
-            runs.push(("My cluster", card));
+            copy.lifecycler.num_tokens = runs[0].1.lifecycler.num_tokens;
+            copy.lifecycler.persist_tokens = runs[0].1.lifecycler.persist_tokens;
+            runs.push(("My cluster", copy));
             runs.push(("a configuration alone", run_of_text(&text).options.clone()));
         } else {
             runs.push(("plan", options_in_plan(&text)));

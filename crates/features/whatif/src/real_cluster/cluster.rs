@@ -8,42 +8,40 @@ use ringside_change::assumptions::assume_worst;
 use ringside_change::cluster::Cluster;
 use ringside_change::tolerance::{RingMember, Rings};
 use ringside_cluster::facts::tuning::{Tunable, Tuned};
-use ringside_cluster::facts::{ClusterFacts, Fact, Judgement, Reason};
+use ringside_cluster::facts::{ClusterFacts, Fact, Reason};
 use ringside_cluster::shape::omissions::describe_risks;
-use ringside_cluster::shape::{ClusterShape, Strategy};
+use ringside_cluster::shape::ClusterShape;
 use ringside_draw::snapshot::ProcessState;
-use ringside_engine::base::text::{format_list, format_short_list, is_or_are, join_sentences};
+use ringside_engine::base::text::{format_list, join_sentences};
 use ringside_engine::base::time::{Instant, WallTime};
-use ringside_engine::base::{query, sort};
+use ringside_engine::base::query;
 use ringside_engine::dskit::ring::{DisplayedState, HeartbeatHealth, Ring, RingConfig};
-use ringside_engine::sim::{Command, GoDuration, Options, RunSettings, TimedCommand};
+use ringside_engine::sim::{GoDuration, Options, RunSettings, TimedCommand};
 use ringside_simulator::setup::from_ring::{
     FromRingError, RealCondition, RealIngester, ScenarioAt, by_group, guess_zone_awareness, list_ingesters,
     scenario_from_ingesters,
 };
 use ringside_simulator::share::RunLink;
-use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 
-use super::line::Fault;
+use super::fault::Fault;
+use crate::WhatIfQuery;
 use crate::cluster::settings::to_settings;
+use crate::questions::ingester_loss::{LOSE_INGESTERS, MAX_LOST_INGESTERS};
 
 /// How long the simulated cluster runs before the fault, so that its timeline shows the difference.
 const LEAD_TIME: Duration = Duration::from_secs(2);
-/// A longer run is cut off. The restarts in its first hour show all there is to see.
-const MAX_FAULT_TIME: Duration = Duration::from_secs(3_600);
 
 /// It has no heartbeats, so two polls of a cluster in which nothing happened give equal values.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RealCluster {
     pub ingesters: Vec<RealIngester>,
     pub facts: ClusterFacts,
     pub(super) source: SettingsSource,
-    /// What a restart does to log lines. The facts lose their reasons on the way to a worker.
-    pub(super) restart_lines: Judgement,
 }
 
 /// Where the settings come from that a ring doesn't show.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum SettingsSource {
     Defaults,
     Config,
@@ -58,6 +56,15 @@ pub enum Doubt {
     ZoneAwareness,
     /// The ring has one ingester, so the replication factor may be 1.
     ReplicationFactor,
+}
+
+/// What the cluster does if it loses more ingesters, as a question for What if.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LossQuestion {
+    /// Relative to the site. It has no names.
+    pub link: String,
+    /// The JSON of `/ring`, for the tab's storage. `None` if the ring doesn't show its tokens.
+    pub ring: Option<Value>,
 }
 
 pub(super) fn known_if<T>(is_known: bool, value: T) -> Fact<T> {
@@ -137,11 +144,6 @@ impl RealCluster {
             .collect()
     }
 
-    /// For example, `loki-3 is unavailable`.
-    pub(super) fn describe_lost(&self) -> String {
-        let lost = Vec::from_iter(self.lost());
-        format!("{} {} unavailable", format_short_list(&lost, 2), is_or_are(lost.len()))
-    }
 
     pub(crate) fn rings(&self) -> Rings {
         let to_member = |RealIngester { name, zone, tokens, .. }: &RealIngester| {
@@ -165,14 +167,6 @@ impl RealCluster {
         }
     }
 
-    pub(super) fn with_opposite(&self, doubt: Doubt) -> Self {
-        let mut opposite = self.clone();
-        match doubt {
-            Doubt::ZoneAwareness => opposite.facts.zone_awareness = known_if(false, false),
-            Doubt::ReplicationFactor => opposite.facts.replication_factor = known_if(false, 1),
-        }
-        opposite
-    }
 
     /// A sentence with what was assumed rather than read. It has no names, because it stays in shared links.
     pub fn describe_assumptions(&self) -> String {
@@ -190,7 +184,7 @@ impl RealCluster {
                 "random tokens where the ring shows none",
             ),
             (!self.lost().is_empty(), "that unavailable ingesters stay so"),
-            (self.strategy().is_none(), "a rolling update by Kubernetes"),
+            (self.facts.update.as_read().is_none(), "a rolling update by Kubernetes"),
             (options.ingester.wal, &*replay),
             (options.ingester.flush_on_shutdown || !options.ingester.wal, &*flush),
             (
@@ -211,65 +205,58 @@ impl RealCluster {
 
     /// A page of What if with this cluster, relative to the site.
     pub fn whatif_link(&self, page: &str) -> String {
+        format!("whatif/{page}.html?{}&not_active={}", self.to_query_string(), self.lost().len())
+    }
+
+    /// `None` if the ring is larger than the question allows.
+    pub fn loss_question(&self) -> Option<LossQuestion> {
+        let name = LOSE_INGESTERS.name;
+        WhatIfQuery::of(&LOSE_INGESTERS).set("ingesters", &self.ingesters.len().to_string()).ok()?;
+
+        let to_entry = |ingester: &RealIngester| {
+            let state = match ingester.condition {
+                RealCondition::Active => "ACTIVE",
+                RealCondition::Leaving => "LEAVING",
+                RealCondition::Down => "UNHEALTHY",
+            };
+            json!({ "id": ingester.name, "state": state, "zone": ingester.zone, "tokens": ingester.tokens })
+        };
+        let has_tokens = self.ingesters.iter().all(|ingester| !ingester.tokens.is_empty());
+        let ring = has_tokens.then(|| json!({ "shards": self.ingesters.iter().map(to_entry).collect::<Vec<_>>() }));
+        // Without the ring, the ingesters that are already unavailable count among the lost ones.
+        let (lost, fragment) =
+            if has_tokens { (1, "#ring") } else { ((self.lost().len() + 1).min(MAX_LOST_INGESTERS), "") };
+        let link = format!("whatif/{name}.html?{}&lost={lost}{fragment}", self.to_query_string());
+        Some(LossQuestion { link, ring })
+    }
+
+    fn to_query_string(&self) -> String {
         let mut facts = self.facts.clone();
         facts.zones = Fact::Stated(if self.shape().zones > 1 { self.shape().aware_zones() } else { 0 }, None);
         facts.zone_awareness = ClusterFacts::BLANK.zone_awareness;
         let cluster =
             ClusterFacts { replication_factor: facts.replication_factor.clone(), ..assume_worst(&facts) };
 
-        let settings = query::encode(to_settings(&cluster).iter().map(|(name, value)| (&**name, &**value)));
-        format!("whatif/{page}.html?{settings}&not_active={}", self.lost().len())
+        query::encode(to_settings(&cluster).iter().map(|(name, value)| (&**name, &**value)))
     }
 
-    /// `None` if no Helm values say how pods are updated.
-    pub(super) fn strategy(&self) -> Option<Strategy> {
-        let is_known = self.facts.update.as_read().is_some();
-        is_known.then(|| self.shape().strategy)
-    }
 
     /// Whether a configuration would replace some assumptions.
     pub fn lacks_config(&self) -> bool {
         self.source == SettingsSource::Defaults
     }
 
-    pub(super) fn to_cluster(&self, strategy: Strategy) -> Cluster {
-        let mut ingesters = self.ingesters.clone();
-        // As in `Self::scenario`.
-        if strategy == Strategy::Rolling {
-            sort::by_key(&mut ingesters, |ingester| !ingester.is_lost());
-        }
-        let copy = scenario_from_ingesters(&ingesters, self.options());
-        let mut cluster =
-            Cluster::of(ClusterShape { strategy, ..self.shape() }, copy.scenario.options.clone());
-        // The real ring has the tokens.
-        cluster.options.lifecycler = copy.scenario.options.lifecycler;
-        // A pod that is LEAVING in the real ring must stay so.
-        cluster.options.deployment.termination_grace_period =
-            copy.scenario.options.deployment.termination_grace_period;
-        cluster.lost = self.lost().into_iter().map(str::to_owned).collect();
-        cluster
-    }
 
     /// The cluster in the simulator, shortly after `fault`.
     pub fn scenario(&self, fault: &Fault) -> ScenarioAt {
-        let mut ingesters = self.ingesters.clone();
-        // A rolling update begins at the end of the list, and would bring a lost pod back on its way.
-        if fault.commands.iter().any(|command| matches!(command, Command::Rollout { .. })) {
-            sort::by_key(&mut ingesters, |ingester| !ingester.is_lost());
-        }
         let options = Cluster::of(self.shape(), Options::default()).options;
-        let ScenarioAt { mut scenario, at } = scenario_from_ingesters(&ingesters, options);
+        let ScenarioAt { mut scenario, at } = scenario_from_ingesters(&self.ingesters, options);
         let fault_at = at + LEAD_TIME;
-        let to_step = |command: &Command| TimedCommand {
-            at: GoDuration(fault_at.since(Instant::START)),
-            command: command.clone(),
-            note: String::new(),
-        };
-        scenario.steps.extend(fault.commands.iter().map(to_step));
+        let to_step = |command| TimedCommand::new(GoDuration(fault_at.since(Instant::START)), command);
+        scenario.steps.extend(fault.command.clone().map(to_step));
         scenario.title = format!("{} {}", scenario.title, fault.title).trim_end().to_owned();
         let omissions = describe_risks(self.shape());
         scenario.about = join_sentences([&*scenario.about, &self.describe_assumptions(), &omissions]);
-        scenario.until.0 += fault.lasts.0.min(MAX_FAULT_TIME);
         ScenarioAt { scenario, at: fault_at + fault.opens_after.0 }
     }
 

@@ -1,10 +1,10 @@
-//! Tests that the card "How much can it lose?" leads from a pasted ring to the simulator.
+//! Tests that the panel "What if one goes?" leads from a pasted ring to the simulator and to What if.
 
 use ringside_simulator::share::RunLink;
 use serde_json::json;
 
 use super::reader::ClusterPage;
-use crate::page::Screen;
+use crate::page::{Page, Screen};
 use crate::server::Site;
 
 #[test]
@@ -19,24 +19,50 @@ fn a_pasted_ring_loses_a_zone_in_the_simulator_and_is_shared_without_names() {
     };
     page.paste(&json!({ "shards": (0..6).map(shard).collect::<Vec<_>>(), "now": 1_800_000_001 }).to_string());
     page.click("#losses-toggle");
-    page.wait_for_text("#breaking-0", "It can lose 1 of 6 ingesters");
-    page.wait_for_text("#breaking-1", "Depends on zone awareness");
-    page.click("#breaking-settle");
-    page.wait_for_text("#breaking-1", "It can lose any 1 of its 3 zones");
+    page.click("#settle-doubt");
+    page.select_option("#pod-choice", "6");
+    page.wait_for_text("#pod-card", "If this zone goes");
 
-    page.click("#breaking-share");
-    page.wait_until("the link is packed", |page| page.count("#breaking-link") == 1);
-    page.select_option("#breaking-shared", "1");
+    page.click("#share-copy");
+    page.wait_until("the link is packed", |page| page.count("#run-link") == 1);
+    page.click("#shared-loss");
     page.wait_until("the link loses a zone", |page| {
-        let link = page.attribute("#breaking-link", "href");
+        let link = page.attribute("#run-link", "href");
         let shared = RunLink::from_query_string(link.split_once('?').unwrap().1).unwrap().unwrap().to_file();
         assert!(!shared.contains("acme"), "{shared}");
         shared.contains("zone:zone-a")
     });
 
-    page.click("#breaking-1");
+    page.eval("document.querySelector('#pod-watch').click()", &[]);
     page.wait_for_text("[data-testid=story]", "acme-zone-0");
     page.assert_console_is_clean();
+}
+
+#[test]
+fn what_if_answers_for_the_pasted_ring_until_the_cluster_is_changed() {
+    let site = Site::start();
+    let page = ClusterPage::visit(&site, "#/cluster", Screen::DESKTOP);
+    page.paste(include_str!("../../../public/samples/one-unhealthy.json"));
+    page.click("#losses-toggle");
+    let link = page.attribute("#ask-losses", "href");
+    page.click("#ask-losses");
+    page.wait_for_text("#headline", "is UNHEALTHY");
+    page.reload();
+    page.wait_for_text("#headline", "is UNHEALTHY");
+    assert_eq!(page.text("#refused"), "");
+
+    let script = "const form = document.querySelector('#knobs');
+        form.elements.ingesters.value = 20;
+        form.dispatchEvent(new Event('input', { bubbles: true }))";
+    page.eval(script, &[]);
+    page.wait_for_text("#headline", "1 of 20 ingesters");
+    page.click("#undo-facts");
+    page.wait_for_text("#headline", "is UNHEALTHY");
+    page.assert_console_is_clean();
+
+    // A colleague's tab has no ring.
+    let other = Page::open_at(&site.address, &link, Screen::DESKTOP);
+    other.wait_for_text("#headline", "Lose 1 of ");
 }
 
 #[test]

@@ -7,8 +7,7 @@ use ringside_engine::dskit::ring::{Ring, push_quorum};
 use ringside_simulator::setup::from_ring::{RealCondition, RealIngester};
 
 use super::cluster::RealCluster;
-use super::line::Fault;
-use super::losses::{impact_with, killing, killing_zone, lose_ingesters};
+use super::fault::Fault;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Victim {
@@ -26,8 +25,8 @@ impl Victim {
 
     pub fn fault(&self) -> Fault {
         match self {
-            Self::Pod(name) => killing(&[name]),
-            Self::Zone(zone) => killing_zone(zone),
+            Self::Pod(name) => Fault::killing_pod(name),
+            Self::Zone(zone) => Fault::killing_zone(zone),
         }
     }
 }
@@ -142,14 +141,17 @@ impl LossModel {
         Some((0..ingesters.len()).filter(can_restart).map(|index| &*ingesters[index].name).collect())
     }
 
-    /// The loss of `victim`, and of as few more ingesters as it takes to break requests.
-    pub fn breaking_loss(&self, victim: &Victim) -> Fault {
-        let mut weakened = RealCluster::clone(&self.cluster);
-        for ingester in weakened.ingesters.iter_mut().filter(|ingester| victim.includes(ingester)) {
-            ingester.condition = RealCondition::Down;
-        }
-        let mut fault = Fault { title: "loses ingesters".into(), ..victim.fault() };
-        fault.commands.extend(lose_ingesters(&weakened, &self.rings).fault.commands);
-        fault
+}
+
+/// The impact of losing `victims` as well as the ingesters that are already lost.
+fn impact_with(cluster: &RealCluster, rings: &Rings, victims: &[&str]) -> LossImpact {
+    let [lost, down] = [cluster.lost(), cluster.down()].map(|mut names| {
+        names.extend(victims);
+        names
+    });
+    let impact = rings.exact_impact_of_losing(|name, _| lost.contains(name));
+    LossImpact {
+        queries_fail: rings.query_spare(|index| down.contains(&**rings.ring().id(index))).is_none(),
+        ..impact
     }
 }

@@ -64,8 +64,7 @@ impl RealCluster {
             cluster.heartbeat_period_secs = ClusterFacts::BLANK.heartbeat_period_secs;
         }
 
-        let restart_lines = cluster.durability.judge_restart();
-        Some(Self { ingesters: Vec::new(), facts: cluster, source, restart_lines })
+        Some(Self { ingesters: Vec::new(), facts: cluster, source })
     }
 }
 

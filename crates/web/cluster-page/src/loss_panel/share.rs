@@ -8,30 +8,26 @@ use ringside_components::page::PageContext;
 use ringside_engine::base::query;
 use ringside_engine::base::text::format_count;
 use ringside_simulator::share::{MAX_LINK_BYTES, RunLink};
-use ringside_whatif::breaking_points::{Fault, LABELS};
+use ringside_whatif::real_cluster::Fault;
 
-use super::{BreakingCard, answer_in_background};
-use crate::runner::LOAD_ERROR;
+use super::ShownCluster;
+use crate::losses::Losses;
 
 #[component]
 pub(crate) fn ShareForm() -> impl IntoView {
-    let has_failed = RwSignal::new(false);
-    let (answered, _) = answer_in_background(expect_context::<BreakingCard>().cluster, has_failed);
+    let cluster = expect_context::<ShownCluster>().cluster;
+    let losses = expect_context::<Losses>();
     let page = expect_context::<PageContext>();
-    // The index of the shared line; `None` for the cluster as it is.
-    let chosen = RwSignal::new(None::<usize>);
+    let loses_victim = RwSignal::new(false);
     let permalink = Memo::new(move |_| {
-        let answered = answered.get()?;
-        let fault = chosen.get().and_then(|index| answered.1.get(index)).map(|line| line.fault.clone());
-        answered.0.shareable(&fault.unwrap_or_default()).map(Arc::new)
+        let victim = if loses_victim.get() { losses.victim.get() } else { None };
+        cluster.get()?.shareable(&victim.map(|victim| victim.fault()).unwrap_or_default()).map(Arc::new)
     });
     let url = Memo::new(move |_| {
         Some(format!("{}#/simulate?{}", browser::site_url(), permalink.get()?.to_long_query_string()?))
     });
     let warning = move || {
         match url.with(|url| url.as_ref().map(String::len)) {
-        None if has_failed.get() => Some(LOAD_ERROR.to_owned()),
-        None if answered.with(Option::is_none) => None,
         None if permalink.with(Option::is_none) => Some("The simulator can’t run this cluster.".to_owned()),
         None => Some("This ring has too many tokens for a link. Send the file, which opens when dropped on Simulate.".to_owned()),
         Some(length) => (length > MAX_LINK_BYTES).then(|| {
@@ -49,29 +45,27 @@ pub(crate) fn ShareForm() -> impl IntoView {
             browser::download("cluster.ringside.json", &permalink.to_file(), "application/json");
         }
     };
-    let options = LABELS
-        .iter()
-        .enumerate()
-        .map(|(index, label)| view! { <option value=index.to_string()>{*label}</option> });
+    let choice = move || {
+        let name = losses.victim_name()?;
+        Some(view! {
+            <label><input type="checkbox" id="shared-loss" bind:checked=loses_victim />" Show the loss of "<bdi>{name}</bdi></label>
+        })
+    };
     view! {
-        <div class="breaking-share">
+        <div class="share-copy">
+            {choice}
             <div class="row wrap">
-                <select id="breaking-shared" aria-label="What to share"
-                    on:change=move |event| chosen.set(event_target_value(&event).parse().ok())>
-                    <option value="">"As it is"</option>
-                    {options.collect_view()}
-                </select>
-                <button type="button" class="chip" id="breaking-copy" disabled=move || url.with(Option::is_none) on:click=copy>
+                <button type="button" class="chip" id="copy-run-link" disabled=move || url.with(Option::is_none) on:click=copy>
                     "Copy link"
                 </button>
-                <button type="button" class="chip" id="breaking-save" disabled=move || permalink.with(Option::is_none) on:click=save>
+                <button type="button" class="chip" id="save-run" disabled=move || permalink.with(Option::is_none) on:click=save>
                     "Save file"
                 </button>
             </div>
-            <p class="note warn" id="breaking-length" role="status">{warning}</p>
+            <p class="note warn" id="link-length" role="status">{warning}</p>
             <p class="note">
                 "Ingesters and zones get generic names, and tokens stay. Addresses, the namespace, the cluster label and tenants are left out. "
-                {move || url.get().map(|url| view! { <a id="breaking-link" href=url target="_blank" rel="noopener">"See what others get"</a> })}
+                {move || url.get().map(|url| view! { <a id="run-link" href=url target="_blank" rel="noopener">"See what others get"</a> })}
             </p>
         </div>
     }
@@ -82,7 +76,7 @@ pub(crate) fn DocsForm() -> impl IntoView {
     const FILE: &str = "our-cluster.json";
 
     let page = expect_context::<PageContext>();
-    let cluster = expect_context::<BreakingCard>().cluster;
+    let cluster = expect_context::<ShownCluster>().cluster;
     let block = move || {
         let Some(cluster) = cluster.get() else { return String::new() };
         let shape = cluster.shape();
@@ -103,8 +97,8 @@ pub(crate) fn DocsForm() -> impl IntoView {
         }
     };
     view! {
-        <div class="breaking-share">
-            <pre id="breaking-block">{block}</pre>
+        <div class="share-copy">
+            <pre id="figure-block">{block}</pre>
             <div class="row wrap">
                 <button type="button" class="chip" on:click=save>"Save "{FILE}</button>
                 <button type="button" class="chip" on:click=move |_| page.copy_to_clipboard(untrack(block), "Select the block instead.")>"Copy the block"</button>

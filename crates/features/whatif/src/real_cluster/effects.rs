@@ -1,10 +1,10 @@
 //! Words what the loss of a pod or a zone would do.
 
-use ringside_engine::base::text::capitalize;
+use ringside_engine::base::numbers::format_whole_percent;
+use ringside_engine::base::text::{capitalize, format_count};
 use ringside_engine::dskit::ring::{RingConfig, push_quorum};
 use ringside_engine::loki::service::Availability;
 
-use super::line::describe_streams;
 use super::pod_loss::StateAfterLoss;
 use crate::notes::REFUSED_LINES;
 
@@ -95,5 +95,21 @@ impl StateAfterLoss {
             detail += &format!(" {REFUSED_LINES}");
         }
         effect(Availability::NoSpare, "No accepted line should be lost", detail)
+    }
+}
+
+pub(crate) fn describe_pushes(unwritable_share: f64) -> String {
+    if unwritable_share == 1.0 {
+        "all pushes".into()
+    } else {
+        format!("pushes to {}", describe_streams(unwritable_share))
+    }
+}
+
+fn describe_streams(share: f64) -> String {
+    match share {
+        0.995.. => "nearly all streams".into(),
+        0.02.. => format!("{} of streams", format_whole_percent(share * 100.0)),
+        _ => format!("1 stream in {}", format_count((1.0 / share).round() as u64)),
     }
 }

@@ -1,12 +1,9 @@
-//! Tests the card against the simulator, and what its links contain.
+//! Tests the answers about a real cluster against the simulator, and what its links contain.
 
 use std::collections::BTreeMap;
-use std::fmt::Write as _;
 use std::time::Duration;
 
-use ringside_change::cluster::Cluster;
 use ringside_cluster::facts::{ClusterFacts, Fact};
-use ringside_cluster::shape::Strategy;
 use ringside_config::setup::read_layers;
 use ringside_config::{ConfigReport, examine};
 use ringside_doctor::rings::RingAssumptions;
@@ -14,13 +11,14 @@ use ringside_draw::snapshot::ProcessState;
 use ringside_engine::base::prng::Prng;
 use ringside_engine::base::time::{Instant, WallTime};
 use ringside_engine::dskit::ring::{Desc, InstanceDesc, InstanceState, Ring, RingConfig};
-use ringside_engine::sim::{Command, GoDuration, Simulation};
+use ringside_engine::sim::{Command, GoDuration, Scenario, Simulation};
 use ringside_simulator::setup::from_ring::{RealCondition, ScenarioAt};
 use ringside_simulator::share::{MAX_LINK_BYTES, RunLink};
-use ringside_testing::snapshots::assert_snapshots;
 use ringside_testing::sweep;
+use serde_json::json;
 
 use super::*;
+use crate::WhatIfQuery;
 
 const NOW: i64 = 1_000_000;
 const ZONE_AWARE: &str =
@@ -28,7 +26,6 @@ const ZONE_AWARE: &str =
 const NOT_ZONE_AWARE: &str =
     "common: {replication_factor: 3, ring: {zone_awareness_enabled: false, kvstore: {store: memberlist}}}";
 const ONE_COPY: &str = "common: {replication_factor: 1}\nmemberlist: {join_members: [loki]}";
-const OPERATOR: &str = "deploymentMode: Distributed\nrollout_operator: {enabled: true}\ningester: {replicas: 12, strategy: {type: OnDelete}}";
 
 /// A ring whose names all contain `acme`, and whose first `dead` ingesters have stopped their heartbeats.
 #[derive(Clone, Copy)]
@@ -82,27 +79,12 @@ fn healthy_cluster(ingesters: usize, zones: usize, settings: RealCluster) -> Rea
     settings.with_ring(&ring, WallTime::from_unix_secs(NOW), &BTreeMap::new()).unwrap()
 }
 
-/// Values with a Deployment leave it open, but all strategies restart one pod alike.
-fn strategy_of(cluster: &RealCluster) -> Strategy {
-    cluster.strategy().or((cluster.ingesters.len() == 1).then_some(Strategy::Rolling)).unwrap()
-}
 
-/// What the card's line on a restart rests on, for a healthy ring.
-pub(crate) fn restart_harm(
-    ingesters: usize,
-    zones: usize,
-    settings: RealCluster,
-) -> ringside_change::harm::Harm {
-    let cluster = healthy_cluster(ingesters, zones, settings);
-    let strategy = strategy_of(&cluster);
-    let upgrade = ringside_change::upgrade::Upgrade::restart(cluster.to_cluster(strategy));
-    upgrade.judge(cluster.restart_lines.worst()).unwrap().0
-}
 
-/// What the card simulates and says, for a healthy ring.
-pub(crate) fn card_input(ingesters: usize, zones: usize, settings: RealCluster) -> (Cluster, String) {
+/// The copy of a healthy ring that My cluster opens in Simulate.
+pub(crate) fn copy_of(ingesters: usize, zones: usize, settings: RealCluster) -> Scenario {
     let cluster = healthy_cluster(ingesters, zones, settings);
-    (cluster.to_cluster(cluster.shape().strategy), cluster.scenario(&Fault::default()).scenario.about)
+    Scenario { settings: cluster.run_settings(), ..cluster.scenario(&Fault::default()).scenario }
 }
 
 fn settings(config: &str) -> Option<RealCluster> {
@@ -130,83 +112,52 @@ fn simulated_failures(cluster: &RealCluster, fault: &Fault) -> (bool, bool) {
     (tally.pushes_failed > 0, tally.queries_failed > 0)
 }
 
+
+
+
 #[test]
-fn cards_match_their_snapshots() {
-    let cases = [
-        ("1, nothing else known", shape(1, 0, 0).with("")),
-        ("1 with 1 copy", shape(1, 0, 0).with(ONE_COPY)),
-        ("2", shape(2, 0, 0).with("")),
-        ("3", shape(3, 0, 0).with("")),
-        ("3 with 1 copy", shape(3, 0, 0).with(ONE_COPY)),
-        ("3, 1 dead", shape(3, 0, 1).with("")),
-        ("3, all dead", shape(3, 0, 3).with("")),
-        ("12 without tokens", Shape { tokens: 0, ..shape(12, 0, 0) }.with("")),
-        ("12 in zones, nothing else known", shape(12, 3, 0).with("")),
-        ("12 in zones, zone-aware", shape(12, 3, 0).with(ZONE_AWARE)),
-        ("12 in zones, not zone-aware", shape(12, 3, 0).with(NOT_ZONE_AWARE)),
-        ("12 in zones, rollout operator", shape(12, 3, 0).with(OPERATOR)),
-        ("12 in zones, 1 dead", shape(12, 3, 1).with(ZONE_AWARE)),
-        ("6 in 1 zone, zone-aware", shape(6, 1, 0).with(ZONE_AWARE)),
-        ("300 in 2 zones", Shape { tokens: 512, ..shape(300, 2, 0) }.with(ZONE_AWARE)),
-        ("300, 2 dead", shape(300, 0, 2).with("")),
-    ];
-    let render = |(name, cluster): (&str, RealCluster)| {
-        let card: Card = serde_json::from_value(serde_json::json!(build_card(
-            &serde_json::from_value(serde_json::json!(cluster)).unwrap()
-        )))
-        .unwrap();
-        let mut text = String::new();
-        for (label, line) in LABELS.iter().zip(card) {
-            let _ = writeln!(text, "{label} ({:?}): {}\n  {}", line.outlook, line.answer, line.detail);
-            cluster.scenario(&line.fault).scenario.check().unwrap();
-        }
-        (name.to_owned(), text + &cluster.describe_assumptions())
-    };
-    assert_snapshots("whatif/breaking-points", cases.map(render));
+fn the_links_to_what_if_say_that_the_pods_have_no_volumes() {
+    let values = "# helm.sh/chart: loki-6.55.0\ndeploymentMode: Distributed\n\
+        ingester: {replicas: 3, zoneAwareReplication: {enabled: false}}";
+    let cluster = shape(3, 0, 0).with(values);
+
+    assert!(cluster.whatif_link("compare").contains("volumes=off"));
+    assert!(cluster.loss_question().unwrap().link.contains("volumes=off"));
 }
 
 #[test]
-fn a_restart_without_volumes_answers_with_its_logs_and_hands_that_to_compare() {
-    let values = |chart| {
-        format!(
-            "# helm.sh/chart: loki-{chart}\ndeploymentMode: Distributed\ningester: {{replicas: 3, zoneAwareReplication: {{enabled: false}}}}"
-        )
-    };
-    for (chart, answer) in
-        [("6.55.0", "All unflushed logs are lost"), ("18.11.0", "Queries lack recent logs for minutes")]
-    {
-        let cluster = shape(3, 0, 0).with(&values(chart));
-        let [.., restart] = build_card(&cluster);
+fn the_loss_of_a_zone_fails_requests_only_without_zone_awareness() {
+    let fault = Victim::Zone("acme-zone-0".into()).fault();
 
-        assert_eq!((&*restart.answer, restart.outlook), (answer, Outlook::Breaks));
-        assert!(cluster.whatif_link("compare").contains("volumes=off"));
+    assert_eq!(simulated_failures(&shape(6, 3, 0).with(ZONE_AWARE), &fault), (false, false));
+    assert_eq!(simulated_failures(&shape(6, 3, 0).with(NOT_ZONE_AWARE), &fault), (true, true));
+}
+
+/// Asks as the page does, with the link's settings and the tab's ring.
+fn answer(cluster: &RealCluster) -> String {
+    let LossQuestion { link, ring } = cluster.loss_question().unwrap();
+    assert!(!link.contains("acme"), "{link}");
+    let linked = WhatIfQuery::from_link(&link).unwrap();
+    let settings: BTreeMap<_, _> = linked.settings().map(|(knob, value)| (knob.name, value)).collect();
+    let question = json!({ "name": linked.question.name, "settings": settings, "ring": ring });
+    WhatIfQuery::from_json(&question.to_string()).unwrap().answer().unwrap().headline
+}
+
+#[test]
+fn what_if_gets_the_ring_with_its_unavailable_ingesters() {
+    for cluster in [shape(3, 0, 1).with(""), shape(12, 3, 1).with(ZONE_AWARE), shape(12, 3, 1).with(NOT_ZONE_AWARE)] {
+        let headline = answer(&cluster);
+        assert!(headline.starts_with("1 of your ") && headline.contains("UNHEALTHY"), "{headline}");
     }
+    assert!(answer(&Shape { tokens: 0, ..shape(12, 0, 1) }.with("")).starts_with("Lose 2 of 12"));
+    assert_eq!(shape(101, 0, 0).with("").loss_question(), None);
 }
 
 #[test]
-fn the_simulator_shows_what_each_line_says() {
-    let cluster = shape(6, 3, 0).with(ZONE_AWARE);
-    let [ingesters, zone, restart] = build_card(&cluster);
-    let mut one_less = ingesters.fault.clone();
-    one_less.commands.pop();
-    assert_eq!(simulated_failures(&cluster, &one_less), (false, false));
-    assert_eq!(simulated_failures(&cluster, &ingesters.fault), (true, true));
-    assert_eq!((zone.outlook, simulated_failures(&cluster, &zone.fault)), (Outlook::Holds, (false, false)));
-    assert_eq!(
-        (restart.outlook, simulated_failures(&cluster, &restart.fault)),
-        (Outlook::Breaks, (true, true))
-    );
-
-    let cluster = shape(6, 3, 0).with(NOT_ZONE_AWARE);
-    let zone = losses::lose_a_zone(&cluster, &cluster.rings());
-    assert_eq!((zone.outlook, simulated_failures(&cluster, &zone.fault)), (Outlook::Breaks, (true, true)));
-}
-
-#[test]
-fn the_zone_line_opens_the_real_ring_with_that_zone_down() {
+fn the_loss_of_a_zone_opens_the_real_ring_with_that_zone_down() {
     let cluster = shape(6, 3, 0).with(ZONE_AWARE);
     let ScenarioAt { scenario, at } =
-        cluster.scenario(&losses::lose_a_zone(&cluster, &cluster.rings()).fault);
+        cluster.scenario(&Victim::Zone("acme-zone-0".into()).fault());
     let mut simulation = scenario.start().unwrap();
     simulation.run_until(at);
     for (name, instance) in shape(6, 3, 0).ring(NOW).instances() {
@@ -236,14 +187,14 @@ fn the_simulator_gets_the_settings_of_the_configuration() {
 }
 
 #[test]
-fn settings_that_the_simulator_rejects_are_replaced_and_the_card_says_so() {
+fn settings_that_the_simulator_rejects_are_replaced_and_the_assumptions_say_so() {
     let cluster = shape(3, 0, 0).with("ingester: {lifecycler: {heartbeat_period: 0s}}");
     assert!(cluster.describe_assumptions().contains("can’t run your settings"));
     cluster.scenario(&Fault::default()).scenario.check().unwrap();
 }
 
 #[test]
-fn a_cluster_that_writes_to_kafka_gets_no_card() {
+fn a_cluster_that_writes_to_kafka_gets_no_copy() {
     assert_eq!(settings("distributor: {kafka_writes_enabled: true, ingester_writes_enabled: false}"), None);
 }
 
@@ -273,7 +224,8 @@ fn no_secret_reaches_a_link_and_a_shared_link_has_tokens_but_no_names() {
         sets.sort();
         sets
     };
-    for fault in build_card(&cluster).map(|line| line.fault).into_iter().chain([Fault::default()]) {
+    let victims = [Victim::Pod("acme-ingester-z1-0".into()), Victim::Zone("acme-zone-2".into())];
+    for fault in victims.iter().map(Victim::fault).chain([Fault::default()]) {
         let own = RunLink::new(cluster.scenario(&fault).scenario);
         assert!(!own.to_file().contains("hunter2") && !own.to_file().contains("172.31"));
         let query = cluster.shareable(&fault).unwrap().to_long_query_string().unwrap();
@@ -321,7 +273,7 @@ fn random_faulty_cluster(prng: &mut Prng) -> RealCluster {
 }
 
 /// The share of pushes that fail, and whether queries do, while each command is given 40 seconds.
-fn failures_after(mut simulation: Simulation, commands: Vec<Command>) -> (f64, bool) {
+fn failures_after(mut simulation: Simulation, commands: impl IntoIterator<Item = Command>) -> (f64, bool) {
     let before = simulation.world.ledger.tally;
     for command in commands {
         simulation.apply(command).unwrap();
@@ -349,7 +301,7 @@ fn the_simulator_agrees_on_the_loss_of_a_pod_or_a_zone_and_on_who_can_restart() 
         let chosen = &ingesters[prng.index(ingesters.len())];
         for victim in [Victim::Pod(chosen.name.clone()), Victim::Zone(chosen.zone.clone())] {
             let said = model.outcome(Some(&victim)).impact;
-            let (share, queries_fail) = failures_after(simulation.clone(), victim.fault().commands);
+            let (share, queries_fail) = failures_after(simulation.clone(), victim.fault().command);
             let case = format!("{seed}: {victim:?}, {said:?}, {share}");
             assert_eq!(
                 (said.unwritable_share > 0.0, said.queries_fail),
@@ -382,14 +334,6 @@ fn no_pod_is_said_to_be_able_to_restart_on_a_guess() {
     assert_eq!(["", ONE_COPY, NOT_ZONE_AWARE, ZONE_AWARE].map(count), [None, None, Some(0), Some(2)]);
 }
 
-#[test]
-fn the_loss_that_breaks_requests_begins_with_the_chosen_pod() {
-    let victim = Victim::Pod("acme-2".into());
-    let commands = |dead| LossModel::new(shape(3, 0, dead).with("").into()).breaking_loss(&victim).commands;
-
-    assert_eq!(commands(1), victim.fault().commands);
-    assert!(commands(0).len() == 2 && commands(0).starts_with(&commands(1)));
-}
 
 #[test]
 fn only_an_ingester_shows_whether_ingesters_unregister() {

@@ -11,9 +11,9 @@ use ringside_engine::base::text::{format_fixed_percent, format_signed_percent, p
 use ringside_engine::base::time::WallTime;
 use ringside_engine::loki::service::Availability;
 use ringside_simulator::setup::from_ring::RealCondition;
-use ringside_whatif::breaking_points::{Effect, LossModel, Victim};
+use ringside_whatif::real_cluster::{Effect, LossModel, Victim};
 
-use super::BreakingCard;
+use super::ShownCluster;
 use crate::live::view::LiveView;
 use crate::losses::Losses;
 use crate::ring::instance_table::heartbeat_age;
@@ -100,7 +100,7 @@ pub(crate) fn PodCard() -> impl IntoView {
 #[component]
 fn Loss() -> impl IntoView {
     let losses = expect_context::<Losses>();
-    let card = expect_context::<BreakingCard>();
+    let card = expect_context::<ShownCluster>();
     let title = Memo::new(move |_| {
         let (victim, cluster) = losses.victim.get().zip(card.cluster.get())?;
         let mut pods = cluster.ingesters.iter().filter(|ingester| victim.includes(ingester));
@@ -173,7 +173,7 @@ pub(super) fn VictimList() -> impl IntoView {
     };
     view! {
         <select id="pod-choice" aria-label="The pod or zone that goes" on:change=choose>
-            <option value="" prop:selected=move || losses.victim.with(Option::is_none)>"What if one goes? Choose it…"</option>
+            <option value="" prop:selected=move || losses.victim.with(Option::is_none)>"Choose a pod or a zone…"</option>
             {move || victims.get().into_iter().enumerate().map(option).collect_view()}
         </select>
     }
