@@ -199,8 +199,7 @@ fn format_number(value: f64) -> String {
 /// Escapes text for HTML and SVG, including attribute values. Characters that XML forbids are replaced,
 /// because an SVG file that contains one doesn't open.
 pub fn escape_xml(text: &str) -> String {
-    let text = text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;");
-    replace_forbidden_chars(&text)
+    replace_forbidden_chars(&html_escape::encode_double_quoted_attribute(text))
 }
 
 /// Replaces the characters that XML forbids even when they are escaped.

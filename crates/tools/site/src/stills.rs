@@ -49,7 +49,7 @@ fn render_static_svg(attributes_text: &str) -> Result<String, SiteError> {
     let attribute = |name: &str| {
         let (_, value) = attributes_text.split_once(&format!(" {name}=\""))?;
         let (value, _) = value.split_once('"')?;
-        Some(value.replace("&quot;", "\"").replace("&lt;", "<").replace("&amp;", "&"))
+        Some(html_escape::decode_html_entities(value).into_owned())
     };
     let mut figure = Figure::new(FigureSpec::from_attributes(attribute)?)?;
     figure.finish_pending_work();

@@ -1,5 +1,8 @@
 //! What a path says about its file, and which files a path in a file may mean.
 
+use fast_glob::glob_match;
+use relative_path::RelativePath;
+
 /// These hold what tools have downloaded or built.
 pub const SKIPPED_FOLDERS: &[&str] = &[
     ".git",
@@ -72,15 +75,8 @@ pub(super) fn ancestors(path: &str) -> impl Iterator<Item = &str> {
 /// A path that leaves the folder keeps its `..`, so that it matches no file inside.
 pub(super) fn join(folder: &str, path: &str) -> String {
     let whole = if path.starts_with('/') { path.to_owned() } else { [folder, path].concat() };
-    let mut segments = Vec::new();
-    for segment in whole.split(['/', '\\']) {
-        match segment {
-            "" | "." => {}
-            ".." if segments.last().is_some_and(|last| *last != "..") => _ = segments.pop(),
-            name => segments.push(name),
-        }
-    }
-    [if whole.starts_with('/') { "/" } else { "" }, &segments.join("/")].concat()
+    let normal = RelativePath::new(&whole.replace('\\', "/")).normalize();
+    [if whole.starts_with('/') { "/" } else { "" }, normal.as_str()].concat()
 }
 
 /// Grows with the folders that two files share, and then with the words in their paths, such as `prod`.
@@ -112,12 +108,7 @@ pub(super) fn to_pattern(path: &str) -> String {
 
 /// How many segments at the end of a path match those of a pattern.
 pub(super) fn count_matching(path: &str, pattern: &str) -> usize {
-    let is_match = |(name, pattern): &(&str, &str)| match pattern.split_once('*') {
-        Some((start, rest)) => {
-            name.starts_with(start) && name.ends_with(rest.rsplit('*').next().unwrap_or(rest))
-        }
-        None => name == pattern,
-    };
+    let is_match = |(name, pattern): &(&str, &str)| name == pattern || pattern.contains('*') && glob_match(pattern, name);
     let [path, pattern] = [path, pattern].map(without_template_suffix);
     path.rsplit('/').zip(pattern.rsplit('/')).take_while(is_match).count()
 }

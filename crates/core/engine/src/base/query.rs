@@ -1,5 +1,11 @@
 //! Encodes and decodes URL query strings: `name=value&name=value`, percent-encoded.
 
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
+
+/// Lists and times stay readable in a link.
+const ESCAPED: &AsciiSet =
+    &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~').remove(b':').remove(b',');
+
 /// Builds a query string. Names must not need escaping.
 pub fn encode<'a>(pairs: impl IntoIterator<Item = (&'a str, &'a str)>) -> String {
     let mut query = String::new();
@@ -9,7 +15,7 @@ pub fn encode<'a>(pairs: impl IntoIterator<Item = (&'a str, &'a str)>) -> String
         }
         query.push_str(name);
         query.push('=');
-        append_escaped(value, &mut query);
+        query.extend(utf8_percent_encode(value, ESCAPED));
     }
     // Unescaped punctuation at the end of a link would be mistaken for part of the surrounding sentence.
     if let Some(punctuation) = query.chars().next_back().filter(|last| TRAILING_PUNCTUATION.contains(last)) {
@@ -32,32 +38,12 @@ pub fn decode(query: &str) -> impl Iterator<Item = (&str, Option<String>)> {
         .map(|(name, value)| (name, unescape(value)))
 }
 
-fn append_escaped(text: &str, out: &mut String) {
-    for byte in text.bytes() {
-        match byte {
-            b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' | b'-' | b'.' | b'_' | b'~' | b':' | b',' => {
-                out.push(byte.into());
-            }
-            _ => out.push_str(&format!("%{byte:02X}")),
-        }
-    }
-}
 
 fn unescape(text: &str) -> Option<String> {
-    let mut bytes = Vec::with_capacity(text.len());
-    let mut rest = text.bytes();
-    while let Some(byte) = rest.next() {
-        let decoded = match byte {
-            b'%' => {
-                let hex_digit = |byte: u8| char::from(byte).to_digit(16);
-                (hex_digit(rest.next()?)? * 16 + hex_digit(rest.next()?)?) as u8
-            }
-            b'+' => b' ',
-            other => other,
-        };
-        bytes.push(decoded);
-    }
-    String::from_utf8(bytes).ok()
+    // A link that was cut off inside an escape must not pass for another value.
+    let is_complete = |escape: &str| escape.bytes().take(2).filter(u8::is_ascii_hexdigit).count() == 2;
+    let spaced = text.split('%').skip(1).all(is_complete).then(|| text.replace('+', " "))?;
+    Some(percent_decode_str(&spaced).decode_utf8().ok()?.into_owned())
 }
 
 #[cfg(test)]

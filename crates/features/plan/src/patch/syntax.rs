@@ -95,13 +95,7 @@ fn contains_any(text: &str, needles: &[&str]) -> bool {
 
 /// Removes the escape sequences that set colours.
 pub(super) fn strip_colours(text: &str) -> String {
-    let mut parts = text.split("\u{1b}[");
-    let first = parts.next().unwrap_or_default();
-    let without_code = parts.map(|part| {
-        let rest = part.trim_start_matches(|c: char| c.is_ascii_digit() || c == ';');
-        rest.strip_prefix(['m', 'K']).unwrap_or(part)
-    });
-    std::iter::once(first).chain(without_code).collect()
+    anstream::adapter::strip_str(text).collect()
 }
 
 /// The files that have at least one hunk.

@@ -75,7 +75,7 @@ pub(super) fn between<'t>(text: &'t str, start: &str, end: &str) -> Option<&'t s
 }
 
 pub(super) fn unescape(html: &str) -> String {
-    html.replace("&quot;", "\"").replace("&lt;", "<").replace("&gt;", ">").replace("&amp;", "&")
+    html_escape::decode_html_entities(html).into_owned()
 }
 
 #[cfg(test)]
