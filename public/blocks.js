@@ -55,44 +55,29 @@ const question = (text, _, block) => {
       fieldset.append(make("label", "", choice, make("span", text)), reason);
     }
     form.append(fieldset, Object.assign(make("button", quiz.button), { disabled: true }), Object.assign(make("p"), { role: "status" }));
-    predict(form, quiz, figure);
+    predict(form, quiz, figure, (claim, answer) => figure.readBlock("holds", claim, answer));
   };
   figure.readBlock("quiz", text).then(write).catch((error) => form.replaceChildren(refusal(error)));
   return form;
 };
 
 let messages;
-/** What a log line means: the longest pattern of the catalogue that fits. `{name}` is a word, `{}` anything. */
-const meaning = async (line) => {
-  messages ??= fetch(new URL("./messages.json", import.meta.url)).then((answer) => answer.json());
-  const all = await messages;
-  const find = (text) => {
-    const fits = ([pattern, , needs]) => {
-      const source = pattern.replace(/[.*+?()|[\]\\]/g, "\\$&").replaceAll("{}", ".*?").replace(/\{\w+\}/g, "\\S+");
-      return new RegExp(source, "i").test(text) && needs.every((key) => line.includes(` ${key}=`));
-    };
-    return all.filter(fits).sort(([one], [other]) => other.length - one.length)[0]?.[1];
-  };
-  // The error after a message may have a meaning of its own.
-  const message = line.match(/ msg=("(?:\\.|[^"])*"|\S+)/)?.[1].replace(/^"|"$/g, "");
-  return (message && find(message)) ?? find(line) ?? "";
-};
-
 /** What a pod logs, each line with what it means. */
 const log = (text, kind) => {
   const figure = Object.assign(figureOf(text, kind), { hidden: true });
   figure.setAttribute("play", "click");
   const list = make("ol", "", figure);
   const fail = (error) => list.replaceChildren(make("li", "", refusal(error)));
-  const write = async (lines) => {
-    for (const [seconds, line] of lines ?? []) {
+  const write = (lines) => {
+    for (const [seconds, line, meaning] of lines ?? []) {
       const code = make("code", line.replace(/\b(ts|caller)=\S+ /g, ""));
-      list.append(make("li", `${seconds.toFixed(1)} s `, code, make("br"), await meaning(line)));
+      list.append(make("li", `${seconds.toFixed(1)} s `, code, make("br"), meaning ?? ""));
     }
     figure.remove();
   };
   figure.addEventListener("error", ({ detail }) => fail(detail));
-  figure.readBlock("log", text).then(write).catch(fail);
+  messages ??= fetch(new URL("./messages.json", import.meta.url)).then((answer) => answer.text());
+  messages.then((all) => figure.readBlock("log", text, all)).then(write).catch(fail);
   return list;
 };
 

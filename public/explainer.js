@@ -8,7 +8,7 @@ import { instantiate, withCurrentFiles } from "./modules.js";
 /** @typedef {{ svg: string, caption: string, hasFailures: boolean, answer: string, ring: Ring | null, isAnimating: boolean, logLines: string, buttons: string, pins: Pin[] }} Explanation */
 /** @typedef {{ line: number, at: Point }} Pin */
 /** @typedef {(query: string, width: number) => string} Explain */
-/** @typedef {{ explain: Explain, explainQueryLine: (text: string, workerCount: number) => string }} Module Only the static one reads lines. */
+/** @typedef {{ explain: Explain, holds: (claim: string, answer: string) => boolean, explainQueryLine: (text: string, workerCount: number) => string }} Module Only the static one reads lines. */
 
 const KEY_COUNT = 2 ** 32;
 /** How far from the stream's pin a press still picks it up, in pixels. */
@@ -47,7 +47,7 @@ export const startExplainer = async (element) => {
   try {
     // The small module comes first, so that a slow connection doesn't make it wait for the engine.
     if (kind === "simulated") await loadedModules.static?.catch(() => {});
-    return new Explainer(element, (await loadModule(kind)).explain);
+    return new Explainer(element, await loadModule(kind));
   } catch (error) {
     one(element, ".error", HTMLElement).textContent = `This figure can’t be changed, because it didn’t load: ${messageOf(error)}`;
     throw error;
@@ -117,12 +117,13 @@ class Explainer {
 
   /**
    * @param {HTMLElement} element
-   * @param {Explain} explain
+   * @param {Module} module
    */
-  constructor(element, explain) {
+  constructor(element, { explain, holds }) {
     Explainer.#all.push(this);
     this.#element = element;
     this.#explain = explain;
+    this.holds = holds;
     this.#picture = one(element, ".explainer-picture", HTMLElement);
     this.#form = one(element, "form", HTMLFormElement);
     this.#ingesterCount = this.#setting("ingesters");

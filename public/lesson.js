@@ -32,7 +32,9 @@ for (const form of all(document, ".predict", HTMLFormElement)) {
   form.nextElementSibling?.remove(); // The answer for readers without this script.
   const plan = JSON.parse(form.dataset.plan ?? "");
   const explainer = explainerByStep.get(form.parentElement);
-  if (explainer) predict(form, plan, { apply: async (changes) => (await explainer).apply(JSON.parse(changes)), ask: async () => (await explainer).ask() });
+  if (!explainer) continue;
+  const subject = { apply: async (/** @type {string} */ changes) => (await explainer).apply(JSON.parse(changes)), ask: async () => (await explainer).ask() };
+  predict(form, plan, subject, async (claim, answer) => (await explainer).holds(claim, answer));
 }
 
 if (document.querySelector(".query-line")) import("./query-line.js");

@@ -34,30 +34,43 @@ recallNamespace();
 // The Back button restores a page without running its scripts again.
 addEventListener("pageshow", ({ persisted }) => persisted && recallNamespace());
 
+/** @param {KeyboardEvent} event */
+const refuseEnter = (event) => event.key === "Enter" && event.preventDefault();
+
+/** @this {HTMLElement} */
+function takeName() {
+  const name = this.dataset.name ?? "";
+  const text = (this.textContent ?? "").replaceAll(UNSAFE, "");
+  if (this.textContent !== text) {
+    this.textContent = text;
+    if (document.activeElement === this) getSelection()?.collapse(this, this.childNodes.length);
+  }
+  typed.set(name, text);
+  if (name === NAMESPACE) store("namespace", KUBERNETES_NAME.test(text) ? text : "");
+  for (const other of fieldsFor(name)) if (other !== this) refill(other);
+}
+
+/** @this {HTMLElement} */
+function leaveField() {
+  refill(this);
+}
+
 /**
- * @param {HTMLElement} field Its `data-name` is the placeholder, and its text is the guess.
+ * My cluster uses a field again for another placeholder, so calling this twice adds no second listener.
+ * @param {HTMLElement} field Its `data-name` is the placeholder.
  * @param {string} [label]
+ * @param {string} [guess]
  */
-export const makeEditable = (field, label) => {
-  const name = field.dataset.name ?? "";
-  const ariaLabel = label ?? `Your ${name.replace("YOUR_", "").toLowerCase()}`;
+export const makeEditable = (field, label, guess = field.textContent ?? "") => {
+  const ariaLabel = label ?? `Your ${field.dataset.name?.replace("YOUR_", "").toLowerCase()}`;
   Object.assign(field, { role: "textbox", ariaLabel, autocapitalize: "off", spellcheck: false });
   field.setAttribute("contenteditable", "plaintext-only");
-  guesses.set(field, field.textContent ?? "");
-  refill(field);
+  guesses.set(field, guess);
+  if (document.activeElement !== field) refill(field);
 
-  field.addEventListener("keydown", (event) => event.key === "Enter" && event.preventDefault());
-  field.addEventListener("input", () => {
-    const text = (field.textContent ?? "").replaceAll(UNSAFE, "");
-    if (field.textContent !== text) {
-      field.textContent = text;
-      if (document.activeElement === field) getSelection()?.collapse(field, field.childNodes.length);
-    }
-    typed.set(name, text);
-    if (name === NAMESPACE) store("namespace", KUBERNETES_NAME.test(text) ? text : "");
-    for (const other of fieldsFor(name)) if (other !== field) refill(other);
-  });
-  field.addEventListener("blur", () => refill(field));
+  field.addEventListener("keydown", refuseEnter);
+  field.addEventListener("input", takeName);
+  field.addEventListener("blur", leaveField);
 };
 
 /**
@@ -88,3 +101,30 @@ export const withOwnNames = (text, names) =>
     .join("");
 
 export const ownNames = () => Object.fromEntries(typed);
+
+/**
+ * What a command has for a placeholder. A guess may come from a cluster or a link, so it is trusted no more than what is typed.
+ * @param {string} name
+ * @param {string} guess
+ */
+export const nameFor = (name, guess) => typed.get(name) || safeGuess(name, guess);
+
+/**
+ * @param {string} name
+ * @param {string} guess
+ */
+export const safeGuess = (name, guess) => (guess && !guess.match(UNSAFE) ? guess : name);
+
+/**
+ * Takes a name that the reader has typed on another page.
+ * @param {string} name
+ * @param {string} text
+ */
+export const adoptName = (name, text) => {
+  if (!text.match(UNSAFE)) typed.set(name, text);
+};
+
+export const forgetNames = () => {
+  typed.clear();
+  store("namespace", "");
+};

@@ -1,6 +1,6 @@
 // A question that readers answer before the run does, in lessons and in pages of others.
 
-import { holds, RUN_ATTRIBUTES } from "./ringside.js";
+import { RUN_ATTRIBUTES } from "./ringside.js";
 
 /** @typedef {{ apply(actions: string): Promise<void>, ask(question: string): Promise<string | null> }} Subject */
 /** @typedef {HTMLElement & Subject} Figure */
@@ -52,8 +52,9 @@ const run = async (plan, subject) => {
  * @param {HTMLFormElement} form
  * @param {Plan} plan
  * @param {Subject} subject
+ * @param {(claim: string, answer: string) => Promise<boolean>} holds Whether an answer makes a choice right.
  */
-export const predict = (form, plan, subject) => {
+export const predict = (form, plan, subject, holds) => {
   const [button] = form.querySelectorAll("button");
   const labels = [...form.querySelectorAll("label")];
   const status = /** @type {HTMLElement} */ (form.querySelector("[role=status]"));
@@ -66,7 +67,7 @@ export const predict = (form, plan, subject) => {
     status.focus({ preventScroll: true });
     form.querySelectorAll("fieldset, button").forEach((control) => control.setAttribute("disabled", ""));
     const answers = await run(plan, subject);
-    const right = plan.choices.findIndex((claim, place) => holds(claim.is, answers[place]));
+    const right = (await Promise.all(plan.choices.map((claim, place) => holds(claim.is, answers[place])))).indexOf(true);
     labels[chosen].classList.add("chosen");
     // Readers may have changed the cluster before they answered.
     if (right < 0) return `In this run, none of these is right. It says: ${plan.ask} ${answers[0]}.`;

@@ -105,12 +105,6 @@ const readText = (blob) =>
     reader.readAsText(blob);
   });
 
-/** Whether an answer of the run confirms a claim: a word, or a range of numbers such as `5..25`. */
-export const holds = (claim, answer) => {
-  const [from, to] = claim.split("..").map(Number);
-  return to === undefined ? claim === answer : from <= Number(answer) && Number(answer) <= to;
-};
-
 /** Whether the text around an element is light, which means that the page is dark. */
 const isOnDark = (element) => {
   const [red, green, blue] = colour(element, "color").match(/\w\w/g).map((digits) => Number.parseInt(digits, 16));
@@ -259,13 +253,13 @@ class RingsideFigure extends HTMLElement {
     applied.catch(() => this.#run());
   }
 
-  /** For blocks.js: the content of a `quiz` or a `log` block about this figure; null if it doesn't run. */
-  async readBlock(kind, text) {
+  /** For blocks.js: what the program's `quiz`, `log` or `holds` says about this figure; null if it doesn't run. */
+  async readBlock(kind, ...texts) {
     const running = this.#run();
     const figure = await running;
     // It was started again in the meantime.
-    if (running !== this.#running && this.isConnected) return this.readBlock(kind, text);
-    return figure ? JSON.parse(figure[kind](text)) : null;
+    if (running !== this.#running && this.isConnected) return this.readBlock(kind, ...texts);
+    return figure ? JSON.parse(figure[kind](...texts)) : null;
   }
 
   /** Runs until a condition is true, such as "push-fails". Returns { at, text }, or null if it never is. */

@@ -49,7 +49,10 @@
   };
   const open = async (module) => {
     const response = fetch(new URL(module.wasm, document.baseURI));
-    const glue = await import(new URL(module.js, document.baseURI));
+    // The program copies, and edits names in commands, with the same scripts as the other pages.
+    const [glue, clipboard, names] = await Promise.all([import(new URL(module.js, document.baseURI)), import("./clipboard.js"), module === MODULES.cluster && import("./own-names.js")]);
+    window.ringsideCopy = clipboard.writeToClipboard;
+    if (names) window.ringsideNames = names;
     await parsed;
     await glue.default({ module_or_path: response });
     module.isRunning = true;

@@ -20,3 +20,9 @@ pub fn explain(query: &str, width: f64) -> Result<String, JsError> {
 pub fn explain_query_line(pasted: &str, worker_count: u32) -> String {
     ringside_figure::query_line::explain(pasted, worker_count).into_string()
 }
+
+/// Whether an explainer's answer makes a choice of its quiz right.
+#[wasm_bindgen]
+pub fn holds(claim: &str, answer: &str) -> bool {
+    ringside_figure::claim::holds(claim, answer)
+}

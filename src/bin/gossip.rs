@@ -13,3 +13,9 @@ fn main() {
 pub fn explain(query: &str, width: f64) -> Result<String, JsError> {
     Ok(ringside_figure::explainer::ideas::draw_simulated(query, width)?.to_json())
 }
+
+/// Whether an explainer's answer makes a choice of its quiz right.
+#[wasm_bindgen]
+pub fn holds(claim: &str, answer: &str) -> bool {
+    ringside_figure::claim::holds(claim, answer)
+}

@@ -3,13 +3,12 @@
 
 use std::str::FromStr;
 
-use ringside_engine::base::numbers::parse_number;
 use ringside_engine::base::text::{format_list, plural_without_separators};
 use ringside_engine::base::time::Instant;
 use ringside_engine::loki::service::Availability;
 use ringside_engine::sim::Command;
 
-use super::Figure;
+use super::{Figure, claim};
 use super::probe::{FigureProbe, FigureProbeError, ProbeValue};
 
 /// A condition on the simulation: `queries fail`, `state loki-1 UNHEALTHY`, or `queries work in 2 steps`.
@@ -103,13 +102,7 @@ impl Goal {
             (ProbeValue::Availability(Availability::Works), ProbeValue::Availability(actual)) => {
                 *actual != Availability::Fails
             }
-            (ProbeValue::Text(expected), ProbeValue::Text(actual)) => {
-                let range = expected.split_once("..");
-                let range = range.and_then(|(from, to)| Some(parse_number(from)?..=parse_number(to)?));
-                range
-                    .zip(parse_number(actual))
-                    .map_or(expected == actual, |(range, number)| range.contains(&number))
-            }
+            (ProbeValue::Text(expected), ProbeValue::Text(actual)) => claim::holds(expected, actual),
             // A goal may give only the start of a list, up to one of its commas.
             (ProbeValue::Text(expected), ProbeValue::Names(names)) => {
                 let mut starts = (1..names.len().saturating_sub(1)).map(|count| names[..count].join(", "));

@@ -7,6 +7,7 @@
 
 pub mod annotations;
 pub mod block;
+pub mod claim;
 mod entries;
 pub mod explainer;
 mod goal;

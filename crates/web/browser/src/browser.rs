@@ -91,23 +91,25 @@ pub fn scroll_up_to(id: &str) {
     }
 }
 
+#[wasm_bindgen]
+extern "C" {
+    /// `writeToClipboard` of `public/clipboard.js`.
+    #[wasm_bindgen(js_name = ringsideCopy, catch)]
+    async fn write_to_clipboard(content: &JsValue) -> Result<JsValue, JsValue>;
+}
+
 /// Copies text to the clipboard. Returns whether that worked.
 pub async fn copy_to_clipboard(text: String) -> bool {
-    call_navigator("clipboard", "writeText", Some(text.into())).await.is_some()
+    write_to_clipboard(&text.into()).await == Ok(JsValue::TRUE)
 }
 
 /// Copies a canvas to the clipboard as PNG. Returns whether that worked.
 pub async fn copy_canvas(canvas: &HtmlCanvasElement) -> bool {
-    let items = || {
-        // Safari only allows copying during the click, so the item gets a promise of the image.
-        let png = js_sys::Promise::new(&mut |resolve, _| drop(canvas.to_blob(resolve.unchecked_ref())));
-        let parts = js_sys::Object::new();
-        Reflect::set(&parts, &"image/png".into(), &png).ok()?;
-        let class: js_sys::Function = window()?.get("ClipboardItem")?.unchecked_into();
-        let item = Reflect::construct(&class, &js_sys::Array::of1(&parts)).ok()?;
-        Some(js_sys::Array::of1(&item).into())
-    };
-    call_navigator("clipboard", "write", items()).await.is_some()
+    // Safari only allows copying during the click, so the clipboard gets a promise of the image.
+    let png = js_sys::Promise::new(&mut |resolve, _| drop(canvas.to_blob(resolve.unchecked_ref())));
+    let parts = js_sys::Object::new();
+    let _ = Reflect::set(&parts, &"image/png".into(), &png);
+    write_to_clipboard(&parts).await == Ok(JsValue::TRUE)
 }
 
 /// A part of the page's URL.

@@ -1,26 +1,22 @@
-//! The names that the user has typed into commands. The tab remembers the namespace for the site's other pages.
+//! The names that the user types into commands. `public/own-names.js` keeps them, as on the site's other pages.
 
-use std::collections::BTreeMap;
+use wasm_bindgen::prelude::*;
+use web_sys::HtmlElement;
 
-use ringside_browser::browser;
-use ringside_cluster::platform::is_valid_namespace;
+#[wasm_bindgen(js_namespace = ringsideNames)]
+extern "C" {
+    #[wasm_bindgen(js_name = makeEditable)]
+    pub(crate) fn make_editable(field: &HtmlElement, label: &str, guess: &str);
 
-const NAMESPACE: &str = "NAMESPACE";
-/// `public/own-names.js` uses the same entry.
-const STORAGE_KEY: &str = "ringside-namespace";
+    #[wasm_bindgen(js_name = nameFor)]
+    pub(crate) fn name_for(placeholder: &str, guess: &str) -> String;
 
-pub(crate) fn recall() -> BTreeMap<String, String> {
-    let namespace = browser::session_storage_get(STORAGE_KEY).filter(|name| is_valid_namespace(name));
-    namespace.map(|name| (NAMESPACE.to_owned(), name)).into_iter().collect()
-}
+    #[wasm_bindgen(js_name = safeGuess)]
+    pub(crate) fn safe_guess(placeholder: &str, guess: &str) -> String;
 
-/// `placeholder` is the word that `name` replaces.
-pub(crate) fn remember(placeholder: &str, name: &str) {
-    if placeholder == NAMESPACE {
-        browser::session_storage_set(STORAGE_KEY, Some(name).filter(|name| is_valid_namespace(name)));
-    }
-}
+    #[wasm_bindgen(js_name = adoptName)]
+    pub(crate) fn adopt(placeholder: &str, name: &str);
 
-pub(crate) fn forget() {
-    browser::session_storage_set(STORAGE_KEY, None);
+    #[wasm_bindgen(js_name = forgetNames)]
+    pub(crate) fn forget();
 }

@@ -231,8 +231,6 @@ pub struct ClusterSession {
     pub(super) layout_choice: RwSignal<Option<Layout>>,
     pub(super) tab_choice: RwSignal<Option<Tab>>,
     pub(super) platform: RwSignal<Option<Runtime>>,
-    /// What the user has typed into the boxes of commands, by placeholder.
-    pub(super) own_names: RwSignal<BTreeMap<String, String>>,
     /// The displayed ring. It is large, so it is kept outside the signals; `ring_version` is incremented
     /// whenever it is replaced.
     pub(super) ring: StoredValue<Option<DisplayedRing>, LocalStorage>,
@@ -318,7 +316,6 @@ impl ClusterSession {
             layout_choice: RwSignal::new(None),
             tab_choice: RwSignal::new(None),
             platform,
-            own_names: RwSignal::new(crate::own_names::recall()),
             ring: StoredValue::new_local(None),
             ring_version: RwSignal::new(0),
             focus: RwSignal::default(),

@@ -9,6 +9,7 @@ pub mod logfmt;
 pub mod logfmt_parser;
 pub mod markdown;
 pub mod numbers;
+pub mod pattern;
 pub(crate) mod prefetch;
 pub mod prng;
 pub mod query;

@@ -10,6 +10,7 @@ mod error;
 mod keys;
 mod limits;
 pub mod log;
+pub mod meanings;
 pub mod page;
 pub mod parts;
 pub mod quiz;

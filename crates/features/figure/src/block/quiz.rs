@@ -1,6 +1,5 @@
 //! The block `ringside-predict`: a question that readers answer before the run does.
 
-use ringside_engine::base::numbers::parse_number;
 use ringside_simulator::share::RunLink;
 use serde_json::{Value, json};
 
@@ -177,13 +176,6 @@ impl QuizChoice {
 
     /// Whether the run's answer makes this choice right.
     pub fn holds(&self, answer: &str) -> bool {
-        let range = self
-            .expected
-            .split_once("..")
-            .and_then(|(from, to)| Some(parse_number(from)?..=parse_number(to)?));
-        match (range, parse_number(answer)) {
-            (Some(range), Some(answer)) => range.contains(&answer),
-            _ => self.expected == answer,
-        }
+        crate::claim::holds(&self.expected, answer)
     }
 }

@@ -200,7 +200,6 @@ impl ClusterSession {
         self.remove_where(|_, _| true);
         self.saved_pages.set(SavedPages::default());
         self.platform.set(None);
-        self.own_names.write().clear();
         crate::own_names::forget();
         self.input_error.set(None);
     }

@@ -20,6 +20,8 @@ impl ClusterSession {
         }
         self.add_text(&output);
         self.platform.set(Some(runtime));
-        self.own_names.write().extend(names);
+        for (placeholder, name) in &names {
+            crate::own_names::adopt(placeholder, name);
+        }
     }
 }

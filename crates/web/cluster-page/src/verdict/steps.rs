@@ -154,10 +154,10 @@ fn StepTools(steps: Memo<Steps>, has_commands: Memo<bool>) -> impl IntoView {
     let copy = move |_| {
         let headline = diagnosis.get_untracked().map(|result| result.summary.clone()).unwrap_or_default();
         let mut steps = steps.get_untracked();
-        let (guesses, own_names) = (guess_names(&steps), session.own_names.read_untracked());
+        let guesses = guess_names(&steps);
         for work in steps.cards.iter_mut().chain(&mut steps.folds).flat_map(|card| &mut card.work) {
             if let Work::Command { command, .. } = work {
-                *command = with_own_names(command, &guesses, &own_names);
+                *command = with_own_names(command, &guesses);
             }
         }
         let checklist = steps.to_checklist(&headline);

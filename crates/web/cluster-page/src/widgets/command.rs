@@ -1,14 +1,12 @@
 //! A command to copy, with boxes for the user's own names. A change in one box fills all commands.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use leptos::ev::{FocusEvent, KeyboardEvent};
 use leptos::html::Span;
 use leptos::prelude::*;
-use ringside_browser::browser;
 use ringside_components::page::PageContext;
 
-use crate::session::ClusterSession;
+use crate::own_names;
 
 /// A command and its Copy button. Each whole word that is a key of `guesses` becomes a box that starts with the guess.
 pub(crate) fn command_view(command: &str, guesses: &[(&'static str, String)]) -> impl IntoView + use<> {
@@ -21,40 +19,25 @@ pub(crate) fn later_command_view(
     guesses: &[(&'static str, String)],
     earlier: &mut BTreeSet<&'static str>,
 ) -> impl IntoView + use<> {
-    let own_names = expect_context::<ClusterSession>().own_names;
+    let page = expect_context::<PageContext>();
     let parts = split_at_names(command, guesses);
 
     let part_view = |part: &Part| match part {
         Part::Text(text) => text.clone().into_any(),
-        Part::Name(name) => name_box(name.clone(), earlier.insert(name.key), own_names).into_any(),
+        Part::Name(name) => name_box(name.clone(), earlier.insert(name.key)).into_any(),
     };
     let content = parts.iter().map(part_view).collect_view();
-
-    let edited = Signal::derive(move || {
-        let own_names = own_names.read();
-        parts.iter().map(|part| part.text(&own_names)).collect::<String>()
-    });
+    let copy = move |_| page.copy_to_clipboard(parts.iter().map(Part::text).collect(), "Select the text and copy it.");
 
     view! {
         <pre tabindex="0" aria-label="Command">{content}</pre>
-        <CopyButton text=edited />
+        <button type="button" data-testid="copy-command" on:click=copy>"Copy"</button>
     }
 }
 
-#[component]
-fn CopyButton(#[prop(into)] text: Signal<String>) -> impl IntoView {
-    let page = expect_context::<PageContext>();
-    let copy = move |_| page.copy_to_clipboard(text.get_untracked(), "Select the text and copy it.");
-    view! { <button type="button" data-testid="copy-command" on:click=copy>"Copy"</button> }
-}
-
 /// The command as its boxes show it.
-pub(crate) fn with_own_names(
-    command: &str,
-    guesses: &[(&'static str, String)],
-    own_names: &BTreeMap<String, String>,
-) -> String {
-    split_at_names(command, guesses).iter().map(|part| part.text(own_names)).collect()
+pub(crate) fn with_own_names(command: &str, guesses: &[(&'static str, String)]) -> String {
+    split_at_names(command, guesses).iter().map(Part::text).collect()
 }
 
 enum Part {
@@ -63,10 +46,10 @@ enum Part {
 }
 
 impl Part {
-    fn text<'a>(&'a self, own_names: &'a BTreeMap<String, String>) -> &'a str {
+    fn text(&self) -> String {
         match self {
-            Self::Text(text) => text,
-            Self::Name(name) => name.text(own_names),
+            Self::Text(text) => text.clone(),
+            Self::Name(Name { key, guess }) => own_names::name_for(key, guess),
         }
     }
 }
@@ -75,23 +58,6 @@ impl Part {
 struct Name {
     key: &'static str,
     guess: String,
-}
-
-impl Name {
-    /// A guess may come from a cluster or a link, so it is trusted no more than what was typed.
-    fn text<'a>(&'a self, own_names: &'a BTreeMap<String, String>) -> &'a str {
-        let mut candidates = own_names.get(self.key).into_iter().chain([&self.guess]);
-        candidates.find(|name| is_plain(name)).map_or(self.key, String::as_str)
-    }
-}
-
-fn is_plain(name: &str) -> bool {
-    !name.is_empty() && name.chars().all(is_plain_char)
-}
-
-/// Whether no shell gives it a meaning, within quotes or outside them.
-fn is_plain_char(c: char) -> bool {
-    c.is_ascii_alphanumeric() || "-_.:".contains(c)
 }
 
 fn split_at_names(command: &str, guesses: &[(&'static str, String)]) -> Vec<Part> {
@@ -117,55 +83,17 @@ fn split_at_names(command: &str, guesses: &[(&'static str, String)]) -> Vec<Part
     parts
 }
 
-fn name_box(name: Name, is_first: bool, own_names: RwSignal<BTreeMap<String, String>>) -> impl IntoView {
-    let key = name.key;
+fn name_box(Name { key, guess }: Name, is_first: bool) -> impl IntoView {
     let node = NodeRef::<Span>::new();
-    let current = Memo::new(move |_| name.text(&own_names.read()).to_owned());
-
-    // Writing to the box that is being edited would move its caret.
+    let text = own_names::name_for(key, &guess);
     Effect::new(move || {
-        let text = current.get();
-        if let Some(field) = node.get()
-            && browser::focused_element().is_none_or(|focused| !field.is_same_node(Some(&focused)))
-        {
-            field.set_text_content(Some(&text));
+        if let Some(field) = node.get() {
+            let label = format!("Your {}", key.to_lowercase().replace('_', " "));
+            own_names::make_editable(&field, &label, &own_names::safe_guess(key, &guess));
         }
     });
 
-    let refuse_other_keys = move |event: web_sys::InputEvent| {
-        if event.input_type() == "insertText"
-            && event.data().is_some_and(|text| !text.contains(is_plain_char))
-        {
-            event.prevent_default();
-        }
-    };
-    let refuse_enter = move |event: KeyboardEvent| {
-        if event.key() == "Enter" {
-            event.prevent_default();
-        }
-    };
-    // A command can also be selected and copied by hand, so the box itself has to stay plain.
-    let store = move |_| {
-        let Some(field) = node.get_untracked() else { return };
-        let typed = field.text_content().unwrap_or_default();
-        let plain: String = typed.chars().filter(|c| is_plain_char(*c)).collect();
-        if plain != typed {
-            field.set_text_content(Some(&plain));
-        }
-        crate::own_names::remember(key, &plain);
-        own_names.write().insert(key.to_owned(), plain);
-    };
-    let refill = move |event: FocusEvent| {
-        let field: web_sys::Element = event_target(&event);
-        if field.text_content().is_none_or(|text| text.is_empty()) {
-            field.set_text_content(current.try_get_untracked().as_deref());
-        }
-    };
-
     view! {
-        <span class="own-name" role="textbox" contenteditable="plaintext-only" autocapitalize="off" spellcheck="false"
-            aria-label=format!("Your {}", key.to_lowercase().replace('_', " "))
-            tabindex=if is_first { "0" } else { "-1" } node_ref=node prop:textContent=current.get_untracked()
-            on:beforeinput=refuse_other_keys on:keydown=refuse_enter on:input=store on:blur=refill></span>
+        <span class="own-name" data-name=key tabindex=if is_first { "0" } else { "-1" } node_ref=node prop:textContent=text></span>
     }
 }

@@ -5,7 +5,7 @@ use aho_corasick::automaton::{Automaton as _, OverlappingState};
 use aho_corasick::dfa::DFA;
 use aho_corasick::{Input, MatchKind, StartKind};
 
-use super::pattern::Pattern;
+use ringside_engine::base::pattern::Pattern;
 
 /// Markers of warnings, errors and failed queries in the various log formats. They are matched
 /// case-insensitively.

@@ -8,7 +8,6 @@
 pub(super) mod fragment;
 pub(super) mod matcher;
 pub(super) mod message;
-pub(super) mod pattern;
 pub(crate) mod placeholders;
 pub(super) mod program;
 pub(super) mod recognise;
@@ -19,7 +18,7 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use matcher::Matcher;
-use pattern::{Pattern, PatternError};
+use ringside_engine::base::pattern::{Pattern, PatternError};
 use placeholders::{Placeholders, Tense};
 use ringside_cluster::command::Environment;
 use ringside_engine::base::go::duration;

@@ -4,7 +4,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use super::pattern::PatternMatch;
+use ringside_engine::base::pattern::PatternMatch;
 use super::{Catalogue, LinePart, Rating};
 use crate::logs::parse::fields::LogFields;
 

@@ -105,13 +105,15 @@ fn entry_details(entry: &CatalogueEntry) -> Markup {
 }
 
 /// The catalogue as JSON, for explaining log lines on other sites. Each item has a pattern, a title, and the
-/// fields that a matching line must have.
+/// fields that a matching line must have. Longer patterns say more, so they come first.
 pub(in crate::learn) fn messages_json() -> String {
     let entries = Catalogue::embedded().entries.iter();
     let patterns_of = |entry: &'static CatalogueEntry| {
         entry.patterns.iter().map(move |pattern| (pattern, &entry.title, &entry.needs))
     };
-    json!(entries.flat_map(patterns_of).collect::<Vec<_>>()).to_string()
+    let mut items: Vec<_> = entries.flat_map(patterns_of).collect();
+    items.sort_by_key(|(pattern, ..)| std::cmp::Reverse(pattern.len()));
+    json!(items).to_string()
 }
 
 #[cfg(test)]

@@ -6,6 +6,7 @@ use ringside_browser::figure;
 use ringside_browser::figure::setup::{apply_actions, draw_for_print, read_figure, start_figure};
 use ringside_engine::loki::Labels;
 use ringside_figure::block::log::LogBlock;
+use ringside_figure::block::meanings::Meanings;
 use ringside_figure::block::quiz::Quiz;
 use ringside_figure::block::{BlockError, BlockKind, FigureBlock};
 use ringside_figure::views::find_view;
@@ -111,10 +112,17 @@ impl Figure {
         Ok(quiz.to_json().to_string())
     }
 
-    /// The lines that a `ringside-log` block asks for, as a JSON list of seconds and texts.
-    pub fn log(&self, text: &str) -> Result<String, JsError> {
+    /// Whether an answer makes a choice of a quiz right.
+    #[expect(clippy::unused_self, reason = "the script only has the figure")]
+    pub fn holds(&self, claim: &str, answer: &str) -> bool {
+        ringside_figure::claim::holds(claim, answer)
+    }
+
+    /// The lines that a `ringside-log` block asks for, as a JSON list of seconds, texts and meanings.
+    pub fn log(&self, text: &str, messages: &str) -> Result<String, JsError> {
         let lines = read_figure(&self.0, |figure| LogBlock::parse(text)?.select(figure))?;
-        let lines = lines.iter().map(|(at, text)| json!([at.as_secs_f64(), text]));
+        let meanings = Meanings::parse(messages);
+        let lines = lines.iter().map(|(at, text)| json!([at.as_secs_f64(), text, meanings.of(text)]));
         Ok(lines.collect::<serde_json::Value>().to_string())
     }
 

@@ -1,3 +1,5 @@
+//! The patterns of log messages.
+//!
 //! `{name}` captures one word, and `{}` skips anything. A pattern matches anywhere in a text, unless it
 //! starts with `^` or ends with `$`. Matching is case-insensitive. The parts between `{}` are searched from
 //! left to right, and each takes its first match after the previous part, so matching takes linear time.
@@ -97,7 +99,7 @@ impl Pattern {
 
     /// Returns the longest literal, in lower case. The pattern can't match a text that lacks it. Literals are
     /// first split at characters that log formats may escape, such as quotes and backslashes.
-    pub(crate) fn required_literal(&self) -> &[u8] {
+    pub fn required_literal(&self) -> &[u8] {
         let literals = self.blocks.iter().flat_map(|block| &block.literals);
         let pieces = literals.flat_map(|literal| literal.needle().split(|b| b"\"\\<>&".contains(b)));
         pieces.max_by_key(|piece| piece.len()).unwrap_or_default()
