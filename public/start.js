@@ -81,8 +81,18 @@
     check();
   };
 
-  // Older links have three addresses for My cluster.
-  const route = () => location.hash.split("?")[0].replace(/^#\/(live|doctor|ring)$/, "#/cluster");
+  const route = () => location.hash.split("?")[0];
+  /** The routes of older links, which are all My cluster now, with what each adds to the query. */
+  const MOVED_ROUTES = { live: [], doctor: [], ring: ["or=three-healthy"] };
+  const followMove = () => {
+    const [, name, query] = /^#\/*([a-z]+)\/*(?:\?(.*))?$/s.exec(location.hash) ?? [];
+    if (!Object.hasOwn(MOVED_ROUTES, name)) return;
+    const parts = [...MOVED_ROUTES[name], query].filter(Boolean);
+    history.replaceState(history.state, "", `#/cluster${parts.length ? "?" : ""}${parts.join("&")}`);
+  };
+  // This listener comes first, so no other one sees an old route.
+  addEventListener("hashchange", followMove);
+  followMove();
   const isHome = () => /^#?\/?$/.test(route());
   const show = () => {
     root.dataset.page = isHome() ? "home" : "application";

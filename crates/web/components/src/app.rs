@@ -25,8 +25,7 @@ impl Route {
             "" => Self::Home,
             "simulate" => Self::Simulate,
             "drill" => Self::Drill,
-            // The last three keep old links working.
-            "cluster" | "doctor" | "live" | "ring" => Self::Cluster,
+            "cluster" => Self::Cluster,
             _ => Self::Unknown,
         }
     }

@@ -9,7 +9,7 @@ use crate::geometry::{Point, Size};
 use crate::interaction::{BeliefCell, Hover, Interaction};
 use crate::scene::Scene;
 use crate::snapshot::{History, Snapshot};
-use crate::timeline::{TimeWindow, TimelineDiagram};
+use crate::timeline::{INGESTER, RunOverview, TimeWindow, TimelineDiagram};
 
 const SIZE: Size = Size { width: 480.0, height: 400.0 };
 
@@ -19,9 +19,16 @@ fn beliefs_scene(snapshot: &Snapshot, interaction: &Interaction) -> Scene {
     scene
 }
 
+fn unfolded_timeline(pod_count: usize) -> TimelineDiagram {
+    let mut timeline = TimelineDiagram::new();
+    timeline.set_overview(RunOverview { kinds: vec![Some(INGESTER); pod_count], ..RunOverview::default() });
+    timeline.shows_pods = true;
+    timeline
+}
+
 fn timeline_scene(history: &History, snapshot: &Snapshot, window: TimeWindow) -> Scene {
     let mut scene = Scene::default();
-    TimelineDiagram::new().paint(history, snapshot, window, &Interaction::default(), SIZE, &mut scene);
+    unfolded_timeline(snapshot.nodes.len()).paint(history, snapshot, window, &Interaction::default(), SIZE, &mut scene);
     scene
 }
 
@@ -88,7 +95,7 @@ fn zoomed_in_timeline_shows_messages() {
 
 #[test]
 fn a_lane_has_no_hover_past_the_end_of_the_history() {
-    let mut timeline = TimelineDiagram::new();
+    let mut timeline = unfolded_timeline(3);
     let interaction = Interaction::default();
     timeline.paint(
         &startup_history(3, at_millis(45_000)),

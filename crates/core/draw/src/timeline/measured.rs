@@ -8,7 +8,7 @@ use ringside_engine::base::time::Instant;
 
 use super::overview::{FOOTER_HEIGHT, ROW_HEIGHT};
 use super::requests::{BarLook, FAILING, PARTLY_FAILING, QUIET, WARNING, format_length};
-use super::{LaneArea, RunOverview, TimeWindow, TimelineDiagram};
+use super::{LaneArea, TimeWindow, TimelineDiagram};
 use crate::geometry::{Point, Size};
 use crate::palette::Role;
 use crate::real::live::levels::{Levels, RequestLevel, RingLevel};
@@ -48,9 +48,8 @@ impl MeasuredLanes<'_> {
             lane_height: ROW_HEIGHT,
             lane_count: 3,
         };
-        let overview = Some(RunOverview::default());
         let timeline =
-            TimelineDiagram { area, overview, simulated_until: self.end, ..TimelineDiagram::new() };
+            TimelineDiagram { area, simulated_until: self.end, ..TimelineDiagram::new() };
         for (name, lane) in NAMES.into_iter().zip(0..) {
             scene.add_text(
                 Point::new(area.left - 8.0, area.lane_middle(lane)),

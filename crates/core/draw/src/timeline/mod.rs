@@ -1,6 +1,5 @@
-//! The timeline. For a simulated run, it shows how requests fared, with events as markers above. For a real
-//! cluster, it shows each node's state, with events as flags above. Messages between the lanes of two nodes
-//! are slanted lines.
+//! The timeline of a simulated run: how requests fared, with events as markers above. Messages between the lanes of
+//! two pods are slanted lines.
 
 mod axis;
 mod lanes;
@@ -33,11 +32,8 @@ use super::scene::{Anchor, Scene, Style};
 use super::text_width::{CHAR_WIDTH, text_width};
 use crate::snapshot::{History, Lane, Phase, Snapshot};
 
-/// The height of the flag area.
+/// How far down a pointer can hit a marker.
 const FLAGS_HEIGHT: f64 = 36.0;
-/// The height of the time axis, which is below the flags.
-const AXIS_HEIGHT: f64 = 18.0;
-const MAX_LANE_HEIGHT: f64 = 30.0;
 /// Lanes of at least this height have room for names. If not all lanes fit at this height, the nodes that
 /// have had no problems share one lane.
 const MIN_LABELLED_HEIGHT: f64 = 14.0;
@@ -66,14 +62,14 @@ pub struct TimelineDiagram {
     pub parts_at: Option<Instant>,
     /// Each node's colour index in the ring diagram. If empty, ingesters are numbered in lane order.
     pub owners: Vec<Option<u32>>,
-    /// The events of an overview, oldest first. Without them, it marks the commands.
+    /// The events, oldest first. Without them, it marks the commands.
     pub markers: Option<Vec<Marker<'static>>>,
-    /// Gives an overview a lane for log lines.
+    /// Adds a lane for log lines.
     pub log_lines: Option<Vec<LineBar>>,
-    /// Whether an overview also has lanes for pods.
+    /// Whether it also has lanes for pods.
     pub shows_pods: bool,
     node_labels: NodeLabels,
-    overview: Option<RunOverview>,
+    overview: RunOverview,
     /// The rows, from the top.
     rows: Vec<Row>,
     /// Each node's colour in the ring diagram; empty if there are more ingesters than colours.
@@ -128,31 +124,18 @@ impl TimelineDiagram {
         self.node_count = snapshot.nodes.len().min(history.lanes.len()) as u32;
         self.simulated_until = history.explored.max(snapshot.now);
         self.assign_colours(history);
-        if self.overview.is_some() {
-            self.rows = self.overview_rows(history, interaction.node, size.height);
-        } else {
-            let nodes = self.nodes_with_own_lane(history, interaction.node, size);
-            let rest = (nodes.len() < self.node_count as usize).then_some(Row::Rest);
-            self.rows = nodes.into_iter().map(Row::Node).chain(rest).collect();
-        }
+        self.rows = self.overview_rows(history, interaction.node, size.height);
         self.area = self.fit_area(window, size);
         self.paint_axis(scene);
-        if self.rows.is_empty() {
-            scene.add_text(size.center(), Role::InkSoft, Anchor::Middle, "no nodes");
-        }
         self.paint_lanes(history, interaction, scene);
         self.paint_messages(snapshot, interaction, scene);
-        if let Some(overview) = &self.overview {
-            for (levels, lane) in overview.levels.iter().zip(0..) {
-                self.paint_requests(levels, lane, scene);
-            }
-            if let Some(bars) = &self.log_lines {
-                self.paint_log_lines(bars, overview.levels.len() as u32, scene);
-            }
-            self.flags = self.paint_markers(overview, history, snapshot.now, scene);
-        } else {
-            self.paint_flags(history, interaction, size, scene);
+        for (levels, lane) in self.overview.levels.iter().zip(0..) {
+            self.paint_requests(levels, lane, scene);
         }
+        if let Some(bars) = &self.log_lines {
+            self.paint_log_lines(bars, self.overview.levels.len() as u32, scene);
+        }
+        self.flags = self.paint_markers(&self.overview, history, snapshot.now, scene);
         self.dim_after_cursor(history, snapshot, scene);
         self.paint_names(interaction, scene);
         self.paint_cursor(snapshot, size, scene);
@@ -207,25 +190,6 @@ impl TimelineDiagram {
         self.area.lane_middle(self.lane_of(node))
     }
 
-    /// The nodes that get a lane of their own if there is no overview. If there isn't room for all, ingesters
-    /// and nodes with problems are preferred.
-    fn nodes_with_own_lane(&self, history: &History, selected: Option<u32>, size: Size) -> Vec<u32> {
-        let available_height = size.height - FLAGS_HEIGHT - AXIS_HEIGHT - MARGIN;
-        let max_lanes = (available_height / MIN_LABELLED_HEIGHT) as usize;
-        let nodes = 0..self.node_count;
-        if nodes.len() <= max_lanes {
-            return nodes.collect();
-        }
-        // Readable names matter more than separate lanes for processes that aren't ingesters.
-        let lane = |node: &u32| &history.lanes[*node as usize];
-        let stands_out = |node: &u32| selected == Some(*node) || lane(node).has_had_problem();
-        let relevant: Vec<_> =
-            nodes.clone().filter(|node| stands_out(node) || lane(node).has_been_in_ring()).collect();
-        if (1..max_lanes).contains(&relevant.len()) {
-            return relevant;
-        }
-        nodes.filter(stands_out).take(max_lanes.saturating_sub(1)).collect()
-    }
 
     fn fit_area(&self, window: TimeWindow, size: Size) -> LaneArea {
         let lane_count = self.rows.len() as u32;
@@ -233,15 +197,10 @@ impl TimelineDiagram {
             self.rows.iter().map(|row| self.row_label(*row).chars().count()).max().unwrap_or(0);
         // Room is kept for every node's name, so that the axis stays put when one gets a lane.
         let names_width = longest_label.max(self.node_labels.max_len()) as f64 * CHAR_WIDTH;
-        let (top, bottom, max_height, left) = match self.overview {
-            Some(_) if self.shows_pods => (MARKERS_HEIGHT, FOOTER_HEIGHT, ROW_HEIGHT, names_width + 16.0),
-            Some(_) => (MARKERS_HEIGHT, FOOTER_HEIGHT, ROW_HEIGHT, REQUEST_NAMES_WIDTH),
-            None => (FLAGS_HEIGHT + AXIS_HEIGHT, MARGIN, MAX_LANE_HEIGHT, names_width + 16.0),
-        };
+        let left = if self.shows_pods { names_width + 16.0 } else { REQUEST_NAMES_WIDTH }.min(size.width * 0.3);
+        let top = MARKERS_HEIGHT;
         let lane_height =
-            ((size.height - top - bottom).max(1.0) / f64::from(lane_count.max(1))).min(max_height);
-        let has_names = self.overview.is_some() || lane_height >= MIN_LABELLED_HEIGHT;
-        let left = left.min(size.width * if has_names { 0.3 } else { 0.14 });
+            ((size.height - top - FOOTER_HEIGHT).max(1.0) / f64::from(lane_count.max(1))).min(ROW_HEIGHT);
         LaneArea { window, left, right: (size.width - MARGIN).max(left + 1.0), top, lane_height, lane_count }
     }
 
@@ -283,7 +242,6 @@ impl TimelineDiagram {
     }
 
     fn paint_names(&self, interaction: &Interaction, scene: &mut Scene) {
-        let role = if self.overview.is_some() { Role::InkSoft } else { Role::Ink };
         let area = &self.area;
         for (row, lane) in self.rows.iter().zip(0..) {
             let name = self.row_label(*row);
@@ -295,7 +253,7 @@ impl TimelineDiagram {
             let text_width = name.chars().count() as f64 * CHAR_WIDTH;
             let name_fits = text_width <= area.left - 8.0;
             let (x, anchor) = if name_fits { (area.left - 8.0, Anchor::End) } else { (4.0, Anchor::Start) };
-            let label = scene.add_text(Point::new(x, y), role, anchor, &name);
+            let label = scene.add_text(Point::new(x, y), Role::InkSoft, anchor, &name);
             (label.strong, label.halo) =
                 (is_highlighted, !name_fits || area.lane_height < MIN_LABELLED_HEIGHT);
         }
@@ -310,7 +268,7 @@ impl TimelineDiagram {
         let bottom = area.bottom();
         if end_x > now_x {
             let overlay = scene.add_layer(Role::Surface, Style::Fill);
-            overlay.opacity = if self.overview.is_some() { 0.3 } else { 0.62 };
+            overlay.opacity = 0.3;
             overlay.rect(Point::new(now_x, area.top - 1.0), end_x - now_x, bottom - area.top + 2.0);
             let edge = scene.add_layer(Role::LineStrong, Style::Dotted(1.0));
             edge.line(Point::new(end_x, area.top), Point::new(end_x, bottom));
@@ -324,11 +282,10 @@ impl TimelineDiagram {
         }
         let x = area.x_of(snapshot.now);
         let top = area.top;
-        let (handle_y, width) =
-            if self.overview.is_some() { (top - MARKER_OFFSET - 8.0, 1.5) } else { (top - 4.0, 2.0) };
+        let handle_y = top - MARKER_OFFSET - 8.0;
         let bottom = Point::new(x, area.bottom().min(size.height));
         scene.add_layer(Role::Surface, Style::Stroke(4.0)).line(Point::new(x, top), bottom);
-        scene.add_layer(Role::Accent, Style::Stroke(width)).line(Point::new(x, handle_y), bottom);
+        scene.add_layer(Role::Accent, Style::Stroke(1.5)).line(Point::new(x, handle_y), bottom);
         let corners = [(x - 5.0, handle_y), (x + 5.0, handle_y), (x, handle_y + 7.0)];
         scene.add_layer(Role::Accent, Style::Fill).outline(corners.map(|(x, y)| Point::new(x, y)));
     }

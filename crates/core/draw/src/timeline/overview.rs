@@ -38,16 +38,14 @@ pub struct FaultSpan {
 }
 
 impl TimelineDiagram {
-    /// Shows requests and faults, and folds the pods away. Without an overview, as for a real cluster, the
-    /// timeline has a lane for each node.
     pub fn set_overview(&mut self, overview: RunOverview) {
-        self.overview = Some(overview);
+        self.overview = overview;
     }
 
     /// Folds or unfolds the pods if the name of a lane is at `point`. Returns whether it is.
     pub fn toggle_fold(&mut self, point: Point) -> bool {
         let is_on_name =
-            self.overview.is_some() && point.x < self.area.left && self.area.lane_at(point.y).is_some();
+            point.x < self.area.left && self.area.lane_at(point.y).is_some();
         self.shows_pods ^= is_on_name;
         is_on_name
     }
@@ -66,7 +64,7 @@ impl TimelineDiagram {
 
     /// The index and the kind of each pod, if the pods are unfolded.
     fn unfolded_pods(&self) -> impl Iterator<Item = (u32, &'static str)> {
-        let kinds = self.overview.iter().filter(|_| self.shows_pods).flat_map(|overview| &overview.kinds);
+        let kinds = self.overview.kinds.iter().filter(|_| self.shows_pods);
         (0..self.node_count).zip(kinds).filter_map(|(node, kind)| Some((node, (*kind)?)))
     }
 

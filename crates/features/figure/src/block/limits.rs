@@ -1,5 +1,4 @@
-//! Refuses a story or a described cluster that would keep a reader's page busy for long. Plain blocks are older than
-//! these limits.
+//! Refuses a story or a described cluster that would keep a reader's page busy for long.
 
 use std::time::Duration;
 
@@ -33,14 +32,9 @@ fn max_length(link: &RunLink) -> Duration {
     Duration::from_secs(MAX_POD_SECONDS / count_pods(link).max(1) as u64)
 }
 
-/// How long each of the `waits` may be, if the run is too long and shortening them makes it fit.
-pub(super) fn fit_waits(link: &RunLink, waits: &[Duration]) -> Option<Duration> {
-    let excess = link.at.since(Instant::START).saturating_sub(max_length(link));
-    if excess.is_zero() {
-        return None;
-    }
-    let room = waits.iter().sum::<Duration>().checked_sub(excess)?;
-    Some(Duration::from_secs(room.as_secs() / waits.len() as u64))
+/// By how much the run is too long.
+pub(super) fn excess(link: &RunLink) -> Duration {
+    link.at.since(Instant::START).saturating_sub(max_length(link))
 }
 
 pub(super) fn check_length(block: &FigureBlock, link: &RunLink) -> Result<(), BlockError> {

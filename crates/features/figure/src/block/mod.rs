@@ -19,6 +19,7 @@ mod retold;
 pub mod rows;
 pub(super) mod schedule;
 pub mod step;
+mod stored;
 mod syntax;
 pub mod templates;
 #[cfg(test)]
@@ -175,10 +176,10 @@ impl FigureBlock {
     ) -> Result<(FigureSpec, Schedule), BlockError> {
         let attribute = &|key: &str| attribute(key).or_else(|| self.get(key));
         let step_lines: Vec<_> = self.steps.iter().map(|step| step.line).collect();
-        let is_plain = self.kind() == BlockKind::Plain;
+        let is_strict = stored::is_strict(self.kind());
         let mut script = Script {
             step_lines: &step_lines,
-            is_strict: !is_plain,
+            is_strict,
             has_past: self.has_past,
             ..Script::default()
         };
@@ -188,20 +189,20 @@ impl FigureBlock {
             described = Some(run);
             script.restarts = restarts;
         }
-        if !is_plain {
+        if is_strict {
             limits::check_actions(&self.actions)?;
         }
         let run = |script: &Script<'_>| {
             resolve(attribute, file, described.clone(), script).map_err(|error| self.locate(error))
         };
         let (mut spec, mut schedule) = run(&script)?;
-        if !is_plain && let Some(longest) = limits::fit_waits(&spec.shared, &schedule.waits_in_mins) {
-            script.max_wait_in_mins = Some(longest);
+        if is_strict && let Some(longest) = stored::fit_waits(limits::excess(&spec.shared), &schedule.elastic_waits) {
+            script.max_elastic_wait = Some(longest);
             (spec, schedule) = run(&script)?;
         }
         spec.annotations.hides_ages = self.steps.iter().any(|step| step.when.is_some());
         spec.annotations.names_whole_outage = self.has_past;
-        if !is_plain && let Err(error) = limits::check_length(self, &spec.shared) {
+        if is_strict && let Err(error) = limits::check_length(self, &spec.shared) {
             schedule.mistakes.push(Mistake { error, depends_on_cluster: true });
         }
         schedule.mistakes.extend(self.check_heartbeats(&spec.shared));

@@ -212,7 +212,7 @@ fn what_is_doubtful_gets_a_warning_and_still_draws() {
 }
 
 #[test]
-fn waits_in_mins_are_shortened_until_the_story_fits_and_other_waits_are_not() {
+fn elastic_waits_are_shortened_until_the_story_fits_and_other_waits_are_not() {
     let story = |unit: &str| {
         format!("ingesters: 100\nt: 0s\nstep: a\nwait: 30 {unit}\nwait: 2m\nstep: b\nwait: 40 {unit}")
     };

@@ -15,8 +15,6 @@ struct Example {
     prompt: &'static str,
 }
 
-/// The example that opens for a `#/ring` link without settings.
-pub(crate) const DEFAULT_EXAMPLE: &str = "three-healthy";
 
 /// The identifier of the cluster that is simulated while the user watches it. It has no file.
 const DEMO: &str = "demo";

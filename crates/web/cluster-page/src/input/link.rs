@@ -24,16 +24,15 @@ pub(crate) struct UrlState {
 
 impl UrlState {
     pub(crate) fn parse(hash: &str) -> Self {
-        let (route, query) = hash.split_once('?').unwrap_or((hash, ""));
+        let query = hash.split_once('?').map_or("", |(_, query)| query);
         let mut state = Self { settings: RingSettings::from_query(query), ..Self::default() };
-        if route.trim_matches('/') == "ring" && state.settings == RingSettings::default() {
-            examples::DEFAULT_EXAMPLE.clone_into(&mut state.settings.sample);
-        }
         for (name, value) in query::decode(query) {
             match (name, value) {
                 ("url", Some(value)) if state.addresses.len() < address::MAX_ADDRESSES_IN_LINK => {
                     state.addresses.extend(address::complete_address(&value).ok());
                 }
+                // The example to open if the link has no settings.
+                ("or", Some(example)) if state.settings == RingSettings::default() => state.settings.sample = example,
                 ("every", Some(value)) => state.interval = duration::parse(&value).ok(),
                 ("connect", Some(_)) => state.focuses_field = true,
                 ("discover", Some(value)) => state.is_following = value == "1",

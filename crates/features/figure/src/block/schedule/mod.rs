@@ -44,7 +44,7 @@ pub struct Schedule {
     first_wait: Option<Instant>,
     /// When the first step of a story begins, and then when each one ends.
     pub step_times: Vec<Instant>,
-    pub(super) waits_in_mins: Vec<Duration>,
+    pub(super) elastic_waits: Vec<Duration>,
     pub(super) annotations: Annotations,
     pub(super) warnings: Vec<Warning>,
     /// The actions that were left out, in order.
@@ -65,9 +65,8 @@ pub(super) struct Script<'a> {
     pub(super) step_lines: &'a [usize],
     pub(super) restarts: Restarts,
     /// Set if the run would otherwise be too long.
-    pub(super) max_wait_in_mins: Option<Duration>,
-    /// Whether a lost disk makes way for an empty one, and a start that comes too early is refused. A plain block stays
-    /// as stored blocks expect.
+    pub(super) max_elastic_wait: Option<Duration>,
+    /// See [`super::stored::is_strict`].
     pub(super) is_strict: bool,
     /// Copied from the `FigureBlock`.
     pub(super) has_past: bool,
@@ -128,7 +127,6 @@ impl Script<'_> {
         }
     }
 
-    /// Version 0.4 took “mins” for milliseconds, and so drew any number of them. Such a wait is shortened, not refused.
     fn read_wait(&self, (line, text): Line<'_>, schedule: &mut Schedule) -> Result<Duration, ActionError> {
         let text = text.trim_start_matches(':');
         let Some(written) = parse_time(text) else {
@@ -137,7 +135,7 @@ impl Script<'_> {
             let advice = if is_days { WAIT_TOO_LONG } else { "expected a time such as 1m30s, up to 1h" };
             return Err(ActionError::Words(advice.into()));
         };
-        if !text.contains("mins") {
+        if !super::stored::is_elastic(text) {
             return if written <= MAX_WAIT {
                 Ok(written)
             } else {
@@ -145,11 +143,11 @@ impl Script<'_> {
             };
         }
 
-        let time = written.min(self.max_wait_in_mins.unwrap_or(MAX_WAIT));
+        let time = written.min(self.max_elastic_wait.unwrap_or(MAX_WAIT));
         if time < written {
             schedule.warnings.push(Warning { line, doubt: Doubt::WaitShortened(time) });
         }
-        schedule.waits_in_mins.push(time);
+        schedule.elastic_waits.push(time);
         Ok(time)
     }
 
