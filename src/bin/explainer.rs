@@ -12,13 +12,13 @@ fn main() {
 /// Draws the explainer that `query` describes, and returns it as JSON.
 #[wasm_bindgen]
 pub fn explain(query: &str, width: f64) -> Result<String, JsError> {
-    Ok(ringside_figure::explainer::ideas::draw_static(query, width)?.to_json())
+    Ok(ringside_essays::explainer::ideas::draw_static(query, width)?.to_json())
 }
 
 /// Says where the time of the slowest query in `pasted` went, as HTML.
 #[wasm_bindgen(js_name = explainQueryLine)]
 pub fn explain_query_line(pasted: &str, worker_count: u32) -> String {
-    ringside_figure::query_line::explain(pasted, worker_count).into_string()
+    ringside_essays::query_line::explain(pasted, worker_count).into_string()
 }
 
 /// Whether an explainer's answer makes a choice of its quiz right.

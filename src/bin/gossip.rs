@@ -11,7 +11,7 @@ fn main() {
 /// Draws the explainer that `query` describes, and returns it as JSON.
 #[wasm_bindgen]
 pub fn explain(query: &str, width: f64) -> Result<String, JsError> {
-    Ok(ringside_figure::explainer::ideas::draw_simulated(query, width)?.to_json())
+    Ok(ringside_essays::explainer::ideas::draw_simulated(query, width)?.to_json())
 }
 
 /// Whether an explainer's answer makes a choice of its quiz right.

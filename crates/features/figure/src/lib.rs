@@ -3,19 +3,16 @@
 //! This module doesn't depend on a browser. The caller reports how much time has passed, and gets a scene to
 //! draw.
 //!
-//! Start at [`Figure`]. `block/` reads fenced blocks, and `explainer/` draws the essays' diagrams.
+//! Start at [`Figure`]. `block/` reads fenced blocks.
 
 pub mod annotations;
 pub mod block;
 pub mod claim;
 mod entries;
-pub mod explainer;
 mod goal;
-mod megabytes;
 mod options;
 pub mod player;
 mod probe;
-pub mod query_line;
 pub mod rest;
 pub mod spec;
 mod status;

@@ -39,7 +39,7 @@ use ringside_engine::sim::{Command, Supervisor};
 use ringside_simulator::setup::own_cluster::an_hour_of_lines;
 use ringside_simulator::share::RunLink;
 use schedule::{Mistake, Script};
-pub use schedule::{Schedule, schedule_actions};
+pub use schedule::{Schedule, schedule, schedule_actions};
 use step::StoryStep;
 use syntax::{Entry, Line};
 use warning::Warning;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use ringside_engine::sim::experiment::catalog;
 use ringside_engine::sim::experiment::convergence::ConvergenceMetric;
-use ringside_figure::explainer::ideas::draw_simulated;
+use ringside_essays::explainer::ideas::draw_simulated;
 use ringside_simulator::view::ring_view::next_heartbeat;
 
 use super::query_with;

@@ -73,7 +73,7 @@ pub(super) struct Script<'a> {
 }
 
 /// Adds the actions to the scenario, and moves the link to their end.
-pub(crate) fn schedule(text: &str, link: &mut RunLink) -> Result<Schedule, BlockError> {
+pub fn schedule(text: &str, link: &mut RunLink) -> Result<Schedule, BlockError> {
     Script::default().schedule(text, link)?.without_mistakes()
 }
 

@@ -2,9 +2,9 @@
 
 use maud::{Markup, PreEscaped, html};
 use ringside_engine::base::query;
-use ringside_figure::explainer::Explanation;
-use ringside_figure::explainer::drawing::Drawing;
-use ringside_figure::explainer::ideas::{draw_simulated, draw_static, is_simulated};
+use ringside_essays::explainer::Explanation;
+use ringside_essays::explainer::drawing::Drawing;
+use ringside_essays::explainer::ideas::{draw_simulated, draw_static, is_simulated};
 use serde_json::{Map, Value};
 
 use super::control::Control;

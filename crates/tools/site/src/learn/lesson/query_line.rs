@@ -1,7 +1,7 @@
 //! Renders the field for a query's `metrics.go` line, with the answer for an example. `query-line.js` makes it respond.
 
 use maud::{Markup, html};
-use ringside_figure::query_line::{EXAMPLE, EXAMPLE_WORKERS, explain};
+use ringside_essays::query_line::{EXAMPLE, EXAMPLE_WORKERS, explain};
 
 /// The fields have no names, so that submitting the form can't put the line into an address.
 pub(super) fn render() -> Markup {

@@ -7,7 +7,7 @@ use ringside_engine::sim::Scenario;
 use ringside_simulator::share::RunLink;
 use serde_json::{Value, json};
 
-use crate::block::schedule::schedule;
+use ringside_figure::block::schedule;
 use crate::explainer::query::{Query, SettingsError};
 
 /// The headless Service of Loki's Helm chart.
