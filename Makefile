@@ -53,7 +53,7 @@ WASM := --locked --package ringside --target wasm32-unknown-unknown --no-default
 WEB := $(WASM) --features web
 # Some modules have packages of their own, so that they don't wait for all crates.
 MODULE_PACKAGES := --package ringside-figure-module --package ringside-simulator-module
-MODULE_NAMES := web runner simulator whatif plan figure views explainer gossip
+MODULE_NAMES := mycluster demo simulator whatif plan figure player explainer experiments
 MODULES := $(MODULE_NAMES:%=--bin ringside-%)
 SITE := target/site-generator
 HOST = $(shell rustc -vV | sed -n 's/^host: //p')
@@ -88,7 +88,7 @@ serve: toolchain ## Build the page quickly, serve it on http://127.0.0.1:8080/ o
 
 # `ringside serve` with the site of `make serve`, so nothing has to be optimised.
 live: rust ## Beside `make serve`: show the Loki at localhost:3100 live, on LIVE_PORT; ARGS='-n loki' or ARGS=ADDRESS names another
-	@test -s target/served/ringside-web_bg.wasm || { echo 'Run `make serve` first, and wait until it has built all pages.' >&2; exit 1; }
+	@test -s target/served/ringside-mycluster_bg.wasm || { echo 'Run `make serve` first, and wait until it has built all pages.' >&2; exit 1; }
 	@test -e target/debug/ringside || echo 'Compiling the command-line tool. The first time, that takes a few minutes.'
 	cargo cli serve --site target/served --listen 127.0.0.1:$(LIVE_PORT) $(or $(ARGS),localhost:3100)
 
@@ -120,7 +120,7 @@ modules: toolchain
 	cargo build $(WEB) $(MODULE_PACKAGES) --profile wasm-release $(MODULES)
 
 figure-modules: toolchain
-	@scripts/modules.sh compile figure views
+	@scripts/modules.sh compile figure player
 
 # ringside-testing is selected only for its features, so that the generator shares the library with the tests.
 GENERATOR := --locked --package ringside --package ringside-testing --no-default-features --features ringside/site --bin ringside-site

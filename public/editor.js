@@ -24,7 +24,7 @@ const figure = Object.assign(document.createElement("ringside-figure"), { classN
 // A block's line `site` is for the author's docs. A link to this page must not make it frame another site.
 figure.setAttribute("site", new URL(".", import.meta.url).href);
 
-const program = await load("views").catch((/** @type {unknown} */ error) => {
+const program = await load("player").catch((/** @type {unknown} */ error) => {
   element("loading").textContent = `The editor didn’t load: ${messageOf(error)}. Reload the page to try again.`;
   throw error;
 });

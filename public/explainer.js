@@ -27,7 +27,7 @@ const labelQuotes = all(document, "main code", HTMLElement).filter(
 /** The WASM modules, each as its script and its code. Only the second contains the engine. */
 const MODULES = {
   static: ["./ringside-explainer.js", "./ringside-explainer_bg.wasm"],
-  simulated: ["./ringside-gossip.js", "./ringside-gossip_bg.wasm"],
+  simulated: ["./ringside-experiments.js", "./ringside-experiments_bg.wasm"],
 };
 /** @type {Partial<Record<keyof typeof MODULES, Promise<Module>>>} */
 const loadedModules = {};

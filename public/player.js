@@ -347,7 +347,7 @@ addEventListener("theme", requestFrame);
 reducedMotion.addEventListener("change", requestFrame);
 
 try {
-  const program = await load("views");
+  const program = await load("player");
   addEventListener("hashchange", () => openAddress(program));
   openAddress(program);
   if (wasPressedEarly && player && index === 0) pressButton();

@@ -3,7 +3,7 @@
 const SIMULATOR = ["./ringside-simulator_bg.wasm", "./ringside-simulator.js"];
 const WHAT_IF = ["./ringside-whatif_bg.wasm", "./ringside-whatif.js"];
 const PLAN = ["./ringside-plan_bg.wasm", "./ringside-plan.js"];
-const PLAYER = ["./ringside-views_bg.wasm", "./ringside-views.js"];
+const PLAYER = ["./ringside-player_bg.wasm", "./ringside-player.js"];
 const SITE = new URL(".", import.meta.url).href;
 /** A pointer that only crosses a link says nothing. */
 const HOVER_MILLIS = 100;

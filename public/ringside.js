@@ -16,7 +16,7 @@ let again = "";
 // Bundlers find the files by these very words.
 const FILES = {
   ring: () => [new URL("./ringside-figure_bg.wasm", import.meta.url), new URL("./ringside-figure.js", import.meta.url)],
-  views: () => [new URL("./ringside-views_bg.wasm", import.meta.url), new URL("./ringside-views.js", import.meta.url)],
+  player: () => [new URL("./ringside-player_bg.wasm", import.meta.url), new URL("./ringside-player.js", import.meta.url)],
 };
 
 /** The attributes that choose a run. */
@@ -240,7 +240,7 @@ class RingsideFigure extends HTMLElement {
   /** Takes the attributes from the text of a block. */
   setBlock(kind, text) {
     // Both programs read blocks. This guess only saves the download of the other one.
-    const applied = load(/^\s*(ring:|step:|mode:|view:\s*[^r\s])/m.test(text) ? "views" : "ring").then(({ readBlock }) => {
+    const applied = load(/^\s*(ring:|step:|mode:|view:\s*[^r\s])/m.test(text) ? "player" : "ring").then(({ readBlock }) => {
       if (this.#block.applied !== applied) return;
       const attributes = JSON.parse(readBlock(kind, text));
       this.#isReadingBlock = true;
@@ -301,7 +301,7 @@ class RingsideFigure extends HTMLElement {
       file = await readText(await answer.blob());
     }
     const { kind } = this.dataset;
-    const program = await load(kind || ring || (this.getAttribute("view") ?? "ring") !== "ring" ? "views" : "ring");
+    const program = await load(kind || ring || (this.getAttribute("view") ?? "ring") !== "ring" ? "player" : "ring");
     const { Figure, sheet, readRing } = program;
     if (ring && file !== undefined) file = readRing(file);
     const Still = text === undefined && this.#block && kind && kind !== "cluster" && (await import("./story.js")).KINDS[kind];

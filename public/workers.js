@@ -5,7 +5,7 @@ import { compile, withCurrentFiles } from "./modules.js";
 const files = {
   whatif: ["./ringside-whatif.js", "./ringside-whatif_bg.wasm"],
   plan: ["./ringside-plan.js", "./ringside-plan_bg.wasm"],
-  runner: ["./ringside-runner.js", "./ringside-runner_bg.wasm"],
+  demo: ["./ringside-demo.js", "./ringside-demo_bg.wasm"],
 };
 /** @type {Map<string, Promise<WebAssembly.Module>>} */
 const modules = new Map();
@@ -85,6 +85,6 @@ export const ask = (worker, request, showProgress) => {
   return answered;
 };
 
-const runner = lazyWorker("runner");
+const runner = lazyWorker("demo");
 /** @param {string} request JSON, like the response (crates/web/cluster-page/src/runner.rs). */
 export const askRunner = async (request) => JSON.stringify(await ask(await runner(), JSON.parse(request)));

@@ -14,11 +14,11 @@ read -ra all_names <<<"$(sed -n 's/.*data-bin="ringside-\([a-z]*\)".*/\1/p' inde
 
 write_html() {
   # Trunk only writes this for a main module that it builds; see pattern_script in Trunk.toml.
-  local starter='<script src="./start.js" data-js="./ringside-web.js" data-wasm="./ringside-web_bg.wasm"></script>'
+  local starter='<script src="./start.js" data-js="./ringside-mycluster.js" data-wasm="./ringside-mycluster_bg.wasm"></script>'
   local copy='<link data-trunk rel="copy-file" href='
   sed -E \
     -e '/data-trunk/s|href="|href="../../|' \
-    -e "s|<link data-trunk rel=\"rust\" data-bin=\"ringside-web\"|$starter&|" \
+    -e "s|<link data-trunk rel=\"rust\" data-bin=\"ringside-mycluster\"|$starter&|" \
     -e "s|<link data-trunk rel=\"rust\" data-bin=\"([a-z-]+)\"[^>]*>|$copy\"\1.js\">$copy\"\1_bg.wasm\">|" \
     index.html >"$folder/index.html"
 }
@@ -68,7 +68,7 @@ case $choice in
   compile) compile "${@:2}" ;;
   first)
     write_placeholders
-    build figure views
+    build figure player
     ;;
   '') build "${all_names[@]}" ;;
   *) build "$choice" ;;

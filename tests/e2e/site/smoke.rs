@@ -34,7 +34,7 @@ fn site_contacts_no_other_host() {
         requests.as_array().unwrap().iter().map(|address| address.as_str().unwrap()).collect();
     assert!(requests.iter().any(|address| address.ends_with("ringside.js")), "{requests:?}");
     // The home page doesn't load the main application.
-    assert!(!requests.iter().any(|address| address.contains("ringside-web")), "{requests:?}");
+    assert!(!requests.iter().any(|address| address.contains("ringside-mycluster")), "{requests:?}");
     let external: Vec<_> = requests.iter().filter(|address| !address.starts_with(&site.address)).collect();
     assert!(external.is_empty(), "{external:?}");
 }
@@ -44,12 +44,12 @@ fn site_contacts_no_other_host() {
 const MODULE_BUDGETS: [(&str, u32, u32); 9] = [
     ("explainer", 230, 265),
     ("figure", 609, 724),
-    ("gossip", 592, 709),
+    ("experiments", 592, 709),
     ("plan", 1_030, 1_251),
-    ("runner", 458, 552),
+    ("demo", 458, 552),
     ("simulator", 1_230, 1_512),
-    ("views", 942, 1_135),
-    ("web", 1_630, 2_008),
+    ("player", 942, 1_135),
+    ("mycluster", 1_630, 2_008),
     ("whatif", 1_296, 1_577),
 ];
 
@@ -153,7 +153,7 @@ fn a_module_is_fetched_when_the_reader_points_at_its_link_unless_they_save_data(
         document.querySelector('#nav-cluster').dispatchEvent(new Event('pointerover', { bubbles: true }));
         setTimeout(() => (window.hasPointed = true), 200)";
     page.eval(point, &[]);
-    page.wait_until("My cluster's module", |page| fetched_modules(page) == json!(["web"]));
+    page.wait_until("My cluster's module", |page| fetched_modules(page) == json!(["mycluster"]));
 
     let source = "Object.defineProperty(navigator, 'connection', { value: { saveData: true } })";
     page.devtools("Page.addScriptToEvaluateOnNewDocument", json!({ "source": source }));
@@ -174,7 +174,7 @@ fn simulate_and_my_cluster_each_load_only_their_own_module() {
     page.wait_for_text("#main h1", "Is my cluster healthy?");
     assert_eq!(
         (modules(), page.count("main"), page.count("#boot:not([hidden])")),
-        (json!(["simulator", "web"]), 1, 0)
+        (json!(["simulator", "mycluster"]), 1, 0)
     );
     page.assert_console_is_clean();
 }

@@ -16,20 +16,20 @@ use crate::pack::{self, SiteError};
 const HASHED_FILES: [&str; 16] = [
     "ringside-plan_bg.wasm",
     "ringside-plan.js",
-    "ringside-runner_bg.wasm",
-    "ringside-runner.js",
+    "ringside-demo_bg.wasm",
+    "ringside-demo.js",
     "ringside-simulator_bg.wasm",
     "ringside-simulator.js",
     "ringside-whatif_bg.wasm",
     "ringside-whatif.js",
     "ringside-figure_bg.wasm",
     "ringside-figure.js",
-    "ringside-views_bg.wasm",
-    "ringside-views.js",
+    "ringside-player_bg.wasm",
+    "ringside-player.js",
     "ringside-explainer_bg.wasm",
     "ringside-explainer.js",
-    "ringside-gossip_bg.wasm",
-    "ringside-gossip.js",
+    "ringside-experiments_bg.wasm",
+    "ringside-experiments.js",
 ];
 /// The entry points, which refer to the hashed files and keep their own names.
 const STABLE_FILES: [&str; 5] = ["ringside.js", "explainer.js", "start.js", "workers.js", "prefetch.js"];

@@ -15,7 +15,7 @@ mod tests {
 
     #[test]
     fn recognizes_hashed_names() {
-        for path in ["/main-c8d2a5bb4b96984d.css", "/ringside-web-8d2a5bb4b96984d_bg.wasm"] {
+        for path in ["/main-c8d2a5bb4b96984d.css", "/ringside-mycluster-8d2a5bb4b96984d_bg.wasm"] {
             assert!(is_hashed(path), "{path}");
         }
         for path in ["/", "/index.html", "/samples/one-unhealthy.json", "/ringside.js"] {

@@ -11,7 +11,7 @@ pub fn serve_my_cluster() {
     serve(|scope, data| worker::handle_logs_message(scope, &Array::from(&data)));
 }
 
-pub fn serve_runner() {
+pub fn serve_demo() {
     let mut demo = None;
     serve(move |scope, data| {
         let request = serde_json::from_str::<RunnerRequest>(&data.as_string().unwrap_or_default());

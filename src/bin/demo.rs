@@ -2,5 +2,5 @@
 
 fn main() {
     console_error_panic_hook::set_once();
-    ringside_workers::serve_runner();
+    ringside_workers::serve_demo();
 }
