@@ -271,7 +271,7 @@ doc: toolchain
 
 # These scripts have no JSDoc types. All others are checked, including new ones.
 UNTYPED_JS := answer blocks embed ringside start theme upgrade whatif worker
-TYPED_JS := $(filter-out $(UNTYPED_JS:%=public/%.js),$(wildcard public/*.js)) scripts/module-pending.js tests/package/sites.mjs tests/e2e/site/kit.js
+TYPED_JS := $(filter-out $(UNTYPED_JS:%=public/scripts/%.js),$(wildcard public/scripts/*.js)) scripts/module-pending.js tests/package/sites.mjs tests/e2e/site/kit.js
 
 lint-js: node ## TypeScript's checks and ESLint for the site's scripts; needs Node
 	@npm install --silent --no-audit --no-fund --prefix .tools/js $(JS_TOOLS)

@@ -67,6 +67,10 @@ add_the_rest() {
   echo "The lessons and What if are ready: ${SERVING}learn/"
 }
 
+# Trunk copies these folders whole, but a stray file such as `.env` must not be published.
+find public/scripts style/pages -mindepth 1 -maxdepth 1 ! \( -type f -name '[!.]*' \( -name '*.js' -o -name '*.css' \) \) |
+  while read -r stray; do rm -rf "${TRUNK_STAGING_DIR:?}/${stray##*/}"; done
+
 # My cluster offers `make live` on a page with this mark.
 if [[ -n ${SERVING:-} ]]; then
   html=$(sed 's/<div id="application"/& data-make-serve/' "$TRUNK_STAGING_DIR/index.html")

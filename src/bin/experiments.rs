@@ -1,4 +1,4 @@
-//! The WASM module of the explainers that run a simulation, which `public/explainer.js` loads.
+//! The WASM module of the explainers that run a simulation, which `public/scripts/explainer.js` loads.
 
 #![allow(unreachable_pub, reason = "what the script calls must be public")]
 

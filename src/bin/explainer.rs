@@ -1,4 +1,4 @@
-//! The WASM module of the explainers without a simulation, which `public/explainer.js` loads. It is a fraction
+//! The WASM module of the explainers without a simulation, which `public/scripts/explainer.js` loads. It is a fraction
 //! of the engine’s size.
 
 #![allow(unreachable_pub, reason = "what the script calls must be public")]

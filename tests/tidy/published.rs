@@ -4,9 +4,16 @@ use std::process::Command;
 
 use crate::{assert_no_violations, repository_root, text_files};
 
+/// The build removes all but scripts and style sheets from those two. Samples are listed, because a reader may save
+/// a real ring beside them.
 #[test]
-fn trunk_copies_no_whole_folder() {
-    assert!(!text_files()["index.html"].contains("copy-dir"));
+fn trunk_copies_no_whole_folder_but_those_of_scripts_and_style_sheets() {
+    let files = text_files();
+    let links = files["index.html"].lines().filter(|line| line.contains("copy-dir"));
+    let folders: Vec<_> = links.filter_map(|link| link.split("href=\"").nth(1)?.split('"').next()).collect();
+
+    assert_eq!(folders, ["public/scripts", "style/pages"]);
+    assert!(files["scripts/lessons.sh"].contains(&format!("find {} ", folders.join(" "))));
 }
 
 #[test]

@@ -77,7 +77,10 @@ fn the_first_figure_does_not_wait_for_the_engine() {
     let site = Site::start();
     let page = Page::open(&format!("{}learn/about.html", site.address), Screen::PHONE);
     page.devtools("Network.enable", json!({}));
-    page.devtools("Network.setBlockedURLs", json!({ "urls": ["*ringside-experiments*", "*ringside-figure*"] }));
+    page.devtools(
+        "Network.setBlockedURLs",
+        json!({ "urls": ["*ringside-experiments*", "*ringside-figure*"] }),
+    );
     page.eval("location.href = 'how-gossip-spreads.html'", &[]);
     page.wait_for_text(&format!("{PROBE} .error"), "didn’t load");
     page.wait_for_explainer("#two-lists");

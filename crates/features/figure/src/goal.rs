@@ -8,8 +8,8 @@ use ringside_engine::base::time::Instant;
 use ringside_engine::loki::service::Availability;
 use ringside_engine::sim::Command;
 
-use super::{Figure, claim};
 use super::probe::{FigureProbe, FigureProbeError, ProbeValue};
+use super::{Figure, claim};
 
 /// A condition on the simulation: `queries fail`, `state loki-1 UNHEALTHY`, or `queries work in 2 steps`.
 #[derive(Debug, Clone, PartialEq, Eq)]

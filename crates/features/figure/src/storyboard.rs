@@ -234,7 +234,7 @@ impl Storyboard {
         join_sentences(sentences.iter().map(String::as_str))
     }
 
-    /// What `public/story.js` shows. `width` is the room for the cards.
+    /// What `public/scripts/story.js` shows. `width` is the room for the cards.
     pub fn to_json(&self, width: f64) -> Value {
         let to_json = |(index, Panel { elapsed, shown, .. }): (usize, &Panel)| {
             let error_to_json =

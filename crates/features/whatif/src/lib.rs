@@ -7,7 +7,6 @@
 //!
 //! Start at [`WhatIfQuery`], or at `survives/` for the survival table.
 
-pub mod real_cluster;
 mod change_list;
 mod chart;
 pub mod cluster;
@@ -23,6 +22,7 @@ mod output;
 mod page_state;
 mod parameter;
 mod questions;
+pub mod real_cluster;
 mod request;
 mod run_view;
 mod share;

@@ -12,5 +12,6 @@ pub fn try_map<T: Send, E: Send>(
 ) -> Result<Vec<T>, E> {
     let pool = ThreadPoolBuilder::new().num_threads(threads.unwrap_or_default()).build();
     // Runs differ much in length, so a thread only takes one at a time.
-    pool.expect("threads can start").install(|| (0..count).into_par_iter().with_max_len(1).map(&task).collect())
+    pool.expect("threads can start")
+        .install(|| (0..count).into_par_iter().with_max_len(1).map(&task).collect())
 }

@@ -9,7 +9,7 @@ pub(crate) fn ask(request: &Value) -> Value {
     serde_json::from_str(&respond(&request.to_string())).unwrap_or_default()
 }
 
-/// Names the trial changes, or says that the cluster isn't the reader's. `public/page-state.js` fills it.
+/// Names the trial changes, or says that the cluster isn't the reader's. `public/scripts/page-state.js` fills it.
 pub(crate) fn trial_notice() -> Markup {
     html! { div id="trial" role="status" {} }
 }

@@ -1,4 +1,4 @@
-//! Renders the Embed page: a block beside its figure, and the ways to put that into other docs. `public/editor.js` runs it.
+//! Renders the Embed page: a block beside its figure, and the ways to put that into other docs. `public/scripts/editor.js` runs it.
 
 use std::path::Path;
 

@@ -1,4 +1,4 @@
-//! The bar that says whose cluster a page is about, and the box that takes files. `public/files-bar.js` fills them.
+//! The bar that says whose cluster a page is about, and the box that takes files. `public/scripts/files-bar.js` fills them.
 
 use maud::{Markup, PreEscaped, html};
 
@@ -29,7 +29,7 @@ pub(crate) fn files_bar(examples: &str) -> Markup {
     }
 }
 
-/// `public/file-box.js` listens to them.
+/// `public/scripts/file-box.js` listens to them.
 pub(crate) fn file_buttons() -> Markup {
     html! {
         p class="row" {

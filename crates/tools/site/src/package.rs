@@ -86,7 +86,8 @@ mod tests {
 
     #[test]
     fn typings_cover_every_attribute_method_and_event_of_the_element() {
-        let (element_script, typings) = (include_str!("../../../../public/ringside.js"), STATIC_FILES[1].1);
+        let (element_script, typings) =
+            (include_str!("../../../../public/scripts/ringside.js"), STATIC_FILES[1].1);
         let (_, attributes) = element_script.split_once("observedAttributes = [").unwrap();
         let attributes = attributes.split_once(']').unwrap().0;
         let attributes: Vec<_> = attributes.split('"').skip(1).step_by(2).collect();

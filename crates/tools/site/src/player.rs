@@ -1,4 +1,4 @@
-//! Renders the player's two pages: the tour, and the one that presents the block in its address. `public/player.js`
+//! Renders the player's two pages: the tour, and the one that presents the block in its address. `public/scripts/player.js`
 //! runs them.
 
 use std::path::Path;

@@ -93,7 +93,7 @@ pub fn scroll_up_to(id: &str) {
 
 #[wasm_bindgen]
 extern "C" {
-    /// `writeToClipboard` of `public/clipboard.js`.
+    /// `writeToClipboard` of `public/scripts/clipboard.js`.
     #[wasm_bindgen(js_name = ringsideCopy, catch)]
     async fn write_to_clipboard(content: &JsValue) -> Result<JsValue, JsValue>;
 }

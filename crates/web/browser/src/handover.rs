@@ -15,9 +15,9 @@ use serde_json::Value;
 
 use super::browser;
 
-/// The entry in the session storage, which `public/tab-files.js` also reads and writes.
+/// The entry in the session storage, which `public/scripts/tab-files.js` also reads and writes.
 const CLUSTER_KEY: &str = "ringside-cluster";
-/// The entry with a real ring, which `public/whatif.js` reads.
+/// The entry with a real ring, which `public/scripts/whatif.js` reads.
 const RING_KEY: &str = "ringside-ring";
 /// The property of `window` with the scenario that the simulator opens next, and its time in nanoseconds. My
 /// cluster and the simulator are separate WASM modules, so they share no memory.

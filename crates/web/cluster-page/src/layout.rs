@@ -3,7 +3,6 @@
 
 use leptos::prelude::*;
 
-use crate::loss_panel::ShownCluster;
 use crate::input::menu::{InputProblems, SourceMenu};
 use crate::input::table::TableButton;
 use crate::live::events::EventList;
@@ -11,6 +10,7 @@ use crate::live::lanes::Transport;
 use crate::live::source_failures::SourceFailures;
 use crate::logs::YourLines;
 use crate::logs::progress::LogProgress;
+use crate::loss_panel::ShownCluster;
 use crate::session::{ClusterSession, FileContent, Layout};
 use crate::share::ShareMenu;
 use crate::stage::Stage;

@@ -7,12 +7,12 @@
 #![allow(unreachable_pub)]
 
 mod app;
-mod loss_panel;
 mod fetch;
 mod input;
 mod layout;
 mod live;
 pub mod logs;
+mod loss_panel;
 mod losses;
 mod own_names;
 mod ring;

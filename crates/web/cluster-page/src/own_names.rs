@@ -1,4 +1,4 @@
-//! The names that the user types into commands. `public/own-names.js` keeps them, as on the site's other pages.
+//! The names that the user types into commands. `public/scripts/own-names.js` keeps them, as on the site's other pages.
 
 use wasm_bindgen::prelude::*;
 use web_sys::HtmlElement;

@@ -11,7 +11,7 @@ pub(super) const LOAD_ERROR: &str = "The simulator didn’t start. Check your co
 
 #[wasm_bindgen]
 extern "C" {
-    /// In `public/start.js`, from JSON to JSON.
+    /// In `public/scripts/start.js`, from JSON to JSON.
     #[wasm_bindgen(js_name = ringsideAskRunner, catch)]
     async fn ask_runner(request: &str) -> Result<JsValue, JsValue>;
 }

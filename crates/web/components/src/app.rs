@@ -1,4 +1,4 @@
-//! The hash router of the web UI's two modules. `public/start.js` loads the module that a route needs. The theme
+//! The hash router of the web UI's two modules. `public/scripts/start.js` loads the module that a route needs. The theme
 //! and the home page are in index.html.
 
 use leptos::ev::{self, Custom};

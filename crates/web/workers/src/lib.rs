@@ -1,4 +1,4 @@
-//! The entry points in a web worker, which `public/worker.js` starts.
+//! The entry points in a web worker, which `public/scripts/worker.js` starts.
 
 use js_sys::Array;
 use ringside_cluster_page::logs::worker;

@@ -108,7 +108,9 @@ pub(super) fn to_pattern(path: &str) -> String {
 
 /// How many segments at the end of a path match those of a pattern.
 pub(super) fn count_matching(path: &str, pattern: &str) -> usize {
-    let is_match = |(name, pattern): &(&str, &str)| name == pattern || pattern.contains('*') && glob_match(pattern, name);
+    let is_match = |(name, pattern): &(&str, &str)| {
+        name == pattern || pattern.contains('*') && glob_match(pattern, name)
+    };
     let [path, pattern] = [path, pattern].map(without_template_suffix);
     path.rsplit('/').zip(pattern.rsplit('/')).take_while(is_match).count()
 }

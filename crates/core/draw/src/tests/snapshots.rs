@@ -28,7 +28,14 @@ fn unfolded_timeline(pod_count: usize) -> TimelineDiagram {
 
 fn timeline_scene(history: &History, snapshot: &Snapshot, window: TimeWindow) -> Scene {
     let mut scene = Scene::default();
-    unfolded_timeline(snapshot.nodes.len()).paint(history, snapshot, window, &Interaction::default(), SIZE, &mut scene);
+    unfolded_timeline(snapshot.nodes.len()).paint(
+        history,
+        snapshot,
+        window,
+        &Interaction::default(),
+        SIZE,
+        &mut scene,
+    );
     scene
 }
 

@@ -48,8 +48,7 @@ impl MeasuredLanes<'_> {
             lane_height: ROW_HEIGHT,
             lane_count: 3,
         };
-        let timeline =
-            TimelineDiagram { area, simulated_until: self.end, ..TimelineDiagram::new() };
+        let timeline = TimelineDiagram { area, simulated_until: self.end, ..TimelineDiagram::new() };
         for (name, lane) in NAMES.into_iter().zip(0..) {
             scene.add_text(
                 Point::new(area.left - 8.0, area.lane_middle(lane)),

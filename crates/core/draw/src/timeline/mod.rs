@@ -190,14 +190,14 @@ impl TimelineDiagram {
         self.area.lane_middle(self.lane_of(node))
     }
 
-
     fn fit_area(&self, window: TimeWindow, size: Size) -> LaneArea {
         let lane_count = self.rows.len() as u32;
         let longest_label =
             self.rows.iter().map(|row| self.row_label(*row).chars().count()).max().unwrap_or(0);
         // Room is kept for every node's name, so that the axis stays put when one gets a lane.
         let names_width = longest_label.max(self.node_labels.max_len()) as f64 * CHAR_WIDTH;
-        let left = if self.shows_pods { names_width + 16.0 } else { REQUEST_NAMES_WIDTH }.min(size.width * 0.3);
+        let left =
+            if self.shows_pods { names_width + 16.0 } else { REQUEST_NAMES_WIDTH }.min(size.width * 0.3);
         let top = MARKERS_HEIGHT;
         let lane_height =
             ((size.height - top - FOOTER_HEIGHT).max(1.0) / f64::from(lane_count.max(1))).min(ROW_HEIGHT);

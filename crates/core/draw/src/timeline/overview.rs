@@ -44,8 +44,7 @@ impl TimelineDiagram {
 
     /// Folds or unfolds the pods if the name of a lane is at `point`. Returns whether it is.
     pub fn toggle_fold(&mut self, point: Point) -> bool {
-        let is_on_name =
-            point.x < self.area.left && self.area.lane_at(point.y).is_some();
+        let is_on_name = point.x < self.area.left && self.area.lane_at(point.y).is_some();
         self.shows_pods ^= is_on_name;
         is_on_name
     }

@@ -38,7 +38,6 @@ pub fn decode(query: &str) -> impl Iterator<Item = (&str, Option<String>)> {
         .map(|(name, value)| (name, unescape(value)))
 }
 
-
 fn unescape(text: &str) -> Option<String> {
     // A link that was cut off inside an escape must not pass for another value.
     let is_complete = |escape: &str| escape.bytes().take(2).filter(u8::is_ascii_hexdigit).count() == 2;

@@ -29,7 +29,7 @@ impl Drawing {
         Explanation { svg, caption, ..Explanation::default() }.into()
     }
 
-    /// The form in which `public/explainer.js` reads it.
+    /// The form in which `public/scripts/explainer.js` reads it.
     pub fn to_json(&self) -> String {
         let Explanation { svg, caption, has_failures, answer, ring } = &self.explanation;
         let pair = |Point { x, y }: &Point| [*x, *y];

@@ -177,12 +177,8 @@ impl FigureBlock {
         let attribute = &|key: &str| attribute(key).or_else(|| self.get(key));
         let step_lines: Vec<_> = self.steps.iter().map(|step| step.line).collect();
         let is_strict = stored::is_strict(self.kind());
-        let mut script = Script {
-            step_lines: &step_lines,
-            is_strict,
-            has_past: self.has_past,
-            ..Script::default()
-        };
+        let mut script =
+            Script { step_lines: &step_lines, is_strict, has_past: self.has_past, ..Script::default() };
         let mut described = None;
         if self.is_described() {
             let (run, restarts) = described::build_run(self)?;
@@ -196,7 +192,9 @@ impl FigureBlock {
             resolve(attribute, file, described.clone(), script).map_err(|error| self.locate(error))
         };
         let (mut spec, mut schedule) = run(&script)?;
-        if is_strict && let Some(longest) = stored::fit_waits(limits::excess(&spec.shared), &schedule.elastic_waits) {
+        if is_strict
+            && let Some(longest) = stored::fit_waits(limits::excess(&spec.shared), &schedule.elastic_waits)
+        {
             script.max_elastic_wait = Some(longest);
             (spec, schedule) = run(&script)?;
         }

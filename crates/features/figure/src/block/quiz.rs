@@ -138,7 +138,7 @@ impl Quiz {
         review
     }
 
-    /// The form in which `public/predict.js` reads it.
+    /// The form in which `public/scripts/predict.js` reads it.
     pub fn to_json(&self) -> Value {
         let choices = self.choices.iter().map(|QuizChoice { expected, scene, text, explanation }| {
             json!({ "is": expected, "scene": scene.as_ref().map(FigureBlock::attributes), "text": text, "explanation": explanation })

@@ -140,7 +140,7 @@ impl Player {
         Ok(player)
     }
 
-    /// The title and the steps, for `public/player.js`.
+    /// The title and the steps, for `public/scripts/player.js`.
     pub fn outline(&self) -> Value {
         let to_json = |step: &StoryStep| {
             json!({

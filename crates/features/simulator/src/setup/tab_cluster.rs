@@ -61,7 +61,7 @@ fn count_aware_zones(facts: &ClusterFacts) -> usize {
 }
 
 impl TabCluster {
-    /// `public/tab-files.js` also reads `own` and `source`.
+    /// `public/scripts/tab-files.js` also reads `own` and `source`.
     pub fn parse(text: &str) -> Self {
         let entry = decode(text);
         let part = |name| decode(value(&entry, name));

@@ -11,8 +11,8 @@ use ringside_testing::sweep;
 
 use super::agreement_tests::run_in_simulate;
 use super::test_clusters::{Base, TestCluster};
-use crate::real_cluster::tests::{copy_of, read_settings};
 use crate::compare::{Depth, comparison_route, to_web_json};
+use crate::real_cluster::tests::{copy_of, read_settings};
 use crate::run_view::RunView;
 use crate::supplement::Supplement;
 use crate::survives::report::SurvivalReport;

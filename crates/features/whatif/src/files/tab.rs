@@ -121,7 +121,7 @@ impl TabFiles {
         installation.question.is_none().then(|| ClusterReading::of_files(&installation.texts()))
     }
 
-    /// `public/file-box.js` has the forms of a change.
+    /// `public/scripts/file-box.js` has the forms of a change.
     pub(crate) fn apply(&mut self, change: &Value) -> Result<(), ReadingError> {
         self.chart.clear();
         if let Some(index) = change["choose"].as_str() {

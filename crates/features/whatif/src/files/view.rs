@@ -16,7 +16,7 @@ pub(crate) fn has_findings(tab: &TabFiles, error: &ReadingError) -> bool {
     !matches!(error, ReadingError::Layers(LayersError::File { .. })) && Findings::of(tab, None).has_problems()
 }
 
-/// Null without files. `public/tab-files.js` has the type.
+/// Null without files. `public/scripts/tab-files.js` has the type.
 pub(crate) fn to_stored(mut tab: TabFiles, reading: Option<&Result<ClusterReading, ReadingError>>) -> Value {
     if tab.installations.is_empty() {
         return Value::Null;

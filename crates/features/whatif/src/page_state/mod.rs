@@ -92,7 +92,7 @@ impl<'a> Edit<'a> {
     }
 }
 
-/// Returns the next state, with all that the page shows of it. `public/page-state.js` has the types.
+/// Returns the next state, with all that the page shows of it. `public/scripts/page-state.js` has the types.
 pub(crate) fn apply(state: &Value, edits: &[Value]) -> Result<Value, WhatifError> {
     let mut page = PageState {
         blank: WhatIfQuery::new(text(&state["name"]))?,

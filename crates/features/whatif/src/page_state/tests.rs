@@ -19,7 +19,7 @@ const ZONES: &str = include_str!("../../../../../tests/fixtures/tab/zones.yaml")
 const ONE_POD: &str = include_str!("../../../../../tests/fixtures/clusters/one-pod.yaml");
 const ONE_CONTAINER: &str = include_str!("../../../../../tests/fixtures/tab/one-container.yaml");
 
-/// A browser tab: its page's state, with what `public/file-box.js` keeps in the storage.
+/// A browser tab: its page's state, with what `public/scripts/file-box.js` keeps in the storage.
 #[derive(Default, Clone)]
 struct Tab(Value);
 

@@ -19,7 +19,6 @@ use ringside_engine::sim::{GoDuration, IndexIntervals, Scenario, SimulationError
 
 use super::store_outage;
 use super::store_outage::FAILURE_TIME_METRICS;
-use crate::real_cluster::describe_pushes;
 use crate::counting::random_ring::rings_of;
 use crate::counting::replica_sets::share_without_replicas;
 use crate::counting::zone_sizes::ZONES;
@@ -29,6 +28,7 @@ use crate::notes::{AnswerNote, REFUSED_LINES, describe_short_grace, describe_str
 use crate::parameter::{
     FACTOR, FLUSH_ON_SHUTDOWN, HEARTBEAT_TIMEOUT, HOW, MODE_BY_SIZE, STORAGE, UPDATES, VOLUMES, ZONE_PERCENT,
 };
+use crate::real_cluster::describe_pushes;
 use crate::supplement::Supplement;
 use crate::unit::describe_share;
 use crate::{

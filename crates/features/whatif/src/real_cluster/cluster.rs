@@ -9,12 +9,12 @@ use ringside_change::cluster::Cluster;
 use ringside_change::tolerance::{RingMember, Rings};
 use ringside_cluster::facts::tuning::{Tunable, Tuned};
 use ringside_cluster::facts::{ClusterFacts, Fact, Reason};
-use ringside_cluster::shape::omissions::describe_risks;
 use ringside_cluster::shape::ClusterShape;
+use ringside_cluster::shape::omissions::describe_risks;
 use ringside_draw::snapshot::ProcessState;
+use ringside_engine::base::query;
 use ringside_engine::base::text::{format_list, join_sentences};
 use ringside_engine::base::time::{Instant, WallTime};
-use ringside_engine::base::query;
 use ringside_engine::dskit::ring::{DisplayedState, HeartbeatHealth, Ring, RingConfig};
 use ringside_engine::sim::{GoDuration, Options, RunSettings, TimedCommand};
 use ringside_simulator::setup::from_ring::{
@@ -144,7 +144,6 @@ impl RealCluster {
             .collect()
     }
 
-
     pub(crate) fn rings(&self) -> Rings {
         let to_member = |RealIngester { name, zone, tokens, .. }: &RealIngester| {
             RingMember::with_tokens(name.clone(), zone.clone(), tokens.clone().into(), true)
@@ -166,7 +165,6 @@ impl RealCluster {
             (self.zones().len() > 1 && !self.is_awareness_known()).then_some(Doubt::ZoneAwareness)
         }
     }
-
 
     /// A sentence with what was assumed rather than read. It has no names, because it stays in shared links.
     pub fn describe_assumptions(&self) -> String {
@@ -222,7 +220,8 @@ impl RealCluster {
             json!({ "id": ingester.name, "state": state, "zone": ingester.zone, "tokens": ingester.tokens })
         };
         let has_tokens = self.ingesters.iter().all(|ingester| !ingester.tokens.is_empty());
-        let ring = has_tokens.then(|| json!({ "shards": self.ingesters.iter().map(to_entry).collect::<Vec<_>>() }));
+        let ring =
+            has_tokens.then(|| json!({ "shards": self.ingesters.iter().map(to_entry).collect::<Vec<_>>() }));
         // Without the ring, the ingesters that are already unavailable count among the lost ones.
         let (lost, fragment) =
             if has_tokens { (1, "#ring") } else { ((self.lost().len() + 1).min(MAX_LOST_INGESTERS), "") };
@@ -240,12 +239,10 @@ impl RealCluster {
         query::encode(to_settings(&cluster).iter().map(|(name, value)| (&**name, &**value)))
     }
 
-
     /// Whether a configuration would replace some assumptions.
     pub fn lacks_config(&self) -> bool {
         self.source == SettingsSource::Defaults
     }
-
 
     /// The cluster in the simulator, shortly after `fault`.
     pub fn scenario(&self, fault: &Fault) -> ScenarioAt {

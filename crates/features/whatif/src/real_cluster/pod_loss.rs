@@ -140,7 +140,6 @@ impl LossModel {
         };
         Some((0..ingesters.len()).filter(can_restart).map(|index| &*ingesters[index].name).collect())
     }
-
 }
 
 /// The impact of losing `victims` as well as the ingesters that are already lost.

@@ -79,8 +79,6 @@ fn healthy_cluster(ingesters: usize, zones: usize, settings: RealCluster) -> Rea
     settings.with_ring(&ring, WallTime::from_unix_secs(NOW), &BTreeMap::new()).unwrap()
 }
 
-
-
 /// The copy of a healthy ring that My cluster opens in Simulate.
 pub(crate) fn copy_of(ingesters: usize, zones: usize, settings: RealCluster) -> Scenario {
     let cluster = healthy_cluster(ingesters, zones, settings);
@@ -112,9 +110,6 @@ fn simulated_failures(cluster: &RealCluster, fault: &Fault) -> (bool, bool) {
     (tally.pushes_failed > 0, tally.queries_failed > 0)
 }
 
-
-
-
 #[test]
 fn the_links_to_what_if_say_that_the_pods_have_no_volumes() {
     let values = "# helm.sh/chart: loki-6.55.0\ndeploymentMode: Distributed\n\
@@ -145,7 +140,9 @@ fn answer(cluster: &RealCluster) -> String {
 
 #[test]
 fn what_if_gets_the_ring_with_its_unavailable_ingesters() {
-    for cluster in [shape(3, 0, 1).with(""), shape(12, 3, 1).with(ZONE_AWARE), shape(12, 3, 1).with(NOT_ZONE_AWARE)] {
+    for cluster in
+        [shape(3, 0, 1).with(""), shape(12, 3, 1).with(ZONE_AWARE), shape(12, 3, 1).with(NOT_ZONE_AWARE)]
+    {
         let headline = answer(&cluster);
         assert!(headline.starts_with("1 of your ") && headline.contains("UNHEALTHY"), "{headline}");
     }
@@ -156,8 +153,7 @@ fn what_if_gets_the_ring_with_its_unavailable_ingesters() {
 #[test]
 fn the_loss_of_a_zone_opens_the_real_ring_with_that_zone_down() {
     let cluster = shape(6, 3, 0).with(ZONE_AWARE);
-    let ScenarioAt { scenario, at } =
-        cluster.scenario(&Victim::Zone("acme-zone-0".into()).fault());
+    let ScenarioAt { scenario, at } = cluster.scenario(&Victim::Zone("acme-zone-0".into()).fault());
     let mut simulation = scenario.start().unwrap();
     simulation.run_until(at);
     for (name, instance) in shape(6, 3, 0).ring(NOW).instances() {
@@ -333,7 +329,6 @@ fn no_pod_is_said_to_be_able_to_restart_on_a_guess() {
 
     assert_eq!(["", ONE_COPY, NOT_ZONE_AWARE, ZONE_AWARE].map(count), [None, None, Some(0), Some(2)]);
 }
-
 
 #[test]
 fn only_an_ingester_shows_whether_ingesters_unregister() {

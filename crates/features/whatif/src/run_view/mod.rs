@@ -1,4 +1,4 @@
-//! One event's run on a page: lanes with a playhead, and what holds at the playhead. `public/playhead.js` moves it.
+//! One event's run on a page: lanes with a playhead, and what holds at the playhead. `public/scripts/playhead.js` moves it.
 
 mod axis;
 pub(super) mod cards;

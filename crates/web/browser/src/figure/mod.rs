@@ -1,6 +1,6 @@
 //! The `<ringside-figure>` element: a running cluster in any page, without the application around it.
 //!
-//! `public/ringside.js` registers the element, and starts this code once the element comes near the viewport.
+//! `public/scripts/ringside.js` registers the element, and starts this code once the element comes near the viewport.
 //! A figure pauses while it is off screen.
 
 mod dom;
@@ -47,7 +47,7 @@ const FRAME_BUDGET_MILLIS: f64 = 6.0;
 /// more than smooth animation.
 const SEEK_BUDGET_MILLIS: f64 = 24.0;
 
-/// As in `public/ringside.js`.
+/// As in `public/scripts/ringside.js`.
 const INITIAL_SPARE_HEIGHT: f64 = 400.0;
 
 /// A figure in a page. It stops when it is dropped.

@@ -15,7 +15,6 @@ struct Example {
     prompt: &'static str,
 }
 
-
 /// The identifier of the cluster that is simulated while the user watches it. It has no file.
 const DEMO: &str = "demo";
 

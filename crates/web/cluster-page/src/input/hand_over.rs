@@ -11,7 +11,7 @@ use crate::session::ClusterSession;
 type HandOver = (String, String, Runtime, BTreeMap<String, String>);
 
 impl ClusterSession {
-    /// `json` is from public/runbook.js.
+    /// `json` is from public/scripts/runbook.js.
     pub fn take_over(self, json: &str) {
         let Ok((error, output, runtime, names)) = serde_json::from_str::<HandOver>(json) else { return };
 

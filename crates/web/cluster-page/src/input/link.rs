@@ -32,7 +32,9 @@ impl UrlState {
                     state.addresses.extend(address::complete_address(&value).ok());
                 }
                 // The example to open if the link has no settings.
-                ("or", Some(example)) if state.settings == RingSettings::default() => state.settings.sample = example,
+                ("or", Some(example)) if state.settings == RingSettings::default() => {
+                    state.settings.sample = example
+                }
                 ("every", Some(value)) => state.interval = duration::parse(&value).ok(),
                 ("connect", Some(_)) => state.focuses_field = true,
                 ("discover", Some(value)) => state.is_following = value == "1",

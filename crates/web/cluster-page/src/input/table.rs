@@ -11,7 +11,7 @@ use web_sys::DataTransfer;
 
 use crate::session::{ClusterSession, FileContent, InputFile};
 
-// These are in `public/start.js`. Each promise gives the reason why the table didn't open, or an empty text.
+// These are in `public/scripts/start.js`. Each promise gives the reason why the table didn't open, or an empty text.
 #[wasm_bindgen]
 extern "C" {
     #[wasm_bindgen(js_name = ringsideOpenTable)]

@@ -15,7 +15,6 @@ use ringside_whatif::real_cluster::{Doubt, Fault, LossQuestion, RealCluster};
 use super::losses::{Losses, Restarts};
 use super::session::ClusterSession;
 
-
 #[derive(Clone, Copy)]
 pub(super) struct ShownCluster {
     /// `None` unless the displayed ring decides whether pushes and queries work.
@@ -85,7 +84,6 @@ pub(super) fn open_copy(cluster: &RealCluster, fault: &Fault) {
     open_in_simulator(&cluster.scenario(fault), cluster.run_settings());
 }
 
-
 #[component]
 fn Questions(cluster: Memo<Option<Arc<RealCluster>>>) -> impl IntoView {
     let link_to = move |page| move || cluster.get().map(|cluster| cluster.whatif_link(page));
@@ -103,7 +101,6 @@ fn Questions(cluster: Memo<Option<Arc<RealCluster>>>) -> impl IntoView {
         </div>
     }
 }
-
 
 /// What was assumed, and how to replace that with facts.
 #[component]

@@ -7,9 +7,9 @@ use pods::PodsPicture;
 use ringside_cluster::watch::SourceKind;
 use ringside_whatif::real_cluster::Fault;
 
-use crate::loss_panel::pod_card::PodCard;
-use crate::loss_panel::{ShownCluster, LossPanel, open_copy};
 use crate::live::view::LiveView;
+use crate::loss_panel::pod_card::PodCard;
+use crate::loss_panel::{LossPanel, ShownCluster, open_copy};
 use crate::ring::canvas::RingFigure;
 use crate::ring::instance_table::InstanceTable;
 use crate::ring::partitions::Partitions;

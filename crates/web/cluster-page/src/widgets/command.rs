@@ -27,7 +27,9 @@ pub(crate) fn later_command_view(
         Part::Name(name) => name_box(name.clone(), earlier.insert(name.key)).into_any(),
     };
     let content = parts.iter().map(part_view).collect_view();
-    let copy = move |_| page.copy_to_clipboard(parts.iter().map(Part::text).collect(), "Select the text and copy it.");
+    let copy = move |_| {
+        page.copy_to_clipboard(parts.iter().map(Part::text).collect(), "Select the text and copy it.")
+    };
 
     view! {
         <pre tabindex="0" aria-label="Command">{content}</pre>

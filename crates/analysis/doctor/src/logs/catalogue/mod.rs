@@ -18,11 +18,11 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use matcher::Matcher;
-use ringside_engine::base::pattern::{Pattern, PatternError};
 use placeholders::{Placeholders, Tense};
 use ringside_cluster::command::Environment;
 use ringside_engine::base::go::duration;
 use ringside_engine::base::logfmt::Level;
+use ringside_engine::base::pattern::{Pattern, PatternError};
 use ringside_finding::{Urgency, Verdict};
 use serde::Deserialize;
 

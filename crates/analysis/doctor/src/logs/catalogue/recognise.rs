@@ -4,9 +4,9 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use ringside_engine::base::pattern::PatternMatch;
 use super::{Catalogue, LinePart, Rating};
 use crate::logs::parse::fields::LogFields;
+use ringside_engine::base::pattern::PatternMatch;
 
 /// Only this much of each field is searched.
 const MAX_FIELD_BYTES: usize = 16 << 10;

@@ -7,8 +7,8 @@ use ringside_engine::sim::Scenario;
 use ringside_simulator::share::RunLink;
 use serde_json::{Value, json};
 
-use ringside_figure::block::schedule;
 use crate::explainer::query::{Query, SettingsError};
+use ringside_figure::block::schedule;
 
 /// The headless Service of Loki's Helm chart.
 pub(super) const SERVICE: &str = "loki-memberlist";

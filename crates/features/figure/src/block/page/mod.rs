@@ -14,7 +14,7 @@ use scanner::{Opening, Scanner};
 use super::syntax::{Line, is_blank, numbered_lines};
 use super::warning::{Doubt, Warning};
 
-/// The kinds of blocks that `public/blocks.js` shows.
+/// The kinds of blocks that `public/scripts/blocks.js` shows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Language {
     Figure,

@@ -19,9 +19,9 @@ use serde_json::{Value, json};
 
 use super::files::{Files, TAG};
 use super::pages;
-use crate::real_cluster::tests::{copy_of, read_settings};
 use crate::cluster::reading::ClusterReading;
 use crate::cluster::test_clusters::Base;
+use crate::real_cluster::tests::{copy_of, read_settings};
 
 /// The engine's sections that Loki has too, each with its place in Loki's configuration.
 const SECTIONS: [(&str, &str); 3] =

@@ -1,4 +1,4 @@
-//! Collects the texts that the search in the site's header ranks. `public/ranking.js` reads them.
+//! Collects the texts that the search in the site's header ranks. `public/scripts/ranking.js` reads them.
 
 mod sections;
 

@@ -1,4 +1,4 @@
-//! What `public/ringside.js` calls, in both WASM modules of `<ringside-figure>`.
+//! What `public/scripts/ringside.js` calls, in both WASM modules of `<ringside-figure>`.
 
 #![allow(unreachable_pub, reason = "what the script calls must be public")]
 

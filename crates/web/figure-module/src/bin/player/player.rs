@@ -1,4 +1,4 @@
-//! What `public/player.js` calls.
+//! What `public/scripts/player.js` calls.
 
 #![allow(unreachable_pub, reason = "what the script calls must be public")]
 

@@ -1,4 +1,4 @@
-//! What `public/story.js` shows, and what the Embed page exports.
+//! What `public/scripts/story.js` shows, and what the Embed page exports.
 
 #![allow(unreachable_pub, reason = "what the script calls must be public")]
 
