@@ -6,7 +6,6 @@
 //! background, [`super::live`] polls addresses and follows a cluster, [`super::verdict::diagnosis`] diagnoses,
 //! and [`super::ring`] draws the selected ring.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 

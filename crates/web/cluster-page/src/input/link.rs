@@ -9,7 +9,6 @@ use ringside_cluster::settings::RingSettings;
 use ringside_engine::base::go::duration;
 use ringside_engine::base::query;
 
-use super::examples;
 use crate::session::ClusterSession;
 
 #[derive(Default)]
