@@ -1,13 +1,10 @@
 //! `Cluster`: the pods and settings from which, or to which, a change goes.
 
-use std::collections::BTreeSet;
 use std::time::Duration;
 
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::loki::query_retry::DEFAULT_TRIES;
-use ringside_engine::sim::{
-    Command, GoDuration, Options, PodGroup, PodSettings, RunSettings, Scenario, TimedCommand,
-};
+use ringside_engine::sim::{Command, GoDuration, Options, PodGroup, PodSettings, RunSettings, Scenario};
 
 /// The time from a pod's exit until its successor runs. It is deleted, recreated and scheduled, and may have to pull
 /// an image.
@@ -25,8 +22,6 @@ pub struct Cluster {
     pub strategy: Option<Strategy>,
     /// Whether all ingesters stop together, whatever the strategy.
     pub is_replaced_at_once: bool,
-    /// The pods that are down, and whose entries are UNHEALTHY.
-    pub lost: BTreeSet<String>,
 }
 
 /// A StatefulSet or a Deployment.
@@ -78,7 +73,6 @@ impl Cluster {
             settings: RunSettings { query_tries: DEFAULT_TRIES, ..RunSettings::default() },
             strategy: Some(strategy),
             is_replaced_at_once: false,
-            lost: BTreeSet::new(),
         }
     }
 
@@ -175,25 +169,11 @@ impl Cluster {
 
     /// The running cluster. Its run ends when a change can begin.
     pub fn to_spec(&self) -> Scenario {
-        const MAX_TIMEOUT: Duration = Duration::from_secs(300);
-
-        let kill = |pod: &String| TimedCommand {
-            at: GoDuration::secs(1),
-            command: Command::Kill { pod: pod.clone(), dark: false },
-            note: String::new(),
-        };
-        let timeout = self.options.lifecycler.heartbeat_timeout.0.min(MAX_TIMEOUT);
         let groups = self.sets.iter().map(|set| set.group.clone()).collect();
         let mut spec = Scenario {
             name: "what-if".into(),
-            title: String::new(),
-            about: String::new(),
-            seed: 1,
-            until: GoDuration(if self.lost.is_empty() { LEAD_TIME } else { timeout + 4 * LEAD_TIME }),
+            until: GoDuration(LEAD_TIME),
             options: Options { groups, ..self.options.clone() },
-            steps: self.lost.iter().map(kill).collect(),
-            watch: Vec::new(),
-            expect: Vec::new(),
             ..Scenario::default()
         };
         spec.settings = self.settings;

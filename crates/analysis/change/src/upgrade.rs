@@ -129,29 +129,24 @@ impl Upgrade {
         self.scaled_down(self.min_sample_size().div_ceil(zone_count.max(1)).max(2))
     }
 
-    /// The same change with at most `max_pods` running ingesters in each zone of each set.
+    /// The same change with at most `max_pods` ingesters in each zone of each set.
     pub fn scaled_down(&self, max_pods: usize) -> Self {
         let zones = self.from.ingester_sets().chain(self.to.ingester_sets()).flat_map(ordinals_by_zone);
         let largest = zones.map(|ordinals| ordinals.len()).fold(max_pods, usize::max);
         let mut scaled = self.clone();
         for cluster in [&mut scaled.from, &mut scaled.to] {
             for set in cluster.sets.iter_mut().filter(|set| set.group.target.has_ingester()) {
-                let names = set.pod_names();
-                let is_lost = |ordinal: &usize| cluster.lost.contains(&names[*ordinal]);
-                let mut zones = ordinals_by_zone(set);
-                sort::by_key(&mut zones, |ordinals| !ordinals.iter().any(is_lost));
                 let mut kept = Vec::new();
-                for ordinals in zones.into_iter().take(self.min_sample_size().max(MAX_SAMPLED_ZONES)) {
+                for ordinals in
+                    ordinals_by_zone(set).into_iter().take(self.min_sample_size().max(MAX_SAMPLED_ZONES))
+                {
                     let count = (ordinals.len() * max_pods).div_ceil(largest);
-                    let (lost, running): (Vec<_>, Vec<_>) = ordinals.into_iter().partition(is_lost);
-                    kept.extend(lost.into_iter().take(self.min_sample_size()));
-                    kept.extend(running.into_iter().take(count));
+                    kept.extend(ordinals.into_iter().take(count));
                 }
                 sort::by_key(&mut kept, |ordinal| *ordinal);
                 keep_pods(set, &kept);
             }
             let names = cluster.ingester_names();
-            cluster.lost.retain(|name| names.contains(name));
             cluster.options.tokens_files.retain(|name, _| names.contains(name));
         }
         scaled

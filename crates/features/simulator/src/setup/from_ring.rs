@@ -10,7 +10,6 @@ use ringside_engine::base::sort;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::ring::{DisplayedState, InstanceDesc, ReplicationStrategy, Ring};
 use ringside_engine::sim::{Command, GoDuration, Options, PodGroup, Scenario, Target, TimedCommand};
-use serde::{Deserialize, Serialize};
 
 use crate::story::prelude;
 use crate::story::prelude::{KILLED_AT, LEAVES_AT};
@@ -44,7 +43,7 @@ pub struct ScenarioAt {
 }
 
 /// An instance of a real ring.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RealIngester {
     pub name: String,
     /// The StatefulSet that the name suggests.
@@ -54,7 +53,7 @@ pub struct RealIngester {
     pub condition: RealCondition,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RealCondition {
     Active,
     /// It takes no pushes, but still answers queries.
