@@ -41,6 +41,10 @@ pub fn write_facts(facts: &ClusterFacts) -> Settings {
 /// A link's settings without its trial changes.
 pub fn undo(link: &Settings) -> Settings {
     let mut settings = link.clone();
+    // A page with a switch shows a trial without zones by turning that switch off.
+    if link.contains_key(&format!("{WAS}zones")) {
+        settings.remove("zone_awareness");
+    }
     for (name, earlier) in link {
         let Some(name) = name.strip_prefix(WAS) else { continue };
         // Only the sources of the changed settings are missing from the link.
@@ -121,6 +125,13 @@ mod tests {
         assert_eq!(trial.name, "Trial with 5 ingesters instead of 3");
         assert_eq!(trial.undo_address(), "whatif/lose-a-zone.html?ingesters=5&was_ingesters=3&undo=");
         assert_eq!(LinkedTrial::read(&trial.to_query_string()), Some(trial));
+    }
+
+    #[test]
+    fn undoing_a_trial_without_zones_also_turns_zone_awareness_back_on() {
+        assert_eq!(encode(&undo(&decode("zones=3&zone_awareness=off&was_zones=3"))), "was_zones=3&zones=3");
+        let was_off = decode("zones=4&zone_awareness=on&was_zones=3&was_zone_awareness=off");
+        assert_eq!(value(&undo(&was_off), "zone_awareness"), "off");
     }
 
     #[test]
