@@ -8,6 +8,8 @@ use ringside_cluster::facts::Storage;
 use ringside_cluster::shape::ClusterShape;
 use ringside_draw::timeline::format_share;
 use ringside_engine::base::markdown::{TextSpan, parse_spans};
+use ringside_engine::base::numbers::format_whole_percent;
+use ringside_engine::base::text::format_count;
 use ringside_engine::base::time::DurationStyle;
 use ringside_simulator::health::lines::{REPLAY_EXCEPTION, REPLAY_PAGE};
 use serde::Serialize;
@@ -146,4 +148,13 @@ pub(super) fn describe_lost_lines(
         }
     }
     vec![AnswerNote { title: DISKS_KEPT, text: kept }, AnswerNote { title: DISKS_LOST, text: destroyed }]
+}
+
+/// Unlike [`describe_streams`], this counts a small share, because one stream is enough to fail a push.
+pub(super) fn describe_failing_streams(share: f64) -> String {
+    match share {
+        0.995.. => "nearly all streams".into(),
+        0.02.. => format!("{} of streams", format_whole_percent(share * 100.0)),
+        _ => format!("1 stream in {}", format_count((1.0 / share).round() as u64)),
+    }
 }

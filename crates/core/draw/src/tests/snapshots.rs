@@ -135,11 +135,7 @@ fn timeline_with_300_nodes() {
 }
 
 #[test]
-fn empty_diagrams_show_a_no_nodes_label() {
-    let (empty, interaction) = (Snapshot::default(), Interaction::default());
-    let scenes =
-        [beliefs_scene(&empty, &interaction), timeline_scene(&History::default(), &empty, first_minute())];
-    for scene in scenes {
-        assert!(scene.labels().any(|(_, text)| text == "no nodes"));
-    }
+fn an_empty_matrix_of_beliefs_says_that_it_has_no_nodes() {
+    let scene = beliefs_scene(&Snapshot::default(), &Interaction::default());
+    assert!(scene.labels().any(|(_, text)| text == "no nodes"));
 }

@@ -53,7 +53,15 @@ const IRRELEVANT: &[(&[&str], &[&str], &str)] = &[
         "they only name it where other copies are left, and the mutation has one copy",
     ),
     (
-        &["lose-ingesters", "lose-a-zone", "replication-factor", "add-ingesters", "heartbeats", "store"],
+        &[
+            "lose-ingesters",
+            "lose-a-zone",
+            "replication-factor",
+            "add-ingesters",
+            "heartbeats",
+            "store",
+            "My cluster",
+        ],
         &["how", "zone_percent", "manual_updates"],
         "they have no rollout",
     ),
@@ -87,7 +95,7 @@ const IRRELEVANT: &[(&[&str], &[&str], &str)] = &[
             "query_scheduler",
             "index_gateway",
         ],
-        "the card is about the pods in the ingesters' ring",
+        "its copy is about the pods in the ingesters' ring",
     ),
 ];
 

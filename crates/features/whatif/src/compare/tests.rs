@@ -200,6 +200,9 @@ fn the_page_behind_a_row_shows_that_rows_number() {
                 [answer.headline, answer.detail, notes].join("\n")
             });
             let headline = page.lines().next().unwrap();
+            // The name of a trial has numbers too, which must not pass for the answer's.
+            let headline =
+                headline.strip_prefix("Trial with").map_or(headline, |rest| rest.split_once(": ").unwrap().1);
             let value = row.values[1].unwrap();
             let is_shown = match (row.metric, value) {
                 (Metric::LostLines, _) => headline.contains("logs are lost") == (value > 0.0),

@@ -24,11 +24,12 @@ use crate::counting::replica_sets::share_without_replicas;
 use crate::counting::zone_sizes::ZONES;
 use crate::example_runs::FIRST_STEP_AT;
 use crate::failure_sample::FailureSample;
-use crate::notes::{AnswerNote, REFUSED_LINES, describe_short_grace, describe_streams};
+use crate::notes::{
+    AnswerNote, REFUSED_LINES, describe_failing_streams, describe_short_grace, describe_streams,
+};
 use crate::parameter::{
     FACTOR, FLUSH_ON_SHUTDOWN, HEARTBEAT_TIMEOUT, HOW, MODE_BY_SIZE, STORAGE, UPDATES, VOLUMES, ZONE_PERCENT,
 };
-use crate::real_cluster::describe_pushes;
 use crate::supplement::Supplement;
 use crate::unit::describe_share;
 use crate::{
@@ -529,6 +530,14 @@ fn describe_safe_interval(points: &[DataPoint], samples: &[Samples]) -> String {
             point.at
         ),
         None => "None of the intervals tried is safe.".to_owned(),
+    }
+}
+
+fn describe_pushes(unwritable_share: f64) -> String {
+    if unwritable_share == 1.0 {
+        "all pushes".into()
+    } else {
+        format!("pushes to {}", describe_failing_streams(unwritable_share))
     }
 }
 

@@ -1,12 +1,11 @@
 //! Words what the loss of a pod or a zone would do.
 
-use ringside_engine::base::numbers::format_whole_percent;
-use ringside_engine::base::text::{capitalize, format_count};
+use ringside_engine::base::text::capitalize;
 use ringside_engine::dskit::ring::{RingConfig, push_quorum};
 use ringside_engine::loki::service::Availability;
 
 use super::pod_loss::StateAfterLoss;
-use crate::notes::REFUSED_LINES;
+use crate::notes::{REFUSED_LINES, describe_failing_streams};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Effect {
@@ -29,7 +28,7 @@ impl StateAfterLoss {
         match self.impact.unwritable_share {
             0.0 => None,
             1.0 => Some("all streams".into()),
-            share => Some(describe_streams(share)),
+            share => Some(describe_failing_streams(share)),
         }
     }
 
@@ -78,7 +77,7 @@ impl StateAfterLoss {
             let streams = if self.copyless_share > 0.999_999 {
                 "all streams".into()
             } else {
-                describe_streams(self.copyless_share)
+                describe_failing_streams(self.copyless_share)
             };
             let detail = format!(
                 "{} would have no running copy. Their unflushed lines return with the volumes, and are lost without them.",
@@ -95,21 +94,5 @@ impl StateAfterLoss {
             detail += &format!(" {REFUSED_LINES}");
         }
         effect(Availability::NoSpare, "No accepted line should be lost", detail)
-    }
-}
-
-pub(crate) fn describe_pushes(unwritable_share: f64) -> String {
-    if unwritable_share == 1.0 {
-        "all pushes".into()
-    } else {
-        format!("pushes to {}", describe_streams(unwritable_share))
-    }
-}
-
-fn describe_streams(share: f64) -> String {
-    match share {
-        0.995.. => "nearly all streams".into(),
-        0.02.. => format!("{} of streams", format_whole_percent(share * 100.0)),
-        _ => format!("1 stream in {}", format_count((1.0 / share).round() as u64)),
     }
 }

@@ -10,7 +10,6 @@ pub(super) mod tests;
 
 pub use cluster::{Doubt, LossQuestion, RealCluster};
 pub use effects::Effect;
-pub(super) use effects::describe_pushes;
 pub use fault::Fault;
 pub use pod_loss::{LossModel, StateAfterLoss, Victim};
 pub use settings::KnownSettings;
