@@ -2,7 +2,7 @@
 
 use ringside_cluster::facts::{ClusterFacts, Fact};
 use ringside_simulator::setup::tab_cluster::ClusterSource;
-use ringside_simulator::setup::trial::{WAS, read_facts, undo};
+use ringside_simulator::setup::trial::{WAS, read_facts, undo, write_facts};
 
 use super::PageState;
 use crate::cluster::Settings;
@@ -43,9 +43,10 @@ impl PageState {
         self.settings.extend(given);
 
         self.is_aside = true;
+        let accepted = self.without_refused_values();
         if names_cluster
-            && let Some(linked) = read_facts(&self.settings)
-            && let Some(base) = read_facts(&undo(&self.settings))
+            && let Some(linked) = read_facts(&accepted)
+            && let Some(base) = read_facts(&undo(&accepted))
         {
             self.is_aside = false;
             let earlier =
@@ -65,6 +66,26 @@ impl PageState {
                 self.carry();
             }
         }
+    }
+
+    /// A value that the question refuses stays in its field and in the address, but never reached the tab's cluster.
+    fn without_refused_values(&self) -> Settings {
+        let mut settings = self.settings.clone();
+        if self.cluster.is_empty() {
+            return settings;
+        }
+        let [base, tried] =
+            [self.cluster.base_facts(), self.cluster.facts()].map(|facts| write_facts(&facts));
+        for (name, value) in &mut settings {
+            let kept = if self.settings.contains_key(&format!("{WAS}{name}")) { &tried } else { &base };
+            if let Some(kept) = kept.get(name)
+                && self.blank.setting(name).is_some()
+                && self.blank.clone().set(name, value).is_err()
+            {
+                kept.clone_into(value);
+            }
+        }
+        settings
     }
 
     /// `base` is the link's cluster without its trial changes.

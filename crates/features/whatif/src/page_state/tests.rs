@@ -286,6 +286,16 @@ fn an_answer_about_a_setting_is_part_of_the_readers_cluster() {
 }
 
 #[test]
+fn a_value_that_a_question_refuses_makes_no_other_cluster_after_a_reload() {
+    let mut tab = Tab::with_files(ONE_POD);
+    tab.open("store", "").set("ingesters", "40").reload();
+
+    assert_eq!(tab.get("whose"), "files");
+    assert!(tab.get("settings").contains("ingesters=40"));
+    assert_shows_files(tab.open("survives", ""));
+}
+
+#[test]
 fn a_link_can_only_mark_a_trial_with_values_of_settings() {
     for mark in ["was_gateway=%3Cb%3E", "was_secret=1", "was_facts=%3Cb%3E"] {
         assert!(WhatIfQuery::from_link(&format!("survives.html?{mark}")).is_err(), "{mark}");
