@@ -26,6 +26,7 @@ use crate::{
     WhatifError,
 };
 
+pub(crate) const MAX_INGESTERS: usize = 100;
 /// The maximum number of lost ingesters on the chart's axis.
 pub(crate) const MAX_LOST_INGESTERS: usize = 10;
 /// The budget for replica set evaluations. If the number of possible losses times the number of replica sets
@@ -45,7 +46,7 @@ pub(crate) static LOSE_INGESTERS: Question = Question {
     name: "lose-ingesters",
     title: "I lose ingesters?",
     knobs: &[
-        Parameter::new("ingesters", "ingesters", AllowedValues::Number(1, 100), "10"),
+        Parameter::new("ingesters", "ingesters", AllowedValues::Number(1, MAX_INGESTERS), "10"),
         Parameter::new("lost", "lost", AllowedValues::Number(0, MAX_LOST_INGESTERS), "2"),
         FACTOR,
         ZONES,

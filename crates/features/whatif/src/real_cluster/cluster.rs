@@ -25,9 +25,8 @@ use ringside_simulator::share::RunLink;
 use serde_json::{Value, json};
 
 use super::fault::Fault;
-use crate::WhatIfQuery;
 use crate::cluster::settings::to_settings;
-use crate::questions::ingester_loss::{LOSE_INGESTERS, MAX_LOST_INGESTERS};
+use crate::questions::ingester_loss::{MAX_INGESTERS, MAX_LOST_INGESTERS};
 
 /// How long the simulated cluster runs before the fault, so that its timeline shows the difference.
 const LEAD_TIME: Duration = Duration::from_secs(2);
@@ -208,8 +207,10 @@ impl RealCluster {
 
     /// `None` if the ring is larger than the question allows.
     pub fn loss_question(&self) -> Option<LossQuestion> {
-        let name = LOSE_INGESTERS.name;
-        WhatIfQuery::of(&LOSE_INGESTERS).set("ingesters", &self.ingesters.len().to_string()).ok()?;
+        // Asking the question itself would link all of its code into My cluster's module.
+        if !(1..=MAX_INGESTERS).contains(&self.ingesters.len()) {
+            return None;
+        }
 
         let to_entry = |ingester: &RealIngester| {
             let state = match ingester.condition {
@@ -225,7 +226,7 @@ impl RealCluster {
         // Without the ring, the ingesters that are already unavailable count among the lost ones.
         let (lost, fragment) =
             if has_tokens { (1, "#ring") } else { ((self.lost().len() + 1).min(MAX_LOST_INGESTERS), "") };
-        let link = format!("whatif/{name}.html?{}&lost={lost}{fragment}", self.to_query_string());
+        let link = format!("whatif/lose-ingesters.html?{}&lost={lost}{fragment}", self.to_query_string());
         Some(LossQuestion { link, ring })
     }
 
