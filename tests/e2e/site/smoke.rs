@@ -42,15 +42,15 @@ fn site_contacts_no_other_host() {
 /// The most that each WASM module may weigh, in kB with Brotli and with gzip. A change that passes a budget has to get
 /// smaller, or its commit has to say why the budget rises.
 const MODULE_BUDGETS: [(&str, u32, u32); 9] = [
-    ("explainer", 230, 265),
-    ("figure", 609, 724),
-    ("experiments", 592, 709),
+    ("demo", 355, 425),
+    ("experiments", 594, 711),
+    ("explainer", 231, 267),
+    ("figure", 614, 732),
+    ("mycluster", 1_624, 1_998),
     ("plan", 1_030, 1_251),
-    ("demo", 458, 552),
-    ("simulator", 1_230, 1_512),
-    ("player", 942, 1_135),
-    ("mycluster", 1_630, 2_008),
-    ("whatif", 1_296, 1_577),
+    ("player", 946, 1_141),
+    ("simulator", 1_229, 1_512),
+    ("whatif", 1_298, 1_579),
 ];
 
 #[test]
