@@ -69,13 +69,13 @@ impl Reader<'_> {
         }
         let is_single_binary = self.mode == Mode::SingleBinary;
         let own_section = self.pod_key("podDisruptionBudget");
+        // Zones round a count of 1 up to 3 pods, but the templates don't.
+        let has_several = pods > 1
+            && (self.mode != Mode::Distributed || self.count(&self.pod_key("replicas"), pods)?.value > 1);
         let is_rendered = if self.has_shared_template() {
-            pods > 1 && self.switch(&format!("{own_section}.enabled"), true)?.value
-        } else if self.mode == Mode::Distributed {
-            // Zones round a count of 1 up to 3 pods, but the template doesn't.
-            pods > 1 && self.count(&self.pod_key("replicas"), pods)?.value > 1
+            has_several && self.switch(&format!("{own_section}.enabled"), true)?.value
         } else {
-            pods > 1 || is_single_binary
+            has_several || is_single_binary
         };
         if !is_rendered {
             return Ok(Located::default(DisruptionBudget::Loose));
