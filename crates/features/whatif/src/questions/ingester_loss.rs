@@ -535,12 +535,12 @@ fn leaving_note(page: &RingPage, chosen: &[usize]) -> String {
     match &leaving.map(|(_, id)| id).collect::<Vec<_>>()[..] {
         [] => String::new(),
         [id] => format!(
-            " {id} is LEAVING: this assumes that it still flushes its logs and answers queries. If `kubectl get pods -n NAMESPACE` shows that \
-             it has stopped, it is lost as well: run this again with which={id}."
+            " {id} is LEAVING: this assumes that it still flushes its logs and answers queries. If its pod has \
+             stopped, name it among the lost ingesters (which={id})."
         ),
         ids => format!(
-            " {} are LEAVING: this assumes that they still flush their logs and answer queries. If `kubectl get pods -n NAMESPACE` shows that \
-             they have stopped, they are lost as well: run this again with which={}.",
+            " {} are LEAVING: this assumes that they still flush their logs and answer queries. If their pods have \
+             stopped, name them among the lost ingesters (which={}).",
             format_short_list(ids, MAX_LISTED_NAMES),
             ids.iter().map(|id| &***id).collect::<Vec<_>>().join(",")
         ),
