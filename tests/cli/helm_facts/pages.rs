@@ -14,7 +14,8 @@ use super::advice::{KeyTable, Renderer, nest};
 use super::find_real_charts;
 
 const FOLDERS: [&str; 4] = ["content", "content/lessons", "docs", "docs/reference"];
-const SETUPS: [&str; 4] = ["scalable", "three_singles", "zones", "autoscaled"];
+const SETUPS: [&str; 7] =
+    ["scalable", "single", "three_singles", "distributed", "zones", "autoscaled", "own_schema"];
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
