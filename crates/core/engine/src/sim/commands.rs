@@ -490,17 +490,25 @@ impl Simulation {
         }
         let pods = self.groups[group].pods.clone();
         let old_count = std::mem::replace(&mut self.groups[group].desired_count, count);
-        // Runs that were saved without a supervisor also start the pods that were killed.
-        let first_started = if self.world.settings.supervisor.is_some() { old_count } else { 0 };
         self.groups[group].scaled_down = pods.iter().skip(count).copied().collect();
         for (ordinal, pod) in pods.into_iter().enumerate() {
-            let is_up = self.pods[pod as usize].is_up();
-            if (first_started..count).contains(&ordinal) && !is_up {
-                self.world.schedule(self.world.now, pod, 0, EventKind::Start);
+            if (old_count..count).contains(&ordinal) {
+                self.create_pod(pod);
             } else if ordinal >= count {
                 self.pods[pod as usize].is_claim_deleted = self.world.settings.deletes_claims;
                 self.terminate(pod);
             }
+        }
+    }
+
+    /// A pod that is still terminating has the new one's name, so that has to wait. It keeps its claim.
+    fn create_pod(&mut self, index: u32) {
+        let pod = &mut self.pods[index as usize];
+        pod.is_claim_deleted = false;
+        if pod.is_up() {
+            pod.start_once_down(&mut self.world);
+        } else {
+            self.world.schedule(self.world.now, index, 0, EventKind::Start);
         }
     }
 

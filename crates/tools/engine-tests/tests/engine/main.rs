@@ -8,6 +8,7 @@ mod captures;
 mod catalog;
 mod cluster;
 mod conformance;
+mod controller;
 mod convergence;
 mod fast_paths;
 mod lines;

@@ -14,25 +14,54 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 impl Simulation {
     /// Starts a rolling update of one group, as Kubernetes does for a StatefulSet.
     pub(crate) fn start_rolling_update(&mut self, group: usize) {
+        let recreated = self.take_over(group);
+        for pod in &recreated {
+            self.pods[*pod as usize].start_once_down(&mut self.world);
+        }
         let remaining = self.pods_to_restart(group);
         let is_empty = remaining.is_empty();
         self.start_rollout(if is_empty {
             Rollout::Finished
         } else {
-            Rollout::RollingUpdate { remaining, stage: RestartStage::Stop }
+            Rollout::RollingUpdate { remaining, recreated, stage: RestartStage::Stop }
         });
     }
 
     /// Starts a rollout of `groups` by the rollout operator.
     pub(crate) fn start_operator_rollout(&mut self, groups: &[usize], max_unavailable: Option<usize>) {
         let new_set = |group: &usize| {
+            let stopping = self.take_over(*group);
             let pods = self.pods_to_restart(*group);
+            let remaining = pods.iter().copied().filter(|pod| !stopping.contains(pod)).collect();
             // The Helm chart's default is 33 %, rounded up.
             let max_unavailable = max_unavailable.unwrap_or((pods.len() * 33).div_ceil(100)).max(1);
-            OperatorStatefulSet { remaining: pods.clone(), pods, stopping: Vec::new(), max_unavailable }
+            OperatorStatefulSet { pods, remaining, stopping, max_unavailable }
         };
         let sets = groups.iter().map(new_set).collect();
         self.start_rollout(Rollout::Operator(sets));
+    }
+
+    /// A StatefulSet only has one revision to move towards, so this ends the group's earlier rollout. Returns the
+    /// pods that it has deleted, and not yet replaced.
+    fn take_over(&mut self, group: usize) -> Vec<u32> {
+        let own_pods = &self.groups[group].pods;
+        let is_own = |pods: &[u32]| pods.iter().any(|pod| own_pods.contains(pod));
+        let mut deleted = Vec::new();
+        for rollout in &mut self.rollouts {
+            match rollout {
+                Rollout::RollingUpdate { remaining, recreated, stage } if is_own(remaining) => {
+                    deleted.extend(remaining.last().filter(|_| matches!(stage, RestartStage::WaitForExit)));
+                    deleted.extend(recreated.iter().filter(|pod| self.pods[**pod as usize].is_deleted));
+                    *rollout = Rollout::Finished;
+                }
+                Rollout::Operator(sets) => {
+                    deleted.extend(sets.extract_if(.., |set| is_own(&set.pods)).flat_map(|set| set.stopping));
+                }
+                Rollout::RollingUpdate { .. } | Rollout::Finished => {}
+            }
+        }
+        deleted.retain(|pod| self.is_desired(*pod));
+        deleted
     }
 
     fn start_rollout(&mut self, rollout: Rollout) {
@@ -55,7 +84,9 @@ impl Simulation {
     pub(crate) fn advance_rollout(&mut self, index: usize) {
         let Some(rollout) = self.rollouts.get_mut(index) else { return };
         self.rollouts[index] = match std::mem::take(rollout) {
-            Rollout::RollingUpdate { remaining, stage } => self.advance_rolling_update(remaining, stage),
+            Rollout::RollingUpdate { remaining, recreated, stage } => {
+                self.advance_rolling_update(remaining, recreated, stage)
+            }
             Rollout::Operator(sets) => self.advance_operator_rollout(sets),
             Rollout::Finished => return,
         };
@@ -67,12 +98,18 @@ impl Simulation {
         );
     }
 
-    fn advance_rolling_update(&mut self, mut remaining: Vec<u32>, stage: RestartStage) -> Rollout {
+    fn advance_rolling_update(
+        &mut self,
+        mut remaining: Vec<u32>,
+        recreated: Vec<u32>,
+        stage: RestartStage,
+    ) -> Rollout {
         let current_pod = remaining.last().copied();
         remaining.retain(|pod| self.is_desired(*pod));
         let Some(pod) = remaining.last().copied() else { return Rollout::Finished };
         let stage = match stage {
             _ if current_pod != Some(pod) => RestartStage::Stop,
+            RestartStage::Stop if recreated.contains(&pod) => RestartStage::WaitForReady,
             RestartStage::Stop => {
                 self.terminate(pod);
                 RestartStage::WaitForExit
@@ -81,13 +118,17 @@ impl Simulation {
                 self.schedule_replacement(pod);
                 RestartStage::WaitForReady
             }
-            RestartStage::WaitForReady if self.is_ready(pod) => {
+            RestartStage::WaitForReady if self.is_ready(pod) && !self.pods[pod as usize].is_restarting => {
                 remaining.pop();
                 RestartStage::Stop
             }
             unchanged => unchanged,
         };
-        if remaining.is_empty() { Rollout::Finished } else { Rollout::RollingUpdate { remaining, stage } }
+        if remaining.is_empty() {
+            Rollout::Finished
+        } else {
+            Rollout::RollingUpdate { remaining, recreated, stage }
+        }
     }
 
     fn advance_operator_rollout(&mut self, mut sets: Vec<OperatorStatefulSet>) -> Rollout {

@@ -16,6 +16,7 @@ use ringside_change::release::to_run;
 use ringside_cluster::shape::presets::DESCRIBED_NAME;
 use ringside_components::page::{PageContext, drag_has_files, listen_on_window};
 use ringside_engine::base::query;
+use ringside_engine::sim::Command;
 use ringside_simulator::actions::menu::MenuTarget;
 use ringside_simulator::run::ownership::CloudMode;
 use ringside_simulator::setup::own_cluster::{an_hour_of_lines, cluster_label, default_run};
@@ -364,10 +365,22 @@ pub(super) fn MismatchWarning() -> impl IntoView {
                 format!("This is the cluster from What if: {}. {}", cluster_label(&scenario), scenario.about)
             })
         }
-        RestoreStatus::Checked(FingerprintCheck::Other { shared, here }) => Some(format!(
-            "You may not see what was shared: the link was changed, or this version of Ringside runs it differently from the \
-             one that made it (fingerprint {here:016x}, expected {shared:016x})."
-        )),
+        RestoreStatus::Checked(FingerprintCheck::Other { shared, here }) => {
+            let uses_controller = session.with(|state| {
+                state.simulator.current().steps().iter().any(|step| {
+                    matches!(
+                        step.command,
+                        Command::Scale { .. } | Command::Rollout { .. } | Command::OperatorRollout { .. }
+                    )
+                })
+            })?;
+            let correction =
+                if uses_controller { " The model of scaling and upgrades has been corrected." } else { "" };
+            Some(format!(
+                "You may not see what was shared: the link was changed, or this version of Ringside runs it differently from the \
+                 one that made it (fingerprint {here:016x}, expected {shared:016x}).{correction}"
+            ))
+        }
     };
     view! {
         {move || trial.get().map(render_trial)}
