@@ -240,7 +240,6 @@ test-loki: toolchain ## Holds `check`, What if's routes and the recorded faults 
 	@$(MAKE) --no-print-directory kubernetes charts .tools/seaweedfs-$(SEAWEEDFS) .tools/rclone-$(RCLONE)
 	@scripts/install.sh system curl curl curl
 	@scripts/install.sh system busybox busybox busybox
-	@ln -sf ../kubernetes-server/bin/kube-controller-manager .tools/bin/
 	LOKI="$$(realpath '$(LOKI)')" cargo test --locked $(OWN_NETWORK) --test loki -- --test-threads=5 $(ARGS)
 
 # Lints
@@ -381,6 +380,7 @@ node:
 
 kubernetes: .tools/kubernetes-$(KUBERNETES) .tools/etcd-$(ETCD)
 	@unshare --map-root-user --net true || { echo 'This needs Linux, and the right to create user and network namespaces.' >&2; exit 1; }
+	@ln -sf ../kubernetes-server/bin/kube-controller-manager .tools/bin/
 	@scripts/install.sh system ip iproute2 iproute2mac
 	@scripts/install.sh system openssl openssl openssl
 

@@ -198,7 +198,7 @@ pub(crate) fn get(path: &str) -> Value {
 }
 
 /// Deletes an object or a whole collection, without waiting for a kubelet.
-pub(super) fn delete(path: &str) {
+pub(crate) fn delete(path: &str) {
     send("DELETE", path, "application/json", &json!({ "gracePeriodSeconds": 0 }));
 }
 
