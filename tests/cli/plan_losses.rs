@@ -249,3 +249,26 @@ fn a_flag_may_hold_queries_to_the_old_factor_but_not_lower_theirs() {
 fn the_gitlab_job_lets_no_open_question_merge() {
     assert!(!include_str!("../../examples/ci/gitlab-plan.yml").contains("allow_failure"));
 }
+
+#[test]
+fn turning_off_the_flush_gets_a_warning() {
+    let flushing = with(&["ingester: {wal: {flush_on_shutdown: true}}"]);
+
+    plan("flush", &flushing, THREE_WRITERS, "").exits(0).says("no longer flush");
+    plan("flush", THREE_WRITERS, &flushing, "").exits(0).omits("no longer flush");
+}
+
+#[test]
+fn a_second_distributor_ends_the_gap_in_the_change_that_adds_it() {
+    let two = to_distributed(THREE_WRITERS);
+    let one = two.replace("distributor: {replicas: 2, maxUnavailable: 1}", "distributor: {replicas: 1}");
+    let edited = |values: &str| {
+        values.replace("distributor: {", "distributor: {resources: {requests: {memory: 1Gi}}, ")
+    };
+    let run = |new: &str| {
+        Project::new("losses-gap", &[("old.yaml", &one), ("new.yaml", new)]).run("plan old.yaml new.yaml")
+    };
+
+    run(&edited(&two)).exits(0);
+    run(&edited(&one)).exits(1).says("pod-gap");
+}

@@ -19,6 +19,7 @@ pub(crate) fn find_warnings(comparison: &ClusterComparison) -> Vec<Warning> {
         lines_hidden,
         period_ahead,
         last_gateway,
+        flush_turned_off,
         load_increased,
     ];
     let own = checks.into_iter().filter_map(|check| check(comparison));
@@ -100,6 +101,19 @@ fn lines_hidden(comparison: &ClusterComparison) -> Option<Warning> {
     Some(Warning {
         scope,
         ..Warning::new("hidden-logs", "queries can lack recent logs for a while", explanation)
+    })
+}
+
+/// Without volumes, that is a loss, and fails the plan.
+fn flush_turned_off(comparison: &ClusterComparison) -> Option<Warning> {
+    let (old, new) = (comparison.current().shape, comparison.new.shape);
+    (old.flushes_on_shutdown && !new.flushes_on_shutdown && new.has_volumes()).then(|| {
+        Warning::new(
+            "flush-off",
+            "the ingesters no longer flush when they stop",
+            "Each later upgrade then relies on the WAL’s replay, which can miss a few lines of idle streams or of \
+             parallel senders. To prevent that, keep flush_on_shutdown on.",
+        )
     })
 }
 

@@ -106,8 +106,9 @@ fn is_restarted(comparison: &ClusterComparison, component: &ServingComponent) ->
         && (!component.target.has_ingester() || comparison.strategy == RolloutStrategy::Rolling)
 }
 
+/// Kubernetes goes by the new count: if that is two, it keeps the old pod until another is Ready.
 fn has_one_pod(before: &ServingComponent, after: &ServingComponent) -> bool {
-    before.pod_count == Some(1) || after.pod_count == Some(1)
+    after.pod_count.or(before.pod_count) == Some(1)
 }
 
 fn only_pod_gap(comparison: &ClusterComparison, (before, after): Pair<'_>) -> Option<ServiceGap> {
