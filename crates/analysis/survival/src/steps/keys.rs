@@ -12,6 +12,7 @@ use super::edits::ValueEdit;
 
 const ZONES: &str = "ingester.zoneAwareReplication";
 pub const FACTOR_KEY: &str = "loki.commonConfig.replication_factor";
+pub(crate) const GATEWAY_COUNT_KEY: &str = "gateway.replicas";
 pub(crate) const GATEWAY_BUDGET_KEY: &str = "gateway.podDisruptionBudget.maxUnavailable";
 
 /// What the keys depend on besides the release.
@@ -56,7 +57,7 @@ pub(crate) fn spare_edits(before: Release, after: Release) -> Vec<ValueEdit> {
     if let Some(count) = shape.gateway_pods
         && before.shape.gateway_pods != Some(count)
     {
-        edits.push(ValueEdit::set("gateway.replicas", count));
+        edits.push(ValueEdit::set(GATEWAY_COUNT_KEY, count));
         // That chart refuses several pods without it.
         if count > 1 && shape.chart == Some(Chart::Retired) && shape.mode() == Mode::Distributed {
             edits.push(ValueEdit::set("gateway.maxUnavailable", 1));

@@ -11,7 +11,7 @@ use ringside_config::{ConfigFinding, strategy_key};
 use serde_json::Value;
 
 use super::edits::{ValueEdit, parse};
-use super::keys::{FACTOR_KEY, GATEWAY_BUDGET_KEY, auto_delete_key, moves_onto_claim};
+use super::keys::{FACTOR_KEY, GATEWAY_BUDGET_KEY, GATEWAY_COUNT_KEY, auto_delete_key, moves_onto_claim};
 use super::obstacle::Mismatch;
 use super::storage::{THANOS_SWITCH, aws_values, keep_old_clients, leaves_disk, names_bucket, new_period};
 
@@ -259,6 +259,17 @@ impl OwnFiles {
         Some(format!("{}.{field}", section?))
     }
 
+    /// Kubernetes refuses an autoscaler whose maximum is below its minimum.
+    fn set_gateway_minimum(&self, count: &str) -> Vec<ValueEdit> {
+        const MAX_KEY: &str = "gateway.autoscaling.maxReplicas";
+        const CHARTS_MAX: u64 = 3;
+
+        let max = self.outline.get(MAX_KEY).map_or(Some(CHARTS_MAX), Value::as_u64);
+        let is_too_low = max.zip(count.parse().ok()).is_some_and(|(max, count): (_, u64)| max < count);
+        let keys = ["gateway.autoscaling.minReplicas"].into_iter().chain(is_too_low.then_some(MAX_KEY));
+        keys.map(|key| ValueEdit::set(key, count)).collect()
+    }
+
     fn fit_value(&self, key: &str, value: &str) -> Vec<ValueEdit> {
         // A volume's size and class are the reader's, and can't change once it exists.
         let is_size = key.ends_with("persistence.size") || key.ends_with("persistence.claims");
@@ -270,6 +281,9 @@ impl OwnFiles {
         }
         if key.ends_with(THANOS_SWITCH) && !self.may_have_thanos_switch() {
             return Vec::new();
+        }
+        if key == GATEWAY_COUNT_KEY && self.outline.autoscales_gateway() {
+            return self.set_gateway_minimum(value);
         }
         // Kubernetes refuses a budget with both fields.
         if key == GATEWAY_BUDGET_KEY

@@ -150,6 +150,11 @@ impl Outline {
         (!value.is_null()).then_some(value)
     }
 
+    /// Whether an autoscaler decides the number of gateway pods, so that the chart ignores `gateway.replicas`.
+    pub fn autoscales_gateway(&self) -> bool {
+        self.get("gateway.autoscaling.enabled") == Some(&Value::Bool(true))
+    }
+
     pub fn has(&self, path: &str) -> bool {
         self.get(path).is_some()
     }

@@ -17,6 +17,7 @@ pub(crate) struct Recommendation {
     pub(super) comparison: String,
     /// The same for the command line, after the flags that describe the cluster.
     pub(super) flags: String,
+    pub(super) is_gateway_autoscaled: bool,
     /// Why there are no steps. Text between backticks is code.
     pub(super) obstacle: Option<String>,
 }
@@ -31,7 +32,9 @@ impl Recommendation {
         if improvement.remedy != Remedy::LeaveMinio {
             comparison.extend(settings.iter().map(|pair| format!("&after_{}", query::encode([*pair]))));
         }
-        Self { improvement, comparison, flags, obstacle: None }
+        let is_gateway_autoscaled =
+            query.outline.as_ref().is_some_and(|outline| outline.autoscales_gateway());
+        Self { improvement, comparison, flags, is_gateway_autoscaled, obstacle: None }
     }
 }
 

@@ -325,6 +325,9 @@ impl Recommendation {
             Remedy::LeaveMinio => {
                 "You need a bucket, and you have to keep both stores until the old logs have expired. The guide is written for Helm."
             }
+            Remedy::SecondGateway if self.is_gateway_autoscaled => {
+                "Set `gateway.autoscaling.minReplicas: 2` in your Helm values. The chart puts the pods on different nodes. Loki doesn’t restart."
+            }
             Remedy::SecondGateway if self.now.platform == InstallMethod::Helm => {
                 "Set `gateway.replicas: 2` in your Helm values. The chart puts the two pods on different nodes. Loki doesn’t restart."
             }
