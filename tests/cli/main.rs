@@ -32,6 +32,7 @@ mod large_files;
 #[cfg(unix)]
 mod manual;
 mod missing_charts;
+mod needless_doubt;
 mod nothing_changes;
 mod outages;
 mod pasted;

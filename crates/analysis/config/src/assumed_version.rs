@@ -41,6 +41,9 @@ pub(super) fn qualify(
             file.loki_version = file.loki_version.or_else(|| versions::bundled_loki_version(chart));
             compare_with(file, &format!("chart {chart}"));
         }
+    } else if let Some((major, minor)) = bundled_behind_variable(file) {
+        file.loki_version = Some((major, minor));
+        compare_with(file, &format!("Loki {major}.{minor}, which this chart comes with"));
     } else if file.flavour == ConfigFlavour::Loki && (file.loki_version.is_none() || file.startup.is_guess) {
         let minors = |(major, last): (u32, u32)| (0..=last).rev().map(move |minor| (major, minor));
         for (major, minor) in LOKI_VERSIONS.into_iter().flat_map(minors) {
@@ -48,6 +51,13 @@ pub(super) fn qualify(
             compare_with(file, &format!("Loki {major}.{minor}"));
         }
     }
+}
+
+/// The chart's own Loki, if a variable hides the image's tag. A tag such as `latest` hides nothing.
+fn bundled_behind_variable(file: &ConfigFile<'_>) -> Option<(u32, u32)> {
+    let tag = file.values().node_at("loki.image.tag")?;
+    let is_hidden = file.loki_version.is_none() && tag.literal().is_none();
+    versions::bundled_loki_version(file.chart.version?).filter(|_| is_hidden)
 }
 
 /// The rule and the line of each, sorted.

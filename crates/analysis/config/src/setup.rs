@@ -71,7 +71,8 @@ impl SetupFile {
     pub fn read(name: &str, text: &str) -> Result<Self, ConfigError> {
         let text = &*excerpt_if_large(text);
         let services = find_services(text);
-        let result = examine_with(text, &Startup::default(), Certainty::Proven);
+        let startup = Startup { is_template: crate::finder::is_template(name), ..Startup::default() };
+        let result = examine_with(text, &startup, Certainty::Proven);
         let parsed = ConfigFile::parse(text);
         if parsed.is_err()
             && let Some(error) = find_compose_error(text)

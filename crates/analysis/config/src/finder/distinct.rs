@@ -2,7 +2,9 @@
 
 use super::index::Index;
 use super::installation::{FileRole, Installation, MAX_INSTALLATIONS, UsedFile};
+use crate::ConfigFlavour;
 use crate::setup::read_layers;
+use crate::source::file::ConfigFile;
 use crate::source::service::find_services;
 
 pub(super) fn merge_equal(index: &Index<'_>, found: Vec<Installation>) -> Vec<Installation> {
@@ -16,6 +18,37 @@ pub(super) fn merge_equal(index: &Index<'_>, found: Vec<Installation>) -> Vec<In
 
     let repeated: Vec<_> = (0..distinct.len()).filter_map(|at| find_repeated(index, &distinct, at)).collect();
     distinct.into_iter().zip(0..).filter(|(_, at)| !repeated.contains(at)).map(|(it, _)| it).collect()
+}
+
+/// Removes the loose files that are another program's. If exactly one of the rest is deployed, also removes those that
+/// share no file with it. An overlay on its values stays a choice.
+pub(super) fn pass_over(index: &Index<'_>, all: &mut Vec<Installation>) -> Vec<Installation> {
+    let is_loose =
+        |it: &Installation| !it.is_deployed() && it.files.iter().all(|file| !is_named(index, file));
+    let is_refused = |it: &Installation| is_loose(it) && is_for_another_program(index, it);
+    let mut removed = Vec::new();
+    if all.len() > 1 && !all.iter().all(is_refused) {
+        removed.extend(all.extract_if(.., |it| is_refused(it)));
+    }
+
+    let mut deployed = all.iter().filter(|it| it.is_deployed());
+    if let (Some(only), None) = (deployed.next().cloned(), deployed.next())
+        && only.question.is_none()
+    {
+        removed.extend(all.extract_if(.., |it| is_loose(it) && !it.paths().any(|path| only.has(path))));
+    }
+    removed
+}
+
+fn is_named(index: &Index<'_>, file: &UsedFile) -> bool {
+    index.get("", &file.path).is_some_and(|file| file.is_named())
+}
+
+/// A file with a syntax error may well be Loki's, so it has to get that error.
+fn is_for_another_program(index: &Index<'_>, installation: &Installation) -> bool {
+    installation.files.iter().filter_map(|file| index.get("", &file.path)).any(|file| {
+        ConfigFile::parse(&file.text).is_ok_and(|parsed| matches!(parsed.flavour, ConfigFlavour::Sibling(_)))
+    })
 }
 
 fn are_equal(a: &Installation, b: &Installation) -> bool {

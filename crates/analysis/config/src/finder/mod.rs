@@ -23,6 +23,7 @@ use self::file::{File, Kind};
 pub use self::file::{Origin, SourceFile};
 use self::index::Index;
 pub use self::installation::{FileRole, Installation, MAX_INSTALLATIONS, UsedFile};
+pub(crate) use self::paths::is_template;
 pub use self::paths::{SKIPPED_FOLDERS, is_candidate, is_sample};
 pub use self::question::{FileQuestion, MergeReason, Need};
 
@@ -36,6 +37,9 @@ pub const MAX_TOTAL_BYTES: usize = 256 << 20;
 pub struct Found {
     /// There may be more if it has `MAX_INSTALLATIONS`.
     pub installations: Vec<Installation>,
+    /// Those that aren't a real choice, because they can't be read or only one other is deployed. A user can still
+    /// name one.
+    pub passed_over: Vec<Installation>,
     /// Loki's files that belong to none of them.
     pub unused: Vec<String>,
 }
@@ -50,12 +54,13 @@ pub fn find_with(files: Vec<SourceFile>, folder: &str, load: &dyn Fn(&str) -> Op
     let index = Index::new(named::prepare(files), folder, load);
     let mut installations = named::include(&index, distinct::merge_equal(&index, discover(&index)));
     installation::name_all(&mut installations, folder);
+    let passed_over = distinct::pass_over(&index, &mut installations);
 
     let too_large = index.files.iter().filter(|file| file.may_hide_loki());
     let paths = index.of_loki.iter().chain(&index.lookalikes).chain(too_large).map(|file| &file.path);
     let unused =
         paths.filter(|path| path.starts_with(folder) && !installations.iter().any(|it| it.has(path)));
-    Found { unused: unused.cloned().collect(), installations }
+    Found { unused: unused.cloned().collect(), installations, passed_over }
 }
 
 fn discover(index: &Index<'_>) -> Vec<Installation> {

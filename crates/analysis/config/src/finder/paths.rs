@@ -48,6 +48,10 @@ pub fn is_sample(path: &str) -> bool {
     folder_of(path).split('/').any(|folder| FOLDERS.contains(&folder))
 }
 
+pub(crate) fn is_template(path: &str) -> bool {
+    without_template_suffix(path) != path
+}
+
 pub(super) fn without_template_suffix(path: &str) -> &str {
     TEMPLATE_SUFFIXES.iter().find_map(|suffix| path.strip_suffix(suffix)).unwrap_or(path)
 }

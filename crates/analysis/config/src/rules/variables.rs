@@ -148,5 +148,18 @@ fn find_filler(file: &ConfigFile<'_>, variable: &Variable<'_>) -> Filler {
     // Templates mostly use lower case, and Flux replaces variables from a file that is seldom given.
     let is_upper_case = !variable.name.contains(char::is_lowercase);
     let is_flux = mentions("HelmRelease");
-    if is_upper_case && (is_defined || has_env_source && !is_flux) { Filler::Loki } else { Filler::Unknown }
+    if is_upper_case && (is_defined || has_env_source && !is_flux) {
+        Filler::Loki
+    } else if is_in_template(file, variable.line) {
+        Filler::Tool
+    } else {
+        Filler::Unknown
+    }
+}
+
+/// Of joined files, only the one with this line counts.
+fn is_in_template(file: &ConfigFile<'_>, line: usize) -> bool {
+    let offset: usize = file.text.split_inclusive('\n').take(line.saturating_sub(1)).map(str::len).sum();
+    let part = file.startup.files.iter().find(|part| part.range.contains(&offset));
+    part.map_or(file.startup.is_template, |part| crate::finder::is_template(&part.name))
 }

@@ -41,6 +41,8 @@ pub(crate) struct Startup {
     pub(crate) is_one_cluster: bool,
     /// Whether the configuration has another name than the file that the processes read.
     pub(crate) is_guess: bool,
+    /// Whether the file's name says that a tool fills it in.
+    pub(crate) is_template: bool,
     /// The first file that starts Loki with this configuration.
     pub(crate) launcher_text: Option<String>,
     /// The files of a Helm release, if the text joins several.

@@ -46,7 +46,7 @@ impl Scope {
             Some(rest) if !rest.starts_with('/') => [&typed, rest].concat(),
             _ => self.name_outside(&self.root.join(path)),
         };
-        found.installations.iter_mut().for_each(|it| it.rename_files(&rename));
+        found.installations.iter_mut().chain(&mut found.passed_over).for_each(|it| it.rename_files(&rename));
         found.unused.iter_mut().for_each(|path| *path = rename(path));
         found
     }

@@ -53,6 +53,12 @@ impl Choice<'_> {
             self.name.is_some_and(|name| name.trim_end_matches('/') == it.name.trim_end_matches('/'))
         };
 
+        if let Some(index) = files.found.passed_over.iter().position(is_meant) {
+            let named = files.found.passed_over.swap_remove(index);
+            files.found.unused.retain(|path| !named.has(path));
+            *all = vec![named];
+        }
+
         // An installation that is alone, or equal to the others, has another name.
         let is_elsewhere = |name: &str| {
             let word = name.rsplit(' ').next().unwrap_or(name).split(':').next().unwrap_or(name);
