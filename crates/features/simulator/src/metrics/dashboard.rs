@@ -193,7 +193,9 @@ fn blind_spans(scrapes: &Scrapes) -> Vec<[Instant; 2]> {
 
         match spans.last_mut() {
             Some([_, end]) if *end == earlier.at => *end = later.at,
-            _ => spans.push([earlier.at, later.at]),
+            _ if later.is_all_active() => spans.push([earlier.at, later.at]),
+            // The entries may have changed before the first request failed.
+            _ => {}
         }
     }
     spans

@@ -85,6 +85,17 @@ fn after_two_kills_requests_fail_first_then_gossip_notices_and_the_ring_last() {
 }
 
 #[test]
+fn failures_that_begin_with_leaving_entries_are_no_blind_span() {
+    let steps = ["loki-1", "loki-2"].map(|pod| ("61s", on("terminate", pod)));
+    let mut scenario = cluster(3, &steps);
+    scenario.options.lifecycler.final_sleep = ringside_engine::sim::GoDuration::secs(25);
+    let shown = dashboard(&play(scenario, 80));
+
+    assert!(value(&shown, ACTIVE, 80) < 2.0);
+    assert!(shown.blind_spans.is_empty(), "{}", shown.describe_blind_spans());
+}
+
+#[test]
 fn pods_disagree_in_an_uneven_split_but_not_in_an_even_one() {
     for (side, active) in [(&["loki-4", "loki-5"][..], "2 to 4"), (&["loki-3", "loki-4", "loki-5"], "3")] {
         let rest: Vec<_> = (0..6 - side.len()).map(|index| format!("loki-{index}")).collect();
