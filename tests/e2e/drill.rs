@@ -42,3 +42,32 @@ fn user_investigates_acts_and_sees_the_result() {
     page.wait_for_text("#drill-problem", "use 1, 2 or 3");
     page.assert_console_is_clean();
 }
+
+#[test]
+fn an_answer_keeps_the_progress_that_another_tab_has_saved() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    let open = |seed| {
+        page.navigate(&format!("#/drill?v=1&level=1&seed={seed}"));
+        page.reload();
+        page.wait_until("the drill", |page| page.count("[data-call]") > 0);
+    };
+    let finish = || {
+        page.click("[data-call]:not([data-call=Act])");
+        page.wait_until("the result", |page| page.count(".drill-strips") > 0);
+    };
+    open(2);
+    finish();
+    let other = page.eval(
+        "const saved = localStorage.getItem('ringside-drills'); localStorage.clear(); return saved",
+        &[],
+    );
+
+    open(3);
+    page.eval("localStorage.setItem('ringside-drills', arguments[0])", &[other]);
+    finish();
+
+    page.navigate("#/drill?v=1&level=1&seed=3,2");
+    page.reload();
+    page.wait_until("both drills are done", |page| page.count(".drill-top :is(.well, .wrong)") == 2);
+}

@@ -226,6 +226,10 @@ impl DrillSession {
             open.is_finished().then(|| (review(), open.drill.level, open.drill.seed))
         });
         let Some((review, level, seed)) = review.flatten() else { return };
+        // Another tab may have finished a drill since this page was opened.
+        if let Some(saved) = browser::local_storage_get(PROGRESS_KEY) {
+            self.progress.set(DrillProgress::from_text(&saved));
+        }
         self.progress
             .update(|progress| progress.record(level, seed, review.is_handled_well(assessment, &action)));
         browser::local_storage_set(PROGRESS_KEY, &self.progress.with_untracked(DrillProgress::to_text));
