@@ -1,5 +1,7 @@
 //! Compares the order in which the simulator and the real kube-controller-manager delete and create pods.
 
+#![allow(clippy::disallowed_types, reason = "the real controller runs by the real clock")]
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::process::Child;
