@@ -54,7 +54,7 @@ fn an_answer_keeps_the_progress_that_another_tab_has_saved() {
     };
     let finish = || {
         page.click("[data-call]:not([data-call=Act])");
-        page.wait_until("the result", |page| page.count(".drill-strips") > 0);
+        page.wait_until("the result", |page| page.count(".drill-right, .drill-wrong") > 0);
     };
     open(2);
     finish();
