@@ -39,7 +39,7 @@ fn the_home_page_leads_to_the_tour_which_plays_by_keyboard_and_hands_over_to_sim
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
     let has_prefetched =
-        "return performance.getEntriesByType('resource').some(({ name }) => /views.*wasm$/.test(name))";
+        "return performance.getEntriesByType('resource').some(({ name }) => /player.*wasm$/.test(name))";
     page.wait_until("the player is prefetched", |page| page.eval(has_prefetched, &[]) == true);
     page.click(".home-tour a");
     page.wait_until("the tour", |page| page.count("#picture canvas") == 1);
