@@ -121,6 +121,7 @@ impl Cell {
                 )
             }
             (LineOutcome::UnflushedLost, _) => ("loses", "Recent ones lost", "", "recent LOST"),
+            (LineOutcome::SomeLost, _) => ("loses", "Some are lost", "· the replay skips them", "some LOST"),
             (LineOutcome::Dropped, _) => ("fails", "Clients drop some", "after 4–9 min", "some dropped"),
             (LineOutcome::Unknown, _) if shape.needs_shared_disk() => {
                 ("warns", "Unknown", "· needs a shared disk", "unknown, needs a shared disk")
@@ -135,6 +136,16 @@ impl Cell {
     }
 
     fn of_hidden_lines(event: Event, outcome: EventOutcome, shape: ClusterShape) -> Self {
+        if event.hides_by_replay(shape) {
+            let detail = "· none lost if clients retry, but a third crash loses some";
+            return Self::new(
+                "warns",
+                "Some can be hidden until flushed",
+                detail,
+                "some hidden, kept if retried",
+            );
+        }
+
         let (text, short) = match (outcome.lines, event) {
             (LineOutcome::NewHidden, _) => ("Some new ones hidden", "new ones hidden"),
             (_, Event::ObjectStoreOutage) => ("Older ones hidden", "older hidden"),
@@ -173,6 +184,13 @@ impl Cell {
             }
         }
         self
+    }
+
+    /// For safe lines of which every copy is replayed. The risk is so rare that the cell keeps its tone.
+    pub fn add_replay_exception(&mut self) {
+        self.text += ", except for a few lines";
+        self.detail = "of idle streams or parallel senders";
+        self.short += ", except a few";
     }
 
     pub fn to_text(&self) -> String {

@@ -138,10 +138,15 @@ impl Event {
         let is_flushed = shape.flushes_on_shutdown && shape.does_last_flush_end();
         match self {
             _ if !shape.has_wal => false,
-            Self::Upgrade => shape.restart_lines() == LineHarm::None && !is_flushed,
+            Self::Upgrade | Self::Drain => shape.restart_lines() == LineHarm::None && !is_flushed,
             Self::Crash { pods } => pods >= shape.replica_count() && shape.replays_after_crash(),
             _ => false,
         }
+    }
+
+    /// Whether it leaves only one of three copies complete, because pushes disturb the replays of the other two.
+    pub fn hides_by_replay(self, shape: ClusterShape) -> bool {
+        self == Self::Crash { pods: 2 } && shape.replica_count() == 3 && shape.replays_after_crash()
     }
 
     /// Whether several single binaries crash, and none is left.

@@ -2,7 +2,7 @@
 
 use ringside_draw::timeline::LineLevel;
 use ringside_engine::sim::Omission;
-use ringside_engine::sim::lines::{LineAccount, LineShares, LineState};
+use ringside_engine::sim::lines::{Cause, LineAccount, LineShares, LineState};
 
 use super::outcome::LineOutcome;
 
@@ -29,10 +29,13 @@ impl LineVerdict {
 
     pub fn of(shares: &LineShares, account: &LineAccount<'_>) -> Self {
         let losses = shares.gaps.iter().filter(|gap| gap.state == LineState::Lost);
-        let mut losers = losses.flat_map(|gap| &gap.pods).copied();
+        let mut losers = losses.clone().flat_map(|gap| &gap.pods).copied();
 
         let mut verdict = Self::default();
         match level_of(shares, account) {
+            LineLevel::Lost if losses.clone().all(|gap| gap.cause == Cause::IncompleteReplay) => {
+                verdict.outcome = LineOutcome::SomeLost
+            }
             LineLevel::Lost if losers.clone().any(|pod| account.has_lost_chunks(pod)) => {
                 verdict.outcome = LineOutcome::AllLost
             }

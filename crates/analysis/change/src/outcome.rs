@@ -66,6 +66,8 @@ pub enum LineOutcome {
     Unknown,
     /// Pushes fail for longer than clients retry.
     Dropped,
+    /// Every copy of them was skipped in a replay, or destroyed.
+    SomeLost,
     UnflushedLost,
     AllLost,
 }
@@ -168,7 +170,7 @@ impl EventOutcome {
     }
 
     pub fn loses_lines(self) -> bool {
-        self.lines >= LineOutcome::UnflushedLost
+        self.lines >= LineOutcome::SomeLost
     }
 }
 

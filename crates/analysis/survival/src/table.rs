@@ -4,7 +4,7 @@ use ringside_change::assumptions::{assume_services, list_unknown};
 use ringside_change::event::Event;
 pub use ringside_change::event::ROW_COUNT;
 use ringside_change::judge::JudgedEvent;
-use ringside_change::outcome::EventOutcome;
+use ringside_change::outcome::{EventOutcome, LineOutcome};
 use ringside_cluster::facts::{ClusterFacts, Fact, Reason, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::sim::SimulationError;
@@ -107,11 +107,11 @@ impl Table {
         self.given().cluster.stopped_by.is_some()
     }
 
-    /// Whether some cell may call lines safe because every copy is replayed from a WAL.
-    pub fn rests_on_replay(&self) -> bool {
-        let events = Event::of_table(self.given().shape);
-        let replays = |variant: &Variant| events.iter().any(|event| event.replays_every_copy(variant.shape));
-        !self.is_broken() && self.variants.iter().any(replays)
+    /// Whether a row calls lines safe although, in some variant, every copy is replayed from a WAL.
+    pub fn rests_on_replay(&self, row: usize) -> bool {
+        let event = Event::of_table(self.given().shape)[row];
+        self.rows[row].iter().flatten().all(|outcome| outcome.lines == LineOutcome::Safe)
+            && self.variants.iter().any(|variant| event.replays_every_copy(variant.shape))
     }
 
     pub fn is_complete(&self) -> bool {

@@ -32,7 +32,7 @@ impl Verdict {
         match (upgrade.lines, node_loss.lines) {
             (LineOutcome::AllLost, _) => Self::UpgradeLosesAll,
             (LineOutcome::UnflushedLost, _) => Self::UpgradeLosesUnflushed,
-            _ if crash.loses_lines() => Self::CrashLosesUnflushed,
+            _ if crash.lines >= LineOutcome::UnflushedLost => Self::CrashLosesUnflushed,
             _ if crash.awaits == Some(Repair::FixProbe) => Self::ReplayNeverEnds,
             (_, LineOutcome::AllLost) if drain.is_some_and(|it| it.lines == LineOutcome::AllLost) => {
                 Self::MoveLosesAll

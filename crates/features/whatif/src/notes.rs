@@ -18,6 +18,7 @@ use super::counting::replica_sets::ReplicaMap;
 
 pub(super) const DISKS_KEPT: &str = "Log lines, if the disks are kept";
 pub(super) const DISKS_LOST: &str = "Log lines, if the disks are lost";
+pub(super) const SKIPPED_LINES: &str = "A crashed pod that is still ACTIVE in the ring gets pushes during its replay, which then skips some lines.";
 pub(super) const NO_WAL: &str =
     "A pod that crashes has no WAL to replay, so it loses its copies of unflushed lines.";
 /// It follows any word that lines are safe while pushes fail.
@@ -112,6 +113,8 @@ pub(super) fn describe_lost_lines(
     let mut kept = "No accepted line is lost: each pod replays its WAL when it returns.".to_owned();
     if !shape.replays_after_crash() {
         kept = NO_WAL.to_owned();
+    } else if shape.ingesters > 1 && loses_every_copy(map, lost) {
+        kept = format!("Each pod replays its WAL when it returns. {SKIPPED_LINES} Those can be lost.");
     }
     if let Some(share) =
         map.query_spare_without(lost).and_then(|spare| map.share_with_copies_up_to(spare, lost))

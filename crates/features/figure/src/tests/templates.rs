@@ -18,11 +18,11 @@ fn first_story(cluster: &str) -> String {
 
 #[test]
 fn the_example_is_the_first_story_of_its_cluster() {
-    use Tone::{Fails, Works};
+    use Tone::{Fails, Warns, Works};
 
     let story = write_template("incident", "", &[]).unwrap();
     assert_eq!(story, first_story(EXAMPLE));
-    assert_eq!(tones(&story), [[Works, Works, Works], [Fails, Fails, Works], [Works, Works, Works]]);
+    assert_eq!(tones(&story), [[Works, Works, Works], [Fails, Fails, Works], [Works, Works, Warns]]);
 }
 
 #[test]

@@ -9,7 +9,7 @@ use super::usual_tokens::{USUAL_TOKENS, has_few_tokens};
 
 /// It follows any word that lines are safe because every copy is replayed. The simulator doesn't have this bug of Loki's.
 pub const REPLAY_EXCEPTION: &str =
-    "One exception: a WAL replay can drop the newest lines of a stream that had just been idle.";
+    "One exception: a WAL replay can drop a few lines of idle streams or parallel senders.";
 /// Where the site explains that.
 pub const REPLAY_PAGE: &str = "learn/runbooks.html#what-a-wal-replay-can-miss";
 

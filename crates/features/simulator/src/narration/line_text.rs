@@ -9,7 +9,7 @@ use ringside_draw::timeline::{LineLevel, format_share};
 use ringside_engine::base::time::Instant;
 use ringside_engine::loki::service::Availability;
 use ringside_engine::sim::Simulation;
-use ringside_engine::sim::lines::{Cause, LineGap};
+use ringside_engine::sim::lines::{Cause, LineGap, LineState};
 
 use crate::health::lines::{LineStatus, REPLAY_EXCEPTION};
 use crate::health::usual_tokens::describe_usual_share;
@@ -113,6 +113,9 @@ fn explain_gap(gap: &LineGap, verdict: LineVerdict, simulation: &Simulation) -> 
         Cause::IngesterStopped => format!("Some lines are on the {disks} of {who}, where no query looks."),
         Cause::IngesterUnreached => format!("Some lines are in {who}, which queries can’t use."),
         Cause::IndexPending => "Some lines are flushed, but queriers don’t have their index yet.".to_owned(),
+        Cause::IncompleteReplay => {
+            format!("Pushes reached {who} during a WAL replay, which then skips some lines.")
+        }
         Cause::TooFewCopies => "Some lines have so few copies that a query can skip them all.".to_owned(),
         Cause::IndexLost => format!("The index of flushed lines was lost with the {disks} of {who}."),
         Cause::OwnDirectory => {
@@ -135,11 +138,14 @@ fn explain_gap(gap: &LineGap, verdict: LineVerdict, simulation: &Simulation) -> 
         (Cause::ObjectStoreDown, _) => "They return with the object store.".to_owned(),
         (Cause::IngesterStopped, _) => format!("They return when {run} again."),
         (Cause::IngesterUnreached, _) => "They return when all queriers can.".to_owned(),
-        (Cause::IndexPending | Cause::TooFewCopies, Some(at)) => {
+        (Cause::IncompleteReplay, _) if gap.state == LineState::Lost => {
+            "Nothing brings them back.".to_owned()
+        }
+        (Cause::IndexPending | Cause::IncompleteReplay | Cause::TooFewCopies, Some(at)) => {
             let sampled_at = Instant::from_nanos(at.nanos().next_multiple_of(1_000_000_000));
             format!("They return by {}.", sampled_at.format_stopwatch(0))
         }
-        (Cause::IndexPending | Cause::TooFewCopies, None) => String::new(),
+        (Cause::IndexPending | Cause::IncompleteReplay | Cause::TooFewCopies, None) => String::new(),
         (Cause::OwnDirectory, _) => format!("Only storage that all {unit}s share prevents that."),
         (Cause::IndexLost | Cause::ChunksLost | Cause::DiskLost | Cause::NoWal, _) => {
             "Nothing brings them back.".to_owned()

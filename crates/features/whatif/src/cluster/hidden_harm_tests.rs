@@ -291,15 +291,15 @@ fn the_advice_to_leave_minio_says_what_becomes_of_the_old_logs() {
 }
 
 #[test]
-fn the_table_names_the_exception_once_if_every_copy_is_replayed() {
+fn the_table_names_the_exception_in_each_row_that_replays_every_copy() {
     for (settings, count) in [
-        ("mode=single-binary&ingesters=1&replication_factor=1&storage=filesystem", 1),
-        ("storage=object-store&unready_pods=off", 1),
+        ("mode=single-binary&ingesters=1&replication_factor=1&storage=filesystem", 3),
+        ("storage=object-store&unready_pods=off", 2),
         ("storage=object-store&unready_pods=off&flush_on_shutdown=on", 0),
     ] {
         let text = table(&WhatIfQuery::from_link(&format!("survives.html?{settings}")).unwrap());
 
-        assert_eq!(text.matches(REPLAY_LINK).count(), count, "{text}");
+        assert_eq!(text.matches("except for a few lines").count(), count, "{text}");
         assert!(!text.contains("loses a log line") && !text.contains("Your logs survive"), "{text}");
     }
 }

@@ -83,7 +83,7 @@ impl Comparison {
             costs.push(Cost {
                 is_alarming: cells
                     .iter()
-                    .any(|cell| cell.lines[1] >= LineOutcome::UnflushedLost && cell.is_of_lines),
+                    .any(|cell| cell.lines[1] >= LineOutcome::SomeLost && cell.is_of_lines),
                 ..Cost::new(kind, capitalize(&cells[0].event), effects.join(" "))
             });
         }

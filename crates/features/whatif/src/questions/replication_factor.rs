@@ -8,7 +8,7 @@ use crate::counting::independent_failures::DowntimeModel;
 use crate::counting::multi_stream_pushes::{STREAMS_PER_PUSH, TYPICAL_STREAM_COUNT};
 use crate::counting::zone_sizes::{ZONES, even_zone_sizes};
 use crate::example_runs::{Victim, loss_link};
-use crate::notes::{AnswerNote, DISKS_KEPT, DISKS_LOST, NO_WAL, REFUSED_LINES};
+use crate::notes::{AnswerNote, DISKS_KEPT, DISKS_LOST, NO_WAL, REFUSED_LINES, SKIPPED_LINES};
 use crate::parameter::{DOWN_MINUTES, FACTOR};
 use crate::supplement::Supplement;
 use crate::unit::MINUTES_PER_MONTH;
@@ -103,6 +103,10 @@ fn supplement(query: &WhatIfQuery) -> Supplement {
     let Some(spare) = shape.spare() else { return Supplement::default() };
     let kept = if !shape.replays_after_crash() {
         NO_WAL
+    } else if shape.replica_count() == 1 && shape.ingesters > 1 {
+        &format!(
+            "{SKIPPED_LINES} Those are lost. While one ingester is out of the ring, queries can also fail or lack its recent lines."
+        )
     } else if spare == 0 {
         "No accepted line is lost. But while one ingester is out of the ring, even for a restart, queries can fail or lack its recent lines."
     } else {

@@ -65,7 +65,10 @@ pub(crate) fn describe_conditions(shape: ClusterShape, event: Event, outcome: Ev
         _ => String::new(),
     };
     let depends_on_folders = match event {
-        Event::Crash { .. } => outcome.lines > LineOutcome::NewHidden,
+        Event::Crash { .. } => {
+            outcome.lines > LineOutcome::NewHidden && !shape.replays_after_crash()
+                || outcome.lines > LineOutcome::SomeLost
+        }
         Event::Upgrade | Event::Drain => shape.folders.has(Lifetime::Node),
         _ => false,
     };

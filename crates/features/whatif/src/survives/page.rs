@@ -22,7 +22,7 @@ use super::report::SurvivalReport;
 use super::table::QueryTable;
 use super::words::{explain, explain_absence};
 use crate::compare::comparison_query;
-use crate::notes::{describe_unflushed_time, render_replay_exception, text};
+use crate::notes::{describe_unflushed_time, text};
 use crate::run_view::cards::MAX_CARDS;
 use crate::run_view::render_now_and_after;
 use crate::survives::tour::Tour;
@@ -181,11 +181,9 @@ fn render_guides(shape: ClusterShape, recommended: Option<(&str, &str)>) -> Mark
     }
 }
 
-/// What can lose lines stays unfolded.
 fn render_limits(table: &QueryTable) -> Markup {
     let limits = table.describe_limits();
     html! {
-        @if table.rests_on_replay() { (render_replay_exception()) }
         @if !limits.is_empty() { details { summary { "Other assumptions" } (limits) } }
     }
 }
@@ -313,6 +311,7 @@ fn render_lines_by_age(outcomes: [LineOutcome; 2], shape: ClusterShape) -> Marku
                     @match outcome {
                         LineOutcome::AllLost => span class="fails" { "all lost" },
                         LineOutcome::UnflushedLost => { span { "kept" } span class="fails" { "lost" } },
+                        LineOutcome::SomeLost => { span { "kept" } span class="fails" { "some lost" } },
                         LineOutcome::Unknown => span { "unknown" },
                         _ => span { "kept" },
                     }

@@ -18,7 +18,7 @@ use super::remedy::Recommendation;
 use super::table::QueryTable;
 use crate::cluster::open::{OpenQuestion, Outcome, ask, describe_choice};
 use crate::cluster::strip::describe_facts;
-use crate::notes::{RUNBOOKS_PAGE, SITE_IN_WORDS, describe_replay_exception};
+use crate::notes::{RUNBOOKS_PAGE, SITE_IN_WORDS};
 use crate::questions::store_outage::FAILURE_TIME_METRICS;
 use crate::survives::tour::Tour;
 use crate::{ChartUnit, DataPoint, Estimate, WhatIfAnswer, WhatIfQuery};
@@ -122,12 +122,7 @@ impl QueryTable {
              Other clients give up sooner: see {site}{RUNBOOKS_PAGE}#which-clients-retry.",
             shape.flush_secs, shape.replay_secs
         );
-        let exception = if self.rests_on_replay() {
-            describe_replay_exception(&format!("{site}{RUNBOOKS_PAGE}"))
-        } else {
-            String::new()
-        };
-        join_sentences([&*times, &*self.describe_limits(), &*exception])
+        join_sentences([&*times, &*self.describe_limits()])
     }
 
     /// Whether a row without a run is that of a drain which no eviction gets past.

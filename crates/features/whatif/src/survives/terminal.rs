@@ -79,8 +79,7 @@ impl QueryTable {
             "Assumes {}\u{202f}s to flush, {}\u{202f}s to replay the WAL, and clients that retry like Alloy.",
             shape.flush_secs, shape.replay_secs
         );
-        let exception = if self.rests_on_replay() { "A replay can miss a few lines." } else { "" };
-        join_sentences([&*times, exception, "--verbose lists the other assumptions."])
+        join_sentences([&*times, "--verbose lists the other assumptions."])
     }
 }
 

@@ -118,6 +118,10 @@ fn give_reason(verdict: Verdict, shape: ClusterShape, outcomes: Outcomes) -> Str
             "Older logs are in the object store, but all copies of recent logs are on one machine for {}.",
             describe_unflushed_time(shape)
         ),
+        Verdict::DiskLosesUnflushed if outcomes[1].is_some_and(|crash| crash.loses_lines()) => &format!(
+            "Recent logs have only one copy for {}, and even a crash loses some of them.",
+            describe_unflushed_time(shape)
+        ),
         Verdict::DiskLosesUnflushed => &format!(
             "Older logs are in the object store, but recent logs have only one copy for {}.",
             describe_unflushed_time(shape)

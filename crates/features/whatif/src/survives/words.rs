@@ -19,7 +19,7 @@ use super::notes::{MINIO_MIGRATION, describe_conditions};
 use super::remedy::Recommendation;
 use super::table::QueryTable;
 use crate::cluster::open::describe_choice;
-use crate::notes::{REFUSED_LINES, describe_unflushed_time};
+use crate::notes::{REFUSED_LINES, SKIPPED_LINES, describe_unflushed_time};
 
 impl QueryTable {
     /// What stands in the place of a recommendation.
@@ -43,6 +43,13 @@ impl QueryTable {
         if setting.is_some_and(|(name, _)| self.query.depends_on_chart_version(name)) {
             cells.truncate(1);
             cells[0].condition = Some(AT_WORST.into());
+        }
+
+        if column == Column::Lines && self.rests_on_replay(row) {
+            cells
+                .iter_mut()
+                .filter(|cell| cell.text.starts_with("Safe if") || cell.text == "Safe")
+                .for_each(Cell::add_replay_exception);
         }
 
         let shape = self.given().shape;
@@ -199,6 +206,7 @@ pub(crate) fn explain(event: Event, shape: ClusterShape, outcome: EventOutcome) 
             "Unflushed lines are lost with their last copy. They cover {}.",
             describe_unflushed_time(shape)
         ),
+        LineOutcome::SomeLost => SKIPPED_LINES,
         LineOutcome::Dropped => REFUSED_LINES,
         LineOutcome::Unknown if shape.needs_shared_disk() => {
             "Queries only find all flushed lines if the pods share one disk."
@@ -210,6 +218,9 @@ pub(crate) fn explain(event: Event, shape: ClusterShape, outcome: EventOutcome) 
         LineOutcome::Hidden if event == Event::Upgrade && !shape.has_volumes() => {
             "If each flush ends within the grace period, queries only miss recent lines for about 6 minutes."
         }
+        LineOutcome::Hidden if event.hides_by_replay(shape) => &format!(
+            "{SKIPPED_LINES} Only one copy is complete then, and a query can miss it until it is flushed."
+        ),
         LineOutcome::Hidden | LineOutcome::NewHidden => {
             "Some lines have too few copies in reach, so a query can miss them for a while."
         }
@@ -230,7 +241,15 @@ pub(crate) fn explain(event: Event, shape: ClusterShape, outcome: EventOutcome) 
     } else {
         ""
     };
-    join_sentences([&*explain_course(event, shape, outcome), effect, retries])
+    let flush = if event == Event::Upgrade
+        && outcome.lines == LineOutcome::Safe
+        && event.replays_every_copy(shape)
+    {
+        "A WAL replay can drop a few lines. A flush on shutdown prevents that, but each pod takes longer to stop."
+    } else {
+        ""
+    };
+    join_sentences([&*explain_course(event, shape, outcome), effect, retries, flush])
 }
 
 fn explain_without_kubernetes(shape: ClusterShape, event: Event) -> Option<&'static str> {

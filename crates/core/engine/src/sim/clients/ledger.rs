@@ -88,6 +88,10 @@ impl Ledger {
         &self.holders[pod as usize].storage
     }
 
+    pub(crate) fn storages(&self) -> impl Iterator<Item = &StorageLog> {
+        self.holders.iter().map(|holder| &holder.storage)
+    }
+
     /// Adds a record with `line_count` log lines, and returns its ID.
     pub(crate) fn add_record(&mut self, line_count: u32) -> u32 {
         let id = self.next_record_id;

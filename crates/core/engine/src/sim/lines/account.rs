@@ -285,6 +285,7 @@ impl<'a> LineAccount<'a> {
             (_, Index::OwnQuerierOnly) if self.queriers.contains(&pod) => Cause::OwnDirectory,
             (Chunk::LostWithDisk, Index::Unflushed) => Cause::DiskLost,
             (Chunk::Dropped, Index::Unflushed) => Cause::NoWal,
+            (Chunk::SkippedInReplay, _) => Cause::IncompleteReplay,
             _ if self.do_chunk_reads_fail() && !copy.is_unflushed() => Cause::ObjectStoreDown,
             _ if self.is_served(pod, copy) && self.plans.iter().all(|plan| plan.may_use(pod)) => {
                 Cause::TooFewCopies

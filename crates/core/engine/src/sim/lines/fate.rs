@@ -35,6 +35,8 @@ pub enum Cause {
     IngesterStopped,
     /// A copy is in a running ingester that queries don't use.
     IngesterUnreached,
+    /// An ingester received pushes while it replayed its WAL, and left the line out.
+    IncompleteReplay,
     /// Queries can reach all copies, but may leave out that many ingesters. Nothing repairs a missed copy.
     TooFewCopies,
     /// A copy is in one pod's own directory, and too old for the other pods' queriers to ask for it.

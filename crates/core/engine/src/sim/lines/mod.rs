@@ -18,6 +18,7 @@ pub(super) mod keys;
 mod observe;
 pub(crate) mod phase;
 pub(crate) mod queries;
+mod replay;
 mod replicas;
 pub(super) mod routes;
 pub(crate) mod shares;

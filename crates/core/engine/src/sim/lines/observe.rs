@@ -11,7 +11,7 @@ use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::{HeartbeatHealth, InstanceDesc, Operation};
 use crate::sim::clients::requests::QUERY_TIMEOUT;
 use crate::sim::network::dns::{HostPort, address_with_port};
-use crate::sim::{Options, Pod, Process, Simulation, Target, World};
+use crate::sim::{Options, Pod, Process, RingRole, ServiceState, Simulation, Target, World};
 
 /// Reading the ring of every process each second would take longer than simulating a large cluster.
 const MAX_VIEWPOINTS: usize = 8;
@@ -37,6 +37,12 @@ const WRITE_PATH: RequestPath = RequestPath {
     serves: Process::takes_lines,
     operation: Operation::WRITE_NO_EXTEND,
     timeout: |options| options.workload.push_timeout.0,
+};
+
+/// Loki doesn't wait for the end of a replay before it takes a push.
+pub(super) const REPLAY_PATH: RequestPath = RequestPath {
+    serves: |process| process.takes_lines() || ingester_state(process) == Some(ServiceState::Starting),
+    ..WRITE_PATH
 };
 
 pub(super) const READ_PATH: RequestPath = RequestPath {
@@ -76,6 +82,7 @@ impl Simulation {
     #[inline(never)]
     pub(crate) fn update_ledger(&mut self, event_at: Instant) {
         self.sample_routes();
+        self.disturb_replays(event_at);
         let second = event_at.since(Instant::START).as_secs();
         let next_sample_at = Instant::START + Duration::from_secs(second + 1);
         let sampled_at = std::mem::replace(&mut self.world.ledger.routes.next_sample_at, next_sample_at);
@@ -228,6 +235,10 @@ impl Process {
         });
         members.collect()
     }
+}
+
+pub(super) fn ingester_state(process: &Process) -> Option<ServiceState> {
+    process.modules.iter().find(|module| module.work == RingRole::Ingester).map(|module| module.state)
 }
 
 impl Member {

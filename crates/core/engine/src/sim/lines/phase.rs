@@ -3,10 +3,11 @@
 use std::ops::Range;
 
 use super::account::LineAccount;
+use super::observe::ingester_state;
 use crate::base::time::Instant;
 use crate::dskit::lifecycle::RingKind;
 use crate::sim::events::event::EventKind;
-use crate::sim::{Pod, Process, RingRole, ServiceState, Simulation, World};
+use crate::sim::{Pod, Process, ServiceState, Simulation, World};
 
 /// Where one lane stands for several pods, it shows the last of their phases in this order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -81,10 +82,6 @@ impl LineAccount<'_> {
             _ => IngesterPhase::Idle,
         }
     }
-}
-
-fn ingester_state(process: &Process) -> Option<ServiceState> {
-    process.modules.iter().find(|module| module.work == RingRole::Ingester).map(|module| module.state)
 }
 
 pub(crate) fn waits_for_dead_entry(process: &Process, world: &World) -> bool {

@@ -14,6 +14,10 @@ const INGESTER_LOOKBACK: Nanos = (2 * 60 + 41) * 60 * SECOND;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum StorageEvent {
     Started,
+    /// The replay leaves out the line that arrived this much earlier.
+    LineSkipped {
+        age: Nanos,
+    },
     Replayed,
     FlushRequested,
     /// The end of the flush. The WAL is closed before it, so the next process still replays the lines.
@@ -63,6 +67,7 @@ pub(super) enum Chunk {
     Wal,
     Dropped,
     LostWithDisk,
+    SkippedInReplay,
 }
 
 /// Where the index entry of the flushed chunk is. Without one, no query finds the chunk.
@@ -95,6 +100,7 @@ impl StorageEvent {
                 | Self::WalLost
                 | Self::ChunksLost
                 | Self::IndexLost
+                | Self::LineSkipped { .. }
                 | Self::MemoryDropped { keeps_wal: false }
         )
     }
@@ -146,6 +152,20 @@ impl StorageLog {
         false
     }
 
+    /// Whether the latest process has yet to end its replay, and has skipped no line so far.
+    pub(super) fn is_replay_undisturbed(&self) -> bool {
+        let mut entries = self.0.iter().rev().take_while(|entry| entry.event != StorageEvent::Started);
+        !entries.any(|entry| matches!(entry.event, StorageEvent::LineSkipped { .. } | StorageEvent::Replayed))
+    }
+
+    /// The seconds of the lines that its replays have left out.
+    pub(super) fn skipped_seconds(&self) -> impl Iterator<Item = i64> {
+        self.0.iter().filter_map(|entry| match entry.event {
+            StorageEvent::LineSkipped { age } => Some((entry.at - age) / SECOND),
+            _ => None,
+        })
+    }
+
     pub(crate) fn age(&mut self, time: Nanos) {
         for entry in &mut self.0 {
             entry.at -= time;
@@ -193,6 +213,9 @@ impl StorageLog {
             }
             match next.event {
                 StorageEvent::Exited if !copy.is_unflushed() => shipped_at = shipped_at.min(next.at),
+                StorageEvent::LineSkipped { age } if arrived + age == next.at && copy.is_only_in_wal() => {
+                    copy.chunk = Chunk::SkippedInReplay
+                }
                 StorageEvent::IndexLost => {
                     copy.lose_index(!timing.is_storage_shared && shipped_at <= next.at)
                 }
@@ -273,7 +296,9 @@ impl StorageLog {
             let next_event = self.0.get(self.0.partition_point(|entry| entry.at < start * SECOND));
             let after_event =
                 next_event.map_or(i64::MAX, |entry| next_tick(entry.at + 1, 0, SECOND) / SECOND);
-            let mut end = seconds.end.min(after_event);
+            // A skipped line is the exception, and gets a span of its own.
+            let bounds = self.skipped_seconds().flat_map(|second| [second, second + 1]);
+            let mut end = bounds.filter(|bound| *bound > start).fold(seconds.end.min(after_event), i64::min);
             let mut last = if locate(end - 1) == state { end - 1 } else { start };
             while last + 1 < end {
                 let middle = last.midpoint(end);
@@ -312,6 +337,10 @@ impl CopyState {
 
     pub(crate) fn is_unflushed(self) -> bool {
         self.index == Index::Unflushed
+    }
+
+    pub(super) fn is_only_in_wal(self) -> bool {
+        self.chunk == Chunk::Wal && self.is_unflushed()
     }
 
     pub(crate) fn is_uploaded(self) -> bool {

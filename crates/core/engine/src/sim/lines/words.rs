@@ -33,6 +33,9 @@ impl LineGap {
                 )
             }
             Cause::IngesterUnreached => format!("they return when all queriers use {pods} again."),
+            Cause::IncompleteReplay => {
+                format!("{pods} received pushes during a WAL replay, which then skips some lines.")
+            }
             Cause::TooFewCopies => "they have so few copies that a query can skip them all.".into(),
             Cause::IndexLost => format!("they were flushed, but {pods} lost the index before its upload."),
             Cause::OwnDirectory => format!("only queries that run on {pods} look at the disk that has them."),

@@ -236,7 +236,11 @@ fn a_restarted_pod_replays_its_wal_and_a_lost_disk_has_none() {
     let replay = piles[0].replay.clone().unwrap();
 
     assert_eq!([replay.start, replay.end].map(f64::round), [20.0, 30.0]);
-    assert_eq!((piles[0].disk, count(&piles[0].only_in_wal)), (DiskState::Works, 1_800));
+    // Its entry is still ACTIVE, so pushes disturb the replay.
+    assert_eq!(
+        (piles[0].disk, count(&piles[0].only_in_wal), count(&piles[0].gone)),
+        (DiskState::Works, 1_799, 1)
+    );
     assert_eq!((piles[1].disk, count(&piles[1].only_in_wal)), (DiskState::Lost, 0));
 }
 

@@ -151,6 +151,7 @@ fn describe_remainder(words: &EventWords) -> String {
     let retried = [pushes, queries].map(|requests| requests.level == RequestLevel::Retried);
     let requests = match words.failures() {
         _ if lines == LineOutcome::AllLost => return "You still lose all logs.".to_owned(),
+        _ if lines == LineOutcome::SomeLost => return "You still lose some recent lines.".to_owned(),
         _ if lines == LineOutcome::UnflushedLost => {
             let time = describe_unflushed_time(words.shape);
             return format!("You still lose the newest lines, because they aren’t flushed for {time}.");

@@ -12,6 +12,7 @@ use ringside_cluster::facts::{InstallMethod, Machines};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::{capitalize, join_sentences, spell_number};
 
+use crate::notes::SKIPPED_LINES;
 use crate::survives::notes::describe_conditions;
 use crate::survives::words::{explain, explain_course};
 
@@ -162,6 +163,7 @@ impl EventWords {
                 "you lose all logs on that disk".into()
             }
             (Headline::LinesLost, LineOutcome::AllLost) => "you lose all logs".into(),
+            (Headline::LinesLost, LineOutcome::SomeLost) => "you lose some recent logs".into(),
             (Headline::LinesLost, _) => "you lose recent logs".into(),
             (Headline::Failures, _) => format!("{} fail", self.failures().unwrap_or_default().0),
             (Headline::Doubt, _) if self.has_level(RequestLevel::Unknown) => {
@@ -225,6 +227,7 @@ impl EventWords {
                     plural_noun(self.shape)
                 )
             }
+            Event::Crash { .. } if outcome.lines == LineOutcome::SomeLost => SKIPPED_LINES.to_owned(),
             Event::Crash { pods: 1 } if is_calm => {
                 let (zones, risk) = if shape.is_zone_aware {
                     (" zones", "a loss in another zone")
@@ -369,6 +372,7 @@ impl EventWords {
                 pod_noun(self.shape)
             ),
             LineOutcome::UnflushedLost => "The lines that hadn’t been flushed are lost for good.".into(),
+            LineOutcome::SomeLost => "The lines that the replay skipped are lost for good.".into(),
             LineOutcome::Dropped if !self.shape.has_unread_values => {
                 "No accepted line is lost, but clients dropped some while they waited.".into()
             }
@@ -387,7 +391,8 @@ impl EventWords {
     fn sum_up_failures(&self) -> String {
         match self.failures() {
             Some((requests, worst))
-                if self.outcome.lines == LineOutcome::UnflushedLost && worst.until.is_none() =>
+                if matches!(self.outcome.lines, LineOutcome::SomeLost | LineOutcome::UnflushedLost)
+                    && worst.until.is_none() =>
             {
                 format!("{} also failed, {}.", capitalize(&requests), self.describe_length(worst))
             }

@@ -4,5 +4,6 @@ mod faults;
 mod recorded;
 mod recorded_faults;
 mod recording;
+mod replays;
 mod rules;
 mod versions;
