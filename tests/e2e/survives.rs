@@ -226,7 +226,7 @@ fn clusters_that_fail_or_lose_logs_are_not_called_safe_and_a_working_one_gets_it
     paste(&page, include_str!("../fixtures/clusters/one-pod.yaml"));
     page.wait_for_text("#headline", "but not a lost disk");
     page.wait_for_text("#event-1", "Safe if clients retry for");
-    page.wait_for_text("#limits", "One exception");
+    page.wait_for_text("#event-1", "except for a few lines");
     page.assert_console_is_clean();
 }
 

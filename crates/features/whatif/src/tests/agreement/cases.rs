@@ -3,7 +3,7 @@
 use ringside_change::event::Event::{
     self, Drain, FullDisk, NodeLoss, NodeOutage, ObjectStoreOutage, Upgrade, ZoneOutage,
 };
-use ringside_change::outcome::LineOutcome::{self, AllLost, Dropped, Hidden, Safe, UnflushedLost};
+use ringside_change::outcome::LineOutcome::{self, AllLost, Dropped, Hidden, Safe, SomeLost, UnflushedLost};
 use ringside_change::outcome::Unsimulated;
 use ringside_engine::sim::Repair::{
     self, FixProbe, FreeSpace, MoveVolume, ReplacePod, RestoreNode, Start, Uncordon,
@@ -221,7 +221,7 @@ pub(super) fn three_pods() -> Vec<Case> {
             &values
                 .with("loki.commonConfig.replication_factor", 1)
                 .with_setting("ingester.lifecycler.unregister_on_shutdown", false),
-            &[(Upgrade, outage(Safe)), (CRASH, outage(Safe))],
+            &[(Upgrade, outage(Safe)), (CRASH, outage(SomeLost))],
         ),
     ]
 }
