@@ -173,10 +173,10 @@ else
 endif
 	@echo 'Left out: browsers, proxies$(if $(filter full,$(RINGSIDE_SWEEPS)), and promtool,$(comma) promtool and the full sweeps) (make test-all); Helm, Traefik, Node and Kubernetes (make help).'
 
-# The browser tests come last, so that no compiler takes their cores.
+# The browser tests come last, so that no compiler takes their cores. BESIDE_E2E names work for the time that they leave.
 test-all: test browsers nginx caddy promtool ## `test` with full sweeps, and the tests that need browsers, proxies or promtool
 	@$(PARALLEL) dist/index.html.br test-web test-proxies test-alerts
-	@$(PARALLEL) test-e2e
+	@$(PARALLEL) test-e2e $(BESIDE_E2E)
 
 check: toolchain ## Lints and `test`: run it before a commit
 	@$(MAKE) --no-print-directory lint test
@@ -250,6 +250,10 @@ lint: toolchain ## Formatting, Clippy for this machine and for the browser, and 
 # The lints, in the time that other tests leave. `clippy` is last, because it locks the folder in which those are built.
 idle-lint: package
 	@nice -n 19 $(MAKE) --no-print-directory fmt clippy-web doc clippy
+
+# The pause lets the browser tests start first, because Clippy locks the folder in which they are built.
+idle-clippy: page
+	@sleep 20 && nice -n 19 $(MAKE) --no-print-directory clippy
 
 fmt: toolchain
 	cargo fmt --all --check
