@@ -37,8 +37,8 @@ pub const MAX_TOTAL_BYTES: usize = 256 << 20;
 pub struct Found {
     /// There may be more if it has `MAX_INSTALLATIONS`.
     pub installations: Vec<Installation>,
-    /// Those that aren't a real choice, because they can't be read or only one other is deployed. A user can still
-    /// name one.
+    /// The installations that aren't offered, because they can't be read or only one other is deployed. A user can
+    /// still name one.
     pub passed_over: Vec<Installation>,
     /// Loki's files that belong to none of them.
     pub unused: Vec<String>,

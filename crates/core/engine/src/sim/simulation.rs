@@ -69,7 +69,7 @@ pub(super) enum Rollout {
     RollingUpdate {
         /// The pods that still have to restart. The last one is next.
         remaining: Vec<u32>,
-        /// Those of them that an earlier rollout was deleting. They come back with this one's revision.
+        /// The remaining pods that an earlier rollout was deleting. They come back with this one's revision.
         recreated: Vec<u32>,
         stage: RestartStage,
     },

@@ -76,10 +76,12 @@ impl Process {
     /// leaving. It doesn't respond while it replays its write-ahead log, because in Kubernetes a new pod has
     /// a new address, which the ring only learns when the ingester joins.
     pub fn serves_ingester_queries(&self) -> bool {
-        let ingester = self.modules.iter().find(|module_instance| module_instance.work == RingRole::Ingester);
-        ingester.is_some_and(|module_instance| {
-            (ServiceState::Running..=ServiceState::Stopping).contains(&module_instance.state)
-        })
+        self.ingester_state()
+            .is_some_and(|state| (ServiceState::Running..=ServiceState::Stopping).contains(&state))
+    }
+
+    pub(crate) fn ingester_state(&self) -> Option<ServiceState> {
+        self.modules.iter().find(|module| module.work == RingRole::Ingester).map(|module| module.state)
     }
 
     /// Whether the process accepts queries from clients.

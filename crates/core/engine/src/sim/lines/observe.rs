@@ -11,7 +11,7 @@ use crate::dskit::lifecycle::RingKind;
 use crate::dskit::ring::{HeartbeatHealth, InstanceDesc, Operation};
 use crate::sim::clients::requests::QUERY_TIMEOUT;
 use crate::sim::network::dns::{HostPort, address_with_port};
-use crate::sim::{Options, Pod, Process, RingRole, ServiceState, Simulation, Target, World};
+use crate::sim::{Options, Pod, Process, ServiceState, Simulation, Target, World};
 
 /// Reading the ring of every process each second would take longer than simulating a large cluster.
 const MAX_VIEWPOINTS: usize = 8;
@@ -41,7 +41,7 @@ const WRITE_PATH: RequestPath = RequestPath {
 
 /// Loki doesn't wait for the end of a replay before it takes a push.
 pub(super) const REPLAY_PATH: RequestPath = RequestPath {
-    serves: |process| process.takes_lines() || ingester_state(process) == Some(ServiceState::Starting),
+    serves: |process| process.takes_lines() || process.ingester_state() == Some(ServiceState::Starting),
     ..WRITE_PATH
 };
 
@@ -235,10 +235,6 @@ impl Process {
         });
         members.collect()
     }
-}
-
-pub(super) fn ingester_state(process: &Process) -> Option<ServiceState> {
-    process.modules.iter().find(|module| module.work == RingRole::Ingester).map(|module| module.state)
 }
 
 impl Member {

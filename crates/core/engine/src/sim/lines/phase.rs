@@ -3,7 +3,6 @@
 use std::ops::Range;
 
 use super::account::LineAccount;
-use super::observe::ingester_state;
 use crate::base::time::Instant;
 use crate::dskit::lifecycle::RingKind;
 use crate::sim::events::event::EventKind;
@@ -32,7 +31,7 @@ impl IngesterPhase {
     /// What a running ingester waits for, if it isn't ready yet.
     pub fn before_ready(pod: &Pod, simulation: &Simulation) -> Option<Self> {
         let process = pod.process.as_deref()?;
-        match ingester_state(process)? {
+        match process.ingester_state()? {
             ServiceState::Starting => Some(Self::Replaying),
             ServiceState::Running if simulation.is_ready(pod.index) => None,
             ServiceState::Running if waits_for_dead_entry(process, &simulation.world) => Some(Self::Blocked),
@@ -49,7 +48,7 @@ impl LineAccount<'_> {
             return if is_removed { self.phase_after_leaving(pod) } else { IngesterPhase::Down };
         };
         let flushes = process.final_flush.is_some() || self.ledger.storage(pod.index).final_flush().is_some();
-        match ingester_state(process).unwrap_or(ServiceState::Waiting) {
+        match process.ingester_state().unwrap_or(ServiceState::Waiting) {
             ServiceState::Starting | ServiceState::Running => {
                 IngesterPhase::before_ready(pod, self.simulation).unwrap_or(IngesterPhase::Active)
             }
@@ -62,7 +61,7 @@ impl LineAccount<'_> {
     /// From the start of a pod to the end of its WAL replay, while that is under way.
     pub fn replay(&self, pod: &Pod) -> Option<Range<Instant>> {
         let process = pod.process.as_deref()?;
-        if ingester_state(process)? != ServiceState::Starting {
+        if process.ingester_state()? != ServiceState::Starting {
             return None;
         }
         let started = self.ledger.storage(pod.index).latest_start()?;

@@ -3,7 +3,7 @@
 //! In Loki, new lines advance the counter by which a replay detects duplicates (pkg/ingester/stream.go). How many
 //! lines that displaces depends on the traffic, so here one or two lines of each stream stand for all of them.
 
-use super::observe::{REPLAY_PATH, ingester_state};
+use super::observe::REPLAY_PATH;
 use super::routes::{Route, Routing};
 use super::storage::StorageEvent;
 use super::timing::{Nanos, SECOND, nanos_at};
@@ -14,7 +14,7 @@ impl Simulation {
     /// Distributors follow the ring, in which a crashed ingester stays ACTIVE until its heartbeat times out.
     pub(super) fn disturb_replays(&mut self, at: Instant) {
         let is_replaying = |process: &&Process| {
-            ingester_state(process) == Some(ServiceState::Starting)
+            process.ingester_state() == Some(ServiceState::Starting)
                 && self.world.ledger.storage(process.pod).is_replay_undisturbed()
         };
         let processes = self.pods.iter().filter_map(|pod| pod.process.as_deref());

@@ -152,10 +152,16 @@ impl StorageLog {
         false
     }
 
+    /// What has happened to the latest process, newest first.
+    fn since_start(&self) -> impl Iterator<Item = &Entry> {
+        self.0.iter().rev().take_while(|entry| entry.event != StorageEvent::Started)
+    }
+
     /// Whether the latest process has yet to end its replay, and has skipped no line so far.
     pub(super) fn is_replay_undisturbed(&self) -> bool {
-        let mut entries = self.0.iter().rev().take_while(|entry| entry.event != StorageEvent::Started);
-        !entries.any(|entry| matches!(entry.event, StorageEvent::LineSkipped { .. } | StorageEvent::Replayed))
+        !self
+            .since_start()
+            .any(|entry| matches!(entry.event, StorageEvent::LineSkipped { .. } | StorageEvent::Replayed))
     }
 
     /// The seconds of the lines that its replays have left out.
@@ -175,8 +181,7 @@ impl StorageLog {
 
     /// When the pod's latest process ended the flush of its shutdown.
     pub(super) fn final_flush(&self) -> Option<Nanos> {
-        let mut entries = self.0.iter().rev().take_while(|entry| entry.event != StorageEvent::Started);
-        entries.find(|entry| entry.event == StorageEvent::FlushedOnShutdown).map(|entry| entry.at)
+        self.since_start().find(|entry| entry.event == StorageEvent::FlushedOnShutdown).map(|entry| entry.at)
     }
 
     /// The state at `now` of a copy that the pod took at `arrived`. For the future, nothing else is assumed to
@@ -258,8 +263,7 @@ impl StorageLog {
     }
 
     pub(super) fn has_lost_disk_since_start(&self) -> bool {
-        let mut entries = self.0.iter().rev().take_while(|entry| entry.event != StorageEvent::Started);
-        entries.any(|entry| entry.event == StorageEvent::DiskLost)
+        self.since_start().any(|entry| entry.event == StorageEvent::DiskLost)
     }
 
     /// When the index of a copy is or will be uploaded, unless that waits for a repair or is long past.
@@ -287,6 +291,7 @@ impl StorageLog {
         timing: &Timing,
     ) -> Vec<(Range<i64>, CopyState)> {
         let locate = |second: i64| self.locate(second * SECOND, now, timing);
+        let skipped: Vec<_> = self.skipped_seconds().flat_map(|second| [second, second + 1]).collect();
         let mut spans = Vec::new();
         let mut start = seconds.start;
         while start < seconds.end {
@@ -297,8 +302,8 @@ impl StorageLog {
             let after_event =
                 next_event.map_or(i64::MAX, |entry| next_tick(entry.at + 1, 0, SECOND) / SECOND);
             // A skipped line is the exception, and gets a span of its own.
-            let bounds = self.skipped_seconds().flat_map(|second| [second, second + 1]);
-            let mut end = bounds.filter(|bound| *bound > start).fold(seconds.end.min(after_event), i64::min);
+            let bounds = skipped.iter().copied().filter(|bound| *bound > start);
+            let mut end = bounds.fold(seconds.end.min(after_event), i64::min);
             let mut last = if locate(end - 1) == state { end - 1 } else { start };
             while last + 1 < end {
                 let middle = last.midpoint(end);
