@@ -104,7 +104,13 @@ impl DrillReview {
 
     /// Whether `action` is as good as the best one, to within `TOLERANCE_SECS` of failed requests.
     pub(crate) fn is_as_good_as_best(&self, action: &Action) -> bool {
-        let min_seconds = self.outcomes.iter().map(TrialOutcome::failed_seconds).min().unwrap_or_default();
+        // A pod that is short of CPU time fails no request while it restarts, but that is no cure.
+        let comes_and_goes = self.outcome_of(&Action::Leave).is_some_and(TrialOutcome::fails_now_and_then);
+        let only_pauses = |outcome: &&TrialOutcome| {
+            comes_and_goes && matches!(outcome.deed, Action::Restart(_)) && outcome.fails_now_and_then()
+        };
+        let rivals = self.outcomes.iter().filter(|outcome| !only_pauses(outcome));
+        let min_seconds = rivals.map(TrialOutcome::failed_seconds).min().unwrap_or_default();
         self.outcome_of(action)
             .is_some_and(|outcome| outcome.failed_seconds() <= min_seconds + TOLERANCE_SECS)
     }
@@ -144,6 +150,9 @@ pub(crate) fn describe_outcome(chosen: &TrialOutcome, baseline: &TrialOutcome) -
     if chosen.deed == Action::Leave {
         return match failed_secs {
             0 => "Nothing failed in the next 5 minutes".into(),
+            _ if chosen.fails_now_and_then() => {
+                format!("Requests failed now and then, for {} in all", format_seconds(failed_secs))
+            }
             _ if chosen.is_still_failing() => "Requests still fail after 5 minutes".into(),
             _ => format!("Requests failed for {}, and then worked again", format_seconds(failed_secs)),
         };

@@ -259,3 +259,16 @@ fn dependent_module_failures_do_not_hide_the_cause() {
     let errors = wrong_address_drill.recent_errors();
     assert!(errors.iter().any(|line| line.text.contains("cannot assign requested address")), "{errors:?}");
 }
+
+#[test]
+fn a_restart_that_only_pauses_a_lack_of_cpu_is_not_the_right_answer() {
+    for (level, seed) in [(Difficulty::Two, 4), (Difficulty::Two, 8), (Difficulty::Three, 4)] {
+        let mut drill = Drill::generate(level, seed).unwrap();
+        let outcomes = drill.actions().into_iter().map(|action| Trial::new(&drill, action).unwrap().run());
+        let review = DrillReview::new(outcomes.collect(), drill.is_healthy());
+        let baseline = review.outcome_of(&Action::Leave).unwrap();
+
+        assert!(review.is_as_good_as_best(&Action::Leave), "{level} {seed}");
+        assert!(!review::describe_outcome(baseline, baseline).contains("worked again"), "{level} {seed}");
+    }
+}

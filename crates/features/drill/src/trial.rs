@@ -50,6 +50,16 @@ impl TrialOutcome {
         self.failing.iter().rev().take(10).filter(|fails| **fails).count() > 5
     }
 
+    /// Whether requests fail again and again, also late in the trial, but work for most of the time.
+    pub(crate) fn fails_now_and_then(&self) -> bool {
+        const MIN_PERIODS: usize = 5;
+
+        let half = self.failing.len() / 2;
+        self.failure_periods().len() >= MIN_PERIODS
+            && self.failed_seconds() < half
+            && self.failing[half..].contains(&true)
+    }
+
     /// The periods in which requests failed, as half-open ranges of seconds.
     pub fn failure_periods(&self) -> Vec<(usize, usize)> {
         let mut periods: Vec<(usize, usize)> = Vec::new();
