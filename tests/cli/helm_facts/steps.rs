@@ -85,7 +85,10 @@ fn follow_steps(chart: &Chart, seed: u64, folder: &Path) -> Result<Followed, Str
     }
 
     let steps = printed_steps::parse(&text);
-    let edits: Vec<_> = steps.iter().flat_map(|step| &step.blocks).filter(|block| block.is_yaml).collect();
+    // A later step removes each flag that holds the factor back.
+    let blocks = steps.iter().flat_map(|step| &step.blocks);
+    let edits: Vec<_> =
+        blocks.filter(|block| block.is_yaml && !block.place.contains(" this flag ")).collect();
     if !text.contains("applied the edits") || edits.iter().any(|block| !block.place.starts_with("Merge")) {
         return Ok(Followed::ByHand);
     }

@@ -171,7 +171,14 @@ impl Cell {
         let conditions = Proviso::of_safe_lines(event, outcome, shape);
         let has_copies = conditions.is_empty() && matches!(event, Event::NodeLoss | Event::ZoneOutage);
         let detail = if has_copies { "· the others have copies" } else { "" };
-        Self::new("works", "Safe", detail, "safe").given(conditions)
+        let mut cell = Self::new("works", "Safe", detail, "safe").given(conditions);
+        // The risk is so rare that the cell keeps its tone.
+        if outcome.rests_on_replay {
+            cell.text += ", except for a few lines";
+            cell.detail = "of idle streams or parallel senders";
+            cell.short += ", except a few";
+        }
+        cell
     }
 
     fn given(mut self, conditions: Vec<Proviso>) -> Self {
@@ -184,13 +191,6 @@ impl Cell {
             }
         }
         self
-    }
-
-    /// For safe lines of which every copy is replayed. The risk is so rare that the cell keeps its tone.
-    pub fn add_replay_exception(&mut self) {
-        self.text += ", except for a few lines";
-        self.detail = "of idle streams or parallel senders";
-        self.short += ", except a few";
     }
 
     pub fn to_text(&self) -> String {

@@ -147,6 +147,7 @@ impl Course {
             awaits: last.awaits,
             rests_on: last.rests_on,
             unsimulated: moments().find_map(|moment| moment.unsimulated),
+            rests_on_replay: false,
         }
     }
 }

@@ -81,7 +81,7 @@ impl JudgedEvent {
     /// No run has MinIO's pod, which a drain also evicts.
     fn into_drain(mut self) -> Self {
         if self.shape.minio == Minio::Ephemeral {
-            self.outcome.lines = LineOutcome::AllLost;
+            (self.outcome.lines, self.outcome.rests_on_replay) = (LineOutcome::AllLost, false);
         }
         Self { event: Event::Drain, ..self }
     }
@@ -129,6 +129,7 @@ impl Event {
                 outcome.pushes.level = outcome.pushes.level.max(RequestLevel::Retried);
             }
         }
+        outcome.rests_on_replay = outcome.lines == LineOutcome::Safe && self.replays_every_copy(shape);
         let judged = JudgedEvent { event: self, shape, outcome, recorded };
         Ok(if self == Self::Drain { judged.into_drain() } else { judged })
     }

@@ -20,6 +20,9 @@ pub struct EventOutcome {
     pub rests_on: Option<AssumedTime>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unsimulated: Option<Unsimulated>,
+    /// Whether lines are only safe because every copy is replayed from a WAL, which can drop a few.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub rests_on_replay: bool,
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

@@ -15,6 +15,8 @@ pub enum Rank {
     OtherFailures,
     HiddenLines,
     Retries,
+    /// A WAL replay can drop a few lines of idle streams or parallel senders.
+    RareLoss,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -50,6 +52,8 @@ pub fn find_worse_cells(events: &[Event], first: &Outcomes, second: &Outcomes) -
                 _ => Rank::HiddenLines,
             };
             cells.push(Difference { rank, row, column: Column::Lines });
+        } else if first.rests_on_replay && !second.rests_on_replay && second.lines == LineOutcome::Safe {
+            cells.push(Difference { rank: Rank::RareLoss, row, column: Column::Lines });
         }
     }
     cells

@@ -26,6 +26,13 @@ pub enum Remedy {
     SecondGateway,
 }
 
+/// How much of a ranking is needed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Wanted {
+    Best,
+    All,
+}
+
 pub struct Improvement {
     pub remedy: Remedy,
     pub now: ClusterShape,
@@ -44,12 +51,12 @@ impl Remedy {
         Self::Volumes,
         Self::ObjectStore,
         Self::LeaveMinio,
-        Self::FlushOnShutdown,
         Self::ReadyPodsOnly,
         Self::ZoneAfterZone,
         Self::ThreeCopies,
         Self::DisruptionBudget,
         Self::SecondGateway,
+        Self::FlushOnShutdown,
     ];
 
     /// Empty if the cluster has it already, or can't have it.
@@ -70,7 +77,9 @@ impl Remedy {
             Self::SecondGateway if shape.gateway_pods == Some(1) && Event::GatewayLoss.is_possible(shape) => {
                 vec![("gateway", "2")]
             }
-            Self::FlushOnShutdown if !shape.has_volumes() && !shape.flushes_on_shutdown => {
+            // Without a spare, the flush would add its time to the outage of every upgrade.
+            Self::FlushOnShutdown if shape.has_volumes() && shape.spare() <= Some(0) => Vec::new(),
+            Self::FlushOnShutdown if !shape.flushes_on_shutdown => {
                 vec![("flush_on_shutdown", "on")]
             }
             Self::ReadyPodsOnly if shape.lists_unready_pods && shape.has_ingesters_behind_service() => {
@@ -121,7 +130,11 @@ impl Table {
     }
 
     /// Those that gain more than they cost, the best first. `files` are the facts as the reader's files have them.
-    pub fn rank_remedies(&self, files: Option<&ClusterFacts>) -> Result<Vec<Improvement>, SimulationError> {
+    pub fn rank_remedies(
+        &self,
+        files: Option<&ClusterFacts>,
+        wanted: Wanted,
+    ) -> Result<Vec<Improvement>, SimulationError> {
         let worst = self.worst_variant();
         let Variant { cluster, shape: now, .. } = &self.variants[worst];
         let events = Event::of_table(self.given().shape);
@@ -138,7 +151,11 @@ impl Table {
         let mut candidates = Vec::new();
         for remedy in Remedy::ALL {
             let settings = remedy.settings(*now);
+            // With volumes, a flush only prevents a rare loss, so any other remedy comes first.
+            let is_outranked =
+                remedy == Remedy::FlushOnShutdown && now.has_volumes() && !candidates.is_empty();
             if settings.is_empty()
+                || is_outranked && wanted == Wanted::Best
                 || remedy == Remedy::ObjectStore && has_later_bucket
                 || self.rests_on_guess(remedy)
             {

@@ -4,7 +4,7 @@ use ringside_change::assumptions::{assume_services, list_unknown};
 use ringside_change::event::Event;
 pub use ringside_change::event::ROW_COUNT;
 use ringside_change::judge::JudgedEvent;
-use ringside_change::outcome::{EventOutcome, LineOutcome};
+use ringside_change::outcome::EventOutcome;
 use ringside_cluster::facts::{ClusterFacts, Fact, Reason, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::sim::SimulationError;
@@ -105,13 +105,6 @@ impl Table {
     /// Whether a finding stops Loki or its requests.
     pub fn is_stopped(&self) -> bool {
         self.given().cluster.stopped_by.is_some()
-    }
-
-    /// Whether a row calls lines safe although, in some variant, every copy is replayed from a WAL.
-    pub fn rests_on_replay(&self, row: usize) -> bool {
-        let event = Event::of_table(self.given().shape)[row];
-        self.rows[row].iter().flatten().all(|outcome| outcome.lines == LineOutcome::Safe)
-            && self.variants.iter().any(|variant| event.replays_every_copy(variant.shape))
     }
 
     pub fn is_complete(&self) -> bool {

@@ -3,6 +3,7 @@
 use ringside_change::event::Event;
 use ringside_change::outcome::LineOutcome;
 use ringside_config::SitePage;
+use ringside_engine::base::time::DurationStyle;
 
 use crate::comparison::ClusterComparison;
 use crate::concerns::new_findings;
@@ -83,6 +84,11 @@ fn lines_hidden(comparison: &ClusterComparison) -> Option<Warning> {
     }
 
     let (old, new) = (comparison.current().shape, comparison.new.shape);
+    let until_index = format!(
+        "The new ingesters replay no WAL, so queries only find those logs once the new index is downloaded, about {} \
+         after a restart.",
+        DurationStyle::Words.format(new.index_intervals().resync_interval.0)
+    );
     let (scope, explanation) = if new.replication_factor > old.replication_factor
         && comparison.staged_factor.is_none()
     {
@@ -90,9 +96,7 @@ fn lines_hidden(comparison: &ClusterComparison) -> Option<Warning> {
             ringside whatif compare has steps that avoid this.";
         (Scope::Change, explanation)
     } else if comparison.restarts_pods() && !(old.has_volumes() && comparison.folders.wal.is_none()) {
-        let explanation = "The new ingesters replay no WAL, so queries only find those logs once the new index is \
-            downloaded, about 5 minutes after a restart.";
-        (if old.has_volumes() { Scope::Change } else { Scope::Restart }, explanation)
+        (if old.has_volumes() { Scope::Change } else { Scope::Restart }, &*until_index)
     } else {
         let explanation = "Too few of the ingesters that have those logs answer meanwhile. Queries find the logs again \
             once those ingesters are back, or their flushed chunks are in the index.";
@@ -107,7 +111,7 @@ fn lines_hidden(comparison: &ClusterComparison) -> Option<Warning> {
 /// Without volumes, that is a loss, and fails the plan.
 fn flush_turned_off(comparison: &ClusterComparison) -> Option<Warning> {
     let (old, new) = (comparison.current().shape, comparison.new.shape);
-    (old.flushes_on_shutdown && !new.flushes_on_shutdown && new.has_volumes()).then(|| {
+    (old.flushes_on_shutdown && !new.flushes_on_shutdown && Event::Upgrade.replays_every_copy(new)).then(|| {
         Warning::new(
             "flush-off",
             "the ingesters no longer flush when they stop",

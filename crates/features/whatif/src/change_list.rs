@@ -139,7 +139,7 @@ impl ChangeList {
             while !self.table.is_complete() {
                 self.table.add_row()?;
             }
-            ranking = self.table.list_recommendations()?;
+            ranking = self.table.list_recommendations(ringside_survival::remedy::Wanted::All)?;
         }
         let [headline, _] = self.table.verdict();
         response.set("detail", html! { "Now: " (headline) });

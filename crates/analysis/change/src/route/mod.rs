@@ -38,7 +38,15 @@ impl ChangeRoute {
         let start = Release::new(now);
         let Planner { steps, risk, .. } =
             Planner::plan(start, if after.spare().is_some() { after } else { now });
-        Self { timers: RouteTimers::default(), start, steps, lacks_spare: risk.stops_without_spare > 0 }
+        // Queriers that haven't restarted yet still have the old interval.
+        let indexes = [now, after].map(ClusterShape::index_intervals);
+        let index = std::cmp::max_by_key(indexes[0], indexes[1], |index| index.resync_interval);
+        Self {
+            timers: RouteTimers { index, ..RouteTimers::default() },
+            start,
+            steps,
+            lacks_spare: risk.stops_without_spare > 0,
+        }
     }
 
     pub fn end(&self) -> Release {

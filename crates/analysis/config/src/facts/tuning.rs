@@ -54,10 +54,9 @@ impl Reader<'_> {
             read(Tunable::QueryTries, |text| Some(Tuned::To(u32::try_from(parse_int(text)?).ok()?.max(1))))
         };
         tuning.set(Tunable::QueryTries, tries);
-        tuning.set(
-            Tunable::RemoteTimeout,
-            read(Tunable::RemoteTimeout, |text| duration::parse(text).ok().map(Tuned::time)),
-        );
+        for setting in [Tunable::RemoteTimeout, Tunable::ResyncInterval] {
+            tuning.set(setting, read(setting, |text| duration::parse(text).ok().map(Tuned::time)));
+        }
 
         if self.deployer != Deployer::Other {
             let setting = Tunable::PublishNotReadyAddresses;

@@ -9,11 +9,12 @@ const INGESTERS: &[&str] = &["all", "write", "ingester"];
 const DISTRIBUTORS: &[&str] = &["all", "write", "distributor"];
 const COMPACTORS: &[&str] = &["all", "backend", "compactor"];
 const FRONTENDS: &[&str] = &["all", "read", "query-frontend"];
+const INDEX_READERS: &[&str] = &["all", "read", "backend", "querier", "index-gateway"];
 const RING_CLIENTS: &[&str] = &["all", "write", "read", "distributor", "querier"];
 const RING_USERS: &[&str] = &["all", "write", "read", "distributor", "querier", "ingester"];
 
 /// The start of a flag's name, and the targets whose value decides. The first that fits counts.
-const DECIDING_TARGETS: [(&str, &[&str]); 16] = [
+const DECIDING_TARGETS: [(&str, &[&str]); 17] = [
     ("compactor.", COMPACTORS),
     ("store.retention", COMPACTORS),
     ("distributor.replication-factor", RING_CLIENTS),
@@ -21,6 +22,7 @@ const DECIDING_TARGETS: [(&str, &[&str]); 16] = [
     ("ingester.client.", DISTRIBUTORS),
     ("ingester.", INGESTERS),
     ("querier.max-retries-per-request", FRONTENDS),
+    ("tsdb.shipper.resync-interval", INDEX_READERS),
     ("ring.", RING_USERS),
     ("common.storage.ring.", RING_USERS),
     ("memberlist.cluster-label", RING_USERS),

@@ -6,9 +6,10 @@ use ringside_change::route::step::{Action, Purpose};
 use ringside_cluster::facts::{ChunkStore, DisruptionBudget, LineHarm};
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_config::{RETIRED_CHARTS, RetiredChart};
-use ringside_engine::base::text::{format_list, join_sentences};
+use ringside_engine::base::text::format_list;
 
 use super::edits::ValueEdit;
+use super::step_text::Paste;
 
 const ZONES: &str = "ingester.zoneAwareReplication";
 pub const FACTOR_KEY: &str = "loki.commonConfig.replication_factor";
@@ -83,22 +84,25 @@ pub(crate) fn spare_edits(before: Release, after: Release) -> Vec<ValueEdit> {
     edits
 }
 
-/// Sentences about what differs besides `changed_values`.
-pub fn describe_further_edits(before: Release, after: Release) -> String {
-    let mut sentences = Vec::from_iter(describe_batch(before, after));
+/// Helm replaces a list as a whole, and the reader's flags aren't known, so these can't be among `changed_values`.
+pub fn paste_flags(before: Release, after: Release) -> Vec<Paste> {
     let [old, new] = [before, after].map(flags);
-    for (flags, others, verb, preposition) in [(&old, &new, "Remove", "from"), (&new, &old, "Add", "to")] {
+    let mut pastes = Vec::new();
+    for (flags, others, start, end) in [
+        (&old, &new, "Remove this flag from", ""),
+        (&new, &old, "Add this flag to", ", and keep the flags that are there"),
+    ] {
         for Flag(flag, components) in flags.iter().filter(|flag| !others.contains(flag)) {
             let keys: Vec<_> =
                 components.iter().map(|component| format!("`{component}.extraArgs`")).collect();
-            sentences.push(format!("{verb} `{flag}` {preposition} {}.", format_list(&keys)));
+            pastes.push(Paste::yaml(format!("{start} {}{end}", format_list(&keys)), &format!("- {flag}")));
         }
     }
-    join_sentences(sentences.iter().map(String::as_str))
+    pastes
 }
 
 /// How many pods of a zone the operator restarts at once, if that changes.
-fn describe_batch(before: Release, after: Release) -> Option<String> {
+pub fn describe_batch(before: Release, after: Release) -> Option<String> {
     let Strategy::ZoneAfterZone { percent } = after.shape.strategy else { return None };
     let configured = match before.shape.strategy {
         Strategy::Rolling => Strategy::OPERATOR_DEFAULT,

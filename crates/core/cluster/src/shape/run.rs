@@ -2,9 +2,12 @@
 
 use std::time::Duration;
 
-use ringside_engine::sim::{ChunkStorage, GoDuration, Omission, Options, PodGroup, RunSettings, Supervisor};
+use ringside_engine::sim::{
+    ChunkStorage, GoDuration, IndexIntervals, Omission, Options, PodGroup, RunSettings, Supervisor,
+    UpdateOrder,
+};
 
-use super::ClusterShape;
+use super::{ClusterShape, Strategy};
 use crate::facts::tuning::{Tunable, Tuned, Tuning};
 use crate::facts::{Chart, MAX_GRACE_SECS, Machines, Mode, Recovery, Storage};
 
@@ -50,6 +53,8 @@ impl ClusterShape {
             liveness_limit: (self.liveness_limit_secs > 0)
                 .then(|| GoDuration::secs(self.liveness_limit_secs.min(MAX_GRACE_SECS))),
             supervisor: Some(self.supervisor()),
+            update: self.update_order(),
+            index: self.index_intervals(),
             lone_distributor: self.has_lone_distributor(),
             lone_query_pod: self.has_lone_query_pod(),
             omission: self.has_unread_values.then_some(Omission::UnreadValues),
@@ -83,6 +88,21 @@ impl ClusterShape {
         // Unlike in Loki, so that a stream has the same ingesters before and after an event.
         usual.set(Tunable::PersistTokens, Tuned::switch(true));
         usual
+    }
+
+    pub fn index_intervals(self) -> IndexIntervals {
+        let resync_interval = GoDuration::millis(self.tuning.number(Tunable::ResyncInterval).into());
+        IndexIntervals { resync_interval, ..IndexIntervals::default() }
+    }
+
+    fn update_order(self) -> Option<UpdateOrder> {
+        match self.strategy {
+            _ if self.is_replaced_at_once() => Some(UpdateOrder::AtOnce {}),
+            Strategy::Rolling => None,
+            Strategy::ZoneAfterZone { percent } => {
+                Some(UpdateOrder::Operator { percent: percent.min(100) as u8 })
+            }
+        }
     }
 
     const fn supervisor(self) -> Supervisor {

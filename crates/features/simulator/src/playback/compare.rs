@@ -110,6 +110,7 @@ fn list_run_settings(settings: RunSettings) -> [String; 11] {
         skips_empty_wal: _,
         stored_logs: _,
         supervisor: _,
+        update: _,
         one_machine: _,
         lone_distributor: _,
         lone_query_pod: _,

@@ -13,7 +13,6 @@ use ringside_change::upgrade::SampleCache;
 use ringside_cluster::facts::{LineHarm, Outline, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::sort;
-use ringside_engine::sim::IndexIntervals;
 use ringside_survival::steps::keys::{LONGER_GRACE_SECS, needs_longer_grace};
 use ringside_survival::steps::proposal::{Premises, Proposal};
 
@@ -229,8 +228,9 @@ impl Comparison {
         rows.push(Row::of_cost(Metric::LostLines, loses_lines.map(f64::from), 0.0));
         let hides_lines = restart_lines.map(|lines| lines == LineHarm::EarlierHidden);
         if hides_lines.contains(&true) {
-            let minutes = IndexIntervals::default().max_download_delay().as_secs_f64() / 60.0;
-            let values = hides_lines.map(|hides| if hides { minutes } else { 0.0 });
+            let minutes =
+                |side: usize| shapes[side].index_intervals().max_download_delay().as_secs_f64() / 60.0;
+            let values = [0, 1].map(|side| if hides_lines[side] { minutes(side) } else { 0.0 });
             let row = rows.push_mut(Row::of_cost(Metric::HiddenLines, values, 0.0));
             // Hidden lines are no step back from lost ones.
             if loses_lines.contains(&true) {

@@ -65,7 +65,8 @@ fn list_surprises(chart: &str, layers: &[&str], change: &str) -> Option<Vec<Stri
     let asked = query(&[("values.yaml", &before)], change);
     let steps = printed_steps::parse(&comparison_steps(&asked));
     let blocks = steps.iter().flat_map(|step| &step.blocks);
-    let edits: Vec<_> = blocks.filter(|block| block.is_yaml).map(|block| &*block.text).collect();
+    let values = blocks.filter(|block| block.is_yaml && !block.place.contains(" this flag "));
+    let edits: Vec<_> = values.map(|block| &*block.text).collect();
     if edits.is_empty() {
         return None;
     }

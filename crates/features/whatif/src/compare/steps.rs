@@ -10,7 +10,7 @@ use ringside_draw::rollout::{StepMark, short_name};
 use ringside_engine::base::text::{join_sentences, plural_without_separators as plural};
 use ringside_engine::base::time::DurationStyle;
 use ringside_survival::steps::edits::{ValueEdit, add_edits};
-use ringside_survival::steps::keys::{describe_further_edits, moves_onto_claim};
+use ringside_survival::steps::keys::{describe_batch, moves_onto_claim, paste_flags};
 use ringside_survival::steps::kubectl;
 use ringside_survival::steps::manifests::volume_pastes;
 use ringside_survival::steps::offer::{Evidence, StepEdits, UNKNOWN_DAY};
@@ -89,6 +89,9 @@ impl Comparison {
 
         if step.action != Action::Remove {
             text.pastes.extend(self.edit_values(edits));
+            if self.fits_chart() {
+                text.pastes.extend(paste_flags(step.before, step.after));
+            }
         } else if self.fits_chart() {
             // The step's own edit is where the reader ends, after one upgrade for each pod.
             let shape = step.before.shape;
@@ -261,13 +264,13 @@ fn needs_orphans(before: Release, after: Release) -> bool {
     before.shape.has_volumes() != after.shape.has_volumes() && !before.shape.recovery.is_deployment()
 }
 
-fn describe_cost(step: &RouteStep) -> &'static str {
+pub(super) fn describe_cost(step: &RouteStep) -> &'static str {
     let restarts = matches!(step.action, Action::Upgrade(Purpose::AddBucket | Purpose::LeaveDisk))
         || step.action == Action::Upgrade(Purpose::Configure) && !step.after.is_manual
         || matches!(step.action, Action::Replace(..));
     match step.action {
         Action::Halt => "Pushes stop until the pods are back",
-        _ if restarts && step.before.shape.spare() == Some(0) => "Restart: requests fail meanwhile",
+        _ if restarts && step.before.shape.spare() == Some(0) => "Restart: requests can fail meanwhile",
         _ => "",
     }
 }
@@ -611,7 +614,7 @@ fn describe_keys(step: &RouteStep) -> String {
     } else {
         ""
     };
-    join_sentences([&*describe_further_edits(before, after), more])
+    join_sentences([&*describe_batch(before, after).unwrap_or_default(), more])
 }
 
 /// `None` if the wait only follows the whole step.

@@ -15,6 +15,7 @@ use ringside_engine::sim::experiment::rolling_update::RequestKind;
 use ringside_survival::steps::standalone::only_moves_wal;
 
 use super::model::{Comparison, Runs};
+use super::steps::describe_cost;
 use crate::notes::{REFUSED_LINES, describe_streams};
 
 const CLIENTS_RETRY: &str = "No line is lost, as long as clients retry.";
@@ -173,7 +174,9 @@ impl Comparison {
             failures.note = describe_harm(opening, harm, route);
             failures.kind = CostKind::Unsafe;
             failures.is_alarming = true;
-        } else if outages.is_empty() && harm.can_fail_requests() {
+        } else if outages.is_empty()
+            && (harm.can_fail_requests() || route.steps.iter().any(|step| !describe_cost(step).is_empty()))
+        {
             failures.value = "Perhaps for a moment, whenever a pod stops".into();
         } else if outages.is_empty() {
             failures.kind = CostKind::NoOutage;

@@ -15,7 +15,7 @@ use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::base::text::capitalize;
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RequestKind};
-use ringside_engine::sim::{GoDuration, IndexIntervals, Scenario, SimulationError};
+use ringside_engine::sim::{GoDuration, Scenario, SimulationError};
 
 use super::store_outage;
 use super::store_outage::FAILURE_TIME_METRICS;
@@ -258,7 +258,7 @@ fn describe_lines(harm: &Harm, shape: ClusterShape) -> String {
         LineHarm::Unknown => "The simulator couldn’t follow them to the end.".into(),
         LineHarm::EarlierHidden if !shape.has_volumes() => format!(
             "No accepted line is lost if the flush ends within the grace period, but queries can lack recent lines until their index arrives, up to {} later.",
-            DurationStyle::Short.format(IndexIntervals::default().max_download_delay())
+            DurationStyle::Short.format(shape.index_intervals().max_download_delay())
         ),
         _ if shape.storage() != Storage::ObjectStore && shape.ingesters > 1 => "No accepted line is lost, but unless the pods share one disk, queries can lack flushed lines.".into(),
         LineHarm::EarlierHidden => "No accepted line is lost, but queries can lack recent lines while pods are out of the ring.".into(),

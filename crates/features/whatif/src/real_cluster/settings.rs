@@ -91,7 +91,12 @@ fn take_settings(cluster: &mut ClusterFacts, config: &ConfigReport, has_files: b
     // What an ingester runs with counts more than its values. Its report lacks what other pods decide.
     if config.is_of_dump() || !has_files {
         let of_files = std::mem::replace(&mut cluster.tuning, running.tuning);
-        for setting in [Tunable::PublishNotReadyAddresses, Tunable::QueryTries, Tunable::RemoteTimeout] {
+        for setting in [
+            Tunable::PublishNotReadyAddresses,
+            Tunable::QueryTries,
+            Tunable::RemoteTimeout,
+            Tunable::ResyncInterval,
+        ] {
             cluster.tuning.set(setting, of_files.get(setting));
         }
         cluster.durability.flush_on_shutdown = running.durability.flush_on_shutdown;

@@ -292,8 +292,8 @@ fn render_remedy(best: &Recommendation) -> Result<Markup, WhatifError> {
         }
         figure {
             figcaption { (column.title()) ", if " (describe_event(best.now, after.event)) @if best.guide().is_some() { ", and that takes MinIO" } }
-            @if column == Column::Lines && before.loses_lines() {
-                (render_lines_by_age([before.lines, after.outcome.lines], after.shape))
+            @if column == Column::Lines && (before.loses_lines() || before.rests_on_replay) {
+                (render_lines_by_age([before, after.outcome], after.shape))
             } @else {
                 (render_now_and_after(column, [&now, after]))
             }
@@ -302,16 +302,17 @@ fn render_remedy(best: &Recommendation) -> Result<Markup, WhatifError> {
     })
 }
 
-fn render_lines_by_age(outcomes: [LineOutcome; 2], shape: ClusterShape) -> Markup {
+fn render_lines_by_age(outcomes: [EventOutcome; 2], shape: ClusterShape) -> Markup {
     html! {
         div class="tracks" {
             @for (name, outcome) in ["Now", "After"].into_iter().zip(outcomes) {
                 span { (name) }
                 div class="ages" {
-                    @match outcome {
+                    @match outcome.lines {
                         LineOutcome::AllLost => span class="fails" { "all lost" },
                         LineOutcome::UnflushedLost => { span { "kept" } span class="fails" { "lost" } },
                         LineOutcome::SomeLost => { span { "kept" } span class="fails" { "some lost" } },
+                        LineOutcome::Safe if outcome.rests_on_replay => { span { "kept" } span class="fails" { "a few at risk" } },
                         LineOutcome::Unknown => span { "unknown" },
                         _ => span { "kept" },
                     }

@@ -5,7 +5,7 @@ use std::ops::Deref;
 use ringside_config::outline::read_outline;
 use ringside_engine::base::query;
 use ringside_engine::sim::SimulationError;
-use ringside_survival::remedy::{Improvement, Remedy};
+use ringside_survival::remedy::{Improvement, Remedy, Wanted};
 
 use super::table::QueryTable;
 use crate::WhatIfQuery;
@@ -48,7 +48,9 @@ impl Deref for Recommendation {
 
 impl QueryTable {
     pub(super) fn recommend(&self) -> Result<Option<Recommendation>, SimulationError> {
-        let Some(mut best) = self.list_recommendations()?.into_iter().next() else { return Ok(None) };
+        let Some(mut best) = self.list_recommendations(Wanted::Best)?.into_iter().next() else {
+            return Ok(None);
+        };
         if let Ok(mut comparison) = WhatIfQuery::from_link(&format!("compare.html?{}", best.comparison)) {
             comparison.outline.clone_from(&self.query.outline);
             comparison.now = self.query.now;
@@ -58,10 +60,13 @@ impl QueryTable {
     }
 
     /// The best first.
-    pub(crate) fn list_recommendations(&self) -> Result<Vec<Recommendation>, SimulationError> {
+    pub(crate) fn list_recommendations(
+        &self,
+        wanted: Wanted,
+    ) -> Result<Vec<Recommendation>, SimulationError> {
         let files = self.query.outline.as_deref().and_then(read_outline);
         let query = self.worst_query();
-        let ranking = self.rank_remedies(files.as_ref())?;
+        let ranking = self.rank_remedies(files.as_ref(), wanted)?;
         Ok(ranking.into_iter().map(|improvement| Recommendation::new(improvement, &query)).collect())
     }
 }

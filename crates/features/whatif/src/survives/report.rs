@@ -34,6 +34,7 @@ const BROKEN: outcome::EventOutcome = outcome::EventOutcome {
     awaits: None,
     rests_on: None,
     unsimulated: None,
+    rests_on_replay: false,
 };
 
 pub struct SurvivalReport {

@@ -6,6 +6,7 @@ use ringside_engine::base::prng::Prng;
 use ringside_engine::base::time::Instant;
 use ringside_simulator::share::RunLink;
 use ringside_survival::remedy::Remedy;
+use ringside_survival::remedy::Wanted;
 use ringside_survival::table::judge_if_possible;
 use ringside_testing::sweep;
 use serde_json::{Value, json};
@@ -263,7 +264,7 @@ fn an_unknown_fact_is_asked_for_with_both_outcomes_and_the_worse_verdict() {
     assert_eq!(report.open_question().unwrap().setting, "volumes");
     assert!(text.starts_with("**Assuming no volumes: Each upgrade loses all stored logs."), "{text}");
     assert!(
-        text.contains("All lost with no volumes; Safe if clients retry for about 40\u{202f}s with volumes"),
+        text.contains("All lost with no volumes; Safe if clients retry for about 40\u{202f}s, except for a few lines with volumes"),
         "{text}"
     );
 }
@@ -378,7 +379,7 @@ fn the_best_change_improves_a_cell_names_those_that_it_worsens_and_has_steps() {
         outcome.map_or((0, 0), |outcome| match column {
             Column::Pushes => of_requests(outcome.pushes),
             Column::Queries => of_requests(outcome.queries),
-            Column::Lines => (outcome.lines as u8, 0),
+            Column::Lines => (outcome.lines as u8, if outcome.rests_on_replay { 60 } else { 0 }),
         })
     };
     let mut without_steps = Vec::new();
@@ -439,4 +440,19 @@ loki: {useTestSchema: true, storage: {type: s3, bucketNames: {chunks: logs}}}
 ";
     let note = table_of(&[("values.yaml", values)]).table.describe_worst_charts(1);
     assert!(note.contains("charts from 8.1.1 on (requests to all pods)"), "{note}");
+}
+
+#[test]
+fn the_flush_is_offered_for_volumes_once_no_outage_is_left_to_prevent() {
+    let remedies = |gateways: usize| {
+        let cluster =
+            "mode=simple-scalable&storage=object-store&volumes=on&flush_on_shutdown=off&unready_pods=off";
+        let SurvivalReport { table, recommendation } = report(&format!("{cluster}&gateway={gateways}"));
+        let all = table.list_recommendations(Wanted::All).unwrap();
+        assert_eq!(recommendation.unwrap().unwrap().remedy, all[0].remedy);
+        all.iter().map(|it| it.remedy).collect::<Vec<_>>()
+    };
+
+    assert_eq!(remedies(1), [Remedy::SecondGateway, Remedy::FlushOnShutdown]);
+    assert_eq!(remedies(2), [Remedy::FlushOnShutdown]);
 }

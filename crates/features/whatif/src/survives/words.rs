@@ -11,6 +11,7 @@ use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::{
     capitalize, format_list, join_sentences, plural_without_separators as plural,
 };
+use ringside_engine::base::time::DurationStyle;
 use ringside_engine::sim::Repair;
 use ringside_survival::remedy::Remedy;
 
@@ -45,13 +46,6 @@ impl QueryTable {
             cells[0].condition = Some(AT_WORST.into());
         }
 
-        if column == Column::Lines && self.rests_on_replay(row) {
-            cells
-                .iter_mut()
-                .filter(|cell| cell.text.starts_with("Safe if") || cell.text == "Safe")
-                .for_each(Cell::add_replay_exception);
-        }
-
         let shape = self.given().shape;
         let worst_lines = self.rows[row].iter().flatten().map(|outcome| outcome.lines).max();
         if column == Column::Lines
@@ -81,7 +75,9 @@ impl QueryTable {
             Column::Lines if outcome.lines == LineOutcome::Safe => (0, outcome.pushes.nominal_seconds()),
             Column::Lines => (outcome.lines as u8, 0),
         };
-        let Some(worst) = outcomes.clone().rev().max_by_key(harm) else { return (Vec::new(), None) };
+        let Some(mut worst) = outcomes.clone().rev().max_by_key(harm) else { return (Vec::new(), None) };
+        // The variant with the longest outage may be one that flushes.
+        worst.1.rests_on_replay = outcomes.clone().any(|(_, outcome)| outcome.rests_on_replay);
         // Both outcomes must hang on the same setting, because the cell only names one.
         let comparable =
             outcomes.filter(|(it, _)| it.setting.zip(worst.0.setting).is_none_or(|(a, b)| a == b));
@@ -215,9 +211,10 @@ pub(crate) fn explain(event: Event, shape: ClusterShape, outcome: EventOutcome) 
         LineOutcome::Hidden if event == Event::ObjectStoreOutage => {
             "If the store refuses, queries can succeed without older lines. If it hangs, they time out."
         }
-        LineOutcome::Hidden if event == Event::Upgrade && !shape.has_volumes() => {
-            "If each flush ends within the grace period, queries only miss recent lines for about 6 minutes."
-        }
+        LineOutcome::Hidden if event == Event::Upgrade && !shape.has_volumes() => &format!(
+            "If each flush ends within the grace period, queries only miss recent lines for about {}.",
+            DurationStyle::Words.format(shape.index_intervals().max_download_delay())
+        ),
         LineOutcome::Hidden if event.hides_by_replay(shape) => &format!(
             "{SKIPPED_LINES} Only one copy is complete then, and a query can miss it until it is flushed."
         ),
@@ -241,10 +238,7 @@ pub(crate) fn explain(event: Event, shape: ClusterShape, outcome: EventOutcome) 
     } else {
         ""
     };
-    let flush = if event == Event::Upgrade
-        && outcome.lines == LineOutcome::Safe
-        && event.replays_every_copy(shape)
-    {
+    let flush = if event == Event::Upgrade && outcome.rests_on_replay {
         "A WAL replay can drop a few lines. A flush on shutdown prevents that, but each pod takes longer to stop."
     } else {
         ""
@@ -421,6 +415,7 @@ fn describe_harm(column: Column, before: Option<EventOutcome>, outcome: EventOut
         (Column::Lines, LineOutcome::Hidden | LineOutcome::NewHidden) => {
             return "some lines are hidden for a while".into();
         }
+        (Column::Lines, LineOutcome::Safe) => return "a replay can drop a few lines".into(),
         (Column::Lines, _) => return "lines can be lost".into(),
     };
     let time = format_outage(requests.failing_seconds);

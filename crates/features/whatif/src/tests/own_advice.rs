@@ -54,7 +54,12 @@ fn merge(values: &mut Value, layer: &Value) {
 fn paste(cluster: &mut TestCluster, Block { place, text, .. }: &Block) {
     let list = place.split('`').nth(1).unwrap_or_default().to_owned();
     let item = text.trim_end().to_owned();
-    if place.starts_with("Add this item") {
+    if place.contains(" this flag ") {
+        let flags = if place.starts_with("Add") { vec![item.trim_start_matches("- ")] } else { Vec::new() };
+        for key in place.split('`').skip(1).step_by(2) {
+            *cluster = cluster.with(key, flags.clone());
+        }
+    } else if place.starts_with("Add this item") {
         ValueEdit::Append { list, item }.apply(&mut cluster.values).unwrap();
     } else if place.starts_with("Remove the item") {
         let name = item.trim_start_matches("name: ").to_owned();
@@ -62,18 +67,6 @@ fn paste(cluster: &mut TestCluster, Block { place, text, .. }: &Block) {
     } else {
         assert!(place.starts_with("Merge"), "{place}");
         merge(&mut cluster.values, &parse(&format!("\n{item}")).unwrap());
-    }
-}
-
-/// Follows sentences such as "Add `-a=1` to `read.extraArgs` and `backend.extraArgs`."
-fn edit_flags(cluster: &mut TestCluster, prose: &str) {
-    for sentence in prose.lines().flat_map(|line| line.split(". ")).filter(|it| it.contains(".extraArgs`")) {
-        let mut quoted = sentence.split('`').skip(1).step_by(2);
-        let flag = quoted.next().unwrap();
-        for key in quoted {
-            let flags = if sentence.starts_with("Add") { vec![flag] } else { Vec::new() };
-            *cluster = cluster.with(key, flags);
-        }
     }
 }
 
@@ -124,9 +117,8 @@ fn a_plan_understands_every_step_of_every_remedy() {
 
             let mut now = cluster.clone();
             let steps = comparison_steps(&query);
-            for (step, prose) in printed_steps::parse(&steps).into_iter().zip(steps.split("\n### ").skip(1)) {
+            for step in printed_steps::parse(&steps) {
                 let before = now.clone();
-                edit_flags(&mut now, prose);
                 step.blocks.iter().filter(|block| block.is_yaml).for_each(|block| paste(&mut now, block));
                 if now.values != before.values {
                     followed.insert(index);

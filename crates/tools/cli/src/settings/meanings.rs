@@ -178,6 +178,7 @@ pub(super) const GROUPS: &[Group] = &[
         "Requests",
         &[
             ("remote_timeout", "How long a distributor waits for an ingester."),
+            ("resync_interval", "How often queriers download the index."),
             (
                 "query_tries",
                 "Loki’s `query_range.max_retries`. That is 1 before Loki 3.0, and without a query frontend.",

@@ -5,7 +5,6 @@ mod table;
 use std::time::Duration;
 
 use ringside_engine::base::text::{format_list, join_sentences};
-use ringside_engine::loki::query_retry::DEFAULT_TRIES;
 use ringside_engine::sim::{GoDuration, Options};
 use table::{Fields, Number};
 pub use table::{Tunable, Unit};
@@ -46,7 +45,7 @@ impl Tuned {
 impl Tunable {
     /// The engine's, which is Loki's.
     pub(crate) fn default_number(self) -> u32 {
-        let mut fields = Fields { options: Options::default(), query_tries: DEFAULT_TRIES };
+        let mut fields = Fields::new(Options::default());
         (self.row().field)(&mut fields).get()
     }
 
@@ -187,7 +186,7 @@ impl Tuning {
     }
 
     pub(crate) fn apply(&self, options: &mut Options) {
-        let mut fields = Fields { options: std::mem::take(options), query_tries: DEFAULT_TRIES };
+        let mut fields = Fields::new(std::mem::take(options));
         for &setting in Tunable::ALL {
             if let Some(number) = self.simulated(setting) {
                 (setting.row().field)(&mut fields).set(number);

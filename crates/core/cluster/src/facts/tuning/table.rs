@@ -2,7 +2,8 @@
 
 use std::ops::RangeInclusive;
 
-use ringside_engine::sim::{GoDuration, Options};
+use ringside_engine::loki::query_retry::DEFAULT_TRIES;
+use ringside_engine::sim::{GoDuration, IndexIntervals, Options};
 
 const SECOND: u32 = 1_000;
 const MINUTE: u32 = 60 * SECOND;
@@ -33,6 +34,13 @@ pub struct Row {
 pub(super) struct Fields {
     pub(super) options: Options,
     pub(super) query_tries: u8,
+    pub(super) index: IndexIntervals,
+}
+
+impl Fields {
+    pub(super) fn new(options: Options) -> Self {
+        Self { options, query_tries: DEFAULT_TRIES, index: IndexIntervals::default() }
+    }
 }
 
 macro_rules! tunables {
@@ -132,6 +140,8 @@ tunables! {
         Milliseconds, 10..=10 * MINUTE => options.workload.push_timeout;
     QueryTries "query_tries", "query_range.max_retries",
         Count, 1..=20 => query_tries;
+    ResyncInterval "resync_interval", "storage_config.tsdb_shipper.resync_interval",
+        Milliseconds, SECOND..=DAY => index.resync_interval;
 }
 
 impl Tunable {

@@ -50,9 +50,12 @@ pub struct RunSettings {
     /// When a liveness probe kills an ingester that hasn't become ready since its start.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub liveness_limit: Option<GoDuration>,
-    /// What restarts Loki. With it, `scale` leaves a killed pod down, and Services notice a silent node late.
+    /// What restarts Loki. With it, Services notice a silent node late.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub supervisor: Option<Supervisor>,
+    /// How an upgrade restarts the ingesters, unless each group restarts one pod at a time. It changes no run.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub update: Option<UpdateOrder>,
     /// Whether the cluster has only one distributor. It changes no run, but in a drain, pushes aren't said to work.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub lone_distributor: bool,
@@ -90,6 +93,20 @@ pub enum Omission {
     LivenessProbe,
     /// The WAL or the chunks are on no mount, so a crash deletes them.
     ContainerFiles,
+}
+
+/// The order in which an upgrade restarts the ingesters.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
+pub enum UpdateOrder {
+    /// The rollout operator restarts one group after the other.
+    Operator {
+        /// How much of a group restarts at once. It is at least one pod.
+        percent: u8,
+    },
+    /// All stop together, as with `docker compose up`.
+    AtOnce {},
 }
 
 /// Where ingesters put the chunks that they flush, and their index.
@@ -159,6 +176,7 @@ impl Default for RunSettings {
             stored_logs: false,
             liveness_limit: None,
             supervisor: None,
+            update: None,
             lone_distributor: false,
             lone_query_pod: false,
             gateways: 0,

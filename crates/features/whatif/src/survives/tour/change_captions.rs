@@ -25,6 +25,7 @@ pub(crate) enum Gain {
     FewerFailures,
     NothingHidden,
     NoRetries,
+    NoReplay,
     /// Some cell is better in a way that has no words of its own.
     Milder,
 }
@@ -61,6 +62,7 @@ impl Gain {
                 Self::NothingHidden
             }
             _ if !is_settled(before) && is_settled(after) => Self::NoRetries,
+            _ if before.rests_on_replay && !after.rests_on_replay => Self::NoReplay,
             _ => Self::Milder,
         }
     }
@@ -86,6 +88,7 @@ impl Gain {
             Self::FewerFailures => "fewer requests fail".into(),
             Self::NothingHidden => "queries keep finding all your logs".into(),
             Self::NoRetries => "requests work at the first try".into(),
+            Self::NoReplay => "no line depends on a WAL replay".into(),
             Self::Milder => "the event does less harm".into(),
         }
     }

@@ -11,7 +11,7 @@ pub(crate) mod tests;
 use change_captions::Gain;
 use event_captions::EventWords;
 use ringside_change::event::Event;
-use ringside_change::outcome::EventOutcome;
+use ringside_change::outcome::{EventOutcome, LineOutcome};
 use ringside_cluster::facts::{ClusterFacts, Minio};
 use ringside_engine::base::query;
 use ringside_figure::block::FigureBlock;
@@ -73,9 +73,23 @@ impl Stage {
     }
 
     /// The actions of an event until its fault shows, and those of the rest.
-    fn split_actions(&self, row @ (event, _): Row) -> [String; 2] {
-        let script = self.subject.script(row);
-        let onset_secs = event.onset(self.subject.shape).as_secs().min(script.fault_secs);
+    fn split_actions(&self, row @ (event, outcome): Row) -> [String; 2] {
+        const END_SECS: u64 = 30;
+
+        let shape = self.subject.shape;
+        let mut script = self.subject.script(row);
+        let is_rollout = matches!(event, Event::Upgrade | Event::Drain);
+        // A caption about lost lines needs a picture of them, even if only the last pod or a replay loses them.
+        if outcome.lines == LineOutcome::SomeLost {
+            script.recovery_secs = script.recovery_secs.saturating_sub(END_SECS);
+            return [script.fault.clone() + &write_rest(&script, 0), write_wait(END_SECS)];
+        }
+        let onset_secs =
+            if is_rollout && outcome.loses_lines() && (shape.ingesters > 1 || shape.flushes_on_shutdown) {
+                script.fault_secs.saturating_sub(END_SECS)
+            } else {
+                event.onset(shape).as_secs().min(script.fault_secs)
+            };
         [script.fault.clone() + &write_wait(onset_secs), write_rest(&script, onset_secs)]
     }
 }

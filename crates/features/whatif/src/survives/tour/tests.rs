@@ -67,7 +67,7 @@ fn shows_gain(gain: Gain, panel: &Panel, before: EventOutcome) -> bool {
         Gain::FewerFailures => {
             after.pushes.level < before.pushes.level || after.queries.level < before.queries.level
         }
-        Gain::NothingHidden => after.lines == LineOutcome::Safe,
+        Gain::NothingHidden | Gain::NoReplay => after.lines == LineOutcome::Safe,
         Gain::NoRetries => panel.shown.verdicts[..2].iter().all(|verdict| verdict.tone < Tone::Warns),
         Gain::Milder => after < before,
     }
@@ -98,6 +98,7 @@ pub(crate) fn list_disagreements(tour: &Tour, report: &SurvivalReport) -> Vec<St
             StepTopic::Onset((_, outcome)) => {
                 is_within(outcome)
                     && (red.contains(&true) || !outcome.pushes.has_failures() || outcome.loses_lines())
+                    && (panels[index].shown.verdicts[2].tone > Tone::NoSpare || !outcome.loses_lines())
             }
             StepTopic::End((_, outcome)) => red_verdicts(&panels[index - 1..=index]) == harms(outcome),
             StepTopic::Retry((event, outcome), gain) => {
