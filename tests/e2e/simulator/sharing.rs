@@ -122,6 +122,7 @@ fn file_opens_by_drop_and_by_upload() {
     page.click("[data-testid=share-more]");
     page.upload("[data-testid=share-open]", "bad.json", "{}");
     page.wait_for_text("[data-testid=lab-problem]", "Could not open bad.json: ");
+    assert_eq!(page.count("[data-testid=share]"), 0);
     page.assert_console_is_clean();
 }
 

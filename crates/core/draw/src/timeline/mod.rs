@@ -16,7 +16,7 @@ pub use log_lines::{LineBar, LineLevel, format_share};
 use markers::MARKER_OFFSET;
 pub use markers::Marker;
 use overview::{FOOTER_HEIGHT, MARKERS_HEIGHT, ROW_HEIGHT};
-pub use overview::{FaultSpan, INGESTER, RunOverview};
+pub use overview::{FaultSpan, INGESTER, RequestState, RunOverview};
 pub use requests::format_length;
 use ringside_engine::base::text;
 use ringside_engine::base::text::plural;

@@ -17,11 +17,25 @@ const MAX_POD_LANES: usize = 12;
 /// The kind of the pods that get their lanes first.
 pub const INGESTER: &str = "ingester";
 
+/// How one kind of request fares.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct RequestState {
+    pub level: ServiceLevel,
+    /// What is said of requests that get through, but not as usual, such as `need a retry`.
+    pub hindrance: Option<&'static str>,
+}
+
+impl From<ServiceLevel> for RequestState {
+    fn from(level: ServiceLevel) -> Self {
+        Self { level, hindrance: None }
+    }
+}
+
 /// What the timeline shows of a simulated run, besides its history.
 #[derive(Debug, Clone, Default)]
 pub struct RunOverview {
     /// For `[pushes, queries]`: the changes in how well they work, oldest first.
-    pub levels: [Vec<(Instant, ServiceLevel)>; 2],
+    pub levels: [Vec<(Instant, RequestState)>; 2],
     /// Faults that last, sorted by their start.
     pub faults: Vec<FaultSpan>,
     /// What each node is, such as `querier`; `None` for a pod that was removed on purpose.

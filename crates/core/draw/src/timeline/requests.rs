@@ -6,7 +6,7 @@ use std::time::Duration;
 use ringside_engine::base::time::{DurationStyle, Instant};
 use ringside_engine::loki::service::ServiceLevel;
 
-use super::{TimelineDiagram, label_width};
+use super::{RequestState, TimelineDiagram, label_width};
 use crate::geometry::Point;
 use crate::palette::Role;
 use crate::scene::{Anchor, Scene, Style};
@@ -28,14 +28,14 @@ pub(crate) const WARNING: BarLook = BarLook { fill: Role::Warn, opacity: 0.15, t
 pub(crate) const QUIET: BarLook = BarLook { fill: Role::LineStrong, opacity: 0.16, text: Role::InkSoft };
 
 impl TimelineDiagram {
-    pub(super) fn paint_requests(&self, levels: &[(Instant, ServiceLevel)], lane: u32, scene: &mut Scene) {
+    pub(super) fn paint_requests(&self, levels: &[(Instant, RequestState)], lane: u32, scene: &mut Scene) {
         self.paint_blank_parts(levels.first().map(|(at, _)| *at), lane, scene);
         let ends = levels.iter().skip(1).map(|(at, _)| *at).chain([self.simulated_until]);
-        for (&(from, level), to) in levels.iter().zip(ends) {
+        for (&(from, RequestState { level, hindrance }), to) in levels.iter().zip(ends) {
             let (look, word) = match level {
                 ServiceLevel::Fails => (FAILING, "fail"),
                 ServiceLevel::SomeFail => (PARTLY_FAILING, "some fail"),
-                ServiceLevel::NoSpare => (WARNING, "no spare"),
+                ServiceLevel::NoSpare => (WARNING, hindrance.unwrap_or("no spare")),
                 ServiceLevel::Works => (QUIET, "work"),
             };
             let timed = level.has_failures().then(|| format!("{word} for {}", format_length(to.since(from))));

@@ -33,6 +33,7 @@ impl Run {
         kinds[usize::from(ingester_count)] = Some("querier");
         let works = (at(0), ServiceLevel::Works);
         let levels = [vec![works], vec![works, (at(60), ServiceLevel::Fails), (at(94), ServiceLevel::Works)]];
+        let levels = levels.map(|levels| levels.into_iter().map(|(at, level)| (at, level.into())).collect());
         let faults = vec![FaultSpan { from: at(30), to: Some(at(94)), label: "DNS down".into() }];
         let mut timeline = TimelineDiagram::new();
         timeline.set_overview(RunOverview { levels, faults, kinds });

@@ -17,7 +17,10 @@ pub struct WallTime {
 }
 
 /// A point in virtual time: nanoseconds since the start of the simulation.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, serde::Serialize, serde::Deserialize,
+)]
+#[serde(transparent)]
 pub struct Instant {
     nanos: u64,
 }

@@ -107,9 +107,9 @@ fn write_story(link: &RunLink, mut text: String) -> Option<String> {
     let in_order = TimedCommand::in_order(&spec.steps);
     let own: Vec<_> =
         in_order.filter(|step| !start.steps.contains(step) && **step != an_hour_of_lines()).collect();
-    if !is_same_cluster || own.last()?.instant() > link.at {
-        return None;
-    }
+    let last_secs = to_secs(own.last().filter(|_| is_same_cluster)?.instant());
+    // The user may have gone back to before the last action.
+    let end = if to_secs(link.at) < last_secs { last_secs + 60 } else { to_secs(link.at) };
 
     let deeds: Vec<_> = own.iter().map(|step| (to_secs(step.instant()), &step.command)).collect();
     if spec.seed != start.seed {
@@ -129,8 +129,7 @@ fn write_story(link: &RunLink, mut text: String) -> Option<String> {
             .is_some_and(|written| written.scenario.steps.iter().map(|step| &step.command).eq(actions()))
     };
     let steps = divide_into_steps(&deeds, spec);
-    let stories =
-        [true, false].map(|is_brief| Some(text.clone() + &write_steps(&steps, to_secs(link.at), is_brief)?));
+    let stories = [true, false].map(|is_brief| Some(text.clone() + &write_steps(&steps, end, is_brief)?));
     stories.into_iter().flatten().find(has_same_actions)
 }
 

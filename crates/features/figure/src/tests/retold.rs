@@ -8,6 +8,7 @@ use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::{Command, GoDuration, Scenario, TimedCommand};
 use ringside_simulator::actions::ingesters;
+use ringside_simulator::actions::parts::PartAction;
 use ringside_simulator::setup::examples::EXAMPLES;
 use ringside_simulator::setup::own_cluster::{an_hour_of_lines, default_run};
 use ringside_simulator::share::RunLink;
@@ -35,7 +36,7 @@ fn each_action_in_the_default_run_starts_a_step_that_waits_until_the_next() {
     let simulation = spec.start().unwrap();
     let deeds = vec![
         (10, ingesters::scale_to(&simulation, 7)),
-        (50, ingesters::upgrade(&simulation, None)),
+        (50, ingesters::upgrade(&simulation)),
         (290, kill("ingester-2")),
     ];
     let story = share(spec, deeds);
@@ -53,7 +54,7 @@ fn what_was_done_to_an_example_of_what_if_becomes_a_story_with_its_cluster_lines
         let mut spec =
             to_run(ClusterShape::settle(&ClusterFacts::try_from(example.settings.to_owned()).unwrap()));
         spec.steps.push(an_hour_of_lines());
-        let upgrade = ingesters::upgrade(&spec.start().unwrap(), None);
+        let upgrade = ingesters::upgrade(&spec.start().unwrap());
         let story = share(spec, vec![(20, upgrade)]);
 
         assert!(
@@ -77,4 +78,33 @@ fn the_actions_that_are_closest_in_time_share_a_step_once_there_are_too_many() {
         story.contains("You kill ingester-1. You start ingester-1.\ndo: kill ingester-1\nwait: 2s\n"),
         "{story}"
     );
+}
+
+#[test]
+fn a_story_has_all_actions_although_the_user_went_back_in_time() {
+    let mut spec = default_run().unwrap();
+    let start = Command::Start { pod: "ingester-1".into(), rename: None, address: None };
+    spec.steps.push(TimedCommand::new(GoDuration::secs(10), kill("ingester-1").remove(0)));
+    spec.steps.push(TimedCommand::new(GoDuration::secs(90), start));
+    let link = RunLink { at: Instant::START + Duration::from_secs(30), ..RunLink::new(spec) };
+
+    let story = write_block(&link.to_query_string().unwrap(), "").unwrap();
+    assert!(story.ends_with("do: start ingester-1\nwait: 1m\n"), "{story}");
+}
+
+#[test]
+fn full_and_lost_disks_become_a_story() {
+    let mut spec =
+        to_run(ClusterShape::settle(&ClusterFacts::try_from(EXAMPLES[2].settings.to_owned()).unwrap()));
+    spec.steps.push(an_hour_of_lines());
+    let simulation = spec.start().unwrap();
+    let act = |action: PartAction| vec![action.to_action(&simulation).unwrap()];
+    let deeds = vec![
+        (10, act(PartAction::FillDisk(0))),
+        (30, act(PartAction::LoseDisk(1))),
+        (40, act(PartAction::LoseDisk(2))),
+    ];
+
+    let story = share(spec, deeds);
+    assert_eq!(story.matches("step: ").count(), 4, "{story}");
 }

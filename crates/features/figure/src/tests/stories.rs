@@ -180,10 +180,11 @@ fn a_shared_run_becomes_readable_lines_and_keeps_its_view() {
         assert!(story.ends_with(&actions) && story.matches("step: ").count() == 2, "{story}");
     }
 
-    let add_later_step = |link: &mut RunLink| {
+    let change_cluster_and_act = |link: &mut RunLink| {
+        link.scenario.options.lifecycler.join_after = GoDuration::secs(7);
         link.scenario.steps.push(TimedCommand::new(GoDuration::secs(500), Command::Heal {}))
     };
-    let exact = share("ingesters: 4", add_later_step);
+    let exact = share("ingesters: 4", change_cluster_and_act);
     assert!(exact.starts_with("state: s=") && exact.ends_with("so this is the exact run.\n"), "{exact}");
 }
 

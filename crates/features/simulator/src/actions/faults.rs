@@ -2,12 +2,15 @@
 //! user has selected a pod.
 
 use ringside_draw::ring::RingView;
+use ringside_engine::sim::lines::LineState;
 use ringside_engine::sim::{
     Command, GatewayState, GoDuration, ObjectStoreFault, Pod, Simulation, TimedCommand,
 };
 
 use super::menu::zone::{ZoneAction, zone_commands};
 use super::partition::partition_command;
+use super::remedy::Remedy;
+use crate::run::branch::Branch;
 use crate::story::main_events;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -61,6 +64,32 @@ impl QuickAction {
             actions.extend(situation.healing_changes());
         }
         if actions.is_empty() { Effect::Nothing } else { Effect::Commands(actions) }
+    }
+}
+
+/// The answer to Heal if it has nothing to do, which says why the cluster may still not be well.
+pub fn explain_idle_heal(run: &Branch) -> &'static str {
+    let simulation = run.simulation();
+    let is_forget = |command: &Command| matches!(command, Command::Forget { .. });
+    let has_orphans =
+        Remedy::candidates(simulation, run.steps()).iter().flat_map(|it| &it.commands).any(is_forget);
+    let is_removed = |pod: &u32| simulation.is_scaled_down(&simulation.pods[*pod as usize]);
+    let Some(gap) = run.line_status().and_then(|lines| lines.gaps.first()).filter(|_| !has_orphans) else {
+        return if has_orphans {
+            "Heal starts no ingester that was scaled away. Forget their entries in the ring, or scale up again."
+        } else if simulation.is_rollout_in_progress() {
+            "There is no fault to end. The upgrade goes on by itself."
+        } else {
+            "There is no fault to end."
+        };
+    };
+
+    if gap.state == LineState::Lost {
+        "No fault is left to end, but nothing brings lost lines back."
+    } else if gap.pods.iter().any(is_removed) && gap.safe_at.is_none() {
+        "Heal starts no ingester that was scaled away. Scale up again to get their lines back."
+    } else {
+        "No fault is left to end. The hidden lines return once they are flushed and indexed."
     }
 }
 

@@ -1,9 +1,7 @@
 //! What the toolbar does to all ingesters at once: it changes their number, and upgrades them.
 
-use ringside_change::release::to_cluster;
-use ringside_change::upgrade::Upgrade;
-use ringside_cluster::shape::ClusterShape;
-use ringside_engine::sim::{Command, PodGroup, Simulation};
+use ringside_cluster::shape::{ClusterShape, Strategy};
+use ringside_engine::sim::{Command, PodGroup, Simulation, UpdateOrder};
 
 /// Each with its index. The chart gives every zone one of its own.
 fn list_groups(simulation: &Simulation) -> impl Iterator<Item = (usize, &PodGroup)> {
@@ -29,21 +27,34 @@ pub fn scale_to(simulation: &Simulation, wanted: usize) -> Vec<Command> {
     changed.map(|(_, group)| Command::Scale { group: group.name.clone(), count: each }).collect()
 }
 
-/// A run doesn't know its update strategy, so `described` is the cluster from which it was made, if there is one.
-pub fn upgrade(simulation: &Simulation, described: Option<ClusterShape>) -> Vec<Command> {
-    if let Some(shape) = described {
-        let Upgrade { from, to } = Upgrade::restart(to_cluster(shape));
-        return from.rollouts_to(&to);
+pub fn upgrade(simulation: &Simulation) -> Vec<Command> {
+    let groups =
+        list_groups(simulation).map(|(index, group)| (group.name.clone(), simulation.desired_count(index)));
+    match simulation.settings().update {
+        None => groups.map(|(group, _)| Command::Rollout { group }).collect(),
+        Some(UpdateOrder::Operator { percent }) => {
+            let (groups, sizes): (Vec<_>, Vec<_>) = groups.unzip();
+            let strategy = Strategy::ZoneAfterZone { percent: percent.into() };
+            let batch_size = strategy.batch_size(sizes.into_iter().max().unwrap_or_default());
+            vec![Command::OperatorRollout { groups, max_unavailable: Some(batch_size) }]
+        }
+        Some(UpdateOrder::AtOnce {}) => groups
+            .map(|(group, size)| Command::OperatorRollout {
+                groups: vec![group],
+                max_unavailable: Some(size.max(1)),
+            })
+            .collect(),
     }
-    list_groups(simulation).map(|(_, group)| Command::Rollout { group: group.name.clone() }).collect()
 }
 
 #[cfg(test)]
 mod tests {
-    use ringside_change::release::to_run;
-    use ringside_cluster::shape::Strategy;
+    use ringside_change::release::{to_cluster, to_run};
+    use ringside_change::upgrade::Upgrade;
+    use ringside_cluster::facts::InstallMethod;
 
     use super::*;
+    use crate::share::RunLink;
 
     #[test]
     fn zones_grow_together_and_never_become_empty() {
@@ -58,12 +69,17 @@ mod tests {
     }
 
     #[test]
-    fn an_upgrade_follows_the_strategy_of_the_described_cluster() {
-        let shape =
-            ClusterShape { strategy: Strategy::OPERATOR_DEFAULT, ..ClusterShape::replicated(6, 3, 3) };
-        let simulation = to_run(shape).start().unwrap();
+    fn a_link_keeps_the_update_strategy_of_the_described_cluster() {
+        let compose = ClusterShape { platform: InstallMethod::Compose, ..ClusterShape::new(3, 1) };
+        let shapes =
+            Strategy::ALL.map(|strategy| ClusterShape { strategy, ..ClusterShape::replicated(12, 3, 3) });
 
-        assert!(matches!(upgrade(&simulation, Some(shape))[..], [Command::OperatorRollout { .. }]));
-        assert_eq!(upgrade(&simulation, None).len(), 3);
+        for shape in shapes.into_iter().chain([compose]) {
+            let link = RunLink::new(to_run(shape)).to_query_string().unwrap();
+            let opened = RunLink::from_query_string(&link).unwrap().unwrap().scenario;
+            let Upgrade { from, to } = Upgrade::restart(to_cluster(shape));
+
+            assert_eq!(upgrade(&opened.start().unwrap()), from.rollouts_to(&to));
+        }
     }
 }

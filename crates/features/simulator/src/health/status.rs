@@ -18,6 +18,8 @@ use super::faults::serving_instances;
 use super::reachability::{CutOffFinder, CutOffProcess};
 use super::verdicts::{AffectedStreams, PushOutcomeCache, push_level};
 
+pub(crate) const NEED_RETRY: &str = "need a retry";
+
 /// What the clients of a cluster meet at one instant.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct ServiceStatus {
@@ -239,7 +241,7 @@ impl RequestHealth {
                 Hindrance::Unsimulated(Unsimulated::OverlappingPods) => (false, "may fail briefly"),
                 Hindrance::Unsimulated(_) | Hindrance::ObjectStoreDown => (false, "may fail"),
                 Hindrance::StaleEndpoint(_) | Hindrance::Rollout | Hindrance::SilentGateway => {
-                    (true, "need a retry")
+                    (true, NEED_RETRY)
                 }
                 Hindrance::NoGateway => (false, "fail"),
             },

@@ -9,7 +9,7 @@ use ringside_engine::sim::MetricState;
 
 use super::panel::{Panel, Quantity};
 use super::scale::smallest_round_number;
-use crate::health::status::ClientRequest;
+use crate::health::status::{ClientRequest, NEED_RETRY};
 use crate::narration::events::Event;
 use crate::run::branch::Branch;
 use crate::run::scrapes::{Scrapes, Spread};
@@ -27,6 +27,8 @@ pub struct Dashboard {
     pub actions: Vec<Marker<'static>>,
     /// When requests failed although every entry was ACTIVE.
     pub blind_spans: Vec<[Instant; 2]>,
+    /// Whether the status has said that requests need a retry, which no metric counts.
+    pub has_retries: bool,
     pub panels: Vec<(Panel, Vec<Plot>)>,
 }
 
@@ -63,6 +65,12 @@ impl Dashboard {
             interval: scrapes.interval(),
             actions: actions.filter_map(Event::marker).collect(),
             blind_spans: blind_spans(scrapes),
+            has_retries: run
+                .record()
+                .service_levels()
+                .iter()
+                .flatten()
+                .any(|(at, state)| *at <= end && state.hindrance == Some(NEED_RETRY)),
             panels: panels.map(|panel| (panel, plots(panel, &runs, timeout))).collect(),
         }
     }

@@ -67,7 +67,7 @@ impl Event {
         match &self.kind {
             EventKind::Command(step) if step.command.is_harmful() && !is_routine(&step.command) => Role::Bad,
             EventKind::Requests(_, level) if level.has_failures() => Role::Bad,
-            EventKind::Pods(PodChange::Killed | PodChange::Crashed) => Role::Bad,
+            EventKind::Pods(PodChange::Killed | PodChange::KilledInFlush | PodChange::Crashed) => Role::Bad,
             EventKind::Pods(PodChange::Suspected | PodChange::Dead | PodChange::Unhealthy) => Role::Warn,
             EventKind::Lines(LineLevel::Lost) => Role::Bad,
             EventKind::Lines(level) if *level != LineLevel::Safe => Role::Warn,
@@ -101,7 +101,7 @@ impl Event {
             | EventKind::Lines(_)
             | EventKind::Pods(PodChange::Ready | PodChange::Stopped) => return None,
             EventKind::Pods(PodChange::Restarted) => "restarted",
-            EventKind::Pods(PodChange::Killed) => "killed",
+            EventKind::Pods(PodChange::Killed | PodChange::KilledInFlush) => "killed",
             EventKind::Pods(PodChange::Crashed) => "crashed",
             EventKind::Pods(PodChange::Suspected) => "suspected",
             EventKind::Pods(PodChange::Dead) => "dead",
@@ -175,6 +175,9 @@ fn describe_change(change: PodChange, pods: &Phrase, count: usize, tense: Tense)
     match change {
         PodChange::Ready => format!("{subject} {is} ready"),
         PodChange::Killed => format!("{subject} {is} killed"),
+        PodChange::KilledInFlush => {
+            format!("{subject} {is} killed, because the flush outlasts the grace period")
+        }
         PodChange::Restarted => format!("{subject} {}", verb("restart", "restarts", count)),
         PodChange::Stopped => format!("{subject} {}", verb("stop", "stops", count)),
         PodChange::Crashed => format!("{subject} {}", verb("crash", "crashes", count)),

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ringside_draw::timeline::LineLevel;
+use ringside_draw::timeline::RequestState;
 use ringside_engine::base::sort;
 use ringside_engine::base::time::Instant;
 use ringside_engine::loki::service::ServiceLevel;
@@ -84,9 +85,9 @@ pub(crate) fn list_events(record: &RunRecord, simulation: &Simulation) -> Vec<Ev
 }
 
 /// When requests begin to fail, fail differently, or work again.
-fn outage_edges(levels: &[(Instant, ServiceLevel)]) -> Vec<(Instant, ServiceLevel)> {
+fn outage_edges(levels: &[(Instant, RequestState)]) -> Vec<(Instant, ServiceLevel)> {
     let mut edges = Vec::<(Instant, ServiceLevel)>::new();
-    for &(at, level) in levels {
+    for &(at, RequestState { level, .. }) in levels {
         let level = if level.has_failures() { level } else { ServiceLevel::Works };
         edges.pop_if(|(since, last)| {
             level.has_failures() && !last.has_failures() && at.since(*since) <= MAX_GAP

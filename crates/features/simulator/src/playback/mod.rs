@@ -3,6 +3,7 @@
 
 pub mod compare;
 mod following;
+mod history;
 pub mod pace;
 pub mod run_until;
 mod undo;

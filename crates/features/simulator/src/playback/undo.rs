@@ -4,12 +4,13 @@ use std::sync::Arc;
 
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::{Scenario, TimedCommand};
+use serde::{Deserialize, Serialize};
 
 use crate::run::branch::Branch;
 
 /// A user action, with the state needed to undo it. In every variant, `at` is the cursor position to return
 /// to.
-#[derive(Debug)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) enum UndoEntry {
     /// A branch was created.
     BranchCreated {
@@ -34,7 +35,7 @@ pub(crate) enum UndoEntry {
 }
 
 /// A deleted branch. Runs are deterministic, so the scenario is enough to restore it.
-#[derive(Debug)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct DeletedBranch {
     name: Arc<str>,
     forked_from: Option<(Arc<str>, Instant)>,
@@ -50,6 +51,11 @@ impl DeletedBranch {
             scenario: branch.scenario(),
             visited_until: branch.furthest_visited(),
         }
+    }
+
+    /// Gives its name and its past to a branch that has the same scenario.
+    pub(crate) fn lend_to(self, branch: &mut Branch) {
+        (branch.name, branch.left, branch.visited_until) = (self.name, self.forked_from, self.visited_until);
     }
 
     /// Recreates the branch, at its start.

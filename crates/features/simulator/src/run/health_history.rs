@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use litemap::LiteMap;
+use ringside_draw::timeline::RequestState;
 use ringside_engine::base::time::Instant;
 use ringside_engine::loki::service::ServiceLevel;
 use ringside_engine::sim::{Pod, Simulation};
@@ -54,7 +55,7 @@ pub struct HealthHistory {
     pub(crate) probe: HealthProbe,
     transitions: Changes<ClusterHealth>,
     /// How well requests work, indexed by `ClientRequest`. They begin once the cluster has started.
-    pub(super) levels: [Changes<ServiceLevel>; 2],
+    pub(super) levels: [Changes<RequestState>; 2],
     /// The failing requests that the milestones have reported, stray failures included.
     reported: Changes<[AffectedStreams; 2]>,
     unhealthy_ids: Changes<LiteMap<Arc<str>, ()>>,
@@ -155,7 +156,8 @@ impl HealthHistory {
                 _ => health.level,
             };
             if !(is_starting && levels.is_empty() && errors.is_empty() && level.has_failures()) {
-                push_change(levels, now, level);
+                let hindrance = health.is_hindered().then(|| health.predicate().1);
+                push_change(levels, now, RequestState { level, hindrance });
             }
         }
     }

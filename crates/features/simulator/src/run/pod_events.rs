@@ -11,6 +11,8 @@ pub(crate) enum PodChange {
     Restarted,
     Stopped,
     Killed,
+    /// Its grace period ended during its last flush.
+    KilledInFlush,
     Crashed,
     Suspected,
     Dead,

@@ -10,12 +10,12 @@ use ringside_change::course::{Course, Moment};
 use ringside_change::outcome::EventOutcome;
 use ringside_draw::ring::{RingView, StreamCloud};
 use ringside_draw::snapshot::{History, Lane, Milestone, MilestoneCause, MilestoneTopic, Phase};
+use ringside_draw::timeline::RequestState;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::lifecycle::RingKind;
 use ringside_engine::dskit::memberlist::MemberState;
 use ringside_engine::dskit::ring::InstanceState;
 use ringside_engine::loki::query_retry::retry_window;
-use ringside_engine::loki::service::ServiceLevel;
 use ringside_engine::sim::{
     ExitReason, JournalEntry, JournalEvent, Pod, Simulation, StoreKind, TimedCommand,
 };
@@ -212,7 +212,7 @@ impl RunRecord {
     }
 
     /// For `[pushes, queries]`: the changes in how well they work, oldest first.
-    pub(crate) fn service_levels(&self) -> &[Vec<(Instant, ServiceLevel)>; 2] {
+    pub(crate) fn service_levels(&self) -> &[Vec<(Instant, RequestState)>; 2] {
         &self.course.levels
     }
 
@@ -274,6 +274,11 @@ impl RunRecord {
                 self.exits.extend(entry.pod.map(|pod| (at, pod, *reason)));
                 let (change, verb) = match reason {
                     ExitReason::Stopped => (PodChange::Stopped, "stopped"),
+                    ExitReason::Killed
+                        if entry.pod.is_some_and(|pod| simulation.pods[pod as usize].was_flush_cut_short) =>
+                    {
+                        (PodChange::KilledInFlush, "was killed")
+                    }
                     ExitReason::Killed => (PodChange::Killed, "was killed"),
                     ExitReason::Failed => (PodChange::Crashed, "crashed"),
                 };

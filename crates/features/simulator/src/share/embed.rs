@@ -95,6 +95,7 @@ pub fn figure_attributes(
         picture: CloudMode::from_view_name(&permalink.picture).map_or("", CloudMode::view_name).into(),
         second: None,
         selected: None,
+        position: None,
         fingerprint: None,
         ..permalink.clone()
     };

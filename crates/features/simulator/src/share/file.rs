@@ -32,6 +32,8 @@ struct RunFile<S> {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     stream: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    position: Option<u32>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     fingerprint: Option<String>,
     scenario: S,
 }
@@ -48,6 +50,7 @@ impl RunLink {
             selected: self.selected.clone(),
             follow: self.follow.clone(),
             stream: self.stream.clone(),
+            position: self.position,
             fingerprint: self.fingerprint.map(|fingerprint| format!("{fingerprint:016x}")),
             scenario: &self.scenario,
         };
@@ -102,6 +105,7 @@ impl RunLink {
             selected: file.selected,
             follow: file.follow,
             stream: file.stream,
+            position: file.position,
             fingerprint: fingerprint.transpose()?,
         })
     }

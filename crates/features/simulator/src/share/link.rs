@@ -38,6 +38,7 @@ impl RunLink {
         let seed = self.scenario.seed.to_string();
         let at = format_instant(self.at);
         let fingerprint = self.fingerprint.map(|fingerprint| format!("{fingerprint:016x}"));
+        let position = self.position.map(|key| key.to_string());
         let packed = (!self.is_built_in()).then(|| pack(&minimal_json(&self.scenario).to_string()));
         let scenario_params = match &packed {
             Some(packed) => [Some(("s", &**packed)), None],
@@ -51,6 +52,7 @@ impl RunLink {
             self.selected.as_deref().map(|selected| ("selected", selected)),
             self.follow.as_deref().map(|follow| ("follow", follow)),
             self.stream.as_deref().map(|stream| ("stream", stream)),
+            position.as_deref().map(|position| ("position", position)),
             fingerprint.as_deref().map(|fingerprint| ("fp", fingerprint)),
         ];
         query::encode(scenario_params.into_iter().chain(view_params).flatten())
@@ -81,6 +83,7 @@ impl RunLink {
             selected: short_param("selected")?,
             follow: short_param("follow")?,
             stream: text_param(link, "stream", MAX_PARSED_LINK_BYTES)?,
+            position: parse_param(link, "position", "a whole number", |key| key.parse().ok())?,
             fingerprint: fingerprint_param(link)?,
         }))
     }

@@ -21,6 +21,8 @@ pub struct RunLink {
     pub follow: Option<String>,
     /// The labels of the traced log stream; `None` for the default labels.
     pub stream: Option<String>,
+    /// The ring key to which the stream was dragged. It takes the place of the labels.
+    pub position: Option<u32>,
     /// The run's fingerprint at `at`, used to verify that the opened run is identical.
     pub fingerprint: Option<u64>,
 }
@@ -42,6 +44,7 @@ impl RunLink {
             selected: None,
             follow: None,
             stream: None,
+            position: None,
             fingerprint: None,
         }
     }

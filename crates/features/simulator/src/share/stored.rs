@@ -15,17 +15,24 @@ pub struct StoredRun {
     pub is_guided: bool,
     /// The query string of the link that was opened last; empty if there was none.
     pub link: String,
+    /// From `Simulator::write_history`. It is left out if only the run fits.
+    pub history: String,
 }
 
 impl StoredRun {
     /// A line of parameters, followed by the run in the format of a saved file. `None` if that is too long.
     pub fn to_text(&self) -> Option<String> {
-        let header = query::encode([
-            ("link", &*self.link),
-            ("playing", &*self.is_playing.to_string()),
-            ("guided", &*self.is_guided.to_string()),
-        ]);
-        Some(format!("{header}\n{}", self.permalink.to_file())).filter(|text| text.len() <= MAX_STORED_BYTES)
+        let file = self.permalink.to_file();
+        let write = |history| {
+            let header = query::encode([
+                ("link", &*self.link),
+                ("playing", &*self.is_playing.to_string()),
+                ("guided", &*self.is_guided.to_string()),
+                ("history", history),
+            ]);
+            Some(format!("{header}\n{file}")).filter(|text| text.len() <= MAX_STORED_BYTES)
+        };
+        write(&self.history).or_else(|| write(""))
     }
 
     /// `None` if the text is damaged or too long.
@@ -37,6 +44,7 @@ impl StoredRun {
             is_playing: value("playing")?.parse().ok()?,
             is_guided: value("guided").is_some_and(|value| value == "true"),
             link: value("link")?,
+            history: value("history").unwrap_or_default(),
         })
     }
 }
@@ -56,6 +64,7 @@ mod tests {
             is_playing: true,
             is_guided: true,
             link: "scenario=second-ghost&t=1m\n".into(),
+            history: "{}".into(),
         };
         let text = run.to_text().unwrap();
         assert_eq!(StoredRun::from_text(&text).as_ref(), Some(&run));

@@ -210,3 +210,11 @@ proptest! {
         prop_assert_eq!(RunLink::from_query_string(&permalink.to_query_string().unwrap()), Ok(Some(permalink)));
     }
 }
+
+#[test]
+fn links_and_files_keep_a_dragged_stream() {
+    let dragged = RunLink { position: Some(u32::MAX), ..built_in_permalink() };
+
+    assert_eq!(RunLink::from_query_string(&dragged.to_query_string().unwrap()).unwrap().unwrap(), dragged);
+    assert_eq!(RunLink::from_file(&dragged.to_file()).unwrap(), dragged);
+}

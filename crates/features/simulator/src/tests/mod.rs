@@ -2,6 +2,7 @@
 
 mod random_walk;
 mod requests;
+mod toolbar;
 pub(crate) mod verdicts;
 mod version_2;
 mod views_agree;

@@ -33,7 +33,13 @@ fn links_files_and_stored_runs_keep_a_random_run_whole() {
             assert!(file.starts_with("{\n  \"ringside\": 2,"));
             assert_eq!(RunLink::from_file(&file), Ok(link.clone()));
         }
-        let stored = StoredRun { permalink: link, is_playing: false, is_guided: false, link: query };
+        let stored = StoredRun {
+            permalink: link,
+            is_playing: false,
+            is_guided: false,
+            link: query,
+            history: String::new(),
+        };
         assert_eq!(StoredRun::from_text(&stored.to_text().unwrap()), Some(stored));
     }
 }

@@ -51,7 +51,7 @@ pub struct Pod {
     /// Whether the claim goes when the pod does.
     pub(crate) is_claim_deleted: bool,
     /// Whether one of its processes was killed in a flush that would have ended.
-    pub(crate) was_flush_cut_short: bool,
+    pub was_flush_cut_short: bool,
     pub(crate) supervision: Supervision,
     /// Whether the disk has the file by which `prepare_shutdown` outlasts a crash.
     pub(crate) has_shutdown_marker: bool,

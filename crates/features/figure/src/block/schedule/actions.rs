@@ -312,7 +312,11 @@ impl Context<'_> {
 
     fn lose_disk(&self, pod: &str) -> Vec<Command> {
         let mut actions = vec![Command::LoseDisk { pod: pod.into() }];
-        let was_filled = |action: &Command| matches!(action, Command::Disk { full: true, .. });
+        let was_filled = |action: &Command| {
+            // A zone or a group may have this pod in it.
+            let may_be_same = |other: &str| other == pod || other.contains(':') || pod.contains(':');
+            matches!(action, Command::Disk { pod: other, full: true } if may_be_same(other))
+        };
         if self.is_strict && self.past_actions().any(was_filled) {
             actions.push(Command::Disk { pod: pod.into(), full: false });
         }

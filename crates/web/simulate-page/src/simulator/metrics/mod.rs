@@ -65,6 +65,8 @@ impl Shown {
     }
 }
 
+const UNSEEN_RETRIES: &str = "Retries don’t show here, because a stopped pod counts no request. ";
+
 #[component]
 pub(super) fn MetricsView() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
@@ -95,7 +97,9 @@ pub(super) fn MetricsView() -> impl IntoView {
             <footer>
                 <p>
                     "Sampled every " {move || shown.text(|it| DurationStyle::Short.format(it.interval))}
-                    ". Your scrapes add a delay. " <a href="learn/alerts.html">"Alerts for these"</a>
+                    ". Your scrapes add a delay. "
+                    {move || shown.dashboard.read().as_ref().is_some_and(|it| it.has_retries).then_some(UNSEEN_RETRIES)}
+                    <a href="learn/alerts.html">"Alerts for these"</a>
                 </p>
                 <StripCanvas strip=Strip::Axis shown />
             </footer>

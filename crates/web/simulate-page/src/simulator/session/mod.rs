@@ -108,6 +108,8 @@ pub(crate) struct SimulatorSession {
     pub(super) traced_labels: RwSignal<String>,
     /// The ring key to which the stream was dragged. It takes the place of the labels.
     pub(super) stream_position: RwSignal<Option<u32>>,
+    /// The number of ingesters that clicks on − and + have asked for, until it is applied.
+    pub(super) pending_count: RwSignal<Option<usize>>,
     pub(super) error_message: RwSignal<Option<String>>,
     /// A remedy that is offered together with `error_message`.
     pub(super) offered_remedy: RwSignal<Option<Remedy>>,
@@ -169,6 +171,7 @@ impl SimulatorSession {
 
     /// Opens another scenario, and returns whether that worked. On failure, the current one stays.
     pub(super) fn open(self, scenario: Scenario) -> bool {
+        self.settle_count();
         // Trace the new scenario's default log stream, unless the user has chosen a stream.
         let previous_stream = self
             .with(|state| stream_to_trace(&state.simulator.current().scenario().name))
@@ -290,6 +293,7 @@ impl SimulatorSession {
         self,
         action: impl FnOnce(&mut Simulator) -> Result<(), SimulatorError>,
     ) -> bool {
+        self.settle_count();
         let result = self.with(|state| action(&mut state.simulator)).unwrap_or(Ok(()));
         self.error_message.set(result.as_ref().err().map(ToString::to_string));
         self.offered_remedy.set(None);
@@ -369,6 +373,11 @@ impl SimulatorSession {
         self.announcement.set(text.clone());
         self.notice
             .update(|notice| *notice = Some((notice.as_ref().map_or(0, |(serial, _)| serial + 1), text)));
+    }
+
+    pub(super) fn open_share(self) {
+        self.settle_count();
+        self.is_share_open.set(true);
     }
 
     pub(super) fn toggle_tab(self, tab: StageTab) {

@@ -66,7 +66,16 @@ impl StageTab {
         [Self::Ring, Self::Pods, Self::Copies, Self::Messages, Self::Logs, Self::Metrics];
 
     /// The tabs that a link can name.
-    pub(crate) const LINKED: [Self; 4] = [Self::Pods, Self::Copies, Self::Beliefs, Self::Metrics];
+    pub(crate) const LINKED: [Self; 8] = [
+        Self::Pods,
+        Self::Copies,
+        Self::Messages,
+        Self::Beliefs,
+        Self::Logs,
+        Self::Metrics,
+        Self::Nodes,
+        Self::Endpoints,
+    ];
 
     /// The tab on which a scenario opens. The ring can't show what these are about.
     pub(crate) fn for_scenario(name: &str) -> Self {

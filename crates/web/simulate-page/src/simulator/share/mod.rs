@@ -113,12 +113,17 @@ fn open_first_run(session: SimulatorSession, restore: RestoreContext, uses_stora
         return;
     }
     let link_error = session.error_message.get_untracked();
-    let opened_stored = stored.is_some_and(|StoredRun { permalink, is_playing, is_guided, link }| {
-        restore.opened_link.set(link);
-        let is_open = open_permalink(session, restore, permalink, is_playing);
-        session.with(|state| state.is_guided = is_guided);
-        is_open
-    });
+    let opened_stored =
+        stored.is_some_and(|StoredRun { permalink, is_playing, is_guided, link, history }| {
+            restore.opened_link.set(link);
+            let is_open = open_permalink(session, restore, permalink, is_playing);
+            session.with(|state| {
+                state.is_guided = is_guided;
+                state.simulator.restore_history(&history)
+            });
+            session.mark_changed();
+            is_open
+        });
     session.error_message.set(link_error);
     let carried = uses_storage.then(CarriedCluster::take_new).flatten();
     let carried = carried.filter(|carried| carried.shape().is_valid());
@@ -168,7 +173,8 @@ fn capture_run(session: SimulatorSession, restore: RestoreContext) -> Option<Sto
     {
         (permalink.selected, permalink.observer) = (destination.selected, destination.observer);
     }
-    Some(StoredRun { permalink, is_playing, is_guided, link: restore.opened_link.get_untracked() })
+    let history = session.with(|state| state.simulator.write_history())?;
+    Some(StoredRun { permalink, is_playing, is_guided, link: restore.opened_link.get_untracked(), history })
 }
 
 /// Opens the link in the URL. Returns whether there was a valid one.
@@ -209,7 +215,7 @@ fn open_link(session: SimulatorSession, restore: RestoreContext) -> bool {
 
 /// Whether a link leaves it to Simulate when and how its scenario is shown.
 fn names_only_a_scenario(link: &str) -> bool {
-    const CHOICES: [&str; 7] = ["t", "view", "view2", "observer", "selected", "follow", "stream"];
+    const CHOICES: [&str; 8] = ["t", "view", "view2", "observer", "selected", "follow", "stream", "position"];
 
     !query::decode(link).any(|(name, _)| CHOICES.contains(&name))
 }
@@ -224,8 +230,11 @@ fn open_permalink(
     if !session.open(permalink.scenario.clone()) {
         return false;
     }
-    let views = [Some(&*permalink.picture), permalink.second.as_deref()];
-    let tab = StageTab::LINKED.into_iter().find(|tab| views.contains(&Some(tab.key())));
+    let views = [permalink.second.as_deref(), Some(&*permalink.picture)];
+    let tab = views
+        .into_iter()
+        .flatten()
+        .find_map(|view| StageTab::LINKED.into_iter().find(|tab| tab.key() == view));
     // A link with a time shows the tab that its author saw.
     let is_plain = autoplay && permalink.picture.is_empty() && permalink.follow.is_none();
     let default_tab =
@@ -240,6 +249,7 @@ fn open_permalink(
     if let Some(stream) = permalink.stream.clone().or_else(|| (!autoplay).then(|| default_stream.into())) {
         session.traced_labels.set(stream);
     }
+    session.stream_position.set(permalink.position);
     let at = permalink.at;
     restore.status.set(Some(RestoreStatus::Seeking { permalink: Box::new(permalink), autoplay }));
     session.start_playback_at(at, autoplay);
@@ -271,6 +281,7 @@ fn with_current_view(session: SimulatorSession, permalink: RunLink) -> Option<Ru
     session.with(|state| RunLink {
         picture: session.cloud_mode.get_untracked().map_or("", CloudMode::view_name).to_owned(),
         second: StageTab::LINKED.contains(&tab).then(|| tab.key().to_owned()),
+        position: session.stream_position.get_untracked(),
         observer: observer.and_then(|pod| state.pod_name(pod)),
         selected: node.and_then(|pod| state.pod_name(pod)),
         stream: Some(labels)
@@ -286,7 +297,11 @@ fn open_file(session: SimulatorSession, restore: RestoreContext, file: web_sys::
             // The user may have left the page while the file was being read.
             _ if restore.status.is_disposed() => {}
             Ok(permalink) => _ = open_permalink(session, restore, permalink, false),
-            Err(message) => session.error_message.set(Some(message)),
+            Err(message) => {
+                // The dialog would cover the message.
+                session.is_share_open.set(false);
+                session.error_message.set(Some(message));
+            }
         }
     });
 }
@@ -313,7 +328,7 @@ async fn read_file(file: web_sys::File) -> Result<RunLink, String> {
 pub(super) fn ShareButton() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     view! {
-        <button type="button" data-testid="share-button" on:click=move |_| session.is_share_open.set(true)>"Share"</button>
+        <button type="button" data-testid="share-button" on:click=move |_| session.open_share()>"Share"</button>
     }
 }
 

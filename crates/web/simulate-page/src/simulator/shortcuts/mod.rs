@@ -229,7 +229,7 @@ impl SimulatorSession {
             UiAction::Heal => {
                 self.send_commands(vec![Command::Heal {}]);
             }
-            UiAction::Share => self.is_share_open.set(true),
+            UiAction::Share => self.open_share(),
             UiAction::OpenPalette => self.is_palette_open.set(true),
             UiAction::ToggleHelp => self.is_help_open.update(|open| *open = !*open),
             UiAction::Deselect => self.dismiss(),
@@ -285,6 +285,7 @@ impl SimulatorSession {
     }
 
     fn undo(self) {
+        self.settle_count();
         let could_undo = self.with(|state| state.simulator.can_undo()) == Some(true);
         self.apply_change(|simulator| simulator.undo());
         self.announce(if could_undo { "Undone." } else { "There is nothing to undo." });

@@ -1,7 +1,7 @@
 //! The buttons that break the cluster, and heal it, with one click.
 
 use leptos::prelude::*;
-use ringside_simulator::actions::faults::{Effect, QuickAction, Situation};
+use ringside_simulator::actions::faults::{Effect, QuickAction, Situation, explain_idle_heal};
 
 use crate::simulator::session::{SimulatorSession, SimulatorState};
 
@@ -59,6 +59,7 @@ pub(super) fn FaultButtons() -> impl IntoView {
 }
 
 pub(crate) fn run(session: SimulatorSession, action: QuickAction) {
+    session.settle_count();
     let selected_pod = session.selection.get_untracked().pod_index();
     let effect = session.with(|state: &mut SimulatorState| {
         let (run, view) = (state.simulator.current(), state.diagram()?.view());
@@ -71,6 +72,10 @@ pub(crate) fn run(session: SimulatorSession, action: QuickAction) {
     });
     match effect.flatten().unwrap_or(Effect::Nothing) {
         Effect::Commands(commands) => session.send_and_play(commands),
+        Effect::Nothing if action == QuickAction::Heal => {
+            let answer = session.with(|state| explain_idle_heal(state.simulator.current()));
+            session.announce(answer.unwrap_or(button_text(action).refusal))
+        }
         Effect::Nothing => session.announce(button_text(action).refusal),
     }
 }

@@ -3,10 +3,7 @@
 use std::time::Duration;
 
 use leptos::prelude::*;
-use ringside_browser::handover::CarriedCluster;
-use ringside_change::release::to_run;
 use ringside_cluster::shape::ClusterShape;
-use ringside_engine::sim::Simulation;
 use ringside_simulator::actions::ingesters;
 
 use crate::simulator::session::SimulatorSession;
@@ -17,6 +14,7 @@ const PATIENCE: Duration = Duration::from_secs(1);
 impl SimulatorSession {
     /// `wanted` gets the number of ingesters, and the smallest step by which it can change.
     pub(in crate::simulator) fn scale(self, wanted: impl FnOnce(usize, usize) -> usize) {
+        self.settle_count();
         let commands = self.with(|state| {
             let simulation = state.simulator.simulation();
             ingesters::scale_to(simulation, wanted(ingesters::count(simulation), ingesters::step(simulation)))
@@ -27,18 +25,18 @@ impl SimulatorSession {
     }
 
     pub(in crate::simulator) fn upgrade(self) {
-        let commands = self.with(|state| {
-            let simulation = state.simulator.simulation();
-            ingesters::upgrade(simulation, find_description(simulation))
-        });
+        self.settle_count();
+        let commands = self.with(|state| ingesters::upgrade(state.simulator.simulation()));
         self.send_and_play(commands.unwrap_or_default());
     }
-}
 
-/// The cluster of What if, if this run was made from it.
-fn find_description(simulation: &Simulation) -> Option<ClusterShape> {
-    let shape = CarriedCluster::load()?.shape();
-    (shape.is_valid() && to_run(shape).options.groups == simulation.world.options.groups).then_some(shape)
+    /// Applies clicks on − and + that are still waiting for more. Whatever the user does next comes after them.
+    pub(in crate::simulator) fn settle_count(self) {
+        if let Some(wanted) = self.pending_count.try_get_untracked().flatten() {
+            self.pending_count.set(None);
+            self.scale(|_, _| wanted);
+        }
+    }
 }
 
 #[component]
@@ -46,15 +44,10 @@ pub(super) fn IngesterControls() -> impl IntoView {
     let session = expect_context::<SimulatorSession>();
     let count = session.memo(|state| ingesters::count(state.simulator.simulation()));
     let step = session.memo(|state| ingesters::step(state.simulator.simulation()));
-    let pending = RwSignal::new(None::<usize>);
+    let pending = session.pending_count;
     let click_count = StoredValue::new(0_u32);
     let shown = move || pending.get().unwrap_or(count.get());
 
-    let apply = move || {
-        if let Some(wanted) = pending.try_update(Option::take).flatten() {
-            session.scale(|_, _| wanted);
-        }
-    };
     let choose = move |wanted: usize| {
         pending.set(Some(wanted.clamp(step.get_untracked(), ClusterShape::MAX_INGESTERS)));
         click_count.update_value(|count| *count += 1);
@@ -62,7 +55,7 @@ pub(super) fn IngesterControls() -> impl IntoView {
         set_timeout(
             move || {
                 if click_count.try_get_value() == Some(own_click) {
-                    apply()
+                    session.settle_count()
                 }
             },
             PATIENCE,
@@ -71,7 +64,7 @@ pub(super) fn IngesterControls() -> impl IntoView {
     let take_typed = move |event: leptos::ev::Event| {
         let field: web_sys::HtmlInputElement = event_target(&event);
         pending.set(field.value().trim().parse().ok());
-        apply();
+        session.settle_count();
         // A number that was refused or rounded mustn't stay in the field.
         let now = session.with(|state| ingesters::count(state.simulator.simulation()));
         field.set_value(&now.unwrap_or_default().to_string());
@@ -91,6 +84,6 @@ pub(super) fn IngesterControls() -> impl IntoView {
                 on:click=move |_| choose(untrack(shown) + step.get_untracked())>"+"</button>
         </div>
         <button type="button" data-testid="upgrade" title="Restart all ingesters, as helm upgrade does."
-            on:click=move |_| { apply(); session.upgrade(); }>"Upgrade"</button>
+            on:click=move |_| session.upgrade()>"Upgrade"</button>
     }
 }
