@@ -107,7 +107,10 @@ fn write_story(link: &RunLink, mut text: String) -> Option<String> {
     let in_order = TimedCommand::in_order(&spec.steps);
     let own: Vec<_> =
         in_order.filter(|step| !start.steps.contains(step) && **step != an_hour_of_lines()).collect();
-    let last_secs = to_secs(own.last().filter(|_| is_same_cluster)?.instant());
+    if !is_same_cluster {
+        return None;
+    }
+    let last_secs = to_secs(own.last()?.instant());
     // The user may have gone back to before the last action.
     let end = if to_secs(link.at) < last_secs { last_secs + 60 } else { to_secs(link.at) };
 

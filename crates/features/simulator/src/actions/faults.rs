@@ -71,19 +71,18 @@ impl QuickAction {
 pub fn explain_idle_heal(run: &Branch) -> &'static str {
     let simulation = run.simulation();
     let is_forget = |command: &Command| matches!(command, Command::Forget { .. });
-    let has_orphans =
-        Remedy::candidates(simulation, run.steps()).iter().flat_map(|it| &it.commands).any(is_forget);
-    let is_removed = |pod: &u32| simulation.is_scaled_down(&simulation.pods[*pod as usize]);
-    let Some(gap) = run.line_status().and_then(|lines| lines.gaps.first()).filter(|_| !has_orphans) else {
-        return if has_orphans {
-            "Heal starts no ingester that was scaled away. Forget their entries in the ring, or scale up again."
-        } else if simulation.is_rollout_in_progress() {
+    if Remedy::candidates(simulation, run.steps()).iter().flat_map(|it| &it.commands).any(is_forget) {
+        return "Heal starts no ingester that was scaled away. Forget their entries in the ring, or scale up again.";
+    }
+    let Some(gap) = run.line_status().and_then(|lines| lines.gaps.first()) else {
+        return if simulation.is_rollout_in_progress() {
             "There is no fault to end. The upgrade goes on by itself."
         } else {
             "There is no fault to end."
         };
     };
 
+    let is_removed = |pod: &u32| simulation.is_scaled_down(&simulation.pods[*pod as usize]);
     if gap.state == LineState::Lost {
         "No fault is left to end, but nothing brings lost lines back."
     } else if gap.pods.iter().any(is_removed) && gap.safe_at.is_none() {

@@ -5,8 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use ringside_draw::timeline::LineLevel;
-use ringside_draw::timeline::RequestState;
+use ringside_draw::timeline::{LineLevel, RequestState};
 use ringside_engine::base::sort;
 use ringside_engine::base::time::Instant;
 use ringside_engine::loki::service::ServiceLevel;
