@@ -149,7 +149,11 @@ fn a_setting_gives_the_same_facts_as_a_key_and_as_a_flag_in_each_kind_of_file() 
 fn every_tunable_that_has_a_flag_is_among_those_settings() {
     let mut others = Tunable::ALL.to_vec();
     others.retain(|it| settings().all(|(key, _)| key != it.row().key));
-    assert_eq!(others, [Tunable::PublishNotReadyAddresses, Tunable::PersistTokens]);
+    let names: Vec<_> = others.into_iter().map(Tunable::name).collect();
+    assert_eq!(
+        names.join(" "),
+        "publish_not_ready_addresses persist_tokens distributor_surge querier_surge query_frontend_surge gateway_budget gateway_pinned"
+    );
 }
 
 #[test]

@@ -77,6 +77,12 @@ fn prepare_storage(cluster: &mut ClusterFacts) {
     if chunks.as_read() == Some(ChunkStore::ObjectStore) && (files.has_old_chunks_on_disk || is_default) {
         // The steps then warn that a disk may hold logs. Values without any storage are mostly an excerpt.
         durability.chunk_folder = Fact::ABSENT;
+        // Chunks on a disk are taken to follow the WAL, but the reader has found that these outlast a restart.
+        let may_lack_volume = durability.has_volumes().known() != Some(true);
+        if files.has_old_chunks_on_disk && may_lack_volume && cluster.ingesters.assumed() == Some(1) {
+            let stores = vec![Storage::of_chunks(ChunkStore::OnVolume), Storage::ObjectStore];
+            cluster.set_storage(&Fact::Unknown(Reason::NotInFiles, stores));
+        }
     } else if let Fact::Default(folder) = durability.chunk_folder
         && files.charts.iter().all(|chart| !chart.is_retired)
     {

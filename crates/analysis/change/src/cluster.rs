@@ -4,7 +4,10 @@ use std::time::Duration;
 
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::loki::query_retry::DEFAULT_TRIES;
-use ringside_engine::sim::{Command, GoDuration, Options, PodGroup, PodSettings, RunSettings, Scenario};
+use ringside_engine::sim::{
+    Command, GoDuration, Options, PodGroup, PodSettings, RunSettings, Scenario, Simulation, Target,
+    UpdateOrder,
+};
 
 /// The time from a pod's exit until its successor runs. It is deleted, recreated and scheduled, and may have to pull
 /// an image.
@@ -88,10 +91,34 @@ impl Cluster {
         self.sets.iter().find(|set| set.group.name == name)
     }
 
-    /// The same cluster with a new image for its ingesters.
+    /// A running cluster, with as many pods as it should have.
+    pub fn of_run(simulation: &Simulation) -> Self {
+        let settings = simulation.settings();
+        let strategy = match settings.update {
+            Some(UpdateOrder::Operator { percent }) => Strategy::ZoneAfterZone { percent: percent.into() },
+            Some(UpdateOrder::AtOnce {}) | None => Strategy::Rolling,
+        };
+        let mut options = Options::clone(&simulation.world.options);
+        for (index, group) in options.groups.iter_mut().enumerate() {
+            group.count = simulation.desired_count(index);
+        }
+        options.groups.retain(|group| !group.foreign);
+
+        let is_replaced_at_once = settings.update == Some(UpdateOrder::AtOnce {});
+        Self { settings, is_replaced_at_once, ..Self::new(options, strategy) }
+    }
+
+    /// What an upgrade to a new image does.
+    pub fn restart_commands(&self) -> Vec<Command> {
+        self.rollouts_to(&self.restarted())
+    }
+
+    /// The same cluster with a new image. Of the other pods, it only replaces those that leave a gap.
     pub(crate) fn restarted(&self) -> Self {
+        let is_replaced =
+            |target: Target| target.has_ingester() || self.settings.is_stopped_by_upgrade(target);
         let mut cluster = self.clone();
-        for set in cluster.sets.iter_mut().filter(|set| set.group.target.has_ingester()) {
+        for set in cluster.sets.iter_mut().filter(|set| is_replaced(set.group.target)) {
             set.revision += 1;
         }
         cluster

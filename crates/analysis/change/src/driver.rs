@@ -43,6 +43,8 @@ pub struct ChangeRun {
     pub outcome: RolloutOutcome,
     /// What clients would meet if the query frontend didn't retry.
     pub first_tries: RolloutOutcome,
+    /// When the Service sends some requests to a pod that doesn't take them. The simulated clients don't try such a pod.
+    pub misdirected: RolloutOutcome,
     pub stage_starts: Vec<Duration>,
     /// The same run for the simulator.
     pub spec: Scenario,
@@ -153,6 +155,7 @@ struct Driver<'a> {
     clock: Duration,
     /// Each skipped time, by the clock at which it was skipped.
     skips: Vec<(Duration, Duration)>,
+    misdirected: Vec<FailurePeriod>,
     /// A recorder keeps a fuller one.
     course: Course,
 }
@@ -173,6 +176,7 @@ impl<'a> Driver<'a> {
             spec,
             clock: Duration::ZERO,
             skips: Vec::new(),
+            misdirected: Vec::new(),
             course: Course::default(),
         })
     }
@@ -208,11 +212,20 @@ impl<'a> Driver<'a> {
         };
         let outcome = to_outcome(failures.after_retries);
         let first_tries = to_outcome(failures.first_tries);
+        let misdirected = to_outcome(self.misdirected.clone());
         let begun_at = Instant::START + self.spec.until.0;
         // The last moment holds for a second, like all others.
         let stretch = begun_at..=begun_at + self.with_skips(self.clock) + SECOND;
         self.spec.until.0 += self.clock + GOSSIP_TIME;
-        Ok(ChangeRun { outcome, first_tries, stage_starts, spec: self.spec, course: self.course, stretch })
+        Ok(ChangeRun {
+            outcome,
+            first_tries,
+            misdirected,
+            stage_starts,
+            spec: self.spec,
+            course: self.course,
+            stretch,
+        })
     }
 
     /// Returns when the next stage can start, unless this one is stuck.
@@ -280,6 +293,7 @@ impl<'a> Driver<'a> {
             }
             self.meter.run_second();
             self.clock += SECOND;
+            self.note_stale_endpoints();
             let elapsed = self.with_skips(self.clock);
             if let Some(recorder) = &mut self.recorder {
                 recorder.observe(&self.meter.simulation);
@@ -289,6 +303,19 @@ impl<'a> Driver<'a> {
                 self.course.record(Instant::START + self.script.cluster.until.0 + elapsed, moment);
             }
             (self.report_progress)(elapsed);
+        }
+    }
+
+    fn note_stale_endpoints(&mut self) {
+        let (from, to) = (self.clock - SECOND, self.clock);
+        for what in [RequestKind::Pushes, RequestKind::Queries] {
+            if self.meter.simulation.stale_endpoint(what).is_none() {
+                continue;
+            }
+            match self.misdirected.iter_mut().rfind(|period| period.what == what && period.to == from) {
+                Some(period) => period.to = to,
+                None => self.misdirected.push(FailurePeriod { what, from, to, share: 1.0 }),
+            }
         }
     }
 

@@ -14,9 +14,11 @@ pub enum Hindrance {
     StaleEndpoint(StaleEndpoint),
     ObjectStoreDown,
     NoGateway,
+    /// The only query frontend is away.
+    NoFrontend,
     /// Another gateway is up, but the Service still lists a lost one.
     SilentGateway,
-    /// It also replaces the pods that answer queries, which a run leaves alone.
+    /// It also replaces the pods that answer queries. A run leaves them alone if there are several.
     Rollout,
 }
 
@@ -30,6 +32,7 @@ impl Hindrance {
             is_store_down.then_some(Self::ObjectStoreDown),
             simulation.gateways().any(|it| it == GatewayState::Silent).then_some(Self::SilentGateway),
             simulation.lacks_gateway().then_some(Self::NoGateway),
+            simulation.lacks_frontend().then_some(Self::NoFrontend),
         ];
         let unsimulated = Unsimulated::list(simulation).map(Self::Unsimulated);
         let hindering =
@@ -40,7 +43,7 @@ impl Hindrance {
     /// How requests fare that the ring would serve.
     pub const fn level(self, kind: RequestKind) -> RequestLevel {
         match (self, kind) {
-            (Self::NoGateway, _) => RequestLevel::Fail,
+            (Self::NoGateway, _) | (Self::NoFrontend, RequestKind::Queries) => RequestLevel::Fail,
             (Self::SilentGateway, _) => RequestLevel::Retried,
             (Self::StaleEndpoint(StaleEndpoint { is_silent: true, .. }), RequestKind::Queries) => {
                 RequestLevel::SomeFail
@@ -49,17 +52,9 @@ impl Hindrance {
                 RequestLevel::Retried
             }
             (Self::Rollout, RequestKind::Queries) => RequestLevel::Retried,
-            (Self::Unsimulated(Unsimulated::NoDns | Unsimulated::LonePods), _)
-            | (
-                Self::Unsimulated(Unsimulated::ClockBehind | Unsimulated::LoneDistributor),
-                RequestKind::Pushes,
-            ) => RequestLevel::Unknown,
-            (
-                Self::Unsimulated(
-                    Unsimulated::SharedVolume | Unsimulated::ClockBehind | Unsimulated::LoneDistributor,
-                ),
-                _,
-            )
+            (Self::Unsimulated(Unsimulated::NoDns), _)
+            | (Self::Unsimulated(Unsimulated::ClockBehind), RequestKind::Pushes) => RequestLevel::Unknown,
+            (Self::Unsimulated(Unsimulated::SharedVolume | Unsimulated::ClockBehind), _)
             | (_, RequestKind::Pushes) => RequestLevel::Work,
             (Self::Unsimulated(_), RequestKind::Queries) => RequestLevel::Unknown,
             (Self::ObjectStoreDown, RequestKind::Queries) => RequestLevel::Incomplete,
@@ -83,7 +78,8 @@ impl Unsimulated {
         let lacks_dns = simulation.world.dns.is_down() && simulation.settings().supervisor.is_some();
 
         let found = [
-            is_out_of_reach(simulation, Target::QueryFrontend).then_some(Self::NoQueryFrontend),
+            (is_out_of_reach(simulation, Target::QueryFrontend) && !simulation.lacks_frontend())
+                .then_some(Self::NoQueryFrontend),
             is_out_of_reach(simulation, Target::IndexGateway).then_some(Self::NoIndexGateway),
             is_scheduler_cut_off.then_some(Self::NoScheduler),
             lacks_dns.then_some(Self::NoDns),
@@ -94,20 +90,10 @@ impl Unsimulated {
         found.into_iter().flatten()
     }
 
-    /// What a drain evicts besides the ingesters, if that runs only once.
-    pub(crate) const fn of_lone_pods(has_distributor: bool, has_query_pod: bool) -> Option<Self> {
-        match (has_distributor, has_query_pod) {
-            (true, true) => Some(Self::LonePods),
-            (true, false) => Some(Self::LoneDistributor),
-            (false, true) => Some(Self::LoneQueryPod),
-            (false, false) => None,
-        }
-    }
-
     fn find_in_drain(simulation: &Simulation) -> Option<Self> {
-        let settings = simulation.settings();
-        let part = Self::of_lone_pods(settings.lone_distributor, settings.lone_query_pod)?;
-        (simulation.is_rollout_in_progress() && simulation.pods.iter().any(Pod::is_cordoned)).then_some(part)
+        let is_draining =
+            || simulation.is_rollout_in_progress() && simulation.pods.iter().any(Pod::is_cordoned);
+        (simulation.settings().lone_query_pod && is_draining()).then_some(Self::LoneQueryPod)
     }
 
     fn find_overlap(simulation: &Simulation) -> Option<Self> {

@@ -1,14 +1,14 @@
 //! Runs an event on a cluster, or on a sample of its pods, and takes the outcome from that run.
 
 use ringside_cluster::facts::{DisruptionBudget, LineHarm, Minio, Mode};
+use ringside_cluster::shape::path::PathPod;
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
-use ringside_engine::sim::{Lifetime, SimulationError};
+use ringside_engine::sim::{Lifetime, RunSettings, SimulationError, Target};
 
 use super::driver::{ChangeRun, RecordedRun};
 use super::event::Event;
 use super::harm::Harm;
-use super::hindrance::Hindrance;
 use super::outcome::{EventOutcome, LineOutcome, RequestLevel, Unsimulated};
 use super::release::to_cluster;
 use super::upgrade::Upgrade;
@@ -60,20 +60,17 @@ impl JudgedEvent {
         let is_same = self.event == Event::Upgrade
             && self.outcome.unsimulated.is_none()
             && !depends_on_node
+            && !evicts_more_than_upgrade(shape)
             && eviction_order(shape) == shape.strategy;
-        is_same.then(|| self.clone().evict_lone_pods().into_drain())
+        is_same.then(|| self.clone().evict_unsimulated_pods().into_drain())
     }
 
     /// A drain's own run only differs in that it names them.
-    fn evict_lone_pods(mut self) -> Self {
-        let part =
-            Unsimulated::of_lone_pods(self.shape.has_lone_distributor(), self.shape.has_lone_query_pod());
-        let Some(part) = part else { return self };
-
-        let EventOutcome { pushes, queries, unsimulated, .. } = &mut self.outcome;
-        *unsimulated = Some(part);
-        for (requests, kind) in [(pushes, RequestKind::Pushes), (queries, RequestKind::Queries)] {
-            requests.level = requests.level.max(Hindrance::Unsimulated(part).level(kind));
+    fn evict_unsimulated_pods(mut self) -> Self {
+        if self.shape.unsimulated_lone_pods().next().is_some() {
+            let EventOutcome { queries, unsimulated, .. } = &mut self.outcome;
+            *unsimulated = Some(Unsimulated::LoneQueryPod);
+            queries.level = queries.level.max(RequestLevel::Unknown);
         }
         self
     }
@@ -85,6 +82,26 @@ impl JudgedEvent {
         }
         Self { event: Event::Drain, ..self }
     }
+}
+
+pub fn does_drain_stop_gateways(shape: ClusterShape) -> bool {
+    let (gateways, gateways_lack_budget) = (shape.simulated_gateways(), !shape.has_gateway_budget());
+    RunSettings { gateways, gateways_lack_budget, ..RunSettings::default() }.does_drain_stop_gateways()
+}
+
+/// An eviction doesn't wait for the pod's successor.
+fn evicts_more_than_upgrade(shape: ClusterShape) -> bool {
+    does_drain_stop_gateways(shape) || shape.lone_pods().count() > shape.pods_stopped_by_upgrade().count()
+}
+
+/// Replaces the cluster's only pod of this kind, and nothing else.
+pub fn restart_lone_pod(shape: ClusterShape, kind: PathPod) -> Result<ChangeRun, SimulationError> {
+    let mode = if kind.target == Target::Read { Mode::SimpleScalable } else { Mode::Distributed };
+    // The ring has no part in it.
+    let from = to_cluster(ClusterShape { replication_factor: 1, ..shape.resized(1, 1).in_mode(mode) });
+    let mut to = from.clone();
+    to.sets.iter_mut().filter(|set| set.group.target == kind.target).for_each(|set| set.revision += 1);
+    Upgrade { from, to }.script().run()
 }
 
 /// The pods that are simulated, and stand for all.
@@ -112,7 +129,7 @@ impl Event {
         let restarted = ClusterShape { strategy, ..shape };
         let mut cluster = to_cluster(sample(restarted));
         // No other event touches the gateways, so their runs are the same with any number of them.
-        if self == Self::GatewayLoss {
+        if matches!(self, Self::GatewayLoss | Self::Drain) {
             cluster.settings.gateways = shape.simulated_gateways();
         }
         let simulated_batches = cluster.batches().len() as u64;
@@ -121,8 +138,11 @@ impl Event {
         let mut outcome = recorded.run.judge();
         if matches!(self, Self::Upgrade | Self::Drain) && outcome.awaits.is_none() {
             let batches = to_cluster(restarted).batches().len() as u64;
-            for requests in [&mut outcome.pushes, &mut outcome.queries] {
-                requests.failing_seconds = requests.failing_seconds * batches / simulated_batches;
+            let EventOutcome { pushes, queries, .. } = &mut outcome;
+            for (requests, kind) in [(pushes, RequestKind::Pushes), (queries, RequestKind::Queries)] {
+                if !recorded.run.outcome.fails_only_at_start(kind) {
+                    requests.failing_seconds = requests.failing_seconds * batches / simulated_batches;
+                }
             }
             // A push that arrives before the news that its only ingester leaves is refused. A run may have none.
             if shape.spare() == Some(0) {

@@ -22,6 +22,7 @@ pub mod outcome;
 mod recorder;
 pub mod release;
 pub mod route;
+pub mod run_facts;
 pub mod stage;
 pub mod tolerance;
 pub mod upgrade;

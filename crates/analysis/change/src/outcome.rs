@@ -94,10 +94,8 @@ pub enum Unsimulated {
     NoDns,
     /// A distributor's clock is so far behind that lines seem to be from the future.
     ClockBehind,
-    /// A drain also evicts the only distributor, the only pod of a kind that queries need, or both.
-    LoneDistributor,
+    /// A drain also evicts the only backend pod, query scheduler or index gateway.
     LoneQueryPod,
-    LonePods,
     /// A Deployment's new pod runs before the old one stops.
     OverlappingPods,
     /// The same, but both want one volume. The outcome is that of stopping the old one first.

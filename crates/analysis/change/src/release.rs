@@ -40,7 +40,13 @@ pub enum Awareness {
 
 /// As the chart lays it out, with one pod of each kind that requests pass.
 pub fn to_cluster(shape: ClusterShape) -> Cluster {
-    Release::new(shape).cluster(1)
+    let mut cluster = Release::new(shape).cluster(1);
+    // Of several query frontends, one always serves, so a run does without them.
+    if cluster.settings.lone_frontend {
+        let group = pod_group(Target::QueryFrontend, 1);
+        cluster.sets.push(PodSet { group, template: PodSettings::default(), revision: 0 });
+    }
+    cluster
 }
 
 /// The cluster with all its pods, ready and with clients, and with nothing scripted.

@@ -105,8 +105,15 @@ impl Upgrade {
     fn extend(&self, mut run: ChangeRun, sample: &Self) -> ChangeRun {
         let [total, simulated] = [self, sample].map(|upgrade| upgrade.to.batches().len() as u32);
         if self.restarts_pods() && total > simulated && run.judge().awaits.is_none() {
-            extrapolate(&mut run.outcome, total, simulated);
-            extrapolate(&mut run.first_tries, total, simulated);
+            let stops_lone_pod = |set: &PodSet| self.to.settings.is_stopped_by_upgrade(set.group.target);
+            let has_lone_pod = self.to.sets.iter().any(stops_lone_pod);
+            for outcome in [&mut run.outcome, &mut run.first_tries, &mut run.misdirected] {
+                let mut once = outcome.failing.clone();
+                once.retain(|period| has_lone_pod && outcome.fails_only_at_start(period.what));
+                outcome.failing.retain(|period| !once.contains(period));
+                extrapolate(outcome, total, simulated);
+                outcome.failing.splice(..0, once);
+            }
         }
         run
     }

@@ -131,7 +131,7 @@ impl Unsimulated {
             Self::ClockBehind => {
                 "By default, Loki rejects lines that are over 10 minutes ahead of its clock. That isn’t simulated."
             }
-            Self::LoneDistributor | Self::LoneQueryPod | Self::LonePods => {
+            Self::LoneQueryPod => {
                 "A drain also evicts a component that runs only once, which adds a short outage."
             }
             Self::OverlappingPods => {

@@ -12,9 +12,6 @@ use super::{ComponentReplicas, ConfigReport, Topology};
 const UNREADY_PUBLISHED_SINCE: Version = Version::new(8, 1, 1);
 /// From this chart version on, the values can turn that off.
 pub(crate) const UNREADY_KEY_SINCE: Version = Version::new(18, 10, 0);
-/// From this chart version on, the values have the strategy of every Deployment. It is `maxUnavailable: 1` by
-/// default, as in the templates before.
-const DEPLOYMENT_STRATEGY_SINCE: Version = Version::new(17, 1, 0);
 
 /// What a request passes before it reaches the ring.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -29,12 +26,8 @@ pub struct ServingComponent {
     /// The chart's name for the component, such as `queryFrontend`.
     pub name: &'static str,
     pub target: Target,
-    /// `None` if it depends on autoscaling or a template.
-    pub pod_count: Option<usize>,
     /// Whether clients reach it through a Service with `publishNotReadyAddresses: true`.
     pub gets_requests_while_unready: bool,
-    /// Whether a single pod keeps running until its successor is ready.
-    pub waits_for_successor: bool,
 }
 
 impl RequestPath {
@@ -58,22 +51,16 @@ fn serving_components(file: Option<&ConfigFile<'_>>, topology: &Topology) -> Vec
     let is_at_least = |version| chart_version.is_none_or(|chart_version| chart_version >= version);
     let value_since =
         |version, key: String| file.filter(|_| is_at_least(version))?.values().node_at(&key)?.literal();
-    let to_component = |&ComponentReplicas { name, target, count, .. }: &ComponentReplicas| {
+    let to_component = |&ComponentReplicas { name, target, .. }: &ComponentReplicas| {
         let publishes_unready = [name, "defaults"].into_iter().find_map(|section| {
             parse_bool(value_since(UNREADY_KEY_SINCE, format!("{section}.service.publishNotReadyAddresses"))?)
         });
         let by_default = chart_version.is_none_or(|version| publishes_unready_pods(target, version));
-        let max_unavailable =
-            value_since(DEPLOYMENT_STRATEGY_SINCE, format!("{name}.strategy.rollingUpdate.maxUnavailable"));
         ServingComponent {
             name,
             target,
-            pod_count: count,
             // Queriers fetch their work from a queue.
             gets_requests_while_unready: target != Target::Querier && publishes_unready.unwrap_or(by_default),
-            // Kubernetes rounds a percentage down.
-            waits_for_successor: max_unavailable
-                .is_some_and(|limit| limit == "0" || limit.ends_with('%') && limit != "100%"),
         }
     };
     let serves_clients = |pods: &&ComponentReplicas| {
@@ -105,16 +92,6 @@ mod tests {
             [("6.55.0", "", false), ("18.11.0", "", true), ("18.11.0", off, false), ("17.1.0", off, true)]
         {
             assert_eq!(distributor(chart, values).gets_requests_while_unready, expected, "{chart} {values}");
-        }
-    }
-
-    #[test]
-    fn only_max_unavailable_keeps_a_single_pod_running() {
-        for (limits, expected) in
-            [("maxSurge: 1", false), ("maxUnavailable: 0", true), ("maxUnavailable: 25%", true)]
-        {
-            let values = format!("strategy: {{rollingUpdate: {{{limits}}}}}");
-            assert_eq!(distributor("18.11.0", &values).waits_for_successor, expected, "{limits}");
         }
     }
 }

@@ -3,6 +3,7 @@
 use ringside_change::event::Event;
 use ringside_change::judge::JudgedEvent;
 use ringside_change::outcome::LineOutcome;
+use ringside_cluster::facts::tuning::Tunable;
 use ringside_cluster::facts::{
     ClusterFacts, DisruptionBudget, InstallMethod, Machines, Minio, Named, Storage, Update,
 };
@@ -24,6 +25,9 @@ pub enum Remedy {
     ThreeCopies,
     DisruptionBudget,
     SecondGateway,
+    GatewayBudget,
+    /// Of each other kind that requests pass, and that has only one.
+    SecondPods,
 }
 
 /// How much of a ranking is needed.
@@ -47,7 +51,7 @@ pub struct Improvement {
 }
 
 impl Remedy {
-    pub const ALL: [Self; 9] = [
+    pub const ALL: [Self; 11] = [
         Self::Volumes,
         Self::ObjectStore,
         Self::LeaveMinio,
@@ -56,6 +60,8 @@ impl Remedy {
         Self::ThreeCopies,
         Self::DisruptionBudget,
         Self::SecondGateway,
+        Self::GatewayBudget,
+        Self::SecondPods,
         Self::FlushOnShutdown,
     ];
 
@@ -77,6 +83,10 @@ impl Remedy {
             Self::SecondGateway if shape.gateway_pods == Some(1) && Event::GatewayLoss.is_possible(shape) => {
                 vec![("gateway", "2")]
             }
+            Self::GatewayBudget if shape.simulated_gateways() == 2 && !shape.has_gateway_budget() => {
+                vec![(Tunable::GatewayBudget.name(), "on")]
+            }
+            Self::SecondPods => shape.lone_pods().map(|kind| (kind.setting, "2")).collect(),
             // Without a spare, the flush would add its time to the outage of every upgrade.
             Self::FlushOnShutdown if shape.has_volumes() && shape.spare() <= Some(0) => Vec::new(),
             Self::FlushOnShutdown if !shape.flushes_on_shutdown => {
@@ -104,6 +114,9 @@ pub fn list_completions(now: ClusterShape, after: ClusterShape) -> Vec<(&'static
     let mut settings = Vec::new();
     if now.gateway_pods != after.gateway_pods {
         settings.push(("gateway", after.gateway_pods.unwrap_or_default().to_string()));
+    }
+    if now.has_gateway_budget() != after.has_gateway_budget() {
+        settings.push((Tunable::GatewayBudget.name(), after.has_gateway_budget().name().to_owned()));
     }
     if now.budget() != after.budget() {
         settings.push(("disruption_budget", after.budget().name().to_owned()));

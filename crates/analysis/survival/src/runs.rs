@@ -4,7 +4,7 @@
 use std::cell::RefCell;
 
 use ringside_change::event::Event;
-use ringside_change::judge::JudgedEvent;
+use ringside_change::judge::{JudgedEvent, does_drain_stop_gateways};
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::sim::SimulationError;
 
@@ -71,14 +71,15 @@ pub fn judge_alike(event: Event, shape: ClusterShape) -> Result<JudgedEvent, Sim
     }
 }
 
-/// Only an upgrade follows the strategy, only a drain the budget, and only a lost gateway their number. No other event
-/// shuts down a running ingester.
+/// Only an upgrade follows the strategy, and only a drain the budget. The gateways only matter if they are lost or all
+/// evicted. No other event shuts down a running ingester.
 fn without_irrelevant(event: Event, mut shape: ClusterShape) -> ClusterShape {
     if event != Event::Upgrade {
         shape.strategy = Strategy::Rolling;
     }
-    if event != Event::GatewayLoss {
+    if event != Event::GatewayLoss && !(event == Event::Drain && does_drain_stop_gateways(shape)) {
         shape.gateway_pods = None;
+        shape = shape.with_gateway_budget(true);
     }
     if event != Event::Drain {
         shape.given_budget = None;
@@ -103,6 +104,7 @@ mod tests {
             "ingesters=1&replication_factor=1&mode=single-binary&volumes=off",
             "ingesters=3&mode=simple-scalable&volumes=off",
             "ingesters=3&mode=simple-scalable&volumes=on&unready_pods=on&backend=1&gateway=2",
+            "ingesters=3&mode=simple-scalable&volumes=on&read=1&querier_surge=on&gateway=1",
             "ingesters=3&mode=distributed&volumes=on&distributor=1&querier=1",
             "ingesters=3&zones=3&mode=distributed&volumes=on&how=zone-after-zone",
             "ingesters=6&zones=3&mode=distributed&volumes=off&how=zone-after-zone",

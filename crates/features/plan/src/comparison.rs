@@ -14,6 +14,7 @@ use ringside_engine::loki::load::LoadChange;
 use ringside_engine::sim::experiment::rolling_update::RolloutOutcome;
 use ringside_engine::sim::{PodGroup, Target};
 use ringside_survival::new_losses::NewLoss;
+use std::cell::OnceCell;
 
 use super::PlanError;
 use super::context::PlanContext;
@@ -22,6 +23,7 @@ use super::deployment::{
 };
 use super::gate::Gate;
 use super::kubernetes::transition::Transition;
+use super::rollout::gaps::ServiceGap;
 use super::settings::PlanSettings;
 use super::staged_factor::StagedFactor;
 use super::values::ValueEffects;
@@ -36,6 +38,7 @@ pub(crate) const LOAD_WARNING_FACTOR: f64 = 1.25;
 /// The result of simulating an upgrade.
 #[derive(Debug, Clone)]
 pub(super) struct SimulatedUpgrade {
+    pub(super) misdirected: RolloutOutcome,
     pub(super) upgrade: Upgrade,
     pub(super) outcome: RolloutOutcome,
     pub(super) verdict: EventOutcome,
@@ -80,6 +83,7 @@ pub(crate) struct ClusterComparison {
     /// Whether all ingesters get new tokens in the upgrade.
     pub(super) regenerates_tokens: bool,
     pub(super) periods: PeriodChanges,
+    pub(super) lone_pod_gaps: OnceCell<Vec<ServiceGap>>,
     pub(super) retention: RetentionChanges,
     /// The flag of the new cluster, if that is on its way to a higher replication factor.
     pub(super) staged_factor: Option<StagedFactor>,
@@ -177,6 +181,7 @@ impl ClusterComparison {
             regenerates_tokens,
             periods,
             simulation: None,
+            lone_pod_gaps: OnceCell::new(),
             new_losses: Vec::new(),
         })
     }

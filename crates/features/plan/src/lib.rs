@@ -337,7 +337,7 @@ impl PlanContext {
         let plan = Plan { link, details, ..Plan::new(&comparison, remedy, false) };
         concerns.retain(|concern| comparison.old.is_some() || concern.is_fatal);
         let mut review = PlanReview::new(plan, steps, &concerns, gate);
-        review.outcome = comparison.simulation.as_ref().map(|simulation| simulation.verdict);
+        review.outcome = comparison.outcome_with_lone_pods();
         review.warnings = warnings::find_warnings(&comparison);
         Ok(review)
     }

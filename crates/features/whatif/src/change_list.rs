@@ -303,7 +303,7 @@ impl Response {
 
         self.set_name(row, change.render(address, &html! { span { "Read the guide" } }));
         let gain = html! { span class="outcome" { "Stored logs no longer depend on MinIO’s disks." } };
-        let cost = html! { span { "Not simulated" } small { (text(candidate.describe_cost())) } };
+        let cost = html! { span { "Not simulated" } small { (text(&candidate.describe_cost())) } };
         self.set_quote(row, [gain, cost]);
     }
 }

@@ -193,15 +193,14 @@ impl Planner {
     }
 
     fn keep_spares(&mut self) {
-        let ClusterShape { gateway_pods, given_budget, .. } = self.goal;
-        let shape = ClusterShape { gateway_pods, given_budget, ..self.current.shape };
+        let shape = self.current.shape.with_spares_of(self.goal);
         self.upgrade(Purpose::KeepSpares, Release { shape, ..self.current });
     }
 
-    /// The Services, the gateway and the budget change in steps of their own.
-    const fn with_current_objects(&self, shape: ClusterShape) -> ClusterShape {
-        let ClusterShape { lists_unready_pods, gateway_pods, given_budget, .. } = self.current.shape;
-        ClusterShape { lists_unready_pods, gateway_pods, given_budget, ..shape }
+    /// The Services, the pods before the ring and the budgets change in steps of their own.
+    fn with_current_objects(&self, shape: ClusterShape) -> ClusterShape {
+        let current = self.current.shape;
+        ClusterShape { lists_unready_pods: current.lists_unready_pods, ..shape }.with_spares_of(current)
     }
 
     fn grow(&mut self) {

@@ -58,7 +58,7 @@ pub enum Purpose {
     SetStrategy,
     /// Whether Services list unready pods.
     SetServices,
-    /// The gateway's pods, and the disruption budget.
+    /// The pods before the ring, and the disruption budgets.
     KeepSpares,
     /// Appends a schema period in an object store.
     AddBucket,

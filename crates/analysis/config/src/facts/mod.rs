@@ -8,6 +8,7 @@ mod installation;
 mod leftovers;
 mod lookup;
 pub(super) mod outline;
+mod path;
 pub(crate) mod periods;
 mod pods;
 mod probes;
@@ -303,6 +304,7 @@ impl Reader<'_> {
             ..settings
         };
         storage.add_to(&mut facts);
+        self.add_request_path(&mut facts);
         facts
     }
 }

@@ -73,7 +73,7 @@ impl Reader<'_> {
             && self.is_persistence_on()?.value)
     }
 
-    fn find_filled(self, key: &str) -> Option<NodeId> {
+    pub(super) fn find_filled(self, key: &str) -> Option<NodeId> {
         let id = self.file.tree.find(self.file.chart_values?, key)?.value.node;
         self.node(id).is_filled().then_some(id)
     }

@@ -134,7 +134,10 @@ impl Installation {
                 chart.map(|it| it.version),
             )),
             gateway_pods: stated(proxies(self).iter().map(|proxy| proxy.pod_count()).min().unwrap_or(0)),
-            disruption_budget: self.disruption_budget(main),
+            disruption_budget: self.disruption_budget(
+                main,
+                self.ingesters().map(Workload::pod_count).fold(0, usize::saturating_add),
+            ),
             recovery: stated(match (&*main.id.kind, main.down_at_once()) {
                 ("Deployment", 0) => Recovery::RollingDeployment,
                 ("Deployment", _) => Recovery::Deployment,
@@ -179,6 +182,7 @@ impl Installation {
         };
         worst.add_to(&mut facts);
         self.add_config_details(&mut facts.files);
+        self.add_request_path(&mut facts);
         if let Some(service) = self.gossip_service() {
             facts.tuning.set(Tunable::PublishNotReadyAddresses, Tuned::switch(service.publishes_unready));
         }
@@ -199,6 +203,19 @@ impl Installation {
         facts.add_leftovers(self.leftovers());
         add_unused_findings(&mut facts, &self.report);
         Some(facts)
+    }
+
+    fn add_request_path(&self, facts: &mut ClusterFacts) {
+        facts.describe_surges(&|kind| {
+            let mut workloads = self.running(|_| true).filter(|it| it.main_target() == Some(kind.target));
+            workloads.all(|workload| workload.down_at_once() == 0)
+        });
+
+        if let Some(gateway) = proxies(self).into_iter().min_by_key(|proxy| proxy.pod_count()) {
+            let budget = self.disruption_budget(gateway, gateway.pod_count()).known();
+            let has_budget = budget.is_some_and(|budget| budget != DisruptionBudget::Loose);
+            facts.describe_gateways(has_budget, self.volumes(gateway).node_name().is_some());
+        }
     }
 
     fn add_config_details(&self, files: &mut FileFacts) {
@@ -301,13 +318,12 @@ impl Installation {
         }
     }
 
-    fn disruption_budget(&self, set: &Workload) -> Fact<DisruptionBudget> {
+    fn disruption_budget(&self, set: &Workload, pods: usize) -> Fact<DisruptionBudget> {
         let selects = |spec: &&Node| is_selected(set, spec.get("selector"));
         let budgets = self.objects.iter().filter(|(id, _)| id.kind == "PodDisruptionBudget");
         let Some(spec) = budgets.map(|(_, object)| object.get("spec")).find(selects) else {
             return stated(DisruptionBudget::Loose);
         };
-        let pods = self.ingesters().map(Workload::pod_count).fold(0, usize::saturating_add);
         let budget =
             DisruptionBudget::of(pods, spec.get("maxUnavailable").text(), spec.get("minAvailable").text());
         budget.map_or(Fact::ABSENT, stated)

@@ -44,7 +44,7 @@ impl Installation {
         self.ingesters().take(MAX_RING_WORKLOADS).map(read).collect_tree()
     }
 
-    fn volumes<'a>(&'a self, workload: &'a Workload) -> PodVolumes<'a> {
+    pub(super) fn volumes<'a>(&'a self, workload: &'a Workload) -> PodVolumes<'a> {
         PodVolumes { id: &workload.id, objects: &self.objects }
     }
 

@@ -4,6 +4,7 @@ use ringside_change::release::{Awareness, Chart, Migration, Mode, Release};
 use ringside_change::route::ChangeRoute;
 use ringside_change::route::step::{Action, Purpose};
 use ringside_cluster::facts::{ChunkStore, DisruptionBudget, LineHarm};
+use ringside_cluster::shape::path::PathPod;
 use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_config::{RETIRED_CHARTS, RetiredChart};
 use ringside_engine::base::text::format_list;
@@ -13,7 +14,7 @@ use super::step_text::Paste;
 
 const ZONES: &str = "ingester.zoneAwareReplication";
 pub const FACTOR_KEY: &str = "loki.commonConfig.replication_factor";
-pub(crate) const GATEWAY_COUNT_KEY: &str = "gateway.replicas";
+const GATEWAY_COUNT_KEY: &str = "gateway.replicas";
 pub(crate) const GATEWAY_BUDGET_KEY: &str = "gateway.podDisruptionBudget.maxUnavailable";
 
 /// What the keys depend on besides the release.
@@ -65,8 +66,20 @@ pub(crate) fn spare_edits(before: Release, after: Release) -> Vec<ValueEdit> {
         }
     }
     // The other charts give several gateways a budget by themselves.
-    if shape.gateway_pods > Some(1) && shape.assumed_chart() == Chart::Community {
+    if shape.gateway_pods > Some(1) && shape.has_gateway_budget() && shape.assumed_chart() == Chart::Community
+    {
         edits.push(ValueEdit::set(GATEWAY_BUDGET_KEY, 1));
+    }
+    for kind in PathPod::ALL {
+        let Some(count) = shape.count_of(kind).filter(|count| before.shape.count_of(kind) != Some(*count))
+        else {
+            continue;
+        };
+        edits.push(ValueEdit::set(format!("{}.replicas", kind.component), count));
+        // The other charts refuse several pods without it.
+        if count > 1 && shape.mode() == Mode::Distributed && shape.chart != Some(Chart::Community) {
+            edits.push(ValueEdit::set(format!("{}.maxUnavailable", kind.component), 1));
+        }
     }
     let max_unavailable = match shape.budget() {
         budget if budget == before.shape.budget() => return edits,

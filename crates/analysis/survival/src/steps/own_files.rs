@@ -6,12 +6,13 @@ use ringside_change::route::step::RouteStep;
 use ringside_cluster::facts::{
     ChunkStore, ClusterFacts, Fact, InstallMethod, Named, Outline, Reason, Storage, Update,
 };
+use ringside_cluster::shape::path::PathPod;
 use ringside_config::outline::{loki_version, read_with_warnings};
 use ringside_config::{ConfigFinding, strategy_key};
 use serde_json::Value;
 
 use super::edits::{ValueEdit, parse};
-use super::keys::{FACTOR_KEY, GATEWAY_BUDGET_KEY, GATEWAY_COUNT_KEY, auto_delete_key, moves_onto_claim};
+use super::keys::{FACTOR_KEY, GATEWAY_BUDGET_KEY, auto_delete_key, moves_onto_claim};
 use super::obstacle::Mismatch;
 use super::storage::{THANOS_SWITCH, aws_values, keep_old_clients, leaves_disk, names_bucket, new_period};
 
@@ -73,6 +74,9 @@ fn further_promises(release: Release) -> Vec<(&'static str, String)> {
         ("disruption_budget", shape.budget().name().to_owned()),
         ("gateway", shape.gateway_pods.unwrap_or_default().to_string()),
     ];
+    settings.extend(
+        PathPod::ALL.map(|kind| (kind.setting, shape.count_of(kind).unwrap_or_default().to_string())),
+    );
     if shape.assumed_chart().strategy_key(shape.mode()).is_some() {
         let update = match (release.is_manual, release.has_operator()) {
             (true, _) => Update::OneAtATime,
@@ -260,13 +264,13 @@ impl OwnFiles {
     }
 
     /// Kubernetes refuses an autoscaler whose maximum is below its minimum.
-    fn set_gateway_minimum(&self, count: &str) -> Vec<ValueEdit> {
-        const MAX_KEY: &str = "gateway.autoscaling.maxReplicas";
+    fn set_minimum(&self, component: &str, count: &str) -> Vec<ValueEdit> {
         const CHARTS_MAX: u64 = 3;
 
-        let max = self.outline.get(MAX_KEY).map_or(Some(CHARTS_MAX), Value::as_u64);
+        let [min_key, max_key] = ["min", "max"].map(|end| format!("{component}.autoscaling.{end}Replicas"));
+        let max = self.outline.get(&max_key).map_or(Some(CHARTS_MAX), Value::as_u64);
         let is_too_low = max.zip(count.parse().ok()).is_some_and(|(max, count): (_, u64)| max < count);
-        let keys = ["gateway.autoscaling.minReplicas"].into_iter().chain(is_too_low.then_some(MAX_KEY));
+        let keys = [min_key].into_iter().chain(is_too_low.then_some(max_key));
         keys.map(|key| ValueEdit::set(key, count)).collect()
     }
 
@@ -282,8 +286,11 @@ impl OwnFiles {
         if key.ends_with(THANOS_SWITCH) && !self.may_have_thanos_switch() {
             return Vec::new();
         }
-        if key == GATEWAY_COUNT_KEY && self.outline.autoscales_gateway() {
-            return self.set_gateway_minimum(value);
+        if let Some(component) = key.strip_suffix(".replicas")
+            && component != self.facts.mode.assumed().map_or("", Mode::component)
+            && self.outline.autoscales(component)
+        {
+            return self.set_minimum(component, value);
         }
         // Kubernetes refuses a budget with both fields.
         if key == GATEWAY_BUDGET_KEY

@@ -150,9 +150,9 @@ impl Outline {
         (!value.is_null()).then_some(value)
     }
 
-    /// Whether an autoscaler decides the number of gateway pods, so that the chart ignores `gateway.replicas`.
-    pub fn autoscales_gateway(&self) -> bool {
-        self.get("gateway.autoscaling.enabled") == Some(&Value::Bool(true))
+    /// Whether an autoscaler decides the number of a component's pods, so that the chart ignores its `replicas`.
+    pub fn autoscales(&self, component: &str) -> bool {
+        self.get(&format!("{component}.autoscaling.enabled")) == Some(&Value::Bool(true))
     }
 
     pub fn has(&self, path: &str) -> bool {

@@ -1,11 +1,12 @@
 //! `ClusterShape`: a cluster with its unknowns settled, and what follows from it without a run.
 
 pub mod omissions;
+pub mod path;
 pub mod presets;
 mod run;
 
 use ringside_engine::dskit::ring::{push_quorum, query_quorum, query_spare_zones};
-use ringside_engine::sim::{Folders, Lifetime, StoreKind, Target};
+use ringside_engine::sim::{Folders, Lifetime, StoreKind};
 
 use crate::facts::tuning::{Tunable, Tuning};
 use crate::facts::{
@@ -227,26 +228,6 @@ impl ClusterShape {
         self.platform == InstallMethod::Compose && self.machines() == Machines::One
     }
 
-    /// The gateway pods that a run has. Without Kubernetes, nothing would replace a lost one.
-    pub fn simulated_gateways(self) -> u8 {
-        let count = self.gateway_pods.filter(|_| self.platform.is_kubernetes()).unwrap_or(0);
-        count.try_into().unwrap_or(u8::MAX)
-    }
-
-    pub fn has_lone_distributor(self) -> bool {
-        self.lone_pods().any(|target| target == Target::Distributor)
-    }
-
-    pub fn has_lone_query_pod(self) -> bool {
-        self.lone_pods().any(|target| target != Target::Distributor)
-    }
-
-    /// The kinds with a single pod that requests pass.
-    pub(crate) fn lone_pods(self) -> impl Iterator<Item = Target> {
-        let lone = OTHER_TARGETS.into_iter().zip(self.other_pods).filter(|(_, count)| *count == Some(1));
-        lone.map(|(target, _)| target).filter(|target| !matches!(target, Target::Compactor | Target::Ruler))
-    }
-
     /// Whether a crash deletes a folder with this lifetime. Docker restarts a container with its files.
     pub(crate) fn crash_ends(self, lifetime: Lifetime) -> bool {
         lifetime == Lifetime::Process || lifetime == Lifetime::Container && self.platform.is_kubernetes()
@@ -261,9 +242,12 @@ impl ClusterShape {
         self.has_wal && !self.crash_ends(self.folders.wal)
     }
 
-    /// Whether clients only reach an ingester's pod once it is Ready.
+    /// Whether clients only reach a pod once it is Ready, where that can leave them without one.
     pub fn waits_for_ready(self) -> bool {
-        self.platform.is_kubernetes() && self.mode() != Mode::Distributed && !self.lists_unready_pods
+        let has_lone_distributor = self.lone_pods().any(|kind| kind.target.has_distributor());
+        self.platform.is_kubernetes()
+            && (self.mode() != Mode::Distributed || has_lone_distributor)
+            && !self.lists_unready_pods
     }
 
     /// The charts give single binaries none.
@@ -285,6 +269,9 @@ impl ClusterShape {
             if self.mode() == Mode::SingleBinary {
                 self.given_budget = Some(DisruptionBudget::OneAtATime);
             }
+        }
+        if before.gateway_pods == Some(1) && self.gateway_pods > Some(1) {
+            self = self.with_gateway_budget(true);
         }
         // With a volume, every restart has a WAL to replay.
         if self.has_volumes() && !before.has_volumes() && self.kills_replay() {

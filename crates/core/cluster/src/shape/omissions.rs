@@ -61,10 +61,17 @@ pub fn describe_newer(shape: ClusterShape) -> String {
     )
 }
 
-/// The kinds with a single pod that requests pass, except for those whose restart a page has `counted`.
-pub fn describe_lone_pods(shape: ClusterShape, counted: &[Target]) -> String {
-    let names: Vec<_> =
-        shape.lone_pods().filter(|target| !counted.contains(target)).map(Target::name).collect();
+/// Whether a page's runs replace the lone pods before the ring, as an upgrade does.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum LonePods {
+    Replaced,
+    LeftAlone,
+}
+
+/// The kinds with a single pod that requests pass, except for those whose restart a page counts.
+pub fn describe_lone_pods(shape: ClusterShape, lone_pods: LonePods) -> String {
+    let left_alone = shape.lone_pods().filter(|_| lone_pods == LonePods::LeftAlone).map(|kind| kind.target);
+    let names: Vec<_> = left_alone.chain(shape.unsimulated_lone_pods()).map(Target::name).collect();
     if names.is_empty() {
         return String::new();
     }

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use ringside_engine::sim::{
-    ChunkStorage, GoDuration, IndexIntervals, Omission, Options, PodGroup, RunSettings, Supervisor,
+    ChunkStorage, GoDuration, IndexIntervals, Omission, Options, PodGroup, RunSettings, Supervisor, Surges,
     UpdateOrder,
 };
 
@@ -36,6 +36,7 @@ impl ClusterShape {
         options.deployment.termination_grace_period = GoDuration::secs(self.grace_secs());
         options.deployment.readiness_initial_delay = GoDuration::secs(self.readiness_delay_secs);
 
+        let is_lone = |surge| self.lone_pods().any(|kind| kind.surge == surge);
         RunSettings {
             volumes: self.keeps_disks(),
             chunks: if self.storage() == Storage::ObjectStore {
@@ -55,8 +56,16 @@ impl ClusterShape {
             supervisor: Some(self.supervisor()),
             update: self.update_order(),
             index: self.index_intervals(),
-            lone_distributor: self.has_lone_distributor(),
-            lone_query_pod: self.has_lone_query_pod(),
+            lone_distributor: is_lone(Tunable::DistributorSurge),
+            lone_querier: is_lone(Tunable::QuerierSurge),
+            lone_frontend: is_lone(Tunable::FrontendSurge),
+            lone_query_pod: self.unsimulated_lone_pods().next().is_some(),
+            surges: Surges {
+                distributor: self.tuning.is_on(Tunable::DistributorSurge),
+                querier: self.tuning.is_on(Tunable::QuerierSurge),
+                frontend: self.tuning.is_on(Tunable::FrontendSurge),
+            },
+            gateways_lack_budget: self.simulated_gateways() > 1 && !self.has_gateway_budget(),
             omission: self.has_unread_values.then_some(Omission::UnreadValues),
             ..RunSettings::default()
         }
@@ -85,6 +94,7 @@ impl ClusterShape {
         );
         usual.set(Tunable::AbortIfClusterJoinFails, Tuned::switch(is_community));
         usual.set(Tunable::PublishNotReadyAddresses, Tuned::switch(!hides_unready_peers));
+        usual.set(Tunable::GatewayBudget, self.usual_gateway_budget());
         // Unlike in Loki, so that a stream has the same ingesters before and after an event.
         usual.set(Tunable::PersistTokens, Tuned::switch(true));
         usual

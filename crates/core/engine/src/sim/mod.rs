@@ -65,7 +65,7 @@ pub use scenario::options::{
     MemberlistOptions, NetworkOptions, Options, PodGroup, PodManagement, StoreKind, Target, WorkloadOptions,
 };
 pub use scenario::pod_settings::PodSettings;
-pub use scenario::settings::{ChunkStorage, IndexIntervals, Omission, RunSettings, UpdateOrder};
+pub use scenario::settings::{ChunkStorage, IndexIntervals, Omission, RunSettings, Surges, UpdateOrder};
 pub use scenario::span::GoDuration;
 pub use scenario::step::TimedCommand;
 pub use scenario::validate::MAX_PODS;

@@ -66,6 +66,7 @@ impl Simulation {
                 for index in self.select_pods(pod)? {
                     self.pods[index as usize].supervision.is_cordoned = true;
                 }
+                self.world.faults.is_drain_pending = true;
                 Ok(())
             }
             Command::Flush { pod } => self.call_ingesters(pod, &|process, _, world| {

@@ -6,7 +6,6 @@ use ringside_change::assumptions::assume_services;
 use ringside_change::event::Event;
 use ringside_change::judge::eviction_order;
 use ringside_change::release::{to_cluster, to_run};
-use ringside_change::upgrade::Upgrade;
 use ringside_change::words::describe_setting;
 use ringside_cluster::facts::spelling::to_written_word;
 use ringside_cluster::facts::times::{SETTINGS_IN_SECONDS, parse_time};
@@ -246,8 +245,7 @@ pub(super) fn build_run(block: &FigureBlock) -> Result<(RunLink, Restarts), Bloc
         name.clone_from(&spec.options.groups[index].name);
     };
     let roll_out = |shape| {
-        let Upgrade { from, to } = Upgrade::restart(to_cluster(shape));
-        let mut commands = from.rollouts_to(&to);
+        let mut commands = to_cluster(shape).restart_commands();
         for command in &mut commands {
             match command {
                 Command::Rollout { group } => new_name(group),

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use ringside_change::run_facts::describe_run;
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::experiment::catalog;
@@ -22,7 +23,9 @@ use super::rows::write_wait;
 /// What the user did becomes a story, whose waits are rounded to seconds. Otherwise the block has the exact run.
 pub fn write_block(state: &str, cluster: &str) -> Result<String, LinkError> {
     let Some(link) = RunLink::from_query_string(state)? else { return Ok(String::new()) };
-    let described = [cluster].into_iter().chain(EXAMPLES.map(|example| example.settings));
+    // The tab of a colleague who has opened the link has another cluster, or none.
+    let of_run = describe_run(&link.scenario).map(String::from).unwrap_or_default();
+    let described = [cluster].into_iter().chain(EXAMPLES.map(|example| example.settings)).chain([&*of_run]);
     let described = described.filter(|settings| !settings.is_empty()).map(|it| write_lines(it, None).ok());
     let others = [
         catalog::find(&link.scenario.name).map(|spec| format!("scenario: {}\n", spec.name)),

@@ -7,7 +7,7 @@ use crate::block::described::to_query_string;
 use crate::block::reset::DEFAULT;
 
 /// The settings that "Change it" can change. A test in `whatif` holds them to that page.
-pub const COMPARABLE_SETTINGS: [&str; 11] = [
+pub const COMPARABLE_SETTINGS: [&str; 16] = [
     "ingesters",
     "zones",
     "replication_factor",
@@ -19,6 +19,11 @@ pub const COMPARABLE_SETTINGS: [&str; 11] = [
     "storage",
     "gateway",
     "disruption_budget",
+    "gateway_budget",
+    "read",
+    "distributor",
+    "querier",
+    "query_frontend",
 ];
 
 /// Both are query strings.

@@ -108,3 +108,18 @@ fn full_and_lost_disks_become_a_story() {
     let story = share(spec, deeds);
     assert_eq!(story.matches("step: ").count(), 4, "{story}");
 }
+
+#[test]
+fn a_colleague_gets_a_story_from_the_link_to_a_cluster_that_is_not_theirs() {
+    for cluster in [
+        "mode=simple-scalable&ingesters=5&chart=grafana&read=1&backend=2&gateway=1&unready_pods=off",
+        "ingesters=6&zones=3&chart=community&how=zone-after-zone&distributor=2&querier=3&gateway=2&unready_pods=on",
+    ] {
+        let facts = ClusterFacts::try_from(format!("{cluster}&storage=object-store&volumes=on")).unwrap();
+        let spec = to_run(ClusterShape::settle(&facts));
+        let victim = spec.options.groups[0].pod_name(0);
+
+        let story = share(spec, vec![(10, kill(&victim))]);
+        assert!(story.starts_with("mode: ") && story.contains(&format!("do: kill {victim}")), "{story}");
+    }
+}

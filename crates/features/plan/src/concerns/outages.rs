@@ -17,7 +17,6 @@ use crate::concern::{Concern, RestartCost, regression};
 use crate::deployment::RolloutStrategy;
 use crate::impact::format::{describe_failing_requests, describe_share};
 use crate::impact::{side_effects, table};
-use crate::rollout::service_gaps;
 use crate::step::Step;
 
 /// Requests that fail while pods restart.
@@ -169,7 +168,7 @@ fn describe_interruption(
 
 /// Requests that fail before they reach the ring, because the pod that they need is restarting.
 pub(crate) fn pods_unreachable(comparison: &ClusterComparison) -> Option<Concern> {
-    let gaps = service_gaps::find_gaps(comparison);
+    let gaps = comparison.gaps();
     let upgrade_phrase = if comparison.old.is_some() { "this upgrade" } else { "each upgrade" };
     let summary =
         format!("{upgrade_phrase} stops {}", side_effects::describe_gaps(&gaps, DurationStyle::Words)?);

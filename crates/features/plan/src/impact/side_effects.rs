@@ -1,6 +1,8 @@
 //! Words what users notice of a rollout besides the requests that fail in the ring: pods that don't accept
 //! requests, slow queries, and queries that lack recent logs.
 
+use std::time::Duration;
+
 use ringside_engine::base::text::{format_list, join_sentences};
 use ringside_engine::base::time::DurationStyle;
 use ringside_engine::sim::Target;
@@ -8,14 +10,15 @@ use ringside_engine::sim::experiment::rolling_update::RequestKind;
 
 use crate::comparison::{ClusterComparison, SimulatedUpgrade};
 use crate::impact::format::describe_share;
-use crate::rollout::service_gaps::{self, ServiceGap};
+use crate::rollout::gaps::ServiceGap;
 
 /// The requests that fail in `gaps` and for how long, such as `all pushes and queries for 7 seconds`. Gaps of
 /// several components happen at the same time, so the longest one counts.
 pub(crate) fn describe_gaps(gaps: &[ServiceGap], style: DurationStyle) -> Option<String> {
-    let duration = gaps.iter().map(|gap| gap.duration * gap.count).max()?;
-    let share = gaps.iter().map(|gap| gap.share).fold(0.0, f64::max);
-    let fails = |kind| gaps.iter().any(|gap| gap.requests.contains(&kind));
+    let longest = |kind| gaps.iter().map(|gap| gap.duration(kind)).max();
+    let duration = longest(RequestKind::Pushes).max(longest(RequestKind::Queries))?;
+    let share = gaps.iter().flat_map(|gap| &gap.periods).map(|period| period.share).fold(0.0, f64::max);
+    let fails = |kind| longest(kind) > Some(Duration::ZERO);
     let requests = match (fails(RequestKind::Pushes), fails(RequestKind::Queries)) {
         (true, true) => "pushes and queries",
         (true, false) => "pushes",
@@ -49,15 +52,14 @@ pub(crate) fn explain_gaps(gaps: &[ServiceGap]) -> String {
 
 /// A clause for a rollout in which nothing fails in the ring. Requests may still fail before they reach it.
 pub(crate) fn describe_availability(comparison: &ClusterComparison) -> &'static str {
-    let reaches_ring =
-        service_gaps::find_gaps(comparison).is_empty() && describe_client_retries(comparison).is_empty();
+    let reaches_ring = comparison.gaps().is_empty() && describe_client_retries(comparison).is_empty();
     if reaches_ring { "no request fails" } else { "the ingesters stay available" }
 }
 
 /// A sentence about the requests that clients have to retry in an otherwise safe rollout; empty if there are
 /// none.
 pub(crate) fn describe_client_retries(comparison: &ClusterComparison) -> String {
-    match &service_gaps::components_needing_client_retries(comparison)[..] {
+    match &comparison.components_needing_client_retries()[..] {
         [] if replaces_query_pods(comparison) => {
             "The pods that answer queries restart too, so some queries need a retry.".to_owned()
         }
@@ -79,5 +81,5 @@ fn replaces_query_pods(comparison: &ClusterComparison) -> bool {
         && comparison.transition.restarted_targets.iter().any(answers_queries)
         && comparison.simulation.as_ref().is_some_and(do_queries_work)
         && comparison.transition.handover.lost_index_gateways.is_none()
-        && service_gaps::find_gaps(comparison).is_empty()
+        && comparison.gaps().is_empty()
 }

@@ -25,7 +25,6 @@ use crate::deployment::{
 use crate::example_runs;
 use crate::impact::format::describe_share;
 use crate::impact::side_effects::{describe_client_retries, describe_gaps};
-use crate::rollout::service_gaps;
 
 pub(crate) const DURATION_ROW: &str = "rollout";
 pub(crate) const FAILURES_ROW: &str = "failing";
@@ -245,7 +244,7 @@ fn describe_rollout_failures(comparison: &ClusterComparison) -> Vec<String> {
             failures.extend(loss.map(|loss| loss + UNTIL_FORGOTTEN_SUFFIX));
         }
     }
-    failures.extend(describe_gaps(&service_gaps::find_gaps(comparison), DurationStyle::Short));
+    failures.extend(describe_gaps(&comparison.gaps(), DurationStyle::Short));
     failures
 }
 

@@ -76,14 +76,12 @@ fn to_request_path(installation: &Installation) -> RequestPath {
     let eager: std::collections::BTreeSet<_> = eager.flat_map(|service| &service.backends).collect();
     let to_component = |(target, name): (Target, &'static str)| {
         let workloads = || installation.running(|_| true).filter(|it| it.main_target() == Some(target));
-        Some(ServingComponent {
+        workloads().next().map(|_| ServingComponent {
             name,
             target,
-            pod_count: Some(workloads().map(Workload::pod_count).reduce(usize::saturating_add)?),
             // Queriers fetch their work from a queue.
             gets_requests_while_unready: target != Target::Querier
                 && workloads().any(|workload| eager.contains(&workload.id)),
-            waits_for_successor: workloads().all(|workload| workload.down_at_once() == 0),
         })
     };
     RequestPath { components: SERVING_TARGETS.into_iter().filter_map(to_component).collect() }

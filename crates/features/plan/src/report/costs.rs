@@ -11,7 +11,6 @@ use crate::comparison::{ClusterComparison, SimulatedUpgrade};
 use crate::impact::format::describe_share;
 use crate::impact::side_effects::{describe_client_retries, describe_gaps};
 use crate::impact::table::{DURATION_ROW, FAILURES_ROW, describe_failure_duration, peak_failure_share};
-use crate::rollout::service_gaps::find_gaps;
 use crate::warning::Warning;
 use crate::warnings::find_warnings;
 
@@ -69,7 +68,7 @@ fn request_costs(comparison: &ClusterComparison, run: &SimulatedUpgrade) -> Vec<
     }
     // Without failures in the ring, the plan's own row has the gaps.
     if !costs.is_empty()
-        && let Some(gaps) = describe_gaps(&find_gaps(comparison), DurationStyle::Short)
+        && let Some(gaps) = describe_gaps(&comparison.gaps(), DurationStyle::Short)
     {
         costs.push(Cost::failure(Subject::Failing, &gaps, "They don’t reach the ring."));
     }

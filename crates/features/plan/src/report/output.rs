@@ -18,7 +18,6 @@ use crate::gate::Gate;
 use crate::impact::side_effects::describe_client_retries;
 use crate::impact::table::{PlanRow, build_rows};
 use crate::remedy::Remedy;
-use crate::rollout::service_gaps;
 use crate::step::Step;
 use crate::warnings::find_warnings;
 use crate::{DEFAULT_STREAMS_PER_PUSH, PlanVerdict, concerns};
@@ -286,7 +285,7 @@ fn rollout_summary(comparison: &ClusterComparison) -> Option<RolloutSummary> {
         };
     Some(RolloutSummary {
         seconds: run.outcome.lasts.as_secs(),
-        failing: service_gaps::all_failure_periods(comparison).iter().map(to_period).collect(),
+        failing: comparison.all_failure_periods().iter().map(to_period).collect(),
         watch: run.simulator_link.clone(),
     })
 }

@@ -3,7 +3,7 @@
 use ringside_change::outcome::LineOutcome;
 use ringside_cluster::facts::{Leftover, LeftoverKind, Machines, Minio};
 use ringside_cluster::shape::ClusterShape;
-use ringside_cluster::shape::omissions::{describe_liveness, describe_lone_pods, describe_newer};
+use ringside_cluster::shape::omissions::{LonePods, describe_liveness, describe_lone_pods, describe_newer};
 use ringside_config::{ConfigFinding, ValueOrigin, is_loki_value};
 use ringside_engine::base::numbers::format_whole_percent;
 use ringside_engine::base::text::{capitalize, format_short_list, join_sentences, plural_without_separators};
@@ -245,11 +245,10 @@ fn risk_note(cluster: &DeployedCluster) -> String {
         _ => "",
     };
     let shape = ClusterShape::settle(facts);
-    let counted: Vec<_> = cluster.request_path.components.iter().map(|component| component.target).collect();
     join_sentences([
         minio,
         &describe_liveness(shape),
-        &describe_lone_pods(shape, &counted),
+        &describe_lone_pods(shape, LonePods::Replaced),
         &describe_newer(shape),
         &untuned,
     ])

@@ -10,7 +10,7 @@ use ringside_engine::sim::experiment::rolling_update::{RequestKind, RolloutOutco
 use ringside_engine::sim::{Command, Scenario};
 use serde::Deserialize;
 
-use super::service_gaps;
+use super::gaps::ServiceGap;
 use crate::{Plan, PlanRequest, PlanVerdict};
 
 const METHODS_PAGE: &str = include_str!("../../../../../docs/dev/measuring.md");
@@ -57,18 +57,18 @@ impl RealRun {
         let mut comparison = self.request().build_comparison().unwrap();
         comparison.simulate();
         let run = comparison.simulation.as_ref().unwrap();
-        count_requests(&run.outcome, run.slow_queries, &service_gaps::find_gaps(&comparison))
+        count_requests(&run.outcome, run.slow_queries, &comparison.gaps())
     }
 }
 
-fn count_requests(outcome: &RolloutOutcome, slow: Duration, gaps: &[service_gaps::ServiceGap]) -> Counts {
+fn count_requests(outcome: &RolloutOutcome, slow: Duration, gaps: &[ServiceGap]) -> Counts {
     let count_failures = |kind: RequestKind| {
         let streams = if kind == RequestKind::Pushes { STREAMS_PER_PUSH } else { 1 };
         let in_ring = outcome.failing.iter().filter(|period| period.what == kind);
         let in_ring = in_ring.map(|period| {
             (period.from, period.to, 1.0 - std::iter::repeat_n(1.0 - period.share, streams).product::<f64>())
         });
-        let before_ring = gaps.iter().flat_map(|gap| gap.periods(kind, outcome.lasts));
+        let before_ring = gaps.iter().flat_map(|gap| &gap.periods).filter(|period| period.what == kind);
         let periods: Vec<_> =
             in_ring.chain(before_ring.map(|period| (period.from, period.to, period.share))).collect();
         let chance_at = |time: Duration| {
@@ -139,18 +139,18 @@ fn as_many_requests_fail_as_when_one_of_two_real_ingesters_was_gone() {
     assert!(is_close(&predicted, &measured) && METHODS_PAGE.contains(&row), "{row}");
 }
 
-/// The preliminary plan of a real run, with `extra` replaced in both files.
+/// The plan of a real run, with `extra` replaced in both files.
 fn plan_of(name: &str, extra: (&str, &str)) -> Plan {
     let request = real_runs().iter().find(|run| run.name == name).unwrap().request();
     let [old, new] = [&request.old, &request.new].map(|text| text.replace(extra.0, extra.1));
-    PlanRequest { old, new, ..request }.preliminary_plan().unwrap()
+    PlanRequest { old, new, ..request }.plan().unwrap()
 }
 
 #[test]
 fn a_single_distributor_or_querier_is_named_and_a_second_one_avoids_the_outage() {
     let name = "3 without zones, new image for all pods";
     let single = plan_of(name, ("", ""));
-    assert!(single.headline.ends_with("stops all pushes and queries for 7 seconds."), "{}", single.headline);
+    assert!(single.headline.ends_with("stops all pushes and queries for 6 seconds."), "{}", single.headline);
     assert!(single.reason.contains("distributor") && single.reason.contains("querier"), "{}", single.reason);
     let doubled = plan_of(name, ("{replicas: 1}", "{replicas: 2}"));
     assert_eq!(doubled.verdict, PlanVerdict::Safe);
@@ -161,7 +161,7 @@ fn a_single_distributor_or_querier_is_named_and_a_second_one_avoids_the_outage()
 fn single_binaries_fail_requests_until_their_service_leaves_out_unready_pods() {
     let name = "3 single binaries, new image";
     let headline = plan_of(name, ("", "")).headline;
-    assert!(headline.ends_with("a third of the pushes and queries for 21 seconds."), "{headline}");
+    assert!(headline.ends_with("a third of the pushes and queries for 19 seconds."), "{headline}");
     let fixed = plan_of(name, ("{replicas: 3}", "{replicas: 3, service: {publishNotReadyAddresses: false}}"));
     assert_eq!(fixed.verdict, PlanVerdict::Safe);
 }

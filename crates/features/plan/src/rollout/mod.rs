@@ -1,17 +1,15 @@
 //! Simulates an upgrade from the first restart until all pods are ready.
 //!
-//! Only ingesters restart in the run, so the rest is added to it. The query frontend's retries follow Loki's
-//! `queryrangebase/retry.go`. A single distributor, querier or read pod has a gap because the chart's Deployments have
-//! `maxUnavailable: 1`. From chart 8.1.1 on, Services have `publishNotReadyAddresses: true`, so restarting pods keep
-//! getting requests. The pods that answer queries also restart: in a real upgrade, 9 of 106 queries failed for that.
+//! Only ingesters restart in that run. `gaps` has one more for each lone pod before the ring, because a change may
+//! restart any of them. The pods that answer queries also restart: in a real upgrade, 9 of 106 queries failed for that.
 
+pub(super) mod gaps;
 #[cfg(test)]
 mod measured_tests;
-pub(super) mod service_gaps;
 
 use std::time::Duration;
 
-use ringside_change::cluster::{POD_REPLACEMENT, PodSet};
+use ringside_change::cluster::PodSet;
 use ringside_change::outcome::{AssumedTime, EventOutcome, LineOutcome};
 use ringside_change::upgrade::{MAX_PODS_PER_SET, Upgrade};
 use ringside_cluster::facts::LineHarm;
@@ -23,7 +21,6 @@ use super::comparison::{ClusterComparison, SimulatedUpgrade};
 use super::deployment::RolloutStrategy;
 use super::example_runs::link_with_clients;
 
-const POD_REPLACEMENT_SECS: u64 = POD_REPLACEMENT.0.as_secs();
 /// The maximum length of a simulator link. Some chat and mail clients truncate longer links.
 const MAX_LINK_LEN: usize = 4_000;
 
@@ -136,6 +133,7 @@ impl ClusterComparison {
             slow_queries: run.slow_queries(),
             verdict: run.judge(),
             outcome: run.outcome,
+            misdirected: run.misdirected,
             simulator_link,
             upgrade,
         })

@@ -1,7 +1,8 @@
 //! What the toolbar does to all ingesters at once: it changes their number, and upgrades them.
 
-use ringside_cluster::shape::{ClusterShape, Strategy};
-use ringside_engine::sim::{Command, PodGroup, Simulation, UpdateOrder};
+use ringside_change::cluster::Cluster;
+use ringside_cluster::shape::ClusterShape;
+use ringside_engine::sim::{Command, PodGroup, Simulation};
 
 /// Each with its index. The chart gives every zone one of its own.
 fn list_groups(simulation: &Simulation) -> impl Iterator<Item = (usize, &PodGroup)> {
@@ -28,30 +29,14 @@ pub fn scale_to(simulation: &Simulation, wanted: usize) -> Vec<Command> {
 }
 
 pub fn upgrade(simulation: &Simulation) -> Vec<Command> {
-    let groups =
-        list_groups(simulation).map(|(index, group)| (group.name.clone(), simulation.desired_count(index)));
-    match simulation.settings().update {
-        None => groups.map(|(group, _)| Command::Rollout { group }).collect(),
-        Some(UpdateOrder::Operator { percent }) => {
-            let (groups, sizes): (Vec<_>, Vec<_>) = groups.unzip();
-            let strategy = Strategy::ZoneAfterZone { percent: percent.into() };
-            let batch_size = strategy.batch_size(sizes.into_iter().max().unwrap_or_default());
-            vec![Command::OperatorRollout { groups, max_unavailable: Some(batch_size) }]
-        }
-        Some(UpdateOrder::AtOnce {}) => groups
-            .map(|(group, size)| Command::OperatorRollout {
-                groups: vec![group],
-                max_unavailable: Some(size.max(1)),
-            })
-            .collect(),
-    }
+    Cluster::of_run(simulation).restart_commands()
 }
 
 #[cfg(test)]
 mod tests {
     use ringside_change::release::{to_cluster, to_run};
-    use ringside_change::upgrade::Upgrade;
-    use ringside_cluster::facts::InstallMethod;
+    use ringside_cluster::facts::{ClusterFacts, InstallMethod};
+    use ringside_cluster::shape::Strategy;
 
     use super::*;
     use crate::share::RunLink;
@@ -71,15 +56,16 @@ mod tests {
     #[test]
     fn a_link_keeps_the_update_strategy_of_the_described_cluster() {
         let compose = ClusterShape { platform: InstallMethod::Compose, ..ClusterShape::new(3, 1) };
+        let lone = "ingesters=3&distributor=1&querier=1&querier_surge=on&query_frontend=1".to_owned();
+        let lone = ClusterShape::settle(&ClusterFacts::try_from(lone).unwrap());
         let shapes =
             Strategy::ALL.map(|strategy| ClusterShape { strategy, ..ClusterShape::replicated(12, 3, 3) });
 
-        for shape in shapes.into_iter().chain([compose]) {
+        for shape in shapes.into_iter().chain([compose, lone]) {
             let link = RunLink::new(to_run(shape)).to_query_string().unwrap();
             let opened = RunLink::from_query_string(&link).unwrap().unwrap().scenario;
-            let Upgrade { from, to } = Upgrade::restart(to_cluster(shape));
 
-            assert_eq!(upgrade(&opened.start().unwrap()), from.rollouts_to(&to));
+            assert_eq!(upgrade(&opened.start().unwrap()), to_cluster(shape).restart_commands());
         }
     }
 }

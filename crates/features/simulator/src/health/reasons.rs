@@ -57,6 +57,7 @@ pub fn cause_sentences(
             "A real upgrade also replaces the pods that answer queries.".to_owned()
         }
         Cause::Hindered(Hindrance::NoGateway) => "No gateway is up, so no request reaches Loki.".to_owned(),
+        Cause::Hindered(Hindrance::NoFrontend) => "The only query frontend is down.".to_owned(),
         Cause::Hindered(Hindrance::SilentGateway) => {
             "The Service still sends some to the gateway whose node is lost.".to_owned()
         }

@@ -243,7 +243,7 @@ impl RequestHealth {
                 Hindrance::StaleEndpoint(_) | Hindrance::Rollout | Hindrance::SilentGateway => {
                     (true, NEED_RETRY)
                 }
-                Hindrance::NoGateway => (false, "fail"),
+                Hindrance::NoGateway | Hindrance::NoFrontend => (false, "fail"),
             },
             _ if self.stray_failure_at().is_some() => (true, "failed"),
             _ if self.cause == Some(Cause::Unheard) => (false, "work for now"),

@@ -354,6 +354,8 @@ impl<'a> Stretch<'a> {
             self.whole_outage_secs[RequestKind::Pushes as usize],
             Proviso::of_requests(self.outcome),
         ) {
+            // Nobody knows yet for how long.
+            _ if self.last.level(RequestKind::Pushes).has_failures() => Some(Proviso::Retry),
             (Some(secs @ 1..), _) => Some(Proviso::RetryFor { secs }),
             (_, Some(Proviso::RetryFor { secs: 0 })) => Some(Proviso::Retry),
             (_, None) if lines.has_refused => Some(Proviso::Retry),

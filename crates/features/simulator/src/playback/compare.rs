@@ -113,8 +113,12 @@ fn list_run_settings(settings: RunSettings) -> [String; 11] {
         update: _,
         one_machine: _,
         lone_distributor: _,
+        lone_querier: _,
+        lone_frontend: _,
         lone_query_pod: _,
+        surges: _,
         gateways: _,
+        gateways_lack_budget: _,
         omission: _,
     } = settings;
     [

@@ -192,7 +192,7 @@ fn add_hindrance(health: &mut RequestHealth, request: ClientRequest, simulation:
     let hindrance = match Hindrance::find(simulation, request.kind()) {
         // The object store has sentences of its own, which keep what the ring says.
         None | Some(Hindrance::ObjectStoreDown) => return,
-        Some(hindrance @ Hindrance::NoGateway) => {
+        Some(hindrance @ (Hindrance::NoGateway | Hindrance::NoFrontend)) => {
             *health = RequestHealth { level: ServiceLevel::Fails, cause: Some(Cause::Hindered(hindrance)) };
             return;
         }

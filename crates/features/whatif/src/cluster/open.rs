@@ -11,12 +11,13 @@ use ringside_cluster::facts::{
 };
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::omissions::{
-    describe_claims, describe_lone_pods, describe_newer, describe_risks,
+    LonePods, describe_claims, describe_lone_pods, describe_newer, describe_risks,
 };
 use ringside_engine::base::text::{capitalize, format_list, join_sentences};
 use ringside_simulator::setup::trial::name_trial;
 use serde::Serialize;
 
+use crate::questions::restart::RESTART;
 use crate::{WhatIfQuery, notes};
 
 /// It is no setting of a cluster: the reader's values are read again for that chart.
@@ -268,7 +269,9 @@ impl WhatIfQuery {
         } else {
             describe_risks(shape)
         };
-        join_sentences(sentences.into_iter().chain([&*risks, &describe_lone_pods(shape, &[])]))
+        let upgrades = self.is_survival() || std::ptr::eq(self.question, &RESTART);
+        let lone_pods = if upgrades { LonePods::Replaced } else { LonePods::LeftAlone };
+        join_sentences(sentences.into_iter().chain([&*risks, &describe_lone_pods(shape, lone_pods)]))
     }
 
     /// What stops Loki or its requests.

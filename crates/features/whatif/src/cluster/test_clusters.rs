@@ -54,7 +54,6 @@ impl Base {
                 .with("read.replicas", 3)
                 .with("backend.replicas", 3)
                 .with_store("s3"),
-            // The pages of What if only name a lone pod of these kinds, while `plan` counts its restart.
             Self::Zones => ["distributor", "querier", "queryFrontend", "queryScheduler"]
                 .into_iter()
                 .fold(cluster, |cluster, name| {

@@ -62,7 +62,15 @@ const INGESTERS: Parameter =
     Parameter::new("ingesters", "Ingesters", AllowedValues::Number(1, MAX_INGESTERS), "6");
 
 /// Settings of After for which the page has no field.
-pub(crate) const SPARES: [&str; 2] = ["after_gateway", "after_disruption_budget"];
+pub(crate) const SPARES: [&str; 7] = [
+    "after_gateway",
+    "after_disruption_budget",
+    "after_gateway_budget",
+    "after_read",
+    "after_distributor",
+    "after_querier",
+    "after_query_frontend",
+];
 
 /// The same parameter for the second cluster. If it is empty, that has the value of the first.
 const fn after(name: &'static str, now: Parameter) -> Parameter {
@@ -104,6 +112,11 @@ pub(super) static COMPARE: Question = Question {
         PLATFORM,
         Parameter::new(SPARES[0], "Gateway pods", AllowedValues::Number(0, 100), ""),
         Parameter::new(SPARES[1], "Disruption budget", AllowedValues::OneOf(&["none", "one", "zero"]), ""),
+        Parameter::new(SPARES[2], "Budget for the gateways", AllowedValues::OneOf(&["on", "off"]), ""),
+        Parameter::new(SPARES[3], "Read pods", AllowedValues::Number(1, 100), ""),
+        Parameter::new(SPARES[4], "Distributors", AllowedValues::Number(1, 100), ""),
+        Parameter::new(SPARES[5], "Queriers", AllowedValues::Number(1, 100), ""),
+        Parameter::new(SPARES[6], "Query frontends", AllowedValues::Number(1, 100), ""),
     ],
     runs: 0,
     supplement: |_| Supplement::default(),

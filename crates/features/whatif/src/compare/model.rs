@@ -173,9 +173,7 @@ impl Comparison {
             heartbeat_timeout_secs: after.heartbeat_timeout_secs,
             replication_factor: after.replication_factor,
             lists_unready_pods: after.lists_unready_pods,
-            gateway_pods: after.gateway_pods,
-            given_budget: after.given_budget,
-            ..now
+            ..now.with_spares_of(after)
         } != after
             || now.spare().is_some() != after.spare().is_some();
         let mut rows = vec![

@@ -549,8 +549,19 @@ fn describe_upgrade(purpose: Purpose, before: Release, after: Release) -> String
         Purpose::KeepSpares => {
             let gateway = "All requests pass the gateway, so it needs a second pod.";
             let budget = "Without a disruption budget, drains can evict several ingesters at once.";
+            let gateway_budget = "Without a disruption budget, a drain can evict both gateways at once.";
+            let lone_pod = "Requests fail while the only pod of a kind is replaced.";
             join_sentences([
-                if before.shape.gateway_pods == after.shape.gateway_pods { "" } else { gateway },
+                match (before.shape, after.shape) {
+                    (old, new) if old.gateway_pods != new.gateway_pods => gateway,
+                    (old, new) if old.has_gateway_budget() != new.has_gateway_budget() => gateway_budget,
+                    _ => "",
+                },
+                if after.shape.lone_pods().count() < before.shape.lone_pods().count() {
+                    lone_pod
+                } else {
+                    ""
+                },
                 if before.shape.budget() == after.shape.budget() { "" } else { budget },
                 "No ingester restarts.",
             ])

@@ -4,6 +4,7 @@ use maud::{Markup, PreEscaped, html};
 use ringside_change::driver::RecordedRun;
 use ringside_change::route::ChangeRoute;
 use ringside_cluster::facts::{InstallMethod, Mode, Named};
+use ringside_cluster::shape::path::PathPod;
 use ringside_draw::rollout::RolloutLanes;
 use ringside_engine::base::document::{BlockRole, DocumentWriter, Style};
 use ringside_engine::base::table::Table;
@@ -59,6 +60,12 @@ pub(super) fn change(now: &WhatIfQuery, after: &WhatIfQuery, comparison: &Compar
         ("Gateway pods", shapes.map(|shape| shape.gateway_pods.unwrap_or_default().to_string())),
         ("Disruption budget", shapes.map(|shape| capitalize(shape.budget().name()))),
     ]);
+    changes
+        .push(("Budget for the gateways", shapes.map(|shape| capitalize(shape.has_gateway_budget().name()))));
+    for kind in PathPod::ALL {
+        changes
+            .push((kind.component, shapes.map(|shape| shape.count_of(kind).unwrap_or_default().to_string())));
+    }
     if shapes.iter().all(|shape| shape.is_zone_aware) {
         changes.push(("Restarts", shapes.map(|shape| capitalize(describe_strategy(shape.strategy)))));
     }

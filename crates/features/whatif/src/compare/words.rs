@@ -186,6 +186,12 @@ impl Comparison {
             (_, Trend::Same, _) if now.gateway_pods > Some(1) && after.gateway_pods == Some(1) => {
                 "requests fail if the only gateway pod is lost".into()
             }
+            (_, Trend::Same, _) if !now.has_gateway_budget() && after.has_gateway_budget() => {
+                "drains evict one gateway at a time".into()
+            }
+            (_, Trend::Same, _) if after.lone_pods().count() < now.lone_pods().count() => {
+                "a second pod takes the requests while the first restarts".into()
+            }
             (Metric::LostLines, Trend::Better, _) if now.platform == InstallMethod::Compose => {
                 "your logs outlast their container".into()
             }

@@ -97,7 +97,7 @@ fn finish(query: &WhatIfQuery, table: QueryTable) -> Result<Value, WhatifError> 
             div {
                 h2 { (report.table.describe_no_remedy()) }
                 @if query.shape().platform.is_kubernetes() {
-                    p { "The usual changes are volumes, an object store, a flush on shutdown, three copies, Services for Ready pods only, restarts by zone, a disruption budget, and a second gateway." }
+                    p { "The usual changes are volumes, an object store, a flush on shutdown, three copies, Services for Ready pods only, restarts by zone, disruption budgets, and a second pod where one stands alone." }
                 } @else {
                     p { "The usual changes are a volume and an object store." }
                 }
@@ -278,7 +278,7 @@ fn render_remedy(best: &Recommendation) -> Result<Markup, WhatifError> {
         div {
             p { "The change that helps most" }
             h2 { (best.title()) }
-            p { (text(best.describe_cost())) }
+            p { (text(&best.describe_cost())) }
             @if let Some(obstacle) = &best.obstacle {
                 p { (text(obstacle)) }
             }

@@ -1,7 +1,9 @@
 //! The changes that help, each with the way to its steps.
 
 use std::ops::Deref;
+use std::sync::Arc;
 
+use ringside_cluster::facts::Outline;
 use ringside_config::outline::read_outline;
 use ringside_engine::base::query;
 use ringside_engine::sim::SimulationError;
@@ -17,7 +19,7 @@ pub(crate) struct Recommendation {
     pub(super) comparison: String,
     /// The same for the command line, after the flags that describe the cluster.
     pub(super) flags: String,
-    pub(super) is_gateway_autoscaled: bool,
+    pub(super) outline: Option<Arc<Outline>>,
     /// Why there are no steps. Text between backticks is code.
     pub(super) obstacle: Option<String>,
 }
@@ -32,9 +34,7 @@ impl Recommendation {
         if improvement.remedy != Remedy::LeaveMinio {
             comparison.extend(settings.iter().map(|pair| format!("&after_{}", query::encode([*pair]))));
         }
-        let is_gateway_autoscaled =
-            query.outline.as_ref().is_some_and(|outline| outline.autoscales_gateway());
-        Self { improvement, comparison, flags, is_gateway_autoscaled, obstacle: None }
+        Self { improvement, comparison, flags, outline: query.outline.clone(), obstacle: None }
     }
 }
 

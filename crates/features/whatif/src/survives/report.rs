@@ -295,7 +295,7 @@ impl SurvivalReport {
         match &self.recommendation {
             Ok(Some(best)) => {
                 let title = format!("The change that helps most: {}.", best.title());
-                let cost = join_sentences([best.describe_cost(), &*best.describe_setbacks()]);
+                let cost = join_sentences([&*best.describe_cost(), &*best.describe_setbacks()]);
                 document.add_lead(BlockRole::Plain, Style::Strong, &title, &cost);
                 match (best.guide(), &best.obstacle) {
                     (Some(guide), _) => document.add_links("For the steps, see ", &[guide]),

@@ -4,8 +4,7 @@ use ringside_change::judge::sample;
 use ringside_change::outcome::{AssumedTime, LineOutcome};
 use ringside_change::words::{count_pods, pod_noun, spell_outage};
 use ringside_cluster::facts::{
-    Chart, ClaimDeletion, Fact, FindingWords, InstallMethod, LeftoverKind, LineHarm, Machines, Minio, Mode,
-    Recovery,
+    ClaimDeletion, Fact, FindingWords, InstallMethod, LeftoverKind, LineHarm, Machines, Minio, Recovery,
 };
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::omissions::{describe_folders, describe_liveness};
@@ -18,6 +17,7 @@ use ringside_survival::table::Outcomes;
 use ringside_survival::verdict::Verdict;
 
 use super::table::QueryTable;
+use super::words::name_pods;
 use crate::cluster::open::name_setting;
 use crate::cluster::ring_state::NOT_ACTIVE;
 use crate::notes::{describe_short_grace, describe_unflushed_time};
@@ -136,6 +136,19 @@ fn give_reason(verdict: Verdict, shape: ClusterShape, outcomes: Outcomes) -> Str
         }
         Verdict::UpgradeFailsRequests if shape.restart_breaks_quorum() => {
             "The chart restarts one ingester in every zone at once, which leaves too few ingesters to serve requests."
+        }
+        Verdict::UpgradeFailsRequests if shape.pods_stopped_by_upgrade().next().is_some() => &format!(
+            "An upgrade stops your only {} before the new one starts.",
+            name_pods(shape.pods_stopped_by_upgrade())
+        ),
+        Verdict::GatewayFailsRequests
+            if let [.., Some(gateway_loss)] = outcomes
+                && shape.are_gateways_pinned() =>
+        {
+            &format!(
+                "All gateway pods run on one node. If that is lost, requests fail for {} or longer.",
+                spell_outage(gateway_loss.pushes.failing_seconds)
+            )
         }
         Verdict::GatewayFailsRequests if let [.., Some(gateway_loss)] = outcomes => &format!(
             "All requests pass through one gateway pod. If its node is lost, requests fail for {}.",
@@ -287,13 +300,10 @@ impl QueryTable {
         if shape.ingesters > 1 && shape.platform.is_kubernetes() && shape.machines() == Machines::Separate {
             sentences.push("Each ingester has a node of its own.".to_owned());
         }
-        if shape.gateway_pods > Some(1)
-            && matches!(shape.chart, Some(Chart::Community | Chart::OlderCommunity))
-        {
-            sentences.push(
-                "The table assumes a disruption budget for the gateways, but this chart has no such budget by default."
-                    .into(),
-            );
+        if shape.gateway_pods > Some(1) && shape.are_gateways_pinned() {
+            sentences.push("Your gateway pods are tied to one node, so they count as one.".into());
+        } else if shape.gateway_pods == Some(2) && shape.chart.is_none() && shape.has_gateway_budget() {
+            sentences.push("The table assumes that the gateways have a disruption budget.".into());
         }
         if shape.platform == InstallMethod::Process && shape.recovery == Recovery::InPlace {
             sentences.push(
@@ -302,10 +312,6 @@ impl QueryTable {
         }
         if shape.is_zone_aware {
             sentences.push("Each zone must run in its own cloud zone.".into());
-        }
-        if shape.mode() != Mode::SingleBinary {
-            sentences
-                .push("A component with only one pod adds a short outage to an upgrade or a drain.".into());
         }
         if query.cluster.durability.storage() == Fact::ABSENT {
             sentences.push(

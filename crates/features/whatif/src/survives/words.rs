@@ -2,12 +2,14 @@
 
 use ringside_change::cell::Cell;
 use ringside_change::event::Event;
+use ringside_change::judge::does_drain_stop_gateways;
 use ringside_change::outcome::{
     AssumedTime, Column, EventOutcome, LineOutcome, RequestLevel, RequestOutcome, UntilRepaired,
 };
 use ringside_change::words::{describe_event, format_outage, pod_noun};
 use ringside_cluster::facts::{ChunkStore, DisruptionBudget, InstallMethod, Storage};
 use ringside_cluster::shape::ClusterShape;
+use ringside_cluster::shape::path::PathPod;
 use ringside_engine::base::text::{
     capitalize, format_list, join_sentences, plural_without_separators as plural,
 };
@@ -116,6 +118,34 @@ impl QueryTable {
     }
 }
 
+pub(crate) fn name_pods(kinds: impl Iterator<Item = PathPod>) -> String {
+    format_list(&kinds.map(|kind| kind.noun).collect::<Vec<_>>())
+}
+
+/// What an upgrade or a drain does to the pods before the ring, if that leaves a gap.
+fn explain_path(event: Event, shape: ClusterShape) -> String {
+    let mut stopped = Vec::new();
+    match event {
+        Event::Upgrade => stopped.extend(shape.pods_stopped_by_upgrade().map(|kind| kind.noun)),
+        Event::Drain => {
+            stopped.extend((shape.simulated_gateways() == 1).then_some("gateway"));
+            stopped.extend(shape.lone_pods().map(|kind| kind.noun));
+        }
+        _ => return String::new(),
+    }
+    let lone = if stopped.is_empty() {
+        String::new()
+    } else {
+        format!("Your only {} stops before the new one starts.", format_list(&stopped))
+    };
+    let lacks_budget =
+        event == Event::Drain && shape.simulated_gateways() > 1 && does_drain_stop_gateways(shape);
+    join_sentences([
+        &*lone,
+        if lacks_budget { "No budget keeps both gateways from being evicted at once." } else { "" },
+    ])
+}
+
 /// Why an event has no run.
 pub(super) const fn explain_absence(shape: ClusterShape, event: Event) -> &'static str {
     match event {
@@ -186,7 +216,7 @@ pub(crate) fn explain_course(event: Event, shape: ClusterShape, outcome: EventOu
         }
         _ => "Ingesters keep new lines, and retry their flushes. Don’t restart them meanwhile.",
     };
-    course.to_owned()
+    join_sentences([course, &explain_path(event, shape)])
 }
 
 /// Why a row has its outcome.
@@ -282,6 +312,8 @@ impl Recommendation {
             }
             Remedy::DisruptionBudget => "Add a disruption budget".into(),
             Remedy::SecondGateway => "Run a second gateway pod".into(),
+            Remedy::GatewayBudget => "Give the gateways a disruption budget".into(),
+            Remedy::SecondPods => format!("Run a second {}", name_pods(self.now.lone_pods())),
             Remedy::Volumes
                 if self.now.platform == InstallMethod::Manifests
                     && self.now.storage() != Storage::Filesystem =>
@@ -306,8 +338,9 @@ impl Recommendation {
     }
 
     /// Text between backticks is code.
-    pub(crate) fn describe_cost(&self) -> &'static str {
-        match self.remedy {
+    pub(crate) fn describe_cost(&self) -> String {
+        let is_helm = self.now.platform == InstallMethod::Helm;
+        let cost = match self.remedy {
             Remedy::Volumes if self.has_unused_volume => {
                 "Persistence is on, but the folders are elsewhere. The change itself deletes those folders, so read the steps first."
             }
@@ -338,15 +371,25 @@ impl Recommendation {
             Remedy::LeaveMinio => {
                 "You need a bucket, and you have to keep both stores until the old logs have expired. The guide is written for Helm."
             }
-            Remedy::SecondGateway if self.is_gateway_autoscaled => {
-                "Set `gateway.autoscaling.minReplicas: 2` in your Helm values. The chart puts the pods on different nodes. Loki doesn’t restart."
-            }
-            Remedy::SecondGateway if self.now.platform == InstallMethod::Helm => {
-                "Set `gateway.replicas: 2` in your Helm values. The chart puts the two pods on different nodes. Loki doesn’t restart."
-            }
+            Remedy::SecondGateway if is_helm => &format!(
+                "Set {} in your Helm values. The chart puts the two pods on different nodes. Loki doesn’t restart.",
+                self.name_count("gateway")
+            ),
             Remedy::SecondGateway => {
-                "Give the gateway’s Deployment two replicas, on different nodes. Loki doesn’t restart."
+                "Give the gateway’s Deployment two replicas on different nodes, and a disruption budget. Loki doesn’t restart."
             }
+            Remedy::GatewayBudget if is_helm => {
+                "Set `gateway.podDisruptionBudget.maxUnavailable: 1` in your Helm values. Loki doesn’t restart."
+            }
+            Remedy::GatewayBudget => {
+                "Add a PodDisruptionBudget with `maxUnavailable: 1`. Loki doesn’t restart."
+            }
+            Remedy::SecondPods if is_helm => {
+                let counts: Vec<_> =
+                    self.now.lone_pods().map(|kind| self.name_count(kind.component)).collect();
+                &format!("Set {} in your Helm values. No ingester restarts.", format_list(&counts))
+            }
+            Remedy::SecondPods => "Set `replicas: 2`, and add a disruption budget. No ingester restarts.",
             Remedy::FlushOnShutdown => {
                 "Each pod takes longer to stop, and needs a grace period that is long enough."
             }
@@ -359,7 +402,14 @@ impl Recommendation {
             Remedy::ThreeCopies => {
                 "You need at least three nodes, with memory and disks for three copies of each recent line."
             }
-        }
+        };
+        cost.to_owned()
+    }
+
+    /// The value that gives a component two pods.
+    fn name_count(&self, component: &str) -> String {
+        let is_autoscaled = self.outline.as_ref().is_some_and(|outline| outline.autoscales(component));
+        format!("`{component}.{}: 2`", if is_autoscaled { "autoscaling.minReplicas" } else { "replicas" })
     }
 
     /// The title and the address of Loki's own guide, if that takes the place of steps.

@@ -23,6 +23,8 @@ pub fn DrillPage() -> impl IntoView {
     provide_context(session);
     session.open_from_url();
     listen_on_window(ev::hashchange, move |_| session.open_from_url());
+    listen_on_window(ev::pagehide, move |_| session.keep_answer());
+    on_cleanup(move || session.keep_answer());
     let answer = Memo::new(move |_| match session.stage.get() {
         DrillStage::Finished { assessment, action, review } => Some((assessment, action, review)),
         _ => None,

@@ -153,6 +153,7 @@ impl DrillSession {
 
     /// Opens the drill at `index` in the current set.
     pub(super) fn open_at(self, index: usize) {
+        self.keep_answer();
         let level_and_seed =
             self.drill_set.with_untracked(|drill_set| Some((drill_set.level, *drill_set.seeds.get(index)?)));
         let Some((level, seed)) = level_and_seed else { return };
@@ -216,6 +217,18 @@ impl DrillSession {
         browser::set_history_state(&bookmark.to_text());
         self.stage.set(DrillStage::Running { assessment, action });
         self.show_outcome_if_ready();
+    }
+
+    /// Finishes the trials at once if an answer waits for them, because only they can score it.
+    pub(super) fn keep_answer(self) {
+        if matches!(self.stage.try_get_untracked(), Some(DrillStage::Running { .. })) {
+            self.with_open_drill(|open| {
+                while !open.is_finished() {
+                    open.step();
+                }
+            });
+            self.show_outcome_if_ready();
+        }
     }
 
     /// Shows the outcome, once the user has decided and all trials have finished.

@@ -5,7 +5,7 @@ mod table;
 use std::time::Duration;
 
 use ringside_engine::base::text::{format_list, join_sentences};
-use ringside_engine::sim::{GoDuration, Options};
+use ringside_engine::sim::{GoDuration, Options, RunSettings};
 use table::{Fields, Number};
 pub use table::{Tunable, Unit};
 
@@ -57,6 +57,7 @@ impl Tunable {
                 | Self::AbortIfClusterJoinFails
                 | Self::PublishNotReadyAddresses
                 | Self::PersistTokens
+                | Self::GatewayBudget
         )
     }
 
@@ -120,6 +121,21 @@ impl Tuning {
         tuning
     }
 
+    pub fn of_run(options: &Options, settings: RunSettings) -> Self {
+        let mut fields = Fields::new(options.clone());
+        (fields.index, fields.surges) = (settings.index, settings.surges);
+        // A single process has no frontend that could try again.
+        if options.groups.iter().map(|group| group.count).sum::<usize>() > 1 {
+            fields.query_tries = settings.query_tries;
+        }
+
+        let mut tuning = Self::USUAL;
+        for &setting in Tunable::ALL {
+            tuning.set(setting, Tuned::To((setting.row().field)(&mut fields).get()));
+        }
+        tuning
+    }
+
     pub const fn get(&self, setting: Tunable) -> Tuned {
         self.values[setting as usize]
     }
@@ -179,6 +195,10 @@ impl Tuning {
     /// What a run takes, for a setting that has one default.
     pub fn number(&self, setting: Tunable) -> u32 {
         self.simulated(setting).unwrap_or_else(|| setting.default_number())
+    }
+
+    pub fn is_on(&self, setting: Tunable) -> bool {
+        self.get(setting) == Tuned::switch(true)
     }
 
     pub fn query_tries(&self) -> u8 {

@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 
 use ringside_engine::loki::query_retry::DEFAULT_TRIES;
-use ringside_engine::sim::{GoDuration, IndexIntervals, Options};
+use ringside_engine::sim::{GoDuration, IndexIntervals, Options, Surges};
 
 const SECOND: u32 = 1_000;
 const MINUTE: u32 = 60 * SECOND;
@@ -22,7 +22,7 @@ pub enum Unit {
 }
 
 pub struct Row {
-    /// In Loki's configuration, or for a Service in the chart's values.
+    /// In Loki's configuration, or for a Kubernetes object in the chart's values.
     pub key: &'static str,
     pub unit: Unit,
     /// What the engine takes, and runs in a bearable time.
@@ -35,11 +35,21 @@ pub(super) struct Fields {
     pub(super) options: Options,
     pub(super) query_tries: u8,
     pub(super) index: IndexIntervals,
+    pub(super) surges: Surges,
+    has_gateway_budget: bool,
+    are_gateways_pinned: bool,
 }
 
 impl Fields {
     pub(super) fn new(options: Options) -> Self {
-        Self { options, query_tries: DEFAULT_TRIES, index: IndexIntervals::default() }
+        Self {
+            options,
+            query_tries: DEFAULT_TRIES,
+            index: IndexIntervals::default(),
+            surges: Surges::default(),
+            has_gateway_budget: true,
+            are_gateways_pinned: false,
+        }
     }
 }
 
@@ -142,6 +152,12 @@ tunables! {
         Count, 1..=20 => query_tries;
     ResyncInterval "resync_interval", "storage_config.tsdb_shipper.resync_interval",
         Milliseconds, SECOND..=DAY => index.resync_interval;
+
+    DistributorSurge "distributor_surge", "distributor.strategy", Switch, SWITCH => surges.distributor;
+    QuerierSurge "querier_surge", "querier.strategy", Switch, SWITCH => surges.querier;
+    FrontendSurge "query_frontend_surge", "queryFrontend.strategy", Switch, SWITCH => surges.frontend;
+    GatewayBudget "gateway_budget", "gateway.podDisruptionBudget", Switch, SWITCH => has_gateway_budget;
+    GatewayPinned "gateway_pinned", "gateway.nodeSelector", Switch, SWITCH => are_gateways_pinned;
 }
 
 impl Tunable {

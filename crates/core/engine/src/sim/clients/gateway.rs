@@ -24,11 +24,16 @@ pub enum GatewayState {
 impl Simulation {
     /// The state of each gateway pod. There are none if clients reach Loki directly.
     pub fn gateways(&self) -> impl Iterator<Item = GatewayState> + Clone {
-        (0..self.world.settings.gateways).map(|index| {
+        let pause = self.world.options.deployment.replacement.0 + READINESS_DELAY;
+        let evicted_at = self.world.faults.gateways_evicted_at;
+        let are_evicted = evicted_at.is_some_and(|at| self.time_with_skips() < at + pause);
+
+        (0..self.world.settings.gateways).map(move |index| {
             let lost_at = self.world.faults.lost_gateways.get(&index);
             match lost_at.map(|at| self.time_with_skips().saturating_sub(*at)) {
                 Some(age) if age < NODE_GRACE => GatewayState::Silent,
                 Some(age) if age < GATEWAY_REPLACEMENT_TIME => GatewayState::Unlisted,
+                _ if are_evicted => GatewayState::Unlisted,
                 _ => GatewayState::Ready,
             }
         })
@@ -36,7 +41,9 @@ impl Simulation {
 
     /// Whether requests have to pass a gateway, and none is up.
     pub fn lacks_gateway(&self) -> bool {
-        !self.world.faults.lost_gateways.is_empty() && self.gateways().all(|it| it != GatewayState::Ready)
+        let faults = &self.world.faults;
+        (!faults.lost_gateways.is_empty() || faults.gateways_evicted_at.is_some())
+            && self.gateways().all(|it| it != GatewayState::Ready)
     }
 
     /// What a client gets while no gateway is up.
@@ -55,6 +62,12 @@ impl Simulation {
             self.world.faults.lost_gateways.remove(&index);
         } else if is_ready {
             self.world.faults.lost_gateways.insert(index, now);
+        }
+    }
+
+    pub(super) fn evict_gateways(&mut self) {
+        if self.world.settings.does_drain_stop_gateways() {
+            self.world.faults.gateways_evicted_at = Some(self.time_with_skips());
         }
     }
 

@@ -2,6 +2,7 @@
 
 pub(crate) mod gateway;
 pub(super) mod ledger;
+mod lone_pods;
 pub(crate) mod requests;
 pub(crate) mod service;
 pub(crate) mod traced;

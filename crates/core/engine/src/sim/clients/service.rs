@@ -11,6 +11,7 @@ use crate::sim::{Pod, Process, Simulation, Target, World};
 
 /// The default of Promtail and Alloy.
 const PUSH_TIMEOUT: Duration = Duration::from_secs(10);
+const REFUSED: &str = "connect: connection refused";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct StaleEndpoint {
@@ -25,6 +26,9 @@ impl Simulation {
         if self.lacks_gateway() {
             let error = self.gateway_error();
             return self.world.fail_at_client(&request, error);
+        }
+        if matches!(request, Request::Query { .. }) && self.lacks_frontend() {
+            return self.world.fail_at_client(&request, REFUSED);
         }
 
         let accepts = match request {
@@ -44,7 +48,9 @@ impl Simulation {
     /// A paused process still accepts connections, so only its readiness probe takes it out of the Service.
     pub fn gets_requests(&self, pod: &Pod) -> bool {
         let settings = &self.world.settings;
-        let must_be_ready = (pod.paused || settings.waits_for_ready) && !settings.unready_pods_get_requests;
+        // A querier fetches its work from a queue.
+        let waits = settings.waits_for_ready && pod.target != Target::Querier;
+        let must_be_ready = (pod.paused || waits) && !settings.unready_pods_get_requests;
         !pod.foreign && (!must_be_ready || self.is_ready(pod.index))
     }
 
@@ -66,7 +72,7 @@ impl Simulation {
             let silent_since = pod.supervision.node_silent_since;
             let is_listed = settings.unready_pods_get_requests
                 || silent_since.is_some_and(|since| self.now() < since + NODE_GRACE);
-            (is_absent && is_listed && !self.is_scaled_down(pod))
+            (is_absent && is_listed && (pod.is_up() || !self.is_scaled_down(pod)))
                 .then_some(StaleEndpoint { pod: pod.index, is_silent: silent_since.is_some() })
         });
         stale.max_by_key(|endpoint| endpoint.is_silent)
@@ -141,7 +147,7 @@ impl Simulation {
 
     /// A read pod or a single binary takes its query frontend with it. Saved runs without a supervisor keep it.
     pub(crate) fn has_frontend(&self) -> bool {
-        if self.lacks_gateway() {
+        if self.lacks_gateway() || self.lacks_frontend() {
             return false;
         }
 
@@ -155,8 +161,6 @@ impl Simulation {
 
     /// Fails a request that no pod can take, unless the simulated cluster has no pods for its kind at all.
     fn refuse(&mut self, request: &Request) {
-        const REFUSED: &str = "connect: connection refused";
-
         let is_missed = |has_job| self.have_clients_begun() && self.has_group(has_job);
         match request {
             Request::Push(_) if is_missed(Target::has_distributor) => {

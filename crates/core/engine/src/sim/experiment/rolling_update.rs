@@ -38,6 +38,11 @@ impl RolloutOutcome {
     pub fn failure_duration(&self, kind: RequestKind) -> Duration {
         self.failing.iter().filter(|period| period.what == kind).map(|period| period.to - period.from).sum()
     }
+
+    /// Whether such requests fail only once, early on. That isn't the doing of the ingesters, whose batches are alike.
+    pub fn fails_only_at_start(&self, kind: RequestKind) -> bool {
+        self.failing.iter().all(|period| period.what != kind || period.to <= self.lasts / 2)
+    }
 }
 
 #[derive(Debug, Clone, Copy, Default)]

@@ -5,7 +5,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::hosting::{Folders, Supervisor};
-use crate::sim::{GoDuration, Options, OptionsError, PodGroup};
+use crate::sim::{GoDuration, Options, OptionsError, PodGroup, Target};
 
 /// More settings of the cluster. They need version 2.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -56,15 +56,28 @@ pub struct RunSettings {
     /// How an upgrade restarts the ingesters, unless each group restarts one pod at a time. It changes no run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub update: Option<UpdateOrder>,
-    /// Whether the cluster has only one distributor. It changes no run, but in a drain, pushes aren't said to work.
+    /// Whether the cluster has only one distributor, so that a drain leaves none for a while.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub lone_distributor: bool,
-    /// The same for a kind of pod that queries need.
+    /// The same for a read pod or a querier.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub lone_querier: bool,
+    /// The same for a query frontend. Queries then fail while it is away.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub lone_frontend: bool,
+    /// The same for another kind of pod that queries need. It changes no run, but in a drain, queries aren't said to
+    /// work.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub lone_query_pod: bool,
-    /// How many gateway pods every request passes through. They change no run until one of them is lost.
+    /// The lone pods that an upgrade keeps until their successors are ready. It changes no run.
+    #[serde(skip_serializing_if = "Surges::is_empty")]
+    pub surges: Surges,
+    /// How many gateway pods every request passes through. They change no run until they are lost or evicted.
     #[serde(skip_serializing_if = "is_zero")]
     pub gateways: u8,
+    /// Whether no disruption budget keeps a drain from evicting two gateways at once.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub gateways_lack_budget: bool,
     /// What isn't known of the cluster. It changes no run, but log lines aren't called safe.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub omission: Option<Omission>,
@@ -72,6 +85,22 @@ pub struct RunSettings {
 
 const fn is_zero(count: &u8) -> bool {
     *count == 0
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub struct Surges {
+    pub distributor: bool,
+    /// Or the read pod.
+    pub querier: bool,
+    pub frontend: bool,
+}
+
+impl Surges {
+    fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
 }
 
 /// Something that can cost log lines, and that a run leaves out. The last three are only in runs that 0.4 saved.
@@ -178,8 +207,12 @@ impl Default for RunSettings {
             supervisor: None,
             update: None,
             lone_distributor: false,
+            lone_querier: false,
+            lone_frontend: false,
             lone_query_pod: false,
+            surges: Surges::default(),
             gateways: 0,
+            gateways_lack_budget: false,
             omission: None,
         }
     }
@@ -201,6 +234,30 @@ impl RunSettings {
 
     pub fn is_default(&self) -> bool {
         *self == Self::default()
+    }
+
+    /// Whether the cluster has only one pod of this kind, and whether an upgrade keeps it until its successor is ready.
+    const fn describe_lone_pod(&self, target: Target) -> (bool, bool) {
+        match target {
+            Target::Distributor => (self.lone_distributor, self.surges.distributor),
+            Target::Read | Target::Querier => (self.lone_querier, self.surges.querier),
+            Target::QueryFrontend => (self.lone_frontend, self.surges.frontend),
+            _ => (false, false),
+        }
+    }
+
+    pub const fn is_lone(&self, target: Target) -> bool {
+        self.describe_lone_pod(target).0
+    }
+
+    /// Whether an upgrade leaves no pod of this kind for a while.
+    pub fn is_stopped_by_upgrade(&self, target: Target) -> bool {
+        self.describe_lone_pod(target) == (true, false)
+    }
+
+    /// Without a budget, two nodes are drained at once.
+    pub const fn does_drain_stop_gateways(&self) -> bool {
+        self.gateways == 1 || self.gateways == 2 && self.gateways_lack_budget
     }
 
     /// Why lines may not be safe, even where a run finds them so.

@@ -129,6 +129,8 @@ impl Recommendation {
             Remedy::ThreeCopies => "three copies of each line",
             Remedy::DisruptionBudget => "a disruption budget",
             Remedy::SecondGateway => "a second gateway",
+            Remedy::GatewayBudget => "a disruption budget for the gateways",
+            Remedy::SecondPods => "a second pod",
         }
     }
 }

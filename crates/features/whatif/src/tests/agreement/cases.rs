@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use super::answer::Answer;
 use super::answer::Requests::{Fail, FailUntil, LackLogs, Retry, Work};
 use super::files::Files;
-use crate::cluster::test_clusters::Base;
+use crate::cluster::test_clusters::{Base, TestCluster};
 
 const CRASH: Event = Event::Crash { pods: 1 };
 const TWO_CRASHES: Event = Event::Crash { pods: 2 };
@@ -167,7 +167,6 @@ pub(super) fn three_pods() -> Vec<Case> {
         (NodeLoss, Answer::new(Retry, Work, Safe)),
         (HANG, Answer::new(Fail, Work, Safe)),
         (Upgrade, ROLLED_OUT),
-        (Drain, ROLLED_OUT),
     ];
     // The manifests have single binaries, so an upgrade replaces no other pod that answers queries.
     let of_single_binaries =
@@ -226,10 +225,52 @@ pub(super) fn three_pods() -> Vec<Case> {
     ]
 }
 
+pub(super) fn request_path() -> Vec<Case> {
+    let grafana = Base::ThreePods.cluster().with("gateway.replicas", 2);
+    let community = TestCluster { chart: Some("18.11.0"), ..grafana.clone() }
+        .with("defaults.service.publishNotReadyAddresses", false);
+    let budgeted = community.with("gateway.podDisruptionBudget.maxUnavailable", 1);
+    let surging = budgeted
+        .with("read", json!({ "replicas": 1, "strategy": { "rollingUpdate": { "maxUnavailable": 0 } } }));
+    let pinned = grafana.with("gateway.nodeSelector", json!({ "kubernetes.io/hostname": "a" }));
+    let distributed = Base::Zones
+        .cluster()
+        .with("gateway.replicas", 2)
+        .with("ingester.zoneAwareReplication.enabled", false);
+    let (no_pushes, no_queries) = (Answer::new(Fail, Retry, Safe), Answer::new(Work, Fail, Safe));
+
+    let cases: [(_, _, &[_]); _] = [
+        ("one gateway", Base::ThreePods.cluster(), &[(Drain, outage(Safe)), (Upgrade, ROLLED_OUT)]),
+        ("two gateways", grafana.clone(), &[(Drain, ROLLED_OUT)]),
+        ("two gateways without a budget", community.clone(), &[(Drain, outage(Safe))]),
+        ("three gateways without a budget", community.with("gateway.replicas", 3), &[(Drain, ROLLED_OUT)]),
+        ("two gateways with a budget", budgeted, &[(Drain, ROLLED_OUT)]),
+        ("two gateways on one node", pinned, &[(Event::GatewayLoss, outage(Dropped))]),
+        ("one read pod", grafana.with("read.replicas", 1), &[(Upgrade, no_queries), (Drain, no_queries)]),
+        ("one read pod that is kept", surging, &[(Drain, no_queries), (Upgrade, ROLLED_OUT)]),
+        (
+            "one distributor",
+            distributed.with("distributor.replicas", 1),
+            &[(Upgrade, no_pushes), (Drain, no_pushes)],
+        ),
+        (
+            "an autoscaled distributor",
+            distributed.with("distributor.autoscaling.enabled", true),
+            &[(Drain, no_pushes)],
+        ),
+        ("one query frontend", distributed.with("queryFrontend.replicas", 1), &[(Upgrade, no_queries)]),
+        // The query frontend tries again for longer than the querier is away.
+        ("one querier", distributed.with("querier.replicas", 1), &[(Upgrade, ROLLED_OUT)]),
+    ];
+    cases.map(|(name, cluster, answers)| case(name, &Files::Values(cluster), answers)).into()
+}
+
 pub(super) fn zones() -> Vec<Case> {
     let values = Files::Values(Base::Zones.cluster());
-    let operated =
-        values.with("rollout_operator.enabled", true).with("ingester.updateStrategy.type", "OnDelete");
+    let operated = values
+        .with("rollout_operator.enabled", true)
+        .with("gateway.replicas", 2)
+        .with("ingester.updateStrategy.type", "OnDelete");
     let usual = [
         // Kubernetes restarts a pod of every zone at once.
         (Upgrade, outage(Safe)),

@@ -93,6 +93,11 @@ fn all_pages_are_right_about_three_pods() {
 }
 
 #[test]
+fn all_pages_are_right_about_the_pods_before_the_ring() {
+    assert_one_right_answer(cases::request_path());
+}
+
+#[test]
 fn all_pages_are_right_about_zones() {
     assert_one_right_answer(cases::zones());
 }

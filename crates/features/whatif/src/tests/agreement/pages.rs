@@ -96,7 +96,11 @@ pub(super) fn plan_change(old: &Files, new: &Files) -> EventOutcome {
     let losses =
         ["lost-logs", "flush-cut-short", "restart-loses-chunks", "restart-loses-logs", "restart-cuts-flush"];
     assert_eq!(
-        [has("crash-loop"), has("restart-outage"), losses.into_iter().any(has)],
+        [
+            has("crash-loop"),
+            has("restart-outage") || is_interrupted && has("restart-pod-gap"),
+            losses.into_iter().any(has)
+        ],
         [outcome.awaits.is_some(), is_interrupted, outcome.loses_lines()],
         "{}",
         review.to_text()
