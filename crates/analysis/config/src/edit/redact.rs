@@ -138,7 +138,11 @@ impl Redactor<'_> {
                 let Some(placeholder) = (self.placeholder)(scalar) else { return };
                 let source = self.text.get(node.span.clone()).unwrap_or_default();
                 // Keeps the newlines, so that later lines keep their numbers.
-                let replacement = format!("{placeholder}{}", "\n".repeat(source.matches('\n').count()));
+                let newlines = "\n".repeat(source.matches('\n').count());
+                // The span of a block scalar includes the indentation of the next key.
+                let indentation =
+                    source.rsplit_once('\n').map(|(_, rest)| rest).filter(|rest| rest.trim().is_empty());
+                let replacement = format!("{placeholder}{newlines}{}", indentation.unwrap_or_default());
                 self.edits.push(Edit::new(node.span.clone(), replacement));
             }
         }
@@ -167,6 +171,13 @@ impl Redactor<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_key_after_a_masked_block_scalar_keeps_its_parent() {
+        let values = "gateway:\n  basicAuth:\n    htpasswd: |\n      admin:b\n  replicas: 2\n";
+
+        assert_eq!(redact_changed_config(values, &[]).unwrap(), values.replace("admin:b", "x"));
+    }
 
     #[test]
     fn secrets_and_comments_are_removed_and_line_numbers_kept() {
