@@ -18,7 +18,7 @@ step: Two are down.\ndo: kill loki-write-0; kill loki-write-1\nwait: 3m
 step: Both are back.\ndo: start loki-write-0; start loki-write-1\nwait: 2m\n";
     let (_, picture) = draw("long-outage", block);
 
-    assert!(picture.contains("if clients retry for about 3 min"), "{picture}");
+    assert!(picture.contains("Log lines are safe (if clients retry). Push error"), "{picture}");
     assert!(picture.contains("if clients retry for about 4 min"), "{picture}");
 }
 

@@ -71,3 +71,19 @@ fn an_answer_keeps_the_progress_that_another_tab_has_saved() {
     page.reload();
     page.wait_until("both drills are done", |page| page.count(".drill-top :is(.well, .wrong)") == 2);
 }
+
+#[test]
+fn an_answer_counts_even_if_the_reader_leaves_at_once() {
+    let site = Site::start();
+    let page = Page::open_at(&site.address, "#/drill?v=1&level=1&seed=2", Screen::DESKTOP);
+    page.wait_until("the drill", |page| page.count("[data-call]") > 0);
+
+    page.eval(
+        "document.querySelector('[data-call]:not([data-call=Act])').click(); location.hash = '#/'",
+        &[],
+    );
+    page.wait_until("the home page", |page| page.count(".drill-top") == 0);
+
+    page.navigate("#/drill?v=1&level=1&seed=3,2");
+    page.wait_until("that drill is done", |page| page.count(".drill-top :is(.well, .wrong)") == 1);
+}

@@ -23,7 +23,7 @@ use super::deployment::{
 };
 use super::gate::Gate;
 use super::kubernetes::transition::Transition;
-use super::rollout::gaps::ServiceGap;
+use super::service_gap::ServiceGap;
 use super::settings::PlanSettings;
 use super::staged_factor::StagedFactor;
 use super::values::ValueEffects;

@@ -26,6 +26,7 @@ mod remedy;
 mod report;
 mod request;
 mod rollout;
+mod service_gap;
 pub mod settings;
 mod sides;
 mod staged_factor;

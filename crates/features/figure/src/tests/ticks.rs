@@ -46,7 +46,11 @@ fn a_fault_that_is_only_half_simulated_warns_of_the_requests_that_it_can_fail() 
         (ONE_POD, "set the clock of loki-0 5m behind", [false, false]),
         (THREE_PODS, "stop DNS", [true, true]),
         ("mode: simple-scalable\nbackend: 1\n", "cut loki-backend-0", [false, true]),
-        ("mode: simple-scalable\nbackend: 1\ngateway: 2\n", "drain the nodes", [false, true]),
+        (
+            "mode: simple-scalable\nbackend: 1\ngateway: 2\nunready-pods: off\n",
+            "drain the nodes",
+            [false, true],
+        ),
     ] {
         let tones = &tones(&format!("{lines}step: x\ndo: {action}\nwait: 1m"))[0];
 

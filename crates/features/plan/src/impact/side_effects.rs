@@ -10,7 +10,7 @@ use ringside_engine::sim::experiment::rolling_update::RequestKind;
 
 use crate::comparison::{ClusterComparison, SimulatedUpgrade};
 use crate::impact::format::describe_share;
-use crate::rollout::gaps::ServiceGap;
+use crate::service_gap::ServiceGap;
 
 /// The requests that fail in `gaps` and for how long, such as `all pushes and queries for 7 seconds`. Gaps of
 /// several components happen at the same time, so the longest one counts.

@@ -168,6 +168,9 @@ fn lost_line_rows(comparison: &ClusterComparison) -> Vec<PlanRow> {
             Event::ObjectStoreOutage | Event::RingStoreOutage { .. } => {
                 ("lines_store_outage", "Log lines if the store is down")
             }
+            Event::Reclaim { .. } | Event::Scale { .. } | Event::Cut { .. } | Event::BlockedGossip { .. } => {
+                unreachable!("the table has no row for {event:?}")
+            }
         };
         let describe = |outcome, shape| Cell::of(Column::Lines, event, outcome, shape).short;
         let now = now.map(|outcome| describe(outcome, shapes[0]));

@@ -1,7 +1,5 @@
 //! Names the pods that are to blame for the requests that fail before they reach the ring. Runs say for how long.
 
-use std::time::Duration;
-
 use ringside_change::judge::restart_lone_pod;
 use ringside_change::outcome::{EventOutcome, RequestLevel, RequestOutcome};
 use ringside_cluster::shape::ClusterShape;
@@ -13,24 +11,7 @@ use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RequestKin
 
 use super::RolloutStrategy;
 use crate::comparison::ClusterComparison;
-
-/// The requests that fail because the pods of one component don't accept them.
-#[derive(Debug, Clone, PartialEq)]
-pub(crate) struct ServiceGap {
-    /// The chart's name for the component, such as `queryFrontend`.
-    pub(crate) component: &'static str,
-    /// Whether its only pod stops. Otherwise its Service also sends requests to pods that aren't ready.
-    pub(crate) is_only_pod: bool,
-    pub(crate) periods: Vec<FailurePeriod>,
-    /// Whether a restart of today's cluster costs as much.
-    pub(crate) is_usual: bool,
-}
-
-impl ServiceGap {
-    pub(crate) fn duration(&self, kind: RequestKind) -> Duration {
-        self.periods.iter().filter(|period| period.what == kind).map(|period| period.to - period.from).sum()
-    }
-}
+use crate::service_gap::ServiceGap;
 
 /// A component before and after the upgrade.
 type Pair<'a> = (&'a ServingComponent, &'a ServingComponent);

@@ -10,7 +10,7 @@ use ringside_engine::sim::experiment::rolling_update::{RequestKind, RolloutOutco
 use ringside_engine::sim::{Command, Scenario};
 use serde::Deserialize;
 
-use super::gaps::ServiceGap;
+use crate::service_gap::ServiceGap;
 use crate::{Plan, PlanRequest, PlanVerdict};
 
 const METHODS_PAGE: &str = include_str!("../../../../../docs/dev/measuring.md");

@@ -3,7 +3,7 @@
 //! Only ingesters restart in that run. `gaps` has one more for each lone pod before the ring, because a change may
 //! restart any of them. The pods that answer queries also restart: in a real upgrade, 9 of 106 queries failed for that.
 
-pub(super) mod gaps;
+mod gaps;
 #[cfg(test)]
 mod measured_tests;
 

@@ -354,7 +354,7 @@ impl<'a> Stretch<'a> {
             self.whole_outage_secs[RequestKind::Pushes as usize],
             Proviso::of_requests(self.outcome),
         ) {
-            // Nobody knows yet for how long.
+            // Its length isn't known yet.
             _ if self.last.level(RequestKind::Pushes).has_failures() => Some(Proviso::Retry),
             (Some(secs @ 1..), _) => Some(Proviso::RetryFor { secs }),
             (_, Some(Proviso::RetryFor { secs: 0 })) => Some(Proviso::Retry),

@@ -17,7 +17,7 @@ use ringside_engine::dskit::memberlist::MemberState;
 use ringside_engine::dskit::ring::InstanceState;
 use ringside_engine::loki::query_retry::retry_window;
 use ringside_engine::sim::{
-    ExitReason, JournalEntry, JournalEvent, Pod, Simulation, StoreKind, TimedCommand,
+    ExitReason, JournalEntry, JournalEvent, Pod, Simulation, StoreKind, Target, TimedCommand,
 };
 
 use super::health_history::HealthHistory;
@@ -28,7 +28,7 @@ use super::ownership::{CloudMode, OwnershipHistory};
 use super::pod_events::{PodChange, PodEvent};
 use super::scrapes::Scrapes;
 use crate::health::reasons::cause_sentences;
-use crate::health::status::{ClientRequest, RequestHealth, ServiceStatus};
+use crate::health::status::{Cause, ClientRequest, RequestHealth, ServiceStatus};
 use crate::story::ingester_names::list_ingesters;
 use crate::story::phrases::{Nouns, affected_pods, describe_command};
 use crate::story::{is_by_user, is_main_step, main_step_times, prelude};
@@ -164,8 +164,11 @@ impl RunRecord {
         let lines = self.lines.at(simulation.now()).map(|lines| lines.verdict).unwrap_or_default();
         let mut moment =
             Moment::new(simulation, status.requests.each_ref().map(RequestHealth::level_in_ring), lines);
-        // In a rollout, the status has already allowed for that time.
-        if status.of(ClientRequest::Query).lacks_ingesters() && !is_rolling(simulation) {
+        let queries = status.of(ClientRequest::Query);
+        let lacks_querier = matches!(queries.cause, Some(Cause::NoEntryPoint | Cause::NotReady))
+            && simulation.pods.iter().any(|pod| pod.target == Target::Querier);
+        // In a rollout, the status has already allowed for the time that it takes to find the ingesters.
+        if lacks_querier || queries.lacks_ingesters() && !is_rolling(simulation) {
             moment.retry_time = retry_window(simulation.settings().query_tries);
         }
         moment

@@ -28,6 +28,17 @@ pub(super) const GROUPS: &[Group] = &[
             ("compactor", "How many compactors run, in Distributed mode."),
             ("ruler", "How many rulers run, in Distributed mode."),
             ("gateway", "How many gateway pods every request passes through."),
+            (
+                "gateway_budget",
+                "Whether a disruption budget keeps a drain from evicting two gateways at once.",
+            ),
+            ("gateway_pinned", "Whether all gateways run on one node."),
+            (
+                "distributor_surge",
+                "Whether an upgrade keeps a lone distributor until its successor is Ready.",
+            ),
+            ("querier_surge", "The same for a lone querier or read pod."),
+            ("query_frontend_surge", "The same for a lone query frontend."),
         ],
     ),
     (

@@ -245,7 +245,7 @@ pub(super) fn request_path() -> Vec<Case> {
         ("two gateways without a budget", community.clone(), &[(Drain, outage(Safe))]),
         ("three gateways without a budget", community.with("gateway.replicas", 3), &[(Drain, ROLLED_OUT)]),
         ("two gateways with a budget", budgeted, &[(Drain, ROLLED_OUT)]),
-        ("two gateways on one node", pinned, &[(Event::GatewayLoss, outage(Dropped))]),
+        ("two gateways on one node", pinned, &[(Drain, outage(Safe))]),
         ("one read pod", grafana.with("read.replicas", 1), &[(Upgrade, no_queries), (Drain, no_queries)]),
         ("one read pod that is kept", surging, &[(Drain, no_queries), (Upgrade, ROLLED_OUT)]),
         (
